@@ -146,19 +146,18 @@ func (eng *Engine) Quote(ctx context.Context, r QuoteRequest) (q Quote, err erro
 			q, err = c.quote(ctx, ref, &r)
 			return err
 		})
+		if err == nil {
+			return q, nil
+		}
 		if !errors.Is(err, ErrSettingsChanged) {
-			break
+			return Quote{}, err
 		}
 		ref, err = e.catalog.Local(ctx, ref)
 		if err != nil {
-			break
+			return Quote{}, err
 		}
-		err = ErrSettingsChanged // the result if this was the last try
 	}
-	if err != nil {
-		return Quote{}, err
-	}
-	return q, nil
+	return Quote{}, ErrSettingsChanged
 }
 
 // claim returns the request for the hold that is quoted.
@@ -286,7 +285,10 @@ func (eng *Engine) HasReservedType(ctx context.Context, eventID string, tickets 
 	if ref == nil {
 		ref, _, _ = e.find(WithConsistency(ctx, Local), catalog.EventID(eventID))
 	}
-	return ref != nil && len(ref.Settings.ReservedTypes) > 0 && slices.ContainsFunc(tickets, func(t TicketRequest) bool {
+	if ref == nil || len(ref.Settings.ReservedTypes) == 0 {
+		return false
+	}
+	return slices.ContainsFunc(tickets, func(t TicketRequest) bool {
 		_, reserved := ref.Settings.ReservedTypes[strings.TrimSpace(t.Type)]
 		return reserved
 	})

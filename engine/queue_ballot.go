@@ -45,9 +45,9 @@ func (e *instance) confirmedAddress(ctx context.Context, ref *catalog.Event, hol
 	if !guests.IsConfirmed(holder) {
 		return ""
 	}
-	set := ref.Settings
-	sendsMail := set.IsBallot() && !set.WaitingRoom.Standalone && set.MailTo != MailToNobody && e.cfg.Mail != nil
-	if !sendsMail {
+	sellsByBallot := ref.Settings.IsBallot() && !ref.Settings.WaitingRoom.Standalone
+	sendsMail := ref.Settings.MailTo != MailToNobody && e.cfg.Mail != nil
+	if !sellsByBallot || !sendsMail {
 		return ""
 	}
 	if caller := identityFrom(ctx); caller.IsGuest() && caller.Holder == holder {
@@ -77,10 +77,12 @@ func (e *instance) announced(ctx context.Context, ref *catalog.Event, about uint
 	if err := group.ViewRooms(func(rooms *waitroom.Rooms) {
 		var ok bool
 		ticketRef, ok = rooms.Announced(ref.No, about)
-		if _, archived := rooms.Archived(ticketRef.Room); ok && !archived { // nobody is admitted in an evicted room
-			contact = rooms.Room(ticketRef.Room).Contact(ticketRef.Ticket)
-			ticket, _ = rooms.Room(ticketRef.Room).Ticket(ticketRef.Ticket, now)
+		_, evicted := rooms.Archived(ticketRef.Room) // an evicted room is no longer in memory, and admits nobody
+		if !ok || evicted {
+			return
 		}
+		contact = rooms.Room(ticketRef.Room).Contact(ticketRef.Ticket)
+		ticket, _ = rooms.Room(ticketRef.Room).Ticket(ticketRef.Ticket, now)
 	}); err != nil {
 		return nil, err
 	}

@@ -91,7 +91,12 @@ func channelLines(ctx context.Context, ref *catalog.Event, room *catalog.Room) (
 
 // mayJoinChannel reports whether the request may be for another line than the general one.
 func mayJoinChannel(ref *catalog.Event, r *JoinRequest) bool {
-	return r.ChannelKey != "" || r.Channel != "" || len(r.Channels) > 0 && len(ref.Settings.Presales) > 0
+	if r.ChannelKey != "" || r.Channel != "" {
+		return true
+	}
+
+	// A holder who asks for no channel gets the line of one of their own channels only if it has a presale.
+	return len(r.Channels) > 0 && len(ref.Settings.Presales) > 0
 }
 
 // chooseLine returns the line that a holder joins. A channel that has nothing to sell any more sends its buyers to the general line.
@@ -175,7 +180,10 @@ func (e *instance) channelNights(ctx context.Context, ref *catalog.Event, channe
 			}
 			key := s.Event(other.No).KeyOf(channel)
 			hasChannel := key != [16]byte{}
-			if hasChannel && (r.ChannelKey == "" || key == settings.ChannelHash(other.ID, r.ChannelKey)) {
+			if !hasChannel {
+				continue
+			}
+			if r.ChannelKey == "" || key == settings.ChannelHash(other.ID, r.ChannelKey) {
 				open = append(open, other.ID)
 			}
 		}

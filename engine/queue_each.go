@@ -29,7 +29,8 @@ func (eng *Engine) JoinEach(ctx context.Context, callers []context.Context, rs [
 	e := instanceOf(eng)
 	c := &joinCall{positionsCall{e: e, ctx: ctx, method: "JoinEach", answer: answer}, callers, rs}
 	err := e.check(ctx)
-	if err == nil && (len(callers) != len(rs) || slices.Contains(callers, nil)) {
+	eachHasCaller := len(callers) == len(rs) && !slices.Contains(callers, nil)
+	if err == nil && !eachHasCaller {
 		err = input.Invalid("callers", "must have a context for each of the %d requests", len(rs))
 	}
 
@@ -41,7 +42,7 @@ func (eng *Engine) JoinEach(ctx context.Context, callers []context.Context, rs [
 		} else if room := e.cachedRoom(callers[i], &rs[i]); room != nil {
 			rooms.add(room, i)
 		} else {
-			c.alone(i)
+			c.joinAlone(i)
 		}
 	}
 	rooms.run(&c.workers, c.join)
@@ -63,20 +64,36 @@ func (eng *Engine) QueuePlaces(ctx context.Context, tickets []string, answer fun
 		}
 	}
 	rooms.run(&c.workers, func(room *queue.Room, list []queued) {
-		c.read(room, list, e.replicas.AwaitFreshness(ctx, room.Group), func(err error) error { return err })
+		unchanged := func(err error) error { return err }
+		if err := e.replicas.AwaitFreshness(ctx, room.Group); err != nil {
+			c.failAll(list, err)
+		} else {
+			c.read(room, list, unchanged)
+		}
 	})
 }
 
 // cachedRoom returns the waiting room for a request that can be sent in a batch. It returns nil if the request needs the ordinary
-// Join. That is so if it has a visitor's IP address, if it may be for the line of a channel (a set of reserved seats), or if its
-// event is unpublished or not cached. It is also so if there is an e-mail address to store, from the request or from the caller's
-// token.
+// Join.
 func (e *instance) cachedRoom(caller context.Context, r *JoinRequest) *catalog.Room {
+	// Only Join handles a visitor's IP address, and stores an e-mail address.
 	if r.VisitorAddress.IsValid() || r.Email != "" {
 		return nil
 	}
+
+	// Only Join loads an event, and checks who may see an unpublished one.
 	ref := e.catalog.Cached(r.EventID)
-	if ref == nil || ref.Settings.Unpublished || mayJoinChannel(ref, r) || e.confirmedAddress(caller, ref, r.HolderID) != "" {
+	if ref == nil || ref.Settings.Unpublished {
+		return nil
+	}
+
+	// Only Join chooses the separate line of a channel, which is a set of reserved seats.
+	if mayJoinChannel(ref, r) {
+		return nil
+	}
+
+	// The caller's token may also carry an e-mail address to store.
+	if e.confirmedAddress(caller, ref, r.HolderID) != "" {
 		return nil
 	}
 	return ref.Room.Load()
@@ -145,51 +162,49 @@ func (c *positionsCall) later(i int, result func() (Place, error)) {
 // positionsPerView is how many tickets are read under one lock, during which the group cannot apply entries.
 const positionsPerView = 128
 
-// read delivers the position of each ticket in list, all of which belong to room. err is the result of the caller's wait for the
-// replica; if it is not nil, every ticket gets that error instead. All errors go through wrap, with which JoinEach marks that the
-// join itself has taken effect.
-func (c *positionsCall) read(room *queue.Room, list []queued, err error, wrap func(error) error) {
-	var view queue.TicketView
+// failAll delivers the same error for each item in list.
+func (c *positionsCall) failAll(list []queued, err error) {
+	for _, item := range list {
+		c.deliver(item.index, Place{}, err)
+	}
+}
+
+// read delivers the position of each ticket in list, all of which belong to room. All errors go through wrap, with which JoinEach
+// marks that the join itself has taken effect.
+func (c *positionsCall) read(room *queue.Room, list []queued, wrap func(error) error) {
+	var view queue.TicketView // a copy of the room's state and of one ticket
 	var tickets [positionsPerView]waitroom.TicketInfo
 	var found [positionsPerView]bool
 	for chunk := range slices.Chunk(list, positionsPerView) {
 		// Copy the chunk's tickets with one lock of the room.
 		clear(found[:])
-		if err == nil {
-			_ = room.View(func(r *waitroom.Room, now int64) { // after an error nothing is found, so the ordinary path below reports it
-				view.Room = r.Info(now)
-				view.Now = now
-				for k, item := range chunk {
-					tickets[k], found[k] = r.Ticket(item.ticket, now)
-				}
-			})
-		}
+		_ = room.View(func(r *waitroom.Room, now int64) { // after an error nothing is found, so readAlone reports it
+			view.Room = r.Info(now)
+			view.Now = now
+			for k, item := range chunk {
+				tickets[k], found[k] = r.Ticket(item.ticket, now)
+			}
+		})
 
-		// Build the positions without the lock. Tickets that want the same nights share most fields of their Place. These fields
-		// are kept in common, and worked out again only when a ticket wants other nights than the one before.
-		var common Place
-		var codec *requestCodec
-		haveCommon := false // common is valid for tickets that want the same events as view.Ticket
+		// Build the positions without the lock. Tickets that want the same nights share most fields of their Place, so these fields
+		// are worked out again only when a ticket wants other nights than the one before.
+		var common Place // the shared fields, if haveCommon
+		haveCommon := false
+		var codec *requestCodec // unpacks the seats that buyers have asked for; setRequest fills it in
 		for k, item := range chunk {
-			if err != nil {
-				c.deliver(item.index, Place{}, wrap(err))
+			if !found[k] {
+				c.readAlone(room, item, wrap)
 				continue
 			}
-			haveCommon = haveCommon && found[k] && tickets[k].Wanted == view.Ticket.Wanted
+			sameNights := tickets[k].Wanted == view.Ticket.Wanted // view still has the ticket before
 			view.Ticket = tickets[k]
-			if found[k] && !haveCommon {
-				var commonErr error
-				common, commonErr = c.e.commonPosition(c.ctx, room, &view)
-				haveCommon = commonErr == nil
+			if !haveCommon || !sameNights {
+				var err error
+				common, err = c.e.commonPosition(c.ctx, room, &view)
+				haveCommon = err == nil
 			}
-
-			// A ticket that could not be read this way takes the ordinary path, which also finds the right error.
 			if !haveCommon {
-				c.later(item.index, func() (Place, error) {
-					position, err := c.e.positionOf(c.ctx, room, item.ticket)
-					position.New = item.isNew
-					return position, wrap(err)
-				})
+				c.readAlone(room, item, wrap)
 				continue
 			}
 
@@ -205,6 +220,15 @@ func (c *positionsCall) read(room *queue.Room, list []queued, err error, wrap fu
 	}
 }
 
+// readAlone is the ordinary path for a ticket that could not be read with the others. It also finds the right error.
+func (c *positionsCall) readAlone(room *queue.Room, item queued, wrap func(error) error) {
+	c.later(item.index, func() (Place, error) {
+		position, err := c.e.positionOf(c.ctx, room, item.ticket)
+		position.New = item.isNew
+		return position, wrap(err)
+	})
+}
+
 // joinCall is the state of a call of JoinEach.
 type joinCall struct {
 	positionsCall
@@ -212,9 +236,9 @@ type joinCall struct {
 	rs      []JoinRequest
 }
 
-// alone runs request i through the ordinary Join, on a worker. Unlike the batch, Join catches up with the leader before it rejects
-// a request.
-func (c *joinCall) alone(i int) {
+// joinAlone runs request i through the ordinary Join, on a worker. Unlike the batch, Join catches up with the leader before it
+// rejects a request.
+func (c *joinCall) joinAlone(i int) {
 	c.later(i, func() (Place, error) { return c.e.Join(WithCaller(c.ctx, CallerFrom(c.callers[i])), c.rs[i]) })
 }
 
@@ -224,44 +248,12 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 	// through Join.
 	visitor := WithConsistency(WithCaller(c.ctx, BuyerCaller("")), Local)
 	batch := room.NewJoins(len(indexes))
-	sent := indexes[:0]          // sent[k] is the index of the request behind item k of the batch; it reuses the memory of indexes
-	var sharing []*catalog.Event // the events that share the room, read when first needed
-	var codec *requestCodec      // also read when first needed
+	sent := indexes[:0] // sent[k] is the index of the request behind item k of the batch; it reuses the memory of indexes
+	var cache joinCache
 	for _, i := range indexes {
-		r := &c.rs[i]
-
-		// A guest (a buyer without an account), or a caller that is limited to some events, may wait only for some of the events
-		// that share the room. guests.IsHolder reports whether a holder id is a guest's.
-		if guests.IsHolder(r.HolderID) || len(r.Nights) == 0 && room.Shared() && identityFrom(c.callers[i]).Limited() {
-			r = c.withNights(visitor, i, &sharing)
-			if r == nil {
-				c.alone(i)
-				continue
-			}
-		}
-
-		// A joining buyer may also ask for seats, which a codec packs for the Raft log. The codec is not ready until the log has the
-		// events' rules and names, and only Join writes those.
-		if r.Request != nil && codec == nil {
-			codec, _ = c.e.localCodec(visitor, room.Room) // after an error, Join decides
-		}
-		if r.Request != nil && (codec == nil || !codec.ready()) {
-			c.alone(i)
-			continue
-		}
-
-		// Convert the request to the log's form: an entrant is the hashed holder with what they want, and an invitee adds the
-		// invitation code. A guest's entrant also gets the mark that identifies their network.
-		var invitee waitroom.Invitee
-		entrant, err := c.e.entrant(visitor, room, r, codec)
-		if guests.IsHolder(r.HolderID) { // only a guest has a mark, so other joins skip the lookup
-			entrant.Mark = markOf(c.callers[i], c.e.replicas)
-		}
-		if err == nil {
-			invitee, err = checkedInvitee(visitor, room, entrant, r)
-		}
-		if err != nil {
-			c.alone(i)
+		invitee, ok := c.invitee(visitor, room, i, &cache)
+		if !ok {
+			c.joinAlone(i)
 			continue
 		}
 		batch.Add(c.callers[i], invitee)
@@ -289,10 +281,61 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 
 	// Deliver the positions, and then the reasons of the rejections.
 	c.e.metrics.Joins(len(joined), fresh, nil)
-	c.read(room.Room, joined, c.e.replicas.AwaitWrites(c.ctx, room.Group), replicas.Applied)
+	if err := c.e.replicas.AwaitWrites(c.ctx, room.Group); err != nil {
+		c.failAll(joined, replicas.Applied(err))
+	} else {
+		c.read(room.Room, joined, replicas.Applied)
+	}
 	for _, k := range rejected { // this replica now has the state that has rejected them
 		c.reject(sent[k], whyNoTicket(visitor, room, batch.Invitee(k)))
 	}
+}
+
+// joinCache keeps what the requests for one room have in common. Each field is read when it is first needed.
+type joinCache struct {
+	sharing []*catalog.Event // the events that share the room
+	codec   *requestCodec    // packs the seats that a joining buyer asks for
+}
+
+// invitee checks request i, and converts it to the Raft log's form. An entrant is the hashed holder with what they want, and an
+// invitee adds the invitation code. ok is false if Join must decide.
+func (c *joinCall) invitee(ctx context.Context, room *catalog.Room, i int, cache *joinCache) (invitee waitroom.Invitee, ok bool) {
+	r := &c.rs[i]
+
+	// A guest (a buyer without an account), or a caller that is limited to some events, may wait only for some of the events that
+	// share the room.
+	isGuest := guests.IsHolder(r.HolderID)
+	wantsAllNights := len(r.Nights) == 0 && room.Shared()
+	needsFewerNights := isGuest
+	if !isGuest && wantsAllNights {
+		needsFewerNights = identityFrom(c.callers[i]).Limited()
+	}
+	if needsFewerNights {
+		r = c.withNights(ctx, i, &cache.sharing)
+		if r == nil {
+			return invitee, false
+		}
+	}
+
+	// A request for seats needs a codec. The codec is not ready until the log has the events' rules and names, and only Join writes
+	// those.
+	if r.Request != nil {
+		if cache.codec == nil {
+			cache.codec, _ = c.e.localCodec(ctx, room.Room) // after an error, Join decides
+		}
+		if cache.codec == nil || !cache.codec.ready() {
+			return invitee, false
+		}
+	}
+
+	entrant, err := c.e.entrant(ctx, room, r, cache.codec)
+	if isGuest { // the mark identifies a guest's network
+		entrant.Mark = markOf(c.callers[i], c.e.replicas)
+	}
+	if err == nil {
+		invitee, err = checkedInvitee(ctx, room, entrant, r)
+	}
+	return invitee, err == nil
 }
 
 // withNights returns a copy of request i with the nights that its caller may wait for. It returns nil if Join must decide: after an

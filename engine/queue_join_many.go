@@ -114,7 +114,8 @@ func (m *manyJoins) check() error {
 		if r.VisitorAddress.IsValid() {
 			return input.Invalid(fmt.Sprintf("entrants[%d].visitor_address", i), "is accepted only by Join and JoinEach")
 		}
-		if r.ChannelKey != "" || r.Channel != "" || len(r.Channels) > 0 || r.Email != "" {
+		hasChannel := r.ChannelKey != "" || r.Channel != "" || len(r.Channels) > 0
+		if hasChannel || r.Email != "" {
 			return input.Invalid(fmt.Sprintf("entrants[%d]", i), "has a channel or an e-mail address, which need Join or JoinEach")
 		}
 		if r.Request != nil {

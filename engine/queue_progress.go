@@ -73,7 +73,7 @@ func scanStock(ctx context.Context, ref *catalog.Event, channel string, at int64
 	}
 
 	// Copy the counts of free places and the states of the ticket types while the group is locked.
-	var pools []freePool
+	var pools []freePool // stays nil if the event sells nothing to the line
 	var types map[string]TicketTypeState
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
 		ev := v.Inventory()
@@ -82,24 +82,17 @@ func scanStock(ctx context.Context, ref *catalog.Event, channel string, at int64
 		if ev.Plan() == nil || ev.SaleOver(at) {
 			return nil
 		}
-		if channel == "" || !ev.SaleOf(channel, at).Over {
-			pools = poolsOf(v, channel)
-			types = typeStates(v, v.Settings.TicketTypeInfo)
+		if channel != "" && ev.SaleOf(channel, at).Over {
+			return nil
 		}
+		pools = poolsOf(v, channel)
+		types = typeStates(v, v.Settings.TicketTypeInfo)
 		return nil
 	}); err != nil || pools == nil {
 		return nil, err
 	}
 
-	// Find the preselected ticket types that are on sale. A ticket type is a kind of price, such as an early-bird price, and may
-	// have dates and a cap on its number of tickets. A preselected type is one that pages choose by default.
-	var preselected []string
-	for _, name := range input.SortedKeys(ref.Settings.TypesFor([]string{channel}).TicketTypes) {
-		onSale := cmp.Or(types[name].Status, TypeOnSale) == TypeOnSale // a type without dates or a cap has no status
-		if ref.Settings.TicketTypeInfo[name].Preselect && onSale {
-			preselected = append(preselected, name)
-		}
-	}
+	preselected := preselectedOnSale(ref, channel, types)
 
 	// Count and price each category. The total includes all categories. visit gets only those that have seats or places (Has), and
 	// that are among the first MaxOfferCategories of the chart.
@@ -121,6 +114,19 @@ func scanStock(ctx context.Context, ref *catalog.Event, channel string, at int64
 		}
 	}
 	return stock, nil
+}
+
+// preselectedOnSale returns the preselected ticket types that are on sale to a channel's line. A ticket type is a kind of price, such
+// as an early-bird price, and may have dates and a cap on its number of tickets. A preselected type is one that pages choose by
+// default.
+func preselectedOnSale(ref *catalog.Event, channel string, states map[string]TicketTypeState) (preselected []string) {
+	for _, name := range input.SortedKeys(ref.Settings.TypesFor([]string{channel}).TicketTypes) {
+		onSale := cmp.Or(states[name].Status, TypeOnSale) == TypeOnSale // a type without dates or a cap has no status
+		if ref.Settings.TicketTypeInfo[name].Preselect && onSale {
+			preselected = append(preselected, name)
+		}
+	}
+	return preselected
 }
 
 // freePool holds what is free on general sale, or among the seats and places of one channel. The two may have different prices.
@@ -163,11 +169,14 @@ func pricedCategory(ref *catalog.Event, name, channel string, preselected []stri
 	shown := prices.Range(name, channel, "", free...)
 	category := progress.Category{Name: name}
 	for _, ticketType := range preselected {
-		if _, priced := ref.Settings.TicketTypes[ticketType][name]; priced {
-			if typed := prices.Range(name, channel, ticketType, free...); category.TicketType == "" || typed.Low < shown.Low {
-				category.TicketType = ticketType
-				shown = typed
-			}
+		if _, priced := ref.Settings.TicketTypes[ticketType][name]; !priced {
+			continue
+		}
+		typed := prices.Range(name, channel, ticketType, free...)
+		isFirst := category.TicketType == ""
+		if isFirst || typed.Low < shown.Low {
+			category.TicketType = ticketType
+			shown = typed
 		}
 	}
 	category.Price, category.PlusTax = shown.Low, shown.PlusTax

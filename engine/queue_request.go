@@ -170,20 +170,8 @@ func (e *instance) findHold(ctx context.Context, holdID string, invalid ...error
 		return ref, n, false, nil
 	}
 
-	// Find out whether the hold is a pending offer. The settings cannot rule that out: this replica may not know yet that a waiting
-	// room was added.
-	var pending inventory.HoldInfo // its Number stays 0 if the hold is no pending offer
-	if err = txn.Confirm(ctx, ref, func(current *catalog.Event) error {
-		return txn.Local(ctx, current, func(v txn.View) error {
-			if h, ok := v.Inventory().Hold(n); ok && h.Pending() {
-				pending, _ = v.Inventory().HoldInfo(n)
-				ref = v.Event
-			} else if n > v.Inventory().LastHold() {
-				return ErrUnknownHold // makes Confirm catch up with the leader, and try again
-			}
-			return nil
-		})
-	}); err != nil || pending.Number == 0 {
+	ref, pending, err := pendingOffer(ctx, ref, n)
+	if err != nil || pending.Number == 0 {
 		return ref, n, false, err
 	}
 
@@ -195,11 +183,29 @@ func (e *instance) findHold(ctx context.Context, holdID string, invalid ...error
 
 	// Accept it, unless it has ended.
 	if pending.State == inventory.HoldHeld {
-		if err = acceptHold(ctx, ref, n, caller.Holder); errors.Is(err, ErrHoldExpired) || errors.Is(err, ErrHoldReleased) {
-			err = nil
-		}
+		err = acceptHold(ctx, ref, n, caller.Holder)
+	}
+	if errors.Is(err, ErrHoldExpired) || errors.Is(err, ErrHoldReleased) { // it has ended since it was read
+		err = nil
 	}
 	return ref, n, true, err
+}
+
+// pendingOffer returns hold n if it is a pending offer, with the copy of the event that has it. Otherwise pending.Number is 0. It
+// looks even if ref has no waiting room, because this replica may not know yet that one was added.
+func pendingOffer(ctx context.Context, ref *catalog.Event, n uint32) (_ *catalog.Event, pending inventory.HoldInfo, err error) {
+	err = txn.Confirm(ctx, ref, func(current *catalog.Event) error {
+		return txn.Local(ctx, current, func(v txn.View) error {
+			if h, ok := v.Inventory().Hold(n); ok && h.Pending() {
+				pending, _ = v.Inventory().HoldInfo(n)
+				ref = v.Event
+			} else if n > v.Inventory().LastHold() {
+				return ErrUnknownHold // makes Confirm catch up with the leader, and try again
+			}
+			return nil
+		})
+	})
+	return ref, pending, err
 }
 
 // RoomDemand returns what those in the lobby and in line have requested. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.

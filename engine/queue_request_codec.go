@@ -146,33 +146,48 @@ func (c *requestCodec) addNight(night uint64, ref *catalog.Event, rules *invento
 	}
 
 	// Note the sizes of party that the event's limits allow.
+	perHolder := ref.Settings.MostPerHolder() // 0 means no limit
 	for size := range c.sizes {
-		if most := ref.Settings.MostPerHolder(); settings.AllowsClaim(ref.Settings.Limits, size) && (most == 0 || size <= most) {
+		withinHolderLimit := perHolder == 0 || size <= perHolder
+		if settings.AllowsClaim(ref.Settings.Limits, size) && withinHolderLimit {
 			c.sizes[size] |= night
 		}
 	}
 
-	// Add the categories. The rules identify each by its number in the chart, and by the hash of a name. A renamed category is
-	// listed under its former names too. New requests may use only the current name, and only if the category has seats or places
-	// (Has). Stored requests may still have the number of a former name, so that number unpacks to the category's current name.
+	c.addCategories(night, ref, rules, &names)
+	c.addTypes(night, rules, &names)
+	return names
+}
+
+// addCategories adds an event's categories to the codec, and those that can be requested to needed. The rules identify each category
+// by its number in the chart, and by the hash of a name. A renamed category is listed under its former names too.
+func (c *requestCodec) addCategories(night uint64, ref *catalog.Event, rules *inventory.OfferRules, needed *waitroom.Names) {
 	for _, category := range rules.Categories {
 		inChart := ref.Chart.Chart().Categories
-		number := uint8(1 + slices.Index(c.names.Categories, category.Name)) // 0 if the room's table lacks the name
 		if int(category.Number) > len(inChart) {
 			continue // the category belongs to a newer chart than ref has
 		}
 		name := inChart[category.Number-1].Name
-		current := inventory.NameHash(name) == category.Name // false for the former name of a renamed category
-		if current && ref.Prices.ByCategory().Has(name) {
+		isCurrentName := inventory.NameHash(name) == category.Name
+		number := uint8(1 + slices.Index(c.names.Categories, category.Name)) // in the room's table; 0 if that lacks the name
+
+		// New requests may use only the current name, and only if the category has seats or places.
+		if isCurrentName && ref.Prices.ByCategory().Has(name) {
 			c.categories = c.categories.with(name, number, night)
-			names.Categories = append(names.Categories, category.Name)
+			needed.Categories = append(needed.Categories, category.Name)
 		}
-		if number != 0 && (current || c.categoryNames[number] == "") {
+
+		// Stored requests may still have the number of a former name. That number unpacks to the category's current name, unless
+		// the former name now belongs to another category.
+		mayTakeNumber := isCurrentName || c.categoryNames[number] == ""
+		if number != 0 && mayTakeNumber {
 			c.categoryNames[number] = name
 		}
 	}
+}
 
-	// Add the ticket types that are not hidden from this line.
+// addTypes adds those of an event's ticket types that are not hidden from this line, both to the codec and to needed.
+func (c *requestCodec) addTypes(night uint64, rules *inventory.OfferRules, needed *waitroom.Names) {
 	for i, name := range rules.Types {
 		hidden := rules.List(c.channel).Hidden>>i&1 != 0 // Hidden has one bit for each type
 		if !hidden {
@@ -180,10 +195,9 @@ func (c *requestCodec) addNight(night uint64, ref *catalog.Event, rules *invento
 			number := uint8(1 + slices.Index(c.names.Types, hash))
 			c.types = c.types.with(name, number, night)
 			c.typeNames[number] = name
-			names.Types = append(names.Types, hash)
+			needed.Types = append(needed.Types, hash)
 		}
 	}
-	return names
 }
 
 // ready reports whether the log can serve what the codec packs.
@@ -243,7 +257,9 @@ func (c *requestCodec) prepareLog(ctx context.Context, set *replicas.Set, groupN
 	for _, ref := range c.withoutRules {
 		cmd := &boxoffice.LimitHolds{Event: ref.No, IfVersion: ref.Version, Limits: ref.Settings.LimitsToStore()}
 		cmd.Limits.Offers = ref.Prices.OfferRules()
-		if _, err := set.Commit(ctx, groupNo, cmd); err != nil && !errors.Is(err, boxoffice.ErrSettingsChanged) && !errors.Is(err, ErrUnknownEvent) {
+		_, err := set.Commit(ctx, groupNo, cmd)
+		eventChanged := errors.Is(err, boxoffice.ErrSettingsChanged) || errors.Is(err, ErrUnknownEvent) // readyCodec then tries again
+		if err != nil && !eventChanged {
 			return err
 		}
 	}

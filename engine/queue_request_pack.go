@@ -39,9 +39,11 @@ func (e *instance) packRequest(ctx context.Context, room *queue.Room, nights wai
 // pack checks a request for some nights. Its party and each of its categories must be possible at one of them. Its ticket types and
 // its currency must be right for all.
 func (c *requestCodec) pack(n waitroom.Nights, r *SeatRequest) (none waitroom.PackedRequest, _ error) {
-	// Check against the wanted nights that exist, and only against the public ones if there are any. An empty set wants all nights.
-	wanted := cmp.Or(n.Set(), c.existing) & c.existing
-	wanted = cmp.Or(wanted&c.public, wanted)
+	// Check against the wanted nights that exist, and only against the public ones if there are any.
+	wanted := c.existingOf(n)
+	if public := wanted & c.public; public != 0 {
+		wanted = public
+	}
 	if wanted == 0 {
 		return none, ErrSaleOver
 	}
@@ -68,6 +70,11 @@ func (c *requestCodec) pack(n waitroom.Nights, r *SeatRequest) (none waitroom.Pa
 	return numbered.Pack(), nil
 }
 
+// existingOf returns the set of those nights in n that are not deleted. An empty n stands for all nights.
+func (c *requestCodec) existingOf(n waitroom.Nights) uint64 {
+	return cmp.Or(n.Set(), c.existing) & c.existing
+}
+
 // first returns the first event in a set of existing nights.
 func (c *requestCodec) first(nights uint64) *catalog.Event {
 	return c.nights[bits.TrailingZeros64(nights)]
@@ -85,13 +92,19 @@ func checkMaxPrice(ref *catalog.Event, price *Money) error {
 
 // checkParty checks the number of seats. At least one of the wanted nights must allow it.
 func (c *requestCodec) checkParty(wanted uint64, r *SeatRequest) error {
-	err := input.InRange("quantity", r.Quantity, 1, waitroom.MaxQuantity)
-	if err == nil && (r.Accessible != 0 || r.Companion != 0) {
-		err = c.checkSpecialSeats(wanted, r)
-	}
-	if err != nil || c.sizes[r.Quantity]&wanted != 0 {
+	if err := input.InRange("quantity", r.Quantity, 1, waitroom.MaxQuantity); err != nil {
 		return err
 	}
+	if r.Accessible != 0 || r.Companion != 0 {
+		if err := c.checkSpecialSeats(wanted, r); err != nil {
+			return err
+		}
+	}
+	if c.sizes[r.Quantity]&wanted != 0 {
+		return nil
+	}
+
+	// No wanted night allows a party of this size, so report the limit of the first.
 	ref := c.first(wanted)
 	return cmp.Or(checkClaimSize(ref, r.Quantity), input.Invalid("quantity", "is %d, but %s allows %d for each holder", r.Quantity, ref.ID, ref.Settings.MostPerHolder()))
 }
@@ -216,11 +229,15 @@ func (c *requestCodec) unpack(n waitroom.Nights, p *waitroom.PackedRequest) *Sea
 		}
 	}
 
+	if !numbered.HasMaxPrice {
+		return r
+	}
+
 	// The log stores no currency, so take that of the first wanted night that has one.
-	wanted := cmp.Or(n.Set(), c.existing) & c.existing
-	for ; numbered.HasMaxPrice && wanted != 0 && r.MaxPrice == nil; wanted &= wanted - 1 {
+	for wanted := c.existingOf(n); wanted != 0; wanted &= wanted - 1 {
 		if currency := c.first(wanted).Prices.Currency; currency != "" {
 			r.MaxPrice = &Money{Amount: numbered.MaxPrice, Currency: currency}
+			break
 		}
 	}
 	return r

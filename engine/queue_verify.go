@@ -37,7 +37,8 @@ type VerifyRequest struct {
 }
 
 func (r *VerifyRequest) check() error {
-	if r.Idle != 0 && (r.Idle < time.Second || r.Idle > 24*time.Hour) {
+	outOfRange := r.Idle < time.Second || r.Idle > 24*time.Hour
+	if r.Idle != 0 && outOfRange {
 		return input.Invalid("idle_seconds", "%v is not between 1 second and 24 hours", r.Idle)
 	}
 	return input.CheckPrintable("session", r.Session, 128)
@@ -143,7 +144,8 @@ func checkPresaleAdmission(ctx context.Context, ref *catalog.Event, room *queue.
 	}
 	running := func(p inventory.Presale) bool {
 		begun := p.From <= view.Now
-		ended := view.Now >= ref.Settings.Onsale() || p.Until != 0 && view.Now >= p.Until // the general sale ends every presale
+		reachedOwnEnd := p.Until != 0 && view.Now >= p.Until
+		ended := reachedOwnEnd || view.Now >= ref.Settings.Onsale() // the general sale ends every presale
 		return p.Channel == room.Channel && begun && !ended
 	}
 	wantsNight := view.Ticket.Wanted.Set()>>night&1 != 0 // the set has one bit for each of the room's events

@@ -47,17 +47,7 @@ func (eng *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Bookin
 		return Booking{}, err
 	}
 
-	// Decide whether one command can reissue all nights at once.
-	soldAs, err := tickets.PackageOf(ctx, ref, n)
-	atOnce := soldAs != nil // the nights of a package are always in one series
-	if err == nil && !atOnce && ref.Settings.Series != "" && e.replicas.Supports(shard.SeasonsVersion) {
-		// Separate nights of one series are also reissued at once. If they were reissued one by one, a retry would also reissue
-		// the tickets that an exchange has added since the first attempt.
-		err = txn.WithNights(WithConsistency(ctx, Linearizable), ref, n, nil, func(v txn.View) error {
-			atOnce = billing.ExtentOf(v, n) == billing.OneSeries
-			return nil
-		})
-	}
+	atOnce, err := e.canReissueAtOnce(ctx, ref, n)
 	if err != nil {
 		return Booking{}, err
 	}
@@ -81,6 +71,29 @@ func (eng *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Bookin
 	booking, err := readBooking(ctx, ref, n, txn.AsIs, asSold)
 	setVersion(&booking, version)
 	return booking, replicas.Applied(err)
+}
+
+// canReissueAtOnce reports whether one command can reissue all nights of a booking. first is the booking's first event.
+func (e *instance) canReissueAtOnce(ctx context.Context, first *catalog.Event, booking uint32) (atOnce bool, _ error) {
+	soldAs, err := tickets.PackageOf(ctx, first, booking)
+	switch {
+	case err != nil:
+		return false, err
+	case soldAs != nil: // the nights of a package are always in one series
+		return true, nil
+	case first.Settings.Series == "":
+		return false, nil
+	case !e.replicas.Supports(shard.SeasonsVersion): // older nodes do not know the command for several nights
+		return false, nil
+	}
+
+	// Separate nights of one series are also reissued at once. If they were reissued one by one, a retry would also reissue the
+	// tickets that an exchange has added since the first attempt.
+	err = txn.WithNights(WithConsistency(ctx, Linearizable), first, booking, nil, func(v txn.View) error {
+		atOnce = billing.ExtentOf(v, booking) == billing.OneSeries
+		return nil
+	})
+	return atOnce, err
 }
 
 // reissueEach commits op once for each event of a booking. It returns the version of the first event's seats after the change.
@@ -125,10 +138,14 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 // announceReissue puts a booking into the feed after other groups have reissued tickets of it. Shops would otherwise keep the ended
 // tickets, because the feed lists a booking only in the group of its first event.
 func announceReissue(ctx context.Context, first *catalog.Event, booking uint32, key string) error {
-	if version, err := first.Replicas.Version(ctx, shard.AcrossGroupsVersion); err != nil || version < shard.AcrossGroupsVersion {
+	version, err := first.Replicas.Version(ctx, shard.AcrossGroupsVersion)
+	if err != nil {
 		return err
 	}
-	_, err := commit(ctx, txn.Op[struct{}]{
+	if version < shard.AcrossGroupsVersion { // older nodes do not know the announcement
+		return nil
+	}
+	_, err = commit(ctx, txn.Op[struct{}]{
 		Event: first, Key: idempotencyKey(ctx, "announce reissue", key), Fields: []string{first.BookingID(booking)}, Idempotent: true,
 		Command: func(_ *catalog.Event, key inventory.Key) (command.Command, error) {
 			return &boxoffice.AnnounceBooking{Event: first.No, Booking: booking, Key: key}, nil

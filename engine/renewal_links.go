@@ -114,8 +114,12 @@ func (e *instance) mailRenewal(ctx context.Context, ref *catalog.Event, n uint32
 	if err == nil {
 		ref, err = e.catalog.ByNumber(ctx, ref.Group, stored.Event)
 	}
-	if err != nil || subscriber.Email == "" || item.Link == "" || ref.Settings.MailTo == MailToNobody {
+	if err != nil {
 		return nil, err
+	}
+	canBeOffered := subscriber.Email != "" && item.Link != ""
+	if !canBeOffered || ref.Settings.MailTo == MailToNobody {
+		return nil, nil
 	}
 
 	message, err := mailing.AboutEvent(ctx, ref, mail.RenewalOffer)

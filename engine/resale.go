@@ -166,7 +166,8 @@ func resaleItem(ref *catalog.Event, listing *boxoffice.Resale, booking *inventor
 	}
 
 	// A listing ends with its booking, even if the log ends it only later.
-	outlivedBooking := listing.Status == boxoffice.ResaleOpen || listing.Status == boxoffice.ResaleCancelled && listing.EndedAt > booking.CancelledAt
+	cancelledLater := listing.Status == boxoffice.ResaleCancelled && listing.EndedAt > booking.CancelledAt
+	outlivedBooking := listing.Status == boxoffice.ResaleOpen || cancelledLater
 	if booking.State == inventory.BookingCancelled && outlivedBooking {
 		item.Status = ResaleCancelled
 		listing.EndedAt = booking.CancelledAt

@@ -100,8 +100,7 @@ func (eng *Engine) Calendar(ctx context.Context, q CalendarQuery) (Calendar, err
 	lastKey := "" // the sort key of the page's last entry
 	for _, night := range all {
 		onEarlierPage := night.Key <= filter.After
-		hidden := night.past && filter.From == "" || night.Unpublished && !q.Unpublished
-		if onEarlierPage || hidden || !night.between(filter.From, filter.To) {
+		if onEarlierPage || !night.isListed(filter.From, filter.To, q.Unpublished) {
 			continue
 		}
 		if len(page.Items) == filter.Limit {
@@ -127,9 +126,23 @@ type datedNight struct {
 	past             bool // it has begun, and its sale is over
 }
 
-// between reports whether the night's date is from from through to. Both are YYYY-MM-DD, or empty for no bound.
+// between reports whether the night's date lies within two inclusive bounds. Each is YYYY-MM-DD, or empty for no bound.
 func (n datedNight) between(from, to string) bool {
-	return n.EventDate >= from && (to == "" || n.EventDate <= to)
+	if n.EventDate < from {
+		return false
+	}
+	return to == "" || n.EventDate <= to
+}
+
+// isListed reports whether the night belongs in a calendar of these dates. Past nights are listed only if from is given.
+func (n datedNight) isListed(from, to string, withUnpublished bool) bool {
+	if n.past && from == "" {
+		return false
+	}
+	if n.Unpublished && !withUnpublished {
+		return false
+	}
+	return n.between(from, to)
 }
 
 // datedNights returns the events of ref's series in a period that the caller may see.
@@ -142,10 +155,14 @@ func (e *instance) datedNights(ctx context.Context, ref *catalog.Event, period c
 		if err != nil {
 			return nil, err
 		}
-		if !summary.Corrupt && (!summary.Unpublished || caller.IsStaffOf(listing.ID)) {
-			saleIsOver := listing.Offsale != 0 && listing.Offsale <= now.UnixMilli()
-			all = append(all, datedNight{Listing: listing, Summary: summary, past: saleIsOver && !now.Before(summary.StartsAt)})
+		if summary.Corrupt {
+			continue
 		}
+		if summary.Unpublished && !caller.IsStaffOf(listing.ID) {
+			continue
+		}
+		saleIsOver := listing.Offsale != 0 && listing.Offsale <= now.UnixMilli()
+		all = append(all, datedNight{Listing: listing, Summary: summary, past: saleIsOver && !now.Before(summary.StartsAt)})
 	}
 	return all, err
 }
@@ -200,10 +217,11 @@ func (e *instance) calendarEntry(ctx context.Context, night datedNight) (Calenda
 
 	// Find the lowest price among the categories that have something left. An upcoming night shows the prices at the start of its
 	// sale.
-	var cheapest progress.Category
-	const generalSale = "" // no channel
+	var cheapest progress.Category // its Left is 0 until a category is found
+	const generalSale = ""         // no channel
 	stock, err := scanStock(ctx, ref, generalSale, max(now, onsale), func(category progress.Category) {
-		if category.Left > 0 && (cheapest.Left == 0 || category.Price < cheapest.Price) {
+		cheapestSoFar := cheapest.Left == 0 || category.Price < cheapest.Price
+		if category.Left > 0 && cheapestSoFar {
 			cheapest = category
 		}
 	})

@@ -183,7 +183,8 @@ func (r *SeriesChange) check() (eventID string, codes int, err error) {
 	if len(ids) != 1 {
 		return "", 0, input.Invalid("change", "needs exactly one of Settings, Block, AddVouchers and WithdrawVouchers")
 	}
-	if r.ShiftUntil && (r.Block == nil || r.Block.Until == "") {
+	hasUntil := r.Block != nil && r.Block.Until != ""
+	if r.ShiftUntil && !hasUntil {
 		err = input.Invalid("shift_until", "needs until")
 	}
 	return ids[0], codes, err
@@ -205,48 +206,61 @@ func (e *instance) selectNights(ctx context.Context, ref *catalog.Event, filter 
 		return nil, err
 	}
 
-	// Apply the filter. found maps the id of each night that the filter names to whether that night exists and is in the caller's
-	// scope, the venues and events that the caller's API key allows.
+	// Every night that the filter names must exist, and be in the caller's scope: the venues and events that its API key allows.
 	caller := identityFrom(ctx)
-	found := make(map[string]bool)
-	for _, id := range filter.EventIDs {
-		found[id] = false
-	}
+	inSeries := make(map[string]bool)
 	for _, night := range all {
-		if _, named := found[night.ID]; named {
-			found[night.ID] = caller.Reaches(night.ID)
-		} else if len(found) > 0 || night.past && filter.From == "" {
-			continue // the filter names other nights, or does not ask for past ones
+		inSeries[night.ID] = true
+	}
+	named := make(map[string]bool)
+	for _, id := range filter.EventIDs {
+		if !inSeries[id] || !caller.Reaches(id) {
+			return nil, fmt.Errorf("%w: the series %s has no night %s", ErrUnknownEvent, ref.Settings.Series, id)
 		}
-		day, _ := time.Parse(time.DateOnly, night.EventDate)
-		wrongDay := len(filter.Weekdays) > 0 && !slices.Contains(filter.Weekdays, day.Weekday())
-		wrongTime := filter.ShowTime != "" && filter.ShowTime != night.ShowTime
-		if !night.between(filter.From, filter.To) || wrongDay || wrongTime {
-			continue
-		}
-		result := NightResult{EventID: night.ID, EventDate: night.EventDate, ShowTime: night.ShowTime}
-		switch {
-		case !caller.Reaches(night.ID):
-			result.Status = ChangeSkipped
-			result.Reason = "out_of_scope"
-		case night.Cancelled:
-			result.Status = ChangeSkipped
-			result.Reason = "cancelled"
-		case night.past:
-			result.Status = ChangeSkipped
-			result.Reason = "past"
-		}
-		selected = append(selected, result)
+		named[id] = true
 	}
 
-	// Every named night must have been found, and at least one night selected.
-	switch missing := slices.IndexFunc(filter.EventIDs, func(id string) bool { return !found[id] }); {
-	case missing >= 0:
-		return nil, fmt.Errorf("%w: the series %s has no night %s", ErrUnknownEvent, ref.Settings.Series, filter.EventIDs[missing])
-	case len(selected) == 0:
+	for _, night := range all {
+		if filter.selects(night, named) {
+			selected = append(selected, newNightResult(night, caller.Reaches(night.ID)))
+		}
+	}
+	if len(selected) == 0 {
 		return nil, input.Invalid("night", "no night of the series %s matches, except for past ones", ref.Settings.Series)
 	}
 	return selected, nil
+}
+
+// selects reports whether a night matches all fields of the filter. named is the set of f.EventIDs.
+func (f *NightFilter) selects(night datedNight, named map[string]bool) bool {
+	if len(named) > 0 && !named[night.ID] {
+		return false
+	}
+	asksForPast := len(named) > 0 || f.From != ""
+	if night.past && !asksForPast {
+		return false
+	}
+	day, _ := time.Parse(time.DateOnly, night.EventDate)
+	rightDay := len(f.Weekdays) == 0 || slices.Contains(f.Weekdays, day.Weekday())
+	rightTime := f.ShowTime == "" || f.ShowTime == night.ShowTime
+	return night.between(f.From, f.To) && rightDay && rightTime
+}
+
+// newNightResult returns the empty result of a selected night. It has a status only if the night must be skipped.
+func newNightResult(night datedNight, inScope bool) NightResult {
+	result := NightResult{EventID: night.ID, EventDate: night.EventDate, ShowTime: night.ShowTime}
+	switch {
+	case !inScope:
+		result.Reason = "out_of_scope"
+	case night.Cancelled:
+		result.Reason = "cancelled"
+	case night.past:
+		result.Reason = "past"
+	}
+	if result.Reason != "" {
+		result.Status = ChangeSkipped
+	}
+	return result
 }
 
 // nightsToChange returns the ids of the selected nights that are not skipped.

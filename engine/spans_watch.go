@@ -83,8 +83,7 @@ func (watcher *SpanWatcher) Next(ctx context.Context) (*SeatMap, error) {
 		if err != nil {
 			return nil, err
 		}
-		last := w.returned
-		if last == nil || m.Epoch != last.Epoch || !bytes.Equal(m.Packed, last.Packed) || !slices.Equal(m.Areas, last.Areas) {
+		if w.returned == nil || !showSameSeats(m, w.returned) {
 			w.returned = m
 			return m, nil
 		}
@@ -92,6 +91,11 @@ func (watcher *SpanWatcher) Next(ctx context.Context) (*SeatMap, error) {
 			return nil, err
 		}
 	}
+}
+
+// showSameSeats reports whether two maps have the same epoch, seats and areas. Their versions may differ.
+func showSameSeats(a, b *SeatMap) bool {
+	return a.Epoch == b.Epoch && bytes.Equal(a.Packed, b.Packed) && slices.Equal(a.Areas, b.Areas)
 }
 
 // Signal is for callers that wait for other things too. The channel gets a value when the map may have changed since the last Poll.

@@ -36,12 +36,15 @@ var ErrTooManyVouchers = boxoffice.ErrTooManyVouchers
 // Vouchers returns all vouchers of an event, ordered by code. Errors: ErrUnknownEvent, read errors.
 func (eng *Engine) Vouchers(ctx context.Context, eventID string) (list []VoucherUse, _ error) {
 	q := VoucherQuery{EventID: eventID}
-	for more := true; more; more = q.After != "" {
+	for {
 		page, err := eng.ListVouchers(ctx, q)
 		if err != nil {
 			return nil, err
 		}
 		list = append(list, page.Items...)
+		if page.Next == "" {
+			break
+		}
 		q.After = page.Next
 	}
 	slices.SortFunc(list, func(a, b VoucherUse) int { return strings.Compare(a.Code, b.Code) })

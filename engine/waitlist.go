@@ -197,37 +197,27 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 		cmd.MaxPrice = new(r.Choices.MaxPrice.Amount)
 	}
 
-	// fields returns the texts that tell a retry from another request with the same idempotency key. They are used in two forms
-	// below: Op.Fields has the category by name, and Op.NumberedFields by its number in the chart. As a side effect, NumberedFields
-	// fills in criteria, the seats that the command asks for.
-	criteria := &cmd.Wish
-	fields := func(category string) []string {
-		wish := fmt.Sprintf("{%d %s %d %d %t}", r.Quantity, category, r.Accessible, r.Companion, r.Apart)
-		if r.Choices != nil {
-			wish += fmt.Sprintf("%q %v", r.Choices.Categories, r.Choices.MaxPrice)
-		}
-		return append([]string{holder, wish + cmd.Contact.Email}, r.Tickets.fingerprint()...)
-	}
-
 	// The rules of the event's waiting room apply to the party too.
 	room, err := e.joinThroughRoom(ctx, ref, &r, cmd)
 	if err != nil {
 		return WaitlistEntry{}, err
 	}
 
-	// In a txn.Op, Command builds the command, Rejected turns a rejection into an error, and ReadBack builds the response.
+	// In a txn.Op, Command builds the command, Rejected turns a rejection into an error, and ReadBack builds the response. Fields and
+	// NumberedFields are two forms of the request's fingerprint: with the category's name, and with its number in the chart.
 	return commit(ctx, txn.Op[WaitlistEntry]{
 		Event: ref, Key: idempotencyKey(ctx, "waitlist", r.IdempotencyKey),
-		Fields: fields(strconv.Quote(r.Category)), // a retry may come after the category was renamed
+		Fields: r.fingerprint(holder, cmd.Contact.Email, strconv.Quote(r.Category)), // a retry may come after the category was renamed
 		NumberedFields: func(ref *catalog.Event) (_ []string, err error) {
-			*criteria, err = waitCriteria(ref, &r)
-			return fields(fmt.Sprint(criteria.Category)), err
+			cmd.Wish, err = waitCriteria(ref, &r) // the seats that the party waits for, which Command needs too
+			return r.fingerprint(holder, cmd.Contact.Email, fmt.Sprint(cmd.Wish.Category)), err
 		},
 		// With a voucher, ticket types or an invitation, the checks in Command may fail. Optimistic makes sure that a wrong code
 		// costs no log entry, and that a retry gets its first response even if the code was withdrawn since.
 		Optimistic: cmd.Invitation != "" || !r.Tickets.isEmpty(),
 		Command: func(ref *catalog.Event, key inventory.Key) (_ command.Command, err error) {
-			if err := txn.Local(ctx, ref, func(v txn.View) error { return cmp.Or(checkGuestCaller(ctx, v.Event), checkParty(v, &r, criteria)) }); err != nil {
+			checkJoin := func(v txn.View) error { return cmp.Or(checkGuestCaller(ctx, v.Event), checkParty(v, &r, &cmd.Wish)) }
+			if err := txn.Local(ctx, ref, checkJoin); err != nil {
 				return nil, err
 			}
 			cmd.Key = key
@@ -251,6 +241,16 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 			return localParty(ctx, ref, res.Number)
 		},
 	})
+}
+
+// fingerprint returns the fields that tell a retry from another request with the same idempotency key. holder and email are in their
+// canonical forms, and category stands for r.Category.
+func (r *WaitRequest) fingerprint(holder, email, category string) []string {
+	seats := fmt.Sprintf("{%d %s %d %d %t}", r.Quantity, category, r.Accessible, r.Companion, r.Apart)
+	if r.Choices != nil {
+		seats += fmt.Sprintf("%q %v", r.Choices.Categories, r.Choices.MaxPrice)
+	}
+	return append([]string{holder, seats + email}, r.Tickets.fingerprint()...)
 }
 
 // LeaveWaitlist takes a party off its waiting list. Seats that were offered to it go to the next party. Leaving again
@@ -290,7 +290,12 @@ func (eng *Engine) ChangeWaitlistEntry(ctx context.Context, r EntryChange) (Wait
 	})
 }
 
-func (t *OfferTickets) isEmpty() bool { return t == nil || len(t.Types) == 0 && t.Voucher == "" }
+func (t *OfferTickets) isEmpty() bool {
+	if t == nil {
+		return true
+	}
+	return len(t.Types) == 0 && t.Voucher == ""
+}
 
 // fingerprint returns the fields that tell a retry from another request. It leaves out Channels, which describe the caller and not
 // the request.

@@ -78,7 +78,8 @@ func (eng *Engine) Waitlist(ctx context.Context, q WaitlistQuery) (WaitlistPage,
 	// replica to be current.
 	page := WaitlistPage{Items: []WaitlistEntry{}}
 	more := true
-	for reader := txn.Fresh; more && page.Next == ""; reader = txn.AsIs {
+	reader := txn.Fresh
+	for more && page.Next == "" {
 		if err := reader.View(ctx, ref, func(v txn.View) error {
 			found := v.Office.Parties(v.No, after, input.MaxPage)
 			more = len(found) == input.MaxPage
@@ -97,6 +98,7 @@ func (eng *Engine) Waitlist(ctx context.Context, q WaitlistQuery) (WaitlistPage,
 		}); err != nil {
 			return WaitlistPage{}, err
 		}
+		reader = txn.AsIs
 	}
 	return page, nil
 }

@@ -170,32 +170,30 @@ func (w *allWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, err
 		return nil, err
 	}
 
-	// Choose the version to report from: the beginning after a move, and the caller's cursor for an event that is new to the
-	// watcher.
-	if newEpoch {
-		knownVersion = 0
-	}
-	if !known {
-		knownVersion = w.begin(ref)
-		if version <= knownVersion {
-			w.at[ev] = knownVersion
+	// Choose the version to report from, and read the changes since then.
+	var changes Changes
+	switch {
+	case newEpoch: // the caller's version means nothing any more
+		ref, changes, err = changesSince(ctx, ref, txn.AsIs, 0)
+	case known:
+		ref, changes, err = changesSince(ctx, ref, txn.AsIs, knownVersion)
+		if err == nil && ref.RawEpoch != w.epochs[ev] { // the epoch has changed just now, after it was read above
+			ref, changes, err = changesSince(ctx, ref, txn.AsIs, 0)
+		}
+	default: // the event is new to the watcher, so the filter and the caller's cursor decide
+		first := w.begin(ref)
+		if version <= first {
+			w.at[ev] = first
 			w.epochs[ev] = epoch
 			return nil, nil
 		}
+		ref, changes, err = changesSince(ctx, ref, txn.AsIs, first)
 	}
-
-	// Read the changes, and remember how far the caller now knows the event.
-	var changes Changes
-	ref, changes, err = changesSince(ctx, ref, txn.AsIs, knownVersion)
 	if err != nil {
 		return nil, err
 	}
-	if !newEpoch && known && ref.RawEpoch != w.epochs[ev] { // the event moved after its epoch was read
-		ref, changes, err = changesSince(ctx, ref, txn.AsIs, 0)
-		if err != nil {
-			return nil, err
-		}
-	}
+
+	// Remember how far the caller now knows the event.
 	w.at[ev] = changes.Version
 	w.epochs[ev] = ref.RawEpoch
 	return &EventDelta{EventID: ref.ID, Cursor: Cursor{Epoch: ref.Epoch, Version: changes.Version}, Delta: changes.Deltas[0], Chart: ref.Chart.Shown()}, nil

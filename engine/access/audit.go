@@ -110,8 +110,10 @@ const (
 // the quota.
 func (a *service) shareOf(action record) uint64 {
 	organizer := action.Venues
-	if ring, err := a.currentKeys(); err == nil && action.Session == "" && ring.byID[action.KeyID] != nil {
-		organizer = organizerOf(ring.byID[action.KeyID].Venues)
+	if ring, err := a.currentKeys(); err == nil && action.Session == "" { // a session's venues are already in the record
+		if key := ring.byID[action.KeyID]; key != nil {
+			organizer = organizerOf(key.Venues)
+		}
 	}
 	return directory.AuditShareOf(organizer, action.Name)
 }

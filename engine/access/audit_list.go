@@ -42,7 +42,7 @@ func (acc *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
 	page := AuditPage{Items: []AuditEntry{}}
 
 	// The cursor is the number of the previous page's last entry. An empty cursor parses as 0, which means the first page.
-	before, err := strconv.ParseUint("0"+q.After, 10, 32)
+	cursor, err := strconv.ParseUint("0"+q.After, 10, 32)
 	if err != nil {
 		return page, &FieldError{"after", "is not a cursor from the next field of this list"}
 	}
@@ -57,55 +57,79 @@ func (acc *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
 		return page, err
 	}
 
-	// Fetch the candidates. Decoding an entry takes far longer than searching its JSON text, so search for q.About first. That
-	// works only if the JSON has it verbatim: it must need no escapes, and no space may let it reach over two fields.
-	quoted, _ := json.Marshal(q.About)
-	verbatim := string(quoted) == `"`+q.About+`"` && !strings.Contains(q.About, " ")
-	candidates, err := directory.AuditSearch{Selects: func(e *directory.AuditEntry) bool {
-		onEarlierPage := before != 0 && uint64(e.Number) >= before
-		if onEarlierPage || timeOf(e.At).Before(q.Since) {
-			return false
-		}
-		return !verbatim || strings.Contains(e.Action, q.About) || strings.Contains(e.Result, q.About)
-	}}.Run(a.view)
+	candidates, err := a.auditCandidates(&q, cursor)
 	if err != nil {
 		return page, err
 	}
 
-	// Decode the candidates, join each action with its result, and fill the page with the actions that match.
-	// A result that is an entry of its own is newer than its action, so it is read first, and waits in results.
-	results := map[uint32]record{} // by the number of the action's entry
+	// Fill the page with the candidates that match.
+	results := make(separateResults)
 	for stored := range candidates.Newest() {
 		if timeOf(stored.At).Before(q.Since) {
-			return page, nil
+			break
 		}
-		var action record
-		if json.Unmarshal([]byte(stored.Action), &action) != nil {
-			continue // a later release wrote it
-		}
-		if action.Of != 0 { // not an action, but the result of entry action.Of
-			results[action.Of] = action
+		entry, isAction := results.decode(stored)
+		if !isAction || isOnEarlierPage(stored, cursor) || !q.matches(&entry) {
 			continue
 		}
-		result := results[stored.Number]
-		at := timeOf(stored.At)
-		delete(results, stored.Number)
-		if stored.Result != "" {
-			_ = json.Unmarshal([]byte(stored.Result), &result) // this release has written it
-		}
-		onEarlierPage := before != 0 && uint64(stored.Number) >= before
-		byOtherCaller := q.KeyID != "" && action.KeyID != q.KeyID && action.Session != q.KeyID
-		switch {
-		case onEarlierPage, byOtherCaller, !strings.Contains(action.Action+" "+result.Made, q.About):
-			continue
-		case len(page.Items) == q.Limit:
+		if len(page.Items) == q.Limit {
 			page.Next = strconv.FormatUint(uint64(page.Items[q.Limit-1].Number), 10)
-			return page, nil
+			break
 		}
-		page.Items = append(page.Items, AuditEntry{
-			Number: stored.Number, At: at, KeyID: action.KeyID, SessionID: action.Session, Name: action.Name, Address: action.Address, Action: action.Action, Reason: action.Reason,
-			Status: result.Status, Made: result.Made, HolderID: action.Holder, Privilege: action.Privilege,
-		})
+		page.Items = append(page.Items, entry)
 	}
 	return page, nil
+}
+
+// isOnEarlierPage reports whether an entry is at least as new as the cursor, the previous page's last entry.
+func isOnEarlierPage(e *directory.AuditEntry, cursor uint64) bool {
+	return cursor != 0 && uint64(e.Number) >= cursor
+}
+
+// auditCandidates returns the stored entries that may belong on a page. It only saves work, so the result may have others too.
+func (a *service) auditCandidates(q *AuditQuery, cursor uint64) (directory.AuditLog, error) {
+	// Decoding an entry takes far longer than searching its JSON text, so search for q.About first. That works only if the JSON has
+	// it verbatim: it must need no escapes, and no space may let it reach over two fields.
+	quoted, _ := json.Marshal(q.About)
+	verbatim := string(quoted) == `"`+q.About+`"` && !strings.Contains(q.About, " ")
+	return directory.AuditSearch{Selects: func(e *directory.AuditEntry) bool {
+		if isOnEarlierPage(e, cursor) || timeOf(e.At).Before(q.Since) {
+			return false
+		}
+		return !verbatim || strings.Contains(e.Action, q.About) || strings.Contains(e.Result, q.About)
+	}}.Run(a.view)
+}
+
+// matches reports whether an entry has the query's KeyID and About.
+func (q *AuditQuery) matches(e *AuditEntry) bool {
+	byWantedCaller := q.KeyID == "" || e.KeyID == q.KeyID || e.SessionID == q.KeyID
+	return byWantedCaller && strings.Contains(e.Action+" "+e.Made, q.About)
+}
+
+// separateResults holds the results that older clusters stored as entries of their own, by the number of the action's entry. Such a
+// result is newer than its action, so it is read first, and waits here.
+type separateResults map[uint32]record
+
+// decode returns the action in a stored entry, joined with its result. isAction is false if the entry cannot be decoded, or if it is
+// a separate result, which decode keeps for its action.
+func (results separateResults) decode(stored *directory.AuditEntry) (entry AuditEntry, isAction bool) {
+	var action record
+	if json.Unmarshal([]byte(stored.Action), &action) != nil {
+		return entry, false // a later release wrote it
+	}
+	if action.Of != 0 { // not an action, but the result of entry action.Of
+		results[action.Of] = action
+		return entry, false
+	}
+
+	result := results[stored.Number]
+	delete(results, stored.Number)
+	if stored.Result != "" {
+		_ = json.Unmarshal([]byte(stored.Result), &result) // this release has written it
+	}
+	return AuditEntry{
+		Number: stored.Number, At: timeOf(stored.At), KeyID: action.KeyID, SessionID: action.Session, Name: action.Name,
+		Address: action.Address, Action: action.Action, Reason: action.Reason, HolderID: action.Holder, Privilege: action.Privilege,
+		Status: result.Status, Made: result.Made,
+	}, true
 }

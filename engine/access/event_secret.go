@@ -29,8 +29,11 @@ func (acc *Access) EventSecret(ctx context.Context, eventID, purpose string) (se
 	}
 
 	// Read this node's copy of the directory. If the event is unknown there, catch up with the leader and read again.
-	if err = a.view(derive); err != nil || known || a.replicas.Alone() {
+	if err = a.view(derive); err != nil || known {
 		return secret, known, err
+	}
+	if a.replicas.Alone() { // there is no other node to catch up with
+		return secret, false, nil
 	}
 	if err = a.catchUp(ctx); err != nil { // the event may have just been made on another node
 		return secret, false, err

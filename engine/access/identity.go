@@ -81,11 +81,15 @@ func (i *Identity) Reaches(eventID string) bool {
 // IsStaffOf reports whether the caller has a key for the event. Only such callers see an unpublished event, and all its ticket
 // types and channels. A buyer's token is not a key, and a gateway's key is for no event.
 func (i *Identity) IsStaffOf(eventID string) bool {
-	return i == nil || i.Role != Nobody && i.Role != Buyer && i.Role != Gateway && i.Reaches(eventID)
+	if i == nil {
+		return true
+	}
+	hasStaffRole := i.Role != Nobody && i.Role != Buyer && i.Role != Gateway
+	return hasStaffRole && i.Reaches(eventID)
 }
 
 // Limited reports whether the caller is limited to some venues or events.
-func (i *Identity) Limited() bool { return i != nil && (len(i.Venues) > 0 || len(i.Events) > 0) }
+func (i *Identity) Limited() bool { return i != nil && len(i.Venues)+len(i.Events) > 0 }
 
 // OwnsChart reports whether the caller may use this chart id. A caller that is limited to some venues names each chart after one of
 // them: "metalist", or "metalist.seated". The engine still rejects the latter if it is the id of somebody else's venue.

@@ -86,7 +86,7 @@ func (n NewKey) checked(now time.Time) (*directory.Key, error) {
 	switch {
 	case name == "":
 		return nil, &FieldError{"name", "is required: name the key's owner"}
-	case !utf8.ValidString(name) || utf8.RuneCountInString(name) > maxName || len(name) > directory.MaxKeyText || strings.ContainsFunc(name, isHidden):
+	case !isValidKeyName(name):
 		return nil, &FieldError{"name", fmt.Sprintf("must have 1 to %d printable characters", maxName)}
 	case role == Buyer:
 		return nil, &FieldError{"role", "cannot be buyer: create a key with the shop role, and sign buyer tokens with its signing key"}
@@ -114,6 +114,13 @@ func (n NewKey) checked(now time.Time) (*directory.Key, error) {
 		}
 	}
 	return &directory.Key{Name: name, Role: string(role), Venues: venues}, nil
+}
+
+// isValidKeyName reports whether a name is printable, and short enough both in characters and in bytes.
+func isValidKeyName(name string) bool {
+	printable := utf8.ValidString(name) && !strings.ContainsFunc(name, isHidden)
+	fits := utf8.RuneCountInString(name) <= maxName && len(name) <= directory.MaxKeyText
+	return printable && fits
 }
 
 // newID returns the random text of an id, without a prefix.

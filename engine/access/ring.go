@@ -51,8 +51,11 @@ func (acc *Access) KnowsKeys() error {
 // may have just been made on another node.
 func (a *service) key(ctx context.Context, id string) (*directory.Key, error) {
 	r, err := a.currentKeys()
-	if err != nil || r.byID[id] != nil || a.replicas.Alone() {
+	if err != nil || r.byID[id] != nil {
 		return r.byID[id], err
+	}
+	if a.replicas.Alone() { // there is no other node
+		return nil, nil
 	}
 	if err := a.catchUp(ctx); err != nil {
 		return nil, err
@@ -99,7 +102,10 @@ func (a *service) currentKeys() (*ring, error) {
 // isSameSlice reports whether two lists of keys share their memory. The directory never changes its list but replaces it, so the
 // same memory means the same keys.
 func isSameSlice(a, b []*directory.Key) bool {
-	return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0])
+	if len(a) != len(b) {
+		return false
+	}
+	return len(a) == 0 || &a[0] == &b[0]
 }
 
 // catchUp waits until this replica has everything that the leader had when catchUp was called. Concurrent callers share
