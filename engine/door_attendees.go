@@ -58,57 +58,78 @@ func (eng *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) 
 	ctx = replicas.OneRead(ctx)
 	multiEvent := make(map[string]records.Ref) // by booking id
 	page, err := read(ctx, e, tickets.EventToList(q.EventID, q.After), func(v txn.View, _ uint32) (GuestPage, error) {
-		found, next, err := e.doorLists.List(v, q.Sections, q.After, q.Limit)
-		page := GuestPage{Items: make([]Guest, len(found)), Next: next}
-		passes := make(map[uint32][]DoorPass) // by booking
-		for i := 0; i < len(found) && err == nil; i++ {
-			listed := &found[i]
-
-			// Load the booking's passes, and note whether the booking is a bundle. A pass is one code for the same seat on every night
-			// of a package, such as a season ticket.
-			if passes[listed.Booking] == nil {
-				passes[listed.Booking], err = doorPasses(v, listed.Booking)
-			}
-			if v.Inventory().Booking(listed.Booking).Bundle != 0 {
-				multiEvent[v.BookingID(listed.Booking)] = records.Ref{Event: v.Event, Number: listed.Booking}
-			}
-
-			// Describe the ticket, with the door of its check-in if it has one.
-			ticket := boxoffice.TicketRef{Event: v.No, Booking: listed.Booking, Code: listed.Key}
-			in, _ := v.Office.CheckinOf(ticket)
-			page.Items[i] = Guest{
-				Ticket: ticketAtDoor(v, listed.Booking, &listed.Ticket), BookingID: v.BookingID(listed.Booking), BookingCode: v.BookingCode(listed.Booking), Door: in.Door,
-				HolderID: string(v.Inventory().BookingHolder(listed.Booking)), OrderReference: tickets.OrderOf(v, listed.Booking).Reference,
-			}
-
-			// Add the exit, if that was the last scan, and the pass that stands for the ticket.
-			if last, _ := v.Office.ScansOf(ticket).Last(); last.Kind == boxoffice.ScanExit {
-				page.Items[i].LeftAt = new(unixMilli(last.At))
-			}
-			at := slices.IndexFunc(passes[listed.Booking], func(p DoorPass) bool { return p.TicketID == page.Items[i].TicketID })
-			if at >= 0 {
-				page.Items[i].PassHash = passes[listed.Booking][at].PassHash
-			}
-		}
-		return page, err
+		return e.attendeePage(v, &q, multiEvent)
 	}, invalid)
 
-	// For each multi-event booking, drop its tickets if it was cancelled through another event, and show the whole booking's code.
 	for id, record := range multiEvent {
-		if cancelled, err := records.CancelledElsewhere(ctx, record); err != nil {
+		if err := completeAttendees(ctx, &page, id, record); err != nil {
 			return GuestPage{}, err
-		} else if cancelled {
-			page.Items = slices.DeleteFunc(page.Items, func(g Guest) bool { return g.BookingID == id })
-		}
-		code, err := records.Code(ctx, record)
-		if err != nil {
-			return GuestPage{}, err
-		}
-		for i := range page.Items {
-			if page.Items[i].BookingID == id {
-				page.Items[i].BookingCode = code
-			}
 		}
 	}
 	return page, err
+}
+
+// attendeePage reads the page that q asks for from the event's own records. It adds the page's bundles to multiEvent.
+func (e *instance) attendeePage(v txn.View, q *GuestQuery, multiEvent map[string]records.Ref) (GuestPage, error) {
+	found, next, err := e.doorLists.List(v, q.Sections, q.After, q.Limit)
+	page := GuestPage{Items: make([]Guest, len(found)), Next: next}
+	passes := make(map[uint32][]DoorPass) // by booking
+	for i := 0; i < len(found) && err == nil; i++ {
+		booking := found[i].Booking
+		if passes[booking] == nil {
+			passes[booking], err = doorPasses(v, booking)
+		}
+		if v.Inventory().Booking(booking).Bundle != 0 {
+			multiEvent[v.BookingID(booking)] = records.Ref{Event: v.Event, Number: booking}
+		}
+		page.Items[i] = describeAttendee(v, &found[i], passes[booking])
+	}
+	return page, err
+}
+
+// describeAttendee describes a ticket for the door list. passes are those of the ticket's booking. A pass is one code for the same
+// seat on every night of a package, such as a season ticket.
+func describeAttendee(v txn.View, listed *tickets.Listed, passes []DoorPass) Guest {
+	booking := listed.Booking
+	ticket := boxoffice.TicketRef{Event: v.No, Booking: booking, Code: listed.Key}
+	checkin, _ := v.Office.CheckinOf(ticket)
+	attendee := Guest{
+		Ticket:         ticketAtDoor(v, booking, &listed.Ticket),
+		BookingID:      v.BookingID(booking),
+		BookingCode:    v.BookingCode(booking),
+		Door:           checkin.Door,
+		HolderID:       string(v.Inventory().BookingHolder(booking)),
+		OrderReference: tickets.OrderOf(v, booking).Reference,
+	}
+
+	// Add the exit, if that was the last scan, and the pass that stands for the ticket.
+	if last, _ := v.Office.ScansOf(ticket).Last(); last.Kind == boxoffice.ScanExit {
+		attendee.LeftAt = new(unixMilli(last.At))
+	}
+	if at := slices.IndexFunc(passes, func(p DoorPass) bool { return p.TicketID == attendee.TicketID }); at >= 0 {
+		attendee.PassHash = passes[at].PassHash
+	}
+	return attendee
+}
+
+// completeAttendees adds to a page what only the other events of a bundle may know. It drops the booking's tickets if it was
+// cancelled through another event, and otherwise gives them the code of the whole booking.
+func completeAttendees(ctx context.Context, page *GuestPage, bookingID string, record records.Ref) error {
+	cancelled, err := records.CancelledElsewhere(ctx, record)
+	if err != nil {
+		return err
+	}
+	if cancelled {
+		page.Items = slices.DeleteFunc(page.Items, func(g Guest) bool { return g.BookingID == bookingID })
+	}
+	code, err := records.Code(ctx, record)
+	if err != nil {
+		return err
+	}
+	for i := range page.Items {
+		if page.Items[i].BookingID == bookingID {
+			page.Items[i].BookingCode = code
+		}
+	}
+	return nil
 }

@@ -137,7 +137,8 @@ func doorListPage(v txn.View, q *DoorListQuery, multiEvent map[int]records.Ref) 
 		return list, err
 	}
 
-	// Otherwise continue from the cursor with the bookings that have changed since. round tracks the position of this walk.
+	// Otherwise continue from the cursor. A round is one walk over the bookings that have changed since the previous round, and may
+	// take several pages. The first round lists all bookings.
 	round, err := tickets.Resume(v, q.After)
 	if err != nil {
 		return list, err
@@ -166,8 +167,11 @@ func doorListPage(v txn.View, q *DoorListQuery, multiEvent map[int]records.Ref) 
 func doorBooking(v txn.View, booking uint32) (DoorBooking, error) {
 	passes, err := doorPasses(v, booking)
 	b := DoorBooking{BookingID: v.BookingID(booking), BookingCode: v.BookingCode(booking), Tickets: []DoorTicket{}, Passes: passes}
-	if err != nil || v.Inventory().Booking(booking).State != inventory.BookingBooked || v.Office.IsCancelled(v.No) {
+	if err != nil {
 		return b, err
+	}
+	if v.Inventory().Booking(booking).State != inventory.BookingBooked || v.Office.IsCancelled(v.No) {
+		return b, nil
 	}
 	b.BuyerName = v.Office.Order(v.No, booking).BuyerName
 	all, err := billing.Tickets(v, booking)

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -106,10 +105,10 @@ func (eng *Engine) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 
 // convert validates the request, and returns the kind and the subject of the erasure. For an event, Erase sets the subject.
 func (r *EraseRequest) convert() (to erasures.Request, err error) {
-	switch given := cmp.Or(r.HolderID, r.Email, r.EventID); {
-	case given == "":
+	switch given := countIf(r.HolderID != "") + countIf(r.Email != "") + countIf(r.EventID != ""); {
+	case given == 0:
 		err = input.Invalid("holder_id", "is required, unless the request has email or event_id")
-	case given != r.HolderID+r.Email+r.EventID: // more than one is set
+	case given > 1:
 		err = input.Invalid("holder_id", "email and event_id exclude each other: give one of them")
 	case r.HolderID != "":
 		to.Kind = directory.OfHolder
@@ -163,8 +162,10 @@ func erasure(p erasures.Progress, err error) (Erasure, error) {
 		RequestedAt: unixMilli(p.At), Deadline: unixMilli(p.Deadline), PendingNodes: p.Unpurged,
 		Erased: ErasedCounts{int(p.Found.Bookings), int(p.Found.Holds), int(p.Found.Parties), int(p.Found.Invitations), int(p.Found.AuditEntries)},
 	}
+	goneFromMemory := p.Sequence != 0 // An erasure gets its sequence number once nothing is left in the replicated state.
+	goneFromFiles := len(p.Unpurged) == 0
 	switch {
-	case p.Sequence != 0 && len(p.Unpurged) == 0: // Sequence is set once the data is gone from memory, and Unpurged lists the nodes whose files may have it.
+	case goneFromMemory && goneFromFiles:
 		out.Status = ErasureDone
 	case p.Erased:
 		out.Status = ErasurePurging

@@ -245,7 +245,10 @@ func (e *AlreadyBookedError) Error() string { return ErrAlreadyBooked.Error() }
 
 // Is makes errors.Is(err, ErrAlreadyBooked) true, and errors.Is(err, ErrRemembered) if the log has the rejection.
 func (e *AlreadyBookedError) Is(target error) bool {
-	return target == ErrAlreadyBooked || e.remembered && target == ErrRemembered
+	if target == ErrRemembered {
+		return e.remembered
+	}
+	return target == ErrAlreadyBooked
 }
 
 // PaymentDeclinedError holds the provider's reason for declining a payment. payment.DeclineCode tells the common reasons apart.

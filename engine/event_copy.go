@@ -82,7 +82,7 @@ type eventCopier struct {
 
 	// prepare sets these fields.
 	spec      EventSpec          // the settings of the copy
-	inSpec    map[string]Voucher // the vouchers that the caller's Change was given, and has kept, changed or deleted
+	inSpec    map[string]Voucher // the vouchers that the caller's Change was given; copyVouchers copies the source's other vouchers
 	sameSeats []string           // the channels that get the seats and places that they have in the source
 
 	// These fields collect the outcome of the steps.
@@ -90,8 +90,9 @@ type eventCopier struct {
 	incomplete bool // a block or the vouchers were rejected, so the copy stays unpublished
 }
 
-// key returns the idempotency key of a step. The key is a hash of the whole request, so different requests never share a key. If a
-// step gets ErrIdempotencyMismatch, the source must therefore have changed since an earlier attempt.
+// key returns the idempotency key of a step, which is one write of the copy. step holds the values that tell it from other steps of
+// its kind. The key also hashes the whole request, so different requests never share a key. If a step gets ErrIdempotencyMismatch,
+// the source must therefore have changed since an earlier attempt.
 func (c *eventCopier) key(step ...any) string {
 	return fmt.Sprintf("%x", input.HalfFingerprint(c.IdempotencyKey, c.EventID, c.Fingerprint, fmt.Sprint(c.WithoutBlocks, c.WithoutVouchers), fmt.Sprintf("%#v", step)))
 }
@@ -127,13 +128,21 @@ func (c *eventCopier) prepare(ctx context.Context) (err error) {
 	if spec.Limits != nil && *spec.Limits == (Limits{}) {
 		spec.Limits = nil
 	}
-	if end := original.OffsaleAt; end != nil && spec.OffsaleAt != nil && spec.OffsaleAt.Equal(*end) {
+	end := original.OffsaleAt
+	keptEnd := end != nil && spec.OffsaleAt != nil && spec.OffsaleAt.Equal(*end)
+	if keptEnd {
 		spec.OffsaleAt = new(movedWithStart(*end, &original.Spec, spec))
 	}
+	c.adaptChannels(channels)
+	return nil
+}
 
-	// Adapt the source's channels that the caller has kept: their keys, their seats and their presales.
+// adaptChannels adapts the keys, the seats and the presales of those of the source's channels that the caller has kept.
+func (c *eventCopier) adaptChannels(sourceChannels []string) {
+	original := &c.source.Settings
+	spec := &c.spec
 	sameSale := (&settings.Settings{Spec: *spec}).Onsale() == original.Onsale()
-	for _, name := range channels {
+	for _, name := range sourceChannels {
 		channel, kept := spec.Channels[name]
 		if !kept {
 			continue
@@ -154,7 +163,6 @@ func (c *eventCopier) prepare(ctx context.Context) (err error) {
 		}
 		spec.Channels[name] = channel
 	}
-	return nil
 }
 
 // create creates the copy unpublished, or finds the copy that an earlier attempt has created, and returns its id.
@@ -184,16 +192,15 @@ func (c *eventCopier) complete(ctx context.Context, id string) (Event, error) {
 	if err == nil {
 		ref, err = e.catalog.Current(ctx, ref)
 	}
-
-	// A copy whose settings are still of version 1 has not been completed yet.
-	if err == nil && ref.Version == 1 && !c.WithoutBlocks {
-		err = c.copyBlocks(ctx, ref)
-	}
-	if err == nil && ref.Version == 1 && !c.WithoutVouchers {
-		err = c.copyVouchers(ctx, ref)
-	}
 	if err != nil {
 		return Event{}, err
+	}
+
+	// A copy whose settings are still of version 1 has not been completed yet.
+	if ref.Version == 1 {
+		if err := c.copyContents(ctx, ref); err != nil {
+			return Event{}, err
+		}
 	}
 
 	// Give the copy the visibility that was asked for, unless that was done before or something is missing.
@@ -204,6 +211,19 @@ func (c *eventCopier) complete(ctx context.Context, id string) (Event, error) {
 		s.Unpublished = c.spec.Unpublished
 		return nil
 	}})
+}
+
+// copyContents adds the source's blocks and vouchers to the copy ref, unless the request leaves them out.
+func (c *eventCopier) copyContents(ctx context.Context, ref *catalog.Event) error {
+	if !c.WithoutBlocks {
+		if err := c.copyBlocks(ctx, ref); err != nil {
+			return err
+		}
+	}
+	if c.WithoutVouchers {
+		return nil
+	}
+	return c.copyVouchers(ctx, ref)
 }
 
 // afterStep turns the rejection of a step into a warning. It then waits until the call may run again, since it gave up its turn for
@@ -237,39 +257,52 @@ func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error 
 			}
 		}
 
-		// Keep the seats and areas that the copy's chart has.
-		var seats []string
-		for _, id := range block.SeatIDs {
-			if _, has := ref.Chart.Find(id); has {
-				seats = append(seats, id)
-			} else {
-				missing = append(missing, id)
-			}
-		}
-		for _, a := range block.Areas {
-			if _, has := ref.Chart.FindArea(a.AreaID); has {
-				request.Areas = append(request.Areas, AreaRequest{AreaID: a.AreaID, Quantity: a.Quantity})
-			} else {
-				missing = append(missing, a.AreaID)
-			}
-		}
-
-		// One command can block only a limited number of seats. The areas go with the first chunk.
-		for chunk := 0; len(seats)+len(request.Areas) > 0; chunk++ {
-			request.IdempotencyKey = c.key(request.Channel, request.Reason, request.Until, chunk)
-			request.SeatIDs = seats[:min(len(seats), inventory.MaxBlockSeats)]
-			_, err := c.eng.Block(ctx, request)
-			if err = c.afterStep(ctx, "blocks", err); err != nil {
-				return err
-			}
-			seats = seats[len(request.SeatIDs):]
-			request.Areas = nil
+		seats, areas, lacking := blockedOnChart(&block, ref)
+		missing = append(missing, lacking...)
+		request.Areas = areas
+		if err := c.blockInChunks(ctx, request, seats); err != nil {
+			return err
 		}
 	}
 	if len(missing) > 0 {
 		c.warn("blocks", "the chart lacks %d of the seats and areas that are off general sale in the source: %s", len(missing), strings.Join(firstOf(missing, maxPerNight), ", "))
 	}
 	return err
+}
+
+// blockedOnChart returns the seats and areas of a block that the chart of the copy ref has, and the ids of those that it lacks.
+func blockedOnChart(block *BlockGroup, ref *catalog.Event) (seats []string, areas []AreaRequest, missing []string) {
+	for _, id := range block.SeatIDs {
+		if _, has := ref.Chart.Find(id); has {
+			seats = append(seats, id)
+		} else {
+			missing = append(missing, id)
+		}
+	}
+	for _, a := range block.Areas {
+		if _, has := ref.Chart.FindArea(a.AreaID); has {
+			areas = append(areas, AreaRequest{AreaID: a.AreaID, Quantity: a.Quantity})
+		} else {
+			missing = append(missing, a.AreaID)
+		}
+	}
+	return seats, areas, missing
+}
+
+// blockInChunks blocks the seats and the request's areas. One command can block only a limited number of seats, so it may take
+// several. The areas go with the first.
+func (c *eventCopier) blockInChunks(ctx context.Context, request BlockRequest, seats []string) error {
+	for chunk := 0; len(seats)+len(request.Areas) > 0; chunk++ {
+		request.IdempotencyKey = c.key(request.Channel, request.Reason, request.Until, chunk)
+		request.SeatIDs = seats[:min(len(seats), inventory.MaxBlockSeats)]
+		_, err := c.eng.Block(ctx, request)
+		if err = c.afterStep(ctx, "blocks", err); err != nil {
+			return err
+		}
+		seats = seats[len(request.SeatIDs):]
+		request.Areas = nil
+	}
+	return nil
 }
 
 // scoped returns a voucher as the copy can take it. A copy outside any series would reject a voucher for a whole series, so there

@@ -113,11 +113,16 @@ func (eng *Engine) Venues(ctx context.Context, f VenueFilter) (VenuePage, error)
 // filterMatches reports whether an event has the filter's name, chart and status. folded is the filter's Query
 // without accents, as spelling.Fold returns it.
 func filterMatches(f *EventFilter, listing *catalog.Listing, summary *catalog.Summary, folded string, now time.Time) bool {
-	if !strings.Contains(listing.LowerID, f.Query) && !strings.Contains(summary.LowerName, f.Query) && !containsFolded(summary.FoldedName, folded) {
+	hasQuery := strings.Contains(listing.LowerID, f.Query) || strings.Contains(summary.LowerName, f.Query) ||
+		containsFolded(summary.FoldedName, folded)
+	if !hasQuery {
+		return false
+	}
+	if f.Unpublished && !summary.Unpublished {
 		return false
 	}
 	chartID, chartSum := summary.Chart()
-	if f.Unpublished && !summary.Unpublished || f.ChartID != "" && f.ChartID != chartID {
+	if f.ChartID != "" && f.ChartID != chartID {
 		return false
 	}
 	var inHex [2 * len(chartSum)]byte // on the stack, since this runs for every event
@@ -155,11 +160,8 @@ func (e *instance) firstMatching(ctx context.Context, list iter.Seq[*catalog.Lis
 			continue
 		}
 
-		// An event that is not active yet was interrupted during its creation. Looking it up completes the creation.
-		if !listing.Active {
-			if _, err := e.catalog.Event(ctx, listing.ID); err != nil {
-				continue // its creation is not complete, and cannot be completed now
-			}
+		if !e.finishListedEvent(ctx, listing) {
+			continue
 		}
 
 		// There is another match, so a full page is not the last.
@@ -168,22 +170,39 @@ func (e *instance) firstMatching(ctx context.Context, list iter.Seq[*catalog.Lis
 			return page, nil
 		}
 
-		// Read the event itself.
-		var ev Event
-		ref, err := e.catalog.Event(ctx, listing.ID)
-		if err == nil {
-			ev, err = e.describe(ctx, ref, txn.AsIs, omitChannelCounts)
-		}
-		switch {
-		case errors.Is(err, ErrUnknownEvent), ev.Unpublished && !caller.IsStaffOf(listing.ID): // it has changed since it was listed
-		case err != nil:
+		ev, shown, err := e.readListedEvent(ctx, listing.ID)
+		if err != nil {
 			return EventPage{}, err
-		default:
+		}
+		if shown {
 			page.Items = append(page.Items, ev)
 			lastKey = listing.Key
 		}
 	}
 	return page, nil
+}
+
+// finishListedEvent completes the creation of an event, if that was interrupted. It reports whether the event is complete now.
+func (e *instance) finishListedEvent(ctx context.Context, listing *catalog.Listing) bool {
+	if listing.Active {
+		return true
+	}
+	_, err := e.catalog.Event(ctx, listing.ID) // Looking the event up completes its creation.
+	return err == nil
+}
+
+// readListedEvent reads an event for a list. shown is false if the event has been deleted, or hidden from the caller, since it was
+// listed.
+func (e *instance) readListedEvent(ctx context.Context, id string) (ev Event, shown bool, _ error) {
+	ref, err := e.catalog.Event(ctx, id)
+	if err == nil {
+		ev, err = e.describe(ctx, ref, txn.AsIs, omitChannelCounts)
+	}
+	hidden := ev.Unpublished && !identityFrom(ctx).IsStaffOf(id)
+	if hidden || errors.Is(err, ErrUnknownEvent) {
+		return Event{}, false, nil
+	}
+	return ev, err == nil, err
 }
 
 // check validates the filter, fills in its Limit, decodes its After, and converts its Query to lower case.
@@ -203,7 +222,8 @@ func (f *EventFilter) check() error {
 		return err
 	}
 	after, err := base64.RawURLEncoding.DecodeString(f.After)
-	if err != nil || f.After != "" && strings.Count(string(after), "!") != 2 { // a cursor is date!show time!event id
+	wellFormed := f.After == "" || strings.Count(string(after), "!") == 2 // A cursor has the form date!show time!event id.
+	if err != nil || !wellFormed {
 		return input.ErrCursor
 	}
 	f.After = string(after)

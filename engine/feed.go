@@ -151,13 +151,15 @@ func (e *instance) feedPage(ctx context.Context, reader *webhooks.Reader, q *Fee
 	stalled := false
 	for i := range entries {
 		entry := &entries[i]
-		if entry.Kind.IsNews() && !q.News || reader.Stalled(entry.Group) {
+		unwantedNews := entry.Kind.IsNews() && !q.News
+		if unwantedNews || reader.Stalled(entry.Group) {
 			continue
 		}
 		item, err := e.feedItem(readCtx, entry, q.Scope)
 		// A booking over several events cannot be read while the group of one of them has halted or has no leader. Stall then holds
 		// back this entry and the later ones of its group, so that their order is kept. Other groups continue.
-		if errors.Is(err, ErrHalted) || errors.Is(err, ErrNoQuorum) && ctx.Err() == nil {
+		hasNoLeader := errors.Is(err, ErrNoQuorum) && ctx.Err() == nil
+		if hasNoLeader || errors.Is(err, ErrHalted) {
 			reader.Stall(entry)
 			stalled = true
 			continue
@@ -170,7 +172,9 @@ func (e *instance) feedPage(ctx context.Context, reader *webhooks.Reader, q *Fee
 			continue
 		}
 		// If the booking has changed again since reader.Next, there is more to read. The next read reports a halted replica.
-		_ = txn.Event(e.replicas, entry.Group, entry.Event, func(s *shard.State) { page.More = page.More || s.NewestPosition(&entry.FeedEntry) > entry.Seq })
+		_ = txn.Event(e.replicas, entry.Group, entry.Event, func(s *shard.State) {
+			page.More = page.More || s.NewestPosition(&entry.FeedEntry) > entry.Seq
+		})
 	}
 
 	// The changes that are held back may have filled the page. Read again; the stalled groups are now skipped.
@@ -196,26 +200,37 @@ func afterEntries(ctx context.Context) context.Context {
 // feedItem returns the feed's item for an entry. It returns nil in three cases: the booking has changed again, so that a later
 // entry has the change; the entry is about a part of a booking whose first event is in another group; or the item is out of scope.
 func (e *instance) feedItem(ctx context.Context, entry *webhooks.Entry, scope *access.Identity) (*FeedItem, error) {
-	// Skip an entry that is outdated. Notifications of renewals are only for mail.
-	isLatest := false
-	checkIsLatest := func(s *shard.State) {
-		isNewest := s.NewestPosition(&entry.FeedEntry) == entry.Seq && s.FeedEra() == entry.Era
-		isLatest = isNewest && (entry.Kind.IsNews() || s.BookingIsShown(entry.Event, entry.Booking))
-	}
-	if err := txn.Event(e.replicas, entry.Group, entry.Event, checkIsLatest); err != nil || !isLatest || entry.Kind == inventory.NewsRenewal {
+	if latest, err := e.isLatestFeedEntry(entry); err != nil || !latest {
 		return nil, err
 	}
+	if entry.Kind == inventory.NewsRenewal { // Notifications of renewals are only for mail.
+		return nil, nil
+	}
 
-	item, err := describeChange(ctx, e, entry)
+	item, describeErr := describeChange(ctx, e, entry)
 	if item != nil && !item.InScope(scope) {
 		item = nil
 	}
+
 	// Check again. Replicas never go back, so if the entry is still the latest, the data that was just read belongs to it. Otherwise
 	// drop the item, and also its error, which may come from the deletion of the event.
-	if err := txn.Event(e.replicas, entry.Group, entry.Event, checkIsLatest); err != nil || !isLatest {
+	if latest, err := e.isLatestFeedEntry(entry); err != nil || !latest {
 		return nil, err
 	}
-	return item, err
+	return item, describeErr
+}
+
+// isLatestFeedEntry reports whether an entry is the latest change of its subject. The entry of a booking counts only if its group
+// shows that booking to callers.
+func (e *instance) isLatestFeedEntry(entry *webhooks.Entry) (latest bool, _ error) {
+	err := txn.Event(e.replicas, entry.Group, entry.Event, func(s *shard.State) {
+		if s.NewestPosition(&entry.FeedEntry) != entry.Seq || s.FeedEra() != entry.Era {
+			latest = false
+			return
+		}
+		latest = entry.Kind.IsNews() || s.BookingIsShown(entry.Event, entry.Booking)
+	})
+	return latest, err
 }
 
 // describeChange returns the item for an entry, or nil if its subject was forgotten.

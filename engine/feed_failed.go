@@ -80,6 +80,7 @@ func (eng *Engine) FailedMessages(ctx context.Context, q FailedMessageQuery) (Fa
 	}
 	page := FailedMessagePage{Items: []FailedMessage{}, Next: next, Incomplete: incomplete}
 	for _, f := range found {
+		// Aside is the log's record of the rejection.
 		page.Items = append(page.Items, FailedMessage{
 			Hook: f.Hook, Host: e.cfg.Hooks[f.Hook].Host(), MessageID: f.ID(), Type: f.Type(), EventID: f.EventID, BookingID: f.BookingID,
 			Status: int(f.Aside.Status), Since: unixMilli(f.Aside.Since), Retrying: f.Aside.Retry,
@@ -102,7 +103,8 @@ func (eng *Engine) DropMessages(ctx context.Context, which FailedMessageChoice) 
 	return instanceOf(eng).changeFailedMessages(ctx, &which, shard.AsideDrop)
 }
 
-func (e *instance) changeFailedMessages(ctx context.Context, which *FailedMessageChoice, step shard.AsideStep) (int, error) {
+// changeFailedMessages resends or drops the chosen messages, as action says, and returns how many it has changed.
+func (e *instance) changeFailedMessages(ctx context.Context, which *FailedMessageChoice, action shard.AsideStep) (int, error) {
 	if err := e.check(ctx); err != nil {
 		return 0, err
 	}
@@ -117,5 +119,5 @@ func (e *instance) changeFailedMessages(ctx context.Context, which *FailedMessag
 	if err := cmp.Or(err, e.caughtUp()); err != nil {
 		return 0, err
 	}
-	return e.outbox.ResendOrDrop(ctx, hooks, chosen, step)
+	return e.outbox.ResendOrDrop(ctx, hooks, chosen, action)
 }

@@ -72,9 +72,7 @@ func (eng *Engine) OpenLink(ctx context.Context, link string) (guest.LinkToken, 
 		return err
 	})
 
-	// The token must not reach orders with another e-mail address than the link's. The check is skipped for the link of a turn, which
-	// has a queue ticket, if the guest has confirmed the link's address: whoever reads that mail can sign in as the guest anyway.
-	if err == nil && (target.Ticket == "" || !hasConfirmed(secret, target.EventID, target.HolderID, target.email)) {
+	if err == nil && !isConfirmedTurn(secret, &target) {
 		err = e.checkOwnOrders(ctx, &target)
 	}
 
@@ -90,10 +88,17 @@ func (eng *Engine) OpenLink(ctx context.Context, link string) (guest.LinkToken, 
 	return target.LinkToken, err
 }
 
+// isConfirmedTurn reports whether a link is for a turn, and its guest has confirmed the address that it was mailed to. Such a link
+// may reach all of the guest's orders, since whoever reads that mail can sign in as the guest anyway.
+func isConfirmedTurn(secret *directory.GuestSecret, t *linkTarget) bool {
+	isTurn := t.Ticket != "" // Only the link of a turn has a queue ticket.
+	return isTurn && hasConfirmed(secret, t.EventID, t.HolderID, t.email)
+}
+
 // isUnknownLinkTarget reports whether err says that a link's target, or its event, does not exist.
 func isUnknownLinkTarget(err error) bool {
-	return errors.Is(err, ErrUnknownBooking) || errors.Is(err, ErrUnknownHold) || errors.Is(err, ErrUnknownEntry) ||
-		errors.Is(err, ErrUnknownTicket) || errors.Is(err, ErrUnknownEvent)
+	unknown := []error{ErrUnknownBooking, ErrUnknownHold, ErrUnknownEntry, ErrUnknownTicket, ErrUnknownEvent}
+	return slices.ContainsFunc(unknown, func(target error) bool { return errors.Is(err, target) })
 }
 
 // readLinkTarget reads the target that a link's id names, and calls verify with the result. If verify fails on a replica that lags,
@@ -204,7 +209,8 @@ func (e *instance) offerLinkTarget(ctx context.Context, ref *catalog.Event, n ui
 		b, err = e.BookingByID(ctx, party.BookingID)
 		open = e.cfg.Clock.Wall().Before(b.BookedAt.Add(bookedOfferLife))
 	}
-	if err == nil && (!open || !guests.IsHolder(party.HolderID)) {
+	works := open && guests.IsHolder(party.HolderID)
+	if err == nil && !works {
 		err = guest.ErrLinkInvalid
 	}
 	scope := guests.Claims{Venues: []string{ref.Settings.VenueID}, Events: []string{ref.ID}}
@@ -229,8 +235,11 @@ func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint3
 
 	// The queue ticket must belong to the holder that the link names.
 	position, err := e.positionOf(ctx, room, n)
-	if entrant := room.EntrantID(holder); err != nil || position.Entrant != hex.EncodeToString(entrant[:]) {
-		return target, cmp.Or(err, guest.ErrLinkInvalid)
+	if err != nil {
+		return target, err
+	}
+	if entrant := room.EntrantID(holder); position.Entrant != hex.EncodeToString(entrant[:]) {
+		return target, guest.ErrLinkInvalid
 	}
 
 	// The token reaches the ticket's events at this venue.
@@ -261,15 +270,16 @@ func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint3
 		return target, err
 	}
 
-	// The admission has ended, so the link can only open a hold or a recent booking. It opens holds if the queue ticket still stores
-	// the guest's address and is the guest's newest. If the admission has ended with a booking, accept the address in the link:
-	// checkOwnOrders later compares it with the address of the order.
+	// The admission has ended, so the link can only open a hold or a recent booking. It opens holds if the queue ticket is the guest's
+	// newest, and still stores their address.
 	opensHolds := newest && target.email != ""
 	switch {
-	case !e.replicas.Supports(shard.EndedLinksVersion): // Before this cluster version, no ended queue ticket keeps its address.
+	case !e.replicas.Supports(shard.EndedLinksVersion):
+		// Before this cluster version, no ended queue ticket keeps its address, so the address in the link must do.
 		target.email = email
 		opensHolds = true
 	case state == waitroom.Finished:
+		// The admission has ended with a booking. Accept the address in the link, which checkOwnOrders compares with the order's.
 		target.email = email
 	case !opensHolds:
 		return target, guest.ErrLinkInvalid
@@ -278,16 +288,27 @@ func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint3
 	return target, err
 }
 
-// eventOfPurchase returns one of a link's events at which the guest has just booked or, with opensHolds, has a hold. If there is
-// none, or tickets have been reissued, the error is guest.ErrLinkInvalid.
-func (e *instance) eventOfPurchase(ctx context.Context, t *linkTarget, opensHolds bool) (event string, _ error) {
-	for i := 0; opensHolds && event == "" && i < len(t.scope.Events); i++ { // holds first, since one may become a booking meanwhile
-		held, err := e.Holds(WithCaller(ctx, Caller{}), HoldQuery{EventID: t.scope.Events[i], HolderID: t.HolderID})
+// linkedEventWithHold returns the first of a link's events at which the guest has a hold, or "" if there is none.
+func (e *instance) linkedEventWithHold(ctx context.Context, t *linkTarget) (string, error) {
+	for _, id := range t.scope.Events {
+		held, err := e.Holds(WithCaller(ctx, Caller{}), HoldQuery{EventID: id, HolderID: t.HolderID})
 		if err != nil {
 			return "", err
 		}
 		if len(held.Items) > 0 {
-			event = t.scope.Events[i]
+			return id, nil
+		}
+	}
+	return "", nil
+}
+
+// eventOfPurchase returns one of a link's events at which the guest has just booked or, with opensHolds, has a hold. If there is
+// none, or tickets have been reissued, the error is guest.ErrLinkInvalid.
+func (e *instance) eventOfPurchase(ctx context.Context, t *linkTarget, opensHolds bool) (event string, err error) {
+	if opensHolds { // Holds are read first, since one may become a booking meanwhile.
+		event, err = e.linkedEventWithHold(ctx, t)
+		if err != nil {
+			return "", err
 		}
 	}
 	own, err := e.checkNoneReissued(ctx, t)

@@ -24,32 +24,37 @@ func (eng *Engine) CheckSale(ctx context.Context, q guest.SaleQuery) (check gues
 		return check, err
 	}
 
-	// Find the problems, and choose the most serious one as the warning. Two of them leave the event open to scripts that pose as many
-	// guests. UnknownAddresses means that the IP addresses of most guests are unknown, so the limits per network cannot work.
-	// AnonymousGuests means that the event's settings do not protect it from guests who have confirmed no e-mail address.
-	check.UnknownAddresses = ref.Settings.GuestCheckout && e.guestAddresses.MostlyUnknown(q.HiddenAddresses) // IP addresses
-	check.AnonymousGuests = ref.Settings.IsUnprotected()
-	check.CanBuy = q.Trusting || !lacksShop // A server that trusts every caller needs no tokens. Guest checkout is considered below.
+	// Two problems leave the event open to scripts that pose as many guests. UnknownAddresses means that the IP addresses of most guests
+	// are unknown, so the limits per network cannot work. AnonymousGuests means that the event's settings do not protect it from
+	// guests who have confirmed no e-mail address.
+	set := &ref.Settings
+	check.UnknownAddresses = set.GuestCheckout && e.guestAddresses.MostlyUnknown(q.HiddenAddresses)
+	check.AnonymousGuests = set.IsUnprotected()
+
+	// Buyers can buy through a shop, or as guests. A guest who must confirm their address needs a mailed code.
+	viaShop := q.Trusting || !lacksShop // A server that trusts every caller needs no tokens.
+	lacksMail := e.cfg.Mail == nil
+	codesNeedMail := lacksMail && set.ConfirmEmail
+	asGuest := set.GuestCheckout && !codesNeedMail
+	check.CanBuy = viaShop || asGuest
+
+	// Choose the most serious problem as the warning.
+	mailsTickets := set.MailTo != MailToNobody && !set.IsStandalone()
 	switch {
-	case !ref.Settings.GuestCheckout:
-		if !check.CanBuy {
+	case !set.GuestCheckout:
+		if !viaShop {
 			check.Warning = guest.NoSignIn
 		}
-	case e.cfg.Mail == nil && ref.Settings.ConfirmEmail:
+	case codesNeedMail:
 		check.Warning = guest.CodesNeedMail
-	case e.cfg.Mail == nil && ref.Settings.MailTo != MailToNobody && !ref.Settings.IsStandalone():
-		check.CanBuy = true
+	case lacksMail && mailsTickets:
 		check.Warning = guest.TicketsNotMailed
 	case check.UnknownAddresses:
-		check.CanBuy = true
 		check.Warning = guest.UnknownAddresses
 	case check.AnonymousGuests:
-		check.CanBuy = true
 		check.Warning = guest.AnonymousGuests
-	default:
-		check.CanBuy = true
 	}
-	check.PresalePricesUnused = len(ref.Settings.PresalePriceWarnings(nil, e.cfg.Clock.Wall())) > 0
+	check.PresalePricesUnused = len(set.PresalePriceWarnings(nil, e.cfg.Clock.Wall())) > 0
 	if check.Warning == "" && check.PresalePricesUnused {
 		check.Warning = guest.PresalePricesUnused
 	}

@@ -68,10 +68,10 @@ func (eng *Engine) GuestToken(ctx context.Context, r guest.Request) (token guest
 	token.Confirmed = guests.IsConfirmed(token.HolderID)
 	token.RefreshToken = guests.RefreshToken(secret, now, venue, token.HolderID)
 
-	// Attach the e-mail address to the refresh token, unless nodes of an older release would reject such a token. Only a guest who
-	// presents a mailed code (Confirms) needs that check. A returning guest has an address only if their old refresh token had one,
-	// which shows that all nodes accept it.
-	if !r.Confirms() || e.acceptsAddresses(ctx) {
+	// Attach the e-mail address to the refresh token, unless nodes of an older release would reject such a token. That can happen only
+	// to a guest who has just confirmed the address. A returning guest's address comes from a token that all nodes accept.
+	oldNodesWouldReject := r.Confirms() && !e.acceptsAddresses(ctx)
+	if !oldNodesWouldReject {
 		token.RefreshToken = guests.WithAddress(token.RefreshToken, address)
 	}
 	token.Token, token.ExpiresAt, err = e.signBuyerToken(secret, token.HolderID, guestTokenLife, guests.Claims{Venues: []string{venue}, Email: address})

@@ -154,7 +154,7 @@ func (c *claim) replayHidden(ctx context.Context, r *HoldRequest, h *Hold, found
 		_ = c.prepare(ctx, r) // The error would reveal that the event exists.
 		c.caughtUp = true     // CheckVisible has caught up with the leader.
 		err := c.rejectUnprepared(ctx, r, hiddenErr, h)
-		if OutcomeOf(err) == OutcomeApplied || err == nil {
+		if err == nil || OutcomeOf(err) == OutcomeApplied { // An earlier attempt was granted.
 			return err
 		}
 	}

@@ -54,7 +54,7 @@ func (eng *Engine) ChangeHold(ctx context.Context, r HoldChange) (Hold, error) {
 
 	// The options for staff are ignored for other callers.
 	r.AtCounter = r.AtCounter && identityFrom(ctx).May(access.Run)
-	r.Override = r.Override && r.AtCounter && e.replicas.Supports(shard.GuaranteeVersion)
+	r.Override = r.Override && r.AtCounter && e.replicas.Supports(shard.GuaranteeVersion) // Older nodes cannot override a guarantee.
 
 	// commit calls op.Command, and calls it again if the event's settings change before the command is committed. retrySearch repeats
 	// the whole commit if another buyer takes the seats that a search has found. c is never sent to the log, and only provides the
@@ -244,7 +244,8 @@ func (old *heldNight) after(r *HoldChange) HoldRequest {
 		return out
 	}
 	for _, place := range old.bill.Places {
-		keeps := keepsType[place.SeatID] || place.AreaID != "" && r.Areas == nil
+		inUnchangedArea := place.AreaID != "" && r.Areas == nil
+		keeps := keepsType[place.SeatID] || inUnchangedArea
 		if place.TicketType != "" && keeps {
 			out.Tickets = append(out.Tickets, TicketRequest{Type: place.TicketType, SeatID: place.SeatID, AreaID: place.AreaID})
 		}
@@ -258,7 +259,11 @@ func (old *heldNight) shrinkFor(r *HoldChange, wanted *HoldRequest, seats []uint
 	dropped, added := inventory.Difference(old.Seats, seats)
 	onlyDrops := len(added) == 0 && len(dropped) > 0
 	sameTerms := pricing.Code(wanted.Voucher) == old.terms.Voucher && slices.Equal(wanted.WaiveFees, old.waived)
-	if !onlyDrops || !sameTerms || r.Reprice || !old.ref.Replicas.Supports(shard.LineageVersion) {
+	keepsPrices := sameTerms && !r.Reprice
+	if !onlyDrops || !keepsPrices {
+		return shrink{}, false
+	}
+	if !old.ref.Replicas.Supports(shard.LineageVersion) { // Nodes before this cluster version cannot apply a shrink.
 		return shrink{}, false
 	}
 	return shrinkTo(old.ref, wanted, old.Seats, old.bill)

@@ -190,8 +190,8 @@ func (call *holdCall) prepare(slab *claimSlab, block []claim, first int) {
 			err = c.prepare(caller, &rs[i])
 		}
 
-		// isFinal reports whether the error stands even if this node is behind the leader, or the claim is a retry. After any other
-		// error, Engine.Hold runs the claim again and checks both.
+		// An error is final if it would stand even on a node that is up to date, and even for a retry. Any other error, and a claim that
+		// has to wait, is left to Engine.Hold.
 		switch {
 		case err == nil:
 			slab.ready = append(slab.ready, c)
@@ -265,8 +265,10 @@ func (c *claim) Done(res *shard.Result, err error) {
 
 // mayBeStale reports whether the log may have rejected the claim because this node was behind. Engine.Hold retries such a claim.
 func (c *claim) mayBeStale(res *shard.Result) bool {
-	lostNight := c.pkg != nil && res.Err == ErrUnknownEvent
-	return lostNight || res.Err == ErrSettingsChanged || res.Err == boxoffice.ErrOffering || res.Err == ErrAdmissionRequired
+	if res.Err == ErrUnknownEvent {
+		return c.pkg != nil // One of the claim's nights may have been deleted.
+	}
+	return res.Err == ErrSettingsChanged || res.Err == boxoffice.ErrOffering || res.Err == ErrAdmissionRequired
 }
 
 // responseMayBlock reports whether building the response may have to wait: to read a replayed hold, to find out why the sale is
@@ -275,7 +277,10 @@ func (c *claim) responseMayBlock(res *shard.Result) bool {
 	if res.Replayed || res.Err == ErrSaleOver {
 		return true
 	}
-	return res.Err != nil && (c.admission.mayBeginSession() || c.pkg != nil)
+	if res.Err == nil {
+		return false
+	}
+	return c.admission.mayBeginSession() || c.pkg != nil
 }
 
 // finish builds the response to a batched claim from its result, and delivers it.

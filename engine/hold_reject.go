@@ -19,18 +19,27 @@ import (
 // reject ends a claim that this node has rejected without asking the log. If the claim's idempotency key was granted a hold before,
 // reject writes that hold to h. Otherwise it returns cause, or errCaughtUp if the claim must be checked again.
 func (c *claim) reject(ctx context.Context, cause error, h *Hold) error {
-	// Catch up with the leader, unless that cannot change anything. ErrAdmissionRequired for a single event is such a case. A claim
-	// without an admission token can have been granted only before the event got its waiting room. This replica knows of the room, so
-	// it also has every hold from before then.
-	upToDate := c.caughtUp || len(c.parts) == 1 && errors.Is(cause, ErrAdmissionRequired)
-	if !upToDate && c.e.replicas.MayBeBehind(ctx, cause) {
+	if !c.isCurrentEnough(cause) && c.e.replicas.MayBeBehind(ctx, cause) {
 		err := c.catchUp(ctx)
-		// A failed admission is not checked again, since Config.Admission may accept a token only once.
-		if err != errCaughtUp || c.stage != claimNotAdmitted {
+		if err != errCaughtUp {
 			return err
+		}
+		// Check the claim again, unless its admission has failed: Config.Admission may accept a token only once.
+		if c.stage != claimNotAdmitted {
+			return errCaughtUp
 		}
 	}
 	return c.replayOr(ctx, cause, h)
+}
+
+// isCurrentEnough reports whether this node can reject the claim for cause without catching up with the leader.
+func (c *claim) isCurrentEnough(cause error) bool {
+	if c.caughtUp {
+		return true
+	}
+	// A claim without an admission token can have been granted only before its event got a waiting room. This replica knows of the
+	// room, so it also has every hold of that event from before then.
+	return len(c.parts) == 1 && errors.Is(cause, ErrAdmissionRequired)
 }
 
 // errCaughtUp means that a claim must start over, because this node has caught up with the leader since it checked the claim.
@@ -79,6 +88,7 @@ func (c *claim) catchUpIfStale(ctx context.Context, r *HoldRequest, err error) e
 	// For a request with Channels, this node looks up each channel's key in its own replica. If the channel has got a new key since,
 	// the log treats the channel's seats as blocked, or the channel as unknown.
 	keyMayBeOld := len(r.Channels) > 0 && !c.caughtUp
+	mayBeAdmitted := r.AdmissionToken != "" || r.AtCounter
 	_, seatsUnavailable := err.(*SeatsUnavailableError)
 
 	stale := false
@@ -87,7 +97,7 @@ func (c *claim) catchUpIfStale(ctx context.Context, r *HoldRequest, err error) e
 		stale = keyMayBeOld && !isLost(err) && c.e.replicas.MayBeBehind(ctx, err)
 	case errors.Is(err, ErrSettingsChanged), keyMayBeOld && errors.Is(err, ErrUnknownChannel):
 		stale = true
-	case err == ErrAdmissionRequired && (r.AdmissionToken != "" || r.AtCounter):
+	case err == ErrAdmissionRequired && mayBeAdmitted:
 		// Only the log returns this error unwrapped. The event has a waiting room that this node did not know of.
 		stale = true
 	case c.pkg != nil:
@@ -125,8 +135,11 @@ func (c *claim) catchUp(ctx context.Context) error {
 // mayHaveLostNight reports whether err may be about a night that is no longer in the claim's package or span. Both lose a night that
 // is deleted. Only a package also loses one whose sale ends.
 func (c *claim) mayHaveLostNight(err error) bool {
+	if OutcomeOf(err) != OutcomeNotApplied {
+		return false
+	}
 	hasEnded := !c.pkg.IsSpan() && errors.Is(err, ErrSaleOver)
-	return OutcomeOf(err) == OutcomeNotApplied && (hasEnded || errors.Is(err, ErrUnknownEvent))
+	return hasEnded || errors.Is(err, ErrUnknownEvent)
 }
 
 // isLost reports whether the log has found a seat held or booked, and not just in a channel. A fresher replica cannot change that.

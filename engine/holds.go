@@ -53,25 +53,13 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 		state := v.Seats()
 		event := v.Inventory()
 
-		// A part of a bundle is hidden if another group decides the bundle, or if the bundle is not committed.
 		info, found := event.HoldInfo(n)
 		bundle, _ = state.Bundle(info.Bundle)
-		isHome := bundle.Home == 0 // 0 stands for this group.
-		committedHere := isHome && bundle.State != shard.BundleOpen && len(bundle.Parts) > 0
-		if !found || info.Bundle != 0 && !committedHere {
-			return ErrUnknownHold
-		}
-		// The link that is mailed for a season ticket's renewal gives access only to the hold of that renewal.
-		if records.HidesHold(identityFrom(ctx), v, n) {
+		if !found || isHoldHidden(ctx, v, n, &info, &bundle) {
 			return ErrUnknownHold
 		}
 
-		// Find the hold's payment.
-		paid, hasCheckout := state.CheckoutOf(v.No, n)
-		if !hasCheckout && info.State == inventory.HoldBooked {
-			paid = state.CheckoutOfBooking(v.No, info.Booking)
-			hasCheckout = true
-		}
+		paid, hasCheckout := checkoutOfHold(v, n, &info)
 		if moved := state.PaidFor(v.No, paid.Booking); moved != 0 { // The hold has paid for moving a booking, so it names that booking.
 			info.Booking = moved
 			paid.Booking = moved
@@ -106,12 +94,9 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 	}
 
 	// The replacement and the price may involve other events, which are read after the lock has been released.
-	if replacement.Hold != 0 {
-		event, err := ref.Catalog.ByNumber(ctx, ref.Group, replacement.Event)
-		if err != nil {
-			return Hold{}, nil, err
-		}
-		h.ReplacedBy = event.HoldID(replacement.Hold)
+	h.ReplacedBy, err = replacementHoldID(ctx, ref, replacement)
+	if err != nil {
+		return Hold{}, nil, err
 	}
 	if err := addHoldPrice(ctx, &h, ref, n, seats, &bundle); err != nil {
 		return Hold{}, nil, err
@@ -121,6 +106,39 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 	}
 	billing.HideVouchers(h.price.known, identityFrom(ctx))
 	return h, seats, nil
+}
+
+// isHoldHidden reports whether hold n must look unknown to the caller.
+func isHoldHidden(ctx context.Context, v txn.View, n uint32, info *inventory.HoldInfo, bundle *shard.BundleInfo) bool {
+	// A part of a bundle is hidden if another group decides the bundle, or if the bundle is not committed.
+	isHome := bundle.Home == 0 // 0 stands for this group.
+	committedHere := isHome && bundle.State != shard.BundleOpen && len(bundle.Parts) > 0
+	if info.Bundle != 0 && !committedHere {
+		return true
+	}
+	// The link that is mailed for a season ticket's renewal gives access only to the hold of that renewal.
+	return records.HidesHold(identityFrom(ctx), v, n)
+}
+
+// checkoutOfHold returns the checkout of hold n. For a booked hold without one, it returns that of the booking.
+func checkoutOfHold(v txn.View, n uint32, info *inventory.HoldInfo) (_ shard.CheckoutInfo, found bool) {
+	paid, found := v.Seats().CheckoutOf(v.No, n)
+	if !found && info.State == inventory.HoldBooked {
+		return v.Seats().CheckoutOfBooking(v.No, info.Booking), true
+	}
+	return paid, found
+}
+
+// replacementHoldID returns the public id of the hold that has replaced one of ref's holds, or "" if there is none.
+func replacementHoldID(ctx context.Context, ref *catalog.Event, replacement shard.Part) (string, error) {
+	if replacement.Hold == 0 {
+		return "", nil
+	}
+	event, err := ref.Catalog.ByNumber(ctx, ref.Group, replacement.Event)
+	if err != nil {
+		return "", err
+	}
+	return event.HoldID(replacement.Hold), nil
 }
 
 // rewindTo removes what has happened to the hold since the command whose result is res.

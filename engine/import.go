@@ -123,7 +123,7 @@ func (eng *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]Impor
 		case err == nil:
 			b.Override = r.Override && ref.Settings.Guarantees()
 			m.add(ref, i, b)
-		case OutcomeOf(err) == OutcomeUnknown || errors.Is(err, ErrStarting) || errors.Is(err, ErrNoQuorum) || ctx.Err() != nil:
+		case endsImport(ctx, err):
 			return nil, err
 		default:
 			m.results[i] = m.rejected(ctx, &r.Items[i], err)
@@ -144,6 +144,12 @@ func (eng *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]Impor
 		m.warn(b, r.Items, e.overrideWarnings(ctx, b.ref.ID, r.Override && !r.DryRun))
 	}
 	return m.results, nil
+}
+
+// endsImport reports whether the error of an item is not its own fault: the cluster is unavailable, or the caller has given up.
+func endsImport(ctx context.Context, err error) bool {
+	unavailable := OutcomeOf(err) == OutcomeUnknown || errors.Is(err, ErrStarting) || errors.Is(err, ErrNoQuorum)
+	return unavailable || ctx.Err() != nil
 }
 
 // importer is the state of one call of ImportBookings.
@@ -198,17 +204,20 @@ func (m *importer) rejected(ctx context.Context, it *ImportItem, cause error) Im
 	// An item that was imported before can be rejected only because its event is cancelled, or its seats are gone from the chart.
 	seats, resolveErr := resolvePlaces(ref, it.SeatIDs, it.Areas)
 	chartReplaced := ref.Chart.Shown() != ref.Chart // The two differ only after the event has moved to another chart.
-	renamed := chartReplaced && (errors.Is(resolveErr, ErrUnknownSeat) || errors.Is(resolveErr, ErrUnknownArea))
+	notInChart := errors.Is(resolveErr, ErrUnknownSeat) || errors.Is(resolveErr, ErrUnknownArea)
+	seatsGone := chartReplaced && notInChart
+	mayBeKnown := seatsGone || errors.Is(cause, ErrEventCancelled)
 	order, err := billing.ConvertOrder(ctx, m.e.catalog, &billing.OrderDetails{OrderReference: it.OrderReference}, nil)
-	if err != nil || !renamed && !errors.Is(cause, ErrEventCancelled) {
+	if err != nil || !mayBeKnown {
 		return result
 	}
 
 	// Look for the earlier import. If the read fails, the item stays failed.
 	_ = txn.Local(ctx, ref, func(v txn.View) error {
-		n, match := v.Office.Known(v.No, &boxoffice.ImportedBooking{Import: shard.Import{Seats: seats}, Order: order})
-		if n != 0 && (renamed || match == boxoffice.ImportKnown) {
-			result = ImportResult{Status: ImportKnown, BookingID: v.BookingID(n)}
+		booking, match := v.Office.Known(v.No, &boxoffice.ImportedBooking{Import: shard.Import{Seats: seats}, Order: order})
+		sameItem := seatsGone || match == boxoffice.ImportKnown // If the seats are gone, only the order reference can be compared.
+		if booking != 0 && sameItem {
+			result = ImportResult{Status: ImportKnown, BookingID: v.BookingID(booking)}
 		}
 		return nil
 	})

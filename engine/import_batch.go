@@ -26,18 +26,19 @@ func (m *importer) run(ctx context.Context, b *importBatch) error {
 		return err
 	}
 
-	// The result has one element of Granted for each item. That type is made for claims, and an import gives its fields other
-	// meanings. Hold is the booking's number. Token is the item's outcome, such as ImportKnown for one that was imported before. If
-	// Token is ImportPromised, a waiting room keeps the item's places for admitted buyers, and Version is the number of places left.
+	// The result has one element of Granted for each item. That type is made for claims, and an import gives its fields other meanings.
 	for i, g := range res.Granted {
-		if g.Token == boxoffice.ImportPromised {
-			m.results[b.indexes[i]] = ImportResult{Status: ImportFailed, Err: &PromisedError{EventID: b.ref.ID, Available: int(g.Version)}}
-			continue
+		booking, outcome := g.Hold, g.Token
+		switch {
+		case outcome == boxoffice.ImportPromised: // A waiting room keeps the item's places for admitted buyers.
+			available := int(g.Version)
+			m.results[b.indexes[i]] = ImportResult{Status: ImportFailed, Err: &PromisedError{EventID: b.ref.ID, Available: available}}
+		case booking == 0:
+			conflicts := slices.DeleteFunc(slices.Clone(res.Conflicts), func(c inventory.Conflict) bool { return int(c.Item) != i })
+			m.setSeatsTaken(b, i, conflicts, res.Version)
+		default:
+			m.setResult(b, i, booking, outcome)
 		}
-		booking := g.Hold
-		match := g.Token
-		conflicts := slices.DeleteFunc(slices.Clone(res.Conflicts), func(c inventory.Conflict) bool { return int(c.Item) != i })
-		m.setResult(b, i, booking, match, conflicts, res.Version)
 	}
 
 	// Pause for as long as the batch has taken.
@@ -53,29 +54,35 @@ func (m *importer) run(ctx context.Context, b *importBatch) error {
 func (m *importer) dryRun(ctx context.Context, b *importBatch) error {
 	return txn.Read(ctx, b.ref, func(v txn.View) error { // the function runs only once, since it returns no rejection
 		for i := range b.items {
-			existing, match := v.Office.Known(b.ref.No, &b.items[i])
-
-			// Known has found no earlier import if existing is 0. Such an item must survive two checks: RefuseImport predicts whether the
-			// log would reject it, and plan whether an earlier item of the dry run has taken its places.
-			var out shard.Result
-			if existing == 0 {
-				out.Err = v.Seats().RefuseImport(v.Now, b.ref.No, &b.items[i].Import, &out)
-			}
-			if existing == 0 && out.Err == nil {
-				out.Conflicts = m.plan(v, b.items[i].Seats)
-			}
-
-			// setResult handles known items and taken seats. Any other item is valid, unless it was rejected.
-			m.setResult(b, i, existing, match, out.Conflicts, out.Version)
-			if existing == 0 && len(out.Conflicts) == 0 {
-				m.results[b.indexes[i]] = ImportResult{Status: ImportValid}
-				if out.Err != nil {
-					m.results[b.indexes[i]] = ImportResult{Status: ImportFailed, Err: rejection(b.ref, &out, nil)}
-				}
-			}
+			m.predict(v, b, i)
 		}
 		return nil
 	})
+}
+
+// predict stores the result that item i of a batch would get.
+func (m *importer) predict(v txn.View, b *importBatch, i int) {
+	item := &b.items[i]
+	if earlier, match := v.Office.Known(b.ref.No, item); earlier != 0 {
+		m.setResult(b, i, earlier, match)
+		return
+	}
+
+	// A new item must survive two checks: RefuseImport predicts whether the log would reject it, and plan whether an earlier item of
+	// the dry run has taken its places.
+	var out shard.Result
+	out.Err = v.Seats().RefuseImport(v.Now, b.ref.No, &item.Import, &out)
+	if out.Err == nil {
+		out.Conflicts = m.plan(v, item.Seats)
+	}
+	switch {
+	case len(out.Conflicts) > 0:
+		m.setSeatsTaken(b, i, out.Conflicts, out.Version)
+	case out.Err != nil:
+		m.results[b.indexes[i]] = ImportResult{Status: ImportFailed, Err: rejection(b.ref, &out, nil)}
+	default:
+		m.results[b.indexes[i]] = ImportResult{Status: ImportValid}
+	}
 }
 
 // plan notes the seats and places of an item as taken for the rest of a dry run. If earlier items have taken some of them, it
@@ -106,14 +113,17 @@ func (m *importer) plan(v txn.View, seats []uint32) (conflicts []inventory.Confl
 	return nil
 }
 
-// setResult stores the result of item i of a batch. booking is 0 if there is none. match says how the item compares with an earlier
-// import of the same order reference.
-func (m *importer) setResult(b *importBatch, i int, booking uint32, match uint64, conflicts []inventory.Conflict, version uint64) {
+// setSeatsTaken fails item i of a batch, whose seats were not available at this version of the event.
+func (m *importer) setSeatsTaken(b *importBatch, i int, conflicts []inventory.Conflict, version uint64) {
+	taken := shard.Result{Outcome: inventory.Outcome{Err: ErrSeatsUnavailable, Version: version, Conflicts: conflicts}}
+	m.results[b.indexes[i]] = ImportResult{Status: ImportFailed, Err: rejection(b.ref, &taken, nil)}
+}
+
+// setResult stores the result of item i of a batch, whose order reference has a booking. match says how the item compares with an
+// earlier import of that reference, if there was one.
+func (m *importer) setResult(b *importBatch, i int, booking uint32, match uint64) {
 	r := &m.results[b.indexes[i]]
 	switch {
-	case booking == 0:
-		taken := shard.Result{Outcome: inventory.Outcome{Err: ErrSeatsUnavailable, Version: version, Conflicts: conflicts}}
-		*r = ImportResult{Status: ImportFailed, Err: rejection(b.ref, &taken, nil)}
 	case match == boxoffice.ImportOther:
 		*r = ImportResult{Status: ImportFailed, Err: input.Invalid("order_reference", "%q was imported before, with other seats, as %s", b.items[i].Order.Reference, b.ref.BookingID(booking))}
 	case match == boxoffice.ImportKnown:

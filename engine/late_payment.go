@@ -55,26 +55,18 @@ func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, checkou
 			return err
 		}
 
-		var h Hold
-		err := again.run(ctx, &h)
+		var granted Hold
+		err := again.run(ctx, &granted)
 		err = again.count(err) // This records the claim in the metrics, and returns its error.
 		switch {
-		case claims.IsRefusal(err) && !undecided(err), errors.Is(err, ErrIdempotencyFull): // a full store of idempotency keys may stay full for a day
+		case cannotClaimAgain(err):
 			settle.Gone = true
 			return nil
 		case err != nil:
 			return err
 		}
 
-		// Read the hold's current state, since the claim may have returned a stored response.
-		_, number, err := catalog.HoldID(h.HoldID)(ctx, e.catalog)
-		if err != nil {
-			return err
-		}
-		if err := e.replicas.AwaitWrites(ctx, ref.Group); err != nil {
-			return err
-		}
-		h, _, err = readHold(ctx, ref, number)
+		number, h, err := e.rereadLateHold(ctx, ref, granted.HoldID)
 		if err != nil {
 			return err
 		}
@@ -91,6 +83,27 @@ func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, checkou
 			return err
 		}
 	}
+}
+
+// rereadLateHold returns the number and the current state of a hold. The claim's own response may be one that was stored earlier.
+func (e *instance) rereadLateHold(ctx context.Context, ref *catalog.Event, holdID string) (uint32, Hold, error) {
+	_, number, err := catalog.HoldID(holdID)(ctx, e.catalog)
+	if err != nil {
+		return 0, Hold{}, err
+	}
+	if err := e.replicas.AwaitWrites(ctx, ref.Group); err != nil {
+		return 0, Hold{}, err
+	}
+	h, _, err := readHold(ctx, ref, number)
+	return number, h, err
+}
+
+// cannotClaimAgain reports whether the claim of a late payment has failed in a way that is not worth waiting out.
+func cannotClaimAgain(err error) bool {
+	if errors.Is(err, ErrIdempotencyFull) { // A full store of idempotency keys may stay full for a day.
+		return true
+	}
+	return claims.IsRefusal(err) && !undecided(err)
 }
 
 // undecided reports whether taken seats may become free again in a moment.

@@ -34,16 +34,15 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 
 	// Add the passes. Only the tickets that no pass stands for need codes of their own.
 	onPass, err := e.addMailPasses(ctx, &order, ref)
-	codes := make(map[string]string)
-	if err == nil && signed {
-		var alone []SignedTicket
-		alone, err = e.sign(ctx, slices.DeleteFunc(slices.Clone(booking.Tickets), func(t Ticket) bool { return onPass[t.TicketID] }), booking.Code)
-		for _, t := range alone {
-			codes[t.TicketID] = t.Signed
-		}
-	}
 	if err != nil {
 		return order, err
+	}
+	var codes map[string]string
+	if signed {
+		codes, err = e.mailTicketCodes(ctx, &booking, onPass)
+		if err != nil {
+			return order, err
+		}
 	}
 
 	// Describe each event, with its tickets and with the places that are listed for resale or were resold.
@@ -57,8 +56,10 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 	}
 	for _, id := range eventIDs {
 		event, err := e.catalog.Event(ctx, id)
-		if errors.Is(err, ErrUnknownEvent) && id != ref.Event.ID && booking.Status == BookingCancelled {
-			continue // its part was never booked, so the event could be deleted
+		// A later event of a cancelled booking can have been deleted, if the booking was never completed there.
+		mayBeDeleted := id != ref.Event.ID && booking.Status == BookingCancelled
+		if mayBeDeleted && errors.Is(err, ErrUnknownEvent) {
+			continue
 		}
 		if err != nil {
 			return order, err
@@ -67,12 +68,8 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 		if err != nil {
 			return order, err
 		}
-		for _, t := range booking.Tickets {
-			if t.EventID == id && !ev.Cancelled {
-				out := mailTicket(event, &SignedTicket{Ticket: t, Signed: codes[t.TicketID]})
-				out.OnPass = onPass[t.TicketID]
-				ev.Tickets = append(ev.Tickets, out)
-			}
+		if !ev.Cancelled {
+			addMailTickets(&ev, event, booking.Tickets, codes, onPass)
 		}
 		for _, it := range resale.Items {
 			if cmp.Or(it.EventID, ref.Event.ID) == id {
@@ -86,6 +83,28 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 		mailing.SetRefunds(&order, booking.Ledger, booking.PaymentStatus == PaymentDisputed)
 	}
 	return order, nil
+}
+
+// mailTicketCodes returns the text of the QR code of each ticket that no pass stands for, by ticket id.
+func (e *instance) mailTicketCodes(ctx context.Context, booking *Booking, onPass map[string]bool) (map[string]string, error) {
+	withoutPass := slices.DeleteFunc(slices.Clone(booking.Tickets), func(t Ticket) bool { return onPass[t.TicketID] })
+	signed, err := e.sign(ctx, withoutPass, booking.Code)
+	codes := make(map[string]string)
+	for _, t := range signed {
+		codes[t.TicketID] = t.Signed
+	}
+	return codes, err
+}
+
+// addMailTickets adds to an event those of a booking's tickets that are for it. The keys of codes and onPass are ticket ids.
+func addMailTickets(ev *mail.Event, ref *catalog.Event, tickets []Ticket, codes map[string]string, onPass map[string]bool) {
+	for _, t := range tickets {
+		if t.EventID == ref.ID {
+			out := mailTicket(ref, &SignedTicket{Ticket: t, Signed: codes[t.TicketID]})
+			out.OnPass = onPass[t.TicketID]
+			ev.Tickets = append(ev.Tickets, out)
+		}
+	}
 }
 
 // mailedEventIDs returns the events of a booking in the order of its records, which is that of its mail log.

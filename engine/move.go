@@ -210,8 +210,7 @@ func (e *instance) awaitMovePayment(ctx context.Context, ref *catalog.Event, mov
 	var info boxoffice.MoveInfo
 	var outcome error
 
-	// ended reads the move into info, and reports whether it has ended. It sets outcome if the move has failed. An unpaid move's
-	// error comes from its checkout, the log's record of the payment.
+	// ended reads the move into info, and reports whether it has ended. It sets outcome if the move has failed.
 	ended := func() bool {
 		outcome = txn.Local(ctx, ref, func(v txn.View) error {
 			info, _ = v.Office.Move(move)
@@ -219,16 +218,7 @@ func (e *instance) awaitMovePayment(ctx context.Context, ref *catalog.Event, mov
 			case boxoffice.MoveNotNeeded:
 				return ErrBookingChanged
 			case boxoffice.MoveUnpaid:
-				c, known := v.Seats().Checkout(info.Checkout)
-				switch {
-				case !known:
-					return &PaymentDeclinedError{Reason: reasonOfDecline("")}
-				case c.Reason == "" && c.State != shard.CheckoutDeclined:
-					return fmt.Errorf("%w: the new seats were not paid for in time", ErrHoldExpired)
-				case saga.KeptHold(&c): // a move has no hold that could be paid again
-					return &PaymentDeclinedError{Reason: reasonOfDecline(saga.Reason(&c))}
-				}
-				return paymentError(&c)
+				return unpaidMoveError(v, info.Checkout)
 			}
 			return nil
 		})
@@ -236,12 +226,27 @@ func (e *instance) awaitMovePayment(ctx context.Context, ref *catalog.Event, mov
 	}
 
 	if !ended() {
-		replicas.Pause(ctx) // Tell a server that limits concurrent calls of the wait. After a retried search, it still counts this call.
+		// A server may limit how many calls run at once. Give up this call's turn, which it still has after a retried search.
+		replicas.Pause(ctx)
 		if _, pending := e.payments.Await(ctx, ref, info.Checkout, ended); pending != nil {
 			return pendingError(pending)
 		}
 	}
 	return outcome
+}
+
+// unpaidMoveError says why a move was not paid. checkout is the number of the log's record of its payment.
+func unpaidMoveError(v txn.View, checkout uint32) error {
+	c, known := v.Seats().Checkout(checkout)
+	switch {
+	case !known:
+		return &PaymentDeclinedError{Reason: reasonOfDecline("")}
+	case c.Reason == "" && c.State != shard.CheckoutDeclined:
+		return fmt.Errorf("%w: the new seats were not paid for in time", ErrHoldExpired)
+	case saga.KeptHold(&c): // This decline would let a buyer pay for a hold again, but a move has no such hold.
+		return &PaymentDeclinedError{Reason: reasonOfDecline(saga.Reason(&c))}
+	}
+	return paymentError(&c)
 }
 
 // fields returns the request in a canonical form, for its idempotency key.

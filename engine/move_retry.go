@@ -29,9 +29,9 @@ var errSurchargeRefunded = fmt.Errorf("%w: the move that this payment was for co
 
 // surcharges is what a booking has recorded under the method and the reference of a prepaid payment.
 type surcharges struct {
-	used     bool // some payment has bought a move, whatever its amount
-	bought   bool // a payment with the receipt's amount has bought a move
-	refunded bool // a payment with the receipt's amount is refunded, because its move was not made
+	boughtWithAnyAmount bool // some payment has bought a move, whatever its amount
+	boughtWithAmount    bool // a payment with the receipt's amount has bought a move
+	refunded            bool // a payment with the receipt's amount is refunded, because its move was not made
 }
 
 // movedBefore decides the response to a move that was rejected. If an earlier request with the same prepaid payment has made the
@@ -53,11 +53,11 @@ func (e *instance) movedBefore(ctx context.Context, ref *catalog.Event, change *
 		return Booking{}, rejection
 	case err != nil:
 		return Booking{}, err
-	case earlier.bought && hasMoved(&booking, change):
+	case earlier.boughtWithAmount && hasMoved(&booking, change):
 		const noVersion = 0 // this request has committed nothing
 		booking, err = e.afterChange(ctx, ref, change, noVersion)
 		return booking, replicas.Applied(err)
-	case earlier.used:
+	case earlier.boughtWithAnyAmount:
 		booked := &AlreadyBookedError{BookingID: booking.BookingID, remembered: errors.Is(rejection, ErrRemembered)}
 		return Booking{}, fmt.Errorf("%w: the payment %q has already bought a move, and this request was rejected: %v", booked, paid.Reference, rejection)
 	}
@@ -79,9 +79,9 @@ func (e *instance) refuseReusedPayment(ctx context.Context, ref *catalog.Event, 
 	switch {
 	case err != nil:
 		return err
-	case earlier.bought && takesFromArea(booking.Tickets, change) && hasMoved(&booking, change): // the retry would move another place of the area
+	case earlier.boughtWithAmount && takesFromArea(booking.Tickets, change) && hasMoved(&booking, change): // the retry would move another place of the area
 		return ErrAlreadyBooked
-	case earlier.refunded && !earlier.bought:
+	case earlier.refunded && !earlier.boughtWithAmount:
 		return errSurchargeRefunded
 	}
 	return nil
@@ -139,13 +139,13 @@ func readSurcharges(ctx context.Context, ref *catalog.Event, n uint32, paid *che
 		sameReference := paid.Names(payment.EnteredAs, payment.Entry.PaymentID)
 		sameReferenceAndAmount := paid.Matches(payment.EnteredAs, payment.Entry.PaymentID, *billing.Money(payment.Entry.Amount, payment.Currency))
 		if payment.Spent { // the payment has bought a move
-			earlier.used = earlier.used || sameReference
-			earlier.bought = earlier.bought || sameReferenceAndAmount
+			earlier.boughtWithAnyAmount = earlier.boughtWithAnyAmount || sameReference
+			earlier.boughtWithAmount = earlier.boughtWithAmount || sameReferenceAndAmount
 		} else if payment.Cancelled && sameReferenceAndAmount {
 			earlier.refunded = true
 		}
 	}
-	if earlier.used {
+	if earlier.boughtWithAnyAmount {
 		const asSold = false // the booking as it is now
 		booking, err = readBooking(ctx, ref, n, txn.AsIs, asSold)
 	}
@@ -154,8 +154,7 @@ func readSurcharges(ctx context.Context, ref *catalog.Event, n uint32, paid *che
 
 // hasMoved reports whether a booking's tickets have the night, the places and the types that a move asks for.
 func hasMoved(booking *Booking, change *bookings.Change) bool {
-	// A stay must have the requested first and last night.
-	if stay := change.Stay; stay != nil && (booking.Through != stay.LastID || stay.FirstID != "" && booking.EventID != stay.FirstID) {
+	if change.Stay != nil && !hasNightsOfStay(booking, change.Stay) {
 		return false
 	}
 
@@ -191,6 +190,14 @@ func hasMoved(booking *Booking, change *bookings.Change) bool {
 		moved = moved && !present[from]
 	}
 	return moved
+}
+
+// hasNightsOfStay reports whether a booking has the last night that a move asks for, and the first one too if the move names it.
+func hasNightsOfStay(booking *Booking, stay *bookings.Stay) bool {
+	if booking.Through != stay.LastID {
+		return false
+	}
+	return stay.FirstID == "" || booking.EventID == stay.FirstID
 }
 
 // takesFromArea reports whether a move names the places to give up by their standing area. A seat or a ticket is gone from the

@@ -150,7 +150,8 @@ const networkPrefix = "net_"
 func parseNetworkID(text string) (network.ID, error) {
 	digits, prefixed := strings.CutPrefix(text, networkPrefix)
 	id, err := strconv.ParseUint(digits, 16, network.IDBits)
-	if !prefixed || len(digits) != 8 || err != nil || id == 0 {
+	wellFormed := prefixed && len(digits) == 8 && err == nil
+	if !wellFormed || id == 0 {
 		return 0, input.Invalid("network_id", "is not the id of a network, such as net_1a2b3c4d")
 	}
 	return network.ID(id), nil

@@ -188,7 +188,8 @@ func (c *claim) nameNightsInTheWay(ctx context.Context, r *HoldRequest, err erro
 	refusal := &SpanUnavailableError{Cause: taken}
 	namesItsNight := len(taken.Conflicts)+len(taken.Areas) > 0 || len(inTheWay) == 0
 	for i, night := range c.pkg.Nights {
-		if slices.Contains(inTheWay, i) || namesItsNight && night.ID == taken.EventID {
+		namedByRefusal := namesItsNight && night.ID == taken.EventID
+		if namedByRefusal || slices.Contains(inTheWay, i) {
 			refusal.EventIDs = append(refusal.EventIDs, night.ID)
 		}
 	}

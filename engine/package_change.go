@@ -181,12 +181,9 @@ func (c *packageChange) plan(ctx context.Context) error {
 	seats, err := resolvePlaces(c.old[0].ref, c.wanted.SeatIDs, c.wanted.Areas)
 	_, added := inventory.Difference(c.old[0].Seats, seats)
 	addsSeats := len(added) > 0 || c.r.Best != nil
-	if addsSeats && !c.old[0].Renewal {
-		approvedBefore := c.approved
-		for i := 0; err == nil && i < len(c.nights); i++ {
-			c.approved = approvedBefore // an approval by Config.Admission for one night must not count for the next
-			err = c.admitChange(ctx, c.old[i].ref, &c.wanted, &c.nights[i])
-		}
+	needsAdmission := addsSeats && !c.old[0].Renewal
+	if err == nil && needsAdmission {
+		err = c.admitOnAllNights(ctx)
 	}
 
 	// Choose the seats, and work out each night's channel and price.
@@ -215,6 +212,18 @@ func (c *packageChange) plan(ctx context.Context) error {
 		p := &c.parts[i]
 		c.nights[i].Terms = p.termsOrUsual()
 		c.nights[i].Channel = p.item.Channel
+	}
+	return nil
+}
+
+// admitOnAllNights checks that the caller may get more seats on each night, and adds the admissions to the commands.
+func (c *packageChange) admitOnAllNights(ctx context.Context) error {
+	approvedBefore := c.approved
+	for i := range c.nights {
+		c.approved = approvedBefore // An approval by Config.Admission for one night must not count for the next.
+		if err := c.admitChange(ctx, c.old[i].ref, &c.wanted, &c.nights[i]); err != nil {
+			return err
+		}
 	}
 	return nil
 }

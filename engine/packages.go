@@ -193,7 +193,10 @@ func describePackage(ctx context.Context, season *catalog.Season, name string) (
 	for _, night := range pkg.Nights {
 		set := &night.Settings
 		out.Nights = append(out.Nights, describeNight(night))
-		if set.OnsaleAt != nil && (out.OnsaleAt == nil || set.OnsaleAt.After(*out.OnsaleAt)) {
+		if set.OnsaleAt == nil {
+			continue
+		}
+		if out.OnsaleAt == nil || set.OnsaleAt.After(*out.OnsaleAt) {
 			out.OnsaleAt = new(*set.OnsaleAt)
 		}
 	}
