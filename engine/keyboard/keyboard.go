@@ -54,23 +54,23 @@ func Recover(text string) (string, Fault) {
 // hasKeysOfHeader reports whether a text may be a ticket in an unknown layout. Wherever the header repeats a character, the scanner
 // presses the same key, so the text must repeat a character there too, whatever the layout.
 func hasKeysOfHeader(text string) bool {
-	typed := make(map[rune]rune, len(header)) // what has arrived for each character of the header
-	keys := make(map[rune]bool, len(header))  // the distinct characters that have arrived
+	arrivedFor := make(map[rune]rune, len(header)) // what has arrived for each character of the header
+	distinct := make(map[rune]bool, len(header))   // the characters that have arrived
 	at := 0
 	for _, r := range text {
-		if at == len(header) {
-			return len(keys) > len(header)/2 // a text such as "aaaa…" fits any pattern, and is no ticket
+		if at == len(header) { // the text has matched the whole header, and goes on
+			return len(distinct) > len(header)/2 // a text such as "aaaa…" fits any pattern, and is no ticket
 		}
-		r := unicode.ToLower(r)
-		want := rune(header[at])
-		if before, seen := typed[want]; seen && before != r {
+		arrived := unicode.ToLower(r)
+		scanned := rune(header[at])
+		if before, seen := arrivedFor[scanned]; seen && before != arrived {
 			return false
 		}
-		typed[want] = r
-		keys[r] = true
+		arrivedFor[scanned] = arrived
+		distinct[arrived] = true
 		at++
 	}
-	return false
+	return false // the text is no longer than the header
 }
 
 // A mapping undoes one fault. It maps each character that arrives to the character that was scanned.

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -100,11 +101,9 @@ func parseNoticeType(value json.RawMessage) (Status, error) {
 		return "", err
 	}
 	word, ok := strings.CutPrefix(text, noticeType)
-	switch s := Status(word); s {
-	case Pending, Authorized, Captured, Voided, Refunded, Declined:
-		if ok {
-			return s, nil
-		}
+	status := Status(word)
+	if ok && slices.Contains([]Status{Pending, Authorized, Captured, Voided, Refunded, Declined}, status) {
+		return status, nil
 	}
 	return "", badNotice("type", fmt.Sprintf("must be %q and a payment's status", noticeType))
 }

@@ -82,21 +82,36 @@ func pngSize(f File) (width, height uint32) {
 // jpegSize finds the first start of a frame. Like libjpeg, it skips stray bytes between segments.
 func jpegSize(f File) (width, height uint32) {
 	for len(f) >= 9 {
-		// A segment begins with 0xff, a marker and a length of two bytes. Padding and some markers have no length. The markers 0xc0
-		// to 0xcf start a frame, except for three that have other uses.
+		// A segment begins with 0xff, a marker and a length of two bytes.
 		marker := f[1]
-		hasNoLength := marker == 0xff || marker <= 0x01 || marker >= 0xd0 && marker <= 0xd9
-		startsFrame := marker&0xf0 == 0xc0 && marker != 0xc4 && marker != 0xc8 && marker != 0xcc
 		switch {
-		case f[0] != 0xff, hasNoLength:
+		case f[0] != 0xff, hasNoLength(marker):
 			f = f[1:]
-		case startsFrame: // the height is at offset 5, and the width at 7
+		case startsFrame(marker): // the height is at offset 5, and the width at 7
 			return uint32(binary.BigEndian.Uint16(f[7:])), uint32(binary.BigEndian.Uint16(f[5:]))
 		default: // skip the segment, whose length follows the marker
 			f = f[min(2+int(binary.BigEndian.Uint16(f[2:])), len(f)):]
 		}
 	}
 	return 0, 0
+}
+
+// hasNoLength reports whether no length follows this byte when it comes after 0xff in a JPEG file.
+func hasNoLength(marker byte) bool {
+	switch marker {
+	case 0xff, 0x00, 0x01: // padding, an escaped 0xff, and the marker TEM
+		return true
+	}
+	return marker >= 0xd0 && marker <= 0xd9 // restarts, and the start and the end of the picture
+}
+
+// startsFrame reports whether a JPEG marker starts a frame. The markers 0xc0 to 0xcf do, except for three that have other uses.
+func startsFrame(marker byte) bool {
+	switch marker {
+	case 0xc4, 0xc8, 0xcc:
+		return false
+	}
+	return marker >= 0xc0 && marker <= 0xcf
 }
 
 // webpSize reads the first chunk: that of a lossy or a lossless picture, or the canvas into which all frames must fit.

@@ -68,8 +68,10 @@ func (s *Store) Delete(ctx context.Context, name string) error {
 		}
 
 		// Remove the parent directories, from the innermost. os.Remove fails at the first one that is not empty.
-		for dir := path.Dir(name); dir != "." && os.Remove(s.file(dir)) == nil; {
-			dir = path.Dir(dir)
+		for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
+			if os.Remove(s.file(dir)) != nil {
+				break
+			}
 		}
 		return none, nil
 	})

@@ -73,17 +73,14 @@ func New(ctx context.Context, c Config) (*Store, error) {
 }
 
 func (c *Config) validate() error {
-	u, err := url.Parse(c.Endpoint)
-	isPlainURL := err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" && u.User == nil
-	prefix := strings.Trim(c.Prefix, "/")
 	switch {
 	case c.Bucket == "" || strings.ContainsAny(c.Bucket, "/: "):
 		return fmt.Errorf("%q is not the name of a bucket", c.Bucket)
 	case strings.HasSuffix(c.Bucket, "--x-s3"):
 		return errors.New("a directory bucket does not list its objects in order: use a general purpose bucket")
-	case prefix != "" && (prefix == "." || !fs.ValidPath(prefix)):
+	case !isValidPrefix(c.Prefix):
 		return fmt.Errorf("the prefix %q has a part that is empty or only dots", c.Prefix)
-	case c.Endpoint != "" && !isPlainURL:
+	case c.Endpoint != "" && !isPlainURL(c.Endpoint):
 		return errors.New("the endpoint must be a URL without credentials, such as https://s3.example.com")
 	case (c.AccessKeyID == "") != (c.SecretAccessKey == ""):
 		return errors.New("an access key needs both its id and its secret")
@@ -93,10 +90,36 @@ func (c *Config) validate() error {
 	return nil
 }
 
+// isValidPrefix reports whether a prefix, without the slashes around it, is empty or the path of a directory in the bucket.
+func isValidPrefix(prefix string) bool {
+	prefix = strings.Trim(prefix, "/")
+	if prefix == "" {
+		return true
+	}
+	return prefix != "." && fs.ValidPath(prefix)
+}
+
+// isPlainURL reports whether text is an http or https URL with a host and without credentials.
+func isPlainURL(text string) bool {
+	u, err := url.Parse(text)
+	if err != nil {
+		return false
+	}
+	isHTTP := u.Scheme == "http" || u.Scheme == "https"
+	return isHTTP && u.Host != "" && u.User == nil
+}
+
 // atAmazon reports whether the store is at Amazon itself, including its regions in China.
 func (c *Config) atAmazon() bool {
+	if c.Endpoint == "" {
+		return true
+	}
 	u, err := url.Parse(c.Endpoint)
-	return c.Endpoint == "" || err == nil && strings.HasSuffix(strings.TrimSuffix(strings.ToLower(u.Hostname()), ".cn"), ".amazonaws.com")
+	if err != nil {
+		return false
+	}
+	host := strings.TrimSuffix(strings.ToLower(u.Hostname()), ".cn")
+	return strings.HasSuffix(host, ".amazonaws.com")
 }
 
 // loadOptions returns the SDK's options for the HTTP client, the region and the credentials. Connecting and waiting for a response

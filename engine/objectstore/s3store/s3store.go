@@ -79,10 +79,11 @@ func (s *Store) Get(ctx context.Context, name string) (data []byte, err error) {
 // Delete implements objectstore.Store.
 func (s *Store) Delete(ctx context.Context, name string) error {
 	return s.call(ctx, name, func(ctx context.Context, key *string) error {
-		if _, err := s.client.DeleteObject(ctx, &s3.DeleteObjectInput{Bucket: &s.bucket, Key: key}); !isMissing(err) {
-			return err
+		_, err := s.client.DeleteObject(ctx, &s3.DeleteObjectInput{Bucket: &s.bucket, Key: key})
+		if isMissing(err) {
+			return nil // for a missing object, Amazon reports success, but Google does not
 		}
-		return nil // Amazon reports success, but Google does not
+		return err
 	})
 }
 
@@ -110,7 +111,11 @@ func (s *Store) Scan(ctx context.Context, dir, after string, visit func(string, 
 			return err
 		}
 		for _, o := range page.Contents {
-			if name := strings.TrimPrefix(aws.ToString(o.Key), s.prefix); objectstore.ValidName(name) && !visit(name, aws.ToTime(o.LastModified)) {
+			name := strings.TrimPrefix(aws.ToString(o.Key), s.prefix)
+			if !objectstore.ValidName(name) {
+				continue
+			}
+			if !visit(name, aws.ToTime(o.LastModified)) {
 				return nil
 			}
 		}

@@ -62,10 +62,12 @@ func Parse(rawURL string) (Location, error) {
 	}
 	u, err := url.Parse(rawURL)
 	switch {
-	case err != nil && strings.Contains(rawURL, "@"), err == nil && u.User != nil:
+	case err != nil && strings.Contains(rawURL, "@"): // the special characters of a secret may be what makes the URL malformed
 		return Location{}, errCredentials
 	case err != nil:
 		return Location{}, errors.New("the URL is malformed: want file:///DIR or s3://BUCKET/PREFIX, with %25 for a percent sign")
+	case u.User != nil:
+		return Location{}, errCredentials
 	case u.Fragment != "":
 		return Location{}, errors.New("the URL has a #: write it as %23")
 	case u.Scheme == "file":
@@ -87,8 +89,9 @@ func parseFile(u *url.URL) (Location, error) {
 		dir = strings.TrimPrefix(dir, "/") // the drive follows the third slash (RFC 8089, E.2)
 		example = "file:///D:/backups/usher"
 	}
+	isLocal := u.Host == "" || strings.EqualFold(u.Host, "localhost")
 	switch {
-	case u.Host != "" && !strings.EqualFold(u.Host, "localhost"), !filepath.IsAbs(dir):
+	case !isLocal || !filepath.IsAbs(dir):
 		return Location{}, errors.New("a file URL needs three slashes and an absolute path, such as " + example)
 	case u.RawQuery != "":
 		return Location{}, errors.New("a file URL has no parameters: write a ? in the path as %3F")

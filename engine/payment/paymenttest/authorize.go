@@ -89,7 +89,7 @@ func (s *suite) decline() {
 		s.checkError("refund of what was declined", p, err, payment.ErrWrongState)
 	}
 	p, err := s.p.Void(s.ctx, step(c, "", "void", c.Amount))
-	if err != nil || p.Status != payment.Declined && p.Status != payment.Voided {
+	if !hasStatus(p, err, payment.Declined, payment.Voided) {
 		s.Errorf("void of what was declined: %+v, %v", p, err)
 	}
 }
@@ -105,7 +105,7 @@ func (s *suite) callerLeaves() {
 		s.Errorf("a caller whose context has ended got an outcome: %v", err)
 	}
 	p, err = s.p.Lookup(s.ctx, c)
-	if !errors.Is(err, payment.ErrUnknownPayment) && (err != nil || p.Status != payment.Authorized) {
+	if !errors.Is(err, payment.ErrUnknownPayment) && !hasStatus(p, err, payment.Authorized) {
 		s.Errorf("lookup: %+v, %v; want none, or authorized", p, err)
 	}
 	s.authorize(c)
@@ -128,7 +128,8 @@ func (s *suite) chargeOfZero() {
 	c := s.charge("hold_1")
 	c.Amount = payment.Money{}
 	p, err := s.p.Authorize(s.ctx, c)
-	if err != nil || p.Status != payment.Authorized && p.Status != payment.Captured || p.ID == "" || p.Amount != c.Amount {
+	isComplete := p.ID != "" && p.Amount == c.Amount
+	if !hasStatus(p, err, payment.Authorized, payment.Captured) || !isComplete {
 		s.Fatalf("authorize: %+v, %v", p, err)
 	}
 	id := p.ID

@@ -13,6 +13,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
@@ -91,6 +92,11 @@ func step(c payment.Charge, id, name string, m payment.Money) payment.Call {
 	return payment.Call{Key: c.Key + ":" + name, Charge: c.Key, PaymentID: id, Amount: m}
 }
 
+// hasStatus reports whether a call that returned p and err has succeeded with one of these statuses.
+func hasStatus(p payment.Payment, err error, statuses ...payment.Status) bool {
+	return err == nil && slices.Contains(statuses, p.Status)
+}
+
 // checkPayment checks the status and the refunded amount of a result.
 func (s *suite) checkPayment(what string, p payment.Payment, err error, want payment.Status, refunded int64) {
 	s.Helper()
@@ -128,7 +134,8 @@ func (s *suite) checkLookup(c payment.Charge, id string, want payment.Status, re
 func (s *suite) authorize(c payment.Charge) (id string) {
 	s.Helper()
 	p, err := s.p.Authorize(s.ctx, c)
-	if err != nil || p.Status != payment.Authorized || p.ID == "" || p.Amount != c.Amount {
+	isComplete := p.ID != "" && p.Amount == c.Amount
+	if !hasStatus(p, err, payment.Authorized) || !isComplete {
 		s.Fatalf("authorize: %+v, error %v; want %v authorized, with an id", p, err, c.Amount)
 	}
 	return p.ID

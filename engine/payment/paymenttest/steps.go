@@ -59,22 +59,24 @@ func (s *suite) voidBefore() {
 	void := step(c, "", "void", c.Amount)
 	promised := false // whether a Void has succeeded, and so has promised that no payment will be made
 	for range 2 {
-		if p, err := s.p.Void(s.ctx, void); promised || !errors.Is(err, payment.ErrUnknownPayment) {
-			s.checkPayment("void", p, err, payment.Voided, 0)
-			promised = true
+		p, err := s.p.Void(s.ctx, void)
+		if errors.Is(err, payment.ErrUnknownPayment) && !promised {
+			continue // a provider may refuse to promise, but may not take a promise back
 		}
+		s.checkPayment("void", p, err, payment.Voided, 0)
+		promised = true
 	}
 
 	// The late charge is either refused, or authorized and then voided, or voided from the start.
 	p, err := s.p.Authorize(s.ctx, c)
 	switch {
-	case errors.Is(err, payment.ErrRejected) || err == nil && p.Status == payment.Declined:
+	case errors.Is(err, payment.ErrRejected), hasStatus(p, err, payment.Declined):
 		p, err = s.p.Lookup(s.ctx, c)
-		if !errors.Is(err, payment.ErrUnknownPayment) && (err != nil || p.Status != payment.Voided && p.Status != payment.Declined) {
+		if !errors.Is(err, payment.ErrUnknownPayment) && !hasStatus(p, err, payment.Voided, payment.Declined) {
 			s.Errorf("lookup of a charge that was prevented: %+v, %v; want none, voided or declined", p, err)
 		}
 		return
-	case !promised && err == nil && p.Status == payment.Authorized:
+	case !promised && hasStatus(p, err, payment.Authorized):
 		late, err := s.p.Void(s.ctx, void)
 		s.checkPayment("the same void, once the payment exists", late, err, payment.Voided, 0)
 	default:

@@ -49,7 +49,7 @@ func (c *Config) validate() error {
 	if err := checkWebhookSecrets(c.WebhookSecrets); err != nil {
 		return err
 	}
-	if u, err := url.Parse(c.BaseURL); c.BaseURL != "" && (err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http") {
+	if c.BaseURL != "" && !isHTTPURL(c.BaseURL) {
 		return errors.New("stripe: BaseURL: not an http or https address")
 	}
 	if c.Timeout < 0 {
@@ -59,6 +59,15 @@ func (c *Config) validate() error {
 		return fmt.Errorf("stripe: Rate: %d is not between 0 and %d", c.Rate, maxRate)
 	}
 	return nil
+}
+
+// isHTTPURL reports whether text is an http or https URL with a host.
+func isHTTPURL(text string) bool {
+	u, err := url.Parse(text)
+	if err != nil || u.Host == "" {
+		return false
+	}
+	return u.Scheme == "https" || u.Scheme == "http"
 }
 
 // newHTTPClient returns a client that keeps 64 idle connections. With Go's default of two a host,

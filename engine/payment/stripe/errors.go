@@ -88,8 +88,10 @@ const maxRetryAfter = time.Hour
 // classify returns the error of package payment for a final refusal. It returns nil if the outcome
 // is unknown or a later attempt may succeed.
 func classify(e *stripego.Error) error {
+	asksForRetry := e.LastResponse != nil && e.LastResponse.Header.Get("Stripe-Should-Retry") == "true"
+	isAboutIntent := e.Param == "intent" || e.Param == "payment_intent"
 	switch {
-	case serverError(e), e.LastResponse != nil && e.LastResponse.Header.Get("Stripe-Should-Retry") == "true":
+	case serverError(e), asksForRetry:
 		return nil
 	case e.HTTPStatusCode == http.StatusUnauthorized, e.HTTPStatusCode == http.StatusForbidden,
 		e.HTTPStatusCode == http.StatusConflict, e.HTTPStatusCode == http.StatusTooManyRequests:
@@ -103,7 +105,7 @@ func classify(e *stripego.Error) error {
 		return payment.ErrKeyReused
 	case e.Code == stripego.ErrorCodePaymentIntentUnexpectedState:
 		return errState
-	case e.Code == stripego.ErrorCodeResourceMissing && (e.Param == "intent" || e.Param == "payment_intent"):
+	case e.Code == stripego.ErrorCodeResourceMissing && isAboutIntent:
 		return payment.ErrUnknownPayment
 	case e.Type == stripego.ErrorTypeCard, e.Type == stripego.ErrorTypeInvalidRequest:
 		return payment.ErrRejected
@@ -121,20 +123,34 @@ func replayed(r *stripego.APIResponse) bool {
 	return r != nil && r.Header.Get("Idempotent-Replayed") == "true"
 }
 
+// replayedError returns Stripe's error in err if its response was replayed, and otherwise nil.
+func replayedError(err error) *stripego.Error {
+	var e *stripego.Error
+	if errors.As(err, &e) && replayed(e.LastResponse) {
+		return e
+	}
+	return nil
+}
+
 // isStoredFailure reports whether err is a failure that Stripe stored under the idempotency key. The same request may succeed under
 // another key. That holds for a replayed server error, for a request on which Stripe did not start, and for a refusal because of the
 // intent's status, which may have changed since.
 func isStoredFailure(err error) bool {
-	var e *stripego.Error
-	return errors.As(err, &e) && replayed(e.LastResponse) &&
-		(serverError(e) || hadNoEffect(e) || e.Code == stripego.ErrorCodePaymentIntentUnexpectedState)
+	e := replayedError(err)
+	if e == nil {
+		return false
+	}
+	return serverError(e) || hadNoEffect(e) || e.Code == stripego.ErrorCodePaymentIntentUnexpectedState
 }
 
 // isStoredRefusal reports whether a capture or refund should be retried under another key: Stripe has replayed a stored failure, a
 // temporary decline or a dispute. It is not used for a confirmation, because whether to try the card again is up to the buyer.
 func isStoredRefusal(err error) bool {
-	var e *stripego.Error
-	return isStoredFailure(err) || errors.As(err, &e) && replayed(e.LastResponse) && (isTemporary(e) || isDisputed(e))
+	e := replayedError(err)
+	if e == nil {
+		return false
+	}
+	return isStoredFailure(err) || isTemporary(e) || isDisputed(e)
 }
 
 // temporaryBackoff is how long a capture or refund waits after a temporary decline under its nth key. Each attempt uses up a key

@@ -62,7 +62,10 @@ func (p *Provider) failures(ctx context.Context) (map[string]map[string]time.Tim
 			return nil, asError("list events", err)
 		}
 		var r stripego.Refund
-		if e.Data == nil || json.Unmarshal(e.Data.Raw, &r) != nil || r.PaymentIntent == nil || r.Metadata[metaCall] == "" {
+		if e.Data == nil || json.Unmarshal(e.Data.Raw, &r) != nil {
+			continue // the event has no readable refund
+		}
+		if r.PaymentIntent == nil || r.Metadata[metaCall] == "" {
 			continue // made in the Dashboard, or by another application
 		}
 		id := r.PaymentIntent.ID
@@ -78,11 +81,11 @@ func (p *Provider) failures(ctx context.Context) (map[string]map[string]time.Tim
 }
 
 // unresolvedRefunds returns an intent's failed refunds that staff still have to deal with. failed maps the ids of
-// refunds to the times of their failures. A refund that Stripe withdrew because of a dispute (wasOvertaken) needs no action.
+// refunds to the times of their failures.
 func unresolvedRefunds(current *payment.Payment, refunds []*stripego.Refund, failed map[string]time.Time) (all []payment.FailedRefund) {
 	firstFailure := time.Now()
 	for _, r := range refunds {
-		if at, ok := failed[r.ID]; ok && hasFailed(r) && !wasOvertaken(r) && r.Metadata[metaSeenTo] == "" {
+		if at, ok := failed[r.ID]; ok && needsStaff(r) {
 			all = append(all, payment.FailedRefund{RefundFailedError: *failure(r), PaymentID: current.ID, Charge: current.Charge, Call: r.Metadata[metaCall], At: at})
 			if at.Before(firstFailure) {
 				firstFailure = at
@@ -104,6 +107,14 @@ func unresolvedRefunds(current *payment.Payment, refunds []*stripego.Refund, fai
 		byHand -= f.Amount.Amount
 		return true
 	})
+}
+
+// needsStaff reports whether a refund has failed, and nobody has marked it as resolved.
+func needsStaff(r *stripego.Refund) bool {
+	if wasOvertaken(r) {
+		return false // Stripe withdrew the refund because of a dispute, which needs no action
+	}
+	return hasFailed(r) && r.Metadata[metaSeenTo] == ""
 }
 
 // SeeTo marks a failed refund as resolved, by storing the note how in its metadata at Stripe, as usher_seen_to.

@@ -26,10 +26,13 @@ func (p *Provider) Payments(ctx context.Context, since time.Time, after string) 
 
 	// Fetch one page of intents, which are Stripe's records of payments.
 	var intents []*stripego.PaymentIntent
-	switch kind, last, _ := strings.Cut(after, ":"); {
-	case after == "", kind == "intents" && isID(last):
+	kind, last, _ := strings.Cut(after, ":")
+	switch {
+	case after == "":
+		intents, next, err = p.createdSince(ctx, since, "")
+	case kind == "intents" && isID(last):
 		intents, next, err = p.createdSince(ctx, since, last)
-	case kind == "refunds" && (last == "" || isID(last)):
+	case kind == "refunds" && isID(last): // isID also accepts the empty id, with which the refunds begin
 		intents, next, err = p.refundedSince(ctx, since, last)
 	default:
 		err = fmt.Errorf("stripe: list payments: %w: not a cursor of this list", payment.ErrRejected)

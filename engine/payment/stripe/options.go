@@ -3,7 +3,6 @@ package stripe
 import (
 	"encoding/json"
 	"fmt"
-	"net/url"
 	"strings"
 
 	"github.com/usherhq/usher/engine/payment"
@@ -33,35 +32,8 @@ func parseOptions(raw json.RawMessage) (o options, err error) {
 		return o, badOption("", err.Error())
 	}
 	for name, value := range members {
-		text, ok := fields.Text(value)
-		switch name {
-		case "method":
-			if text != "stripe" {
-				return o, badOption(name, `must be "stripe"`)
-			}
-		case "payment_method":
-			if !ok || !strings.HasPrefix(text, "pm_") || !isID(text) {
-				return o, badOption(name, `must be the id of a payment method, "pm_…"`)
-			}
-			o.paymentMethod = text
-		case "confirmation_token":
-			if !ok || !strings.HasPrefix(text, "ctoken_") || !isID(text) {
-				return o, badOption(name, `must be the id of a confirmation token, "ctoken_…"`)
-			}
-			o.confirmationToken = text
-		case "payment_method_type":
-			if _, known := redirectMethods[text]; known {
-				o.redirect = text
-			} else if text != card {
-				return o, badOption(name, `must be "card", or an enabled method such as "ideal"`)
-			}
-		case "return_url":
-			if !ok || !isAddress(text) {
-				return o, badOption(name, fmt.Sprintf("must be an https or http address of at most %d characters", maxReturnURL))
-			}
-			o.returnURL = text
-		default:
-			return o, badOption(name, "is not a field of a stripe payment")
+		if err := o.setField(name, value); err != nil {
+			return o, err
 		}
 	}
 
@@ -78,21 +50,56 @@ func parseOptions(raw json.RawMessage) (o options, err error) {
 	return o, nil
 }
 
+// setField checks one field of the payment object, and stores its value.
+func (o *options) setField(name string, value json.RawMessage) error {
+	text, ok := fields.Text(value)
+	switch name {
+	case "method":
+		if text != "stripe" {
+			return badOption(name, `must be "stripe"`)
+		}
+	case "payment_method":
+		if !ok || !strings.HasPrefix(text, "pm_") || !isID(text) {
+			return badOption(name, `must be the id of a payment method, "pm_…"`)
+		}
+		o.paymentMethod = text
+	case "confirmation_token":
+		if !ok || !strings.HasPrefix(text, "ctoken_") || !isID(text) {
+			return badOption(name, `must be the id of a confirmation token, "ctoken_…"`)
+		}
+		o.confirmationToken = text
+	case "payment_method_type":
+		if _, known := redirectMethods[text]; known {
+			o.redirect = text
+		} else if text != card {
+			return badOption(name, `must be "card", or an enabled method such as "ideal"`)
+		}
+	case "return_url":
+		if !ok || !isAddress(text) {
+			return badOption(name, fmt.Sprintf("must be an https or http address of at most %d characters", maxReturnURL))
+		}
+		o.returnURL = text
+	default:
+		return badOption(name, "is not a field of a stripe payment")
+	}
+	return nil
+}
+
 // isID reports whether text has only the characters of an id, so that it is safe in paths and
 // forms.
 func isID(text string) bool {
 	for _, c := range text {
-		if (c < 'a' || c > 'z') && (c < 'A' || c > 'Z') && (c < '0' || c > '9') && c != '_' {
+		switch {
+		case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z', '0' <= c && c <= '9', c == '_': // allowed
+		default:
 			return false
 		}
 	}
 	return len(text) <= maxPaymentMethod
 }
 
-func isAddress(text string) bool {
-	u, err := url.Parse(text)
-	return err == nil && (u.Scheme == "https" || u.Scheme == "http") && u.Host != "" && len(text) <= maxReturnURL
-}
+// isAddress reports whether text can be a return_url.
+func isAddress(text string) bool { return isHTTPURL(text) && len(text) <= maxReturnURL }
 
 func badOption(field, problem string) error {
 	return &payment.OptionError{Field: field, Problem: problem}

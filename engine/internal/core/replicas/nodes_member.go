@@ -89,18 +89,9 @@ func (o *opener) openPort(c *Cluster, id *Identity) (*bootstrap.Port, error) {
 		}
 	}
 
-	// Load the certificates. BindTo checks that the node's own certificate names this node. Plaintext is allowed only on loopback.
-	var security *peertls.Security
-	if !c.Insecure {
-		security, err = peertls.Load(c.TLS, o.Node.Logger)
-		if err == nil {
-			err = security.BindTo(id.NodeIDs[0])
-		}
-		if err != nil {
-			return nil, errors.Join(err, ln.Close())
-		}
-	} else if a, ok := ln.Addr().(*net.TCPAddr); ok && !a.IP.IsLoopback() {
-		return nil, errors.Join(input.Invalid("Cluster.Insecure", "%s is not a loopback address, and plaintext is allowed only on loopback", a), ln.Close())
+	security, err := o.loadSecurity(ln, id.NodeIDs[0])
+	if err != nil {
+		return nil, errors.Join(err, ln.Close())
 	}
 
 	// Find the address under which other nodes reach this one.
@@ -118,6 +109,22 @@ func (o *opener) openPort(c *Cluster, id *Identity) (*bootstrap.Port, error) {
 			Zone: c.Zone, ReadReplica: c.ReadReplica, Version: cmp.Or(c.Version, raftfsm.ClusterVersion),
 		},
 	}), nil
+}
+
+// loadSecurity loads the certificates for the port ln, and checks that the node's own certificate names this node. For a cluster that
+// talks in plaintext it returns nil, after a check that ln is on loopback.
+func (o *opener) loadSecurity(ln net.Listener, nodeID string) (*peertls.Security, error) {
+	if o.Cluster.Insecure {
+		if a, ok := ln.Addr().(*net.TCPAddr); ok && !a.IP.IsLoopback() {
+			return nil, input.Invalid("Cluster.Insecure", "%s is not a loopback address, and plaintext is allowed only on loopback", a)
+		}
+		return nil, nil
+	}
+	security, err := peertls.Load(o.Cluster.TLS, o.Node.Logger)
+	if err != nil {
+		return nil, err
+	}
+	return security, security.BindTo(nodeID)
 }
 
 // assemble waits until the node belongs to a cluster, and writes that cluster's id to the data directory.

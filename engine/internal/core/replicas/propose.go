@@ -88,7 +88,9 @@ func (s *Set) retryWith(ctx context.Context, r *propose.Request, retryable bool,
 	deadline := time.Now().Add(ElectionWait)
 	maybeApplied := false // whether an earlier attempt may have been applied
 	for err != nil {
-		if !mayRetry(err, retryable) || time.Now().After(deadline) || !s.backOff(ctx) {
+		// Wait before the next attempt, or give up. backOff sleeps, and returns false if ctx or the engine has ended.
+		worthRetrying := mayRetry(err, retryable) && !time.Now().After(deadline)
+		if !worthRetrying || !s.backOff(ctx) {
 			if maybeApplied {
 				err = &outcome.Error{Outcome: outcome.Unknown, Err: err}
 			}
@@ -116,13 +118,18 @@ var errOffering = NotApplied(fmt.Errorf("%w: %w", outcome.ErrOverload, boxoffice
 // proposeOnce sends the command to this process's replica if it leads the group, and otherwise to
 // the node that does.
 func (s *Set) proposeOnce(ctx context.Context, group int, r *propose.Request) (err error) {
-	const retryable = false // so that mayRetry accepts only a command that was certainly not applied
 	if g := s.Leader(group); g != nil {
 		err = g.Propose(ctx, r)
-	} else if err = s.nodes[0].Propose(ctx, group, r); err != nil && mayRetry(err, retryable) && s.owner.Err() != nil {
-		// The command has reached no node, and the engine has ended. The engine's end is checked only after the attempt, because a
-		// checkout may still get a result while the engine is being closed.
-		return NotApplied(s.owner.Err())
+	} else {
+		err = s.nodes[0].Propose(ctx, group, r)
+
+		// If the command has reached no node and the engine has ended, report the engine's end. That is checked only after the attempt,
+		// because a checkout may still get a result while the engine is being closed.
+		const retryable = false // so that mayRetry accepts only a command that was certainly not applied
+		reachedNoNode := err != nil && mayRetry(err, retryable)
+		if reachedNoNode && s.owner.Err() != nil {
+			return NotApplied(s.owner.Err())
+		}
 	}
 
 	// Two rejections by the log are returned as errors, since they do not decide the request.

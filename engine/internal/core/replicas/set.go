@@ -90,7 +90,11 @@ func (s *Set) Reader(group int) *raftfsm.Group {
 func (s *Set) Leader(group int) *raftfsm.Group {
 	var best *raftfsm.Group
 	for _, n := range s.nodes {
-		if g := n.Group(group); g.IsLeader() && (best == nil || g.Term() > best.Term()) {
+		g := n.Group(group)
+		if !g.IsLeader() {
+			continue
+		}
+		if best == nil || g.Term() > best.Term() {
 			best = g
 		}
 	}

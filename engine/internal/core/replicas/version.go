@@ -111,13 +111,23 @@ func (s *Set) KnowFormerKeys(ctx context.Context) (bool, error) {
 // of the old release. Versions before raftfsm.Version16 are not recorded, so Upgrade does nothing for them.
 func (s *Set) Upgrade(ctx context.Context, group int) error {
 	var current uint32
-	if err := s.Reader(group).View(func(st *shard.State) { current = st.Version() }); err != nil || current >= raftfsm.ClusterVersion {
+	if err := s.Reader(group).View(func(st *shard.State) { current = st.Version() }); err != nil {
 		return err
 	}
+	if current >= raftfsm.ClusterVersion {
+		return nil // the group already has the rules of this release
+	}
+
 	supported, err := s.Version(ctx, raftfsm.ClusterVersion)
-	want := min(supported, raftfsm.ClusterVersion)
-	if err != nil || want <= current || want < raftfsm.Version16 {
+	if err != nil {
 		return err
+	}
+	want := min(supported, raftfsm.ClusterVersion)
+	if want <= current {
+		return nil // some node supports no newer rules
+	}
+	if want < raftfsm.Version16 {
+		return nil // the log cannot record such an old version
 	}
 
 	// The command KeyFeed gives the group's feed, its list of changed bookings, a random secret. It is committed first, so that every
@@ -139,10 +149,12 @@ const upgradeInterval = time.Second
 func (s *Set) KeepUpgraded(term *jobs.Runner, g *raftfsm.Group) {
 	upgrade := func() time.Duration {
 		events := 0
-		if g.View(func(st *shard.State) { events = st.Events() }) == nil && events > 0 && s.Supports(raftfsm.ClusterVersion) {
+		err := g.View(func(st *shard.State) { events = st.Events() })
+		hasEvents := err == nil && events > 0
+		if hasEvents && s.Supports(raftfsm.ClusterVersion) {
 			_ = s.Upgrade(term.Context(), g.No()) // the next poll retries
 		}
-		return jobs.Never
+		return jobs.Never // no call is needed before the next interval
 	}
 	term.Go(func() { upgrade() }) // try at once, and then at every interval
 	term.Poll(upgradeInterval, upgrade)

@@ -30,7 +30,10 @@ type numberedSeat struct {
 func (s *Settings) CategoryPrices(x *chart.Index) *CategoryPrices {
 	c := &CategoryPrices{settings: s, list: s.Pricing().List(), ownPrice: map[string][]numberedSeat{}, plain: map[string]bool{}}
 	shown := x.Shown() // the current chart, indexed by position; x.Number converts a position to the seat's number
-	last := ""         // the category of the previous plain seat, which spares most writes to the map
+
+	// A seat is plain if it has the price of its category. Neighbours mostly share a category, so remembering that of the previous plain
+	// seat spares most writes to the map.
+	last := ""
 	for i := range uint32(shown.Len()) {
 		seat := shown.Seat(i)
 		if _, own := s.SeatPrices[seat.SeatID]; own {

@@ -37,7 +37,8 @@ func ChannelChanges(eventID string, x *chart.Index, existing []string, want map[
 		if err != nil {
 			return nil, input.WithPath("channels."+name+".", err)
 		}
-		if setsKey := change.Hash != [16]byte{}; change.SetSeats || setsKey {
+		setsKey := change.Hash != [16]byte{} // Hash is that of the new key, and zero if the key stays
+		if change.SetSeats || setsKey {
 			changes = append(changes, change)
 		}
 	}

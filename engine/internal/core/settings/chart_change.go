@@ -22,17 +22,7 @@ func (s *Settings) OnChart(chartID string, x *chart.Index, renamedSeats, renamed
 	// fit converts a map of prices by category to the new chart, and fitTypes does that for each ticket type.
 	inChart := categoryNames(x.Shown().Chart())
 	fit := func(old map[string]payment.Money) map[string]payment.Money {
-		prices := maps.Clone(old)
-		maps.DeleteFunc(prices, func(category string, _ payment.Money) bool {
-			return !inChart[category] || renamedCategories[category] != ""
-		})
-		for oldName, newName := range renamedCategories { // reads from old, because categories may swap names
-			delete(prices, newName)
-			if price, ok := old[oldName]; ok {
-				prices[newName] = price
-			}
-		}
-		return prices
+		return renameCategoryPrices(old, renamedCategories, inChart)
 	}
 	fitTypes := func(types map[string]map[string]payment.Money) map[string]map[string]payment.Money {
 		types = maps.Clone(types)
@@ -60,6 +50,23 @@ func (s *Settings) OnChart(chartID string, x *chart.Index, renamedSeats, renamed
 	}
 	maps.Copy(next.Prices, newPrices)
 	return &next
+}
+
+// renameCategoryPrices returns a copy of old, a map of prices by category, with the categories' new names. It drops the prices of the
+// categories that are neither renamed nor in the new chart.
+func renameCategoryPrices(old map[string]payment.Money, renamed map[string]string, inChart map[string]bool) map[string]payment.Money {
+	// Keep the prices of the categories that stay under their names.
+	prices := maps.Clone(old)
+	maps.DeleteFunc(prices, func(category string, _ payment.Money) bool { return !inChart[category] || renamed[category] != "" })
+
+	// Give each new name the price of the old name, or no price if that had none. This reads from old, because categories may swap names.
+	for oldName, newName := range renamed {
+		delete(prices, newName)
+		if price, ok := old[oldName]; ok {
+			prices[newName] = price
+		}
+	}
+	return prices
 }
 
 // renameSeatPrices moves the prices of single seats to the ids that these seats have in the chart x, and drops those of removed

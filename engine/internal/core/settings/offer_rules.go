@@ -33,15 +33,19 @@ func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {
 		}
 	}
 
-	// List the ticket types that some buyer may have. A type can be reserved for the buyers of certain channels, which are sets of seats
-	// for those who know a key, and hides tells whether a type is hidden from all the given channels. The empty type is the base type,
-	// the standard ticket.
+	// List the ticket types that some buyer may have. A channel is a set of seats for the buyers who know its key, and a type can be
+	// reserved for certain channels. The base type, the standard ticket, has the empty name.
 	channels := s.channelsWithOwnOffers()
-	rules.Types = input.SortedKeys(without(s.TicketTypes, s.hides(channels)))
+	isHiddenFromAll := s.hides(channels)
+	rules.Types = input.SortedKeys(without(s.TicketTypes, isHiddenFromAll))
 	rules.Types = rules.Types[:min(len(rules.Types), inventory.MaxOfferTypes)]
 	types := append([]string{""}, rules.Types...) // with the base type first
-	for i := 0; i < len(rules.Types) && len(s.TicketRules) > 0; i++ {
-		rules.Company = append(rules.Company, s.companyOf(rules.Types[i], types))
+
+	// If the event has ticket rules, say for each type which other tickets it needs in the same order.
+	if len(s.TicketRules) > 0 {
+		for _, name := range rules.Types {
+			rules.Company = append(rules.Company, s.companyOf(name, types))
+		}
 	}
 
 	// Add a list for the general sale, whose channel is the empty string, and for each channel. A list has a bit for each ticket type
@@ -49,8 +53,9 @@ func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {
 	pricesLeft := inventory.MaxOfferPrices
 	for _, channel := range append([]string{""}, channels...) {
 		list := inventory.OfferList{Channel: inventory.NameHash(channel)}
+		isHidden := s.hides([]string{channel})
 		for i, name := range rules.Types {
-			if s.hides([]string{channel})(name) {
+			if isHidden(name) {
 				list.Hidden |= 1 << i
 			}
 		}

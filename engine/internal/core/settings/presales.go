@@ -90,8 +90,7 @@ func (s *Settings) NextPresale(channels []string, now int64) string {
 // it holds the settings before a change, and warnings that applied before are left out.
 func (s *Settings) PresalePriceWarnings(old *Settings, now time.Time) (all []chart.Problem) {
 	for _, channel := range input.SortedKeys(s.Presales) {
-		warnedBefore := old != nil && old.skipsChannelPrices(channel, now) && reflect.DeepEqual(old.ChannelPrices[channel], s.ChannelPrices[channel])
-		if s.skipsChannelPrices(channel, now) && !warnedBefore {
+		if s.skipsChannelPrices(channel, now) && !s.warnedOfPresaleBefore(old, channel, now) {
 			all = append(all, chart.Problem{
 				Where: "channel_prices." + channel,
 				Problem: "the presale of " + channel + " sells the seats of the general sale at the general prices, since the channel's prices are only " +
@@ -102,6 +101,14 @@ func (s *Settings) PresalePriceWarnings(old *Settings, now time.Time) (all []cha
 	return all
 }
 
+// warnedOfPresaleBefore reports whether the old settings, which may be nil, already deserved the warning for the same prices of a channel.
+func (s *Settings) warnedOfPresaleBefore(old *Settings, channel string, now time.Time) bool {
+	if old == nil || !old.skipsChannelPrices(channel, now) {
+		return false
+	}
+	return reflect.DeepEqual(old.ChannelPrices[channel], s.ChannelPrices[channel])
+}
+
 // skipsChannelPrices reports whether a channel has prices, and a presale of all seats that has not ended.
 func (s *Settings) skipsChannelPrices(channel string, now time.Time) bool {
 	own := s.ChannelPrices[channel]
@@ -109,5 +116,8 @@ func (s *Settings) skipsChannelPrices(channel string, now time.Time) bool {
 	for _, prices := range own.TicketTypes {
 		priced = priced || len(prices) > 0
 	}
-	return priced && s.Presales[channel].AllSeats && s.NextPresale([]string{channel}, now.UnixMilli()) != ""
+	if !priced || !s.Presales[channel].AllSeats {
+		return false
+	}
+	return s.NextPresale([]string{channel}, now.UnixMilli()) != ""
 }

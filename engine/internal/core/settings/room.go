@@ -102,16 +102,20 @@ func (w *room) checkTiers() error {
 // which its buyers wait.
 func parseRatio(s string) (general, lane uint16, ok bool) {
 	generalText, laneText, hasColon := strings.Cut(s, ":")
-	var terms [2]uint16
-	for i, text := range []string{generalText, laneText} {
-		v, err := strconv.Atoi(text)
-		isPlainNumber := err == nil && text == strconv.Itoa(v) // without a sign or leading zeros
-		if !hasColon || !isPlainNumber || v < 1 || v > waitroom.MaxRatio {
-			return 0, 0, false
-		}
-		terms[i] = uint16(v)
+	general, generalOK := parseRatioTerm(generalText)
+	lane, laneOK := parseRatioTerm(laneText)
+	if !hasColon || !generalOK || !laneOK {
+		return 0, 0, false
 	}
-	return terms[0], terms[1], true
+	return general, lane, true
+}
+
+// parseRatioTerm parses one side of a ratio, which is a number from 1 to waitroom.MaxRatio.
+func parseRatioTerm(text string) (term uint16, ok bool) {
+	v, err := strconv.Atoi(text)
+	isPlainNumber := err == nil && text == strconv.Itoa(v) // without a sign or leading zeros
+	isInRange := v >= 1 && v <= waitroom.MaxRatio
+	return uint16(v), isPlainNumber && isInRange
 }
 
 // RoomConfig converts the waiting room to its form in the log. Tiers are ordered by name.
@@ -138,13 +142,21 @@ func (w *room) checkReturnURLs() error {
 		return input.Invalid("return_urls", "%d URLs, at most %d are allowed", len(w.ReturnURLs), maxReturnURLs)
 	}
 	for i, raw := range w.ReturnURLs {
-		u, err := input.ParseReturnURL(raw, w.Standalone)
-		if err == nil && (u.RawQuery != "" || u.ForceQuery) {
-			err = errors.New("has a query; only scheme, host, port and the beginning of the path are allowed")
-		}
-		if err != nil {
+		if err := w.checkReturnURL(raw); err != nil {
 			return input.Invalid(fmt.Sprintf("return_urls[%d]", i), "%v", err)
 		}
+	}
+	return nil
+}
+
+// checkReturnURL rejects an address that is malformed or has a query, even an empty one.
+func (w *room) checkReturnURL(raw string) error {
+	u, err := input.ParseReturnURL(raw, w.Standalone)
+	if err != nil {
+		return err
+	}
+	if u.RawQuery != "" || u.ForceQuery {
+		return errors.New("has a query; only scheme, host, port and the beginning of the path are allowed")
 	}
 	return nil
 }

@@ -51,10 +51,19 @@ func (s *Settings) Rules() inventory.Rules {
 	r := inventory.Rules{Orphans: OrphanPolicies[s.Orphans], Gated: s.WaitingRoom != nil || s.Strategy == eventspec.ModeQueue}
 	if s.Limits != nil && s.Limits.PerHolder > 0 {
 		r.PerHolder = uint32(s.Limits.PerHolder)
-	} else if s.WaitingRoom != nil && (s.WaitingRoom.InvitedOnly || s.WaitingRoom.PerHolder != 0) {
-		r.PerHolder = inventory.CountHolders // no limit here, but the room's limit or its invitations need each holder's count
+	} else if s.roomCountsHolders() {
+		r.PerHolder = inventory.CountHolders // the log counts each holder's places, but sets no limit
 	}
 	return r
+}
+
+// roomCountsHolders reports whether the event's waiting room needs the number of each holder's places, for its invitations or for its own
+// limit per holder.
+func (s *Settings) roomCountsHolders() bool {
+	if s.WaitingRoom == nil {
+		return false
+	}
+	return s.WaitingRoom.InvitedOnly || s.WaitingRoom.PerHolder != 0
 }
 
 // HoldLife returns how long the event's holds can last.
@@ -123,7 +132,11 @@ func (s *Settings) GuestWarnings() []chart.Problem {
 
 // AllowsClaim reports whether the limits allow a claim for this many seats and places. l may be nil.
 func AllowsClaim(l *eventspec.Limits, people int) bool {
-	return l == nil || people >= l.MinPerClaim && (l.MaxPerClaim == 0 || people <= l.MaxPerClaim)
+	if l == nil {
+		return true
+	}
+	withinMax := l.MaxPerClaim == 0 || people <= l.MaxPerClaim
+	return people >= l.MinPerClaim && withinMax
 }
 
 // limitsClaims reports whether there is a smallest or largest claim. l may be nil.

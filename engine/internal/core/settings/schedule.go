@@ -54,19 +54,23 @@ func (s *Settings) starts() ([]time.Time, error) {
 	return found, nil
 }
 
-// setStart sets StartsAt. old holds the event's settings before a change, and is nil for a new event. An unchanged time zone is not
-// checked again, because earlier releases accepted more zones. If the date and the show time are unchanged too, the old start is kept.
-// When daylight saving repeats a show time, earlier releases may have chosen its second occurrence, and computing the start again would
-// move the event.
+// setStart sets StartsAt. old holds the event's settings before a change, and is nil for a new event.
 func (s *Settings) setStart(old *Settings) error {
-	if old == nil || old.Timezone != s.Timezone {
+	// An unchanged time zone is not checked again, because earlier releases accepted more zones.
+	sameZone := old != nil && old.Timezone == s.Timezone
+	if !sameZone {
 		if err := localtime.CheckZone(s.Timezone); err != nil {
 			return input.Invalid("timezone", "%v", err)
 		}
-	} else if old.EventDate == s.EventDate && old.ShowTime == s.ShowTime {
+	}
+
+	// An event that has not moved keeps its start. When daylight saving repeats a show time, earlier releases may have chosen its second
+	// occurrence, and computing the start again would move the event.
+	if sameZone && old.EventDate == s.EventDate && old.ShowTime == s.ShowTime {
 		s.StartsAt = old.StartsAt
 		return nil
 	}
+
 	found, err := s.starts()
 	if err == nil {
 		s.StartsAt = found[0].UTC()
@@ -87,25 +91,32 @@ func (s *Settings) correctStart() {
 
 // checkSale checks when the sale begins and ends, and rounds these times to milliseconds.
 func (s *Settings) checkSale() error {
-	// Each field gets a new pointer, because the caller's spec shares the old one.
-	bounds := []struct {
-		name string
-		at   **time.Time
-	}{{"onsale_at", &s.OnsaleAt}, {"offsale_at", &s.OffsaleAt}}
-	for _, f := range bounds {
-		if *f.at == nil {
-			continue
-		}
-		t := (*f.at).UTC().Truncate(time.Millisecond)
-		*f.at = &t
-		if t.Year() < 1970 || t.Year() > 9999 {
-			return input.Invalid(f.name, "is not between the years 1970 and 9999")
-		}
+	var err error
+	s.OnsaleAt, err = roundSaleTime("onsale_at", s.OnsaleAt)
+	if err != nil {
+		return err
+	}
+	s.OffsaleAt, err = roundSaleTime("offsale_at", s.OffsaleAt)
+	if err != nil {
+		return err
 	}
 	if s.OnsaleAt != nil && s.OffsaleAt != nil && !s.OffsaleAt.After(*s.OnsaleAt) {
 		return input.Invalid("offsale_at", "%s is not after onsale_at, %s", s.Format(*s.OffsaleAt), s.Format(*s.OnsaleAt))
 	}
 	return s.checkRelativeOffsale()
+}
+
+// roundSaleTime converts an optional time to whole milliseconds in UTC, and checks its year. It returns a new pointer, because the
+// caller's spec shares the old one.
+func roundSaleTime(field string, at *time.Time) (*time.Time, error) {
+	if at == nil {
+		return nil, nil
+	}
+	t := at.UTC().Truncate(time.Millisecond)
+	if t.Year() < 1970 || t.Year() > 9999 {
+		return &t, input.Invalid(field, "is not between the years 1970 and 9999")
+	}
+	return &t, nil
 }
 
 // EndOfDay returns the end of the event's day in its time zone.
@@ -124,7 +135,9 @@ func (s *Settings) DefaultOffsale(created time.Time) (int64, error) {
 	if !localtime.InRange(end) {
 		return 0, input.Invalid("event_date", "the sale would end with %s, which is after the year 9999 in UTC: use an earlier date, or set offsale_at", s.EventDate)
 	}
-	if !created.Before(end) || s.OnsaleAt != nil && !s.OnsaleAt.Before(end) {
+	createdTooLate := !created.Before(end)
+	beginsTooLate := s.OnsaleAt != nil && !s.OnsaleAt.Before(end)
+	if createdTooLate || beginsTooLate {
 		return 0, nil
 	}
 	return end.UnixMilli(), nil

@@ -85,16 +85,23 @@ func (s Schedule) showTimeWarning() string {
 	return fmt.Sprintf("%s occurs twice in %s because clocks go back: the event starts the first time, %s", s.ShowTime, s.Timezone, localtime.Format(found[0]))
 }
 
-// onsaleWarning warns in two cases. If the sale begins only when seats are of no use any more, it begins too late. If the sale begins in
-// time, but the event has moved while the start of its sale is unchanged and still to come, the organizer may have forgotten to move that
-// start too.
+// onsaleWarning warns of a sale that begins too late, or whose beginning has not moved with the event.
 func (s Schedule) onsaleWarning(old Schedule, now time.Time) string {
-	if s.OnsaleAt == nil || s.OnsaleAt.Before(s.missedAt()) {
-		if old.Settings != nil && s.Onsale() == old.Onsale() && s.Onsale() > now.UnixMilli() {
+	if s.OnsaleAt == nil {
+		return ""
+	}
+
+	// The sale begins in time. If its beginning is unchanged, then Warnings has called this function because the event has moved. The
+	// organizer may have forgotten to move a beginning that is still to come.
+	if s.OnsaleAt.Before(s.missedAt()) {
+		unchanged := old.Settings != nil && s.Onsale() == old.Onsale()
+		if unchanged && s.Onsale() > now.UnixMilli() {
 			return "the sale still begins " + s.Relative(*s.OnsaleAt)
 		}
 		return ""
 	}
+
+	// The sale begins only when seats are of no use any more.
 	problem := fmt.Sprintf("the sale begins %s, which is too late for the event on %s", s.Format(*s.OnsaleAt), s.When())
 	if s.Offsale == 0 {
 		problem += ", and it has no end"
@@ -104,13 +111,12 @@ func (s Schedule) onsaleWarning(old Schedule, now time.Time) string {
 
 // offsaleWarning warns of a sale that opens again, has ended early, or ends far from the event.
 func (s Schedule) offsaleWarning(old Schedule, now time.Time) string {
-	changed := old.Settings != nil
-	reopens := changed && old.saleOver(now) && !s.saleOver(now) && s.MovedFrom(old.Settings)
-	if s.OffsaleAt == nil && reopens {
+	isFixed := s.OffsaleAt != nil // otherwise the end of the sale follows from the event's date
+	if !isFixed && s.reopensByMoving(old, now) {
 		return "the sale had ended, and opens again because its end moves with the date: set an end of sale to keep it closed"
 	}
 
-	// The other warnings are about an end that the organizer has chosen. Without OffsaleAt, that end is relative to the start.
+	// The other warnings are about an end that the organizer has chosen. Unless it is fixed, that end is relative to the start.
 	end, chosen := s.ChosenOffsale()
 	if !chosen {
 		return ""
@@ -121,19 +127,27 @@ func (s Schedule) offsaleWarning(old Schedule, now time.Time) string {
 	}
 	ends := "the sale " + verb + " " + s.Relative(end)
 	switch {
-	case s.OffsaleAt == nil && s.saleOver(now) && now.Before(s.missedAt()):
+	case !isFixed && s.saleOver(now) && now.Before(s.missedAt()):
 		// A relative end has already closed the sale, although the seats are still of use.
 		return ends
-	case s.OffsaleAt == nil:
+	case !isFixed:
 		// A relative end is not mistyped as easily as a date, and a warning would be repeated for each event that uses it.
 		return ""
-	case changed && s.Offsale == old.Offsale:
+	case old.Settings != nil && s.Offsale == old.Offsale:
 		// The event has moved, and its fixed end has not.
 		return ends + ": an end that was set does not move with the event"
 	case end.Before(s.StartsAt.Add(-earliestOffsale)), end.After(s.EndOfDay().Add(latestOffsale)):
 		return ends
 	}
 	return ""
+}
+
+// reopensByMoving reports whether the event has moved, and its sale, which had ended, is no longer over.
+func (s Schedule) reopensByMoving(old Schedule, now time.Time) bool {
+	if old.Settings == nil {
+		return false // the event is new
+	}
+	return s.MovedFrom(old.Settings) && old.saleOver(now) && !s.saleOver(now)
 }
 
 // Relative writes a time, and how long before or after the event's start it is.

@@ -29,11 +29,15 @@ func (s *Settings) NeedSeats(field string) error {
 // fillStandalone fills in the defaults of a standalone event, and rejects settings about seats. Any other event must have a chart.
 // old is nil for a new event.
 func (s *Settings) fillStandalone(old *Settings) error {
-	switch {
-	case !s.IsStandalone() && old != nil && old.IsStandalone():
-		return checkRoomChange(old.WaitingRoom, s.WaitingRoom) // the cause is the room, and not the missing chart
-	case !s.IsStandalone():
+	if !s.IsStandalone() {
+		// An event cannot cease to be standalone. The error then names the changed room, and not the missing chart.
+		if old != nil && old.IsStandalone() {
+			return checkRoomChange(old.WaitingRoom, s.WaitingRoom)
+		}
 		return input.CheckID("chart_id", s.ChartID)
+	}
+
+	switch {
 	case s.ChartID != "":
 		return s.NeedSeats("chart_id")
 	case len(s.Prices) > 0:

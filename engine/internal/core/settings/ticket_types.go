@@ -28,7 +28,9 @@ func (s *Settings) fillTypeLimits() error {
 	for _, name := range input.SortedKeys(s.TicketTypeInfo) {
 		info := s.TicketTypeInfo[name]
 		field := "ticket_type_info." + name
-		if name == "" && (isLimited(&info) || info.Preselect) {
+		isBaseType := name == ""
+		hasSaleSettings := isLimited(&info) || info.Preselect
+		if isBaseType && hasSaleSettings {
 			return input.Invalid(field, "is the base type, which is on sale whenever the event is: it cannot have from, until, tickets or preselect")
 		}
 		if err := cmp.Or(

@@ -39,7 +39,7 @@ func (s *Settings) NeedsVersion16() string {
 	switch {
 	case s.Checkout != nil:
 		return "events with checkout settings"
-	case len(s.TicketTypeInfo) > 0 || !maps.Equal(s.Fees, withoutDisplayNames(s.Fees)):
+	case len(s.TicketTypeInfo) > 0, s.feesHaveDisplayNames():
 		return "display names of ticket types and fees"
 	case s.CancelOnDispute != "":
 		return "events with cancel_on_dispute"
@@ -53,14 +53,23 @@ func (s *Settings) NeedsVersion16() string {
 	return ""
 }
 
+// feesHaveDisplayNames reports whether any fee has a display name.
+func (s *Settings) feesHaveDisplayNames() bool {
+	return !maps.Equal(s.Fees, withoutDisplayNames(s.Fees))
+}
+
 // NeedsVersion17 names a setting that nodes before cluster version 17 do not know, or returns "". It does not check the settings for
 // guests, the buyers without an account.
 func (s *Settings) NeedsVersion17() string {
 	for name, t := range s.TicketTypeInfo {
-		// Older nodes know only the display name of a ticket type, and none for the base type, whose name is empty.
-		if t != (eventspec.TicketTypeInfo{DisplayName: t.DisplayName}) {
+		// Of a ticket type's fields, older nodes know only the display name.
+		onlyDisplayName := eventspec.TicketTypeInfo{DisplayName: t.DisplayName}
+		if t != onlyDisplayName {
 			return "ticket types with taxes, dates, a cap or preselect"
-		} else if name == "" { // an older node would reject every later change of the event
+		}
+
+		// The base type has the empty name. If it had a display name, an older node would reject every later change of the event.
+		if name == "" {
 			return "names for the base ticket type"
 		}
 	}
@@ -100,7 +109,7 @@ func (s *Settings) NeedsVersion18() string {
 		return "events with offsale_before_seconds"
 	case s.Resale != "" && s.Resale != eventspec.ResaleAlways:
 		return "events that restrict resale"
-	case s.WaitingRoom != nil && (s.WaitingRoom.Standalone || s.WaitingRoom.PerHolder != 0 || s.WaitingRoom.Guarantee):
+	case s.IsStandalone(), s.tourLimit() != 0, s.Guarantees(): // tourLimit is the waiting room's per_holder
 		return "waiting rooms with standalone, per_holder or guarantee"
 	}
 	return ""

@@ -17,13 +17,15 @@ import (
 // NormalizeVoucher replaces a voucher's ValidUntil and Scope, as they were typed, by their stored forms. path prefixes field names in
 // errors.
 func (s *Settings) NormalizeVoucher(v *pricing.Voucher, path string) error {
-	switch err := input.OneOf(path+"scope", v.Scope, eventspec.ScopeEvent, eventspec.ScopeSeries); {
-	case err != nil:
+	if err := input.OneOf(path+"scope", v.Scope, eventspec.ScopeEvent, eventspec.ScopeSeries); err != nil {
 		return err
-	case v.Scope != eventspec.ScopeSeries:
-		v.Scope = "" // the default, a voucher for this event alone, is stored as empty
-	case s.Series == "":
+	}
+	isForSeries := v.Scope == eventspec.ScopeSeries
+	if isForSeries && s.Series == "" {
 		return input.Invalid(path+"scope", "is series, but the event has no series")
+	}
+	if !isForSeries {
+		v.Scope = "" // the default, a voucher for this event alone, is stored as empty
 	}
 	return s.normalizeTime(&v.ValidUntil, path+"valid_until", endOfPeriod)
 }

@@ -101,8 +101,10 @@ func (v View) At(no uint32) View {
 
 // Loaded reports whether At(no) has the event's settings and chart.
 func (v View) Loaded(no uint32) bool {
-	isOwnEvent := no == v.No
-	return v.others[no] != nil || (isOwnEvent && v.Chart != nil)
+	if v.others[no] != nil {
+		return true
+	}
+	return no == v.No && v.Chart != nil // the view's own event has no chart if At has made the view for an event that is not loaded
 }
 
 // Bundle returns the bundle of a booking record. It returns the zero value if the record has no bundle, or does not exist.

@@ -1,7 +1,6 @@
 package txn
 
 import (
-	"cmp"
 	"context"
 	"errors"
 
@@ -70,9 +69,9 @@ func (r *Request) AgreeOnResult(ctx context.Context, cause error) (result shard.
 		// The log has a stored rejection, which is fetched below.
 		result.Err = inventory.ErrRemembered
 	case r.Recall(&result):
-		// Another attempt has a result, which prevails. The exception is a mismatch of the fingerprints, the hashes of the
-		// requests' fields, if this request names a seat that the chart now lacks. Before cluster version 16 a fingerprint covered
-		// seat numbers, so it cannot be computed any more, and the request may well be a retry.
+		// Another attempt has a result, which prevails. There is one exception. If this request names a seat that the chart now lacks, its
+		// fingerprint (the hash of its fields) cannot be computed as before cluster version 16, from seat numbers. A mismatch then proves
+		// nothing, since the request may well be a retry.
 		if result.Err == inventory.ErrIdempotencyMismatch && r.unresolved {
 			return result, cause
 		}
@@ -82,8 +81,11 @@ func (r *Request) AgreeOnResult(ctx context.Context, cause error) (result shard.
 	default:
 		// Store the rejection in the log, if the cluster supports that. Another attempt may still get there first.
 		version, versionErr := r.Event.Replicas.Version(ctx, raftfsm.Version16)
-		if versionErr != nil || version < raftfsm.Version16 {
-			return result, cmp.Or(versionErr, cause)
+		if versionErr != nil {
+			return result, versionErr
+		}
+		if version < raftfsm.Version16 {
+			return result, cause // older nodes cannot store a rejection
 		}
 		const retryable = true
 		reason := encodeRejection(cause)

@@ -37,7 +37,8 @@ type Holdings struct {
 }
 
 func (h *Holdings) equal(o *Holdings) bool {
-	return slices.Equal(h.Holds, o.Holds) && slices.Equal(h.Bookings, o.Bookings) && slices.Equal(h.Entries, o.Entries) && h.Truncated == o.Truncated
+	sameRecords := slices.Equal(h.Holds, o.Holds) && slices.Equal(h.Bookings, o.Bookings) && slices.Equal(h.Entries, o.Entries)
+	return sameRecords && h.Truncated == o.Truncated
 }
 
 // follower is a followed holder.

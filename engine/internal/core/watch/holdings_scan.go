@@ -88,10 +88,10 @@ func (t *Tracker) scan(v txn.View, among map[string]*follower, at *position) boo
 			at.hold = ev.LastHold()
 			break
 		}
-		if h, _ := ev.Hold(at.hold); !h.Pending() {
+		if h, _ := ev.Hold(at.hold); h.Pending() {
+			t.pending = insertOnce(t.pending, at.hold)
+		} else {
 			t.noteHold(among[string(h.Holder())], at.hold)
-		} else if i, found := slices.BinarySearch(t.pending, at.hold); !found {
-			t.pending = slices.Insert(t.pending, i, at.hold)
 		}
 	}
 
@@ -162,15 +162,22 @@ func (t *Tracker) noteBooking(v txn.View, among map[string]*follower, n uint32) 
 // add inserts n into an ascending list. If the list then exceeds MaxHoldings, add drops the oldest number and returns it; otherwise
 // dropped is 0.
 func (f *follower) add(list []uint32, n uint32) (_ []uint32, dropped uint32) {
-	if i, found := slices.BinarySearch(list, n); !found {
-		list = slices.Insert(list, i, n)
-	}
+	list = insertOnce(list, n)
 	if len(list) <= MaxHoldings {
 		return list, 0
 	}
 	f.truncated = true
 	dropped = list[0]
 	return slices.Delete(list, 0, 1), dropped
+}
+
+// insertOnce inserts n into an ascending list, unless the list already contains it.
+func insertOnce(list []uint32, n uint32) []uint32 {
+	i, found := slices.BinarySearch(list, n)
+	if found {
+		return list
+	}
+	return slices.Insert(list, i, n)
 }
 
 // readFeed marks the followers whose bookings the feed has listed as changed since the last poll. The feed lists the bookings of all
@@ -216,10 +223,12 @@ func (t *Tracker) compareEntries(ctx context.Context, event *catalog.Event) erro
 	if err != nil || list == t.list {
 		return err
 	}
-	if err = t.compare(ctx, event, t.waiting, func(v txn.View, f *follower) bool { return partyStamp(v, f.holder) != f.partyStamp }); err == nil {
-		t.list = list
+	entryDiffers := func(v txn.View, f *follower) bool { return partyStamp(v, f.holder) != f.partyStamp }
+	if err := t.compare(ctx, event, t.waiting, entryDiffers); err != nil {
+		return err
 	}
-	return err
+	t.list = list
+	return nil
 }
 
 // compare marks the followers of a set as dirty for whom differs is true.

@@ -94,12 +94,14 @@ func (t *Table) Changed(group int, events []uint32) {
 	for _, a := range t.alls {
 		a.note(group, events)
 	}
-	for _, no := range events {
-		wakeOnes(t.ones[Event{group, no}])
-	}
 	if events != nil {
+		for _, no := range events {
+			wakeOnes(t.ones[Event{group, no}])
+		}
 		return
 	}
+
+	// All events of the group have changed.
 	for ev, ones := range t.ones {
 		if ev.Group == group {
 			wakeOnes(ones)

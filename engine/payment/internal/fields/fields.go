@@ -69,7 +69,10 @@ func WholeNumber(value json.RawMessage) (n int64, ok bool) {
 // Printable reports whether text is 1 to max printable ASCII characters, without a space at either
 // end.
 func Printable(text string, max int) bool {
-	if len(text) == 0 || len(text) > max || text[0] == ' ' || text[len(text)-1] == ' ' {
+	if len(text) == 0 || len(text) > max {
+		return false
+	}
+	if text[0] == ' ' || text[len(text)-1] == ' ' {
 		return false
 	}
 	for i := range len(text) {
