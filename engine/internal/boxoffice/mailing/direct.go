@@ -23,7 +23,7 @@ import (
 
 const (
 	maxDirect = 10_000 // messages that wait on one node
-	// Beyond maxDirect, there is as much room again for the venues that have fewer than directReserve messages.
+	// Once maxDirect messages wait, only venues with fewer than directReserve messages may add more, up to twice maxDirect in all.
 	directReserve = 100
 	directSenders = 8               // goroutines that send at once
 	directTries   = 3               // attempts for each message
@@ -69,7 +69,10 @@ func (s *Service) Post(venue string, compose Compose) error {
 
 // hasRoomFor reports whether a venue may add a message. The caller holds mu.
 func (q *directQueue) hasRoomFor(venue string) bool {
-	return q.waiting.Len() < maxDirect || q.waiting.Len() < 2*maxDirect && q.waiting.LenOf(venue) < directReserve
+	if q.waiting.Len() < maxDirect {
+		return true
+	}
+	return q.waiting.Len() < 2*maxDirect && q.waiting.LenOf(venue) < directReserve
 }
 
 // next returns the next message to send. If there is none, it returns false, and the sender must end.
@@ -108,7 +111,10 @@ func (s *Service) sendDirect(ctx context.Context, d directMessage) error {
 		err := s.send(ctx, m)
 		rejected, ok := errors.AsType[*mail.RejectedError](err)
 		isPermanent := ok && !webhooks.RetriesMail(rejected.Code)
-		if err == nil || try == directTries || ctx.Err() != nil || isPermanent {
+		if err == nil || isPermanent {
+			return err
+		}
+		if try == directTries || ctx.Err() != nil {
 			return err
 		}
 		s.Jobs.Sleep(ctx, directBackoff)
@@ -128,9 +134,14 @@ func (s *Service) OrderLinks(ctx context.Context, q mail.OrderSearch, found []re
 		if err != nil {
 			return nil, err
 		}
+		if b == nil { // the buyer gets no mail
+			continue
+		}
+		if b.over || b.content.Tickets == 0 { // no ticket is left for a coming event
+			continue
+		}
 		// The search may ignore more than letter case, and links must go only to the address of their order.
-		// Skip a booking whose buyer gets no mail, whose events are all over, or that has no tickets left. Compare the addresses too.
-		if b == nil || b.over || b.content.Tickets == 0 || b.content.Address != addressHash(b.order.BookingID, q.Email) {
+		if b.content.Address != addressHash(b.order.BookingID, q.Email) {
 			continue
 		}
 		b.order.Link, err = s.Link(ctx, b.order.BookingID, b.linkSubject())

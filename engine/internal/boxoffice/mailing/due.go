@@ -63,9 +63,8 @@ type booking struct {
 // are reissued.
 func (b *booking) linkSubject() string { return guests.OrderSubject(b.stored.Email, b.reissues) }
 
-// isFollowed reports whether the buyer of booking n gets mail. The record must be the one that callers see as the booking, and its order
-// must have an address. Any one of these reasons is then enough: staff have asked for a message; the event's settings select the buyer
-// (getsMail); or the buyer has had mail before or has renewed a season ticket, unless the event sends no mail at all.
+// isFollowed reports whether the buyer of booking n gets mail. Only the first part of a booking is "shown" to callers, and it needs an
+// address.
 func isFollowed(v txn.View, n uint32) bool {
 	if !v.Seats().BookingIsShown(v.No, n) || v.Office.Order(v.No, n).Email == "" {
 		return false
@@ -75,8 +74,13 @@ func isFollowed(v txn.View, n uint32) bool {
 	if log.Resends > told.Resends { // staff have asked for a message
 		return true
 	}
+
+	// A buyer who has had mail before, or has renewed a season ticket, keeps getting mail unless the event sends none at all.
 	expectsMail := !log.IsZero() || v.Office.RenewalOfBooking(v.No, n) != nil
-	return expectsMail && v.Settings.MailTo != eventspec.MailToNobody || getsMail(v.Event, string(v.Inventory().BookingHolder(n)))
+	if expectsMail && v.Settings.MailTo != eventspec.MailToNobody {
+		return true
+	}
+	return getsMail(v.Event, string(v.Inventory().BookingHolder(n)))
 }
 
 // These are the values for the parameter signed of read.
@@ -203,15 +207,21 @@ func hash(texts ...string) uint64 {
 	return binary.BigEndian.Uint64(sum[:]) | 1
 }
 
-// isDue reports whether the buyer has yet to be told something. After the event, only a cancellation is news.
+// isDue reports whether the buyer has yet to be told something. After the event, that is only a resend or a cancellation.
 func (b *booking) isDue() bool {
 	told, _ := b.log.Told()
 	if b.news != nil && *b.news == (nightNews{}) { // the nights were compared, and none has news
 		return false
 	}
+	if b.content == told {
+		return false
+	}
+	if !b.over {
+		return true
+	}
 	staffResent := b.content.Resends > told.Resends
 	lostAllTickets := b.content.Tickets == 0 && told.Tickets != 0
-	return b.content != told && (!b.over || staffResent || lostAllTickets)
+	return staffResent || lostAllTickets
 }
 
 // wasRejected reports whether the mail server has rejected the message that is due.

@@ -58,12 +58,14 @@ func AboutEvent(ctx context.Context, ref *catalog.Event, kind mail.Kind) (*mail.
 // party gets no mail.
 func (s *Service) offer(ctx context.Context, ref *catalog.Event, entry *webhooks.Entry) (*webhooks.Message, error) {
 	var party boxoffice.Party
-	open := false
+	due := false
 	if err := txn.Read(ctx, ref, func(v txn.View) error {
-		party, open = v.Office.Party(v.No, entry.About)
-		open = open && party.Status == boxoffice.PartyOffered && party.Contact.Email != "" && getsMail(v.Event, party.Holder)
+		var exists bool
+		party, exists = v.Office.Party(v.No, entry.About)
+		hasOffer := exists && party.Status == boxoffice.PartyOffered
+		due = hasOffer && party.Contact.Email != "" && getsMail(v.Event, party.Holder)
 		return nil
-	}); err != nil || !open {
+	}); err != nil || !due {
 		return nil, err
 	}
 	m, err := AboutEvent(ctx, ref, mail.WaitlistOffer)
@@ -130,16 +132,14 @@ func (s *Service) unlogged(f *webhooks.Entry, m *mail.Message, by network.Mark) 
 }
 
 // queueAffected puts an event's bookings into the feed again if the change of the event at feed position seq has made a message due
-// for them. It is safe to repeat.
+// for them. It is safe to repeat. It works in batches, and reports a halted group only after it has done all of them.
 func (s *Service) queueAffected(ctx context.Context, ref *catalog.Event, seq uint64) (failed error) {
 	for n, more := uint32(1), true; more; {
 		var candidates []uint32
 		if err := txn.Local(ctx, ref, func(v txn.View) error {
 			e := v.Inventory()
 			for end := min(n+boxoffice.MaxQueuedMail-1, e.Bookings()); n <= end; n++ {
-				// A booking that has changed after seq is later in the feed already, and needs no new entry. isFollowed checks that the
-				// buyer gets mail. A booking over several events (a bundle) is always kept, because another event may store its order.
-				if b := e.Booking(n); b.State == inventory.BookingBooked && (b.Bundle != 0 || b.Seq < seq && isFollowed(v, n)) {
+				if mayBeAffected(v, n, seq) {
 					candidates = append(candidates, n)
 				}
 			}
@@ -162,6 +162,20 @@ func (s *Service) queueAffected(ctx context.Context, ref *catalog.Event, seq uin
 		}
 	}
 	return failed
+}
+
+// mayBeAffected reports whether booking n may need a message about the change of its event at feed position seq.
+func mayBeAffected(v txn.View, n uint32, seq uint64) bool {
+	b := v.Inventory().Booking(n)
+	if b.State != inventory.BookingBooked {
+		return false
+	}
+	if b.Bundle != 0 { // the booking covers several events, and another of them may store its order
+		return true
+	}
+	// A booking that has changed after seq is later in the feed already, and needs no new entry. isFollowed checks that the buyer gets
+	// mail.
+	return b.Seq < seq && isFollowed(v, n)
 }
 
 // queueIfDue puts the given bookings of an event into the feed if a message is due for them. A multi-event booking is queued under its

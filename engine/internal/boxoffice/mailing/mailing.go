@@ -63,25 +63,11 @@ type Service struct {
 // each entry.
 func (s *Service) Message(ctx context.Context, entry *webhooks.Entry) (*webhooks.Message, error) {
 	// Most entries need no mail. Rule them out under one lock, without waiting for the leader.
-	relevant := false
-	laterPart := false
+	var relevant, laterPart bool
 	// Pin loads an evicted event and keeps it in memory, so that it is not parsed under the lock.
 	defer s.Catalog.Replicas.Reader(entry.Group).Pin(entry.Event)()
 	if err := s.Catalog.Replicas.Reader(entry.Group).ViewOffice(func(o *boxoffice.Office) {
-		switch seats := o.Seats(); {
-		case entry.Kind == inventory.NewsEventDeleted || seats.NewestPosition(&entry.FeedEntry) != entry.Seq:
-			// The event is gone, or a newer entry has replaced this one.
-		case entry.Kind.IsNews():
-			relevant = true
-		case seats.BookingIsShown(entry.Event, entry.Booking):
-			relevant = o.Order(entry.Event, entry.Booking).Email != ""
-		// A booking over several events has a record, or "part", in each, and only the first part is shown and stores the order. A change
-		// of a later part normally puts the first part into the feed too. The exceptions are tickets that another Raft group has reissued
-		// or checked in, so only those changes need attention here.
-		default:
-			laterPart = seats.Event(entry.Event).Booking(entry.Booking).Bundle != 0
-			relevant = laterPart && (entry.Kind == inventory.ChangeDetails || entry.Kind == inventory.ChangeCheckedIn)
-		}
+		relevant, laterPart = classify(o, entry)
 	}); err != nil || !relevant {
 		return nil, err
 	}
@@ -109,11 +95,38 @@ func (s *Service) Message(ctx context.Context, entry *webhooks.Entry) (*webhooks
 	return s.aboutBooking(ctx, records.Ref{Event: ref, Number: entry.Booking}, entry)
 }
 
+// classify reports whether an entry of the feed may need mail, and whether it is about a later part of a booking. A booking over several
+// events has a record, or "part", in each. Only the first part is shown to callers and stores the order.
+func classify(o *boxoffice.Office, entry *webhooks.Entry) (relevant, laterPart bool) {
+	seats := o.Seats()
+	switch {
+	case entry.Kind == inventory.NewsEventDeleted:
+		return false, false
+	case seats.NewestPosition(&entry.FeedEntry) != entry.Seq: // a newer entry has replaced this one
+		return false, false
+	case entry.Kind.IsNews():
+		return true, false
+	case seats.BookingIsShown(entry.Event, entry.Booking):
+		return o.Order(entry.Event, entry.Booking).Email != "", false
+	}
+
+	// A change of a later part normally puts the first part into the feed too. The exceptions are tickets that another Raft group has
+	// reissued or checked in, so only those changes need attention here.
+	laterPart = seats.Event(entry.Event).Booking(entry.Booking).Bundle != 0
+	isReissueOrCheckin := entry.Kind == inventory.ChangeDetails || entry.Kind == inventory.ChangeCheckedIn
+	return laterPart && isReissueOrCheckin, laterPart
+}
+
 // getsMail reports whether an event's settings give mail to a holder, the owner of a hold or a booking. Unless the settings say everyone
 // or nobody, only guests get mail. Guests are the buyers without an account at a shop.
 func getsMail(ref *catalog.Event, holder string) bool {
-	to := ref.Settings.MailTo
-	return to == eventspec.MailToEveryone || to != eventspec.MailToNobody && guests.IsHolder(holder)
+	switch ref.Settings.MailTo {
+	case eventspec.MailToEveryone:
+		return true
+	case eventspec.MailToNobody:
+		return false
+	}
+	return guests.IsHolder(holder)
 }
 
 // aboutBooking returns the message that is due for a booking, or nil. Sending the message also records it in the booking's mail log.
@@ -174,7 +187,7 @@ const accepted = 0
 // until ctx ends, and tries once even then, because the message would otherwise be sent again.
 func (s *Service) note(ctx context.Context, b *booking, kind mail.Kind, reply int) error {
 	cmd := &boxoffice.NoteMail{Event: b.Event.No, Booking: b.Number, Nights: b.nights, Mail: boxoffice.Mail{Kind: kindNumber(kind), Content: b.content, Reply: uint32(reply)}}
-	if s.Catalog.Replicas.Supports(shard.LocalDatesVersion) {
+	if s.Catalog.Replicas.Supports(shard.LocalDatesVersion) { // nodes of earlier releases do not know this field
 		cmd.LocalDates = localDatesOf(&b.order)
 	}
 	for {
@@ -230,7 +243,8 @@ func (s *Service) Log(ctx context.Context, ref records.Ref) (mail.Log, error) {
 			out.Items = append(out.Items, logEntry(&m, out.BookingID, email))
 		}
 	}
-	if b != nil && b.isDue() && !b.wasRejected() && b.kind() != baseline {
+	awaitsSending := b != nil && b.isDue() && !b.wasRejected()
+	if awaitsSending && b.kind() != baseline {
 		out.Items = append(out.Items, mail.LogEntry{Kind: b.kind(), Status: mail.Queued, To: email})
 	}
 	return out, err

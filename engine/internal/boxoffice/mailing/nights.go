@@ -40,13 +40,16 @@ func readParts(ctx context.Context, whole records.Ref) (map[string]part, error) 
 		p := part{exchanged: end == shard.NightExchanged, endsAll: v.Office.CancelsWhole(v.No, &bundle), inSeries: v.SameSeries(whole.Event), stamp: stampOf(v)}
 		p.change = v.Inventory().Booking(n).Seq
 		p.reissues = v.Office.Reissues(v.No, n)
-		// A cancellation leaves the records of its listings open.
+		// A cancellation leaves the records of its listings open, so they count only while the night is booked. end is 0 until the night
+		// leaves the booking.
 		booked := end == 0 && v.Inventory().Booking(n).State == inventory.BookingBooked
 		for _, r := range v.Office.Resales(v.No, n) {
 			if r.Status == boxoffice.ResaleOpen && booked && !v.Office.IsCancelled(v.No) {
 				p.forResale++
 			}
-			p.resold = p.resold || r.Status == boxoffice.ResaleSold && booked
+			if r.Status == boxoffice.ResaleSold && booked {
+				p.resold = true
+			}
 		}
 		parts[v.ID] = p
 		return nil
@@ -70,7 +73,8 @@ func knowsNight(ctx context.Context, ref *catalog.Event, n uint32) bool {
 	defer ref.Replicas.Reader(ref.Group).Pin(at.Event)()
 	knows, _ := txn.Get(ctx, ref, func(v txn.View) (bool, error) {
 		told := v.Office.MailLog(at.Event, at.Booking).Nights
-		return len(told) > max(int(at.Index), 1) && told[at.Index].Event == stampOf(v), nil
+		isLogged := len(told) >= 2 && int(at.Index) < len(told)
+		return isLogged && told[at.Index].Event == stampOf(v), nil
 	})
 	return knows
 }
@@ -128,9 +132,10 @@ func (n *nightNews) kind(hasTickets bool) mail.Kind {
 // Once a night is over, only its cancellation is news.
 func (b *booking) compareNights(now time.Time) {
 	told, _ := b.log.Told()
-	// Leave b.news nil, so that the booking is treated as a whole, if there are no nights to compare, or if a new address or a request to
-	// resend calls for all tickets.
-	if len(b.nights) < 2 || len(b.log.Nights) == 0 || told.Address != b.content.Address || told.Resends != b.content.Resends {
+	// In two cases b.news stays nil, so that the booking is treated as a whole.
+	hasNightsToCompare := len(b.nights) >= 2 && len(b.log.Nights) > 0
+	needsAllTickets := told.Address != b.content.Address || told.Resends != b.content.Resends // a new address, or a request to resend
+	if !hasNightsToCompare || needsAllTickets {
 		return
 	}
 	b.news = new(nightNews)
@@ -141,11 +146,11 @@ func (b *booking) compareNights(now time.Time) {
 			logged = b.log.Nights[i]
 		}
 		ev := &b.order.Events[i]
-		// A night has no news if its hashes are the same, or if it is over and still has tickets. New passes concern every night, so no
-		// night is marked as Unchanged then.
-		switch over := now.After(ev.StartsAt.Add(settings.EndsAfter)); {
-		case current.Tickets == logged.Tickets && current.Date == logged.Date, over && current.Tickets != 0:
-			ev.Unchanged = !newPasses
+		isSame := current.Tickets == logged.Tickets && current.Date == logged.Date
+		isOverWithTickets := now.After(ev.StartsAt.Add(settings.EndsAfter)) && current.Tickets != 0
+		switch {
+		case isSame || isOverWithTickets:
+			ev.Unchanged = !newPasses // new passes concern every night
 		case ev.Cancelled:
 			b.news.calledOff = true
 		case current.Tickets != logged.Tickets:

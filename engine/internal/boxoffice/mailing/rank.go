@@ -19,19 +19,13 @@ func (s *Service) Rank(o *boxoffice.Office, entry *inventory.FeedEntry) webhooks
 	switch {
 	case entry.Kind == inventory.NewsOffered:
 		return webhooks.RankExpiring
-	case entry.Kind.IsNews() || entry.Kind == inventory.ChangeImported || o.Seats().Archived(entry.Event) || o.IsCancelled(entry.Event):
+	case entry.Kind.IsNews() || entry.Kind == inventory.ChangeImported:
+		return webhooks.RankBulk
+	case o.Seats().Archived(entry.Event) || o.IsCancelled(entry.Event): // nobody waits for tickets to such an event
 		return webhooks.RankBulk
 	}
 	record := o.Seats().Event(entry.Event).Booking(entry.Booking)
-	log := o.MailLog(entry.Event, entry.Booking)
-	order := o.Order(entry.Event, entry.Booking)
-	told, wasToldBefore := log.Told()
-	// The buyer is waiting for tickets if no message was sent yet, if staff have asked to resend them, or if the address was corrected.
-	// The buyer of an imported booking already has tickets from the earlier system.
-	staffResent := log.Resends > told.Resends
-	wasRequested := staffResent || wasToldBefore && entry.Kind == inventory.ChangeDetails && s.hasOtherAddress(o, entry, told.Address)
-	needsFirstMail := !wasToldBefore && !order.Imported
-	lacksTickets := order.Email != "" && record.State == inventory.BookingBooked && (needsFirstMail || wasRequested)
+	lacksTickets := s.awaitsTickets(o, entry) && record.State == inventory.BookingBooked
 	switch {
 	case lacksTickets && record.Amount > 0:
 		return webhooks.RankPaid
@@ -40,6 +34,22 @@ func (s *Service) Rank(o *boxoffice.Office, entry *inventory.FeedEntry) webhooks
 		return webhooks.RankOrder
 	}
 	return webhooks.RankBulk
+}
+
+// awaitsTickets reports whether the buyer of an entry's booking is waiting for a message with the tickets.
+func (s *Service) awaitsTickets(o *boxoffice.Office, entry *inventory.FeedEntry) bool {
+	log := o.MailLog(entry.Event, entry.Booking)
+	order := o.Order(entry.Event, entry.Booking)
+	told, wasToldBefore := log.Told()
+	switch {
+	case order.Email == "":
+		return false
+	case log.Resends > told.Resends: // staff have asked for a resend
+		return true
+	case !wasToldBefore:
+		return !order.Imported // the buyer of an imported booking already has tickets from the earlier system
+	}
+	return entry.Kind == inventory.ChangeDetails && s.hasOtherAddress(o, entry, told.Address)
 }
 
 // hasOtherAddress reports whether a booking's address was corrected since a message went to the address with the given hash.

@@ -198,12 +198,7 @@ func (r *round) plan(ctx context.Context, pkg *catalog.Package, sub *Subscriber)
 func resolve(pkg *catalog.Package, had place) (wanted boxoffice.WantedPlace) {
 	wanted.ID, wanted.InArea = had.id, had.inArea
 	for _, ref := range pkg.Nights {
-		code, found := ref.Chart.Find(had.id)
-		if had.inArea {
-			area, ok := ref.Chart.FindArea(had.id)
-			code = inventory.AreaCode(uint32(area), 1)
-			found = ok
-		}
+		code, found := codeIn(ref, had)
 		wanted.Codes = append(wanted.Codes, code)
 		if !found {
 			wanted.Reason = boxoffice.MissNotInChart
@@ -217,6 +212,15 @@ func resolve(pkg *catalog.Package, had place) (wanted boxoffice.WantedPlace) {
 	return wanted
 }
 
+// codeIn returns the code of a place in a night's chart, and whether the chart has that place.
+func codeIn(ref *catalog.Event, p place) (code uint32, found bool) {
+	if p.inArea {
+		area, found := ref.Chart.FindArea(p.id)
+		return inventory.AreaCode(uint32(area), 1), found
+	}
+	return ref.Chart.Find(p.id)
+}
+
 func idsOf(m *boxoffice.MissedPlace) (seatID, areaID string) {
 	if m.InArea {
 		return "", m.ID
@@ -227,11 +231,15 @@ func idsOf(m *boxoffice.MissedPlace) (seatID, areaID string) {
 // offersType reports whether all nights of a package sell a ticket type. It ignores when the type's sale begins, since renewals
 // precede the sale.
 func offersType(p *catalog.Package, name string, now int64) bool {
-	return !slices.ContainsFunc(p.Nights, func(ref *catalog.Event) bool {
+	lacksType := func(ref *catalog.Event) bool {
 		_, known := ref.Settings.TicketTypes[name]
+		if !known {
+			return true
+		}
 		limits := ref.Prices.TypeLimits
 		i := limits.Index(name)
-		// A type without limits (i < 0) is always on sale.
-		return !known || i >= 0 && !limits[i].OnSale(max(now, limits[i].From))
-	})
+		hasLimits := i >= 0 // a type without limits is always on sale
+		return hasLimits && !limits[i].OnSale(max(now, limits[i].From))
+	}
+	return !slices.ContainsFunc(p.Nights, lacksType)
 }

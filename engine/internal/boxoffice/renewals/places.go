@@ -30,7 +30,8 @@ func assignPlaces(all []*Subscriber) {
 		switch {
 		case len(c.choices) > 0:
 			s.places = append(s.places, placeToHold{place: c.choices[0].place})
-		case owners[lost.id].subscriber != c.subscriber && !slices.Contains(s.places, lost): // a subscriber has each seat once
+		case owners[lost.id].subscriber == c.subscriber: // another ticket of this subscriber has got the seat, so nothing is lost
+		case !slices.Contains(s.places, lost): // each lost seat is reported once
 			s.places = append(s.places, lost)
 		}
 	}
@@ -46,9 +47,8 @@ type place struct {
 type stay struct {
 	place
 	nights, last int // how many nights, and the last of them; both include nights offered for resale
-	// until is the last moment at which the subscriber is known to have had the place. It counts half nights, so that moments can
-	// be compared: 2n is just before night n, and 2n+1 is during it.
-	// A subscriber who has resold every night still had the place before the first of them.
+	// until decides who had a seat later. It is 2n+1 if night n is the last that the subscriber kept. If the subscriber offered all the
+	// nights for resale, it is 2n for the first of them, which ranks just below somebody who kept that night.
 	until int
 }
 

@@ -72,8 +72,12 @@ func Read(ctx context.Context, ref *catalog.Event, nights []uint32, q *renewal.Q
 	return out, page, err
 }
 
+// selects reports whether a renewal matches the status that a query asks for. An empty status matches all renewals.
 func selects(s renewal.Status, r *boxoffice.Renewal) bool {
-	return s == "" || s == Statuses[r.Status] || s == renewal.Incomplete && len(r.Missed) > 0
+	if s == "" || s == Statuses[r.Status] {
+		return true
+	}
+	return s == renewal.Incomplete && len(r.Missed) > 0
 }
 
 func count(c *renewal.Counts, r *boxoffice.Renewal) {

@@ -89,10 +89,15 @@ func checkCampaign(v txn.View, c *boxoffice.Campaign, p *catalog.Package) error 
 		return input.Invalid("package", "has the unpublished event %s, which subscribers could not open: publish it, with a later onsale_at", p.Nights[hidden].ID)
 	case c.Channel != "" && !slices.ContainsFunc(p.Nights, hasChannel):
 		return input.Invalid("channel", "is not a channel of any night of the package")
-	case old != nil && old.Status == boxoffice.CampaignRunning && (old.FromGroup != c.FromGroup || old.FromEvent != c.FromEvent || old.FromPackage != c.FromPackage):
+	case old != nil && old.Status == boxoffice.CampaignRunning && !renewSameSeason(old, c):
 		return input.Invalid("from_event_id", "and from_package differ from those of the renewals that are still running: wait until they are done")
 	}
 	return nil
+}
+
+// renewSameSeason reports whether two campaigns take their subscribers from the same event and package.
+func renewSameSeason(a, b *boxoffice.Campaign) bool {
+	return a.FromGroup == b.FromGroup && a.FromEvent == b.FromEvent && a.FromPackage == b.FromPackage
 }
 
 // lastSeason returns the season that the request renews. If the request names no old package, a package with the new one's name is

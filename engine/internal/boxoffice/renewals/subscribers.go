@@ -67,24 +67,33 @@ func (s *Season) Subscribers(ctx context.Context) (all []*Subscriber, _ error) {
 		return known[from]
 	}
 	for night, ref := range s.Nights {
-		for n, more := uint32(1), true; more; {
-			// Yield between batches. While the garbage collector uses another core, each step of a sale could otherwise wait a whole
-			// time slice for this loop.
-			// replicas.Use, below, likewise lets the server's other calls have their turn.
-			runtime.Gosched()
-			if err := cmp.Or(txn.Local(ctx, ref, func(v txn.View) (err error) {
-				last := v.Inventory().Bookings()
-				for end := min(n+scanAtOnce-1, last); err == nil && n <= end; n++ {
-					err = s.visit(v, night, n, subscriberOf)
-				}
-				more = n <= last
-				return err
-			}), replicas.Use(ctx, 0), ctx.Err()); err != nil {
-				return nil, err
-			}
+		if err := scanBookings(ctx, ref, func(v txn.View, n uint32) error { return s.visit(v, night, n, subscriberOf) }); err != nil {
+			return nil, err
 		}
 	}
 	return s.complete(ctx, all)
+}
+
+// scanBookings calls visit for each booking record of an event, with scanAtOnce records under one lock.
+func scanBookings(ctx context.Context, ref *catalog.Event, visit func(v txn.View, n uint32) error) error {
+	for n, more := uint32(1), true; more; {
+		// Yield between batches. While the garbage collector uses another core, each step of a sale could otherwise wait a whole time
+		// slice for this loop.
+		runtime.Gosched()
+		readErr := txn.Local(ctx, ref, func(v txn.View) (err error) {
+			last := v.Inventory().Bookings()
+			for end := min(n+scanAtOnce-1, last); err == nil && n <= end; n++ {
+				err = visit(v, n)
+			}
+			more = n <= last
+			return err
+		})
+		// replicas.Use lets the server's other calls have their turn.
+		if err := cmp.Or(readErr, replicas.Use(ctx, 0), ctx.Err()); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // visit notes the places of booking record n, if it is a subscriber's. It includes the tickets that were offered for resale.
@@ -95,8 +104,10 @@ func (s *Season) visit(v txn.View, night int, n uint32, subscriberOf func(boxoff
 	}
 	tickets, err := billing.Tickets(v, n)
 	for i, t := range tickets.List {
-		// Skip tickets that came from another night in an exchange, and tickets that have ended other than by resale.
-		if t.Arrived() || t.Ended && !isResale(v.Office.Resales(v.No, n), i, t.Seat) {
+		if t.Arrived() { // it came from another night in an exchange
+			continue
+		}
+		if t.Ended && !isResale(v.Office.Resales(v.No, n), i, t.Seat) {
 			continue
 		}
 		subscriber := subscriberOf(boxoffice.Subscription{Group: uint32(v.Group), Event: first.Event, Booking: first.Booking})
@@ -107,10 +118,12 @@ func (s *Season) visit(v txn.View, night int, n uint32, subscriberOf func(boxoff
 }
 
 // isResale reports whether the ticket with an index and a place is on resale, or was resold. A listing's Ticket is the index plus 1.
-// It is 0 in the listings of early releases, which name only the place.
 func isResale(listings []boxoffice.Listing, index int, place uint32) bool {
 	return slices.ContainsFunc(listings, func(l boxoffice.Listing) bool {
-		ofTicket := int(l.Ticket) == index+1 || l.Ticket == 0 && boxoffice.TicketPlace(l.Seat) == place
+		ofTicket := int(l.Ticket) == index+1
+		if l.Ticket == 0 { // the listings of early releases name only the place
+			ofTicket = boxoffice.TicketPlace(l.Seat) == place
+		}
 		return ofTicket && l.Status != boxoffice.ResaleTakenBack
 	})
 }
@@ -146,10 +159,12 @@ func (s *Season) complete(ctx context.Context, found []*Subscriber) (all []*Subs
 		if err == nil && s.Package == "" {
 			whole, err = records.WholeBooking(ctx, whole)
 		}
-		if err != nil && !errors.Is(err, inventory.ErrUnknownBooking) {
+		if errors.Is(err, inventory.ErrUnknownBooking) {
+			continue
+		} else if err != nil {
 			return nil, err
 		}
-		if ref := whole.Event; err == nil && (ref.SameSeries(s.From) || ref.Settings.VenueID == s.From.Settings.VenueID) {
+		if ref := whole.Event; ref.SameSeries(s.From) || ref.Settings.VenueID == s.From.Settings.VenueID {
 			all = append(all, sub)
 			sub.from = boxoffice.Subscription{Group: uint32(ref.Group), Event: ref.No, Booking: whole.Number}
 		}

@@ -48,8 +48,8 @@ func recordOn(v txn.View, first boxoffice.OrderAt) uint32 {
 	return 0
 }
 
-// withOrders returns the numbers of the events that store the orders of the view's bookings, beginning with the view's own event.
-func withOrders(v txn.View) []uint32 {
+// eventsWithOrders returns the numbers of the events that store the orders of the view's bookings, beginning with the view's own event.
+func eventsWithOrders(v txn.View) []uint32 {
 	ev := v.Inventory()
 	events := []uint32{v.No}
 	for n := range ev.Bookings() {
@@ -71,7 +71,7 @@ func EventToList(eventID, cursor string) catalog.Target {
 		if err != nil || cursor != "" || ref.Settings.Series == "" {
 			return ref, 0, err
 		}
-		events, err := txn.Get(ctx, ref, func(v txn.View) ([]uint32, error) { return withOrders(v), nil })
+		events, err := txn.Get(ctx, ref, func(v txn.View) ([]uint32, error) { return eventsWithOrders(v), nil })
 		for _, no := range events {
 			c.Replicas.Reader(ref.Group).Preload(no)
 		}
@@ -86,12 +86,13 @@ const maxSearched = 2000
 // when yield returns false.
 func Named(v txn.View, name string, yield func(booking uint32) (more bool)) {
 	ev := v.Inventory()
-	for _, event := range withOrders(v) {
+	for _, event := range eventsWithOrders(v) {
 		eventID := v.Seats().Facts(event).ID
 		q := boxoffice.OrderQuery{Name: name, After: boxoffice.OrderAt{Event: event}, Budget: maxSearched, Reaches: func(id string) bool { return id == eventID }}
 		for _, found := range v.Office.FindOrders(&q, nil, nil) {
 			n := recordOn(v, found)
-			if n != 0 && ev.Booking(n).State == inventory.BookingBooked && len(ev.BookingSeats(n)) > 0 && !yield(n) {
+			hasTickets := n != 0 && ev.Booking(n).State == inventory.BookingBooked && len(ev.BookingSeats(n)) > 0
+			if hasTickets && !yield(n) {
 				return
 			}
 		}

@@ -88,17 +88,19 @@ func Resume(v txn.View, cursor string) (*Round, error) {
 	if round.at.Booking == 0 || v.Seats().FeedEnd() < round.at.Until {
 		round.at.Until = 0
 		for n := range v.Inventory().Bookings() {
-			round.at.Until = max(round.at.Until, lastChange(v, n+1, math.MaxUint64))
+			round.at.Until = max(round.at.Until, lastChange(v, n+1, neverExact))
 		}
 	}
 	return round, nil
 }
 
-// lastChange returns the sequence number of the last change of booking n.
+// neverExact, as the parameter exactAfter, lets lastChange always return an upper bound for an archived event.
+const neverExact = math.MaxUint64
+
+// lastChange returns the sequence number of the last change of booking n. A result up to exactAfter may be only an upper bound.
 //
-// The feed records the changes of a multi-event booking under its first event, which may have been archived to disk. If that event is
-// archived and none of its changes is later than exactAfter, lastChange returns an upper bound instead of loading the event. This
-// keeps the scanners' polls from reading the archive. An exactAfter of math.MaxUint64 always accepts the bound.
+// The bound keeps the scanners' polls from reading the disk. The feed records the changes of a multi-event booking under its first event,
+// which may have been archived. The last change of that whole event is known without loading it, and serves as the bound.
 func lastChange(v txn.View, n uint32, exactAfter uint64) uint64 {
 	b := v.Inventory().Booking(n)
 	if b.Bundle == 0 {
@@ -128,12 +130,14 @@ func (p *Round) Changed(v txn.View, yield func(booking uint32) (more bool)) {
 
 // wants reports whether the round returns booking n: in the first round if the booking is valid, and later if it has changed.
 func (p *Round) wants(v txn.View, n uint32) bool {
-	changed := v.Inventory().Booking(n).State == inventory.BookingBooked
-	if !p.at.First {
-		changed = lastChange(v, n, p.at.Since) > p.at.Since
+	var wanted bool
+	if p.at.First {
+		wanted = v.Inventory().Booking(n).State == inventory.BookingBooked
+	} else {
+		wanted = lastChange(v, n, p.at.Since) > p.at.Since
 	}
-	// The surcharge for moving a booking to other seats is stored as a booking record of its own, which PaidFor recognizes.
-	return changed && v.Seats().PaidFor(v.No, n) == 0 // the payment for a move has no tickets
+	// The surcharge for a move to other seats is stored as a booking record of its own, without tickets. PaidFor is not 0 for those.
+	return wanted && v.Seats().PaidFor(v.No, n) == 0
 }
 
 // Cursor returns the position of the next page or, once the round is done, of the next round.

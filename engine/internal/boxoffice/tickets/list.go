@@ -101,21 +101,9 @@ func (l *lister) ticketsOf(booking uint32) boxoffice.TicketList {
 // position comes before all tickets. seatRanges and areas must be ascending.
 func (l *lister) after(last position, seatRanges []span, areas []uint32) iter.Seq[Listed] {
 	return func(yield func(Listed) bool) {
-		// List the seats. The previous page's last seat is checked again, because a newer booking may have got it since.
-		ev := l.v.Inventory()
 		for _, seats := range seatRanges {
-			for chartIndex := max(seats.from, chartIndexOf(l.v.Chart, last)); chartIndex < seats.to; chartIndex++ {
-				seat := l.v.Chart.Number(chartIndex)
-				at := position{Booking: l.bySeat[seat], place: seat}
-				alreadyListed := seat == last.place && at.Booking <= last.Booking
-				if ev.Status(seat) != inventory.Booked || alreadyListed {
-					continue
-				}
-				tickets := l.ticketsOf(at.Booking)
-				i := slices.IndexFunc(tickets, func(t boxoffice.Ticket) bool { return t.Seat == seat && !t.Ended })
-				if i >= 0 && !yield(Listed{at, tickets[i]}) {
-					return
-				}
+			if !l.inSeats(seats, last, yield) {
+				return
 			}
 		}
 
@@ -134,6 +122,26 @@ func (l *lister) after(last position, seatRanges []span, areas []uint32) iter.Se
 			}
 		}
 	}
+}
+
+// inSeats yields the valid tickets for a range of seats that follow a position. It returns false if yield does.
+func (l *lister) inSeats(seats span, last position, yield func(Listed) bool) bool {
+	ev := l.v.Inventory()
+	// The previous page's last seat is checked again, because a newer booking may have got it since.
+	for chartIndex := max(seats.from, chartIndexOf(l.v.Chart, last)); chartIndex < seats.to; chartIndex++ {
+		seat := l.v.Chart.Number(chartIndex)
+		at := position{Booking: l.bySeat[seat], place: seat}
+		alreadyListed := seat == last.place && at.Booking <= last.Booking
+		if ev.Status(seat) != inventory.Booked || alreadyListed {
+			continue
+		}
+		tickets := l.ticketsOf(at.Booking)
+		i := slices.IndexFunc(tickets, func(t boxoffice.Ticket) bool { return t.Seat == seat && !t.Ended })
+		if i >= 0 && !yield(Listed{at, tickets[i]}) {
+			return false
+		}
+	}
+	return true
 }
 
 // inArea yields the valid tickets for an area that follow a position, by booking. It returns false if yield does.

@@ -89,8 +89,10 @@ func ByPart(ctx context.Context, first *catalog.Event, booking uint32, eventIDs,
 func withTickets(ctx context.Context, parts []Part, countResales bool) (partsWithTickets []Part, _ error) {
 	for _, p := range parts {
 		qualifies, err := txn.Get(ctx, p.Event, func(v txn.View) (bool, error) {
-			hasSeats := len(v.Inventory().BookingSeats(p.Booking)) > 0
-			hasTickets := hasSeats || countResales && v.Office.Resells(v.No, p.Booking)
+			hasTickets := len(v.Inventory().BookingSeats(p.Booking)) > 0
+			if !hasTickets && countResales {
+				hasTickets = v.Office.Resells(v.No, p.Booking)
+			}
 			return hasTickets && !v.Office.IsCancelled(v.No), nil
 		})
 		if err != nil {

@@ -28,7 +28,8 @@ func NightAt(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef
 		return nightOfDay(ctx, first, pass, at)
 	}
 	ref, err := first.Catalog.Event(ctx, eventID)
-	if errors.Is(err, shard.ErrUnknownEvent) || err == nil && !first.SameSeries(ref) {
+	inOtherSeries := err == nil && !first.SameSeries(ref)
+	if inOtherSeries || errors.Is(err, shard.ErrUnknownEvent) {
 		return nil, errOtherNight
 	}
 	return ref, err
@@ -44,8 +45,7 @@ func nightOfDay(ctx context.Context, first *catalog.Event, pass boxoffice.Ticket
 		return nil, err
 	}
 
-	// Among the series' events from yesterday to tomorrow, find those that take place now and that the booking includes. A package
-	// without a name is a span, and only a span can give up a night.
+	// Among the series' events from yesterday to tomorrow, find those that take place now and that the booking includes.
 	var givenUp *catalog.Event
 	for listing := range near {
 		if !listing.Active || listing.SeriesNo != first.SeriesNo || !first.Catalog.Identity(ctx).Reaches(listing.ID) {
@@ -56,10 +56,9 @@ func nightOfDay(ctx context.Context, first *catalog.Event, pass boxoffice.Ticket
 		if err == nil && isDayOf(night, at) {
 			err = txn.Read(ctx, night, func(v txn.View) error {
 				booking, err := recordOfPass(v, pass)
-				// The pass covers a night that was sold in the package or span, or that a change of the stay has added (OnPasses). End is
-				// not 0 once the night has left the booking.
-				included = booking != 0 && (saleTerms(v, booking).Package != nil || len(v.Office.OnPasses(v.No, booking)) > 0)
-				isGivenUp = included && !saleTerms(v, booking).Package.IsNamed() && v.Seats().NightOf(v.No, booking).End != 0
+				if booking != 0 {
+					included, isGivenUp = passCovers(v, booking)
+				}
 				return err
 			})
 		}
@@ -81,13 +80,27 @@ func nightOfDay(ctx context.Context, first *catalog.Event, pass boxoffice.Ticket
 	return found, nil
 }
 
+// passCovers reports whether a booking's passes include the view's night, and whether the booking has since given that night up.
+func passCovers(v txn.View, booking uint32) (included, isGivenUp bool) {
+	// The night was either sold in the package or span, or added to the passes by a change of the stay.
+	soldIn := saleTerms(v, booking).Package
+	if soldIn == nil && len(v.Office.OnPasses(v.No, booking)) == 0 {
+		return false, false
+	}
+	if soldIn.IsNamed() { // only a span, which has no name, can give up a night
+		return true, false
+	}
+	return true, v.Seats().NightOf(v.No, booking).End != 0 // End is set once the night has left the booking
+}
+
 // isDayOf reports whether a scan at a time belongs to an event: on the event's date, or from 3 hours before its show time to 10 hours
 // after it, which may cross midnight. A night that is sold to late arrivals also lasts until its sale ends.
 func isDayOf(ref *catalog.Event, at time.Time) bool {
 	s := &ref.Settings
 	since := at.Sub(s.StartsAt)
-	if end, _ := s.ChosenOffsale(); s.OffsaleBeforeSeconds != nil && since >= 0 && at.Before(end) {
-		return true
-	}
-	return s.Local(at).Format(time.DateOnly) == s.EventDate || s.ShowTime != "" && since > -3*time.Hour && since < 10*time.Hour
+	saleEnd, _ := s.ChosenOffsale()
+	sellsToLateArrivals := s.OffsaleBeforeSeconds != nil && since >= 0 && at.Before(saleEnd)
+	isSameDate := s.Local(at).Format(time.DateOnly) == s.EventDate
+	isNearShowTime := s.ShowTime != "" && since > -3*time.Hour && since < 10*time.Hour
+	return isSameDate || isNearShowTime || sellsToLateArrivals
 }

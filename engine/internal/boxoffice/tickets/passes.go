@@ -24,9 +24,10 @@ import (
 // events, such as a hotel stay. Each night still has its own booking record, and its own ticket for that seat. This file finds the
 // ticket that a scanned pass stands for on a given night.
 //
-// A pass consists of its "position" among the booking's passes and its "issue", a number that rises when the passes are replaced. A
-// ticket stores two issues: Reissue is that of its present code, and codes below Revoked had already been revoked before the last
-// reissue. A ticket can also be reissued alone, and boxoffice.IsPassIssue tells the issues of passes from those of single tickets.
+// A pass consists of its "position" among the booking's passes and its "issue", a number that rises when the passes are replaced.
+// A ticket can also be reissued alone, which gives it a higher issue too. boxoffice.IsPassIssue tells the two kinds of issue apart.
+// A ticket stores the issue of its present code in Reissue. It also stores an earlier issue in Revoked: codes below that one were
+// already invalid before the last reissue.
 //
 // A txn.View is a read of the event with the number v.No. A parameter named first is the booking's first event.
 
@@ -82,7 +83,8 @@ func ResolvePass(v txn.View, pass boxoffice.TicketRef) (t boxoffice.TicketRef, r
 
 	// A pass that is newer than its ticket comes from a replacement that a restore has lost. A night that is long over is the
 	// exception, because replacements skip it.
-	if refusal == "" && scanned.Issue > night.Ticket(scanned).Reissue && v.Inventory().WasRestored() && !LongOver(v) {
+	isNewerThanTicket := refusal == "" && scanned.Issue > night.Ticket(scanned).Reissue
+	if isNewerThanTicket && v.Inventory().WasRestored() && !LongOver(v) {
 		return t, "", lostError{boxoffice.ErrTicketEnded}
 	}
 	return boxoffice.TicketRef{Event: v.No, Booking: booking, Code: night.List.CodeFor(night.Indexes[scanned.Position], scanned)}, refusal, nil
@@ -211,10 +213,11 @@ func (n *Night) Ticket(p boxoffice.Pass) *boxoffice.Ticket { return &n.List[n.In
 // A newer issue revokes the pass in one of two ways. If it is an issue of passes, the booking's passes were replaced. Otherwise only this
 // night's ticket was reissued, which matters only while that ticket is still valid.
 func (n *Night) Refusal(p boxoffice.Pass) string {
+	isReplacedBy := func(issue uint32) bool { return p.Issue < issue && boxoffice.IsPassIssue(issue) }
 	switch t := n.Ticket(p); {
 	case n.v.Inventory().Booking(n.booking).State != inventory.BookingBooked, n.v.Office.IsCancelled(n.v.No):
 		return PassCancelled
-	case p.Issue < t.Reissue && boxoffice.IsPassIssue(t.Reissue), p.Issue < t.Revoked && boxoffice.IsPassIssue(t.Revoked):
+	case isReplacedBy(t.Reissue), isReplacedBy(t.Revoked):
 		return PassReplaced
 	case t.Ended:
 		return n.whyEnded(n.Indexes[p.Position])
@@ -241,7 +244,9 @@ func (n *Night) whyEnded(index int) string {
 	at := n.v.Seats().NightOf(n.v.No, n.booking)
 	exchanged := at.End == shard.NightExchanged
 	for e := range n.v.Office.Journal(at.Event, at.Booking) {
-		exchanged = exchanged || e.Kind == shard.JournalTransferOut && e.Night == at.Index
+		if e.Kind == shard.JournalTransferOut && e.Night == at.Index {
+			exchanged = true
+		}
 	}
 	if exchanged {
 		return PassExchanged

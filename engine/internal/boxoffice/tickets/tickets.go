@@ -86,9 +86,6 @@ func find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text 
 	// ciphers. So an id that is not current is either forged, or belongs to a sale that a restore has lost. The signature or an
 	// earlier cipher tells the two apart.
 	current := parsed.MadeWith(&event.Ciphers)
-	if !current && !signed && !parsed.MadeEarlier(&event.Ciphers) {
-		return nil, none, ErrInvalid
-	}
 	if signed {
 		key, err := Key(ctx, secrets, event.ID)
 		if err != nil {
@@ -97,8 +94,10 @@ func find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text 
 		if key.Check(text) != nil {
 			return nil, none, ErrInvalid
 		}
+	} else if !current && !parsed.MadeEarlier(&event.Ciphers) {
+		return nil, none, ErrInvalid
 	}
-	if !current {
+	if !current { // the ticket is genuine, so a restore has lost its sale
 		return nil, none, lostError{ErrInvalid}
 	}
 	return event, boxoffice.TicketRef{Event: event.No, Booking: parsed.Booking, Code: parsed.Code}, nil

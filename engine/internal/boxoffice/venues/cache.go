@@ -24,7 +24,8 @@ type decoded struct {
 // Profile returns a venue's profile as this replica has it. A venue without a profile has an empty one.
 func (c *Cache) Profile(set *replicas.Set, venueID string) (venue.Profile, error) {
 	stored, err := load(set, venueID)
-	if err != nil || stored.Details == "" && stored.Logo == "" { // not cached, so that requests for invented ids use no memory
+	isEmpty := stored.Details == "" && stored.Logo == ""
+	if err != nil || isEmpty { // an empty profile is not cached, so that requests for invented ids use no memory
 		return venue.Profile{VenueID: venueID}, err
 	}
 

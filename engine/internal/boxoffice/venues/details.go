@@ -92,10 +92,16 @@ func checkURL(field, text string) error {
 		return input.Invalid(field, "has %d bytes; at most %d are allowed", len(text), maxURL)
 	case strings.ContainsFunc(text, unicode.IsSpace):
 		return input.Invalid(field, "has a space: write it as %%20")
-	case err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Hostname() == "":
+	case err != nil || !isWebURL(u):
 		return input.Invalid(field, "must be a URL that begins with https:// or http://")
 	case u.User != nil:
 		return input.Invalid(field, "is public, so it must not have a user name or a password")
 	}
 	return checkText(field, text, maxURL)
+}
+
+// isWebURL reports whether a URL has a host, and the scheme http or https.
+func isWebURL(u *url.URL) bool {
+	isHTTP := u.Scheme == "https" || u.Scheme == "http"
+	return isHTTP && u.Hostname() != ""
 }

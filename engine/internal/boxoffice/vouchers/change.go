@@ -103,7 +103,7 @@ func planAddition(ctx context.Context, ref *catalog.Event, list []pricing.CodedV
 			plan.made = append(plan.made, voucher)
 		}
 		voucher.Code = pricing.Code(voucher.Code)
-		if err := check(&voucher, ref.Prices.Currency, seen[voucher.Code]); err != nil && plan.invalid == nil {
+		if err := checkVoucher(&voucher, ref.Prices.Currency, seen[voucher.Code]); err != nil && plan.invalid == nil {
 			plan.invalid = input.WithPath(fmt.Sprintf("items[%d].", i), err)
 		}
 		seen[voucher.Code] = true
@@ -170,8 +170,8 @@ func makeCodes(ctx context.Context, ref *catalog.Event, list []pricing.CodedVouc
 	return publicid.GenerateCodes(sha256.Sum256(append(secret[:], "usher vouchers"...)), seed, missing), err
 }
 
-// check validates one voucher. twice says that its code has already occurred in the request.
-func check(v *pricing.CodedVoucher, currency string, twice bool) error {
+// checkVoucher validates one voucher. twice says that its code has already occurred in the request.
+func checkVoucher(v *pricing.CodedVoucher, currency string, twice bool) error {
 	if p, bad := errors.AsType[*pricing.Problem](v.Check(currency)); bad {
 		return input.Invalid(p.Field, "%s", p.What)
 	}

@@ -101,7 +101,8 @@ func (e *Edit) Finish(ctx context.Context, next *settings.Settings, cmd *boxoffi
 }
 
 // rewrites reports whether stored changes or drops a voucher that is now in the settings. That matters because a party on the waiting
-// list may have asked for the voucher. It returns false until all nodes support raftfsm.Version16.
+// list may have asked for the voucher. Earlier releases do not set DropOverrides for that reason, so rewrites returns false until all
+// nodes support raftfsm.Version16.
 func (e *Edit) rewrites(stored map[string]pricing.Voucher) bool {
 	for code, old := range e.ref.Settings.Vouchers {
 		if changed, exists := stored[code]; !exists || entryOf(e.ref, code, changed) != entryOf(e.ref, code, old) {
@@ -145,18 +146,20 @@ const (
 func (e *Edit) plan(after map[string]pricing.Voucher, listed map[string]boxoffice.Voucher, rewrite bool) (stored map[string]pricing.Voucher, changes []boxoffice.Voucher) {
 	stored = map[string]pricing.Voucher{}
 	for _, code := range e.codes(after) {
-		own, inSettings := e.ref.Settings.Vouchers[code]
-		old, existed := e.before[code]
-		changed, exists := after[code]
+		fromSettings, inSettings := e.ref.Settings.Vouchers[code]
+		before, existed := e.before[code] // as buyers saw it, which may be an entry of the list
+		wanted, exists := after[code]
 
 		// The list gets the change if it overrides the settings' voucher, or if the voucher is only in the list.
 		overridesSettings := inSettings && !rewrite
 		isOnlyListed := !inSettings && existed
 		if overridesSettings || isOnlyListed {
 			if inSettings {
-				stored[code] = own
+				stored[code] = fromSettings
 			}
-			if entry := entryOf(e.ref, code, changed); existed != exists || entry != entryOf(e.ref, code, old) {
+			entry := entryOf(e.ref, code, wanted)
+			isAddedOrRemoved := existed != exists
+			if isAddedOrRemoved || entry != entryOf(e.ref, code, before) {
 				entry.InSettings = inSettings
 				entry.Withdrawn = !exists
 				changes = append(changes, entry)
@@ -166,7 +169,7 @@ func (e *Edit) plan(after map[string]pricing.Voucher, listed map[string]boxoffic
 
 		// Otherwise the settings get the final voucher.
 		if exists {
-			stored[code] = changed
+			stored[code] = wanted
 		}
 		if entry, ok := listed[code]; ok && !entry.InSettings { // an entry of an earlier voucher with this code would override the settings
 			changes = append(changes, boxoffice.Voucher{Code: code, Withdrawn: true})

@@ -35,9 +35,7 @@ func Warnings(list []pricing.CodedVoucher) (warnings []chart.Problem) {
 	for i := range list {
 		v := &list[i]
 		code := pricing.Code(v.Code)
-		length := utf8.RuneCountInString(code)
-		isValuable := v.Uses == 1 || v.Percent >= 50_00 // hundredths of a percent
-		if length > 0 && (length < minCode || isValuable && length < minValuableCode) {
+		if isTooShort(code, &v.Voucher) {
 			short = append(short, code)
 		}
 		if warnings == nil {
@@ -62,6 +60,15 @@ func Warnings(list []pricing.CodedVoucher) (warnings []chart.Problem) {
 	warn(short, fmt.Sprintf("use at least %d characters, and %d for a single use or a discount of 50 %% or more", minCode, minValuableCode))
 	warn(consecutive, "it differs from another code only by 1 in its number")
 	return warnings
+}
+
+// isTooShort reports whether a code is too short for what its voucher is worth. An empty code is not, since one will be generated.
+func isTooShort(code string, v *pricing.Voucher) bool {
+	needed := minCode
+	if v.Uses == 1 || v.Percent >= 50_00 { // hundredths of a percent
+		needed = minValuableCode
+	}
+	return code != "" && utf8.RuneCountInString(code) < needed
 }
 
 // numbered is a code that ends with a number.

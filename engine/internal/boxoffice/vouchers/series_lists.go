@@ -32,9 +32,9 @@ func PreviewWithdraw(ctx context.Context, ref *catalog.Event, typed []string) (i
 	return countWhere(ctx, ref, typed, func(v txn.View, code string) bool {
 		code = pricing.Code(code)
 		_, has := Find(v, code)
-		has = has && !counted[code]
+		isRepeated := counted[code]
 		counted[code] = true
-		return has
+		return has && !isRepeated
 	})
 }
 

@@ -26,7 +26,7 @@ func (d *delivery) attempt(ctx context.Context, permit Permit, feed Feed, change
 		defer bookingLock.Unlock()
 		item, err = d.outbox.Mail(ctx, entry)
 	} else {
-		// d.to.whole is the scope of events that the receiver's messages may describe.
+		// d.to.whole is the set of events that the receiver's messages may describe.
 		item, err = d.outbox.Message(ctx, entry, d.to.whole)
 	}
 	if err != nil || item == nil {
@@ -59,9 +59,8 @@ func (d *delivery) send(ctx context.Context, permit Permit, item *Message) (res 
 	}
 	res.err = err
 
-	// Work out whether the message itself may be at fault.
-	// Refuses means a 4xx status that a retry would get again, and Fails an error such as 5xx. Without a response, the message is suspect
-	// unless the connection itself could not be made.
+	// Work out whether the message itself may be at fault. Refuses means a 4xx status that a retry would get again, and Fails means an
+	// error such as 5xx. Without a response, the message is suspect unless the connection itself could not be made.
 	var response *AnswerError
 	var rejected *mail.RejectedError
 	switch {

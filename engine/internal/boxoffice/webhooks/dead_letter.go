@@ -70,9 +70,9 @@ func (d *delivery) deadLetter(ctx context.Context, item *Message, out *outgoing,
 	return true
 }
 
-// canDeadLetter reports whether the log can dead-letter a change that the receiver refuses. All nodes must support this,
-// and the list must have room. again says that the change was sent again, so it is already in the list. For
-// mail, deadLetter makes room.
+// canDeadLetter reports whether the log can dead-letter a change that the receiver refuses. All nodes must run a release that knows dead
+// letters, and the list must have room. Room is not checked in two cases: if again is set, the change is a dead letter that was sent
+// again, and is still in the list; and for mail, deadLetter makes room itself.
 func (d *delivery) canDeadLetter(ctx context.Context, again bool) bool {
 	ctx, cancel := context.WithTimeout(ctx, logTimeout)
 	defer cancel()

@@ -18,7 +18,7 @@ import (
 
 // This file lets operators list dead letters, and resend or drop them. A dead letter is a message that its receiver kept rejecting, so
 // that delivery went on without it ("aside" in package shard). Each Raft group stores its own, by "subscriber", which is the id of a
-// webhook or of the mail server.
+// webhook or of the mail server. A parameter named hooks lists such ids.
 
 // Failed is a dead-lettered message.
 type Failed struct {
@@ -85,7 +85,8 @@ func parseFailedPosition(text string) (p failedPosition, err error) {
 		return p, nil
 	}
 	b, ok := publicid.OpenPosition(text, failedList)
-	if !ok || len(b) != shortCursor && len(b) != longCursor {
+	hasValidSize := len(b) == shortCursor || len(b) == longCursor
+	if !ok || !hasValidSize {
 		return p, input.ErrCursor
 	}
 	p = failedPosition{since: int64(binary.BigEndian.Uint64(b[2:])), group: int(b[0]), hook: int(b[1]), tail: binary.BigEndian.Uint64(b[10:])}
@@ -156,7 +157,7 @@ type Choice []messageID
 // Choose validates a request's message_ids and all.
 func (o *Outbox) Choose(messageIDs []string, all bool) (c Choice, err error) {
 	switch {
-	case all == (len(messageIDs) > 0):
+	case all == (len(messageIDs) > 0): // both are given, or neither
 		return nil, input.Invalid("message_ids", "give either message_ids or all")
 	case len(messageIDs) > input.MaxPage:
 		return nil, input.Invalid("message_ids", "has %d messages, at most %d are allowed", len(messageIDs), input.MaxPage)
@@ -171,8 +172,9 @@ func (o *Outbox) Choose(messageIDs []string, all bool) (c Choice, err error) {
 	return c, nil
 }
 
-// ResendOrDrop queues dead-lettered messages of some subscribers to be sent again, or drops them, as step says. It returns how many it
-// changed, and an error if a write fails. A halted group is an error too, but only after the other groups have been changed.
+// ResendOrDrop changes the selected dead letters of some subscribers. If step is shard.AsideRetry, it queues them to be sent again. If
+// it is shard.AsideDrop, it removes them from the list. It returns how many it changed, and an error if a write fails. A halted group is
+// an error too, but only after the other groups have been changed.
 func (o *Outbox) ResendOrDrop(ctx context.Context, hooks [][16]byte, which Choice, step shard.AsideStep) (changed int, err error) {
 	var halted error
 	for group := 1; group < o.Replicas.Groups(); group++ { // group 0, the directory, has no feed
@@ -196,7 +198,7 @@ func (o *Outbox) ResendOrDrop(ctx context.Context, hooks [][16]byte, which Choic
 	return changed, replicas.AfterSteps(changed, halted)
 }
 
-// stepCommands returns the commands that apply a step to a group's selected messages.
+// stepCommands returns the commands that retry or drop a group's selected messages, as step says.
 func (o *Outbox) stepCommands(group int, hooks [][16]byte, which Choice, step shard.AsideStep) (commands []shard.SetAside) {
 	all, _ := o.deadLetters(group, hooks) // if the replica has halted, there is nothing to do
 	for i := range all {

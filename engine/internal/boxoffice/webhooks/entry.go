@@ -36,8 +36,8 @@ type Entry struct {
 // messageID identifies a change. It is the same for every reader and every attempt, also after a restore. The ids of one
 // booking increase in byte order until a restore. It has one of two forms:
 //
-//	group,            era (8 bytes),  Seq (8)                    before the feed had its key
-//	group | keyedID, time (6), MAC of era and Seq (10)   once the feed has its key
+//	before the feed had its key:  group (1 byte), era (8), Seq (8)
+//	once the feed has its key:    group with the bit keyedID (1 byte), time (6), MAC of era and Seq (10)
 //
 // The second form does not reveal how many changes other organizers have, and is unique across installations.
 type messageID [17]byte

@@ -22,8 +22,8 @@ type fanout struct {
 	term   *jobs.Runner // runs goroutines until this node loses the group's leadership
 	group  *raftfsm.Group
 
-	hooks   *venueHooks                   // the set of all venues' webhooks that running was last matched to
-	running map[*receiver]runningDelivery // only of venues that have events in the group
+	hooks   *venueHooks                   // all venues' webhooks, as of the last call of follow
+	running map[*receiver]runningDelivery // the deliveries to the webhooks of venues that have events in the group
 	at      uint64                        // sequence number of the last change whose deliveries were woken
 	retries uint64                        // shard.State.RetryCount when last read; it changes when dead letters are to be resent
 	buf     []inventory.FeedEntry
@@ -43,7 +43,7 @@ func (f *fanout) run(ctx context.Context) {
 		}
 		if len(f.hooks.byID) == 0 {
 			changed = f.hooks.replaced
-		} else if f.wakeDeliveries() {
+		} else if more := f.wakeDeliveries(); more {
 			continue
 		}
 		idle.Wait(ctx, changed, jobs.Never)

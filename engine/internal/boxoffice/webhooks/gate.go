@@ -132,8 +132,11 @@ func (p Permit) Down(wait time.Duration) (held, alert bool) {
 	now := g.jobs.Now()
 	failedBefore := g.failed
 
-	// Concurrent failures count once. While the receiver is down, the failure of a fresh message does not lengthen the backoff.
-	counts := p.since == g.changes && (failedBefore == 0 || !p.fresh)
+	// Concurrent failures count once: the first one changes the state, which makes the others outdated. While the receiver is down, the
+	// failure of a fresh message does not lengthen the backoff.
+	isOutdated := p.since != g.changes
+	isFreshInOutage := p.fresh && failedBefore > 0
+	counts := !isOutdated && !isFreshInOutage
 	if counts {
 		g.nextTry = now + g.pause.Next(g.failed)
 		g.failed++

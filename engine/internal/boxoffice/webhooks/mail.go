@@ -54,8 +54,8 @@ func (o *Outbox) startMail(term *jobs.Runner, group int) {
 	d.mail = &mailQueue{d: d}
 	term.Go(func() { d.run(term.Context()) })
 
-	// Check every second whether the dead letters need a review: because one is due, or because there are new ones. Poll calls the job
-	// at that interval whatever it returns.
+	// Check every second whether the dead letters need a review: because one is due, or because there are new ones. The job returns
+	// jobs.Never because it needs no call before the next interval.
 	var due int64                // the time of the next review, in unix ms
 	var newest *deadLetterRecord // the last dead letter at the previous review
 	term.Poll(time.Second, func() time.Duration {

@@ -62,21 +62,21 @@ type venueNews struct {
 	letters []*letter // in the order of the feed
 }
 
-// isMarked reports whether a mark records that a letter was sent. An old feed that has no secret key yet has no marks, because their
-// ids are derived from the key.
-func isMarked(s *shard.State, l *letter) bool {
+// usesMark reports whether a letter is one for which its venue's mark is kept: the letter is unlogged, and the feed has the secret key from
+// which the ids of marks are derived. An old feed may have no key yet.
+func usesMark(s *shard.State, l *letter) bool {
 	key := s.FeedKey()
 	return isUnlogged(l.Kind) && !key.IsZero()
 }
 
 // covers reports whether an earlier leader has sent a letter.
 func (m *newsMarks) covers(s *shard.State, l *letter) bool {
-	return isMarked(s, l) && l.Seq <= s.DeliveredUpTo(m.of(s, l.venue).mark)
+	return usesMark(s, l) && l.Seq <= s.DeliveredUpTo(m.of(s, l.venue).mark)
 }
 
 // follow starts to track a letter if it is unlogged. Letters must be added in the order of the feed.
 func (m *newsMarks) follow(s *shard.State, l *letter) {
-	if isMarked(s, l) {
+	if usesMark(s, l) {
 		news := m.of(s, l.venue)
 		news.letters = append(news.letters, l)
 	}
@@ -111,5 +111,8 @@ func (m *newsMarks) store(ctx context.Context, d *delivery) {
 // isOver reports whether a letter needs no further attempt: it is done, or was rejected permanently. A rejection within a run of
 // unexplained rejections does not count, because it may still be turned into a temporary one.
 func (l *letter) isOver() bool {
-	return l.done || l.rejection != nil && l.rejection.isFinal() && runOf(l.rejection.result.err) == nil
+	if l.done {
+		return true
+	}
+	return l.rejection != nil && l.rejection.isFinal() && runOf(l.rejection.result.err) == nil
 }

@@ -39,7 +39,7 @@ type letter struct {
 
 	queued     bool       // it is in mailQueue.turns
 	done       bool       // it was accepted or dead-lettered, or needs no message
-	secondTurn bool       // it was queued again after the server had rejected it, and had then accepted another message
+	secondTurn bool       // it was rejected, and was queued again once the server had accepted another message
 	attempts   int        // how often it was tried in rounds
 	rejection  *rejection // the result of its last attempt; nil unless that was a rejection
 }
@@ -193,7 +193,8 @@ func (q *mailQueue) dropFirst() {
 	d.to.lastSeq[d.group].Store(d.at)
 }
 
-// settleFirst dead-letters the first letter, or tries it alone, unless it must wait for a round or for a retry.
+// settleFirst dead-letters the first letter, or tries it alone, unless it must wait for a round or for a retry. settled
+// says that the position may move past the letter, and tried is false if the letter only waits.
 func (q *mailQueue) settleFirst(ctx context.Context) (settled, tried bool) {
 	l := q.letters[0]
 	rejected := l.rejection != nil && !l.queued
@@ -202,7 +203,8 @@ func (q *mailQueue) settleFirst(ctx context.Context) (settled, tried bool) {
 	}
 
 	// While the server is up, a queued letter waits for its round, and a rejected letter for its retry.
-	if (rejected || l.queued) && q.d.to.gate.IsUp() {
+	isWaiting := rejected || l.queued
+	if isWaiting && q.d.to.gate.IsUp() {
 		return false, false
 	}
 	return q.tryAlone(ctx, l), true

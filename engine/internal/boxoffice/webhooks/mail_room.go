@@ -88,7 +88,8 @@ func (d *delivery) leastMissed(o *boxoffice.Office, letters []shard.AsideInfo) (
 // failed long after its change.
 func (d *delivery) worthOf(o *boxoffice.Office, a *shard.AsideInfo) worth {
 	paid := d.outbox.RankMail(o, &a.FeedEntry) == RankPaid
-	hopeless := !RetriesMail(int(a.Status)) && !a.Retry || ageAtFailure(a) > mailHopelessAfter
+	isRejected := !RetriesMail(int(a.Status)) && !a.Retry
+	hopeless := isRejected || ageAtFailure(a) > mailHopelessAfter
 	switch {
 	case paid && hopeless:
 		return worthHopelessPaid

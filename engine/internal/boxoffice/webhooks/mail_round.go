@@ -99,12 +99,12 @@ func (r *round) pop(unused *letter) (*letter, bool) {
 func (r *round) record(l *letter, item *Message, res *sendResult, unreadable error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if item != nil || unreadable != nil {
+	needsNoMessage := item == nil && unreadable == nil
+	if !needsNoMessage {
 		l.attempts++
 	}
 	switch {
-	// The change needs no message, or the server has accepted the message.
-	case unreadable == nil && item == nil, res.accepted:
+	case needsNoMessage || res.accepted:
 		r.q.finish(l)
 	case res.refused:
 		l.rejection = r.q.d.newRejection(item, res)

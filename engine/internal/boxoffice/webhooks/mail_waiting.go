@@ -39,7 +39,7 @@ type stall struct {
 	noRoom   bool          // the letter could not be dead-lettered, which is not tried again before retryAt
 	retryAt  time.Duration // the time of the next retry, by the monotonic clock Jobs.Now
 	retries  int           // the number of backoffs since the queue was last empty
-	probing  bool          // the next message that the server accepts ends the wait for retryAt
+	probing  bool          // if the server accepts any message, the retry happens at once and not at retryAt
 	accepted uint64        // how many messages the server had accepted when the probing began
 }
 
@@ -72,7 +72,9 @@ func (q *mailQueue) deadLetterOrStall(ctx context.Context, l *letter) bool {
 	// as the server accepts any message.
 	if !q.stall.active {
 		q.stall.active = true
-		q.stall.probing = q.stall.probing || q.stall.retries == 0
+		if q.stall.retries == 0 {
+			q.stall.probing = true
+		}
 		q.stall.accepted = rejected.accepted
 		q.stall.backOff(d.outbox.Jobs.Now())
 	}
@@ -98,37 +100,41 @@ func (q *mailQueue) retryStalled() {
 	now := q.d.outbox.Jobs.Now()
 	accepted := q.d.to.accepted.Load()
 	recovered := s.probing && accepted > s.accepted
-	if !s.active || now < s.retryAt && !recovered {
+	isDue := now >= s.retryAt || recovered
+	if !s.active || !isDue {
 		return
 	}
-	released := q.requeueAfterAcceptance(accepted)
-	if !released {
+	requeued := q.requeueAfterAcceptance(accepted)
+	if !requeued {
 		q.queueProbes()
 	}
 
 	// Schedule the next retry. After probes, any accepted message brings it forward.
 	s.noRoom = false
-	s.probing = !released
+	s.probing = !requeued
 	s.accepted = accepted
 	s.backOff(now)
 }
 
 // hasFailed reports whether a letter waits for a retry.
 func (l *letter) hasFailed() bool {
-	return !l.done && !l.queued && (l.rejection == nil || !l.rejection.isFinal())
+	if l.done || l.queued {
+		return false
+	}
+	return l.rejection == nil || !l.rejection.isFinal()
 }
 
 // requeueAfterAcceptance queues each failed letter again if the server has accepted another message since it rejected that letter.
 // accepted is the server's present count of accepted messages. It reports whether it queued any letter.
-func (q *mailQueue) requeueAfterAcceptance(accepted uint64) (released bool) {
+func (q *mailQueue) requeueAfterAcceptance(accepted uint64) (requeued bool) {
 	for _, l := range q.letters {
 		if l.hasFailed() && l.rejection != nil && l.rejection.accepted < accepted {
 			l.secondTurn = true
 			q.enqueue(l)
-			released = true
+			requeued = true
 		}
 	}
-	return released
+	return requeued
 }
 
 // queueProbes queues the first letter, and for each venue the failed letter with the fewest attempts.
@@ -146,11 +152,19 @@ func (q *mailQueue) queueProbes() {
 		if best == nil {
 			venues = append(venues, l.venue)
 		}
-		if best == nil || l.attempts < best.attempts || l.attempts == best.attempts && l.rank < best.rank { // urgency breaks a tie
+		if best == nil || l.isBetterProbeThan(best) {
 			chosen[l.venue] = l
 		}
 	}
 	for _, venue := range venues {
 		q.enqueue(chosen[venue])
 	}
+}
+
+// isBetterProbeThan prefers the letter with fewer attempts, and then the more urgent one.
+func (l *letter) isBetterProbeThan(other *letter) bool {
+	if l.attempts != other.attempts {
+		return l.attempts < other.attempts
+	}
+	return l.rank < other.rank
 }

@@ -49,7 +49,8 @@ type groupReader struct {
 func NewReader(set *replicas.Set, scope *access.Identity, after string) (*Reader, error) {
 	r := &Reader{replicas: set, groups: make([]groupReader, set.Groups()-1)}
 	at, ok := ParsePositions(after)
-	if after != "" && (!ok || len(at) != len(r.groups)) {
+	isValid := ok && len(at) == len(r.groups)
+	if after != "" && !isValid {
 		return nil, input.ErrCursor
 	}
 	for i := range r.groups {
@@ -179,7 +180,8 @@ func (r *Reader) reach(ctx context.Context, group int, wait time.Duration) error
 	limited, cancel := context.WithTimeout(ctx, max(wait, replicas.StaleWait))
 	defer cancel()
 	if err := r.replicas.CatchUp(limited, group, replicas.Linearizable); err != nil {
-		if (errors.Is(err, outcome.ErrNoQuorum) || errors.Is(err, context.DeadlineExceeded)) && ctx.Err() == nil {
+		leaderIsSilent := errors.Is(err, outcome.ErrNoQuorum) || errors.Is(err, context.DeadlineExceeded)
+		if leaderIsSilent && ctx.Err() == nil {
 			return nil
 		}
 		return err

@@ -30,11 +30,10 @@ type receiver struct {
 	gate   *Gate        // holds messages back while the receiver is down
 	counts resultCounters
 
-	// These fields select the receiver's changes. first and whole are scopes, or sets of events. The feed lists a booking over several
-	// events under its first event, and the receiver gets the change only if that event is in first. The message may then describe the
-	// events in whole, which can include further venues.
+	// These fields select the receiver's changes. The feed lists a booking over several events under its first event.
 	subscription
-	first, whole *access.Identity
+	first *access.Identity // the receiver gets a change only if its first event is in this set of events
+	whole *access.Identity // the events that a message may describe, which can include further venues
 
 	// These fields are set only for a webhook that a venue has registered.
 	webhook        *directory.Webhook

@@ -65,7 +65,8 @@ func (e *AnswerError) Refuses() bool {
 // receiver or a proxy sends, and for 408, 409 and 425. A response that says how long to wait (429, or any with a
 // Retry-After) is about the receiver alone.
 func (e *AnswerError) Fails() bool {
-	return e.Status/100 >= 4 && e.Status != http.StatusTooManyRequests && e.Wait == 0 && !e.Refuses()
+	asksToWait := e.Status == http.StatusTooManyRequests || e.Wait != 0
+	return e.Status/100 >= 4 && !asksToWait && !e.Refuses()
 }
 
 // Unreachable reports whether an error of Send means that no connection was made.

@@ -37,14 +37,14 @@ type outgoing struct {
 	setAsideAfter time.Duration // how long it may fail before it is dead-lettered; negative: forever
 	again         bool          // it was dead-lettered, and an operator wants it sent again
 
-	result         result
-	rejection      *rejection    // the mail server's reply, if result is resultRejected
-	failed         int           // number of failed attempts
-	unreadable     int           // how often its message could not be composed
-	began          time.Duration // time of the first failed try
-	acceptedBefore uint64        // how many messages the receiver had accepted when the last try began
-	failsAlone     bool          // it failed, the receiver accepted another message, and it failed again
-	backoffs       int           // how often it has backed off by itself, apart from the gate's backoff
+	result            result
+	rejection         *rejection    // the mail server's reply, if result is resultRejected
+	failed            int           // number of failed attempts
+	unreadable        int           // how often its message could not be composed
+	began             time.Duration // time of the first failed try
+	acceptedAtLastTry uint64        // how many messages the receiver had accepted when the last failed try began
+	provedFaulty      bool          // the receiver has accepted another message between two of its failures, so the change is at fault
+	backoffs          int           // how often it has backed off by itself, apart from the gate's backoff
 }
 
 func (out *outgoing) now() time.Duration { return out.d.outbox.Jobs.Now() }
@@ -62,7 +62,7 @@ func (out *outgoing) try(ctx context.Context) {
 	if !ok {
 		return
 	}
-	acceptedBefore := d.to.accepted.Load()
+	acceptedAtThisTry := d.to.accepted.Load()
 	// Read the booking at every try. If it changes meanwhile, a later entry of the feed reports that. After a long outage, the
 	// receiver therefore gets each booking only once, in its present state.
 	item, got, err := d.attempt(ctx, permit, out.feed, out.change)
@@ -79,24 +79,24 @@ func (out *outgoing) try(ctx context.Context) {
 		out.result = resultRejected
 		out.rejection = d.newRejection(item, &got)
 	case !got.gone && ctx.Err() == nil:
-		out.fail(ctx, item, acceptedBefore, &got)
+		out.fail(ctx, item, acceptedAtThisTry, &got)
 	}
 }
 
 // fail handles a change that the receiver did not accept: it dead-letters the change if that is due, and otherwise
-// backs off.
-func (out *outgoing) fail(ctx context.Context, item *Message, acceptedBefore uint64, res *sendResult) {
-	// If the receiver has accepted other messages between two failures of this change, the change is at fault.
-	alone := out.failed > 0 && acceptedBefore > out.acceptedBefore
-	out.failsAlone = out.failsAlone || alone
+// backs off. acceptedAtThisTry is how many messages the receiver had accepted when the failed try began.
+func (out *outgoing) fail(ctx context.Context, item *Message, acceptedAtThisTry uint64, res *sendResult) {
+	othersGotThrough := out.failed > 0 && acceptedAtThisTry > out.acceptedAtLastTry
+	if othersGotThrough {
+		out.provedFaulty = true
+	}
 	if out.failed == 0 {
 		out.began = out.now()
 	}
 	out.failed++
-	out.acceptedBefore = acceptedBefore
+	out.acceptedAtLastTry = acceptedAtThisTry
 
-	// If that is still unclear and the change has blocked the others for long, send a later change to find out.
-	if res.suspect && !out.mustDeadLetter(res) && out.blocksTooLong() && !out.again && out.d.canDeadLetter(ctx, out.again) {
+	if out.needsProbe(ctx, res) {
 		out.d.probe(ctx, out.feed, out.change)
 	}
 
@@ -111,30 +111,51 @@ func (out *outgoing) fail(ctx context.Context, item *Message, acceptedBefore uin
 	}
 
 	// Back off here if the change is at fault, or if the gate will not delay the next attempt.
-	if alone || !res.held {
+	if othersGotThrough || !res.held {
 		out.d.outbox.Jobs.Sleep(ctx, out.backoff())
 	}
 }
 
-// mustDeadLetter reports whether to dead-letter the change. Nothing is dead-lettered while the receiver is down.
-//
-// An explicit refusal is enough once it has lasted for setAsideAfter, or at once if the receiver has lately refused only certain messages
-// (refusesSome). A failure that the message may merely have caused (suspect), such as a 5xx status, needs more evidence: the change must
-// have blocked the others for long, and failed enoughTries times, while the receiver has accepted another message.
-func (out *outgoing) mustDeadLetter(res *sendResult) bool {
-	switch {
-	case out.setAsideAfter < 0:
+// needsProbe reports whether to send a later change out of turn, to learn whether this change or the receiver is at fault.
+func (out *outgoing) needsProbe(ctx context.Context, res *sendResult) bool {
+	if !res.suspect { // the message cannot have caused the failure
 		return false
-	case res.refused && (out.now()-out.began >= out.setAsideAfter || out.d.to.refusesSome(out.now(), out.setAsideAfter)):
-		return true
 	}
-	return res.suspect && out.blocksTooLong() && out.failsAlone && out.failed >= enoughTries
+	if out.mustDeadLetter(res) { // there is enough evidence already
+		return false
+	}
+	// A dead letter that is sent again blocks nothing. And the evidence is of use only if the log can take another dead letter.
+	return out.blocksTooLong() && !out.again && out.d.canDeadLetter(ctx, out.again)
 }
+
+// mustDeadLetter reports whether to dead-letter the change. Nothing is dead-lettered while the receiver is down.
+func (out *outgoing) mustDeadLetter(res *sendResult) bool {
+	if out.setAsideAfter < 0 {
+		return false
+	}
+
+	// An explicit refusal is enough once it has lasted too long, or at once if the receiver has lately refused only certain messages.
+	if res.refused {
+		if out.isOverdue() || out.d.to.refusesSome(out.now(), out.setAsideAfter) {
+			return true
+		}
+	}
+
+	// A failure that the message may merely have caused, such as a 5xx status, needs more evidence.
+	hasEvidence := out.provedFaulty && out.failed >= enoughTries
+	return res.suspect && out.blocksTooLong() && hasEvidence
+}
+
+// isOverdue reports whether the change has been failing for setAsideAfter or longer.
+func (out *outgoing) isOverdue() bool { return out.now()-out.began >= out.setAsideAfter }
 
 // blocksTooLong reports whether the change has blocked later ones for long enough to probe the receiver. After a recent dead
 // letter, it is true at once.
 func (out *outgoing) blocksTooLong() bool {
-	return out.setAsideAfter >= 0 && (out.now()-out.began >= out.setAsideAfter || out.d.to.deadLetteredWithin(out.now(), out.setAsideAfter))
+	if out.setAsideAfter < 0 {
+		return false
+	}
+	return out.isOverdue() || out.d.to.deadLetteredWithin(out.now(), out.setAsideAfter)
 }
 
 // backoff returns how long the change waits before its next attempt, at most until it can be dead-lettered.

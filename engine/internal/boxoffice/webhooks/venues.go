@@ -129,7 +129,10 @@ func (o *Outbox) OldestPending(ctx context.Context, w *directory.Webhook) (at in
 		}
 		v := view{scope: &access.Identity{Venues: []string{w.Venue}}}
 		next, err := o.firstChange(group, &v, delivered, subscription{w.News, w.Imported}.wants)
-		if next != nil && (at == 0 || next.At < at) {
+		if next == nil {
+			return err
+		}
+		if at == 0 || next.At < at {
 			at = next.At
 		}
 		return err

@@ -134,7 +134,8 @@ func (c *Catalog) Prune() {
 		// An event is idle if its seats have the same version as at the last Prune. The stored value is version+1, so that 0 means
 		// never.
 		isIdle := ref.prunedAt.Swap(version+1) == version+1
-		if archived || (isIdle && cached > manyCached && ref.Chart.Len() <= smallChart) {
+		isWorthForgetting := isIdle && cached > manyCached && ref.Chart.Len() <= smallChart
+		if archived || isWorthForgetting {
 			c.SettingsChanged(ref.Group, []uint32{ref.No})
 			continue
 		}
@@ -220,7 +221,8 @@ func (c *Catalog) ByNumber(ctx context.Context, group int, no uint32) (*Event, e
 		return nil, unknownEvent(id)
 	}
 	ref, err := c.Event(ctx, id)
-	if err != nil || ref.Group == group && ref.No == no {
+	isWanted := func(ref *Event) bool { return ref.Group == group && ref.No == no }
+	if err != nil || isWanted(ref) {
 		return ref, err
 	}
 
@@ -234,7 +236,7 @@ func (c *Catalog) ByNumber(ctx context.Context, group int, no uint32) (*Event, e
 	}
 	c.SettingsChanged(ref.Group, []uint32{ref.No})
 	ref, err = c.Event(ctx, id)
-	if err == nil && (ref.Group != group || ref.No != no) {
+	if err == nil && !isWanted(ref) {
 		return nil, unknownEvent(id)
 	}
 	return ref, err

@@ -74,7 +74,7 @@ func (s *ChartStore) Prune(inUse map[*chart.Index]bool) {
 	s.pruneWarm(inUse)
 
 	// Drop the deleted charts, and then what was derived from them.
-	kept := make(map[any]bool)
+	kept := make(map[any]bool) // by *chart.Index
 	for sum, x := range s.charts.Range {
 		kept[x] = s.hasDocument(directoryGroup, sum.(ChartSum))
 		if !kept[x] {
@@ -167,7 +167,11 @@ func (s *ChartStore) RetryIfDropped(ctx context.Context, group int, send func() 
 	for try := 1; ; try++ {
 		err := send()
 		dropped := errors.Is(err, shard.ErrBadChunk) || errors.Is(err, shard.ErrUnknownChart) || errors.Is(err, directory.ErrUnknownChart)
-		if !dropped || try == tries || s.replicas.CatchUp(ctx, group, replicas.Leader) != nil {
+		if !dropped || try == tries {
+			return err
+		}
+		// Catch up, or Send would skip the documents that this replica still has.
+		if s.replicas.CatchUp(ctx, group, replicas.Leader) != nil {
 			return err
 		}
 	}

@@ -156,8 +156,11 @@ func (ref *Event) Covering(codes []uint32) (*Event, []uint32) {
 // lacks reports whether any of the codes is beyond the seats and areas of ref's chart.
 func (ref *Event) lacks(codes []uint32) bool {
 	for _, c := range codes {
-		no, _, area := inventory.SplitCode(c)
-		if area && int(no) >= len(ref.Chart.Areas()) || !area && int(c) >= ref.Chart.Len() {
+		if area, _, inArea := inventory.SplitCode(c); inArea {
+			if int(area) >= len(ref.Chart.Areas()) {
+				return true
+			}
+		} else if int(c) >= ref.Chart.Len() {
 			return true
 		}
 	}
@@ -181,9 +184,12 @@ func (ref *Event) InChartOrder(packed []byte) []byte {
 
 // NumbersSeatsLike reports whether both events have one chart, and the same numbers for its seats.
 func (ref *Event) NumbersSeatsLike(other *Event) bool {
+	if ref.ChartSum != other.ChartSum {
+		return false
+	}
 	// Shown returns the index itself if the numbers follow chart order. Otherwise the floor plan determines the numbers.
 	asDrawn := ref.Chart.Shown() == ref.Chart && other.Chart.Shown() == other.Chart
-	return ref.ChartSum == other.ChartSum && (asDrawn || ref.PlanSum == other.PlanSum)
+	return asDrawn || ref.PlanSum == other.PlanSum
 }
 
 // Cancellation returns the record of the event's cancellation, if any.

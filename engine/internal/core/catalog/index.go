@@ -80,7 +80,8 @@ func (c *Catalog) index() (*index, error) {
 	defer c.indexer.Unlock()
 	now, err := c.stamps()
 	old := c.indexer.last
-	if err != nil || old != nil && slices.Equal(old.stamps, now) {
+	isCurrent := old != nil && slices.Equal(old.stamps, now)
+	if err != nil || isCurrent {
 		return old, err
 	}
 
@@ -228,41 +229,60 @@ func (c *Catalog) changedSince(old *index, now []stamp) (ids []string, _ error) 
 		return nil, errChangesUnknown
 	}
 
-	// Ask the directory, and then each group whose stamp differs, for its changed and its new events.
+	// Ask the directory for its changed events.
 	known := false
-	seen := old.seen
-	err := now[0].replica.ViewDirectory(func(d *directory.Directory) { ids, known = d.Changes().Since(seen[now[0].replica].changes) })
+	replica := now[directoryGroup].replica
+	err := replica.ViewDirectory(func(d *directory.Directory) { ids, known = d.Changes().Since(old.seen[replica].changes) })
+	if err != nil {
+		return nil, err
+	}
+	if !known {
+		return nil, errChangesUnknown
+	}
 	ids = slices.Clone(ids)
-	for group := 1; group < len(now) && known && err == nil; group++ {
+
+	// Ask each group whose stamp differs.
+	for group := 1; group < len(now); group++ {
 		if old.stamps[group] == now[group] {
 			continue
 		}
-		was := seen[now[group].replica]
-
-		// Rebuild if the group is or was halted, or has too many new events to read under one lock.
-		if old.stamps[group].halted || now[group].halted || now[group].events-was.events > listedAtOnce {
+		if old.stamps[group].halted || now[group].halted {
 			return nil, errChangesUnknown
 		}
-		err = now[group].replica.ViewOffice(func(o *boxoffice.Office) {
-			var numbers []uint32
-			numbers, known = o.Changes().Since(was.changes)
-			if !known {
-				return
-			}
-			for no := was.events; no < o.Seats().Events(); no++ {
-				numbers = append(numbers, uint32(no))
-			}
-			for _, no := range numbers {
-				ids = append(ids, o.Seats().Facts(no).ID)
-			}
-		})
+		changed, err := changedInGroup(old.seen[now[group].replica], now[group])
+		if err != nil {
+			return nil, err
+		}
+		ids = append(ids, changed...)
 	}
+	slices.Sort(ids)
+	return slices.Compact(ids), nil
+}
 
+// changedInGroup returns the ids of the events that a group's replica has changed or added between two of its stamps, or
+// errChangesUnknown.
+func changedInGroup(was, now stamp) (ids []string, _ error) {
+	if now.events-was.events > listedAtOnce { // too many to read under one lock
+		return nil, errChangesUnknown
+	}
+	known := false
+	err := now.replica.ViewOffice(func(o *boxoffice.Office) {
+		var numbers []uint32
+		numbers, known = o.Changes().Since(was.changes)
+		if !known {
+			return
+		}
+		for no := was.events; no < o.Seats().Events(); no++ {
+			numbers = append(numbers, uint32(no))
+		}
+		for _, no := range numbers {
+			ids = append(ids, o.Seats().Facts(no).ID)
+		}
+	})
 	if err == nil && !known {
 		return nil, errChangesUnknown
 	}
-	slices.Sort(ids)
-	return slices.Compact(ids), err
+	return ids, err
 }
 
 // listingsOf returns the listings of events as their groups have them now. It reuses those that are still current.
