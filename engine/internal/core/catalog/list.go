@@ -24,11 +24,15 @@ func (f Filter) Selects(ref *Event) bool {
 }
 
 func (f Filter) matchesSeriesAndVenue(series, venue string) bool {
-	return (f.Series == "" || series == f.Series) && (f.VenueID == "" || venue == f.VenueID)
+	seriesMatches := f.Series == "" || series == f.Series
+	venueMatches := f.VenueID == "" || venue == f.VenueID
+	return seriesMatches && venueMatches
 }
 
 func (f Filter) matchesDate(date string) bool {
-	return date >= f.From && (f.To == "" || date <= f.To)
+	tooEarly := date < f.From
+	tooLate := f.To != "" && date > f.To
+	return !tooEarly && !tooLate
 }
 
 // List returns the events that a filter selects, in the order of their keys or its reverse, without loading them. The events of halted
@@ -43,7 +47,8 @@ func (c *Catalog) List(f Filter) (iter.Seq[*Listing], error) {
 
 // list returns the events of this index that a filter selects.
 func (x *index) list(f Filter) iter.Seq[*Listing] {
-	// Walk the tree in which the wanted events are adjacent: that of the series, that of the venue, or the general one.
+	// Walk the tree in which the wanted events are adjacent: that of the series, that of the venue, or the general one. A tree
+	// sorts by a prefix, which is the series, the venue or nothing, and then by key.
 	tree := x.byKey
 	prefix := noPrefix
 	switch {
@@ -68,11 +73,15 @@ func (x *index) list(f Filter) iter.Seq[*Listing] {
 			}
 		}
 		walk(start, func(l *Listing) (more bool) {
-			if prefix(l) != prefix(start) || !f.matchesDate(l.date()) {
-				return false
+			switch {
+			case prefix(l) != prefix(start), !f.matchesDate(l.date()):
+				return false // the walk has left the wanted events behind
+			case l.Key == f.After:
+				return true // the previous page ended with this event
+			case !f.matchesSeriesAndVenue(l.Series, l.Venue()):
+				return true // the tree of series has the events of all venues
 			}
-			skip := l.Key == f.After || !f.matchesSeriesAndVenue(l.Series, l.Venue())
-			return skip || yield(l)
+			return yield(l)
 		})
 	}
 }

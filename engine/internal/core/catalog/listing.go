@@ -33,8 +33,8 @@ type Listing struct {
 	summary atomic.Pointer[Summary]
 }
 
-// listingOf returns the listing of an event, given its directory entry and the state of its group. old is the event's previous listing, or nil. It is
-// returned if it is still current. A new listing has no Key yet.
+// listingOf returns the listing of an event, given its directory entry and the state of its group. old is the event's previous
+// listing, or nil. It is returned if it is still current. A new listing has no Key yet.
 func listingOf(office *boxoffice.Office, entry *directory.Listed, old *Listing) *Listing {
 	no, found := office.Seats().Find(entry.ID)
 	if !found {
@@ -43,15 +43,26 @@ func listingOf(office *boxoffice.Office, entry *directory.Listed, old *Listing) 
 	facts := office.Seats().Facts(no)
 	cancelled := office.IsCancelled(no)
 	version := office.SettingsVersion(no)
-	sameSettings := old != nil && old.epoch == facts.Epoch && old.version == version && version > 0
-	if sameSettings && old.Listed == entry && old.Offsale == facts.OffsaleAt && old.Cancelled == cancelled {
-		return old
+	sameSettings := old.hasSettings(facts.Epoch, version)
+	if sameSettings {
+		sameSale := old.Offsale == facts.OffsaleAt && old.Cancelled == cancelled
+		if sameSale && old.Listed == entry {
+			return old
+		}
 	}
 	l := &Listing{Listed: entry, Offsale: facts.OffsaleAt, Cancelled: cancelled, epoch: facts.Epoch, version: version}
-	if sameSettings {
+	if sameSettings { // the summary depends only on the settings
 		l.summary.Store(old.summary.Load())
 	}
 	return l
+}
+
+// hasSettings reports whether a listing, which may be nil, was made from this version of the settings of the event with this epoch.
+func (l *Listing) hasSettings(epoch [16]byte, version uint32) bool {
+	if l == nil || version == 0 {
+		return false
+	}
+	return l.epoch == epoch && l.version == version
 }
 
 // setKey sets an event's sort key. Date and time come from its id, venue:date[:time][_suffix], unless its settings were changed.
@@ -78,7 +89,8 @@ func (l *Listing) date() string {
 
 // sells reports whether an event is not cancelled, and its sale has not ended at now, in unix ms.
 func (l *Listing) sells(now int64) bool {
-	return !l.Cancelled && (l.Offsale == 0 || l.Offsale > now)
+	saleIsOver := l.Offsale != 0 && l.Offsale <= now
+	return !l.Cancelled && !saleIsOver
 }
 
 // eventOf returns the event of a listing, with settings that are at least as new.

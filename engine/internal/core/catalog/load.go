@@ -59,11 +59,15 @@ func (c *Catalog) load(ctx context.Context, p *directory.Placement) (*Event, err
 			ref = loaded
 		}
 
-		// Version is 0 if the settings could not even be read. If they have changed since, try again even after an error, because the
-		// change may have freed the chart that was needed.
-		if ref.Version == 0 || !ref.Stale() {
+		if ref.Version == 0 {
+			return loaded, err // the settings could not even be read
+		}
+		if !ref.Stale() {
 			return loaded, err
 		}
+
+		// The settings have changed since they were read. Try again even after an error, because the change may have freed the chart
+		// that was needed.
 		c.SettingsChanged(ref.Group, []uint32{ref.No}) // the change's own notification came before ref was cached
 	}
 }

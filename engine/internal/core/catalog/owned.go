@@ -47,18 +47,8 @@ func (c *Catalog) OwnCharts(ctx context.Context, query, after string, limit int)
 	owned = slices.DeleteFunc(owned, func(v directory.ChartVersion) bool { return v.ChartID <= after })
 	slices.SortFunc(owned, func(a, b directory.ChartVersion) int { return strings.Compare(a.ChartID, b.ChartID) })
 
-	// Count the caller's events on each chart. An event that uses several versions of a chart counts once.
-	uses := make(map[string]int)
-	for _, l := range events {
-		for i, u := range l.Charts {
-			counted := slices.ContainsFunc(l.Charts[:i], func(earlier directory.ChartUse) bool { return earlier.ChartID == u.ChartID })
-			if !counted && (len(venues) == 0 || slices.Contains(venues, l.Venue())) {
-				uses[u.ChartID]++
-			}
-		}
-	}
-
 	// Fill the page with the charts that match. Only these need their summaries, which cost more than their names.
+	uses := eventsByChart(events, venues)
 	matches := ChartSearch(query)
 	for i := 0; i < len(owned) && len(list) < limit; i++ {
 		listed := ListedChart{ChartVersion: owned[i], Events: uses[owned[i].ChartID]}
@@ -83,6 +73,24 @@ func (c *Catalog) OwnCharts(ctx context.Context, query, after string, limit int)
 	return list, nil
 }
 
+// eventsByChart counts the events on each chart id, for the given venues or, if there are none, for all. An event that uses several
+// versions of a chart counts once.
+func eventsByChart(events []*directory.Listed, venues []string) map[string]int {
+	uses := make(map[string]int)
+	for _, l := range events {
+		if len(venues) > 0 && !slices.Contains(venues, l.Venue()) {
+			continue
+		}
+		for i, u := range l.Charts {
+			counted := slices.ContainsFunc(l.Charts[:i], func(earlier directory.ChartUse) bool { return earlier.ChartID == u.ChartID })
+			if !counted {
+				uses[u.ChartID]++
+			}
+		}
+	}
+	return uses
+}
+
 // listedSum returns the newest version that a caller may see of one of its own charts.
 func (c *Catalog) listedSum(caller *access.Identity, current *directory.ChartVersion) ([32]byte, error) {
 	// A caller who may make charts sees the current version. Others must not see a version that would reveal an unpublished event.
@@ -102,7 +110,11 @@ func ChartSearch(query string) func(chartID, name string) bool {
 	lower := strings.ToLower(query)
 	folded := spelling.Fold(query)
 	return func(chartID, name string) bool {
-		return strings.Contains(strings.ToLower(chartID+"\n"+name), lower) || folded != "" && strings.Contains(spelling.Fold(name), folded)
+		if strings.Contains(strings.ToLower(chartID+"\n"+name), lower) {
+			return true
+		}
+		// A name also matches if it differs only in accents.
+		return folded != "" && strings.Contains(spelling.Fold(name), folded)
 	}
 }
 

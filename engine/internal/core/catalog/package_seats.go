@@ -37,54 +37,73 @@ func (p *Package) matchSeats() *packageSeats {
 		return &packageSeats{seats: seating.AllSeats(uint32(first.Len())), areas: areas, numbers: make([][]uint32, len(p.Nights))}
 	}
 
-	// Find the nights that must be compared with the first: those with another chart or other prices. Most nights need no scan.
-	matched := &packageSeats{seats: seating.NewSeatSet(uint32(first.Len())), numbers: make([][]uint32, len(p.Nights)), offered: map[string]bool{}, gaps: map[string]bool{}}
-	distinct := []int{0} // indexes in p.Nights; the first night is included, since a category may have no price there
+	m := &packageSeats{
+		seats: seating.NewSeatSet(uint32(first.Len())), numbers: make([][]uint32, len(p.Nights)),
+		offered: map[string]bool{}, gaps: map[string]bool{},
+	}
+	distinct := p.distinctNights(m)
+	p.addSeats(m, distinct)
+	p.addAreas(m, distinct)
+	return m
+}
+
+// distinctNights returns the indexes of the nights that must be scanned: the first, and those with another chart or other prices.
+// Most nights need no scan. For each night with other seat numbers, it also makes the table in m.numbers that addSeats fills in.
+func (p *Package) distinctNights(m *packageSeats) []int {
+	first := p.Nights[0].Chart
+	distinct := []int{0} // a category may have no price even on the first night
 	for i, night := range p.Nights {
 		twin := slices.IndexFunc(p.Nights, night.NumbersSeatsLike) // the earliest night with the same chart and seat numbers
 		priceDiffers := func(c chart.Category) bool { return p.samePrice(i, c.Name, c.Name) != p.samePrice(0, c.Name, c.Name) }
-		if p.IsSpan() && twin < i {
-			matched.numbers[i] = matched.numbers[twin] // a span matches no prices, so one scan for each chart is enough
-		} else if !night.NumbersSeatsLike(p.Nights[0]) {
+		switch {
+		case p.IsSpan() && twin < i: // a span compares no prices, so nights with the same chart share one scan and one table
+			m.numbers[i] = m.numbers[twin]
+		case !night.NumbersSeatsLike(p.Nights[0]):
 			distinct = append(distinct, i)
-			matched.numbers[i] = make([]uint32, first.Len())
-		} else if slices.ContainsFunc(first.Chart().Categories, priceDiffers) {
+			m.numbers[i] = make([]uint32, first.Len())
+		case slices.ContainsFunc(first.Chart().Categories, priceDiffers):
 			distinct = append(distinct, i)
 		}
 	}
+	return distinct
+}
 
-	// A seat is sold if each of these nights has it at the same price. The scan also records the seat's number on each night.
-	for position := range uint32(first.Shown().Len()) {
+// addSeats adds to m the seats that each of the distinct nights has at the same price, and records their numbers on these nights.
+func (p *Package) addSeats(m *packageSeats, distinct []int) {
+	first := p.Nights[0].Chart
+	for position := range uint32(first.Shown().Len()) { // Shown has the seats in the order in which they are drawn
 		seat := first.Number(position)
 		category := first.Category(seat)
 		unsoldOnNight := func(i int) bool {
 			nightChart := p.Nights[i].Chart
 			there := seat
 			found := true
-			if matched.numbers[i] != nil {
+			if m.numbers[i] != nil {
 				there, found = nightChart.Find(first.ID(seat))
-				matched.numbers[i][seat] = there
+				m.numbers[i][seat] = there
 			}
 			return !found || !p.samePrice(i, category, nightChart.Category(there))
 		}
 		if slices.ContainsFunc(distinct, unsoldOnNight) {
-			matched.gaps[category] = true
+			m.gaps[category] = true
 		} else {
-			matched.offered[category] = true
-			matched.seats.Add(seat)
+			m.offered[category] = true
+			m.seats.Add(seat)
 		}
 	}
+}
 
-	// The same applies to an area.
-	for _, a := range first.Areas() {
-		sold := !slices.ContainsFunc(distinct, func(i int) bool {
+// addAreas records in m, for each area, whether each of the distinct nights has it at the same price.
+func (p *Package) addAreas(m *packageSeats, distinct []int) {
+	for _, a := range p.Nights[0].Chart.Areas() {
+		unsoldOnNight := func(i int) bool {
 			there, found := p.Nights[i].Chart.FindArea(a.AreaID)
 			return !found || !p.samePrice(i, a.Category, p.Nights[i].Chart.Areas()[there].Category)
-		})
-		matched.areas = append(matched.areas, sold)
-		matched.offered[a.Category] = matched.offered[a.Category] || sold
+		}
+		sold := !slices.ContainsFunc(distinct, unsoldOnNight)
+		m.areas = append(m.areas, sold)
+		m.offered[a.Category] = m.offered[a.Category] || sold
 	}
-	return matched
 }
 
 // samePrice reports whether the package charges the same for category on its first night as for other on Nights[i], for all ticket
@@ -138,8 +157,11 @@ func (p *Package) Categories(category string) (names []string) {
 // means the whole chart.
 func (p *Package) IsUniform(category string) bool {
 	m := p.seats()
-	sellsAll := !m.gaps[category] && (category != "" || len(m.gaps) == 0)
-	return sellsAll && !slices.ContainsFunc(m.numbers, func(own []uint32) bool { return own != nil })
+	hasGaps := m.gaps[category]
+	if category == "" {
+		hasGaps = len(m.gaps) > 0
+	}
+	return !hasGaps && !slices.ContainsFunc(m.numbers, func(own []uint32) bool { return own != nil })
 }
 
 // Intersect removes from seats those that are not in ofNight. seats uses the seat numbers of the first night, and ofNight those of

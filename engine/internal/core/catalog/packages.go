@@ -112,11 +112,11 @@ func (c *Catalog) readSeason(ctx context.Context, eventID string) (*Season, erro
 
 	// Collect the newest copy of each package from the summaries of the series' events.
 	listings, err := c.seriesListings(ctx, int(named.Group), named.Series, named.SeriesNo, Period{})
-	s := &Season{int(named.Group), listings, make(map[string]settings.Package), c}
+	s := &Season{Group: int(named.Group), Listings: listings, Packages: make(map[string]settings.Package), catalog: c}
 	for _, l := range listings {
 		summary, err := c.Summary(l)
 		if err == nil && l.ID == eventID && summary.Unpublished {
-			_, err = c.Visible(ctx, eventID)
+			_, err = c.Visible(ctx, eventID) // only staff may name an unpublished event
 		}
 		if err != nil {
 			return nil, err
@@ -237,8 +237,10 @@ func (c *Catalog) Package(ctx context.Context, eventID, name string) (*Package, 
 			// Saving takes a few milliseconds for each night, so wait for the remaining nights to be replicated here. Do not ask the
 			// leader: if a package was left incomplete, every claim would then burden it.
 			time.Sleep(time.Duration(waits) * 2 * time.Millisecond)
-		case err == ErrPackageIncomplete, caughtUp, !c.Replicas.MayBeBehind(ctx, err):
-			return nil, err
+		case err == ErrPackageIncomplete:
+			return nil, err // waiting has not helped
+		case caughtUp || !c.Replicas.MayBeBehind(ctx, err):
+			return nil, err // the error is final
 		default:
 			// The error may only mean that this replica is behind, so catch up once and try again.
 			if err := c.Replicas.CatchUpToReject(ctx, s.Group); err != nil {

@@ -122,7 +122,10 @@ func (c *Catalog) CachedSpan(first *Event, lastID string) *Package {
 	now := c.Replicas.Reader(first.Group).Now()
 	for i, l := range listings {
 		ref := c.Cached(l.ID)
-		if ref == nil || ref.Version != l.version || ref.Settings.Unpublished || !l.sells(now) {
+		if ref == nil || ref.Version != l.version {
+			return nil // the cache lacks the listed version of the event
+		}
+		if ref.Settings.Unpublished || !l.sells(now) {
 			return nil
 		}
 		nights[i] = ref
@@ -152,16 +155,17 @@ func (c *Catalog) listSpan(first, last *Event, caughtUp bool) (span []*Listing, 
 	}
 	span = make([]*Listing, 0, usualSpan)
 	for l := range x.list(Filter{Series: first.Settings.Series, After: first.timeKey(), To: last.Settings.EventDate}) {
-		// Skip the events of another series with the same name, those of a Raft group that cannot be read (Halted), and those that begin
-		// at the same time as first but sort before it.
-		beforeFirst := len(span) == 0 && l.ID != first.ID
 		switch {
-		case l.SeriesNo != first.SeriesNo, l.Halted, beforeFirst:
-			continue
+		case l.SeriesNo != first.SeriesNo:
+			continue // it belongs to another series with the same name
+		case l.Halted:
+			continue // its Raft group cannot be read
+		case len(span) == 0 && l.ID != first.ID:
+			continue // it begins at the same time as first, but sorts before it
 		case !l.Active && !caughtUp:
 			return nil, errUnlisted
-		case !l.Active && l.ID != first.ID && l.ID != last.ID: // nobody has been told yet that it exists
-			continue
+		case !l.Active && l.ID != first.ID && l.ID != last.ID:
+			continue // nobody has been told yet that it exists
 		case len(span) == MaxSpan:
 			return nil, input.Invalid("through", "makes a span of more than %d events, which is the limit", MaxSpan)
 		}

@@ -51,12 +51,14 @@ func (c *Catalog) ChartVersions(ctx context.Context, chartID, after string, limi
 		if err == nil {
 			listed.ChartSummary, err = c.Charts.Summary(listed.Sum)
 		}
-		switch err = cmp.Or(err, ctx.Err()); {
-		case err == nil:
-			list = append(list, listed)
-		case !errors.Is(err, directory.ErrUnknownChart): // else it was deleted meanwhile
+		err = cmp.Or(err, ctx.Err())
+		if errors.Is(err, directory.ErrUnknownChart) {
+			continue // it was deleted meanwhile
+		}
+		if err != nil {
 			return nil, err
 		}
+		list = append(list, listed)
 	}
 	return list, nil
 }

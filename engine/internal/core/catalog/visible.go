@@ -50,9 +50,17 @@ func (c *Catalog) checkAtLeader(ctx context.Context, ref *Event) (err error) {
 // been unpublished through another node.
 func (c *Catalog) visibleAtLevel(ctx context.Context, id string) (*Event, error) {
 	ref, err := c.Event(ctx, id)
-	// Ask the leader if the event seems hidden, or if the consistency level is above Stale and another node may have newer settings.
-	if err == nil && (ref.Settings.Unpublished || !c.Replicas.Alone() && replicas.LevelOf(ctx) > replicas.Stale) {
-		err = c.checkAtLeader(ctx, ref)
+	if err != nil {
+		return ref, err
 	}
-	return ref, err
+	if ref.Settings.Unpublished || c.needsLeader(ctx) {
+		return ref, c.checkAtLeader(ctx, ref)
+	}
+	return ref, nil
+}
+
+// needsLeader reports whether another node may have newer settings, and ctx demands them: its consistency level is above the default,
+// Stale.
+func (c *Catalog) needsLeader(ctx context.Context) bool {
+	return !c.Replicas.Alone() && replicas.LevelOf(ctx) > replicas.Stale
 }

@@ -62,9 +62,14 @@ func (c *Catalog) newestShown(caller *access.Identity, chartID string, users *ch
 // version, since an event shows its chart. It asks the leader: another node may just have stored a version.
 func (c *Catalog) ChartForEvent(ctx context.Context, chartID, hexSum string) ([32]byte, error) {
 	sum, err := c.ChartSum(replicas.WithLevel(ctx, replicas.Linearizable), chartID, hexSum)
+	if err != nil {
+		return sum, err
+	}
 
 	// The full check searches all events, so it is left out where a cheaper one shows that the caller knows the chart.
-	if caller := c.Identity(ctx); err == nil && caller.Limited() && !c.hasEventOn(caller, chartID, sum) && !c.ownsChart(caller, chartID) {
+	caller := c.Identity(ctx)
+	knowsChart := !caller.Limited() || c.hasEventOn(caller, chartID, sum) || c.ownsChart(caller, chartID)
+	if !knowsChart {
 		sum, _, err = c.VisibleChart(ctx, chartID, hexSum)
 	}
 	return sum, err
@@ -148,10 +153,10 @@ func (c *Catalog) usersOf(chartID string) (*chartUsers, error) {
 	u := &chartUsers{published: make(map[[32]byte]bool), hidden: make(map[[32]byte][]string)}
 	undecided := func(use directory.ChartUse) bool { return use.ChartID == chartID && !u.published[use.Sum] }
 	for l := range x.byKey.Reverse { // archived events come last, and are seldom needed
-
 		// l.Charts is the directory's record of the event's charts. It can be trusted to skip an event only while the event has its
 		// first settings, since the directory may lag behind a later change.
-		if l.version <= 1 && !slices.ContainsFunc(l.Charts, undecided) {
+		hasFirstSettings := l.version <= 1
+		if hasFirstSettings && !slices.ContainsFunc(l.Charts, undecided) {
 			continue
 		}
 		s, err := c.Summary(l)
@@ -159,7 +164,8 @@ func (c *Catalog) usersOf(chartID string) (*chartUsers, error) {
 			return nil, err
 		}
 		switch id, sum := s.Chart(); {
-		case id != chartID || u.published[sum]:
+		case id != chartID: // the event is on another chart
+		case u.published[sum]: // the version is decided already
 		case s.Unpublished:
 			u.hidden[sum] = append(u.hidden[sum], l.ID)
 		default:

@@ -110,6 +110,7 @@ func (w *Warmer) Ready() bool {
 // run is the job. Each round reads the changes, builds the chosen charts, and sleeps until the next change or opening.
 func (w *Warmer) run(ctx context.Context) {
 	for backoff := minWarmBackoff; ctx.Err() == nil; {
+		// A round that begins after the replicas have caught up sees all events, so the Warmer is ready when that round ends.
 		caughtUp := w.ready.Load() || w.catalog.Ready() == nil
 		w.readChanges()
 		wanted, due := w.choose(w.wall().UnixMilli())
@@ -125,7 +126,9 @@ func (w *Warmer) run(ctx context.Context) {
 		// Sleep until the choice is due to change. The wait is monotonic, so it is limited in case the wall clock is set forward.
 		until := jobs.Never
 		if due != math.MaxInt64 {
-			until = w.runner.Now() + time.Duration(min(due-w.wall().UnixMilli(), warmAhead.Milliseconds()/2))*time.Millisecond
+			now := w.runner.Now()
+			sleepMS := min(due-w.wall().UnixMilli(), warmAhead.Milliseconds()/2)
+			until = now + time.Duration(sleepMS)*time.Millisecond
 		}
 		if err != nil {
 			w.catalog.Logger.Debug("usher: a chart could not be prepared for its sale; retrying", "err", err)
@@ -171,7 +174,8 @@ func (w *Warmer) readChanges() {
 // hasLargeChart reports whether an event is in memory, and has a chart that is worth warming. It never reads the archive.
 func hasLargeChart(o *boxoffice.Office, no uint32) bool {
 	s := o.Seats()
-	return int(no) < s.Events() && !s.Archived(no) && !s.Deleted(no) && s.Event(no).Seats() > smallChart
+	inMemory := int(no) < s.Events() && !s.Archived(no) && !s.Deleted(no)
+	return inMemory && s.Event(no).Seats() > smallChart
 }
 
 // readSale returns when an event needs which charts. It returns false for an event that needs no warming.

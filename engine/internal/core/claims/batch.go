@@ -119,10 +119,11 @@ func (b *Batch) Propose(ctx context.Context) bool {
 	// Decide how many claims keep waiting. Each round must propose at least one claim, because that claim's result comes after
 	// those of all earlier proposals, and starts the next round.
 	keep := len(b.waiting)
-	if b.round >= maxRounds || keep <= fewWaiting {
-		keep = 0
-	} else if len(b.sent) == 0 {
-		keep--
+	switch {
+	case b.round >= maxRounds || keep <= fewWaiting:
+		keep = 0 // no further round is worth its cost
+	case len(b.sent) == 0:
+		keep-- // one waiting claim is proposed, so that there is a next round
 	}
 	b.sent = append(b.sent, b.waiting[keep:]...)
 	b.waiting = b.waiting[:keep]

@@ -37,9 +37,9 @@ const (
 	tellTimeout = 2 * time.Second
 )
 
-// Finish takes the next step for each unfinished bundle of a group, and returns the numbers of those bundles in seen. The caller
-// passes seen to the next call as before. A bundle that is new since then is usually skipped once, because its coordinator is probably
-// still at work. next is the time until there is more work: 0 if a bundle was skipped, and otherwise jobs.Never.
+// Finish takes the next step for each unfinished bundle of a group. It returns the numbers of those bundles in seen, and before is
+// what the previous call has returned there. A bundle that is new since then is usually skipped once, because its coordinator is
+// probably still at work. next is the time until there is more work: 0 if a bundle was skipped, and otherwise jobs.Never.
 func (c *Coordinator) Finish(ctx context.Context, g *raftfsm.Group, before map[uint32]bool) (seen map[uint32]bool, next time.Duration) {
 	var busy []shard.BundleInfo
 	_ = g.View(func(s *shard.State) { busy = s.BusyBundles(nil) }) // a halted replica has none
@@ -48,9 +48,12 @@ func (c *Coordinator) Finish(ctx context.Context, g *raftfsm.Group, before map[u
 	for i := range busy {
 		b := &busy[i]
 		seen[b.Number] = true
-		if !before[b.Number] && !endedAfterCommit(b) {
+		isNew := !before[b.Number]
+		if isNew && !endedAfterCommit(b) {
 			next = 0
-		} else if ctx.Err() == nil {
+			continue
+		}
+		if ctx.Err() == nil {
 			c.advanceBundle(ctx, g.No(), b, g.Now())
 		}
 	}
@@ -72,13 +75,15 @@ func (c *Coordinator) advanceBundle(ctx context.Context, group int, b *shard.Bun
 	undecided := b.State == shard.BundleOpen
 	switch {
 	case undecided && b.Home != ownGroup:
-		// Another group is the home. Since is when the bundle began here.
-		if b.Since+WaitToAsk.Milliseconds() <= now {
+		// Another group is the home. It is asked once it has had time to decide.
+		beganHere := b.Since
+		if beganHere+WaitToAsk.Milliseconds() <= now {
 			c.askHome(ctx, group, b)
 		}
 	case undecided:
-		// This group is the home, and gives the bundle up at its deadline, which is Since.
-		if b.Since <= now {
+		// This group is the home, and gives the bundle up at its deadline.
+		deadline := b.Since // in the home, this field holds the end of the wait instead of its beginning
+		if deadline <= now {
 			if _, err := c.Decide(ctx, group, &shard.Decide{Bundle: b.Number, Late: true}); err != nil {
 				c.logWait(group, b.Number, err)
 			}

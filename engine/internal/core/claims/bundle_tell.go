@@ -158,26 +158,26 @@ func (c *Coordinator) TellOfBooking(ctx context.Context, group int, event, booki
 // tellPending calls TellGroups if a group of a record's bundle has not acknowledged its state. bundleOf looks up the record, which is
 // a hold or a booking. It returns the number of the record's bundle, or 0, and whether this replica knows the record.
 func (c *Coordinator) tellPending(ctx context.Context, group int, event uint32, bundleOf func(*inventory.Event) (bundle uint32, known bool)) {
-	var bundle, pending uint32 // pending is the bundle's number if a group must be told, and otherwise 0
+	var bundle uint32
 	known := false
+	mustTell := false
 	read := func(s *shard.State) {
-		pending = 0
 		bundle, known = bundleOf(s.Event(event))
-		if info, ok := s.Bundle(bundle); ok && len(info.Pending) > 0 {
-			pending = info.Number
-		}
+		info, ok := s.Bundle(bundle)
+		mustTell = ok && len(info.Pending) > 0
 	}
-
-	// A record without a bundle never gets one, so the usual case needs no wait for this replica.
-	if err := c.replicas.Reader(group).View(read); err != nil || known && bundle == 0 {
+	if err := c.replicas.Reader(group).View(read); err != nil {
 		return
+	}
+	if known && bundle == 0 {
+		return // A record without a bundle never gets one, so the usual case needs no wait for this replica.
 	}
 
 	// Read again once this replica shows the latest write. If that fails, the job on the group's leader tells the groups.
 	if err := c.replicas.AwaitWrites(ctx, group); err != nil {
 		return
 	}
-	if err := c.replicas.Reader(group).View(read); err == nil && pending != 0 {
-		c.TellGroups(ctx, group, pending)
+	if err := c.replicas.Reader(group).View(read); err == nil && mustTell {
+		c.TellGroups(ctx, group, bundle)
 	}
 }

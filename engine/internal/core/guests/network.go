@@ -72,5 +72,8 @@ func (g *AddressGauge) Note(a netip.Addr) {
 // suspected, the caller's own guess.
 func (g *AddressGauge) MostlyUnknown(suspected bool) bool {
 	balance := g.unknown.Load()
-	return balance > 0 || balance == 0 && suspected
+	if balance == 0 {
+		return suspected
+	}
+	return balance > 0
 }

@@ -61,17 +61,23 @@ func EnsureSecret(ctx context.Context, set *replicas.Set, now time.Time) (*direc
 func Verify(ctx context.Context, set *replicas.Set, invalid error, valid func(*directory.GuestSecret) bool) (s *directory.GuestSecret, err error) {
 	err = set.RetryAfterCatchUp(ctx, directoryGroup, func() (err error) {
 		s, err = localSecret(set)
-		if err == nil && (s == nil || !valid(s)) {
+		if err != nil {
+			return err
+		}
+		if s == nil || !valid(s) {
 			return invalid
 		}
-		return err
+		return nil
 	})
 	return s, err
 }
 
 // anyKey reports whether valid accepts the signing key or, for a while after a rotation, the previous signing key.
 func anyKey(s *directory.GuestSecret, now time.Time, valid func(key *[32]byte) bool) bool {
-	return valid(&s.Signing) || now.UnixMilli() < s.OldUntil && valid(&s.Old)
+	if valid(&s.Signing) {
+		return true
+	}
+	return now.UnixMilli() < s.OldUntil && valid(&s.Old)
 }
 
 // Rotate replaces the signing key, and keeps the old key valid for the duration overlap. request is the hash of the call's idempotency
@@ -83,16 +89,16 @@ func Rotate(ctx context.Context, set *replicas.Set, now time.Time, overlap time.
 
 	// Replace the secret that was read. If somebody else has replaced it first, read it and try again.
 	current, err := EnsureSecret(ctx, set, now)
-	for err == nil && current.Rotation != request {
-		next := directory.GuestSecret{Identity: current.Identity, Rotation: request, Created: now.UnixMilli(), Revision: current.Revision + 1}
-		rand.Read(next.Signing[:])
-		if overlap > 0 {
-			next.Old = current.Signing
-			next.OldUntil = next.Created + overlap.Milliseconds()
-		}
-		if _, err = set.Commit(ctx, directoryGroup, &directory.PutGuestSecret{GuestSecret: next, Replaces: current.Revision}); err == nil {
+	if err != nil {
+		return current, err
+	}
+	for current.Rotation != request {
+		next := successor(current, now, overlap, request)
+		_, err = set.Commit(ctx, directoryGroup, &directory.PutGuestSecret{GuestSecret: next, Replaces: current.Revision})
+		if err == nil {
 			return &next, replicas.Applied(set.AwaitWrites(ctx, directoryGroup)) // so that this node no longer signs with the old key
-		} else if !errors.Is(err, directory.ErrConflict) {
+		}
+		if !errors.Is(err, directory.ErrConflict) {
 			return nil, err
 		}
 		current, err = currentSecret(ctx, set)
@@ -101,10 +107,21 @@ func Rotate(ctx context.Context, set *replicas.Set, now time.Time, overlap time.
 		}
 	}
 
-	// Unless there was an error, this request has already made the present secret. A retry must ask for the same overlap as the
-	// original.
-	if err == nil && max(current.OldUntil-current.Created, 0) != overlap.Milliseconds() {
+	// This request has already made the present secret. A retry must ask for the same overlap as the original.
+	originalOverlap := max(current.OldUntil-current.Created, 0)
+	if originalOverlap != overlap.Milliseconds() {
 		return nil, inventory.ErrIdempotencyMismatch
 	}
-	return current, err
+	return current, nil
+}
+
+// successor returns the secret that Rotate stores in place of current. It has a new, random signing key.
+func successor(current *directory.GuestSecret, now time.Time, overlap time.Duration, request [16]byte) directory.GuestSecret {
+	next := directory.GuestSecret{Identity: current.Identity, Rotation: request, Created: now.UnixMilli(), Revision: current.Revision + 1}
+	rand.Read(next.Signing[:])
+	if overlap > 0 {
+		next.Old = current.Signing
+		next.OldUntil = next.Created + overlap.Milliseconds()
+	}
+	return next
 }

@@ -31,23 +31,37 @@ func ParseReturnURL(raw string, standalone bool) (*url.URL, error) {
 	}
 
 	u, err := url.Parse(raw)
-	barePath := standalone && strings.HasPrefix(raw, "/") && !strings.HasPrefix(raw, "//")
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, errors.New("is not a URL")
-	case u.Hostname() == "" && !barePath, u.Opaque != "", u.User != nil, strings.Contains(raw, "#"):
-		return nil, errors.New("must be an absolute URL with a host, and without user or fragment")
 	}
-	allowsHTTP := standalone || isLoopback(u.Hostname())
-	schemeIsAllowed := barePath || u.Scheme == "https" || u.Scheme == "http" && allowsHTTP
-	pathIsClean := u.Path == "" || strings.TrimSuffix(path.Clean(u.Path), "/") == strings.TrimSuffix(u.Path, "/")
+	isAllowedBarePath := standalone && strings.HasPrefix(raw, "/") && !strings.HasPrefix(raw, "//")
+	lacksHost := u.Hostname() == "" && !isAllowedBarePath
+	hasExtras := u.Opaque != "" || u.User != nil || strings.Contains(raw, "#")
 	switch {
-	case !schemeIsAllowed:
+	case lacksHost || hasExtras:
+		return nil, errors.New("must be an absolute URL with a host, and without user or fragment")
+	case !isAllowedBarePath && !hasAllowedScheme(u, standalone):
 		return nil, errors.New("is not https; http is allowed only for localhost, and in a standalone room")
-	case !pathIsClean || u.RawPath != "":
+	case !hasPlainPath(u):
 		return nil, errors.New("has a path with escapes, empty segments or dot segments")
 	}
 	return u, nil
+}
+
+// hasAllowedScheme reports whether a URL uses HTTPS, or plain HTTP where that is accepted.
+func hasAllowedScheme(u *url.URL, standalone bool) bool {
+	if u.Scheme == "http" {
+		return standalone || isLoopback(u.Hostname())
+	}
+	return u.Scheme == "https"
+}
+
+// hasPlainPath reports whether a URL's path has no unusual escapes, no empty segments and no dot segments. It may end with a slash.
+func hasPlainPath(u *url.URL) bool {
+	if u.RawPath != "" { // it is set only if the path is not in its default encoding
+		return false
+	}
+	return u.Path == "" || strings.TrimSuffix(path.Clean(u.Path), "/") == strings.TrimSuffix(u.Path, "/")
 }
 
 // AllowsReturn reports whether an admitted holder may be sent to the address raw: its scheme, host and port must be those

@@ -80,7 +80,10 @@ func CheckOptionalID(field, v string) error {
 
 // CheckOptionalSum checks a SHA-256 as the API writes it, which may be empty.
 func CheckOptionalSum(field, v string) error {
-	if v != "" && (len(v) != 64 || strings.Trim(v, "0123456789abcdef") != "") {
+	if v == "" {
+		return nil
+	}
+	if len(v) != 64 || strings.Trim(v, "0123456789abcdef") != "" {
 		return Invalid(field, "is not a SHA-256 of 64 lowercase hex digits")
 	}
 	return nil

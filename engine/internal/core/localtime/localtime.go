@@ -100,7 +100,9 @@ func Occurrences(clock time.Time, zone *time.Location) (found []time.Time) {
 	for _, shift := range []time.Duration{-24 * time.Hour, 24 * time.Hour} {
 		_, offset := clock.Add(shift).In(zone).Zone()
 		at := clock.Add(-time.Duration(offset) * time.Second).In(zone)
-		if _, actualOffset := at.Zone(); actualOffset == offset && (len(found) == 0 || !found[0].Equal(at)) {
+		_, actualOffset := at.Zone()
+		isDuplicate := len(found) > 0 && found[0].Equal(at) // both days usually have the same offset
+		if actualOffset == offset && !isDuplicate {
 			found = append(found, at)
 		}
 	}

@@ -124,17 +124,24 @@ func (c *Counts) Joins(n, fresh int, err error) {
 	}
 }
 
-// AdmissionOfClaim counts the admission check of a claim that ended with err. The admission counts as granted even if the claim was
-// refused, with two exceptions: err rejects the admission itself, or the engine failed on the claim that was to begin the buyer's
-// shopping session, which begins says.
+// AdmissionOfClaim counts the admission check of a claim that ended with err. begins says that the claim was to begin the buyer's
+// shopping session.
 func (c *Counts) AdmissionOfClaim(err error, begins bool) {
-	ofAdmission := func(r admissionResult) bool { return errors.Is(err, r.err) }
-	rejectedAdmission := err != nil && slices.ContainsFunc(admissionResults, ofAdmission)
-	failedToBegin := err != nil && begins && isFailure(err)
-	if !rejectedAdmission && !failedToBegin {
-		err = nil
+	switch {
+	case err == nil:
+		c.Admission(nil)
+	case rejectsAdmission(err):
+		c.Admission(err)
+	case begins && isFailure(err): // the engine failed before it could accept the admission
+		c.Admission(err)
+	default: // the claim got no seats, but its admission was accepted
+		c.Admission(nil)
 	}
-	c.Admission(err)
+}
+
+// rejectsAdmission reports whether err is about the admission itself.
+func rejectsAdmission(err error) bool {
+	return slices.ContainsFunc(admissionResults, func(r admissionResult) bool { return errors.Is(err, r.err) })
 }
 
 // Admission counts the result of an admission check.

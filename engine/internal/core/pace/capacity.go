@@ -86,7 +86,8 @@ func (c *capacityEstimate) endOverload() {
 	ended := c.overload
 	c.overload = nil
 	// A shop that is slow without a crowd, or without load, has some other problem.
-	if !ended.crowded || ended.nearlyIdle >= 2 || ended.first == 0 {
+	lackedLoad := ended.first == 0 || ended.nearlyIdle >= 2
+	if !ended.crowded || lackedLoad {
 		return
 	}
 

@@ -10,7 +10,8 @@ import "github.com/usherhq/usher/waitroom"
 // then on, the pace is a target load below that capacity, divided by the requests of a visit.
 //
 // A "visit" is all requests of one admitted person. A window is healthy if few of its responses were slow. An "alarm" is an emergency
-// cut of the pace in the middle of a window.
+// cut of the pace in the middle of a window. Two constants come from pace.go: cut is the fraction of a pace that remains after a slow
+// window, and step is the number of admissions a minute by which a low pace rises.
 
 // The constants here and in capacity.go were tuned on the simulated shops of goal_test.go.
 const (
@@ -98,7 +99,8 @@ func (r *regulator) learnVisits(m measurement) {
 
 	// Learn entryCost only from a window with reliable rates. When a crowd has only just come, the reports still lag behind its
 	// admissions.
-	if !m.timed || m.admissions == 0 || m.binding && !m.sustained {
+	crowdIsNew := m.binding && !m.sustained
+	if !m.timed || m.admissions == 0 || crowdIsNew {
 		return
 	}
 	cost := max(m.load/m.admissions, 1)

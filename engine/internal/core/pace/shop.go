@@ -103,7 +103,7 @@ func (s *shop) rampUp(binding bool) {
 	if binding && s.bindingSteps > firstReportSteps {
 		s.pace *= growth
 	} else if s.pace < waitroom.StartPace {
-		s.pace = min(s.pace+step, waitroom.StartPace)
+		s.pace = min(s.pace+step, waitroom.StartPace) // the constant step is a fixed rise of the pace
 	}
 }
 

@@ -65,11 +65,12 @@ func (c Code) String() string {
 	// Write the digits from right to left, five bits each, with a dash in the middle.
 	var text [codeDigits + 1]byte
 	for i := len(text) - 1; i >= 0; i-- {
-		text[i] = '-'
-		if i != codeDigits/2 {
-			text[i] = codeAlphabet[bits&31]
-			bits = bits >> 5
+		if i == codeDigits/2 {
+			text[i] = '-'
+			continue
 		}
+		text[i] = codeAlphabet[bits&31]
+		bits = bits >> 5
 	}
 	return string(text[:])
 }

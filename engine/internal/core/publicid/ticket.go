@@ -99,10 +99,15 @@ func (c *Ciphers) SoldAfter(group int, event, next uint32) string {
 // that was used again, in the old era, and ends where the ids of the new era begin.
 func (c *Ciphers) LostTickets(group int, event uint32) iter.Seq2[string, string] {
 	return func(yield func(from, to string) bool) {
-		all := append(slices.Clip(c.past), c.now)
-		for i, next := range all[1:] {
-			first := uint32(min(next.booking, math.MaxUint32))
-			if next.at != 0 && !yield(all[i].ticketsFrom(group, event, first), next.ticketsFrom(group, event, first)) {
+		eras := append(slices.Clip(c.past), c.now)
+		for i := 1; i < len(eras); i++ {
+			before := &eras[i-1]
+			after := &eras[i]
+			if after.at == 0 {
+				continue // the restore recorded no time, so its lost ids do not form a range
+			}
+			first := uint32(min(after.booking, math.MaxUint32))
+			if !yield(before.ticketsFrom(group, event, first), after.ticketsFrom(group, event, first)) {
 				return
 			}
 		}

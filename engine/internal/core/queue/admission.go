@@ -156,11 +156,12 @@ func (r *Room) Visit(ctx context.Context, a *Admission, event uint32, session st
 	if err := r.View(readSession); err != nil {
 		return 0, 0, err
 	}
-	if a.InSession() && boundBrowser != 0 && session != "" {
+	isBound := a.InSession() && boundBrowser != 0
+	if isBound && session != "" {
 		if boundBrowser != cmd.Session {
 			return 0, 0, waitroom.ErrInUse
 		}
-		if idle == 0 {
+		if idle == 0 { // there is no timeout to extend
 			return a.Deadline, lastEnd, nil
 		}
 	}

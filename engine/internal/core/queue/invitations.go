@@ -46,7 +46,7 @@ func CleanCode(text string) (code, problem string) {
 		if i := strings.IndexRune(cyrillic, unicode.ToUpper(r)); i >= 0 {
 			r = rune(latin[i/2]) // i is a byte offset, and each Cyrillic letter takes two bytes
 		}
-		if 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9' || strings.ContainsRune("._/", r) {
+		if strings.ContainsRune(codeCharacters, r) {
 			return r
 		}
 		bad = cmp.Or(bad, r)
@@ -63,6 +63,9 @@ func CleanCode(text string) (code, problem string) {
 	}
 	return code, ""
 }
+
+// codeCharacters are the characters that a code may have besides spaces and dashes.
+const codeCharacters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._/"
 
 // Each letter of cyrillic looks like the letter of latin at the same position.
 const (
@@ -144,24 +147,8 @@ func (r *Room) CheckInvitation(ctx context.Context, code, holder string) error {
 func (r *Room) JoinInvitees(ctx context.Context, invitees []waitroom.Invitee) ([]waitroom.Joined, error) {
 	all := make([]waitroom.Joined, 0, len(invitees))
 	for len(invitees) > 0 {
-		// Take as many invitees as fit into one command, and note which optional fields any of them uses.
-		n := 0
-		size := 0
-		requests := false // some invitee asks for seats to be held at the admission
-		wide := false     // some invitee wants an event beyond the room's first waitroom.NarrowNights
-		marked := false   // some invitee is a guest, and carries the mark that identifies their network
-		for n < min(len(invitees), waitroom.MaxInvitees) {
-			size += waitroom.JoinBytes(&invitees[n]) + waitroom.MaxOptionalBytes
-			if size > waitroom.MaxJoinBytes {
-				break
-			}
-			requests = requests || invitees[n].Request.Quantity() > 0
-			wide = wide || invitees[n].Wanted.High != 0
-			marked = marked || invitees[n].Mark != 0
-			n++
-		}
-
-		joined, err := r.proposeJoin(ctx, &waitroom.JoinInvited{Room: r.No, Invitees: invitees[:n:n], Requests: requests, Wide: wide, Marked: marked}, n)
+		n := inviteesThatFit(invitees)
+		joined, err := r.proposeJoin(ctx, r.joinCommand(invitees[:n:n]), n)
 		if err != nil {
 			return nil, err
 		}
@@ -169,4 +156,28 @@ func (r *Room) JoinInvitees(ctx context.Context, invitees []waitroom.Invitee) ([
 		invitees = invitees[n:]
 	}
 	return all, nil
+}
+
+// inviteesThatFit returns how many of the first invitees fit into one command.
+func inviteesThatFit(invitees []waitroom.Invitee) int {
+	most := min(len(invitees), waitroom.MaxInvitees)
+	size := 0
+	for i := range most {
+		size += waitroom.JoinBytes(&invitees[i]) + waitroom.MaxOptionalBytes
+		if size > waitroom.MaxJoinBytes {
+			return i
+		}
+	}
+	return most
+}
+
+// joinCommand returns the command for some invitees. Its flags say which optional fields any of them uses.
+func (r *Room) joinCommand(invitees []waitroom.Invitee) *waitroom.JoinInvited {
+	c := &waitroom.JoinInvited{Room: r.No, Invitees: invitees}
+	for i := range invitees {
+		c.Requests = c.Requests || invitees[i].Request.Quantity() > 0 // it asks for seats to be held at the admission
+		c.Wide = c.Wide || invitees[i].Wanted.High != 0               // it wants an event beyond the room's first waitroom.NarrowNights
+		c.Marked = c.Marked || invitees[i].Mark != 0                  // it is a guest, and carries the mark that identifies a network
+	}
+	return c
 }

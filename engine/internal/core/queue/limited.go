@@ -53,9 +53,13 @@ func waitsForPace(info *waitroom.RoomInfo) bool {
 
 // anybodyWaits reports whether somebody waits who could be admitted. It leaves out the buyers who wait only for seats to come back.
 func anybodyWaits(info *waitroom.RoomInfo) bool {
-	// Possible counts the waiting tickets that want an event with seats left. Deferred tickets are kept out of the queue because
-	// their network has too many in it, and Left is the set of events with seats left.
-	return info.Possible > 0 || info.Deferred > 0 && info.Left != 0
+	if info.Possible > 0 { // the number of waiting tickets that want an event with seats left
+		return true
+	}
+
+	// Deferred tickets are kept out of the queue because their network has too many in it. They count while any event has seats.
+	anySeatsLeft := info.Left != 0 // Left is a bit set of events
+	return info.Deferred > 0 && anySeatsLeft
 }
 
 // isAdmitting reports whether a line has opened and is not paused.

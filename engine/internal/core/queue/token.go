@@ -127,7 +127,11 @@ func (c *codec) parse(text string) (t token, ok bool) {
 	if err != nil {
 		return t, false
 	}
+	return c.parsePayload()
+}
 
+// parsePayload reads the fields of c.payload, and sets c.room. ok is false if the payload is malformed.
+func (c *codec) parsePayload() (t token, ok bool) {
 	// Find the offsets of the fields. The key ends at the first comma. The last comma is the one before "exp", and the entrant and
 	// the ticket, whose lengths are fixed, are found by counting back from there.
 	rest, ok := bytes.CutPrefix(c.payload, []byte(`{"v":1,"k":`))
@@ -141,16 +145,19 @@ func (c *codec) parse(text string) (t token, ok bool) {
 
 	// Decode the fields.
 	key, keyErr := strconv.ParseUint(string(rest[:keyEnd]), 10, 32)
-	_, err = hex.Decode(t.entrant[:], rest[entrantStart:entrantEnd])
+	_, entrantErr := hex.Decode(t.entrant[:], rest[entrantStart:entrantEnd])
 	t.key = uint32(key)
 	c.room = rest[keyEnd:ticketStart]
 	t.ticket, ok = publicid.Parse(publicid.QueueTicket, string(rest[ticketStart:][:publicid.Len]))
-	return t, ok && keyErr == nil && err == nil
+	return t, ok && keyErr == nil && entrantErr == nil
 }
 
 // signedBy reports whether one of the room's keys has signed the token that parse has just returned. The token must also
 // name this room, both in its fields and in the id of its ticket, where Event holds the room's number.
 func (c *codec) signedBy(r *Room, t *token) bool {
-	return hmac.Equal(c.sign(r, t.key), c.mac) && string(c.room) == r.tokenFields &&
-		t.ticket.Group == r.Group && t.ticket.Event == r.No && t.ticket.MadeWith(&r.tickets)
+	if !hmac.Equal(c.sign(r, t.key), c.mac) {
+		return false
+	}
+	namesRoom := string(c.room) == r.tokenFields && t.ticket.Group == r.Group && t.ticket.Event == r.No
+	return namesRoom && t.ticket.MadeWith(&r.tickets)
 }

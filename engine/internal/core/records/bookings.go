@@ -121,12 +121,14 @@ func (w *bookingWalk) scan(ctx context.Context, g *raftfsm.Group, want int) erro
 
 // scanBookings scans up to ScanAtOnce bookings. Visiting an event also uses one unit of that budget, since most events may have no
 // matching booking.
-// leaveGroup moves the position on at the end of a group, and skipEvent moves it past an event that is out of the caller's scope.
 func (w *bookingWalk) scanBookings(o *boxoffice.Office) {
 	s := o.Seats()
-	for budget := ScanAtOnce; budget > 0 && len(w.found) < w.want && !w.leaveGroup(s); budget-- {
+	for budget := ScanAtOnce; budget > 0 && len(w.found) < w.want; budget-- {
+		if w.leaveGroup(s) {
+			return // the group has no more events, and the position is now in the next group
+		}
 		if w.skipEvent(s) {
-			continue
+			continue // the event is out of the caller's scope, and the position is now past it
 		}
 		switch w.sieve.Test(o, w.at.event) {
 		case boxoffice.Wait: // the event must be loaded outside the lock, which the next scan does first
@@ -195,7 +197,9 @@ func (w *bookingWalk) resume(ctx context.Context) (position, error) {
 	if err != nil {
 		return at, err
 	}
-	if _, valid := parseCursor(w.After, w.List(event.Epoch)); !valid || w.onlyEvent != nil && event.ID != w.onlyEvent.ID {
+	_, checksumFits := parseCursor(w.After, w.List(event.Epoch))
+	isOfOtherEvent := w.onlyEvent != nil && event.ID != w.onlyEvent.ID
+	if !checksumFits || isOfOtherEvent {
 		return at, input.ErrCursor
 	}
 	if !w.Scope.Reaches(event.ID) {

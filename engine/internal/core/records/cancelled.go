@@ -21,8 +21,7 @@ import (
 // one of its events was cancelled with refunds. The part's own record learns that only later, in the background. The groups of
 // all parts are read at the consistency level of ctx. A booking of one event costs one local read.
 func CancelledElsewhere(ctx context.Context, booking Ref) (cancelled bool, err error) {
-	// Find the booking's bundle. In a split bundle each event's part is changed or cancelled by itself, so it is never cancelled
-	// elsewhere.
+	// Find the booking's bundle.
 	event := booking.Event
 	set := booking.Event.Replicas
 	var info inventory.BookingInfo
@@ -39,8 +38,15 @@ func CancelledElsewhere(ctx context.Context, booking Ref) (cancelled bool, err e
 	})
 	if errors.Is(err, inventory.ErrUnknownBooking) {
 		return false, nil
-	} else if err != nil || bundle.Number == 0 || bundle.IsSplit() {
+	}
+	if err != nil {
 		return false, err
+	}
+	if bundle.Number == 0 {
+		return false, nil // the booking has only one event
+	}
+	if bundle.IsSplit() {
+		return false, nil // each event's part is changed or cancelled by itself
 	}
 
 	// view reads a group at the consistency level of ctx. With OneRead, it waits only once for each group.

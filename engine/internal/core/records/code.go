@@ -71,15 +71,23 @@ func (w *bookingWalk) scanCode(ctx context.Context, g *raftfsm.Group) error {
 	defer g.Pin(at.event)()
 	return g.ViewOffice(func(o *boxoffice.Office) {
 		for _, n := range numbers {
-			found := boxoffice.OrderAt{Event: at.event, Booking: n}
 			isAfterCursor := n > at.number
-			// BookingIsShown rules out records that are no bookings of their own, such as later parts. selects checks the query's state,
-			// holder and event.
-			if isAfterCursor && o.Seats().BookingIsShown(at.event, n) && w.selects(o, found) && o.OrderMatches(&w.Order, found) {
+			if isAfterCursor && w.matchesRestOfQuery(o, boxoffice.OrderAt{Event: at.event, Booking: n}) {
 				w.found = append(w.found, position{at.group, at.event, n})
 			}
 		}
 	})
+}
+
+// matchesRestOfQuery reports whether a record that has the query's code is a booking that meets the query's other filters.
+func (w *bookingWalk) matchesRestOfQuery(o *boxoffice.Office, at boxoffice.OrderAt) bool {
+	if !o.Seats().BookingIsShown(at.Event, at.Booking) {
+		return false // the record is no booking of its own, but a later part, for example
+	}
+	if !w.selects(o, at) {
+		return false // its state, its holder or its event differs
+	}
+	return o.OrderMatches(&w.Order, at)
 }
 
 // Code returns the code of the whole booking of which b is a part. It is empty if the group of the first event has lost that

@@ -85,12 +85,14 @@ func (w *walk) listedHold(ctx context.Context, at position) (r Ref, ok bool, err
 
 // scanHolds scans up to ScanAtOnce holds, and stops at the first event in which the holder has any. It returns that event,
 // and leaves its holds in w.buf.
-// leaveGroup moves the position to the next group, and ends the scan, once this group has no more events.
 func (w *walk) scanHolds(s *shard.State, holder string, now int64) (event uint32) {
 	w.buf = w.buf[:0]
-	for budget := ScanAtOnce; budget > 0 && len(w.buf) == 0 && !w.leaveGroup(s); budget-- {
+	for budget := ScanAtOnce; budget > 0 && len(w.buf) == 0; budget-- {
+		if w.leaveGroup(s) {
+			break // the group has no more events, and the position is now in the next group
+		}
 		if w.skipEvent(s) {
-			continue // out of the caller's scope
+			continue // the event is out of the caller's scope, and the position is now past it
 		}
 		event = w.at.event
 		if !s.Archived(event) { // an event that was evicted from memory has no holds

@@ -72,10 +72,17 @@ func Parts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([]Par
 	return parts, nil
 }
 
-// mayStillArrive reports whether a part's records may be missing only because this replica lags. That is possible only at the
-// consistency level Local, since at the other levels txn.Read has caught up with the leader.
+// mayStillArrive reports whether a part's records may be missing only because this replica lags.
 func mayStillArrive(ctx context.Context, home *catalog.Event, b *shard.BundleInfo, p shard.Part) bool {
-	return b.State != shard.BundleEnded && !home.Replicas.Alone() && replicas.LevelOf(ctx) == replicas.Local && !isForgotten(home, b, p)
+	switch {
+	case b.State == shard.BundleEnded:
+		return false // the records of an ended hold may be gone
+	case home.Replicas.Alone():
+		return false // all replicas are in this process
+	case replicas.LevelOf(ctx) != replicas.Local:
+		return false // at the other consistency levels, txn.Read has caught up with the leader
+	}
+	return !isForgotten(home, b, p) // a forgotten part has arrived, and was dropped since
 }
 
 // deletedPart returns the part of a cancelled booking in an event that was deleted, which is possible if the part was never booked.

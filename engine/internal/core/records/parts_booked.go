@@ -118,5 +118,7 @@ func stateIn(home *catalog.Event, b *shard.BundleInfo, group int) (state shard.B
 // isBehind compares two groups' states of a bundle that was sold. It reports whether state is the outdated one: it is not booked
 // yet, or it is booked while other is already cancelled.
 func isBehind(state, other shard.BundleState) bool {
-	return state == shard.BundleOpen || state == shard.BundleHeld || state == shard.BundleBooked && other == shard.BundleCancelled
+	notBookedYet := state == shard.BundleOpen || state == shard.BundleHeld
+	notCancelledYet := state == shard.BundleBooked && other == shard.BundleCancelled
+	return notBookedYet || notCancelledYet
 }

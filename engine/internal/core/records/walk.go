@@ -74,25 +74,30 @@ func newWalk(ctx context.Context, c *catalog.Catalog, scope *access.Identity, ev
 	return w, err
 }
 
-// run calls step until it returns false, or the walk has passed its last group. step must advance w.at. A walk over
-// all events leaves out the groups that have halted.
+// run calls step until it returns false, or the walk has passed its last group. step scans a few records of the group that it is
+// given, and must advance w.at past them. A walk over all events leaves out the groups that have halted.
 func (w *walk) run(ctx context.Context, step func(*raftfsm.Group) (more bool, err error)) error {
 	set := w.catalog.Replicas
 	for freshGroup := 0; w.at.group <= w.last; { // freshGroup is the last group for which the walk has waited
-		// Let other calls have their turn, and on entering a group wait until it is as fresh as ctx demands. Then take one step.
-		more := false
+		// A server limits how many calls run at once, and Use lets it give other calls their turn here.
 		err := cmp.Or(ctx.Err(), replicas.Use(ctx, 0))
+
+		// On entering a group, wait until it is as fresh as ctx demands. Then take one step.
 		if err == nil && freshGroup != w.at.group {
 			freshGroup = w.at.group
 			err = set.AwaitFreshness(ctx, freshGroup)
 		}
+		more := false
 		if err == nil {
 			more, err = step(set.Reader(freshGroup))
 		}
+
 		if w.onlyEvent == nil && errors.Is(err, outcome.ErrHalted) {
 			w.at = position{group: freshGroup + 1}
 			w.partial = true
-		} else if err != nil || !more {
+			continue
+		}
+		if err != nil || !more {
 			return err
 		}
 	}
@@ -101,7 +106,9 @@ func (w *walk) run(ctx context.Context, step func(*raftfsm.Group) (more bool, er
 
 // leaveGroup moves on to the next group and returns true, if the current one has no more events to scan.
 func (w *walk) leaveGroup(s *shard.State) bool {
-	done := int(w.at.event) >= s.Events() || w.onlyEvent != nil && w.at.event != w.onlyEvent.No
+	pastLastEvent := int(w.at.event) >= s.Events()
+	pastOnlyEvent := w.onlyEvent != nil && w.at.event != w.onlyEvent.No
+	done := pastLastEvent || pastOnlyEvent
 	if done {
 		w.at = position{group: w.at.group + 1}
 	}

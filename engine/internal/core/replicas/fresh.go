@@ -47,8 +47,10 @@ func (s *Set) awaitLevel(ctx context.Context, group int, l Level) error {
 	switch {
 	case l != Local && l != Stale: // Leader or Linearizable
 		return s.CatchUp(ctx, group, l)
-	case l == Stale && s.awaitWritesBriefly(ctx, group): // it has waited, and so has given up the call's turn
-		return Resume(ctx)
+	case l == Stale:
+		if waited := s.awaitWritesBriefly(ctx, group); waited {
+			return Resume(ctx) // the wait has given up the call's turn
+		}
 	}
 	return Use(ctx, 0)
 }

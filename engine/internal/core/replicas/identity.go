@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/usherhq/usher/engine/chart"
@@ -185,7 +186,9 @@ func (id *Identity) isValid() bool {
 			return false
 		}
 	}
-	return len(id.NodeIDs) > 0 && 1 <= id.Groups && id.Groups <= MaxGroups && (id.LogStore == store.WAL || id.LogStore == store.Bolt)
+	groupsInRange := 1 <= id.Groups && id.Groups <= MaxGroups
+	knownStore := id.LogStore == store.WAL || id.LogStore == store.Bolt
+	return len(id.NodeIDs) > 0 && groupsInRange && knownStore
 }
 
 // IsNodeID reports whether n is allowed as a node's name.
@@ -205,7 +208,7 @@ func (want *DirSettings) Check() error {
 		return input.Invalid("Groups", "must be 1 to 64, not %d", want.Groups)
 	case want.LogStore != "" && want.LogStore != store.WAL && want.LogStore != store.Bolt:
 		return input.Invalid("LogStore", "must be %q or %q, not %q", store.WAL, store.Bolt, want.LogStore)
-	case want.Replicas != 0 && want.Replicas != 1 && want.Replicas != 3 && want.Replicas != 5:
+	case !slices.Contains([]int{0, 1, 3, 5}, want.Replicas):
 		return input.Invalid("Replicas", "must be 1, 3 or 5, not %d", want.Replicas)
 	}
 	return nil

@@ -43,13 +43,12 @@ func loadMember(want *DirSettings) (*Identity, error) {
 	}
 
 	// A directory that is in use keeps its settings. Any other is checked or created like that of a single node.
-	inUse := id != nil && (hasData(want.Dir) || id.Member != nil && !id.Member.Cluster.IsZero())
-	if inUse {
+	if id != nil && id.isInUse(want.Dir) {
 		want.logIgnored(id)
 	} else {
-		alone := *want
-		alone.Replicas = 0
-		id, err = loadIdentity(&alone)
+		singleNode := *want
+		singleNode.Replicas = 0
+		id, err = loadIdentity(&singleNode)
 		if err != nil {
 			return nil, err
 		}
@@ -63,22 +62,33 @@ func loadMember(want *DirSettings) (*Identity, error) {
 	voters := cmp.Or(want.Voters, defaultVoters)
 	wantsOtherName := want.NodeID != "" && want.NodeID != id.NodeIDs[0]
 	switch {
-	case id.Member != nil && id.Member.Cluster.IsZero() && (wantsOtherName || id.Member.Voters != voters):
-		// The node has never been admitted to a cluster, so no other node knows its old name.
-		return id, id.becomeNewMember(want, voters)
-	case id.Member != nil:
-		// A member keeps its name. That name may differ from the configured one only if the node has replaced a lost node: the
-		// replacement of n1 is called n1.2, for example.
-		if wantsOtherName && peertls.ReplacementNumber(id.NodeIDs[0], want.NodeID) == 0 {
-			return nil, input.Invalid("Cluster.NodeID", "%s belongs to node %q, not %q", want.Dir, id.NodeIDs[0], want.NodeID)
-		}
-		return id, nil
-	case hasData(want.Dir):
+	case id.Member == nil && hasData(want.Dir):
 		// The directory has the logs of a single node.
 		return id, id.bootstrapCluster(want, voters)
+	case id.Member == nil:
+		// The directory is new.
+		return id, id.becomeNewMember(want, voters)
 	}
-	return id, id.becomeNewMember(want, voters)
+
+	// A node that has never been admitted to a cluster may still change its settings, since no other node knows them.
+	wantsChange := wantsOtherName || id.Member.Voters != voters
+	if wantsChange && !id.hasCluster() {
+		return id, id.becomeNewMember(want, voters)
+	}
+
+	// A member keeps its name. That name may differ from the configured one only if the node has replaced a lost node: the replacement
+	// of n1 is called n1.2, for example.
+	if wantsOtherName && peertls.ReplacementNumber(id.NodeIDs[0], want.NodeID) == 0 {
+		return nil, input.Invalid("Cluster.NodeID", "%s belongs to node %q, not %q", want.Dir, id.NodeIDs[0], want.NodeID)
+	}
+	return id, nil
 }
+
+// isInUse reports whether the node has logs in its directory, or belongs to a cluster.
+func (id *Identity) isInUse(dir string) bool { return hasData(dir) || id.hasCluster() }
+
+// hasCluster reports whether the node has joined or bootstrapped a cluster.
+func (id *Identity) hasCluster() bool { return id.Member != nil && !id.Member.Cluster.IsZero() }
 
 // logIgnored logs the settings that are ignored because the directory has other values.
 func (want *DirSettings) logIgnored(id *Identity) {
