@@ -100,8 +100,9 @@ type Payment struct {
 // Record is an entry of the journal.
 type Record struct {
 	shard.JournalEntry
-	Tax    Pool   // what a change adds to the booking's money, which is negative for tickets that end
-	Resold uint32 // Resold is set instead of Tax when a ticket was resold. It is the ticket's index plus 1.
+	Tax Pool // Tax is the money, with its tax, that a change adds to the booking. It is negative for tickets that end.
+	// Resold is 0 unless the record is about a resold ticket. Then it is the ticket's index in its night plus 1, and Tax is empty.
+	Resold uint32
 }
 
 // Sale returns the payment for the original sale. A free booking has this payment too, because it records when, how and by whom the

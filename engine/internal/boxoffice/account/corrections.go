@@ -91,9 +91,11 @@ func (b *Booking) PlanTender(correction *ledger.TenderCorrection, by string) ([]
 		if correction.PaymentID != "" && correction.PaymentID != p.Entry.PaymentID {
 			continue
 		}
-		switch {
+
 		// ByShop means that no provider has collected the money. EnteredAs is the payment's method before any correction.
-		case !p.ByShop || !IsTender(p.EnteredAs) || p.Entry.Amount == 0:
+		wasTakenAtCounter := p.ByShop && IsTender(p.EnteredAs)
+		switch {
+		case !wasTakenAtCounter || p.Entry.Amount == 0:
 			return nil, input.Invalid("method", "can be corrected only for money that was taken at the counter")
 		case p.Entry.Method == correction.Method:
 			return nil, nil
@@ -118,7 +120,8 @@ func (b *Booking) PlanKeptRefund(amount *payment.Money) ([]shard.JournalEntry, e
 	kept := payment.Money{Amount: figuresOfRows(current.rows).Kept, Currency: b.Currency()}
 	left := kept.Amount
 	if amount != nil {
-		if amount.Amount <= 0 || amount.Amount > kept.Amount || amount.Currency != kept.Currency {
+		isInRange := amount.Amount > 0 && amount.Amount <= kept.Amount
+		if !isInRange || amount.Currency != kept.Currency {
 			return nil, input.Invalid("amount", "%v must be more than 0, and at most the %v that is kept", *amount, kept)
 		}
 		left = amount.Amount

@@ -45,30 +45,42 @@ func (k *books) addDisputes(template row, r *refunds) (chargedBack int64) {
 		isOpen = isOpen || d.Status == dispute.Open
 	}
 
-	// The last refunds are replaced first. While a dispute is open, nothing is owed, because all refunds wait for its outcome.
-	replaced := int64(0)
-	for i := len(r.rows) - 1; i >= 0 && (toOffset > 0 || isOpen); i-- {
-		entry := &r.rows[i]
-		isOutstanding := entry.Type == ledger.Refund && (entry.State == ledger.Owed || entry.State == ledger.Pending)
-		if !isOutstanding {
-			continue
-		}
-		if isOpen {
-			entry.State = ledger.Pending
-		}
-		// Split the replaced share off the end of the refund, and cancel the row of that share.
-		if share := min(toOffset, entry.Amount); share > 0 {
-			toOffset -= share
-			replaced += share
-			replacedRow := r.split(i, entry.Amount-share)
-			r.rows[replacedRow].State = ledger.Cancelled
+	// While a dispute is open, nothing is owed, because all refunds wait for its outcome.
+	if isOpen {
+		for i := range r.rows {
+			if r.rows[i].isOutstandingRefund() {
+				r.rows[i].State = ledger.Pending
+			}
 		}
 	}
+	replaced := r.replaceOutstanding(toOffset)
 
 	// Replaced refunds come out of what is still being refunded. Any excess had already counted as returned, because a shop's refund
 	// is complete for the checkout before the shop has paid it out.
 	r.returned -= max(replaced-p.Refunding, 0)
 	return chargedBack
+}
+
+// replaceOutstanding cancels outstanding refunds up to amount, the newest first. It returns how much it has cancelled.
+func (r *refunds) replaceOutstanding(amount int64) (replaced int64) {
+	for i := len(r.rows) - 1; i >= 0 && replaced < amount; i-- {
+		entry := &r.rows[i]
+		if !entry.isOutstandingRefund() {
+			continue
+		}
+		// Split the replaced share off the end of the refund, and cancel the row of that share.
+		if share := min(amount-replaced, entry.Amount); share > 0 {
+			replaced += share
+			replacedRow := r.split(i, entry.Amount-share)
+			r.rows[replacedRow].State = ledger.Cancelled
+		}
+	}
+	return replaced
+}
+
+// isOutstandingRefund reports whether the row is a refund that is still to be made, by hand or by a provider.
+func (l *row) isOutstandingRefund() bool {
+	return l.Type == ledger.Refund && (l.State == ledger.Owed || l.State == ledger.Pending)
 }
 
 // limitKeptToNet cancels kept money that the organizer no longer has, because a chargeback exceeds what was left of its own payment.

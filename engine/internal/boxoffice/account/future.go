@@ -92,7 +92,8 @@ func (f *future) changeTickets(c *boxoffice.ChangeTickets) {
 
 // changeNights simulates a change to a booking whose nights change independently. It mirrors boxoffice.ChangeNights.carryOut.
 func (f *future) changeNights(c *boxoffice.ChangeNights) {
-	if len(c.Nights) == 0 && c.Stay == nil || f.Sale().Cancelled {
+	changesNothing := len(c.Nights) == 0 && c.Stay == nil
+	if changesNothing || f.Sale().Cancelled {
 		return
 	}
 	f.splitNights()
@@ -263,22 +264,29 @@ func (f *future) keep(night int, amount int64) {
 // others holds the surcharges of other nights. For everyNight, all payments are in own.
 func (f *future) paymentsFor(night int) (own, others []*Payment) {
 	for p := range f.spentPayments() {
-		hasShares := false
-		paysForNight := false
-		for _, r := range f.journalOf(p) {
-			if r.Kind == shard.JournalShare {
-				hasShares = true
-				paysForNight = paysForNight || int(r.Night) == night
-			}
-		}
-		paysForNight = paysForNight || !hasShares && night == 0 // a surcharge without shares belongs to the first night
-		if p == f.Sale() || night == everyNight || paysForNight {
+		if p == f.Sale() || night == everyNight || f.wasPaidFor(p, night) {
 			own = append(own, p)
 		} else {
 			others = append(others, p)
 		}
 	}
 	return own, others
+}
+
+// wasPaidFor reports whether a surcharge was paid for a night. The journal records each night's share of it. A surcharge without such
+// records belongs to the first night.
+func (f *future) wasPaidFor(surcharge *Payment, night int) bool {
+	hasShares := false
+	for _, r := range f.journalOf(surcharge) {
+		if r.Kind != shard.JournalShare {
+			continue
+		}
+		if int(r.Night) == night {
+			return true
+		}
+		hasShares = true
+	}
+	return !hasShares && night == 0
 }
 
 // apportion divides an amount among the refundable money of some payments, in their order. It takes either the disputed money of

@@ -150,17 +150,16 @@ func (k *books) dividePooled() {
 	// nights' shares before any other row does.
 	used := make([]int64, len(shares))
 	keptIsDivided := slices.ContainsFunc(k.rows, func(entry row) bool { return entry.Type == ledger.Kept && entry.night > 0 })
-	for i := range k.rows {
-		if entry := &k.rows[i]; keptIsDivided && entry.counts(ledger.Kept) {
-			used[entry.night] += entry.Amount
-		}
+	if keptIsDivided {
+		used = k.keptByNight()
 	}
 
 	// Split each of the other rows into one row for each night whose share it uses.
 	reversed := k.reversedChargebacks()
 	var divided []row
 	for i, entry := range k.rows {
-		if entry.Type == ledger.Payment || entry.Type == ledger.Kept && keptIsDivided {
+		isDividedKept := entry.Type == ledger.Kept && keptIsDivided
+		if entry.Type == ledger.Payment || isDividedKept { // the row has its night already
 			divided = append(divided, entry)
 			continue
 		}
@@ -178,6 +177,17 @@ func (k *books) dividePooled() {
 		}
 	}
 	k.rows = divided
+}
+
+// keptByNight adds up the rows of kept money for each night.
+func (k *books) keptByNight() []int64 {
+	kept := make([]int64, len(k.Nights))
+	for i := range k.rows {
+		if entry := &k.rows[i]; entry.counts(ledger.Kept) {
+			kept[entry.night] += entry.Amount
+		}
+	}
+	return kept
 }
 
 // useUp divides an amount among the nights, and returns each night's portion. used holds how much of each night's share is already

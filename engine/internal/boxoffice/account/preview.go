@@ -99,12 +99,16 @@ func (b *Booking) addedRefunds(planned *future, counted []bool) Refunds {
 	added := Refunds{Currency: b.Currency()}
 	add := func(rows []row, sign int64) {
 		for i := range rows {
-			switch entry := &rows[i]; {
-			case !entry.counts(ledger.Refund), counted != nil && !counted[entry.night]:
-				// The row is not a refund, or its night is not counted.
-			case entry.payment.byHand():
+			entry := &rows[i]
+			if !entry.counts(ledger.Refund) {
+				continue
+			}
+			if counted != nil && !counted[entry.night] {
+				continue
+			}
+			if entry.payment.byHand() {
 				added.ByHand += sign * entry.Amount
-			default:
+			} else {
 				added.ByProvider += sign * entry.Amount
 			}
 		}
@@ -129,7 +133,8 @@ func (b *Booking) forResale() (byNight []int64) {
 		}
 		byNight[night] = amountOfAll(n.ForResale)
 	}
-	if byNight == nil || !slices.ContainsFunc(b.Payments, func(p Payment) bool { return len(p.Disputes) > 0 }) {
+	isDisputed := func(p Payment) bool { return len(p.Disputes) > 0 }
+	if byNight == nil || !slices.ContainsFunc(b.Payments, isDisputed) {
 		return byNight
 	}
 

@@ -24,10 +24,10 @@ type refunds struct {
 	rows     []row
 	returned int64 // how much the checkout has refunded
 
-	// These fields hold what no row accounts for yet. They shrink as rows are added.
-	done    int64     // of the total that was refunded
-	pending int64     // of the total that is still being refunded
-	covered []covered // of the refunds that chargebacks have replaced
+	// These fields hold what is still to be listed. They shrink as rows are added.
+	done    int64     // the share of returned that has no row yet
+	pending int64     // what the checkout is still refunding, and has no row yet
+	covered []covered // the refunds that chargebacks have replaced, and that have no row yet
 }
 
 // covered is a refund that a chargeback has replaced. from is how much had been refunded before it.
@@ -107,8 +107,9 @@ func (r *refunds) add(refund row, byHand bool) {
 	// until payOut marks it as paid.
 	if byHand {
 		owed := list(ledger.Owed, r.done+r.pending)
-		r.pending -= max(owed-r.done, 0)
-		r.done = max(r.done-owed, 0)
+		fromDone := min(owed, r.done)
+		r.done -= fromDone
+		r.pending -= owed - fromDone
 	} else {
 		r.done -= list(ledger.Succeeded, r.done)
 		r.pending -= list(ledger.Pending, r.pending)

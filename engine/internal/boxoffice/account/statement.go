@@ -279,7 +279,8 @@ func (k *books) addPayment(p *Payment) {
 		k.Debts = append(k.Debts, Debt{p.Entry.Method, debt})
 	}
 	// A shop that has collected the sale pays Refunded back, so that sum must not include what a provider has refunded.
-	if p.Spent && !p.imported() && p.ByShop == k.Sale().ByShop {
+	isCollectedLikeSale := !p.imported() && p.ByShop == k.Sale().ByShop
+	if p.Spent && isCollectedLikeSale {
 		k.Refunded += refundList.returned
 	} else {
 		k.ToReturn += debt.Amount
@@ -288,7 +289,8 @@ func (k *books) addPayment(p *Payment) {
 
 // isUntouched reports whether nothing has happened to a payment since it was made, which is true of most.
 func (b *Booking) isUntouched(p *Payment) bool {
-	return len(b.Journal) == 0 && len(p.Disputes) == 0 && p.Refunded == 0 && p.Refunding == 0
+	hasNoRefunds := p.Refunded == 0 && p.Refunding == 0
+	return hasNoRefunds && len(b.Journal) == 0 && len(p.Disputes) == 0
 }
 
 // addTaxAdjustments lists the moves that have changed only the tax.

@@ -76,7 +76,12 @@ func (b *Booking) followTax() taxes {
 // hasTax reports whether a night that is loaded may have tax. A booking that was sold without tax can gain some through a move.
 func (b *Booking) hasTax() bool {
 	hasNotes := slices.ContainsFunc(b.Journal, func(r Record) bool { return len(r.Tax) > 0 })
-	return slices.ContainsFunc(b.Nights, func(n Night) bool { return n.Detail != nil && (hasNotes || n.Charges.Taxed()) })
+	return slices.ContainsFunc(b.Nights, func(n Night) bool {
+		if n.Detail == nil {
+			return false
+		}
+		return hasNotes || n.Charges.Taxed()
+	})
 }
 
 func (x *taxes) trailOf(night int) *trail {
@@ -121,7 +126,8 @@ func (t *trail) follow(b *Booking, record *Record) *Pool {
 		t.ending = poolOf(night.Tickets[record.Resold-1 : record.Resold])
 		return nil
 	}
-	if record.Kind == shard.JournalTax || record.Kind == shard.JournalShare && len(record.Tax) > 0 {
+	isTaxedSurcharge := record.Kind == shard.JournalShare && len(record.Tax) > 0
+	if record.Kind == shard.JournalTax || isTaxedSurcharge {
 		t.change(record)
 		return nil
 	}
@@ -130,7 +136,10 @@ func (t *trail) follow(b *Booking, record *Record) *Pool {
 	// was paid for another night.
 	_, hasTax := t.payments[record.Payment]
 	isTaxedNight := b.namesNights() && night.Detail != nil && night.Charges.Taxed()
-	if !hasTax && !(isTaxedNight && b.isSpent(record.Payment)) {
+	if !hasTax && isTaxedNight {
+		hasTax = b.isSpent(record.Payment)
+	}
+	if !hasTax {
 		return nil
 	}
 
@@ -179,7 +188,7 @@ func balanceExchanges(journal []Record) []Record {
 		// Give both transfers the tax of the cheaper tickets, which is the money that was transferred.
 		out := &journal[i]
 		in := &journal[i+1]
-		hasSurcharge := i >= 2 && journal[i-2].Kind == shard.JournalShare && journal[i-2].Night == in.Night && journal[i-2].At == in.At
+		hasSurcharge := i >= 2 && journal[i-2].isSurchargeOf(in)
 		hasRefund := oldTickets.gross() > out.Amount
 		switch {
 		case in.Tax.gross() != out.Amount: // the night had less money left than its tickets were worth
@@ -195,6 +204,11 @@ func balanceExchanges(journal []Record) []Record {
 		}
 	}
 	return journal
+}
+
+// isSurchargeOf reports whether r is the surcharge of the exchange that has made a transfer into a night.
+func (r *Record) isSurchargeOf(transferIn *Record) bool {
+	return r.Kind == shard.JournalShare && r.Night == transferIn.Night && r.At == transferIn.At
 }
 
 // change applies the tax note of a change of tickets. A positive note is a payment for more expensive tickets. A negative note is the

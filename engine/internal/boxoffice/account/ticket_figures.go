@@ -34,7 +34,8 @@ type TicketFigures struct {
 
 // amountLeft returns how much of the ticket's amount has not been taken back so far.
 func (f *TicketFigures) amountLeft() int64 {
-	return f.ticket.Amount - (f.Refunded - f.forMoves) - f.Kept - f.ChargedBack + f.Transferred
+	refunded := f.Refunded - f.forMoves // a move has already lowered the ticket's amount by its refund
+	return f.ticket.Amount - refunded - f.Kept - f.ChargedBack + f.Transferred
 }
 
 // noTicket stands in for the tickets of a night that has lost its list, so that the night's money can still be assigned.
@@ -51,7 +52,9 @@ func (b *Booking) TicketFigures(night int, share *ledger.Ledger) []TicketFigures
 		f := &all[i]
 		awaitsResale := t.Resale == Listed && n.IsBooked()
 		f.ticket = t
-		f.Cancelled = (t.Ended || !n.IsBooked()) && t.Resale != Resold && !awaitsResale
+		hasEnded := t.Ended || !n.IsBooked()
+		dependsOnResale := t.Resale == Resold || awaitsResale
+		f.Cancelled = hasEnded && !dependsOnResale
 		f.Valid = !t.Ended && n.Admits()
 		if !f.Valid {
 			continue

@@ -162,22 +162,33 @@ func assignTypes(places []pricing.Place, codes []uint32, types []boxoffice.Ticke
 		rest = append(rest, ticketType)
 	}
 
-	// Assign the other types from the last place backwards, first to seats and then to places in areas.
+	// Assign the other types. Seats come before the codes of areas.
+	seats := len(SeatsOf(codes))
 	for _, ticketType := range rest {
-		area, _, typeNamesArea := inventory.SplitCode(ticketType.Seat)
-		left := ticketType.Count
-		for _, fillAreas := range []bool{false, true} {
-			for i := len(places) - 1; i >= 0 && left > 0; i-- {
-				placeArea, _, inArea := inventory.SplitCode(codes[i])
-				isForOneArea := ticketType.OfSeat && typeNamesArea
-				typeFits := !isForOneArea || inArea && placeArea == area
-				if places[i].Type == "" && inArea == fillAreas && typeFits {
-					places[i].Type = ticketType.Name
-					left--
-				}
-			}
+		left := assignBackwards(places[:seats], codes[:seats], ticketType, int(ticketType.Count))
+		assignBackwards(places[seats:], codes[seats:], ticketType, left)
+	}
+}
+
+// assignBackwards gives a type to at most count places that have none, beginning with the last. It returns what is left of count.
+func assignBackwards(places []pricing.Place, codes []uint32, ticketType boxoffice.TicketType, count int) (left int) {
+	for i := len(places) - 1; i >= 0 && count > 0; i-- {
+		if places[i].Type == "" && typeFits(ticketType, codes[i]) {
+			places[i].Type = ticketType.Name
+			count--
 		}
 	}
+	return count
+}
+
+// typeFits reports whether a place may get a ticket type. A type that was requested for an area fits only the places of that area.
+func typeFits(ticketType boxoffice.TicketType, code uint32) bool {
+	area, _, namesArea := inventory.SplitCode(ticketType.Seat)
+	if !ticketType.OfSeat || !namesArea {
+		return true
+	}
+	areaOfPlace, _, inArea := inventory.SplitCode(code)
+	return inArea && areaOfPlace == area
 }
 
 // eachPlace returns one code for each place. It expands the code for n places in an area into n codes, numbered from 1. If there are

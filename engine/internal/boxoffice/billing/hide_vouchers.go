@@ -38,7 +38,10 @@ func HideInLedger(l *ledger.Ledger, caller *access.Identity) {
 
 // HideVouchers masks the codes in a price, which may be nil, unless the caller may see them.
 func HideVouchers(p *pricing.Price, caller *access.Identity) {
-	for i := 0; p != nil && i < len(p.Discounts); i++ {
+	if p == nil {
+		return
+	}
+	for i := range p.Discounts {
 		if !maySeeCodes(caller) {
 			p.Discounts[i].Voucher = hiddenCode
 		}

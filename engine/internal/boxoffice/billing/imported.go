@@ -51,10 +51,8 @@ func ImportTickets(event *catalog.Event, tickets []ImportedTicket, total *paymen
 			return nil, err
 		}
 		if amount := ticket.Amount; amount != nil {
-			isInRange := amount.Amount >= 0 && amount.Amount <= pricing.MaxAmount
-			isOtherCurrency := sum.Currency != "" && amount.Currency != sum.Currency
-			if !isInRange || !payment.IsCurrency(amount.Currency) || isOtherCurrency {
-				return nil, input.Invalid(field+".amount", "%d %s is not 0 to %d minor units of the item's currency", amount.Amount, amount.Currency, int64(pricing.MaxAmount))
+			if err := checkImportedAmount(field+".amount", *amount, sum.Currency); err != nil {
+				return nil, err
 			}
 			priced[i] = true
 			sum = payment.Money{Amount: sum.Amount + amount.Amount, Currency: amount.Currency}
@@ -66,32 +64,50 @@ func ImportTickets(event *catalog.Event, tickets []ImportedTicket, total *paymen
 	}
 
 	// The places without an amount share the rest of the total evenly.
-	var rest, unpriced int64
-	for _, hasAmount := range priced {
-		if !hasAmount {
-			unpriced++
-		}
-	}
+	var rest int64
 	if total != nil {
 		rest = total.Amount - sum.Amount
 		if rest < 0 {
 			return nil, input.Invalid("amount", "%v is less than the %v of its tickets", *total, sum)
 		}
 	}
-
-	// Each such place takes an even share of what is left, so the last place gets any remainder of the rounding.
+	shareEvenly(booking.Places, priced, rest, sum.Currency)
 	for i, code := range codes {
 		booking.Places[i].Seat = code
-		if !priced[i] {
-			booking.Places[i].Amount = rest / unpriced
-			if unpriced > 1 { // round down to a chargeable amount, for the surcharge of a later move
-				booking.Places[i].Amount -= booking.Places[i].Amount % payment.Step(sum.Currency)
-			}
-			rest -= booking.Places[i].Amount
-			unpriced--
-		}
 	}
 	return total, nil
+}
+
+// checkImportedAmount validates the amount of a ticket. currency is that of the booking, or empty if that is not known yet.
+func checkImportedAmount(field string, amount payment.Money, currency string) error {
+	isInRange := amount.Amount >= 0 && amount.Amount <= pricing.MaxAmount
+	isOtherCurrency := currency != "" && amount.Currency != currency
+	if !isInRange || !payment.IsCurrency(amount.Currency) || isOtherCurrency {
+		return input.Invalid(field, "%d %s is not 0 to %d minor units of the item's currency", amount.Amount, amount.Currency, int64(pricing.MaxAmount))
+	}
+	return nil
+}
+
+// shareEvenly divides an amount among the places that are not marked as priced. The last of them gets any remainder of the rounding.
+func shareEvenly(places []boxoffice.Place, priced []bool, amount int64, currency string) {
+	var unpriced int64
+	for _, hasAmount := range priced {
+		if !hasAmount {
+			unpriced++
+		}
+	}
+	for i := range places {
+		if priced[i] {
+			continue
+		}
+		share := amount / unpriced
+		if unpriced > 1 { // round down to a chargeable amount, for the surcharge of a later move
+			share -= share % payment.Step(currency)
+		}
+		places[i].Amount = share
+		amount -= share
+		unpriced--
+	}
 }
 
 // find returns the index in codes of the ticket's place, skipping the places that are marked as taken. It returns -1 if there is no
@@ -103,10 +119,13 @@ func (t *ImportedTicket) find(event *catalog.Event, codes []uint32, taken []bool
 		return -1
 	}
 	for i, code := range codes {
+		if taken[i] {
+			continue
+		}
 		areaOfCode, _, inArea := inventory.SplitCode(code)
 		matchesSeat := isSeat && code == seat
 		matchesArea := isArea && inArea && int(areaOfCode) == area
-		if !taken[i] && (matchesSeat || matchesArea) {
+		if matchesSeat || matchesArea {
 			return i
 		}
 	}

@@ -147,7 +147,8 @@ func loadPayment(v txn.View, b *account.Booking, n uint32, bundle *shard.BundleI
 
 	// Work out whether the money was actually collected. A payment is voided if it was authorized and then released without being
 	// taken. MoneyElsewhere marks a booking that was imported from another system.
-	wasVoided := record.Money == inventory.MoneyReturned && state.Refunded(record) == 0 && record.Amount > 0 && disputes.Covered == 0
+	hasNoRefunds := state.Refunded(record) == 0 && disputes.Covered == 0
+	wasVoided := record.Money == inventory.MoneyReturned && record.Amount > 0 && hasNoRefunds
 	awaitsVoid := checkout.State == shard.CheckoutUnwinding && !checkout.Taken
 	switch {
 	case record.Money == inventory.MoneyElsewhere:

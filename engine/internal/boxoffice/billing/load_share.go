@@ -79,8 +79,11 @@ func (s *Share) Find(state *shard.State, event *catalog.Event) {
 
 	// Find this event's part. Its hold must match too, because after a recovery another booking may have the bundle's number.
 	night := slices.IndexFunc(bundle.Parts, func(p shard.Part) bool {
-		inGroup := int(p.Group) == event.Group || p.Group == 0 && link.Group == event.Group
-		return inGroup && p.Event == event.No && p.Hold == link.hold
+		group := int(p.Group)
+		if group == 0 {
+			group = link.Group
+		}
+		return group == event.Group && p.Event == event.No && p.Hold == link.hold
 	})
 	if night >= 0 && bundle.Parts[0].Booking != 0 {
 		s.Night = night

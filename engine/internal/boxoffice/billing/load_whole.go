@@ -48,13 +48,9 @@ func Read(ctx context.Context, event *catalog.Event, n uint32, reader txn.Reader
 	var isLaterNight bool // set by read: record n is not in the booking's first event
 	var withNights bool   // tells read that its view has all the booking's events
 	read := func(v txn.View) (err error) {
-		if n == 0 || n > v.Inventory().Bookings() || v.Seats().PaidFor(v.No, n) != 0 {
-			return inventory.ErrUnknownBooking // also for the record of a surcharge
-		}
-		bundle = v.Bundle(n)
-		isStoredElsewhere := bundle.Home != 0 || len(bundle.Parts) == 0
-		if v.Inventory().Booking(n).Bundle != 0 && isStoredElsewhere {
-			return inventory.ErrUnknownBooking // a part outside the first event's group
+		bundle, err = bundleToRead(v, n)
+		if err != nil {
+			return err
 		}
 		isLaterNight = bundle.Number != 0 && bundle.Parts[0].Event != v.No
 		needsMoreEvents := bundle.InOneGroup() && !withNights
@@ -95,6 +91,23 @@ func Read(ctx context.Context, event *catalog.Event, n uint32, reader txn.Reader
 		whole.ItemsAsSold = whole.Items[:len(bundle.AsSold().Parts)]
 	}
 	return whole, nil
+}
+
+// bundleToRead returns the bundle of record n, which is zero for a booking with one event. The error is inventory.ErrUnknownBooking if
+// a booking cannot be read from that record.
+func bundleToRead(v txn.View, n uint32) (bundle shard.BundleInfo, _ error) {
+	if n == 0 || n > v.Inventory().Bookings() {
+		return bundle, inventory.ErrUnknownBooking
+	}
+	if v.Seats().PaidFor(v.No, n) != 0 { // the record holds only a later payment for another booking
+		return bundle, inventory.ErrUnknownBooking
+	}
+	bundle = v.Bundle(n)
+	isStoredElsewhere := bundle.Home != 0 || len(bundle.Parts) == 0
+	if v.Inventory().Booking(n).Bundle != 0 && isStoredElsewhere { // the record is outside the first event's group
+		return bundle, inventory.ErrUnknownBooking
+	}
+	return bundle, nil
 }
 
 // readGroup loads and visits the nights whose events are loaded in v.

@@ -35,7 +35,9 @@ type OrderDetails struct {
 
 // IsZero reports whether no field is set.
 func (d *OrderDetails) IsZero() bool {
-	return d.OrderReference == "" && d.Email == "" && len(d.Names) == 0 && len(d.Metadata) == 0 && d.BuyerName == "" && len(d.AcceptedTerms) == 0 && d.Language == ""
+	hasNoTexts := d.OrderReference == "" && d.Email == "" && d.BuyerName == "" && d.Language == ""
+	hasNoLists := len(d.Names) == 0 && len(d.Metadata) == 0 && len(d.AcceptedTerms) == 0
+	return hasNoTexts && hasNoLists
 }
 
 // WithoutNames returns the details that do not refer to seats.
@@ -174,14 +176,15 @@ func orderText(field, v string, limit int) (string, error) {
 
 // hasOddSpace reports whether a text has any white space other than single spaces between words.
 func hasOddSpace(v string) bool {
-	last := ' '
+	last := ' ' // so that a leading space counts as a repeated space
 	for _, r := range v {
-		if unicode.IsSpace(r) && (r != ' ' || last == ' ') {
+		isSingleSpace := r == ' ' && last != ' '
+		if unicode.IsSpace(r) && !isSingleSpace {
 			return true
 		}
 		last = r
 	}
-	return last == ' ' && v != ""
+	return strings.HasSuffix(v, " ")
 }
 
 // seatNames converts names, which are keyed by the ids of places, to their stored form. If several events of the booking have a seat

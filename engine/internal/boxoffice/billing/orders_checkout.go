@@ -65,10 +65,13 @@ func firstUnnamed(order *boxoffice.Order, event *catalog.Event, part int, seats 
 	// A code is either the number of a seat, or a standing area with a count of places, which are numbered from 1.
 	for _, code := range seats {
 		area, places, inArea := inventory.SplitCode(code)
-		if !inArea && order.NameOn(part, code) == "" {
-			return event.PlaceID(code)
+		if !inArea {
+			if order.NameOn(part, code) == "" {
+				return event.PlaceID(code)
+			}
+			continue
 		}
-		for n := uint32(1); inArea && n <= places; n++ {
+		for n := uint32(1); n <= places; n++ {
 			if order.NameOn(part, inventory.AreaCode(area, n)) == "" {
 				return PlaceInArea(event.PlaceID(code), int(n))
 			}

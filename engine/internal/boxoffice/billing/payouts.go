@@ -48,7 +48,8 @@ func Owes(v txn.View, n uint32) bool {
 	record := v.Inventory().Booking(n)
 	refunds := shard.JournalSum(journal, shard.JournalRefund)
 	undisputed := v.Seats().Disputes().Totals(dispute.Payment{Event: v.No, Booking: n}) == dispute.Totals{}
-	hasAllRefunds := refunds == v.Seats().Refunded(record) || record.Money == inventory.MoneyElsewhere && refunds == record.Amount
+	isFullyRefundedImport := record.Money == inventory.MoneyElsewhere && refunds == record.Amount
+	hasAllRefunds := refunds == v.Seats().Refunded(record) || isFullyRefundedImport
 	if undisputed && refunds > 0 && hasAllRefunds { // no ledger is needed
 		return refunds > shard.JournalSum(journal, shard.JournalPayout)
 	}

@@ -77,11 +77,14 @@ func HasRisen(v txn.View, hold *inventory.HoldInfo, next *boxoffice.HoldTerms, a
 // an online sale.
 func withWaivers(v txn.View, old, next *boxoffice.CounterSale) *boxoffice.CounterSale {
 	var none boxoffice.CounterSale
-	gone := slices.DeleteFunc(slices.Clone(cmp.Or(old, &none).Waived), func(name string) bool {
-		_, exists := v.Prices.Fees[name]
+	isStillCharged := func(fee string) bool {
+		_, exists := v.Prices.Fees[fee]
 		return exists
-	})
-	return &boxoffice.CounterSale{Waived: append(gone, cmp.Or(next, &none).Waived...)}
+	}
+	waivedBefore := cmp.Or(old, &none).Waived
+	waivedNow := cmp.Or(next, &none).Waived
+	gone := slices.DeleteFunc(slices.Clone(waivedBefore), isStillCharged)
+	return &boxoffice.CounterSale{Waived: append(gone, waivedNow...)}
 }
 
 // Total returns the sum of a sale; zero if nothing costs anything.

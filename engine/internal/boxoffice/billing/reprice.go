@@ -123,7 +123,8 @@ func storedForm(tickets []account.Ticket) boxoffice.TicketList {
 func (p *pricer) checkNewType(name string) error {
 	_, hasOwnTaxes := p.Prices.TypeTaxes[name]
 	_, wasKnown := p.charges.TicketTypes[name]
-	if hasOwnTaxes && !wasKnown && name != "" && p.charges.Taxed() {
+	isNewSinceSale := name != "" && !wasKnown
+	if isNewSinceSale && hasOwnTaxes && p.charges.Taxed() {
 		return input.Invalid("ticket_types", "%s has taxes of its own, and was added after this sale, whose rates the booking keeps. Cancel the ticket and sell it again", name)
 	}
 	return nil
@@ -182,7 +183,8 @@ func (p *pricer) newPrice(old, changed *account.Ticket, channels ticketChannels)
 	// not get into a channel through an earlier move, and does not take a place at a channel's own price now.
 	takesChannelPrice := channels.takes && price != general
 	isEqualPlace := !channels.joined && p.priceOf(old, "") == general && !takesChannelPrice
-	if old.Type == changed.Type && (old.Seat == changed.Seat || isEqualPlace) {
+	isSameOrEqualPlace := old.Seat == changed.Seat || isEqualPlace
+	if old.Type == changed.Type && isSameOrEqualPlace {
 		return 0, false
 	}
 	return price, price != p.priceOf(old, channels.before)

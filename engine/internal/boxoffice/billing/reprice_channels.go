@@ -115,6 +115,12 @@ func (p *pricer) soldThrough(place, key uint32) string {
 func (p *pricer) costsAsMuch(i int, today int64) bool {
 	ticket := &p.tickets[i]
 	channels := p.channels[i]
-	hasChannelPrice := channels.joined || channels.before == ticket.Channel
-	return hasChannelPrice && today == p.priceOf(ticket, channels.before) || !channels.joined && today == p.priceOf(ticket, "")
+	if channels.joined {
+		return today == p.priceOf(ticket, channels.before)
+	}
+	isInChannelOfSale := channels.before == ticket.Channel
+	if isInChannelOfSale && today == p.priceOf(ticket, channels.before) {
+		return true
+	}
+	return today == p.priceOf(ticket, "")
 }

@@ -273,17 +273,11 @@ func (p *pricer) priceJourneys(journeys []journey) error {
 			j.full = sale.fullPriceElsewhere(j.full, soldIn.singlePriceOf(sold), j.today)
 		}
 
-		// Apply the voucher. Without an origin, a ticket keeps its present share of a fixed amount, and a package's voucher is folded
-		// into its price. A stay needs no origins, because all its tickets share one amount.
+		// Apply the voucher.
 		voucher := VoucherOf(sale.charges.Settings, &sale.terms.HoldTerms).Voucher
-		lacksOrigin := sold.SoldAs < 0
-		isUntraceable := lacksOrigin && !isStay || j.unrecorded
-		keepsShareOfAmount := voucher.Amount != nil && isUntraceable
-		keepsDiscount := keepsShareOfAmount || sale.terms.Package.IsNamed() && lacksOrigin
-		hasNoKnownVoucher := sold.Voucher == "" || sale.foreign
 		isSamePercentage := isEqualPlace && voucher.Amount == nil
 		switch {
-		case hasNoKnownVoucher || keepsDiscount || isSamePercentage:
+		case isSamePercentage || !sale.canReapply(&voucher, sold, j.unrecorded):
 			j.to.SetPrice(j.full, min(j.discountSold, j.full))
 		case voucher.Amount == nil: // a percentage applies to each ticket alone
 			discounted := []int64{j.full}
@@ -302,6 +296,25 @@ func (p *pricer) priceJourneys(journeys []journey) error {
 		sale.shareVoucher(p.night, group)
 	}
 	return nil
+}
+
+// canReapply reports whether the voucher of p's sale can be applied again to the successor of a sold ticket. If not, the successor
+// keeps the discount of that ticket. unrecorded means that the successor gets no origin.
+func (p *pricer) canReapply(voucher *pricing.Voucher, sold *account.Ticket, unrecorded bool) bool {
+	lacksOrigin := sold.SoldAs < 0
+	switch {
+	case sold.Voucher == "" || p.foreign: // no voucher is known
+		return false
+	case lacksOrigin && p.terms.Package.IsNamed(): // the package's voucher is folded into the ticket's price
+		return false
+	case voucher.Amount == nil: // a percentage does not depend on the other tickets
+		return true
+	case unrecorded: // no later change could tell how much of the fixed amount the successor has taken
+		return false
+	}
+
+	// It takes an origin to find the tickets that share a fixed amount, except in a stay, where all tickets share it.
+	return !lacksOrigin || p.booking.IsStay()
 }
 
 // singlePriceOf returns today's general price of a ticket's place. If the place has none any more, as after its section was closed,

@@ -35,7 +35,10 @@ type stayPricer struct {
 	first   *pricer // of the night that has the booking's voucher
 	voucher pricing.CodedVoucher
 	added   [][]account.Ticket // by added night
-	freed   []uint8            // for each dropped ticket whose use of the voucher is not taken over yet, the night that counts the use
+
+	// freed lists the uses of the voucher that dropped tickets give up, and that added tickets can take over. Uses are counted per
+	// night, so each element is the index of a night.
+	freed []uint8
 }
 
 // PriceStay completes the command that changes a stay, and returns the currency of its amounts. v is from txn.WithNights.

@@ -96,14 +96,10 @@ func PlanChange(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 	if r.Stay != nil {
 		return planStay(v, r, key)
 	}
-	// Callers know a booking by its first record, which is "shown". planNights handles a booking over several events of one series. It
-	// also handles a booking with one night of a series, if the request cancels that whole night or exchanges it for another night. For
-	// all other bookings, checkOnlyNight validates r.EventIDs.
+	// Callers know a booking by its first record, which is "shown".
 	if r.Action != boxoffice.ActionReissue && v.Seats().BookingIsShown(v.No, r.Booking) {
 		extent := billing.ExtentOf(v, r.Booking)
-		isAboutNights := r.cancelsNights() || r.To != nil && r.To.No != v.No
-		isOneNightOfSeries := extent == billing.OneEvent && v.Settings.Series != ""
-		if extent == billing.OneSeries || isOneNightOfSeries && isAboutNights {
+		if r.needsPlanOfNights(v, extent) {
 			return planNights(v, r, key)
 		}
 		if err := r.checkOnlyNight(v, extent); err != nil {
@@ -140,6 +136,19 @@ func PlanChange(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 		planned.Command = p.asPositional(&planned.ChangeTickets)
 	}
 	return planned, nil
+}
+
+// needsPlanOfNights reports whether a request must be planned night by night, where a night is one event of a series. That is so for a
+// booking with several nights. For a booking with one, it is so if the request cancels that whole night or exchanges it for another.
+func (r *Change) needsPlanOfNights(v txn.View, extent billing.Extent) bool {
+	if extent == billing.OneSeries {
+		return true
+	}
+	if extent != billing.OneEvent || v.Settings.Series == "" {
+		return false
+	}
+	goesToOtherNight := r.To != nil && r.To.No != v.No
+	return r.cancelsNights() || goesToOtherNight
 }
 
 // PlannedChange is a change that is ready for the log, unless it has a payment without a method.
@@ -247,7 +256,9 @@ func RefuseBooking(v txn.View, r *Change) error {
 	// A booking over unrelated events allows no change but a reissue. If the event of an exchange is cancelled, the error says that.
 	concernsOneEvent := r.Action == boxoffice.ActionReissue || billing.ExtentOf(v, r.Booking) == billing.OneEvent
 	switch {
-	case concernsOneEvent, r.Action == boxoffice.ActionExchange && v.Office.IsCancelled(v.No):
+	case concernsOneEvent:
+		return refuseNight(v, r)
+	case r.Action == boxoffice.ActionExchange && v.Office.IsCancelled(v.No):
 		return refuseNight(v, r)
 	case r.Action == boxoffice.ActionCancel:
 		return input.Invalid("seat_ids", "cannot be used: a booking over several events can only be cancelled as a whole, unless they are in one series")
@@ -259,8 +270,9 @@ func RefuseBooking(v txn.View, r *Change) error {
 
 // refuseNight returns an error if the state of one night's record, or of its event, forbids the change.
 func refuseNight(v txn.View, r *Change) error {
+	issuesTickets := r.Action == boxoffice.ActionExchange || r.Action == boxoffice.ActionReissue
 	switch record := v.Inventory().Booking(r.Booking); {
-	case (r.Action == boxoffice.ActionExchange || r.Action == boxoffice.ActionReissue) && v.Office.IsCancelled(v.No):
+	case issuesTickets && v.Office.IsCancelled(v.No):
 		return boxoffice.ErrEventCancelled
 	case record.State != inventory.BookingBooked && r.Action == boxoffice.ActionExchange:
 		return boxoffice.ErrBookingCancelled

@@ -177,17 +177,18 @@ func (c *candidates) departures() (changes []boxoffice.TicketChange, _ error) {
 
 	// Check that the other night has each type, and find the places that the request left open.
 	for _, i := range slices.Sorted(maps.Keys(byTicket)) {
-		var err error
 		change := *byTicket[i]
 		if change.Type != "" && c.to.Prices.CheckType("", change.Type) != nil {
-			err = input.Invalid("ticket_types", "must give %s another type: %s has no %s", c.PlaceID(c.tickets.List[i].Seat), c.to.ID, change.Type)
-		} else if withNewPlace[i] == nil {
-			change.Seat, err = placeIn(c.to, c.PlaceID(change.Seat))
+			return nil, input.Invalid("ticket_types", "must give %s another type: %s has no %s", c.PlaceID(c.tickets.List[i].Seat), c.to.ID, change.Type)
+		}
+		if withNewPlace[i] == nil {
+			samePlace, err := placeIn(c.to, c.PlaceID(change.Seat))
+			if err != nil {
+				return nil, err
+			}
+			change.Seat = samePlace
 		}
 		changes = append(changes, change)
-		if err != nil {
-			return nil, err
-		}
 	}
 	if len(changes) == 0 {
 		return nil, fmt.Errorf("%w: it has no seats left for %s", inventory.ErrNotOfBooking, c.ID)

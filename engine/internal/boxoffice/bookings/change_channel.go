@@ -30,7 +30,10 @@ func (p *planner) openChannel(cmd *boxoffice.ChangeTickets, free, take []uint32)
 // checkChannel rejects a channel that the event does not have. Buyers may use no channel, and get the same error. KeyOf returns the
 // hash of a channel's key, which is zero for an unknown channel.
 func (p *planner) checkChannel() error {
-	if p.Channel != "" && (p.Buyer || p.to.Inventory().KeyOf(p.Channel) == [16]byte{}) {
+	if p.Channel == "" {
+		return nil
+	}
+	if p.Buyer || p.to.Inventory().KeyOf(p.Channel) == [16]byte{} {
 		return input.Invalid("channel", "the event has no channel %q", p.Channel)
 	}
 	return nil
@@ -53,7 +56,8 @@ func (p *planner) channelsFor(vacated []uint32) []string {
 func (p *planner) withChannelsOfSales(channels []string, vacated []uint32) []string {
 	for _, t := range p.booking.Nights[p.booking.NightOf(p.No)].Tickets {
 		vacates := !t.Ended && slices.ContainsFunc(vacated, func(code uint32) bool { return boxoffice.TicketPlace(code) == t.Seat })
-		if vacates && t.Arrived() && t.Channel != "" && !slices.Contains(channels, t.Channel) {
+		arrivedWithChannel := t.Arrived() && t.Channel != ""
+		if vacates && arrivedWithChannel && !slices.Contains(channels, t.Channel) {
 			channels = append(channels, t.Channel)
 		}
 	}

@@ -67,7 +67,10 @@ func (p *planner) priceMove(cmd *boxoffice.ChangeTickets) error {
 // what is left of the voucher's amount.
 func (r *Change) revisionsOfVoucherNights(v txn.View) (revisions []uint32) {
 	wasExchanged := func(t account.Ticket) bool { return t.Departed || t.Arrived() }
-	usesVoucher := func(t account.Ticket) bool { return t.Voucher != "" && (!t.Ended || t.Resale == account.Listed) }
+	usesVoucher := func(t account.Ticket) bool {
+		isUnrefunded := !t.Ended || t.Resale == account.Listed
+		return t.Voucher != "" && isUnrefunded
+	}
 	for i, night := range r.booking.Nights {
 		if !slices.ContainsFunc(night.Tickets, wasExchanged) || !slices.ContainsFunc(night.Tickets, usesVoucher) {
 			continue

@@ -53,28 +53,36 @@ func planNights(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 		}
 	}
 
-	// Add the refund or the payment. An exchange also states the revisions of the ticket lists that it was priced with, so that two
-	// concurrent exchanges cannot both spend the rest of a voucher. Version18 means that all nodes understand Revisions. A stay, which
-	// is a booking of consecutive nights, has one revision for all its nights.
+	// Add the refund or the payment.
 	plan := &PlannedChange{Nights: cmd, Command: cmd, booking: r.booking, currency: cmp.Or(v.Prices.Currency, r.Night.Prices.Currency)}
 	if r.Action == boxoffice.ActionCancel && len(cmd.Nights) > 0 {
 		if err := r.refundNights(plan); err != nil {
 			return nil, err
 		}
 	}
-	if r.Action == boxoffice.ActionExchange && r.Version18 {
-		cmd.Revisions = r.revisionsOfVoucherNights(v)
-	}
-	if r.Action == boxoffice.ActionExchange && r.booking.IsStay() && r.booking.Sale().Voucher != "" { // all nights may share its amount
-		cmd.Revision = v.Office.RevisionOfNights(v.No, r.Booking)
+	if r.Action == boxoffice.ActionExchange {
+		r.guardVoucher(v, cmd)
 	}
 	r.setPayment(plan, cmp.Or(r.Night.Prices.Currency, r.booking.Currency(), v.Prices.Currency))
 	return plan, nil
 }
 
+// guardVoucher makes an exchange state the revisions of the ticket lists that it was priced with, so that two concurrent exchanges
+// cannot both spend the rest of a voucher.
+func (r *Change) guardVoucher(v txn.View, cmd *boxoffice.ChangeNights) {
+	if r.Version18 { // older nodes do not understand Revisions
+		cmd.Revisions = r.revisionsOfVoucherNights(v)
+	}
+
+	// In a stay, which is a booking of consecutive nights, all nights may share the voucher's amount. One revision covers them all.
+	if r.booking.IsStay() && r.booking.Sale().Voucher != "" {
+		cmd.Revision = v.Office.RevisionOfNights(v.No, r.Booking)
+	}
+}
+
 // planNight adds a change within one night to the command.
 func (r *Change) planNight(cmd *boxoffice.ChangeNights, s selected) error {
-	if r.cancelsNights() && (s.End != 0 || s.Inventory().Booking(s.Booking).State != inventory.BookingBooked) {
+	if r.cancelsNights() && s.hasEnded() {
 		return nil // cancelling it again changes nothing
 	}
 
@@ -84,11 +92,13 @@ func (r *Change) planNight(cmd *boxoffice.ChangeNights, s selected) error {
 		return err
 	}
 	p, nightCmd, err := newPlanner(s.View, request)
-	if err = cmp.Or(err, refuseNight(s.View, request)); err == nil && !r.cancelsNights() {
-		err = p.plan(&nightCmd)
-	}
-	if err != nil {
+	if err := cmp.Or(err, refuseNight(s.View, request)); err != nil {
 		return err
+	}
+	if !r.cancelsNights() {
+		if err := p.plan(&nightCmd); err != nil {
+			return err
+		}
 	}
 	if r.Action == boxoffice.ActionTakeBack && len(nightCmd.Resales) == 0 {
 		return nil // the night has nothing to withdraw
@@ -175,6 +185,11 @@ func (r *Change) names() (tickets, places []string) {
 	return tickets, places
 }
 
+// hasEnded reports whether the night was cancelled or exchanged, alone or with its whole booking.
+func (n Night) hasEnded() bool {
+	return n.End != 0 || n.Inventory().Booking(n.Booking).State != inventory.BookingBooked
+}
+
 // hasTicket reports whether id is the id of a ticket for the night's event.
 func (n Night) hasTicket(id string) bool {
 	t, ok := publicid.ParseTicket(asIssued(id))
@@ -211,17 +226,12 @@ func (r *Change) selectNights(nights []Night) (chosen []selected, _ error) {
 	tickets, places := r.names()
 	nightsWithPlaces := 0
 
-	// Select each night that has the named places, or one of the named tickets. A request that names neither means all tickets, and so
-	// counts as byPlace too. With EventIDs, only those nights are considered. Without them, a night is byPlace only if it offers a
-	// suitable ticket, and a request to resell everything skips the nights whose sale is over.
+	// Select each night that has the named places, or one of the named tickets. With EventIDs, only those nights are considered.
 	for _, n := range nights {
-		choice := selected{Night: n, byPlace: len(places) > 0 || len(tickets) == 0}
-		if len(r.EventIDs) == 0 {
-			isTooLateToResell := len(places) == 0 && r.Action == boxoffice.ActionGiveBack && n.Inventory().SaleOver(n.Now)
-			choice.byPlace = choice.byPlace && n.offers(r.Action, places) && !isTooLateToResell
-		} else if !slices.Contains(r.EventIDs, n.ID) {
+		if len(r.EventIDs) > 0 && !slices.Contains(r.EventIDs, n.ID) {
 			continue
 		}
+		choice := selected{Night: n, byPlace: r.selectsByPlace(n, tickets, places)}
 		if choice.byPlace {
 			nightsWithPlaces++
 		}
@@ -236,10 +246,11 @@ func (r *Change) selectNights(nights []Night) (chosen []selected, _ error) {
 			return nil, fmt.Errorf("%w: %s", inventory.ErrNotOfBooking, id)
 		}
 	}
+	needsOneNight := r.To != nil || r.Best != nil
 	switch {
 	case nightsWithPlaces > 1 && len(r.EventIDs) == 0 && len(places) > 0:
 		return nil, input.Invalid("event_ids", "is required, because the booking has these seats on %d nights. Or name the tickets by their ids", nightsWithPlaces)
-	case len(chosen) > 1 && (r.To != nil || r.Best != nil):
+	case len(chosen) > 1 && needsOneNight:
 		return nil, input.Invalid("event_ids", "must name the one night whose tickets get the best seats, or are exchanged for another night")
 	case len(chosen) == 0:
 		// No night matches. Select the first open night, so that planning it reports what is wrong with the request.
@@ -250,6 +261,23 @@ func (r *Change) selectNights(nights []Night) (chosen []selected, _ error) {
 		chosen[0].byPlace = true
 	}
 	return chosen, nil
+}
+
+// selectsByPlace reports whether the request's seats and areas apply to a night. tickets and places are the ids that the request names.
+// A request that names neither means all places.
+func (r *Change) selectsByPlace(n Night, tickets, places []string) bool {
+	namesOnlyTickets := len(places) == 0 && len(tickets) > 0
+	if namesOnlyTickets {
+		return false
+	}
+	if len(r.EventIDs) > 0 { // the request has named the night
+		return true
+	}
+	resellsEverything := len(places) == 0 && r.Action == boxoffice.ActionGiveBack
+	if resellsEverything && n.Inventory().SaleOver(n.Now) {
+		return false
+	}
+	return n.offers(r.Action, places)
 }
 
 // only returns a copy of the request that is narrowed to the night s. seatsIn is the event with whose chart the request's seat ids and
@@ -263,7 +291,12 @@ func (r *Change) only(s selected, seatsIn txn.View) (*Change, error) {
 	}
 
 	// Drop the tickets and places of other nights, and the money, which is settled once for all nights.
-	isForOtherNight := func(id string) bool { return !s.hasTicket(id) && (isTicketID(id) || !s.byPlace) }
+	isForOtherNight := func(id string) bool {
+		if isTicketID(id) {
+			return !s.hasTicket(id)
+		}
+		return !s.byPlace
+	}
 	narrowed := *r
 	if !s.byPlace {
 		narrowed.Selection = Selection{}

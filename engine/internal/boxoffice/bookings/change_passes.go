@@ -46,11 +46,13 @@ func PlanSeasonReissue(ctx context.Context, first *catalog.Event, booking uint32
 
 // planSeasonNight plans one night's share of the reissue.
 func planSeasonNight(v txn.View, part tickets.Part, scope boxoffice.ReissueScope) (boxoffice.SeasonNight, error) {
-	// Check that the night allows a reissue, and pick its tickets. A night with resale listings may have no valid ticket left, which
-	// must not stop a reissue of the passes. Resells reports such listings, and pick would reject a night without valid tickets.
 	p, cmd, err := newPlanner(v, Reissue(part))
-	hasListed := scope == boxoffice.ReissuePasses && v.Office.Resells(v.No, part.Booking)
-	if err = cmp.Or(err, refuseNight(v, p.Change)); err == nil && !hasListed {
+	err = cmp.Or(err, refuseNight(v, p.Change))
+
+	// pick selects the tickets, and rejects a night that has no valid ticket. A night whose tickets are all listed for resale must not
+	// stop a reissue of the passes, so such a reissue skips pick if the night has any listings.
+	skipsPick := scope == boxoffice.ReissuePasses && v.Office.Resells(v.No, part.Booking)
+	if err == nil && !skipsPick {
 		err = p.pick(&cmd)
 	}
 

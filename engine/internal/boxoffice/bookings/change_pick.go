@@ -139,7 +139,8 @@ func (c *candidates) take(place uint32, n int, ofType *string) (taken []*candida
 	for _, evenIfUsed := range []bool{c.positional, true} {
 		for i := len(c.list) - 1; i >= 0 && len(taken) < n; i-- {
 			t := &c.list[i]
-			isAvailable := !t.picked && (evenIfUsed || !t.used)
+			isSkipped := t.used && !evenIfUsed
+			isAvailable := !t.picked && !isSkipped
 			hasType := ofType == nil || t.Type == *ofType
 			if t.Seat == place && isAvailable && hasType {
 				t.unused = !evenIfUsed && t.InArea()
@@ -154,8 +155,8 @@ func (c *candidates) take(place uint32, n int, ofType *string) (taken []*candida
 // byID returns the candidate with a ticket id. It rejects an id that is of another booking, or was not made with the event's secret.
 func (c *candidates) byID(id string) (*candidate, error) {
 	raw, ok := publicid.ParseTicket(asIssued(id))
-	isOfBooking := ok && raw.Group == c.Group && raw.Event == c.No && raw.Booking == c.Booking
-	if !isOfBooking || !raw.MadeWith(&c.Ciphers) {
+	isOfBooking := raw.Group == c.Group && raw.Event == c.No && raw.Booking == c.Booking
+	if !ok || !isOfBooking || !raw.MadeWith(&c.Ciphers) {
 		return nil, fmt.Errorf("%w: %s", inventory.ErrNotOfBooking, id)
 	}
 	if i := slices.IndexFunc(c.list, func(t candidate) bool { return t.hasID && t.Code == raw.Code }); i >= 0 {

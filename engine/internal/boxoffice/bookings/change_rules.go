@@ -84,7 +84,10 @@ func violationsOf(v txn.View, tickets boxoffice.TicketList) (broken violations) 
 // isStaffOnly reports whether the request is one that only staff can make. Ticket rules do not stop those: an adult who
 // cannot come must be refunded, whoever then takes the child.
 func (r *Change) isStaffOnly() bool {
-	return !r.Buyer && (r.Action == boxoffice.ActionCancel || r.Action == boxoffice.ActionExchange)
+	if r.Buyer {
+		return false
+	}
+	return r.Action == boxoffice.ActionCancel || r.Action == boxoffice.ActionExchange
 }
 
 // tableOf returns the name of the table that a seat belongs to. In a chart, a table is a row.
@@ -148,17 +151,24 @@ func warningsOf(v txn.View, r *Change) (all []chart.Problem, err error) {
 	if r.Action == boxoffice.ActionTakeBack || r.Action == boxoffice.ActionExchange {
 		all = slices.Concat(all, v.BrokenPromises(), tourWarnings(v, ev.BookingHolder(r.Booking)))
 	}
+	if r.Action == boxoffice.ActionTakeBack {
+		all = append(all, limitWarnings(v, ev.BookingHolder(r.Booking))...)
+	}
+	return all, nil
+}
 
+// limitWarnings warns if a holder has more seats than the event's limit per holder, or their invitation, allows.
+func limitWarnings(v txn.View, holder []byte) []chart.Problem {
 	// Asking for no additional places fails only if the holder is already over a limit. In the outcome, Count is the holder's
 	// number of seats, and Number is the limit of an invitation, or 0.
 	const noMorePlaces = 0
 	var over inventory.Outcome
-	if r.Action == boxoffice.ActionTakeBack && v.Seats().RefuseMore(v.No, ev.BookingHolder(r.Booking), noMorePlaces, &over) != nil {
-		p := chart.Problem{Where: "limits.per_holder", Problem: fmt.Sprintf("overridden: the holder has %d seats, and may have %d", over.Count, ev.Rules().PerHolder)}
-		if over.Number != 0 { // the limit is an invitation's number of seats
-			p = chart.Problem{Where: "invitation", Problem: fmt.Sprintf("overridden: the holder has %d seats, and is invited for %d", over.Count, over.Number)}
-		}
-		all = append(all, p)
+	if v.Seats().RefuseMore(v.No, holder, noMorePlaces, &over) == nil {
+		return nil
 	}
-	return all, nil
+	if over.Number != 0 {
+		return []chart.Problem{{Where: "invitation", Problem: fmt.Sprintf("overridden: the holder has %d seats, and is invited for %d", over.Count, over.Number)}}
+	}
+	limit := v.Inventory().Rules().PerHolder
+	return []chart.Problem{{Where: "limits.per_holder", Problem: fmt.Sprintf("overridden: the holder has %d seats, and may have %d", over.Count, limit)}}
 }

@@ -138,12 +138,13 @@ func (r *Change) openNights(v txn.View) ([]Night, error) {
 	record := v.Inventory().Booking(r.Booking)
 	soldAs := billing.TermsOfSale(v, r.Booking).Package // nil unless sold as a package or a span; only a package has a name
 	soldNights := len(v.Bundle(r.Booking).AsSold().Parts)
+	wasSoldSeparately := soldAs == nil && soldNights > 1 // several events were booked together, but not as a span
 	switch {
 	case record.State != inventory.BookingBooked:
 		return nil, boxoffice.ErrBookingCancelled
 	case soldAs.IsNamed():
 		return nil, input.Invalid("through", "cannot change the nights of the package %s. Exchange or cancel single nights instead", soldAs.Name)
-	case v.Settings.Series == "", billing.ExtentOf(v, r.Booking) == billing.UnrelatedEvents, soldAs == nil && soldNights > 1:
+	case v.Settings.Series == "", billing.ExtentOf(v, r.Booking) == billing.UnrelatedEvents, wasSoldSeparately:
 		return nil, input.Invalid("through", "needs a booking that was sold as a span, or for one event of a series")
 	case record.Money == inventory.MoneyElsewhere:
 		return nil, input.Invalid("through", "cannot change an imported booking, whose fees and discounts are unknown")
@@ -357,8 +358,11 @@ func (r *Change) offSaleWarnings(v txn.View) (all []chart.Problem) {
 		return nil
 	}
 	for _, ref := range r.Stay.added {
-		night := v.At(ref.No)
-		if v.Loaded(ref.No) && (night.Inventory().SaleOver(v.Now) || v.Now < night.Inventory().OnsaleAt()) {
+		if !v.Loaded(ref.No) {
+			continue
+		}
+		night := v.At(ref.No).Inventory()
+		if night.SaleOver(v.Now) || v.Now < night.OnsaleAt() {
 			all = append(all, chart.Problem{Where: "through", Problem: fmt.Sprintf("overridden: %s is not on sale", ref.ID)})
 		}
 	}

@@ -124,7 +124,7 @@ var typeByDisputeStatus = map[dispute.Status]history.Type{dispute.Won: history.D
 func (t *timeline) addLedger(money *account.Booking, l *ledger.Ledger) {
 	// add adds an entry to one of an item's sums. The item names a payment method only if all its entries agree on it.
 	add := func(item *history.Item, sum **payment.Money, entry *ledger.Entry) {
-		if first := item.Paid == nil && item.Refunded == nil && item.Owed == nil && item.Kept == nil; first {
+		if isFirstEntry := cmp.Or(item.Paid, item.Refunded, item.Owed, item.Kept) == nil; isFirstEntry {
 			item.Method = entry.Method
 		} else if item.Method != entry.Method {
 			item.Method = ""
@@ -134,20 +134,9 @@ func (t *timeline) addLedger(money *account.Booking, l *ledger.Ledger) {
 	sale := money.Sale()
 	unspent := unspentPayments(money)
 	for _, entry := range l.Entries {
-		// Decide which item the entry belongs to.
-		kind := typeByReason[entry.Reason]
-		switch {
-		case kind == "" || entry.At.IsZero() || entry.Type == ledger.Chargeback || entry.Type == ledger.ChargebackReversal:
-			continue // disputes have items of their own, and refunds by older releases have no time
-
-		// A payment for a move that was not made is shown only by its refund.
-		case kind != history.Booked && slices.Contains(unspent, entry.PaymentID):
-			kind = history.Returned
-			if entry.Type == ledger.Payment {
-				continue
-			}
-		case kind == history.TicketsCancelled && sale.Cancelled && entry.At.UnixMilli() == sale.CancelledAt:
-			kind = history.Cancelled
+		kind := itemTypeOf(&entry, sale, unspent)
+		if kind == "" {
+			continue
 		}
 
 		// Add its amount to the right sum. A payout by hand is an item of its own.
@@ -170,6 +159,31 @@ func (t *timeline) addLedger(money *account.Booking, l *ledger.Ledger) {
 			item.By = entry.PaidOutBy
 		}
 	}
+}
+
+// itemTypeOf returns the type of the item that a ledger entry belongs to, or "" if it belongs to none. sale is the booking's first
+// payment, and unspent holds the ids of the payments for moves that were not made.
+func itemTypeOf(entry *ledger.Entry, sale *account.Payment, unspent []string) history.Type {
+	if entry.Type == ledger.Chargeback || entry.Type == ledger.ChargebackReversal {
+		return "" // disputes have items of their own
+	}
+	kind := typeByReason[entry.Reason]
+	if kind == "" || entry.At.IsZero() {
+		return "" // a refund by an older release may have no reason and no time
+	}
+
+	// A payment for a move that was not made is shown only by its refund.
+	if kind != history.Booked && slices.Contains(unspent, entry.PaymentID) {
+		if entry.Type == ledger.Payment {
+			return ""
+		}
+		return history.Returned
+	}
+	isAtEndOfBooking := sale.Cancelled && entry.At.UnixMilli() == sale.CancelledAt
+	if kind == history.TicketsCancelled && isAtEndOfBooking {
+		return history.Cancelled
+	}
+	return kind
 }
 
 var typeByReason = map[ledger.Reason]history.Type{

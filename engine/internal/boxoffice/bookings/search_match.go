@@ -67,8 +67,10 @@ func (ws words) areIn(o *boxoffice.Order) bool {
 		}
 		return missing == 0
 	}
-	return completes(o.BuyerName) || completes(o.Email) || completes(o.Reference) ||
-		slices.ContainsFunc(o.Names, func(n boxoffice.SeatName) bool { return n.Name != o.BuyerName && completes(n.Name) })
+	if completes(o.BuyerName) || completes(o.Email) || completes(o.Reference) {
+		return true
+	}
+	return slices.ContainsFunc(o.Names, func(n boxoffice.SeatName) bool { return n.Name != o.BuyerName && completes(n.Name) })
 }
 
 // mayBeIn is a fast prefilter: it reports whether word is a subsequence of text, with each character folded separately. Folding
@@ -80,19 +82,12 @@ func (ws words) mayBeIn(word, text string) bool {
 			break
 		}
 		if r < utf8.RuneSelf {
-			if 'A' <= r && r <= 'Z' {
-				r += 'a' - 'A'
-			}
-			if byte(r) == word[matched] {
+			if lowerASCII(byte(r)) == word[matched] {
 				matched++
 			}
 			continue
 		}
-		folded, known := ws.folded[r]
-		if !known {
-			folded = spelling.Fold(string(r))
-			ws.folded[r] = folded
-		}
+		folded := ws.fold(r)
 		for i := 0; i < len(folded) && matched < len(word); i++ {
 			if folded[i] == word[matched] {
 				matched++
@@ -100,6 +95,23 @@ func (ws words) mayBeIn(word, text string) bool {
 		}
 	}
 	return matched == len(word)
+}
+
+func lowerASCII(c byte) byte {
+	if 'A' <= c && c <= 'Z' {
+		return c + ('a' - 'A')
+	}
+	return c
+}
+
+// fold returns the folded form of a character, from the cache if it is there.
+func (ws words) fold(r rune) string {
+	folded, known := ws.folded[r]
+	if !known {
+		folded = spelling.Fold(string(r))
+		ws.folded[r] = folded
+	}
+	return folded
 }
 
 // isIn reports whether a folded text contains w. A match may skip spaces only if it starts at the beginning of a word: obrien
@@ -111,17 +123,26 @@ func (w word) isIn(folded string) bool {
 
 	// From the start of each word of the text, compare with w while skipping spaces.
 	for rest, more := folded, true; more; _, rest, more = strings.Cut(rest, " ") {
-		matched := 0
-		for i := 0; i < len(rest) && matched < len(w.joined) && (rest[i] == ' ' || rest[i] == w.joined[matched]); i++ {
-			if rest[i] != ' ' {
-				matched++
-			}
-		}
-		if matched == len(w.joined) {
+		if hasPrefixSkippingSpaces(rest, w.joined) {
 			return true
 		}
 	}
 	return false
+}
+
+// hasPrefixSkippingSpaces reports whether text would begin with prefix if its spaces were removed.
+func hasPrefixSkippingSpaces(text, prefix string) bool {
+	matched := 0
+	for i := 0; i < len(text) && matched < len(prefix); i++ {
+		if text[i] == ' ' {
+			continue
+		}
+		if text[i] != prefix[matched] {
+			return false
+		}
+		matched++
+	}
+	return matched == len(prefix)
 }
 
 // maxLabel is the maximum number of tokens in a search for a seat's label.
@@ -145,18 +166,28 @@ func seatsNamed(x *chart.Index, text string) (ids []string) {
 			ofSection++
 		}
 
-		// The row's label may begin at any of those tokens or right after them, and the seat's number must follow it.
-		for _, row := range section.Rows {
-			label := tokens(row.Name)
-			for from := 0; from <= ofSection && from+len(label) < len(query); from++ {
-				if from+len(label) == 0 || !slices.Equal(query[from:from+len(label)], label) {
-					continue
-				}
-				for _, seat := range row.Seats {
-					if slices.Equal(tokens(seat.Number), query[from+len(label):]) {
-						ids = append(ids, seat.SeatID)
-					}
-				}
+		for i := range section.Rows {
+			ids = append(ids, seatsNamedInRow(&section.Rows[i], query, ofSection)...)
+		}
+	}
+	return ids
+}
+
+// seatsNamedInRow returns the seats of a row that a query names by the row's label, followed by the seat's number. Up to ofSection
+// tokens may come before the label.
+func seatsNamedInRow(row *chart.Row, query []string, ofSection int) (ids []string) {
+	label := tokens(row.Name)
+	for start := 0; start <= ofSection && start+len(label) < len(query); start++ {
+		end := start + len(label)
+		if end == 0 { // a number alone names no seat, even in a row without a label
+			continue
+		}
+		if !slices.Equal(query[start:end], label) {
+			continue
+		}
+		for _, seat := range row.Seats {
+			if slices.Equal(tokens(seat.Number), query[end:]) {
+				ids = append(ids, seat.SeatID)
 			}
 		}
 	}

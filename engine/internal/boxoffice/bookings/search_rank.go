@@ -42,8 +42,11 @@ const cursorLen = 1 + 1 + 8 + 4 + 4
 
 // cursor encodes the rank as an opaque cursor. list identifies the query, so that the cursor is valid for no other query.
 func (a rank) cursor(list []string) string {
-	b := binary.BigEndian.AppendUint64([]byte{a.exact, byte(a.group)}, uint64(a.at))
-	return publicid.SealPosition(binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(b, a.event), a.number), list...)
+	b := []byte{a.exact, byte(a.group)}
+	b = binary.BigEndian.AppendUint64(b, uint64(a.at))
+	b = binary.BigEndian.AppendUint32(b, a.event)
+	b = binary.BigEndian.AppendUint32(b, a.number)
+	return publicid.SealPosition(b, list...)
 }
 
 // parseCursor decodes a cursor to its rank. The empty cursor means the first page.

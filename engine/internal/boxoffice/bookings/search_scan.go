@@ -66,7 +66,10 @@ func (s *searcher) highest(ctx context.Context, below rank, want int) ([]rank, e
 		bound, err := s.scan(ctx, src, below, found)
 
 		// A halted group is skipped, unless it has the only event of the search.
-		if s.onlyEvent != nil && err != nil || replicas.SkipHalted(err, &s.partial) != nil {
+		if s.onlyEvent == nil {
+			err = replicas.SkipHalted(err, &s.partial)
+		}
+		if err != nil {
 			return nil, err
 		}
 		if bound != (rank{}) {
@@ -84,6 +87,7 @@ func (s *searcher) highest(ctx context.Context, below rank, want int) ([]rank, e
 func (s *searcher) addSources(group int) error {
 	g := s.catalog.Replicas.Reader(group)
 	var archived []*source // archived events whose indexes must be tested first
+	canUseIndexes := s.Text != "" || s.HolderID != ""
 
 	// Read the events in batches, and release the group's lock in between.
 	for no, more := uint32(0), true; more; {
@@ -92,7 +96,7 @@ func (s *searcher) addSources(group int) error {
 				switch facts := state.Facts(no); {
 				case facts.Deleted || !s.Scope.Reaches(facts.ID): // the caller cannot see it
 				case state.Archived(no) && state.HolderIndex(no) == nil: // it has no bookings
-				case state.Archived(no) && (s.Text != "" || s.HolderID != ""):
+				case state.Archived(no) && canUseIndexes:
 					archived = append(archived, sourceOf(group, no, maxSortTime(facts)))
 				case state.Archived(no):
 					s.sources = append(s.sources, sourceOf(group, no, maxSortTime(facts)))
@@ -107,12 +111,12 @@ func (s *searcher) addSources(group int) error {
 			return err
 		}
 	}
-	return s.addMatching(g, archived)
+	return s.addArchived(g, archived)
 }
 
-// addMatching adds the archived events among candidates whose indexes contain the holder, and the whole words of the text. Loading
+// addArchived adds the archived events among candidates whose indexes contain the holder, and the whole words of the text. Loading
 // every archived event would take too long.
-func (s *searcher) addMatching(g *raftfsm.Group, candidates []*source) error {
+func (s *searcher) addArchived(g *raftfsm.Group, candidates []*source) error {
 	sieve := boxoffice.NewSieve(s.HolderID, &boxoffice.OrderQuery{Name: s.Text, Reaches: s.Scope.Reaches})
 	for len(candidates) > 0 {
 		sieve.Load()
@@ -178,21 +182,33 @@ func (s *searcher) scan(ctx context.Context, src *source, below rank, found *top
 		s.buf = batch
 
 		// Compare the batch with the text without the lock.
-		had := len(found.ranks)
-		for i := range batch {
-			matches, err := s.matches(ctx, &batch[i])
-			if err = replicas.SkipHalted(ignoreUnknown(err), &s.partial); err != nil {
-				return first, err
-			} else if matches {
-				found.ranks = append(found.ranks, batch[i].rank)
-				first = cmp.Or(first, batch[i].rank)
-			}
-		}
-		if len(found.ranks) > had {
-			found.trim()
+		firstOfBatch, err := s.addMatches(ctx, batch, found)
+		first = cmp.Or(first, firstOfBatch)
+		if err != nil {
+			return first, err
 		}
 	}
 	return cmp.Or(first, excluded), nil
+}
+
+// addMatches adds the bookings of a batch that match the text to found. It returns the rank of the first of them, or the zero rank if
+// there is none.
+func (s *searcher) addMatches(ctx context.Context, batch []searchCandidate, found *topRanks) (first rank, _ error) {
+	had := len(found.ranks)
+	for i := range batch {
+		matches, err := s.matches(ctx, &batch[i])
+		if err := replicas.SkipHalted(ignoreUnknown(err), &s.partial); err != nil {
+			return first, err
+		}
+		if matches {
+			found.ranks = append(found.ranks, batch[i].rank)
+			first = cmp.Or(first, batch[i].rank)
+		}
+	}
+	if len(found.ranks) > had {
+		found.trim()
+	}
+	return first, nil
 }
 
 // matchesFilters applies the filters to a booking, and completes its candidate.
@@ -201,10 +217,11 @@ func (s *searcher) matchesFilters(o *boxoffice.Office, ev *inventory.Event, c *s
 		return false
 	}
 
-	// A later part stands for its booking only in a search of one event. The payment for a move, for which PaidFor is not 0, never
-	// does.
 	c.isPart = !o.Seats().BookingIsShown(c.event, c.number)
-	if c.isPart && (s.onlyEvent == nil || o.PaidFor(c.event, c.number) != 0) {
+	if c.isPart && s.onlyEvent == nil { // a later part stands for its booking only in a search of one event
+		return false
+	}
+	if c.isPart && o.PaidFor(c.event, c.number) != 0 { // the record is the payment for a move
 		return false
 	}
 	if s.Owed && !mayOwe(o, ev, c.number) {
@@ -218,7 +235,10 @@ func (s *searcher) matchesFilters(o *boxoffice.Office, ev *inventory.Event, c *s
 
 // hasHolderAndState reports whether a booking has the holder and the state that the query asks for, if it asks for any.
 func (s *searcher) hasHolderAndState(ev *inventory.Event, booking uint32) bool {
-	return (s.State == 0 || ev.Booking(booking).State == s.State) && (s.HolderID == "" || string(ev.BookingHolder(booking)) == s.HolderID)
+	if s.State != 0 && ev.Booking(booking).State != s.State {
+		return false
+	}
+	return s.HolderID == "" || string(ev.BookingHolder(booking)) == s.HolderID
 }
 
 // mayOwe reports whether a booking could owe a refund. Most bookings have never had a refund, and this saves building their ledgers.

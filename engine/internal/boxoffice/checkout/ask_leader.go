@@ -113,7 +113,11 @@ func (w *worker) countStuckRefunds(event uint32) (n int) {
 	w.mu.Unlock()
 	_ = w.s.Replicas.Reader(w.group).View(func(s *shard.State) { // a replica that has halted knows of none
 		for _, number := range troubled {
-			if c, ok := s.Checkout(number); ok && c.Event == event && c.Owes() > 0 && !c.Disputes.Open {
+			c, ok := s.Checkout(number)
+			if !ok || c.Event != event {
+				continue
+			}
+			if c.Owes() > 0 && !c.Disputes.Open {
 				n++
 			}
 		}

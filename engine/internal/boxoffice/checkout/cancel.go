@@ -28,10 +28,11 @@ func (s *Service) Cancel(ctx context.Context, ref *catalog.Event, hold uint32) e
 	}
 	var checkout shard.CheckoutInfo
 	var found bool
-	switch err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
+	err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
 		_, found = st.Event(ref.No).HoldInfo(hold)
 		checkout, _ = st.CheckoutOf(ref.No, hold)
-	}); {
+	})
+	switch {
 	case err != nil:
 		return err
 	case !found:

@@ -46,15 +46,10 @@ func (s *Service) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (pag
 	page.Incomplete, err = s.Replicas.EachRunningGroup(ctx, func(group int) error {
 		return s.Replicas.Reader(group).View(func(st *shard.State) {
 			for _, r := range st.Disputes().All() {
-				id := st.Facts(r.Event).ID
-				hasOtherStatus := q.Status != "" && r.Status != disputeStatuses[q.Status]
-				if !q.Scope.Reaches(id) || hasOtherStatus {
+				if !matchesQuery(st, group, r, q, onlyEvent) {
 					continue
 				}
-				if q.EventID != "" && id != q.EventID && !hasPartIn(st, group, r, onlyEvent) {
-					continue
-				}
-				if at := positionOf(r, id); at > string(after) {
+				if at := positionOf(r, st.Facts(r.Event).ID); at > string(after) {
 					found = append(found, listed{Record: *r, shown: cmp.Or(st.PaidFor(r.Event, r.Booking), r.Booking), group: group, position: at})
 				}
 			}
@@ -79,6 +74,19 @@ func (s *Service) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (pag
 		page.Items[i] = DescribeDispute(ref, f.shown, &f.Record)
 	}
 	return page, nil
+}
+
+// matchesQuery reports whether a dispute in the given group is in the caller's scope, and has the status and the event that the query
+// asks for, if any. onlyEvent is the event with the id q.EventID, or nil if there is none.
+func matchesQuery(st *shard.State, group int, r *dispute.Record, q *ledger.DisputeQuery, onlyEvent *catalog.Event) bool {
+	eventID := st.Facts(r.Event).ID
+	if !q.Scope.Reaches(eventID) {
+		return false
+	}
+	if q.Status != "" && r.Status != disputeStatuses[q.Status] {
+		return false
+	}
+	return q.EventID == "" || q.EventID == eventID || hasPartIn(st, group, r, onlyEvent)
 }
 
 // hasPartIn reports whether a dispute in the given group is about a multi-event booking that includes event. It returns false if event

@@ -101,28 +101,10 @@ func (s *Service) syncDispute(ctx context.Context, method string, reported *paym
 	} else if err != nil {
 		return false, err
 	}
-	report := dispute.Report{
-		ID: reported.ID, Status: disputeStatuses[reported.Status], Amount: reported.Amount.Amount, Method: method, PaymentID: reported.PaymentID,
-		Reason: strings.ToValidUTF8(reported.Reason[:min(len(reported.Reason), dispute.MaxText)], ""),
-	}
-	copy(report.Currency[:], reported.Amount.Currency)
-	if !reported.RespondBy.IsZero() {
-		report.RespondBy = reported.RespondBy.UnixMilli()
-	}
-
-	// Compare the report with what is recorded. A reason that was erased as personal data stays erased.
-	changed := true
-	if err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
-		for _, recorded := range st.Disputes().All() {
-			if recorded.Event == ref.No && recorded.Method == method && recorded.PaymentID == report.PaymentID && recorded.ID == report.ID {
-				report.Payment = recorded.Payment
-				if recorded.Reason == dispute.ErasedReason {
-					report.Reason = recorded.Reason
-				}
-				changed = recorded.ChangedBy(&report)
-			}
-		}
-	}); err != nil || !changed {
+	report := reportOf(method, reported)
+	var changed bool
+	err = s.Replicas.Reader(ref.Group).View(func(st *shard.State) { changed = completeFromRecord(st, ref.No, &report) })
+	if err != nil || !changed {
 		return true, err
 	}
 
@@ -145,6 +127,37 @@ func (s *Service) syncDispute(ctx context.Context, method string, reported *paym
 	}
 	s.AfterDispute(ctx, ref, &report, &res)
 	return true, s.Replicas.AwaitWrites(ctx, ref.Group)
+}
+
+// reportOf converts a provider's dispute to its form in the log. It leaves Payment, which locates the booking, empty.
+func reportOf(method string, reported *payment.Dispute) dispute.Report {
+	report := dispute.Report{
+		ID: reported.ID, Status: disputeStatuses[reported.Status], Amount: reported.Amount.Amount, Method: method, PaymentID: reported.PaymentID,
+		Reason: strings.ToValidUTF8(reported.Reason[:min(len(reported.Reason), dispute.MaxText)], ""),
+	}
+	copy(report.Currency[:], reported.Amount.Currency)
+	if !reported.RespondBy.IsZero() {
+		report.RespondBy = reported.RespondBy.UnixMilli()
+	}
+	return report
+}
+
+// completeFromRecord looks for an earlier record of the reported dispute in an event, and copies its Payment to the report. It returns
+// true if there is no such record, or if the report changes it.
+func completeFromRecord(st *shard.State, event uint32, report *dispute.Report) (changed bool) {
+	changed = true
+	for _, recorded := range st.Disputes().All() {
+		isSamePayment := recorded.Event == event && recorded.Method == report.Method && recorded.PaymentID == report.PaymentID
+		if !isSamePayment || recorded.ID != report.ID {
+			continue
+		}
+		report.Payment = recorded.Payment
+		if recorded.Reason == dispute.ErasedReason { // a reason that was erased as personal data stays erased
+			report.Reason = recorded.Reason
+		}
+		changed = recorded.ChangedBy(report)
+	}
+	return changed
 }
 
 // findPayment finds a payment by scanning an event's bookings. Disputes come months after the sale, when neither the hold nor the

@@ -97,8 +97,10 @@ func CheckDispute(q *ledger.DisputeRequest) error {
 	if q.Status == "" {
 		return input.Invalid("status", "is required")
 	}
-	if q.Amount != nil && (q.Amount.Amount <= 0 || q.Amount.Amount > dispute.MaxAmount) {
-		return input.Invalid("amount", "must be 1 to %d minor units", int64(dispute.MaxAmount))
+	if q.Amount != nil {
+		if amount := q.Amount.Amount; amount <= 0 || amount > dispute.MaxAmount {
+			return input.Invalid("amount", "must be 1 to %d minor units", int64(dispute.MaxAmount))
+		}
 	}
 	return cmp.Or(input.CheckText("dispute_id", q.DisputeID), checkStatus(q.Status), input.CheckPrintable("reason", q.Reason, dispute.MaxText))
 }
