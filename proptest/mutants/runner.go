@@ -150,7 +150,8 @@ var (
 // it counted as a failure, a slow machine would kill every mutant.
 func verdict(cmd *exec.Cmd) (failure string, err error) {
 	out, err := cmd.CombinedOutput()
-	if unfinished.Match(out) || err != nil && !bytes.Contains(out, []byte("--- FAIL: ")) {
+	endedAbnormally := err != nil && !bytes.Contains(out, []byte("--- FAIL: "))
+	if endedAbnormally || unfinished.Match(out) {
 		return "", fmt.Errorf("%w (%v)\n%.1500s", errNoVerdict, err, out)
 	}
 	if err == nil {

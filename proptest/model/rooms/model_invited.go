@@ -37,7 +37,8 @@ func (m *Model) invitation(code string) *Invitation {
 
 // Invite adds invitations, or changes their seats.
 func (m *Model) Invite(list []waitroom.Invitation) (added uint32, err error) {
-	if !m.Cfg.Invited || m.Channel != "" || slices.ContainsFunc(list, func(v waitroom.Invitation) bool { return normalizeCode(v.Code) == "" || v.Seats > 1000 }) {
+	invalid := func(v waitroom.Invitation) bool { return normalizeCode(v.Code) == "" || v.Seats > 1000 }
+	if !m.Cfg.Invited || m.Channel != "" || slices.ContainsFunc(list, invalid) {
 		return 0, waitroom.ErrBadRequest
 	}
 	for _, v := range list {
@@ -86,16 +87,22 @@ func (m *Model) JoinInvited(now int64, invitees []waitroom.Invitee) ([]waitroom.
 	for i := range invitees {
 		invitee := &invitees[i]
 		invitation := m.general().invitation(invitee.Code)
-		if invitation == nil || invitation.Holder != "" && invitation.Holder != invitee.Holder {
+		if invitation == nil {
+			continue
+		}
+		unused := invitation.Holder == ""
+		if !unused && invitation.Holder != invitee.Holder {
 			continue
 		}
 
 		// An unused invitation must be tied to a ticket of the general room, even if its holder joins a channel's line.
-		if m.Channel != "" && invitation.Holder == "" && m.takesEntrants() && !m.general().useElsewhere(now, invitation, invitee.ID, invitee.Holder) {
-			continue
+		if unused && m.Channel != "" && m.takesEntrants() {
+			if !m.general().useElsewhere(now, invitation, invitee.ID, invitee.Holder) {
+				continue
+			}
 		}
 		list[i] = m.join(&invitee.Entrant)
-		if list[i].Ticket != 0 && invitation.Holder == "" && m.Channel == "" {
+		if unused && m.Channel == "" && list[i].Ticket != 0 {
 			invitation.Holder = invitee.Holder
 			invitation.Ticket = list[i].Ticket
 		}

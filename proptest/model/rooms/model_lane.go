@@ -80,25 +80,11 @@ func (m *Model) earliest(eligible func(lane int) bool) int {
 }
 
 // next returns the next ticket to admit; nil if there is none, or if the draw has not revealed it yet.
-//
-// A lane's front is its first waiting ticket for which seats are left. While the draw still hides some of a lane's positions, the search
-// stops at the first hidden ticket, and the lane's front is unknown.
 func (m *Model) next() *Ticket {
 	fronts := make([]*Ticket, len(m.Lanes))
 	frontUnknown := make([]bool, len(m.Lanes))
 	for i := range m.Lanes {
-		waiting := m.waitingIn(i)
-		hidden := m.isUndrawn(i)
-		for _, t := range waiting {
-			if hidden && (t.State == waitroom.InLobby || !m.drawn(t.No)) {
-				break // who comes after this is not known yet
-			}
-			if m.isPossible(t) {
-				fronts[i] = t
-				break
-			}
-		}
-		frontUnknown[i] = fronts[i] == nil && hidden && len(waiting) > 0
+		fronts[i], frontUnknown[i] = m.frontOf(i)
 	}
 
 	// A lane whose first ticket is not revealed yet still takes its turn, and then nobody is admitted.
@@ -107,6 +93,23 @@ func (m *Model) next() *Ticket {
 		return nil
 	}
 	return fronts[lane]
+}
+
+// frontOf returns a lane's front, which is its first waiting ticket for which seats are left, or nil. If the draw still hides some of the
+// lane's positions and no revealed ticket qualifies, the front is unknown.
+func (m *Model) frontOf(lane int) (front *Ticket, unknown bool) {
+	waiting := m.waitingIn(lane)
+	partlyHidden := m.isUndrawn(lane)
+	for _, t := range waiting {
+		revealed := t.State != waitroom.InLobby && m.drawn(t.No)
+		if partlyHidden && !revealed {
+			return nil, true
+		}
+		if m.isPossible(t) {
+			return t, false
+		}
+	}
+	return nil, partlyHidden && len(waiting) > 0
 }
 
 // positions returns the position of each waiting ticket. It admits all of them, one after the other, in a

@@ -76,7 +76,10 @@ func (m *Model) admit(now int64, limit int) (done int) {
 	workedBefore := m.worked
 	for n := min(m.allowed(now), limit); done < n; done++ {
 		t := m.next()
-		if t == nil || t.Request.Quantity > 0 && m.outOfBudget(m.worked-workedBefore) {
+		if t == nil {
+			return done
+		}
+		if t.Request.Quantity > 0 && m.outOfBudget(m.worked-workedBefore) {
 			return done
 		}
 		m.advanceClock(int(t.Lane))
@@ -126,7 +129,8 @@ func (m *Model) endExpired(t *Ticket) {
 
 // due reports whether there is something to do now.
 func (m *Model) due(now int64) bool {
-	if m.Phase == waitroom.Before && now >= m.Cfg.OpensAt || m.Phase == waitroom.Drawing {
+	mustOpen := m.Phase == waitroom.Before && now >= m.Cfg.OpensAt
+	if mustOpen || m.Phase == waitroom.Drawing {
 		return true
 	}
 	if slices.ContainsFunc(m.Tickets, func(t *Ticket) bool { return t.inside() && t.Deadline <= now }) {

@@ -135,8 +135,13 @@ func (m *Model) compareDemand(r *waitroom.Room, _ int64) error {
 		return fmt.Errorf("its demand is\n%v\nmodel\n%v", got, want)
 	}
 
-	// The seats requested ahead of a position are the running sum of seatsAt. They are not checked during the draw.
-	for position, ahead := 1, uint32(0); position < len(seatsAt) && m.TakesRequests && m.Phase != waitroom.Drawing; position++ {
+	if !m.TakesRequests || m.Phase == waitroom.Drawing {
+		return nil
+	}
+
+	// The seats requested ahead of a position are the running sum of seatsAt, which has the seats requested at each position.
+	ahead := uint32(0)
+	for position := 1; position < len(seatsAt); position++ {
 		if got := r.RequestedAhead(uint32(position)); got != ahead {
 			return fmt.Errorf("%d seats are requested ahead of position %d, model %d", got, position, ahead)
 		}

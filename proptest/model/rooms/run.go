@@ -103,13 +103,13 @@ func (x *Run) open(c *waitroom.OpenRoom) error {
 // openModel applies OpenRoom to the models. The event keeps the room that it has, joins the room with that id, or gets a new room.
 func (x *Run) openModel(c *waitroom.OpenRoom) (uint32, error) {
 	for _, m := range x.models {
-		for _, e := range m.Events {
-			if e == c.Event && m.ID == c.ID {
-				return m.No, nil
-			} else if e == c.Event {
-				return 0, waitroom.ErrBadRequest
-			}
+		if !slices.Contains(m.Events, c.Event) {
+			continue
 		}
+		if m.ID != c.ID {
+			return 0, waitroom.ErrBadRequest
+		}
+		return m.No, nil
 	}
 	for _, m := range x.models {
 		if m.ID == c.ID {

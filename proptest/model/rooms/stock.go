@@ -83,8 +83,10 @@ func (s *Stock) Held(event, hold uint32) bool {
 // Supply implements waitroom.Seller. It says whether a channel's sale is over, has not begun, or has seats left. math.MaxInt64 means
 // never.
 func (s *Stock) Supply(event uint32, channel string, now int64) waitroom.Supply {
-	switch from, known := s.From[Pool{event, channel}]; {
-	case s.Ended[event] || !known && channel != "":
+	from, known := s.From[Pool{event, channel}]
+	unknownChannel := channel != "" && !known
+	switch {
+	case s.Ended[event] || unknownChannel:
 		return waitroom.Supply{Over: true, OpensAt: math.MaxInt64, ChangesAt: math.MaxInt64}
 	case now < from:
 		return waitroom.Supply{OpensAt: from, ChangesAt: from}

@@ -62,10 +62,11 @@ func (w *watchedRoom) check(r *waitroom.Room, x *Run) error {
 		if i < len(was.tickets) {
 			before = was.tickets[i].State
 		}
+		inside := t.State == waitroom.Admitted || t.State == waitroom.InShop
 		switch {
 		case before > waitroom.Waiting && t.State < before:
 			return fmt.Errorf("ticket %d goes from state %d back to %d", i+1, before, t.State)
-		case before <= waitroom.Waiting && (t.State == waitroom.Admitted || t.State == waitroom.InShop):
+		case before <= waitroom.Waiting && inside:
 			justAdmitted = append(justAdmitted, i)
 			w.admitted = append(w.admitted, x.now)
 		case i < len(was.tickets) && was.tickets[i].Ordinal != 0 && was.tickets[i].Ordinal != t.Ordinal:
@@ -83,11 +84,7 @@ func (w *watchedRoom) check(r *waitroom.Room, x *Run) error {
 
 // checkVersion checks that every change increases the version, since readers rely on it.
 func (w *watchedRoom) checkVersion(was *watchedRoom) error {
-	changed := len(w.tickets) != len(was.tickets) || w.info.State != was.info.State || w.info.Phase != was.info.Phase ||
-		w.info.Pace != was.info.Pace || w.info.KeyNo != was.info.KeyNo || len(w.info.Events) != len(was.info.Events) ||
-		w.info.Channel == "" && (w.info.Invitations != was.info.Invitations || w.info.Invited != was.info.Invited) ||
-		w.info.Config.MaxActive != was.info.Config.MaxActive || w.info.Config.NewPerMinute != was.info.Config.NewPerMinute ||
-		w.info.Config.Session != was.info.Config.Session || w.info.Config.Auto != was.info.Config.Auto || w.info.Pacing != was.info.Pacing
+	changed := len(w.tickets) != len(was.tickets) || infoDiffers(&w.info, &was.info)
 	for i := range min(len(w.tickets), len(was.tickets)) {
 		a := w.tickets[i]
 		b := was.tickets[i]
@@ -98,10 +95,25 @@ func (w *watchedRoom) checkVersion(was *watchedRoom) error {
 		b.Over = false
 		changed = changed || a != b
 	}
-	if w.info.Version < was.info.Version || changed && w.info.Version == was.info.Version {
+	missedChange := changed && w.info.Version == was.info.Version
+	if missedChange || w.info.Version < was.info.Version {
 		return fmt.Errorf("every change must increase the version, but something changed and it went from %d to %d", was.info.Version, w.info.Version)
 	}
 	return nil
+}
+
+// infoDiffers reports whether two readings of a room differ in a field that the room's version covers.
+func infoDiffers(a, b *waitroom.RoomInfo) bool {
+	state := a.State != b.State || a.Phase != b.Phase || a.KeyNo != b.KeyNo || len(a.Events) != len(b.Events)
+	pace := a.Pace != b.Pace || a.Pacing != b.Pacing || a.Config.Auto != b.Config.Auto
+	limits := a.Config.MaxActive != b.Config.MaxActive || a.Config.NewPerMinute != b.Config.NewPerMinute || a.Config.Session != b.Config.Session
+	if state || pace || limits {
+		return true
+	}
+	if a.Channel != "" {
+		return false // a presale channel's room only shows the invitations that the event's general room keeps
+	}
+	return a.Invitations != b.Invitations || a.Invited != b.Invited
 }
 
 // checkLimits checks, after an admission, that the room may admit at all, and that it has kept its limits on people inside and per minute.

@@ -115,7 +115,8 @@ func (x *Run) prepare() error {
 	// Txn names the bundle. Prefer an open one that this group decides (Home is 0) and that has no holds yet.
 	c.Txn = x.txn()
 	for _, b := range x.m.Bundles {
-		if b.State == shard.BundleOpen && b.Home == 0 && len(b.Parts) == 0 && x.Roll(2) == 0 {
+		unprepared := b.State == shard.BundleOpen && b.Home == 0 && len(b.Parts) == 0
+		if unprepared && x.Roll(2) == 0 {
 			c.Txn = shard.Txn{Bundle: b.Number}
 		}
 	}

@@ -20,7 +20,7 @@ import (
 func (x *Run) checkout() error {
 	// Choose a hold, and often make a new one.
 	event, e, hold := x.target()
-	if h := e.Find(hold); h == nil || h.State != inventory.HoldHeld || h.Bundle == nil && x.Roll(3) > 0 {
+	if x.needsNewHold(e.Find(hold)) {
 		if err := x.Do(&shard.Hold{Event: event, Seats: x.Places(e, 6), TTL: x.TTL(), Holder: x.Holder(), Admitted: true}); err != nil {
 			return err
 		}
@@ -55,6 +55,14 @@ func (x *Run) checkout() error {
 		}
 	}
 	return x.reportOnCheckout(checkout)
+}
+
+// needsNewHold decides whether to pay for a new hold instead of h, which may be nil. A bundle that is still held is always used.
+func (x *Run) needsNewHold(h *ModelHold) bool {
+	if h == nil || h.State != inventory.HoldHeld {
+		return true
+	}
+	return h.Bundle == nil && x.Roll(3) > 0
 }
 
 // holdMore lets the holder of an ended hold take other seats up to the event's limit. A late payment can then
@@ -112,12 +120,7 @@ func (x *Run) reportOnCheckout(n uint32) error {
 			continue
 		}
 
-		// Send a report that fits the state, or sometimes any of the first seven kinds.
-		word := x.likelyReport(k)
-		if property.OneIn(x.Dice, 5) || k.State == shard.CheckoutLapsed && x.Roll(2) == 0 {
-			word = shard.Report(1 + x.Roll(7))
-		}
-		report := x.reportFor(k, word)
+		report := x.reportFor(k, x.chooseReport(k))
 		if err := x.reserveAgain(k, report); err != nil {
 			return err
 		}
@@ -128,13 +131,31 @@ func (x *Run) reportOnCheckout(n uint32) error {
 	return nil
 }
 
+// chooseReport returns a report that fits the checkout's state, or sometimes any of the first seven kinds. That happens more often once
+// the checkout's hold has expired.
+func (x *Run) chooseReport(k *ModelCheckout) shard.Report {
+	likely := x.likelyReport(k)
+	anyKind := property.OneIn(x.Dice, 5)
+	if !anyKind && k.State == shard.CheckoutLapsed {
+		anyKind = x.Roll(2) == 0
+	}
+	if anyKind {
+		return shard.Report(1 + x.Roll(7))
+	}
+	return likely
+}
+
 // reserveAgain claims the seats of an expired multi-event hold again when its payment arrives late, and puts the outcome into the report
 // c. Now and then it skips that or does it wrongly: for other seats, for another holder, or too early.
 func (x *Run) reserveAgain(k *ModelCheckout, c *shard.Settle) error {
 	h := x.m.Events[k.Event].Find(k.Hold)
 	paid := c.Word == shard.ReportAuthorized || c.Word == shard.ReportCaptured
 	late := k.State == shard.CheckoutLapsed || k.State == shard.CheckoutDeclined
-	if !paid || !late || h == nil || h.Bundle == nil || x.Roll(4) == 0 {
+	if !paid || !late {
+		return nil
+	}
+	isBundle := h != nil && h.Bundle != nil
+	if !isBundle || x.Roll(4) == 0 {
 		return nil
 	}
 	again := &shard.Claim{TTL: property.Pick[int64](x.Dice, inventory.MinTTL, 60_000), Holder: []byte(h.Holder), Admitted: true}

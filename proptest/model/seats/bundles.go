@@ -132,7 +132,10 @@ func (x *BundleRun) useHold() error {
 	// Choose one of the three newest bundles that this group decides, and rarely one that has ended.
 	var standing []*ModelBundle
 	for _, bundle := range run.m.Bundles {
-		if bundle.FirstHold() != nil && (bundle.State != shard.BundleEnded || property.OneIn(x.Dice, 16)) {
+		if bundle.FirstHold() == nil {
+			continue
+		}
+		if bundle.State != shard.BundleEnded || property.OneIn(x.Dice, 16) {
 			standing = append(standing, bundle)
 		}
 	}

@@ -81,12 +81,18 @@ func (x *BundleRun) checkHome(group uint16, b shard.BundleInfo) error {
 		}
 		hold, ok := x.state(partGroup).Event(p.Event).HoldInfo(p.Hold)
 		if p.Group != 0 {
-			if there, joined := x.state(partGroup).JoinedBundle(shard.Txn{Home: group, Bundle: b.Number}); !joined || ok && hold.Bundle != there.Number {
+			there, joined := x.state(partGroup).JoinedBundle(shard.Txn{Home: group, Bundle: b.Number})
+			inOtherBundle := ok && hold.Bundle != there.Number
+			if !joined || inOtherBundle {
 				return fmt.Errorf("its part %+v is missing in that group, which has %+v", p, there)
 			}
 		}
 		booked := !ok || hold.State == inventory.HoldBooked // the hold is forgotten, but a booking stays
-		if !booked && hold.State != inventory.HoldHeld || booked && b.State == shard.BundleHeld {
+		allowed := hold.State == inventory.HoldHeld
+		if booked {
+			allowed = b.State == shard.BundleBooked
+		}
+		if !allowed {
 			return fmt.Errorf("all parts of a complete bundle must be held or booked, but the hold of %+v is %+v", p, hold)
 		}
 	}
@@ -121,8 +127,8 @@ func (x *BundleRun) checkTold(b shard.BundleInfo) error {
 	}
 
 	// A participant that was never told of the booking has only holds to release, so it ends a bundle that the home group has cancelled.
-	alike := home.State == b.State || home.State == shard.BundleCancelled && b.State == shard.BundleEnded
-	if !alike {
+	endedInstead := home.State == shard.BundleCancelled && b.State == shard.BundleEnded
+	if home.State != b.State && !endedInstead {
 		return fmt.Errorf("at home it is in state %d", home.State)
 	}
 	if b.State == shard.BundleBooked {

@@ -93,14 +93,18 @@ func (x *BundleRun) coordinate() error {
 	if err != nil {
 		return fmt.Errorf("coordinator of bundle %d with home group %d, step %d: %w", c.bundle, c.home, c.step, err)
 	}
-	if dies := property.OneIn(x.Dice, 12); done || dies {
+	crashes := property.OneIn(x.Dice, 12)
+	if done || crashes {
 		x.coordinators = slices.Delete(x.coordinators, i, i+1)
-		if dies && !done {
-			x.tally[fmt.Sprintf("died at step %d", c.step)]++
-		}
-		if dies && x.Roll(2) == 0 { // the caller may retry the request with the same key
-			x.coordinators = append(x.coordinators, &coordinator{home: c.home, send: c.send, begin: c.begin, claim: c.claim, wanted: c.wanted})
-		}
+	}
+	if !crashes {
+		return nil
+	}
+	if !done {
+		x.tally[fmt.Sprintf("died at step %d", c.step)]++
+	}
+	if x.Roll(2) == 0 { // the caller may retry the request with the same key
+		x.coordinators = append(x.coordinators, &coordinator{home: c.home, send: c.send, begin: c.begin, claim: c.claim, wanted: c.wanted})
 	}
 	return nil
 }

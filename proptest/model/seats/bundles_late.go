@@ -58,7 +58,11 @@ func (x *BundleRun) repeatHold(home uint16, old *ModelHold, send sender) *coordi
 	for i := range x.runs {
 		need := wanted{group: uint16(i + 1)}
 		for _, p := range old.Bundle.Parts {
-			if at := p.Group; at == need.group || at == 0 && need.group == home { // group 0 stands for home, the deciding group
+			partGroup := p.Group
+			if partGroup == 0 { // 0 stands for home, the group that decides the bundle
+				partGroup = home
+			}
+			if partGroup == need.group {
 				need.items = append(need.items, inventory.Item{Event: p.Event, Seats: x.runs[i].m.Events[p.Event].Find(p.Part.Hold).Seats})
 			}
 		}

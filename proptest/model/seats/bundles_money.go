@@ -90,7 +90,8 @@ func (x *BundleRun) callProvider(group uint16, checkout *shard.CheckoutInfo, sen
 
 	// The right amount has arrived after the hold expired. For a hold over several events, reserveAgain claims the seats again, and puts
 	// the outcome into the report.
-	if checkout.State == shard.CheckoutLapsed && (account.reserved || account.taken) && account.amount == checkout.Amount {
+	hasMoney := account.reserved || account.taken
+	if checkout.State == shard.CheckoutLapsed && hasMoney && account.amount == checkout.Amount {
 		if err := x.reserveAgain(group, checkout, report, send); err != nil {
 			return fmt.Errorf("reserving the seats of checkout %d of group %d again: %w", checkout.Number, group, err)
 		}

@@ -20,18 +20,24 @@ import (
 // work is due. The state machine computes it from lower bounds, so a sweep with a small limit may set it needlessly.
 func CompareResult(op Op, got, want shard.Result) error {
 	if c, ok := op.(*shard.Expire); ok {
-		if want.More && !got.More || got.More && !want.More && c.Limit > 1000 {
+		missed := want.More && !got.More
+		needless := got.More && !want.More && c.Limit > 1000
+		if missed || needless {
 			return fmt.Errorf("%s: the result says that more is due: %v, model %v", show(op), got.More, want.More)
 		}
 		want.More = got.More
 	}
-	if got.Err != want.Err || got.Event != want.Event || got.Number != want.Number || got.Token != want.Token ||
-		got.Version != want.Version || got.Now != want.Now || got.Expires != want.Expires || got.Count != want.Count ||
-		got.More != want.More || got.Replayed != want.Replayed || got.Bundle != want.Bundle || got.Checkout != want.Checkout ||
-		!slices.Equal(got.Conflicts, want.Conflicts) || !slices.EqualFunc(got.Granted, want.Granted, sameGrant) {
+	if !equalResults(&got, &want) {
 		return fmt.Errorf("%s\nresult %+v\nmodel  %+v", show(op), got, want)
 	}
 	return nil
+}
+
+func equalResults(a, b *shard.Result) bool {
+	return a.Err == b.Err && a.Event == b.Event && a.Number == b.Number && a.Token == b.Token &&
+		a.Version == b.Version && a.Now == b.Now && a.Expires == b.Expires && a.Count == b.Count &&
+		a.More == b.More && a.Replayed == b.Replayed && a.Bundle == b.Bundle && a.Checkout == b.Checkout &&
+		slices.Equal(a.Conflicts, b.Conflicts) && slices.EqualFunc(a.Granted, b.Granted, sameGrant)
 }
 
 func sameGrant(a, b inventory.Granted) bool {
@@ -168,10 +174,10 @@ func (b *ModelBooking) matches(got inventory.BookingInfo) bool {
 // older ones varies with the length of the history.
 func (e *ModelEvent) compareChanges(g *inventory.Event) error {
 	const newest, others = 6, 6
-	step := max(1, len(e.History)/others)
+	stride := max(1, len(e.History)/others) // the distance between the older versions that are checked
 	for since := len(e.History) + 1; since >= 0; since-- {
-		// Of the older versions, check only one in every step.
-		if len(e.History)-since > newest && since%step != len(e.History)%step {
+		age := len(e.History) - since
+		if age > newest && age%stride != 0 {
 			continue
 		}
 		want := e.changedSince(since)

@@ -86,8 +86,11 @@ func (m *Model) compareTries() error {
 
 // sameCheckout reports whether checkout a equals the expected b. If b's reason is anyReason, any nonempty reason matches.
 func sameCheckout(a, b shard.CheckoutInfo) bool {
-	sameReason := a.Reason == b.Reason || b.Reason == anyReason && a.Reason != ""
-	return sameReason && a.Number == b.Number && a.State == b.State && a.Event == b.Event && a.Hold == b.Hold && a.Booking == b.Booking &&
+	if b.Reason == anyReason && a.Reason != "" {
+		b.Reason = a.Reason
+	}
+	return a.Reason == b.Reason && a.Number == b.Number && a.State == b.State &&
+		a.Event == b.Event && a.Hold == b.Hold && a.Booking == b.Booking &&
 		a.Try == b.Try && a.Amount == b.Amount && a.Currency == b.Currency && slices.Equal(a.Parts, b.Parts) && a.Method == b.Method &&
 		slices.Equal(a.Options, b.Options) && a.Payment == b.Payment && a.Began == b.Began && a.Until == b.Until && a.EndedAt == b.EndedAt &&
 		a.Returned == b.Returned && a.Refunding == b.Refunding && a.Taken == b.Taken && a.Late == b.Late && a.Key == b.Key

@@ -125,7 +125,11 @@ func (g *gen) homeBundle() *ModelBundle {
 	}
 	var list []*ModelBundle
 	for i := len(g.m.Bundles) - 1; i >= 0 && len(list) < 3; i-- {
-		if b := g.m.Bundles[i]; b.FirstHold() != nil && (b.State != shard.BundleEnded || property.OneIn(g.Dice, 8)) {
+		b := g.m.Bundles[i]
+		if b.FirstHold() == nil {
+			continue
+		}
+		if b.State != shard.BundleEnded || property.OneIn(g.Dice, 8) {
 			list = append(list, b)
 		}
 	}

@@ -239,7 +239,11 @@ func (g *gen) someBundle() *ModelBundle {
 func (g *gen) foreignBundle() shard.Txn {
 	var list []shard.Txn
 	for i := len(g.m.Bundles) - 1; i >= 0 && len(list) < 4; i-- {
-		if b := g.m.Bundles[i]; b.Home != 0 && (b.State != shard.BundleEnded || property.OneIn(g.Dice, 8)) {
+		b := g.m.Bundles[i]
+		if b.Home == 0 {
+			continue
+		}
+		if b.State != shard.BundleEnded || property.OneIn(g.Dice, 8) {
 			list = append(list, shard.Txn{Home: b.Home, Bundle: b.At})
 		}
 	}

@@ -168,9 +168,14 @@ func (g *gen) cancelSeatsOf(no uint32, e *ModelEvent, booking uint32) Op {
 
 	// Pick some of the seats, and the last one if none was picked before. Of a standing area's places, pick a random number.
 	for i, s := range b.Seats {
-		pickedAny := len(c.Seats) > 0
-		isLast := i == len(b.Seats)-1
-		if pickedAny && g.Roll(3) > 0 || !pickedAny && !isLast && g.Roll(2) == 0 {
+		var skip bool
+		switch {
+		case len(c.Seats) > 0:
+			skip = g.Roll(3) > 0
+		case i < len(b.Seats)-1:
+			skip = g.Roll(2) == 0
+		}
+		if skip {
 			continue
 		}
 		if area, places, ok := inventory.SplitCode(s); ok && places > 1 {

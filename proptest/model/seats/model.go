@@ -157,7 +157,8 @@ func specOf(p *seating.Plan) *seating.PlanSpec {
 
 // create creates an event. Repeating the creation with the same chart and metadata succeeds, and returns the existing event.
 func (m *Model) create(now int64, c *shard.CreateEvent, out *shard.Result) {
-	if c.ID == "" || len(c.ID) > inventory.MaxEventIDLen || len(c.Meta) > inventory.MaxMetaLen || c.TokenBase > inventory.MaxToken/2 {
+	badID := c.ID == "" || len(c.ID) > inventory.MaxEventIDLen
+	if badID || len(c.Meta) > inventory.MaxMetaLen || c.TokenBase > inventory.MaxToken/2 {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
@@ -174,15 +175,16 @@ func (m *Model) create(now int64, c *shard.CreateEvent, out *shard.Result) {
 	seats, chartKnown := m.Charts[c.Chart]
 	_, planKnown := m.Charts[c.Plan]
 	plan := m.Plans[c.Plan]
-	withoutPlan := c.Plan == [32]byte{}
+	wantsPlan := c.Plan != [32]byte{}
+	planFits := plan != nil && len(plan.Seats) == int(seats)
 	switch {
 	case !chartKnown:
 		out.Err = shard.ErrUnknownChart
 	case c.Rules.Orphans > seating.OrphansForbid:
 		out.Err = inventory.ErrBadRequest
-	case !withoutPlan && !planKnown:
+	case wantsPlan && !planKnown:
 		out.Err = shard.ErrUnknownChart
-	case !withoutPlan && (plan == nil || len(plan.Seats) != int(seats)):
+	case wantsPlan && !planFits:
 		out.Err = seating.ErrBadPlan
 	default:
 		out.Event = uint32(len(m.Events))

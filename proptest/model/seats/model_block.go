@@ -90,10 +90,11 @@ func (m *Model) allot(now int64, c *shard.Allot, out *shard.Result) {
 	// Find the channel by its name and by its key, and validate the command.
 	byName := slices.IndexFunc(e.Channels, func(ch ModelChannel) bool { return ch.Name == string(c.Name) })
 	byKey := slices.IndexFunc(e.Channels, func(ch ModelChannel) bool { return ch.Hash == c.Hash })
-	switch {
-	case len(c.Name) < 1 || len(c.Name) > inventory.MaxChannelName || len(c.Reason) > inventory.MaxReasonLen || c.Hash == [16]byte{},
-		byKey >= 0 && byKey != byName, // a key belongs to only one channel
-		byName < 0 && len(e.Channels) >= inventory.MaxChannels:
+	badName := len(c.Name) < 1 || len(c.Name) > inventory.MaxChannelName
+	malformed := badName || len(c.Reason) > inventory.MaxReasonLen || c.Hash == [16]byte{}
+	keyOfAnotherChannel := byKey >= 0 && byKey != byName
+	tooManyChannels := byName < 0 && len(e.Channels) >= inventory.MaxChannels
+	if malformed || keyOfAnotherChannel || tooManyChannels {
 		out.Err = inventory.ErrBadRequest
 		return
 	}

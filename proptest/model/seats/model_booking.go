@@ -40,7 +40,8 @@ func (m *Model) book(now int64, c *shard.Book, out *shard.Result) {
 	if e == nil {
 		return
 	}
-	if len(c.Payment) > inventory.MaxPaymentLen || c.Amount < 0 || len(c.Parts) > shard.MaxAmounts || slices.ContainsFunc(c.Parts, negative) {
+	badParts := len(c.Parts) > shard.MaxAmounts || slices.ContainsFunc(c.Parts, negative)
+	if len(c.Payment) > inventory.MaxPaymentLen || c.Amount < 0 || badParts {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
@@ -228,7 +229,10 @@ func minus(seats, others []uint32) (left []uint32, all bool) {
 		// Find the same seat, or an entry with enough places in the same area.
 		i := slices.IndexFunc(left, func(s uint32) bool {
 			ownArea, places, isArea := inventory.SplitCode(s)
-			return s == other || area && isArea && ownArea == otherArea && places >= otherPlaces
+			if area && isArea {
+				return ownArea == otherArea && places >= otherPlaces
+			}
+			return s == other
 		})
 		if i < 0 {
 			return nil, false

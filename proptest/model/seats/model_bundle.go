@@ -52,8 +52,11 @@ func (m *Model) bundle(n uint32) *ModelBundle {
 
 // joined returns this group's record of a bundle that another group decides, or nil.
 func (m *Model) joined(t shard.Txn) *ModelBundle {
+	if t.Home == 0 {
+		return nil
+	}
 	for _, b := range m.Bundles {
-		if !b.Forgotten && t.Home != 0 && b.Home == t.Home && b.At == t.Bundle {
+		if !b.Forgotten && b.Home == t.Home && b.At == t.Bundle {
 			return b
 		}
 	}
@@ -168,7 +171,10 @@ func (m *Model) cancelParts(now int64, b *ModelBundle, kind inventory.ChangeKind
 
 // busy reports whether a bundle is open, or another group still has to be told of its end.
 func (b *ModelBundle) busy() bool {
-	return !b.Forgotten && (b.State == shard.BundleOpen || len(b.Pending) > 0)
+	if b.Forgotten {
+		return false
+	}
+	return b.State == shard.BundleOpen || len(b.Pending) > 0
 }
 
 // bundlesForgettable returns when the 64 bundles from index first can be forgotten; math.MaxInt64 if that
@@ -215,7 +221,8 @@ func (m *Model) beginBundle(now int64, c *shard.Begin, out *shard.Result) {
 	}
 	out.Bundle = shard.BundleOpen
 	for _, b := range m.Bundles {
-		if !key.IsZero() && b.Home == 0 && b.State == shard.BundleOpen && b.Key.Hash == key.Hash {
+		openHere := b.Home == 0 && b.State == shard.BundleOpen
+		if openHere && !key.IsZero() && b.Key.Hash == key.Hash {
 			out.Number = b.Number
 			out.Replayed = true
 			if !sameRequest(b.Key, key) {
@@ -232,10 +239,12 @@ func (m *Model) beginBundle(now int64, c *shard.Begin, out *shard.Result) {
 
 // otherGroups reports whether a list has valid group numbers, ascending and without duplicates.
 func otherGroups(list []uint16) bool {
-	for i, g := range list {
-		if g < 1 || g > shard.MaxGroups || i > 0 && list[i-1] >= g {
+	previous := uint16(0)
+	for _, g := range list {
+		if g <= previous || g > shard.MaxGroups {
 			return false
 		}
+		previous = g
 	}
 	return true
 }
@@ -246,12 +255,15 @@ func otherGroups(list []uint16) bool {
 // It returns false if the claim must be decided as usual: the claim has no Txn, or it is the first claim for its bundle in this group. At
 // that point the home group has a bundle without parts, and any other group has no record of the bundle yet.
 func (m *Model) replayTxn(c *shard.Claim, out *shard.Result) bool {
+	if c.Txn == (shard.Txn{}) {
+		return false
+	}
 	b := m.joined(c.Txn)
 	if c.Txn.Home == 0 {
 		b = m.bundle(c.Txn.Bundle)
 	}
 	switch {
-	case c.Txn == shard.Txn{} || b == nil && c.Txn.Home != 0:
+	case b == nil && c.Txn.Home != 0:
 		return false
 	case b == nil || b.Home != c.Txn.Home:
 		out.Err = shard.ErrUnknownBundle
@@ -315,7 +327,8 @@ func (m *Model) committed(b *ModelBundle, out *shard.Result) {
 
 // commit turns an open bundle into one hold, unless its deadline has passed.
 func (m *Model) commit(now int64, c *shard.Decide, b *ModelBundle, out *shard.Result) {
-	if c.TTL < inventory.MinTTL || c.TTL > inventory.MaxLongTTL || len(c.Parts) > shard.MaxItems || !b.sameParts(c.Parts) {
+	badTTL := c.TTL < inventory.MinTTL || c.TTL > inventory.MaxLongTTL
+	if badTTL || len(c.Parts) > shard.MaxItems || !b.sameParts(c.Parts) {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
@@ -365,7 +378,8 @@ func (b *ModelBundle) sameParts(parts []shard.Part) bool {
 	}
 	seen := map[*ModelPart]bool{}
 	for _, p := range parts {
-		if p.Booking != 0 || p.Amount != 0 || p.Group != 0 && !slices.Contains(b.Pending, p.Group) {
+		unexpectedGroup := p.Group != 0 && !slices.Contains(b.Pending, p.Group)
+		if p.Booking != 0 || p.Amount != 0 || unexpectedGroup {
 			return false
 		}
 		if p.Group != 0 {

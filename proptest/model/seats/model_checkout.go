@@ -120,10 +120,12 @@ func isBadPay(c *shard.Pay) bool {
 		sum += p
 	}
 	badMethod := len(c.Method) < 1 || len(c.Method) > shard.MaxMethodLen || bytes.Contains(c.Method, []byte(":"))
-	badParts := len(c.Parts) > shard.MaxAmounts || len(c.Parts) > 0 && sum != c.Amount
-	badAmount := c.Amount < 0 || c.Amount > 0 && c.Currency == [3]byte{}
 	badGrace := c.Grace < 0 || c.Grace > inventory.MaxTTL
-	return badMethod || badParts || badAmount || badGrace || len(c.Options) > shard.MaxOptionsLen
+	wrongSum := len(c.Parts) > 0 && sum != c.Amount
+	noCurrency := c.Amount > 0 && c.Currency == [3]byte{}
+	badAmount := c.Amount < 0 || wrongSum || noCurrency
+	tooLong := len(c.Parts) > shard.MaxAmounts || len(c.Options) > shard.MaxOptionsLen
+	return badMethod || badGrace || badAmount || tooLong
 }
 
 // payAgain answers a Pay for a hold that is already being paid.

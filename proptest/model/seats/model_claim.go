@@ -76,12 +76,7 @@ func searches(it *inventory.Item) bool { return it.Best != nil || it.IfGone != i
 
 // checkClaim makes the checks of a claim that need no event.
 func (m *Model) checkClaim(c *shard.Claim) error {
-	switch {
-	case len(c.Items) < 1 || len(c.Items) > shard.MaxItems, c.Any && c.Same, c.Same && c.Items[0].Best == nil:
-		return inventory.ErrBadRequest
-	case len(c.Adjacent) > 0 && !c.Same:
-		return inventory.ErrBadRequest
-	case c.Txn != shard.Txn{} && (c.Any || !c.Key.IsZero() || c.Txn.Bundle == 0 || c.Txn.Home > shard.MaxGroups):
+	if hasBadOptions(c) {
 		return inventory.ErrBadRequest
 	}
 	total := uint32(0)
@@ -96,7 +91,13 @@ func (m *Model) checkClaim(c *shard.Claim) error {
 			n += uint32(it.Best.Quantity)
 		}
 		total += n
-		if seen[it.Event] || isBadItem(it) || n > seating.MaxSeatsPerHold || !c.Any && total > seating.MaxSeatsPerHold {
+		if seen[it.Event] || isBadItem(it) {
+			return inventory.ErrBadRequest
+		}
+
+		// With Any only one item is granted, so the limit on seats applies to each item, and not to their total.
+		totalTooHigh := !c.Any && total > seating.MaxSeatsPerHold
+		if n > seating.MaxSeatsPerHold || totalTooHigh {
 			return inventory.ErrBadRequest
 		}
 		seen[it.Event] = true
@@ -104,21 +105,42 @@ func (m *Model) checkClaim(c *shard.Claim) error {
 	return nil
 }
 
+// hasBadOptions reports whether a claim has too few or too many items, or options that do not go together.
+func hasBadOptions(c *shard.Claim) bool {
+	switch {
+	case len(c.Items) < 1 || len(c.Items) > shard.MaxItems:
+		return true
+	case c.Same && c.Any:
+		return true
+	case c.Same && c.Items[0].Best == nil:
+		return true
+	case len(c.Adjacent) > 0 && !c.Same:
+		return true
+	case c.Txn == shard.Txn{}:
+		return false
+	}
+
+	// A claim that prepares a bundle must name a valid one, and can have neither Any nor a key.
+	badTxn := c.Txn.Bundle == 0 || c.Txn.Home > shard.MaxGroups
+	return badTxn || c.Any || !c.Key.IsZero()
+}
+
 // isBadItem reports whether an item contradicts itself.
 func isBadItem(it *inventory.Item) bool {
-	if it.IfGone > inventory.GoneSuggest || it.Orphans > seating.OrphansForbid || it.Versions != nil && len(it.Versions) != len(it.Seats) {
+	unknownPolicy := it.IfGone > inventory.GoneSuggest || it.Orphans > seating.OrphansForbid
+	versionsMismatch := it.Versions != nil && len(it.Versions) != len(it.Seats)
+	if unknownPolicy || versionsMismatch {
 		return true
 	}
 	if it.Best == nil {
 		return len(it.Seats) == 0
 	}
-	return !endsInAreas(it.Seats) || it.IfGone != inventory.GoneRefuse || it.Versions != nil || it.IfSince ||
-		it.Best.Apart && it.Best.Quantity > inventory.MaxApart
-}
 
-// endsInAreas reports whether a list has only areas, or is empty.
-func endsInAreas(list []uint32) bool {
-	return len(list) == 0 || isArea(list[len(list)-1]) && len(seatsIn(list)) == 0
+	// A search for the best seats may add places in areas, but can have neither named seats nor the options for them.
+	namesSeats := len(seatsIn(it.Seats)) > 0
+	optionsForNamedSeats := it.IfGone != inventory.GoneRefuse || it.Versions != nil || it.IfSince
+	tooManyApart := it.Best.Apart && it.Best.Quantity > inventory.MaxApart
+	return namesSeats || optionsForNamedSeats || tooManyApart
 }
 
 // choose finds seats for all items, or with Any for the first possible one.
@@ -239,9 +261,9 @@ func (m *Model) chooseItem(now int64, e *ModelEvent, c *shard.Claim, i int, toge
 	}
 	seats := append(slices.Clone(got), areas...)
 
-	// If the search has changed the seats, it has applied the policy on orphans. So orphansChecked also means that there are substitutes.
-	asked.orphansChecked = !slices.Equal(got, wanted)
-	if asked.orphansChecked && item.IfGone == inventory.GoneSuggest {
+	substituted := !slices.Equal(got, wanted)
+	asked.orphansChecked = substituted // the search for substitutes has applied the policy on orphans
+	if substituted && item.IfGone == inventory.GoneSuggest {
 		out.Granted = append(out.Granted, inventory.Granted{Event: e.No, Version: e.Version(), Seats: seats})
 		return nil, e.refuseUnavailable(now, item.Seats, asked.channel, out)
 	}
@@ -264,7 +286,9 @@ func (e *ModelEvent) refuseChanged(it *inventory.Item, out *shard.Result) (err e
 		} else {
 			version, status = e.Seats[code].Changed, e.Seats[code].Status
 		}
-		if it.Versions != nil && it.Versions[i] != version || it.IfSince && version > it.Since {
+		otherVersion := it.Versions != nil && it.Versions[i] != version
+		changedSince := it.IfSince && version > it.Since
+		if otherVersion || changedSince {
 			out.Conflicts = append(out.Conflicts, inventory.Conflict{Seat: code, Status: status, Version: version})
 			err = inventory.ErrVersionConflict
 		}
@@ -292,8 +316,10 @@ func (m *Model) sameSeats(now int64, c *shard.Claim, out *shard.Result) []uint32
 		}
 		policy = max(policy, e.Create.Rules.Orphans, it.Orphans)
 		h := e.house(asked.channel)
-		for s := range h.free {
-			h.free[s] = h.free[s] && (common == nil || common.free[s])
+		if common != nil {
+			for s := range h.free {
+				h.free[s] = h.free[s] && common.free[s]
+			}
 		}
 		common = h
 	}
@@ -316,7 +342,8 @@ func (m *Model) sameSeats(now int64, c *shard.Claim, out *shard.Result) []uint32
 func (e *ModelEvent) house(channel int) *house {
 	h := &house{spec: e.Plan, free: make([]bool, len(e.Seats))}
 	for i, s := range e.Seats {
-		h.free[i] = s.Status == inventory.Available || channel != 0 && s.Channel == channel && s.Status == inventory.Blocked
+		keptForChannel := channel != 0 && s.Channel == channel && s.Status == inventory.Blocked
+		h.free[i] = s.Status == inventory.Available || keptForChannel
 	}
 	return h
 }

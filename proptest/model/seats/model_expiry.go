@@ -2,6 +2,7 @@ package seats
 
 import (
 	"math"
+	"slices"
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
@@ -72,15 +73,15 @@ func (m *Model) sweepHolds(now int64, e *ModelEvent, holds []*ModelHold, left *i
 	}
 }
 
-// forgettable returns when these holds can be forgotten; math.MaxInt64 if that is not known yet.
+// forgettable returns when these holds can be forgotten, or never if that is not known yet.
 func forgettable(holds []*ModelHold) int64 {
 	if len(holds) < holdsPerChunk || holds[0].Forgotten {
-		return math.MaxInt64
+		return never
 	}
 	last := int64(0)
 	for _, h := range holds {
 		if h.State == inventory.HoldHeld {
-			return math.MaxInt64
+			return never
 		}
 		last = max(last, h.EndedAt)
 	}
@@ -91,36 +92,36 @@ func forgettable(holds []*ModelHold) int64 {
 func (m *Model) Moments() []int64 {
 	var at []int64
 	for _, e := range m.Events {
-		for _, a := range e.Answers {
-			at = append(at, a.At+inventory.Retention)
-		}
-		for _, h := range e.Holds {
-			if h.State == inventory.HoldHeld && h.Ends != undecidedEnd {
-				at = append(at, h.Ends)
-			}
-		}
-		for first := 0; first < len(e.Holds); first += holdsPerChunk {
-			if t := forgettable(e.holdChunk(first)); t != math.MaxInt64 {
-				at = append(at, t)
-			}
-		}
+		at = append(at, e.moments()...)
 	}
 	for first := 0; first < len(m.Bundles); first += bundlesPerChunk {
-		if t := m.bundlesForgettable(first); t != math.MaxInt64 {
-			at = append(at, t)
-		}
+		at = append(at, m.bundlesForgettable(first))
 	}
 	for first := 0; first < len(m.Checkouts); first += checkoutsPerChunk {
-		if t := m.checkoutsForgettable(first); t != never {
-			at = append(at, t)
+		at = append(at, m.checkoutsForgettable(first))
+	}
+	return slices.DeleteFunc(at, func(t int64) bool { return t == never })
+}
+
+// moments returns when each of the event's stored results, held holds and chunks of holds is due. Some of the times may be never.
+func (e *ModelEvent) moments() (at []int64) {
+	for _, a := range e.Answers {
+		at = append(at, a.At+inventory.Retention)
+	}
+	for _, h := range e.Holds {
+		if h.State == inventory.HoldHeld && h.Ends != undecidedEnd {
+			at = append(at, h.Ends)
 		}
+	}
+	for first := 0; first < len(e.Holds); first += holdsPerChunk {
+		at = append(at, forgettable(e.holdChunk(first)))
 	}
 	return at
 }
 
 // Due returns the earliest of the Moments.
 func (m *Model) Due() int64 {
-	due := int64(math.MaxInt64)
+	due := never
 	for _, at := range m.Moments() {
 		due = min(due, at)
 	}

@@ -119,7 +119,8 @@ func (m *Model) setDelivered(id [16]byte, seq uint64) error {
 	if !m.Feed.Begun {
 		end = uint64(len(m.bookings()))
 	}
-	if seq > end || i < 0 && !m.hasRoomFor(id) {
+	noRoom := i < 0 && !m.hasRoomFor(id)
+	if seq > end || noRoom {
 		return inventory.ErrBadRequest
 	}
 	if i < 0 {
@@ -138,51 +139,60 @@ func (m *Model) setDelivered(id [16]byte, seq uint64) error {
 //   - AsideRetry marks dead letters to be sent again, and AsideDrop removes them. With Seq 0, both apply to all dead letters.
 func (m *Model) setAside(now int64, c *shard.SetAside, out *shard.Result) {
 	byOperator := c.Step == shard.AsideRetry || c.Step == shard.AsideDrop
-	validSet := c.Step == shard.AsideSet && c.Seq != 0
-	validByOperator := byOperator && c.Status == 0
-	if c.Subscriber == [16]byte{} || !validSet && !validByOperator {
+	switch {
+	case c.Subscriber == [16]byte{}:
 		out.Err = inventory.ErrBadRequest
+	case c.Step == shard.AsideSet && c.Seq != 0:
+		m.addDeadLetter(now, c, out)
+	case byOperator && c.Status == 0:
+		m.retryOrDropDeadLetters(c, out)
+	default:
+		out.Err = inventory.ErrBadRequest
+	}
+}
+
+// addDeadLetter applies AsideSet. A dead letter counts as delivered, so that the subscriber moves on.
+func (m *Model) addDeadLetter(now int64, c *shard.SetAside, out *shard.Result) {
+	isThisChange := func(a ModelAside) bool { return a.Seq == c.Seq }
+	isDeadLetter := slices.ContainsFunc(m.aside(c.Subscriber), isThisChange)
+	if !isDeadLetter && c.Seq <= m.delivered(c.Subscriber) {
+		return // the receiver has already accepted it
+	}
+	if out.Err = m.setDelivered(c.Subscriber, c.Seq); out.Err != nil {
 		return
 	}
-
-	// A dead letter counts as delivered, so that the subscriber moves on.
-	i := m.subscriberAt(c.Subscriber)
-	if c.Step == shard.AsideSet {
-		known := slices.ContainsFunc(m.aside(c.Subscriber), func(a ModelAside) bool { return a.Seq == c.Seq })
-		if i >= 0 && !known && c.Seq <= m.Feed.Subscribers[i].Seq {
-			return // already received
-		}
-		if out.Err = m.setDelivered(c.Subscriber, c.Seq); out.Err != nil {
-			return
-		}
-		i = m.subscriberAt(c.Subscriber)
-	}
-	if i < 0 {
-		return
-	}
-
-	// Rebuild the subscriber's list of dead letters.
-	var list []ModelAside
-	for _, a := range m.aside(c.Subscriber) {
-		selected := c.Seq == 0 || c.Seq == a.Seq
-		switch {
-		case selected && c.Step == shard.AsideRetry && !a.Retry:
-			a.Retry = true
-			out.Count++
-		case selected && c.Step == shard.AsideDrop:
-			out.Count++
-			continue
-		case selected && c.Step == shard.AsideSet:
-			continue
-		}
-		list = append(list, a)
-	}
-	if c.Step == shard.AsideSet && m.isNewestChange(c.Seq) {
+	list := slices.DeleteFunc(m.aside(c.Subscriber), isThisChange)
+	if m.isNewestChange(c.Seq) {
 		out.Count = 1
 		list = append(list, ModelAside{Seq: c.Seq, At: now, Status: c.Status})
 	}
-	m.Feed.Subscribers = slices.Clone(m.Feed.Subscribers)
-	m.Feed.Subscribers[i].Aside = list
+	m.storeDeadLetters(c.Subscriber, list)
+}
+
+// retryOrDropDeadLetters applies AsideRetry or AsideDrop.
+func (m *Model) retryOrDropDeadLetters(c *shard.SetAside, out *shard.Result) {
+	var list []ModelAside
+	for _, a := range m.aside(c.Subscriber) {
+		selected := c.Seq == 0 || c.Seq == a.Seq
+		if selected && c.Step == shard.AsideDrop {
+			out.Count++
+			continue
+		}
+		if selected && !a.Retry {
+			a.Retry = true
+			out.Count++
+		}
+		list = append(list, a)
+	}
+	m.storeDeadLetters(c.Subscriber, list)
+}
+
+// storeDeadLetters replaces a subscriber's dead letters. It does nothing for an unknown subscriber.
+func (m *Model) storeDeadLetters(subscriber [16]byte, list []ModelAside) {
+	if i := m.subscriberAt(subscriber); i >= 0 {
+		m.Feed.Subscribers = slices.Clone(m.Feed.Subscribers)
+		m.Feed.Subscribers[i].Aside = list
+	}
 }
 
 // isNewestChange reports whether a change is the last one of its booking.

@@ -64,7 +64,8 @@ func (m *Model) hold(now int64, c *shard.Hold, out *shard.Result) {
 // expired holds of the event are ended first.
 func (e *ModelEvent) needsWholeEvent(seats []uint32) bool {
 	r := e.Create.Rules
-	return r.PerHolder > 0 || r.Orphans != seating.OrphansAllow || len(seats) > 0 && isArea(seats[len(seats)-1])
+	hasAreas := len(seats) > 0 && isArea(seats[len(seats)-1])
+	return r.PerHolder > 0 || r.Orphans != seating.OrphansAllow || hasAreas
 }
 
 // grant ends the expired holds of these seats, and creates a new hold.
@@ -103,8 +104,10 @@ func (e *ModelEvent) refuseHold(now int64, c *shard.Hold, out *shard.Result) err
 
 // refuseTerms makes the checks that do not depend on the seats.
 func (e *ModelEvent) refuseTerms(now int64, asked *terms) error {
+	badTTL := asked.ttl < inventory.MinTTL || asked.ttl > inventory.MaxLongTTL
+	badHolder := len(asked.holder) < 1 || len(asked.holder) > inventory.MaxHolderLen
 	switch {
-	case asked.ttl < inventory.MinTTL || asked.ttl > inventory.MaxLongTTL || len(asked.holder) < 1 || len(asked.holder) > inventory.MaxHolderLen:
+	case badTTL || badHolder:
 		return inventory.ErrBadRequest
 	case now < e.Create.OnsaleAt:
 		return inventory.ErrNotOnSale
@@ -166,7 +169,8 @@ func (e *ModelEvent) conflicts(now int64, seats []uint32, channel int) (list []i
 			continue
 		}
 		status := e.statusAt(now, code)
-		if inOwnChannel := channel != 0 && e.Seats[code].Channel == channel && status == inventory.Blocked; !inOwnChannel && status != inventory.Available {
+		inOwnChannel := channel != 0 && e.Seats[code].Channel == channel && status == inventory.Blocked
+		if !inOwnChannel && status != inventory.Available {
 			list = append(list, inventory.Conflict{Seat: code, Status: status})
 		}
 	}
@@ -303,19 +307,21 @@ func (m *Model) extend(now int64, c *shard.Extend, out *shard.Result) {
 // release ends a hold. Releasing a hold that was already released or has expired succeeds too.
 func (m *Model) release(now int64, c *shard.Release, out *shard.Result) {
 	e := m.begin(now, c.Event, &c.Key, out)
-	if c.Key.Buyer() != 0 && (out.Err == inventory.ErrKeyShare || out.Err == inventory.ErrIdempotencyFull) {
+	noRoomForKey := out.Err == inventory.ErrKeyShare || out.Err == inventory.ErrIdempotencyFull
+	if noRoomForKey && c.Key.Buyer() != 0 {
 		c = withKey(c, inventory.Key{}).(*shard.Release) // a buyer can always release
 		e = m.begin(now, c.Event, &c.Key, out)
 	}
 	if e == nil {
 		return
 	}
-	if h := e.Find(c.Hold); h != nil && h.isShown() && h.Lease && c.Token == 0 && !c.Declined {
-		out.Err = inventory.ErrTokenRequired
-		return
-	}
 	h := e.shownHold(c.Hold, c.Token, out)
 	if h == nil {
+		return
+	}
+	needsToken := h.Lease && !c.Declined // the release after a declined payment is exempt
+	if needsToken && c.Token == 0 {
+		out.Err = inventory.ErrTokenRequired
 		return
 	}
 	switch {

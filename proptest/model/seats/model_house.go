@@ -26,12 +26,15 @@ func (h *house) beside(i int, acrossAisle bool) bool {
 		return false
 	}
 	next := &h.spec.Seats[i+1]
-	return !next.Row && (acrossAisle || !next.Aisle)
+	partedByAisle := next.Aisle && !acrossAisle
+	return !next.Row && !partedByAisle
 }
 
 // orphan reports whether seat i is free and has no free neighbour on its side of any aisle.
 func (h *house) orphan(i int) bool {
-	return h.free[i] && !(h.beside(i-1, false) && h.free[i-1]) && !(h.beside(i, false) && h.free[i+1])
+	freeBefore := h.beside(i-1, false) && h.free[i-1]
+	freeAfter := h.beside(i, false) && h.free[i+1]
+	return h.free[i] && !freeBefore && !freeAfter
 }
 
 // without returns a copy of the house in which these seats are taken.
@@ -160,27 +163,34 @@ func (h *house) isBetter(q *seating.Best, a, b, n int) bool {
 	return h.distance(q, a, a+n-1) < h.distance(q, b, b+n-1)
 }
 
-// group returns the best group of n seats, or nil.
+// group returns the best group of n seats, or nil. Unless the policy allows orphans, it prefers a group that leaves none.
 func (h *house) group(q *seating.Best, n, accessible, companion int, policy seating.Orphans) []uint32 {
-	// First look only at clean groups, which leave no orphans, and then at all groups, as far as the policy asks for each.
-	for _, clean := range []bool{true, false} {
-		if clean && policy == seating.OrphansAllow || !clean && policy == seating.OrphansForbid {
+	matches := func(first int) bool { return h.isGroup(q, first, n, accessible, companion) }
+	if policy == seating.OrphansAllow {
+		return h.bestAmong(q, n, matches)
+	}
+	withoutOrphans := h.bestAmong(q, n, func(first int) bool { return matches(first) && len(h.newOrphans(seatsFrom(first, n))) == 0 })
+	if withoutOrphans != nil || policy == seating.OrphansForbid {
+		return withoutOrphans
+	}
+	return h.bestAmong(q, n, matches)
+}
+
+// bestAmong returns the best group of n seats among those that qualify, or nil. qualifies gets a group's first seat.
+func (h *house) bestAmong(q *seating.Best, n int, qualifies func(first int) bool) []uint32 {
+	best := -1
+	for first := 0; first+n <= len(h.free); first++ {
+		if !qualifies(first) {
 			continue
 		}
-		best := -1
-		for i := 0; i+n <= len(h.free); i++ {
-			if !h.isGroup(q, i, n, accessible, companion) || clean && len(h.newOrphans(seatsFrom(i, n))) > 0 {
-				continue
-			}
-			if best < 0 || h.isBetter(q, i, best, n) {
-				best = i
-			}
-		}
-		if best >= 0 {
-			return seatsFrom(best, n)
+		if best < 0 || h.isBetter(q, first, best, n) {
+			best = first
 		}
 	}
-	return nil
+	if best < 0 {
+		return nil
+	}
+	return seatsFrom(best, n)
 }
 
 func seatsFrom(first, n int) (seats []uint32) {
@@ -224,9 +234,12 @@ func (h *house) best(q *seating.Best, policy seating.Orphans) []uint32 {
 // fits reports whether the request is valid for this house.
 func (h *house) fits(q *seating.Best) bool {
 	inside := func(v int32) bool { return v >= 0 && v <= seating.MaxCoordinate }
-	return q.Quantity >= 1 && q.Quantity <= seating.MaxSeatsPerHold && int(q.Accessible)+int(q.Companion) <= int(q.Quantity) &&
-		q.Category <= h.spec.Categories && q.Section <= h.spec.Sections && int(q.NearSeat) <= len(h.spec.Seats) &&
-		(!q.NearPoint || inside(q.X) && inside(q.Y))
+	if q.NearPoint && !(inside(q.X) && inside(q.Y)) {
+		return false
+	}
+	validCounts := q.Quantity >= 1 && q.Quantity <= seating.MaxSeatsPerHold && int(q.Accessible)+int(q.Companion) <= int(q.Quantity)
+	inChart := q.Category <= h.spec.Categories && q.Section <= h.spec.Sections && int(q.NearSeat) <= len(h.spec.Seats)
+	return validCounts && inChart
 }
 
 // substitutes returns the seats of a claim that accepts substitutes for taken seats, or nil. It prefers to keep
@@ -279,10 +292,14 @@ func (h *house) substitute(gone uint32, party []uint32) int {
 	least := 0
 	lost := h.spec.Seats[gone]
 	for j, s := range h.spec.Seats {
-		before, after := uint32(j-1), uint32(j+1)
-		touches := slices.Contains(party, before) && h.beside(j-1, false) || slices.Contains(party, after) && h.beside(j, false)
+		if !h.free[j] || slices.Contains(party, uint32(j)) {
+			continue
+		}
+		followsParty := slices.Contains(party, uint32(j-1)) && h.beside(j-1, false)
+		precedesParty := slices.Contains(party, uint32(j+1)) && h.beside(j, false)
+		touches := followsParty || precedesParty
 		alike := s.Category == lost.Category && s.Accessible == lost.Accessible && s.Companion == lost.Companion
-		if !h.free[j] || slices.Contains(party, uint32(j)) || !touches || !alike {
+		if !touches || !alike {
 			continue
 		}
 		dx, dy := int(s.X-lost.X), int(s.Y-lost.Y)

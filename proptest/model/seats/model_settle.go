@@ -31,12 +31,14 @@ func (m *Model) applyReport(now int64, c *shard.Settle, out *shard.Result) {
 
 	// Ignore a retry, and a report about another payment. Any other report first lets the hold expire if its time is up.
 	e := m.event(k.Event, out)
-	ignored := e.replay(now, &c.Key, out)
-	if !ignored && k.otherPayment(c) {
+	var ignored bool
+	switch {
+	case e.replay(now, &c.Key, out):
+		ignored = true
+	case k.otherPayment(c):
 		out.Err = shard.ErrOtherPayment
 		ignored = true
-	}
-	if !ignored {
+	default:
 		if h := e.Find(k.Hold); k.State == shard.CheckoutPaying && h.isDue(now) {
 			m.end(now, e, h, inventory.HoldExpired)
 			m.endBundles(now)
@@ -56,8 +58,11 @@ func (m *Model) applyReport(now int64, c *shard.Settle, out *shard.Result) {
 func isBadSettle(c *shard.Settle) bool {
 	paid := c.Word == shard.ReportAuthorized || c.Word == shard.ReportCaptured
 	badWord := c.Word < shard.ReportAuthorized || c.Word > shard.ReportUncollected
-	badPayment := len(c.Payment)+1+shard.MaxMethodLen > inventory.MaxPaymentLen || paid && len(c.Payment) == 0
-	return badWord || badPayment || c.Amount < 0 || c.Step < 0 || len(c.Reason) > inventory.MaxReasonLen
+	idMissing := paid && len(c.Payment) == 0
+	idTooLong := len(c.Payment)+1+shard.MaxMethodLen > inventory.MaxPaymentLen
+	badID := idMissing || idTooLong
+	badNumbers := c.Amount < 0 || c.Step < 0
+	return badWord || badID || badNumbers || len(c.Reason) > inventory.MaxReasonLen
 }
 
 // otherPayment reports whether the report is about another payment than the checkout's. A checkout in one of the four listed states has no
@@ -177,8 +182,10 @@ func (m *Model) onLatePaid(now int64, e *ModelEvent, k *ModelCheckout, c *shard.
 // replacement returns newHold if it can be booked in place of old, a hold over several events; else
 // nil.
 func (m *Model) replacement(now int64, old, newHold *ModelHold) *ModelHold {
-	usable := newHold != nil && newHold.State == inventory.HoldHeld && !newHold.isDue(now) && newHold.Paying == 0
-	if !usable || newHold.Bundle == nil || !newHold.isShown() {
+	if newHold == nil || newHold.Bundle == nil || !newHold.isShown() {
+		return nil
+	}
+	if newHold.State != inventory.HoldHeld || newHold.isDue(now) || newHold.Paying != 0 {
 		return nil
 	}
 	if newHold.Holder != old.Holder || old.Bundle.Forgotten || len(old.Bundle.Parts) != len(newHold.Bundle.Parts) {
@@ -186,7 +193,10 @@ func (m *Model) replacement(now int64, old, newHold *ModelHold) *ModelHold {
 	}
 	for i, p := range old.Bundle.Parts {
 		q := newHold.Bundle.Parts[i]
-		if p.Group != q.Group || p.Event != q.Event || p.Hold != nil && !slices.Equal(p.Hold.Seats, q.Hold.Seats) {
+		if p.Group != q.Group || p.Event != q.Event {
+			return nil
+		}
+		if p.Hold != nil && !slices.Equal(p.Hold.Seats, q.Hold.Seats) { // only the seats of this group's holds are known here
 			return nil
 		}
 	}
@@ -273,16 +283,24 @@ func (m *Model) onNotPaid(now int64, e *ModelEvent, k *ModelCheckout, c *shard.S
 		}
 	case k.State == shard.CheckoutBooked && c.Word == shard.ReportVoided:
 		m.onUncollected(now, k, c)
-	case k.State == shard.CheckoutLapsed && (k.Payment == "" || c.Word == shard.ReportVoided),
-		k.State == shard.CheckoutUnwinding && !k.Taken && c.Word == shard.ReportVoided:
-		why := k.Reason
-		k.noteRefusal(c)
-		if why != "" {
-			k.Reason = why
+	case k.State == shard.CheckoutLapsed:
+		if k.Payment == "" || c.Word == shard.ReportVoided {
+			m.onVoided(now, k, c)
 		}
-		k.finish(now, shard.CheckoutVoided)
-		m.setMoney(now, k, inventory.ChangeRefunded, func(b *ModelBooking) { b.Money = inventory.MoneyReturned })
+	case k.State == shard.CheckoutUnwinding && !k.Taken && c.Word == shard.ReportVoided:
+		m.onVoided(now, k, c)
 	}
+}
+
+// onVoided completes a checkout that has taken no money. It keeps the checkout's reason, if there is one.
+func (m *Model) onVoided(now int64, k *ModelCheckout, c *shard.Settle) {
+	why := k.Reason
+	k.noteRefusal(c)
+	if why != "" {
+		k.Reason = why
+	}
+	k.finish(now, shard.CheckoutVoided)
+	m.setMoney(now, k, inventory.ChangeRefunded, func(b *ModelBooking) { b.Money = inventory.MoneyReturned })
 }
 
 // noteRefusal records the reason and the payment of a refusal.
@@ -366,24 +384,25 @@ func (m *Model) setMoney(now int64, k *ModelCheckout, kind inventory.ChangeKind,
 // out.Count to 1. If the checkout is complete already (not Busy) or has moved on to another refund, the command succeeds without effect.
 func (m *Model) endPayment(now int64, c *shard.EndPayment, out *shard.Result) {
 	k := m.checkout(c.Checkout)
+	badName := len(c.By) < 1 || len(c.By) > shard.MaxByLen
+	badReason := len(c.Reason) < 1 || len(c.Reason) > inventory.MaxReasonLen
 	switch {
 	case k == nil:
 		out.Err = shard.ErrUnknownCheckout
 		return
-	case c.Step < 0 || len(c.By) < 1 || len(c.By) > shard.MaxByLen || len(c.Reason) < 1 || len(c.Reason) > inventory.MaxReasonLen:
+	case c.Step < 0 || badName || badReason:
 		out.Err = inventory.ErrBadRequest
 		return
 	}
 
 	// The command applies only to the step that the operator has seen, and never to money that Usher still wants.
 	before := *k
-	ended := before.Returned == c.Step
+	moneyWanted := k.State == shard.CheckoutPaying || k.State == shard.CheckoutBooked
+	applies := !moneyWanted && k.Busy() && k.Returned == c.Step
 	switch {
-	case k.State == shard.CheckoutPaying, k.State == shard.CheckoutBooked:
+	case moneyWanted:
 		out.Err = shard.ErrMoneyWanted
-		ended = false
-	case !k.Busy() || !ended:
-		ended = false
+	case !applies: // the command succeeds without effect
 	case k.State == shard.CheckoutRefunding:
 		m.finishRefund(now, k)
 	case k.Taken:
@@ -397,7 +416,7 @@ func (m *Model) endPayment(now int64, c *shard.EndPayment, out *shard.Result) {
 	out.Version = e.Version()
 	out.Event = e.No
 	out.Checkout = k.State
-	if !ended {
+	if !applies {
 		return
 	}
 	out.Count = 1

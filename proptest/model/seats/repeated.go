@@ -61,7 +61,9 @@ func (m *Model) repeated(now int64, c *Repeated) shard.Result {
 
 	// The command is new, or known under its own key. After a first success, link the former key to it if the table has room.
 	out := m.Apply(now, c.Op)
-	if out.Err == nil && !out.Replayed && e.newest(now, c.Former) == nil && len(e.Answers) < e.maxKeys()/2 {
+	firstSuccess := out.Err == nil && !out.Replayed
+	hasRoom := len(e.Answers) < e.maxKeys()/2
+	if firstSuccess && hasRoom && e.newest(now, c.Former) == nil {
 		e.Answers = append(e.Answers, ModelAnswer{Key: former, At: now, Link: e.linked(now, own).Hash})
 	}
 	return out
@@ -73,7 +75,8 @@ func (m *Model) knows(now int64, e *ModelEvent, k inventory.Key) (known, same bo
 		return true, sameRequest(a.Key, k)
 	}
 	for _, p := range m.Checkouts {
-		if (p.State == shard.CheckoutPaying || p.State == shard.CheckoutLapsed) && p.Key.Hash == k.Hash {
+		keepsKey := p.State == shard.CheckoutPaying || p.State == shard.CheckoutLapsed
+		if keepsKey && p.Key.Hash == k.Hash {
 			return true, sameRequest(p.Key, k)
 		}
 	}

@@ -50,7 +50,9 @@ func NewReplicas(d property.Dice, followers int) (*Replicas, error) {
 
 // append adds a command to the log, in the last entry or a new one.
 func (r *Replicas) append(stamp int64, op Op) {
-	if n := len(r.log); r.open && n > 0 && r.log[n-1].Stamp == stamp && r.Roll(3) > 0 {
+	n := len(r.log)
+	fitsLastEntry := r.open && n > 0 && r.log[n-1].Stamp == stamp
+	if fitsLastEntry && r.Roll(3) > 0 {
 		r.log[n-1].Ops = append(r.log[n-1].Ops, op)
 		return
 	}
@@ -121,7 +123,10 @@ func (r *Replicas) agree(f *follower, results []shard.Result) error {
 		return nil
 	}
 	ops := r.log[i].Ops
-	for k := 0; k < len(ops) && len(results) == len(ops) && len(r.results[i]) == len(ops); k++ {
+	if len(results) != len(ops) || len(r.results[i]) != len(ops) {
+		return nil
+	}
+	for k := range ops {
 		out := results[k]
 		want := r.results[i][k]
 		// More is computed from lower bounds, which may differ.

@@ -112,14 +112,24 @@ func (x *Run) readBefore(now int64, op Op) (f knownBefore) {
 		f.mustBeCertain = !c.Buyer && x.m.dependsOnSeatsOnly(c.Event, c.Seats)
 	case *shard.Claim:
 		f.certain = x.state.RefuseClaim(now, c, &f.answered)
-		// Only a claim for named seats of one event, with no further conditions, can always be judged without applying it.
-		f.mustBeCertain = !c.Buyer && len(c.Items) == 1 && !searches(&c.Items[0]) && !c.Same && c.Items[0].Orphans == seating.OrphansAllow &&
-			c.Txn == shard.Txn{} && x.m.dependsOnSeatsOnly(c.Items[0].Event, c.Items[0].Seats)
+		f.mustBeCertain = x.m.isSimpleClaim(c)
 	default:
 		return f
 	}
 	x.versionBefore = int(f.answered.Version)
 	return f
+}
+
+// isSimpleClaim reports whether a claim asks for named seats of one event, with no further conditions. Only such a claim can always be
+// judged without applying it.
+func (m *Model) isSimpleClaim(c *shard.Claim) bool {
+	if len(c.Items) != 1 {
+		return false
+	}
+	it := &c.Items[0]
+	claimHasConditions := c.Buyer || c.Same || c.Txn != shard.Txn{}
+	itemHasConditions := searches(it) || it.Orphans != seating.OrphansAllow
+	return !claimHasConditions && !itemHasConditions && m.dependsOnSeatsOnly(it.Event, it.Seats)
 }
 
 // dependsOnSeatsOnly reports whether a claim depends only on its own seats. Other refusals cannot always be known
@@ -130,8 +140,11 @@ func (m *Model) dependsOnSeatsOnly(event uint32, seats []uint32) bool {
 
 // compare checks the reads that were made before a command against want, the model's result of that command.
 func (f *knownBefore) compare(op Op, want shard.Result) error {
-	if _, begin := op.(*shard.Begin); keyOf(op) == nil || begin && want.Bundle == shard.BundleOpen {
-		return nil // it has no key, or only the open bundle knows the key
+	if keyOf(op) == nil {
+		return nil
+	}
+	if _, begin := op.(*shard.Begin); begin && want.Bundle == shard.BundleOpen {
+		return nil // only the open bundle knows the key
 	}
 	if f.isException(op, &want) {
 		return nil
@@ -142,7 +155,8 @@ func (f *knownBefore) compare(op Op, want shard.Result) error {
 	keyNotReached := false
 	if c, ok := op.(*shard.Claim); ok {
 		f.mustBeCertain = f.mustBeCertain && !errors.Is(want.Err, inventory.ErrIdempotencyFull) // only the log checks the room for keys
-		keyNotReached = want.Err != nil && want.Err != inventory.ErrIdempotencyMismatch || c.Txn != shard.Txn{}
+		rejected := want.Err != nil && want.Err != inventory.ErrIdempotencyMismatch
+		keyNotReached = rejected || c.Txn != shard.Txn{}
 	}
 
 	// The key must have been known exactly if the command was a retry, and with the same result.
@@ -157,7 +171,10 @@ func (f *knownBefore) compare(op Op, want shard.Result) error {
 	}
 
 	// An early refusal must always be right. For simple claims, it must also never be missed.
-	if refused := want.Err != nil || want.Replayed; f.mustBeCertain && f.certain != refused || f.certain && !refused {
+	refused := want.Err != nil || want.Replayed
+	wrongRefusal := f.certain && !refused
+	missedRefusal := f.mustBeCertain && refused && !f.certain
+	if wrongRefusal || missedRefusal {
 		return fmt.Errorf("%s\nthe read says that it will be refused: %v, model %v", show(op), f.certain, refused)
 	}
 	if f.certain {

@@ -178,10 +178,11 @@ func (x *SearchRun) claim(it inventory.Item) error {
 
 	// Apply the claim, and compare.
 	x.S.Apply(x.now, c, &out)
+	namedSeatsFree := it.Best == nil && slices.Equal(want, it.Seats)
 	switch {
 	case refused && early.Err != out.Err:
 		return fmt.Errorf("%+v, %+v: rejected early with %v, but the result is %v", it, it.Best, early.Err, out.Err)
-	case out.Err == inventory.ErrUnknownChannel, it.Best == nil && slices.Equal(want, it.Seats) && out.Err != nil:
+	case out.Err == inventory.ErrUnknownChannel, namedSeatsFree && out.Err != nil:
 		return nil // no search was involved in this rejection
 	case want == nil && out.Err == inventory.ErrSeatsUnavailable:
 		x.Reached["nothing found"]++

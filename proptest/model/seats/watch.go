@@ -67,7 +67,8 @@ func (w *watcher) followFeed(s *shard.State, unnotified bool) error {
 			}
 		}
 	}
-	if unnotified && (s.FeedEnd() != w.end || delivered != w.delivered || retries != w.retries) {
+	changed := s.FeedEnd() != w.end || delivered != w.delivered || retries != w.retries
+	if changed && unnotified {
 		return fmt.Errorf("there was no notification since change %d, but the end of the feed went from %d to %d, the deliveries from %d to %d, the changes to send again from %d to %d",
 			w.since, w.end, s.FeedEnd(), w.delivered, delivered, w.retries, retries)
 	}
