@@ -25,7 +25,7 @@ func Read(path string) ([]Mutant, error) {
 		return nil, err
 	}
 	var mutants []Mutant
-	var current *Mutant // the mutant to which the next lines of code belong
+	var current *Mutant // the change to which the next lines of code belong
 	dir := ""
 	for i, line := range strings.Split(string(text), "\n") {
 		if line == "" || line[0] == '#' {
@@ -37,32 +37,41 @@ func Read(path string) ([]Mutant, error) {
 		}
 		if head, ok := strings.CutPrefix(line, "@@ "); ok {
 			in, name, named := strings.Cut(head, ": ")
-			if dir == "" || !named && len(mutants) == 0 {
+			isOrphan := !named && len(mutants) == 0 // a further change, with no mutant to add it to
+			if dir == "" || isOrphan {
 				return nil, fmt.Errorf("%s:%d: want a directory before, and \"@@ function: what goes wrong\"", path, i+1)
 			}
-			change := Mutant{Dir: dir, In: in, Name: name}
-			if named {
-				mutants = append(mutants, change)
-				current = &mutants[len(mutants)-1]
-			} else {
-				last := &mutants[len(mutants)-1]
-				last.Also = append(last.Also, change)
-				current = &last.Also[len(last.Also)-1]
-			}
+			mutants, current = addChange(mutants, Mutant{Dir: dir, In: in, Name: name}, named)
 			continue
 		}
 		if current == nil || !strings.Contains("-+ ", line[:1]) {
 			return nil, fmt.Errorf("%s:%d: a line of code begins with -, + or a space", path, i+1)
 		}
-		if line[0] != '+' {
-			current.Code += line[1:] + "\n"
-		}
-		if line[0] != '-' {
-			current.Becomes += line[1:] + "\n"
-		}
+		current.addCode(line[0], line[1:])
 	}
 	if len(mutants) == 0 {
 		return nil, fmt.Errorf("%s has no mutant", path)
 	}
 	return mutants, nil
+}
+
+// addChange appends a named change as a new mutant, and any other change to the last mutant. It also returns the stored change.
+func addChange(mutants []Mutant, change Mutant, named bool) (_ []Mutant, stored *Mutant) {
+	if named {
+		mutants = append(mutants, change)
+		return mutants, &mutants[len(mutants)-1]
+	}
+	last := &mutants[len(mutants)-1]
+	last.Also = append(last.Also, change)
+	return mutants, &last.Also[len(last.Also)-1]
+}
+
+// addCode adds a line to the old code, the new code or both, as its marker says.
+func (m *Mutant) addCode(marker byte, text string) {
+	if marker != '+' {
+		m.Code += text + "\n"
+	}
+	if marker != '-' {
+		m.Becomes += text + "\n"
+	}
 }

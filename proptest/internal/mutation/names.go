@@ -86,7 +86,8 @@ func withoutParens(n ast.Node) ast.Node {
 func (m *names) ident(role string, code *ast.Ident, src ast.Node) bool {
 	switch s := src.(type) {
 	case *ast.Ident:
-		if role == "" && (predeclared(code.Name) || predeclared(s.Name)) {
+		eitherIsPredeclared := predeclared(code.Name) || predeclared(s.Name)
+		if role == "" && eitherIsPredeclared {
 			return code.Name == s.Name
 		}
 		m.note(role, code.Name, s.Name, s.Name)
@@ -112,44 +113,49 @@ var (
 // fields compares two nodes of the same type, without positions and comments.
 func (m *names) fields(a, b reflect.Value) bool {
 	for i := range a.NumField() {
-		f := a.Type().Field(i)
-		x := a.Field(i)
-		y := b.Field(i)
-		switch {
-		case f.Type == posType:
-			// Positions are ignored, except for two whose presence means something: the dots in f(x...), and the = of an alias.
-			isMarker := f.Name == "Ellipsis" || f.Name == "Assign"
-			if isMarker && (x.Int() > 0) != (y.Int() > 0) {
-				return false
-			}
-		case f.Type == reflect.TypeFor[*ast.CommentGroup](): // comments are ignored
-		case f.Type.Kind() == reflect.Slice:
-			if x.Len() != y.Len() {
-				return false
-			}
-			for k := range x.Len() {
-				if !m.matches(x.Index(k).Interface().(ast.Node), y.Index(k).Interface().(ast.Node)) {
-					return false
-				}
-			}
-		case f.Type.Implements(nodeType):
-			if x.IsNil() || y.IsNil() {
-				if x.IsNil() != y.IsNil() {
-					return false
-				}
-				continue
-			}
-			if !m.matches(x.Interface().(ast.Node), y.Interface().(ast.Node)) {
-				return false
-			}
-		case !x.Equal(y):
+		if !m.fieldMatches(a.Type().Field(i), a.Field(i), b.Field(i)) {
 			return false
 		}
 	}
 	return true
 }
 
-// rename returns the new code with the source's present names.
+// fieldMatches compares x and y, the values of the field f in two nodes.
+func (m *names) fieldMatches(f reflect.StructField, x, y reflect.Value) bool {
+	switch {
+	case f.Type == posType:
+		// Positions are ignored, except for two whose presence means something: the dots in f(x...), and the = of an alias.
+		if f.Name == "Ellipsis" || f.Name == "Assign" {
+			return (x.Int() > 0) == (y.Int() > 0)
+		}
+		return true
+	case f.Type == reflect.TypeFor[*ast.CommentGroup]():
+		return true // comments are ignored
+	case f.Type.Kind() == reflect.Slice:
+		return m.listMatches(x, y)
+	case f.Type.Implements(nodeType):
+		if x.IsNil() || y.IsNil() {
+			return x.IsNil() == y.IsNil()
+		}
+		return m.matches(x.Interface().(ast.Node), y.Interface().(ast.Node))
+	}
+	return x.Equal(y)
+}
+
+// listMatches compares two slices of nodes, element by element.
+func (m *names) listMatches(x, y reflect.Value) bool {
+	if x.Len() != y.Len() {
+		return false
+	}
+	for i := range x.Len() {
+		if !m.matches(x.Index(i).Interface().(ast.Node), y.Index(i).Interface().(ast.Node)) {
+			return false
+		}
+	}
+	return true
+}
+
+// rename returns the text of c, the mutant's parsed new code, with the source's present names.
 func (m *names) rename(c *code) (string, error) {
 	var edits []edit
 	var wrong error

@@ -84,8 +84,9 @@ func Seeds(t *testing.T, few, many int, reach Tally, play func(d Dice) (Tally, e
 			sum[what] += n
 		}
 	}
+	mustReach := first == 0 && seeds >= many
 	for what, least := range reach {
-		if first == 0 && seeds >= many && sum[what] < least {
+		if mustReach && sum[what] < least {
 			t.Errorf("%s: occurred %d times, want at least %d", what, sum[what], least)
 		}
 	}

@@ -100,7 +100,8 @@ func (r *Rush) predict(c *boxoffice.ChangeEvent) (why string, _ error) {
 	events := c.RoomEvents()
 	open := waitroom.UnpackRoom(c.Room.Open)
 	room := r.rooms[open.ID]
-	guarantee := open.Config.Guarantee || room != nil && room.config.Guarantee
+	hadGuarantee := room != nil && room.config.Guarantee
+	guarantee := open.Config.Guarantee || hadGuarantee
 	isStale := func(e boxoffice.RoomEvent) bool {
 		return r.nights[e.Event].deleted || r.nights[e.Event].version != e.IfVersion
 	}

@@ -118,7 +118,9 @@ func (r *Rush) planChange() error {
 	for _, other := range r.liveNights() {
 		shares := other.room != nil && other.room.id == open.ID
 		isAdded := other.room == nil && property.OneIn(r.Dice, 3)
-		if other != n && (shares || isAdded) || property.OneIn(r.Dice, 40) {
+		getsRoom := shares || isAdded
+		belongs := other != n && getsRoom
+		if belongs || property.OneIn(r.Dice, 40) {
 			room.Others = append(room.Others, boxoffice.RoomEvent{
 				Event: other.no, IfVersion: other.version, PerHolder: rules.PerHolder,
 				From: uint32(len(other.title)), To: uint32(len(other.title) + len(other.roomText)),

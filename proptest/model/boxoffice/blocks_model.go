@@ -70,6 +70,15 @@ func (s *spot) open() {
 	s.label = inventory.Label{}
 }
 
+// isFreeFor reports whether a buyer with the key of this channel can take the spot. channel is empty for a buyer without a key.
+func (s *spot) isFreeFor(channel string) bool {
+	if s.owner != nil {
+		return false
+	}
+	isKeptForBuyer := channel != "" && s.label.Channel == channel
+	return !s.off || isKeptForBuyer
+}
+
 // end returns when the spot's block ends. Blocks without an end sort after all others, and spots on general sale last.
 func (s *spot) end() int64 {
 	if !s.off {
@@ -88,8 +97,7 @@ func (m *blockModel) where(match func(*spot) bool) []*spot {
 func (m *blockModel) find(list []uint32, channel string) (found []*spot, ok bool) {
 	for _, code := range singleCodes(list) {
 		free := m.where(func(s *spot) bool {
-			mayBuy := !s.off || channel != "" && s.label.Channel == channel
-			return s.code == code && s.owner == nil && mayBuy && !slices.Contains(found, s)
+			return s.code == code && s.isFreeFor(channel) && !slices.Contains(found, s)
 		})
 		if len(free) == 0 {
 			return nil, false
@@ -151,7 +159,10 @@ func (m *blockModel) takeOffSale(spots []*spot, label inventory.Label) {
 
 // release opens the newest free spot with this code that matches, and reports whether there was one.
 func (m *blockModel) release(code uint32, match func(inventory.Label) bool) bool {
-	kept := m.where(func(s *spot) bool { return s.code == code && s.off && s.owner == nil && match(s.label) })
+	kept := m.where(func(s *spot) bool {
+		isOffAndFree := s.off && s.owner == nil
+		return s.code == code && isOffAndFree && match(s.label)
+	})
 	if len(kept) > 0 {
 		slices.MaxFunc(kept, func(a, b *spot) int { return a.age - b.age }).open()
 	}

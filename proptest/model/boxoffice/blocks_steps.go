@@ -110,8 +110,9 @@ func (h *BlockHouse) unblock() error {
 	// In an area, a place with exactly the command's label is released first, and otherwise any place of the same channel.
 	changed := 0
 	for _, code := range singleCodes(slices.Concat(c.Seats, c.Places)) {
-		if h.release(code, func(l inventory.Label) bool { return l == c.Label || !isPlace(code) }) ||
-			h.release(code, func(l inventory.Label) bool { return l.Channel == c.Label.Channel }) {
+		isExact := func(l inventory.Label) bool { return !isPlace(code) || l == c.Label } // a seat is released whatever its label
+		isOfChannel := func(l inventory.Label) bool { return l.Channel == c.Label.Channel }
+		if h.release(code, isExact) || h.release(code, isOfChannel) {
 			changed++
 		}
 	}
@@ -121,7 +122,8 @@ func (h *BlockHouse) unblock() error {
 // retry checks the count of a command's result, and of its retry, which must change nothing.
 func (h *BlockHouse) retry(c *shard.Restrict, first *shard.Result, changed int) error {
 	again, _, err := h.expect(nil, c)
-	if err == nil && (first.Changed() != changed || again.Changed() != changed) {
+	countsMatch := first.Changed() == changed && again.Changed() == changed
+	if err == nil && !countsMatch {
 		err = fmt.Errorf("%+v has changed %d, and its retry %d, want %d", c, first.Changed(), again.Changed(), changed)
 	}
 	return err
@@ -224,7 +226,10 @@ func (h *BlockHouse) someOrder(booked bool) *blockOrder {
 // changeHold gives a hold other places. It keeps its seats, and uses the key that it was made with.
 func (h *BlockHouse) changeHold() error {
 	o := h.someOrder(aHold)
-	if o == nil || o.channel != "" && !h.channels[o.channel] {
+	if o == nil {
+		return nil
+	}
+	if channelHasEnded := o.channel != "" && !h.channels[o.channel]; channelHasEnded {
 		return nil
 	}
 	_, list := h.randomSeats()
@@ -258,7 +263,11 @@ func (h *BlockHouse) book() error {
 func (h *BlockHouse) move() error {
 	o := h.someOrder(aBooking)
 	to := h.spots[h.Roll(blockSeats)]
-	if o == nil || h.hasTicketList(o) || isPlace(listOf(o.spots)[0]) || to.status() != inventory.Available {
+	if o == nil || h.hasTicketList(o) {
+		return nil
+	}
+	hasSeat := !isPlace(listOf(o.spots)[0]) // a list has its seats before its places
+	if !hasSeat || to.status() != inventory.Available {
 		return nil
 	}
 	from := listOf(o.spots)[:1]

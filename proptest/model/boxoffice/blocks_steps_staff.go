@@ -46,7 +46,8 @@ func (h *BlockHouse) exchange() error {
 		return nil
 	}
 	from := property.Pick(h.Dice, o.spots...).code
-	if from == to[0] || !isPlace(to[0]) && slices.Contains(listOf(o.spots), to[0]) {
+	hasThatSeat := !isPlace(to[0]) && slices.Contains(listOf(o.spots), to[0])
+	if from == to[0] || hasThatSeat {
 		return nil
 	}
 

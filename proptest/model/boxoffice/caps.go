@@ -95,7 +95,8 @@ func (h *CapHouse) predict(wanted, has []string, dated bool) inventory.Outcome {
 	for i, l := range h.limits {
 		gain := countType(wanted, l.Name) - countType(has, l.Name)
 		left := max(int(l.Tickets)-h.issued(l.Name), 0)
-		isOffSale := h.now < l.From || l.Until != 0 && h.now >= l.Until
+		hasEnded := l.Until != 0 && h.now >= l.Until
+		isOffSale := h.now < l.From || hasEnded
 		switch {
 		case gain > 0 && dated && isOffSale:
 			return inventory.Outcome{Err: boxoffice.ErrTypeNotOnSale, Number: uint32(i)}
@@ -112,7 +113,7 @@ func (h *CapHouse) try(want inventory.Outcome, c command.Envelope, done func(out
 	switch {
 	case err != nil:
 		return err
-	case out.Err != want.Err || want.Err != nil && (out.Number != want.Number || out.Count != want.Count):
+	case !isPredicted(out.Outcome, want):
 		return fmt.Errorf("%T returns %+v, and the model says %+v", c.Cmd, out.Outcome, want)
 	case want.Err != nil:
 		h.Seen[fmt.Sprintf("%T: %v", c.Cmd, want.Err)]++
@@ -121,6 +122,14 @@ func (h *CapHouse) try(want inventory.Outcome, c command.Envelope, done func(out
 	}
 	h.noteSales()
 	return h.noteOffers()
+}
+
+// isPredicted reports whether an outcome is the predicted one. Number and Count are predicted only for a rejection.
+func isPredicted(got, want inventory.Outcome) bool {
+	if want.Err == nil {
+		return got.Err == nil
+	}
+	return got.Err == want.Err && got.Number == want.Number && got.Count == want.Count
 }
 
 // do applies a command that cannot be rejected.
@@ -142,26 +151,40 @@ func (h *CapHouse) noteSales() {
 
 	// Follow each booking's paid exchange, its resold tickets, and its cancellation.
 	for n, s := range h.sales {
-		if move, ok := h.First.Office.Move(s.move); ok && move.State != boxoffice.MovePaying {
-			if move.State == boxoffice.MoveDone {
-				s.types = s.pending
-				h.Seen["paid exchange"]++
-			}
-			s.move = 0
-			s.pending = nil
-		}
-		for _, r := range h.First.Office.Resales(0, n) {
-			if i := r.Ticket - 1; r.Status == boxoffice.ResaleSold && s.types[i] != "" {
-				s.types[i] = ""
-				if s.pending != nil {
-					s.pending[i] = ""
-				}
-				h.Seen["resold"]++
-			}
-		}
+		h.notePaidExchange(s)
+		h.noteResales(n, s)
 		if h.event().Booking(n).State != inventory.BookingBooked {
 			delete(h.sales, n)
 		}
+	}
+}
+
+// notePaidExchange ends a booking's exchange once its payment has succeeded or failed.
+func (h *CapHouse) notePaidExchange(s *sale) {
+	move, ok := h.First.Office.Move(s.move)
+	if !ok || move.State == boxoffice.MovePaying {
+		return
+	}
+	if move.State == boxoffice.MoveDone {
+		s.types = s.pending
+		h.Seen["paid exchange"]++
+	}
+	s.move = 0
+	s.pending = nil
+}
+
+// noteResales clears the types of a booking's tickets that have been resold. s is the model of that booking.
+func (h *CapHouse) noteResales(booking uint32, s *sale) {
+	for _, r := range h.First.Office.Resales(0, booking) {
+		i := r.Ticket - 1 // tickets are numbered from 1
+		if r.Status != boxoffice.ResaleSold || s.types[i] == "" {
+			continue
+		}
+		s.types[i] = ""
+		if s.pending != nil {
+			s.pending[i] = ""
+		}
+		h.Seen["resold"]++
 	}
 }
 

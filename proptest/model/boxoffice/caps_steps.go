@@ -161,9 +161,12 @@ func (h *CapHouse) answer(c shard.CheckoutInfo, outcome providerOutcome) error {
 	hold, _ := h.event().HoldInfo(c.Hold)
 	types := h.granted[c.Hold]
 	recordsBefore := h.records
-	late := c.State == shard.CheckoutLapsed && outcome >= takenAtOnce && types != nil && !h.over && h.areFree(hold.Seats)
+	isPaidLate := c.State == shard.CheckoutLapsed && outcome >= takenAtOnce
+	isForHold := types != nil // and not for an exchange
+	isStillOnSale := !h.over && h.areFree(hold.Seats)
+	isCandidate := isPaidLate && isForHold && isStillOnSale
 	wantBooked := h.predict(types, nil, capsOnly).Err == nil
-	if err := h.do(&report); err != nil || !late {
+	if err := h.do(&report); err != nil || !isCandidate {
 		return err
 	}
 	if booked := h.records > recordsBefore; booked != wantBooked {

@@ -66,10 +66,18 @@ func (h *House) compareBooking(o *boxoffice.Office, n uint32, b *booking) error 
 		}
 	}
 
-	// Check the order and its mail log, and that searches find the order.
+	if err := h.compareOrder(o, n, b); err != nil {
+		return err
+	}
+	return h.compareResales(o, n, b)
+}
+
+// compareOrder checks the order and the mail log of booking n, and that searches find the order.
+func (h *House) compareOrder(o *boxoffice.Office, n uint32, b *booking) error {
 	order := o.Order(0, n)
 	dated := order.TermsAt > 0 && order.TermsAt <= h.now
-	wrongDate := !order.Imported && dated != (b.terms != nil) // accepted terms have a date, unless they were imported
+	hasTerms := b.terms != nil
+	wrongDate := !order.Imported && dated != hasTerms // accepted terms have a date, unless they were imported
 	if order.BuyerName != b.buyer || !slices.Equal(order.Terms, b.terms) || wrongDate {
 		return fmt.Errorf("its order is %+v, want the buyer %q and the terms %v", order, b.buyer, b.terms)
 	}
@@ -85,8 +93,11 @@ func (h *House) compareBooking(o *boxoffice.Office, n uint32, b *booking) error 
 			return fmt.Errorf("its order %q is found in %v", b.order, found)
 		}
 	}
+	return nil
+}
 
-	// Check the tickets that are listed for resale, and those that were taken back from it.
+// compareResales checks the tickets that booking n has listed for resale, and those that it has taken back.
+func (h *House) compareResales(o *boxoffice.Office, n uint32, b *booking) error {
 	var open []ticket
 	takenBack := make(map[uint32]int)
 	for _, r := range o.Resales(0, n) {

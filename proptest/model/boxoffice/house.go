@@ -132,9 +132,12 @@ func (h *House) wait() error {
 	}
 
 	// Expire holds, and run the office's timed work, until nothing is due.
-	for first := true; first || h.First.State.NextDue() <= h.now; first = false {
+	for {
 		if _, err := h.must(command.Envelope{Cmd: &shard.Expire{Limit: 100}}); err != nil {
 			return err
+		}
+		if h.First.State.NextDue() > h.now {
+			break
 		}
 	}
 	for h.First.Office.NextDue() <= h.now || h.Second.Office.NextDue() <= h.now {

@@ -69,12 +69,13 @@ func (h *roomHouse) try(what string, want error, c command.Envelope) (shard.Resu
 	var early shard.Result
 	decided := c.IsClaim() && h.Second.Decided(h.now, &c, &early)
 	out, err := h.Apply(h.now, c)
+	earlyAgrees := early.Err == out.Err && early.Count == out.Count
 	switch {
 	case err != nil:
 		return out, err
 	case out.Err != want:
 		return out, fmt.Errorf("%s: %+v returns %v, and the model says %v", what, c.Cmd, out.Err, want)
-	case decided && (early.Err != out.Err || early.Count != out.Count):
+	case decided && !earlyAgrees:
 		return out, fmt.Errorf("%s: the leader returns %+v, and the log %+v", what, early, out)
 	}
 	if want == inventory.ErrTourLimit || want == inventory.ErrPromised {

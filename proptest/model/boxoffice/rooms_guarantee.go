@@ -64,12 +64,20 @@ func (h *GuaranteeHouse) free() int {
 // seatsIn returns the free seats of a channel, or those on general sale.
 func (h *GuaranteeHouse) seatsIn(channel string) (list []uint32) {
 	for seat := range uint32(guaranteeSeats) {
-		status := h.event().Status(seat)
-		if channel == "" && status == inventory.Available || channel != "" && status == inventory.Blocked && h.event().KeptFor(seat) == channel {
+		if h.isFreeIn(channel, seat) {
 			list = append(list, seat)
 		}
 	}
 	return list
+}
+
+// isFreeIn reports whether a seat is free in a channel, or on general sale if channel is empty. A channel's free seats count as blocked.
+func (h *GuaranteeHouse) isFreeIn(channel string, seat uint32) bool {
+	status := h.event().Status(seat)
+	if channel == "" {
+		return status == inventory.Available
+	}
+	return status == inventory.Blocked && h.event().KeptFor(seat) == channel
 }
 
 func (h *GuaranteeHouse) promised() (places int) {
@@ -208,5 +216,6 @@ func (h *GuaranteeHouse) followAdmissions() error {
 // covers reports whether spare places are enough to admit the next buyer. That takes the full per-holder limit. If nobody is inside, any
 // spare place is enough, because the last places could otherwise never be sold.
 func (h *GuaranteeHouse) covers(spare int) bool {
-	return spare >= h.limit || spare > 0 && len(h.turns) == 0
+	isFirstInside := spare > 0 && len(h.turns) == 0
+	return spare >= h.limit || isFirstInside
 }

@@ -82,7 +82,13 @@ func (h *GuaranteeHouse) admit() error {
 		}
 	}
 	info := h.First.Rooms.Room(0).Info(h.now)
-	if info.Waiting > 0 && (h.covers(h.spare()) || info.HeldByGuarantee != (h.free() > 0)) {
+	if info.Waiting == 0 {
+		return nil
+	}
+
+	// If people wait although places are free, the room must report the guarantee as the reason.
+	wantHeld := h.free() > 0
+	if h.covers(h.spare()) || info.HeldByGuarantee != wantHeld {
 		return fmt.Errorf("%d wait for %d spare places; held by the guarantee: %t", info.Waiting, h.spare(), info.HeldByGuarantee)
 	}
 	return nil

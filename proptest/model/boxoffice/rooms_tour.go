@@ -86,7 +86,12 @@ func (h *TourHouse) hold() error {
 	holder := h.holder()
 	c := &shard.Hold{Event: h.night(), Seats: h.places(), Holder: []byte(holder), TTL: 2 * minute, Admitted: true}
 	out, err := h.try("hold", h.predict(c.Event, holder, inventory.People(c.Seats)), command.Envelope{Cmd: c})
-	if out.Err == inventory.ErrTourLimit && (out.Number != tourLimit || out.Count != h.total(holder)) {
+	if out.Err != inventory.ErrTourLimit {
+		return err
+	}
+
+	// The rejection must state the limit, and how many places the holder has.
+	if out.Number != tourLimit || out.Count != h.total(holder) {
 		return fmt.Errorf("the error says %d of %d, and the holder has %d", out.Count, out.Number, h.total(holder))
 	}
 	return err
@@ -104,14 +109,15 @@ func (h *TourHouse) claim() error {
 	if !c.Any && first.Event < h.inRoom {
 		more += inventory.People(first.Seats)
 	}
-	want := h.predict(first.Event, holder, inventory.People(first.Seats))
+	atFirst := h.predict(first.Event, holder, inventory.People(first.Seats))
 	atSecond := h.predict(second.Event, holder, more)
 
-	// A claim for either night (Any) succeeds if the second night is possible, and otherwise has the first night's result. A claim for
-	// both nights fails with the first night's error, and without one has the second night's result.
-	secondDecides := c.Any && atSecond == nil || !c.Any && want == nil
-	if secondDecides {
-		want = atSecond
+	want := atFirst
+	switch {
+	case c.Any && atSecond == nil:
+		want = nil // a claim for either night can fall back on the second
+	case !c.Any && atFirst == nil:
+		want = atSecond // a claim for both nights needs the second too
 	}
 	_, err := h.try("claim", want, command.Envelope{Cmd: c})
 	return err

@@ -41,7 +41,10 @@ func (h *House) erase() error {
 		}
 	}
 	for _, mv := range h.moves {
-		for i := 0; mv.booking == n && i < len(mv.has); i++ {
+		if mv.booking != n {
+			continue
+		}
+		for i := range mv.has {
 			mv.has[i].name = ""
 		}
 	}

@@ -83,7 +83,7 @@ func (h *House) changeChart() error {
 
 // needsMoreThan reports whether somebody would lose a seat or a place in a chart with count seats and a standing area of this
 // capacity. Tickets that are listed for resale need their room too. A listing that awaits a buyer's payment is already counted as
-// booked.
+// booked. The other listed places are on sale, so a buyer's hold may be for one of them, and only the larger of the two counts applies.
 func (h *House) needsMoreThan(count, capacity uint32) bool {
 	a := h.event().Area(0)
 	forResale := uint32(0)

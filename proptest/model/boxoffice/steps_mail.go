@@ -24,7 +24,10 @@ type mailLog struct {
 // twice, as after a lost result. A booking without a buyer has no address, so its log must not change.
 func (h *House) sendMail() error {
 	n, b := h.someBooking()
-	for more := b != nil; more; more = !property.OneIn(h.Dice, 4) {
+	if b == nil {
+		return h.follow()
+	}
+	for {
 		resend := &boxoffice.QueueMail{Bookings: []uint32{n}, Resend: true, Key: h.NewKey()}
 		note := &boxoffice.NoteMail{Booking: n, Mail: boxoffice.Mail{Kind: 1, Content: boxoffice.MailContent{Resends: b.mail.resends + 1}}}
 		switch {
@@ -44,8 +47,10 @@ func (h *House) sendMail() error {
 				return err
 			}
 		}
+		if property.OneIn(h.Dice, 4) {
+			return h.follow()
+		}
 	}
-	return h.follow()
 }
 
 func (want mailLog) compare(log boxoffice.MailLog) error {

@@ -80,7 +80,8 @@ func (h *House) moveQueue() (err error) {
 func (h *House) isHeldUp(p *party) bool {
 	isAhead := func(ticket uint32) bool { return ticket <= p.behind && ticket != p.ticket }
 	stopped := h.queue.state == waitroom.Paused || h.queue.state == waitroom.Closed
-	return h.isolated() && (stopped || slices.ContainsFunc(h.queue.visitors, isAhead))
+	isDelayed := stopped || slices.ContainsFunc(h.queue.visitors, isAhead)
+	return h.isolated() && isDelayed
 }
 
 // finishRound completes a round of offers to the waiting list that one log entry could not finish, and checks that no claim succeeds

@@ -255,7 +255,8 @@ func (h *House) cancel() error {
 
 	// The booking ends with its last ticket, unless a partial cancellation leaves tickets listed for resale.
 	b.tickets = staying
-	if len(staying) == 0 && (len(c.Seats) == 0 || len(h.givenBack(n)) == 0) {
+	keepsListings := len(c.Seats) > 0 && len(h.givenBack(n)) > 0
+	if len(staying) == 0 && !keepsListings {
 		h.end(n)
 	} else {
 		h.Seen["some tickets cancelled"]++

@@ -33,7 +33,8 @@ func (h *House) move() error {
 	coming := h.priced(h.randomSeats(len(going)))
 	alreadyHas := func(t ticket) bool {
 		isGoing := slices.ContainsFunc(going, func(g ticket) bool { return g.seat == t.seat })
-		return isGoing || t.seat != place && slices.Contains(codes(staying), t.seat)
+		isStaying := t.seat != place && slices.Contains(codes(staying), t.seat)
+		return isGoing || isStaying
 	}
 	if slices.ContainsFunc(coming, alreadyHas) {
 		return nil

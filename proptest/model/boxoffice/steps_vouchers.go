@@ -33,12 +33,13 @@ func (h *House) changeVoucher() error {
 	v.Limits = boxoffice.VoucherLimits{Until: property.Pick(h.Dice, 0, 0, h.now, h.now+10*minute), Tickets: uint32(h.Roll(5)), PerUse: uint32(h.Roll(4))}
 	c := &boxoffice.ChangeVouchers{IfVersion: h.settings, Limit: voucherLimit, List: []boxoffice.Voucher{v}, Key: h.NewKey()}
 	was, listed := h.vouchers[v.Code]
+	addsCode := !listed && !v.InSettings && !v.Withdrawn
 	var want error
 	switch {
 	case property.OneIn(h.Dice, 8):
 		c.IfVersion = h.settings + 1
 		want = boxoffice.ErrSettingsChanged
-	case !listed && !v.InSettings && !v.Withdrawn && len(h.vouchers) >= voucherLimit:
+	case addsCode && len(h.vouchers) >= voucherLimit:
 		want = boxoffice.ErrTooManyVouchers
 	}
 	out, done, err := h.expect(want, c)
@@ -47,8 +48,12 @@ func (h *House) changeVoucher() error {
 	}
 
 	// The result counts the codes that were added or withdrawn.
-	wasValid := listed && !was.Withdrawn || !listed && v.InSettings
-	validityChanges := wasValid == v.Withdrawn
+	wasValid := v.InSettings
+	if listed {
+		wasValid = !was.Withdrawn
+	}
+	isValid := !v.Withdrawn
+	validityChanges := wasValid != isValid
 	if (out.Count == 1) != validityChanges {
 		return fmt.Errorf("%+v adds or withdraws %d codes, and the code was valid: %v", v, out.Count, wasValid)
 	}
@@ -101,14 +106,17 @@ func (h *House) currentTerms(tickets int, replaced uint32) (boxoffice.EventTerms
 	terms.SetTickets(uint32(tickets))
 	used := h.usage(replaced)
 	limits := terms.Limits
+	hasNoTicketsLeft := limits.Tickets > 0 && used.Tickets >= limits.Tickets
+	exceedsTotal := limits.Tickets > 0 && used.Tickets+terms.Tickets > limits.Tickets
+	exceedsPerUse := limits.PerUse > 0 && terms.Tickets > limits.PerUse
 	switch {
 	case v.Withdrawn:
 		return terms, boxoffice.ErrSettingsChanged
 	case limits.Until != 0 && h.now >= limits.Until:
 		return terms, boxoffice.ErrVoucherExpired
-	case used.Uses == maxVoucherUses, limits.Tickets > 0 && used.Tickets >= limits.Tickets:
+	case used.Uses == maxVoucherUses, hasNoTicketsLeft:
 		return terms, boxoffice.ErrVoucherUsedUp
-	case limits.Tickets > 0 && used.Tickets+terms.Tickets > limits.Tickets, limits.PerUse > 0 && terms.Tickets > limits.PerUse:
+	case exceedsTotal, exceedsPerUse:
 		return terms, boxoffice.ErrVoucherTooSmall
 	}
 	return terms, nil
@@ -221,7 +229,9 @@ func (h *House) offerOf(codes []uint32, source partyVoucher) *booking {
 	if source == noVoucher {
 		return b
 	}
-	if t, err := h.currentTerms(len(b.tickets), 0); err == nil && (t.Discount.Listed || source == fromSettings) {
+	t, err := h.currentTerms(len(b.tickets), 0)
+	sourceAllows := t.Discount.Listed || source == fromSettings
+	if err == nil && sourceAllows {
 		b.voucher = true
 		b.discount = t.Discount
 		h.Seen["offered with the voucher"]++

@@ -105,7 +105,8 @@ func (w *Venues) used(venue string) (n directory.Amounts) {
 	}
 	for id, versions := range w.charts {
 		if chartVenues[id] == venue {
-			n[directory.Charts] += int64(len(slices.Compact(slices.Sorted(slices.Values(versions)))))
+			distinct := slices.Compact(slices.Sorted(slices.Values(versions)))
+			n[directory.Charts] += int64(len(distinct))
 		}
 	}
 	for id := range w.drafts {
@@ -169,7 +170,8 @@ func (w *Venues) Verify() error {
 		if d.Chart(e.assignment.Create.Chart) == nil {
 			return fmt.Errorf("%s has lost its chart", id)
 		}
-		if _, found := w.group().State.Find(id); found != (e.inGroup && !e.deleted) {
+		wantFound := e.inGroup && !e.deleted
+		if _, found := w.group().State.Find(id); found != wantFound {
 			return fmt.Errorf("the group has %s: %v", id, found)
 		}
 		if active := d.Listed(id).Active; active != e.active {

@@ -127,7 +127,8 @@ func (w *Venues) deleteDraft() error {
 	by, id, want := w.pickChart()
 	c := &directory.DeleteDraft{ChartID: id, By: by, IfRevision: w.pickRevision(id)}
 	switch r := w.drafts[id]; {
-	case want != nil || r == nil && c.IfRevision != 0: // a conditional deletion of a missing draft succeeds
+	case want != nil: // the chart is not the caller's
+	case r == nil && c.IfRevision != 0: // a conditional deletion of a missing draft succeeds
 	case r == nil:
 		want = directory.ErrUnknownDraft
 	case c.IfRevision != 0 && c.IfRevision != r.last.Revision:

@@ -77,7 +77,8 @@ func (w *Venues) storeChart() error {
 	if c.Conditional && expected > 0 {
 		c.If = chartDocument(expected).Sum
 	}
-	if want == nil && c.Conditional && current != expected && current != doc.Seats {
+	conditionFails := c.Conditional && current != expected && current != doc.Seats
+	if want == nil && conditionFails {
 		want = directory.ErrChartReplaced
 	}
 	if want == nil && !slices.Contains(w.charts[id], doc.Seats) {
@@ -98,19 +99,24 @@ func (w *Venues) deleteChart() error {
 	by, id, want := w.pickChart()
 	c := &directory.DeleteChart{ChartID: id, By: by, OldVersions: property.OneIn(w, 2)}
 	versions := w.charts[id]
-	// inUse reports whether an event in the caller's scope uses the version with this many seats, or any version if seats is 0.
+	hasOnlyDraft := len(versions) == 0 && w.drafts[id] != nil
+	deletesOnlyDraft := hasOnlyDraft && !c.OldVersions
+
+	// inUse reports whether an event in the caller's scope uses the version with this many seats.
+	const anyVersion = 0
 	inUse := func(seats uint32) bool {
 		return slices.ContainsFunc(slices.Collect(maps.Values(w.events)), func(e *venueEvent) bool {
-			return e.assignment.ChartID == id && inScope(by, e.venue) && (seats == 0 || e.assignment.Create.Chart == chartDocument(seats).Sum)
+			usesVersion := seats == anyVersion || e.assignment.Create.Chart == chartDocument(seats).Sum
+			return e.assignment.ChartID == id && inScope(by, e.venue) && usesVersion
 		})
 	}
 	switch {
 	case want != nil:
-	case len(versions) == 0 && (c.OldVersions || w.drafts[id] == nil):
+	case len(versions) == 0 && !deletesOnlyDraft:
 		want = directory.ErrUnknownChart
 	case c.OldVersions:
 		w.charts[id] = slices.DeleteFunc(slices.Clone(versions), func(v uint32) bool { return v != versions[len(versions)-1] && !inUse(v) })
-	case inUse(0):
+	case inUse(anyVersion):
 		want = directory.ErrChartInUse
 	default:
 		delete(w.charts, id)
@@ -196,23 +202,27 @@ func (w *Venues) seriesFor(venue string, by directory.Scope) *venueEvent {
 		return live[at].series
 	}
 
-	// A venue without events joins a series whose venues are all in the caller's scope. A caller with all venues joins a series in which
-	// some event's creator could have acted for this venue.
+	// A venue without events joins the first series that it may.
 	for _, e := range live {
-		mine := true
-		invited := false
-		for _, o := range live {
-			if o.series == e.series {
-				mine = mine && inScope(by, o.venue)
-				invited = invited || inScope(o.assignment.By, venue)
-			}
-		}
-		if len(by) > 0 && mine || len(by) == 0 && invited {
+		members := slices.DeleteFunc(slices.Clone(live), func(other *venueEvent) bool { return other.series != e.series })
+		if mayJoinSeries(members, venue, by) {
 			w.Seen["tour"]++
 			return e.series
 		}
 	}
 	return nil
+}
+
+// mayJoinSeries reports whether a caller with the scope by may add a venue to the series that consists of these events.
+func mayJoinSeries(members []*venueEvent, venue string, by directory.Scope) bool {
+	// For a caller with all venues, the creator of some event in the series must have been able to act for this venue.
+	if len(by) == 0 {
+		return slices.ContainsFunc(members, func(e *venueEvent) bool { return inScope(e.assignment.By, venue) })
+	}
+
+	// Any other caller must have all venues of the series in its scope.
+	isForeign := func(e *venueEvent) bool { return !inScope(by, e.venue) }
+	return !slices.ContainsFunc(members, isForeign)
 }
 
 // create is the second step of a creation: the group gets the chart, and creates the event.

@@ -25,7 +25,10 @@ func (x *Run) someSeats(event uint32) (seats []uint32) {
 	// Each bit of mask makes one seat a candidate. The first candidate is always taken, and each other one half of the time.
 	mask := 1 + x.Roll(1<<seatCount-1)
 	for seat := range seatCount {
-		if mask>>seat&1 == 1 && (len(seats) == 0 || x.Roll(2) == 0) {
+		if mask>>seat&1 == 0 {
+			continue
+		}
+		if len(seats) == 0 || x.Roll(2) == 0 {
 			seats = append(seats, seat)
 		}
 	}
@@ -146,31 +149,48 @@ func (x *Run) payAgain() error {
 	number := uint32(1 + x.Roll(len(x.purchases)))
 	bought := x.purchases[number-1]
 	info, ok := x.house.Checkout(number)
-	if bought == nil || !ok || bought.key.IsZero() || info.Began+inventory.Retention/2 <= x.now {
+	if bought == nil || !ok {
+		return nil
+	}
+	keyMayBeForgotten := info.Began+inventory.Retention/2 <= x.now
+	if bought.key.IsZero() || keyMayBeForgotten {
 		return nil
 	}
 	c := &shard.Pay{Event: bought.event, Hold: bought.hold, Amount: bought.amount, Currency: bought.currency, Method: []byte("till"), Key: bought.key}
 	before := x.digest()
 	switch {
 	case info.State == shard.CheckoutPaying && x.house.CheckUsable(x.now, bought.event, bought.hold, 0) == nil:
-		out, err := x.do(c)
-		if err == nil && (out.Err != nil || out.Number != number || !out.Replayed || x.house.Digest() != before) {
-			err = fmt.Errorf("a repeated payment must return the same checkout %d, but returned %+v", number, out)
-		}
-		return err
+		return x.expectReplay(c, "checkout", number, before)
 	case info.Booking != 0 && !info.Late:
-		out, err := x.do(c)
-		if err == nil && (out.Err != nil || out.Number != info.Booking || !out.Replayed || x.house.Digest() != before) {
-			err = fmt.Errorf("a repeated payment must return the same booking %d, but returned %+v", info.Booking, out)
-		}
-		return err
-	// A Count of 1 marks the stored result as a decline.
+		return x.expectReplay(c, "booking", info.Booking, before)
 	case info.State == shard.CheckoutDeclined:
-		out, err := x.do(c)
-		if err == nil && (out.Err != nil || out.Count != 1 || !out.Replayed) {
-			err = fmt.Errorf("a repeated payment must be declined again, but returned %+v", out)
-		}
+		return x.expectDeclinedAgain(c)
+	}
+	return nil
+}
+
+// expectReplay repeats a payment, which must return the checkout or booking (what) with this number, and leave the digest as it is.
+func (x *Run) expectReplay(c *shard.Pay, what string, number uint32, digest uint64) error {
+	out, err := x.do(c)
+	if err != nil {
 		return err
+	}
+	isReplay := out.Err == nil && out.Replayed
+	if !isReplay || out.Number != number || x.house.Digest() != digest {
+		return fmt.Errorf("a repeated payment must return the same %s %d, but returned %+v", what, number, out)
+	}
+	return nil
+}
+
+// expectDeclinedAgain repeats a declined payment, which must return its stored result. A Count of 1 marks that result as a decline.
+func (x *Run) expectDeclinedAgain(c *shard.Pay) error {
+	out, err := x.do(c)
+	if err != nil {
+		return err
+	}
+	isReplay := out.Err == nil && out.Replayed
+	if !isReplay || out.Count != 1 {
+		return fmt.Errorf("a repeated payment must be declined again, but returned %+v", out)
 	}
 	return nil
 }
@@ -183,7 +203,8 @@ func (x *Run) release() error {
 	}
 	c := &shard.Release{Event: event, Hold: h.Number}
 	out, err := x.do(c)
-	if info, ok := x.house.CheckoutOf(event, h.Number); ok && h.Paying && out.Err == nil && h.Expires > x.now {
+	wasBeingPaid := h.Paying && h.Expires > x.now
+	if info, ok := x.house.CheckoutOf(event, h.Number); ok && wasBeingPaid && out.Err == nil {
 		x.purchases[info.Number-1].released = true
 		x.tally["released while paying"]++
 	}
@@ -270,7 +291,8 @@ func (x *Run) cancel() error {
 func (x *Run) cancelSeats(c *shard.CancelSeats) (shard.Result, error) {
 	b, _ := x.house.Event(c.Event).BookingInfo(c.Booking)
 	out, err := x.do(c)
-	if err == nil && out.Err == nil && b.State == inventory.BookingBooked && len(c.Seats) > 0 {
+	succeeded := err == nil && out.Err == nil
+	if succeeded && b.State == inventory.BookingBooked && len(c.Seats) > 0 {
 		x.promised[[2]uint32{c.Event, c.Booking}] += c.Refund
 	}
 	return out, err
@@ -280,7 +302,10 @@ func (x *Run) cancelSeats(c *shard.CancelSeats) (shard.Result, error) {
 func (x *Run) addRefund(event, booking uint32) {
 	b, _ := x.house.Event(event).BookingInfo(booking)
 	info, ok := x.house.Checkout(b.Checkout)
-	if !ok || int(info.Number) <= len(x.purchases) && x.purchases[info.Number-1] != nil {
+	if !ok {
+		return
+	}
+	if isRecorded := int(info.Number) <= len(x.purchases) && x.purchases[info.Number-1] != nil; isRecorded {
 		return
 	}
 	x.tally["of before"]++

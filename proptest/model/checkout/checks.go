@@ -62,7 +62,7 @@ func (x *Run) verifyCheckout(bought *purchase, info *shard.CheckoutInfo) error {
 	paid := x.provider.find(bought.charge, info.Payment)
 	switch info.State {
 	case shard.CheckoutBooked, shard.CheckoutCaptured, shard.CheckoutRefunding, shard.CheckoutRefunded:
-		if paid == nil || !paid.reserved || info.Booking != 0 && paid.amount != moneyOf(info.Amount, info.Currency) {
+		if !paysFor(paid, info) {
 			return fmt.Errorf("the log says that %d was paid, but the provider has %+v", info.Amount, paid)
 		}
 	case shard.CheckoutLapsed:
@@ -81,6 +81,14 @@ func (x *Run) verifyCheckout(bought *purchase, info *shard.CheckoutInfo) error {
 	return x.checkPromise(bought, info)
 }
 
+// paysFor reports whether the provider has accepted a checkout's payment. With a booking, the amount must match. d may be nil.
+func paysFor(d *deposit, info *shard.CheckoutInfo) bool {
+	if d == nil || !d.reserved {
+		return false
+	}
+	return info.Booking == 0 || d.amount == moneyOf(info.Amount, info.Currency)
+}
+
 // checkPromise returns an error if what the waiting buyer was told is no longer true. It also records the first definite result as the one
 // that the buyer is told.
 //
@@ -90,12 +98,13 @@ func (x *Run) verifyCheckout(bought *purchase, info *shard.CheckoutInfo) error {
 func (x *Run) checkPromise(p *purchase, info *shard.CheckoutInfo) error {
 	// A toldState of 0 means that the buyer has not been told a result yet.
 	toldOfFailure := p.toldState != 0 && p.toldState != shard.CheckoutBooked && p.toldState != shard.CheckoutCaptured
+	endedWithoutBooking := info.Booking == 0 && !info.Busy()
 	switch {
 	case p.toldState == shard.CheckoutBooked && info.Booking == 0:
 		return fmt.Errorf("the buyer was told of a booking that does not exist")
 	case toldOfFailure && info.Booking != 0 && !info.Late:
 		return fmt.Errorf("the buyer was told %q, but has booking %d, which is not marked as paid late", checkoutNames[p.toldState], info.Booking)
-	case info.Late && info.Booking == 0 && !info.Busy() && info.Reason == "":
+	case info.Late && endedWithoutBooking && info.Reason == "":
 		return fmt.Errorf("the money came late and there is no booking, but no reason is given")
 	case p.released && info.Booking != 0:
 		return fmt.Errorf("its hold was released while it was being paid, but booking %d was made", info.Booking)
@@ -121,57 +130,80 @@ func (x *Run) checkPromise(p *purchase, info *shard.CheckoutInfo) error {
 func (x *Run) verifySeats() error {
 	for no := range uint32(x.events) {
 		e := x.house.Event(no)
-		owners := make([]inventory.Status, e.Seats())
-		var held, booked uint32
+		want := &seatOwners{event: no, statuses: make([]inventory.Status, e.Seats()), places: map[inventory.Status]uint32{}}
+		if err := want.collect(e); err != nil {
+			return err
+		}
+		if err := want.compare(e); err != nil {
+			return err
+		}
+	}
+	return nil
+}
 
-		// own records in owners the status that a hold or booking gives its seats. Places in the standing area have no numbers, so own
-		// adds their count to *places.
-		own := func(seats []uint32, st inventory.Status, places *uint32) error {
-			for _, seat := range seats {
-				if _, n, ok := inventory.SplitCode(seat); ok {
-					*places += n
-					continue
-				}
-				if owners[seat] != inventory.Available {
-					return fmt.Errorf("seat %d of event %d belongs to two holds or bookings", seat, no)
-				}
-				owners[seat] = st
-			}
-			return nil
-		}
+// seatOwners is what an event's holds and bookings say about its seats and its standing area.
+type seatOwners struct {
+	event    uint32
+	statuses []inventory.Status          // by seat; Available if the seat has no owner
+	places   map[inventory.Status]uint32 // how many standing places are held, and how many are booked
+}
 
-		// Derive the expected statuses from the holds and the bookings.
-		for n := uint32(1); ; n++ {
-			h, ok := e.HoldInfo(n)
-			if !ok {
-				break
-			}
-			if h.State != inventory.HoldHeld {
-				continue
-			}
-			if err := own(h.Seats, inventory.Held, &held); err != nil {
-				return err
-			}
+// collect adds the event's active holds and bookings.
+func (o *seatOwners) collect(e *inventory.Event) error {
+	for n := uint32(1); ; n++ {
+		h, ok := e.HoldInfo(n)
+		if !ok {
+			break
 		}
-		for n := uint32(1); n <= e.Bookings(); n++ {
-			b, _ := e.BookingInfo(n)
-			if b.State != inventory.BookingBooked {
-				continue
-			}
-			if err := own(b.Seats, inventory.Booked, &booked); err != nil {
-				return err
-			}
+		if h.State != inventory.HoldHeld {
+			continue
 		}
+		if err := o.add(h.Seats, inventory.Held); err != nil {
+			return err
+		}
+	}
+	for n := uint32(1); n <= e.Bookings(); n++ {
+		b, _ := e.BookingInfo(n)
+		if b.State != inventory.BookingBooked {
+			continue
+		}
+		if err := o.add(b.Seats, inventory.Booked); err != nil {
+			return err
+		}
+	}
+	return nil
+}
 
-		// Compare them with the event's own. A seat without an owner may be blocked.
-		for seat, st := range owners {
-			if is := e.Status(uint32(seat)); is != st && (is != inventory.Blocked || st != inventory.Available) {
-				return fmt.Errorf("seat %d of event %d has status %d, but by its holds and bookings %d", seat, no, is, st)
-			}
+// add gives a status to the seats of one hold or booking. Standing places have no numbers, so they are only counted.
+func (o *seatOwners) add(seats []uint32, status inventory.Status) error {
+	for _, seat := range seats {
+		if _, count, inArea := inventory.SplitCode(seat); inArea {
+			o.places[status] += count
+			continue
 		}
-		if e.Areas() > 0 && (e.Area(0).Held != held || e.Area(0).Booked != booked) {
-			return fmt.Errorf("the area of event %d is %+v, but its holds have %d places, its bookings %d", no, e.Area(0), held, booked)
+		if o.statuses[seat] != inventory.Available {
+			return fmt.Errorf("seat %d of event %d belongs to two holds or bookings", seat, o.event)
 		}
+		o.statuses[seat] = status
+	}
+	return nil
+}
+
+// compare checks the event's own statuses and counts.
+func (o *seatOwners) compare(e *inventory.Event) error {
+	for seat, want := range o.statuses {
+		got := e.Status(uint32(seat))
+		isBlockedWithoutOwner := got == inventory.Blocked && want == inventory.Available
+		if got != want && !isBlockedWithoutOwner {
+			return fmt.Errorf("seat %d of event %d has status %d, but by its holds and bookings %d", seat, o.event, got, want)
+		}
+	}
+	if e.Areas() == 0 {
+		return nil
+	}
+	held, booked := o.places[inventory.Held], o.places[inventory.Booked]
+	if area := e.Area(0); area.Held != held || area.Booked != booked {
+		return fmt.Errorf("the area of event %d is %+v, but its holds have %d places, its bookings %d", o.event, area, held, booked)
 	}
 	return nil
 }
@@ -182,39 +214,53 @@ func (x *Run) checkTotals() error {
 		return fmt.Errorf("nothing may be open at the end, but %d checkouts are; the first is %s: %+v", len(open), checkoutNames[open[0].State], open[0])
 	}
 
-	// Add up what the active bookings cost, by payment.
 	cost := map[string]int64{}
 	hasBooking := map[string]bool{}
 	for no := range uint32(x.events) {
-		e := x.house.Event(no)
-		if c := e.Counts(); c.Held > 0 || e.Areas() > 0 && e.Area(0).Held > 0 {
-			return fmt.Errorf("event %d: no seat may be held at the end, but the counts are %+v", no, c)
-		}
-		for n := uint32(1); n <= e.Bookings(); n++ {
-			b, _ := e.BookingInfo(n)
-			if b.State == inventory.BookingBooked {
-				cost[b.Payment] += b.Amount - b.Refunded
-				hasBooking[b.Payment] = true
-				covered := x.house.Disputes().Totals(dispute.Payment{Event: no, Booking: n}).Covered
-				if promised := x.promised[[2]uint32{no, n}]; promised != b.Refunded+covered {
-					return fmt.Errorf("event %d: of booking %d %d was refunded, but %d was requested", no, n, b.Refunded, promised)
-				}
-			}
-			if b.Money == inventory.MoneyReserved || b.Money == inventory.MoneyReturning {
-				return fmt.Errorf("event %d: the money of booking %d is neither captured nor refunded at the end, but in state %d", no, n, b.Money)
-			}
+		if err := x.addUpBookings(no, cost, hasBooking); err != nil {
+			return err
 		}
 	}
+	return x.checkDeposits(cost, hasBooking)
+}
 
-	// The provider must have kept exactly that much of each payment.
+// addUpBookings adds what an event's active bookings cost to cost, and marks their payments in hasBooking. Both maps are keyed by
+// payment. It fails if a seat is still held, or if a booking's money is not settled as promised.
+func (x *Run) addUpBookings(no uint32, cost map[string]int64, hasBooking map[string]bool) error {
+	e := x.house.Event(no)
+	holdsPlaces := e.Areas() > 0 && e.Area(0).Held > 0
+	if c := e.Counts(); c.Held > 0 || holdsPlaces {
+		return fmt.Errorf("event %d: no seat may be held at the end, but the counts are %+v", no, c)
+	}
+	for n := uint32(1); n <= e.Bookings(); n++ {
+		b, _ := e.BookingInfo(n)
+		if b.State == inventory.BookingBooked {
+			cost[b.Payment] += b.Amount - b.Refunded
+			hasBooking[b.Payment] = true
+			covered := x.house.Disputes().Totals(dispute.Payment{Event: no, Booking: n}).Covered
+			if promised := x.promised[[2]uint32{no, n}]; promised != b.Refunded+covered {
+				return fmt.Errorf("event %d: of booking %d %d was refunded, but %d was requested", no, n, b.Refunded, promised)
+			}
+		}
+		if b.Money == inventory.MoneyReserved || b.Money == inventory.MoneyReturning {
+			return fmt.Errorf("event %d: the money of booking %d is neither captured nor refunded at the end, but in state %d", no, n, b.Money)
+		}
+	}
+	return nil
+}
+
+// checkDeposits checks that the provider has kept exactly as much of each payment as its bookings cost. It deletes from both maps.
+func (x *Run) checkDeposits(cost map[string]int64, hasBooking map[string]bool) error {
 	for _, d := range x.provider.deposits {
 		id := "till:" + d.id // bookings name their payment as "method:id"
 		kept := d.captured - d.refunded
+
+		// Without a booking, the provider may keep only what a chargeback has returned to the buyer already.
+		isChargedBack := !hasBooking[id] && kept <= x.covered(d)
 		switch {
 		case d.status == payment.Authorized || d.status == payment.Pending:
 			return fmt.Errorf("payment %s of charge %s may not be open at the end, but is %s", d.id, d.charge, d.status)
-			// Without a booking, the provider may keep only what a chargeback has returned to the buyer already.
-		case kept != cost[id] && (hasBooking[id] || kept > x.covered(d)):
+		case kept != cost[id] && !isChargedBack:
 			return fmt.Errorf("payment %s: %d captured and %d refunded, but its bookings cost %d", d.id, d.captured, d.refunded, cost[id])
 		case hasBooking[id] && d.captureCount != 1:
 			return fmt.Errorf("payment %s has a booking, but was captured %d times", d.id, d.captureCount)
@@ -257,14 +303,15 @@ func (x *Run) finish() error {
 		if err == nil {
 			err = x.finishRound()
 		}
-		if err == nil && (delivered || x.house.ChangeCount() != before) {
+		progressed := delivered || x.house.ChangeCount() != before
+		if err == nil && progressed {
 			err = x.Verify()
 			pause = 100
 		}
 		switch {
 		case err != nil:
 			return err
-		case delivered || x.house.ChangeCount() != before:
+		case progressed:
 			continue
 		case x.now > startTime+40*24*3_600_000:
 			return fmt.Errorf("40 days later something is still open: %w", x.checkTotals())
@@ -284,9 +331,15 @@ func (x *Run) finish() error {
 
 // deliverCalls lets some or all of the delayed provider calls and reports arrive. It reports whether it has delivered any.
 func (x *Run) deliverCalls(all bool) (delivered bool, err error) {
-	for n := len(x.pendingCalls) + len(x.reports); n > 0 && (all || x.Roll(2) == 0); n-- {
+	for range len(x.pendingCalls) + len(x.reports) {
+		if !all && x.Roll(2) != 0 {
+			break
+		}
 		do := x.arrive
-		if len(x.pendingCalls) == 0 || len(x.reports) > 0 && x.Roll(2) == 0 {
+		switch {
+		case len(x.pendingCalls) == 0:
+			do = x.reportLate
+		case len(x.reports) > 0 && x.Roll(2) == 0:
 			do = x.reportLate
 		}
 		if err := do(); err != nil {

@@ -29,20 +29,16 @@ func (x *Run) disputePayment() error {
 		return nil
 	}
 
-	// Choose a captured payment that can be disputed.
 	checkout, ok := x.house.Checkout(uint32(1 + x.Roll(len(x.purchases))))
+	if !ok || checkout.Payment == "" {
+		return nil
+	}
 	paid := x.provider.find("", checkout.Payment)
-	if !ok || checkout.Payment == "" || paid == nil || paid.captured == 0 || paid.hasFailedRefund() {
+	if paid == nil || !paid.canBeDisputed(&checkout) {
 		return nil
 	}
 
-	// Without a booking, the payment can be disputed only while Usher is returning captured money (Taken), and only if no earlier dispute
-	// of the payment has named a booking.
-	if checkout.Booking == 0 && (!checkout.Taken || paid.chargeback.Booking != 0) {
-		return nil
-	}
-
-	// Advance its dispute by a stage.
+	// Advance the payment's dispute by a stage.
 	switch paid.chargeback.Status {
 	case 0: // there is no dispute yet
 		paid.chargeback = dispute.Report{Payment: dispute.Payment{Event: checkout.Event, Booking: checkout.Booking}, ID: "dp", Amount: property.Pick(x.Dice, paid.captured, paid.captured/2+1, 1)}
@@ -69,6 +65,20 @@ func (x *Run) disputePayment() error {
 		return err
 	}
 	return fmt.Errorf("a late report has reopened the dispute of %s", paid.id)
+}
+
+// canBeDisputed reports whether the test may dispute this payment, which belongs to the checkout.
+func (d *deposit) canBeDisputed(checkout *shard.CheckoutInfo) bool {
+	if d.captured == 0 || d.hasFailedRefund() {
+		return false
+	}
+	if checkout.Booking != 0 {
+		return true
+	}
+
+	// Without a booking, the payment can be disputed only while Usher is returning captured money (Taken), and only if no earlier dispute
+	// of the payment has named a booking.
+	return checkout.Taken && d.chargeback.Booking == 0
 }
 
 // decideDispute closes a dispute. That takes days, so nothing from before may still be in flight: a new leader replaces all earlier ones,

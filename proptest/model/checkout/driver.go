@@ -107,7 +107,8 @@ func (x *Run) drive() error {
 func (x *Run) openJobs(leader *process) []*job {
 	leader.jobs = slices.DeleteFunc(leader.jobs, func(j *job) bool {
 		info, ok := x.house.Checkout(j.n)
-		return j.phase == jobIdle && (!ok || !info.Busy())
+		needsWork := ok && info.Busy()
+		return j.phase == jobIdle && !needsWork
 	})
 	for info := range x.house.OpenCheckouts(0) {
 		if slices.ContainsFunc(leader.jobs, func(j *job) bool { return j.n == info.Number }) {
@@ -185,7 +186,9 @@ func (x *Run) begin(worker *process, j *job) bool {
 
 		// If the log has changed the checkout's state, its refunded amount (Returned) or whether its money is captured (Taken), the result
 		// of the last call is known.
-		j.mustLookUp = j.mustLookUp && info.State == j.info.State && info.Returned == j.info.Returned && info.Taken == j.info.Taken
+		if info.State != j.info.State || info.Returned != j.info.Returned || info.Taken != j.info.Taken {
+			j.mustLookUp = false
+		}
 		j.info = info
 	}
 	j.step = saga.Next(holdName(j.info.Event, j.info.Hold), &j.info, &j.memory, x.times())
@@ -198,7 +201,9 @@ func (x *Run) begin(worker *process, j *job) bool {
 
 	// No refund may be sent while the buyer disputes the payment, or while a chargeback still has to be deducted (Credit). The provider
 	// refuses a refund during a dispute, but would make it if the dispute were lost meanwhile.
-	if d := j.info.Disputes; j.step.Ask == saga.Refund && (d.Open || d.Credit > 0) {
+	d := j.info.Disputes
+	isDisputed := d.Open || d.Credit > 0
+	if j.step.Ask == saga.Refund && isDisputed {
 		x.provider.fail("checkout %d, %s: a refund is sent, though the log has a dispute: %+v", j.n, checkoutNames[j.info.State], d)
 	}
 	x.tally[j.step.Ask.String()+" in "+checkoutNames[j.info.State]]++

@@ -17,7 +17,8 @@ func (x *Run) reserveAgain(j *job) error {
 	// Only a successful payment for an expired bundle needs this step. The state machine itself grants a single event's seats again.
 	paid := j.report.Word == shard.ReportAuthorized || j.report.Word == shard.ReportCaptured
 	old, known := x.house.Event(j.info.Event).HoldInfo(j.info.Hold)
-	if !paid || j.info.State != shard.CheckoutLapsed || known && old.Bundle == 0 {
+	isSingleEvent := known && old.Bundle == 0
+	if !paid || j.info.State != shard.CheckoutLapsed || isSingleEvent {
 		return nil
 	}
 

@@ -64,7 +64,9 @@ func newProvider(x *Run) *fakeProvider {
 // find finds a payment by its id or, without an id, by its charge.
 func (t *fakeProvider) find(charge, id string) *deposit {
 	for _, d := range t.deposits {
-		if id != "" && d.id == id || id == "" && d.charge == charge {
+		matchesID := id != "" && d.id == id
+		matchesCharge := id == "" && d.charge == charge
+		if matchesID || matchesCharge {
 			return d
 		}
 	}
@@ -74,8 +76,9 @@ func (t *fakeProvider) find(charge, id string) *deposit {
 // payment returns the deposit as the provider's API shows it.
 func (d *deposit) payment(showRefunded bool) payment.Payment {
 	p := payment.Payment{ID: d.id, Status: d.status, Amount: d.amount, Refunded: d.refunded, Returning: d.returning}
+	isFullyRefunded := d.captured > 0 && d.refunded == d.captured
 	switch {
-	case d.status == payment.Captured && showRefunded && d.captured > 0 && d.refunded == d.captured:
+	case d.status == payment.Captured && showRefunded && isFullyRefunded:
 		p.Status = payment.Refunded
 	case d.status == payment.Declined:
 		p.Reason = "insufficient funds"
@@ -217,7 +220,7 @@ func (t *fakeProvider) capture(c *payment.Call) (*deposit, error) {
 		d.captures[c.Key] = true // with another key this is a second capture
 		t.captureMoney(d)
 		t.notify(d, false)
-	case d.status == payment.Captured:
+	case d.status == payment.Captured: // the authorization has captured the money already
 	default:
 		return nil, payment.ErrWrongState
 	}

@@ -75,28 +75,37 @@ func (t *fakeProvider) finishRefund(d *deposit, r *refund) {
 
 // finishRefunds lets some or all pending refunds arrive or fail. It also plays the operator, who replaces a failed refund by hand.
 func (t *fakeProvider) finishRefunds(all bool) {
+	happens := func(oneIn int) bool { return all || t.x.Roll(oneIn) == 0 }
 	for _, d := range t.deposits {
 		for _, key := range slices.Sorted(maps.Keys(d.refunds)) {
 			r := d.refunds[key]
 			switch {
-			case r.state == refundOnItsWay && (all || t.x.Roll(2) == 0):
-				// One pending refund in three fails, but never that of a disputed payment.
-				if t.x.Roll(3) < 2 || d.chargeback.Status != 0 {
-					t.finishRefund(d, r)
-					continue
-				}
-				r.state = refundFailed
-				d.returning -= r.amount
-				t.x.tally["refunds failed"]++
-				t.notify(d, false)
-			case r.state == refundFailed && (all || t.x.Roll(4) == 0):
-				// The operator pays the amount by a new refund, as far as the payment still has money.
-				r.state = refundMadeUp
-				made := &refund{amount: min(r.amount, d.captured-d.refunded-d.returning)}
-				d.refunds[fmt.Sprint("people ", len(d.refunds))] = made
-				d.returning += made.amount
-				t.finishRefund(d, made)
+			case r.state == refundOnItsWay && happens(2):
+				t.decideRefund(d, r)
+			case r.state == refundFailed && happens(4):
+				t.replaceRefund(d, r)
 			}
 		}
 	}
+}
+
+// decideRefund lets a pending refund arrive or fail. One in three fails, but never that of a disputed payment.
+func (t *fakeProvider) decideRefund(d *deposit, r *refund) {
+	if t.x.Roll(3) < 2 || d.chargeback.Status != 0 {
+		t.finishRefund(d, r)
+		return
+	}
+	r.state = refundFailed
+	d.returning -= r.amount
+	t.x.tally["refunds failed"]++
+	t.notify(d, false)
+}
+
+// replaceRefund pays the amount of a failed refund by a new one, as far as the payment still has money.
+func (t *fakeProvider) replaceRefund(d *deposit, failed *refund) {
+	failed.state = refundMadeUp
+	made := &refund{amount: min(failed.amount, d.captured-d.refunded-d.returning)}
+	d.refunds[fmt.Sprint("people ", len(d.refunds))] = made
+	d.returning += made.amount
+	t.finishRefund(d, made)
 }

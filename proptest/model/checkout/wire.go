@@ -81,7 +81,9 @@ func (x *Run) call(j *job) {
 // later gets no response instead: a charge, or the void of a payment that is not authorized.
 func (x *Run) refusal(s saga.Step) error {
 	d := x.provider.find(s.Call.Charge, s.Call.PaymentID)
-	if s.Ask == saga.Authorize || s.Ask == saga.Void && (d == nil || d.status != payment.Authorized) {
+	isAuthorized := d != nil && d.status == payment.Authorized
+	voidsUnauthorized := s.Ask == saga.Void && !isAuthorized
+	if s.Ask == saga.Authorize || voidsUnauthorized {
 		return errNoAnswer
 	}
 	return payment.ErrRejected
@@ -234,8 +236,11 @@ func (x *Run) otherPayment() error {
 	before := x.digest()
 	report := shard.Settle{Checkout: n, Word: property.Pick(x.Dice, shard.ReportAuthorized, shard.ReportCaptured, shard.ReportVoided, shard.ReportRefunded), Payment: []byte("pi_other"), Amount: info.Amount, Currency: info.Currency, Step: info.Returned}
 	out, err := x.settle(report)
-	if err == nil && (out.Err != shard.ErrOtherPayment || x.house.Digest() != before) {
-		err = fmt.Errorf("a report (%d) about another payment must be refused without effect, but the error is %v, and the state has changed: %v", report.Word, out.Err, x.house.Digest() != before)
+	if err != nil {
+		return err
 	}
-	return err
+	if changed := x.house.Digest() != before; out.Err != shard.ErrOtherPayment || changed {
+		return fmt.Errorf("a report (%d) about another payment must be refused without effect, but the error is %v, and the state has changed: %v", report.Word, out.Err, changed)
+	}
+	return nil
 }

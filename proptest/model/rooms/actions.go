@@ -103,8 +103,14 @@ func (x *Run) joinSome(n int) error {
 
 // joinRoom lets n random people join room no, whose model is m.
 func (x *Run) joinRoom(no uint32, m *Model, n int) error {
-	if m != nil && m.Cfg.Invited != property.OneIn(x.Dice, 20) { // one time in 20, the wrong kind of join for this room
-		return x.joinInvitees(no, m, n)
+	if m != nil {
+		withCodes := m.Cfg.Invited
+		if property.OneIn(x.Dice, 20) {
+			withCodes = !withCodes // the wrong kind of join for this room
+		}
+		if withCodes {
+			return x.joinInvitees(no, m, n)
+		}
 	}
 	c := &waitroom.Join{Room: no, Requests: true}
 	for range n {
@@ -119,7 +125,8 @@ func (x *Run) joinRoom(no uint32, m *Model, n int) error {
 	if m != nil {
 		want.list, want.err = m.Join(x.now, c.Entrants)
 	}
-	if a.err != want.err || b.err != want.err || !slices.Equal(a.list, want.list) || !slices.Equal(b.list, want.list) {
+	agrees := func(got result) bool { return got.err == want.err && slices.Equal(got.list, want.list) }
+	if !agrees(a) || !agrees(b) {
 		return fmt.Errorf("joining as %v\nreturned %v\nreplica  %v\nmodel    %v", c.Entrants, a, b, want)
 	}
 	return nil

@@ -77,7 +77,8 @@ func (x *Run) joinInvitees(no uint32, m *Model, n int) error {
 	if m != nil {
 		want.list, want.err = m.JoinInvited(x.now, c.Invitees)
 	}
-	if a.err != want.err || b.err != want.err || !slices.Equal(a.list, want.list) || !slices.Equal(b.list, want.list) {
+	agrees := func(got result) bool { return got.err == want.err && slices.Equal(got.list, want.list) }
+	if !agrees(a) || !agrees(b) {
 		return fmt.Errorf("joining as %v\nreturned %v\nreplica  %v\nmodel    %v", c.Invitees, a, b, want)
 	}
 	return nil

@@ -74,32 +74,45 @@ func (m *Model) isInvited(holder string) bool {
 	return !m.Cfg.Invited || slices.ContainsFunc(m.Invitations, func(v *Invitation) bool { return v.Holder == holder })
 }
 
-// compareParties checks HoldsUp: a party on the waiting list gets no offer while an earlier queue ticket, other than its own, is
-// active. It tries several values for the last ticket at the time of joining (newest) and for the party's ticket (own).
+// compareParties checks, for each night, whether the queue holds up a party, and for each person, whether they are invited.
 func (m *Model) compareParties(rs *waitroom.Rooms) error {
 	for night, event := range m.Events {
-		// Collect the active tickets that want this night. An empty set of nights means any night.
-		var ahead []uint32
-		for _, t := range m.Tickets {
-			if t.live() && (t.Nights.Set() == 0 || t.Nights.Set()>>night&1 == 1) {
-				ahead = append(ahead, t.No)
-			}
-		}
-
-		// Try no ticket (0) and the first two active tickets, and for newest also the middle and the end of the queue.
-		front := append([]uint32{0}, ahead[:min(len(ahead), 2)]...)
-		for _, newest := range append(front, uint32(len(m.Tickets)/2), uint32(len(m.Tickets))) {
-			for _, own := range front {
-				want := m.State == waitroom.Paused || m.State == waitroom.Closed || slices.ContainsFunc(ahead, func(n uint32) bool { return n <= newest && n != own })
-				if own <= newest && rs.HoldsUp(event, newest, own) != want {
-					return fmt.Errorf("the model says %v to whether tickets %v hold up a party of event %d behind ticket %d, with ticket %d", want, ahead, event, newest, own)
-				}
-			}
+		if err := m.compareHoldsUp(rs, event, m.liveTicketsFor(night)); err != nil {
+			return err
 		}
 	}
 	for who := range holderIDs {
 		if name := holderName(who); rs.IsInvited(m.Events[0], []byte(name)) != m.isInvited(name) {
 			return fmt.Errorf("the model says %v to whether %s is invited", m.isInvited(name), name)
+		}
+	}
+	return nil
+}
+
+// liveTicketsFor returns the numbers of the tickets that want a night, and that still wait or are admitted.
+func (m *Model) liveTicketsFor(night int) (numbers []uint32) {
+	for _, t := range m.Tickets {
+		if t.live() && wantsNight(t.Nights, night) {
+			numbers = append(numbers, t.No)
+		}
+	}
+	return numbers
+}
+
+// compareHoldsUp checks HoldsUp: a party gets no offer while the room is stopped, or while an earlier ticket other than its own
+// is live. It tries several values for the last ticket at the time of joining (newest) and for the party's ticket (own).
+func (m *Model) compareHoldsUp(rs *waitroom.Rooms, event uint32, live []uint32) error {
+	isStopped := m.State == waitroom.Paused || m.State == waitroom.Closed
+
+	// Try no ticket (0) and the first two live tickets, and for newest also the middle and the end of the queue.
+	front := append([]uint32{0}, live[:min(len(live), 2)]...)
+	for _, newest := range append(front, uint32(len(m.Tickets)/2), uint32(len(m.Tickets))) {
+		for _, own := range front {
+			isAhead := func(ticket uint32) bool { return ticket <= newest && ticket != own }
+			want := isStopped || slices.ContainsFunc(live, isAhead)
+			if own <= newest && rs.HoldsUp(event, newest, own) != want {
+				return fmt.Errorf("the model says %v to whether tickets %v hold up a party of event %d behind ticket %d, with ticket %d", want, live, event, newest, own)
+			}
 		}
 	}
 	return nil

@@ -46,7 +46,11 @@ func (x *Run) allowRequests(no uint32, m *Model) error {
 
 // request returns a random request, which may be empty. A room that takes no requests only rarely gets one.
 func (x *Run) request(m *Model) waitroom.PackedRequest {
-	if m == nil || !m.TakesRequests && !property.OneIn(x.Dice, 40) || x.Roll(3) == 0 {
+	if m == nil {
+		return waitroom.PackedRequest{}
+	}
+	mayAsk := m.TakesRequests || property.OneIn(x.Dice, 40)
+	if !mayAsk || x.Roll(3) == 0 {
 		return waitroom.PackedRequest{}
 	}
 

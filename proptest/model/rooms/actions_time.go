@@ -78,9 +78,10 @@ func (x *Run) stepBy(limit int) error {
 	// Choose one of the two kinds of step. StepShared divides the work that a log entry may spend on offers among the due rooms in which
 	// buyers have requested seats. x.shares tells the models how many rooms those are.
 	step := (*waitroom.Rooms).Step
-	if x.Roll(4) > 0 { // a run has too few rooms for them to share the limit too
+	if x.Roll(4) > 0 { // StepShared also divides limit, but only among more rooms than a run has
 		step = (*waitroom.Rooms).StepShared
-		x.shares = len(slices.DeleteFunc(slices.Clone(x.models), func(m *Model) bool { return !m.due(x.now) || len(m.requests()) == 0 }))
+		takesNoShare := func(m *Model) bool { return !m.due(x.now) || len(m.requests()) == 0 }
+		x.shares = len(slices.DeleteFunc(slices.Clone(x.models), takesNoShare))
 	}
 
 	// Step the rooms and the replica (both returns their results a and b), then each model, and compare the numbers of admissions.
@@ -91,13 +92,17 @@ func (x *Run) stepBy(limit int) error {
 		want.admitted += uint32(m.Step(x.now, limit, max(m.Drawn, x.countDrawn(m))))
 		want.more = want.more || m.due(x.now)
 		if drawing {
-			x.steps[i]++
+			x.steps[i]++ // the steps that this room's draw has taken
 		}
 		if m.Phase == waitroom.Drawing && x.steps[i] > 2*len(m.Tickets)+2 {
 			return fmt.Errorf("the draw does not end: after %d steps only %d of %d have a place", x.steps[i], m.Drawn, len(m.Order))
 		}
 	}
-	if a.admitted != want.admitted || b.admitted != want.admitted || want.more && !(a.more && b.more) {
+	agrees := func(got result) bool {
+		missesWork := want.more && !got.more // the real rooms may report more work than the model, but not less
+		return got.admitted == want.admitted && !missesWork
+	}
+	if !agrees(a) || !agrees(b) {
 		return fmt.Errorf("%d admitted, on the replica %d; more is due: %v, on the replica %v; model %v", a.admitted, b.admitted, a.more, b.more, want)
 	}
 	return nil
@@ -114,7 +119,9 @@ func (x *Run) countDrawn(m *Model) (n int) {
 		if !ok {
 			return n
 		}
-		if t.Ordinal > 0 && (m.DrawAt == 0 && t.State == waitroom.InLobby || slices.Contains(m.Listed, i)) {
+		awaitsDraw := m.DrawAt == 0 && t.State == waitroom.InLobby
+		participates := awaitsDraw || slices.Contains(m.Listed, i)
+		if participates && t.Ordinal > 0 {
 			n++
 		}
 	}
@@ -166,10 +173,13 @@ func (x *Run) crash() error {
 	x.sawIf(slices.ContainsFunc(x.models[0].Tickets, func(t *Ticket) bool { return t.Offer.Pending }), "snapshot with an offer")
 	x.sawIf(slices.ContainsFunc(x.models[0].Tickets, func(t *Ticket) bool { return t.Session != 0 }), "snapshot with a bound session")
 	again, err := snapshotOf(*target)
-	if err == nil && (!bytes.Equal(again, snapshot) || (*target).Digest() != digest || reader.Len() != len("behind it")) {
-		err = fmt.Errorf("a restored snapshot differs: %d bytes instead of %d, or %d bytes after it were left instead of 9", len(again), len(snapshot), reader.Len())
+	if err != nil {
+		return err
 	}
-	return err
+	if !bytes.Equal(again, snapshot) || (*target).Digest() != digest || reader.Len() != len("behind it") {
+		return fmt.Errorf("a restored snapshot differs: %d bytes instead of %d, or %d bytes after it were left instead of 9", len(again), len(snapshot), reader.Len())
+	}
+	return nil
 }
 
 // crashInDraw crashes if a draw is in progress.

@@ -185,10 +185,15 @@ func (m *Model) count(in ...waitroom.TicketState) (n int) {
 	return n
 }
 
-// isPossible reports whether any event that the ticket wants has seats left. An empty set of nights means all events.
+// wantsNight reports whether a set of nights includes the event with this index in Model.Events. An empty set means all events.
+func wantsNight(wanted waitroom.Nights, night int) bool {
+	return wanted.Set() == 0 || wanted.Set()>>night&1 == 1
+}
+
+// isPossible reports whether any event that the ticket wants has seats left.
 func (m *Model) isPossible(t *Ticket) bool {
 	for i, e := range m.Events {
-		if (t.Nights.Set() == 0 || t.Nights.Set()>>i&1 == 1) && m.supply(e).Left {
+		if wantsNight(t.Nights, i) && m.supply(e).Left {
 			return true
 		}
 	}
@@ -198,7 +203,7 @@ func (m *Model) isPossible(t *Ticket) bool {
 // over reports whether the sales of all these events have ended.
 func (m *Model) over(n waitroom.Nights) bool {
 	for i, e := range m.Events {
-		if (n.Set() == 0 || n.Set()>>i&1 == 1) && !m.supply(e).Over {
+		if wantsNight(n, i) && !m.supply(e).Over {
 			return false
 		}
 	}

@@ -37,7 +37,9 @@ func (m *Model) Join(now int64, entrants []waitroom.Entrant) (list []waitroom.Jo
 // join returns an entrant's ticket, which is the existing one if that is still active. The zero result is a refusal.
 func (m *Model) join(e *waitroom.Entrant) waitroom.Joined {
 	request := m.packed[e.Request]
-	if int(e.Lane) >= len(m.Lanes) || !m.validNights(e.Wanted) || request.Quantity > 0 && !m.TakesRequests {
+	isUnknownLane := int(e.Lane) >= len(m.Lanes)
+	isUnwantedRequest := request.Quantity > 0 && !m.TakesRequests
+	if isUnknownLane || !m.validNights(e.Wanted) || isUnwantedRequest {
 		return waitroom.Joined{}
 	}
 	if t := m.newest(e.ID); t != nil && t.live() {
@@ -183,7 +185,9 @@ func (g *group) NoteBooking(now int64, h Hold) {
 // Set makes an operator's change.
 func (m *Model) Set(now int64, c *waitroom.Set) error {
 	m.openIfDue(now)
-	if !m.validSet(c) || m.Channel != "" && c.Mask&waitroom.SetNewKey != 0 {
+	// A channel's line gets a new key only together with its general room.
+	rekeysLine := m.Channel != "" && c.Mask&waitroom.SetNewKey != 0
+	if !m.validSet(c) || rekeysLine {
 		return waitroom.ErrBadRequest
 	}
 	m.set(now, c)
@@ -241,15 +245,32 @@ func (m *Model) set(now int64, c *waitroom.Set) {
 func (m *Model) validSet(c *waitroom.Set) bool {
 	inRange := func(n uint32) bool { return n >= 1 && n <= waitroom.MaxCount }
 	has := func(field uint8) bool { return c.Mask&field != 0 }
-	silent := c.State == waitroom.Open || c.State == waitroom.Draining // these states take no reason
 
 	const allFields = 1<<5 - 1 // the mask has one bit for each of five fields
-	validMask := (c.Mask >= 1 || c.Announce) && c.Mask <= allFields
-	validMessage := !c.Announce || len(c.Message) <= 500
-	validLimits := (!has(waitroom.SetMaxActive) || inRange(c.MaxActive)) && (!has(waitroom.SetNewPerMinute) || inRange(c.NewPerMinute))
-	validPace := !has(waitroom.SetPace) || inRange(c.Pace) && m.Cfg.Auto
-	validState := !has(waitroom.SetState) || c.State <= 3 && len(c.Reason) <= 200 && (!silent || c.Reason == "")
-	return validMask && validMessage && validLimits && validPace && validState
+	changesNothing := c.Mask == 0 && !c.Announce
+	switch {
+	case changesNothing, c.Mask > allFields:
+		return false
+	case c.Announce && len(c.Message) > 500:
+		return false
+	case has(waitroom.SetMaxActive) && !inRange(c.MaxActive):
+		return false
+	case has(waitroom.SetNewPerMinute) && !inRange(c.NewPerMinute):
+		return false
+	case has(waitroom.SetPace) && !inRange(c.Pace):
+		return false
+	case has(waitroom.SetPace) && !m.Cfg.Auto: // only an automatic pace can be set apart from NewPerMinute
+		return false
+	}
+	return !has(waitroom.SetState) || validStateAndReason(c)
+}
+
+// validStateAndReason reports whether a change names one of the four states, with a reason that this state allows.
+func validStateAndReason(c *waitroom.Set) bool {
+	if c.State == waitroom.Open || c.State == waitroom.Draining {
+		return c.Reason == ""
+	}
+	return c.State <= 3 && len(c.Reason) <= 200
 }
 
 // Step does what is due. drawn is how many positions of the draw are known after it.
