@@ -74,33 +74,44 @@ func (s *Settings) money() iter.Seq2[Money, string] {
 			}
 		}
 		for _, name := range sorted(s.Packages) {
-			for _, category := range sorted(s.Packages[name].Prices) {
-				if !yield(s.Packages[name].Prices[category], "packages."+name+".prices."+category) {
-					return
-				}
-			}
-		}
-		for _, name := range sorted(s.Fees) {
-			if m := s.Fees[name].Amount; m != nil && !yield(*m, "fees."+name+".amount") {
+			if !yieldPrices(yield, s.Packages[name].Prices, "packages."+name+".prices.") {
 				return
 			}
 		}
-		for _, code := range sorted(s.Vouchers) {
-			if m := s.Vouchers[code].Amount; m != nil && !yield(*m, "vouchers."+code+".amount") {
-				return
-			}
+		s.yieldFeesAndVouchers(yield)
+	}
+}
+
+// yieldFeesAndVouchers yields the amounts of the fees and vouchers that are not percentages, until yield returns false.
+func (s *Settings) yieldFeesAndVouchers(yield func(Money, string) bool) {
+	for _, name := range sorted(s.Fees) {
+		if m := s.Fees[name].Amount; m != nil && !yield(*m, "fees."+name+".amount") {
+			return
 		}
 	}
+	for _, code := range sorted(s.Vouchers) {
+		if m := s.Vouchers[code].Amount; m != nil && !yield(*m, "vouchers."+code+".amount") {
+			return
+		}
+	}
+}
+
+// yieldPrices yields each price of a table, with its key appended to path. It returns false as soon as yield does.
+func yieldPrices(yield func(Money, string) bool, prices map[string]Money, path string) bool {
+	for _, key := range sorted(prices) {
+		if !yield(prices[key], path+key) {
+			return false
+		}
+	}
+	return true
 }
 
 // ForPlaces returns all prices that a place can have, with the paths of their fields, in a fixed order.
 func (s *Settings) ForPlaces() iter.Seq2[Money, string] {
 	return func(yield func(Money, string) bool) {
 		for prices, path := range s.byCategory() {
-			for _, name := range sorted(prices) {
-				if !yield(prices[name], path+name) {
-					return
-				}
+			if !yieldPrices(yield, prices, path) {
+				return
 			}
 		}
 		for _, id := range sorted(s.SeatPrices) {
@@ -108,10 +119,8 @@ func (s *Settings) ForPlaces() iter.Seq2[Money, string] {
 			if !yield(seat.Money, "seat_prices."+id) {
 				return
 			}
-			for _, name := range sorted(seat.TicketTypes) {
-				if !yield(seat.TicketTypes[name], "seat_prices."+id+".ticket_types."+name) {
-					return
-				}
+			if len(seat.TicketTypes) > 0 && !yieldPrices(yield, seat.TicketTypes, "seat_prices."+id+".ticket_types.") {
+				return
 			}
 		}
 	}
@@ -294,12 +303,15 @@ func (s *Settings) checkVouchers(*Venue) error {
 
 // Check returns the first problem of a voucher for an event whose prices are in a currency, as a *Problem.
 func (v *CodedVoucher) Check(currency string) error {
-	switch err := cmp.Or(v.checkCode("code"), v.checkCounts("")); {
-	case err != nil:
+	if err := cmp.Or(v.checkCode("code"), v.checkCounts("")); err != nil {
 		return err
-	case v.Percent < 0 || v.Percent > 100_00 || (v.Amount != nil) == (v.Percent != 0):
+	}
+	hasAmount := v.Amount != nil
+	hasPercent := v.Percent != 0
+	switch {
+	case v.Percent < 0, v.Percent > 100_00, hasAmount == hasPercent:
 		return bad("percent", "a voucher must have either an amount, or a percent above 0 and up to 100")
-	case v.Amount == nil:
+	case !hasAmount:
 		return nil
 	case v.Amount.Amount < 0 || v.Amount.Amount > MaxAmount:
 		return bad("amount.amount", "%d is not between 0 and 10^12 minor units", v.Amount.Amount)
@@ -334,9 +346,13 @@ func Code(typed string) string { return strings.ToUpper(strings.TrimSpace(typed)
 
 func sorted[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
 
-// isName reports whether a name is within the byte limit, has no invisible characters, and is not blank.
+// isName reports whether a name has 1 to maxBytes bytes of UTF-8, no control characters, and no leading or trailing spaces.
 func isName(s string, maxBytes int) bool {
-	return s != "" && len(s) <= maxBytes && utf8.ValidString(s) && strings.TrimSpace(s) == s && !strings.ContainsFunc(s, unicode.IsControl)
+	if s == "" || len(s) > maxBytes {
+		return false
+	}
+	isPrintable := utf8.ValidString(s) && !strings.ContainsFunc(s, unicode.IsControl)
+	return isPrintable && strings.TrimSpace(s) == s
 }
 
 func isCurrency(s string) bool {

@@ -128,7 +128,12 @@ func (s *List) BookingLines(charges []Line, sum int64) []Line {
 // feeCharges appends the fees on a price: those per booking if perBooking is true, and otherwise those per ticket.
 func (s *List) feeCharges(charges []Line, price int64, perBooking bool) []Line {
 	for i := range s.fees {
-		if fee := &s.fees[i]; (fee.Per == PerBooking) == perBooking && !fee.waived && (price > 0 || !fee.SkipFree) {
+		fee := &s.fees[i]
+		isPerBooking := fee.Per == PerBooking
+		if isPerBooking != perBooking || fee.waived {
+			continue
+		}
+		if price > 0 || !fee.SkipFree {
 			charges = append(charges, Line{fee.on(price, s.step), fee.taxes, i})
 		}
 	}

@@ -62,16 +62,18 @@ type share struct {
 	off     int64 // this night's share of the discount
 }
 
-// discount returns what a voucher takes off a night whose places cost sum. For a sale of one event, s is nil, and the voucher is applied
-// to sum. So is a percentage in a span. A fixed amount in a span, and any voucher in a package, counts once for all nights, so the night
-// gets s.off, its share that was computed in advance.
+// discount returns what a voucher takes off a night whose places cost sum.
 func (s *share) discount(v *Voucher, sum, step int64) int64 {
 	switch {
+	// The sale of a single event has no share, and a percentage in a span is taken off each night by itself.
 	case s == nil, s.isSpan && v.Amount == nil:
 		return v.off(sum, step)
+	// A fixed amount in a span was divided among the nights in advance. The seats may cost less than was expected then.
 	case s.isSpan:
-		return min(s.off, sum) // the seats may cost less than was expected when the shares were computed
+		return min(s.off, sum)
 	}
+
+	// In a package, any voucher was divided among the nights in advance.
 	return s.off
 }
 
@@ -108,10 +110,10 @@ func (s *List) InPackage(sale PackageSale) *List {
 
 	// Spread the discount over the nights. This night's share of it is the amount by which its sum has fallen.
 	step := payment.Step(s.currency)
-	own := byNight[p.Night]
+	undiscounted := byNight[p.Night]
 	off := sale.Voucher.off(total, step)
 	spread(byNight, total, off, step)
-	return s.withShare(&share{Package: p, total: total - off, off: own - byNight[p.Night]}, sale.First)
+	return s.withShare(&share{Package: p, total: total - off, off: undiscounted - byNight[p.Night]}, sale.First)
 }
 
 // PackageDiscount returns this night's share of the discount, if the list is from InPackage or InSpan, and otherwise 0.

@@ -218,7 +218,7 @@ func (v *Voucher) off(sum, step int64) int64 {
 	case v.Amount != nil && v.Amount.Amount < sum:
 		return min(round(v.Amount.Amount, step), sum)
 	}
-	return sum
+	return sum // the voucher covers everything
 }
 
 // spread distributes the discount off proportionally over the amounts, which add up to sum. No amount becomes negative.
@@ -231,13 +231,12 @@ func spread(amounts []int64, sum, off, step int64) {
 		step = 1
 	}
 
-	// Round the running total of the discount rather than each share, so that the shares add up exactly. before is the sum of the
-	// amounts so far, and until is the discount on them, before × off / sum, rounded down to a step.
-	before, taken := int64(0), int64(0)
+	// Round the running total of the discount rather than each share, so that the shares add up exactly.
+	var sumSoFar, deducted int64
 	for i, amount := range amounts {
-		before += amount
-		until := decimal.Share(before, off, sum*step, 0) * step
-		amounts[i] -= until - taken
-		taken = until
+		sumSoFar += amount
+		offSoFar := decimal.Share(sumSoFar, off, sum*step, 0) * step // sumSoFar × off / sum, rounded down to a step
+		amounts[i] -= offSoFar - deducted
+		deducted = offSoFar
 	}
 }

@@ -71,18 +71,27 @@ func (s *Settings) Unaccompanied(count map[string]int) (tickets int) {
 func (s *Settings) unaccompanied(name string, count map[string]int) int {
 	rule := s.TicketRules[name]
 
-	// Count the tickets that qualify as company: the types that the rule names or, if it names none, all types without a rule.
+	// Count the tickets that qualify as company.
 	company := 0
 	for other, n := range count {
-		_, ruled := s.TicketRules[other]
-		if slices.Contains(rule.Needs, other) || len(rule.Needs) == 0 && !ruled {
+		if s.isCompany(other, rule) {
 			company += n
 		}
 	}
 
 	// Each ticket of the company covers PerNeeded tickets, or any number if PerNeeded is 0.
-	if company > 0 && (rule.PerNeeded == 0 || rule.PerNeeded >= count[name]) {
+	oneCoversAll := rule.PerNeeded == 0 || rule.PerNeeded >= count[name]
+	if company > 0 && oneCoversAll {
 		return 0
 	}
 	return max(count[name]-company*rule.PerNeeded, 0)
+}
+
+// isCompany reports whether a ticket type satisfies a rule. If the rule names no types, every type without a rule of its own does.
+func (s *Settings) isCompany(ticketType string, rule TicketRule) bool {
+	if len(rule.Needs) > 0 {
+		return slices.Contains(rule.Needs, ticketType)
+	}
+	_, hasRule := s.TicketRules[ticketType]
+	return !hasRule
 }

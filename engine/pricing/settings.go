@@ -107,7 +107,10 @@ type TicketRule struct {
 
 // OnlyByPlace reports whether each place's price is independent of the rest of its hold and of the buyer.
 func (s *Settings) OnlyByPlace() bool {
-	return len(s.Fees) == 0 && len(s.ChannelPrices) == 0 && len(s.TicketRules) == 0 && !s.HasTaxes()
+	if len(s.Fees) > 0 || len(s.ChannelPrices) > 0 || len(s.TicketRules) > 0 {
+		return false
+	}
+	return !s.HasTaxes()
 }
 
 // HasTaxes reports whether a tax applies to any ticket or fee.

@@ -44,7 +44,9 @@ func SpanAmount(nights []*List, places []Place) (amount int64) {
 // BookingFeesVary reports whether some fee per booking depends on what the places cost.
 func (s *List) BookingFeesVary() bool {
 	return slices.ContainsFunc(s.fees, func(fee namedFee) bool {
-		return fee.Per == PerBooking && !fee.waived && (fee.Amount == nil || fee.SkipFree)
+		isCharged := fee.Per == PerBooking && !fee.waived
+		dependsOnPrice := fee.Amount == nil || fee.SkipFree // a fee without an amount is a percentage
+		return isCharged && dependsOnPrice
 	})
 }
 

@@ -60,20 +60,24 @@ func normalized(name string) string {
 // turn a into b.
 func editDistance(a, b string) int {
 	from, to := []rune(a), []rune(b)
+
+	// row[j] is the distance between the letters of from that have been read and the first j letters of to.
 	row := make([]int, len(to)+1)
 	for j := range row {
 		row[j] = j
 	}
 	for i, r := range from {
-		diagonal := row[0]
+		diagonal := row[0] // the value of row[j] before r was read
 		row[0] = i + 1
 		for j, s := range to {
-			changed := diagonal
+			byReplacing := diagonal
 			if r != s {
-				changed++
+				byReplacing++
 			}
+			byInserting := row[j] + 1
+			byDeleting := row[j+1] + 1
 			diagonal = row[j+1]
-			row[j+1] = min(changed, row[j]+1, diagonal+1)
+			row[j+1] = min(byReplacing, byInserting, byDeleting)
 		}
 	}
 	return row[len(to)]

@@ -31,13 +31,14 @@ func (d *Document) laneOf(t Ticket) (int, bool) {
 // position adds to a ticket's rank all tickets of other lanes that are due before it. Package waitroom defines that order.
 func (d *Document) position(lane, drawn int) int {
 	rank := d.rank(lane, drawn)
-	due := d.Clock + rank // due is the value of Clock at which the position is admitted
+	due := d.Clock + rank // due is the value of Clock at which the ticket is admitted
 	n := rank             // the position so far
-	if l := &d.Lanes[lane]; lane > 0 {
-		// A tier's ticket is due at the tick, rounded up, at which the tier has earned Served+rank admissions. Served counts the tier's
-		// admissions since the clock was at Base. One general ticket goes first for each tick until then.
-		due = l.Base + ((l.Served+rank)*l.Every+l.Share-1)/max(l.Share, 1)
-		n += min(max(due-d.Clock, 0), int64(d.Lanes[0].Waiting))
+	if lane > 0 {
+		due = d.Lanes[lane].dueAt(rank)
+
+		// One general ticket goes first for each tick until then.
+		ticks := max(due-d.Clock, 0)
+		n += min(ticks, int64(d.Lanes[0].Waiting))
 	}
 
 	// Add the tickets of the other tiers that are due earlier.
@@ -52,10 +53,19 @@ func (d *Document) position(lane, drawn int) int {
 	return int(n)
 }
 
+// dueAt returns the value of the clock at which a tier's ticket of this rank is admitted. Served counts the tier's admissions since the
+// clock was at Base, so the tier must earn Served+rank admissions from then on.
+func (l *Lane) dueAt(rank int64) int64 {
+	admissions := l.Served + rank
+	ticks := (admissions*l.Every + l.Share - 1) / max(l.Share, 1) // rounded up
+	return l.Base + ticks
+}
+
 // dueBy returns how many waiting tickets of a tier are due when the clock is at a time. That is the admissions that the tier has earned
 // since Base, less those already served, and at most the number of its waiting tickets.
 func (l *Lane) dueBy(at int64) int64 {
-	return min(max((at-l.Base)*l.Share/max(l.Every, 1)-l.Served, 0), int64(l.Waiting))
+	earned := (at - l.Base) * l.Share / max(l.Every, 1)
+	return min(max(earned-l.Served, 0), int64(l.Waiting))
 }
 
 // mark counts the positions of a lane up to some point, and the waiting ones among them.

@@ -12,16 +12,21 @@ import "slices"
 // NothingLeft and SaleOver are set if they are true of all wanted events. ok is false if the document lists none of them.
 func (d *Document) Night(t Ticket) (n Night, ok bool) {
 	for _, id := range t.Events {
-		switch i := slices.IndexFunc(d.Nights, func(n Night) bool { return n.EventID == id }); {
-		case i < 0: // the document does not list this event
-		case !d.Nights[i].NothingLeft:
-			return d.Nights[i], true
-		case !ok:
-			n = d.Nights[i]
-			ok = true
-		default:
-			n.SaleOver = n.SaleOver && d.Nights[i].SaleOver
+		i := slices.IndexFunc(d.Nights, func(n Night) bool { return n.EventID == id })
+		if i < 0 {
+			continue // the document does not list this event
 		}
+		wanted := d.Nights[i]
+		if !wanted.NothingLeft {
+			return wanted, true
+		}
+
+		// The first wanted event is the fallback. Its sale counts as over only if those of the others are over too.
+		if !ok {
+			n = wanted
+			ok = true
+		}
+		n.SaleOver = n.SaleOver && wanted.SaleOver
 	}
 	return n, ok
 }
@@ -44,7 +49,10 @@ func (d *Document) Passed(t Ticket) bool {
 // passed the ticket, or is fewer than Near positions away for a wanted night with something left.
 func (d *Document) IsNear(t Ticket) bool {
 	lane, ok := d.laneOf(t)
-	return d.Passed(t) || ok && d.anyFront(lane, t, func(n Night, front int) bool {
+	if !ok {
+		return false
+	}
+	return d.Passed(t) || d.anyFront(lane, t, func(n Night, front int) bool {
 		return !n.NothingLeft && d.position(lane, t.Drawn)-d.position(lane, front) < d.Near
 	})
 }

@@ -41,9 +41,6 @@ func (d *Document) ETA(t Ticket) *Span {
 }
 
 // Wait returns how long a position waits if admission begins after opensIn; nil if the line does not move.
-//
-// The line moves at the rate r, and also shrinks because a share g gives up each second. With n tickets to go, n' = −r − g·n,
-// so the wait is ln(1+x)/g with x = g·n/r. That equals n/r · ln(1+x)/x.
 func (p Pace) Wait(position int, opensIn time.Duration) *Span {
 	if p.PerSecond <= 0 || p.FreePerSecond <= 0 || p.Share <= 0 {
 		return nil
@@ -53,6 +50,9 @@ func (p Pace) Wait(position int, opensIn time.Duration) *Span {
 	n := float64(position) * p.Share
 	first := min(n, float64(p.Free))
 	t := first/p.FreePerSecond + (n-first)/p.PerSecond
+
+	// The line also shrinks because people give up. If it moves at the rate r, and a share g gives up each second, then n' = −r − g·n.
+	// That shortens the wait t = n/r by the factor ln(1+x)/x, where x = g·t.
 	if x := p.GiveUp * t; x > 0 {
 		t *= math.Log1p(x) / x
 	}

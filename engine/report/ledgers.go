@@ -21,9 +21,10 @@ type LedgerQuery struct {
 	Since   time.Time // only ledgers with an entry or a payout at this time or later; zero: all
 }
 
-// Share is one event's share of a booking's ledger. Most bookings have one event, and so one share. A share is read without the tickets
-// of the other events, so its ForResale, the money that is refunded once tickets are resold, can be too low. That happens after a
-// chargeback, which replaces refunds, if it would first replace those of the other events' tickets that are listed for resale.
+// Share is one event's share of a booking's ledger. Most bookings have one event, and so one share.
+//
+// The ledger's ForResale is the money that is refunded once tickets are resold. After a chargeback it can be too low here. A chargeback
+// replaces such refunds, and a share does not see the other events' tickets, whose refunds may be replaced first.
 type Share struct {
 	EventID, BookingID string
 	Tickets            int // the booking's valid tickets for this event
@@ -42,7 +43,10 @@ func (svc *Service) Ledgers(ctx context.Context, q LedgerQuery, fn func(Share)) 
 	since := q.Since.UnixMilli()
 	return s.eachEvent(ctx, catalog.Filter{VenueID: q.VenueID}, func(t *tally) error {
 		// An event's cached tally knows when money last moved in each block of bookings, so older blocks are skipped unread.
-		for i := 0; t.lastMovedAt >= since && uint32(i)*blockSize < t.records; i++ {
+		if t.lastMovedAt < since {
+			return nil
+		}
+		for i := 0; uint32(i)*blockSize < t.records; i++ {
 			if t.blocks != nil && t.blocks[i].lastMovedAt < since { // small events cache no blocks
 				continue
 			}

@@ -59,13 +59,16 @@ func movementsOf(list []booking) (all []Movement) {
 	for i := range list {
 		b := &list[i]
 		l := cmp.Or(b.ledger, &ledger.Ledger{})
-		if sold, _ := b.count(); sold > 0 && !b.Booking.Imported() && b.sale().State != ledger.Cancelled {
+		sold, _ := b.count()
+		if sold > 0 && !b.Booking.Imported() && b.sale().State != ledger.Cancelled {
 			m := at(b.sale().At, l.Currency)
 			m.Tickets += int32(sold)
 			m.Bookings++
 		}
 		for j := range l.Entries {
-			at(cmp.Or(l.Entries[j].At, b.sale().At), l.Currency).Net.Amount += l.Entries[j].Sign() * l.Entries[j].Amount
+			e := &l.Entries[j]
+			m := at(cmp.Or(e.At, b.sale().At), l.Currency)
+			m.Net.Amount += e.Sign() * e.Amount
 		}
 	}
 	return all

@@ -104,11 +104,13 @@ func (all sources) changed(ctx context.Context, s *service) (changed bool, err e
 		if event.Group == 0 {
 			return true, nil
 		}
-		if err = s.catalog.Replicas.AwaitFreshness(ctx, event.Group); err == nil {
-			err = txn.Group(s.catalog.Replicas, event.Group, func(state *shard.State) {
-				changed = int(event.No) >= state.Events() || state.DigestOf(event.No) != digest
-			})
+		if err := s.catalog.Replicas.AwaitFreshness(ctx, event.Group); err != nil {
+			return false, err
 		}
+		err = txn.Group(s.catalog.Replicas, event.Group, func(state *shard.State) {
+			isMissing := int(event.No) >= state.Events()
+			changed = isMissing || state.DigestOf(event.No) != digest
+		})
 		if changed || err != nil {
 			break
 		}

@@ -158,18 +158,22 @@ func (s *service) tallyOf(ctx context.Context, eventID string, group int) (*tall
 		return nil, err
 	}
 	return s.cache.renew(ctx, eventID, func(old *tally) (_ *tally, err error) {
-		// A booking over several events keeps its ledger with the first event, so a tally has those events as its sources. The cached
-		// tally is current if neither the event nor its sources have changed.
-		var now stamp
 		var ledgersChanged bool
 		if old != nil {
+			// A booking over several events keeps its ledger with the first event, so a tally has those events as its sources.
 			ledgersChanged, err = old.sources.changed(ctx, s)
-			if err == nil {
-				now, err = s.stampOf(eventID, group)
-			}
-			isCurrent := !ledgersChanged && now == old.stamp && now != (stamp{})
-			if err != nil || isCurrent {
+			if err != nil {
 				return old, err
+			}
+			now, err := s.stampOf(eventID, group)
+			if err != nil {
+				return old, err
+			}
+
+			// The cached tally is current if neither the event nor its sources have changed. A zero stamp proves nothing.
+			sameStamp := now == old.stamp && now != (stamp{})
+			if sameStamp && !ledgersChanged {
+				return old, nil
 			}
 		}
 		event, err := s.catalog.Event(ctx, eventID)

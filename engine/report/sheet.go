@@ -18,55 +18,78 @@ import (
 
 // newReport adds up the tallies of some events, grouped as by says. A positive top limits the number of items.
 func newReport(by By, top int, tallies []*tally) Report {
-	main := mainCurrency(tallies)
-	sheets := make(map[string]*sheet)
-	sheetOf := func(currency string) *sheet {
-		currency = cmp.Or(currency, main)
-		if sheets[currency] == nil {
-			sheets[currency] = &sheet{by: by, byKey: make(map[string]*row)}
-		}
-		return sheets[currency]
-	}
+	d := &draft{by: by, main: mainCurrency(tallies), sheets: make(map[string]*sheet)}
+	d.addCells(tallies)
+	d.addTaxes(tallies)
+	d.subtractRepeats(tallies)
 
-	// Add up the cells, and then the tax.
+	// Convert the sheets, the main currency first.
+	r := Report{By: by, Events: len(tallies), Sales: d.sheetOf(d.main).sales(d.main, top)}
+	for _, currency := range slices.Sorted(maps.Keys(d.sheets)) {
+		if currency != d.main {
+			r.OtherCurrencies = append(r.OtherCurrencies, d.sheets[currency].sales(currency, top))
+		}
+	}
+	return r
+}
+
+// draft is a report while it is being added up.
+type draft struct {
+	by     By
+	main   string            // the currency of most bookings
+	sheets map[string]*sheet // by currency
+}
+
+// sheetOf returns the sheet of a currency, and adds it if there is none. Sums without a currency belong to the main one.
+func (d *draft) sheetOf(currency string) *sheet {
+	currency = cmp.Or(currency, d.main)
+	if d.sheets[currency] == nil {
+		d.sheets[currency] = &sheet{by: d.by, byKey: make(map[string]*row)}
+	}
+	return d.sheets[currency]
+}
+
+// shows reports whether the report shows the sums of a grouping. The empty grouping is the total, which every report shows.
+func (d *draft) shows(by By) bool { return by == "" || by == d.by }
+
+// addCells adds each event, and those of its cells that the report shows.
+func (d *draft) addCells(tallies []*tally) {
 	for _, t := range tallies {
-		sheetOf(t.currency).addEvent(t)
+		d.sheetOf(t.currency).addEvent(t)
 		for i := range t.cells {
-			if c := &t.cells[i]; c.by == "" || c.by == by {
-				sheetOf(c.currency).addCell(t, c)
+			if c := &t.cells[i]; d.shows(c.by) {
+				d.sheetOf(c.currency).addCell(t, c)
 			}
 		}
 	}
+}
+
+// addTaxes adds the events' tax to the sheets that addCells has made.
+func (d *draft) addTaxes(tallies []*tally) {
 	for _, t := range tallies {
 		for h, sum := range t.taxes {
 			// A currency has no sheet if all its bookings came to nothing, such as those whose payment failed.
-			if s := sheets[h.currency]; s != nil {
+			if s := d.sheets[h.currency]; s != nil {
 				s.addTax(t, h, sum)
 			}
 		}
 	}
+}
 
-	// A booking over several of these events has been counted in each. Keep it only in the first.
+// subtractRepeats keeps a booking over several of the report's events only in the first, since addCells has counted it in each. A
+// tally's repeats count such bookings by the earlier events that they also cover.
+func (d *draft) subtractRepeats(tallies []*tally) {
 	events := make(map[catalog.Key]bool, len(tallies))
 	for _, t := range tallies {
 		events[t.key] = true
 	}
 	for _, t := range tallies {
 		for r, bookings := range t.repeats {
-			if (r.by == "" || r.by == by) && r.earlier.hasAnyOf(events) {
-				sheetOf(r.currency).subtractRepeats(r, bookings)
+			if d.shows(r.by) && r.earlier.hasAnyOf(events) {
+				d.sheetOf(r.currency).subtractRepeats(r, bookings)
 			}
 		}
 	}
-
-	// Convert the sheets, the main currency first.
-	r := Report{By: by, Events: len(tallies), Sales: sheetOf(main).sales(main, top)}
-	for _, currency := range slices.Sorted(maps.Keys(sheets)) {
-		if currency != main {
-			r.OtherCurrencies = append(r.OtherCurrencies, sheets[currency].sales(currency, top))
-		}
-	}
-	return r
 }
 
 // sheet collects the rows of a report in one currency.
@@ -135,7 +158,7 @@ func (s *sheet) addCell(t *tally, c *cell) {
 		r.name = t.title
 		r.ordered = true
 		r.add(&c.sums)
-		fallthrough
+		s.total.add(&c.sums)
 	case c.by == "":
 		s.total.add(&c.sums)
 	case c.by == s.by:
@@ -166,8 +189,10 @@ func (s *sheet) sorted() []*row {
 	}
 	slices.SortStableFunc(s.rows, func(a, b *row) int {
 		switch {
-		case rank(a) != rank(b) || a.ordered:
+		case rank(a) != rank(b):
 			return rank(a) - rank(b)
+		case a.ordered: // the sort is stable, so these rows keep their order
+			return 0
 		case s.by == ByTime: // when clocks go back, the order of the texts is not that of the times
 			x, _ := time.Parse(time.RFC3339, a.key)
 			y, _ := time.Parse(time.RFC3339, b.key)

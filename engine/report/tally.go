@@ -86,7 +86,7 @@ type block struct {
 	taxes       taxSums
 	repeats     repeats
 	lastMovedAt int64
-	hasParts    bool // some of its bookings cover several events, and so depend on another event's ledger
+	hasLinks    bool // some of its bookings cover several events, and so depend on another event's ledger
 
 	movements []Movement
 }
@@ -112,12 +112,12 @@ type walk struct {
 }
 
 // newTally returns an event's current sums. old is its previous tally, or nil. A booking over several events keeps its ledger with the
-// first event, and partsChanged says whether one of those first events has changed since old.
-func (s *service) newTally(ctx context.Context, ref *catalog.Event, old *tally, partsChanged bool) (*tally, error) {
+// first event, and ledgersChanged says whether one of those first events has changed since old.
+func (s *service) newTally(ctx context.Context, ref *catalog.Event, old *tally, ledgersChanged bool) (*tally, error) {
 	w := &walk{ref: ref}
 	w.sources = make(sources)
 	if old != nil {
-		w.resume(old, partsChanged)
+		w.resume(old, ledgersChanged)
 	}
 	// If changes outpace the walk, it stops following them. Each booking then still counts once, as it was when it was read.
 	following := true
@@ -129,7 +129,10 @@ func (s *service) newTally(ctx context.Context, ref *catalog.Event, old *tally, 
 		// Under the lock, find out what has changed and copy the next block. Add it up without the lock.
 		var read map[int][]booking
 		err := txn.Local(ctx, w.ref, func(v txn.View) (err error) {
-			caughtUp := !following || w.follow(v, steps == 0)
+			caughtUp := true
+			if following {
+				caughtUp = w.follow(v, steps == 0)
+			}
 			read, err = w.readNext(v)
 			done = caughtUp && w.left == 0
 			if done && following {
@@ -137,13 +140,13 @@ func (s *service) newTally(ctx context.Context, ref *catalog.Event, old *tally, 
 			}
 			return err
 		})
-		for i, list := range read {
-			if err == nil {
-				err = w.addUp(ctx, s, i, list)
-			}
-		}
 		if err != nil {
 			return nil, err
+		}
+		for i, list := range read {
+			if err := w.addUp(ctx, s, i, list); err != nil {
+				return nil, err
+			}
 		}
 
 		// Let other work run between two steps, and stop if the caller has left.
@@ -157,7 +160,7 @@ func (s *service) newTally(ctx context.Context, ref *catalog.Event, old *tally, 
 
 // resume takes over the blocks of the previous tally, if it kept any. If ledgers in other events have changed, the blocks that depend
 // on such ledgers are outdated.
-func (w *walk) resume(old *tally, partsChanged bool) {
+func (w *walk) resume(old *tally, ledgersChanged bool) {
 	if old.blocks == nil {
 		return
 	}
@@ -166,12 +169,12 @@ func (w *walk) resume(old *tally, partsChanged bool) {
 	w.records = old.records
 	w.outdated = make([]bool, len(old.blocks))
 	w.blocks = slices.Clone(old.blocks)
-	if !partsChanged {
+	if !ledgersChanged {
 		maps.Copy(w.sources, old.sources)
 		return
 	}
 	for i := range w.blocks {
-		if w.blocks[i].hasParts {
+		if w.blocks[i].hasLinks {
 			w.outdate(i)
 		}
 	}
@@ -198,37 +201,57 @@ func (w *walk) follow(v txn.View, first bool) (caughtUp bool) {
 		now.channels = channelsOf(ev)
 	}
 
-	// Start over if the basis has changed, or if the feed cannot tell what has changed. An empty feed records no changes at all. A
-	// replica that is behind the tally lacks changes that the blocks already include. A feed that is more than maxBehind changes ahead is
-	// too long to search.
-	end := s.FeedEnd()
-	feedIsEmpty := end == 0 && first
-	replicaIsBehind := end < w.seq || ev.Bookings() < w.records
-	if now != w.basis || feedIsEmpty || replicaIsBehind || end-w.seq > maxBehind {
-		w.basis = now
-		w.seq = end
-		w.records = 0
-		w.blocks = nil
-		w.outdated = nil
-		w.left = 0
-		w.next = 0
-		clear(w.sources)
+	// Start over if the basis has changed, or if the feed cannot tell what has changed.
+	if now != w.basis || !w.canUseFeed(v, first) {
+		w.startOver(now, s.FeedEnd())
 	}
 	w.ref = v.Event
+	w.addBlocks(ev.Bookings())
+	return w.readFeed(v)
+}
 
-	// Add blocks for the new bookings.
-	if ev.Bookings() > w.records {
-		more := blockOf(ev.Bookings()) + 1 - len(w.blocks)
-		w.blocks = append(w.blocks, make([]block, more)...)
-		w.outdated = append(w.outdated, make([]bool, more)...)
-		for i := blockOf(w.records + 1); i < len(w.blocks); i++ {
-			w.outdate(i)
-		}
-		w.records = ev.Bookings()
+// canUseFeed reports whether the feed can tell which bookings have changed since the blocks were read. first is as for follow.
+func (w *walk) canUseFeed(v txn.View, first bool) bool {
+	end := v.Seats().FeedEnd()
+	switch {
+	case end == 0 && first: // an empty feed records no changes at all
+		return false
+	case end < w.seq, v.Inventory().Bookings() < w.records: // this replica lacks changes that the blocks already include
+		return false
 	}
+	return end-w.seq <= maxBehind
+}
 
-	// Mark the blocks of the bookings in the feed's new changes. A record that only pays a surcharge also changes the booking that it
-	// pays for.
+// startOver drops all blocks. The new ones will have the basis now, and include the feed's changes up to seq.
+func (w *walk) startOver(now basis, seq uint64) {
+	w.basis = now
+	w.seq = seq
+	w.records = 0
+	w.blocks = nil
+	w.outdated = nil
+	w.left = 0
+	w.next = 0
+	clear(w.sources)
+}
+
+// addBlocks extends the blocks to cover this many booking records, and marks the blocks of the new records as outdated.
+func (w *walk) addBlocks(records uint32) {
+	if records <= w.records {
+		return
+	}
+	more := blockOf(records) + 1 - len(w.blocks)
+	w.blocks = append(w.blocks, make([]block, more)...)
+	w.outdated = append(w.outdated, make([]bool, more)...)
+	for i := blockOf(w.records + 1); i < len(w.blocks); i++ {
+		w.outdate(i)
+	}
+	w.records = records
+}
+
+// readFeed marks the blocks of the bookings in the feed's next changes, and reports whether it has reached the feed's end. A record that
+// only pays a surcharge also changes the booking that it pays for.
+func (w *walk) readFeed(v txn.View) (caughtUp bool) {
+	s := v.Seats()
 	if w.seq == s.FeedEnd() {
 		return true
 	}
@@ -314,7 +337,7 @@ func readBlock(v txn.View, block int, last uint32) ([]booking, error) {
 
 // addUp replaces the sums of block i. It needs no lock, except for short ones to read the ledgers of other events.
 func (w *walk) addUp(ctx context.Context, s *service, i int, list []booking) (err error) {
-	hasParts := slices.ContainsFunc(list, func(b booking) bool { return b.Link != nil })
+	hasLinks := slices.ContainsFunc(list, func(b booking) bool { return b.Link != nil })
 	list, err = s.complete(ctx, w.ref, list, w.sources)
 	if err != nil {
 		return err
@@ -327,7 +350,7 @@ func (w *walk) addUp(ctx context.Context, s *service, i int, list []booking) (er
 		a.addBooking(&list[i])
 	}
 	w.blocks[i] = block{
-		cells: a.take(), taxes: a.taxes, repeats: a.repeats, lastMovedAt: a.lastMovedAt, hasParts: hasParts, movements: movementsOf(list),
+		cells: a.take(), taxes: a.taxes, repeats: a.repeats, lastMovedAt: a.lastMovedAt, hasLinks: hasLinks, movements: movementsOf(list),
 	}
 	return nil
 }

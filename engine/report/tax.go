@@ -61,13 +61,18 @@ func (a *adder) addTax(b *booking) {
 			a.addMoneyByRate(e, l.Currency)
 		}
 	}
+	a.countTicketsByRate(b)
+}
 
-	// In the grouping by tax, count each ticket under its first rate. Its money was added above.
+// countTicketsByRate counts each ticket of a booking under its first rate in the grouping by tax. It adds no payments or refunds, because
+// addMoneyByRate does.
+func (a *adder) countTicketsByRate(b *booking) {
 	var rates []tax.Item
 	charges := b.Detail.Charges
 	for i, counts := range a.tickets {
 		t, _ := b.ticket(i)
-		if i == 0 || t.Type != b.Detail.Tickets[i-1].Type {
+		hasNewType := i == 0 || t.Type != b.Detail.Tickets[i-1].Type
+		if hasNewType {
 			// Find the rates of this ticket type by pricing a sample ticket, without its fees. Any price but 0 will do.
 			const samplePrice = 1
 			sample := charges.TicketLines(nil, samplePrice, t.Type)[0]
@@ -75,7 +80,7 @@ func (a *adder) addTax(b *booking) {
 		}
 		if len(rates) > 0 {
 			counts.Figures = account.Figures{}
-			a.addItem(heading{ByTax, a.taxKey(rates[0].Key), l.Currency}, &counts)
+			a.addItem(heading{ByTax, a.taxKey(rates[0].Key), b.ledger.Currency}, &counts)
 		}
 	}
 }
@@ -134,7 +139,8 @@ func (s *sheet) addTax(t *tally, h heading, sum *tax.Breakdown) {
 		h.by = ByEvent
 		h.key = t.id
 	}
-	if h.by == s.by && (len(sum.Rates) > 0 || sum.Net != sum.Untaxed) {
+	hasTaxedMoney := len(sum.Rates) > 0 || sum.Net != sum.Untaxed
+	if h.by == s.by && hasTaxedMoney {
 		s.row(h.key).addTax(sum)
 	}
 }
@@ -159,8 +165,11 @@ func (s *sheet) completeRates() {
 
 // taxOf returns Figures.Tax. A ledger does not say which ticket a tax is for, so groupings by ticket have it only in their total.
 func (s *sheet) taxOf(r *row) *tax.Breakdown {
+	if s.total.tax == nil {
+		return nil
+	}
 	isByTicket := slices.Contains([]By{ByCategory, BySection, ByTicketType, ByChannel}, s.by)
-	if s.total.tax == nil || isByTicket && r != &s.total {
+	if isByTicket && r != &s.total {
 		return nil
 	}
 	return tax.Sum(r.Net(), cmp.Or(r.tax, &tax.Breakdown{}))

@@ -34,13 +34,13 @@ type Latch struct {
 // has gone back.
 func (l Latch) next(b Band, x float64, now, dwell int64) Latch {
 	l.Since = min(l.Since, now)
-	turn := b.entered(x)
+	isCrossed := b.entered(x)
 	if l.On {
-		turn = b.left(x)
+		isCrossed = b.left(x)
 	}
 	mustDwell := l.Since != 0 && now-l.Since < dwell
-	if !turn || mustDwell {
+	if !isCrossed || mustDwell {
 		return l
 	}
-	return Latch{!l.On, max(now, 1)}
+	return Latch{On: !l.On, Since: max(now, 1)} // 0 would mean that the signal has never changed
 }

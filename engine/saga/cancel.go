@@ -25,11 +25,12 @@ func (j *judge) cancel() Verdict {
 	j.mem.PaymentID = j.payment.ID
 	j.mem.Cancelled = true
 	j.mem.Doubt = true
-	j.mem.voidTried = !j.mem.voidTried
 	if j.mem.voidTried {
-		j.mem.voidNext = true
-	} else {
+		j.mem.voidTried = false
 		j.mem.poll(j.now)
+	} else {
+		j.mem.voidTried = true
+		j.mem.voidNext = true
 	}
 	return Verdict{}
 }

@@ -92,7 +92,8 @@ func JudgeAnswer(c *shard.CheckoutInfo, m *Memory, s Step, a Answer, now Times) 
 
 // canStore reports whether the log can store the result.
 func canStore(p *payment.Payment) bool {
-	if p.Amount.Amount < 0 || p.Refunded < 0 || p.Returning < 0 || len(p.ID) > maxPaymentID {
+	hasNegativeAmount := min(p.Amount.Amount, p.Refunded, p.Returning) < 0
+	if hasNegativeAmount || len(p.ID) > maxPaymentID {
 		return false
 	}
 	switch p.Status {
@@ -285,14 +286,18 @@ func (j *judge) voidDeclined() Verdict {
 
 // whileUnwinding handles the state of a payment that has bought nothing, and must be voided or refunded.
 func (j *judge) whileUnwinding() Verdict {
-	switch {
-	case j.payment.Status == payment.Refunded, j.payment.Status == payment.Captured && j.payment.Refunded >= j.amountOwed():
+	switch j.payment.Status {
+	case payment.Refunded:
 		return j.moneyReturned()
-	case j.payment.Status == payment.Captured && !j.checkout.Taken:
-		return j.report(shard.ReportCaptured)
-	case j.payment.Status == payment.Captured:
+	case payment.Captured:
+		if j.payment.Refunded >= j.amountOwed() {
+			return j.moneyReturned()
+		}
+		if !j.checkout.Taken { // the log must record the capture before a refund is made
+			return j.report(shard.ReportCaptured)
+		}
 		return j.partlyRefunded()
-	case j.payment.Status == payment.Voided, j.payment.Status == payment.Declined:
+	case payment.Voided, payment.Declined:
 		if j.checkout.Taken {
 			j.mem.Later(j.now)
 			return Verdict{Alarm: "the provider had captured the payment, but now reports it as not captured"}
@@ -424,6 +429,8 @@ func (j *judge) afterEnd() Verdict {
 // call is still to be made.
 func (j *judge) unknownPayment(ask Ask) Verdict {
 	j.mem.PaymentID = ""
+	isUnwindingCaptured := j.checkout.State == shard.CheckoutUnwinding && j.checkout.Taken
+	needsRefund := j.checkout.State == shard.CheckoutRefunding || isUnwindingCaptured
 	switch {
 	case j.checkout.State == shard.CheckoutPaying && ask == Lookup:
 		// The lookup confirms a rejection. Without a rejection, the payment is still to be authorized.
@@ -441,7 +448,7 @@ func (j *judge) unknownPayment(ask Ask) Verdict {
 		j.mem.Refused = ""
 		return Verdict{}
 	// A refund is due, and the provider may still accept it although the lookup has failed. Try it, unless a chargeback forbids refunds.
-	case j.checkout.State == shard.CheckoutRefunding && ask == Lookup, j.checkout.State == shard.CheckoutUnwinding && j.checkout.Taken && ask == Lookup:
+	case needsRefund && ask == Lookup:
 		if j.checkout.Disputes.Withholds() {
 			return j.whileDisputed()
 		}
@@ -462,10 +469,12 @@ func (j *judge) lostPayment() Verdict {
 	// asked is the log time of the last call. Once the wait is over, a booked checkout is reported as uncollected, and one that has taken
 	// no money as voided. In all other cases the lookups go on, with an alarm if the log has the payment's id.
 	overdue := j.mem.asked >= j.checkout.Until+giveUpAfter
+	isUnwindingUncaptured := j.checkout.State == shard.CheckoutUnwinding && !j.checkout.Taken
+	needsVoid := j.checkout.State == shard.CheckoutLapsed || isUnwindingUncaptured
 	switch {
 	case overdue && j.checkout.State == shard.CheckoutBooked:
 		return j.report(shard.ReportUncollected)
-	case overdue && (j.checkout.State == shard.CheckoutLapsed || j.checkout.State == shard.CheckoutUnwinding && !j.checkout.Taken):
+	case overdue && needsVoid:
 		return j.report(shard.ReportVoided)
 	}
 	j.mem.Refused = ""

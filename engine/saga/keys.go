@@ -35,9 +35,9 @@ func voidKey(charge string) string { return charge + ":void" }
 // ParseRefundKey extracts from a refund's key the amount that had been refunded before it. ok is false for any other
 // key.
 func ParseRefundKey(key string) (returned int64, ok bool) {
-	_, step, ok := strings.Cut(key, ":refund:")
-	step, _, _ = strings.Cut(step, ":")
-	returned, err := strconv.ParseInt(step, 10, 64)
+	_, rest, ok := strings.Cut(key, ":refund:")
+	digits, _, _ := strings.Cut(rest, ":") // the key may continue with the refund's own amount
+	returned, err := strconv.ParseInt(digits, 10, 64)
 	return returned, ok && err == nil && returned >= 0
 }
 

@@ -117,13 +117,16 @@ func (m *Memory) follow(c *shard.CheckoutInfo) {
 		return
 	}
 
-	// A new step normally needs no lookup, since the record has just confirmed the last call. But a driver that has taken the checkout
-	// over keeps the Doubt that New gave it, and a change in the payment's disputes (chargebacks) sets Doubt. So do the states in the
-	// switch below.
-	first := m.step == recordStep{}
-	disputed := !first && m.step.disputes != here.disputes
-	*m = Memory{step: here, Doubt: first && m.Doubt || disputed, PaymentID: m.PaymentID, Cancelled: m.Cancelled}
+	// A new step normally needs no lookup, since the record has just confirmed the last call. The cases below are the exceptions.
+	before := m.step
+	first := before == recordStep{}
+	hadDoubt := m.Doubt
+	*m = Memory{step: here, PaymentID: m.PaymentID, Cancelled: m.Cancelled}
 	switch {
+	case first && hadDoubt:
+		m.Doubt = true // this driver has taken the checkout over from another node
+	case !first && before.disputes != here.disputes:
+		m.Doubt = true // the payment's disputes (chargebacks) have changed
 	// The hold has ended before the payment, or an unwanted payment was captured and must be refunded.
 	case c.State == shard.CheckoutLapsed, c.State == shard.CheckoutUnwinding && c.Taken:
 		m.Doubt = true // the payment's state must be known before it can be ended

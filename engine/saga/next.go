@@ -163,7 +163,9 @@ func (m *Memory) refund(charge string, c *shard.CheckoutInfo) (key string, amoun
 	}
 	wasTooHigh := m.Short && m.Left < amount
 	isFullRefund := c.State == shard.CheckoutUnwinding || m.Other != nil
-	if m.LeftKnown && m.Left != amount && (wasTooHigh || isFullRefund) {
+	refundsAllLeft := wasTooHigh || isFullRefund
+	leftDiffers := m.LeftKnown && m.Left != amount
+	if refundsAllLeft && leftDiffers {
 		return key + ":" + strconv.FormatInt(m.Left, 10), m.Left
 	}
 	return key, amount

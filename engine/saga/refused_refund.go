@@ -43,21 +43,24 @@ func (j *judge) countRefusal(v Verdict) Verdict {
 	return v
 }
 
-// RefundReport returns the report that is due if the checkout's record is wrong about whether the provider refuses its refund. It is
-// apart from the Verdict because the checkout continues without it: a cluster below shard.RefusedRefundVersion cannot store it. If the
-// provider has accepted the refund, a report is due to clear a recorded refusal. If the refund has failed, or was refused lastingRefusals
-// times in a row, a report is due to record that. Nothing is due for a checkout that needs no refund.
+// RefundReport returns the report that is due if the checkout's record is wrong about whether the provider refuses its refund.
+//
+// This report is not part of a Verdict, because the checkout must be able to continue without it: a cluster below
+// shard.RefusedRefundVersion cannot store it.
 func RefundReport(c *shard.CheckoutInfo, m *Memory) (report shard.Settle, due bool) {
 	report = shard.Settle{Checkout: c.Number, Step: c.Returned} // the amount refunded before identifies the refund
 	switch {
-	case Wants(c) != Refund:
+	case Wants(c) != Refund: // the checkout needs no refund
 		return report, false
 	case m.OnItsWay: // the provider has accepted the refund, so a recorded refusal must be cleared
 		report.Word = shard.ReportRefundAccepted
 		return report, c.RefundRefused
 	}
+
+	// A failed refund, or a lasting refusal, must be recorded once.
 	report.Word = shard.ReportRefundRefused
-	return report, !c.RefundRefused && (m.Failed || m.refusals >= lastingRefusals)
+	isLasting := m.Failed || m.refusals >= lastingRefusals
+	return report, isLasting && !c.RefundRefused
 }
 
 // RetriesRefund reports whether the checkout's next call is for a refund that the provider has refused before. Such a call should

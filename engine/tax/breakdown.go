@@ -63,14 +63,17 @@ func (b *Breakdown) Charge(price int64, s *Set, step int64) (gross, tax int64) {
 	percentLeft := s.included
 	for i := range s.keys {
 		k := &s.keys[i]
-		amount := includedLeft
 		percent := int64(k.Percent)
-		if !k.Included {
+		var amount int64
+		switch {
+		case !k.Included:
 			amount = decimal.Round(net, percent, MaxPercent, step)
-		} else {
-			if percent < percentLeft {
-				amount = min(decimal.Round(includedLeft, percent, percentLeft, step), includedLeft)
-			}
+		case percent < percentLeft: // more included taxes follow
+			amount = min(decimal.Round(includedLeft, percent, percentLeft, step), includedLeft)
+		default: // the last included tax
+			amount = includedLeft
+		}
+		if k.Included {
 			includedLeft -= amount
 			percentLeft -= percent
 		}

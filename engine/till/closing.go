@@ -122,10 +122,15 @@ func (s *Service) Close(ctx context.Context, q CloseRequest) (Closing, error) {
 	if err != nil {
 		return Closing{}, err
 	}
+	return s.confirm(ctx, &q, number)
+}
+
+// confirm reads the audit log back after the entry with this number was written for q, and returns the closing that counts for q.
+func (s *Service) confirm(ctx context.Context, q *CloseRequest, number uint32) (Closing, error) {
 	// The entry is in the log, and counts unless another came first. So it is read back even if the caller has left.
 	lasting, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
 	defer cancel()
-	all, err = s.closingsOf(lasting, q.Seller)
+	all, err := s.closingsOf(lasting, q.Seller)
 	if err != nil {
 		return Closing{}, &outcome.Error{Outcome: outcome.Unknown, Err: err}
 	}
@@ -157,13 +162,13 @@ func (s *Service) check(ctx context.Context, q *CloseRequest) error {
 	for i, c := range q.Counts {
 		field := fmt.Sprintf("counts[%d].", i)
 		isTooLarge := min(c.Float, c.Counted) < -maxAmount || max(c.Float, c.Counted) > maxAmount
-		isWronglyNegative := c.Float < 0 || c.Counted < 0 && c.Method == cash
+		isNegativeCash := c.Method == cash && c.Counted < 0
 		switch {
 		case c.Method != cash && c.Method != card:
 			return input.Invalid(field+"method", "%q is not cash or card", c.Method)
 		case !payment.IsCurrency(c.Currency):
 			return input.Invalid(field+"currency", "%q is not an ISO 4217 code", c.Currency)
-		case isTooLarge || isWronglyNegative:
+		case isTooLarge, c.Float < 0, isNegativeCash:
 			return input.Invalid(field+"counted", "or its float is out of range: only a card terminal's sum can be negative")
 		case slices.ContainsFunc(q.Counts[:i], func(d Count) bool { return d.Method == c.Method && d.Currency == c.Currency }):
 			return input.Invalid(field+"method", "is counted twice in %s", c.Currency)
@@ -201,14 +206,24 @@ func (r *record) concerns(venues []string) bool {
 
 // isWithin reports whether all venues of the closing are among the given venues, so that their caller may see its sums.
 func (r *record) isWithin(venues []string) bool {
-	return len(venues) == 0 || len(r.Venues) > 0 && !slices.ContainsFunc(r.Venues, func(v string) bool { return !slices.Contains(venues, v) })
+	if len(venues) == 0 {
+		return true
+	}
+	if len(r.Venues) == 0 { // the closing covers all venues
+		return false
+	}
+	isOutside := func(v string) bool { return !slices.Contains(venues, v) }
+	return !slices.ContainsFunc(r.Venues, isOutside)
 }
 
-// overlaps reports whether a closing that is earlier in the log may cover some of the same money: it shares a venue with r, and either
-// ends after r begins, or was written after r's sums were read. The second case is known from r.After, the newest closing that r's writer
-// had seen.
+// overlaps reports whether a closing that is earlier in the log may cover some of the same money as r.
 func (r *record) overlaps(earlier record) bool {
-	return earlier.concerns(r.Venues) && (earlier.To.After(r.From) || r.After != 0 && earlier.number > r.After)
+	if !earlier.concerns(r.Venues) {
+		return false
+	}
+	endsAfterStart := earlier.To.After(r.From)
+	wasUnseen := r.After != 0 && earlier.number > r.After // it was written after r's sums were read
+	return endsAfterStart || wasUnseen
 }
 
 // spanStarts says when a span begins in each venue.
@@ -290,7 +305,11 @@ func (s *Service) recordsOf(ctx context.Context, seller string, venues []string)
 // lastUntil returns the closing that ended last, up to a time; nil if there is none.
 func lastUntil(all []record, until time.Time) (last *record) {
 	for i := range all {
-		if r := &all[i]; !r.To.After(until) && (last == nil || !r.To.Before(last.To)) {
+		r := &all[i]
+		if r.To.After(until) {
+			continue
+		}
+		if last == nil || !r.To.Before(last.To) {
 			last = r
 		}
 	}
@@ -316,7 +335,8 @@ func (s *Service) Closings(ctx context.Context, seller string) ([]Closing, error
 // findIn returns the closing that an attempt of this request has made.
 func (q *CloseRequest) findIn(ctx context.Context, all []record) (record, bool) {
 	for _, r := range all {
-		sameSpan := r.To.Equal(q.To) && (q.From.IsZero() || r.From.Equal(q.From))
+		sameStart := q.From.IsZero() || r.From.Equal(q.From)
+		sameSpan := sameStart && r.To.Equal(q.To)
 		sameCaller := r.ClosedBy == entryOf(ctx).Name && r.isWithin(venuesOf(ctx))
 		sameCounts := slices.EqualFunc(r.Items, q.Counts, func(b Balance, c Count) bool { return b.Count == c })
 		if sameSpan && sameCaller && sameCounts {
@@ -358,7 +378,8 @@ func (s *Service) write(ctx context.Context, q *CloseRequest, earlier []record) 
 	for _, it := range sums.Items {
 		at := slices.IndexFunc(q.Counts, func(c Count) bool { return c.Method == it.Method && c.Currency == it.Currency })
 		isCountable := it.Method == cash || it.Method == card
-		hasMoved := it.Paid+it.PaidOut > 0 || it.Tax != nil && len(it.Tax.Rates) > 0
+		hasTax := it.Tax != nil && len(it.Tax.Rates) > 0
+		hasMoved := it.Paid+it.PaidOut > 0 || hasTax
 		if at >= 0 {
 			b := &r.Items[at]
 			b.Paid = it.Paid

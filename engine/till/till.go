@@ -155,7 +155,10 @@ func sellerOf(ctx context.Context, stated string) (string, error) {
 
 // has reports whether money that a seller has moved at a time belongs to the span.
 func (q *Span) has(seller string, at time.Time) bool {
-	return !at.Before(q.From) && at.Before(q.To) && (seller == q.Seller || spelling.Caseless(seller) == spelling.Caseless(q.Seller))
+	if at.Before(q.From) || !at.Before(q.To) {
+		return false
+	}
+	return seller == q.Seller || spelling.Caseless(seller) == spelling.Caseless(q.Seller)
 }
 
 // bytesOf returns about how much memory entries take with their ids and taxes, in a list that grows.
@@ -182,8 +185,9 @@ func (s *Service) sum(ctx context.Context, q Span, closings []record, limit int)
 	var memoryErr error
 	counted := 0 // the entries that were charged to the caller's memory budget
 	err := s.reports.Ledgers(ctx, report.LedgerQuery{Since: begins.earliest(venuesOf(ctx))}, func(share report.Share) {
-		r.addShare(share, Span{q.Seller, begins.in(access.VenueOf(share.EventID)), q.To}, exchanges)
-		if len(r.Entries)/2 > limit {
+		spanInVenue := Span{q.Seller, begins.in(access.VenueOf(share.EventID)), q.To}
+		r.addShare(share, spanInVenue, exchanges)
+		if len(r.Entries)/2 > limit { // trimming sorts the entries, so it waits until there are twice as many as needed
 			r.keepNewest(limit)
 		}
 		if len(r.Entries) > counted && memoryErr == nil {

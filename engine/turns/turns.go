@@ -193,42 +193,49 @@ func (l queue) remove(name string, i int) {
 func (t *Turns) dispatch() {
 	now := time.Now()
 	t.updateLimits(now)
-	for {
-		// Try to let one call go, by priority. After a long streak of buyers, a background call gets the first chance. wait becomes 0 if
-		// a call went, stays noCallWaits if these queues are empty, and is otherwise the time until a call can go.
-		order := [...]Priority{Paid, Buyer, Background}
-		wait := noCallWaits
-		if t.buyerStreak >= backgroundEvery-1 {
-			order = [...]Priority{Background, Paid, Buyer}
-		}
-		for _, p := range order {
-			delay, exhausted := t.dispatchFirst(t.queues[p], now)
-			wait = min(wait, delay)
-			if wait == 0 || exhausted {
-				break // otherwise only some kinds are at their limit, and a call of another queue may still go
-			}
-		}
-		if wait == noCallWaits {
-			wait, _ = t.dispatchFirst(t.queues[Idle], now)
-		}
-
-		// If a call went, try for another. Otherwise come back when the limits allow the next.
-		switch {
-		case wait == 0:
-			continue
-		case wait == noCallWaits:
-			return
-		}
-		if t.wake != nil {
-			t.wake.Stop()
-		}
-		t.wake = time.AfterFunc(min(wait, shareEvery), func() {
-			t.mu.Lock()
-			defer t.mu.Unlock()
-			t.dispatch()
-		})
+	wait := t.dispatchOne(now)
+	for wait == 0 {
+		wait = t.dispatchOne(now)
+	}
+	if wait == noCallWaits {
 		return
 	}
+
+	// Come back when the limits allow the next call.
+	if t.wake != nil {
+		t.wake.Stop()
+	}
+	t.wake = time.AfterFunc(min(wait, shareEvery), func() {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.dispatch()
+	})
+}
+
+// dispatchOne lets one call go, chosen by priority, and returns 0. If none can go, it returns how long it takes until one can, or
+// noCallWaits if all queues are empty.
+func (t *Turns) dispatchOne(now time.Time) (wait time.Duration) {
+	// After a long streak of buyers, a background call gets the first chance.
+	order := [...]Priority{Paid, Buyer, Background}
+	if t.buyerStreak >= backgroundEvery-1 {
+		order = [...]Priority{Background, Paid, Buyer}
+	}
+
+	// A queue that is held up only by the limits of some kinds of requests lets the next queue try.
+	wait = noCallWaits
+	for _, p := range order {
+		delay, exhausted := t.dispatchFirst(t.queues[p], now)
+		wait = min(wait, delay)
+		if wait == 0 || exhausted {
+			return wait
+		}
+	}
+
+	// An idle call goes only while no other call waits.
+	if wait == noCallWaits {
+		wait, _ = t.dispatchFirst(t.queues[Idle], now)
+	}
+	return wait
 }
 
 // noCallWaits is the wait that dispatchFirst returns if no call waits.
@@ -262,7 +269,8 @@ func (t *Turns) dispatchFirst(l queue, now time.Time) (wait time.Duration, exhau
 	if delay := untilTokens(t.all, now, len(next.kinds)); delay > 0 {
 		return delay, true
 	}
-	if t.limits.AtOnce > 0 && t.inFlight >= max(1, int(float64(t.limits.AtOnce)*t.current)) {
+	maxInFlight := max(1, int(float64(t.limits.AtOnce)*t.current))
+	if t.limits.AtOnce > 0 && t.inFlight >= maxInFlight {
 		return shareEvery, true // or until a turn ends
 	}
 

@@ -88,19 +88,28 @@ func (p *Provider) Authorize(ctx context.Context, c payment.Charge) (payment.Pay
 		return refused(err)
 	}
 
-	// Confirm the intent. A fresh response shows its state. After a replayed response, or one that lacks the state, read the intent
-	// again.
+	// Confirm the intent. Only a fresh response shows its present state, so after any other the intent is retrieved.
 	confirmed, err := p.confirm(ctx, made.ID, c.Key, o)
-	var declined *stripego.Error
-	isDecline := errors.As(err, &declined) && declined.Type == stripego.ErrorTypeCard
-	declineHasState := isDecline && declined.PaymentIntent != nil && declined.PaymentIntent.LastPaymentError != nil
-	switch {
-	case err == nil && !replayed(confirmed.LastResponse):
+	if err == nil {
+		if replayed(confirmed.LastResponse) {
+			return p.retrieve(ctx, made.ID)
+		}
 		return asPayment(confirmed)
-	case declineHasState && !replayed(declined.LastResponse):
+	}
+
+	// Stripe reports a declined card as an error, which usually includes the intent.
+	var declined *stripego.Error
+	if errors.As(err, &declined) && declined.Type == stripego.ErrorTypeCard {
+		hasState := declined.PaymentIntent != nil && declined.PaymentIntent.LastPaymentError != nil
+		if !hasState || replayed(declined.LastResponse) {
+			return p.retrieve(ctx, made.ID)
+		}
 		return asPayment(declined.PaymentIntent)
-	case err == nil, isDecline, errors.Is(classifyAny(err), errState):
-		return p.retrieve(ctx, made.ID) // the present state; the response may be old
+	}
+
+	// The intent's state does not allow a confirmation, for example because an earlier attempt has confirmed it.
+	if errors.Is(classifyAny(err), errState) {
+		return p.retrieve(ctx, made.ID)
 	}
 
 	// The confirmation has failed. The advice to use another card does not fit a method with which the buyer pays on another site.

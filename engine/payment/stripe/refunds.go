@@ -95,13 +95,14 @@ func (p *Provider) makeRefund(ctx context.Context, id string, c payment.Call, be
 		})
 
 		// A success counts, unless it is the replay of a refund that a dispute has withdrawn since.
-		overtaken := func(r *stripego.Refund) bool { return r.ID == made.ID && wasOvertaken(r) }
-		switch {
-		case err == nil && !slices.ContainsFunc(before, overtaken):
-			return made, nil
-		case err == nil && n == maxKeys:
-			return nil, fmt.Errorf("stripe: refund %s: %w", made.ID, payment.ErrDisputed)
-		case err == nil:
+		if err == nil {
+			isOvertaken := slices.ContainsFunc(before, func(r *stripego.Refund) bool { return r.ID == made.ID && wasOvertaken(r) })
+			if !isOvertaken {
+				return made, nil
+			}
+			if n == maxKeys {
+				return nil, fmt.Errorf("stripe: refund %s: %w", made.ID, payment.ErrDisputed)
+			}
 			continue // with the next key
 		}
 
@@ -109,7 +110,8 @@ func (p *Provider) makeRefund(ctx context.Context, id string, c payment.Call, be
 		// a chargeback may have lowered the amount after the key was refused.
 		nextKeyMayHelp := isStoredRefusal(err) || errors.Is(classifyAny(err), payment.ErrKeyReused)
 		if n == maxKeys || !nextKeyMayHelp {
-			return nil, cmp.Or(laterIfTemporary("refund", n, err), asError("refund", err))
+			retryLater := laterIfTemporary("refund", n, err) // nil unless the refusal is temporary
+			return nil, cmp.Or(retryLater, asError("refund", err))
 		}
 
 		// Another key would refund twice if the failed request has made the refund after all, so check that first.

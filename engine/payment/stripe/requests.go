@@ -24,7 +24,7 @@ const (
 	metaSeenTo = "usher_seen_to" // of a failed refund: how the buyer was refunded, if at all
 )
 
-// maxKeys bounds the idempotency keys of one step.
+// maxKeys bounds the idempotency keys of one request.
 const maxKeys = 4
 
 // withFreshKeys makes a request under key, or under further keys while Stripe replays a stored failure. The
@@ -45,7 +45,7 @@ func withKeysWhile[T any](isStored func(error) bool, key string, request func(ke
 	}
 }
 
-// nthKey returns the n-th idempotency key of a step, counted from 1.
+// nthKey returns the n-th idempotency key of a request, counted from 1.
 func nthKey(key string, n int) string {
 	if n == 1 {
 		return key

@@ -42,6 +42,7 @@ func (p *Provider) Void(ctx context.Context, c payment.Call) (payment.Payment, e
 	switch {
 	case isFree(c.PaymentID):
 		return freePayment(c.PaymentID, payment.Voided), ctx.Err()
+	// The payment has no id yet, but its charge is one of 0.
 	case c.PaymentID == "" && c.Charge != "" && c.Amount.Amount == 0:
 		return freePayment(freeID(c.Charge), payment.Voided), ctx.Err()
 	}

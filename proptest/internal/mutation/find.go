@@ -84,30 +84,33 @@ func (m *Module) bestMatches(files []*file, function string, p pair) []location 
 		return mostNames(here)
 	}
 
-	// Search everywhere. The code has moved if all its names are equal, apart from the function's.
+	// Search everywhere.
 	for _, f := range files {
 		for _, d := range f.decls {
 			elsewhere = append(elsewhere, m.matches(f, d, p, inAnyFunction)...)
 		}
 	}
+	if !functionExists { // it was renamed
+		return mostNames(elsewhere)
+	}
+
+	// The function exists without the code. The code has moved if all its names are equal, apart from the function's.
 	for _, match := range elsewhere {
 		if match.names.same == match.names.all-1 {
 			moved = append(moved, match)
 		}
 	}
-	if functionExists {
-		return moved
-	}
-	return mostNames(elsewhere)
+	return moved
 }
 
 // mostNames returns the matches with the highest number of equal names.
 func mostNames(all []location) (found []location) {
+	most := 0
 	for _, match := range all {
-		if len(found) > 0 && match.names.same > found[0].names.same {
-			found = found[:0]
-		}
-		if len(found) == 0 || match.names.same == found[0].names.same {
+		most = max(most, match.names.same)
+	}
+	for _, match := range all {
+		if match.names.same == most {
 			found = append(found, match)
 		}
 	}
@@ -158,7 +161,8 @@ func (m *Module) locationOf(f *file, d decl, p pair, nodes []ast.Node, names nam
 		e.text = "(" + e.text + ")"
 	case p.kind == "elements" && text == "": // also remove the comma after them
 		rest := string(f.text[e.to:])
-		e.to += len(rest) - len(strings.TrimPrefix(strings.TrimLeft(rest, " \t\n"), ","))
+		afterComma := strings.TrimPrefix(strings.TrimLeft(rest, " \t\n"), ",")
+		e.to += len(rest) - len(afterComma)
 	}
 	return location{f, d, e, names, err}
 }

@@ -51,7 +51,10 @@ func (s *Server) setDispute(pi *intent, status string, amount int64) {
 
 // inDispute reports whether a chargeback is open.
 func (pi *intent) inDispute() bool {
-	return pi.dispute != nil && (pi.dispute.status == "needs_response" || pi.dispute.status == "under_review")
+	if pi.dispute == nil {
+		return false
+	}
+	return pi.dispute.status == "needs_response" || pi.dispute.status == "under_review"
 }
 
 // refusesAsDisputed reports whether a dispute prevents a refund of amount.
@@ -76,8 +79,10 @@ func (pi *intent) disputeObject(intent any) map[string]any {
 // listDisputes returns the disputes of one intent or of all, in one page.
 func (s *Server) listDisputes(query url.Values) response {
 	data := []any{}
+	wanted := query.Get("payment_intent") // empty for all intents
 	for _, pi := range slices.Backward(s.order) {
-		if id := query.Get("payment_intent"); pi.dispute == nil || id != "" && id != pi.id {
+		isWanted := wanted == "" || wanted == pi.id
+		if pi.dispute == nil || !isWanted {
 			continue
 		}
 		var intent any = pi.id

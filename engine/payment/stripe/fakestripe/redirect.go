@@ -25,29 +25,29 @@ func (pi *intent) isRedirect() bool { return pi.methodType != "card" }
 
 // setMethodType applies the type, capture method and return URL of a confirmation, unless they do not suit its payment method.
 func (pi *intent) setMethodType(method string, form url.Values) *apiError {
-	allowed := cmp.Or(form.Get("payment_method_types[0]"), pi.methodType)
+	allowedType := cmp.Or(form.Get("payment_method_types[0]"), pi.methodType)
 	capture := cmp.Or(form.Get("capture_method"), pi.captureMethod)
 
 	// Find the type of the payment method, and check the intent against that type's rules.
-	used := strings.TrimPrefix(method, "pm_")
-	rules, isRedirect := redirects[used]
+	usedType := strings.TrimPrefix(method, "pm_")
+	rules, isRedirect := redirects[usedType]
 	if !isRedirect {
-		used = "card"
+		usedType = "card"
 	}
 	switch {
-	case used != allowed:
+	case usedType != allowedType:
 		return &apiError{Type: invalid, Code: "payment_intent_incompatible_payment_method", Param: "payment_method", Message: "The PaymentMethod is not allowed for this PaymentIntent."}
 	case !isRedirect: // cards have no further rules
 	case capture == "manual" && !rules.canAuthorize:
-		return &apiError{Type: invalid, Param: "capture_method", Message: "Manual capture is not supported by " + used}
+		return &apiError{Type: invalid, Param: "capture_method", Message: "Manual capture is not supported by " + usedType}
 	case !slices.Contains(rules.currencies, pi.currency):
-		return &apiError{Type: invalid, Param: "currency", Message: "The currency is not supported by " + used}
+		return &apiError{Type: invalid, Param: "currency", Message: "The currency is not supported by " + usedType}
 	case pi.amount > rules.most:
-		return &apiError{Type: invalid, Code: "amount_too_large", Param: "amount", Message: "The amount is too large for " + used}
+		return &apiError{Type: invalid, Code: "amount_too_large", Param: "amount", Message: "The amount is too large for " + usedType}
 	case form.Get("return_url") == "":
 		return &apiError{Type: invalid, Param: "return_url", Message: "A return_url is required."}
 	}
-	pi.methodType = used
+	pi.methodType = usedType
 	pi.captureMethod = capture
 	pi.returnURL = form.Get("return_url")
 	return nil

@@ -93,12 +93,11 @@ func (s *Server) respondOnce(c Call, r *http.Request) (a response, replayed bool
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	keyed := r.Method == http.MethodPost && c.Key != ""
-	if keyed {
-		if k := s.keys[c.Key]; k != nil && k.request == requestOf(r) {
-			return k.response, true
-		} else if k != nil {
+	if earlier := s.keys[c.Key]; keyed && earlier != nil {
+		if earlier.request != requestOf(r) {
 			return failed(http.StatusBadRequest, apiError{Type: idempotency, Message: "the key was used with other parameters"}), false
 		}
+		return earlier.response, true
 	}
 	a = s.execute(c, r)
 	if keyed && a.stored {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"strconv"
 	"strings"
 	"sync"
@@ -193,14 +194,15 @@ func (s *Server) applyFault(w http.ResponseWriter, r *http.Request, c Call, f Fa
 		failed(http.StatusConflict, apiError{Type: invalid, Code: "idempotency_key_in_use", Message: "another request uses the key"}).write(w, false)
 	case Limited:
 		tooMany(w, "global-rate")
-	case Locked, LockedKept, Unprocessed:
+	case Locked, LockedKept:
 		a := failed(http.StatusTooManyRequests, apiError{Type: invalid, Code: "lock_timeout", Message: "another request accesses the object"})
-		if f.Kind == Unprocessed {
-			a = failed(http.StatusPaymentRequired, apiError{Type: cardError, Code: "processing_error", Message: "An error occurred while processing the card."})
-		}
-		if f.Kind != Locked {
+		if f.Kind == LockedKept {
 			s.storeResponse(c.Key, r, a)
 		}
+		a.write(w, false)
+	case Unprocessed:
+		a := failed(http.StatusPaymentRequired, apiError{Type: cardError, Code: "processing_error", Message: "An error occurred while processing the card."})
+		s.storeResponse(c.Key, r, a)
 		a.write(w, false)
 	case Fail, FailKept:
 		a := failed(http.StatusInternalServerError, apiError{Type: "api_error", Message: "something went wrong"})
@@ -220,40 +222,20 @@ func (s *Server) call(r *http.Request) (c Call, ok bool) {
 	if !ok {
 		return Call{}, false
 	}
-	c.Key = r.Header.Get("Idempotency-Key")
-	segments := strings.Split(path, "/")
-	switch {
-	case r.Method == http.MethodPost && path == "payment_intents":
-		c.Op = Create
-		c.Charge = r.PostForm.Get("metadata[usher_charge]")
-	case r.Method == http.MethodGet && path == "payment_intents/search":
-		c.Op = SearchIntents
-	case r.Method == http.MethodGet && len(segments) == 2 && segments[0] == "payment_intents":
-		c.Op = Retrieve
-		c.Intent = segments[1]
-	case r.Method == http.MethodPost && len(segments) == 3 && segments[0] == "payment_intents":
-		c.Op = Op(segments[2])
-		c.Intent = segments[1]
-		if c.Op != Confirm && c.Op != Capture && c.Op != Cancel {
-			return Call{}, false
-		}
-	case r.Method == http.MethodPost && path == "refunds":
-		c.Op = Refund
-		c.Intent = r.PostForm.Get("payment_intent")
-	case r.Method == http.MethodGet && path == "refunds":
-		c.Op = ListRefunds
-		c.Intent = r.Form.Get("payment_intent")
-	case r.Method == http.MethodPost && len(segments) == 2 && segments[0] == "refunds":
-		c.Op = UpdateRefund
-	case r.Method == http.MethodGet && path == "payment_intents":
-		c.Op = ListIntents
-	case r.Method == http.MethodGet && path == "events":
-		c.Op = ListEvents
-	case r.Method == http.MethodGet && path == "disputes":
-		c.Op = ListDisputes
+	switch r.Method {
+	case http.MethodGet:
+		c, ok = getCall(path, r.Form)
+	case http.MethodPost:
+		c, ok = postCall(path, r.PostForm)
 	default:
+		ok = false
+	}
+	if !ok {
 		return Call{}, false
 	}
+	c.Key = r.Header.Get("Idempotency-Key")
+
+	// Number the call, and name the charge of its intent.
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.calls++
@@ -262,6 +244,43 @@ func (s *Server) call(r *http.Request) (c Call, ok bool) {
 		c.Charge = pi.metadata["usher_charge"]
 	}
 	return c, true
+}
+
+// getCall identifies a GET request by its path after /v1/.
+func getCall(path string, query url.Values) (c Call, ok bool) {
+	switch path {
+	case "payment_intents":
+		return Call{Op: ListIntents}, true
+	case "payment_intents/search":
+		return Call{Op: SearchIntents}, true
+	case "refunds":
+		return Call{Op: ListRefunds, Intent: query.Get("payment_intent")}, true
+	case "events":
+		return Call{Op: ListEvents}, true
+	case "disputes":
+		return Call{Op: ListDisputes}, true
+	}
+	if segments := strings.Split(path, "/"); len(segments) == 2 && segments[0] == "payment_intents" { // payment_intents/ID
+		return Call{Op: Retrieve, Intent: segments[1]}, true
+	}
+	return Call{}, false
+}
+
+// postCall identifies a POST request by its path after /v1/.
+func postCall(path string, form url.Values) (c Call, ok bool) {
+	segments := strings.Split(path, "/")
+	switch {
+	case path == "payment_intents":
+		return Call{Op: Create, Charge: form.Get("metadata[usher_charge]")}, true
+	case path == "refunds":
+		return Call{Op: Refund, Intent: form.Get("payment_intent")}, true
+	case len(segments) == 2 && segments[0] == "refunds": // refunds/ID
+		return Call{Op: UpdateRefund}, true
+	case len(segments) == 3 && segments[0] == "payment_intents": // payment_intents/ID/OP
+		op := Op(segments[2])
+		return Call{Op: op, Intent: segments[1]}, op == Confirm || op == Capture || op == Cancel
+	}
+	return Call{}, false
 }
 
 var errNotPending = errors.New("fakestripe: the intent does not require action")

@@ -121,25 +121,33 @@ func (s *Server) listEvents(query url.Values) response {
 			types = append(types, values...)
 		}
 	}
+
+	// Leave out the events that are too old. s.events is in the order of creation.
 	since, _ := strconv.ParseInt(query.Get("created[gte]"), 10, 64) // 0 if it is absent
-	after := query.Get("starting_after")
+	oldest := len(s.events)
+	for oldest > 0 && s.events[oldest-1].created >= since {
+		oldest--
+	}
+	events := s.events[oldest:]
+
+	// Earlier pages have listed the event starting_after and all newer ones. An unknown id leaves nothing to list.
+	if after := query.Get("starting_after"); after != "" {
+		cursor := slices.IndexFunc(events, func(e storedEvent) bool { return e.ID == after })
+		events = events[:max(cursor, 0)]
+	}
+
+	// Fill the page.
 	data := []json.RawMessage{}
 	more := false
-	for _, e := range slices.Backward(s.events) {
-		if e.created < since {
+	for _, e := range slices.Backward(events) {
+		if !slices.Contains(types, e.Type) {
+			continue
+		}
+		if len(data) == pageSize {
+			more = true
 			break
 		}
-		if after != "" { // skip the events of earlier pages
-			if e.ID == after {
-				after = ""
-			}
-		} else if slices.Contains(types, e.Type) {
-			more = len(data) == pageSize
-			if more {
-				break
-			}
-			data = append(data, e.body)
-		}
+		data = append(data, e.body)
 	}
 	return done("", map[string]any{"object": "list", "url": "/v1/events", "has_more": more, "data": data})
 }
