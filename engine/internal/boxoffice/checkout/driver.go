@@ -231,7 +231,12 @@ func (d *driver) step(info *shard.CheckoutInfo) bool {
 		d.disputed = &payment.Charge{Key: saga.ChargeKey(d.names.Hold, info.Try), PaymentID: cmp.Or(info.Payment, answer.Payment.ID)}
 	}
 
-	// Decide what the response means: which alarms to raise, and what to write to the log.
+	d.judge(info, step, answer)
+	return true
+}
+
+// judge decides what the provider's response to a call means. It raises the alarms, and sets report.due if the log must be told.
+func (d *driver) judge(info *shard.CheckoutInfo, step saga.Step, answer saga.Answer) {
 	verdict := saga.JudgeAnswer(info, &d.mem, step, answer, d.now())
 	d.publish()
 	if d.mem.Stuck != "" {
@@ -240,20 +245,21 @@ func (d *driver) step(info *shard.CheckoutInfo) bool {
 	if verdict.Alarm != "" {
 		d.alarm(info, verdict.Alarm, verdict.Why)
 	}
-	// Settled means that the response must be written to the log. KeepHold lets a hold survive a declined payment, and reserveIfLate
-	// tries to get the seats of an expired hold back. Without such a response, a report is due only if the log is wrong about whether
-	// the provider refuses the refund.
-	if verdict.Settled {
+
+	if verdict.Settled { // the response must be written to the log
 		if d.names.KeepsHold {
-			saga.KeepHold(&verdict.Settle)
+			saga.KeepHold(&verdict.Settle) // the hold survives a declined payment
 		}
 		d.report.settle = verdict.Settle
-		d.report.due = d.reserveIfLate(info, &d.report.settle)
-	} else if report, due := saga.RefundReport(info, &d.mem); due && d.w.s.Replicas.Supports(shard.RefusedRefundVersion) {
+		d.report.due = d.reserveIfLate(info, &d.report.settle) // if the hold has expired, this tries to get its seats back
+		return
+	}
+
+	// The response itself needs no entry, but the log may still be wrong about whether the provider refuses the refund.
+	if report, due := saga.RefundReport(info, &d.mem); due && d.w.s.Replicas.Supports(shard.RefusedRefundVersion) {
 		d.report.settle = report
 		d.report.due = true
 	}
-	return true
 }
 
 // syncDisputes records the payment's disputes. If that fails, a webhook or the hourly poll finds them.

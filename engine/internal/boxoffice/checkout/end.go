@@ -13,7 +13,7 @@ import (
 )
 
 // This file lets an operator end a payment that is stuck at its provider. A payment's id consists of its "charge", which names the
-// hold and the attempt to pay it, and its "step", which is the amount refunded so far.
+// hold and the attempt to pay it, and the amount refunded so far, which tells its partial refunds apart.
 
 // EndRequest names the payment to end, the operator who ends it, and the reason. It has the same fields as engine.EndPaymentRequest.
 type EndRequest struct{ CheckoutID, By, Reason string }
@@ -24,29 +24,31 @@ func (s *Service) End(ctx context.Context, request EndRequest) (Payment, error) 
 	if err := cmp.Or(input.CheckText("by", request.By), input.CheckReason(request.Reason, inventory.MaxReasonLen)); err != nil {
 		return Payment{}, err
 	}
-	charge, step, ok := parseCheckoutID(request.CheckoutID)
+	charge, refunded, ok := parseCheckoutID(request.CheckoutID)
 	if !ok {
 		return Payment{}, inventory.ErrUnknownHold
 	}
 
 	// The id may name an open checkout, a failed refund, or both, so try to end each.
-	ended, err := s.endOpen(ctx, &request, charge, step)
-	if err != nil && !errors.Is(err, inventory.ErrUnknownHold) {
+	ended, err := s.endOpen(ctx, &request, charge, refunded)
+	holdIsUnknown := errors.Is(err, inventory.ErrUnknownHold)
+	if err != nil && !holdIsUnknown {
 		return ended, err
 	}
-	switch refund, refundErr := s.Refunds.end(ctx, &request); {
-	case refundErr != nil && err == nil: // endOpen may already have changed the log
-		return ended, replicas.MaybeApplied(refundErr)
-	case refundErr != nil:
+	refund, refundErr := s.Refunds.end(ctx, &request)
+	switch {
+	case refundErr != nil && holdIsUnknown:
 		return ended, refundErr
-	case refund != nil && err != nil: // the hold's record is gone, but its failed refund is known
+	case refundErr != nil: // endOpen may already have changed the log
+		return ended, replicas.MaybeApplied(refundErr)
+	case refund != nil && holdIsUnknown: // the hold's record is gone, but its failed refund is known
 		return *refund, nil
 	}
 	return ended, err
 }
 
 // endOpen ends the payment's checkout, if the log still has it open.
-func (s *Service) endOpen(ctx context.Context, r *EndRequest, charge string, step int64) (Payment, error) {
+func (s *Service) endOpen(ctx context.Context, r *EndRequest, charge string, refunded int64) (Payment, error) {
 	// Find the checkout. Its Number is 0 if this replica has no record of it.
 	ref, checkout, err := s.findCharge(ctx, charge)
 	if err == nil && checkout.Number == 0 { // completed long ago, or not on this replica yet
@@ -65,7 +67,7 @@ func (s *Service) endOpen(ctx context.Context, r *EndRequest, charge string, ste
 	}
 
 	// Ask the log to end the checkout. It refuses with ErrMoneyWanted while the payment is still needed, or is disputed.
-	res, err := s.Replicas.Commit(ctx, ref.Group, &shard.EndPayment{Checkout: checkout.Number, Step: step, By: []byte(r.By), Reason: []byte(r.Reason)})
+	res, err := s.Replicas.Commit(ctx, ref.Group, &shard.EndPayment{Checkout: checkout.Number, Step: refunded, By: []byte(r.By), Reason: []byte(r.Reason)})
 	switch {
 	case errors.Is(err, shard.ErrUnknownCheckout):
 		return ended, nil // the checkout was completed, and its record has just been removed

@@ -79,10 +79,14 @@ func (s *Service) oldest() (oldest int64) {
 	s.mu.Unlock()
 	for _, w := range workers[min(1, len(workers)):] { // group 0, the directory, has no worker
 		w.mu.Lock()
-		if w.oldest != 0 && (oldest == 0 || w.oldest < oldest) {
-			oldest = w.oldest
-		}
+		since := w.oldest
 		w.mu.Unlock()
+		if since == 0 {
+			continue // no checkout of this group waits
+		}
+		if oldest == 0 || since < oldest {
+			oldest = since
+		}
 	}
 	return oldest
 }

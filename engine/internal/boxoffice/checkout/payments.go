@@ -86,7 +86,11 @@ func readReceipt(method string, options json.RawMessage) Receipt {
 
 // Matches reports whether the receipt is that of a recorded payment. A receipt without a reference matches none.
 func (r *Receipt) Matches(method, paymentID string, amount payment.Money) bool {
-	return r.Names(method, paymentID) && (r.Amount == payment.Money{} || r.Amount.Matches(amount))
+	if !r.Names(method, paymentID) {
+		return false
+	}
+	statesNoAmount := r.Amount == payment.Money{}
+	return statesNoAmount || r.Amount.Matches(amount)
 }
 
 // IsPaying reports whether a checkout may still buy its seats with the receipt's payment.
@@ -150,11 +154,11 @@ func checkoutID(hold string, try uint32, returned int64) string {
 
 // parseCheckoutID splits a checkout's public id into its charge key and the amount refunded so far.
 func parseCheckoutID(id string) (charge string, returned int64, ok bool) {
-	charge, step, hasRefunds := strings.Cut(id, ":")
+	charge, amount, hasRefunds := strings.Cut(id, ":")
 	if !hasRefunds {
 		return charge, 0, true
 	}
-	returned, err := strconv.ParseInt(step, 10, 64)
+	returned, err := strconv.ParseInt(amount, 10, 64)
 	return charge, returned, err == nil && returned > 0
 }
 

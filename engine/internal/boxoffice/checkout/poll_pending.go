@@ -53,14 +53,14 @@ type pendingPayment struct {
 
 // watch keeps the driver among its provider's pending payments while the outcome of its payment is open. A nil info removes it.
 func (d *driver) watch(info *shard.CheckoutInfo) {
-	open := info != nil && info.State == shard.CheckoutPaying && d.mem.Doubt // Doubt: the outcome of the last call is unknown
-	isListed := d.watched != ""
-	if open == isListed {
+	isUndecided := info != nil && info.State == shard.CheckoutPaying && d.mem.Doubt // Doubt: the outcome of the last call is unknown
+	isWatched := d.watched != ""
+	if isUndecided == isWatched {
 		return
 	}
 	switch p := d.w.s.pending[d.method]; {
 	case p == nil: // the provider has no rate limits, or cannot list its notices
-	case open:
+	case isUndecided:
 		d.watched = saga.ChargeKey(d.names.Hold, info.Try)
 		var unseen time.Duration
 		if d.inherited { // the payment began under another leader

@@ -79,14 +79,16 @@ func (s *Service) callName(method string, step *saga.Step) string {
 // priority returns the priority of the driver's next call. Most polls find that the buyer is still at the bank, so they
 // must not delay the lookup of a payment that is known to have changed.
 func (d *driver) priority(info *shard.CheckoutInfo, ask saga.Ask) turns.Priority {
+	// The buyer is probably still at the bank if an earlier poll said so, or if the payment began under another leader.
+	isProbablyAtBank := d.mem.Polls > 0 || d.inherited
 	switch {
 	case saga.RetriesRefund(info, &d.mem) && !d.updated:
 		return turns.Idle
 	case !d.paying:
 		return turns.Background
-	case d.updated:
+	case d.updated: // the provider has reported a change that no lookup has seen yet
 		return turns.Paid
-	case ask == saga.Lookup && (d.mem.Polls > 0 || d.inherited):
+	case ask == saga.Lookup && isProbablyAtBank:
 		return turns.Background
 	}
 	return turns.Buyer
@@ -95,8 +97,8 @@ func (d *driver) priority(info *shard.CheckoutInfo, ask saga.Ask) turns.Priority
 // givesWay reports whether the retry of a refused refund must begin later, because other calls wait for their turn. A waiting driver
 // occupies one of its provider's slots, so thousands of such retries would leave no slot for the captures of new sales.
 func (d *driver) givesWay(info *shard.CheckoutInfo, ask saga.Ask) bool {
-	begins := ask == saga.Lookup && d.turnFor == ""
-	return begins && d.priority(info, ask) == turns.Idle && d.w.s.turns[d.method].Waiting() > 0
+	beginsRetry := ask == saga.Lookup && d.turnFor == "" // a retry begins with a lookup, for which the driver has no turn yet
+	return beginsRetry && d.priority(info, ask) == turns.Idle && d.w.s.turns[d.method].Waiting() > 0
 }
 
 // noteWait stores cancel, so that the worker can interrupt the wait for a turn. It returns false if the checkout has changed.

@@ -106,13 +106,11 @@ func (s *Service) compare(ctx context.Context, method string, listed *payment.Li
 		return nil, err
 	}
 	// ref is the checkout's event, and is nil if Usher knows no checkout for the payment.
-	samePayment := ref != nil && (checkout.Payment == listed.ID || checkout.Payment == "")
+	samePayment := ref != nil && isPaymentOf(checkout, listed.ID)
 	switch {
-	case samePayment && checkout.Busy() && checkout.State != shard.CheckoutRefunding:
-		return nil, nil // the checkout is still in progress
-	case samePayment && checkout.State == shard.CheckoutRefunded:
-		return nil, nil // nothing is left to refund
-	case samePayment && (checkout.State == shard.CheckoutCaptured || checkout.State == shard.CheckoutRefunding):
+	case samePayment && needsNoComparison(checkout):
+		return nil, nil
+	case samePayment && hasCapturedMoney(checkout):
 		// The payment has a booking. Compare the provider's refunds with the refunds that Usher has made or is making.
 		mismatch.Kind = ledger.UnknownRefund
 		mismatch.Difference.Amount = listed.Refunded - checkout.Returned - checkout.Refunding
@@ -131,4 +129,20 @@ func (s *Service) compare(ctx context.Context, method string, listed *payment.Li
 		mismatch.EventID = ref.ID
 	}
 	return mismatch, nil
+}
+
+// isPaymentOf reports whether a payment belongs to a checkout. A checkout that has no payment id yet matches any payment.
+func isPaymentOf(c *shard.CheckoutInfo, paymentID string) bool {
+	return c.Payment == paymentID || c.Payment == ""
+}
+
+// needsNoComparison reports whether a checkout is fully refunded, or is still in progress with something other than a refund.
+func needsNoComparison(c *shard.CheckoutInfo) bool {
+	isInProgress := c.Busy() && c.State != shard.CheckoutRefunding
+	return isInProgress || c.State == shard.CheckoutRefunded
+}
+
+// hasCapturedMoney reports whether a checkout's money was captured, and has not all been refunded yet.
+func hasCapturedMoney(c *shard.CheckoutInfo) bool {
+	return c.State == shard.CheckoutCaptured || c.State == shard.CheckoutRefunding
 }

@@ -24,8 +24,12 @@ func (s *Service) Seller(caller *access.Identity, field, stated string) (string,
 		return "", fmt.Errorf("%w: stating a seller needs the permission to run sales", access.ErrForbidden)
 	case !input.Printable(stated, shard.MaxJournalName):
 		return "", input.Invalid(field, "is longer than %d bytes, or has characters that cannot be printed", shard.MaxJournalName)
-	case stated != "" || caller == nil || caller.Name == "" || !s.Replicas.Supports(raftfsm.Version16):
+	case stated != "":
 		return stated, nil
+	case caller == nil || caller.Name == "":
+		return "", nil // the caller is anonymous
+	case !s.Replicas.Supports(raftfsm.Version16):
+		return "", nil // some node runs a release that cannot record a seller
 	case len(caller.Name) > shard.MaxJournalName:
 		return strings.ToValidUTF8(caller.Name[:shard.MaxJournalName], ""), nil
 	}
@@ -36,6 +40,9 @@ func (s *Service) Seller(caller *access.Identity, field, stated string) (string,
 // method that is no longer configured is known by its name.
 func CollectedByShop(providers map[string]payment.Provider, method string) bool {
 	p, configured := providers[method]
+	if !configured {
+		return method == "external" || method == "cash" || method == "card"
+	}
 	_, isPrepaid := p.(payment.Believer)
-	return isPrepaid || !configured && (method == "external" || method == "cash" || method == "card")
+	return isPrepaid
 }

@@ -195,8 +195,9 @@ func (s *Service) beginNext(q *providerQueue) {
 func (s *Service) continueInBackground(d *driver) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	d.forBuyer = !s.admitBackground(s.providerQueueOf(d.method))
-	return !d.forBuyer
+	admitted := s.admitBackground(s.providerQueueOf(d.method))
+	d.forBuyer = !admitted // a driver that is refused still has a buyer's slot, until it gives that back
+	return admitted
 }
 
 // admitBackground counts one more driver for which no buyer waits. It returns false if those already have half of the slots.

@@ -50,77 +50,108 @@ func (s *Service) HandleWebhook(ctx context.Context, method string, header http.
 	return s.handlePaymentChange(ctx, method, provider, notice)
 }
 
+// paymentChange is the handling of one verified webhook about the state of a payment.
+type paymentChange struct {
+	s      *Service
+	method string
+	notice *payment.Notice
+	key    inventory.Key // the idempotency key under which the log remembers the webhook
+
+	// findCheckout sets these fields.
+	ref      *catalog.Event
+	checkout *shard.CheckoutInfo
+	result   WebhookResult // what to return if the handling ends before anything is recorded
+}
+
 // handlePaymentChange handles a verified webhook about the state of a payment. It looks the payment up and records the result, unless
 // the webhook tells nothing new or the checkout's driver does that.
 func (s *Service) handlePaymentChange(ctx context.Context, method string, provider payment.Provider, notice payment.Notice) (WebhookResult, error) {
-	// The loop starts again after each wait, because the checkout may have changed meanwhile.
-	key := webhookKey(method, &notice)
-	var turn turns.Turn
-	defer turn.End()
-	for first := true; ; first = false {
-		// Find the checkout, and stop if the webhook tells nothing new.
-		ref, checkout, err := s.checkoutOf(ctx, method, notice.Charge)
-		switch {
-		case err != nil:
-			return WebhookResult{}, err
-		case ref == nil:
-			s.Logger.Debug("usher: ignored a webhook about a payment that this shop does not have", "method", method, "notice", notice.ID, "charge", notice.Charge)
-			return WebhookResult{}, nil
-		}
-		if seen, err := s.isHandled(ctx, ref, key); err != nil || seen {
-			return WebhookResult{Known: true, Repeated: seen}, err
-		}
-		if first {
-			s.alarmIfSumsDiffer(ref, checkout, &notice.Payment)
-		}
-		if s.isExpected(ctx, ref, checkout, &notice.Payment) {
-			return WebhookResult{Known: true}, nil
-		}
-
-		// Leave the lookup to the driver if possible. Otherwise wait for a turn to make it here.
-		if first {
-			if delegated, err := s.leaveToDriver(ctx, ref, checkout, &notice.Payment); err != nil {
-				return WebhookResult{Known: true}, err
-			} else if delegated {
-				continue // the driver may have seen an older state of the payment
-			}
-		}
-		if !turn.Waited { // otherwise the previous iteration has waited for a turn, and still has it
-			priority := turns.Background
-			if checkout.State == shard.CheckoutPaying {
-				priority = turns.Paid
-			}
-			turn, err = s.awaitTurn(ctx, method, saga.Lookup.String(), priority)
-			if err != nil {
-				return WebhookResult{Known: true}, err
-			}
-			if turn.Waited {
-				continue // the checkout may have changed during the wait
-			}
-		}
-
-		// Look the payment up, and record the result.
-		report, err := s.lookUpPayment(ctx, provider, ref, checkout, &notice.Payment)
-		turn.End()
-		if err != nil || report == nil {
-			return WebhookResult{Known: true}, err
-		}
-		// If the payment has the wrong amount, RefusedFirst returns a failure to record before the report, so that the payment buys
-		// nothing.
-		if refused := saga.RefusedFirst(checkout, report); refused != nil {
-			if _, err := s.Record(ctx, ref.Group, refused); err != nil {
-				return WebhookResult{Known: true}, err
-			}
-		}
-		report.Key = key
-		res, err := s.Record(ctx, ref.Group, report)
-		if err == nil && errors.Is(res.Err, shard.ErrUnknownCheckout) { // the checkout was completed in the meantime
-			if _, now, err := s.findCharge(ctx, notice.Charge); err == nil {
-				checkout = now
-			}
-		}
-		return s.webhookResult(ref, checkout, report, &res, err)
+	c := &paymentChange{s: s, method: method, notice: &notice, key: webhookKey(method, &notice)}
+	if done, err := c.findCheckout(ctx); done {
+		return c.result, err
 	}
+	s.alarmIfSumsDiffer(c.ref, c.checkout, &notice.Payment)
+	if s.isExpected(ctx, c.ref, c.checkout, &notice.Payment) {
+		return c.result, nil
+	}
+
+	// Leave the lookup to the driver if possible.
+	delegated, err := s.leaveToDriver(ctx, c.ref, c.checkout, &notice.Payment)
+	if err != nil {
+		return c.result, err
+	}
+	if delegated { // the driver may have seen an older state of the payment
+		if done, err := c.checkAgain(ctx); done {
+			return c.result, err
+		}
+	}
+
+	// Wait for a turn to make the lookup here.
+	priority := turns.Background
+	if c.checkout.State == shard.CheckoutPaying {
+		priority = turns.Paid
+	}
+	turn, err := s.awaitTurn(ctx, method, saga.Lookup.String(), priority)
+	defer turn.End()
+	if err != nil {
+		return c.result, err
+	}
+	if turn.Waited { // the checkout may have changed during the wait
+		if done, err := c.checkAgain(ctx); done {
+			return c.result, err
+		}
+	}
+
+	report, err := s.lookUpPayment(ctx, provider, c.ref, c.checkout, &notice.Payment)
+	turn.End() // writing to the log needs no turn, and ending a turn twice is harmless
+	if err != nil || report == nil {
+		return c.result, err
+	}
+	return c.record(ctx, report)
+}
+
+// findCheckout reads the webhook's checkout. done is true after an error, if this shop does not have the payment, and if the webhook
+// has been handled before.
+func (c *paymentChange) findCheckout(ctx context.Context) (done bool, err error) {
+	c.result = WebhookResult{}
+	c.ref, c.checkout, err = c.s.checkoutOf(ctx, c.method, c.notice.Charge)
+	if err != nil {
+		return true, err
+	}
+	if c.ref == nil {
+		c.s.Logger.Debug("usher: ignored a webhook about a payment that this shop does not have", "method", c.method, "notice", c.notice.ID, "charge", c.notice.Charge)
+		return true, nil
+	}
+	seen, err := c.s.isHandled(ctx, c.ref, c.key)
+	c.result = WebhookResult{Known: true, Repeated: seen}
+	return err != nil || seen, err
+}
+
+// checkAgain reads the checkout again after a wait. done is true after an error, and if the webhook no longer needs a lookup here.
+func (c *paymentChange) checkAgain(ctx context.Context) (done bool, err error) {
+	if done, err := c.findCheckout(ctx); done {
+		return true, err
+	}
+	return c.s.isExpected(ctx, c.ref, c.checkout, &c.notice.Payment), nil
+}
+
+// record writes the result of the lookup, report, to the log.
+func (c *paymentChange) record(ctx context.Context, report *shard.Settle) (WebhookResult, error) {
+	// If the payment has the wrong amount, RefusedFirst returns a failure to record before the report, so that the payment buys
+	// nothing.
+	if refused := saga.RefusedFirst(c.checkout, report); refused != nil {
+		if _, err := c.s.Record(ctx, c.ref.Group, refused); err != nil {
+			return c.result, err
+		}
+	}
+	report.Key = c.key
+	res, err := c.s.Record(ctx, c.ref.Group, report)
+	if err == nil && errors.Is(res.Err, shard.ErrUnknownCheckout) { // the checkout was completed in the meantime
+		if _, completed, err := c.s.findCharge(ctx, c.notice.Charge); err == nil {
+			c.checkout = completed
+		}
+	}
+	return c.s.webhookResult(c.ref, c.checkout, report, &res, err)
 }
 
 // handleRefundFailure handles a webhook that a refund has failed.
@@ -150,7 +181,8 @@ func (s *Service) handleRefundFailure(ctx context.Context, method string, p paym
 	// The checkout may still be open. Ask its driver to look the payment up now, which it would otherwise do only in two hours. If no
 	// driver can be reached, raise the alarm here.
 	reply, err := s.askLeader(ctx, ref.Group, leaderRequest{Checkout: checkout.Number, Look: true})
-	if (err != nil || !reply.Driven) && s.Refunds.isFirstAlarm(notice.RefundFailed.Refund) {
+	reachedDriver := err == nil && reply.Driven
+	if !reachedDriver && s.Refunds.isFirstAlarm(notice.RefundFailed.Refund) {
 		s.raiseAlarm(ref, checkout, saga.RefundFailed, notice.RefundFailed)
 	}
 	return WebhookResult{Known: true}, nil
@@ -221,12 +253,15 @@ func (s *Service) isExpected(ctx context.Context, ref *catalog.Event, c *shard.C
 	if reported.ID != c.Payment {
 		return false
 	}
+	isBooked := c.State == shard.CheckoutBooked
 	switch {
 	case c.Number == 0:
 		return true // the payment was captured, and nothing is left to do
-	case c.State == shard.CheckoutBooked && reported.Status == payment.Authorized, c.State == shard.CheckoutRefunded && reported.Status == payment.Refunded:
-		return true
-	case c.State == shard.CheckoutBooked && reported.Status == payment.Captured, c.State == shard.CheckoutRefunding:
+	case isBooked && reported.Status == payment.Authorized:
+		return true // the log has the authorization
+	case c.State == shard.CheckoutRefunded && reported.Status == payment.Refunded:
+		return true // the log has the refund
+	case isBooked && reported.Status == payment.Captured, c.State == shard.CheckoutRefunding: // a capture or a refund is in progress
 		reply, err := s.askLeader(ctx, ref.Group, leaderRequest{Checkout: c.Number, Look: true})
 		return err == nil && reply.Driven
 	}
@@ -258,7 +293,8 @@ func webhookKey(method string, n *payment.Notice) (k inventory.Key) {
 // checkoutOf returns the checkout of a charge. ref is nil if the charge does not belong to this shop.
 func (s *Service) checkoutOf(ctx context.Context, method, charge string) (*catalog.Event, *shard.CheckoutInfo, error) {
 	ref, c, err := s.findCharge(ctx, charge)
-	if errors.Is(err, inventory.ErrUnknownHold) || err == nil && c.Method != method {
+	isOfOtherProvider := err == nil && c.Method != method
+	if isOfOtherProvider || errors.Is(err, inventory.ErrUnknownHold) {
 		return nil, nil, nil
 	}
 	return ref, c, err
@@ -282,7 +318,8 @@ func (s *Service) lookUpPayment(ctx context.Context, p payment.Provider, ref *ca
 	defer cancel()
 	lookup := saga.Look(ref.HoldID(c.Hold), c)
 	isOtherPayment := c.Payment != "" && reported.ID != "" && reported.ID != c.Payment
-	if isOtherPayment || c.Payment == "" {
+	usesWebhooksPayment := isOtherPayment || c.Payment == ""
+	if usesWebhooksPayment {
 		lookup.Charge.PaymentID = reported.ID
 	}
 	got, err := s.callProvider(ctx, c.Method, p, lookup)
@@ -293,7 +330,7 @@ func (s *Service) lookUpPayment(ctx context.Context, p payment.Provider, ref *ca
 		return nil, fmt.Errorf("usher: payment provider %s: %w", c.Method, err)
 	case isOtherPayment && got.Status != payment.Authorized && got.Status != payment.Captured:
 		return nil, nil // nothing was charged, so there is nothing to refund
-	case (isOtherPayment || c.Payment == "") && reported.Amount != payment.Money{}:
+	case usesWebhooksPayment && reported.Amount != payment.Money{}:
 		got.Amount = reported.Amount // it is checked when it is recorded
 	}
 	verdict := saga.JudgePayment(c, got)

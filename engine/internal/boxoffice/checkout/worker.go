@@ -209,17 +209,23 @@ func (w *worker) collect(s *shard.State, n uint32, buf []shard.CheckoutInfo) []s
 // finds whatever changes meanwhile.
 func (w *worker) scan(g *raftfsm.Group) {
 	state := &w.last
-	oldest := int64(0)
 	atBank := w.atBank()
+	oldest := int64(0)
+	noteWait := func(s *shard.State, info *shard.CheckoutInfo) {
+		if atBank[info.Number] || info.Disputes.Open {
+			return // the provider owes no response
+		}
+		if since := s.OwedSince(info); oldest == 0 || since < oldest {
+			oldest = since
+		}
+	}
+
+	// Read the checkouts in batches. Each batch begins after the last checkout of the previous one.
 	for after := uint32(0); ; after = state.open[scanAtOnce-1].Number {
 		state.open = state.open[:0]
 		_ = g.View(func(s *shard.State) { // an error: the replica has halted, which the next poll handles
 			for info := range s.OpenCheckouts(after) {
-				since := s.OwedSince(&info)
-				waitsForProvider := !atBank[info.Number] && !info.Disputes.Open
-				if waitsForProvider && (oldest == 0 || since < oldest) {
-					oldest = since
-				}
+				noteWait(s, &info)
 				state.open = append(state.open, info)
 				if len(state.open) == scanAtOnce {
 					break
@@ -251,28 +257,29 @@ func (w *worker) atBank() map[uint32]bool {
 	return all
 }
 
-// inherited returns the highest checkout number for which another leader may have called the provider. All checkouts that began under
-// this process have higher numbers, provided that they were read before this call. The number is known only in this process's first
-// term, and only if no other process can lead. Otherwise inherited returns MaxUint32.
-func (w *worker) inherited() uint32 {
-	if w.last.first && w.s.Replicas.Alone() {
-		if g := w.s.Replicas.Leader(w.group); g != nil && g.Term() == w.last.term {
-			if last, ready := g.Inherited(); ready {
-				return last
-			}
-		}
+// lastInherited returns the highest checkout number for which another leader may have called the provider, or MaxUint32 if that is
+// unknown. Call it after reading the checkouts that are compared with it, because it checks that the term has not changed since.
+func (w *worker) lastInherited() uint32 {
+	const unknown = math.MaxUint32
+	if !w.last.first || !w.s.Replicas.Alone() {
+		return unknown // the number is known only in this process's first term, and only if no other process can lead
 	}
-	return math.MaxUint32
+	g := w.s.Replicas.Leader(w.group)
+	if g == nil || g.Term() != w.last.term {
+		return unknown
+	}
+	if last, ready := g.Inherited(); ready {
+		return last
+	}
+	return unknown
 }
 
 // drive gives a driver to each busy checkout. changed says that existing drivers must be told too.
-// If a checkout began while this process led the group, nobody has called its provider yet, so its driver
-// starts with saga.Fresh.
 func (w *worker) drive(infos []shard.CheckoutInfo, changed bool) {
 	if len(infos) == 0 {
 		return
 	}
-	inherited := w.inherited()
+	lastInherited := w.lastInherited()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for i := range infos {
@@ -282,24 +289,32 @@ func (w *worker) drive(infos []shard.CheckoutInfo, changed bool) {
 		case d != nil && changed:
 			w.notifyDriver(d, info)
 		case d == nil && info.Busy():
-			d = &driver{
-				w: w, number: info.Number, event: info.Event, method: info.Method, began: info.Began,
-				heapIndex: notResting, mem: saga.New(), paying: info.State == shard.CheckoutPaying,
-			}
-			beganHere := info.Number > inherited || info.Began > w.last.since
-			if info.State == shard.CheckoutPaying && beganHere {
-				d.mem = saga.Fresh()
-				w.beginWait(d)
-			} else if d.paying && w.s.hasLimits(d.method) {
-				// Stagger the lookups, newest first. An older payment probably waits for its buyer, and the provider reports its update.
-				age := time.Duration(w.last.since-info.Began) * time.Millisecond
-				d.inherited = true
-				d.mem.At = w.s.Jobs.Now() + min(age/10, takeOverWithin)
-			}
-			w.drivers[d.number] = d
-			w.s.begin(d)
+			beganHere := info.Number > lastInherited || info.Began > w.last.since
+			w.startDriver(info, beganHere)
 		}
 	}
+}
+
+// startDriver creates and starts the driver of a checkout. beganHere says that the checkout began while this process led the group.
+// The caller holds mu.
+func (w *worker) startDriver(info *shard.CheckoutInfo, beganHere bool) {
+	d := &driver{
+		w: w, number: info.Number, event: info.Event, method: info.Method, began: info.Began,
+		heapIndex: notResting, mem: saga.New(), paying: info.State == shard.CheckoutPaying,
+	}
+	switch {
+	case d.paying && beganHere:
+		d.mem = saga.Fresh() // nobody has called the provider yet
+		w.beginWait(d)
+	case d.paying && w.s.hasLimits(d.method):
+		// Another leader began the payment, so it must be looked up. Stagger these lookups for the provider's rate limit, newest
+		// first. An older payment probably waits for its buyer, and the provider reports its update.
+		age := time.Duration(w.last.since-info.Began) * time.Millisecond
+		d.inherited = true
+		d.mem.At = w.s.Jobs.Now() + min(age/10, takeOverWithin)
+	}
+	w.drivers[d.number] = d
+	w.s.begin(d)
 }
 
 // notifyDriver tells a driver that its checkout has changed. The caller holds mu.

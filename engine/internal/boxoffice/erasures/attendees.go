@@ -72,7 +72,11 @@ func (f *findings) visitMentions(o *boxoffice.Office, booking uint32) {
 	}
 	order := o.Order(f.at.event, booking)
 	mayBeImported := order.Imported || slices.ContainsFunc(order.Free, mayBeCopied)
-	if !mayBeImported || !f.predatesErasure(o.Seats().Event(f.at.event).Booking(booking).BookedAt) || !o.Seats().BookingIsShown(f.at.event, booking) {
+	if !mayBeImported {
+		return
+	}
+	bookedAt := o.Seats().Event(f.at.event).Booking(booking).BookedAt
+	if !f.predatesErasure(bookedAt) || !o.Seats().BookingIsShown(f.at.event, booking) {
 		return
 	}
 
@@ -90,9 +94,8 @@ func (f *findings) visitMentions(o *boxoffice.Office, booking uint32) {
 	switch {
 	case found.attends:
 		found.Change = f.withoutAttendee(&order.Order)
-	case !f.canNote() && !f.erased[f.at.bookingRecord(booking)] && f.isNoted(o, ofAttendee, booking):
-		// This run repeats the erasure after a restore, and a note says that the person attends. In the restored state the person has
-		// another address, and can be any of the attendees.
+	case f.attendsByNoteOnly(o, booking):
+		// In the restored state the person has another address, and can be any of the attendees.
 		found.attends = true
 		found.Change = boxoffice.OrderChange{NoNames: true, NoFree: true}
 	case len(found.Change.Order.Free) == 0:
@@ -101,42 +104,78 @@ func (f *findings) visitMentions(o *boxoffice.Office, booking uint32) {
 	f.mentions = append(f.mentions, found)
 }
 
-// withoutAttendee returns the change that removes the person's names from the tickets, and all metadata that is not known to be about
-// somebody else. If the person's names are unknown, or are no longer on the tickets, the change removes every name except those of the
-// other listed attendees.
-func (s *subject) withoutAttendee(order *boxoffice.Order) (change boxoffice.OrderChange) {
-	// Collect the person's own names from the fields that contain their address.
-	var ownNames, removedNames, otherNames []string
-	isBuyer := false // the person is also the order's buyer, under a second address
+// attendsByNoteOnly reports whether this run repeats the erasure after a restore, and has yet to erase a booking in which a note says
+// that the person attends.
+func (f *findings) attendsByNoteOnly(o *boxoffice.Office, booking uint32) bool {
+	isRestore := !f.canNote() // a restore takes no notes of its own
+	return isRestore && !f.erased[f.at.bookingRecord(booking)] && f.isNoted(o, ofAttendee, booking)
+}
+
+// personInOrder is what an order's metadata says about the person.
+type personInOrder struct {
+	*subject
+	names   []string // the names that are listed in the same fields as the person's address
+	isBuyer bool     // the person is also the order's buyer, under a second address
+}
+
+// findInOrder learns about the person from the fields of an order that contain their address.
+func (s *subject) findInOrder(order *boxoffice.Order) personInOrder {
+	p := personInOrder{subject: s}
 	for _, field := range order.Free {
 		if s.isIn(field.Value) {
-			ownNames = append(ownNames, namesIn(field)...)
-			isBuyer = isBuyer || aboutBuyer.MatchString(field.Key)
+			p.names = append(p.names, namesIn(field)...)
+			p.isBuyer = p.isBuyer || aboutBuyer.MatchString(field.Key)
 		}
 	}
-	isOwn := func(name string) bool {
-		return name != "" && slices.ContainsFunc(ownNames, func(o string) bool { return strings.EqualFold(o, name) })
-	}
+	return p
+}
 
-	// Keep only the fields that are clearly about other attendees, or about the buyer.
+func (p *personInOrder) hasName(name string) bool {
+	return name != "" && slices.ContainsFunc(p.names, func(own string) bool { return strings.EqualFold(own, name) })
+}
+
+// isNamedBy reports whether a text contains the person's address, or is one of their names.
+func (p *personInOrder) isNamedBy(text string) bool { return p.isIn(text) || p.hasName(text) }
+
+// isAboutOthers reports whether a field is clearly about other attendees, or about a buyer who is not the person.
+func (p *personInOrder) isAboutOthers(field boxoffice.OrderField) bool {
+	if p.isNamedBy(field.Value) || slices.ContainsFunc(namesIn(field), p.hasName) {
+		return false
+	}
+	isAboutOtherBuyer := !p.isBuyer && aboutBuyer.MatchString(field.Key)
+	return listsAttendees(field) || isAboutOtherBuyer
+}
+
+// hasKnownTickets reports whether the person's names are known, and each of them is still on a ticket.
+func (p *personInOrder) hasKnownTickets(tickets []boxoffice.SeatName) bool {
+	for _, name := range p.names {
+		if !slices.ContainsFunc(tickets, func(ticket boxoffice.SeatName) bool { return ticket.Name == name }) {
+			return false
+		}
+	}
+	return len(p.names) > 0
+}
+
+// withoutAttendee returns the change that removes the person's names from the tickets, and all metadata that is not known to be about
+// somebody else.
+func (s *subject) withoutAttendee(order *boxoffice.Order) (change boxoffice.OrderChange) {
+	person := s.findInOrder(order)
+	var keptNames, removedNames []string // the attendees in the fields that stay, and in those that are removed
 	for _, field := range order.Free {
-		names := namesIn(field)
-		mentionsPerson := s.isIn(field.Value) || isOwn(field.Value) || slices.ContainsFunc(names, isOwn)
-		isAboutOthers := listsAttendees(field) || !isBuyer && aboutBuyer.MatchString(field.Key)
-		if !mentionsPerson && isAboutOthers {
-			otherNames = append(otherNames, names...)
-		} else { // remove its names from the tickets too: without the field, no later erasure could find them
-			removedNames = append(removedNames, names...)
+		if person.isAboutOthers(field) {
+			keptNames = append(keptNames, namesIn(field)...)
+		} else {
+			removedNames = append(removedNames, namesIn(field)...)
 			change.Order.Free = append(change.Order.Free, boxoffice.OrderField{Key: field.Key})
 		}
 	}
 
-	// Remove names from the tickets. If the person's ticket cannot be identified, only the names of other attendees stay.
-	unsure := len(ownNames) == 0 || slices.ContainsFunc(ownNames, func(name string) bool {
-		return !slices.ContainsFunc(order.Names, func(ticket boxoffice.SeatName) bool { return ticket.Name == name })
-	})
+	// The names in a removed field are removed from the tickets too, because no later erasure could find them. If the person's tickets
+	// cannot be identified, only the names of the other listed attendees stay.
+	ticketsAreKnown := person.hasKnownTickets(order.Names)
 	for _, ticket := range order.Names {
-		if isOwn(ticket.Name) || slices.Contains(removedNames, ticket.Name) || s.isIn(ticket.Name) || unsure && !slices.Contains(otherNames, ticket.Name) {
+		mayBeThePerson := !ticketsAreKnown && !slices.Contains(keptNames, ticket.Name)
+		if person.isNamedBy(ticket.Name) || mayBeThePerson || slices.Contains(removedNames, ticket.Name) {
 			change.Order.Names = append(change.Order.Names, boxoffice.SeatName{Part: ticket.Part, Seat: ticket.Seat})
 		}
 	}

@@ -34,47 +34,20 @@ func (r *run) redactAudit(ctx context.Context) error {
 		return err
 	}
 
-	// The search has prefiltered the entries by their JSON text, with the test search.selects. Decode each candidate, and commit a
-	// redaction if it has the person's data.
 	var commits errgroup.Group
 	commits.SetLimit(redactAtOnce)
 	count := uint32(0)
-	for entry := range search.found.Newest() { // it also yields entries that fail that test
-		var original, result directory.AuditRecord
-		if !search.selects(entry) || json.Unmarshal([]byte(entry.Action), &original) != nil {
+	for entry := range search.found.Newest() {
+		if !search.selects(entry) { // this cheap test of the JSON text rules out most entries without decoding them
 			continue
 		}
-
-		// Only a holder, a reason, or an e-mail address in the request's path ("@", or escaped with "%") needs redacting.
-		mayBePersonal := original.Holder != "" || original.Reason != "" || strings.ContainsAny(original.Action, "@%")
-		if !mayBePersonal {
-			continue
-		}
-
-		// Find out what the call was about, from the ids in its path and the id of what it has created (Made).
-		_ = json.Unmarshal([]byte(entry.Result), &result) // an entry may have no result
-		searched, erased, err := r.refersTo(original.Action + "/" + result.Made)
+		redaction, err := search.redactionOf(entry)
 		if err != nil {
 			return errors.Join(err, commits.Wait())
 		}
-		isOwnCaller := search.ownKeys[original.KeyID] || original.Venues != "" && r.coversVenues(strings.Split(original.Venues, ","))
-
-		// Skip a call that names no searched event and no erased record, with one exception: the erasure of a person also covers such
-		// calls by callers who are limited to the erasure's venues, and by all callers if the erasure has no list of venues. Those
-		// calls may still contain the person's holder id or address.
-		namesNothingInScope := !searched && !erased
-		isForeignCaller := len(r.Venues) > 0 && !isOwnCaller
-		if namesNothingInScope && (r.Kind == directory.OfEvent || isForeignCaller) {
-			continue
-		}
-
-		isAboutPerson := erased || r.Kind == directory.OfEvent && original.Holder != ""
-		if next := r.redacted(original, isAboutPerson); next != original {
-			text, _ := json.Marshal(next) // strings and numbers can always be encoded
+		if redaction != nil {
 			count++
-			commits.Go(func() error {
-				return r.commit(ctx, directoryGroup, &directory.RedactAudit{Number: entry.Number, Action: string(text)})
-			})
+			commits.Go(func() error { return r.commit(ctx, directoryGroup, redaction) })
 		}
 	}
 	if err := commits.Wait(); err != nil {
@@ -82,6 +55,52 @@ func (r *run) redactAudit(ctx context.Context) error {
 	}
 	r.progress.Found.AuditEntries += count
 	return nil
+}
+
+// redactionOf decodes an entry, and returns the command that removes the person's data from it, or nil if it has none.
+func (s *auditSearch) redactionOf(entry *directory.AuditEntry) (*directory.RedactAudit, error) {
+	var call, result directory.AuditRecord
+	if json.Unmarshal([]byte(entry.Action), &call) != nil {
+		return nil, nil
+	}
+
+	// Only a holder, a reason, or an e-mail address in the request's path ("@", or escaped with "%") needs redacting.
+	mayBePersonal := call.Holder != "" || call.Reason != "" || strings.ContainsAny(call.Action, "@%")
+	if !mayBePersonal {
+		return nil, nil
+	}
+
+	// Find out what the call was about, from the ids in its path and the id of what it has created (Made).
+	_ = json.Unmarshal([]byte(entry.Result), &result) // an entry may have no result
+	searched, erased, err := s.refersTo(call.Action + "/" + result.Made)
+	if err != nil {
+		return nil, err
+	}
+	if !searched && !erased && !s.coversCaller(&call) {
+		return nil, nil
+	}
+
+	namesBuyerOfEvent := s.Kind == directory.OfEvent && call.Holder != ""
+	next := s.redacted(call, erased || namesBuyerOfEvent)
+	if next == call {
+		return nil, nil
+	}
+	text, _ := json.Marshal(next) // strings and numbers can always be encoded
+	return &directory.RedactAudit{Number: entry.Number, Action: string(text)}, nil
+}
+
+// coversCaller reports whether the erasure covers a call because of who made it, whatever the call was about. Such a call may still
+// contain the person's holder id or address.
+func (s *auditSearch) coversCaller(call *directory.AuditRecord) bool {
+	switch {
+	case s.Kind == directory.OfEvent:
+		return false // only the calls about the event count
+	case len(s.Venues) == 0:
+		return true // the erasure is for all venues
+	case s.ownKeys[call.KeyID]:
+		return true // the API key is limited to the erasure's venues
+	}
+	return call.Venues != "" && s.coversVenues(strings.Split(call.Venues, ","))
 }
 
 // kindsInPaths lists the kinds of public ids that can link an API call to a person.
@@ -92,15 +111,15 @@ var kindsInPaths = []publicid.Kind{publicid.Hold, publicid.Booking, publicid.Par
 func (r *run) refersTo(path string) (searched, erased bool, err error) {
 	segments := strings.FieldsFunc(path, func(c rune) bool { return c == '/' || c == '?' })
 	for i, segment := range segments {
-		if i > 0 && segments[i-1] == "events" {
-			id, _ := url.PathUnescape(segment) // "" is no event's id
-			searched = searched || r.hasVenueOf(id) && (r.Kind != directory.OfEvent || id == r.EventID)
+		followsEvents := i > 0 && segments[i-1] == "events"
+		if followsEvents && r.searchesEventID(segment) {
+			searched = true
 		}
 		for _, kind := range kindsInPaths {
 			if id, ok := publicid.Parse(kind, segment); ok {
 				at := eventRef{id.Group, id.Event}
 				searched = searched || r.searches(at)
-				erased = erased || kind != publicid.Party && r.erased[record{at, kind == publicid.Booking, id.Number}]
+				erased = erased || r.hasErased(at, kind, id.Number)
 			}
 		}
 		if id, ok := publicid.ParseCheckin(segment); ok && r.searches(eventRef{id.Group, id.Event}) {
@@ -113,6 +132,20 @@ func (r *run) refersTo(path string) (searched, erased bool, err error) {
 		}
 	}
 	return searched, erased, nil
+}
+
+// searchesEventID reports whether the erasure searches the event whose escaped id is a segment of a path.
+func (r *run) searchesEventID(segment string) bool {
+	id, _ := url.PathUnescape(segment) // "" is no event's id
+	if r.Kind == directory.OfEvent && id != r.EventID {
+		return false
+	}
+	return r.hasVenueOf(id)
+}
+
+// hasErased reports whether this run has erased the hold or booking with a number. It does not remember the parties of waiting lists.
+func (r *run) hasErased(at eventRef, kind publicid.Kind, number uint32) bool {
+	return kind != publicid.Party && r.erased[record{eventRef: at, booking: kind == publicid.Booking, number: number}]
 }
 
 // isErasedCheckin reports whether a check-in belongs to a booking that this run has erased. A check-in that was undone may be
@@ -136,8 +169,11 @@ func (r *run) isErasedCheckin(id publicid.CheckinID) (bool, error) {
 // gets longer. A reason is free text, so it is removed entirely.
 func (r *run) redacted(call directory.AuditRecord, isAbout bool) directory.AuditRecord {
 	mentions := func(segment string) bool {
+		if r.isMentioned([]byte(segment)) {
+			return true
+		}
 		plain, err := url.PathUnescape(segment)
-		return r.isMentioned([]byte(segment)) || err == nil && r.isMentioned([]byte(plain))
+		return err == nil && r.isMentioned([]byte(plain))
 	}
 	path, query, _ := strings.Cut(call.Action, "?")
 	isAbout = isAbout || r.is([]byte(call.Holder))

@@ -73,7 +73,8 @@ func (s *auditSearch) selects(e *directory.AuditEntry) bool {
 		return false
 	}
 	venue, _, _ := strings.Cut(rawField(text, `"v":"`), ",")
-	return s.hasVenueOf(venue) || s.ownKeys[rawField(text, `"k":"`)] || s.mayReferTo(text) || s.mayReferTo(e.Result)
+	callerMayBeInScope := s.hasVenueOf(venue) || s.ownKeys[rawField(text, `"k":"`)]
+	return callerMayBeInScope || s.mayReferTo(text) || s.mayReferTo(e.Result)
 }
 
 // rawField returns a field of a directory.AuditRecord in JSON, whose value must need no escapes. opening is the text before the value,

@@ -67,9 +67,10 @@ func (f *findings) findOtherParts(n uint32, findingsIn func(eventRef) *findings)
 	for i := 0; i < len(groups); i++ {
 		g := groups[i]
 		if err := f.viewOffice(g, func(o *boxoffice.Office) {
-			b, _ = o.Seats().JoinedBundle(home)
 			if i == 0 {
 				b, _ = o.Seats().Bundle(home.Bundle)
+			} else {
+				b, _ = o.Seats().JoinedBundle(home) // another group's own record of the bundle
 			}
 			for _, p := range b.Parts {
 				at := eventRef{g, p.Event}

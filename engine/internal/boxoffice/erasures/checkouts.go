@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/group"
 )
@@ -72,16 +73,15 @@ func (r *run) visitCheckout(o *boxoffice.Office, g int, n uint32, items []group.
 		return items, nil
 	}
 
-	// If the holder is not the person, the checkout is still theirs if its options or its order have their address, or if an earlier
-	// run has noted its hold. A search by holder would miss that hold, so it is added here, with its bundle if it covers several
-	// events. held is false once the state has forgotten the hold.
+	// A search by holder misses the hold if only the checkout shows that it is the person's. Such a hold is added here, with its bundle
+	// if it covers several events.
 	var holder []byte
-	h, held := o.Seats().Event(checkout.Event).Hold(checkout.Hold)
-	if held {
+	h, holdIsKnown := o.Seats().Event(checkout.Event).Hold(checkout.Hold) // the state forgets holds some time after their end
+	if holdIsKnown {
 		holder = h.Holder()
 	}
-	if owned := r.owns(holder, ""); !owned && held {
-		if !r.isMentioned(checkout.Options) && (order == nil || !r.owns(nil, order.Email)) && !f.isNoted(o, group.EraseHold, checkout.Hold) {
+	if holdIsKnown && !r.owns(holder, "") {
+		if !f.ownsCheckout(o, &checkout, order) {
 			return items, nil
 		}
 		f.addHold(h, checkout.Hold)
@@ -94,8 +94,8 @@ func (r *run) visitCheckout(o *boxoffice.Office, g int, n uint32, items []group.
 	// Erase the whole order if its hold is gone, or if the shop's reference itself identifies the person (isPersonal). Otherwise erase
 	// only the order's personal details.
 	switch {
-	case order == nil:
-	case !held || f.isPersonal(order, holder): // without its hold it can no longer be booked
+	case order == nil: // the checkout has only options
+	case !holdIsKnown || f.isPersonal(order, holder): // without its hold it can no longer be booked
 		items = append(items, group.EraseItem{Kind: group.EraseUnpaidOrder, Number: n})
 	default:
 		items = append(items, group.EraseItem{Kind: group.EraseUnpaidDetails, Number: n})
@@ -103,13 +103,28 @@ func (r *run) visitCheckout(o *boxoffice.Office, g int, n uint32, items []group.
 
 	// The provider needs the options until the payment ends, so track the checkout for later. If too many are tracked, erase the
 	// options now.
-	switch at := (directory.CheckoutAt{Group: uint16(g), Number: n}); {
-	case len(checkout.Options) == 0 || slices.Contains(r.progress.Payments, at):
-	case !held && r.Kind != directory.OfEvent && !r.isMentioned(checkout.Options): // it may be anybody's
+	at := directory.CheckoutAt{Group: uint16(g), Number: n}
+	hasUnknownBuyer := !holdIsKnown && r.Kind != directory.OfEvent
+	switch {
+	case len(checkout.Options) == 0: // there is nothing to track
+	case slices.Contains(r.progress.Payments, at): // it is tracked already
+	case hasUnknownBuyer && !r.isMentioned(checkout.Options): // the options may be anybody's
 	case len(r.progress.Payments) < directory.MaxErasurePayments:
 		r.progress.Payments = append(r.progress.Payments, at)
 	default:
 		items = append(items, group.EraseItem{Kind: group.EraseOptions, Number: n})
 	}
 	return items, hold
+}
+
+// ownsCheckout reports whether a checkout's options or its order have the person's address, or an earlier run has noted its hold. order
+// may be nil.
+func (f *findings) ownsCheckout(o *boxoffice.Office, checkout *shard.CheckoutInfo, order *boxoffice.Order) bool {
+	if f.isMentioned(checkout.Options) {
+		return true
+	}
+	if order != nil && f.owns(nil, order.Email) {
+		return true
+	}
+	return f.isNoted(o, group.EraseHold, checkout.Hold)
 }

@@ -100,7 +100,8 @@ func (r *run) eraseInLine(ctx context.Context, l *line) error {
 			return false
 		}
 		wanted := room.WantedEvents(n)
-		if !slices.ContainsFunc(wanted, searched) || slices.ContainsFunc(wanted, func(event uint32) bool { return spared[event] }) {
+		stillWaits := slices.ContainsFunc(wanted, func(event uint32) bool { return spared[event] })
+		if stillWaits || !slices.ContainsFunc(wanted, searched) {
 			return false
 		}
 		note.Tag = tag
@@ -152,7 +153,7 @@ func (s *Service) ExpireContacts(term *jobs.Runner, g int) {
 func (s *Service) endedEvents(l *line) (ended []uint32) {
 	_ = s.viewOffice(l.group, func(o *boxoffice.Office) { // a halted replica has none
 		for _, no := range l.events {
-			if seats := o.Seats(); seats.Archived(no) || seats.Deleted(no) || o.IsCancelled(no) || seats.NewestNews(no).Kind == inventory.NewsEventEnded {
+			if hasEnded(o, no) {
 				ended = append(ended, no)
 			}
 		}
@@ -160,10 +161,24 @@ func (s *Service) endedEvents(l *line) (ended []uint32) {
 	return ended
 }
 
+// hasEnded reports whether an event is archived, deleted, cancelled or over.
+func hasEnded(o *boxoffice.Office, event uint32) bool {
+	seats := o.Seats()
+	if seats.Archived(event) || seats.Deleted(event) {
+		return true
+	}
+	return o.IsCancelled(event) || seats.NewestNews(event).Kind == inventory.NewsEventEnded
+}
+
 // expireInLine erases the contacts of the people in a line whose wanted events are all among ended.
 func (s *Service) expireInLine(ctx context.Context, l *line, ended []uint32) error {
 	items, err := l.find(ctx, s, func(room *waitroom.Room, n uint32) bool {
-		return !slices.ContainsFunc(room.WantedEvents(n), func(event uint32) bool { return !slices.Contains(ended, event) })
+		for _, event := range room.WantedEvents(n) {
+			if !slices.Contains(ended, event) {
+				return false
+			}
+		}
+		return true
 	})
 	for some := range slices.Chunk(items, group.MaxErase) {
 		if err == nil {

@@ -41,7 +41,8 @@ func (r *run) eraseReasons(ctx context.Context, g int, events func(eventRef) boo
 	var withReason []dispute.Report
 	err := r.viewOffice(g, func(o *boxoffice.Office) {
 		for _, d := range o.Seats().Disputes().All() {
-			if d.Booking != 0 && d.Reason != "" && d.Reason != dispute.ErasedReason && events(eventRef{g, d.Event}) {
+			hasReason := d.Reason != "" && d.Reason != dispute.ErasedReason
+			if hasReason && d.Booking != 0 && events(eventRef{g, d.Event}) {
 				withReason = append(withReason, d.Report)
 			}
 		}

@@ -100,15 +100,19 @@ func (s *Service) idOf(ctx context.Context, k key, r *Request) (id [16]byte, exi
 	}
 	scoped, unscoped := k.sum("scoped erasure", strings.Join(r.Organizer, ","), r.Caller, r.Key), k.sum("erasure", r.Caller, r.Key)
 	err = s.viewDirectory(func(d *directory.Directory) {
-		id = [16]byte(scoped[:])
-		switch old := d.Erasure([16]byte(unscoped[:])); {
-		case d.Erasure(id) != nil: // a retry with the scoped id
+		scopedID, unscopedID := [16]byte(scoped[:]), [16]byte(unscoped[:])
+		withUnscopedID := d.Erasure(unscopedID)
+		switch {
+		case d.Erasure(scopedID) != nil: // a retry with the scoped id
+			id = scopedID
 			exists = true
-		case old != nil && slices.Equal(old.Venues, r.Venues): // a retry with the unscoped id
-			id = old.ID
+		case withUnscopedID != nil && slices.Equal(withUnscopedID.Venues, r.Venues): // a retry with the unscoped id
+			id = withUnscopedID.ID
 			exists = true
-		case old == nil && version < shard.LineageVersion:
-			id = [16]byte(unscoped[:])
+		case withUnscopedID == nil && version < shard.LineageVersion: // a new erasure, whose retry may reach an older node
+			id = unscopedID
+		default:
+			id = scopedID
 		}
 	})
 	return id, exists, err
@@ -170,11 +174,14 @@ func (s *Service) await(ctx context.Context, id [16]byte) (p Progress, err error
 		dir := s.Replicas.Reader(directoryGroup)
 		seen := dir.Applied()
 		p, err = s.progress(id)
-		if err != nil || timedOut && !p.Erased {
+		if err != nil {
 			return p, errors.Join(err, ctx.Err())
 		}
 		if p.Erased {
 			break
+		}
+		if timedOut {
+			return p, errors.Join(err, ctx.Err()) // running out of Wait is no error, but the end of ctx is
 		}
 		timedOut = dir.WaitApplied(wait, seen+1) != nil
 	}

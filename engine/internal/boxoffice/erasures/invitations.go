@@ -24,11 +24,15 @@ func (r *run) eraseInvitations(ctx context.Context, g int, events []eventRef) er
 		var roomEvents []uint32
 		if err := r.viewRooms(g, func(rs *waitroom.Rooms) {
 			no, ok := rs.ForEvent(at.event)
-			if left, archived := rs.Archived(no); ok && !seen[no] && (!archived || left.Invitations > 0) {
-				room = no
-				roomEvents = slices.Clone(rs.EventsWith(at.event))
-				seen[no] = true
+			if !ok || seen[no] {
+				return
 			}
+			if left, archived := rs.Archived(no); archived && left.Invitations == 0 {
+				return
+			}
+			room = no
+			roomEvents = slices.Clone(rs.EventsWith(at.event))
+			seen[no] = true
 		}); err != nil {
 			return err
 		}
@@ -52,9 +56,13 @@ func (r *run) eraseInRoom(ctx context.Context, at eventRef, room uint32) error {
 		// An invitation loses its code if that identifies the person, or is any address in the erasure of an event. Otherwise, if the
 		// erasure covers ("owns") the invitation's holder id, a pseudonym replaces that id.
 		invitation, ok := rs.Room(room).InvitationAt(n)
-		switch code, holder := []byte(invitation.Code), []byte(invitation.Holder); {
-		case !ok:
-		case r.is(code) || r.Kind == directory.OfEvent && isAddress(code):
+		if !ok {
+			return
+		}
+		code, holder := []byte(invitation.Code), []byte(invitation.Holder)
+		isAddressOfAnyBuyer := r.Kind == directory.OfEvent && isAddress(code)
+		switch {
+		case r.is(code) || isAddressOfAnyBuyer:
 			items = append(items, group.EraseItem{Kind: group.EraseInvitationCode, Number: n})
 		case len(holder) > 0 && !isErased(holder) && r.owns(holder, ""):
 			items = append(items, group.EraseItem{Kind: group.EraseInvitation, Number: n, Holder: r.pseudonym(holder)})
@@ -72,10 +80,14 @@ func (r *run) coversRoom(g int, events []uint32) (covered bool, err error) {
 		return false, nil
 	}
 	err = r.viewOffice(g, func(o *boxoffice.Office) {
-		// r.events maps the events at the erasure's venues to their ids, so an empty id means another venue.
-		covered = !slices.ContainsFunc(events, func(no uint32) bool {
-			return r.events[eventRef{g, no}] == "" || !r.searches(eventRef{g, no}) && r.isOnSale(o, eventRef{g, no})
-		})
+		keepsInvitations := func(no uint32) bool {
+			at := eventRef{g, no}
+			if r.events[at] == "" { // r.events has only the events at the erasure's venues
+				return true
+			}
+			return !r.searches(at) && r.isOnSale(o, at)
+		}
+		covered = !slices.ContainsFunc(events, keepsInvitations)
 	})
 	return covered, err
 }

@@ -80,22 +80,9 @@ func (f *findings) note(ctx context.Context) error {
 	const recordsPerItem = 3 // a booking, its present hold, and the hold that it was sold with
 	for items := range slices.Chunk(slices.Concat(f.parties, f.holds, f.bookings), directory.MaxErasedRecords/recordsPerItem) {
 		cmd := &directory.NoteErased{ID: f.ID}
-		add := func(o *boxoffice.Office, kind group.EraseKind, n uint32) {
-			r := f.at.record(kind, n)
-			r.Tag = tagOf(o, r)
-			if n != 0 && !slices.Contains(cmd.Records, r) {
-				cmd.Records = append(cmd.Records, r)
-			}
-		}
 		err := f.viewOffice(f.at.group, func(o *boxoffice.Office) {
 			for _, item := range items {
-				if e := o.Seats().Event(f.at.event); item.Kind == group.EraseParty || item.Kind == group.EraseHold {
-					add(o, item.Kind, item.Number)
-				} else if item.Number <= e.Bookings() { // else the event has just been deleted
-					add(o, group.EraseBooking, item.Number)
-					add(o, group.EraseHold, e.Booking(item.Number).Hold)
-					add(o, group.EraseHold, o.Tickets(f.at.event, item.Number).SoldAs)
-				}
+				f.addNotes(cmd, o, item)
 			}
 		})
 		if err == nil {
@@ -106,6 +93,27 @@ func (f *findings) note(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// addNotes adds the notes for one item of the findings to cmd, without duplicates.
+func (f *findings) addNotes(cmd *directory.NoteErased, o *boxoffice.Office, item group.EraseItem) {
+	add := func(kind group.EraseKind, n uint32) {
+		r := f.at.record(kind, n)
+		r.Tag = tagOf(o, r)
+		if n != 0 && !slices.Contains(cmd.Records, r) {
+			cmd.Records = append(cmd.Records, r)
+		}
+	}
+	event := o.Seats().Event(f.at.event)
+	switch {
+	case item.Kind == group.EraseParty, item.Kind == group.EraseHold:
+		add(item.Kind, item.Number)
+	case item.Number > event.Bookings(): // the booking is gone, because the event has just been deleted
+	default:
+		add(group.EraseBooking, item.Number)
+		add(group.EraseHold, event.Booking(item.Number).Hold)
+		add(group.EraseHold, o.Tickets(f.at.event, item.Number).SoldAs)
+	}
 }
 
 // noteAttendee records that the person is an attendee in a booking.

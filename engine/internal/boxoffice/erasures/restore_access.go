@@ -121,18 +121,19 @@ func (m *accessMerge) putOrigins(own *directory.SetOrigins) {
 // state's version. find returns the record and its revision in another state, or nil.
 func latest[T any](m *accessMerge, l label, own *T, ownRevision uint32, find func(directory.Access) (*T, uint32)) *T {
 	before, revisionBefore := find(m.Before)
-	after, revision := find(m.After)
+	after, revisionAfter := find(m.After)
 	switch {
-	case reflect.DeepEqual(own, after):
+	case reflect.DeepEqual(own, after): // both clusters agree
 		return own
 	case before != nil && after == nil:
 		m.noteRepeated(l.name+" was removed", l.removal)
 		return nil
-	case revision > min(ownRevision, revisionBefore):
-		// The other cluster has changed the record. Repeat only the fields that differ from the version that it began with.
+	case revisionAfter > min(ownRevision, revisionBefore):
+		// The other cluster has changed the record. Repeat only the fields that differ from the version that it began with, base. If
+		// it began with an older version than own, its unchanged fields must not undo what the restored state has decided since.
 		base := own
 		if before != nil && revisionBefore <= ownRevision {
-			base = before // the other cluster may lack a decision that the restored state has
+			base = before
 		}
 		merged, fields := applyChanges(own, base, after)
 		m.noteRepeated(fmt.Sprintf("%s was changed (%s)", l.name, strings.Join(fields, ", ")), l.change)

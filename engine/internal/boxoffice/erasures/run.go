@@ -80,7 +80,9 @@ func apply(ctx context.Context, target cluster, k key, erasure *directory.Erasur
 	// Erase the state, unless an earlier attempt has completed that.
 	var err error
 	if !erasure.Erased {
-		if err = r.eraseState(ctx); err == nil && r.takesNotes() && len(r.erased) == 0 {
+		err = r.eraseState(ctx)
+		foundNothing := err == nil && len(r.erased) == 0
+		if foundNothing && r.takesNotes() {
 			// An empty note tells a later restore that this erasure took notes, and found nothing.
 			err = r.commit(ctx, directoryGroup, &directory.NoteErased{ID: erasure.ID})
 		}
@@ -155,7 +157,10 @@ func (r *run) hasVenueOf(eventID string) bool {
 // spans several.
 func (r *run) searches(at eventRef) bool {
 	id, ok := r.events[at]
-	return ok && (r.Kind != directory.OfEvent || id == r.EventID)
+	if r.Kind == directory.OfEvent {
+		return ok && id == r.EventID
+	}
+	return ok
 }
 
 // eraseGroup erases the person in the given events of group g. Orders that wait for their payment go first, before the bookings that

@@ -55,8 +55,11 @@ func (r *run) eraseEvent(ctx context.Context, at eventRef) error {
 	for range 2 {
 		f := r.newFindings(at)
 		// eraseRenewals also erases the next season's holds and bookings that were made from the bookings found.
-		if err := cmp.Or(f.search(ctx), f.eraseRenewals(ctx)); err != nil || len(f.parties)+len(f.holds)+len(f.bookings)+len(f.mentions) == 0 {
+		if err := cmp.Or(f.search(ctx), f.eraseRenewals(ctx)); err != nil {
 			return err
+		}
+		if len(f.parties)+len(f.holds)+len(f.bookings)+len(f.mentions) == 0 {
+			return nil
 		}
 		if err := f.commitAll(ctx); err != nil {
 			return err
@@ -139,9 +142,13 @@ func (f *findings) ownsBooking(o *boxoffice.Office, n uint32) bool {
 		return false // another holder's reference can be any number
 	}
 
+	if f.predatesErasure(b.BookedAt) {
+		return true
+	}
+
 	// A newer booking is covered too if its payment began before the erasure.
 	c, ok := o.Seats().Checkout(b.Checkout)
-	return f.predatesErasure(b.BookedAt) || ok && c.Booking == n && f.predatesErasure(c.Began)
+	return ok && c.Booking == n && f.predatesErasure(c.Began)
 }
 
 // visitBooking adds booking n and the payments for its moves to the findings, if the booking is the person's. It spares a season
@@ -162,7 +169,8 @@ func (f *findings) visitBooking(o *boxoffice.Office, n uint32) {
 	for _, extra := range o.PaymentsOf(f.at.event, n) {
 		f.addBooking(o, extra)
 	}
-	if f.addBooking(o, n) && b.Bundle != 0 && f.Kind != directory.OfHolder { // an erasure by holder id finds the other parts by itself
+	added := f.addBooking(o, n)
+	if added && b.Bundle != 0 && f.Kind != directory.OfHolder { // an erasure by holder id finds the other parts by itself
 		f.bundles = append(f.bundles, b.Bundle)
 	}
 }
@@ -192,7 +200,14 @@ func (f *findings) isPersonal(order *boxoffice.Order, holder []byte) bool {
 	if isErased(reference) {
 		return false
 	}
-	return f.is(reference) || isAddress(reference) && (f.hash(reference) == f.hash([]byte(order.Email)) || f.hash(reference) == f.hash(holder))
+	if f.is(reference) {
+		return true
+	}
+	if !isAddress(reference) {
+		return false
+	}
+	sum := f.hash(reference) // equal hashes mean the same address, whatever its case
+	return sum == f.hash([]byte(order.Email)) || sum == f.hash(holder)
 }
 
 // visitParty adds party n of the waiting list to the findings, if it is the person's.
@@ -203,7 +218,8 @@ func (f *findings) visitParty(o *boxoffice.Office, n uint32) {
 		return
 	}
 	isKnown := f.linkedBookings[p.Booking] || f.isNoted(o, group.EraseParty, n)
-	if isKnown || f.predatesErasure(p.JoinedAt) && f.owns(holder, p.Contact.Email) {
+	matchesPerson := f.predatesErasure(p.JoinedAt) && f.owns(holder, p.Contact.Email)
+	if isKnown || matchesPerson {
 		f.parties = append(f.parties, group.EraseItem{Kind: group.EraseParty, Number: n, Holder: f.pseudonym(holder)})
 		f.linkedHolds[p.Hold] = true
 	}
@@ -235,7 +251,12 @@ func (f *findings) ownsHold(o *boxoffice.Office, h inventory.Hold, n uint32) boo
 
 // visitLinkedHold adds hold n if it belongs to a booking or a party that was found before. Each move gives a booking another hold.
 func (f *findings) visitLinkedHold(o *boxoffice.Office, n uint32) {
-	if h, ok := o.Seats().Event(f.at.event).Hold(n); ok && (f.linkedHolds[n] || h.State() == inventory.HoldBooked && f.linkedBookings[h.Booking()]) {
+	h, ok := o.Seats().Event(f.at.event).Hold(n)
+	if !ok {
+		return
+	}
+	becameLinkedBooking := h.State() == inventory.HoldBooked && f.linkedBookings[h.Booking()]
+	if f.linkedHolds[n] || becameLinkedBooking {
 		f.addHold(h, n)
 	}
 }

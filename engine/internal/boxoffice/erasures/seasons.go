@@ -98,7 +98,7 @@ func (f *findings) eraseOrdersOfRenewals(ctx context.Context, g int) error {
 			if !known || f.events[eventRef{g, c.Event}] == "" || !f.ownsRenewed(o.UnpaidOrder(n).Email) {
 				continue
 			}
-			if renewal := o.RenewalOfHold(c.Event, c.Hold); renewal != nil && f.linkedBookings[renewal.From.Booking] && renewal.From == f.subscription(renewal.From.Booking) {
+			if f.renewsOwnBooking(o.RenewalOfHold(c.Event, c.Hold)) {
 				items = append(items, group.EraseItem{Kind: group.EraseUnpaidDetails, Number: n})
 			}
 		}
@@ -106,6 +106,15 @@ func (f *findings) eraseOrdersOfRenewals(ctx context.Context, g int) error {
 		return err
 	}
 	return f.erase(ctx, eventRef{group: g}, items)
+}
+
+// renewsOwnBooking reports whether a renewal, which may be nil, was made from one of the person's bookings in this event.
+func (f *findings) renewsOwnBooking(renewal *boxoffice.Renewal) bool {
+	if renewal == nil {
+		return false
+	}
+	isFromThisEvent := renewal.From == f.subscription(renewal.From.Booking)
+	return isFromThisEvent && f.linkedBookings[renewal.From.Booking]
 }
 
 // subscription returns the reference by which a renewal names one of this event's bookings.
@@ -134,14 +143,20 @@ func (r *run) appendRenewal(toErase []*findings, o *boxoffice.Office, g int, ren
 		toErase = append(toErase, f)
 	}
 	for event, n := range o.HoldsOfRenewal(renewal) {
-		if h, ok := o.Seats().Event(event).Hold(n); ok && (ownsBooking || h.State() != inventory.HoldBooked) && r.events[eventRef{g, event}] != "" {
-			f := r.newFindings(eventRef{g, event})
-			f.addHold(h, n)
-			if h.Bundle() != 0 {
-				f.bundles = append(f.bundles, h.Bundle())
-			}
-			toErase = append(toErase, f)
+		at := eventRef{g, event}
+		h, ok := o.Seats().Event(event).Hold(n)
+		if !ok || r.events[at] == "" {
+			continue // the hold is forgotten, or is at another venue
 		}
+		if h.State() == inventory.HoldBooked && !ownsBooking {
+			continue // somebody else has bought the seats
+		}
+		f := r.newFindings(at)
+		f.addHold(h, n)
+		if h.Bundle() != 0 {
+			f.bundles = append(f.bundles, h.Bundle())
+		}
+		toErase = append(toErase, f)
 	}
 	return toErase
 }

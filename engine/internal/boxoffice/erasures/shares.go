@@ -35,9 +35,12 @@ func checkShare(organizer []string, open []*directory.Erasure) error {
 			own++
 		}
 	}
+	if own == 0 {
+		return nil // an organizer's first erasure may take any free slot
+	}
 	onlyReservedLeft := free <= reservedSlots
-	hasHalf := len(organizer) > 0 && own >= free
-	if own > 0 && (onlyReservedLeft || hasHalf) {
+	hasHalf := len(organizer) > 0 && own >= free // an organizer with all venues is not limited to half
+	if onlyReservedLeft || hasHalf {
 		return overloaded("the caller's share of erasures is used up, with %d in progress", own)
 	}
 	return nil

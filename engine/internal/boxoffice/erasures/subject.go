@@ -75,12 +75,24 @@ func (s *subject) hash(text []byte) [16]byte { return [16]byte(s.digest(s.hashes
 
 // is reports whether a text is the holder id or the e-mail address to erase.
 func (s *subject) is(text []byte) bool {
-	return len(text) > 0 && (s.Kind == directory.OfHolder || s.Kind == directory.OfEmail && isAddress(text)) && s.hash(text) == s.Subject
+	switch s.Kind {
+	case directory.OfHolder:
+		return len(text) > 0 && s.hash(text) == s.Subject
+	case directory.OfEmail:
+		return isAddress(text) && s.hash(text) == s.Subject
+	}
+	return false // the erasure of an event names no person
 }
 
 // owns reports whether a record of an event in scope is to be erased. email is that of its order, if it has one.
 func (s *subject) owns(holder []byte, email string) bool {
-	return s.Kind == directory.OfEvent || s.is(holder) || s.guestIDs[string(holder)] || s.Kind == directory.OfEmail && s.is([]byte(email))
+	if s.Kind == directory.OfEvent {
+		return true // it covers all buyers
+	}
+	if s.is(holder) || s.guestIDs[string(holder)] {
+		return true
+	}
+	return s.Kind == directory.OfEmail && s.is([]byte(email))
 }
 
 // isMentioned reports whether the subject is an e-mail address that occurs in a text, a path or JSON. Other holder ids can be as

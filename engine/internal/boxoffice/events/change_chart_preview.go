@@ -67,13 +67,15 @@ func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move)
 		}
 		res.Err = v.Office.RefuseChart(v.No, plan, &res)
 		if ev := v.Inventory(); res.Err == nil && ev.Guarantees(v.Now) && !to.Override {
+			// The waiting room has guaranteed tickets to some buyers, so enough places must stay on general sale.
 			res.Err = ev.RefusePromised(v.Now, nil, ev.GeneralLostToChart(plan), &res.Outcome)
 		}
 		res.Version = v.Inventory().Version()
 		forResale := v.Office.ForResale(v.No) // their tickets can be taken back
 		for _, seat := range relabeled {
-			_, listed := slices.BinarySearch(forResale, seat)
-			if status := v.Inventory().Status(seat); listed || status == inventory.Held || status == inventory.Booked {
+			_, isForResale := slices.BinarySearch(forResale, seat)
+			status := v.Inventory().Status(seat)
+			if isForResale || status == inventory.Held || status == inventory.Booked {
 				p.Relabeled = append(p.Relabeled, ref.Chart.ID(seat))
 			}
 		}

@@ -67,7 +67,9 @@ func differences(path []string, from, to json.RawMessage) (found []preview.Diffe
 	_, _ = json.Unmarshal(from, &fromFields), json.Unmarshal(to, &toFields) // a map stays nil if its value is not an object
 	isAmount := len(fromFields) == 2 && fromFields["amount"] != nil && fromFields["currency"] != nil
 	neitherIsObject := fromFields == nil && toFields == nil
-	isAddedOrRemovedEntry := len(path) > 1 && (from == nil || to == nil)
+	isEntry := len(path) > 1 // the first element of path names a setting
+	isAddedOrRemoved := from == nil || to == nil
+	isAddedOrRemovedEntry := isEntry && isAddedOrRemoved
 	if isAmount || neitherIsObject || isAddedOrRemovedEntry {
 		return []preview.Difference{{Path: path, From: from, To: to}}
 	}
@@ -93,16 +95,8 @@ func channelDifferences(ev *inventory.Event, changes inventory.ChannelChanges) (
 			note("key", "true") // the channel gets a new key, which is not shown
 		}
 
-		// List the seats that the change gives the channel: the named seats, and the optional seats that it can get.
-		seats := slices.Collect(c.Seats.All())
-		named := len(seats)
-		for seat := range c.IfFree.All() {
-			if _, twice := slices.BinarySearch(seats[:named], seat); !twice && (ev.Status(seat) == inventory.Available || ev.Channel(seat) == c.Name) {
-				seats = append(seats, seat)
-			}
-		}
-
-		// Compare them with the seats that the channel has now. The number removed follows from had + added - removed = after.
+		// Compare the seats after the change with those before it. The number removed follows from had + added - removed = after.
+		seats := seatsGiven(ev, &c)
 		had := counts[c.Name]
 		after := len(seats)
 		added := len(slices.DeleteFunc(seats, func(seat uint32) bool { return ev.KeptFor(seat) == c.Name }))
@@ -114,4 +108,19 @@ func channelDifferences(ev *inventory.Event, changes inventory.ChannelChanges) (
 		}
 	}
 	return found
+}
+
+// seatsGiven lists the seats that a change gives its channel: the named seats, and the optional seats (IfFree) that it can get.
+func seatsGiven(ev *inventory.Event, c *inventory.ChannelChange) []uint32 {
+	named := slices.Collect(c.Seats.All())
+	var optional []uint32
+	for seat := range c.IfFree.All() {
+		if _, isNamed := slices.BinarySearch(named, seat); isNamed {
+			continue
+		}
+		if ev.Status(seat) == inventory.Available || ev.Channel(seat) == c.Name {
+			optional = append(optional, seat)
+		}
+	}
+	return append(named, optional...)
 }

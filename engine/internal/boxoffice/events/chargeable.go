@@ -56,7 +56,8 @@ func (m *Manager) chargeWarnings(s *settings.Settings) (warnings []chart.Problem
 		}
 		seen[price] = true
 		why := strings.Join(m.whyNotCharged(price), "; ")
-		if step := (payment.Money{Amount: payment.Step(price.Currency), Currency: price.Currency}); why == "" && price.Amount%step.Amount != 0 {
+		step := payment.Money{Amount: payment.Step(price.Currency), Currency: price.Currency} // the smallest unit that a card takes
+		if why == "" && price.Amount%step.Amount != 0 {
 			why = fmt.Sprintf("%v cannot be charged to a card, which takes only multiples of %v", price, step)
 		}
 		if why != "" {

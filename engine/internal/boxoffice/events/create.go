@@ -95,10 +95,7 @@ func (m *Manager) createdBefore(ctx context.Context, set *settings.Settings, key
 		return nil, rejection
 	}
 
-	// An event's epoch is derived from the idempotency key that created it. With MayRetryAnonymous, the first attempt may have derived
-	// the epoch without the caller's name.
-	hasSameKey := placement.Create.Epoch == keyEpoch(key.Caller, id, key.Value) || key.MayRetryAnonymous && placement.Create.Epoch == keyEpoch("", id, key.Value)
-	if !hasSameKey {
+	if !isEpochOfKey(placement.Create.Epoch, id, key) {
 		return nil, rejection
 	}
 
@@ -115,6 +112,15 @@ func (m *Manager) createdBefore(ctx context.Context, set *settings.Settings, key
 		return nil, rejection
 	}
 	return &first, nil
+}
+
+// isEpochOfKey reports whether an event's epoch was derived from an idempotency key. With MayRetryAnonymous, the first attempt may have
+// derived it without the caller's name.
+func isEpochOfKey(epoch [16]byte, eventID string, key txn.Key) bool {
+	if epoch == keyEpoch(key.Caller, eventID, key.Value) {
+		return true
+	}
+	return key.MayRetryAnonymous && epoch == keyEpoch("", eventID, key.Value)
 }
 
 // create does the work of Create, for settings that have passed the checks that need no state.
@@ -291,7 +297,8 @@ func (m *Manager) saleEnd(ctx context.Context, set *settings.Settings) (int64, e
 	}
 	// Reject an explicit offsale_at that has passed while the event's day has not. An end that is relative to the event's start is
 	// accepted even if it has passed, so that a whole day's time slots can be created at noon.
-	if set.OffsaleAt != nil && now.Before(set.EndOfDay()) && !now.Before(chosenEnd) {
+	explicitEndHasPassed := set.OffsaleAt != nil && !now.Before(chosenEnd)
+	if explicitEndHasPassed && now.Before(set.EndOfDay()) {
 		placed, err := m.isPlaced(ctx, set.EventID()) // if so, this may be a retry
 		if err == nil && !placed {
 			err = input.Invalid("offsale_at", "%s has passed, and event_date %s has not: nothing could be sold", set.Format(*set.OffsaleAt), set.EventDate)

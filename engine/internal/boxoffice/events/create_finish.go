@@ -73,13 +73,13 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 		return err
 	})
 	// Another node may have finished the event, and it may have been changed since. It has its room then.
-	changed := errors.Is(err, shard.ErrEventExists) && m.exists(ctx, group, &create)
-	if err != nil && !changed {
+	finishedElsewhere := errors.Is(err, shard.ErrEventExists) && m.exists(ctx, group, &create)
+	if err != nil && !finishedElsewhere {
 		return fmt.Errorf("usher: cannot create event %s in group %d: %w", create.ID, group, err)
 	}
 
 	// Open the waiting room, and then activate the event.
-	if set.WaitingRoom != nil && !changed {
+	if set.WaitingRoom != nil && !finishedElsewhere {
 		// While the cluster has nodes without waiting rooms, the room is left for Room to open.
 		if err := m.openRoom(ctx, group, res.Event, create.ID, p.SeriesNo, &set); err != nil && !errors.Is(err, ErrNoWaitingRoom) {
 			return err

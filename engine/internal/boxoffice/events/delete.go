@@ -89,7 +89,9 @@ func (m *Manager) DeleteChart(ctx context.Context, chartID string, oldVersions b
 	cmd := &directory.DeleteChart{ChartID: chartID, By: m.Venues(ctx), OldVersions: oldVersions}
 	cmd.Key = key.OrRandom(chartID + " " + strconv.FormatBool(oldVersions))
 	if _, err := m.Replicas.Commit(ctx, directoryGroup, cmd); err != nil {
-		if i := m.Catalog.Identity(ctx); i != nil && len(i.Venues) < len(cmd.By) && errors.Is(err, directory.ErrChartInUse) {
+		caller := m.Catalog.Identity(ctx)
+		isNarrowedByOrigin := caller != nil && len(caller.Venues) < len(cmd.By)
+		if isNarrowedByOrigin && errors.Is(err, directory.ErrChartInUse) {
 			return directory.ErrChartInUse // omit the event's id, which may be of a venue that the caller's web origin may not access
 		}
 		return err

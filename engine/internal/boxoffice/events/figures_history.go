@@ -12,7 +12,8 @@ import (
 )
 
 // This file turns a sale's bookings and the samples of its waiting room into a time series of at most about maxSteps points, for the
-// console's plots. A "movement" is a change of the tickets sold and the revenue at one second.
+// console's plots. A "movement" is a change of the tickets sold and the revenue at one second. The "step" is the time between two
+// points.
 
 const (
 	maxSteps = 180
@@ -101,10 +102,22 @@ func (c saleSeries) history(now int64, minutes int) (_ []onsale.Point, stepSecon
 		if i+1 < len(c.line) {
 			until = max(sample.At, c.line[i+1].At-1)
 		}
-		for n := pointAfter(sample.At); until >= first-step && n <= pointAfter(until); n++ {
-			peak := cmp.Or(points[n].Line, &sample.Line)
-			points[n].Line = &onsale.Line{Waiting: max(peak.Waiting, sample.Waiting), Inside: max(peak.Inside, sample.Inside), AdmittedMinute: max(peak.AdmittedMinute, sample.AdmittedMinute)}
+		if until < first-step {
+			continue // the sample ended before the step of point 0
+		}
+		for n := pointAfter(sample.At); n <= pointAfter(until); n++ {
+			points[n].Line = peakOf(points[n].Line, &sample.Line)
 		}
 	}
 	return points, int(step)
+}
+
+// peakOf returns the higher of each figure of a waiting room. soFar is nil before the first sample.
+func peakOf(soFar, sample *onsale.Line) *onsale.Line {
+	soFar = cmp.Or(soFar, sample)
+	return &onsale.Line{
+		Waiting:        max(soFar.Waiting, sample.Waiting),
+		Inside:         max(soFar.Inside, sample.Inside),
+		AdmittedMinute: max(soFar.AdmittedMinute, sample.AdmittedMinute),
+	}
 }

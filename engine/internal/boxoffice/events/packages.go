@@ -139,7 +139,8 @@ func (m *Manager) writePackage(ctx context.Context, season *catalog.Season, name
 				return m.planPackage(ctx, ref, name, pkg)
 			},
 		}, func(_ *catalog.Event, res *shard.Result) error { return res.Err })
-		if err != nil && err != errUnchanged && err != boxoffice.ErrEventCancelled && !errors.Is(err, shard.ErrUnknownEvent) {
+		isSkipped := err == errUnchanged || err == boxoffice.ErrEventCancelled || errors.Is(err, shard.ErrUnknownEvent)
+		if err != nil && !isSkipped {
 			return replicas.AfterSteps(done, fmt.Errorf("%w (%s)", err, ref.ID))
 		}
 	}
@@ -160,7 +161,11 @@ func (m *Manager) eventsToWrite(ctx context.Context, season *catalog.Season, nam
 		if err := season.CheckScope(ctx, l.ID); err != nil {
 			return nil, err
 		}
-		if l.Cancelled || len(ids) > 0 && settings.HasEnded(summary.StartsAt, l.Offsale, m.Wall()) {
+		if l.Cancelled {
+			continue
+		}
+		isDeletion := len(ids) == 0
+		if !isDeletion && settings.HasEnded(summary.StartsAt, l.Offsale, m.Wall()) {
 			continue
 		}
 		ref, err := m.Catalog.Event(ctx, l.ID)
@@ -197,7 +202,8 @@ func (m *Manager) planPackage(ctx context.Context, ref *catalog.Event, name stri
 	// Build a command only if the event lacks this revision, and has no newer one.
 	storedRevision := ref.Settings.Packages[name].Revision
 	hasNewer := storedRevision > pkg.Revision
-	if hasNewer || next.SamePrices(&ref.Settings) && next.Packages[name].Revision == storedRevision {
+	isUpToDate := next.Packages[name].Revision == storedRevision && next.SamePrices(&ref.Settings)
+	if hasNewer || isUpToDate {
 		return nil, errUnchanged
 	}
 	if err := cmp.Or(checkCurrency(ctx, ref, next.Pricing().Currency()), m.setRounding(ctx, &next)); err != nil {

@@ -46,9 +46,23 @@ func PreviewCancellation(ctx context.Context, ref *catalog.Event) (preview.Cance
 	c := cancellation{Cancellation: preview.Cancellation{Refunds: []preview.Refunds{}}, bundles: make(map[bundleAt]int), series: series}
 	err = cmp.Or(err, ref.Replicas.AwaitFreshness(ctx, ref.Group))
 
-	// Read the bookings in batches, releasing the group's lock in between.
-	for next, last := uint32(1), uint32(1); next <= last && err == nil; err = cmp.Or(err, ctx.Err()) {
-		err = txn.Local(ctx, ref, func(v txn.View) error {
+	if err == nil {
+		err = c.addRecords(ctx, ref)
+	}
+	if err == nil {
+		err = c.addBundles(ctx, ref)
+	}
+	if err != nil {
+		return preview.Cancellation{}, err
+	}
+	slices.SortFunc(c.Refunds, func(a, b preview.Refunds) int { return strings.Compare(a.Currency, b.Currency) })
+	return c.Cancellation, nil
+}
+
+// addRecords adds all booking records of the event. It reads them in batches, and releases the group's lock in between.
+func (c *cancellation) addRecords(ctx context.Context, ref *catalog.Event) error {
+	for next, last := uint32(1), uint32(1); next <= last; {
+		err := txn.Local(ctx, ref, func(v txn.View) error {
 			last = v.Inventory().Bookings()
 			for end := min(last, next+previewedAtOnce-1); next <= end; next++ {
 				if err := c.addRecord(v, next); err != nil {
@@ -57,15 +71,11 @@ func PreviewCancellation(ctx context.Context, ref *catalog.Event) (preview.Cance
 			}
 			return nil
 		})
+		if err = cmp.Or(err, ctx.Err()); err != nil {
+			return err
+		}
 	}
-	if err = cmp.Or(err, ctx.Err()); err == nil {
-		err = c.addBundles(ctx, ref)
-	}
-	if err != nil {
-		return preview.Cancellation{}, err
-	}
-	slices.SortFunc(c.Refunds, func(a, b preview.Refunds) int { return strings.Compare(a.Currency, b.Currency) })
-	return c.Cancellation, nil
+	return nil
 }
 
 // addRecord adds booking record n to the preview, or notes its bundle for addBundles.

@@ -63,7 +63,10 @@ func (m *Manager) reserve(ctx context.Context, ref *catalog.Event, meta []byte, 
 	needed := len(want.Charts) > 0 // a chart must not be deleted under the event, whatever the quotas are
 	if err := m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		l := d.Listed(ref.ID)
-		needed = needed || l != nil && d.Limited(l.Venue(), by) && !l.Covers(&want)
+		hasQuota := l != nil && d.Limited(l.Venue(), by)
+		if hasQuota && !l.Covers(&want) {
+			needed = true
+		}
 	}); err != nil || !needed {
 		return err
 	}
@@ -227,10 +230,7 @@ func measure(o *boxoffice.Office, listed *directory.Listed, now int64) (footprin
 	footprint = listed.Footprint
 	footprint.Version = o.SettingsVersion(no)
 	footprint.Archived = o.Seats().Archived(no)
-	// If the settings are unchanged, only the archiving can be news. Their size is compared too, because the voucher list changes
-	// without a new version.
-	isSettled := footprint.Version == listed.Version && listed.ReservedAt == 0 // no change since, and no open reservation
-	if isSettled && (footprint.Archived || uint32(len(o.Seats().Meta(no)))+extraBytes(o, no) == listed.Settings) {
+	if isMeasured(o, no, listed) { // only the archiving can be news
 		return footprint, footprint.Archived != listed.Archived
 	}
 
@@ -250,4 +250,17 @@ func measure(o *boxoffice.Office, listed *directory.Listed, now int64) (footprin
 		}
 	}
 	return footprint, true
+}
+
+// isMeasured reports whether the directory already has the present seats, settings and charts of event no.
+func isMeasured(o *boxoffice.Office, no uint32, listed *directory.Listed) bool {
+	hasOpenReservation := listed.ReservedAt != 0
+	if hasOpenReservation || o.SettingsVersion(no) != listed.Version {
+		return false
+	}
+	if o.Seats().Archived(no) {
+		return true
+	}
+	// The voucher list changes without a new version of the settings, so their size is compared too.
+	return uint32(len(o.Seats().Meta(no)))+extraBytes(o, no) == listed.Settings
 }

@@ -85,30 +85,15 @@ func (c *Refunds) add(v txn.View, n uint32, cancelledAt int64, bundles []bundleR
 		return bundles
 	}
 
-	// Combine the states of the booking's payments, ignoring those that never had money. The booking is "settled" if no payment is
-	// still reserved or being refunded. For a bundle, any payment without a provider counts as owed until addBundle has checked it.
 	booking := ev.Booking(n)
-	cancelled := booking.State == inventory.BookingCancelled
-	status := refundStatus{}
-	settled := true
-	for _, record := range append(state.ExtraPayments(v.No, n), n) {
-		if paid := ev.Booking(record); paid.Amount > 0 && paid.Money != inventory.MoneyUncollected {
-			endsWithEvent := !cancelled || booking.CancelledAt >= cancelledAt
-			status.ofEvent = status.ofEvent || paid.Money != inventory.MoneyElsewhere && endsWithEvent
-			settled = settled && paid.Money != inventory.MoneyReturning && paid.Money != inventory.MoneyReserved
-
-			// Refunders are ordered by the work that they leave to staff, and the highest counts.
-			if by := billing.RefunderOf(v, record); cancelled && by > status.owedBy && (booking.Bundle != 0 || billing.Owes(v, record)) {
-				status.owedBy = by
-			}
-		}
-	}
+	status, settled := statusOfPayments(v, n, cancelledAt)
 
 	// Count the booking, unless it is a bundle that may still be owed, which only its home group can tell.
 	bundle, _ := state.Bundle(booking.Bundle)
 	isRefundingHere := !settled && bundle.Home == 0 // Home is 0 if this group makes the refund
+	isUnfinished := booking.State != inventory.BookingCancelled || isRefundingHere
 	switch {
-	case status.ofEvent && (!cancelled || isRefundingHere): // not done yet
+	case status.ofEvent && isUnfinished:
 		c.Total++
 	case status.owedBy == billing.ByProvider || booking.Bundle == 0:
 		c.count(status)
@@ -118,6 +103,36 @@ func (c *Refunds) add(v txn.View, n uint32, cancelledAt int64, bundles []bundleR
 		return append(bundles, bundleRefund{refundStatus: status, group: v.Group, number: booking.Bundle})
 	}
 	return bundles
+}
+
+// statusOfPayments combines the states of the payments of booking n. settled is true if none is still reserved or being refunded.
+func statusOfPayments(v txn.View, n uint32, cancelledAt int64) (status refundStatus, settled bool) {
+	booking := v.Inventory().Booking(n)
+	cancelled := booking.State == inventory.BookingCancelled
+	endsWithEvent := !cancelled || booking.CancelledAt >= cancelledAt
+	settled = true
+	for _, record := range append(v.Seats().ExtraPayments(v.No, n), n) {
+		paid := v.Inventory().Booking(record)
+		if paid.Amount <= 0 || paid.Money == inventory.MoneyUncollected {
+			continue // it never had money
+		}
+		if endsWithEvent && paid.Money != inventory.MoneyElsewhere {
+			status.ofEvent = true
+		}
+		if paid.Money == inventory.MoneyReturning || paid.Money == inventory.MoneyReserved {
+			settled = false
+		}
+
+		// Refunders are ordered by the work that they leave to staff, and the highest counts.
+		by := billing.RefunderOf(v, record)
+		if !cancelled || by <= status.owedBy {
+			continue
+		}
+		if booking.Bundle != 0 || billing.Owes(v, record) { // a bundle counts as owed until addBundle has checked it
+			status.owedBy = by
+		}
+	}
+	return status, settled
 }
 
 // addNight counts a night of a split booking, by its share of the ledger.
@@ -135,7 +150,8 @@ func (c *Refunds) addNight(v txn.View, n uint32, cancelledAt int64) {
 	status := refundStatus{ofEvent: open && share.Net > share.Kept && !imported}
 	pending := open
 	for _, entry := range share.Entries {
-		if entry.Type == ledger.Refund && entry.Reason == ledger.Cancellation && entry.At.UnixMilli() >= cancelledAt && !imported {
+		refundsCancellation := entry.Type == ledger.Refund && entry.Reason == ledger.Cancellation
+		if refundsCancellation && entry.At.UnixMilli() >= cancelledAt && !imported {
 			status.ofEvent = true
 			pending = pending || entry.State == ledger.Pending
 		}

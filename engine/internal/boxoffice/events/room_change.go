@@ -165,7 +165,8 @@ func (m *Manager) nightsOnSale(ctx context.Context, ref *catalog.Event) (ids []s
 	listings, err := ref.SeriesListingsIn(ctx, catalog.Period{WithoutPast: true})
 	now := m.Replicas.Reader(ref.Group).Now()
 	for _, l := range listings {
-		if !l.Cancelled && (l.Offsale == 0 || now < l.Offsale) {
+		saleHasEnded := l.Offsale != 0 && l.Offsale <= now
+		if !l.Cancelled && !saleHasEnded {
 			ids = append(ids, l.ID)
 		}
 	}

@@ -96,7 +96,13 @@ func (m *Manager) roomHasOpened(ref *catalog.Event) (opened bool, err error) {
 	return opened, err
 }
 
-func sameTime(a, b *time.Time) bool { return a == b || a != nil && b != nil && a.Equal(*b) }
+// sameTime reports whether two optional times are the same instant, or are both absent.
+func sameTime(a, b *time.Time) bool {
+	if a == nil || b == nil {
+		return a == b
+	}
+	return a.Equal(*b)
+}
 
 // checkTimeIsFree returns ErrEventExists if an event other than ownID takes place at the venue, date and time of these settings.
 // Cancelled events do not count. It reads this node's replicas, so it can miss a concurrent change.
@@ -184,7 +190,9 @@ func eventsListedAt(c *catalog.Catalog, s *settings.Settings) (ids []string, _ e
 		return nil, err
 	}
 	for l := range sameDay {
-		if l.IsAt(s.EventDate, s.ShowTime) || l.Halted && strings.HasPrefix(l.ID, s.Slot()) {
+		// If the event's replica has halted, only its id can tell its time.
+		isHaltedAtSlot := l.Halted && strings.HasPrefix(l.ID, s.Slot())
+		if l.IsAt(s.EventDate, s.ShowTime) || isHaltedAtSlot {
 			ids = append(ids, l.ID)
 		}
 	}

@@ -75,20 +75,22 @@ func (s *Sales) sells(listed *directory.Listed, now time.Time) (selling bool, er
 	var meta []byte
 	var version uint32 // of the settings, if the sale has no end
 	if err := s.Catalog.Replicas.Reader(int(listed.Group)).ViewOffice(func(o *boxoffice.Office) {
-		if no, ok := o.Seats().Find(listed.ID); ok && !o.Seats().Archived(no) {
-			ev := o.Seats().Event(no)
-			selling = ev.OnsaleAt() <= now.UnixMilli() && !ev.SaleOver(now.UnixMilli()) && hasSeatsLeft(ev)
-			// A presale sells the seats that are reserved for its channel, and can begin before the general sale.
-			for _, presale := range ev.Presales() {
-				selling = selling || ev.SaleOf(presale.Channel, now.UnixMilli()).Left
-			}
-			if ev.OffsaleAt() == 0 {
-				meta = ev.Meta()
-				version = o.SettingsVersion(no)
-			}
+		no, ok := o.Seats().Find(listed.ID)
+		if !ok || o.Seats().Archived(no) {
+			return
 		}
-	}); err != nil || !selling || version == 0 {
+		ev := o.Seats().Event(no)
+		selling = hasOpenSale(ev, now.UnixMilli())
+		if ev.OffsaleAt() == 0 {
+			meta = ev.Meta()
+			version = o.SettingsVersion(no)
+		}
+	}); err != nil {
 		return selling, err
+	}
+	saleHasEnd := version == 0
+	if !selling || saleHasEnd {
+		return selling, nil
 	}
 
 	// A sale without an end lasts until the event starts. Decode the settings only when they have changed.
@@ -103,6 +105,20 @@ func (s *Sales) sells(listed *directory.Listed, now time.Time) (selling bool, er
 		s.starts[listed.Nonce] = cachedStart{set.StartsAt, version}
 	}
 	return now.Before(s.starts[listed.Nonce].at), nil
+}
+
+// hasOpenSale reports whether an event's general sale or one of its presales has something to sell at a time, in unix ms.
+func hasOpenSale(ev *inventory.Event, now int64) bool {
+	if ev.OnsaleAt() <= now && !ev.SaleOver(now) && hasSeatsLeft(ev) {
+		return true
+	}
+	// A presale sells the seats that are reserved for its channel, and can begin before the general sale.
+	for _, presale := range ev.Presales() {
+		if ev.SaleOf(presale.Channel, now).Left {
+			return true
+		}
+	}
+	return false
 }
 
 // hasSeatsLeft reports whether an event has seats or places that are neither booked nor blocked.

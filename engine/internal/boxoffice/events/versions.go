@@ -59,18 +59,19 @@ func (m *Manager) clusterSupports(ctx context.Context, want uint32) (bool, error
 }
 
 // holdLimits returns the limits on holds to store with an event, including the rules for guests, who are buyers without an account.
-// While some nodes are too old to store limits, it returns none, so that the event need not wait for the upgrade. A buyer's first claim
-// after the upgrade then stores them. The exceptions are a limit on a hold's lifetime (Life) and the limits that need version 17, which
-// are always returned.
+// During an upgrade it may leave some out, so that the event need not wait. A buyer's first claim after the upgrade then stores them.
 func (m *Manager) holdLimits(set *settings.Settings) inventory.HoldLimits {
 	l := set.LimitsToStore()
 	if rules := set.GuestRules(); rules.Percent != 0 || m.Replicas.Supports(network.Since) {
 		l.Guests = rules
 	}
-	if l.Life != 0 || l.NeedVersion17() || m.Replicas.Supports(raftfsm.Version16) {
-		return l
+	if l.Life != 0 || l.NeedVersion17() {
+		return l // a limit on a hold's lifetime (Life) and the limits that need version 17 are never left out
 	}
-	return inventory.HoldLimits{}
+	if !m.Replicas.Supports(raftfsm.Version16) {
+		return inventory.HoldLimits{} // some node is too old to store limits
+	}
+	return l
 }
 
 // offerRules returns the rules for requests to store with an event. During an upgrade it returns none, and the first request after

@@ -48,7 +48,8 @@ func (bs *blocks) of(label inventory.Label) *block {
 func (bs *blocks) addSeat(v txn.View, seat uint32) {
 	ev := v.Inventory()
 	label := inventory.Label{Channel: ev.KeptFor(seat), Reason: ev.Reason(seat), Until: ev.Until(seat)}
-	if (label.Channel != "" || ev.Status(seat) == inventory.Blocked) && inForce(label, v.Now) {
+	isOffGeneralSale := label.Channel != "" || ev.Status(seat) == inventory.Blocked
+	if isOffGeneralSale && inForce(label, v.Now) {
 		b := bs.of(label)
 		b.seats = append(b.seats, seat)
 	}

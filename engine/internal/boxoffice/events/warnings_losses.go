@@ -96,28 +96,7 @@ func lostPlaces(v txn.View, next *chart.Index) []blocks {
 // for a category that is gone.
 func categoryLosses(ctx context.Context, ref *catalog.Event, next *chart.Index, renamed map[string]string) (all []chart.Problem, _ error) {
 	usedBefore, usedAfter := categoriesInUse(ref.Chart), categoriesInUse(next)
-	newNames := make(map[string]bool)
-	for _, name := range renamed {
-		newNames[name] = true
-	}
-
-	// Find the categories that lose seats or areas to a new category.
-	split := make(map[string]string) // a category → a new one that gets some of its seats or areas
-	note := func(from, to string) {
-		if !usedBefore[to] && !newNames[to] {
-			split[from] = to
-		}
-	}
-	for seat := range uint32(ref.Chart.Len()) {
-		if ref.Chart.Place(seat) != chart.NoSeat && next.Place(seat) != chart.NoSeat {
-			note(ref.Chart.Seat(seat).Category, next.Seat(seat).Category)
-		}
-	}
-	for i, a := range ref.Chart.Areas() {
-		if b := next.Areas()[i]; a.Capacity > 0 && b.Capacity > 0 {
-			note(a.Category, b.Category)
-		}
-	}
+	split := splitCategories(ref.Chart, next, usedBefore, renamed)
 
 	// Warn about each old category.
 	waiting, err := countWaiting(ctx, ref)
@@ -126,18 +105,46 @@ func categoryLosses(ctx context.Context, ref *catalog.Event, next *chart.Index, 
 			all = append(all, chart.Problem{Where: "categories." + c.Name, Problem: fmt.Sprintf(format, args...)})
 		}
 		gone := usedBefore[c.Name] && !usedAfter[c.Name] && renamed[c.Name] == ""
-		switch prices, to := specialPrices(&ref.Settings, c.Name), split[c.Name]; {
-		case prices == "":
+		prices := specialPrices(&ref.Settings, c.Name)
+		to := split[c.Name]
+		switch {
+		case prices == "": // the category has no special prices to lose
 		case gone:
 			warn("the new chart has nothing in the category %q, so its prices for %s no longer apply", c.Name, prices)
 		case to != "" && specialPrices(&ref.Settings, to) == "":
 			warn("what moves from the category %q to %q loses its prices for %s", c.Name, to, prices)
 		}
-		if n := waiting[uint32(i+1)]; gone && n > 0 {
+		if n := waiting[uint32(i+1)]; gone && n > 0 { // categories are numbered from 1
 			warn("the new chart has nothing in the category %q, so %s on the waiting list will get no offer", c.Name, plural(n, "buyer"))
 		}
 	}
 	return all, err
+}
+
+// splitCategories maps each category that loses seats or areas to a new category, to the name of that new one. A category is new if
+// the old chart did not use it, and it is not just another name for an old one.
+func splitCategories(old, next *chart.Index, usedBefore map[string]bool, renamed map[string]string) map[string]string {
+	newNames := make(map[string]bool)
+	for _, name := range renamed {
+		newNames[name] = true
+	}
+	split := make(map[string]string)
+	note := func(from, to string) {
+		if !usedBefore[to] && !newNames[to] {
+			split[from] = to
+		}
+	}
+	for seat := range uint32(old.Len()) {
+		if old.Place(seat) != chart.NoSeat && next.Place(seat) != chart.NoSeat {
+			note(old.Seat(seat).Category, next.Seat(seat).Category)
+		}
+	}
+	for i, a := range old.Areas() {
+		if b := next.Areas()[i]; a.Capacity > 0 && b.Capacity > 0 {
+			note(a.Category, b.Category)
+		}
+	}
+	return split
 }
 
 func categoriesInUse(x *chart.Index) map[string]bool {

@@ -73,8 +73,10 @@ func timedVouchers(v txn.View, next *settings.Settings) (count int, first int64)
 		if end <= v.Now {
 			return
 		}
-		_, own := v.Settings.Vouchers[code]
-		if changed, inNext := next.Vouchers[code]; (own || inNext) && settings.VoucherLimits(&changed).Until != end {
+		_, wasInSettings := v.Settings.Vouchers[code]
+		changed, isInNext := next.Vouchers[code]
+		isSeenByChange := wasInSettings || isInNext // a change sees only some vouchers of the separate list
+		if isSeenByChange && settings.VoucherLimits(&changed).Until != end {
 			return
 		}
 		count++
