@@ -172,28 +172,34 @@ func (p *Port) joinCluster(ctx context.Context, cluster *Rival, seen []Answer, r
 			continue
 		}
 		for _, other := range seen {
-			if isAmong(node.Founders, &other.Self) && other.Cluster != cluster.Cluster && !other.Assembling {
+			contradicts := other.Cluster != cluster.Cluster && !other.Assembling
+			if contradicts && isAmong(node.Founders, &other.Self) {
 				return nil, fmt.Sprintf("%s reports that it bootstrapped cluster %s together with %s, which does not confirm this", node, cluster.Cluster, other), nil
 			}
 		}
 		return &node.Joined, "", nil
 	}
 
-	// Otherwise ask the cluster's nodes, one after the other, to admit this node.
+	return p.askToJoin(ctx, cluster, joinRequest{self, replaceLost})
+}
+
+// askToJoin asks the cluster's nodes, one after the other, to admit this node. Its results are those of joinCluster.
+func (p *Port) askToJoin(ctx context.Context, cluster *Rival, request joinRequest) (*Joined, string, error) {
 	var reasons []string // why each node has not admitted it yet
 	var refusedErr error
 	for _, node := range cluster.Nodes {
-		j, why, err := p.joinAt(ctx, node.Addr, joinRequest{self, replaceLost})
-		// A refusal is final, unless this node asks to replace a lost member. Even such a request is refused permanently if the
-		// member to be replaced still responds, which the text StillAnswers in the error indicates.
-		refusedPermanently := err != nil && (!replaceLost || strings.Contains(err.Error(), StillAnswers))
+		joined, why, err := p.joinAt(ctx, node.Addr, request)
 		switch {
-		case j != nil || refusedPermanently:
-			return j, "", err
-		case err != nil: // perhaps an older release, which cannot replace a node; another node may be able to
-			refusedErr = err
-		default:
+		case joined != nil:
+			return joined, "", nil
+		case err == nil:
 			reasons = append(reasons, why)
+		case !request.ReplaceLost: // the refusal of an ordinary request is final
+			return nil, "", err
+		case strings.Contains(err.Error(), StillAnswers): // the member to be replaced still responds, so no node will replace it
+			return nil, "", err
+		default: // perhaps an older release, which cannot replace a node; another node may be able to
+			refusedErr = err
 		}
 	}
 	if len(reasons) == 0 {

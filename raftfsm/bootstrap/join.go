@@ -31,7 +31,8 @@ func (n *Node) admit(ctx context.Context, request *joinRequest) (Joined, error) 
 	joined, err := n.Join(ctx, request.Member)
 	// ErrNodeWiped means that the id is registered to another data directory.
 	idIsUnusable := errors.Is(err, directory.ErrNodeWiped) || errors.Is(err, directory.ErrNodeRemoved)
-	if !request.ReplaceLost || n.Replace == nil || !idIsUnusable {
+	mayReplace := request.ReplaceLost && n.Replace != nil
+	if !idIsUnusable || !mayReplace {
 		return joined, err
 	}
 

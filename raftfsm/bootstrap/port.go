@@ -263,10 +263,12 @@ func (p *Port) Ask(ctx context.Context, addr string) (Hello, error) {
 	}
 
 	// Remember the address, unless the node belongs to another cluster.
-	if mine := p.hello.Load().Cluster; mine.IsZero() || h.Cluster.IsZero() || h.Cluster == mine {
-		p.noteAddr(from, addr)
-	} else {
+	mine := p.hello.Load().Cluster
+	bothInClusters := !mine.IsZero() && !h.Cluster.IsZero()
+	if bothInClusters && h.Cluster != mine {
 		p.ForgetAddr(from, addr) // a node of another cluster that has the same id as one of ours
+	} else {
+		p.noteAddr(from, addr)
 	}
 	p.meet(Answer{addr, h})
 	return h, nil

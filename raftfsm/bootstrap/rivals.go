@@ -105,8 +105,12 @@ func (r *Rival) add(answer Answer) {
 	if l := answer.Standing.Lineage; len(l.Names) > len(r.lineage.Names) { // a node that has yet to get the directory knows less
 		r.lineage = l
 	}
-	if since := answer.Standing.Since; since != 0 && (r.since == 0 || since < r.since) {
-		r.since = since
+
+	// Keep the earliest time that a node knows.
+	if since := answer.Standing.Since; since != 0 {
+		if r.since == 0 || since < r.since {
+			r.since = since
+		}
 	}
 }
 
@@ -132,13 +136,21 @@ func (r *Rival) outweighs(o *Rival) int {
 // Precedes reports whether r takes precedence over o by the whole rule. If all points are equal, the
 // clusters' ids decide.
 func (r *Rival) Precedes(o *Rival) bool {
-	// older is positive if r is the older cluster. An unknown time is 0, and would count as the oldest, so the sign is then
-	// reversed.
-	older := cmp.Compare(o.since, r.since)
+	return cmp.Or(
+		r.outweighs(o),                    // rules 1 to 3
+		cmp.Compare(r.serving, o.serving), // rule 4
+		r.compareAge(o),                   // rule 5
+		bytes.Compare(o.Cluster[:], r.Cluster[:]),
+	) > 0
+}
+
+// compareAge returns a positive number if r is the older cluster, and a negative one if o is. A cluster of known age counts as
+// older than one of unknown age.
+func (r *Rival) compareAge(o *Rival) int {
 	if r.since == 0 || o.since == 0 {
-		older = -older // a known age takes precedence over an unknown one
+		return cmp.Compare(r.since, o.since) // a known time is greater than 0
 	}
-	return cmp.Or(r.outweighs(o), cmp.Compare(r.serving, o.serving), older, bytes.Compare(o.Cluster[:], r.Cluster[:])) > 0
+	return cmp.Compare(o.since, r.since) // the earlier time wins
 }
 
 // Known reports whether the response says to which cluster the node belongs, or that it is in none. A node that is

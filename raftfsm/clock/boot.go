@@ -60,7 +60,9 @@ func (c *Boot) Latest() time.Duration {
 	if last != nil {
 		passed := mono - last.mono
 		drift := wall.Sub(last.wall) - passed
-		if 0 <= passed && passed < bootTrust && -bootTrust < drift && drift < bootTrust {
+		isRecent := 0 <= passed && passed < bootTrust
+		clocksAgree := -bootTrust < drift && drift < bootTrust
+		if isRecent && clocksAgree {
 			return last.boot + passed
 		}
 	}

@@ -55,7 +55,7 @@ type Logical struct {
 	clock  Clock
 	anchor atomic.Pointer[anchor] // the logical time at one reading of the monotonic clock
 	last   atomic.Int64           // the highest time returned so far; none may be lower
-	adopt  atomic.Bool            // the next entry is the first since the start that is not replayed
+	adopt  atomic.Bool            // set by EndReplay: the next entry's stamp may set the clock back
 
 	replayed atomic.Bool // EndReplay has been called
 	ahead    aheadStreak // used only by Follow, so it needs no lock

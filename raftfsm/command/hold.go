@@ -47,10 +47,13 @@ func isClaimOp(number uint8) bool {
 // holdFits reports whether a hold is within the limits of the encoding. Only a buyer's hold may have a mark. A guest is a buyer
 // without an account, and the mark identifies the guest's IP network, so that one network cannot hold too many seats.
 func holdFits(h *shard.Hold) bool {
-	return len(h.Seats) <= seating.MaxSeatsPerHold &&
-		len(h.Holder) <= inventory.MaxHolderLen &&
-		0 <= h.TTL && h.TTL <= math.MaxUint32 &&
-		(h.Mark == 0 || h.Buyer)
+	if len(h.Seats) > seating.MaxSeatsPerHold || len(h.Holder) > inventory.MaxHolderLen {
+		return false
+	}
+	if h.TTL < 0 || h.TTL > math.MaxUint32 {
+		return false
+	}
+	return h.Mark == 0 || h.Buyer
 }
 
 // appendHold appends the op and the fields of a hold.
@@ -88,69 +91,76 @@ func (r *Reader) hold(h *shard.Hold, number uint8) {
 
 // readShortHold decodes the hold at the beginning of data, and returns its length in bytes. It returns 0 for what is rare, and
 // leaves that to the general codec: a holder of 255 bytes or more, and corrupt input.
+//
+// It is one function because every replica runs it for every hold, and its steps are too large to be inlined.
 func readShortHold(data []byte, number uint8, h *shard.Hold) int {
 	// Find where the holder and the seats end, and check that the input is long enough.
 	const head = 4 + 4 + 1 // event, TTL, length of the holder
 	if len(data) < head || data[head-1] == 255 {
 		return 0
 	}
-	at := head + int(data[head-1]) // where the count of the seats is
-	if len(data) < at+2 {
+	holderEnd := head + int(data[head-1])
+	seatsStart := holderEnd + 2 // after the count of the seats
+	if len(data) < seatsStart {
 		return 0
 	}
-	end := at + 2 + 4*int(binary.LittleEndian.Uint16(data[at:])) // where the seats end; from here on, end is the read position
-	if len(data) < end+3 {                                       // room for the two bytes of flags and the key's byte; the general codec reads shorter input
+	seatsEnd := seatsStart + 4*int(binary.LittleEndian.Uint16(data[holderEnd:]))
+	const tail = 3 // the flags, Admitted and the key's byte; input that ends sooner is left to the general codec, even if it is valid
+	if len(data) < seatsEnd+tail {
 		return 0
 	}
 
 	// Read the event, the TTL, the holder and the seats.
 	h.Event = binary.LittleEndian.Uint32(data)
 	h.TTL = int64(binary.LittleEndian.Uint32(data[4:]))
-	h.Holder = data[head:at:at]
-	h.Lease = false
-	h.Buyer = false
-	h.Admitted = false
-	h.Mark = 0
+	h.Holder = data[head:holderEnd:holderEnd]
 	seats := h.Seats[:0]
-	for at += 2; at < end; at += 4 {
-		seats = append(seats, binary.LittleEndian.Uint32(data[at:]))
+	for i := seatsStart; i < seatsEnd; i += 4 {
+		seats = append(seats, binary.LittleEndian.Uint32(data[i:]))
 	}
 	h.Seats = seats
+	at := seatsEnd // the next byte to read
 
-	// Read the flags and the mark.
+	// Read the flags and Admitted. A hold with the plain op has none of them set.
+	var flags, admitted byte
 	if number == opHoldFlags {
-		if data[end] > allHoldFlags || data[end+1] > 1 { // unknown flags
+		flags, admitted = data[at], data[at+1]
+		at += 2
+	}
+	if flags > allHoldFlags || admitted > 1 { // unknown values
+		return 0
+	}
+	h.Lease = flags&flagLease != 0
+	h.Buyer = flags&flagBuyer != 0
+	h.Admitted = admitted == 1
+
+	// Read the mark, if there is one.
+	h.Mark = 0
+	if flags&flagMark != 0 {
+		if len(data) < at+4+1 { // the mark, and the byte that says whether a key follows
 			return 0
 		}
-		h.Lease = data[end]&flagLease != 0
-		h.Buyer = data[end]&flagBuyer != 0
-		h.Admitted = data[end+1] == 1
-		marked := data[end]&flagMark != 0
-		end += 2
-		if marked {
-			if len(data) < end+5 { // the mark, and the byte that says whether a key follows
-				return 0
-			}
-			h.Mark = network.Mark(binary.LittleEndian.Uint32(data[end:]))
-			if h.Mark == 0 || !h.Buyer {
-				return 0
-			}
-			end += 4
+		h.Mark = network.Mark(binary.LittleEndian.Uint32(data[at:]))
+		if h.Mark == 0 || !h.Buyer {
+			return 0
 		}
+		at += 4
 	}
 
 	// Read the idempotency key, if there is one.
 	h.Key = inventory.Key{}
-	if data[end] == 0 {
-		return end + 1
+	hasKey := data[at]
+	at++
+	if hasKey == 0 {
+		return at
 	}
-	if data[end] != 1 || len(data) < end+1+len(h.Key.Hash)+len(h.Key.Print) {
+	if hasKey != 1 || len(data) < at+len(h.Key.Hash)+len(h.Key.Print) {
 		return 0
 	}
-	end += 1 + copy(h.Key.Hash[:], data[end+1:])
-	end += copy(h.Key.Print[:], data[end:])
+	at += copy(h.Key.Hash[:], data[at:])
+	at += copy(h.Key.Print[:], data[at:])
 	if h.Key.IsZero() {
 		return 0
 	}
-	return end
+	return at
 }

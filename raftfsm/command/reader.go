@@ -199,10 +199,15 @@ func (r *Reader) prefixes(e *Envelope, claim *claimMemory) (number uint8) {
 			r.Fail("the admission is all zeros, or command %d cannot have one", number)
 		}
 	}
-	if e.Terms != nil && number != opHold && number != opHoldFlags && !isClaimOp(number) {
+	if e.Terms != nil && !mayHaveTerms(number) {
 		r.Fail("command %d cannot have terms", number)
 	}
 	return number
+}
+
+// mayHaveTerms reports whether an op is that of a hold or a claim, the only commands with a price.
+func mayHaveTerms(number uint8) bool {
+	return number == opHold || number == opHoldFlags || isClaimOp(number)
 }
 
 // readTerms reads the terms of a claim. Many claims of an on-sale have the same terms as the one before, and then share them. The

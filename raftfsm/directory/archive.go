@@ -106,7 +106,14 @@ const evictedTogether = 32
 func (d *Directory) EvictablePlacements(createdBefore int64, limit int) (list []Eviction) {
 	var old []*Placement
 	for _, event := range d.events {
-		if p := event.placement; p != nil && p.Active && p.PlacedAt < createdBefore && len(old) < limit*evictedTogether {
+		if len(old) >= limit*evictedTogether {
+			break
+		}
+		p := event.placement
+		if p == nil { // it is evicted already
+			continue
+		}
+		if p.Active && p.PlacedAt < createdBefore {
 			old = append(old, p)
 		}
 	}

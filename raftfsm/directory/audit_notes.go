@@ -23,14 +23,18 @@ func noteSubject(e *AuditEntry) (seller string, venues []string) {
 	if e.Pool != AuditChanges || !strings.Contains(e.Action, `"note":`) {
 		return "", nil
 	}
-	var record AuditRecord
 	var note struct {
 		Seller string
 		Venues []string
 	}
 
-	// The action is JSON, and its note is JSON inside a string. A note that is unreadable or names no venue applies to all venues.
-	if json.Unmarshal([]byte(e.Action), &record) != nil || json.Unmarshal([]byte(record.Note), &note) != nil || len(note.Venues) == 0 {
+	// The action is JSON, and its note is JSON inside a string.
+	var record AuditRecord
+	err := json.Unmarshal([]byte(e.Action), &record)
+	if err == nil {
+		err = json.Unmarshal([]byte(record.Note), &note)
+	}
+	if err != nil || len(note.Venues) == 0 { // a note that is unreadable or names no venue applies to all venues
 		note.Venues = []string{""}
 	}
 	return spelling.Caseless(note.Seller), note.Venues

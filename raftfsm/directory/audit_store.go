@@ -143,16 +143,7 @@ func (p *pool) add(e *AuditEntry) {
 
 // evict removes and returns the oldest entry of the largest share.
 func (p *pool) evict() *AuditEntry {
-	// Ties go to the lowest id, so that all replicas choose the same share.
-	var id uint64
-	var largest *share
-	for i, s := range p.shares {
-		if largest == nil || s.bytes > largest.bytes || s.bytes == largest.bytes && i < id {
-			id = i
-			largest = s
-		}
-	}
-
+	id, largest := p.largestShare()
 	oldest := largest.entries[0]
 	size := oldest.size()
 	largest.entries[0] = nil
@@ -163,6 +154,19 @@ func (p *pool) evict() *AuditEntry {
 		delete(p.shares, id)
 	}
 	return oldest
+}
+
+// largestShare returns the share with the most bytes. Ties go to the lowest id, so that all replicas choose the same share.
+func (p *pool) largestShare() (largestID uint64, largest *share) {
+	for id, s := range p.shares {
+		isLarger := largest == nil || s.bytes > largest.bytes
+		winsTie := !isLarger && s.bytes == largest.bytes && id < largestID
+		if isLarger || winsTie {
+			largestID = id
+			largest = s
+		}
+	}
+	return largestID, largest
 }
 
 // Redact replaces the action of an entry, unless the new one is longer. It does nothing for an unknown number.

@@ -231,9 +231,11 @@ func (c *NameChart) apply(d *Directory, now int64, out *shard.Result) {
 
 	// Stop if the change is refused, or if the id already names this chart.
 	venue, err := d.RefuseChart(c, d.chartBytes(c.Sum))
-	current, isNamed := d.ChartNamed(c.ChartID)
-	if err != nil || (isNamed && current == c.Sum) {
-		refuse(out, err) // stores err, which may be nil, in out
+	if err != nil {
+		refuse(out, err) // stores err in out
+		return
+	}
+	if current, isNamed := d.ChartNamed(c.ChartID); isNamed && current == c.Sum {
 		return
 	}
 
@@ -347,33 +349,23 @@ func (c *DeleteChart) apply(d *Directory, now int64, out *shard.Result) {
 
 	// Check that the caller owns the id, and that there is something to delete.
 	venue, err := d.ownChart(c.ChartID, c.By)
-	current, exists := d.ChartNamed(c.ChartID)
-	draft := d.drafts[c.ChartID]
-	if c.OldVersions {
-		draft = nil
-	}
-	if err == nil && !exists && draft == nil {
-		err = fmt.Errorf("%w: %s", ErrUnknownChart, c.ChartID)
-	}
-	out.Err = err
 	if err != nil {
+		out.Err = err
 		return
 	}
-
-	// Find the versions that the caller's events are on, which each event lists in Charts. They prevent a full deletion, and
-	// survive a deletion of old versions.
-	keep := map[[32]byte]bool{current: c.OldVersions}
-	for _, l := range d.events {
-		for _, u := range l.Charts {
-			if u.ChartID != c.ChartID || !c.By.has(l.Venue()) {
-				continue
-			}
-			keep[u.Sum] = true
-			if !c.OldVersions {
-				out.Err = fmt.Errorf("%w: %s", ErrChartInUse, l.ID)
-				return
-			}
-		}
+	current, exists := d.ChartNamed(c.ChartID)
+	var draft *Draft // the draft to delete, if any
+	if !c.OldVersions {
+		draft = d.drafts[c.ChartID]
+	}
+	if !exists && draft == nil {
+		out.Err = fmt.Errorf("%w: %s", ErrUnknownChart, c.ChartID)
+		return
+	}
+	keep, err := c.versionsToKeep(d, current)
+	if err != nil {
+		out.Err = err
+		return
 	}
 
 	// Remove the other versions and the draft, and then the documents that nothing needs any more.
@@ -395,6 +387,27 @@ func (c *DeleteChart) apply(d *Directory, now int64, out *shard.Result) {
 	if len(removedSums) > 0 { // no quota would limit the records of deletions that delete nothing
 		d.addDeletion(deletion)
 	}
+}
+
+// versionsToKeep returns the sums of the versions that survive the deletion. A deletion of old versions keeps the current one, and
+// those that the caller's events are on. A full deletion keeps none, and fails with ErrChartInUse if there is such an event.
+func (c *DeleteChart) versionsToKeep(d *Directory, current [32]byte) (map[[32]byte]bool, error) {
+	keep := make(map[[32]byte]bool)
+	if c.OldVersions {
+		keep[current] = true
+	}
+	for _, event := range d.events {
+		for _, use := range event.Charts {
+			if use.ChartID != c.ChartID || !c.By.has(event.Venue()) {
+				continue
+			}
+			if !c.OldVersions {
+				return nil, fmt.Errorf("%w: %s", ErrChartInUse, event.ID)
+			}
+			keep[use.Sum] = true
+		}
+	}
+	return keep, nil
 }
 
 // DropCharts removes documents, except for those that have an id or that an event or a draft needs. They are what is left of

@@ -274,8 +274,10 @@ func (d *Directory) placed(group int) int { return d.load[group] + int(d.removed
 func (d *Directory) emptiestGroup(avoid uint64) uint16 {
 	best := 0
 	for g := 1; g <= d.groups; g++ {
-		isAvoided := avoid>>(g-1)&1 != 0
-		if !isAvoided && (best == 0 || d.placed(g) < d.placed(best)) {
+		if isAvoided := avoid>>(g-1)&1 != 0; isAvoided {
+			continue
+		}
+		if best == 0 || d.placed(g) < d.placed(best) {
 			best = g
 		}
 	}
@@ -318,13 +320,18 @@ func (d *Directory) replace(changed ...*Listed) {
 // apply notes that the event's group has created it. It is idempotent, and leaves a later event with the same id alone.
 func (c *ActivateEvent) apply(d *Directory, _ int64, out *shard.Result) {
 	l := d.Listed(c.EventID)
-	if l == nil || c.Placement != [16]byte{} && c.Placement != l.Nonce {
+	if l == nil || !c.isFor(l) {
 		out.Err = shard.ErrUnknownEvent
 		return
 	}
 	if !l.Active {
 		d.setActive(l, true)
 	}
+}
+
+// isFor reports whether the command means this event, and not another one with the same id.
+func (c *ActivateEvent) isFor(l *Listed) bool {
+	return c.Placement == [16]byte{} || c.Placement == l.Nonce
 }
 
 // setActive replaces an event's summary and placement by changed copies. The placement is in memory again afterwards.

@@ -66,7 +66,10 @@ func (c *DraftContent) bytes() int64 { return int64(c.Design.Bytes) + int64(c.Pi
 
 // hasDocuments reports whether the design is complete, and so are the pictures if there are any.
 func (d *Directory) hasDocuments(c *DraftContent) bool {
-	return d.Chart(c.Design.Sum) != nil && (c.Pictures == DraftDocument{} || d.Chart(c.Pictures.Sum) != nil)
+	if d.Chart(c.Design.Sum) == nil {
+		return false
+	}
+	return c.Pictures == DraftDocument{} || d.Chart(c.Pictures.Sum) != nil
 }
 
 // Draft is unfinished work on a chart. The chart id need not have a version yet. A Draft is replaced, never changed.
@@ -186,11 +189,13 @@ func (d *Directory) DraftAfter(c *SaveDraft) (*Draft, error) {
 
 	// The save must be based on the present revision.
 	switch {
-	case old == nil && (c.IfRevision != 0 || d.wasDiscarded(c.Key)): // the draft has been deleted
-		return nil, ErrDraftChanged
-	case old != nil && old.Replaced == c.IfRevision && old.DraftContent == next.DraftContent: // a retry of the latest save
+	case old == nil:
+		if c.IfRevision != 0 || d.wasDiscarded(c.Key) { // the draft has been deleted
+			return nil, ErrDraftChanged
+		}
+	case old.Replaced == c.IfRevision && old.DraftContent == next.DraftContent: // a retry of the latest save
 		return old, nil
-	case old != nil && old.Revision != c.IfRevision:
+	case old.Revision != c.IfRevision:
 		return nil, ErrDraftChanged
 	}
 	return next, d.refuseGrowth(venue, c.By, growth{draft: next})

@@ -51,8 +51,14 @@ func (c *NoteErased) Fields(f *fields.Fields) {
 func (c *NoteErased) apply(d *Directory, _ int64, _ *shard.Result) {
 	all := &d.erasures
 	at := all.find(c.ID)
-	saysTheSame := func(n *NoteErased) bool { return len(c.Records) == 0 || slices.Equal(n.Records, c.Records) }
-	if at < 0 || slices.ContainsFunc(all.list[at].Notes, saysTheSame) {
+	if at < 0 {
+		return
+	}
+	earlier := all.list[at].Notes
+	if len(c.Records) == 0 && len(earlier) > 0 { // an empty note matters only as the first one
+		return
+	}
+	if slices.ContainsFunc(earlier, func(n *NoteErased) bool { return slices.Equal(n.Records, c.Records) }) { // a retry
 		return
 	}
 	all.list = slices.Clone(all.list) // a snapshot in progress may still read the old slice

@@ -102,7 +102,7 @@ func (c *PutErasure) apply(d *Directory, _ int64, out *shard.Result) {
 	state := &d.erasures
 	if was := d.Erasure(c.ID); was != nil {
 		out.Replayed = true
-		if was.Kind != c.Kind || was.Subject != c.Subject || was.EventID != c.EventID || !slices.Equal(was.Venues, c.Venues) {
+		if !c.erasesSameAs(was) {
 			out.Err = inventory.ErrIdempotencyMismatch
 		}
 		return
@@ -121,6 +121,11 @@ func (c *PutErasure) apply(d *Directory, _ int64, out *shard.Result) {
 		state.list = slices.Concat(state.list[:oldest], state.list[oldest+1:])
 	}
 	d.RestoreErasure(Erasure{ErasureSpec: ErasureSpec(*c), Number: d.ErasureCount() + 1}) // appends it, as for a snapshot
+}
+
+// erasesSameAs reports whether the command asks for the same data to be erased as e.
+func (c *PutErasure) erasesSameAs(e *Erasure) bool {
+	return e.Kind == c.Kind && e.Subject == c.Subject && e.EventID == c.EventID && slices.Equal(e.Venues, c.Venues)
 }
 
 // Erasure is an erasure with its progress. It is replaced, never changed.
@@ -371,7 +376,8 @@ func (d *Directory) Unpurged(e *Erasure, voters []string) (nodes []string) {
 		nodes = slices.Clone(voters)
 	}
 	for _, m := range d.nodes.Members {
-		if m.State != MemberRemoved && (e.Sequence == 0 || m.Since <= e.FinishedAt) {
+		joinedAfterwards := e.Sequence != 0 && m.Since > e.FinishedAt
+		if m.State != MemberRemoved && !joinedAfterwards {
 			nodes = append(nodes, m.NodeID)
 		}
 	}

@@ -72,7 +72,10 @@ func (p *Footprint) list(f *fields.Fields) {
 
 // Covers reports whether p has at least as much of everything as other, which must not be archived.
 func (p *Footprint) Covers(other *Footprint) bool {
-	return !p.Archived && p.Seats >= other.Seats && p.Settings >= other.Settings && len(p.lacks(other)) == 0
+	if p.Archived {
+		return false
+	}
+	return p.Seats >= other.Seats && p.Settings >= other.Settings && len(p.lacks(other)) == 0
 }
 
 // lacks returns the charts of other that p does not have.
@@ -155,12 +158,13 @@ func (c *Reserve) apply(d *Directory, now int64, out *shard.Result) {
 const ReservedFor = 60_000
 
 // Accepts reports whether a footprint that was measured at a version of the event's settings should replace the present one.
-// Reserve raises the footprint ahead of a change of the version l.Version. A measurement of a later version includes that change,
-// and always counts. A measurement of the same version may come from before the change and would undo the reservation, so it counts
-// only once no reservation is in force.
+// l.Version is the version of the present footprint. If that is a reservation, the change that it is for will lead to a later version.
 func (l *Listed) Accepts(now int64, version uint32) bool {
-	reservationIsOver := l.ReservedAt == 0 || l.ReservedAt+ReservedFor <= now
-	return version > l.Version || (version == l.Version && reservationIsOver)
+	if version != l.Version {
+		return version > l.Version // a later version includes the change, and an earlier one is outdated
+	}
+	// The measurement may be from before the change, and would undo the reservation. So it counts only if none is in force.
+	return l.ReservedAt == 0 || l.ReservedAt+ReservedFor <= now
 }
 
 // Measure sets the footprints of events to what their group has, whatever the quotas are.

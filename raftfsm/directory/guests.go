@@ -48,14 +48,20 @@ func (c *PutGuestSecret) Fields(f *fields.Fields) {
 // apply stores the secret. It returns ErrConflict unless the present secret has the revision c.Replaces. A retry of an applied
 // command therefore gets ErrConflict too.
 func (c *PutGuestSecret) apply(d *Directory, _ int64, out *shard.Result) {
-	switch was := d.guestSecret; {
+	switch {
 	case c.Identity == [32]byte{} || c.Signing == [32]byte{} || c.Revision <= c.Replaces:
 		out.Err = inventory.ErrBadRequest
-	case was == nil && c.Replaces != 0: // there is no secret to replace
-		out.Err = ErrConflict
-	case was != nil && (was.Revision != c.Replaces || was.Identity != c.Identity):
+	case !c.isBasedOn(d.guestSecret):
 		out.Err = ErrConflict
 	default:
 		d.guestSecret = new(c.GuestSecret)
 	}
+}
+
+// isBasedOn reports whether the command was made to replace the present secret, which is nil if there is none.
+func (c *PutGuestSecret) isBasedOn(present *GuestSecret) bool {
+	if present == nil {
+		return c.Replaces == 0
+	}
+	return present.Revision == c.Replaces && present.Identity == c.Identity
 }

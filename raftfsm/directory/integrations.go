@@ -131,10 +131,18 @@ func (c *PutWebhook) apply(d *Directory, _ int64, out *shard.Result) {
 
 // check returns why the command cannot be applied. at is the webhook's index in all, or -1.
 func (c *PutWebhook) check(all []*Webhook, at int) error {
-	switch {
-	case c.Venue == "" || c.URL == "" || c.Secret == "" || c.Revision <= c.Replaces:
+	isNew := at < 0
+	isIncomplete := c.Venue == "" || c.URL == "" || c.Secret == ""
+	if isIncomplete || c.Revision <= c.Replaces {
 		return inventory.ErrBadRequest
-	case at < 0 && c.Replaces != 0, at >= 0 && (all[at].Revision != c.Replaces || all[at].Venue != c.Venue):
+	}
+
+	// The command must be based on the present state of the webhook.
+	if isNew {
+		if c.Replaces != 0 {
+			return ErrConflict
+		}
+	} else if present := all[at]; present.Revision != c.Replaces || present.Venue != c.Venue {
 		return ErrConflict
 	}
 
@@ -149,7 +157,8 @@ func (c *PutWebhook) check(all []*Webhook, at int) error {
 			return ErrWebhookExists
 		}
 	}
-	if others >= MaxVenueWebhooks || at < 0 && len(all) >= MaxWebhooks {
+	clusterIsFull := isNew && len(all) >= MaxWebhooks
+	if others >= MaxVenueWebhooks || clusterIsFull {
 		return ErrTooManyWebhooks
 	}
 	return nil
@@ -198,7 +207,8 @@ func (c *SetOrigins) apply(d *Directory, _ int64, out *shard.Result) {
 	stored := &d.integrations
 	at, known := stored.findOrigins(c.Venue)
 	addsVenue := !known && len(c.Origins) > 0
-	if c.Venue == "" || len(c.Origins) > MaxVenueOrigins || (addsVenue && len(stored.Origins) >= MaxOriginVenues) {
+	tooManyVenues := addsVenue && len(stored.Origins) >= MaxOriginVenues
+	if c.Venue == "" || len(c.Origins) > MaxVenueOrigins || tooManyVenues {
 		out.Err = inventory.ErrBadRequest
 		return
 	}

@@ -152,7 +152,8 @@ func (r *keyring) put(k *Key) {
 // valid reports whether the key has its required fields, and can be encoded within the limits.
 func (k *Key) valid() bool {
 	_, err := new(fields.Fields).Encode(nil, (*PutKey)(k), 0)
-	return k.ID != "" && k.Name != "" && k.Role != "" && err == nil
+	isComplete := k.ID != "" && k.Name != "" && k.Role != ""
+	return isComplete && err == nil
 }
 
 // dropRevokedKey forgets the oldest revoked key. It returns false if there is none.

@@ -38,7 +38,8 @@ func (id ID128) MarshalText() ([]byte, error) { return []byte(id.String()), nil 
 // UnmarshalText reads what MarshalText wrote.
 func (id *ID128) UnmarshalText(text []byte) error {
 	b, err := hex.DecodeString(string(text))
-	if err != nil || len(b) != len(id) && len(b) != 0 {
+	hasValidLength := len(b) == len(id) || len(b) == 0 // an empty text leaves the id as it is
+	if err != nil || !hasValidLength {
 		return errors.New("an id has 32 hexadecimal digits")
 	}
 	copy(id[:], b)
@@ -111,6 +112,9 @@ const (
 	MaxNodeName = 64
 )
 
+// valid reports whether the member has an id, and its texts are within their limits.
 func (m *Member) valid() bool {
-	return m.NodeID != "" && len(m.NodeID) <= MaxNodeName && len(m.Addr) <= maxAddrLen && len(m.API) <= maxAddrLen && len(m.Zone) <= MaxNodeName
+	namesFit := len(m.NodeID) <= MaxNodeName && len(m.Zone) <= MaxNodeName
+	addressesFit := len(m.Addr) <= maxAddrLen && len(m.API) <= maxAddrLen
+	return m.NodeID != "" && namesFit && addressesFit
 }

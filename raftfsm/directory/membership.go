@@ -110,7 +110,9 @@ func (c *CreateCluster) apply(d *Directory, now int64, out *shard.Result) {
 		}
 		return
 	}
-	if c.Cluster.IsZero() || len(c.Members) == 0 || len(c.Members) > MaxMembers || c.Voters == 0 || c.Voters > MaxVoters {
+	membersInRange := 1 <= len(c.Members) && len(c.Members) <= MaxMembers
+	votersInRange := 1 <= c.Voters && c.Voters <= MaxVoters
+	if c.Cluster.IsZero() || !membersInRange || !votersInRange {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
@@ -280,14 +282,20 @@ func (c *PlaceVoters) apply(d *Directory, _ int64, out *shard.Result) {
 		return
 	}
 	for i, id := range c.Voters {
-		m := d.Member(id)
-		if m == nil || m.State == MemberRemoved || m.ReadReplica || slices.Contains(c.Voters[:i], id) {
+		isDuplicate := slices.Contains(c.Voters[:i], id)
+		if isDuplicate || !d.mayVote(id) {
 			out.Err = ErrUnknownNode
 			return
 		}
 	}
 	d.nodes.Voters = slices.Clone(d.nodes.Voters)
 	d.nodes.Voters[g] = slices.Clone(c.Voters)
+}
+
+// mayVote reports whether a node is a present member, and not a read replica.
+func (d *Directory) mayVote(id string) bool {
+	m := d.Member(id)
+	return m != nil && m.State != MemberRemoved && !m.ReadReplica
 }
 
 // RaiseVersion sets the cluster's version. From then on, entries may hold what only releases of that version can read.
@@ -317,11 +325,14 @@ func (d *Directory) forgetCluster() { d.nodes = Membership{Version: d.nodes.Vers
 
 // checkMembers verifies the invariants that the commands about nodes keep.
 func (d *Directory) checkMembers() error {
-	if d.nodes.Cluster.IsZero() && (len(d.nodes.Members) > 0 || len(d.nodes.Voters) > 0) {
+	hasNodes := len(d.nodes.Members) > 0 || len(d.nodes.Voters) > 0
+	if hasNodes && d.nodes.Cluster.IsZero() {
 		return errors.New("there are members, but no cluster")
 	}
 	for i, m := range d.nodes.Members {
-		if !m.valid() || m.State < MemberActive || m.State > MemberRemoved || d.nodes.at(m.NodeID) != i {
+		hasKnownState := MemberActive <= m.State && m.State <= MemberRemoved
+		isDuplicate := d.nodes.at(m.NodeID) != i
+		if !m.valid() || !hasKnownState || isDuplicate {
 			return errors.New("member " + m.NodeID + " is invalid or listed twice")
 		}
 	}
@@ -339,7 +350,10 @@ func (d *Directory) checkMembers() error {
 // consists of its own id and a number. Removed members are left out.
 func (d *Directory) JoinedAs(nodeID string) (ids []string) {
 	for _, m := range d.nodes.Members {
-		if m.State != MemberRemoved && (m.NodeID == nodeID || peertls.ReplacementNumber(m.NodeID, nodeID) > 0) {
+		if m.State == MemberRemoved {
+			continue
+		}
+		if m.NodeID == nodeID || peertls.ReplacementNumber(m.NodeID, nodeID) > 0 {
 			ids = append(ids, m.NodeID)
 		}
 	}
@@ -362,7 +376,7 @@ func (d *Directory) Replacement(node *Member) string {
 
 // VoteMissing returns why a node does not yet vote wherever it should, or "" if it does. It should vote in
 // each group that lists it as a voter. A group with too few voters counts as well, until this or another node
-// has become its voter.
+// has become its voter. votes reports whether the node already has its vote in a group.
 func (n *Membership) VoteMissing(node string, votes func(group int) bool) string {
 	m := n.Member(node)
 	if m == nil {

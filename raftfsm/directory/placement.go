@@ -190,7 +190,8 @@ func (p *voterPlan) candidate(g int, from string) string {
 	bestShares := false
 	for i := range p.nodes {
 		n := &p.nodes[i]
-		if !n.Eligible || n.Dead || !n.Answers || slices.Contains(p.groups[g].Voters, n.ID) {
+		isAvailable := n.Eligible && !n.Dead && n.Answers
+		if !isAvailable || slices.Contains(p.groups[g].Voters, n.ID) {
 			continue
 		}
 		sharesZone := p.sharesZone(g, n.ID, from)
@@ -206,29 +207,30 @@ func (p *voterPlan) candidate(g int, from string) string {
 
 // sharesZone reports whether a node is in the same zone as a voter of the group, other than itself and from.
 func (p *voterPlan) sharesZone(g int, id, from string) bool {
-	n := p.byID[id]
-	if n == nil || n.Zone == "" {
-		return false
-	}
-	for _, v := range p.groups[g].Voters {
-		if other := p.byID[v]; v != id && v != from && other != nil && other.Zone == n.Zone {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(p.groups[g].Voters, func(voter string) bool {
+		return voter != id && voter != from && p.inSameZone(id, voter)
+	})
 }
 
 // duplicateZone returns the position of a voter that is in the same zone as an earlier one, or −1.
 func (p *voterPlan) duplicateZone(g int) int {
 	for at, id := range p.groups[g].Voters {
-		n := p.byID[id]
-		for _, before := range p.groups[g].Voters[:at] {
-			if b := p.byID[before]; n != nil && b != nil && n.Zone != "" && n.Zone == b.Zone {
+		for _, earlier := range p.groups[g].Voters[:at] {
+			if p.inSameZone(id, earlier) {
 				return at
 			}
 		}
 	}
 	return -1
+}
+
+// inSameZone reports whether two nodes are known to be in one zone. A node without a zone shares it with nobody.
+func (p *voterPlan) inSameZone(id, otherID string) bool {
+	node, other := p.byID[id], p.byID[otherID]
+	if node == nil || other == nil {
+		return false
+	}
+	return node.Zone != "" && node.Zone == other.Zone
 }
 
 // allReachable reports whether all voters of a group are reachable.

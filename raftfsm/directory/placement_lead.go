@@ -18,9 +18,9 @@ type GroupLead struct {
 	Selling bool
 }
 
-// NextLead returns the next leadership transfer. Eventually, no node leads two more groups than another node that could
-// lead one of them. ok is false if there is nothing to move. Groups with an active sale are counted, but moved only
-// with duringSales, and then last.
+// NextLead returns the next leadership transfer. zones holds the zone of each node, by id. Eventually, no node leads two more groups
+// than another node that could lead one of them. ok is false if there is nothing to move. Groups with an active sale are counted,
+// but moved only with duringSales, and then last.
 //
 // Repeated calls converge in as few moves as possible. Between nodes that lead equally many groups, the one whose zone
 // leads fewer is chosen; a node without a zone is a zone of its own.
@@ -63,7 +63,9 @@ func newLeaderPlan(zones map[string]string, groups []GroupLead, duringSales bool
 func (s *leaderPlan) relieve() (int, string, bool) {
 	for g := len(s.groups) - 1; g >= 0; g-- {
 		group := &s.groups[g]
-		if group.Leader != "" && len(group.Able) > 0 && s.movable(g) && !slices.Contains(group.Able, group.Leader) {
+		hasUnableLeader := group.Leader != "" && !slices.Contains(group.Able, group.Leader)
+		hasSuccessor := len(group.Able) > 0
+		if hasUnableLeader && hasSuccessor && s.movable(g) {
 			return g, slices.MinFunc(group.Able, s.compareLoad), true
 		}
 	}
@@ -118,7 +120,11 @@ func (s *leaderPlan) transferableGroup(from, to string) int {
 	best := -1
 	for g := len(s.groups) - 1; g >= 0; g-- {
 		group := &s.groups[g]
-		if group.Leader != from || !slices.Contains(group.Able, to) || !slices.Contains(group.Able, from) || !s.movable(g) {
+		if group.Leader != from || !s.movable(g) {
+			continue
+		}
+		bothAreAble := slices.Contains(group.Able, to) && slices.Contains(group.Able, from)
+		if !bothAreAble {
 			continue
 		}
 		if !group.Selling {
@@ -131,6 +137,7 @@ func (s *leaderPlan) transferableGroup(from, to string) int {
 	return best
 }
 
+// movable reports whether a group may get another leader now.
 func (s *leaderPlan) movable(g int) bool { return s.duringSales || !s.groups[g].Selling }
 
 // compareLoad orders nodes by the number of groups that they lead, then by the number that their zones lead.

@@ -331,7 +331,8 @@ func (d *Directory) tallyEventCharts(tallies map[string]*tally, g growth) {
 // as the chart, once for each seating plan.
 func (t *tally) addChartsOf(d *Directory, l *Listed, g growth) {
 	for _, use := range l.Charts {
-		if !d.named[use.Sum] && (g.chart == nil || g.chart.Sum != use.Sum) {
+		isAboutToBeNamed := g.chart != nil && g.chart.Sum == use.Sum
+		if !d.named[use.Sum] && !isAboutToBeNamed {
 			t.addOnce(tallied{sum: use.Sum}, ChartBytes, d.chartBytes(use.Sum))
 		}
 		if use.Changed && !l.Archived {

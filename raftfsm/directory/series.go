@@ -25,9 +25,7 @@ func (s Scope) has(venue string) bool { return len(s) == 0 || slices.Contains(s,
 // Series returns the events of the series that a new event at a venue would join, and the series' number. Read-only.
 //
 // Of the series with this name, the event joins one that already has an event at the venue. If there is none, it joins the oldest
-// series of the same organizer. For a caller with some venues, that is a series whose events are all at those venues. A caller with
-// all venues acts for any organizer, so the series must have an event whose creator had this venue too. If no series qualifies, the
-// event begins a new one: events is nil, and no is an unused number.
+// series of the same organizer. If no series qualifies, the event begins a new one: events is nil, and no is an unused number.
 func (d *Directory) Series(name, venue string, by Scope) (events []*Listed, no uint32) {
 	// Sort the events with this series name into their series, and find the next unused number.
 	var sameName [][]*Listed // in the order of their oldest events
@@ -49,17 +47,28 @@ func (d *Directory) Series(name, venue string, by Scope) (events []*Listed, no u
 		return slices.ContainsFunc(series, func(l *Listed) bool { return l.Venue() == venue })
 	})
 	if found < 0 {
-		found = slices.IndexFunc(sameName, func(series []*Listed) bool {
-			if len(by) == 0 {
-				return slices.ContainsFunc(series, func(l *Listed) bool { return l.by.has(venue) })
-			}
-			return !slices.ContainsFunc(series, func(l *Listed) bool { return !by.has(l.Venue()) })
-		})
+		found = slices.IndexFunc(sameName, func(series []*Listed) bool { return hasSameOrganizer(series, venue, by) })
 	}
 	if found < 0 {
 		return nil, no
 	}
 	return sameName[found], sameName[found][0].SeriesNo
+}
+
+// hasSameOrganizer reports whether a series belongs to the organizer for whom the caller by creates an event at venue.
+func hasSameOrganizer(series []*Listed, venue string, by Scope) bool {
+	// A caller with all venues acts for any organizer, so the series must have an event whose creator had this venue too.
+	if len(by) == 0 {
+		return slices.ContainsFunc(series, func(l *Listed) bool { return l.by.has(venue) })
+	}
+
+	// Any other caller must have the venues of all its events.
+	for _, l := range series {
+		if !by.has(l.Venue()) {
+			return false
+		}
+	}
+	return true
 }
 
 // firstOfSeries returns the oldest event of the series that a new event would join, or nil, and the series' number. It avoids the
@@ -68,14 +77,11 @@ func (d *Directory) Series(name, venue string, by Scope) (events []*Listed, no u
 func (d *Directory) firstOfSeries(name, venue string, by Scope) (first *Listed, no uint32) {
 	// Find the venue's first event with this series name. If it is in the oldest series, that series is the result.
 	ids := d.series[name]
-	for _, id := range ids {
-		if venueOf(id) != venue {
-			continue
-		}
-		if oldest := d.Listed(ids[0]); d.Listed(id).SeriesNo == oldest.SeriesNo {
+	if at := slices.IndexFunc(ids, func(id string) bool { return venueOf(id) == venue }); at >= 0 {
+		oldest, atVenue := d.Listed(ids[0]), d.Listed(ids[at])
+		if atVenue.SeriesNo == oldest.SeriesNo {
 			return oldest, oldest.SeriesNo
 		}
-		break
 	}
 	events, no := d.Series(name, venue, by)
 	if len(events) == 0 {

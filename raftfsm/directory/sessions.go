@@ -56,6 +56,7 @@ type Session struct {
 // ForgetAt returns the time from which no node accepts the session, even if it has not learned of a revocation.
 func (s *Session) ForgetAt() int64 { return s.Expires + sessionGrace }
 
+// valid reports whether the session has all its required fields.
 func (s *Session) valid() bool {
 	return s.ID != "" && s.Name != "" && s.Role != "" && s.Expires > 0
 }
@@ -97,11 +98,13 @@ func (c *PutSession) Fields(f *fields.Fields) {
 func (c *PutSession) apply(d *Directory, now int64, out *shard.Result) {
 	session := Session(*c)
 	stored := &d.sessions
-	switch key := d.Key(session.KeyID); {
+	key := d.Key(session.KeyID)
+	keyIsGone := key == nil || key.Revoked > 0
+	switch {
 	case stored.byID[session.ID] != nil: // a retry, since ids are random
 	case !session.valid() || session.Revoked != 0:
 		out.Err = inventory.ErrBadRequest
-	case session.KeyID != "" && (key == nil || key.Revoked > 0):
+	case session.KeyID != "" && keyIsGone:
 		out.Err = apikey.ErrRevoked
 	default:
 		stored.forget(min(now, session.Created)) // the earlier of two clocks, so that a clock that is ahead cannot end sessions

@@ -28,34 +28,55 @@ func (s *session) claim(ctx context.Context, end storeEnd, hadBackup bool) error
 		return s.conflictWith(end.latest.Cluster)
 	}
 
+	owners, err := s.location.names(ctx, ownerDir)
+	if err != nil {
+		return err
+	}
+
 	// If the location has no owner, write this cluster's name, and list the owners again.
 	ownerObject := ownerDir + s.cluster
-	owners, err := s.location.names(ctx, ownerDir)
-	if err == nil && len(owners) == 0 {
-		if hadBackup { // ask whether another node can see the backup
-			if other := s.findSuccessor(ctx, s.cfg.Node.ID(), hasBackup); other != "" {
-				return fmt.Errorf("the location is empty on node %s, but node %s finds the backup there: check the mount and the URL", s.cfg.Node.ID(), other)
+	if len(owners) == 0 {
+		if hadBackup {
+			if err := s.checkVanished(ctx, end); err != nil {
+				return err
 			}
 		}
-		if hadBackup && end.latest == nil { // after a restart of all nodes, nothing else tells of a location that has vanished
-			s.cfg.Logger.Warn("usher: the location of the continuous backup is empty, so no earlier moment can be restored from it; unless it is new, check its mount")
+		if err := (&uploader{Shipper: s.Shipper}).put(ctx, ownerObject, nil, nil, uncompressed); err != nil {
+			return err
 		}
-		err = (&uploader{Shipper: s.Shipper}).put(ctx, ownerObject, nil, nil, uncompressed)
-		if err == nil {
-			owners, err = s.location.names(ctx, ownerDir)
+		owners, err = s.location.names(ctx, ownerDir)
+		if err != nil {
+			return err
 		}
 	}
 
-	// If another cluster's name is there too, withdraw: delete this cluster's name, and report the conflict. That is unnecessary if
-	// the location has a manifest, because the check at the top has shown that this cluster wrote it.
+	// The check at the top has shown that a manifest is this cluster's. That proves ownership, even beside another cluster's name.
+	if end.latest != nil {
+		return nil
+	}
+
+	// If another cluster's name is there too, withdraw: delete this cluster's name, and report the conflict.
 	other := slices.IndexFunc(owners, func(name string) bool { return name != ownerObject })
-	if err != nil || other < 0 || end.latest != nil { // a checkpoint of this cluster proves ownership, even beside another name
-		return err
+	if other < 0 {
+		return nil
 	}
 	if slices.Contains(owners, ownerObject) {
 		err = s.location.delete(ctx, ownerObject)
 	}
 	return errors.Join(s.conflictWith(strings.TrimPrefix(owners[other], ownerDir)), err)
+}
+
+// checkVanished looks into a location that has no owner, although the cluster had a backup. It returns an error if another node
+// still finds the backup, because this node then looks at the wrong location.
+func (s *session) checkVanished(ctx context.Context, end storeEnd) error {
+	// findSuccessor returns a node other than the given one that finds the backup, or "".
+	if other := s.findSuccessor(ctx, s.cfg.Node.ID(), hasBackup); other != "" {
+		return fmt.Errorf("the location is empty on node %s, but node %s finds the backup there: check the mount and the URL", s.cfg.Node.ID(), other)
+	}
+	if end.latest == nil { // after a restart of all nodes, nothing else tells of a location that has vanished
+		s.cfg.Logger.Warn("usher: the location of the continuous backup is empty, so no earlier moment can be restored from it; unless it is new, check its mount")
+	}
+	return nil
 }
 
 func (s *session) conflictWith(other string) error {
@@ -75,22 +96,29 @@ func (s *session) checkHistory(ctx context.Context, stored []position) error {
 	ctx, cancel := context.WithTimeout(ctx, historyTimeout)
 	defer cancel()
 	for group, last := range stored {
-		var differs bool
-
-		// The last uploaded command, whose index is last.Command, must be an entry of this cluster. If this replica has not applied
-		// that index yet, ask the group's leader how far the log is committed: a log that ends earlier cannot be the uploaded one.
-		// Otherwise compare the checksum of the local entry with the uploaded checksum.
-		if log := s.logs[group]; last.Command > log.Applied() {
-			const linearizable = true
-			index, err := s.cfg.Node.ReadIndex(ctx, group, linearizable)
-			differs = err == nil && index < last.Command
-		} else if entry := new(raft.Log); last.Command > 0 && log.ReadEntry(last.Command, entry) == nil {
-			differs = entryCRC(entry) != last.CRC
-		}
-		if differs {
+		if s.contradicts(ctx, group, last) {
 			return fmt.Errorf("%w: its entry %d of group %d is not in this cluster's log. A data directory that was copied or rolled back needs an empty location",
 				ErrConflict, last.Command, group)
 		}
 	}
 	return nil
+}
+
+// contradicts reports whether a group's log is known to lack the last uploaded command, whose index is last.Command.
+func (s *session) contradicts(ctx context.Context, group int, last position) bool {
+	// If this replica has not applied that index yet, ask the group's leader how far the log is committed. A log that ends earlier
+	// cannot be the uploaded one.
+	log := s.logs[group]
+	if last.Command > log.Applied() {
+		const linearizable = true
+		committed, err := s.cfg.Node.ReadIndex(ctx, group, linearizable)
+		return err == nil && committed < last.Command
+	}
+
+	// Otherwise compare the checksum of the local entry with the uploaded checksum.
+	entry := new(raft.Log)
+	if last.Command == 0 || log.ReadEntry(last.Command, entry) != nil {
+		return false // no command was uploaded, or this node cannot read the entry
+	}
+	return entryCRC(entry) != last.CRC
 }

@@ -99,11 +99,15 @@ func (s *session) prune(ctx context.Context, keep, drop []checkpointName) error 
 	}
 	return s.deleteIf(ctx, logDir, func(name string) bool {
 		segment, ok := parseSegmentName(name)
-		from, needed := neededFrom[segment.run]
-		// Delete a segment from before its run's oldest kept checkpoint, or of an earlier run that has no such checkpoint. s.run is
-		// the run that is being uploaded, whose first checkpoint may not be complete yet.
-		inUnneededRun := !needed && isOld(segment.run) && segment.run != s.run
-		return ok && (segment.seq < from || inUnneededRun)
+		if !ok {
+			return false
+		}
+		if from, needed := neededFrom[segment.run]; needed {
+			return segment.seq < from
+		}
+		// The run has no kept checkpoint, so all of it goes if it is old. The exception is s.run, which is being uploaded, and whose
+		// first checkpoint may not be complete yet.
+		return isOld(segment.run) && segment.run != s.run
 	})
 }
 

@@ -102,9 +102,10 @@ func (s *State) LoadRecords(ctx context.Context, src Source) error {
 	}
 
 	// Reject an empty location, and warn of a backup that does not record revocations.
-	if n := len(r.checkpoints); n+len(records) == 0 {
+	if len(r.checkpoints) == 0 && len(records) == 0 {
 		return fmt.Errorf("%w at a location that should have erasures", ErrNoBackup)
-	} else if n > 0 {
+	}
+	if n := len(r.checkpoints); n > 0 {
 		if m, err := r.location.manifest(ctx, r.checkpoints[n-1]); err == nil && !m.Revocations {
 			s.Warnings = append(s.Warnings, "an older release wrote this backup, so API keys that were revoked after the cut may work again")
 		}

@@ -27,12 +27,13 @@ func (r *restorer) replay(ctx context.Context, p *plan) (*State, error) {
 	// Add the objects of this replay to the progress total: the segments, and the chunks in which each group's state is stored.
 	// p.Groups, p.From and p.Through come from the manifest that the plan embeds.
 	names := p.needed()
-	planned := r.done + len(names)
-	for _, b := range p.Groups {
-		planned += b.Entries + b.Snapshot
+	objects := len(names)
+	for _, stored := range p.Groups {
+		objects += stored.Entries + stored.Snapshot
 	}
-	r.total += planned - r.done
-	defer func() { r.total -= planned - r.done }() // take back the objects that were not read
+	doneAtEnd := r.done + objects // r.done counts the objects that have been read
+	r.total += objects
+	defer func() { r.total -= doneAtEnd - r.done }() // take back the objects that were not read
 
 	// Load each group's state from the checkpoint.
 	rp := &replayer{plan: p, groups: len(p.Groups)}
@@ -58,16 +59,18 @@ func (r *restorer) replay(ctx context.Context, p *plan) (*State, error) {
 		if isBad(err) && isConsistent {
 			return &rp.State, err
 		}
-		if err == nil {
-			reached, err = rp.apply(segment.name, records, isConsistent)
+		if err != nil {
+			return nil, err
 		}
+		reached, err = rp.apply(segment.name, records, isConsistent)
 		if err != nil {
 			return nil, err
 		}
 
 		// After a whole segment, every group must be where the segment's header says.
 		ends := indexes(header.To[:min(len(header.To), rp.groups)])
-		if !reached && seq >= p.Through && !slices.Equal(rp.Indexes, ends) {
+		mustBeAtEnds := !reached && seq >= p.Through // before Through, a group's snapshot may be ahead of the segments
+		if mustBeAtEnds && !slices.Equal(rp.Indexes, ends) {
 			return nil, &badObject{segment.name, fmt.Sprintf("it ends at the entries %v, but the replay is at %v", ends, rp.Indexes)}
 		}
 		rp.noteComplete(time.UnixMilli(header.Complete))
@@ -130,7 +133,8 @@ func newPlan(ctx context.Context, loc *location, checkpoint checkpointName, upTo
 		p.skips = append(p.skips, machine.Skips{})
 	}
 
-	// Follow the segments from the oldest, as long as each continues the one before it.
+	// Follow the segments from the oldest, as long as each continues the one before it. A segment's name says which uploading
+	// session wrote it (writer), and which one wrote its predecessor (previous).
 	missing := func(seq uint64) *badObject {
 		return &badObject{segmentPrefix(m.Run, seq) + "*", "it is missing"}
 	}

@@ -133,14 +133,15 @@ func (r *restorer) loadCut(ctx context.Context) (*State, error) {
 			continue
 		}
 		state, err := r.loadFrom(ctx, checkpoint)
-		fault, isFault := errors.AsType[*badObject](err)
-		switch {
-		case errors.Is(err, errAbandoned): // nobody continued its segments, which is no fault
+		if errors.Is(err, errAbandoned) { // nobody continued its segments, which is no fault
 			continue
-		case isFault && !slices.ContainsFunc(faults, func(f *badObject) bool { return *f == *fault }):
-			faults = append(faults, fault)
-		case err != nil && !isFault:
+		}
+		fault, isFault := errors.AsType[*badObject](err)
+		if err != nil && !isFault { // for example, the store has failed
 			return nil, err
+		}
+		if isFault && !slices.ContainsFunc(faults, func(known *badObject) bool { return *known == *fault }) {
+			faults = append(faults, fault)
 		}
 		if state != nil {
 			state.Partial = isFault || state.Cut.Before(newestFailedAt)

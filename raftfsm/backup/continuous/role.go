@@ -197,10 +197,13 @@ func (s *Shipper) probe(ctx context.Context) access {
 	const attempts = 1
 	loc := s.quietLocation(attempts)
 	ownerObject := object{name: ownerDir + id.String()}
-	switch owners, err := loc.names(ctx, ownerDir); {
-	case err == nil && len(owners) == 0 && s.ownProgress().Stored == nil:
+	owners, err := loc.names(ctx, ownerDir)
+	hasNoOwner := err == nil && len(owners) == 0
+	if hasNoOwner && s.ownProgress().Stored == nil { // Stored is nil while this node knows of no backup
 		return isEmpty
-	case slices.Contains(owners, ownerObject.name) && loc.put(ctx, ownerObject.name, ownerObject.encode(nil)) == nil:
+	}
+	isOurs := slices.Contains(owners, ownerObject.name)
+	if isOurs && loc.put(ctx, ownerObject.name, ownerObject.encode(nil)) == nil {
 		return hasBackup
 	}
 	return noAccess

@@ -62,16 +62,17 @@ func (s *scrubber) verify(ctx context.Context, loc *location, all []listed) (fir
 
 // read notes whether an object is intact, and returns its size as far as that is known.
 func (s *scrubber) read(ctx context.Context, loc *location, name string) (size int, _ error) {
-	switch o, err := loc.get(ctx, name); {
-	case err == nil:
+	o, err := loc.get(ctx, name)
+	if err == nil {
 		delete(s.bad, name)
 		return len(o.payload), nil
-	case !isBad(err):
-		return 0, err
-	case s.bad == nil:
-		s.bad = map[string]error{name: err}
-	default:
-		s.bad[name] = err
 	}
+	if !isBad(err) { // the store has failed, which says nothing about the object
+		return 0, err
+	}
+	if s.bad == nil {
+		s.bad = make(map[string]error)
+	}
+	s.bad[name] = err
 	return 0, nil
 }

@@ -167,7 +167,8 @@ func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
 	}
 
 	// If the store has a backup that this session cannot continue, a gap begins where that backup ends.
-	if len(end.checkpoints) > 0 && (runEnd == nil || gap != nil) {
+	canContinue := runEnd != nil && gap == nil
+	if len(end.checkpoints) > 0 && !canContinue {
 		s.openGap(end.time(), cmp.Or(gap, errors.New("its newest objects are corrupt or missing")))
 	}
 
@@ -181,9 +182,9 @@ func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
 		s.open = *runEnd
 		s.uploaded = *runEnd
 		s.report()
-		if gap == nil {
-			return nil
-		}
+	}
+	if canContinue {
+		return nil
 	}
 
 	// Otherwise begin a new run, at what the replicas have applied.

@@ -86,32 +86,20 @@ type collector struct {
 func (c *collector) collect(ctx context.Context) error {
 	var mergedUpTo time.Time // when the last sample that was merged was taken
 	for {
-		// Take the samples that have not been merged yet, including a fresh one. The samples, their lock mu and the tick belong to
-		// the Shipper, which the session embeds. wantsSegment is set by a checkpoint that waits for the segment to end.
-		wanted := c.wantsSegment.Load() // before the sample, so that a checkpoint's time is not before its beginning
-		now := c.sample()
-		c.mu.Lock()
-		todo := c.samples.after(mergedUpTo)
-		c.mu.Unlock()
-		if n := len(todo); n == 0 || todo[n-1].taken.Before(now.taken) {
-			todo = append(todo, now) // nothing new is committed, but this node may have received entries that it lacked
+		// A checkpoint that waits for the segment to end sets wantsSegment. It is read before the samples are taken, so that the
+		// checkpoint's time is not before its beginning.
+		wanted := c.wantsSegment.Load()
+		todo := c.samplesSince(mergedUpTo)
+		if err := c.mergeAll(ctx, todo); err != nil {
+			return err
 		}
-
-		// Add their entries to the segment. After an error, what has been read is still uploaded.
-		for _, s := range todo {
-			if err := c.merge(ctx, s); err != nil {
-				if len(c.payload) > 0 {
-					_ = c.seal(ctx) // fails only if ctx has ended, which the uploader reports
-				}
-				return err
-			}
-			mergedUpTo = s.taken
-		}
+		newest := todo[len(todo)-1]
+		mergedUpTo = newest.taken
 
 		// End the segment if it is due. An empty segment consists of a time record.
 		if c.isDue(wanted) {
 			if len(c.payload) == 0 {
-				c.setTime(todo[len(todo)-1].wall)
+				c.setTime(newest.wall)
 			}
 			if err := c.seal(ctx); err != nil {
 				return err
@@ -121,6 +109,35 @@ func (c *collector) collect(ctx context.Context) error {
 			return ctx.Err()
 		}
 	}
+}
+
+// samplesSince takes a fresh sample, and returns the samples that were taken after t, the oldest first. The result is never empty.
+// The samples and their lock mu belong to the Shipper, which the session embeds.
+func (c *collector) samplesSince(t time.Time) samples {
+	fresh := c.sample()
+	c.mu.Lock()
+	list := c.samples.after(t)
+	c.mu.Unlock()
+
+	// The Shipper keeps a sample only if something new is committed. The fresh one is needed anyway, because this node may have
+	// received entries that it lacked.
+	if n := len(list); n == 0 || list[n-1].taken.Before(fresh.taken) {
+		list = append(list, fresh)
+	}
+	return list
+}
+
+// mergeAll adds the entries of the samples to the stream. After an error, it still queues what has been read.
+func (c *collector) mergeAll(ctx context.Context, list samples) error {
+	for _, s := range list {
+		if err := c.merge(ctx, s); err != nil {
+			if len(c.payload) > 0 {
+				_ = c.seal(ctx) // fails only if ctx has ended, which the uploader reports
+			}
+			return err
+		}
+	}
+	return nil
 }
 
 // merge adds the entries up to a sample.
