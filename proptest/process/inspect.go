@@ -21,8 +21,10 @@ func (c *Cluster) AwaitApplied(nodes []*Node) {
 		}
 		for _, g := range v.Groups {
 			for _, n := range nodes {
-				if lag, ok := g.Lag[n.ID]; !g.Quorum || !ok || lag > 0 {
-					return fmt.Errorf("group %d is led by %q, node %s is %d entries behind (answers: %v)", g.Group, g.Leader, n.ID, lag, ok)
+				lag, responds := g.Lag[n.ID]
+				caughtUp := responds && lag <= 0
+				if !g.Quorum || !caughtUp {
+					return fmt.Errorf("group %d is led by %q, node %s is %d entries behind (answers: %v)", g.Group, g.Leader, n.ID, lag, responds)
 				}
 			}
 		}

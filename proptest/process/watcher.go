@@ -78,11 +78,15 @@ func (w *Watcher) Map() LiveMap {
 // liveFrame is a frame from the server. One of its fields is set.
 type liveFrame struct {
 	Snapshot *LiveMap
-	Delta    *struct {
-		From, To uint64
-		Seats    [][2]int // pairs of a seat's index and its new status
-	}
+	Delta    *liveDelta
+
 	Recovered, Stale, Fresh, Error any
+}
+
+// liveDelta lists the seats that have changed between two versions.
+type liveDelta struct {
+	From, To uint64
+	Seats    [][2]int // pairs of a seat's index and its new status
 }
 
 // Apply applies a text frame. It returns an error for a refusal, a gap, or a version that goes back within its epoch.
@@ -91,29 +95,43 @@ func (m *LiveMap) Apply(frame []byte) error {
 	if err := json.Unmarshal(frame, &f); err != nil {
 		return err
 	}
-	switch s, d := f.Snapshot, f.Delta; {
+	switch {
 	case f.Error != nil:
 		return fmt.Errorf("refused: %v", f.Error)
-	case s != nil && s.Epoch == m.Epoch && s.Version < m.Version:
-		return fmt.Errorf("a snapshot of version %d follows version %d", s.Version, m.Version)
-	case s != nil:
-		m.Epoch = s.Epoch
-		m.Version = s.Version
-		m.Seats = s.Seats
-	case d != nil && (d.From != m.Version || d.To < d.From):
-		return fmt.Errorf("a delta from %d to %d follows version %d", d.From, d.To, m.Version)
-	case d != nil:
-		m.Version = d.To
-		for _, change := range d.Seats {
-			// A byte holds four seats. Replace this seat's two bits.
-			at := &m.Seats[change[0]/4]
-			shift := change[0] % 4 * 2
-			*at = *at&^(3<<shift) | byte(change[1])<<shift
-		}
+	case f.Snapshot != nil:
+		return m.applySnapshot(f.Snapshot)
+	case f.Delta != nil:
+		return m.applyDelta(f.Delta)
 	case f.Recovered != nil:
 		m.Recovered = true
 	case f.Stale != nil || f.Fresh != nil:
 		m.Stale = f.Stale != nil
+	}
+	return nil
+}
+
+func (m *LiveMap) applySnapshot(s *LiveMap) error {
+	if s.Epoch == m.Epoch && s.Version < m.Version {
+		return fmt.Errorf("a snapshot of version %d follows version %d", s.Version, m.Version)
+	}
+	m.Epoch = s.Epoch
+	m.Version = s.Version
+	m.Seats = s.Seats
+	return nil
+}
+
+func (m *LiveMap) applyDelta(d *liveDelta) error {
+	if d.From != m.Version || d.To < d.From {
+		return fmt.Errorf("a delta from %d to %d follows version %d", d.From, d.To, m.Version)
+	}
+	m.Version = d.To
+	for _, change := range d.Seats {
+		seat, status := change[0], change[1]
+
+		// A byte holds four seats. Replace this seat's two bits.
+		at := &m.Seats[seat/4]
+		shift := seat % 4 * 2
+		*at = *at&^(3<<shift) | byte(status)<<shift
 	}
 	return nil
 }

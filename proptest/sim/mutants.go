@@ -25,16 +25,7 @@ func (w *world) killMutants(ctx context.Context, jobs []job) error {
 	killed := 0
 	survived := 0
 	for _, m := range w.mutants {
-		// Group the jobs by script. Each script that names the mutant is one trial, which some job of the script must win.
-		trials := map[string][]job{}
-		for _, j := range jobs {
-			if slices.Contains(j.kills, m.Name) {
-				trials[j.name] = append(trials[j.name], j)
-			}
-		}
-		if len(trials) == 0 {
-			trials["the seeds"] = slices.DeleteFunc(slices.Clone(jobs), job.isScript)
-		}
+		trials := trialsOf(m, jobs)
 		for _, name := range slices.Sorted(maps.Keys(trials)) {
 			if i, f := w.firstKill(ctx, m, trials[name]); f != nil {
 				killed++
@@ -50,6 +41,21 @@ func (w *world) killMutants(ctx context.Context, jobs []job) error {
 		return errors.New("some mutants have survived")
 	}
 	return nil
+}
+
+// trialsOf groups the jobs that must kill a mutant into trials, by name. In each trial, at least one job must kill it. Each script that
+// names the mutant is a trial. If no script does, all seeds together are the only trial.
+func trialsOf(m mutation.Mutant, jobs []job) map[string][]job {
+	trials := map[string][]job{}
+	for _, j := range jobs {
+		if slices.Contains(j.kills, m.Name) {
+			trials[j.name] = append(trials[j.name], j)
+		}
+	}
+	if len(trials) == 0 {
+		trials["the seeds"] = slices.DeleteFunc(slices.Clone(jobs), job.isScript)
+	}
+	return trials
 }
 
 // addMutants compiles all mutants into the build, each behind a switch, and selects those that match the pattern.
@@ -91,10 +97,14 @@ func (w *world) firstKill(ctx context.Context, m mutation.Mutant, jobs []job) (i
 	failures := make([]*plan.Failure, len(jobs))
 	inParallel(ctx, len(jobs), func(i int) bool {
 		f := w.run(ctx, jobs[i].plan, mutation.Switch+"="+m.Name).Failure
-		if f != nil && f.Check != crash && w.run(ctx, jobs[i].plan).Failure == nil {
-			failures[i] = f
+		if f == nil || f.Check == crash {
+			return true
 		}
-		return failures[i] == nil
+		if withoutMutant := w.run(ctx, jobs[i].plan); withoutMutant.Failure != nil {
+			return true
+		}
+		failures[i] = f
+		return false // one kill is enough, so start no more jobs
 	})
 	for i, f := range failures {
 		if f != nil {

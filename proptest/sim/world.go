@@ -122,7 +122,8 @@ func withoutIdleGoroutines(output string) string {
 		head, _, _ := strings.Cut(stack, "\n")
 		isSimulated := strings.Contains(head, "synctest bubble")
 		letsTimePass := strings.Contains(head, "(durable)") // the runtime's mark of a goroutine that is blocked within the simulation
-		return strings.HasPrefix(head, "goroutine ") && (!isSimulated || letsTimePass)
+		isIdle := !isSimulated || letsTimePass
+		return strings.HasPrefix(head, "goroutine ") && isIdle
 	}), "\n\n")
 }
 

@@ -67,7 +67,7 @@ func Open(t *testing.T, page string, instead ...string) *Guide {
 	// Replace the build by the binary that the tests already have, and the page's addresses by free ones.
 	g.typed = append(instead, "go build -o usher ./cmd/usher", "ln -s "+process.Binary(t)+" usher")
 	for _, shown := range append(regexp.MustCompile(`127\.0\.0\.1:\d+`).FindAllString(string(text), -1), API, Operations) {
-		if g.Address(shown) == shown {
+		if isNew := g.Address(shown) == shown; isNew { // the page may name an address several times
 			free := process.FreeAddress(t)
 			g.typed = append(g.typed, shown, free)
 			g.shown = append(g.shown, free, shown)
@@ -181,6 +181,8 @@ func (g *Guide) run(i int, b *block) string {
 		}
 		return out
 	}
+
+	// A command in the background may print later, so collect more output until it matches.
 	process.Eventually(g.t, func() error {
 		if !b.prints.match(out) {
 			out += g.unread()
@@ -249,12 +251,13 @@ func parse(page string) (all []block) {
 	afterCommands := false // the last block was commands
 	for _, b := range Blocks(page) {
 		name := fileName.FindStringSubmatch(b.Above)
+		isOutput := b.Language == "text" || b.Language == "json"
 		switch {
 		case b.Language == "sh":
 			all = append(all, block{line: b.Line, text: b.Text})
 		case name != nil:
 			all = append(all, block{line: b.Line, text: b.Text, file: name[1]})
-		case afterCommands && (b.Language == "text" || b.Language == "json"):
+		case afterCommands && isOutput:
 			all[len(all)-1].prints = &output{b.Text, b.Language == "json"}
 		}
 		afterCommands = b.Language == "sh"

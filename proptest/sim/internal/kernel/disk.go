@@ -289,30 +289,44 @@ func (d *Disk) sync(fd int) (err error) {
 		}
 	}
 
-	// Drop the saved sectors, which are now durable. Sectors whose fsync has failed stay unsynced, whatever later fsyncs report.
-	outside(func() {
-		st := stat(fd)
-		file := d.files[st.Ino]
-		switch {
-		case d.SyncFails:
-			err = syscall.EIO
-			if file != nil {
-				for at := range file.sectors {
-					file.lost[at] = true
-				}
-			}
-		case st.Mode&syscall.S_IFMT == syscall.S_IFDIR:
-			d.syncNames(pathOf(fd))
-		case file != nil && len(file.lost) == 0:
-			delete(d.files, st.Ino)
-		case file != nil:
-			file.size = st.Size
-			for at := range file.sectors {
-				if !file.lost[at] {
-					delete(file.sectors, at)
-				}
-			}
-		}
-	})
+	outside(func() { err = d.finishSync(fd) })
 	return err
+}
+
+// finishSync records the outcome of an fsync.
+func (d *Disk) finishSync(fd int) error {
+	st := stat(fd)
+	file := d.files[st.Ino] // nil if the file has no unsynced writes
+	switch {
+	case d.SyncFails:
+		if file != nil {
+			file.markLost()
+		}
+		return syscall.EIO
+	case st.Mode&syscall.S_IFMT == syscall.S_IFDIR:
+		d.syncNames(pathOf(fd))
+	case file == nil:
+	case len(file.lost) == 0: // the whole file is now durable
+		delete(d.files, st.Ino)
+	default:
+		file.syncAllButLost(st.Size)
+	}
+	return nil
+}
+
+// markLost records that the fsync of all unsynced sectors has failed.
+func (u *unsynced) markLost() {
+	for at := range u.sectors {
+		u.lost[at] = true
+	}
+}
+
+// syncAllButLost makes a file's size and sectors durable. Sectors whose fsync has failed stay unsynced, whatever later fsyncs report.
+func (u *unsynced) syncAllButLost(size int64) {
+	u.size = size
+	for at := range u.sectors {
+		if !u.lost[at] {
+			delete(u.sectors, at)
+		}
+	}
 }

@@ -42,8 +42,17 @@ func (h *Host) Block(to *Host, reject bool) (heal func()) {
 
 // reaches reports whether packets from h arrive at another host now.
 func (h *Host) reaches(to *Host) bool {
-	return !h.off && !to.off && h.blocks[link{to: to, reject: false}] == 0 && h.blocks[link{to: to, reject: true}] == 0
+	if h.off || to.off {
+		return false
+	}
+	return !h.drops(to) && !h.rejects(to)
 }
+
+// drops reports whether a fault silently blocks the link from h to another host.
+func (h *Host) drops(to *Host) bool { return h.blocks[link{to: to, reject: false}] != 0 }
+
+// rejects reports whether a firewall blocks the link from h to another host.
+func (h *Host) rejects(to *Host) bool { return h.blocks[link{to: to, reject: true}] != 0 }
 
 // latency returns the delay of one packet.
 func latency(from, to *Host) time.Duration {
@@ -146,15 +155,18 @@ func dial(ctx context.Context, address string) (net.Conn, error) {
 		case <-time.After(wait):
 		}
 
-		// l is nil if nothing has ever listened at the address. If either direction is silently blocked, the SYN gets no response, and
-		// the loop sends it again. A firewall, a closed port or a full backlog refuses the connection at once.
+		refused := &net.OpError{Op: "dial", Net: "tcp", Err: syscall.ECONNREFUSED}
 		l := listeners[address]
-		rejected := l != nil && from.Host.blocks[link{to: l.process.Host, reject: true}] > 0
-		if l != nil && !rejected && !(from.Host.reaches(l.process.Host) && l.process.Host.reaches(from.Host)) {
-			continue
+		if l == nil { // nothing has ever listened at the address
+			return nil, refused
 		}
-		if rejected || !l.isOpen() || len(l.backlog) == cap(l.backlog) {
-			return nil, &net.OpError{Op: "dial", Net: "tcp", Err: syscall.ECONNREFUSED}
+		switch to := l.process.Host; {
+		case from.Host.rejects(to):
+			return nil, refused
+		case !from.Host.reaches(to) || !to.reaches(from.Host):
+			continue // the SYN gets no response
+		case !l.isOpen() || len(l.backlog) == cap(l.backlog):
+			return nil, refused
 		}
 
 		// Connect the two ends, and hand one to the listener.

@@ -154,15 +154,16 @@ func (u *unsynced) revert(path, name string) {
 	// Draw how severe the loss is. Each unsynced change is then lost never (0), half of the time (1) or always (2).
 	size := stat(int(f.Fd())).Size
 	severity := rand.N(3)
+	drawLoss := func() bool { return rand.N(2) < severity }
 	lost := 0
 	for _, at := range slices.Sorted(maps.Keys(u.sectors)) {
-		if rand.N(2) < severity || u.lost[at] {
+		if drawLoss() || u.lost[at] {
 			_, err = f.WriteAt(u.sectors[at], at)
 			must(err)
 			lost++
 		}
 	}
-	if rand.N(2) < severity {
+	if drawLoss() {
 		size = u.size
 	}
 	must(errors.Join(f.Truncate(size), f.Close()))

@@ -238,7 +238,7 @@ func (p *Plan) parseFault(words []string) error {
 
 func (p *Plan) parseWant(words []string) error {
 	last := len(words) - 1
-	if last < 3 || words[last-1] != "<=" && words[last-1] != ">=" {
+	if last < 3 || !slices.Contains([]string{"<=", ">="}, words[last-1]) {
 		return errors.New("a bound is written as: want COUNTER <= N, or with >=")
 	}
 	w := Want{Counter: strings.Join(words[1:last-1], " "), AtMost: words[last-1] == "<="}

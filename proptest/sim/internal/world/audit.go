@@ -129,15 +129,18 @@ func seatsIn(ev *event, parts []engine.HoldItem) (ids []string) {
 	return ids
 }
 
-// compare checks a seat map against what the buyers have. The area "lawn" gets only short holds, which must have expired.
-func (ev *event) compare(m *engine.SeatMap) error {
-	// Build the expected map. Only requestEvent has a presale. Its seats from firstClubSeat on are kept for a club, and so are blocked
-	// unless a buyer has them.
-	want := slices.Repeat([]engine.SeatStatus{engine.SeatAvailable}, seatCount)
-	standing := map[engine.SeatStatus]map[string]int{engine.SeatHeld: {}, engine.SeatBooked: {}} // places, by status and area
-	for no := firstClubSeat; ev == requestEvent && no < seatCount; no++ {
-		want[no] = engine.SeatBlocked
+// expectedMap returns the status that each seat must have, and the number of standing places that buyers have, by status and area.
+func (ev *event) expectedMap() (want []engine.SeatStatus, standing map[engine.SeatStatus]map[string]int) {
+	want = slices.Repeat([]engine.SeatStatus{engine.SeatAvailable}, seatCount)
+	standing = map[engine.SeatStatus]map[string]int{engine.SeatHeld: {}, engine.SeatBooked: {}}
+
+	// Only requestEvent has a presale. Its seats from firstClubSeat on are kept for a club, and so are blocked unless a buyer has them.
+	if ev == requestEvent {
+		for no := firstClubSeat; no < seatCount; no++ {
+			want[no] = engine.SeatBlocked
+		}
 	}
+
 	for _, b := range buyers {
 		for _, p := range b.parts {
 			if p.EventID != ev.id {
@@ -151,6 +154,12 @@ func (ev *event) compare(m *engine.SeatMap) error {
 			}
 		}
 	}
+	return want, standing
+}
+
+// compare checks a seat map against what the buyers have. The area "lawn" gets only short holds, which must have expired.
+func (ev *event) compare(m *engine.SeatMap) error {
+	want, standing := ev.expectedMap()
 	for no, status := range want {
 		if got := m.Status(no); got != status {
 			return fmt.Errorf("seat %s of %s is %s, but must be %s:%v", seatID(no), ev.id, got, status, ev.seats[no])

@@ -35,15 +35,7 @@ var backupFaulted bool
 
 // checkRestores restores the latest moment, which must have everything, and a moment of the sale, which must be a consistent cut.
 func checkRestores() {
-	// Choose some moments of the sale. They are wall-clock times of whichever node wrote the backup, so none is used if clocks jump.
-	var moments []time.Time
-	const maxMoments = 8
-	saleStart := saleEnd - script.Length
-	clocksAgree := !hasFault(plan.ClockJump)
-	for at := saleStart + kernel.Between(0, 5*time.Second); at < kernel.Now() && len(moments) < maxMoments && clocksAgree; at += 5 * time.Second {
-		moments = append(moments, kernel.Start.Add(at))
-	}
-	rand.Shuffle(len(moments), func(i, j int) { moments[i], moments[j] = moments[j], moments[i] })
+	moments := chooseMoments()
 
 	// Flush the backup, and take a copy of it. After a fault, its status must be truthful about gaps, the periods that cannot be
 	// restored. inspect runs the function in a node's process, and eventually retries until the function succeeds.
@@ -70,7 +62,10 @@ func checkRestores() {
 	// A moment is covered if neither the restore nor the status says that the backup begins later. A gap excuses a moment only if a
 	// fault has hit the backup.
 	isCovered := func(at time.Time) bool {
-		return at.After(oldest) && at.After(status.Oldest) && !(backupFaulted && inGap(status, at))
+		if backupFaulted && inGap(status, at) {
+			return false
+		}
+		return at.After(oldest) && at.After(status.Oldest)
 	}
 	if i := slices.IndexFunc(moments, isCovered); i >= 0 {
 		restore(engine.BackupSource{Store: store, At: moments[i]}, func(ctx context.Context, e *engine.Engine) error {
@@ -84,6 +79,22 @@ func checkRestores() {
 	if script.Disaster != "" && mayChange(nil) {
 		checkDisaster(store)
 	}
+}
+
+// chooseMoments returns some moments since the start of the sale, in a random order. A restore compares them with the wall clock of
+// whichever node wrote the backup, so there are none if clocks jump.
+func chooseMoments() (moments []time.Time) {
+	const maxMoments = 8
+	saleStart := saleEnd - script.Length
+	first := saleStart + kernel.Between(0, 5*time.Second)
+	if hasFault(plan.ClockJump) {
+		return nil
+	}
+	for at := first; at < kernel.Now() && len(moments) < maxMoments; at += 5 * time.Second {
+		moments = append(moments, kernel.Start.Add(at))
+	}
+	rand.Shuffle(len(moments), func(i, j int) { moments[i], moments[j] = moments[j], moments[i] })
+	return moments
 }
 
 // damageBackup deletes or corrupts one object of the backup. It picks a folder first, since nearly all objects are log segments.
@@ -109,7 +120,8 @@ func checkBackupAlarm(line string) {
 		return
 	}
 	reportsLoss := strings.Contains(line, "corrupt backup") || strings.Contains(line, "has lost")
-	if strings.Contains(line, "no vector clock") || reportsLoss && !backupFaulted {
+	unexplainedLoss := reportsLoss && !backupFaulted
+	if strings.Contains(line, "no vector clock") || unexplainedLoss {
 		fail("backup", "%s", line)
 	}
 }
@@ -183,13 +195,23 @@ func restore(from engine.BackupSource, check func(context.Context, *engine.Engin
 	return report
 }
 
-// checkCut checks a cluster that was restored to a moment of the sale. It must have no booking from after that moment, and must
-// not have a booking while it lacks an earlier booking of the same event. Each seat map must show exactly the seats of the
-// restored bookings, so a multi-event booking is there in all its events or in none.
+// checkCut checks a cluster that was restored to a moment of the sale.
 func checkCut(ctx context.Context, e *engine.Engine, moment time.Duration) error {
-	booked := map[string][]string{} // seats, by event
-	missing := map[string]*buyer{}  // by event, the booking that was acknowledged first of those that the restore lacks
-	var kept []*buyer
+	// Creating a map draws from the run's seed. Both are created here, before any call, so that known seeds replay as they are.
+	booked := map[string][]string{} // the seats of the restored bookings, by event
+	missing := map[string]*buyer{}  // by event, the buyer of the earliest booking that the restore lacks
+	if err := checkCutSeats(ctx, e, moment, booked); err != nil {
+		return err
+	}
+	if err := checkCutBookings(ctx, e, moment, missing); err != nil {
+		return err
+	}
+	return errors.Join(checkRevocations(ctx, e), enginetest.Check(e))
+}
+
+// checkCutSeats checks that each seat map shows exactly the seats of the restored bookings. A multi-event booking is thus there in all
+// its events or in none. The function fills booked, which must be empty.
+func checkCutSeats(ctx context.Context, e *engine.Engine, moment time.Duration, booked map[string][]string) error {
 	var created []*event
 
 	// Collect the booked seats from the bookings.
@@ -222,9 +244,13 @@ func checkCut(ctx context.Context, e *engine.Engine, moment time.Duration) error
 			}
 		}
 	}
+	return nil
+}
 
-	// Sort the buyers' bookings into kept and missing. No kept booking may be later than the moment, or than a missing one. b.booked
-	// holds the times at which the buyer's call of Book began and ended.
+// checkCutBookings checks that the restore has no booking from after its moment, and none while it lacks an earlier booking of the same
+// event. b.booked holds the times at which a buyer's call of Book began and ended. The function fills missing, which must be empty.
+func checkCutBookings(ctx context.Context, e *engine.Engine, moment time.Duration, missing map[string]*buyer) error {
+	var kept []*buyer // the buyers whose bookings the restore has
 	for _, b := range customers() {
 		switch _, err := e.BookingByID(ctx, b.booking.BookingID); {
 		case err == nil:
@@ -243,5 +269,5 @@ func checkCut(ctx context.Context, e *engine.Engine, moment time.Duration) error
 			return fmt.Errorf("the restore to %v has %s's booking, but lacks the earlier one of %s", moment, b.holder, m.holder)
 		}
 	}
-	return errors.Join(checkRevocations(ctx, e), enginetest.Check(e))
+	return nil
 }

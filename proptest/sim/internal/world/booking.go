@@ -47,7 +47,7 @@ func (b *buyer) payWith(outcome string) bool {
 		expect(b.holder+"'s payment", err, engine.ErrPaymentDeclined)
 		count("capture failed")
 
-		// The end never means that the operation takes effect at some unknown later time.
+		// An operation that takes effect at some unknown later time is recorded with the constant never as its end.
 		b.recordOp(book, times.start, never)
 		b.recordOp(free, times.start, never)
 		return false

@@ -151,14 +151,19 @@ func randomClaim(ev *event, manyNights bool) engine.HoldRequest {
 // send makes a claim, through the gateway or at the nodes.
 func (b *buyer) send(r engine.HoldRequest) (engine.Hold, callTimes, error) {
 	what := fmt.Sprint(r.IdempotencyKey, " claims ", r.EventID, r.SeatIDs)
-	gatewayCanSend := len(r.Items) == 0 && r.Best == nil && r.Package == "" && r.Through == ""
-	if script.Gateway && gatewayCanSend && kernel.OneIn(3) {
+	if script.Gateway && gatewayCanSend(r) && kernel.OneIn(3) {
 		return retry(what, func() (engine.Hold, string, error) {
 			h, err := withSecret(b, func(secret string) (engine.Hold, error) { return holdAtGateway(r, secret) })
 			return h, gateway.Name, err
 		})
 	}
 	return call(what, asBuyer(b, func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.Hold(ctx, r) }))
+}
+
+// gatewayCanSend reports whether holdAtGateway can express a claim. It knows only named seats and standing places of one event.
+func gatewayCanSend(r engine.HoldRequest) bool {
+	hasSeveralEvents := len(r.Items) > 0 || r.Package != "" || r.Through != ""
+	return !hasSeveralEvents && r.Best == nil
 }
 
 // claim sends a claim, records the response, and reports whether the buyer has a hold to go on with.

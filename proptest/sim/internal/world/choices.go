@@ -28,7 +28,8 @@ func (b *buyer) claimAnyOf() bool {
 	if !held {
 		return false
 	}
-	if len(b.parts) != 1 || rivalHolds && b.hold.EventID == rival.hold.EventID {
+	gotRivalsSeat := rivalHolds && b.hold.EventID == rival.hold.EventID
+	if len(b.parts) != 1 || gotRivalsSeat {
 		fail("any_of", "%s asked for one of %v, and got %v", b.holder, r.Items, b.parts)
 	}
 	count("any_of retried")

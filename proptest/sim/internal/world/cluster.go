@@ -229,28 +229,51 @@ func (n *node) stopped(p *kernel.Process, started time.Duration, err error) {
 		return
 	}
 	note("%s has stopped: %s", n.Name, firstLine(err.Error()))
-	crashed := errors.Is(err, errPanic)
-	says := func(text string) bool { return !crashed && strings.Contains(err.Error(), text) } // some libraries keep only the text
-	diskFailed := p.DiskFailed && (says(syscall.ENOSPC.Error()) || says(syscall.EIO.Error()))
-	diskStalled := started < n.stalledUntil && says("the disk is stalled")
-
-	// A start verifies all files, and must say that one is corrupt. But bbolt may panic at a page that changes after that. So the
-	// process under which the bit flipped is also excused if it crashed, or was still opening the engine.
-	reportsCorruption := says(engine.ErrDamaged.Error()) || errors.Is(err, engine.ErrDamaged)
-	metFlippedBit := p == n.flippedUnder && (n.engine == nil || crashed)
-
 	switch {
 	case n.leaving && errors.Is(err, engine.ErrNodeRemoved):
 		n.gone = true
-	case diskFailed, diskStalled:
+	case reportsFailedDisk(p, err), n.reportsStalledDisk(started, err):
 		count("node stopped itself")
-	case n.corrupt && (reportsCorruption || metFlippedBit):
+	case n.corrupt && n.hasMetCorruption(p, err):
 		count("corruption detected")
 		n.keptDown++
 		kernel.Go(func() { replaceCorruptDisk(n) })
 	default:
 		fail("node stops", "%s: %v", n.Name, err)
 	}
+}
+
+// says reports whether an error other than a panic contains a text. Some libraries keep only the text of an error that they wrap.
+func says(err error, text string) bool {
+	return !errors.Is(err, errPanic) && strings.Contains(err.Error(), text)
+}
+
+// reportsFailedDisk reports whether err names a failure of the disk, and a write has indeed failed in the process.
+func reportsFailedDisk(p *kernel.Process, err error) bool {
+	if !p.DiskFailed {
+		return false
+	}
+	return says(err, syscall.ENOSPC.Error()) || says(err, syscall.EIO.Error())
+}
+
+// reportsStalledDisk reports whether err names a stalled disk, and a fault may have stalled it since the process started.
+func (n *node) reportsStalledDisk(started time.Duration, err error) bool {
+	return started < n.stalledUntil && says(err, "the disk is stalled")
+}
+
+// hasMetCorruption reports whether a corrupt file explains why the process p has ended with err.
+func (n *node) hasMetCorruption(p *kernel.Process, err error) bool {
+	// A start verifies all files, and must say that one is corrupt.
+	if says(err, engine.ErrDamaged.Error()) || errors.Is(err, engine.ErrDamaged) {
+		return true
+	}
+
+	// A bit may also flip after that verification, and bbolt may then panic. Only the process that ran at the time has this excuse.
+	if p != n.flippedUnder {
+		return false
+	}
+	wasOpening := n.engine == nil
+	return wasOpening || errors.Is(err, errPanic)
 }
 
 func listen(addr string) net.Listener {

@@ -14,11 +14,17 @@ import (
 // the run's plan (script), since they make clocks drift and entries arrive late.
 
 // timeMayJump reports whether the clock by which a Raft group expires holds may jump. That takes a wrong wall clock, and a node that
-// boots: only the wall clock can tell such a node how long it was off. The listed faults can make a node boot or start with an empty
-// disk. With EarlyFaults, the wall clock may already be wrong at the first boot.
+// boots: only the wall clock can tell such a node how long it was off.
 func timeMayJump() bool {
-	return hasFault(plan.ClockJump) &&
-		(script.EarlyFaults || hasFault(plan.PowerLoss, plan.PowerInSync, plan.CrashInInstall, plan.LoseDisk, plan.FlipBit, plan.FailedSync, plan.Join))
+	if !hasFault(plan.ClockJump) {
+		return false
+	}
+	if script.EarlyFaults { // the wall clock may already be wrong at the first boot
+		return true
+	}
+
+	// These faults can make a node boot, or start with an empty disk.
+	return hasFault(plan.PowerLoss, plan.PowerInSync, plan.CrashInInstall, plan.LoseDisk, plan.FlipBit, plan.FailedSync, plan.Join)
 }
 
 // expiryWindow returns the shortest and the longest time, by the simulator's clock, that a hold of shortTTL may last.
@@ -29,7 +35,8 @@ func expiryWindow() (shortest, longest time.Duration) {
 	var cutOff, delays time.Duration // how long a replica may get no entries, and how long it may get them late
 	for _, f := range script.Faults {
 		cutOff += f.For
-		if f.Kind == plan.SlowDisk || f.Kind == plan.HungDisk || f.Kind == plan.Delay || f.Kind == plan.Pause {
+		switch f.Kind {
+		case plan.SlowDisk, plan.HungDisk, plan.Delay, plan.Pause:
 			delays += f.For
 		}
 	}
@@ -59,7 +66,8 @@ func (b *buyer) checkExpiry(claimed callTimes) {
 	}
 	shortest, longest := expiryWindow()
 	earliest := claimed.start + shortest
-	if isOverAt(earliest-kernel.Between(0, 400*time.Millisecond)) && kernel.Now() < earliest {
+	justBefore := earliest - kernel.Between(0, 400*time.Millisecond)
+	if isOverAt(justBefore) && kernel.Now() < earliest { // a slow read may end after earliest, and then proves nothing
 		fail("expiry", "%s's hold of %v has expired after %v", b.holder, shortTTL, kernel.Now()-claimed.start)
 	}
 	if longest < 3*shortTTL && !isOverAt(claimed.end+longest) { // a longer wait would prolong the run

@@ -78,9 +78,16 @@ func targets(target string) (all []*server) {
 	role, group, _ := strings.Cut(target, ":")
 	for _, n := range members() {
 		leads := leaders[group] == n.Name
-		isNamed := target == "all" || target == n.Name
-		isFirstFollower := role == "follower" && !leads && all == nil
-		if isNamed || role == "leader" && leads || isFirstFollower {
+		var isTarget bool
+		switch role {
+		case "leader":
+			isTarget = leads
+		case "follower": // only the first one
+			isTarget = !leads && all == nil
+		default:
+			isTarget = target == "all" || target == n.Name
+		}
+		if isTarget {
 			all = append(all, &n.server)
 		}
 	}
@@ -128,27 +135,30 @@ func (s *server) harmNetwork(f plan.Fault) {
 		time.Sleep(f.For)
 		s.Latency -= f.For / 20
 		return
+	case plan.Reset:
+		for _, o := range others {
+			s.Reset(o.Host)
+		}
+		return
 	case plan.CutLink:
 		others = []*server{others[rand.N(len(others))]}
 		note("the link between %s and %s is cut", s.Name, others[0].Name)
 	}
 
-	// Reset or block the links, in one direction or both. Block returns the function that heals a link, which runs when the fault ends.
+	// Block the links, in one direction or both. Block returns the function that heals a link, which runs when the fault ends.
 	reject := f.Kind == plan.Firewall
 	for _, o := range others {
-		if f.Kind == plan.Reset || reject {
+		if reject {
 			s.Reset(o.Host)
 		}
-		if f.Kind != plan.Reset && f.Kind != plan.Deaf {
+		if f.Kind != plan.Deaf {
 			defer s.Block(o.Host, reject)()
 		}
-		if f.Kind != plan.Reset && f.Kind != plan.Mute {
+		if f.Kind != plan.Mute {
 			defer o.Block(s.Host, reject)()
 		}
 	}
-	if f.Kind != plan.Reset {
-		time.Sleep(f.For)
-	}
+	time.Sleep(f.For)
 }
 
 func (s *server) harmProcess(f plan.Fault) {

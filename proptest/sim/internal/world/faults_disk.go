@@ -77,8 +77,7 @@ func (n *node) fillInTruncation(d time.Duration) {
 	}
 }
 
-// flipAnyBit flips a bit in one of the node's files, including its unlinked archives. A small file is as likely as a large one. It
-// chooses a byte that is not zero or follows one, because most of a preallocated file is unused.
+// flipAnyBit flips a bit in one of the node's files, including its unlinked archives. A small file is as likely as a large one.
 func (n *node) flipAnyBit() {
 	files := filesBelow(n.Disk.Dir)
 	var archives []string
@@ -92,12 +91,7 @@ func (n *node) flipAnyBit() {
 	for _, i := range rand.Perm(len(files)) {
 		data, err := os.ReadFile(files[i])
 		must(err)
-		var used []int
-		for at, b := range data {
-			if b != 0 || at > 0 && data[at-1] != 0 {
-				used = append(used, at)
-			}
-		}
+		used := usedOffsets(data)
 		if len(used) == 0 {
 			continue
 		}
@@ -108,6 +102,19 @@ func (n *node) flipAnyBit() {
 		n.flip(files[i], name, used[rand.N(len(used))], rand.N(8))
 		return
 	}
+}
+
+// usedOffsets returns the offsets of the bytes that are probably in use, since most of a preallocated file is zeros. A byte counts if it,
+// or the byte before it, is not zero.
+func usedOffsets(data []byte) (used []int) {
+	var previous byte
+	for at, b := range data {
+		if b != 0 || previous != 0 {
+			used = append(used, at)
+		}
+		previous = b
+	}
+	return used
 }
 
 // snapshotNumbers match up to the last digit of a snapshot's index, and of any of its numbers.

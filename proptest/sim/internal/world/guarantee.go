@@ -98,7 +98,8 @@ func (c *cellar) visit(holder string) {
 // usePromise checks that an admitted buyer's promise is covered, claims every promised seat, and releases all or all but one.
 func (c *cellar) usePromise(holder string, position engine.Place) {
 	promise := *position.Guaranteed
-	if promise < 1 || promise > cellarLimit || c.kept+c.promised+promise > cellarSeats {
+	unpromised := cellarSeats - c.kept - c.promised
+	if promise < 1 || promise > min(cellarLimit, unpromised) {
 		fail("guarantee", "%s is promised %d of %d seats, while %d are kept and %d promised to others", holder, promise, cellarSeats, c.kept, c.promised)
 	}
 	if promise < cellarLimit {

@@ -149,9 +149,10 @@ func (ev *event) record(seatIDs []string, o operation) {
 // In requestEvent, the waiting room holds seats for a buyer, and the hold may expire before that buyer learns of it.
 func (ev *event) saw(holder string, no int, status engine.SeatStatus, start, end time.Duration) {
 	mayHaveUnknownHolds := categoryOf(no) == "shared" || ev == requestEvent
-	if status != engine.SeatHeld || !mayHaveUnknownHolds {
-		ev.seats[no] = append(ev.seats[no], operation{holder: holder, verb: see, status: status, start: start, end: end})
+	if status == engine.SeatHeld && mayHaveUnknownHolds {
+		return
 	}
+	ev.seats[no] = append(ev.seats[no], operation{holder: holder, verb: see, status: status, start: start, end: end})
 }
 
 type versionAt struct {

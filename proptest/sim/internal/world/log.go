@@ -89,18 +89,21 @@ func (h *logHandler) Handle(_ context.Context, r slog.Record) error {
 	if r.Message == "snapshot network transfer progress" && h.node.onInstall != nil {
 		h.node.onInstall()
 	}
-	switch group, isFromRaft := strings.CutPrefix(h.attrs, " component=group."); {
-	case isFromRaft && r.Message == "election won" && h.node != nil:
+	group, isFromRaft := strings.CutPrefix(h.attrs, " component=group.")
+	raftSays := func(message string) bool { return isFromRaft && r.Message == message }
+	inCluster := h.node != nil
+	switch {
+	case raftSays("election won") && inCluster:
 		leaders[group] = h.source
 		count(plan.Elections)
 		upsets = append(upsets, kernel.Now())
 		note("%s leads group %s", h.source, group)
-	case isFromRaft && r.Message == "clearing log suffix" && h.node != nil && h.node.onTruncate != nil:
+	case raftSays("clearing log suffix") && inCluster && h.node.onTruncate != nil:
 		note("%s", line)
 		no, err := strconv.Atoi(group)
 		must(err)
 		h.node.onTruncate(no)
-	case isFromRaft && r.Message == "updating configuration":
+	case raftSays("updating configuration"):
 		kernel.Trace("%s", line)
 		checkReplicaChange(h.source, group, line)
 	case r.Level >= slog.LevelWarn:

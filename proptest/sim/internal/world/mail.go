@@ -95,7 +95,9 @@ func (l *letter) read(m *mail.Message) {
 	}
 	slices.Sort(l.tickets)
 	r := addressee(m.To).request
-	if len(r.Items) > 1 && !r.AnyOf && len(l.tickets) > 0 && len(l.tickets) != len(r.Items) {
+	hasSeveralEvents := len(r.Items) > 1 && !r.AnyOf
+	hasAllOrNone := len(l.tickets) == len(r.Items) || len(l.tickets) == 0
+	if hasSeveralEvents && !hasAllOrNone {
 		fail("whole booking", "%s has booked %d events, but is mailed %v", m.To, len(r.Items), l.tickets)
 	}
 }
@@ -108,28 +110,39 @@ func addressee(to string) *buyer {
 
 // checkRepeat checks that a buyer is told the same twice only if the first sender could not record its success.
 func checkRepeat(to string, l *letter) {
-	// Find the latest earlier message with the same content, and look for an excuse. There are two kinds. The buyer may have undone a
-	// change, for example by withdrawing a ticket from resale (takesBack), so that the same content is news again. Or the cluster may
-	// not know that it has sent the first message.
-	for _, first := range slices.Backward(mailboxes[to]) {
-		differs := first.postponed != l.postponed || first.cancelled != l.cancelled || first.forResale != l.forResale || !slices.Equal(first.tickets, l.tickets)
-		senderChanged := first.from != l.from || first.elections != l.elections
-		switch {
-		case first.forResale > l.forResale && addressee(to).takesBack: // the order may be as it was before the resale
-		case differs:
-			continue
-		// A stay is a booking of consecutive nights, which its buyer may extend, shorten or shift.
-		case len(addressee(to).stays) > 2: // each change of a stay adds two entries; a second change may have undone the first
-		case first.replyLost:
-			count("mail repeated after a lost reply")
-		case senderChanged && first.atWrongMoment():
-			count("mail repeated after a failover")
-		case first.mayBeOverwritten(mailboxes[to]):
-			count("mail repeated after a late record")
-		default:
-			fail("mail", "%s gets the message %s of %v again, although nothing failed then", to, first.id, first.at)
+	for _, earlier := range slices.Backward(mailboxes[to]) {
+		// If the buyer has withdrawn a ticket from resale since then, the order may be as it was before, and that is news again.
+		if earlier.forResale > l.forResale && addressee(to).takesBack {
+			return
 		}
-		return
+		if earlier.saysSameAs(l) {
+			checkExcuse(to, earlier, l)
+			return
+		}
+	}
+}
+
+func (l *letter) saysSameAs(other *letter) bool {
+	sameEvents := l.postponed == other.postponed && l.cancelled == other.cancelled
+	sameTickets := l.forResale == other.forResale && slices.Equal(l.tickets, other.tickets)
+	return sameEvents && sameTickets
+}
+
+// checkExcuse fails the run unless there is a reason why second repeats first.
+func checkExcuse(to string, first, second *letter) {
+	// A stay is a booking of consecutive nights, which its buyer may extend, shorten or shift. Each such change adds two entries to stays.
+	stayChanges := len(addressee(to).stays) / 2
+	senderChanged := first.from != second.from || first.elections != second.elections
+	switch {
+	case stayChanges > 1: // a later change may have undone an earlier one, so that the same content is news again
+	case first.replyLost:
+		count("mail repeated after a lost reply")
+	case senderChanged && first.atWrongMoment():
+		count("mail repeated after a failover")
+	case first.mayBeOverwritten(mailboxes[to]):
+		count("mail repeated after a late record")
+	default:
+		fail("mail", "%s gets the message %s of %v again, although nothing failed then", to, first.id, first.at)
 	}
 }
 

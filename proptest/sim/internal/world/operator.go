@@ -31,7 +31,12 @@ func mayChange(except *node) bool {
 // beginRisk reports whether a fault may now corrupt, wipe or remove the node, and records that it does. Wiping and removing need the
 // operator at once. Corruption needs the operator only when the node detects it.
 func beginRisk(n *node, kind plan.Kind) bool {
-	if !mayChange(n) || kind == plan.Leave && (len(members()) <= script.Voters || n.corrupt) {
+	if !mayChange(n) {
+		return false
+	}
+	// Only a node with intact files may leave, and only if enough voters remain.
+	mayLeave := !n.corrupt && len(members()) > script.Voters
+	if kind == plan.Leave && !mayLeave {
 		return false
 	}
 	needsOperatorNow := kind == plan.Leave || kind == plan.LoseDisk

@@ -151,7 +151,9 @@ func (b *buyer) checkTax(booking engine.Booking) error {
 			count("tax refunded")
 		}
 	}
-	if got := booking.Ledger.Tax; got == nil || got.Amount != want || inEntries != want || got.Net+want != booking.Ledger.Net {
+	got := booking.Ledger.Tax
+	ledgerIsRight := got != nil && got.Amount == want && got.Net+want == booking.Ledger.Net
+	if !ledgerIsRight || inEntries != want {
 		return fmt.Errorf("its tickets have %d of tax, its entries %d, and its ledger of %d has %+v", want, inEntries, booking.Ledger.Net, got)
 	}
 	return nil

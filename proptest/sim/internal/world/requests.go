@@ -95,7 +95,7 @@ func (a *asker) visit() {
 
 	// Wait for the turn, and sometimes change the request.
 	elections := kernel.Counters[plan.Elections]
-	for (a.position.State == engine.QueueLobby || a.position.State == engine.QueueWaiting) && !a.position.NothingLeft {
+	for a.isWaiting() && !a.position.NothingLeft {
 		a.poll()
 		if kernel.OneIn(8) {
 			a.changeRequest()
@@ -115,6 +115,10 @@ func (a *asker) visit() {
 		a.checkMiss()
 	}
 	a.leave()
+}
+
+func (a *asker) isWaiting() bool {
+	return a.position.State == engine.QueueLobby || a.position.State == engine.QueueWaiting
 }
 
 func (a *asker) join() (times callTimes) {
@@ -167,7 +171,8 @@ func (a *asker) inClubLine() bool { return a.position.Channel != "" }
 // checkLine checks the line that a join has chosen.
 func (a *asker) checkLine() {
 	afterPresale := !a.position.ServerTime.Before(onsaleAt)
-	if a.inClubLine() != a.member && !(a.member && afterPresale) {
+	mayBeInEitherLine := a.member && afterPresale
+	if a.inClubLine() != a.member && !mayBeInEitherLine {
 		fail("requests", "%s (member: %t) is in the line %q at %v of the presale", a.holder, a.member, a.position.Channel, a.position.ServerTime.Sub(presaleAt))
 	}
 }
@@ -201,7 +206,8 @@ func (a *asker) awaitMail() {
 
 // accepts reports whether a category fits the request. A request's maximum price is always just too low for premium seats.
 func (a *asker) accepts(category string) bool {
-	return slices.Contains(a.position.Request.Categories, category) && (category == "seated" || a.position.Request.MaxPrice == nil)
+	affordable := category == "seated" || a.position.Request.MaxPrice == nil
+	return affordable && slices.Contains(a.position.Request.Categories, category)
 }
 
 // checkMiss checks why nothing was held. The category "seated" never sells out.
@@ -211,7 +217,8 @@ func (a *asker) checkMiss() {
 	if !a.accepts("seated") && !a.accepts("premium") {
 		want = engine.NoHoldPrice
 	}
-	if a.position.NoHold != want || !a.inClubLine() && a.accepts("seated") {
+	mustHaveFitted := !a.inClubLine() && a.accepts("seated")
+	if a.position.NoHold != want || mustHaveFitted {
 		fail("requests", "%s has asked for %+v, and got nothing because of %q", a.holder, a.position.Request, a.position.NoHold)
 	}
 }
@@ -219,23 +226,11 @@ func (a *asker) checkMiss() {
 // checkOffer checks the hold against the request, the presale, and the order of the line.
 func (a *asker) checkOffer() {
 	admitted := a.position.ExpiresAt.Add(-offerTime) // by the log's clock
-	inPresale := admitted.Before(onsaleAt)
-	if inPresale {
+	if admitted.Before(onsaleAt) {
 		count("offer in a presale")
 	}
 
-	// The seats must be neighbours that fit the request, and must have been on sale to this buyer at the time. Nobody is served before
-	// the presale, and only members during it. The club's line gets the last row and the general line gets the other rows, except
-	// during a presale that covers all seats.
-	fits := len(a.hold.SeatIDs) == a.position.Request.Quantity
-	allowed := !admitted.Before(presaleAt) && (a.member || !inPresale)
-	for i, id := range a.hold.SeatIDs {
-		no := seatNumber(id)
-		fits = fits && a.accepts(categoryOf(no)) && no == seatNumber(a.hold.SeatIDs[0])+i
-		belongsToLine := a.inClubLine() == (no >= firstClubSeat)
-		allowed = allowed && (belongsToLine || inPresale && presaleOfAllSeats)
-	}
-	if !fits || !allowed {
+	if !a.offerFitsRequest() || !a.offerWasOnSale(admitted) {
 		fail("requests", "%s (member: %t) has asked for %+v, and got %v at %v of the presale", a.holder, a.member, a.position.Request, a.hold.SeatIDs, admitted.Sub(presaleAt))
 	}
 
@@ -251,26 +246,60 @@ func (a *asker) checkOffer() {
 	}
 }
 
+// offerFitsRequest reports whether the offer has the requested number of seats, next to each other and in accepted categories.
+func (a *asker) offerFitsRequest() bool {
+	seats := a.hold.SeatIDs
+	for i, id := range seats {
+		no := seatNumber(id)
+		if !a.accepts(categoryOf(no)) || no != seatNumber(seats[0])+i {
+			return false
+		}
+	}
+	return len(seats) == a.position.Request.Quantity
+}
+
+// offerWasOnSale reports whether the offered seats were on sale to this asker at the time of its admission.
+func (a *asker) offerWasOnSale(admitted time.Time) bool {
+	inPresale := admitted.Before(onsaleAt)
+	switch {
+	case admitted.Before(presaleAt): // nobody is served before the presale
+		return false
+	case inPresale && !a.member:
+		return false
+	case inPresale && presaleOfAllSeats:
+		return true
+	}
+
+	// The club's line gets the last row, and the general line gets the other rows.
+	for _, id := range a.hold.SeatIDs {
+		if isClubSeat := seatNumber(id) >= firstClubSeat; isClubSeat != a.inClubLine() {
+			return false
+		}
+	}
+	return true
+}
+
 // useOffer accepts the hold, or leaves, or waits until the admission has expired.
 func (a *asker) useOffer(joined callTimes) {
 	a.hold = a.readHold(a.position.HoldID)
 	a.recordHold(a.hold, joined.start, kernel.Now())
 	a.checkOffer()
-	if script.Ballot && script.Mail && !joined.unsure && kernel.OneIn(3) {
+	offersAreMailed := script.Ballot && script.Mail
+	if offersAreMailed && !joined.unsure && kernel.OneIn(3) {
 		a.awaitMail()
 	}
 	think()
 	switch {
 	case kernel.OneIn(5):
 		a.leave()
-	case !script.Ballot && kernel.OneIn(5) || !a.accept(): // the asker ignores the offer, or accepts it too late
+	case ignoresOffer() || !a.accept(): // accept returns false if it comes too late
 		for a.position.State == engine.QueueAdmitted {
 			a.poll()
 		}
 		count("offer expired")
 	default:
 		count("offer accepted")
-		if !a.accept() {
+		if !a.accept() { // accepting a second time must succeed too
 			fail("idempotency", "%s cannot accept the offer again", a.holder)
 		}
 		if !kernel.OneIn(3) && a.pay() {
@@ -287,6 +316,9 @@ func (a *asker) useOffer(joined callTimes) {
 		fail("requests", "%s's admission has ended, but its offer is still held by %s", a.holder, h.HolderID)
 	}
 }
+
+// ignoresOffer decides at random whether an asker lets its offer expire. In a ballot, that would take longer than the run.
+func ignoresOffer() bool { return !script.Ballot && kernel.OneIn(5) }
 
 // accept returns false if the offer has expired.
 func (a *asker) accept() bool {

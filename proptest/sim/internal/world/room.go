@@ -175,7 +175,10 @@ func checkDraw() {
 	}
 	seed := fromHex(draw.Seed)
 	digest := waitroom.Redraw([32]byte(seed), entrants)
-	if sum := sha256.Sum256(seed); hex.EncodeToString(sum[:]) != commitment || hex.EncodeToString(digest[:]) != draw.Digest {
+	seedHash := sha256.Sum256(seed)
+	keepsCommitment := hex.EncodeToString(seedHash[:]) == commitment
+	sameResult := hex.EncodeToString(digest[:]) == draw.Digest
+	if !keepsCommitment || !sameResult {
 		fail("waiting room", "the draw %+v does not match its entrants, or the commitment %s", draw, commitment)
 	}
 

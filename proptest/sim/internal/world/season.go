@@ -91,13 +91,19 @@ func renew() {
 			fail("renewals", "%s has %d renewals", subscriber.holder, len(own))
 		case own[0].Status == renewal.Held:
 			wg.Go(func() { newBuyer().useRenewal(own[0].HoldID, subscriber.hold.SeatIDs[0], started) })
-		case own[0].Status == renewal.NotHeld && (subscriber.changedLate || own[0].Missed[0].Reason == "taken"):
+		case own[0].Status == renewal.NotHeld && subscriber.mayMiss(own[0]):
 			count("renewal missed")
 		default:
 			fail("renewals", "%s's renewal is %+v", subscriber.holder, own[0])
 		}
 	}
 	wg.Wait()
+}
+
+// mayMiss reports whether there is a good reason why a subscriber's renewal was not held. Either the subscriber has changed last season's
+// booking during the sale, or another buyer has taken the seat.
+func (b *buyer) mayMiss(it renewal.Item) bool {
+	return b.changedLate || it.Missed[0].Reason == "taken"
 }
 
 // useRenewal takes over a renewal's hold, which was granted at some time since the renewals were started, checks it, and goes on

@@ -44,7 +44,10 @@ func newShop(name string, scope *access.Identity) *shop {
 
 // maySee reports whether a booking is within the shop's scope. A shop with a scope sees no multi-event bookings.
 func (s *shop) maySee(b engine.Booking) bool {
-	return s.scope == nil || len(b.Items) == 0 && slices.Contains(s.scope.Venues, access.VenueOf(b.EventID))
+	if s.scope == nil {
+		return true
+	}
+	return len(b.Items) == 0 && slices.Contains(s.scope.Venues, access.VenueOf(b.EventID))
 }
 
 // store checks a change, and keeps it unless it has arrived late.
