@@ -57,8 +57,11 @@ func (s *State) EvictableEvents(endedBefore int64, limit int) (list []Eviction) 
 // evictable reports whether an event's sale ended by endedBefore, and the event has no timed work, no active hold, and no money
 // that is still to be captured or refunded.
 func evictable(e *inventory.Event, endedBefore int64) bool {
-	if at := e.OffsaleAt(); at == 0 || at > endedBefore || e.Due() != never || e.ActiveHolds() > 0 {
-		return false
+	if at := e.OffsaleAt(); at == 0 || at > endedBefore {
+		return false // the sale has no end, or had not ended by then
+	}
+	if e.Due() != never || e.ActiveHolds() > 0 {
+		return false // the event has timed work or holds
 	}
 	for n := uint32(1); n <= e.Bookings(); n++ {
 		if m := e.Booking(n).Money; m == inventory.MoneyReserved || m == inventory.MoneyReturning {

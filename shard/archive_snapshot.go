@@ -32,13 +32,20 @@ func (s *State) CopiesHistory() bool {
 // IsHistory reports whether event no is archived, or so old that a snapshot treats it as if it were.
 func (s *State) IsHistory(no uint32) bool {
 	e := s.events[no]
-	return e == nil || e.OffsaleAt() != 0 && e.OffsaleAt() <= s.now-historyAge
+	if isArchived := e == nil; isArchived {
+		return true
+	}
+	saleHasEnd := e.OffsaleAt() != 0
+	return saleHasEnd && e.OffsaleAt() <= s.now-historyAge
 }
 
 // inBlocks reports whether the snapshot stores an event as blocks. If the snapshot may contain blocks at all, it does so for an
 // archived event, for which e is nil, and for an event in memory that is history and has no work left.
 func (z *Frozen) inBlocks(e *inventory.Event) bool {
-	return z.archive != nil && (e == nil || evictable(e, z.now-historyAge))
+	if mayHaveBlocks := z.archive != nil; !mayHaveBlocks {
+		return false
+	}
+	return e == nil || evictable(e, z.now-historyAge)
 }
 
 // hasBlocks reports whether the snapshot stores any event as blocks.
@@ -46,12 +53,15 @@ func (z *Frozen) hasBlocks() bool { return slices.ContainsFunc(z.events, z.inBlo
 
 // writeEvent writes event no, which may be archived or in memory, either as blocks or as ordinary frames.
 func (z *Frozen) writeEvent(f *frame.Writer, no int) {
-	switch e := z.events[no]; {
-	case e == nil && z.inBlocks(e):
+	e := z.events[no]
+	isArchived := e == nil
+	asBlocks := z.inBlocks(e)
+	switch {
+	case isArchived && asBlocks:
 		z.archived[no].writeBlocks(f)
-	case e == nil:
+	case isArchived:
 		z.archived[no].writeFrames(f)
-	case z.inBlocks(e): // an old event in memory, whose blocks are built just for the snapshot
+	case asBlocks: // an old event in memory, whose blocks are built just for the snapshot
 		eviction := Eviction{was: e}
 		_ = eviction.Store(z.archive.InMemory()) // that archive never fails
 		eviction.into.writeBlocks(f)
@@ -135,6 +145,8 @@ func (s *State) readEvicted(f *frame.Reader, endedBefore int64) frame.Kind {
 	} else {
 		s.addArchived(f, a)
 	}
+
+	// If the event stays archived, record it in the archive. This also drops a deleted event that was just parsed.
 	if f.Err == nil && staysArchived {
 		s.archive.grow(len(s.events))
 		s.evict(uint32(len(s.events)-1), a)
@@ -149,7 +161,9 @@ func (s *State) readSummary(f *frame.Reader) eventSummary {
 		f.Fail("the summary of an evicted event: %v", err)
 	}
 	f.Done()
-	if stored.ID == "" || stored.OffsaleAt <= 0 || stored.OffsaleAt > s.now || stored.first > stored.last {
+	saleHasEnded := stored.OffsaleAt > 0 && stored.OffsaleAt <= s.now
+	positionsAreOrdered := stored.first <= stored.last // its bookings' lowest and highest position in the feed of changes
+	if stored.ID == "" || !saleHasEnded || !positionsAreOrdered {
 		f.Fail("the summary of an evicted event is %+v", stored.eventSummary)
 	}
 	if s.archive.to == nil {
@@ -159,7 +173,9 @@ func (s *State) readSummary(f *frame.Reader) eventSummary {
 	// The chart, and the seating plan if the event has one, must have been restored before the event.
 	chartSum := stored.sums[0]
 	planSum := stored.sums[1]
-	if chart := s.Charts.Get(chartSum); !stored.Deleted && (chart == nil || !chart.Complete()) {
+	chart := s.Charts.Get(chartSum)
+	hasChart := chart != nil && chart.Complete()
+	if !hasChart && !stored.Deleted {
 		f.Fail("event %s: its chart is missing", stored.ID)
 	}
 	if planSum != [32]byte{} {

@@ -262,31 +262,63 @@ func (c *Restrict) Preview(e *inventory.Event, now int64, out *Result) (changes 
 		return false
 	}
 
-	// Count the seats that would leave general sale or return to it, and look for labels that would change.
+	// Count the seats and places that would leave general sale or return to it.
+	if c.Unblock {
+		out.Count += c.countReleased(e)
+	} else {
+		out.Count += c.countTaken(e)
+	}
+	changesKey := hash != e.KeyOf(c.Label.Channel)
+	return out.Count > 0 || changesKey || c.changesLabel(e)
+}
+
+// countTaken returns how many seats and places a command without Unblock would take off general sale. Allotted seats have the status
+// Blocked too.
+func (c *Restrict) countTaken(e *inventory.Event) (count uint32) {
 	for _, seat := range c.Seats {
-		isBlocked := e.Status(seat) == inventory.Blocked
-		if c.Unblock && isBlocked || !c.Unblock && !isBlocked {
-			out.Count++
+		if e.Status(seat) != inventory.Blocked {
+			count++
 		}
-		if !changes && !c.Unblock {
-			current := inventory.Label{Channel: e.KeptFor(seat), Reason: e.Reason(seat), Until: e.Until(seat)}
-			changes = c.Label != current
+	}
+	for _, code := range c.Places {
+		_, places, _ := inventory.SplitCode(code)
+		count += places
+	}
+	return count
+}
+
+// countReleased returns how many seats and places a command with Unblock would return to general sale.
+func (c *Restrict) countReleased(e *inventory.Event) (count uint32) {
+	for _, seat := range c.Seats {
+		if e.Status(seat) == inventory.Blocked {
+			count++
 		}
 	}
 
-	// Count the places likewise. Unblocking releases no more than the free places of the channel's lots in the area.
+	// In each area, no more is released than the free places of the channel's lots.
 	for _, code := range c.Places {
 		area, places, _ := inventory.SplitCode(code)
-		if c.Unblock {
-			kept := uint32(0)
-			for _, lot := range e.Lots() {
-				if lot.Area == area && lot.Channel == c.Label.Channel {
-					kept += lot.Free
-				}
+		free := uint32(0)
+		for _, lot := range e.Lots() {
+			if lot.Area == area && lot.Channel == c.Label.Channel {
+				free += lot.Free
 			}
-			places = min(places, kept)
 		}
-		out.Count += places
+		count += min(places, free)
 	}
-	return changes || out.Count > 0 || hash != e.KeyOf(c.Label.Channel)
+	return count
+}
+
+// changesLabel reports whether the command would give any of its seats another channel, reason or end time.
+func (c *Restrict) changesLabel(e *inventory.Event) bool {
+	if c.Unblock {
+		return false
+	}
+	for _, seat := range c.Seats {
+		current := inventory.Label{Channel: e.KeptFor(seat), Reason: e.Reason(seat), Until: e.Until(seat)}
+		if c.Label != current {
+			return true
+		}
+	}
+	return false
 }

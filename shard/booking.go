@@ -79,7 +79,8 @@ func (c *Book) apply(s *State, now int64, out *Result) {
 		return
 	}
 	if out.Err = s.checkUsable(now, e, c.Hold, c.Token, out); out.Err != nil {
-		if h, _ := e.Hold(c.Hold); out.Err == inventory.ErrAlreadyBooked {
+		if out.Err == inventory.ErrAlreadyBooked { // the result then names the existing booking
+			h, _ := e.Hold(c.Hold)
 			out.Number = h.Booking()
 		}
 		return

@@ -24,14 +24,11 @@ func (s *State) ScanBookings(scan *BookingScan, buf []uint32) []uint32 {
 	if e == nil {
 		return buf
 	}
-	for found := 0; scan.After < e.Bookings() && scan.Look > 0 && found < scan.Most; scan.Look-- {
+	found := 0
+	for scan.After < e.Bookings() && scan.Look > 0 && found < scan.Most {
 		scan.After++
-		wrongState := scan.State != 0 && e.Booking(scan.After).State != scan.State
-		if wrongState || scan.Holder != "" && string(e.BookingHolder(scan.After)) != scan.Holder {
-			continue
-		}
-		wantedAsPart := scan.Parts && s.PaidFor(scan.Event, scan.After) == 0 // any record but an extra payment
-		if wantedAsPart || s.bookingIsShown(e, scan.After) {
+		scan.Look--
+		if s.scanMatches(scan, e, scan.After) {
 			buf = append(buf, scan.After)
 			found++
 		}
@@ -39,10 +36,25 @@ func (s *State) ScanBookings(scan *BookingScan, buf []uint32) []uint32 {
 	return buf
 }
 
+// scanMatches reports whether a scan returns booking record n of its event e.
+func (s *State) scanMatches(scan *BookingScan, e *inventory.Event, n uint32) bool {
+	if scan.State != 0 && e.Booking(n).State != scan.State {
+		return false
+	}
+	if scan.Holder != "" && string(e.BookingHolder(n)) != scan.Holder {
+		return false
+	}
+	if scan.Parts && s.PaidFor(scan.Event, n) == 0 { // PaidFor is 0 for any record but an extra payment
+		return true
+	}
+	return s.bookingIsShown(e, n)
+}
+
 // BookingIsShown reports whether booking record n is shown to callers. An extra payment is never shown. A record of a bundle is
 // shown only if it is the bundle's first record. A bundle whose events are in several Raft groups is shown only by the group of its
 // first event.
 func (s *State) BookingIsShown(event, n uint32) bool {
 	e := s.Event(event)
-	return e != nil && n > 0 && n <= e.Bookings() && s.bookingIsShown(e, n)
+	exists := e != nil && n > 0 && n <= e.Bookings()
+	return exists && s.bookingIsShown(e, n)
 }

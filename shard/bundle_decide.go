@@ -86,7 +86,9 @@ func (c *Begin) apply(s *State, now int64, out *Result) {
 
 func (c *Begin) valid() bool {
 	for i, g := range c.Groups {
-		if g == 0 || g > MaxGroups || i > 0 && g <= c.Groups[i-1] {
+		isOtherGroup := g != 0 && g <= MaxGroups
+		ascends := i == 0 || g > c.Groups[i-1]
+		if !isOtherGroup || !ascends {
 			return false
 		}
 	}
@@ -150,31 +152,42 @@ func (c *Decide) apply(s *State, now int64, out *Result) {
 		return
 	}
 	out.Bundle = r.state
+	isOpen := r.state == BundleOpen
 	switch {
-	case r.state == BundleOpen && c.Commit:
+	case c.Commit && isOpen:
 		out.Err = s.commit(now, c, *r, out)
-	case r.state == BundleOpen && (!c.Late || r.since <= now):
-		s.giveUp(now, c.Bundle, asReleased) // an abort; r.since is the end of the bundle's Wait
 	case c.Commit && r.state == BundleEnded:
 		out.Err = ErrBundleEnded
-	case c.Commit: // a retried commit: describe the first hold again
-		first := r.parts[0]
-		out.Number = first.Hold
-		out.Token = s.at(first.Event).Token(first.Hold)
-		out.Version = s.at(first.Event).Version()
-		out.Event = first.Event
-		info, _ := s.at(first.Event).HoldInfo(first.Hold)
-		out.Expires = info.Expires
-		out.Replayed = true
+	case c.Commit:
+		s.replayCommit(r, out)
+	case isOpen: // the command is an abort
+		waitIsOver := r.since <= now
+		if waitIsOver || !c.Late {
+			s.giveUp(now, c.Bundle, asReleased)
+		}
 	}
 	out.Bundle = s.bundles.Get(c.Bundle).state
+}
+
+// replayCommit writes the result for a retried commit of bundle r, which describes the first hold again.
+func (s *State) replayCommit(r *bundle, out *Result) {
+	first := r.parts[0]
+	out.Number = first.Hold
+	out.Token = s.at(first.Event).Token(first.Hold)
+	out.Version = s.at(first.Event).Version()
+	out.Event = first.Event
+	info, _ := s.at(first.Event).HoldInfo(first.Hold)
+	out.Expires = info.Expires
+	out.Replayed = true
 }
 
 // commit changes the open bundle r to BundleHeld. Its holds in this group expire c.TTL from now, or at the end of their maximum
 // lifetime. If the bundle's Wait is over, commit aborts the bundle instead.
 func (s *State) commit(now int64, c *Decide, r bundle, out *Result) error {
 	switch {
-	case c.TTL < inventory.MinTTL || c.TTL > inventory.MaxLongTTL || len(c.Parts) > MaxItems || !r.samePartsHere(c.Parts):
+	case c.TTL < inventory.MinTTL || c.TTL > inventory.MaxLongTTL:
+		return inventory.ErrBadRequest
+	case len(c.Parts) > MaxItems || !r.samePartsHere(c.Parts):
 		return inventory.ErrBadRequest
 	case r.since <= now: // the bundle's Wait is over
 		s.giveUp(now, c.Bundle, asReleased)
@@ -210,24 +223,27 @@ func (s *State) commit(now int64, c *Decide, r bundle, out *Result) error {
 // samePartsHere validates the parts that a commit lists. The parts of this group (Group 0) must be exactly the holds that were
 // claimed here, and must include the first part. Any other part must be in a group that Begin has named.
 func (r *bundle) samePartsHere(parts []Part) bool {
-	own := r.ownParts()
-	for i, p := range parts {
-		if p.Group > MaxGroups || p.Booking != 0 || p.Amount != 0 || i == 0 && p.Group != 0 {
-			return false
+	if len(parts) == 0 || parts[0].Group != 0 {
+		return false
+	}
+	unlisted := r.ownParts() // the holds that were claimed here, and that the loop has not found in parts yet
+	for _, p := range parts {
+		if p.Booking != 0 || p.Amount != 0 {
+			return false // only a booked part has these
 		}
 		if p.Group != 0 {
-			if !slices.Contains(r.pending, p.Group) {
+			if p.Group > MaxGroups || !slices.Contains(r.pending, p.Group) { // pending still has the groups that Begin has named
 				return false
 			}
 			continue
 		}
-		at := slices.IndexFunc(own, func(q Part) bool { return q.Event == p.Event && q.Hold == p.Hold })
+		at := slices.IndexFunc(unlisted, func(q Part) bool { return q.Event == p.Event && q.Hold == p.Hold })
 		if at < 0 {
 			return false
 		}
-		own = slices.Delete(own, at, at+1)
+		unlisted = slices.Delete(unlisted, at, at+1)
 	}
-	return len(parts) > 0 && len(own) == 0
+	return len(unlisted) == 0
 }
 
 // asReleased is the argument of giveUp for holds that are released rather than expired.
@@ -325,6 +341,24 @@ func (c *Ack) Fields(f *fields.Fields) {
 	fields.Fixed8(f, &c.State)
 }
 
+// apply removes a group from the list of groups to notify, unless the bundle is open or has another state by now.
+func (c *Ack) apply(s *State, now int64, out *Result) {
+	out.Reset(now)
+	stored := s.bundles.Get(c.Bundle)
+	if stored == nil || stored.home != 0 {
+		out.Err = ErrUnknownBundle
+		return
+	}
+	out.Bundle = stored.state
+	at := slices.Index(stored.pending, c.Group)
+	if stored.state != c.State || stored.state == BundleOpen || at < 0 {
+		return
+	}
+	changed := *stored
+	changed.pending = slices.Delete(slices.Clone(changed.pending), at, at+1)
+	s.putBundle(c.Bundle, changed)
+}
+
 // ReplayTxn handles a Claim of step 2 that needs no work, because it was already granted or its bundle is no longer active. It then
 // writes the claim's result to out, and returns true. It returns false if the claim has no Txn, or has yet to be decided.
 func (s *State) ReplayTxn(c *Claim, out *Result) bool {
@@ -395,22 +429,4 @@ func (s *State) addParts(n uint32, parts []Part) {
 	r := *s.bundles.Get(n)
 	r.parts = append(slices.Clone(r.parts), parts...)
 	s.putBundle(n, r)
-}
-
-// apply removes a group from the list of groups to notify, unless the bundle is open or has another state by now.
-func (c *Ack) apply(s *State, now int64, out *Result) {
-	out.Reset(now)
-	stored := s.bundles.Get(c.Bundle)
-	if stored == nil || stored.home != 0 {
-		out.Err = ErrUnknownBundle
-		return
-	}
-	out.Bundle = stored.state
-	at := slices.Index(stored.pending, c.Group)
-	if stored.state != c.State || stored.state == BundleOpen || at < 0 {
-		return
-	}
-	changed := *stored
-	changed.pending = slices.Delete(slices.Clone(changed.pending), at, at+1)
-	s.putBundle(c.Bundle, changed)
 }

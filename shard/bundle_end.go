@@ -26,7 +26,11 @@ func (s *State) holdIsShown(e *inventory.Event, n uint32) bool {
 
 // isFirst reports whether a hold is the first part of a decided bundle whose home is this group.
 func (r *bundle) isFirst(event, hold uint32) bool {
-	return r.home == 0 && r.state != BundleOpen && len(r.parts) > 0 && r.parts[0].Event == event && r.parts[0].Hold == hold
+	isDecidedHere := r.home == 0 && r.state != BundleOpen
+	if !isDecidedHere || len(r.parts) == 0 {
+		return false
+	}
+	return r.parts[0].Event == event && r.parts[0].Hold == hold
 }
 
 // bookingIsShown reports whether callers may use booking record n directly. That excludes the later records of a bundle, and extra
@@ -34,16 +38,20 @@ func (r *bundle) isFirst(event, hold uint32) bool {
 func (s *State) bookingIsShown(e *inventory.Event, n uint32) bool {
 	b := e.Booking(n)
 	if b.Bundle == 0 {
-		return s.PaidFor(e.No(), n) == 0
+		return s.PaidFor(e.No(), n) == 0 // PaidFor is 0 for any record but an extra payment
 	}
 	r := s.bundles.Get(b.Bundle)
 	if r == nil {
 		return false
 	}
+	if r.isFirst(e.No(), b.Hold) {
+		return true
+	}
 
-	// In a split bundle, whose parts change independently, a move can give the first record another hold. Its event identifies it.
+	// The parts of a split bundle can be changed independently. Moving the first part to other seats gives its record another hold, so
+	// that record is recognized by its event alone.
 	isSplit := r.split.Sold > 0
-	return r.isFirst(e.No(), b.Hold) || isSplit && r.parts[0].Event == e.No()
+	return isSplit && r.parts[0].Event == e.No()
 }
 
 // moveExpiry sets the expiry of a hold, and of all other holds of its bundle in this group.
@@ -54,7 +62,8 @@ func (s *State) moveExpiry(e *inventory.Event, n uint32, until int64) {
 		return
 	}
 	for _, part := range s.bundles.Get(h.Bundle()).parts {
-		if part.Group == 0 && (part.Event != e.No() || part.Hold != n) {
+		isOtherHold := part.Event != e.No() || part.Hold != n
+		if part.Group == 0 && isOtherHold {
 			s.own(part.Event).SetExpiry(part.Hold, until)
 		}
 	}

@@ -110,8 +110,10 @@ func (s *State) cancelSeats(now int64, c *CancelSeats, left []uint32) {
 	undivided := c.Keep - keptByNight
 	s.keep(now, Night{Event: c.Event, Booking: c.Booking, Index: everyNight}, undivided)
 
-	cancelsWhole := len(left) == 0 && (len(c.Seats) == 0 || !s.office.Resells(c.Event, c.Booking))
-	if cancelsWhole {
+	// The booking stays booked if it keeps seats, or if the command lists its last seats while others are offered for resale.
+	keepsSeats := len(left) > 0
+	awaitsResale := !keepsSeats && len(c.Seats) > 0 && s.office.Resells(c.Event, c.Booking)
+	if !keepsSeats && !awaitsResale {
 		s.cancelAndRefund(now, e, c.Booking)
 		return
 	}
@@ -132,20 +134,24 @@ func (s *State) checkoutStateOf(c *CancelSeats) CheckoutState {
 
 // seatsKept validates a cancellation, and returns the seats that the booking keeps. It returns nil if all seats are cancelled.
 func (s *State) seatsKept(e *inventory.Event, c *CancelSeats) ([]uint32, error) {
-	if c.Keep != 0 && (c.Keep < 0 || s.version < TicketsVersion) {
+	if c.Keep < 0 {
+		return nil, inventory.ErrBadRequest
+	}
+	if c.Keep > 0 && s.version < TicketsVersion { // the nodes of an older release cannot record money that is kept
 		return nil, inventory.ErrBadRequest
 	}
 	if len(c.Seats) == 0 {
 		return nil, nil
 	}
 
-	// Only some seats are cancelled. The booking must be of one event and have these seats, and its money must cover the refund,
-	// unless another system took the money. RefusePositional rejects a booking whose tickets the box office stores individually,
-	// because a list of seats does not say which of those tickets are meant.
+	// Only some seats are cancelled, which is not possible for a bundle.
 	r := e.Booking(c.Booking)
 	if r.Bundle != 0 || c.Refund < 0 {
 		return nil, inventory.ErrBadRequest
 	}
+
+	// The booking must have these seats. RefusePositional rejects a booking whose tickets the box office stores individually, because
+	// a list of seats does not say which of those tickets are meant.
 	if err := cmp.Or(e.CheckSeats(c.Seats, seating.MaxSeatsPerHold), s.office.RefusePositional(c.Event, c.Booking)); err != nil {
 		return nil, err
 	}
@@ -153,6 +159,8 @@ func (s *State) seatsKept(e *inventory.Event, c *CancelSeats) ([]uint32, error) 
 	if !ok || r.State != inventory.BookingBooked {
 		return nil, inventory.ErrNotOfBooking
 	}
+
+	// The booking's money must cover the refund, unless another system took the money.
 	if c.Refund > s.Refundable(e.No(), c.Booking)-c.Keep && r.Money != inventory.MoneyElsewhere {
 		return nil, ErrRefundTooHigh
 	}
@@ -203,32 +211,41 @@ func (s *State) cancelPayment(now int64, e *inventory.Event, n uint32, why Refun
 		return
 	}
 
-	// There are three cases. A payment that is not yet captured is voided, which is called unwinding its checkout. For a captured
-	// payment, addRefund queues a refund of what is left. If nothing is left, the money counts as returned, unless an earlier refund
-	// is still in progress.
-	//
-	// money and number become the state of the booking's money and the number of its checkout. A finished checkout is eventually
-	// forgotten, so addRefund may have to create a new one.
-	money := inventory.MoneyReturning
-	number := b.Checkout
-	if r := s.checkouts.Get(b.Checkout); r != nil && r.state == CheckoutBooked { // not yet captured, so the payment is voided
-		s.record(now, e, JournalEntry{Payment: n, Kind: JournalRefund, Reason: why, Night: everyNight, Amount: left})
-		next := *r
-		next.unwind("the booking was cancelled")
-		s.putCheckout(b.Checkout, next)
-	} else if at, ok := s.addRefund(now, e, n, left, why, everyNight); ok {
-		number = at
-	} else if r == nil || r.state != CheckoutRefunding { // nothing is left to refund
-		money = inventory.MoneyReturned
-		s.finishWithoutRefund(now, b.Checkout)
-	}
-
-	// Mark the records that share the payment, and free their seats.
+	// Return the money, mark the records that share the payment, and free their seats.
+	money, checkout := s.returnPayment(now, e, n, left, why)
 	for _, part := range s.bookedTogether(e, n) {
 		s.own(part.Event).Amend(part.Booking, func(b *inventory.Booking) {
 			b.Money = money
-			b.Checkout = number
+			b.Checkout = checkout
 		})
 	}
 	s.cancelWithBundle(now, e, n, inventory.ChangeCancelled)
+}
+
+// returnPayment voids the payment of booking record n, or refunds the amount that is left of it. It returns the new state of the
+// booking's money, and the number of the booking's checkout from now on.
+func (s *State) returnPayment(now int64, e *inventory.Event, n uint32, left int64, why RefundReason) (inventory.MoneyState, uint32) {
+	number := e.Booking(n).Checkout
+	checkout := s.checkouts.Get(number) // nil if there is none, or if it has finished and was forgotten
+
+	// A payment that is not yet captured is voided, which is called unwinding its checkout.
+	if checkout != nil && checkout.state == CheckoutBooked {
+		s.record(now, e, JournalEntry{Payment: n, Kind: JournalRefund, Reason: why, Night: everyNight, Amount: left})
+		next := *checkout
+		next.unwind("the booking was cancelled")
+		s.putCheckout(number, next)
+		return inventory.MoneyReturning, number
+	}
+
+	// A captured payment is refunded. addRefund queues the refund, in a new checkout if the old one was forgotten.
+	if refunding, queued := s.addRefund(now, e, n, left, why, everyNight); queued {
+		return inventory.MoneyReturning, refunding
+	}
+
+	// Nothing is left to refund. The money counts as returned, unless an earlier refund is still in progress.
+	if checkout != nil && checkout.state == CheckoutRefunding {
+		return inventory.MoneyReturning, number
+	}
+	s.finishWithoutRefund(now, number)
+	return inventory.MoneyReturned, number
 }

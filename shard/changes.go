@@ -49,7 +49,9 @@ func (s *State) ChangedCheckouts(since uint64, buf []uint32) ([]uint32, bool) {
 	switch {
 	case since == log.count:
 		return buf, true
-	case since > log.count || since < log.from || log.count-since > changesKept:
+	case since > log.count || since < log.from: // the count is from before a restore
+		return buf, false
+	case log.count-since > changesKept: // the ring has overwritten some of the changes
 		return buf, false
 	}
 	for at := since + 1; at <= log.count; at++ {

@@ -84,7 +84,9 @@ func (c *Charts) Len() int { return len(c.list) }
 
 // Put adds a chunk to its chart.
 func (c *Charts) Put(chunk *ChartChunk) error {
-	if chunk.Seats > seating.MaxSeats || chunk.Size == 0 || chunk.Size > MaxChartBytes || uint64(chunk.Offset)+uint64(len(chunk.Data)) > uint64(chunk.Size) {
+	hasValidSize := chunk.Size > 0 && chunk.Size <= MaxChartBytes
+	isWithinDocument := uint64(chunk.Offset)+uint64(len(chunk.Data)) <= uint64(chunk.Size)
+	if chunk.Seats > seating.MaxSeats || !hasValidSize || !isWithinDocument {
 		return inventory.ErrBadRequest
 	}
 
@@ -100,7 +102,8 @@ func (c *Charts) Put(chunk *ChartChunk) error {
 
 	// Ignore a duplicate, and refuse a chunk that does not continue the document.
 	have := uint32(len(old.Data))
-	if chunk.Offset+uint32(len(chunk.Data)) <= have && have > 0 {
+	isDuplicate := have > 0 && chunk.Offset+uint32(len(chunk.Data)) <= have
+	if isDuplicate {
 		return nil
 	}
 	if chunk.Offset != have || chunk.Size != old.Size || chunk.Seats != old.Seats {

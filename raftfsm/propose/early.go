@@ -79,7 +79,7 @@ func (c *EarlyCheck) Run(verdicts []Verdict, marks *Marks, claim func(i int) (*c
 			continue
 		}
 		c.undecided++
-		if marks == nil || marks.set(&p.wanted, cmd) {
+		if marks == nil || marks.set(&p.wanted, cmd) { // set returns false if one of the seats is marked already
 			verdicts[i] = Propose
 		}
 	}

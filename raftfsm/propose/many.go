@@ -159,7 +159,10 @@ func (b *Batch) await(ctx context.Context, deadlines []time.Time) {
 // over, and no longer waiting, once it is complete or withdrawn.
 func (b *Batch) nextDeadline(deadlines []time.Time) (next time.Time) {
 	for i, r := range b.Requests {
-		if !r.isOver() && (next.IsZero() || deadlines[i].Before(next)) {
+		if r.isOver() {
+			continue
+		}
+		if next.IsZero() || deadlines[i].Before(next) {
 			next = deadlines[i]
 		}
 	}
@@ -167,10 +170,13 @@ func (b *Batch) nextDeadline(deadlines []time.Time) (next time.Time) {
 }
 
 // withdraw stops waiting for incomplete requests, with the error why. selects gets the index of each request, and reports whether to
-// withdraw it. abandon returns false for a request that has completed at the last moment, and so is already counted.
+// withdraw it.
 func (b *Batch) withdraw(why error, selects func(i int) bool) {
 	for i, r := range b.Requests {
-		if !r.isOver() && selects(i) && r.abandon(why) {
+		if r.isOver() || !selects(i) {
+			continue
+		}
+		if r.abandon(why) { // false if the request has completed at the last moment, and so is already counted
 			b.remaining.Add(-1)
 		}
 	}

@@ -187,21 +187,32 @@ func (f *boltFile) verifyFreelist() error {
 	return nil
 }
 
-// verifyBuckets walks the root tree, whose values are buckets, and the tree of each bucket. A small bucket is stored inline.
+// verifyBuckets walks the root tree, whose values are buckets, and the tree of each bucket.
 func (f *boltFile) verifyBuckets(schema boltSchema) error {
-	buckets := boltTree{file: f, flags: boltIsBucket, verify: func(name, value []byte) error {
-		tree := boltTree{file: f, verify: schema[string(name)]}
-		switch {
-		case tree.verify == nil:
-			return fmt.Errorf("bucket %q is unknown", name)
-		case len(value) == boltBucketHeader: // the bucket has pages of its own
-			return tree.walk(littleEndian.Uint64(value))
-		case len(value) >= boltBucketHeader+boltPageHeader && isZero(value[:boltBucketHeader+8]): // inline: root, sequence and page id are 0
-			return tree.walkPage(value[boltBucketHeader:])
-		}
-		return fmt.Errorf("bucket %q is not valid", name)
-	}}
+	verify := func(name, value []byte) error { return f.verifyBucket(schema, name, value) }
+	buckets := boltTree{file: f, flags: boltIsBucket, verify: verify}
 	return buckets.walk(f.meta.Root)
+}
+
+// verifyBucket walks the tree of one bucket, given the bucket's name and its value in the root tree.
+func (f *boltFile) verifyBucket(schema boltSchema, name, value []byte) error {
+	tree := boltTree{file: f, verify: schema[string(name)]}
+	if tree.verify == nil {
+		return fmt.Errorf("bucket %q is unknown", name)
+	}
+
+	// A large bucket has pages of its own. Its value is only a header, which begins with the id of its root page.
+	if len(value) == boltBucketHeader {
+		return tree.walk(littleEndian.Uint64(value))
+	}
+
+	// A small bucket is stored inline: its only page follows the header. The header and the id of that page must be all zeros.
+	const pageIDBytes = 8
+	hasPage := len(value) >= boltBucketHeader+boltPageHeader
+	if hasPage && isZero(value[:boltBucketHeader+pageIDBytes]) {
+		return tree.walkPage(value[boltBucketHeader:])
+	}
+	return fmt.Errorf("bucket %q is not valid", name)
 }
 
 // boltTree is a walk through a B+ tree, in the order of its keys.
@@ -228,7 +239,9 @@ func (t *boltTree) walkPage(page []byte) error {
 	h, body := splitPage(page)
 	next := uint64(h.Count) * boltElement // where the next key must begin
 	hasKnownKind := h.Kind == boltLeaf || h.Kind == boltBranch
-	if !hasKnownKind || next > uint64(len(body)) || (h.Count == 0 && !isZero(body)) {
+	elementsFit := next <= uint64(len(body))
+	hasStrayData := h.Count == 0 && !isZero(body) // a page without elements must be all zeros
+	if !hasKnownKind || !elementsFit || hasStrayData {
 		return fmt.Errorf("the header of page %d is not valid", h.ID)
 	}
 	for i := range uint64(h.Count) {

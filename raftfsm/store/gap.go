@@ -37,12 +37,18 @@ func (g GapLog) StoreLogs(logs []*raft.Log) error {
 // deleteBeforeGap deletes the whole log if the entry next does not continue it, and a snapshot covers what lies between.
 func (g GapLog) deleteBeforeGap(next uint64) error {
 	last, err := g.LastIndex()
-	if err != nil || last == 0 || next <= last+1 {
+	if err != nil {
 		return err
 	}
+	if last == 0 || next <= last+1 {
+		return nil // the log is empty, or there is no gap
+	}
 	snapshot, err := g.newestSnapshot()
-	if err != nil || snapshot+1 < next {
-		return err // no snapshot covers the gap, so the log stays and the store will reject the append
+	if err != nil {
+		return err
+	}
+	if snapshot+1 < next {
+		return nil // no snapshot covers the gap, so the log stays and the store will reject the append
 	}
 	first, err := g.FirstIndex()
 	if err != nil {

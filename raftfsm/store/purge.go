@@ -159,7 +159,8 @@ func copyLog(to, from raft.LogStore) error {
 		return err
 	}
 	var batch []*raft.Log
-	for index, size := max(first, 1), 0; index <= last; index++ {
+	size := 0 // the bytes of data in batch
+	for index := max(first, 1); index <= last; index++ {
 		l := new(raft.Log)
 		if err := from.GetLog(index, l); errors.Is(err, raft.ErrLogNotFound) {
 			continue // a gap behind an installed snapshot

@@ -44,17 +44,20 @@ func OpenSnapshots(groupDir string, logger hclog.Logger, onResult func(error)) (
 	// The newest snapshot must be intact. A fault in an older one is only logged.
 	for i, dir := range dirs {
 		isNewest := i == 0
-		switch err := adoptSnapshot(dir, isNewest); {
-		case err == nil && isNewest:
-			s.verified.Store(&dir)
-		case err == nil:
-		case !isNewest:
-			logger.Warn("an older snapshot cannot be used", "error", err)
-		case errors.Is(err, os.ErrNotExist):
+		err := adoptSnapshot(dir, isNewest)
+		if !isNewest {
+			if err != nil {
+				logger.Warn("an older snapshot cannot be used", "error", err)
+			}
+			continue
+		}
+		if errors.Is(err, os.ErrNotExist) {
 			return nil, disk.Damaged(dir, err)
-		default:
+		}
+		if err != nil {
 			return nil, err
 		}
+		s.verified.Store(&dir)
 	}
 	return s, nil
 }
@@ -65,13 +68,19 @@ func OpenSnapshots(groupDir string, logger hclog.Logger, onResult func(error)) (
 // starts, and before it rewrites a meta.json to add the checksum.
 func adoptSnapshot(dir string, isNewest bool) error {
 	snapshot, err := ReadSnapshot(dir)
-	if err != nil || snapshot.hasChecksum && !isNewest {
+	if err != nil {
 		return err
 	}
-	if err := snapshot.VerifyState(); err != nil || snapshot.hasChecksum {
-		return err
+	needsUpgrade := !snapshot.hasChecksum
+	if isNewest || needsUpgrade {
+		if err := snapshot.VerifyState(); err != nil {
+			return err
+		}
 	}
-	return disk.WriteJSON(snapshot.metaPath(), snapshot)
+	if !needsUpgrade {
+		return nil
+	}
+	return disk.WriteJSON(snapshot.metaPath(), snapshot) // adds the checksum
 }
 
 // finished returns the directories of the complete snapshots, newest first.

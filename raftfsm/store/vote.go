@@ -61,10 +61,13 @@ func (v *atomicVotes) Set(key, val []byte) error {
 // and reports any error but ErrNotFound, because corruption there may also affect the term in the same file.
 func (v *atomicVotes) Get(key []byte) ([]byte, error) {
 	val, err := v.StableStore.Get(key)
-	switch {
-	case string(key) != voteCandidateKey, err != nil && !errors.Is(err, ErrNotFound):
+	if string(key) != voteCandidateKey {
 		return val, err
-	case v.candidate == nil:
+	}
+	if err != nil && !errors.Is(err, ErrNotFound) {
+		return val, err
+	}
+	if v.candidate == nil {
 		return nobody, nil
 	}
 	return v.candidate, nil

@@ -87,8 +87,11 @@ func (m *walMeta) Load(dir string) (types.PersistentState, error) {
 		return state, disk.Damaged(m.db.Path(), err)
 	}
 	m.segments.Store(new(slices.Clone(state.Segments)))
-	if err := m.verifySegments(dir, state); err != nil || m.readOnly {
+	if err := m.verifySegments(dir, state); err != nil {
 		return state, err
+	}
+	if m.readOnly {
+		return state, nil
 	}
 	if !hasChecksum && len(state.Segments) > 0 {
 		if err := m.CommitState(state); err != nil {
@@ -187,8 +190,11 @@ func (m *walMeta) finishRotation(dir string, state types.PersistentState) (types
 	}
 	sealed, indexStart, err := w.Sealed()
 	last := w.LastIndex()
-	if err := errors.Join(err, w.Close()); err != nil || !sealed {
+	if err := errors.Join(err, w.Close()); err != nil {
 		return state, err
+	}
+	if !sealed {
+		return state, nil // no rotation was in progress
 	}
 
 	// Record the seal in the list, and add a new tail.

@@ -40,17 +40,24 @@ func checkSegmentList(state types.PersistentState, files map[uint64]uint64) erro
 	}
 	for i, s := range state.Segments {
 		isTail := i == len(state.Segments)-1
+
+		// Each segment must have its file. Only the tail may lack one, because a crash may have kept it from being created.
 		first, exists := files[s.ID]
 		hasWrongFile := exists && first != s.BaseIndex
-		isMissing := hasWrongFile || (!exists && !isTail) // a crash may have kept the tail from being created
+		lacksFile := !exists && !isTail
+		if hasWrongFile || lacksFile {
+			return fmt.Errorf("it lists %s, which is missing", segment.FileName(s))
+		}
+
+		// The tail must be the only segment that is not sealed, and must have the newest id.
 		hasWrongSeal := isTail != s.SealTime.IsZero()
 		hasWrongID := isTail && s.ID+1 != state.NextSegmentID
+
+		// Each segment must continue the previous one. BaseIndex is the first entry in its file, and MinIndex is the first that is not
+		// deleted.
 		followsPrevious := i == 0 || s.MinIndex == state.Segments[i-1].MaxIndex+1
-		hasWrongStart := s.MinIndex < s.BaseIndex || !followsPrevious // MinIndex is the first entry that is not deleted
-		switch {
-		case isMissing:
-			return fmt.Errorf("it lists %s, which is missing", segment.FileName(s))
-		case hasWrongSeal || hasWrongID || hasWrongStart:
+		hasWrongStart := s.MinIndex < s.BaseIndex || !followsPrevious
+		if hasWrongSeal || hasWrongID || hasWrongStart {
 			return fmt.Errorf("%s is out of sequence", segment.FileName(s))
 		}
 	}
@@ -73,12 +80,18 @@ func verifySegment(dir string, info types.SegmentInfo, readOnly bool) error {
 	// The tail must be intact to its end, and a sealed segment up to its index. Anything else is corruption, unless isTorn finds
 	// that the tail ends in a torn append.
 	end, entries := intactAppends(data)
-	switch {
-	case isTail && end == len(data), !isTail && uint64(end) > info.IndexStart:
+	isIntact := end == len(data)
+	if !isTail {
+		isIntact = uint64(end) > info.IndexStart
+	}
+	if isIntact {
 		return nil
-	case !isTail || !isTorn(data, end):
+	}
+	endsInTornAppend := isTail && isTorn(data, end)
+	if !endsInTornAppend {
 		return disk.Damaged(path, fmt.Errorf("the append of entry %d, at byte %d, fails its checksum", info.BaseIndex+entries, end))
-	case readOnly:
+	}
+	if readOnly {
 		return nil
 	}
 	return eraseTorn(path, end, len(data))
@@ -92,7 +105,7 @@ func readSegment(path string) ([]byte, error) {
 	}
 	defer f.Close()
 
-	// Read in chunks, and keep zeros only if data follows them.
+	// Read in chunks. Chunks of zeros are skipped, and are filled in later if data follows them.
 	var data []byte
 	chunk := make([]byte, 16<<10)
 	for at := 0; err == nil; at += len(chunk) {
@@ -107,6 +120,8 @@ func readSegment(path string) ([]byte, error) {
 	if !errors.Is(err, io.EOF) {
 		return nil, err
 	}
+
+	// Cut the zeros off the last chunk.
 	for len(data) > 0 && littleEndian.Uint64(data[len(data)-walFrameHeader:]) == 0 {
 		data = data[:len(data)-walFrameHeader]
 	}
@@ -133,8 +148,11 @@ func readAppend(data []byte, start int) (entries [][]byte, end int, ok bool) {
 		body := at + walFrameHeader
 		switch {
 		case kind == walFrameCommit:
-			return entries, body, at > start && value == crc32.Checksum(data[start:at], crcTable)
-		case kind != walFrameEntry && kind != walFrameIndex, int64(value) > int64(len(data)-body):
+			isIntact := at > start && value == crc32.Checksum(data[start:at], crcTable) // a commit frame alone is no append
+			return entries, body, isIntact
+		case kind != walFrameEntry && kind != walFrameIndex: // the frame's type is unknown
+			return nil, 0, false
+		case int64(value) > int64(len(data)-body): // the frame's data would go past the end of the segment
 			return nil, 0, false
 		case kind == walFrameEntry:
 			entries = append(entries, data[body:][:value])
