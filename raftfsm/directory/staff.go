@@ -36,7 +36,7 @@ type Staff struct {
 	Revision uint32 // from 1
 }
 
-// Owns reports whether a session or a link is the person's.
+// Owns reports whether s is one of the person's sign-in links, or a session that began with one. Both are stored as a Session.
 func (p *Staff) Owns(s *Session) bool { return s.Link && s.Subject == p.ID }
 
 // Staff returns the staff list, in order of creation. The caller must not change it.
@@ -77,18 +77,23 @@ func (c *PutStaff) Fields(f *fields.Fields) {
 // apply stores the member. It returns ErrConflict unless the present record has the revision c.Replaces. A retry of an applied
 // command therefore gets ErrConflict too.
 func (c *PutStaff) apply(d *Directory, now int64, out *shard.Result) {
-	switch at := d.findStaff(c.ID); {
-	case c.ID == "" || c.Email == "" || c.Name == "" || c.Role == "" || c.Revision <= c.Replaces:
+	at := d.findStaff(c.ID)
+	isNew := at < 0
+	lacksField := c.ID == "" || c.Email == "" || c.Name == "" || c.Role == ""
+	switch {
+	case lacksField, c.Revision <= c.Replaces:
 		out.Err = inventory.ErrBadRequest
-	case at < 0 && (c.Replaces != 0 || slices.Contains(d.formerStaff, c.ID)):
+	case isNew && c.Replaces != 0: // there is nobody to replace
 		out.Err = ErrUnknownStaff
-	case at >= 0 && d.staff[at].Revision != c.Replaces:
+	case isNew && slices.Contains(d.formerStaff, c.ID): // a removed member must not come back
+		out.Err = ErrUnknownStaff
+	case !isNew && d.staff[at].Revision != c.Replaces:
 		out.Err = ErrConflict
 	case slices.ContainsFunc(d.staff, func(p *Staff) bool { return p.Email == c.Email && p.ID != c.ID }):
 		out.Err = ErrStaffExists
-	case at < 0 && len(d.staff) >= MaxStaff:
+	case isNew && len(d.staff) >= MaxStaff:
 		out.Err = ErrTooManyStaff
-	case at < 0: // a new member
+	case isNew:
 		d.staff = append(d.staff, new(c.Staff)) // appending does not touch what a snapshot in progress reads
 	default: // an existing member is replaced
 		if was := d.staff[at]; was.Email != c.Email || was.Role != c.Role || !slices.Equal(was.Venues, c.Venues) {
@@ -134,14 +139,14 @@ func (c *PutStaffLink) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Revision)
 }
 
-// apply adds the link. Anybody can ask for a staff link, so these may not use the room above MaxOwnSessions, which is left for the
-// links that admins make.
+// apply adds the link. Anybody can ask for a staff link, so a new one is refused once there are MaxOwnSessions sessions. The rest
+// of the session table is reserved for the links that admins make.
 func (c *PutStaffLink) apply(d *Directory, now int64, out *shard.Result) {
 	if at := d.findStaff(c.Session.Subject); at < 0 || d.staff[at].Revision != c.Revision || !c.Session.Link {
 		out.Err = ErrUnknownStaff
 		return
 	}
-	d.sessions.forget(min(now, c.Session.Created))
+	d.sessions.forget(min(now, c.Session.Created)) // drops old sessions, so that they do not count
 	if len(d.sessions.all) >= MaxOwnSessions && d.Session(c.Session.ID) == nil {
 		out.Err = ErrTooManySessions
 		return

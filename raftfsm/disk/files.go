@@ -53,8 +53,8 @@ func MakeDir(dir string) error {
 	return SyncDir(parent)
 }
 
-// SyncTree syncs dir, which may be missing or a symbolic link, and everything below it. What a killed process has written is in
-// the page cache, where its successor cannot tell it from what is on the disk.
+// SyncTree syncs dir, which may be missing or a symbolic link, and everything below it. What a killed process has written may be
+// only in the page cache. The next process can read such data, and must sync it before relying on it.
 func SyncTree(dir string) error {
 	var syncs errgroup.Group
 	syncs.SetLimit(16)
@@ -72,7 +72,8 @@ func SyncTree(dir string) error {
 }
 
 // DropCache evicts the files below dir from the page cache, except for pages that are still to be written. After a failed fsync, Linux
-// keeps the pages but marks them as written. A later process would read them and sync them without an error, and a reboot lose them.
+// keeps the pages but marks them as written. A later process could read and sync them without an error, although they never
+// reached the disk.
 func DropCache(dir string) error {
 	return filepath.WalkDir(dir+string(filepath.Separator), func(path string, e fs.DirEntry, err error) error {
 		if err == nil && e.Type().IsRegular() {

@@ -21,14 +21,25 @@ func (e *deniedError) Unwrap() error { return e.err }
 // ExplainDeniedFolder explains a permission error in a data directory: who owns the offending files, and what to do. It
 // returns every other error unchanged.
 func ExplainDeniedFolder(dir string, err error) error {
-	var denied *fs.PathError
-	if !errors.Is(err, fs.ErrPermission) || !errors.As(err, &denied) || errors.As(err, new(*deniedError)) {
+	denied := unexplainedDenial(err)
+	if denied == nil {
 		return err
 	}
 	if !within(dir, denied.Path) && !within(denied.Path, dir) { // the file is neither in the directory nor above it
 		return ExplainDeniedFile(err)
 	}
 	return explainDenied(dir, denied)
+}
+
+// unexplainedDenial returns the *fs.PathError in a permission error. It returns nil for any other error, and for one that has been
+// explained already.
+func unexplainedDenial(err error) *fs.PathError {
+	isExplained := errors.As(err, new(*deniedError))
+	if isExplained || !errors.Is(err, fs.ErrPermission) {
+		return nil
+	}
+	denied, _ := errors.AsType[*fs.PathError](err)
+	return denied
 }
 
 // CheckReadable returns an explained permission error if a directory contains a file that this process may not read. Without this
@@ -59,8 +70,8 @@ func within(dir, path string) bool {
 // ExplainDeniedFile adds the file's owner to a permission error on a single file. It returns every other error
 // unchanged.
 func ExplainDeniedFile(err error) error {
-	var denied *fs.PathError
-	if !errors.Is(err, fs.ErrPermission) || !errors.As(err, &denied) || errors.As(err, new(*deniedError)) {
+	denied := unexplainedDenial(err)
+	if denied == nil {
 		return err
 	}
 	return explainDeniedFile(err, denied.Path)

@@ -145,10 +145,8 @@ func userName(uid int) string {
 
 // shellQuote returns a path as a shell needs it.
 func shellQuote(path string) string {
-	needsQuotes := func(r rune) bool {
-		isAlphanumeric := 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9'
-		return !isAlphanumeric && !strings.ContainsRune("/._-+,:@", r)
-	}
+	const harmless = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+,:@"
+	needsQuotes := func(r rune) bool { return !strings.ContainsRune(harmless, r) }
 	if !strings.ContainsFunc(path, needsQuotes) {
 		return path
 	}

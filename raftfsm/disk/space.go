@@ -53,7 +53,7 @@ type Space struct {
 	reported     spaceState
 }
 
-// failedWrite is a write for which WhyFull gave a reason.
+// failedWrite is a write that failed for a reason that WhyFull knows: a full disk, a used-up quota or a read-only file system.
 type failedWrite struct {
 	err   error
 	until time.Time // when it stops being a problem
@@ -113,11 +113,13 @@ func (s *Space) shortage() string {
 	if s.shortageText != "" {
 		want += want / 8 // hysteresis, so that the warning does not flap with every file
 	}
-	switch fs := &s.fs; {
+	fs := &s.fs
+	checksInodes := want > 0 && fs.Inodes > 0 // the node keeps a reserve, and the file system limits the number of files
+	switch {
 	case fs.Free < want:
 		return fmt.Sprintf("the data directory %s has %s left, but %s should be free: delete other files on its disk, or use a larger disk",
 			s.folder, humanize.IBytes(fs.Free), humanize.IBytes(want))
-	case want > 0 && fs.Inodes > 0 && fs.FreeInodes < min(leastInodes, fs.Inodes/reserveShare):
+	case checksInodes && fs.FreeInodes < min(leastInodes, fs.Inodes/reserveShare):
 		return fmt.Sprintf("the file system of the data directory %s has room for only %d more files: delete some that do not belong to the node", s.folder, fs.FreeInodes)
 	}
 	return ""
@@ -172,7 +174,7 @@ func (s *Space) report() {
 
 // problem returns the text of SpaceStatus.Problem. The caller holds s.mu.
 func (s *Space) problem() string {
-	for what, f := range s.failed {
+	for what, f := range s.failed { // any one of the failed writes will do
 		return fmt.Sprintf("%s could not be written (%v): %s", what, f.err, s.remedy(WhyFull(f.err)))
 	}
 	return s.shortageText

@@ -19,7 +19,7 @@ func SyncDir(dir string) error {
 	return errors.Join(f.Sync(), f.Close())
 }
 
-// ReadFileSystem returns the space of the file system that holds directory.
+// ReadFileSystem returns the space of the file system that holds folder.
 func ReadFileSystem(folder string) (FileSystem, error) {
 	var s unix.Statfs_t
 	if err := unix.Statfs(folder, &s); err != nil {

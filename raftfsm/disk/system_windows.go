@@ -20,14 +20,15 @@ func SyncDir(dir string) error {
 	if err == nil {
 		err = errors.Join(f.Sync(), f.Close())
 	}
-	if isBusy(err) || errors.Is(err, errors.ErrUnsupported) ||
-		errors.Is(err, windows.ERROR_INVALID_FUNCTION) || errors.Is(err, windows.ERROR_INVALID_PARAMETER) {
+	cannotFlush := errors.Is(err, errors.ErrUnsupported) ||
+		errors.Is(err, windows.ERROR_INVALID_FUNCTION) || errors.Is(err, windows.ERROR_INVALID_PARAMETER)
+	if cannotFlush || isBusy(err) { // isBusy includes a denied access
 		return nil
 	}
 	return err
 }
 
-// ReadFileSystem returns the space of the file system that holds directory, within the user's quota.
+// ReadFileSystem returns the space of the file system that holds folder, within the user's quota.
 func ReadFileSystem(folder string) (FileSystem, error) {
 	var fs FileSystem
 	name, err := windows.UTF16PtrFromString(filepath.Clean(folder) + `\`) // the name of a share must end in one

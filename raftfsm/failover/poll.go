@@ -74,19 +74,7 @@ func (w *Watcher) poll(ctx context.Context, lost raftnet.Contact) poll {
 // elects reports whether a node should stand for election: no election has begun, a majority would vote for it, and no voter that
 // responded is a better candidate. Voters with the same reports choose the same node, so they do not split the vote.
 func (p poll) elects(node string) bool {
-	// Find the follower with the most advanced log. A tie goes to the preferred voter.
-	var best string
-	for _, voter := range p.voters {
-		report, responded := p.reports[voter]
-		switch {
-		case !responded:
-		case report.Term > p.lost.Term || report.Stance == raftnet.Electing:
-			return false
-		case report.State == raft.Follower && (best == "" || report.Log.Compare(p.reports[best].Log) > 0):
-			best = voter // only a follower qualifies: a Raft candidate cannot stand again before its timeout
-		}
-	}
-	if best != node {
+	if p.electionHasBegun() || p.bestCandidate() != node {
 		return false
 	}
 
@@ -98,4 +86,33 @@ func (p poll) elects(node string) bool {
 		}
 	}
 	return votes > len(p.voters)/2
+}
+
+// electionHasBegun reports whether a voter is electing, or has already reached a later term than the lost leader's.
+func (p poll) electionHasBegun() bool {
+	for _, voter := range p.voters {
+		report, responded := p.reports[voter]
+		if !responded {
+			continue
+		}
+		if report.Term > p.lost.Term || report.Stance == raftnet.Electing {
+			return true
+		}
+	}
+	return false
+}
+
+// bestCandidate returns the follower with the most advanced log, or "" if no follower has responded. A tie goes to the preferred
+// voter. Only followers qualify, because a Raft candidate cannot stand again before its timeout.
+func (p poll) bestCandidate() (best string) {
+	for _, voter := range p.voters {
+		report, responded := p.reports[voter]
+		if !responded || report.State != raft.Follower {
+			continue
+		}
+		if best == "" || report.Log.Compare(p.reports[best].Log) > 0 {
+			best = voter
+		}
+	}
+	return best
 }

@@ -42,8 +42,8 @@ type Watcher struct {
 	// VoteHold is how long a replica withholds its vote after a message from the leader. Timeout is Raft's HeartbeatTimeout, which
 	// must be longer.
 	VoteHold, Timeout time.Duration
-	// Enabled reports whether all nodes keep their leader leases, in which a leader serves without asking the others,
-	// within VoteHold.
+	// Enabled reports whether it is safe to replace a leader early. It is safe once every node's leader lease, the time in which
+	// a leader serves without asking the others, is shorter than VoteHold.
 	Enabled func() bool
 	// Ask returns the Report of another node's replica. Its errors are those of peer.Calls.Call.
 	Ask func(ctx context.Context, node string) (Report, error)
@@ -66,8 +66,14 @@ func (w *Watcher) check(ctx context.Context) (next time.Duration) {
 	if left := time.Until(last.At.Add(w.VoteHold)); left > 0 {
 		return left
 	}
-	if last.Leader == "" || stance == raftnet.Electing || last.Term != w.Raft.CurrentTerm() || !w.Enabled() {
-		return w.VoteHold // this replica leads, or an election has begun
+	if last.Leader == "" || stance == raftnet.Electing {
+		return w.VoteHold // there is no leader to watch, or an election has begun
+	}
+	if last.Term != w.Raft.CurrentTerm() {
+		return w.VoteHold // that leader's term is over, and this replica may be its successor
+	}
+	if !w.Enabled() {
+		return w.VoteHold
 	}
 
 	// Ask the leader's node, and replace the leader if it is gone.

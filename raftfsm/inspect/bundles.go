@@ -75,8 +75,11 @@ func homeProblem(states []*shard.State, home int, b *shard.BundleInfo) string {
 		return ""
 	}
 	for _, part := range b.Parts {
-		if part.Group == 0 || int(part.Group) >= len(states) || states[part.Group] == nil { // the home's own part, or an unreadable group
-			continue
+		if part.Group == 0 {
+			continue // this is the home's own part
+		}
+		if int(part.Group) >= len(states) || states[part.Group] == nil {
+			continue // the group could not be read
 		}
 		joined, ok := states[part.Group].JoinedBundle(shard.Txn{Home: uint16(home), Bundle: b.Number})
 		hasHold := ok && slices.ContainsFunc(joined.Parts, func(q shard.Part) bool { return q.Event == part.Event && q.Hold == part.Hold })
@@ -109,7 +112,7 @@ func participantProblem(states []*shard.State, group int, b *shard.BundleInfo) s
 	case b.State == shard.BundleBooked && notToldYet && home.State == shard.BundleCancelled:
 		return "" // the home has yet to tell this group of the cancellation
 	case home.State == shard.BundleEnded && b.State == shard.BundleOpen:
-		return "" // held here after the home group ended the bundle: this group will ask, and end it too
+		return "" // this group took its seats after the home had ended the bundle: it will ask the home, and end it too
 	case home.State == shard.BundleCancelled && b.State == shard.BundleEnded:
 		return "" // in both states, the bundle has given up its seats
 	}

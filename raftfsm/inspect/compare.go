@@ -92,18 +92,22 @@ func (in *inspection) lastCommon(copies []*storedGroup) uint64 {
 		committed = max(committed, g.report.Known)
 	}
 
-	// Go backwards to find agreed, the last entry on which the logs agree. A difference at or before that entry, or in a committed
-	// entry, is a problem.
+	// Go backwards to the last entry on which the logs agree. By Raft's log matching, that is one with the same term in all logs.
+	// An entry that a log lacks counts too: a snapshot has replaced it, so it was committed.
 	agreed := uint64(0)
-	for i := high; i >= low && i > 0; i-- {
-		equal, sameTerm, inAllLogs := marksAt(copies, i)
-		if agreed == 0 && (sameTerm || !inAllLogs) {
-			agreed = i // by Raft's log matching, all entries before it are equal too
+	for i := high; i >= low; i-- {
+		marks, inAllLogs := marksAt(copies, i)
+		if !inAllLogs || haveSameTerm(marks) {
+			agreed = i
+			break
 		}
-		if !inAllLogs || equal {
-			continue
-		}
-		if i <= committed || i <= agreed {
+	}
+
+	// The logs must be equal up to that entry, and in all committed entries.
+	mustMatch := min(max(agreed, committed), high)
+	for i := mustMatch; i >= low; i-- {
+		marks, inAllLogs := marksAt(copies, i)
+		if inAllLogs && len(slices.Compact(marks)) > 1 {
 			in.problem("group %d: the replicas have different entries at %d, which was committed or precedes one they share", copies[0].no, i)
 			return 0
 		}
@@ -111,21 +115,22 @@ func (in *inspection) lastCommon(copies []*storedGroup) uint64 {
 	return agreed
 }
 
-// marksAt compares the copies' entries at index i by their marks, each the term and hash of an entry. It reports whether they are
-// equal, and whether they have the same term. inAllLogs is false if a log lacks the entry because a snapshot replaced it. Such an
-// entry was committed.
-func marksAt(copies []*storedGroup, i uint64) (equal, sameTerm, inAllLogs bool) {
-	first, ok := copies[0].mark(i)
-	equal = true
-	sameTerm = true
-	inAllLogs = ok
-	for _, g := range copies[1:] {
+// marksAt returns each copy's mark of the entry at index i. A mark is the term, type and hash of an entry. inAllLogs is false if a
+// log lacks the entry.
+func marksAt(copies []*storedGroup, i uint64) (marks []entryMark, inAllLogs bool) {
+	marks = make([]entryMark, 0, len(copies))
+	for _, g := range copies {
 		m, ok := g.mark(i)
-		inAllLogs = inAllLogs && ok
-		equal = equal && m == first
-		sameTerm = sameTerm && m.term == first.term
+		if !ok {
+			return nil, false
+		}
+		marks = append(marks, m)
 	}
-	return equal, sameTerm, inAllLogs
+	return marks, true
+}
+
+func haveSameTerm(marks []entryMark) bool {
+	return !slices.ContainsFunc(marks, func(m entryMark) bool { return m.term != marks[0].term })
 }
 
 // checkPlacements checks that each event that is active in the directory group exists in its own group. An event's placement is the
@@ -133,7 +138,10 @@ func marksAt(copies []*storedGroup, i uint64) (equal, sameTerm, inAllLogs bool) 
 // a single replica the directory group may be ahead of the others.
 func (in *inspection) checkPlacements() {
 	for _, replica := range in.replicas {
-		if len(replica.groups) == 0 || 2*len(in.replicas) <= len(replica.groups[0].voters()) { // no majority
+		if len(replica.groups) == 0 {
+			continue
+		}
+		if isMajority := 2*len(in.replicas) > len(replica.groups[0].voters()); !isMajority {
 			continue
 		}
 		d, ok := replica.groups[0].m.(*machine.Directory)
@@ -175,13 +183,19 @@ func (in *inspection) isMissing(d *directory.Directory, p *directory.Placement) 
 			return false
 		}
 
+		no, ok := seats.State.Find(p.Create.ID)
+		if !ok {
+			continue
+		}
+
 		// On a replica that is behind, the id may belong to an earlier event, so check that the event comes from this placement.
 		// An event whose chart has changed is accepted without the check.
-		if no, ok := seats.State.Find(p.Create.ID); ok {
-			event := seats.State.Head(no)
-			if event.ChartHasChanged() || (event.Chart() == p.Create.Chart && d.CreatedFrom(p, event)) {
-				return false
-			}
+		event := seats.State.Head(no)
+		if event.ChartHasChanged() {
+			return false
+		}
+		if event.Chart() == p.Create.Chart && d.CreatedFrom(p, event) {
+			return false
 		}
 	}
 	return true

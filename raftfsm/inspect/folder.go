@@ -97,7 +97,9 @@ func (r *Folder) FinishDeletions() (warnings []string) {
 
 			// The clocks of groups differ, so the time alone does not prove that this is the deleted event. Keep the event if its
 			// secret shows that it is the one that the directory lists under the id now.
-			if placement := group0.Dir.Placement(deletion.EventID); placement != nil && int(placement.Group) == group && group0.Dir.HasSecretOf(placement, seats.State.Head(eventNo)) {
+			placement := group0.Dir.Placement(deletion.EventID)
+			isListedInGroup := placement != nil && int(placement.Group) == group
+			if isListedInGroup && group0.Dir.HasSecretOf(placement, seats.State.Head(eventNo)) {
 				continue
 			}
 

@@ -94,7 +94,8 @@ func (g *storedGroup) readEntries(ctx context.Context) error {
 		if err := g.log.Read(i, &entry); err != nil {
 			// A store that is not monotonic may have a gap where a snapshot covers the entries. An empty mark stands for such an
 			// entry.
-			if errors.Is(err, raft.ErrLogNotFound) && i <= g.report.Last && !g.log.IsMonotonic() {
+			isInSnapshot := i <= g.report.Last // until the end of this loop, Last is the newest snapshot's last entry
+			if errors.Is(err, raft.ErrLogNotFound) && isInSnapshot && !g.log.IsMonotonic() {
 				g.marks = append(g.marks, entryMark{})
 				continue
 			}

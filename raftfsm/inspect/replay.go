@@ -71,7 +71,8 @@ func (g *storedGroup) restoreSnapshot(limit uint64) (m machine.Machine, from uin
 
 	// The log, which begins at g.first, must continue where the snapshot ends.
 	g.report.Applied = from
-	if from < limit && from+1 < g.first {
+	needsLog := from < limit
+	if needsLog && g.first > from+1 {
 		g.problem("the log begins at entry %d, but no valid snapshot goes beyond entry %d", g.first, from)
 		return nil, 0, false
 	}

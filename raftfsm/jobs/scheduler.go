@@ -68,24 +68,11 @@ func (s *Scheduler) now() time.Duration {
 		return time.Since(s.start)
 	}
 
-	// Measure how much the clock has gained on real time since the last reading. reading is by the clock, and passed is real time.
-	// Their difference stays at s.offset unless the clock jumps.
+	// A gain of the clock on real time moves Now forward.
 	reading := s.clock.Monotonic()
 	passed := time.Since(s.start)
-	jump := reading - passed - s.offset
-	s.offset += jump
-
-	// A coarse clock falls behind between its steps, and catches up with each step, which must not count as a jump. So s.lag
-	// remembers recent losses (negative jumps), and a small gain counts only as far as it exceeds them. After the subtraction, a
-	// negative jump is the lag that remains.
-	if jump <= maxJitter {
-		jump -= s.lag
-		s.lag = min(max(-jump, 0), maxJitter)
-	}
-
-	// A gain moves Now forward.
-	if jump > 0 {
-		s.ahead += jump
+	if gain := s.noteOffset(reading - passed); gain > 0 {
+		s.ahead += gain
 		for w := range s.waiting {
 			if w.until <= passed+s.ahead {
 				w.Wake()
@@ -93,6 +80,26 @@ func (s *Scheduler) now() time.Duration {
 		}
 	}
 	return passed + s.ahead
+}
+
+// noteOffset records how far the clock is ahead of real time. It returns how much the clock has gained since the last call, apart
+// from jitter. The caller holds mu.
+func (s *Scheduler) noteOffset(offset time.Duration) (gain time.Duration) {
+	change := offset - s.offset
+	s.offset = offset
+	if change > maxJitter {
+		return change // the clock has jumped
+	}
+
+	// A coarse clock falls behind between its steps, and catches up with each step. That is no gain. So a loss adds to s.lag, and
+	// a small gain counts only after it has made up for the lag.
+	if change <= s.lag {
+		s.lag = min(s.lag-change, maxJitter)
+		return 0
+	}
+	gain = change - s.lag
+	s.lag = 0
+	return gain
 }
 
 // addActive counts tasks that start or resume (n > 0), or that end or wait. The caller holds mu.

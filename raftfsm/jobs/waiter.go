@@ -76,11 +76,12 @@ func (w *Waiter) Wait(ctx context.Context, changed <-chan struct{}, until time.D
 func (w *Waiter) isDue(now time.Duration) bool {
 	select {
 	case <-w.done:
+		return true
 	case <-w.changed:
+		return true
 	default:
 		return w.woken.Load() || w.until <= now
 	}
-	return true
 }
 
 // Sleep makes a task wait for d. It returns false if ctx has ended.

@@ -130,7 +130,8 @@ func (c *parseCache) shrink() {
 
 	// Go from the newest value to the oldest. Linked values have a budget of their own, and use the common one after that.
 	c.list = slices.DeleteFunc(c.list, func(entry *parsed) bool {
-		if entry.linked && linked.values < linkedKept && linked.bytes+entry.size <= linkedBytes {
+		fitsLinkedBudget := linked.values < linkedKept && linked.bytes+entry.size <= linkedBytes
+		if entry.linked && fitsLinkedBudget {
 			linked.values++
 			linked.bytes += entry.size
 			return false

@@ -151,7 +151,9 @@ func (s *inFile) Load() ([]byte, error) {
 func (s *inFile) Block() ([]byte, error) {
 	packed := make([]byte, s.len)
 	_, err := s.in.Load().file.ReadAt(packed, s.at)
-	if wiped := s.in.Load().copyOf(s.at, s.end()); wiped != nil { // checked after the read, since Wipe may run during it
+
+	// If Wipe has overwritten the block, use the copy in memory instead. This is checked after the read, since Wipe may run during it.
+	if wiped := s.in.Load().copyOf(s.at, s.end()); wiped != nil {
 		packed = wiped
 	} else if err != nil {
 		return nil, err

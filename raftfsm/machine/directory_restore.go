@@ -39,25 +39,18 @@ func (m *Directory) read(r io.Reader) error {
 		m.Dir.SetEra(readEra(in))
 	}
 
-	// Apply the entries, up to the length 0 and the digest. Old events are evicted along the way, to bound the memory.
-	for evicted := 0; in.err == nil; {
-		if m.Dir.Len() == evicted+placementsAtOnce {
-			evicted += placementsAtOnce
+	// Apply the entries. Old placements are evicted along the way, to bound the memory.
+	evictAt := placementsAtOnce
+	for in.err == nil {
+		if m.Dir.Len() == evictAt {
+			evictAt += placementsAtOnce
 			m.evictNow()
 		}
-		sum := h.Sum64() // taken before the next length, because the digest does not cover the final 0
-		n := in.u32()
-		if in.err == nil && n == 0 {
-			if got := in.u64(); in.err == nil && got != sum {
-				in.err = fmt.Errorf("the digest is %016x, recomputed %016x", got, sum)
-			}
+		data, ok := in.nextEntry()
+		if !ok {
 			break
 		}
-		if n > command.MaxEntry {
-			in.err = fmt.Errorf("an entry has %d bytes, which is too long", n)
-			break
-		}
-		in.entry(m, in.take(int(n)))
+		in.applyEntry(m, data)
 	}
 
 	// Nothing may follow, and the result must satisfy all invariants.
@@ -137,11 +130,28 @@ func (in *directoryReader) u64() uint64 {
 	return 0
 }
 
-// entry applies one entry of the snapshot.
-func (in *directoryReader) entry(m *Directory, data []byte) {
-	if in.err != nil {
-		return
+// nextEntry reads one entry. It returns false after an error, and at the end of the entries, where it verifies the digest.
+func (in *directoryReader) nextEntry() (data []byte, ok bool) {
+	sum := in.h.Sum64() // taken before the length, because the digest does not cover the final 0
+	length := in.u32()
+	switch {
+	case in.err != nil:
+		return nil, false
+	case length == 0:
+		if got := in.u64(); in.err == nil && got != sum {
+			in.err = fmt.Errorf("the digest is %016x, recomputed %016x", got, sum)
+		}
+		return nil, false
+	case length > command.MaxEntry:
+		in.err = fmt.Errorf("an entry has %d bytes, which is too long", length)
+		return nil, false
 	}
+	data = in.take(int(length))
+	return data, in.err == nil
+}
+
+// applyEntry applies one entry of the snapshot.
+func (in *directoryReader) applyEntry(m *Directory, data []byte) {
 	var r command.Reader
 	var b command.Buffer
 	in.err = r.Open(data)
@@ -208,20 +218,33 @@ func restoreCommand(d *directory.Directory, h command.Head, c command.Command) e
 			return fmt.Errorf("there are deleted events of the unknown group %d", c.Group)
 		}
 	case *directory.PlaceEvent:
-		// The directory keeps the command, so its bytes are copied. The entry's origin field holds the event's group.
-		c.Create.Meta = slices.Clone(c.Create.Meta)
-		c.By = slices.Clone(c.By)
-		if h.Origin > math.MaxUint16 || !d.PutPlacement(&directory.Placement{PlaceEvent: *c, Group: uint16(h.Origin), PlacedAt: h.Stamp}) {
-			return fmt.Errorf("event %s cannot be in group %d", c.Create.ID, h.Origin)
-		}
+		return restorePlacement(d, h, c)
 	default:
-		var out shard.Result
-		if !d.Apply(now, c, &out) {
-			return fmt.Errorf("command %d is not for the directory", c.Op().Number)
-		}
-		if out.Err != nil {
-			return fmt.Errorf("command %d: %w", c.Op().Number, out.Err)
-		}
+		return applyAsUsual(d, now, c)
+	}
+	return nil
+}
+
+// restorePlacement restores the record of an event's creation. The entry's origin field holds the event's group.
+func restorePlacement(d *directory.Directory, h command.Head, c *directory.PlaceEvent) error {
+	// The directory keeps the command, so its bytes are copied.
+	c.Create.Meta = slices.Clone(c.Create.Meta)
+	c.By = slices.Clone(c.By)
+	placement := &directory.Placement{PlaceEvent: *c, Group: uint16(h.Origin), PlacedAt: h.Stamp}
+	if h.Origin > math.MaxUint16 || !d.PutPlacement(placement) {
+		return fmt.Errorf("event %s cannot be in group %d", c.Create.ID, h.Origin)
+	}
+	return nil
+}
+
+// applyAsUsual applies a command as if it came from the log. In a snapshot, a refused command is an error.
+func applyAsUsual(d *directory.Directory, now int64, c command.Command) error {
+	var out shard.Result
+	if !d.Apply(now, c, &out) {
+		return fmt.Errorf("command %d is not for the directory", c.Op().Number)
+	}
+	if out.Err != nil {
+		return fmt.Errorf("command %d: %w", c.Op().Number, out.Err)
 	}
 	return nil
 }

@@ -65,52 +65,11 @@ func (z frozenDirectory) WriteTo(w io.Writer) (int64, error) {
 
 // writeDirectory writes the head and all entries of a snapshot. The order matters: a record follows what it refers to.
 func writeDirectory(frozen *directory.Frozen, out *entryWriter) {
-	// Write the head, and what is known of restores and backups. These entries do not move the clock.
-	const noTime = 0
-	out.raw([]byte(magicOf(&frozen.Era)))
-	out.raw(binary.LittleEndian.AppendUint32(nil, uint32(frozen.Groups)))
-	writeEra(&frozen.Era, out)
-	if id := frozen.Era.BackupID; !id.IsZero() {
-		out.entry(noTime, &directory.SetBackupID{ID: id})
-	}
-	if !frozen.Era.Ancestry.IsZero() {
-		out.entry(noTime, (*directory.SetAncestry)(&frozen.Era.Ancestry))
-	}
-	if frozen.Era.Isolated {
-		out.entry(noTime, &directory.Isolate{})
-	}
-
-	// Write the charts: first their documents, in at least one chunk each, and then their ids and the drafts.
-	for _, chart := range frozen.Charts {
-		for off := 0; off == 0 || off < len(chart.Data); off += shard.ChunkBytes {
-			out.entry(frozen.Time, &shard.ChartChunk{
-				Sum: chart.Sum, Blob: chart.Blob, Seats: chart.Seats, Size: chart.Size, Offset: uint32(off),
-				Data: chart.Data[off:min(off+shard.ChunkBytes, len(chart.Data))],
-			})
-		}
-	}
-	for i := range frozen.Names {
-		out.entry(frozen.Time, frozen.Names[i].Command())
-	}
-	for _, r := range frozen.Drafts {
-		out.entry(frozen.Time, r)
-	}
-
-	// Write the events. A placement is the directory's record of an event's creation.
-	for _, listed := range frozen.Listed {
-		record, err := listed.Placement()
-		if err != nil {
-			out.err = err
-			return
-		}
-		// The origin field holds the event's group, which was chosen by the load at that time and cannot be recomputed.
-		out.entryWithOrigin(record.PlacedAt, uint64(record.Group), &record.PlaceEvent)
-		if record.Active {
-			out.entry(record.PlacedAt, &directory.ActivateEvent{EventID: record.Create.ID})
-		}
-		if r := listed.StoredFootprint(); r != nil {
-			out.entry(record.PlacedAt, r)
-		}
+	writeHead(frozen, out)
+	writeCharts(frozen, out)
+	if err := writeEvents(frozen, out); err != nil {
+		out.err = err
+		return
 	}
 
 	// Write the quotas, what is known of deleted events, and the nodes.
@@ -127,7 +86,78 @@ func writeDirectory(frozen *directory.Frozen, out *entryWriter) {
 		out.entry(frozen.Time, &frozen.Nodes)
 	}
 
-	// Write the credentials, and the profiles of venues.
+	writeCredentialsAndProfiles(frozen, out)
+
+	// Write the audit log, webhooks and origins, and erasures. The last entry only sets the directory's time.
+	for _, c := range frozen.Audit.Commands() {
+		out.entry(frozen.Time, c)
+	}
+	for c := range frozen.Integrations.Commands {
+		out.entry(frozen.Time, c)
+	}
+	for _, c := range frozen.ErasureCommands() {
+		out.entry(frozen.Time, c)
+	}
+	out.entry(frozen.Time, &shard.Tick{})
+}
+
+// writeHead writes the head, and then the entries about restores and backups, which do not move the clock.
+func writeHead(frozen *directory.Frozen, out *entryWriter) {
+	const noTime = 0
+	out.raw([]byte(magicOf(&frozen.Era)))
+	out.raw(binary.LittleEndian.AppendUint32(nil, uint32(frozen.Groups)))
+	writeEra(&frozen.Era, out)
+	if id := frozen.Era.BackupID; !id.IsZero() {
+		out.entry(noTime, &directory.SetBackupID{ID: id})
+	}
+	if !frozen.Era.Ancestry.IsZero() {
+		out.entry(noTime, (*directory.SetAncestry)(&frozen.Era.Ancestry))
+	}
+	if frozen.Era.Isolated {
+		out.entry(noTime, &directory.Isolate{})
+	}
+}
+
+// writeCharts writes the charts: first their documents, in at least one chunk each, and then their ids and the drafts.
+func writeCharts(frozen *directory.Frozen, out *entryWriter) {
+	for _, chart := range frozen.Charts {
+		for off := 0; off == 0 || off < len(chart.Data); off += shard.ChunkBytes {
+			out.entry(frozen.Time, &shard.ChartChunk{
+				Sum: chart.Sum, Blob: chart.Blob, Seats: chart.Seats, Size: chart.Size, Offset: uint32(off),
+				Data: chart.Data[off:min(off+shard.ChunkBytes, len(chart.Data))],
+			})
+		}
+	}
+	for i := range frozen.Names {
+		out.entry(frozen.Time, frozen.Names[i].Command())
+	}
+	for _, r := range frozen.Drafts {
+		out.entry(frozen.Time, r)
+	}
+}
+
+// writeEvents writes the events. A placement is the directory's record of an event's creation. writeEvents returns an error
+// only if a placement cannot be read back from the archive on disk.
+func writeEvents(frozen *directory.Frozen, out *entryWriter) error {
+	for _, listed := range frozen.Listed {
+		record, err := listed.Placement()
+		if err != nil {
+			return err
+		}
+		// The origin field holds the event's group, which was chosen by the load at that time and cannot be recomputed.
+		out.entryWithOrigin(record.PlacedAt, uint64(record.Group), &record.PlaceEvent)
+		if record.Active {
+			out.entry(record.PlacedAt, &directory.ActivateEvent{EventID: record.Create.ID})
+		}
+		if r := listed.StoredFootprint(); r != nil {
+			out.entry(record.PlacedAt, r)
+		}
+	}
+	return nil
+}
+
+// writeCredentialsAndProfiles writes the API keys, the secret for guests, the profiles of venues, the staff and the sessions.
+func writeCredentialsAndProfiles(frozen *directory.Frozen, out *entryWriter) {
 	for _, k := range frozen.Keys {
 		out.entry(frozen.Time, (*directory.PutKey)(k))
 	}
@@ -149,18 +179,6 @@ func writeDirectory(frozen *directory.Frozen, out *entryWriter) {
 	if frozen.Keyless != 0 {
 		out.entry(frozen.Time, &directory.NoteKeyless{At: frozen.Keyless})
 	}
-
-	// Write the audit log, webhooks and origins, and erasures. The last entry only sets the directory's time.
-	for _, c := range frozen.Audit.Commands() {
-		out.entry(frozen.Time, c)
-	}
-	for c := range frozen.Integrations.Commands {
-		out.entry(frozen.Time, c)
-	}
-	for _, c := range frozen.ErasureCommands() {
-		out.entry(frozen.Time, c)
-	}
-	out.entry(frozen.Time, &shard.Tick{})
 }
 
 // entryWriter writes a snapshot. After the first error it writes nothing more.

@@ -229,20 +229,20 @@ func (f *FSM) applyEntry(l *raft.Log) error {
 
 	// Open the entry, advance the machine's time to its stamp, and find out where its results are wanted.
 	reader := &f.reader
-	skipped := f.skips[l.Index]
+	skipped := f.skips[l.Index] // the positions of this entry's commands that are left out; nil if there are none
 	if err := reader.Open(l.Data); err != nil {
 		return f.haltAt(l, err)
 	}
 	now := f.machine.Advance(reader.Head.Stamp)
 	f.wanted = f.results.take(reader.Head)
 	seats, _ := f.machine.(*Seats)
+	prefetches := seats != nil && skipped == nil // only shard groups have claims, and a skipped command must not be touched
 
 	// Decode the commands in blocks. The memory of a block's claims is loaded into the CPU cache before they are applied.
 	first := uint32(1) // the position of the block's first command
 	for block := reader.NextBlock(); len(block) > 0; block = reader.NextBlock() {
-		for i := 0; seats != nil && skipped == nil && i < len(block); i++ {
-			f.position = first + uint32(i)
-			seats.Prefetch(&f.prefetch, &block[i].Envelope)
+		if prefetches {
+			f.collectPrefetch(seats, block, first)
 		}
 		f.prefetch.Read()
 		for i := range block {
@@ -271,6 +271,14 @@ func (f *FSM) applyEntry(l *raft.Log) error {
 	f.clock.Applied(now)
 	f.bytes.Add(int64(len(l.Data)))
 	return nil
+}
+
+// collectPrefetch notes in f.prefetch the memory that a block's claims will touch. first is the position of its first command.
+func (f *FSM) collectPrefetch(seats *Seats, block []command.Buffer, first uint32) {
+	for i := range block {
+		f.position = first + uint32(i)
+		seats.Prefetch(&f.prefetch, &block[i].Envelope)
+	}
 }
 
 // nextResult returns where the result of the entry's next command goes: the next unused element of the slices in f.wanted, or

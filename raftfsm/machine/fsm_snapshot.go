@@ -84,7 +84,7 @@ func (s *fsmSnapshot) Persist(sink raft.SnapshotSink) error {
 	begin := time.Now()
 	out := &countedWriter{Writer: sink}
 	if err := compress(out, s.frozen); err != nil {
-		if corrupt := (*frame.ArchiveError)(nil); errors.As(err, &corrupt) && s.onCorrupt != nil {
+		if corrupt, ok := errors.AsType[*frame.ArchiveError](err); ok && s.onCorrupt != nil {
 			s.onCorrupt(corrupt)
 		}
 		_ = sink.Cancel() // the first error shows the cause

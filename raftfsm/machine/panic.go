@@ -61,24 +61,33 @@ func describePanic(value any) (cause, stack string) {
 		cause = err.Error()
 	}
 
-	// List the frames below the runtime's panic: they are the code that panicked, and its callers.
+	frames := panickingFrames()
+	if len(frames) > 0 {
+		cause += ", in " + frames[0]
+	}
+	return cause, strings.Join(frames, "\n")
+}
+
+// panickingFrames lists the function that has panicked and its callers, each as "function (file:line)". It leaves out the frames
+// of the runtime.
+func panickingFrames() (list []string) {
 	const maxFrames = 64
-	var lines []string
 	pcs := make([]uintptr, maxFrames)
-	frames := runtime.CallersFrames(pcs[:runtime.Callers(1, pcs)])
-	belowPanic := false
-	for more := true; more; {
-		var call runtime.Frame
+	frames := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs)]) // begins with the caller of this function
+
+	// The stack begins with the deferred functions that handle the panic. Skip them, up to the runtime's own panic function.
+	call, more := frames.Next()
+	for more && call.Function != "runtime.gopanic" {
 		call, more = frames.Next()
-		if belowPanic && !strings.HasPrefix(call.Function, "runtime.") {
-			lines = append(lines, fmt.Sprintf("%s (%s:%d)", path.Base(call.Function), path.Base(call.File), call.Line))
+	}
+
+	for more {
+		call, more = frames.Next()
+		if !strings.HasPrefix(call.Function, "runtime.") {
+			list = append(list, fmt.Sprintf("%s (%s:%d)", path.Base(call.Function), path.Base(call.File), call.Line))
 		}
-		belowPanic = belowPanic || call.Function == "runtime.gopanic"
 	}
-	if len(lines) > 0 {
-		cause += ", in " + lines[0]
-	}
-	return cause, strings.Join(lines, "\n")
+	return list
 }
 
 // Panic returns why the replica has halted if that is a panic from which it can resume, and otherwise nil.

@@ -101,7 +101,8 @@ func ReadBatch(body []byte) (*Batch, error) {
 
 	// Read each command's timeout.
 	reader := command.NewReader(body[batchHeader:], count)
-	if count == 0 || count > maxBatchCommands || uint64(len(reader.Buf)) < uint64(count)*minCommandBytes {
+	isTooShort := uint64(len(reader.Buf)) < uint64(count)*minCommandBytes
+	if count == 0 || count > maxBatchCommands || isTooShort {
 		return nil, fmt.Errorf("%w: %d commands in %d bytes", outcome.ErrBadBatch, count, len(body))
 	}
 	for range count {

@@ -242,6 +242,7 @@ func (l *lane) send(b *outBatch) {
 	if err != nil {
 		b.fail(0, lostBatch(l.node, err))
 	} else if answered, err := l.deliver(b, reply); err != nil {
+		// The rest of the response is corrupt, so the remaining commands may or may not have been applied.
 		b.fail(answered, &outcome.Error{Outcome: outcome.Unknown, Err: fmt.Errorf("%w: node %q: %w", outcome.ErrNoQuorum, l.node, err)})
 	}
 	clear(b.requests)
@@ -252,8 +253,7 @@ func (l *lane) deliver(b *outBatch, reply []byte) (answered int, err error) {
 	var responses responseReader
 	var term uint64
 
-	// Record how far the leader's log has come, before any caller sees its result. The floor is the index that this node's replica
-	// must reach before it shows these writes. The vector clock makes the entries that this node proposes later depend on them.
+	// Split the leader's term off the end of the response, and read its head.
 	if end := len(reply) - termSize; b.hasCauses && end >= 0 {
 		term = binary.LittleEndian.Uint64(reply[end:])
 		reply = reply[:end]
@@ -261,7 +261,10 @@ func (l *lane) deliver(b *outBatch, reply []byte) (answered int, err error) {
 	if err := responses.open(reply, len(b.requests)); err != nil {
 		return 0, err
 	}
-	l.forwarder.raiseFloor(l.group, responses.index) // before a caller reads from this node again
+
+	// Record how far the leader's log has come, before any caller sees its result. The floor is the index that this node's replica
+	// must reach before it shows these writes. The vector clock makes the entries that this node proposes later depend on them.
+	l.forwarder.raiseFloor(l.group, responses.index)
 	l.forwarder.vectorClock.Learn(l.group, command.Position{Index: responses.index, Term: term})
 
 	// Hand each caller its result.

@@ -55,7 +55,8 @@ type result command.Result
 func (r *result) present() uint16 {
 	versions := slices.ContainsFunc(r.Conflicts, func(c inventory.Conflict) bool { return c.Version != 0 })
 
-	// Pack makes its first argument the lowest bit, so the arguments are in the order of the constants above.
+	// Pack makes its first argument the lowest bit, so the arguments are in the order of the constants above. The last one is
+	// resultExtended, because Checkout is the only further field.
 	low := fields.Pack(r.Err != nil, r.Event != 0, r.Number != 0, r.Token != 0, r.Version != 0, r.Now != 0, r.Expires != 0, r.Count != 0)
 	high := fields.Pack(r.More, r.Replayed, len(r.Conflicts) > 0, versions, r.Granted != nil, r.Bundle != 0, len(r.Joined) > 0, r.Checkout != 0)
 	return uint16(high)<<8 | uint16(low)
@@ -65,9 +66,20 @@ func (r *result) present() uint16 {
 func (r *result) Fields(f *fields.Fields) {
 	bits := r.present()
 	fields.Fixed16(f, &bits)
-	has := func(bit uint16) bool { return bits&bit != 0 }
+	r.errorAndNumberFields(f, bits)
+	r.listAndStateFields(f, bits)
 
-	// The error and the numbers come first.
+	// Two booleans have no field, and travel only as their bits. A result has only one valid encoding.
+	if f.Reading() {
+		r.More = bits&resultMore != 0
+		r.Replayed = bits&resultReplayed != 0
+		f.Require(r.present() == bits, "a field is zero, which is never sent")
+	}
+}
+
+// errorAndNumberFields encodes or decodes the error and the numbers, as far as bits announces them.
+func (r *result) errorAndNumberFields(f *fields.Fields, bits uint16) {
+	has := func(bit uint16) bool { return bits&bit != 0 }
 	if has(resultErr) {
 		errorField(f, &r.Err)
 	}
@@ -92,8 +104,11 @@ func (r *result) Fields(f *fields.Fields) {
 	if has(resultCount) {
 		fields.Fixed32(f, &r.Count)
 	}
+}
 
-	// The lists and the states follow. A list is preceded by its length.
+// listAndStateFields encodes or decodes the lists and the states, as far as bits announces them. A list is preceded by its length.
+func (r *result) listAndStateFields(f *fields.Fields, bits uint16) {
+	has := func(bit uint16) bool { return bits&bit != 0 }
 	if has(resultConflicts) {
 		fields.FixedList(f, fields.Len16, &r.Conflicts, math.MaxUint16, func(f *fields.Fields, c *inventory.Conflict) {
 			conflictFields(f, c)
@@ -116,17 +131,10 @@ func (r *result) Fields(f *fields.Fields) {
 		joinedFields(f, &r.Joined)
 	}
 	if has(resultExtended) {
-		more := uint8(resultCheckout)
-		fields.Fixed8(f, &more)
+		extension := uint8(resultCheckout)
+		fields.Fixed8(f, &extension)
 		fields.Fixed8(f, &r.Checkout)
-		f.Require(more == resultCheckout && r.Checkout <= shard.CheckoutUncollected, "a field, or the checkout's state, is unknown")
-	}
-
-	// Two booleans have no field, and travel only as their bits. A result has only one valid encoding.
-	if f.Reading() {
-		r.More = has(resultMore)
-		r.Replayed = has(resultReplayed)
-		f.Require(r.present() == bits, "a field is zero, which is never sent")
+		f.Require(extension == resultCheckout && r.Checkout <= shard.CheckoutUncollected, "a field, or the checkout's state, is unknown")
 	}
 }
 

@@ -152,7 +152,7 @@ func (w *frameWriter) close() {
 func (w *frameWriter) run() error {
 	var batch []frame
 	for {
-		// Take the whole queue.
+		// Take the whole queue. The new queue reuses the memory of the previous batch.
 		w.mu.Lock()
 		batch, w.queue = w.queue, batch[:0]
 		w.queued = 0

@@ -43,17 +43,23 @@ func (m *Mux) identity() Identity { return *m.self.Load() }
 // all.
 func (m *Mux) SetAllow(f AllowFunc) { m.allow.Store(&f) }
 
-// checkCaller decides whether to accept a connection with the header h. If err is not nil, the connection must be refused. A
-// connection for calls is accepted even from outside the cluster, since a request to join comes from there. notMemberErr then says
-// why the caller is no member. A connection that was meant for another node is always refused: checkMembership returns an error for
-// it too.
+// checkCaller decides whether to accept a connection with the header h. If err is not nil, the connection must be refused.
+// notMemberErr is set if the connection is accepted although the caller is no member, and says why it is none.
 func (m *Mux) checkCaller(h *hello) (notMemberErr, err error) {
 	membershipErr := m.checkMembership(h)
-	wrongNode := h.to != "" && h.to != m.identity().Node
-	if h.route.kind == kindCalls && !wrongNode {
-		return membershipErr, nil
+
+	// Only members may open connections for Raft.
+	if h.route.kind != kindCalls {
+		return nil, membershipErr
 	}
-	return nil, membershipErr
+
+	// A connection that was meant for another node is refused. membershipErr already says so.
+	if h.to != "" && h.to != m.identity().Node {
+		return nil, membershipErr
+	}
+
+	// A connection for calls is accepted even from outside the cluster, since a request to join comes from there.
+	return membershipErr, nil
 }
 
 // checkMembership returns nil if the caller is a node of this cluster, and otherwise an ErrStranger that says why not.

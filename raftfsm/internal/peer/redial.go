@@ -17,24 +17,24 @@ func redialing(dial DialFunc) DialFunc {
 		ctx, cancel := context.WithCancel(ctx)
 
 		// Make the additional attempts in the background. Their success cancels the first attempt.
-		additional := make(chan net.Conn)
+		redialed := make(chan net.Conn)
 		go func() {
 			c := redial(ctx, dial, addr)
 			cancel()
-			additional <- c
+			redialed <- c
 		}()
 
 		// Make the first attempt. However it ends, the additional attempts end too.
 		first, err := dial(ctx, addr)
 		cancel()
-		second := <-additional
-		if second == nil {
+		additional := <-redialed
+		if additional == nil {
 			return first, err
 		}
-		if err == nil {
+		if err == nil { // both have connected, and only one connection is needed
 			first.Close()
 		}
-		return second, nil
+		return additional, nil
 	}
 }
 

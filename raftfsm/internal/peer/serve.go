@@ -125,8 +125,11 @@ func (s *servedConn) drain() {
 
 // report logs why the connection has ended, unless that is routine.
 func (s *servedConn) report(err error) {
-	if err == nil || s.owner.ctx.Err() != nil || errors.Is(err, io.EOF) || errors.Is(err, errConnEnded) {
-		return
+	if err == nil || s.owner.ctx.Err() != nil {
+		return // nothing went wrong, or this node is closing
+	}
+	if errors.Is(err, io.EOF) || errors.Is(err, errConnEnded) {
+		return // one side has hung up
 	}
 	s.owner.logger.Debug("usher: the connection with a peer's calls has ended", "peer", s.conn.hello.from.Node, "remote", s.conn.RemoteAddr().String(), "err", err)
 }

@@ -81,16 +81,16 @@ func (c *callConn) watch() {
 			return
 		case <-tick.C:
 		}
-		waiting, drained := c.waiting()
+		hasCalls, canClose := c.waiting()
 		silentFor := s.lasts(c.heard.Load())
 		switch {
-		case drained:
+		case canClose: // the connection has been replaced, and its last call is complete
 			c.close(errConnEnded)
 			return
-		case waiting && silentFor > c.owner.silence: // the limit for closing
+		case hasCalls && silentFor > c.owner.silence: // the limit for closing
 			c.close(fmt.Errorf("%w for %v", errSilent, silentFor.Round(time.Millisecond)))
 			return
-		case waiting && silentFor > c.owner.quiet: // the lower limit, for a ping
+		case hasCalls && silentFor > c.owner.quiet: // the lower limit, for a ping
 			// If the ping cannot be queued, the silence goes on and ends the connection.
 			_ = c.out.put(frame{kind: callPing})
 		}
@@ -100,18 +100,18 @@ func (c *callConn) watch() {
 // silence measures how long a peer has sent nothing. It counts ticks and reads no clock: if this process
 // itself was paused, it did not listen, and the peer's frames are still in its sockets.
 type silence struct {
-	step  time.Duration // between ticks
+	step  time.Duration // the time between two ticks
 	heard uint64        // callConn.heard at the last tick
-	ticks time.Duration // the sum of the steps since heard last changed
+	total time.Duration // the sum of the steps since heard last changed
 }
 
 // lasts is called at each tick with the value of callConn.heard. It returns how long the peer has been
 // silent.
 func (s *silence) lasts(heard uint64) time.Duration {
-	s.ticks += s.step
+	s.total += s.step
 	if heard != s.heard {
 		s.heard = heard
-		s.ticks = 0
+		s.total = 0
 	}
-	return s.ticks
+	return s.total
 }

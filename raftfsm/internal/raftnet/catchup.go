@@ -22,7 +22,7 @@ const (
 
 // CatchUps tracks the followers that are behind a leader. The zero value is ready, and safe for concurrent use.
 type CatchUps struct {
-	appended atomic.Int64 // the bytes appended since the last deletion that was not cut short
+	appended atomic.Int64 // the bytes appended to the log since Raft last deleted all that it wanted to
 	behind   atomic.Bool  // false only if followers is empty; it lets notePipelined skip the lock
 
 	mu        sync.Mutex
@@ -137,7 +137,7 @@ func (l *keptLog) DeleteRange(first, wanted uint64) error {
 	if l.mayKeep() {
 		last = l.catchUps.deletable(wanted)
 	}
-	if last == wanted {
+	if last == wanted { // nothing is postponed, so the count towards MaxKeptBytes starts again
 		l.catchUps.appended.Store(0)
 	}
 	if last < first {

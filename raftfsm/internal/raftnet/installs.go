@@ -90,10 +90,10 @@ func (w *InstallWatch) begin(index uint64) *installSeen {
 	for len(w.fruitless) > 0 && w.now().Sub(w.fruitless[0]) > installWindow {
 		w.fruitless = w.fruitless[1:]
 	}
-	if count := len(w.fruitless); count >= maxFruitless-1 && !w.reported {
+	if count := len(w.fruitless) + 1; count >= maxFruitless && !w.reported {
 		w.reported = true
 		w.report(fmt.Errorf("usher: this replica received %d snapshots within %v but is stuck at entry %d: restart the node; "+
-			"if that does not help, remove it and let it join under a new id", count+1, installWindow, index))
+			"if that does not help, remove it and let it join under a new id", count, installWindow, index))
 	}
 	return w.last
 }

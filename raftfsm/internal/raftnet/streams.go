@@ -24,16 +24,18 @@ func newStreams(layer raft.StreamLayer) *streams {
 	return &streams{StreamLayer: layer, conns: map[*streamConn]struct{}{}}
 }
 
-// Accept waits for a connection. After cut it closes every new connection and waits on, until Close.
+// Accept waits for a connection. After cut it closes every new connection and keeps waiting, until Close.
 func (s *streams) Accept() (net.Conn, error) {
 	for {
 		c, err := s.StreamLayer.Accept()
 		if err != nil {
 			return nil, err
 		}
-		if tracked, err := s.add(c); err == nil {
+		tracked, err := s.add(c)
+		if err == nil {
 			return tracked, nil
-		} else if s.isClosed() {
+		}
+		if s.isClosed() {
 			return nil, err
 		}
 	}
@@ -41,7 +43,7 @@ func (s *streams) Accept() (net.Conn, error) {
 
 // Dial connects to a peer. After cut it fails.
 func (s *streams) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
-	if err := s.isCut(); err != nil {
+	if err := s.cutError(); err != nil {
 		return nil, err
 	}
 	c, err := s.StreamLayer.Dial(address, timeout)
@@ -87,8 +89,8 @@ func (s *streams) add(c net.Conn) (net.Conn, error) {
 	return tracked, nil
 }
 
-// isCut returns the error of cut, or nil if cut has not been called.
-func (s *streams) isCut() error {
+// cutError returns the error of cut, or nil if cut has not been called.
+func (s *streams) cutError() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.cutErr

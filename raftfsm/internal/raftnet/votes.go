@@ -83,8 +83,11 @@ func (g *voteGate) admitVote(req *raft.RequestVoteRequest) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	justStarted := time.Now().Before(g.opens)
-	if justStarted || (!req.LeadershipTransfer && g.heldFor() > 0) {
+	if justStarted {
 		return errVoteHeld
+	}
+	if !req.LeadershipTransfer && g.heldFor() > 0 {
+		return errVoteHeld // the leader may still hold its lease
 	}
 	if req.Term > g.contact.Term {
 		req.LeadershipTransfer = req.LeadershipTransfer || g.stance == GaveUp
