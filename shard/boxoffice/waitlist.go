@@ -126,7 +126,9 @@ func (c *JoinWaitlist) refuse(o *Office, now int64, e *inventory.Event, out *sha
 	switch {
 	case e.Plan() == nil:
 		return inventory.ErrNoPlan
-	case !c.Wish.valid(e) || len(c.Holder) == 0 || c.Offer < inventory.MinTTL || c.Offer > MaxOffer:
+	case !c.Wish.valid(e) || len(c.Holder) == 0:
+		return inventory.ErrBadRequest
+	case c.Offer < inventory.MinTTL || c.Offer > MaxOffer:
 		return inventory.ErrBadRequest
 	case now < e.OnsaleAt():
 		return inventory.ErrNotOnSale
@@ -148,7 +150,7 @@ func (c *JoinWaitlist) refuse(o *Office, now int64, e *inventory.Event, out *sha
 	if len(list.waiting) >= MaxWaiting {
 		return ErrWaitlistFull
 	}
-	if list.hasShareOf(c.Mark, e) { // the guest's network has as many waiting parties as it may
+	if list.networkIsFull(c.Mark, e) {
 		return network.ErrParties
 	}
 
@@ -176,17 +178,21 @@ func (c *JoinWaitlist) refuseHolder(o *Office, e *inventory.Event, out *shard.Re
 		}
 	}
 
-	// An invitation can set a lower limit than the event's; out.Number then says what it is. Within both limits, the limit of a tour
-	// remains to be checked. A tour is a set of events with one limit per holder.
-	switch {
-	// Only the second case can succeed. The first case, and a party beyond the event's limit, end in ErrLimitExceeded below.
-	case invitedSeats > 0 && invitedSeats < limit && current+c.Wish.Quantity > invitedSeats:
+	// An invitation can set a lower limit than the event's. out.Number then says what it is.
+	wanted := current + c.Wish.Quantity
+	invitationIsStricter := invitedSeats > 0 && invitedSeats < limit
+	if invitationIsStricter && wanted > invitedSeats {
 		out.Number = invitedSeats
-	case limit == 0 || current+c.Wish.Quantity <= limit:
-		return o.seats.RefuseTour(c.Event, c.Holder, &out.Outcome, shard.Gain{Event: c.Event, Places: int(c.Wish.Quantity)})
+		out.Count = current
+		return inventory.ErrLimitExceeded
 	}
-	out.Count = current
-	return inventory.ErrLimitExceeded
+	if limit != 0 && wanted > limit {
+		out.Count = current
+		return inventory.ErrLimitExceeded
+	}
+
+	// The event may also belong to a tour, which is a set of events with one limit per holder.
+	return o.seats.RefuseTour(c.Event, c.Holder, &out.Outcome, shard.Gain{Event: c.Event, Places: int(c.Wish.Quantity)})
 }
 
 // LeaveWaitlist takes a party off its waiting list. What it was offered goes to the next party. It is idempotent.
@@ -224,9 +230,13 @@ func (c *LeaveWaitlist) apply(o *Office, now int64, out *shard.Result) {
 		}
 		o.seats.Apply(now, &shard.Release{Event: c.Event, Hold: party.Hold, Token: e.Token(party.Hold)}, out)
 	case PartyLapsed:
-		// A party whose offer has ended needs no change. A party that never had an offer is marked as having left, because it would
-		// wait again if the sale were extended.
-		if party.Hold != 0 || o.seats.Version() < shard.TicketsVersion {
+		if party.Hold != 0 {
+			return // its offer has ended, so nothing needs to change
+		}
+
+		// The sale has ended without an offer. The party must still leave, because it would wait again if the sale were extended.
+		// Older cluster versions did not do that, and their logs must apply as they did.
+		if o.seats.Version() < shard.TicketsVersion {
 			return
 		}
 	case PartyLeft:
@@ -551,10 +561,14 @@ func (o *Office) Parties(event, after uint32, limit int) (parties []Party) {
 	return parties
 }
 
+// check verifies the parties, their indexes and the record of the round of offers.
 func (w *waitlist) check(e *inventory.Event) error {
 	waiting := 0
 	for n, r := range w.all() {
-		if r.Hold > e.LastHold() || r.Booking > e.Bookings() || r.Booking > 0 && r.Hold == 0 || r.LastHold > e.LastHold() {
+		unknownHold := max(r.Hold, r.LastHold) > e.LastHold()
+		unknownBooking := r.Booking > e.Bookings()
+		bookedWithoutOffer := r.Booking > 0 && r.Hold == 0
+		if unknownHold || unknownBooking || bookedWithoutOffer {
 			return fmt.Errorf("party %d was offered hold %d and has booking %d", n, r.Hold, r.Booking)
 		}
 		if r.waits() {

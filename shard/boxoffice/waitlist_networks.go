@@ -21,8 +21,8 @@ func (w *waitlist) networkShare(e *inventory.Event) network.Share {
 	return e.HoldLimits().Guests.Share(uint32(len(w.waiting)), network.LeastEntries)
 }
 
-// hasShareOf reports whether a guest's network already has as many waiting parties as it may.
-func (w *waitlist) hasShareOf(m network.Mark, e *inventory.Event) bool {
+// networkIsFull reports whether a guest's network already has as many waiting parties as it may.
+func (w *waitlist) networkIsFull(m network.Mark, e *inventory.Event) bool {
 	return uint32(len(w.byNetwork[m.Network()])) >= w.networkShare(e).For(m)
 }
 

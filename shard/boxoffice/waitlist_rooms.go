@@ -58,9 +58,13 @@ func (o *Office) wake(now int64, event uint32) {
 		return
 	}
 	w := &o.read(event).waitlist
-	if r := w.round(); r.State == roundBehindQueue {
-		if p := w.get(r.Next); p == nil || !p.waits() || !o.isBehindQueue(event, p) {
-			o.seats.Own(event).NoteFreed() // starts a round, as if seats had come back
-		}
+	r := w.round()
+	if r.State != roundBehindQueue {
+		return
+	}
+	stoppedAt := w.get(r.Next)
+	stillHeldUp := stoppedAt != nil && stoppedAt.waits() && o.isBehindQueue(event, stoppedAt)
+	if !stillHeldUp {
+		o.seats.Own(event).NoteFreed() // starts a round, as if seats had come back
 	}
 }

@@ -75,7 +75,7 @@ func (w *waitlist) round() round {
 
 func (w *waitlist) setRound(gen uint64, r round) {
 	switch {
-	case r.State == 0 && w.round().State == 0:
+	case r.State == 0 && w.round().State == 0: // the stored round has ended too, so there is nothing to write
 	case w.rounds.last() == 0:
 		w.rounds.add(gen, r)
 	default:
@@ -137,7 +137,8 @@ func (o *Office) serveFreed(now int64) {
 		// Serve the round now if the entry has work to spare, and no earlier round is unfinished. Otherwise Step begins the round at
 		// the first party. Older cluster versions have no budget, and always serve the round now.
 		r := round{State: roundInterrupted}
-		if !o.isolated() || !f.waitlist.interrupted() && o.worked < entryWork {
+		canServeNow := !f.waitlist.interrupted() && o.worked < entryWork
+		if canServeNow || !o.isolated() {
 			r = o.serve(now, f, round{}, entryWork-o.worked)
 		}
 		f.waitlist.setRound(o.gen, r)
@@ -187,15 +188,18 @@ func (o *Office) serve(now int64, f *file, progress round, work int) round {
 		party := heap.Pop(&next).(uint32)
 		record := list.get(party)
 		wish := record.Wish
-		err := inventory.ErrLimitExceeded // stays if the holder lacks an invitation, who is then skipped like a holder at the limit
-		switch {
-		case o.isolated() && !first && o.worked >= limit:
-			return round{roundInterrupted, party, slices.DeleteFunc(progress.Skipped, func(wish Wish) bool { return !skipped[wish] })} // the budget is used up
-		case o.isBehindQueue(f.event, record):
-			return round{State: roundBehindQueue, Next: party}
-		case !o.isUninvited(f.event, record):
-			err = o.offer(now, f, party)
+
+		// Stop before this party if the budget is used up, or if buyers in the waiting room come first.
+		budgetUsedUp := o.isolated() && o.worked >= limit
+		if budgetUsedUp && !first {
+			stillSkipped := slices.DeleteFunc(progress.Skipped, func(wish Wish) bool { return !skipped[wish] })
+			return round{State: roundInterrupted, Next: party, Skipped: stillSkipped}
 		}
+		if o.isBehindQueue(f.event, record) {
+			return round{State: roundBehindQueue, Next: party}
+		}
+
+		err := o.offerIfInvited(now, f, party, record)
 		o.worked++
 		switch err {
 		case nil: // the party has left its queue
@@ -220,6 +224,15 @@ func (o *Office) serve(now int64, f *file, progress round, work int) round {
 	return round{}
 }
 
+// offerIfInvited tries to make an offer to a party. A holder who lacks an invitation gets the error of a holder at the seat limit,
+// because both are skipped and keep their position.
+func (o *Office) offerIfInvited(now int64, f *file, party uint32, record *partyRecord) error {
+	if o.isUninvited(f.event, record) {
+		return inventory.ErrLimitExceeded
+	}
+	return o.offer(now, f, party)
+}
+
 // firstInQueues returns, for each queue that the free seats may suit, its first party with a number of at least from. It leaves out
 // the queues whose search has failed earlier in the round.
 func (o *Office) firstInQueues(f *file, from uint32, skipped map[Wish]bool) (next turns) {
@@ -240,8 +253,10 @@ func (o *Office) firstInQueues(f *file, from uint32, skipped map[Wish]bool) (nex
 			continue
 		}
 
-		// If a party of this queue has had its turn (i > 0) and still waits, its search has failed, unless it was only skipped.
-		if i, _ := slices.BinarySearch(queue, from); i < len(queue) && (i == 0 || skipped[wish]) {
+		// If a party of this queue has had its turn and still waits, its search has failed, unless it was only skipped.
+		i, _ := slices.BinarySearch(queue, from)
+		searchHasFailed := i > 0 && !skipped[wish]
+		if i < len(queue) && !searchHasFailed {
 			next = append(next, queue[i])
 		}
 	}

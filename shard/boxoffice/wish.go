@@ -2,6 +2,7 @@ package boxoffice
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/usherhq/usher/shard"
@@ -65,7 +66,11 @@ func (w *Wish) choices() []uint32 {
 
 // accepts reports whether a category satisfies one of the choices. The choice 0 accepts any category in Among.
 func (w *Wish) accepts(choice, category uint32) bool {
-	return choice == category || choice == 0 && (w.Among == 0 || w.Among>>(category-1)&1 != 0)
+	if choice == category {
+		return true
+	}
+	isAmong := w.Among == 0 || w.Among>>(category-1)&1 != 0
+	return choice == 0 && isAmong
 }
 
 // merged returns the criteria after a chart change has merged some categories; into maps their old numbers to the new. Among stays
@@ -81,8 +86,19 @@ func (w Wish) merged(into map[uint32]uint32) Wish {
 
 // valid reports whether the numbers are in range, and the event's plan has the categories.
 func (w *Wish) valid(e *inventory.Event) bool {
-	return w.Quantity > 0 && w.Quantity <= MaxParty && w.Category <= 0xffff && w.Accessible <= w.Quantity && w.Companion <= w.Quantity &&
-		e.Plan() != nil && w.best().Fits(e.Plan()) && slices.Max(w.Fallbacks[:]) <= uint32(e.Plan().Categories())
+	switch {
+	case w.Quantity == 0 || w.Quantity > MaxParty:
+		return false
+	case w.Accessible > w.Quantity || w.Companion > w.Quantity:
+		return false
+	case w.Category > math.MaxUint16: // a search takes the category in 16 bits
+		return false
+	}
+	plan := e.Plan()
+	if plan == nil {
+		return false
+	}
+	return w.best().Fits(plan) && slices.Max(w.Fallbacks[:]) <= uint32(plan.Categories())
 }
 
 func (w *Wish) best() *seating.Best { return w.bestIn(w.Category) }
@@ -104,8 +120,10 @@ func (w *Wish) Possible(p *seating.Plan) bool {
 		all.Add(seat)
 	}
 	return slices.ContainsFunc(w.choices(), func(choice uint32) bool {
-		_, hasSeats := p.FindBest(w.bestIn(choice), all, seating.OrphansAllow, nil)
-		return hasSeats || w.canStand() && slices.ContainsFunc(p.Areas(), func(a seating.PlanArea) bool {
+		if _, hasSeats := p.FindBest(w.bestIn(choice), all, seating.OrphansAllow, nil); hasSeats {
+			return true
+		}
+		return w.canStand() && slices.ContainsFunc(p.Areas(), func(a seating.PlanArea) bool {
 			return a.Capacity >= w.Quantity && w.accepts(choice, uint32(a.Category)+1)
 		})
 	})
@@ -166,9 +184,21 @@ func supplyOf(e *inventory.Event) supply {
 // mayMeet returns false only if no offer can meet the criteria.
 func (s *supply) mayMeet(w *Wish) bool {
 	return slices.ContainsFunc(w.choices(), func(choice uint32) bool {
-		mayHaveSeats := s.seats >= w.Quantity && (s.tally == nil || !s.tally.RulesOut(w.bestIn(choice)))
-		return mayHaveSeats || w.canStand() && s.places[choice] >= w.Quantity
+		return s.mayHaveSeats(w, choice) || s.hasPlaces(w, choice)
 	})
+}
+
+// mayHaveSeats returns false only if a search for the seats of one choice is bound to fail.
+func (s *supply) mayHaveSeats(w *Wish, choice uint32) bool {
+	if s.seats < w.Quantity {
+		return false
+	}
+	return s.tally == nil || !s.tally.RulesOut(w.bestIn(choice))
+}
+
+// hasPlaces reports whether standing places will do, and an area of one choice has enough of them.
+func (s *supply) hasPlaces(w *Wish, choice uint32) bool {
+	return w.canStand() && s.places[choice] >= w.Quantity
 }
 
 // work estimates the cost of trying one of the claims, in units of roughly a microsecond. Each constant named …InWork says how many

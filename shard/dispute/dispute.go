@@ -40,6 +40,14 @@ type Payment struct {
 	Hold, Try      uint32 // both 0 if there is a Booking
 }
 
+// isWellFormed reports whether p names either a booking or an attempt to pay a hold, but not both.
+func (p Payment) isWellFormed() bool {
+	if p.Booking != 0 {
+		return p.Hold == 0 && p.Try == 0
+	}
+	return p.Hold != 0
+}
+
 // Report is what a provider, or staff, say about a dispute.
 type Report struct {
 	Payment
@@ -72,10 +80,16 @@ const MaxAmount = 1 << 50
 
 // Valid reports whether the report's values are in range.
 func (r *Report) Valid() bool {
-	inRange := r.Status >= Open && r.Status <= Lost && r.Amount > 0 && r.Amount <= MaxAmount && r.RespondBy >= 0
-	namesOnePayment := (r.Booking == 0) != (r.Hold == 0) && (r.Hold != 0 || r.Try == 0)
+	switch {
+	case r.Status < Open || r.Status > Lost:
+		return false
+	case r.Amount <= 0 || r.Amount > MaxAmount:
+		return false
+	case r.RespondBy < 0:
+		return false
+	}
 	textsFit := max(len(r.ID), len(r.Reason), len(r.Method), len(r.PaymentID)) <= MaxText
-	return r.ID != "" && inRange && namesOnePayment && textsFit
+	return r.ID != "" && textsFit && r.Payment.isWellFormed()
 }
 
 // Record is a dispute.
@@ -97,7 +111,15 @@ func (r *Record) Fields(f *fields.Fields) {
 // ChangedBy reports whether a report changes this dispute. A closed dispute never reopens, so late reports do no harm.
 // Its outcome can change, as banks sometimes revise a loss.
 func (r *Record) ChangedBy(report *Report) bool {
-	return r.Report != *report && (report.Status != Open || r.Status == Open)
+	mayApply := report.Status != Open || r.Status == Open
+	return mayApply && r.Report != *report
+}
+
+// isConsistent reports whether the record's report is valid, and its other fields agree with the report.
+func (r *Record) isConsistent() bool {
+	coveredInRange := r.Covered >= 0 && r.Covered <= r.Lost()
+	closedAtFitsStatus := (r.Status == Open) == (r.ClosedAt == 0)
+	return r.Valid() && coveredInRange && closedAtFitsStatus
 }
 
 // Lost returns the amount that the buyer keeps.
@@ -248,7 +270,8 @@ func (t *Table) Check(exists func(Payment) bool) error {
 	for n, r := range t.All() {
 		first, _ := t.Find(r.Payment, r.ID)
 		count++
-		if !r.Valid() || !exists(r.Payment) || first != n || r.Covered < 0 || r.Covered > r.Lost() || (r.Status == Open) != (r.ClosedAt == 0) {
+		listedTwice := first != n
+		if !r.isConsistent() || listedTwice || !exists(r.Payment) {
 			return errors.New("dispute " + r.ID + " is invalid, is listed twice, or has no payment")
 		}
 	}

@@ -118,7 +118,9 @@ func (f *Fields) longNumber(v, limit uint64) uint64 {
 		return v
 	}
 	v, n := binary.Uvarint(f.buf)
-	if n <= 0 || v > limit || n > 1 && f.buf[n-1] == 0 {
+	malformed := n <= 0
+	needlessZero := n > 1 && f.buf[n-1] == 0
+	if malformed || needlessZero || v > limit {
 		f.Fail("a number is truncated, or above %d", limit)
 		return 0
 	}

@@ -20,11 +20,15 @@ func (f *Writer) Block(from Stored, owner string) {
 		block, err = from.Block()
 		f.FailArchive(err, owner)
 	}
-	for size := blockFrameBytes; size == blockFrameBytes; block = block[size:] { // until a frame is not full
-		size = min(len(block), blockFrameBytes)
+	for {
+		size := min(len(block), blockFrameBytes)
 		f.Begin(kindBlock)
 		f.Raw(block[:size])
 		f.End()
+		if size < blockFrameBytes {
+			return
+		}
+		block = block[size:]
 	}
 }
 
@@ -32,13 +36,16 @@ func (f *Writer) Block(from Stored, owner string) {
 // memory. The result is nil if the writer had no block, and after an error.
 func (f *Reader) Block(to Archive) Stored {
 	f.block = f.block[:0]
-	for size := blockFrameBytes; size == blockFrameBytes; { // until a frame is not full
+	for {
 		if kind := f.Read(); kind != kindBlock || len(f.buf) > blockFrameBytes {
 			f.Fail("a frame of kind %d with %d bytes where a block was expected", kind, len(f.buf))
 			return nil
 		}
-		size = len(f.buf)
+		size := len(f.buf)
 		f.block = append(f.block, f.Take(size)...)
+		if size < blockFrameBytes {
+			break
+		}
 	}
 	if len(f.block) == 0 {
 		return nil

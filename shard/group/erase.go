@@ -109,7 +109,8 @@ func (g *Group) eraseBooking(now int64, event, booking uint32, pseudonym []byte,
 	orderChanged := g.Office.EraseOrder(event, booking, newReference)
 
 	// Put the booking into the feed of changes, so that shops can erase their copies.
-	if (holderChanged || orderChanged) && g.State.BookingIsShown(event, booking) {
+	changed := holderChanged || orderChanged
+	if changed && g.State.BookingIsShown(event, booking) {
 		g.State.NoteChange(now, event, booking, inventory.ChangeDetails, nil)
 	}
 }

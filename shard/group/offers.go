@@ -40,7 +40,8 @@ const (
 func (s seller) Offer(now int64, turn *waitroom.Turn) (missed waitroom.Offer, work int) {
 	missed.Miss = waitroom.MissNotOnSale
 	for i, event := range turn.Events {
-		// Once the budget is spent, leave the remaining events to a later step. At least one event is always tried.
+		// Once the budget is spent, leave the remaining events to a later step. At least one event is always tried. Older
+		// cluster versions try all events at once, and their logs must apply as they did.
 		budgetSpent := i > 0 && work >= turn.Budget
 		if budgetSpent && s.state.Version() >= shard.PartialSearchVersion {
 			turn.Postponed = turn.Events[i:]
@@ -77,8 +78,9 @@ func (s seller) offerAt(now int64, turn *waitroom.Turn, attempt *boxoffice.Queue
 	event := s.state.Event(attempt.Event)
 	rules := event.HoldLimits().Offers
 	_, saleHasBegun := event.ReachOf(now, event.KeyOf(turn.Channel), byLine)
-	takesRequests := rules != nil && !rules.Hidden
-	if !saleHasBegun || !takesRequests || event.Plan() == nil || !event.HoldLimits().Guests.Allow(turn.Mark) {
+	onSaleToBuyer := saleHasBegun && event.HoldLimits().Guests.Allow(turn.Mark)
+	takesRequests := rules != nil && !rules.Hidden && event.Plan() != nil
+	if !onSaleToBuyer || !takesRequests {
 		return waitroom.MissNotOnSale
 	}
 

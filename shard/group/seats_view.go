@@ -26,9 +26,12 @@ func (v seatsView) Left(event uint32, now int64) bool {
 		return false
 	}
 	e := v.state.Event(event)
+	if e == nil || e.SaleOver(now) {
+		return false
+	}
 
 	// A room that guarantees places also needs enough of them for the smallest claim.
-	return e != nil && !e.SaleOver(now) && e.HasSeatsLeft() && !tooFewToPromise(e, now)
+	return e.HasSeatsLeft() && !tooFewToPromise(e, now)
 }
 
 // Over reports whether an event's sale has ended.

@@ -81,7 +81,10 @@ func (g *Group) applyToSeats(now int64, c shard.Command, out *shard.Result) {
 // partIsOpen reports whether this group's part of a bundle, which another group decides, may still be booked.
 func (g *Group) partIsOpen(t shard.Txn) bool {
 	b, ok := g.State.JoinedBundle(t)
-	return ok && (b.State == shard.BundleOpen || b.State == shard.BundleHeld)
+	if !ok {
+		return false
+	}
+	return b.State == shard.BundleOpen || b.State == shard.BundleHeld
 }
 
 // mayStillSell reports whether a checkout, the payment for a hold, has not led to a booking, but still may. Even an expired or

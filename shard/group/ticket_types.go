@@ -60,11 +60,11 @@ func (g *Group) reconsider(now int64, e *Envelope, out *shard.Result) shard.Comm
 // mayReconsider reports whether a claim whose terms were rejected with err is one of the two exceptions.
 func mayReconsider(e *Envelope, err error) bool {
 	claim, ok := e.Cmd.(*shard.Claim)
-	if !ok {
+	if !ok || !isAboutType(err) {
 		return false
 	}
 	spansGroups := claim.Txn != shard.Txn{}
-	return (claim.Any || spansGroups) && isAboutType(err)
+	return claim.Any || spansGroups
 }
 
 // isAboutType reports whether terms were rejected because a ticket type is not available.

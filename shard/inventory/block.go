@@ -61,7 +61,8 @@ func (e *Event) CanAllot(name []byte, hash [16]byte) bool {
 	no := e.channelNamed(string(name))
 	keyOwner := e.channelOf(hash)
 	validName := len(name) > 0 && len(name) <= MaxChannelName
-	validKey := hash != [16]byte{} && (keyOwner == 0 || keyOwner == no)
+	keyOfAnother := keyOwner != 0 && keyOwner != no
+	validKey := hash != [16]byte{} && !keyOfAnother
 	if !validName || !validKey {
 		return false
 	}

@@ -53,18 +53,11 @@ func (e *Event) RefuseChannels(changes ChannelChanges, out *Outcome) error {
 	for i := range changes {
 		change := &changes[i]
 		twice := slices.ContainsFunc(changes[:i], func(earlier ChannelChange) bool { return earlier.Name == change.Name })
-		keyless := !change.End && change.Hash == [16]byte{} && e.channelNamed(change.Name) == 0
-		badName := change.Name == "" || len(change.Name) > MaxChannelName
-		if badName || twice || keyless || !change.Seats.fit(e.seats) || !change.IfFree.fit(e.seats) {
+		if twice || !e.isValidChange(change) {
 			return ErrBadRequest
 		}
-		for seat := range change.Seats.All() {
-			if !e.offers(seat) {
-				return ErrUnknownSeat // a change of the chart has removed the seat
-			}
-			if e.isTaken(seat) && e.Channel(seat) != change.Name {
-				out.Conflicts = append(out.Conflicts, Conflict{Seat: seat, Status: e.Status(seat)})
-			}
+		if err := e.addConflictsOf(change, out); err != nil {
+			return err
 		}
 	}
 
@@ -73,6 +66,32 @@ func (e *Event) RefuseChannels(changes ChannelChanges, out *Outcome) error {
 		return ErrSeatsUnavailable
 	case !e.keysDifferAfter(changes) || !e.hasNumbersFor(changes):
 		return ErrChannelsClash
+	}
+	return nil
+}
+
+// isValidChange reports whether a change has a valid name, a key if it creates a channel, and seat numbers that are in range.
+func (e *Event) isValidChange(change *ChannelChange) bool {
+	if change.Name == "" || len(change.Name) > MaxChannelName {
+		return false
+	}
+	createsChannel := !change.End && e.channelNamed(change.Name) == 0
+	if createsChannel && change.Hash == [16]byte{} {
+		return false
+	}
+	return change.Seats.fit(e.seats) && change.IfFree.fit(e.seats)
+}
+
+// addConflictsOf adds to out.Conflicts the Seats of a change that are held or booked outside its channel. It returns ErrUnknownSeat
+// if a change of the chart has removed one of the Seats.
+func (e *Event) addConflictsOf(change *ChannelChange, out *Outcome) error {
+	for seat := range change.Seats.All() {
+		if !e.offers(seat) {
+			return ErrUnknownSeat
+		}
+		if e.isTaken(seat) && e.Channel(seat) != change.Name {
+			out.Conflicts = append(out.Conflicts, Conflict{Seat: seat, Status: e.Status(seat)})
+		}
 	}
 	return nil
 }
@@ -116,10 +135,13 @@ func (e *Event) hasNumbersFor(changes ChannelChanges) bool {
 
 	// A channel whose seats are replaced may lose taken seats, which then need an ended channel.
 	for _, change := range changes {
+		if change.End {
+			continue // the channel keeps its number as an ended channel
+		}
 		no := e.channelNamed(change.Name)
 		isNew := no == 0
 		mayLoseTakenSeats := change.SetSeats && seats[no].Held+seats[no].Booked > 0
-		if !change.End && (isNew || mayLoseTakenSeats) {
+		if isNew || mayLoseTakenSeats {
 			spare--
 		}
 	}
@@ -141,25 +163,45 @@ func (e *Event) ChangeChannels(changes ChannelChanges) {
 		}
 	}
 
-	// Hand out the seats that channels must get.
-	for _, change := range changes {
-		if no := e.channelNamed(change.Name); no != 0 && change.SetSeats {
-			for seat := range change.Seats.All() {
-				e.keepFor(seat, no)
-			}
-		}
+	// Hand out the seats that channels must get, and then the optional seats that are left.
+	for i := range changes {
+		e.allotRequired(&changes[i])
 	}
+	for i := range changes {
+		e.allotOptional(&changes[i])
+	}
+}
 
-	// Hand out the optional seats that are left.
-	for _, change := range changes {
-		if no := e.channelNamed(change.Name); no != 0 && change.SetSeats {
-			for seat := range change.IfFree.All() {
-				if e.Status(seat) == Available || e.Channel(seat) == change.Name {
-					e.keepFor(seat, no)
-				}
-			}
+// allotRequired gives a channel the Seats of its change.
+func (e *Event) allotRequired(change *ChannelChange) {
+	no := e.channelNamed(change.Name)
+	if no == 0 || !change.SetSeats {
+		return
+	}
+	for seat := range change.Seats.All() {
+		e.keepFor(seat, no)
+	}
+}
+
+// allotOptional gives a channel the seats in IfFree that are available, or that belong to a channel of its name.
+func (e *Event) allotOptional(change *ChannelChange) {
+	no := e.channelNamed(change.Name)
+	if no == 0 || !change.SetSeats {
+		return
+	}
+	for seat := range change.IfFree.All() {
+		if e.Status(seat) == Available || e.Channel(seat) == change.Name {
+			e.keepFor(seat, no)
 		}
 	}
+}
+
+// keeps reports whether a change that ends a channel or replaces its seats leaves one of these seats to the channel.
+func (c *ChannelChange) keeps(seat uint32) bool {
+	if c.End {
+		return false
+	}
+	return c.Seats.has(seat) || c.IfFree.has(seat)
 }
 
 // giveUp takes away the seats that a change does not leave to its channel, and ends the channel if the change says so.
@@ -179,7 +221,7 @@ func (e *Event) giveUp(change *ChannelChange) {
 
 	// A free seat goes on general sale at once, and a held or booked seat moves to the ended channel.
 	for seat := range e.seatsOfChannel(no) {
-		if !change.End && (change.Seats.has(seat) || change.IfFree.has(seat)) {
+		if change.keeps(seat) {
 			continue
 		}
 		e.setReason(seat, "")

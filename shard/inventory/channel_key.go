@@ -30,6 +30,12 @@ func (e *Event) KeyFor(item *Item, names []string) [16]byte {
 	if !item.searches() {
 		return [16]byte{}
 	}
+	return e.keyForSearch(item, names)
+}
+
+// keyForSearch returns the hash of the key of the first named channel in which an item's search finds seats. If the search
+// singles out no channel, it takes the first that exists. It returns zero if none exists.
+func (e *Event) keyForSearch(item *Item, names []string) [16]byte {
 	var candidates []uint8
 	for _, name := range names {
 		if no := e.channelNamed(name); no != 0 {
@@ -40,9 +46,8 @@ func (e *Event) KeyFor(item *Item, names []string) [16]byte {
 		return [16]byte{}
 	}
 
-	// Prefer the first channel in which the search finds seats.
-	canCompare := len(candidates) > 1 && item.Best != nil && e.plan != nil && item.Best.Fits(e.plan)
-	if canCompare {
+	// The search is worth running only if there is a choice.
+	if len(candidates) > 1 && e.canFindBest(item) {
 		orphans := max(e.rules.Orphans, item.Orphans)
 		for _, no := range candidates {
 			if _, found := e.plan.FindBest(item.Best, e.FreeFor(nil, no), orphans, nil); found {
@@ -51,6 +56,11 @@ func (e *Event) KeyFor(item *Item, names []string) [16]byte {
 		}
 	}
 	return e.channels[candidates[0]-1].hash
+}
+
+// canFindBest reports whether an item asks for the best seats, with criteria that fit the event's seating plan.
+func (e *Event) canFindBest(item *Item) bool {
+	return item.Best != nil && e.plan != nil && item.Best.Fits(e.plan)
 }
 
 // KeyAt chooses a key as KeyFor does, but only among the channels whose sale has begun at the time now. A channel with a presale
@@ -66,9 +76,13 @@ func (e *Event) KeyAt(now int64, item *Item, names []string) [16]byte {
 	var open []string
 	for _, name := range names {
 		reach, begun := e.reachAt(now, e.channelNamed(name), byLine)
-		if begun && beforeSale && !reach.Only {
+		if !begun {
+			continue
+		}
+		opensAllSeats := !reach.Only
+		if beforeSale && opensAllSeats {
 			open = slices.Insert(open, 0, name)
-		} else if begun {
+		} else {
 			open = append(open, name)
 		}
 	}

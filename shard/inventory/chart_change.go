@@ -28,8 +28,8 @@ func (e *Event) RefuseChart(plan *seating.Plan, out *Outcome) error {
 
 	// Whatever is held or booked must still exist.
 	for seat := range e.seats {
-		if status := e.Status(seat); (status == Held || status == Booked) && !plan.Has(seat) {
-			out.Conflicts = append(out.Conflicts, Conflict{Seat: seat, Status: status})
+		if e.isTaken(seat) && !plan.Has(seat) {
+			out.Conflicts = append(out.Conflicts, Conflict{Seat: seat, Status: e.Status(seat)})
 		}
 	}
 	for i := range e.areas {

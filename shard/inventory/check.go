@@ -139,7 +139,8 @@ func (c *checker) checkBooked(hold uint32, booking, heldAt int64, seats []uint32
 
 	// A booking can lose seats by cancellation, but gains seats only under a new hold.
 	_, isSubset := Without(seats, page.seatsOf(slot))
-	if bookingHold < hold || (bookingHold == hold && !isSubset) {
+	gainedSeats := bookingHold == hold && !isSubset
+	if bookingHold < hold || gainedSeats {
 		return 0, fmt.Errorf("hold %d became booking %d, which is of hold %d", hold, booking, bookingHold)
 	}
 	return max(page.records[slot].BookedAt, heldAt), nil // a hold that was made by moving a booking is newer than the booking
@@ -157,8 +158,11 @@ func (c *checker) bookings() error {
 
 		// The hold may be forgotten. Otherwise it must be booked, with the booking's number in expires.
 		heldPage, heldSlot := c.e.hold(record.Hold)
-		if heldPage != nil && (heldPage.state[heldSlot] != HoldBooked || heldPage.expires[heldSlot] != int64(n)) {
-			return fmt.Errorf("booking %d is of hold %d, which does not name the booking", n, record.Hold)
+		if heldPage != nil {
+			namesBooking := heldPage.state[heldSlot] == HoldBooked && heldPage.expires[heldSlot] == int64(n)
+			if !namesBooking {
+				return fmt.Errorf("booking %d is of hold %d, which does not name the booking", n, record.Hold)
+			}
 		}
 
 		if record.State == BookingCancelled {
@@ -324,27 +328,31 @@ func (c *checker) keys() error {
 	return nil
 }
 
-// reasons checks that only blocked or allotted seats have a reason for a block. It also accepts a seat that was ever held, because
-// a booking can take a seat back from resale that was blocked meanwhile.
+// reasons checks the seats that have a reason for a block.
 func (c *checker) reasons() error {
 	for seat, reason := range c.e.allReasons() {
 		c.sum += reasonSum(seat, reason)
-		if seat >= c.e.seats || c.e.Status(seat) != Blocked && c.e.seatChannel(seat) == 0 && c.e.Owner(seat) == 0 {
+		if seat >= c.e.seats || !c.mayHaveReason(seat) {
 			return fmt.Errorf("seat %d is not blocked and was never held, but there is a reason: %s", seat, reason)
 		}
 	}
 	return nil
 }
 
-// ends checks the times at which blocked seats return to sale. Only a seat that is blocked or was ever held may have such a time,
-// and a sweep must be due by the earliest. e.offers reports whether the current chart has the seat.
+// mayHaveReason reports whether a seat is blocked, is allotted to a channel, or was ever held. The last is allowed because a booking
+// can take a seat back from resale that was blocked meanwhile.
+func (c *checker) mayHaveReason(seat uint32) bool {
+	return c.e.Status(seat) == Blocked || c.e.seatChannel(seat) != 0 || c.e.Owner(seat) != 0
+}
+
+// ends checks the times at which blocked seats return to sale. A sweep must be due by the earliest.
 func (c *checker) ends() error {
 	e := c.e
 	next := e.lots.NextEnd()
 	for seat, until := range e.allEnds() {
 		c.sum += untilSum(seat, until)
 		next = min(next, until)
-		if !e.offers(seat) || e.Status(seat) != Blocked && e.Owner(seat) == 0 {
+		if !c.mayHaveEnd(seat) {
 			return fmt.Errorf("seat %d is not blocked and was never held, but its block ends at %d", seat, until)
 		}
 	}
@@ -352,6 +360,14 @@ func (c *checker) ends() error {
 		return fmt.Errorf("a block ends at %d, but the event expects that at %d, and is due at %d", next, e.nextEnd, e.due)
 	}
 	return nil
+}
+
+// mayHaveEnd reports whether a seat may have a time at which it returns to sale: it must be blocked, or have been held.
+func (c *checker) mayHaveEnd(seat uint32) bool {
+	if inChart := c.e.offers(seat); !inChart {
+		return false
+	}
+	return c.e.Status(seat) == Blocked || c.e.Owner(seat) != 0
 }
 
 // lots checks the batches of standing places that are off general sale, against the holds, the channels and the areas.

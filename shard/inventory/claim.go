@@ -49,8 +49,8 @@ func (e *Event) RefuseItem(now int64, item *Item, terms *Terms, scratch *Scratch
 	}
 
 	// Without a search, the item gets exactly what it names or nothing.
-	needsNoSearch := item.Best == nil && (item.IfGone == GoneRefuse || len(seatsOnly(item.Seats)) == 0)
-	if needsNoSearch {
+	maySubstitute := item.IfGone != GoneRefuse && len(seatsOnly(item.Seats)) > 0
+	if item.Best == nil && !maySubstitute {
 		return e.refuseWanted(now, item, terms, nil, out)
 	}
 
@@ -75,16 +75,20 @@ func (e *Event) CheckItem(now int64, item *Item, terms *Terms) error {
 		}
 	}
 
-	// A buyer who was admitted from a channel's own queue (ByLine) gets only that channel's seats. A presale overrides this: it
-	// decides from when the channel's key works, and whether the key opens all seats or only the channel's. terms.early waives the
-	// start of the sale. A change of a subscriber's hold for the next season (terms.renewal) is not limited to the channel.
+	// A buyer who was admitted from a channel's own queue (ByLine) gets only that channel's seats, unless a presale decides otherwise.
 	terms.channelOnly = terms.ByLine
 	if e.limits.Presales != nil && item.Channel != [16]byte{} {
+		// A presale decides from when the channel's key works. terms.early waives that start, and the start of the event's sale.
 		reach, begun := e.ReachOf(now, item.Channel, terms.ByLine)
-		if reach.Channel != 0 && !begun && !terms.early {
+		keyIsKnown := reach.Channel != 0
+		if keyIsKnown && !begun && !terms.early {
 			return ErrNotOnSale
 		}
+
+		// It also decides whether the key opens only the channel's seats. That never limits a subscriber who changes a renewal.
 		terms.channelOnly = reach.Only && !terms.renewal
+
+		// The start of the event's sale no longer matters.
 		terms.early = true // an unknown key gets ErrUnknownChannel below, and not ErrNotOnSale
 	}
 	if err := e.checkTerms(now, terms); err != nil {

@@ -128,8 +128,10 @@ func (e *Event) Salt() [16]byte { return e.era.Salt }
 // eraProblem describes what is wrong with the event's eras, or returns "" if they are consistent.
 func (e *Event) eraProblem() string {
 	all := e.Eras()
-	if all[0].Hold != 0 || all[0].Booking != 0 || all[0].Salt != [16]byte{} || all[0].Base > MaxToken {
-		return fmt.Sprintf("its first era is %+v", all[0])
+	first := all[0]
+	beginsAtCreation := first.Hold == 0 && first.Booking == 0 && first.Salt == [16]byte{}
+	if !beginsAtCreation || first.Base > MaxToken {
+		return fmt.Sprintf("its first era is %+v", first)
 	}
 
 	// Each later era must continue the one before it.
@@ -138,7 +140,8 @@ func (e *Event) eraProblem() string {
 		badHold := era.Hold < max(previous.Hold, 1) || era.Hold > uint64(e.lastHold)+1
 		badBooking := era.Booking < max(previous.Booking, 1) || era.Booking > uint64(e.lastBooking)+1
 		badBase := era.Base < previous.Base+eraTokens || era.Base > maxEraBase
-		if badHold || badBooking || badBase || era.At < previous.At {
+		badTime := era.At < previous.At
+		if badHold || badBooking || badBase || badTime {
 			return fmt.Sprintf("its era %d is %+v, the one before it %+v", i+1, era, previous)
 		}
 	}

@@ -100,7 +100,8 @@ type Spec struct {
 func (s *Spec) Valid() bool {
 	validID := s.ID != "" && len(s.ID) <= MaxEventIDLen
 	validSaleEnd := s.OffsaleAt >= 0 && s.OffsaleAt != never
-	return validID && validSaleEnd && len(s.Meta) <= MaxMetaLen && s.TokenBase <= MaxToken/2
+	withinLimits := len(s.Meta) <= MaxMetaLen && s.TokenBase <= MaxToken/2
+	return validID && validSaleEnd && withinLimits
 }
 
 // New returns a new event with all its seats available, for writing in generation gen. no is the event's number in its group, the

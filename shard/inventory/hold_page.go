@@ -76,7 +76,10 @@ func (e *Event) hold(n uint32) (*holdPage, uint32) {
 func (e *Event) holdPages() iter.Seq2[uint32, *holdPage] {
 	return func(yield func(uint32, *holdPage) bool) {
 		for blockNo, block := range e.holdBlocks {
-			for pageNo := 0; block != nil && pageNo < pagesInBlock; pageNo++ {
+			if block == nil {
+				continue
+			}
+			for pageNo := range pagesInBlock {
 				first := firstHoldOf(uint32(blockNo), uint32(pageNo))
 				if page := block.pages[pageNo]; page != nil && !yield(first, page) {
 					return

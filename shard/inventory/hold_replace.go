@@ -22,11 +22,12 @@ func (e *Event) RefuseReplacement(now int64, n uint32, item *Item, terms *Terms,
 	held := hold.Seats()
 
 	// The sale must be open to the holder, unless terms.early waives that. A presale opens the sale early for buyers who know a key,
-	// and a hold from a presale needs no key if it adds no seats. A renewal, which keeps a subscriber's seats for the next season,
-	// needs neither an open sale nor a waiting room's admission.
+	// and a hold from a presale needs no key if it adds no seats. An invalid list of seats is left for CheckItem to reject.
 	if e.limits.Presales != nil && e.CheckSeats(item.Seats, seating.MaxSeatsPerHold) == nil {
 		terms.early = len(beyond(item.Seats, held)) == 0
 	}
+
+	// A renewal, which keeps a subscriber's seats for the next season, needs neither an open sale nor a waiting room's admission.
 	if hold.Renewal() {
 		terms.renewal = true
 		terms.early = true
@@ -169,8 +170,8 @@ func (e *Event) mixesChannels(n uint32, held, wanted []uint32, channel uint8) bo
 	kept, _ := Without(held, dropped)
 
 	isOther := func(name string) bool { return name != "" && name != e.channels[channel-1].name }
-	takes := e.ChannelIn(added) != 0 || e.hasPlacesFor(added, channel)
-	return takes && slices.ContainsFunc(kept, func(code uint32) bool {
+	takesFromChannel := e.ChannelIn(added) != 0 || e.hasPlacesFor(added, channel)
+	return takesFromChannel && slices.ContainsFunc(kept, func(code uint32) bool {
 		if areaNo, _, inArea := SplitCode(code); inArea {
 			_, name := e.lots.Of(n, areaNo)
 			return isOther(name)

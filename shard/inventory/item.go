@@ -53,7 +53,8 @@ func (it *Item) Check() (people uint32, err error) {
 
 	// An item either asks for the best seats, and then says nothing about particular ones, or names what it wants.
 	if it.Best != nil {
-		aboutNamedSeats := len(named) > 0 || it.IfGone != GoneRefuse || it.Versions != nil || it.IfSince
+		checksVersions := it.Versions != nil || it.IfSince
+		aboutNamedSeats := len(named) > 0 || it.IfGone != GoneRefuse || checksVersions
 
 		// Best.Apart lets the party be split over several runs of seats, which is allowed for at most MaxApart people.
 		tooManyApart := it.Best.Apart && it.Best.Quantity > MaxApart

@@ -86,6 +86,8 @@ func (k *Key) SameRequest(other *Key) bool {
 	}
 
 	// A buyer's ID overwrites the second half of the fingerprint. If either key has a buyer, the first halves decide.
-	sameFirstHalf := [16]byte(k.Print[:]) == [16]byte(other.Print[:])
-	return sameFirstHalf && (k.Buyer() != 0 || other.Buyer() != 0)
+	if k.Buyer() == 0 && other.Buyer() == 0 {
+		return false
+	}
+	return [16]byte(k.Print[:]) == [16]byte(other.Print[:])
 }

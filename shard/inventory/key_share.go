@@ -24,7 +24,9 @@ func (e *Event) RefuseKey(key *Key) error {
 	if buyer := key.Buyer(); buyer != 0 {
 		usual, scarce := keyShares(e.maxKeys)
 		switch used := keys.shares[buyer]; {
-		case used >= usual, used >= scarce && keys.ofBuyers >= e.maxKeys/2:
+		case used >= usual:
+			return ErrKeyShare
+		case used >= scarce && keys.ofBuyers >= e.maxKeys/2:
 			return ErrKeyShare
 		case keys.ofBuyers >= e.maxKeys-e.maxKeys/4:
 			return ErrIdempotencyFull
@@ -55,13 +57,13 @@ func (e *Event) refuseGuestKey(mark network.Mark) error {
 		return nil
 	}
 
-	// Once guests have half of the table, a network gets only as much as one buyer usually does. It then takes over a hundred
-	// networks to use up the rest.
+	// A network gets the event's percentage of the table, and at least the usual shares of two buyers.
 	keys := &e.keys
 	ofBuyer, _ := keyShares(e.maxKeys)
-
-	// Until then, a network gets the event's percentage of the table, and at least the usual shares of two buyers.
 	share := e.limits.Guests.Share(e.maxKeys, 2*ofBuyer)
+
+	// Once guests have half of the table, a network gets only as much as one buyer usually does. It then takes over a hundred
+	// networks to use up the rest.
 	if keys.ofGuests >= e.maxKeys/2 && share != network.Unbounded {
 		share = network.Share(ofBuyer)
 	}
