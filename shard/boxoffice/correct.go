@@ -63,7 +63,7 @@ func (c *CorrectLedger) refuse(o *Office) error {
 	for i, entry := range c.Entries {
 		isOutOfOrder := i > 0 && entry.Payment <= c.Entries[i-1].Payment
 		switch {
-		case !entry.Valid(), isOutOfOrder, entry.Payment != c.Booking && o.PaidFor(c.Event, entry.Payment) != c.Booking:
+		case !entry.Valid(), isOutOfOrder, !o.isPaymentOf(c.Event, c.Booking, entry.Payment):
 			return inventory.ErrBadRequest
 		case entry.Kind == shard.JournalTender: // needs no further check
 		case entry.Reason != shard.RefundOfKept || entry.Amount > entry.From:
@@ -73,4 +73,9 @@ func (c *CorrectLedger) refuse(o *Office) error {
 		}
 	}
 	return nil
+}
+
+// isPaymentOf reports whether a payment is the booking's sale, or one of its extra payments.
+func (o *Office) isPaymentOf(event, booking, payment uint32) bool {
+	return payment == booking || o.PaidFor(event, payment) == booking
 }

@@ -136,11 +136,10 @@ func (c *ChangeHold) replace(o *Office, now int64, bundle uint32, out *inventory
 	f := o.write(event)
 	if c.Shrink {
 		o.addTerms(f, c.keptTerms(o, now, out.Number))
-	}
-	f.terms.noteReplacement(o.gen, now, c.Hold, out.Number)
-	if c.Shrink {
+		f.terms.noteReplacement(o.gen, now, c.Hold, out.Number)
 		return
 	}
+	f.terms.noteReplacement(o.gen, now, c.Hold, out.Number)
 	if party == 0 { // not an offer to a party of the waiting list
 		o.storeTerms(now, out.Number, c.newTerms())
 		return
@@ -198,12 +197,14 @@ func (c *ChangeHold) refuse(o *Office, now int64, out *shard.Result) (err error)
 	// seats are added, BeforeClaim lets the waiting list choose among the free seats.
 	old, _ := o.seats.Event(newTerms.Event).HoldInfo(c.Hold)
 	_, added := inventory.Difference(old.Seats, c.Seats)
+	isOffer := o.read(newTerms.Event).waitlist.byHold[c.Hold] != 0
+	changesSeats := c.Shrink || !slices.Equal(old.Seats, c.Seats)
 	switch {
-	case o.read(newTerms.Event).waitlist.byHold[c.Hold] != 0 && (c.Shrink || !slices.Equal(old.Seats, c.Seats)):
+	case isOffer && changesSeats:
 		return ErrChangeOfOffer
 	case c.Shrink:
 		return c.refuseShrink(o, out)
-	case len(added) == 0:
+	case len(added) == 0: // the remaining cases concern only added seats
 	case inventory.IsLong(old.Expires-now) && !c.Long && !old.Renewal:
 		return ErrChangeOfLongHold
 	default:
@@ -237,8 +238,9 @@ func (o *Office) RefuseHoldChangeAs(now int64, event, hold uint32, token uint64,
 	switch {
 	case token == 0 && h.Lease():
 		return inventory.ErrTokenRequired
-	// A bundle can be changed only as a package, and the kind of command must match the kind of hold.
-	case h.Bundle() != 0 && !asPackage, asPackage != (o.PriceTerms(event, hold).Package != nil):
+	case h.Bundle() != 0 && !asPackage: // a bundle can be changed only as a package
+		return ErrChangeOfBundle
+	case asPackage != (o.PriceTerms(event, hold).Package != nil): // the kind of command does not match the kind of hold
 		return ErrChangeOfBundle
 	case o.moves.byCheckout[paid.Number] != 0: // the hold's payment is for an exchange of a booking's tickets
 		return ErrChangeOfExchange

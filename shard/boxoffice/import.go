@@ -94,7 +94,7 @@ func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
 
 	// Validate all items before importing any.
 	for i := range c.Items {
-		if item := &c.Items[i]; item.Order.Reference == "" || !item.Order.Fits() || !item.Valid() || !item.placesFit() {
+		if !c.Items[i].isWellFormed() {
 			out.Err = inventory.ErrBadRequest
 			return
 		}
@@ -134,6 +134,12 @@ func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
 	}
 	out.Granted = granted
 	out.Version = o.seats.Event(c.Event).Version()
+}
+
+// isWellFormed reports whether the item has an order with a reference, and whether its order, its sale and its places are valid.
+func (b *ImportedBooking) isWellFormed() bool {
+	hasValidOrder := b.Order.Reference != "" && b.Order.Fits()
+	return hasValidOrder && b.Valid() && b.placesFit()
 }
 
 // placesFit reports whether b.Places is empty, or lists exactly the booking's places with amounts that add up to at most the

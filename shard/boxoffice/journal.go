@@ -71,17 +71,19 @@ func (c *PayOut) refuse(o *Office, e *inventory.Event) error {
 		return inventory.ErrUnknownBooking
 	}
 	for i, payout := range c.Payouts {
-		// The entry must be a payout for the booking's sale or for one of its extra payments, and must lie within that payment's
-		// amount.
-		if !payout.Valid() || payout.Kind != shard.JournalPayout || payout.Payment != c.Booking && o.PaidFor(c.Event, payout.Payment) != c.Booking ||
-			payout.Amount > o.seats.PaidAmount(e.Booking(payout.Payment))-payout.From {
+		isPayout := payout.Valid() && payout.Kind == shard.JournalPayout
+		if !isPayout || !o.isPaymentOf(c.Event, c.Booking, payout.Payment) {
 			return inventory.ErrBadRequest
 		}
 
-		// Think of a payment's refunds as laid end to end. A payout covers the range from From to From+Amount, and no two ranges may
-		// overlap.
+		// Think of a payment's refunds as laid end to end. A payout covers the range from From to From+Amount. That range must lie
+		// within the payment's amount, and no two ranges may overlap.
+		if payout.Amount > o.seats.PaidAmount(e.Booking(payout.Payment))-payout.From {
+			return inventory.ErrBadRequest
+		}
 		overlaps := func(other shard.JournalEntry) bool {
-			return other.Kind == shard.JournalPayout && other.Payment == payout.Payment && other.From < payout.From+payout.Amount && payout.From < other.From+other.Amount
+			paysOutSamePayment := other.Kind == shard.JournalPayout && other.Payment == payout.Payment
+			return paysOutSamePayment && other.From < payout.From+payout.Amount && payout.From < other.From+other.Amount
 		}
 		if slices.ContainsFunc(c.Payouts[:i], overlaps) {
 			return inventory.ErrBadRequest

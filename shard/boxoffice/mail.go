@@ -142,13 +142,20 @@ func (c *NoteMail) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, new(inventory.Key), out, func(*inventory.Event) {
 		log := o.MailLog(c.Event, c.Booking)
 		message := c.Mail
-		if told, ok := log.Told(); ok && told == message.Content || o.Order(c.Event, c.Booking).Email == "" {
+		if told, ok := log.Told(); ok && told == message.Content {
+			return
+		}
+		if o.Order(c.Event, c.Booking).Email == "" {
 			return
 		}
 
 		// The message replaces a rejection before it, if it is a rejection too or a successful retry.
-		if last := log.Rejected(); last != nil && (message.Reply != 0 || last.Content == message.Content) {
-			log.Mails = log.Mails[:len(log.Mails)-1]
+		if rejection := log.Rejected(); rejection != nil {
+			isRejected := message.Reply != 0
+			isRetry := message.Content == rejection.Content
+			if isRejected || isRetry {
+				log.Mails = log.Mails[:len(log.Mails)-1]
+			}
 		}
 
 		// Append the message, and drop the oldest if the log is full.

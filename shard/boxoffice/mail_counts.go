@@ -105,7 +105,12 @@ func (m *mailCounts) init() {
 func (o *Office) noteFreeSale(sale shard.Sale) {
 	e := o.seats.Event(sale.Event)
 	h, known := e.Hold(sale.Hold)
-	if !known || h.Mark().Network() == 0 || o.Order(sale.Event, sale.Booking).Email == "" || o.hasPaid(sale) {
+	isGuest := known && h.Mark().Network() != 0
+	if !isGuest {
+		return
+	}
+	hasAddress := o.Order(sale.Event, sale.Booking).Email != ""
+	if !hasAddress || o.hasPaid(sale) {
 		return
 	}
 	log := o.MailLog(sale.Event, sale.Booking)

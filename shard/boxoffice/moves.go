@@ -121,12 +121,8 @@ func (o *Office) completeMove(now int64, move *moveRecord, paid *shard.CheckoutI
 	e := o.seats.Event(move.Event)
 	tickets := o.Tickets(move.Event, move.Booking)
 
-	// The booking must be as it was when the move began. Normally the revision of its tickets shows that. A move of the older
-	// command MoveBooking has the revision 0, so fits also checks that its embedded Exchange still applies to the booking's seats.
-	canMove := move.State == MovePaying && e.Booking(move.Booking).State == inventory.BookingBooked && !e.HoldsUsedUp()
 	switch {
-	case !canMove || tickets.Revision != move.Revision || move.Revision == 0 && !move.fits(e.BookingSeats(move.Booking)):
-		// The booking has changed since the move began: some of its tickets were cancelled, for example.
+	case !move.isStillPossible(e, tickets.Revision):
 		move.State = MoveNotNeeded
 		move.EndedAt = now
 		o.seats.CancelRecord(now, move.Event, paid.Booking)
@@ -147,6 +143,26 @@ func (o *Office) completeMove(now int64, move *moveRecord, paid *shard.CheckoutI
 		o.recordTax(now, move.Event, paid.Booking, JournalRecord{Tax: move.Tax})
 		o.reseat(now, move.Event, move.Booking, after)
 	}
+}
+
+// isStillPossible reports whether the move is waiting for its payment, and its booking is as it was when the move began. It is not if
+// some tickets were cancelled meanwhile, for example. revision is the revision that the booking's tickets have now.
+func (r *moveRecord) isStillPossible(e *inventory.Event, revision uint32) bool {
+	if r.State != MovePaying || e.Booking(r.Booking).State != inventory.BookingBooked {
+		return false
+	}
+	if e.HoldsUsedUp() { // the booking needs a new hold for its new seats
+		return false
+	}
+	if revision != r.Revision {
+		return false
+	}
+
+	// The older command MoveBooking has no revisions, so its Exchange is compared with the booking's seats instead.
+	if r.Revision == 0 {
+		return r.Exchange.fits(e.BookingSeats(r.Booking))
+	}
+	return true
 }
 
 // MoveState is the state of a move that has to be paid.
@@ -283,17 +299,31 @@ func (o *Office) checkMoves(withHistory bool) error {
 		if !withHistory && o.seats.Archived(move.Event) {
 			continue
 		}
-		e := o.seats.Event(move.Event)
-		if e == nil || !hasBooking(e, move.Booking) || move.Checkout == 0 || move.Checkout > o.seats.Checkouts() || (move.EndedAt == 0) != (move.State == MovePaying) {
-			return fmt.Errorf("move %d is of booking %d of event %d, paid with checkout %d, in state %d", n, move.Booking, move.Event, move.Checkout, move.State)
+		if err := o.checkMove(n, move); err != nil {
+			return err
 		}
-		if move.Nights != nil && len(move.Holds) != len(move.Nights.all()) {
-			return fmt.Errorf("move %d has %d holds for %d nights", n, len(move.Holds), len(move.Nights.all()))
-		}
-		paid, known := o.seats.Checkout(move.Checkout)
-		if move.State == MovePaying && !(known && (paid.State == shard.CheckoutPaying || paid.State == shard.CheckoutLapsed || paid.State == shard.CheckoutBooked)) {
-			return fmt.Errorf("move %d is being paid, but its checkout is in state %d", n, paid.State)
-		}
+	}
+	return nil
+}
+
+// checkMove verifies that move n agrees with its booking and its checkout.
+func (o *Office) checkMove(n uint32, move *moveRecord) error {
+	e := o.seats.Event(move.Event)
+	bookingExists := e != nil && hasBooking(e, move.Booking)
+	checkoutExists := move.Checkout != 0 && move.Checkout <= o.seats.Checkouts()
+	isPaying := move.State == MovePaying
+	endMatchesState := (move.EndedAt == 0) == isPaying
+	if !bookingExists || !checkoutExists || !endMatchesState {
+		return fmt.Errorf("move %d is of booking %d of event %d, paid with checkout %d, in state %d", n, move.Booking, move.Event, move.Checkout, move.State)
+	}
+	if move.Nights != nil && len(move.Holds) != len(move.Nights.all()) {
+		return fmt.Errorf("move %d has %d holds for %d nights", n, len(move.Holds), len(move.Nights.all()))
+	}
+	paid, known := o.seats.Checkout(move.Checkout)
+	mayBeCaptured := paid.State == shard.CheckoutPaying || paid.State == shard.CheckoutLapsed || paid.State == shard.CheckoutBooked
+	checkoutIsOpen := known && mayBeCaptured
+	if isPaying && !checkoutIsOpen {
+		return fmt.Errorf("move %d is being paid, but its checkout is in state %d", n, paid.State)
 	}
 	return nil
 }

@@ -53,7 +53,8 @@ func (c *ChangeNights) MinVersion() uint32 {
 	if c.Revision != 0 || c.Stay != nil {
 		return shard.SpansVersion
 	}
-	if len(c.Revisions) > 0 || c.To != nil && len(c.To.Origins) > 0 {
+	hasOrigins := c.To != nil && len(c.To.Origins) > 0
+	if len(c.Revisions) > 0 || hasOrigins {
 		return shard.OriginsVersion
 	}
 	return 0
@@ -133,7 +134,8 @@ func (c *ChangeNights) apply(o *Office, now int64, out *shard.Result) {
 
 		// A night that takes seats must let its waiting list go first.
 		for _, night := range c.all() {
-			if o.seats.Live(night.Event) != nil && (night.Action == ActionExchange || night.Action == ActionTakeBack) {
+			takesSeats := night.Action == ActionExchange || night.Action == ActionTakeBack
+			if o.seats.Live(night.Event) != nil && takesSeats {
 				o.seats.EndExpired(now, night.Event)
 				if out.Err = o.BeforeClaim(now, night.Event); out.Err != nil {
 					return
@@ -189,7 +191,8 @@ func (c *ChangeNights) isOutdated(o *Office) bool {
 		return false
 	}
 	b := o.seats.BundleOf(c.Event, c.Booking)
-	return b.Number != 0 && !b.InOneGroup() || c.Revision != o.RevisionOfNights(c.Event, c.Booking)
+	spansGroups := b.Number != 0 && !b.InOneGroup()
+	return spansGroups || c.Revision != o.RevisionOfNights(c.Event, c.Booking)
 }
 
 // refuse runs the checks that are repeated after a payment. The booking must exist. paying says whether another change is being
@@ -203,25 +206,16 @@ func (c *ChangeNights) refuse(o *Office, now int64, paying bool, out *shard.Resu
 	for i := range c.Nights {
 		night := &c.Nights[i]
 		out.Event = night.Event
-		err := night.refuseBooking(o, now, paying)
-		switch {
-		// A whole night can be cancelled only if the booking still has it. End is not 0 once the night was cancelled or exchanged.
-		case night.cancelsNight() && (err != nil || o.seats.NightOf(night.Event, night.Booking).End != 0):
-			err = ErrBookingChanged
-		case night.cancelsNight():
-			err = night.refuseOutdated(o, o.seats.Event(night.Event), night.before(o).List)
-		case err == nil:
-			err = night.refuseTickets(o, now, out)
-		}
-		if err != nil {
+		if err := night.refuseAsNight(o, now, paying, out); err != nil {
 			return err
 		}
 	}
 
 	// Check the nights that it gains.
 	var err error
+	mayGainNights := c.To != nil || c.Stay != nil
 	switch {
-	case paying && (c.To != nil || c.Stay != nil):
+	case paying && mayGainNights:
 		err = shard.ErrPaymentOpen
 	case c.Stay != nil:
 		err = c.refuseStay(o, now, out)
@@ -232,6 +226,22 @@ func (c *ChangeNights) refuse(o *Office, now int64, paying bool, out *shard.Resu
 		out.Event = c.Event
 	}
 	return err
+}
+
+// refuseAsNight returns why one element of ChangeNights.Nights cannot be carried out, or nil.
+func (c *ChangeTickets) refuseAsNight(o *Office, now int64, paying bool, out *shard.Result) error {
+	err := c.refuseBooking(o, now, paying)
+	if c.cancelsNight() {
+		// A whole night can be cancelled only if the booking still has it. End is not 0 once the night was cancelled or exchanged.
+		if err != nil || o.seats.NightOf(c.Event, c.Booking).End != 0 {
+			return ErrBookingChanged
+		}
+		return c.refuseOutdated(o, o.seats.Event(c.Event), c.before(o).List)
+	}
+	if err != nil {
+		return err
+	}
+	return c.refuseTickets(o, now, out)
 }
 
 // cancelsNight reports whether the change cancels a whole night, and not only some of its tickets.
@@ -255,21 +265,37 @@ func (c *ChangeNights) refuseMalformed(o *Office) error {
 		if isNew {
 			records++
 		}
+		bookingHasEvent := at >= 0
+		namesOwnRecord := bookingHasEvent && bundle.Parts[at].Booking == night.Booking
+		isRepeated := slices.ContainsFunc(all[:i], func(other *ChangeTickets) bool { return other.Event == night.Event })
 		switch {
 		case o.seats.Live(night.Event) == nil:
 			return shard.ErrUnknownEvent
-		case isNew && (at >= 0 || records > shard.MaxItems):
+		case isNew && bookingHasEvent:
 			return ErrBookingChanged
-		// The change names no record of the booking, or its payment is out of range, or an earlier change names the same event.
-		case !isNew && (at < 0 || bundle.Parts[at].Booking != night.Booking), night.Payment.Amount < 0, night.Payment.Amount > unassigned,
-			slices.ContainsFunc(all[:i], func(other *ChangeTickets) bool { return other.Event == night.Event }):
+		case isNew && records > shard.MaxItems:
+			return ErrBookingChanged
+		case !isNew && !namesOwnRecord:
+			return inventory.ErrBadRequest
+		case isRepeated:
+			return inventory.ErrBadRequest
+		case night.Payment.Amount < 0 || night.Payment.Amount > unassigned:
 			return inventory.ErrBadRequest
 		}
 		unassigned -= night.Payment.Amount
 	}
+	if unassigned != 0 || c.Keep < 0 {
+		return inventory.ErrBadRequest
+	}
 
-	// An exchange for another night must also consist of exactly one cancellation.
-	if !bundle.InOneGroup() || unassigned != 0 || c.Keep < 0 || c.To != nil && (len(c.Nights) != 1 || c.Nights[0].Action != ActionCancel) {
+	// One command cannot change nights in several Raft groups.
+	if !bundle.InOneGroup() {
+		return inventory.ErrBadRequest
+	}
+
+	// An exchange for another night must consist of exactly one cancellation.
+	isOneCancellation := len(c.Nights) == 1 && c.Nights[0].Action == ActionCancel
+	if c.To != nil && !isOneCancellation {
 		return inventory.ErrBadRequest
 	}
 	return nil
@@ -315,7 +341,8 @@ func (c *ChangeTickets) cancel(o *Office, now int64) {
 	o.recordTax(now, c.Event, c.Booking, JournalRecord{Tax: c.Tax})
 	o.seats.Keep(now, c.Event, c.Booking, c.Keep)
 	o.write(c.Event).paid.setTickets(o.gen, c.Booking, before.next(after))
-	if c.cancelsNight() || len(after.Valid()) == 0 && !o.Resells(c.Event, c.Booking) {
+	nothingIsLeft := len(after.Valid()) == 0 && !o.Resells(c.Event, c.Booking)
+	if c.cancelsNight() || nothingIsLeft {
 		o.endNight(now, c.Event, c.Booking)
 		return
 	}

@@ -62,7 +62,8 @@ func (c *ChangeTickets) refuseToLeave(o *Office, out *shard.Result) error {
 		return ErrEventCancelled
 	}
 	for _, change := range c.Changes {
-		if n := o.read(c.Event).checkins.byTicket[TicketRef{c.Event, c.Booking, c.before(o).List[change.Index].Key}]; n != 0 {
+		ticket := TicketRef{c.Event, c.Booking, c.before(o).List[change.Index].Key}
+		if n := o.read(c.Event).checkins.byTicket[ticket]; n != 0 {
 			out.Number = n
 			return ErrAlreadyCheckedIn
 		}
@@ -112,8 +113,11 @@ func (a *Arrival) refuse(o *Office, now int64, command *ChangeNights, out *shard
 	}
 
 	// Override lifts the dates of ticket types and the holder's limit, but not the types' caps.
-	if err := o.refuseTypes(now, change.Event, after.types(), before.List.types(), !change.Override, &out.Outcome); err != nil || change.Override {
+	if err := o.refuseTypes(now, change.Event, after.types(), before.List.types(), !change.Override, &out.Outcome); err != nil {
 		return err
+	}
+	if change.Override {
+		return nil
 	}
 	return o.seats.RefuseMore(change.Event, o.seats.Event(command.Event).BookingHolder(command.Booking), inventory.People(take), &out.Outcome)
 }

@@ -93,17 +93,13 @@ func (o *Office) keepAsideUntil(now int64, r *moveRecord, until int64) {
 // completeNights makes a change whose payment has been captured. While the payment is only authorized, it keeps the seats held. If
 // the change is no longer possible, it cancels and refunds the payment.
 func (o *Office) completeNights(now int64, move *moveRecord, paid *shard.CheckoutInfo) {
-	// The change is still wanted if the booking and its tickets are as they were.
-	wanted := move.State == MovePaying && o.seats.Event(move.Event).Booking(move.Booking).State == inventory.BookingBooked
+	// Prices, dates and the holder's limit were checked when the payment began. Settings and Override switch these checks off.
 	change := move.Nights.clone()
-	wanted = wanted && (change.Stay == nil || !change.isOutdated(o)) // a stay depends on the nights that it leaves as they are
 	for _, night := range change.all() {
-		// Prices, dates and the holder's limit were checked when the payment began. These two fields switch the checks off.
 		night.Settings = o.SettingsVersion(night.Event)
 		night.Override = true
-		e := o.seats.Live(night.Event)
-		wanted = wanted && e != nil && (night.Booking == 0 || night.refuseOutdated(o, e, night.before(o).List) == nil)
 	}
+	wanted := move.State == MovePaying && change.findsBookingUnchanged(o)
 	if wanted && paid.State == shard.CheckoutBooked { // the capture may take longer than the buyer had to pay
 		o.keepAsideUntil(now, move, now+inventory.MaxLongTTL)
 		return
@@ -125,4 +121,25 @@ func (o *Office) completeNights(now int64, move *moveRecord, paid *shard.Checkou
 	move.State = MoveDone
 	o.write(move.Event).paid.spend(o.gen, move.Booking, paid.Booking)
 	change.carryOut(o, now, paid.Booking, move.Holds)
+}
+
+// findsBookingUnchanged reports whether the booking and its tickets are as they were when the change was priced.
+func (c *ChangeNights) findsBookingUnchanged(o *Office) bool {
+	if !o.isBooked(c.Event, c.Booking) {
+		return false
+	}
+	if c.Stay != nil && c.isOutdated(o) { // a change of a stay also depends on the nights that it leaves as they are
+		return false
+	}
+	for _, night := range c.all() {
+		e := o.seats.Live(night.Event)
+		if e == nil {
+			return false
+		}
+		hasRecord := night.Booking != 0 // a new night has no tickets that could have changed
+		if hasRecord && night.refuseOutdated(o, e, night.before(o).List) != nil {
+			return false
+		}
+	}
+	return true
 }

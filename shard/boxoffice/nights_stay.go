@@ -128,7 +128,13 @@ func (c *ChangeNights) refuseStay(o *Office, now int64, out *shard.Result) error
 // Each element of Nights must either drop its night, or only change the night's prices without a transfer.
 func (c *ChangeNights) stayIsWellFormed() bool {
 	s := c.Stay
-	if c.To != nil || len(s.Transfers) != len(c.Nights) || s.Fees < 0 || s.Issue >= maxIssue || !IsPassIssue(s.Issue) {
+	if c.To != nil { // a change of a stay cannot also be an exchange for another night
+		return false
+	}
+	if len(s.Transfers) != len(c.Nights) || s.Fees < 0 {
+		return false
+	}
+	if s.Issue >= maxIssue || !IsPassIssue(s.Issue) {
 		return false
 	}
 	var pool int64
@@ -136,7 +142,11 @@ func (c *ChangeNights) stayIsWellFormed() bool {
 		night := &c.Nights[i]
 		isDropped := night.Action == ActionCancel
 		isRepriced := night.Action == ActionExchange && transfer == 0
-		if transfer < 0 || night.Keep != 0 || night.Payment.Amount != 0 || !isDropped && !isRepriced {
+		if !isDropped && !isRepriced {
+			return false
+		}
+		hasMoneyOfItsOwn := night.Keep != 0 || night.Payment.Amount != 0
+		if transfer < 0 || hasMoneyOfItsOwn {
 			return false
 		}
 		pool += transfer

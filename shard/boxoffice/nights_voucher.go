@@ -39,7 +39,10 @@ func (s *Stay) vouchersAreWellFormed() bool {
 	rest := s.Added
 	for _, use := range s.Vouchers {
 		at := slices.IndexFunc(rest, func(a AddedNight) bool { return a.Night.Event == use.Event && a.Night.Booking == use.Booking })
-		if at < 0 || use.Voucher.Code == "" || use.Tickets == 0 || int(use.Tickets) > len(rest[at].Night.Changes) {
+		if at < 0 || use.Voucher.Code == "" {
+			return false
+		}
+		if newTickets := len(rest[at].Night.Changes); use.Tickets == 0 || int(use.Tickets) > newTickets {
 			return false
 		}
 		rest = rest[at+1:]
@@ -52,8 +55,12 @@ func (o *Office) GrantsVouchers(now int64, uses []StayVoucher) bool {
 	for _, use := range uses {
 		v := &use.Voucher
 		listed := o.read(use.Event).vouchers.find(v.Code)
-		isCurrent := listed == nil && v.InSettings || listed != nil && *listed == *v
-		if !isCurrent || v.Withdrawn || v.Limits.Until != 0 && now >= v.Limits.Until {
+		isCurrent := v.InSettings // without an entry in the list, the voucher must come from the settings
+		if listed != nil {
+			isCurrent = *listed == *v
+		}
+		hasExpired := v.Limits.Until != 0 && now >= v.Limits.Until
+		if !isCurrent || v.Withdrawn || hasExpired {
 			return false
 		}
 	}

@@ -186,13 +186,7 @@ func (o *Office) After(now int64) {
 		f := o.write(sale.Event)
 		e := o.seats.Event(sale.Event)
 
-		// A payment that succeeds after its hold has ended is booked with a new hold. The new hold gets the terms (the ticket types
-		// and the voucher) of the hold that was paid.
-		paidHold := sale.Hold
-		if c, ok := o.seats.Checkout(e.Booking(sale.Booking).Checkout); ok && e.Booking(sale.Booking).Bundle == 0 && c.Hold != paidHold {
-			paidHold = c.Hold
-			o.storeTerms(now, sale.Hold, &EventTerms{Event: sale.Event, HoldTerms: o.PriceTerms(sale.Event, paidHold).HoldTerms, Instead: paidHold})
-		}
+		paidHold := o.inheritPaidTerms(now, e, sale)
 
 		// Update the counts, the waiting list, a cancellation in progress, and the listings for resale.
 		f.terms.noteSale(o.gen, e, sale)
@@ -211,6 +205,21 @@ func (o *Office) After(now int64) {
 	o.followPayments(now)        // continues the exchanges and resales whose payments have changed
 	o.followQueues(now)          // wakes the waiting lists that a waiting room had held up
 	o.serveFreed(now)            // offers the freed seats to waiting lists
+}
+
+// inheritPaidTerms returns the hold that was paid for in a sale. Normally that is the sale's own hold. But a payment that succeeds after
+// its hold has ended is booked with a new hold, which is then given the terms (the ticket types and the voucher) of the paid hold.
+func (o *Office) inheritPaidTerms(now int64, e *inventory.Event, sale shard.Sale) (paidHold uint32) {
+	checkout, known := o.seats.Checkout(e.Booking(sale.Booking).Checkout)
+	if !known || checkout.Hold == sale.Hold {
+		return sale.Hold
+	}
+	if e.Booking(sale.Booking).Bundle != 0 { // the checkout of a booking over several events names only the first event's hold
+		return sale.Hold
+	}
+	paidTerms := o.PriceTerms(sale.Event, checkout.Hold).HoldTerms
+	o.storeTerms(now, sale.Hold, &EventTerms{Event: sale.Event, HoldTerms: paidTerms, Instead: checkout.Hold})
+	return checkout.Hold
 }
 
 // NextDue returns a time, in unix ms, before which Step has nothing to do. Read-only.

@@ -148,10 +148,11 @@ func (r *Order) equal(s *Order) bool {
 
 // keepsAllOf reports whether the order still contains every text of an earlier order, so that no personal data was removed.
 func (r *Order) keepsAllOf(was *Order) bool {
-	return (was.Reference == "" || was.Reference == r.Reference) && (was.Email == "" || was.Email == r.Email) &&
-		(was.BuyerName == "" || was.BuyerName == r.BuyerName) &&
-		!slices.ContainsFunc(was.Names, func(n SeatName) bool { return r.NameOn(int(n.Part), n.Seat) != n.Name }) &&
-		!slices.ContainsFunc(was.Free, func(d OrderField) bool { return !slices.Contains(r.Free, d) })
+	keeps := func(old, current string) bool { return old == "" || old == current }
+	keepsTexts := keeps(was.Reference, r.Reference) && keeps(was.Email, r.Email) && keeps(was.BuyerName, r.BuyerName)
+	losesName := slices.ContainsFunc(was.Names, func(n SeatName) bool { return r.NameOn(int(n.Part), n.Seat) != n.Name })
+	losesMetadata := slices.ContainsFunc(was.Free, func(d OrderField) bool { return !slices.Contains(r.Free, d) })
+	return keepsTexts && !losesName && !losesMetadata
 }
 
 // Fits reports whether the order is within its limits.

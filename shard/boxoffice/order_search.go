@@ -75,8 +75,11 @@ func (s *orders) find(q *OrderQuery, name spelling.Query, needs []anyOf, buf []O
 	rarest := s.words.rarest(needs)
 	for first := true; ; first = false {
 		booking := rarest.after(q.After.Booking)
-		if booking == 0 || q.Budget <= 0 && !first {
-			return buf, booking == 0
+		if booking == 0 {
+			return buf, true
+		}
+		if q.Budget <= 0 && !first {
+			return buf, false
 		}
 		q.Budget--
 		q.After.Booking = booking
@@ -103,8 +106,11 @@ func (q *OrderQuery) matches(r *Order, name spelling.Query) bool {
 	if q.Key != "" && !slices.ContainsFunc(r.Free, isWantedField) {
 		return false
 	}
-	return q.Name == "" || r.BuyerName != "" && name.Matches(r.BuyerName) ||
-		slices.ContainsFunc(r.Names, func(n SeatName) bool { return name.Matches(n.Name) })
+	if q.Name == "" {
+		return true
+	}
+	isBuyer := r.BuyerName != "" && name.Matches(r.BuyerName)
+	return isBuyer || slices.ContainsFunc(r.Names, func(n SeatName) bool { return name.Matches(n.Name) })
 }
 
 // joined normalizes a text for comparison: lower case, without whitespace.
@@ -138,8 +144,10 @@ func metadataWord(key, value string) word {
 
 // words yields the words by which the order can be found. Some may occur twice.
 func (r *Order) words(yield func(word) bool) {
-	if r.Reference != "" && !yield(newWord(ofReference, joined(r.Reference))) ||
-		r.Email != "" && !yield(newWord(ofEmail, joined(r.Email))) {
+	if r.Reference != "" && !yield(newWord(ofReference, joined(r.Reference))) {
+		return
+	}
+	if r.Email != "" && !yield(newWord(ofEmail, joined(r.Email))) {
 		return
 	}
 	if r.BuyerName != "" {
@@ -193,7 +201,11 @@ type candidates [][]uint32
 // after returns the lowest number above booking in any of the lists, or 0 if there is none.
 func (c candidates) after(booking uint32) (next uint32) {
 	for _, list := range c {
-		if i, _ := slices.BinarySearch(list, booking+1); i < len(list) && (next == 0 || list[i] < next) {
+		i, _ := slices.BinarySearch(list, booking+1)
+		if i == len(list) {
+			continue
+		}
+		if next == 0 || list[i] < next {
 			next = list[i]
 		}
 	}

@@ -73,19 +73,22 @@ func (c *PayOrder) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Apply(now, &c.Pay, out)
 
 	// Only a new checkout stores its order. out.Number is the checkout.
-	if out.Err == nil && !out.Replayed && !c.Order.IsZero() {
-		o.unpaid.add(o.gen, unpaidOrder{Checkout: out.Number, Until: endOfDay(now + unpaidKept), Order: c.Order.acceptedAt(now)})
+	if out.Err != nil || out.Replayed || c.Order.IsZero() {
+		return
+	}
+	o.unpaid.add(o.gen, unpaidOrder{Checkout: out.Number, Until: endOfDay(now + unpaidKept), Order: c.Order.acceptedAt(now)})
 
-		// Charge a large order against the number of requests that the buyer may have stored.
-		for range c.Order.size() / orderBytesPerKey {
-			o.seats.Own(c.Pay.Event).Charge(now, &c.Pay.Key)
-		}
+	// Charge a large order against the number of requests that the buyer may have stored.
+	for range c.Order.size() / orderBytesPerKey {
+		o.seats.Own(c.Pay.Event).Charge(now, &c.Pay.Key)
+	}
 
-		// Details that were copied from an earlier booking must not outlive an erasure of their owner.
-		if h, ok := o.seats.Event(c.Pay.Event).Hold(c.Pay.Hold); ok && c.CopiedFrom != "" && c.CopiedFrom != string(h.Holder()) {
-			const keepReference = true
-			o.EraseUnpaidOrder(out.Number, keepReference)
-		}
+	// Details that were copied from an earlier booking must not outlive an erasure of their owner.
+	h, known := o.seats.Event(c.Pay.Event).Hold(c.Pay.Hold)
+	hasOtherHolder := known && string(h.Holder()) != c.CopiedFrom
+	if c.CopiedFrom != "" && hasOtherHolder {
+		const keepReference = true
+		o.EraseUnpaidOrder(out.Number, keepReference)
 	}
 }
 

@@ -90,7 +90,10 @@ func (u *unpaidOrders) empty(gen uint64, now int64) {
 
 func (u *unpaidOrders) check() error {
 	for n, r := range u.all() {
-		if r.Checkout != 0 && (u.byCheckout[r.Checkout] != n || r.Until < u.next) {
+		if r.Checkout == 0 {
+			continue // the record was emptied
+		}
+		if u.byCheckout[r.Checkout] != n || r.Until < u.next {
 			return fmt.Errorf("unpaid order %d is of checkout %d until %d, and the next one ends at %d", n, r.Checkout, r.Until, u.next)
 		}
 	}
@@ -123,7 +126,9 @@ func (o *Office) EraseUnpaidOrder(checkout uint32, keepReference bool) {
 	if n == 0 {
 		return
 	}
-	if r := *o.unpaid.get(n); keepReference && (r.Order.Reference != "" || len(r.Order.Terms) > 0) {
+	r := *o.unpaid.get(n)
+	hasReferenceOrTerms := r.Order.Reference != "" || len(r.Order.Terms) > 0
+	if keepReference && hasReferenceOrTerms {
 		r.Order = r.Order.erased()
 		o.unpaid.put(o.gen, n, r)
 	} else {

@@ -241,11 +241,16 @@ func (o *Office) Places(event, booking uint32) (places []Place, ok bool) {
 // hasPlace reports whether a booking's seats include a place: a seat, or the nth place in an area.
 func hasPlace(seats []uint32, code uint32) bool {
 	i, found := slices.BinarySearch(seats, code)
+	if found {
+		return true
+	}
+	if _, ordinal, inArea := inventory.SplitCode(code); !inArea || ordinal == 0 {
+		return false
+	}
 
-	// An area's codes sort by their number. So the booking has the nth place if the next higher code in its list is of the same
-	// area.
-	_, ordinal, inArea := inventory.SplitCode(code)
-	return found || inArea && ordinal > 0 && i < len(seats) && TicketPlace(seats[i]) == TicketPlace(code)
+	// The booking's one code for an area holds its number of places, and an area's codes sort by that number. So the booking has more
+	// than n places in the area if the next higher code in its list is of the same area.
+	return i < len(seats) && TicketPlace(seats[i]) == TicketPlace(code)
 }
 
 // extras returns the table that lists an event's extra payments. It does not read the archive if the event has none.

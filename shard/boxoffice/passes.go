@@ -1,7 +1,6 @@
 package boxoffice
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/usherhq/usher/shard"
@@ -148,8 +147,11 @@ func (c *ReissueSeason) plan(o *Office, now int64, firstEvent *inventory.Event) 
 
 		// before returns the stored tickets, or night.From if the record's tickets have never changed and so are not stored.
 		tickets := change.before(o)
-		if err := change.refuseOutdated(o, e, tickets.List); err != nil || !tickets.List.Accepts(night.Changes) || tickets.List.Check() != nil {
-			return nil, 0, cmp.Or(err, inventory.ErrBadRequest)
+		if err := change.refuseOutdated(o, e, tickets.List); err != nil {
+			return nil, 0, err
+		}
+		if !tickets.List.Accepts(night.Changes) || tickets.List.Check() != nil {
+			return nil, 0, inventory.ErrBadRequest
 		}
 
 		// The new issue must exceed every ticket's present issue. The step is larger after a restore, to skip codes that the backup

@@ -213,41 +213,47 @@ func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 
-		// The booking gets a new hold, and nobody else may be holding or paying for the seats.
-		if out.Err = cmp.Or(o.refuseNewHold(e, c.Booking), o.refuseWhileOffering(now, c.Event)); out.Err != nil {
+		if out.Err = c.refuseTaken(o, now, e, seats, open, out); out.Err != nil {
 			return
 		}
-		o.seats.EndExpired(now, c.Event)
-		out.Conflicts = o.seats.Event(c.Event).HeldOf(seats, out.Conflicts)
-		if len(out.Conflicts) > 0 {
-			out.Err = inventory.ErrSeatsUnavailable
-			return
-		}
-		out.Err = o.read(c.Event).resale.refuseAwaiting(open, out)
-		if out.Err != nil {
-			return
-		}
-
-		// Withdraw the listings, and return their places to the booking.
-		f := o.write(c.Event)
-		places, _ := o.Places(c.Event, c.Booking)
-		bySeat := make(map[uint32][]uint32)
-		for _, n := range open {
-			addTo(bySeat, f.resale.get(n).Seat, n)
-		}
-		for _, seat := range seats {
-			records := bySeat[TicketPlace(seat)]
-			quantity := int(inventory.People([]uint32{seat}))
-			records = records[len(records)-quantity:] // the newest listings are the least likely to be sold
-			f.resale.withdraw(o.gen, now, records)
-			for _, n := range records {
-				places, _ = WithPlace(places, f.resale.get(n).Place)
-			}
-		}
-		f.paid.setPlaces(o.gen, c.Booking, places)
+		c.withdrawListings(o, now, seats, open)
 		o.seats.TakeBack(now, c.Event, c.Booking, seats)
 		out.Number = c.Booking
 	})
+}
+
+// refuseTaken returns why the booking cannot have the seats now, or nil. It needs a new hold, and nobody else may be holding the seats
+// or paying for them. open has the numbers of the booking's open listings.
+func (c *TakeBack) refuseTaken(o *Office, now int64, e *inventory.Event, seats, open []uint32, out *shard.Result) error {
+	if err := cmp.Or(o.refuseNewHold(e, c.Booking), o.refuseWhileOffering(now, c.Event)); err != nil {
+		return err
+	}
+	o.seats.EndExpired(now, c.Event)
+	out.Conflicts = o.seats.Event(c.Event).HeldOf(seats, out.Conflicts)
+	if len(out.Conflicts) > 0 {
+		return inventory.ErrSeatsUnavailable
+	}
+	return o.read(c.Event).resale.refuseAwaiting(open, out)
+}
+
+// withdrawListings withdraws those of the open listings that are for the seats, and returns their places to the booking.
+func (c *TakeBack) withdrawListings(o *Office, now int64, seats, open []uint32) {
+	f := o.write(c.Event)
+	places, _ := o.Places(c.Event, c.Booking)
+	bySeat := make(map[uint32][]uint32)
+	for _, n := range open {
+		addTo(bySeat, f.resale.get(n).Seat, n)
+	}
+	for _, seat := range seats {
+		records := bySeat[TicketPlace(seat)]
+		quantity := int(inventory.People([]uint32{seat}))
+		records = records[len(records)-quantity:] // the newest listings are the least likely to be sold
+		f.resale.withdraw(o.gen, now, records)
+		for _, n := range records {
+			places, _ = WithPlace(places, f.resale.get(n).Place)
+		}
+	}
+	f.paid.setPlaces(o.gen, c.Booking, places)
 }
 
 // SeatsOf returns the seats of records as a booking lists them.

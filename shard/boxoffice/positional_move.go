@@ -140,7 +140,11 @@ func (o *Office) RefuseMove(now int64, c *MoveBooking, out *shard.Result) error 
 		return inventory.ErrUnknownBooking
 	case o.IsCancelled(c.Event):
 		return ErrEventCancelled
-	case e.Booking(c.Booking).Bundle != 0, c.Refund < 0, c.Payment.Amount < 0, c.Refund > 0 && c.Payment.Amount > 0:
+	case e.Booking(c.Booking).Bundle != 0: // this command cannot change a booking over several events
+		return inventory.ErrBadRequest
+	case c.Refund < 0 || c.Payment.Amount < 0:
+		return inventory.ErrBadRequest
+	case c.Refund > 0 && c.Payment.Amount > 0:
 		return inventory.ErrBadRequest
 	case e.Booking(c.Booking).State != inventory.BookingBooked:
 		return inventory.ErrNotOfBooking
@@ -148,9 +152,11 @@ func (o *Office) RefuseMove(now int64, c *MoveBooking, out *shard.Result) error 
 		return ErrBookingChanged
 	case o.SettingsVersion(c.Event) != c.Settings:
 		return ErrSettingsChanged
-	case o.refuseNewHold(e, c.Booking) != nil:
-		return o.refuseNewHold(e, c.Booking)
-	case c.Refund > o.seats.Refundable(c.Event, c.Booking) && e.Booking(c.Booking).Money != inventory.MoneyElsewhere:
+	}
+	if err := o.refuseNewHold(e, c.Booking); err != nil {
+		return err
+	}
+	if c.Refund > o.seats.Refundable(c.Event, c.Booking) && e.Booking(c.Booking).Money != inventory.MoneyElsewhere {
 		return shard.ErrRefundTooHigh
 	}
 

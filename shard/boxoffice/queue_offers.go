@@ -94,7 +94,8 @@ func (q *QueueOffer) Wish(rules *inventory.OfferRules, categories uint16) (Wish,
 		// affordable is a bit mask, in which bit 0 stands for category 1.
 		affordable := rules.Affordable(new(rules.List(q.Channel)), types, *q.MaxPrice)
 		ranked = slices.DeleteFunc(slices.Clone(ranked), func(c uint32) bool { return affordable>>(c-1)&1 == 0 })
-		if affordable == 0 || len(ranked) == 0 && len(q.Categories) > 0 {
+		allChoicesTooExpensive := len(q.Categories) > 0 && len(ranked) == 0
+		if affordable == 0 || allChoicesTooExpensive {
 			return wish, false
 		}
 

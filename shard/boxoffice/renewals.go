@@ -125,7 +125,10 @@ func (*Renewal) keptUntil() int64 { return never }
 
 // IsSettled reports whether a round of its campaign has nothing left to do for the renewal, which may be nil.
 func (r *Renewal) IsSettled(round uint32) bool {
-	return r != nil && (r.Round == round || r.Status == RenewalPaid || r.Status == RenewalDeclined)
+	if r == nil {
+		return false
+	}
+	return r.Round == round || r.Status == RenewalPaid || r.Status == RenewalDeclined
 }
 
 type holdRef struct{ event, hold uint32 }
@@ -257,10 +260,13 @@ func (o *Office) RenewalOfHold(event, hold uint32) *Renewal {
 // replacements that are no longer remembered.
 func (o *Office) HoldsOfRenewal(r *Renewal) iter.Seq2[uint32, uint32] {
 	return func(yield func(event, hold uint32) bool) {
-		for event, n := r.FirstEvent, r.FirstHold; n != 0 && (event != r.Event || n != r.Hold); event, n = o.ReplacementOf(event, n) {
-			if !yield(event, n) {
+		latest := holdRef{r.Event, r.Hold}
+		at := holdRef{r.FirstEvent, r.FirstHold}
+		for at.hold != 0 && at != latest {
+			if !yield(at.event, at.hold) {
 				return
 			}
+			at.event, at.hold = o.ReplacementOf(at.event, at.hold)
 		}
 		yield(r.Event, r.Hold)
 	}
@@ -330,7 +336,15 @@ func (o *Office) noteLateRenewal(sale shard.Sale) {
 		return
 	}
 	checkout, _ := o.seats.Checkout(o.seats.Event(sale.Event).Booking(sale.Booking).Checkout)
-	if renewal := o.RenewalOfHold(sale.Event, checkout.Hold); renewal != nil && checkout.Event == sale.Event && renewal.Event == sale.Event && renewal.Status != RenewalHeld && renewal.Booking == 0 {
+	renewal := o.RenewalOfHold(sale.Event, checkout.Hold)
+	if renewal == nil {
+		return
+	}
+
+	// Each night has a sale of its own, but the renewal records only the booking of its first night.
+	isFirstNight := checkout.Event == sale.Event && renewal.Event == sale.Event
+	endedUnpaid := renewal.Status != RenewalHeld && renewal.Booking == 0
+	if isFirstNight && endedUnpaid {
 		paid := *renewal
 		paid.Status = RenewalPaid
 		paid.Booking = sale.Booking
@@ -338,18 +352,31 @@ func (o *Office) noteLateRenewal(sale shard.Sale) {
 	}
 }
 
-// checkRenewals verifies that each renewal has a campaign and is indexed, that a held renewal has an active hold whose expiry is
-// scheduled, and that exactly the paid renewals have a booking.
+// checkRenewals verifies the invariants of all renewals.
 func (o *Office) checkRenewals() error {
 	for n, r := range o.renewals.all() {
-		valid := o.Campaign(r.Campaign) != nil && o.RenewalFor(r.Campaign, r.From) == r && int(r.Event) < o.seats.Events()
-		if valid && r.Status == RenewalHeld {
-			h, ok := o.seats.Event(r.Event).Hold(r.Hold)
-			valid = ok && h.Renewal() && h.State() == inventory.HoldHeld && o.seats.EventDue(r.Event) <= max(h.Expires(), o.seats.Now())
-		}
-		if !valid || (r.Status == RenewalPaid) != (r.Booking != 0) {
+		if !o.renewalIsConsistent(r) {
 			return fmt.Errorf("renewal %d is %+v", n, *r)
 		}
 	}
 	return nil
+}
+
+// renewalIsConsistent reports whether a renewal agrees with its campaign, the index of subscribers, its booking and its hold.
+func (o *Office) renewalIsConsistent(r *Renewal) bool {
+	isIndexed := o.RenewalFor(r.Campaign, r.From) == r
+	if o.Campaign(r.Campaign) == nil || !isIndexed || int(r.Event) >= o.seats.Events() {
+		return false
+	}
+	if isPaid, isBooked := r.Status == RenewalPaid, r.Booking != 0; isPaid != isBooked {
+		return false
+	}
+	if r.Status != RenewalHeld {
+		return true
+	}
+
+	// A held renewal has an active hold, whose expiry is scheduled.
+	h, known := o.seats.Event(r.Event).Hold(r.Hold)
+	isActive := known && h.Renewal() && h.State() == inventory.HoldHeld
+	return isActive && o.seats.EventDue(r.Event) <= max(h.Expires(), o.seats.Now())
 }

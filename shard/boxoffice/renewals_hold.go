@@ -122,7 +122,10 @@ func (c *Renew) apply(o *Office, now int64, out *shard.Result) {
 func (c *Renew) refuse(o *Office, now int64) error {
 	campaign := o.Campaign(c.Campaign)
 	nights := c.Terms.Events
-	if campaign == nil || campaign.Round != c.Round || campaign.Status != CampaignRunning || len(c.Subscribers) > 0 && campaign.Deadline <= now {
+	if campaign == nil || campaign.Round != c.Round || campaign.Status != CampaignRunning {
+		return ErrSettingsChanged
+	}
+	if len(c.Subscribers) > 0 && campaign.Deadline <= now { // after the deadline, a command may only set the status
 		return ErrSettingsChanged
 	}
 	for i := range nights {
@@ -135,7 +138,8 @@ func (c *Renew) refuse(o *Office, now int64) error {
 		}
 	}
 	for _, s := range c.Subscribers {
-		if len(s.Holder) == 0 || len(nights) == 0 || slices.ContainsFunc(s.Places, func(p WantedPlace) bool { return p.Reason == 0 && len(p.Codes) != len(nights) }) {
+		lacksCodes := func(p WantedPlace) bool { return p.Reason == 0 && len(p.Codes) != len(nights) }
+		if len(s.Holder) == 0 || len(nights) == 0 || slices.ContainsFunc(s.Places, lacksCodes) {
 			return inventory.ErrBadRequest
 		}
 	}
@@ -145,9 +149,11 @@ func (c *Renew) refuse(o *Office, now int64) error {
 // renew holds a subscriber's places, or moves the deadline of those that are held.
 func (c *Renew) renew(o *Office, now int64, campaign *Campaign, subscriber *Subscriber) {
 	renewal := Renewal{Campaign: c.Campaign, From: subscriber.From}
-	if old := o.RenewalFor(c.Campaign, subscriber.From); old.IsSettled(c.Round) {
+	old := o.RenewalFor(c.Campaign, subscriber.From)
+	if old.IsSettled(c.Round) {
 		return
-	} else if old != nil {
+	}
+	if old != nil {
 		renewal = *old
 	}
 	if renewal.Status == RenewalExpired && !o.seats.Deleted(renewal.Event) {

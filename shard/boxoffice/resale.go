@@ -202,7 +202,10 @@ func (t *resale) list(gen uint64, now int64, booking uint32, tickets TicketList,
 // areOpen reports whether records are ascending, of a booking, and still on sale.
 func (t *resale) areOpen(booking uint32, records []uint32) bool {
 	for i, n := range records {
-		if r := t.get(n); r == nil || r.Booking != booking || r.Status != ResaleOpen || i > 0 && n <= records[i-1] {
+		if i > 0 && n <= records[i-1] {
+			return false
+		}
+		if r := t.get(n); r == nil || r.Booking != booking || r.Status != ResaleOpen {
 			return false
 		}
 	}
@@ -296,19 +299,51 @@ func (t *resale) check(e *inventory.Event, paid *paid) error {
 		if *r == (Resale{}) {
 			continue
 		}
-		if !hasBooking(e, r.Booking) || r.Status == 0 || r.Refunded > r.Amount || (r.EndedAt == 0) != (r.Status == ResaleOpen) {
-			return fmt.Errorf("resale %d is of booking %d, in state %d", n, r.Booking, r.Status)
+		if err := t.checkListing(e, paid, n, r); err != nil {
+			return err
 		}
-		if list := paid.of(r.Booking).Tickets.List; r.Ticket != 0 && (int(r.Ticket) > len(list) || r.Status == ResaleOpen && !list[r.Ticket-1].Ended) {
-			return fmt.Errorf("resale %d is of ticket %d of booking %d, which is unknown or valid", n, r.Ticket-1, r.Booking)
+		if err := t.checkPlace(e, n, r); err != nil {
+			return err
 		}
-		no, _, inArea := inventory.SplitCode(r.Seat)
-		if inArea && int(no) >= e.Areas() || !inArea && r.Seat >= e.Seats() {
-			return fmt.Errorf("resale %d is of the unknown seat %d", n, r.Seat)
-		}
-		if !inArea && r.Status == ResaleOpen && r.Buyer == 0 && (e.Status(r.Seat) == inventory.Booked || t.open[r.Seat][0] != n) {
-			return fmt.Errorf("seat %d is for resale by booking %d, but is sold", r.Seat, r.Booking)
-		}
+	}
+	return nil
+}
+
+// checkListing verifies that listing n has a valid state, and agrees with its booking and its ticket.
+func (t *resale) checkListing(e *inventory.Event, paid *paid, n uint32, r *Resale) error {
+	isOpen := r.Status == ResaleOpen
+	hasValidStatus := r.Status != 0 && (r.EndedAt == 0) == isOpen
+	if !hasBooking(e, r.Booking) || !hasValidStatus || r.Refunded > r.Amount {
+		return fmt.Errorf("resale %d is of booking %d, in state %d", n, r.Booking, r.Status)
+	}
+	if r.Ticket == 0 {
+		return nil
+	}
+	tickets := paid.of(r.Booking).Tickets.List
+	isKnown := int(r.Ticket) <= len(tickets)
+	isValidWhileListed := isKnown && isOpen && !tickets[r.Ticket-1].Ended
+	if !isKnown || isValidWhileListed {
+		return fmt.Errorf("resale %d is of ticket %d of booking %d, which is unknown or valid", n, r.Ticket-1, r.Booking)
+	}
+	return nil
+}
+
+// checkPlace verifies that the seat or area of listing n exists, and that a seat on sale is neither booked nor listed twice.
+func (t *resale) checkPlace(e *inventory.Event, n uint32, r *Resale) error {
+	area, _, inArea := inventory.SplitCode(r.Seat)
+	exists := r.Seat < e.Seats()
+	if inArea {
+		exists = int(area) < e.Areas()
+	}
+	if !exists {
+		return fmt.Errorf("resale %d is of the unknown seat %d", n, r.Seat)
+	}
+	isOnSale := r.Status == ResaleOpen && r.Buyer == 0
+	if inArea || !isOnSale {
+		return nil
+	}
+	if e.Status(r.Seat) == inventory.Booked || t.open[r.Seat][0] != n {
+		return fmt.Errorf("seat %d is for resale by booking %d, but is sold", r.Seat, r.Booking)
 	}
 	return nil
 }

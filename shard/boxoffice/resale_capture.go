@@ -22,7 +22,9 @@ import (
 
 // sellTo sells listing n to a booking record, or makes it await that record's payment. buyer is 0 if the record is not known.
 func (o *Office) sellTo(now int64, f *file, n, buyer uint32) {
-	if buyer == 0 || o.seats.Version() < shard.CapturedResaleVersion || !o.mayBeUncaptured(f.event, buyer) {
+	// Older cluster versions sell a listing as soon as its seat is booked, and their logs must apply with the same results.
+	canWait := buyer != 0 && o.seats.Version() >= shard.CapturedResaleVersion
+	if !canWait || !o.mayBeUncaptured(f.event, buyer) {
 		o.resell(now, f, n)
 		return
 	}

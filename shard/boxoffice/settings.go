@@ -101,12 +101,14 @@ func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		history := o.read(c.Event).header.settings
 		out.Count = history.version()
+
+		// An event is "gated" if claims need an admission from its waiting room. It becomes gated only together with a waiting room,
+		// and never stops being gated.
+		mustBeGated := e.Rules().Gated || c.Room != nil
 		switch {
 		case o.IsCancelled(c.Event):
 			out.Err = ErrEventCancelled
-		// An event is "gated" if claims need an admission from its waiting room. It becomes gated only together with a waiting room,
-		// and never stops being gated.
-		case !c.Rules.Valid() || c.Rules.Gated != (e.Rules().Gated || c.Room != nil) || c.OffsaleAt < 0:
+		case !c.Rules.Valid() || c.Rules.Gated != mustBeGated || c.OffsaleAt < 0:
 			out.Err = inventory.ErrBadRequest
 		case c.IfVersion != 0 && c.IfVersion != history.version():
 			out.Err = ErrSettingsChanged
@@ -230,7 +232,9 @@ func (r *settings) keep(e *inventory.Event) bool {
 
 func (r *settings) check(e *inventory.Event) error {
 	for i := range r.Past {
-		if last := r.Past[i].LastHold; last > e.LastHold() || i > 0 && last <= r.Past[i-1].LastHold {
+		last := r.Past[i].LastHold
+		isOutOfOrder := i > 0 && last <= r.Past[i-1].LastHold
+		if last > e.LastHold() || isOutOfOrder {
 			return fmt.Errorf("past settings %d end with hold %d", i, last)
 		}
 	}

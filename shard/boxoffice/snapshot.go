@@ -127,7 +127,8 @@ func Restore(from io.Reader, seats *shard.State) (*Office, error) {
 	// Read the group's ledgers, and then the files.
 	o := New(seats)
 	kind := readAll(r, r.Read(), o.ofGroup(), o.gen)
-	for r.Err == nil && (kind == frameFile || kind == frameEvicted) {
+	beginsFile := func(k frame.Kind) bool { return k == frameFile || k == frameEvicted }
+	for r.Err == nil && beginsFile(kind) {
 		if kind == frameFile {
 			kind = o.restoreFile(r)
 		} else {

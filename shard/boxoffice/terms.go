@@ -266,7 +266,9 @@ func (o *Office) Refuses(now int64, t *Terms, out *shard.Result) bool {
 // out. Read-only.
 func (o *Office) RefusesAfterOffers(now int64, t *Terms, out *shard.Result) bool {
 	for i := range t.Events {
-		if e := &t.Events[i]; (e.Voucher != "" || len(e.Types) > 0) && o.read(e.Event).waitlist.last() > 0 {
+		e := &t.Events[i]
+		canBeUsedUp := e.Voucher != "" || len(e.Types) > 0
+		if canBeUsedUp && o.read(e.Event).waitlist.last() > 0 {
 			return o.Refuses(now, t, out)
 		}
 	}
@@ -345,21 +347,7 @@ func (o *Office) NoteTerms(t *Terms, out *shard.Result) {
 // storeTerms stores the terms of a new hold.
 func (o *Office) storeTerms(now int64, hold uint32, t *EventTerms) {
 	f := o.write(t.Event)
-	record := termsRecord{Hold: hold, Types: t.Types, RecheckAt: now + recheckDelay}
-
-	// The record's optional fields are behind the pointer rest, to save memory. An ordinary night of a span points to a shared
-	// value, a hold with a voucher or other rare terms gets its own value, and any other hold leaves the pointer nil.
-	hasVoucherOrInstead := t.Voucher != "" || t.Discount != (Discount{}) || t.Instead != 0 ||
-		t.VoucherUses != 0 || t.Limits.Tickets != 0 || t.Tickets != 0
-	switch {
-	case !hasVoucherOrInstead && t.Package.IsPlainSpan() && t.Counter == nil && t.Limits.Series == 0 && t.OtherNights == 0:
-		record.rest = plainSpanTerms(t.Package.First) // a shared value
-	case hasVoucherOrInstead || t.hasRare():
-		record.rest = &moreTerms{
-			Voucher: t.Voucher, Discount: t.Discount, Instead: t.Instead, VoucherUses: t.VoucherUses, VoucherTickets: t.Limits.Tickets, Tickets: t.Tickets,
-			Counter: t.Counter, Package: t.Package, Series: t.Limits.Series, OtherNights: t.OtherNights,
-		}
-	}
+	record := termsRecord{Hold: hold, Types: t.Types, RecheckAt: now + recheckDelay, rest: t.optionalFields()}
 
 	// A package's hold can last for weeks, as a subscriber's renewal does. Put off the check of whether its record is still needed
 	// until the hold expires, or the check would run every hour.
@@ -383,6 +371,27 @@ func (o *Office) storeTerms(now int64, hold uint32, t *EventTerms) {
 		record.change().Channel = channel
 	}
 	o.addTerms(f, record)
+}
+
+// optionalFields returns the terms that a record keeps behind a pointer, to save memory. A hold with a voucher or other rare terms gets
+// a value of its own, the ordinary nights of spans share their values, and any other hold gets nil.
+func (t *EventTerms) optionalFields() *moreTerms {
+	hasVoucher := t.Voucher != "" || t.Discount != (Discount{})
+	hasVoucherLimits := t.VoucherUses != 0 || t.Limits.Tickets != 0 || t.Tickets != 0
+	if !hasVoucher && !hasVoucherLimits && t.Instead == 0 {
+		if !t.hasRare() {
+			return nil
+		}
+		countsInSeries := t.Limits.Series != 0 || t.OtherNights != 0
+		if t.Package.IsPlainSpan() && t.Counter == nil && !countsInSeries {
+			return plainSpanTerms(t.Package.First)
+		}
+	}
+	return &moreTerms{
+		Voucher: t.Voucher, Discount: t.Discount, Instead: t.Instead,
+		VoucherUses: t.VoucherUses, VoucherTickets: t.Limits.Tickets, Tickets: t.Tickets,
+		Counter: t.Counter, Package: t.Package, Series: t.Limits.Series, OtherNights: t.OtherNights,
+	}
 }
 
 // ChannelSeats are the seats of a hold that were kept for a channel when the hold was made. A hold keeps them with its terms,

@@ -93,8 +93,10 @@ func (r *termsRecord) Fields(f *fields.Fields) {
 	listTypes(f, &r.Types)
 	f.Text(&voucher, MaxVoucher)
 	f.I64(&r.RecheckAt)
-	if f.Reading() && (voucher != "" || !f.AtEnd()) {
-		r.change().Voucher = voucher
+	if f.Reading() {
+		if needsRest := voucher != "" || !f.AtEnd(); needsRest {
+			r.change().Voucher = voucher
+		}
 	}
 	m := r.rest
 	if m == nil {
@@ -193,7 +195,10 @@ type rechecks []recheck
 
 func (l rechecks) Len() int { return len(l) }
 func (l rechecks) Less(i, j int) bool {
-	return l[i].at < l[j].at || l[i].at == l[j].at && l[i].n < l[j].n
+	if l[i].at != l[j].at {
+		return l[i].at < l[j].at
+	}
+	return l[i].n < l[j].n
 }
 func (l rechecks) Swap(i, j int) { l[i], l[j] = l[j], l[i] }
 func (l *rechecks) Push(x any)   { *l = append(*l, x.(recheck)) }
@@ -223,7 +228,10 @@ func (t *terms) forgetEnded(gen uint64, e *inventory.Event, now int64, limit int
 		done++
 
 		// Look again later if the hold is still active, or still remembered.
-		if h, there := e.Hold(record.Hold); there && (h.State() == inventory.HoldHeld || h.Expires()+inventory.Retention > now) {
+		h, known := e.Hold(record.Hold)
+		isActive := known && h.State() == inventory.HoldHeld
+		isRemembered := known && h.Expires()+inventory.Retention > now
+		if isActive || isRemembered {
 			again := *record
 			again.RecheckAt = now + inventory.MaxTTL
 			t.put(gen, next.n, again)
@@ -241,7 +249,12 @@ func (t *terms) forgetEnded(gen uint64, e *inventory.Event, now int64, limit int
 
 func (t *terms) check(e *inventory.Event) error {
 	for n, r := range t.all() {
-		if r.Hold != 0 && (max(r.Hold, r.more().ReplacedBy) > e.LastHold() || r.Booking > e.Bookings() || t.byHold.Get(uint64(r.Hold)) != n) {
+		if r.Hold == 0 {
+			continue // the record was emptied
+		}
+		holdsExist := max(r.Hold, r.more().ReplacedBy) <= e.LastHold()
+		isIndexed := t.byHold.Get(uint64(r.Hold)) == n
+		if !holdsExist || r.Booking > e.Bookings() || !isIndexed {
 			return fmt.Errorf("terms %d are of hold %d and booking %d", n, r.Hold, r.Booking)
 		}
 	}

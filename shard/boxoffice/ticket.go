@@ -165,16 +165,29 @@ func (l TicketList) Seats() (codes []uint32) {
 func (l TicketList) Check() error {
 	keys := make(map[uint32]bool, len(l))
 	for i, t := range l {
-		keyIndex, _, laterKey := split(t.Key)
-		index, issue, later := split(t.Code)
-
-		// Keys must be unique, a later code must contain its own index, and any other code must still be the key.
-		ambiguous := keys[t.Key] || laterKey && keyIndex != i || later && index != i || !later && t.Code != t.Key
-		impossible := t.Seat != TicketPlace(t.Seat) || t.Amount < 0 || t.Off < 0 || t.Revoked > t.Reissue || t.Reissue > issue
-		if ambiguous || impossible {
+		if keys[t.Key] || !t.codesFitIndex(i) || !t.hasPossibleValues() {
 			return fmt.Errorf("ticket %d is %+v", i, t)
 		}
 		keys[t.Key] = true
 	}
 	return nil
+}
+
+// codesFitIndex reports whether the ticket's key and code identify the ticket at index i. A later code must contain that index, and any
+// other code must still be the key.
+func (t *Ticket) codesFitIndex(i int) bool {
+	if index, _, isLater := split(t.Key); isLater && index != i {
+		return false
+	}
+	if index, _, isLater := split(t.Code); isLater {
+		return index == i
+	}
+	return t.Code == t.Key
+}
+
+// hasPossibleValues reports whether Seat has the form of TicketPlace, no amount is negative, and the issues are in order.
+func (t *Ticket) hasPossibleValues() bool {
+	amountsAreValid := t.Amount >= 0 && t.Off >= 0
+	issuesAscend := t.Revoked <= t.Reissue && t.Reissue <= issueOf(t.Code)
+	return t.Seat == TicketPlace(t.Seat) && amountsAreValid && issuesAscend
 }

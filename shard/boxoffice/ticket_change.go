@@ -43,7 +43,9 @@ func listTicketChanges(f *fields.Fields, changes *[]TicketChange) {
 // Accepts reports whether changes name valid tickets, in ascending order.
 func (l TicketList) Accepts(changes []TicketChange) bool {
 	for i, c := range changes {
-		if int(c.Index) >= len(l) || l[c.Index].Ended || i > 0 && c.Index <= changes[i-1].Index {
+		isValid := int(c.Index) < len(l) && !l[c.Index].Ended
+		isOutOfOrder := i > 0 && c.Index <= changes[i-1].Index
+		if !isValid || isOutOfOrder {
 			return false
 		}
 	}

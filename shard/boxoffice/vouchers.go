@@ -198,7 +198,11 @@ func (l *vouchers) agrees(t *EventTerms) bool {
 
 func (l *vouchers) check() error {
 	for n, v := range l.all() {
-		if v.Code != "" && (l.byCode[v.Code] != n || v.Withdrawn && !v.InSettings) {
+		if v.Code == "" {
+			continue // the entry was removed
+		}
+		shouldBeRemoved := v.Withdrawn && !v.InSettings
+		if l.byCode[v.Code] != n || shouldBeRemoved {
 			return fmt.Errorf("voucher %d is listed twice, or is withdrawn and still listed", n)
 		}
 	}

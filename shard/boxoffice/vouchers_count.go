@@ -36,7 +36,9 @@ func (o *Office) refuseUse(t *EventTerms, replaced uint32) (covered uint32, _ er
 			return covered, err
 		}
 	}
-	if t.VoucherUses > 0 && used.Uses >= t.VoucherUses || maxTickets > 0 && used.Tickets >= maxTickets {
+	noUseLeft := t.VoucherUses > 0 && used.Uses >= t.VoucherUses
+	noTicketLeft := maxTickets > 0 && used.Tickets >= maxTickets
+	if noUseLeft || noTicketLeft {
 		return 0, ErrVoucherUsedUp
 	}
 

@@ -92,7 +92,9 @@ func (o *Office) seriesUsageWithout(v seriesVoucher, event, hold uint32) Usage {
 	if r == nil || r.seriesVoucher() != v {
 		return used
 	}
-	if own := f.useOf(e, r); own.hold != 0 && (bundle == 0 || own.bundle != bundle) {
+	own := f.useOf(e, r)
+	leftOutWithBundle := bundle != 0 && own.bundle == bundle
+	if own.hold != 0 && !leftOutWithBundle {
 		used.Tickets -= own.tickets
 		if o.series.byBundle[bundleVoucher{v, own.bundle}].Uses <= 1 {
 			used.Uses--
@@ -110,8 +112,11 @@ func (c seriesCounts) add(v seriesVoucher, u voucherUse, sign int) {
 	tickets := sign * int(u.tickets)
 	if u.bundle != 0 {
 		nights := addUsage(c.byBundle, bundleVoucher{v, u.bundle}, sign, tickets).Uses
-		hasOtherNight := sign > 0 && nights > 1 || sign < 0 && nights > 0
-		if hasOtherNight { // the bundle is counted already, or still counts
+		otherNights := nights
+		if sign > 0 && nights > 0 {
+			otherNights-- // nights includes the night that was just added
+		}
+		if otherNights > 0 { // the bundle is counted already, or still counts
 			uses = 0
 		}
 	}
