@@ -22,18 +22,22 @@ func (p *planner) spread(ctx context.Context, v *view, even bool) (moved bool) {
 	leads := p.leads(v)
 	for g, at := range p.moveFailed {
 		if time.Since(at) < leadRetry {
-			leads[g].Able = nil
+			leads[g].Able = nil // with no node able to lead it, a group is not moved
 		}
 	}
 
-	// Make one transfer after another, until none is needed. NextLead suggests a group and its new leader, and with duringSales false
-	// it spares the groups that have an event on sale. The move is necessary if the present leader is not among the nodes that are
-	// able to lead. Any other move only improves the balance.
-	const duringSales = false
+	// Make one transfer after another, until none is needed. NextLead suggests a group and its new leader.
+	const duringSales = false // spares the groups that have an event on sale
 	for ctx.Err() == nil {
 		g, to, ok := directory.NextLead(v.zones(), leads, duringSales)
-		mustMove := ok && !slices.Contains(leads[g].Able, leads[g].Leader)
-		if worthMoving := mustMove || (ok && even); !worthMoving {
+		if !ok {
+			return moved
+		}
+
+		// The move is necessary if the present leader is not among the nodes that are able to lead. Any other move only improves
+		// the balance.
+		mustMove := !slices.Contains(leads[g].Able, leads[g].Leader)
+		if !mustMove && !even {
 			return moved
 		}
 
@@ -75,30 +79,39 @@ func (p *planner) mayBalance(v *view, now time.Time) bool {
 			continue
 		}
 
-		// Update the node's uptime. It starts over if the node is unreachable, is not ready, or has restarted.
-		up, known := p.up[member.NodeID]
-		if !known {
-			up.since = now
-			up.ready = now
-		}
 		status := v.statuses[member.NodeID]
-		if status == nil || !status.Ready || status.Started != up.started {
-			up.since = now
-		}
-		if status != nil {
-			up.started = status.Started
-			if status.Ready {
-				up.ready = now
-			}
-			allStable = allStable && status.Started != 0 // older releases report 0
-		}
-		p.up[member.NodeID] = up
+		up := p.updateUptime(member.NodeID, status, now)
 
-		upLongEnough := now.Sub(up.since) >= p.cfg.spreadAfter
-		awayForGood := now.Sub(up.ready) > p.replaceAfter()
-		allStable = allStable && (upLongEnough || awayForGood)
+		runsOlderRelease := status != nil && status.Started == 0 // older releases report no start time
+		isUpOnlyBriefly := now.Sub(up.since) < p.cfg.spreadAfter
+		mayComeBack := now.Sub(up.ready) <= p.replaceAfter()
+		isWorthWaitingFor := isUpOnlyBriefly && mayComeBack
+		if runsOlderRelease || isWorthWaitingFor {
+			allStable = false // the loop goes on, because every node's uptime must be updated
+		}
 	}
 	return allStable
+}
+
+// updateUptime records a node's status of this round, which is nil if the node is unreachable, and returns the node's uptime. The
+// uptime starts over if the node is unreachable, is not ready, or has restarted.
+func (p *planner) updateUptime(id string, status *NodeStatus, now time.Time) uptime {
+	up, known := p.up[id]
+	if !known {
+		up = uptime{since: now, ready: now}
+	}
+	isReady := status != nil && status.Ready
+	if !isReady || status.Started != up.started {
+		up.since = now
+	}
+	if isReady {
+		up.ready = now
+	}
+	if status != nil {
+		up.started = status.Started
+	}
+	p.up[id] = up
+	return up
 }
 
 // leads returns, for each group, its leader, the voters that are able to lead it, and whether it is selling, which means that one

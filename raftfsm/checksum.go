@@ -71,11 +71,17 @@ func (g *Group) checksums(term *jobs.Runner) {
 	}
 }
 
-// shouldCompare reports whether this replica leads, has others to compare with, and has applied something since
-// the last comparison.
+// shouldCompare reports whether a comparison is possible and useful now. compared is the log index of the last comparison.
 func (g *Group) shouldCompare(compared uint64) bool {
-	if !g.IsLeader() || !g.ready.Load() || g.Applied() == compared || g.fsm.HaltedErr() != nil || !g.node.allSupport(checksumVersion) {
-		return false
+	switch {
+	case !g.IsLeader() || !g.ready.Load():
+		return false // only a leader that has replayed its log compares
+	case g.Applied() == compared:
+		return false // nothing has changed since the last comparison
+	case g.Halted():
+		return false // this replica applies no entry, so it would note no digest
+	case !g.node.allSupport(checksumVersion):
+		return false // some node could not read the Checksum command
 	}
 	return len(g.servers().all()) > 1
 }

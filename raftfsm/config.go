@@ -140,30 +140,50 @@ type Tuning struct {
 
 // fill validates the configuration, and replaces zero values with their defaults.
 func (c *Config) fill() error {
+	if err := c.validate(); err != nil {
+		return err
+	}
+	c.fillStorage()
+	c.fillCollaborators()
+	c.fillLimits()
+	c.fillHeartbeat()
+	return nil
+}
+
+// validate returns an error if settings are missing or contradict each other.
+func (c *Config) validate() error {
+	hasDir := c.Dir != ""
+	hasDirOrPeers := hasDir || !c.isAlone()
+	knowsVoters := len(c.Voters) > 0 || c.Cluster != nil
+	canReachPeers := c.Listener != nil && c.Resolve != nil
 	switch {
-	case c.InMemory && (c.Dir != "" || c.Cluster != nil || len(c.Voters) != 1):
+	case c.InMemory && hasDirOrPeers:
 		return fmt.Errorf("usher: an in-memory node cannot have a data directory or peers")
-	case c.Dir == "" && !c.InMemory:
+	case !c.InMemory && !hasDir:
 		return fmt.Errorf("usher: a data directory is required")
 	case c.Cluster != nil && c.Cluster.Port == nil:
 		return fmt.Errorf("usher: a node of a cluster needs a port for its peers")
-	case c.NodeID == "" || len(c.Voters) == 0 && c.Cluster == nil:
+	case c.NodeID == "" || !knowsVoters:
 		return fmt.Errorf("usher: a node needs an id and voters: the id is %q, the voters are %q", c.NodeID, c.Voters)
 	case c.Groups < 1 || c.Groups > 64:
 		return fmt.Errorf("usher: %d shard groups: the number must be from 1 to 64", c.Groups)
-	case len(c.Voters) > 1 && (c.Listener == nil || c.Resolve == nil):
+	case len(c.Voters) > 1 && !canReachPeers:
 		return fmt.Errorf("usher: %d voters need a listener and a resolver", len(c.Voters))
 	}
+	return nil
+}
 
-	// An in-memory node has no disk to watch.
+// fillStorage supplies the default log store. It turns off the checks of free space for an in-memory node, which has no disk.
+func (c *Config) fillStorage() {
 	c.LogStore = cmp.Or(c.LogStore, store.WAL)
 	if c.InMemory {
 		c.DiskReserve = -1
-		c.Heartbeat = cmp.Or(c.Heartbeat, 10*time.Second) // it stands for election at once, and no other node can take over
 		c.FileSystem = func(string) (disk.FileSystem, error) { return disk.FileSystem{}, nil }
 	}
+}
 
-	// Supply the collaborators that the caller left out.
+// fillCollaborators supplies the collaborators that the caller left out.
+func (c *Config) fillCollaborators() {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -180,8 +200,13 @@ func (c *Config) fill() error {
 	if c.Jobs == nil {
 		c.Jobs = jobs.New(nil)
 	}
+	if c.Metrics == nil {
+		c.Metrics, _ = NewMetrics(nil) // without a registerer it cannot fail
+	}
+}
 
-	// Supply the default limits and intervals.
+// fillLimits supplies the default limits and intervals.
+func (c *Config) fillLimits() {
 	c.MaxPending = cmp.Or(c.MaxPending, 1<<16)
 	c.ChecksumEvery = cmp.Or(c.ChecksumEvery, checksumEvery)
 	c.ArchiveAfter = cmp.Or(c.ArchiveAfter, archiveAfter)
@@ -193,23 +218,26 @@ func (c *Config) fill() error {
 	if c.CommitLimit <= 0 {
 		c.CommitLimit = commitLimit
 	}
-	if c.Metrics == nil {
-		c.Metrics, _ = NewMetrics(nil) // without a registerer it cannot fail
-	}
+}
 
-	// The default heartbeat depends on where the other voters are.
+// fillHeartbeat supplies the default heartbeat, which depends on where the other voters are.
+func (c *Config) fillHeartbeat() {
 	if c.SameProcess {
-		c.Heartbeat = cmp.Or(c.Heartbeat, sameProcessHeartbeat)
-		c.votesHeld = 1 // 1 ns, because 0 would mean Heartbeat
+		c.votesHeld = time.Nanosecond // as short as possible, because 0 would mean Heartbeat
 	}
-	if c.Heartbeat == 0 {
+	if c.Heartbeat != 0 {
+		return
+	}
+	switch {
+	case c.InMemory:
+		c.Heartbeat = 10 * time.Second // the node stands for election at once, and no other node can take over
+	case c.SameProcess:
+		c.Heartbeat = sameProcessHeartbeat
+	case c.isAlone():
+		c.Heartbeat = 100 * time.Millisecond // no other node can lead, so there is no leader to wait for
+	default:
 		c.Heartbeat = time.Second
-		if c.isAlone() {
-			// No other node can lead, so there is no leader to wait for.
-			c.Heartbeat = 100 * time.Millisecond
-		}
 	}
-	return nil
 }
 
 // isAlone reports whether no other node can ever vote or lead.

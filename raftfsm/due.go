@@ -24,12 +24,15 @@ const (
 	proposeTimeout = 5 * time.Second       // timeout of a command that the group itself proposes
 )
 
+// dueTimer is the timer of one state machine.
+type dueTimer struct {
+	at   func(shard.DueTimes) int64           // picks the time at which this machine's next work is due, in unix ms
+	step func(*machine.Seats) command.Command // builds a step: a command that does a limited amount of the due work
+}
+
 // timers lists the state machines of a shard group in which something becomes due as time passes: holds expire, waiting rooms draw
 // and admit, and offers of the box office end.
-var timers = []struct {
-	at   func(shard.DueTimes) int64           // when the next work is due, unix ms
-	step func(*machine.Seats) command.Command // the command that processes what is due
-}{
+var timers = []dueTimer{
 	{
 		at: func(t shard.DueTimes) int64 { return t.Seats },
 		step: func(*machine.Seats) command.Command {
@@ -56,39 +59,51 @@ var timers = []struct {
 func (g *Group) proposeDue(ctx context.Context, cache *shard.DueCache) (next time.Duration) {
 	next = jobs.Never
 	for _, timer := range timers {
-		for range stepsInTick {
-			// Find out when this timer is due. If that is now, build its command.
-			var step command.Command
-			dueAt := int64(math.MaxInt64)
-			now := g.clock.Now()
-			_ = g.fsm.ViewOrHalt(func(m machine.Machine) { // a halted replica has nothing due
-				dueAt = timer.at(m.(*machine.Seats).NextDue(cache, now))
-				if dueAt <= now {
-					step = timer.step(m.(*machine.Seats))
-				}
-			})
+		next = min(next, g.runTimer(ctx, cache, timer))
+	}
+	return next
+}
 
-			// If nothing is due yet, shorten the job's sleep to this timer's wait, but not below dueEvery, and go on to the next
-			// timer. The comparison is in milliseconds, because the wait of an idle timer would overflow a Duration.
-			if step == nil {
-				if waitMs := dueAt - now; waitMs < next.Milliseconds() {
-					next = min(next, max(time.Duration(waitMs)*time.Millisecond, dueEvery))
-				}
-				break
-			}
-
-			// Propose the command, and repeat while its result says that more is due.
-			res, err := g.proposeOwn(ctx, step)
-			if err != nil {
-				break // the next tick retries
-			}
-			next = 0
-			if !res.More {
-				break
-			}
+// runTimer proposes one timer's steps while its work is due, at most stepsInTick of them. It returns 0 if it has changed the state.
+// Otherwise it returns the time until the timer is due, or jobs.Never, which asks for no run before the next regular poll.
+func (g *Group) runTimer(ctx context.Context, cache *shard.DueCache, timer dueTimer) (next time.Duration) {
+	next = jobs.Never
+	for range stepsInTick {
+		step, wait := g.dueStep(cache, timer)
+		if step == nil {
+			return min(next, wait)
+		}
+		result, err := g.proposeOwn(ctx, step)
+		if err != nil {
+			return next // the next poll retries
+		}
+		next = 0
+		if !result.More {
+			break
 		}
 	}
 	return next
+}
+
+// dueStep returns the timer's step if its work is due now. Otherwise it returns nil and the time to wait, which is at least dueEvery.
+func (g *Group) dueStep(cache *shard.DueCache, timer dueTimer) (step command.Command, wait time.Duration) {
+	dueAt := int64(math.MaxInt64)
+	now := g.clock.Now()
+	_ = g.fsm.ViewOrHalt(func(m machine.Machine) { // a halted replica has nothing due
+		dueAt = timer.at(m.(*machine.Seats).NextDue(cache, now))
+		if dueAt <= now {
+			step = timer.step(m.(*machine.Seats))
+		}
+	})
+	if step != nil {
+		return step, 0
+	}
+
+	waitMs := dueAt - now
+	if waitMs >= jobs.Never.Milliseconds() {
+		return nil, jobs.Never // the timer is idle, and its wait would overflow a Duration
+	}
+	return nil, max(time.Duration(waitMs)*time.Millisecond, dueEvery)
 }
 
 // proposeOwn proposes a command of the group itself and waits for its result, at most proposeTimeout.

@@ -33,14 +33,15 @@ func (n *Node) Propose(ctx context.Context, group int, r *propose.Request) error
 		return g.Propose(ctx, r)
 	}
 
-	// This node does not lead. Refuse the request if it cannot be forwarded: this replica has halted at a panic, no other leader is
-	// known, only a leader may propose the command, or the node is too new to know which format commands must have (mayForward).
+	// This node does not lead. Refuse the request if it cannot be forwarded.
 	if p := g.Panic(); p != nil { // the leader has probably panicked too, and this replica could not read the result back
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: p}
 	}
 	leader := g.Leader()
-	otherNodeLeads := leader != "" && leader != n.cfg.NodeID
-	if !otherNodeLeads || !command.Forwardable(r.Cmd, group) || !n.mayForward() {
+	switch {
+	case leader == "" || leader == n.cfg.NodeID, // no other leader is known
+		!command.Forwardable(r.Cmd, group), // only a leader may propose this command
+		!n.mayForward():                    // this node is too new to know which format commands must have
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrNotLeader}
 	}
 	if isWellFormed := r.Prepare(); !isWellFormed {

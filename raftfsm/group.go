@@ -321,23 +321,9 @@ func (g *Group) startRaft(log raft.LogStore, snaps raft.SnapshotStore) error {
 	raftConfig.TrailingLogs = cfg.TrailingLogs
 	raftConfig.Logger = g.raftLogger("")
 
-	// Bootstrap the group if it has no state yet and this node knows its first members.
 	stable := store.NewFencedStable(g.watchedLog.WatchStable(g.stores.Stable), g.fence)
-	hasState, err := raft.HasExistingState(g.aheadLog, g.stores.Stable, snaps)
-	if err != nil {
-		return asDamaged(err)
-	}
-	initial := g.voters()
-	if hasState && len(initial.Servers) > 0 {
-		hasState, err = g.wasBootstrapped(snaps)
-		if err != nil {
-			return asDamaged(err)
-		}
-	}
-	if !hasState && len(initial.Servers) > 0 {
-		if err := raft.BootstrapCluster(raftConfig, g.aheadLog, stable, snaps, g.trans, initial); err != nil {
-			return err
-		}
+	if err := g.bootstrapIfNew(raftConfig, stable, snaps); err != nil {
+		return err
 	}
 
 	cache, err := raft.NewLogCache(logCache, log)
@@ -352,8 +338,33 @@ func (g *Group) startRaft(log raft.LogStore, snaps raft.SnapshotStore) error {
 	return nil
 }
 
+// bootstrapIfNew stores the initial list of voters, if the group has none yet and this node knows its first members.
+func (g *Group) bootstrapIfNew(raftConfig *raft.Config, stable raft.StableStore, snaps raft.SnapshotStore) error {
+	hasState, err := raft.HasExistingState(g.aheadLog, g.stores.Stable, snaps)
+	if err != nil {
+		return asDamaged(err)
+	}
+	initial := g.voters()
+	if len(initial.Servers) == 0 {
+		return nil // this node joined later, and the group's leader adds it
+	}
+
+	// Existing state normally means that the group was bootstrapped, but a crash may have interrupted that.
+	if hasState {
+		finished, err := g.wasBootstrapped(snaps)
+		if err != nil {
+			return asDamaged(err)
+		}
+		if finished {
+			return nil
+		}
+	}
+	return raft.BootstrapCluster(raftConfig, g.aheadLog, stable, snaps, g.trans, initial)
+}
+
 // wasBootstrapped returns false if a crash ended raft.BootstrapCluster after it had stored term 1, and before it had
-// stored who votes. It then removes the term, so that BootstrapCluster can be called again: nobody votes in term 1.
+// stored who votes: the term is 1, but there is no entry and no snapshot. It then removes the term, so that BootstrapCluster can be
+// called again. That is safe, because nobody votes in term 1.
 func (g *Group) wasBootstrapped(snaps raft.SnapshotStore) (bool, error) {
 	currentTerm := []byte(store.TermKey)
 	term, err := g.stores.Stable.GetUint64(currentTerm)

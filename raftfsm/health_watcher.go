@@ -75,10 +75,8 @@ func (w *healthWatcher) Update(now time.Time, responses map[string]healthRespons
 		return !asked
 	})
 
-	// Record each response. The first rounds after a start may reach only some of the nodes, so the picture is confirmed only when
-	// every node either responds or has been silent for confirmRounds.
+	// Record each response.
 	w.rounds++
-	confirmed := w.rounds >= confirmRounds
 	for _, id := range slices.Sorted(maps.Keys(responses)) {
 		n := w.nodes[id]
 		if n == nil {
@@ -86,19 +84,31 @@ func (w *healthWatcher) Update(now time.Time, responses map[string]healthRespons
 			w.nodes[id] = n
 		}
 		w.updateNode(now, n, responses[id])
-
-		// A group that the responding node leads is not leaderless. Our replica hears of no leader while it installs a snapshot.
-		ledByNode := func(group int) bool { return slices.Contains(responses[id].Report.Leads, group) }
-		leaderless = slices.DeleteFunc(slices.Clone(leaderless), ledByNode)
-
-		confirmed = confirmed && (n.missed == 0 || n.missed >= confirmRounds)
 		all = append(all, n.NodeHealth)
 	}
+
+	// A group that some node claims to lead is not leaderless: this node's replica hears of no leader while it installs a snapshot.
+	for _, response := range responses {
+		isLedByNode := func(group int) bool { return slices.Contains(response.Report.Leads, group) }
+		leaderless = slices.DeleteFunc(slices.Clone(leaderless), isLedByNode)
+	}
 	w.logLeaderless(now, leaderless)
-	if confirmed {
+
+	if w.isConfirmed() {
 		w.logCertificates(now, all)
 	}
 	return all
+}
+
+// isConfirmed reports whether every node either responds or has been silent for confirmRounds. It returns false in the first rounds
+// after a start, which may reach only some of the nodes.
+func (w *healthWatcher) isConfirmed() bool {
+	for _, n := range w.nodes {
+		if n.missed > 0 && n.missed < confirmRounds {
+			return false
+		}
+	}
+	return w.rounds >= confirmRounds
 }
 
 // updateNode records one node's response, and logs when the node becomes unreachable or reachable again.
@@ -154,30 +164,26 @@ func (w *healthWatcher) logCertificates(now time.Time, all []NodeHealth) {
 	worst := CertificateGood
 	worsened := false
 	var list []string
-	for _, n := range all {
-		if n.Certificate == nil {
+	for _, c := range expiriesOf(all) {
+		state := certificateState(c.end, now)
+		if state == CertificateGood {
 			continue
 		}
-		for _, c := range []struct {
-			whose string
-			end   time.Time
-		}{{n.NodeID, n.Certificate.NotAfter}, {"the CA of " + n.NodeID, n.Certificate.CANotAfter}} {
-			state := certificateState(c.end, now)
-			if state == CertificateGood {
-				continue
-			}
-			certStates[c.whose] = state
-			list = append(list, c.whose+": "+stamp(c.end))
-			worsened = worsened || certificateSeverity[state] > certificateSeverity[w.certStates[c.whose]]
-			if certificateSeverity[state] > certificateSeverity[worst] {
-				worst = state
-			}
+		certStates[c.owner] = state
+		list = append(list, c.owner+": "+stamp(c.end))
+		if certificateSeverity[state] > certificateSeverity[w.certStates[c.owner]] {
+			worsened = true
+		}
+		if certificateSeverity[state] > certificateSeverity[worst] {
+			worst = state
 		}
 	}
 	w.certStates = certStates
 
-	loggedRecently := now.Sub(w.certsLoggedAt) < remindAfter
-	if len(list) == 0 || (!worsened && loggedRecently) {
+	if len(list) == 0 {
+		return
+	}
+	if loggedRecently := now.Sub(w.certsLoggedAt) < remindAfter; loggedRecently && !worsened {
 		return
 	}
 	w.certsLoggedAt = now
@@ -192,4 +198,20 @@ func (w *healthWatcher) logCertificates(now time.Time, all []NodeHealth) {
 	default:
 		log.Error("usher: peer certificates have expired: a restarted node cannot connect until they are renewed")
 	}
+}
+
+// certificateExpiry is the end of a node's certificate, or of its CA.
+type certificateExpiry struct {
+	owner string // names the node or the CA, for the log
+	end   time.Time
+}
+
+// expiriesOf lists when the certificates of the nodes, and their CAs, expire.
+func expiriesOf(nodes []NodeHealth) (all []certificateExpiry) {
+	for _, n := range nodes {
+		if c := n.Certificate; c != nil {
+			all = append(all, certificateExpiry{n.NodeID, c.NotAfter}, certificateExpiry{"the CA of " + n.NodeID, c.CANotAfter})
+		}
+	}
+	return all
 }

@@ -27,8 +27,8 @@ type transferCall struct {
 	To    string
 }
 
-// Transfer makes the node to lead a group. If to is "", any voter that is up to date may take over. Transfer may be called on any
-// node.
+// Transfer moves the leadership of a group to another node. to is that node's id; if it is "", any voter that is up to date may take
+// over. Transfer may be called on any node.
 func (n *Node) Transfer(ctx context.Context, group int, to string) error {
 	g, err := n.groupByNumber(group)
 	if err != nil {
@@ -52,8 +52,8 @@ func (n *Node) serveTransfer(ctx context.Context, _ string, t transferCall) (any
 	return nil, g.transfer(ctx, t.To)
 }
 
-// transfer hands this replica's leadership to the node to or, if to is "", to any voter that is up to date. It returns within four
-// heartbeat timeouts, even if raft is blocked.
+// transfer hands over this replica's leadership. to is the successor's id, or "" for any voter that is up to date. It returns within
+// four heartbeat timeouts, even if raft is blocked.
 func (g *Group) transfer(ctx context.Context, to string) error {
 	if !g.IsLeader() {
 		return fmt.Errorf("group %d: %w", g.no, outcome.ErrNotLeader)

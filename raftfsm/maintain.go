@@ -34,55 +34,37 @@ const (
 // maintain follows the replica's state, at each change of leader and every maintainEvery. It makes the replica ready,
 // starts and cancels the leader's jobs, and takes a snapshot when the log has grown.
 func (g *Group) maintain() {
-	// Have raft report each change of the leader, and of this replica's role.
-	const blocking = false
-	roleChanged := make(chan raft.Observation, 1)
-	g.raft.RegisterObserver(raft.NewObserver(roleChanged, blocking, func(o *raft.Observation) bool {
-		switch o.Data.(type) {
-		case raft.LeaderObservation, raft.RaftState:
-			return true
-		}
-		return false
-	}))
+	roleChanged := g.observeRole()
 	defer g.leadership.Set(0) // term 0 means that the replica does not lead, and cancels the leader's jobs
 
 	tick := time.NewTicker(maintainEvery)
 	defer tick.Stop()
 	pacedAt := time.Now()
-	var catchUpDone, snapshotDone <-chan error // nil unless one is in flight
-	var nextSnapshotAt time.Time               // the earliest time of the next snapshot
-	mayCatchUp := true                         // false for one round after an attempt to catch up, as a backoff
+	var work slowWork
 	for {
-		// Catch up with what has changed: the leader, a snapshot installed from the leader, and whether the cluster's version now
-		// allows vector clocks in log entries.
+		// React to what may have changed.
 		g.followLeader()
-		g.followInstall()
-		g.enableCauses()
+		g.followInstall() // a snapshot from the leader may have been installed
+		g.enableCauses()  // the cluster's version may now allow vector clocks in log entries
 
-		// Start the slow work in the background: catching up with the leader, and a snapshot of a log that has grown.
-		if !g.ready.Load() && catchUpDone == nil && mayCatchUp && g.Leader() != "" {
-			catchUpDone = g.inBackground(g.awaitCommitted)
-		}
-		if snapshotDone == nil && g.fsm.BytesSinceSnapshot() > snapshotBytes && !time.Now().Before(nextSnapshotAt) {
-			snapshotDone = g.inBackground(g.Snapshot)
-		}
-		mayCatchUp = true
+		g.catchUpIfNeeded(&work)
+		g.snapshotIfNeeded(&work)
 
 		// Sleep until background work ends, the leader changes, or the next tick.
 		select {
 		case <-g.ctx.Done():
 			return
-		case err := <-catchUpDone:
-			catchUpDone = nil
-			mayCatchUp = false
+		case err := <-work.catchUpDone:
+			work.catchUpDone = nil
+			work.catchUpJustEnded = true
 			if err == nil {
 				g.becomeReady()
 			}
-		case err := <-snapshotDone:
-			snapshotDone = nil
+		case err := <-work.snapshotDone:
+			work.snapshotDone = nil
 			if err != nil {
 				g.warn("could not take a snapshot of a group: its log grows until one succeeds", err)
-				nextSnapshotAt = time.Now().Add(snapshotRetry)
+				work.nextSnapshotAt = time.Now().Add(snapshotRetry)
 			}
 		case <-roleChanged:
 		case now := <-tick.C:
@@ -91,6 +73,50 @@ func (g *Group) maintain() {
 				g.paceSnapshots()
 			}
 		}
+	}
+}
+
+// observeRole returns a channel on which raft reports each change of the leader, and of this replica's role.
+func (g *Group) observeRole() <-chan raft.Observation {
+	const blocking = false
+	changed := make(chan raft.Observation, 1)
+	g.raft.RegisterObserver(raft.NewObserver(changed, blocking, func(o *raft.Observation) bool {
+		switch o.Data.(type) {
+		case raft.LeaderObservation, raft.RaftState:
+			return true
+		}
+		return false
+	}))
+	return changed
+}
+
+// slowWork tracks the two tasks that maintain runs in the background: catching up with the leader, and taking a snapshot.
+type slowWork struct {
+	catchUpDone      <-chan error // delivers the result of catching up; nil while no attempt runs
+	catchUpJustEnded bool         // an attempt ended in the previous round of maintain
+	snapshotDone     <-chan error // delivers the result of the snapshot; nil while none is being taken
+	nextSnapshotAt   time.Time    // the earliest time of the next snapshot
+}
+
+// catchUpIfNeeded makes a replica that is not ready yet begin to wait for everything that its leader has committed.
+func (g *Group) catchUpIfNeeded(work *slowWork) {
+	switch {
+	case work.catchUpJustEnded:
+		work.catchUpJustEnded = false // leave out one round, as a backoff
+	case g.ready.Load(): // the replica has caught up
+	case work.catchUpDone != nil: // an attempt is running
+	case g.Leader() != "":
+		work.catchUpDone = g.inBackground(g.awaitCommitted)
+	}
+}
+
+// snapshotIfNeeded begins a snapshot if the log has grown by more than snapshotBytes.
+func (g *Group) snapshotIfNeeded(work *slowWork) {
+	if work.snapshotDone != nil {
+		return
+	}
+	if g.fsm.BytesSinceSnapshot() > snapshotBytes && !time.Now().Before(work.nextSnapshotAt) {
+		work.snapshotDone = g.inBackground(g.Snapshot)
 	}
 }
 

@@ -98,47 +98,62 @@ func (f *replicaCollector) Collect(out chan<- prometheus.Metric) {
 		summary.add(g)
 	}
 
-	// Report each group.
 	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
 		out <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 	}
 	for no, summary := range seen {
 		label := strconv.Itoa(no)
-		gauge(f.lag, float64(summary.lag), label)
-		gauge(f.term, float64(summary.term), label)
-		gauge(f.halted, float64(summary.halted), label)
-		if p := summary.panicked; p != nil {
-			gauge(f.panicked, float64(p.Index), label, strconv.Itoa(int(p.Position)), p.Command)
-		}
-		if summary.voters != notReported {
-			gauge(f.voters, float64(summary.voters), label)
-			gauge(f.votersWanted, float64(summary.votersWanted), label)
-		}
-		if summary.checkouts != notReported {
-			gauge(f.checkouts, float64(summary.checkouts), label)
-		}
+		f.collectGroup(gauge, label, summary)
 		f.rooms.collect(out, label, &summary.rooms)
 	}
-
-	// Report the disk, which the replicas of one process share, and the certificates of all nodes.
 	if len(groups) > 0 {
-		space := groups[0].node.disk.Status()
-		gauge(f.free, float64(space.Free))
-		gauge(f.total, float64(space.Total))
-		gauge(f.reserve, float64(space.Reserve))
-		lowOnDisk := 0.0
-		if space.Problem != "" {
-			lowOnDisk = 1
-		}
-		gauge(f.lowOnDisk, lowOnDisk)
-		for _, n := range groups[0].node.ClusterHealth() {
-			if n.Certificate != nil {
-				gauge(f.certificates, float64(n.Certificate.End().Unix()), n.NodeID)
-			}
+		f.collectDisk(gauge, groups[0].node) // the replicas of one process share a disk
+		f.collectCertificates(gauge, groups)
+	}
+}
+
+// gaugeFunc reports one value of a gauge to Prometheus.
+type gaugeFunc func(d *prometheus.Desc, v float64, labels ...string)
+
+// collectGroup reports the gauges of one group. label is the group's number.
+func (f *replicaCollector) collectGroup(gauge gaugeFunc, label string, summary *replicaSummary) {
+	gauge(f.lag, float64(summary.lag), label)
+	gauge(f.term, float64(summary.term), label)
+	gauge(f.halted, float64(summary.halted), label)
+	if p := summary.panicked; p != nil {
+		gauge(f.panicked, float64(p.Index), label, strconv.Itoa(int(p.Position)), p.Command)
+	}
+	if summary.voters != notReported {
+		gauge(f.voters, float64(summary.voters), label)
+		gauge(f.votersWanted, float64(summary.votersWanted), label)
+	}
+	if summary.checkouts != notReported {
+		gauge(f.checkouts, float64(summary.checkouts), label)
+	}
+}
+
+// collectDisk reports the space in a node's data directory.
+func (f *replicaCollector) collectDisk(gauge gaugeFunc, n *Node) {
+	space := n.disk.Status()
+	gauge(f.free, float64(space.Free))
+	gauge(f.total, float64(space.Total))
+	gauge(f.reserve, float64(space.Reserve))
+	lowOnDisk := 0.0
+	if space.Problem != "" {
+		lowOnDisk = 1
+	}
+	gauge(f.lowOnDisk, lowOnDisk)
+}
+
+// collectCertificates reports when the peer certificates of all nodes expire. groups must not be empty.
+func (f *replicaCollector) collectCertificates(gauge gaugeFunc, groups []*Group) {
+	for _, n := range groups[0].node.ClusterHealth() {
+		if n.Certificate != nil {
+			gauge(f.certificates, float64(n.Certificate.End().Unix()), n.NodeID)
 		}
 	}
 
-	// Report this node's own certificate, once.
+	// This node's own certificate also has a gauge of its own, which is reported once.
 	for _, g := range groups {
 		if c := g.node.certificate(); c != nil {
 			gauge(f.certificate, float64(c.End().Unix()))

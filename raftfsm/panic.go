@@ -72,9 +72,12 @@ func (g *Group) Panic() *machine.Panic { return g.fsm.Panic() }
 // Halted reports whether this replica has halted, for any reason, and cannot be read.
 func (g *Group) Halted() bool { return g.fsm.HaltedErr() != nil }
 
-// hasStarted reports whether the replica has replayed its log, or has got as far as it can.
+// hasStarted reports whether the replica has replayed its log, or has got as far as it can because of a panic.
 func (g *Group) hasStarted() bool {
-	return g.ready.Load() || (g.recovery != nil && g.recovery.happened.Load())
+	if g.ready.Load() {
+		return true
+	}
+	return g.recovery != nil && g.recovery.happened.Load()
 }
 
 // NewMachine implements machine.Recovery.
@@ -140,11 +143,14 @@ func (r *recovery) rebuildOnce(index uint64) (machine.Machine, error) {
 			continue // raft is installing this snapshot, which is beyond the target
 		}
 		m := r.NewMachine()
-		if err = r.load(snapshot, m); err == nil {
-			_, err = machine.Replay(r.g.ctx, r.g.no, m, snapshot.Index, index, r.g.sealedLog.Read)
-			if !errors.Is(err, outcome.ErrDiverged) && !errors.Is(err, raft.ErrLogNotFound) {
-				return m, err
-			}
+		if err := r.load(snapshot, m); err != nil {
+			snapshotErrs = errors.Join(snapshotErrs, err)
+			continue
+		}
+		_, err := machine.Replay(r.g.ctx, r.g.no, m, snapshot.Index, index, r.g.sealedLog.Read)
+		isUnusable := errors.Is(err, outcome.ErrDiverged) || errors.Is(err, raft.ErrLogNotFound)
+		if !isUnusable {
+			return m, err
 		}
 		snapshotErrs = errors.Join(snapshotErrs, err)
 	}
@@ -204,7 +210,8 @@ func (r *recovery) superviseOnce() bool {
 }
 
 // findSurvivor looks for replicas that have applied the entry of the panic, for example with a fixed binary. Such a survivor rules
-// out a skip, so it is recorded on disk as a witness. If this replica leads, it hands its leadership to a healthy survivor.
+// out a skip, so Witness records it on disk. If this replica leads and is still halted at p, it hands its leadership to a healthy
+// survivor.
 func (r *recovery) findSurvivor(p *machine.Panic) {
 	g := r.g
 	replicas := g.servers()

@@ -80,12 +80,13 @@ func (p *Pause) Freeze(ctx context.Context) (*machine.Frozen, error) {
 		return nil, fmt.Errorf("group %d: %w", g.no, err)
 	}
 	frozen, err := g.fsm.FreezeAt(index)
-	// Checked after the freeze: if the pause still lasts now, it lasted throughout.
-	if err == nil && (!p.Lasts() || g.Term() != p.term) {
-		err = outcome.ErrPauseEnded
-	}
 	if err != nil {
 		return nil, fmt.Errorf("group %d: %w", g.no, err)
+	}
+
+	// Check the pause again after the freeze: if it still lasts now, it lasted throughout.
+	if !p.Lasts() || g.Term() != p.term {
+		return nil, fmt.Errorf("group %d: %w", g.no, outcome.ErrPauseEnded)
 	}
 	frozen.Group = g.no
 	frozen.Term = p.term

@@ -86,14 +86,17 @@ func (v *view) member(id string) *directory.Member {
 
 // reportedLeader returns the node that reports to lead group g, in the highest term if there are several, and its status;
 // "" and nil if there is none.
-func reportedLeader(statuses map[string]*NodeStatus, g int) (id string, r *Status) {
-	for node, s := range statuses {
-		if g < len(s.Groups) && s.Groups[g].State == "Leader" && (r == nil || s.Groups[g].Term > r.Term) {
+func reportedLeader(statuses map[string]*NodeStatus, g int) (id string, leader *Status) {
+	for node, status := range statuses {
+		if g >= len(status.Groups) || status.Groups[g].State != "Leader" {
+			continue
+		}
+		if replica := &status.Groups[g]; leader == nil || replica.Term > leader.Term {
 			id = node
-			r = &s.Groups[g]
+			leader = replica
 		}
 	}
-	return id, r
+	return id, leader
 }
 
 // These are the modes of planner.spread, which transfers leadership.
@@ -136,18 +139,17 @@ func (p *planner) planOnce(ctx context.Context) error {
 	for g := range groups {
 		groups[g] = directory.GroupVoters{Voters: v.voters[g], Selling: p.isSelling(g)}
 	}
-	g, next, ok := directory.NextPlacement(nodes, groups, v.votersPerGroup)
-
-	// NextPlacement has found no group whose voters should change, so balance the leadership. That waits until all nodes have been up
-	// for spreadAfter, unless the cluster has no events whose sale a move could disturb.
-	if !ok {
-		if allNodesStable || v.events == 0 {
-			p.spread(ctx, v, alsoEvenOut)
-		}
-		return p.endUrgency(ctx, v)
+	if g, next, ok := directory.NextPlacement(nodes, groups, v.votersPerGroup); ok {
+		p.cfg.Logger.Info("usher: the voters of a group will change", "group", g, "from", v.voters[g], "to", next)
+		return p.ProposeDirectory(ctx, &directory.PlaceVoters{Group: uint16(g), Voters: next, Was: v.voters[g]})
 	}
-	p.cfg.Logger.Info("usher: the voters of a group will change", "group", g, "from", v.voters[g], "to", next)
-	return p.ProposeDirectory(ctx, &directory.PlaceVoters{Group: uint16(g), Voters: next, Was: v.voters[g]})
+
+	// No group's voters should change, so balance the leadership. That waits until all nodes have been up for spreadAfter, unless the
+	// cluster has no events whose sale a move could disturb.
+	if allNodesStable || v.events == 0 {
+		p.spread(ctx, v, alsoEvenOut)
+	}
+	return p.endUrgency(ctx, v)
 }
 
 // replaceAfter returns how long a voter may be silent before another node gets its vote.

@@ -52,6 +52,8 @@ func (n *Node) probe() {
 				break
 			}
 		}
+
+		// Judge the same responses again, because the check above did nothing if the groups were not ready.
 		const wasReadyBeforeAsking = false
 		n.checkOtherClusters(seen, wasReadyBeforeAsking)
 	}
@@ -60,26 +62,9 @@ func (n *Node) probe() {
 // probeOnce asks all addresses at which nodes may be, and updates the address book. It returns the responses of this cluster's
 // nodes and of all addresses in ClusterConfig.Join.
 func (n *Node) probeOnce(ctx context.Context) (seen []bootstrap.Answer) {
-	// Collect the addresses from the configuration, the directory and the address book.
-	nodeAt := map[string]string{} // address → id of the node last seen there, or ""
-	for _, addr := range n.cfg.Cluster.Join {
-		nodeAt[addr] = ""
-	}
-	_ = n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) {
-		for _, m := range d.Members() {
-			if m.State != directory.MemberRemoved && m.Addr != "" && m.NodeID != n.cfg.NodeID {
-				nodeAt[m.Addr] = m.NodeID
-			}
-		}
-	})
-	for id, addr := range n.port.LastAddrs() {
-		nodeAt[addr] = id
-	}
-
-	// Ask all of them at once.
 	var mu sync.Mutex
 	var wg sync.WaitGroup
-	for addr, id := range nodeAt {
+	for addr, id := range n.knownAddresses() {
 		wg.Go(func() {
 			hello, err := n.port.Ask(ctx, addr)
 			if err != nil {
@@ -99,6 +84,27 @@ func (n *Node) probeOnce(ctx context.Context) (seen []bootstrap.Answer) {
 	wg.Wait()
 	slices.SortFunc(seen, func(a, b bootstrap.Answer) int { return strings.Compare(a.Addr, b.Addr) })
 	return seen
+}
+
+// knownAddresses maps each address in the configuration, the directory and the address book to the id of the node that was last
+// seen there, or to "" if there is none.
+func (n *Node) knownAddresses() map[string]string {
+	nodeAt := map[string]string{}
+	for _, addr := range n.cfg.Cluster.Join {
+		nodeAt[addr] = ""
+	}
+	_ = n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) {
+		for _, m := range d.Members() {
+			isPeer := m.State != directory.MemberRemoved && m.NodeID != n.cfg.NodeID
+			if isPeer && m.Addr != "" {
+				nodeAt[m.Addr] = m.NodeID
+			}
+		}
+	})
+	for id, addr := range n.port.LastAddrs() {
+		nodeAt[addr] = id
+	}
+	return nodeAt
 }
 
 // standing returns the facts from which nodes decide which of two clusters takes precedence: whether this node is suspended, the
@@ -142,18 +148,10 @@ func (n *Node) checkOtherClusters(seen []bootstrap.Answer, wasReady bool) {
 	mine.Standing = n.standing()
 	all := bootstrap.Rivals(append([]bootstrap.Answer{{Addr: mine.Self.Addr, Hello: mine}}, seen...))
 	own := all[0]
+	others := all[1:]
+	winner := strongestRival(own, others)
 
-	// Find the other cluster that takes precedence over this one and over all the rest. A cluster that is suspended does not count.
-	var winner *bootstrap.Rival
-	var foreignNodes []string
-	for _, other := range all[1:] {
-		if !other.Suspended && other.Precedes(own) && (winner == nil || other.Precedes(winner)) {
-			winner = other
-		}
-		foreignNodes = append(foreignNodes, fmt.Sprintf("%s is in cluster %s", other.Nodes[0], other.Cluster))
-	}
-
-	// Suspend this node if there is such a cluster. Otherwise it may resume.
+	// Suspend this node if another cluster takes precedence. Otherwise it may resume.
 	switch {
 	// The responses may be incomplete, so leave the decision to the next round.
 	case winner != nil && !wasReady:
@@ -164,8 +162,28 @@ func (n *Node) checkOtherClusters(seen []bootstrap.Answer, wasReady bool) {
 	case n.otherClusters.answered(seen):
 		n.resume()
 	}
+
+	// Warn of the other clusters, whichever takes precedence.
+	var foreignNodes []string
+	for _, other := range others {
+		foreignNodes = append(foreignNodes, fmt.Sprintf("%s is in cluster %s", other.Nodes[0], other.Cluster))
+	}
 	n.warnOfOthers(strings.Join(foreignNodes, "; "))
 	n.otherClusters.allAsked.Store(true)
+}
+
+// strongestRival returns the cluster among others that takes precedence over own and over all the rest, or nil if there is none. A
+// cluster that is suspended does not count.
+func strongestRival(own *bootstrap.Rival, others []*bootstrap.Rival) (winner *bootstrap.Rival) {
+	for _, other := range others {
+		if other.Suspended || !other.Precedes(own) {
+			continue
+		}
+		if winner == nil || other.Precedes(winner) {
+			winner = other
+		}
+	}
+	return winner
 }
 
 // warnOfOthers sets the warning about nodes of other clusters in ClusterConfig.Join, and logs it when it changes. An empty text

@@ -101,25 +101,35 @@ func (p *purger) backlog(purged []directory.Purged) (b backlog, err error) {
 	purgedUpTo := b.erasures
 	for no, g := range n.groups {
 		removals, err := g.removals()
+		if err != nil {
+			continue // the replica has halted
+		}
 		hasNewRemovals := removals > purged[no].Removals
 		hasNewErasures := purged[no].Erasures < b.erasures
-		if err == nil && (hasNewRemovals || hasNewErasures) {
+		if hasNewRemovals || hasNewErasures {
 			b.groups = append(b.groups, g)
 			b.removals = b.removals || hasNewRemovals
 			purgedUpTo = min(purgedUpTo, purged[no].Erasures)
 		}
 	}
-
-	// Find the earliest due time among the erasures that some group has not purged.
 	if purgedUpTo < b.erasures {
-		for _, e := range erasures {
-			isUnpurged := e.Sequence > purgedUpTo
-			if isUnpurged && (b.due == 0 || e.PurgeAt() < b.due) {
-				b.due = e.PurgeAt()
-			}
-		}
+		b.due = earliestPurge(erasures, purgedUpTo)
 	}
 	return b, nil
+}
+
+// earliestPurge returns when the first of the erasures after the sequence number purgedUpTo must be purged, in unix ms. It returns 0
+// if there is no such erasure.
+func earliestPurge(erasures []*directory.Erasure, purgedUpTo uint32) (due int64) {
+	for _, e := range erasures {
+		if e.Sequence <= purgedUpTo {
+			continue
+		}
+		if due == 0 || e.PurgeAt() < due {
+			due = e.PurgeAt()
+		}
+	}
+	return due
 }
 
 // removals returns the shard group's count of removals of personal data from bookings. It returns 0 for the directory.
@@ -195,9 +205,13 @@ func (p *purger) isDue(b *backlog) bool {
 		p.removalSeenAt = now
 	}
 
+	if len(b.groups) == 0 {
+		return false
+	}
+	isStarting := !p.startupPurged.Load()
 	erasureDue := b.due != 0 && now >= b.due
 	removalDue := p.removalSeenAt != 0 && now >= p.removalSeenAt+p.node.cfg.EraseWithin.Milliseconds()/2
-	return len(b.groups) > 0 && (!p.startupPurged.Load() || erasureDue || removalDue)
+	return isStarting || erasureDue || removalDue
 }
 
 // purge purges the groups of a backlog, one at a time, so that sales compete with at most one snapshot.
@@ -282,19 +296,10 @@ func (g *Group) beginPurge() (c logCut, err error) {
 	}
 	c.index = max(c.index, g.Applied())
 
-	// The log is deleted in whole files, so the file that holds the entry c.index must end first. Commit no-op entries (Filler) until
-	// Boundary knows the last entry of that file, and purgeTrailing entries follow it.
-	boundaryKnown := false
-	for entriesAfter := 0; entriesAfter < purgeTrailing; {
-		if !boundaryKnown {
-			c.boundary, boundaryKnown = g.logFiles().Boundary(c.index)
-		}
-		if err := g.commit(&group.Filler{}); err != nil {
-			return c, err
-		}
-		if boundaryKnown && g.Applied() > c.boundary {
-			entriesAfter++
-		}
+	// The log is deleted in whole files, so the file that holds the entry c.index must end first.
+	c.boundary, err = g.endLogFile(c.index)
+	if err != nil {
+		return c, err
 	}
 
 	// Take a snapshot that covers everything that will be deleted.
@@ -305,6 +310,29 @@ func (g *Group) beginPurge() (c logCut, err error) {
 		return c, fmt.Errorf("the snapshot ends at entry %d, and must have entry %d", snapshotEnd, max(c.boundary, c.index)+1)
 	}
 	return c, nil
+}
+
+// endLogFile ends the log file that holds the entry index, and returns the last entry of that file.
+func (g *Group) endLogFile(index uint64) (boundary uint64, err error) {
+	// While the file is still open, Boundary asks the log to end it with the next append. A no-op entry supplies that append.
+	boundary, hasEnded := g.logFiles().Boundary(index)
+	for !hasEnded {
+		if err := g.commit(&group.Filler{}); err != nil {
+			return 0, err
+		}
+		boundary, hasEnded = g.logFiles().Boundary(index)
+	}
+
+	// Commit more no-op entries, until purgeTrailing of them follow the file.
+	for entriesAfter := 0; entriesAfter < purgeTrailing; {
+		if err := g.commit(&group.Filler{}); err != nil {
+			return 0, err
+		}
+		if g.Applied() > boundary {
+			entriesAfter++
+		}
+	}
+	return boundary, nil
 }
 
 // finish removes everything that is older than the snapshot.
@@ -352,27 +380,46 @@ func (n *Node) erasureWarning() (text string) {
 	}
 	now := n.Group(directoryGroup).Now()
 	_ = n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) { // a halted directory has a warning of its own
-		all := d.Erasures()
-		open := d.OpenErasures()
-		checked := false // whether the newest overdue erasure has been checked; nodes purge in order, so one tells enough
-
-		// Go from the newest erasure to the oldest. An erasure can be late in two ways. One without a sequence number has not finished
-		// in all groups yet, and open counts those that are left to look at. A finished one may still be in the files of some nodes.
-		for i := len(all) - 1; i >= 0 && (open > 0 || !checked); i-- {
-			switch e := all[i]; {
-			case e.Sequence == 0:
-				open--
-				if e.Deadline < now {
-					text = "an erasure has missed its deadline, because a group is halted or has no leader: see `usher cluster status`"
-					return
-				}
-			case e.Deadline < now && !checked:
-				checked = true
-				if nodes := n.Unpurged(d, e); len(nodes) > 0 && text == "" {
-					text = fmt.Sprintf("an erasure has missed its deadline on %s: start each of these nodes, or remove it and wipe its disk", strings.Join(nodes, ", "))
-				}
-			}
+		erasures := d.Erasures()
+		if hasOverdueOpenErasure(erasures, d.OpenErasures(), now) {
+			text = "an erasure has missed its deadline, because a group is halted or has no leader: see `usher cluster status`"
+			return
+		}
+		if text != "" {
+			return // this node's own failure comes before the delay of other nodes
+		}
+		if nodes := n.lateNodes(d, erasures, now); len(nodes) > 0 {
+			text = fmt.Sprintf("an erasure has missed its deadline on %s: start each of these nodes, or remove it and wipe its disk", strings.Join(nodes, ", "))
 		}
 	})
 	return text
+}
+
+// hasOverdueOpenErasure reports whether an open erasure has missed its deadline. An erasure is open, and has no sequence number,
+// until it has finished in all groups. open is the number of such erasures, so the search can stop once it has seen them all.
+func hasOverdueOpenErasure(erasures []*directory.Erasure, open int, now int64) bool {
+	for _, e := range slices.Backward(erasures) {
+		if open == 0 {
+			break
+		}
+		if e.Sequence != 0 {
+			continue
+		}
+		if e.Deadline < now {
+			return true
+		}
+		open--
+	}
+	return false
+}
+
+// lateNodes returns the nodes whose files may still hold data of a finished erasure after its deadline. Nodes purge in order, so it
+// checks only the newest overdue erasure.
+func (n *Node) lateNodes(d *directory.Directory, erasures []*directory.Erasure, now int64) []string {
+	for _, e := range slices.Backward(erasures) {
+		if isFinished := e.Sequence != 0; isFinished && e.Deadline < now {
+			return n.Unpurged(d, e)
+		}
+	}
+	return nil
 }

@@ -41,22 +41,30 @@ func (n *Node) reconcileGroups() {
 			if ctx.Err() != nil {
 				return
 			}
-
-			// Only a leader that has refreshed its directory in this term may change the group.
-			if !g.IsLeader() || !g.hasStarted() || confirmed[g.no] != g.Term() {
-				g.settled.Store(false)
-				continue
-			}
-			step, err := g.reconcile(ctx, want)
-			g.settled.Store(err == nil && step == "")
-			if err != nil {
-				if ctx.Err() == nil && g.IsLeader() { // otherwise the next leader does it
-					g.warn("could not change the replicas or voters of a group; retrying", err)
-				}
-			} else if step != "" {
-				n.cfg.Logger.Info("usher: the replicas or voters of a group change", "group", g.no, "step", step)
-			}
+			g.reconcileIfLeading(ctx, want, confirmed[g.no])
 		}
+	}
+}
+
+// reconcileIfLeading takes and logs the group's next step towards the plan, and records whether the group is settled, which means
+// that no step is left. confirmedTerm is the last term of leadership in which this node refreshed its directory.
+func (g *Group) reconcileIfLeading(ctx context.Context, plan *wanted, confirmedTerm uint64) {
+	// Only a leader that has refreshed its directory in this term may change the group.
+	if !g.IsLeader() || !g.hasStarted() || confirmedTerm != g.Term() {
+		g.settled.Store(false)
+		return
+	}
+
+	step, err := g.reconcile(ctx, plan)
+	g.settled.Store(err == nil && step == "")
+	if err != nil {
+		if ctx.Err() == nil && g.IsLeader() { // otherwise the next leader does it
+			g.warn("could not change the replicas or voters of a group; retrying", err)
+		}
+		return
+	}
+	if step != "" {
+		g.node.cfg.Logger.Info("usher: the replicas or voters of a group change", "group", g.no, "step", step)
 	}
 }
 

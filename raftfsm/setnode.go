@@ -43,9 +43,9 @@ func (n *Node) SetNode(ctx context.Context, id string, state directory.MemberSta
 // checkVotersWithout returns an error if, without the node id, no node that may vote would be left. With needsReplacement it also
 // returns an error if that node votes and too few nodes would be left to replace it.
 func (n *Node) checkVotersWithout(id string, needsReplacement bool) error {
-	eligible := 0
-	wanted := 0
-	votes := false
+	eligible := 0  // how many other nodes may vote
+	wanted := 0    // how many voters each group should have
+	votes := false // whether the node id votes in any group
 	err := n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		wanted = d.VotersWanted()
 		for _, v := range d.Membership().Voters {
@@ -57,13 +57,17 @@ func (n *Node) checkVotersWithout(id string, needsReplacement bool) error {
 			}
 		}
 	})
-	if err == nil && eligible == 0 {
-		err = fmt.Errorf("usher: without node %q the cluster would have no voters", id)
+	if err != nil {
+		return err
 	}
-	if err == nil && needsReplacement && votes && eligible < wanted {
-		err = fmt.Errorf("usher: each group needs %d voters, but without node %q the cluster has only %d: add a node first, or force the removal", wanted, id, eligible)
+	if eligible == 0 {
+		return fmt.Errorf("usher: without node %q the cluster would have no voters", id)
 	}
-	return err
+	mustBeReplaced := needsReplacement && votes
+	if mustBeReplaced && eligible < wanted {
+		return fmt.Errorf("usher: each group needs %d voters, but without node %q the cluster has only %d: add a node first, or force the removal", wanted, id, eligible)
+	}
+	return nil
 }
 
 // waitDrained waits until a node votes in no group. If ctx ends first, the error says which groups still need it.

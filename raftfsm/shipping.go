@@ -128,40 +128,53 @@ func (g *Group) OpenSnapshot(atLeast uint64) (index uint64, in io.ReadCloser, er
 // ErrOldCluster is the error of BackupID until all nodes can read vector clocks.
 var ErrOldCluster = fmt.Errorf("a continuous backup needs cluster version %d: upgrade all nodes", Version16)
 
+// backupIDPoll is how often BackupID checks the directory while it waits.
+const backupIDPoll = 5 * time.Millisecond
+
 // BackupID returns the random ID under which the cluster owns its backup location. It creates one if the directory has none.
 func (n *Node) BackupID(ctx context.Context) (id directory.ID128, err error) {
-	const poll = 5 * time.Millisecond
+	if err := n.awaitVectorClocks(ctx); err != nil {
+		return id, err
+	}
+	readID := func() error {
+		return n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) { id = d.BackupID() })
+	}
+	if err := readID(); err != nil || !id.IsZero() {
+		return id, err
+	}
+
+	// There is no ID yet. Propose one, and wait until this replica of the directory has an ID.
+	rand.Read(id[:])
+	if err := n.ProposeDirectory(ctx, &directory.SetBackupID{ID: id}); err != nil {
+		return directory.ID128{}, err
+	}
+	for {
+		if err := readID(); err != nil || !id.IsZero() {
+			return id, err
+		}
+		if !clock.Sleep(ctx, backupIDPoll) {
+			return directory.ID128{}, ctx.Err()
+		}
+	}
+}
+
+// awaitVectorClocks waits until vector clocks are enabled, because a new cluster takes a moment to raise its version. It returns
+// ErrOldCluster if a member cannot read them.
+func (n *Node) awaitVectorClocks(ctx context.Context) error {
 	isOld := func(m *directory.Member) bool {
 		return m.State != directory.MemberRemoved && m.Version < Version16
 	}
-
-	// Wait until all nodes can read vector clocks. A new cluster takes a moment to raise its version.
 	for !n.Causes().Enabled() {
 		hasOldNode := false
 		err := n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) { hasOldNode = slices.ContainsFunc(d.Members(), isOld) })
 		if err != nil || hasOldNode {
-			return id, cmp.Or(err, ErrOldCluster)
+			return cmp.Or(err, ErrOldCluster)
 		}
-		if !clock.Sleep(ctx, poll) {
-			return id, ctx.Err()
-		}
-	}
-
-	// Read the ID. If there is none, propose one, and read again until this replica has applied it.
-	for proposed := false; ; proposed = true {
-		if err := n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) { id = d.BackupID() }); err != nil || !id.IsZero() {
-			return id, err
-		}
-		if !proposed {
-			rand.Read(id[:])
-			err = n.ProposeDirectory(ctx, &directory.SetBackupID{ID: id})
-		} else if !clock.Sleep(ctx, poll) { // until this replica has applied it
-			err = ctx.Err()
-		}
-		if err != nil {
-			return directory.ID128{}, err
+		if !clock.Sleep(ctx, backupIDPoll) {
+			return ctx.Err()
 		}
 	}
+	return nil
 }
 
 // BeforePurge sets the function that waits until the backup has all committed entries. A purge calls it before it cuts the logs.

@@ -107,9 +107,11 @@ func (g *Group) skip(ctx context.Context, r SkipRequest) (*Skipped, error) {
 	err, _ := entry.Response().(error)
 	next, panicked := err.(*machine.Panic)
 	switch {
-	case next == halt: // the skip is void: this replica has lost its leadership since the barrier, and regained it
+	case next == halt:
+		// The replica is still at the old panic, so the skip was void: it has lost its leadership since the barrier, and regained it.
 		return nil, &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrNotLeader}
 	case err != nil && !panicked:
+		// The skip is in the log, but this replica has failed for another reason than a panic.
 		return nil, &outcome.Error{Outcome: outcome.Applied, Err: err}
 	}
 	return &Skipped{Panic: *halt, Next: next}, nil
@@ -160,9 +162,10 @@ func (r SkipRequest) objection(s *Status) string {
 	switch {
 	case s == nil:
 		return "does not respond, and may have applied the entry: start it, or remove it from the cluster"
-	case s.Panic != nil && (s.Panic.Index != r.Index || s.Panic.Position != r.Position):
-		return "has halted " + s.Panic.Location()
 	case s.Panic != nil:
+		if isSameCommand := s.Panic.Index == r.Index && s.Panic.Position == r.Position; !isSameCommand {
+			return "has halted " + s.Panic.Location()
+		}
 		return s.Panic.Objection
 	case s.FSM >= r.Index: // FSM is the last entry that its state machine has applied
 		return "has applied the entry"

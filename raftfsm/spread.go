@@ -53,22 +53,15 @@ const (
 // writes then wait for a moment. It may be called on any node.
 func (n *Node) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 	out := &LeadSpread{Moved: []LeadMove{}, NotMoved: []LeadMove{}}
-	tries := map[int]int{} // failed transfers, by group
+	failures := map[int]int{} // failed transfers, by group
 	lastMovedAt := time.Now()
-	const duringSales = true
 	for {
 		// Choose the next move from a fresh view of the cluster.
 		v, err := n.viewCluster(ctx)
 		if err != nil {
 			return out, err
 		}
-		leads := n.leads(v)
-		for g, tried := range tries {
-			if tried == spreadTries {
-				leads[g].Able = nil // without candidates, NextLead leaves the group alone
-			}
-		}
-		g, to, ok := directory.NextLead(v.zones(), leads, duringSales)
+		move, ok := n.nextLeadMove(v, failures)
 
 		// With no move left, finish, unless a node is likely to be able to lead in a moment.
 		if !ok {
@@ -81,21 +74,42 @@ func (n *Node) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 			continue
 		}
 
-		// Make the move. A group whose transfer keeps failing is reported and left alone.
 		lastMovedAt = time.Now()
-		move := LeadMove{Group: g, From: leads[g].Leader, To: to}
-		if err := n.moveLead(ctx, g, to); err == nil {
-			out.Moved = append(out.Moved, move)
-		} else {
-			tries[g]++
-			if tries[g] == spreadTries {
-				move.Problem = err.Error()
-				out.NotMoved = append(out.NotMoved, move)
-			}
-		}
+		err = n.moveLead(ctx, move.Group, move.To)
+		out.record(move, err, failures)
 		if !clock.Sleep(ctx, spreadInterval) {
 			return out, fmt.Errorf("usher: timed out after moving the leadership of %d groups: %w", len(out.Moved), ctx.Err())
 		}
+	}
+}
+
+// nextLeadMove returns the next transfer to make, or false if none is left. It leaves out the groups whose transfer has failed
+// spreadTries times.
+func (n *Node) nextLeadMove(v *view, failures map[int]int) (LeadMove, bool) {
+	leads := n.leads(v)
+	for g, count := range failures {
+		if count == spreadTries {
+			leads[g].Able = nil // without candidates, NextLead leaves the group alone
+		}
+	}
+	const duringSales = true
+	g, to, ok := directory.NextLead(v.zones(), leads, duringSales)
+	if !ok {
+		return LeadMove{}, false
+	}
+	return LeadMove{Group: g, From: leads[g].Leader, To: to}, true
+}
+
+// record notes the result of a transfer. It counts a failed transfer in failures, and reports it only if that was the last try.
+func (s *LeadSpread) record(move LeadMove, err error, failures map[int]int) {
+	if err == nil {
+		s.Moved = append(s.Moved, move)
+		return
+	}
+	failures[move.Group]++
+	if failures[move.Group] == spreadTries {
+		move.Problem = err.Error()
+		s.NotMoved = append(s.NotMoved, move)
 	}
 }
 

@@ -194,7 +194,7 @@ func (g *Group) ClaimLatency() time.Duration { return g.proposer.ClaimLatency() 
 // may read the log.
 const lagEvery = time.Second
 
-// leaderChanges detects changes of the leader.
+// leaderChanges is what updateLag remembers between its calls: the last leader, and when it last measured the lag.
 type leaderChanges struct {
 	last          string // "" if there is no leader
 	known         bool   // there has been a leader before
@@ -279,8 +279,11 @@ func (g *Group) Stale() (since time.Time, stale bool) {
 // After its first success it checks only Ready. Whoever restarts nodes one by one has to wait for the votes, but a node that can
 // serve requests must not be taken out of service because other nodes have problems.
 func (n *Node) CheckVotes() error {
-	if err := n.Ready(); err != nil || n.cfg.Cluster == nil || n.voted.Load() {
+	if err := n.Ready(); err != nil {
 		return err
+	}
+	if n.cfg.Cluster == nil || n.voted.Load() {
+		return nil // the voters are fixed, or the check has succeeded before
 	}
 	var nodes directory.Membership
 	if err := n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) { nodes = d.Membership() }); err != nil {

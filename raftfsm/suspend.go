@@ -106,8 +106,11 @@ func (l *otherClusters) problem() string {
 func (n *Node) suspend(e *OtherClusterError) {
 	n.otherClusters.mu.Lock()
 	defer n.otherClusters.mu.Unlock()
-	if was := n.otherClusters.suspension.Load(); was != nil && (*was == *e || was.ReplacedBy != nil) { // nothing new, or permanent
-		return
+	if was := n.otherClusters.suspension.Load(); was != nil {
+		isPermanent := was.ReplacedBy != nil
+		if isPermanent || *was == *e {
+			return
+		}
 	}
 
 	// Stop serving.
@@ -155,17 +158,28 @@ func (n *Node) restoreSuspension() error {
 	}
 	stored := &OtherClusterError{}
 	_, err := disk.ReadJSON(filepath.Join(n.cfg.Dir, inspect.SuspensionFile), stored)
-	switch cluster := n.cfg.Cluster; {
+	switch {
 	case errors.Is(err, os.ErrNotExist): // the node was not suspended
 	case err != nil:
 		return err
-	case stored.ReplacedBy == nil && (cluster == nil || stored.Cluster != cluster.Joined.Cluster || !slices.Contains(cluster.Join, stored.Addr)):
-		// The suspension was temporary, and this node has changed its cluster or no longer lists the other address.
-		n.resume()
-	default:
+	case n.stillApplies(stored):
 		n.suspend(stored)
+	default:
+		n.resume()
 	}
 	return nil
+}
+
+// stillApplies reports whether a suspension from before the node's restart holds under its present configuration.
+func (n *Node) stillApplies(stored *OtherClusterError) bool {
+	if stored.ReplacedBy != nil {
+		return true // the suspension is permanent
+	}
+	cluster := n.cfg.Cluster
+	if cluster == nil || stored.Cluster != cluster.Joined.Cluster {
+		return false // the node is no longer in the cluster that was suspended
+	}
+	return slices.Contains(cluster.Join, stored.Addr)
 }
 
 // ancestry returns the clusters that this node's cluster was restored from, and its own names, as far as this replica of the
@@ -198,13 +212,20 @@ func (n *Node) YieldTo(l directory.Lineage) {
 // meet suspends the node permanently if another node's description of itself shows that this cluster has been replaced. That needs
 // no proof, because the other node's certificate authenticates it.
 func (n *Node) meet(other bootstrap.Answer) {
-	switch theirs, own := &other.Standing, n.Lineage(); {
-	case theirs.Lineage.Replaces(own): // the other node belongs to the successor
+	theirs := &other.Standing
+	own := n.Lineage()
+
+	// The other node may belong to this cluster's successor.
+	if theirs.Lineage.Replaces(own) {
 		n.suspend(&OtherClusterError{Cluster: n.clusterID(), Other: other.Cluster, NodeID: other.Self.NodeID, Addr: other.Addr, ReplacedBy: &theirs.Lineage})
-	case theirs.ReplacedBy.Replaces(own), theirs.ReplacedBy.At != 0 && other.Cluster == n.clusterID():
-		// The other node is not in the successor, but reports that its own cluster was replaced. That applies here too if the
-		// successor's lineage names this cluster, or if the other node belongs to this same cluster. At is the time of the restore,
-		// and is 0 if there was no replacement.
+		return
+	}
+
+	// Or it may report that its own cluster was replaced. That applies here too if its successor's lineage names this cluster, or if
+	// the other node belongs to this same cluster.
+	wasReplaced := theirs.ReplacedBy.At != 0 // At is the time of the restore
+	isReplacedPeer := wasReplaced && other.Cluster == n.clusterID()
+	if theirs.ReplacedBy.Replaces(own) || isReplacedPeer {
 		n.suspend(&OtherClusterError{Cluster: n.clusterID(), ReplacedBy: &theirs.ReplacedBy})
 	}
 }

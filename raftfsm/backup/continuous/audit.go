@@ -134,8 +134,11 @@ func (a *auditor) audit(ctx context.Context, checkpoints []checkpointName, uploa
 	for _, c := range older[:min(len(older), olderPerRound)] {
 		a.span(c).round = a.round
 		next := slices.Index(checkpoints, c) + 1
-		if err := a.auditOlder(ctx, checkpoints[:next], checkpoints[next]); err != nil || a.listed > manyNames {
+		if err := a.auditOlder(ctx, checkpoints[:next], checkpoints[next]); err != nil {
 			return err
+		}
+		if a.listed > manyNames {
+			break // the round has done enough
 		}
 	}
 	return nil
@@ -151,21 +154,21 @@ func (a *auditor) auditLatest(ctx context.Context, checkpoints []checkpointName,
 		return err
 	}
 
-	hasNewerCheckpoint := a.checkpoints[len(a.checkpoints)-1] != checkpoints[len(checkpoints)-1]
-
-	// A restore that ends in an earlier run, or before the last uploaded segment, would lose data: that opens a gap and needs a
-	// repair. A restore that gets to the end, but only from an earlier checkpoint, needs just the repair, which is a new checkpoint.
-	endsEarly := reach.end.run != a.run || reach.end.seq < uploadedSeq
-	switch {
-	case hasNewerCheckpoint: // it was completed during the examination, so the result is out of date
-		return nil
-	case endsEarly:
-		a.openGap(reach.until, cmp.Or(reach.fault, errLogEnds))
-	case !reach.bypassed: // everything is intact
-		return nil
+	if hasNewerCheckpoint := a.checkpoints[len(a.checkpoints)-1] != checkpoints[len(checkpoints)-1]; hasNewerCheckpoint {
+		return nil // it was completed during the examination, so the result is out of date
 	}
-	a.needsRepair = true
-	a.metrics.repairs.Inc()
+
+	// A restore that ends in an earlier run, or before the last uploaded segment, would lose data: that opens a gap.
+	endsEarly := reach.end.run != a.run || reach.end.seq < uploadedSeq
+	if endsEarly {
+		a.openGap(reach.until, cmp.Or(reach.fault, errLogEnds))
+	}
+
+	// Ask for a repair, which is a new checkpoint. It is also needed if the restore gets to the end only from an earlier checkpoint.
+	if endsEarly || reach.bypassed {
+		a.needsRepair = true
+		a.metrics.repairs.Inc()
+	}
 	return nil
 }
 
@@ -247,7 +250,8 @@ func (a *auditor) verifiedPlan(ctx context.Context, checkpoint checkpointName, n
 	// Verify the segments up to the next checkpoint.
 	var toVerify []listed
 	for _, segment := range p.segments {
-		if next == nil || next.Run != p.Run || segment.seq <= next.Through {
+		isBeyondNext := next != nil && next.Run == p.Run && segment.seq > next.Through
+		if !isBeyondNext {
 			toVerify = append(toVerify, listed{segment.String(), cmp.Or(segment.modified, segment.at)})
 		}
 	}

@@ -20,20 +20,12 @@ func (r *restorer) fetch(ctx context.Context, names []string) iter.Seq[fetched] 
 		defer wg.Wait()
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
-		var ahead []chan fetched // the downloads in flight, in order
+		var ahead []<-chan fetched // the downloads in flight, in order
 		for len(names)+len(ahead) > 0 && ctx.Err() == nil {
 			// Start downloads until fetchesAtOnce are in flight.
-			for ; len(names) > 0 && len(ahead) < fetchesAtOnce; names = names[1:] {
-				name := names[0]
-				result := make(chan fetched, 1)
-				ahead = append(ahead, result)
-				wg.Go(func() {
-					if o, err := r.location.get(ctx, name); err != nil {
-						result <- fetched{err: err}
-					} else {
-						result <- fetched{object: *o}
-					}
-				})
+			for len(names) > 0 && len(ahead) < fetchesAtOnce {
+				ahead = append(ahead, r.startDownload(ctx, &wg, names[0]))
+				names = names[1:]
 			}
 
 			// Wait for the oldest download, and decrypt and yield its object.
@@ -51,6 +43,20 @@ func (r *restorer) fetch(ctx context.Context, names []string) iter.Seq[fetched] 
 			}
 		}
 	}
+}
+
+// startDownload gets an object on a goroutine of wg, and returns the channel that will deliver it.
+func (r *restorer) startDownload(ctx context.Context, wg *sync.WaitGroup, name string) <-chan fetched {
+	result := make(chan fetched, 1)
+	wg.Go(func() {
+		o, err := r.location.get(ctx, name)
+		if err != nil {
+			result <- fetched{err: err}
+			return
+		}
+		result <- fetched{object: *o}
+	})
+	return result
 }
 
 // fetched is an object with its plain payload, or an error.

@@ -84,12 +84,13 @@ func (s *Shipper) retainedFrom() time.Time { return s.cfg.Wall().Add(-s.cfg.Rete
 // a gap is open already, the earlier beginning counts. Once the session runs, the caller must hold s.state.
 func (s *session) openGap(from time.Time, why error) {
 	s.needsRepair = true
-	if openSince := s.ownProgress().Broken; openSince.IsZero() {
+	openSince := s.ownProgress().Broken
+	if openSince.IsZero() {
 		s.metrics.gaps.Inc()
 		s.cfg.Logger.Warn("usher: the continuous backup has a gap, and starts again from new snapshots; the moments in between cannot be restored",
 			"from", stamp(from), "why", why)
 	} else if openSince.Before(from) {
-		return
+		return // the open gap began earlier
 	}
 	s.update(func(p *progress) { p.Broken = from })
 }
@@ -127,7 +128,8 @@ func (s *session) findLosses(ctx context.Context, previous progress, end storeEn
 
 	// The store may have lost its newest segments. If it ends before the last segment that this node knew of, try to read that
 	// segment. isBad means that the segment is missing or corrupt; any other error is a failure of the store.
-	if previous.Segment != "" && previous.Segment != end.segment.String() && end.time().Before(previous.Newest) {
+	endsWithAnotherSegment := previous.Segment != "" && previous.Segment != end.segment.String()
+	if endsWithAnotherSegment && end.time().Before(previous.Newest) {
 		if _, err := s.location.get(ctx, previous.Segment); isBad(err) {
 			s.openGap(end.time(), err)
 		} else if err != nil {

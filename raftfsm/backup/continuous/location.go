@@ -226,16 +226,20 @@ func (loc *location) chain(ctx context.Context, run checkpointID, from, upTo uin
 	// segment names as its predecessor. If there is no such segment, keep the one that is listed last.
 	err = loc.scan(ctx, runDir(run), after, func(o listed) bool {
 		name, ok := parseSegmentName(o.name)
+		if !ok {
+			return true // the object is not a segment
+		}
 		segment := listedSegment{name, o.modified}
-		n := len(chain)
+		last := len(chain) - 1
 		switch {
-		case !ok: // not a segment
-		case n > 0 && segment.seq == chain[n-1].seq: // a second segment with this number; its name sorts later
-			keptWasContinued := n > 1 && chain[n-1].writer == chain[n-2].previous
+		case len(chain) == 0: // the first segment is kept whatever its number
+			chain = append(chain, segment)
+		case segment.seq == chain[last].seq: // a second segment with this number; its name sorts later
+			keptWasContinued := last > 0 && chain[last].writer == chain[last-1].previous
 			if !keptWasContinued {
-				chain[n-1] = segment
+				chain[last] = segment
 			}
-		case n > 0 && segment.seq < from:
+		case segment.seq < from:
 			return false
 		default:
 			chain = append(chain, segment)

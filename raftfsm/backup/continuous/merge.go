@@ -46,48 +46,46 @@ func newMerger(logs []groupLog, at []position) *merger {
 // names a committed entry of each group, or until this node lacks an entry that is needed. Every emitted entry was committed
 // before target was read. m.at already includes an entry when emit is called with it.
 func (m *merger) advance(target command.Vector, emit func(group int, l *raft.Log) error) error {
-	// limit holds, by group, the last entry that may be emitted.
-	limit := make([]uint64, len(m.logs))
-
-	// raiseLimit raises a group's limit towards the wanted entry, as far as this node's log is known to hold committed entries. It
-	// reports whether the limit rose.
-	raiseLimit := func(group int, wanted command.Position) bool {
-		old := limit[group]
-		limit[group] = max(old, m.certainUpTo(group, wanted))
-		return limit[group] > old
-	}
+	limits := make([]uint64, len(m.logs)) // by group: the last entry that may be emitted
 	for group, wanted := range target {
-		raiseLimit(group, wanted)
+		limits[group] = m.certainUpTo(group, wanted)
 	}
 
-	// Go round the groups until none makes progress. If a group's next entry depends on an entry that the stream lacks, raise the
-	// limit of that other group, and come back later.
+	// Go round the groups until none makes progress. A group that has to wait for another continues in a later round.
 	for moved := true; moved; {
 		moved = false
 		for group := range m.logs {
-			for {
-				next, err := m.peek(group, limit[group])
-				if err != nil {
-					return err
-				}
-				if next == nil {
-					break
-				}
-				if other := m.unmet(next.causes); other >= 0 {
-					if raiseLimit(other, next.causes[other]) {
-						moved = true
-					}
-					break
-				}
-				m.at[group].advance(&next.entry)
-				if err := emit(group, &next.entry); err != nil {
-					return err
-				}
-				moved = true
+			groupMoved, err := m.advanceGroup(group, limits, emit)
+			if err != nil {
+				return err
 			}
+			moved = moved || groupMoved
 		}
 	}
 	return nil
+}
+
+// advanceGroup emits a group's entries up to its limit. It stops early at an entry that depends on an entry that the stream lacks,
+// and raises the limit of that other group towards the missing entry. It reports whether it has emitted an entry or raised a limit.
+func (m *merger) advanceGroup(group int, limits []uint64, emit func(group int, l *raft.Log) error) (moved bool, err error) {
+	for {
+		next, err := m.peek(group, limits[group])
+		if err != nil || next == nil {
+			return moved, err
+		}
+		if other := m.unmet(next.causes); other >= 0 {
+			if available := m.certainUpTo(other, next.causes[other]); available > limits[other] {
+				limits[other] = available
+				moved = true
+			}
+			return moved, nil
+		}
+		m.at[group].advance(&next.entry)
+		if err := emit(group, &next.entry); err != nil {
+			return moved, err
+		}
+		moved = true
+	}
 }
 
 // certainUpTo returns the highest index, at most p.Index, up to which this node's log certainly holds the committed entries of a
@@ -113,21 +111,22 @@ func (m *merger) certainUpTo(group int, p command.Position) uint64 {
 func (m *merger) peek(group int, limit uint64) (*head, error) {
 	next := &m.heads[group]
 	index := m.at[group].Index + 1
+	isBeyondLimit := index > limit
 
 	// Read the entry unless it is cached. Failing to read an entry within the limit means that the stream cannot go on.
 	if next.entry.Index != index {
-		if index > limit && index > m.logs[group].CommitIndex() {
+		if isBeyondLimit && index > m.logs[group].CommitIndex() {
 			return nil, nil
 		}
 		if err := next.read(m.logs[group], index); err != nil {
 			next.entry = raft.Log{}
-			if index > limit {
+			if isBeyondLimit {
 				return nil, nil
 			}
 			return nil, fmt.Errorf("%w: group %d, entry %d: %w", errGap, group, index, err)
 		}
 	}
-	if index > limit && next.entry.Type == raft.LogCommand {
+	if isBeyondLimit && next.entry.Type == raft.LogCommand {
 		return nil, nil
 	}
 	return next, nil

@@ -135,8 +135,10 @@ func (ev *event) checkList(ctx context.Context, e *engine.Engine) error {
 	for _, b := range customers() {
 		got, found := listed[b.booking.BookingID]
 		if !found && len(ev.filter(b.tickets())) == 0 {
-			continue
+			continue // the buyer has no ticket for this event, and need not be listed
 		}
+
+		// If the booking is missing from the list, got is empty and the comparison fails.
 		if err := b.compare(got); err != nil {
 			return fmt.Errorf("in the list: %w", err)
 		}

@@ -27,7 +27,7 @@ type party struct {
 	*buyer
 	wanted engine.WaitRequest
 	entry  engine.WaitlistEntry // the latest state of its entry
-	joined callTimes
+	joined callTimes            // when the calls to join began and ended, and whether the last call was unsure
 }
 
 var (
@@ -86,7 +86,7 @@ func (p *party) join() bool {
 		return e.JoinWaitlist(ctx, p.wanted)
 	})
 	expect(p.holder+"'s entry", err, engine.ErrSeatsLeft)
-	times.start = cmp.Or(p.joined.start, times.start)
+	times.start = cmp.Or(p.joined.start, times.start) // if the party has tried before, that call may have made the entry
 	p.entry = entry
 	p.joined = times
 	return err == nil
@@ -116,12 +116,14 @@ func (p *party) leave() {
 func (p *party) recordOffer() {
 	p.hold = p.readHold(p.entry.HoldID)
 	p.recordHold(p.hold, p.joined.start, kernel.Now())
-	if len(p.hold.SeatIDs) != p.wanted.Quantity || slices.ContainsFunc(p.hold.SeatIDs, func(id string) bool { return seatNumber(id) >= hotSeats }) {
+	isBehindFront := func(seatID string) bool { return seatNumber(seatID) >= hotSeats } // the first hotSeats seats are the front
+	if len(p.hold.SeatIDs) != p.wanted.Quantity || slices.ContainsFunc(p.hold.SeatIDs, isBehindFront) {
 		fail("waiting list", "%s waits for %d front seats, and is offered %v", p.holder, p.wanted.Quantity, p.hold.SeatIDs)
 	}
 	for _, other := range parties {
 		competes := other.hold.EventID == p.hold.EventID && other.wanted.Quantity == p.wanted.Quantity
-		if competes && (p.overtook(other) || other.overtook(p)) {
+		outOfOrder := p.overtook(other) || other.overtook(p)
+		if competes && outOfOrder {
 			fail("waiting list", "%s and %s were served out of order", p.holder, other.holder)
 		}
 	}
