@@ -97,7 +97,10 @@ func (s *State) checkEvent(no uint32, e *inventory.Event) error {
 	if err := e.Check(); err != nil {
 		return fmt.Errorf("event %s: %w", e.ID(), err)
 	}
-	if p := s.plans[e.PlanSum()]; e.PlanSum() != [32]byte{} && (p == nil || p != e.Plan()) {
+	hasPlan := e.PlanSum() != [32]byte{}
+	shared := s.plans[e.PlanSum()]
+	planIsShared := shared != nil && shared == e.Plan()
+	if hasPlan && !planIsShared {
 		return fmt.Errorf("event %s: its plan is not the one that other events share with it", e.ID())
 	}
 	return nil

@@ -46,13 +46,21 @@ func (s *State) checkBundle(n uint32, r *bundle) error {
 	if _, busy := s.bundles.busy[n]; busy != r.busy() {
 		return fmt.Errorf("it is wrongly listed or not listed as busy (listed: %v)", busy)
 	}
-	if !r.key.IsZero() && (r.state != BundleOpen || s.bundles.keys[r.key.Hash] != n) {
+	mayHaveKey := r.state == BundleOpen && s.bundles.keys[r.key.Hash] == n
+	if !r.key.IsZero() && !mayHaveKey {
 		return fmt.Errorf("it is in state %d and has an idempotency key, and the index has bundle %d", r.state, s.bundles.keys[r.key.Hash])
 	}
 	if r.home != 0 && s.bundles.index[Txn{r.home, r.at}] != n {
 		return fmt.Errorf("it is this group's part of bundle %d of group %d, but the index has another one", r.at, r.home)
 	}
-	if r.state != BundleOpen && r.state != BundleEnded && (len(r.parts) == 0 || r.parts[0].Group != 0) {
+	return r.checkListOfParts()
+}
+
+// checkListOfParts verifies that the bundle's parts are in the right groups, and that no event of this group occurs twice.
+func (r *bundle) checkListOfParts() error {
+	wasGranted := r.state != BundleOpen && r.state != BundleEnded
+	beginsHere := len(r.parts) > 0 && r.parts[0].Group == 0
+	if wasGranted && !beginsHere {
 		return fmt.Errorf("it is in state %d, but its first hold is not in this group", r.state)
 	}
 	for k, p := range r.parts {
@@ -104,7 +112,9 @@ func (s *State) checkPart(n uint32, r *bundle, k int) error {
 		return ErrUnknownEvent
 	}
 	e := s.at(part.Event)
-	if sold := r.state == BundleBooked || r.state == BundleCancelled; sold != (part.Booking != 0) || part.Booking > e.Bookings() {
+	sold := r.state == BundleBooked || r.state == BundleCancelled
+	hasBooking := part.Booking != 0
+	if sold != hasBooking || part.Booking > e.Bookings() {
 		return fmt.Errorf("its booking is %d of %d, but the bundle is in state %d", part.Booking, e.Bookings(), r.state)
 	}
 
@@ -118,13 +128,16 @@ func (s *State) checkPart(n uint32, r *bundle, k int) error {
 		}
 		return nil
 	}
-	if part.Booking != 0 {
+	if hasBooking {
 		if b := e.Booking(part.Booking); b.Hold != part.Hold {
 			return fmt.Errorf("its booking %d belongs to hold %d", part.Booking, b.Hold)
 		}
 	}
+	return s.checkHoldOfPart(n, r, e, part)
+}
 
-	// Check that the hold names the bundle, and is in a matching state.
+// checkHoldOfPart verifies that the hold of a part, in event e, names bundle n and is in a matching state.
+func (s *State) checkHoldOfPart(n uint32, r *bundle, e *inventory.Event, part Part) error {
 	h, ok := e.Hold(part.Hold)
 	if !ok {
 		if r.state == BundleOpen || r.state == BundleHeld {
@@ -150,10 +163,12 @@ func (s *State) checkPart(n uint32, r *bundle, k int) error {
 	if undecided != (h.Expires() == never) {
 		return fmt.Errorf("the hold expires at %d, but the bundle is in state %d and decided by group %d", h.Expires(), r.state, r.home)
 	}
-	if first := r.parts[0]; !undecided {
-		if q, ok := s.at(first.Event).Hold(first.Hold); !ok || q.Expires() != h.Expires() {
-			return fmt.Errorf("it does not expire together with the bundle's first hold")
-		}
+	if undecided {
+		return nil
+	}
+	first := r.parts[0]
+	if firstHold, ok := s.at(first.Event).Hold(first.Hold); !ok || firstHold.Expires() != h.Expires() {
+		return fmt.Errorf("it does not expire together with the bundle's first hold")
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package shard
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -41,7 +42,8 @@ func (c *checker) checkCheckouts() error {
 		hold := holdRef{r.event, r.hold}
 		links := stored.tries[n]
 		older := newest[hold]
-		if links.older != older || older != 0 && stored.tries[older].newer != n {
+		olderLinksBack := older == 0 || stored.tries[older].newer == n
+		if links.older != older || !olderLinksBack {
 			return fmt.Errorf("checkout %d follows checkout %d of its hold, but its links are %+v", n, older, links)
 		}
 		newest[hold] = n
@@ -67,13 +69,18 @@ func (c *checker) checkCheckouts() error {
 	if !maps.Equal(failures, stored.failures) {
 		return fmt.Errorf("checkouts: the index of failures has %v, recomputed %v", stored.failures, failures)
 	}
+	return stored.checkTries(newest)
+}
+
+// checkTries verifies that the list of each hold's checkouts ends with the checkout in newest, and that no links are left over.
+func (t *checkouts) checkTries(newest map[holdRef]uint32) error {
 	for hold, n := range newest {
-		if stored.index[hold] != n || stored.tries[n].newer != 0 {
-			return fmt.Errorf("hold %d of event %d has checkout %d, but is indexed with %d, followed by %d", hold.hold, hold.event, n, stored.index[hold], stored.tries[n].newer)
+		if t.index[hold] != n || t.tries[n].newer != 0 {
+			return fmt.Errorf("hold %d of event %d has checkout %d, but is indexed with %d, followed by %d", hold.hold, hold.event, n, t.index[hold], t.tries[n].newer)
 		}
 	}
-	for n, links := range stored.tries {
-		if stored.Get(n) == nil || links == (adjacentTries{}) {
+	for n, links := range t.tries {
+		if t.Get(n) == nil || links == (adjacentTries{}) {
 			return fmt.Errorf("checkout %d has the links %+v, but does not exist or is the only one of its hold", n, links)
 		}
 	}
@@ -91,7 +98,8 @@ func (s *State) checkCheckout(n uint32, r *checkout) error {
 	}
 	if r.state == CheckoutPaying {
 		h, ok := e.Hold(r.hold)
-		if !ok || h.State() != inventory.HoldHeld || !h.Paying() || h.Expires() != r.until || !s.holdIsShown(e, r.hold) {
+		isBeingPaid := ok && h.State() == inventory.HoldHeld && h.Paying()
+		if !isBeingPaid || h.Expires() != r.until || !s.holdIsShown(e, r.hold) { // of a bundle, only the first hold is shown to callers
 			return fmt.Errorf("it pays hold %d until %d, but the hold says otherwise", r.hold, r.until)
 		}
 	}
@@ -100,7 +108,10 @@ func (s *State) checkCheckout(n uint32, r *checkout) error {
 	}
 
 	// The booking must name the checkout, and have the same total of refunds. A bundle that is not split does not store that total.
-	if b := e.Booking(r.booking); b.Checkout != n || (b.Bundle == 0 || s.splitOf(b) != nil) && s.Refunded(b) != r.returned {
+	b := e.Booking(r.booking)
+	storesRefunds := b.Bundle == 0 || s.splitOf(b) != nil
+	refundsDiffer := storesRefunds && s.Refunded(b) != r.returned
+	if b.Checkout != n || refundsDiffer {
 		return fmt.Errorf("booking %d belongs to checkout %d, with %d refunded", r.booking, b.Checkout, b.Refunded)
 	}
 	return nil
@@ -108,18 +119,6 @@ func (s *State) checkCheckout(n uint32, r *checkout) error {
 
 // problem describes what is wrong with a checkout of event e. It returns "" if all values are in range.
 func (r *checkout) problem(e *inventory.Event) string {
-	// r.pending holds what is needed to sell the seats once the payment succeeds. So it is set while the provider has not responded,
-	// even if the hold has expired meanwhile (CheckoutLapsed). A declined checkout keeps the prices of a bundle there, because it
-	// may still be paid late.
-	declinedWithPrices := r.state == CheckoutDeclined && r.pending != nil && len(r.pending.parts) > 0
-	isPending := r.state == CheckoutPaying || r.state == CheckoutLapsed || declinedWithPrices
-	sold := r.state == CheckoutBooked || r.state == CheckoutCaptured || r.state == CheckoutRefunding || r.state == CheckoutUncollected
-
-	// The completed refunds (returned), the current refund (refunding) and the queued one (next) together stay within the amount.
-	hasNegative := r.amount < 0 || r.returned < 0 || r.refunding < 0 || r.next < 0
-	refundsTooMuch := r.returned > r.amount || r.refunding > r.amount-r.returned || r.next > r.amount-r.returned-r.refunding
-	mayQueueRefund := r.state == CheckoutRefunding || r.state == CheckoutBooked
-
 	switch {
 	case r.state < CheckoutPaying || r.state > CheckoutUncollected:
 		return fmt.Sprintf("state %d", r.state)
@@ -129,24 +128,66 @@ func (r *checkout) problem(e *inventory.Event) string {
 		return fmt.Sprintf("channel %d of %d", r.channel, e.Channels())
 	case r.hold == 0 || r.hold > e.LastHold() || r.booking > e.Bookings():
 		return fmt.Sprintf("hold %d of %d, booking %d of %d", r.hold, e.LastHold(), r.booking, e.Bookings())
-	case hasNegative || refundsTooMuch:
+	}
+	return cmp.Or(r.refundProblem(), r.stageProblem(), r.timeProblem(), r.pending.problem(r))
+}
+
+// refundProblem describes what is wrong with the checkout's refunds, or returns "".
+func (r *checkout) refundProblem() string {
+	// The completed refunds (returned), the current refund (refunding) and the queued one (next) together stay within the amount.
+	hasNegative := min(r.amount, r.returned, r.refunding, r.next) < 0
+	refundsTooMuch := r.returned > r.amount || r.refunding > r.amount-r.returned || r.next > r.amount-r.returned-r.refunding
+	if hasNegative || refundsTooMuch {
 		return fmt.Sprintf("of %d, %d was refunded, %d is being refunded, and %d will be", r.amount, r.returned, r.refunding, r.next)
-	case (r.refunding > 0) != (r.state == CheckoutRefunding) || r.next > 0 && !mayQueueRefund:
+	}
+
+	// There is a current refund exactly while the checkout is refunding. A queued refund waits for that refund, or for the capture.
+	isRefunding := r.state == CheckoutRefunding
+	currentFits := (r.refunding > 0) == isRefunding
+	queuedFits := r.next == 0 || isRefunding || r.state == CheckoutBooked
+	switch {
+	case !currentFits || !queuedFits:
 		return fmt.Sprintf("%d is being refunded, then %d, but it is in state %d", r.refunding, r.next, r.state)
 	case r.taken && r.state != CheckoutUnwinding: // only an unwanted payment, which "unwinds", is marked as taken
 		return fmt.Sprintf("its captured money must be refunded, but it is in state %d", r.state)
-	case r.refused && r.state != CheckoutUnwinding && r.state != CheckoutRefunding:
+	case r.refused && r.state != CheckoutUnwinding && !isRefunding:
 		return fmt.Sprintf("its refund is refused, but it is in state %d", r.state)
-	case isPending != (r.pending != nil) && !r.isKeptDecline(): // a decline that kept its hold may keep its idempotency key there
-		return fmt.Sprintf("its payment is pending: %v, but it is in state %d", r.pending != nil, r.state)
-	case sold && r.booking == 0 || isPending && r.booking != 0:
+	}
+	return ""
+}
+
+// stageProblem returns "" if the checkout has the pending payment or the booking that its state calls for, and otherwise what is wrong.
+func (r *checkout) stageProblem() string {
+	// r.pending holds what is needed to sell the seats once the payment succeeds. So it is set while the provider has not responded,
+	// even if the hold has expired meanwhile (CheckoutLapsed). A declined checkout keeps the prices of a bundle there, because it
+	// may still be paid late.
+	hasPending := r.pending != nil
+	declinedWithPrices := r.state == CheckoutDeclined && hasPending && len(r.pending.parts) > 0
+	awaitsPayment := r.state == CheckoutPaying || r.state == CheckoutLapsed || declinedWithPrices
+	if awaitsPayment != hasPending && !r.isKeptDecline() { // a decline that kept its hold may keep its idempotency key there
+		return fmt.Sprintf("its payment is pending: %v, but it is in state %d", hasPending, r.state)
+	}
+
+	sold := r.state == CheckoutBooked || r.state == CheckoutCaptured || r.state == CheckoutRefunding || r.state == CheckoutUncollected
+	lacksBooking := sold && r.booking == 0
+	bookedTooEarly := awaitsPayment && r.booking != 0
+	if lacksBooking || bookedTooEarly {
 		return fmt.Sprintf("it has booking %d, but is in state %d", r.booking, r.state)
-	case r.state.busy() != (r.endedAt == 0) || r.endedAt < 0 || r.endedAt > maxStamp:
+	}
+	return ""
+}
+
+// timeProblem describes what is wrong with the checkout's times, or returns "".
+func (r *checkout) timeProblem() string {
+	hasEnded := r.endedAt != 0
+	isFinished := !r.state.busy()
+	switch {
+	case hasEnded != isFinished || r.endedAt < 0 || r.endedAt > maxStamp:
 		return fmt.Sprintf("it ended at %d, but is in state %d", r.endedAt, r.state)
 	case r.began < 0 || r.until < 0 || r.until > maxStamp+inventory.MaxLongTTL+inventory.MaxTTL:
 		return fmt.Sprintf("it lasts from %d until %d", r.began, r.until)
 	}
-	return r.pending.problem(r)
+	return ""
 }
 
 // problem describes what is wrong with the pending payment of checkout r, or returns "". p may be nil.
@@ -195,14 +236,16 @@ func (c *checker) checkPaying(e *inventory.Event) error {
 
 // checkMoney verifies that booking n, whose record is b, agrees with its checkout.
 func (s *State) checkMoney(e *inventory.Event, n uint32, b *inventory.Booking) error {
-	if b.Checkout > s.checkouts.Last || b.Money > inventory.MoneyElsewhere || b.Refunded < 0 || b.Refunded > b.Amount {
+	refundFits := 0 <= b.Refunded && b.Refunded <= b.Amount
+	if b.Checkout > s.checkouts.Last || b.Money > inventory.MoneyElsewhere || !refundFits {
 		return fmt.Errorf("its money is in state %d, its checkout is %d of %d, and %d of %d was refunded", b.Money, b.Checkout, s.checkouts.Last, b.Refunded, b.Amount)
 	}
 
 	// Without a checkout, no capture or refund can be pending. The same goes for the later nights of a split bundle, whose records
 	// do not follow the payment.
 	r := s.checkouts.Get(b.Checkout)
-	if r == nil || s.splitOf(b) != nil && !s.bookingIsShown(e, n) {
+	isLaterNight := r != nil && s.splitOf(b) != nil && !s.bookingIsShown(e, n) // callers see only a bundle's first record
+	if r == nil || isLaterNight {
 		if b.Money == inventory.MoneyReserved || b.Money == inventory.MoneyReturning {
 			return fmt.Errorf("its money is in state %d, but it has no checkout", b.Money)
 		}
@@ -211,22 +254,29 @@ func (s *State) checkMoney(e *inventory.Event, n uint32, b *inventory.Booking) e
 
 	// The checkout must be for this booking, or for another booking of the same bundle.
 	paidBooking := s.at(r.event).Booking(max(r.booking, 1)) // bookings are numbered from 1; the check below rejects 0
-	isOtherBooking := r.event != e.No() || r.booking != n
-	if r.booking == 0 || isOtherBooking && (b.Bundle == 0 || paidBooking.Bundle != b.Bundle) {
+	isSameBooking := r.event == e.No() && r.booking == n
+	isSameBundle := b.Bundle != 0 && paidBooking.Bundle == b.Bundle
+	paysForBooking := isSameBooking || isSameBundle
+	if r.booking == 0 || !paysForBooking {
 		return fmt.Errorf("its checkout %d belongs to booking %d of event %d", b.Checkout, r.booking, r.event)
 	}
+	return s.checkStates(b, r)
+}
 
-	// The states of the money and of the booking must fit the state of the checkout. A booking may be booked only if its checkout is
-	// in bookedStates. Before TicketsVersion, a cancellation refunded everything, so a booking whose money was reserved or captured,
-	// with no refund in progress, also had to be booked.
+// checkStates verifies that the states of a booking and of its money fit the state of its checkout.
+func (s *State) checkStates(b *inventory.Booking, r *checkout) error {
 	if !slices.Contains(moneyStates[r.state], b.Money) {
 		return fmt.Errorf("its money is in state %d, but its checkout in state %d", b.Money, r.state)
 	}
-	mayKeep := s.version >= TicketsVersion // a cancelled booking can have money that is not refunded
+
+	// Before TicketsVersion, a cancellation refunded everything. A booking whose money was reserved or captured, with no refund in
+	// progress, therefore could not be cancelled.
+	mayBeBooked := slices.Contains(bookedStates, r.state)
+	mustBeBooked := s.version < TicketsVersion && mayBeBooked && r.state != CheckoutRefunding
 	isBooked := b.State == inventory.BookingBooked
-	checkoutAllowsBooked := slices.Contains(bookedStates, r.state)
-	mustBeBooked := checkoutAllowsBooked && r.state != CheckoutRefunding && !mayKeep
-	if isBooked && !checkoutAllowsBooked || !isBooked && mustBeBooked {
+	wronglyBooked := isBooked && !mayBeBooked
+	wronglyCancelled := !isBooked && mustBeBooked
+	if wronglyBooked || wronglyCancelled {
 		return fmt.Errorf("it is in state %d, but its checkout in state %d", b.State, r.state)
 	}
 	return nil

@@ -20,7 +20,8 @@ func (c *checker) checkPositions(e *inventory.Event) error {
 	for n := uint32(1); n <= e.Bookings(); n++ {
 		seq := e.Booking(n).Seq
 		hasPosition := seq != 0
-		if hasPosition != f.begun || seq > f.seq || hasPosition && c.positions.has(seq) {
+		isUsedTwice := hasPosition && c.positions.has(seq)
+		if hasPosition != f.begun || seq > f.seq || isUsedTwice {
 			return fmt.Errorf("event %s: booking %d has place %d of %d in the feed (begun: %v)", e.ID(), n, seq, f.seq, f.begun)
 		}
 		c.positions.add(seq)
@@ -31,7 +32,10 @@ func (c *checker) checkPositions(e *inventory.Event) error {
 // checkFeed verifies the feed's order, its notifications, and that no subscriber is ahead of it. It comes after checkPositions.
 func (c *checker) checkFeed() error {
 	f := &c.feed
-	if !f.begun && (f.seq != 0 || f.era != 0 || len(f.subscribers) > 0 || c.checkouts.Last > 0) {
+	hasAdvanced := f.seq != 0 || f.era != 0
+	isNeeded := len(f.subscribers) > 0 || c.checkouts.Last > 0 // the first subscriber or payment begins the feed
+	mustHaveBegun := hasAdvanced || isNeeded
+	if mustHaveBegun && !f.begun {
 		return fmt.Errorf("the feed has not begun, but is at %d", f.seq)
 	}
 	if c.archive.last > f.seq {
@@ -43,18 +47,31 @@ func (c *checker) checkFeed() error {
 	if err := c.checkOrder(); err != nil {
 		return err
 	}
+	return c.checkSubscribers()
+}
 
-	// A dead letter is a change that a subscriber has rejected. No later change of the same booking or notification may exist, so
-	// its position must be among those collected. CheckLive, the variant of Check that skips the archive, has not collected the
-	// positions of archived bookings. It therefore accepts any position up to the highest of those.
+// isNewestChangeSeen reports whether seq is the current position of a booking or notification, judging by c.positions.
+func (c *checker) isNewestChangeSeen(seq uint64) bool {
+	if c.positions.has(seq) {
+		return true
+	}
+
+	// CheckLive, the variant of Check that skips the archive, has not collected the positions of archived bookings. It therefore
+	// accepts any position up to the highest of those.
 	skipsArchive := c.deferred == nil
-	isNewest := func(seq uint64) bool { return c.positions.has(seq) || skipsArchive && seq <= c.archive.last }
+	return skipsArchive && seq <= c.archive.last
+}
+
+// checkSubscribers verifies each subscriber and its dead letters, which are the changes that it has rejected. A dead letter must be
+// the newest change of its booking or notification.
+func (c *checker) checkSubscribers() error {
+	f := &c.feed
 	for i, sub := range f.subscribers {
 		listedTwice := slices.ContainsFunc(f.subscribers[:i], func(earlier subscriber) bool { return earlier.id == sub.id })
 		if sub.id == [16]byte{} || sub.seq > f.seq || listedTwice {
 			return fmt.Errorf("subscriber %x has received %d of %d changes, or is listed twice", sub.id, sub.seq, f.seq)
 		}
-		if err := sub.checkDeadLetters(isNewest); err != nil {
+		if err := sub.checkDeadLetters(c.isNewestChangeSeen); err != nil {
 			return err
 		}
 	}

@@ -60,8 +60,9 @@ func (s *State) nextTry(r *checkout, n uint32) uint32 {
 // putCheckout replaces checkout n and updates the indexes.
 func (s *State) putCheckout(n uint32, r checkout) {
 	was := s.checkouts.Get(n)
-	if r.refused && (r.state != was.state || r.returned != was.returned) {
-		r.refused = false // the refund that was refused has ended
+	refundHasEnded := r.state != was.state || r.returned != was.returned
+	if r.refused && refundHasEnded {
+		r.refused = false // the provider's refusal applied only to that refund
 	}
 
 	// Take the old record out of the indexes, and put the new record in.
@@ -194,7 +195,10 @@ func (s *State) OpenCheckouts(after uint32) iter.Seq[CheckoutInfo] {
 			page := stored.Pages.At(index / table.RecordsInPage)
 			if page == nil || page.Due != never {
 				index |= table.RecordsInPage - 1 // the page's last index
-			} else if r := &page.Recs[index%table.RecordsInPage]; r.state.busy() && !yield(s.describe(index+1, r)) {
+				continue
+			}
+			r := &page.Recs[index%table.RecordsInPage]
+			if r.state.busy() && !yield(s.describe(index+1, r)) {
 				return
 			}
 		}

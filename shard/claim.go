@@ -169,24 +169,40 @@ func (s *State) RefuseClaim(now int64, c *Claim, out *Result) bool {
 		return true
 	}
 
-	// Leave to the log the claims that cannot be judged item by item, or that need a sweep first, which is a write. That includes a
-	// sweep of the event's tour, the set of events with which it shares one limit per holder.
-	if c.Txn != (Txn{}) || c.Same || len(c.Items) > 1 && c.Any {
+	// Leave to the log the claims that cannot be judged item by item, or that need a sweep first, which is a write.
+	hasAlternatives := c.Any && len(c.Items) > 1
+	if c.Txn != (Txn{}) || c.Same || hasAlternatives {
 		return false
 	}
+	if s.sweepIsDue(now, c) {
+		return false
+	}
+	return s.refuseItems(now, c, out)
+}
+
+// sweepIsDue reports whether expired holds may have to end before the claim can be decided. They may be in one of its events, or in
+// that event's tour: the set of events with which it shares one limit per holder.
+func (s *State) sweepIsDue(now int64, c *Claim) bool {
 	for i := range c.Items {
 		e := s.at(c.Items[i].Event)
-		if e.Due() <= now && (c.Buyer || e.MustSweepFirstFor(&c.Items[i])) {
-			return false // expired holds must end first, here and in other events
+		if e.Due() <= now { // some of its holds may have expired
+			if c.Buyer || e.MustSweepFirstFor(&c.Items[i]) {
+				return true
+			}
 		}
 		if e.InTour(now) && s.tourIsDue(now, e.No()) {
-			return false
+			return true
 		}
 	}
+	return false
+}
 
-	// Check the items in the order in which apply would, so that the refusal is the same. RefuseItem makes only some of apply's
-	// checks. If MayRefuseLater says that one of the remaining checks could fail, that error would come before the tour's limit and
-	// before the errors of later items, so only the log can decide.
+// refuseItems reports whether apply is certain to refuse one of the claim's items, and then writes that refusal to out. It checks the
+// items in the order in which apply would, so that the refusal is the same.
+//
+// RefuseItem makes only some of apply's checks. If MayRefuseLater says that one of the remaining checks could fail, that error would
+// come before the tour's limit and before the errors of later items, so only the log can decide.
+func (s *State) refuseItems(now int64, c *Claim, out *Result) bool {
 	for i := range c.Items {
 		e := s.at(c.Items[i].Event)
 		item := &c.Items[i]
@@ -234,14 +250,7 @@ func (c *Claim) terms(it *inventory.Item) inventory.Terms {
 
 // checkClaim returns an error if the claim is malformed.
 func (s *State) checkClaim(c *Claim) error {
-	// Check that the options fit together.
-	if len(c.Items) == 0 || len(c.Items) > MaxItems || c.Any && c.Same || c.Same && c.Items[0].Best == nil {
-		return inventory.ErrBadRequest
-	}
-	if len(c.Adjacent) > maxAdjacent || len(c.Adjacent) > 0 && !c.Same {
-		return inventory.ErrBadRequest
-	}
-	if c.Txn != (Txn{}) && (c.Any || !c.Key.IsZero() || c.Txn.Bundle == 0 || c.Txn.Home > MaxGroups) {
+	if len(c.Items) == 0 || len(c.Items) > MaxItems || !c.optionsFit() {
 		return inventory.ErrBadRequest
 	}
 
@@ -267,6 +276,26 @@ func (s *State) checkClaim(c *Claim) error {
 		}
 	}
 	return nil
+}
+
+// optionsFit reports whether the options of a claim, which must have an item, can be combined.
+func (c *Claim) optionsFit() bool {
+	switch {
+	case c.Same && c.Any:
+		return false
+	case c.Same && c.Items[0].Best == nil:
+		return false // the same seats are found by a search
+	case len(c.Adjacent) > maxAdjacent:
+		return false
+	case len(c.Adjacent) > 0 && !c.Same:
+		return false
+	case c.Txn == Txn{}:
+		return true
+	}
+
+	// A claim that belongs to a reservation over several groups has no alternatives, and no idempotency key of its own.
+	validTxn := c.Txn.Bundle != 0 && c.Txn.Home <= MaxGroups
+	return validTxn && !c.Any && c.Key.IsZero()
 }
 
 // grantAll creates a hold for each element of s.picks, which chooseSeats has filled. A bundle ties the holds together if there are

@@ -139,12 +139,13 @@ func (s *State) amendDeadLetters(subscriberIndex int, c *SetAside) (n uint32) {
 	var list []aside
 	for _, a := range s.feed.subscribers[subscriberIndex].aside {
 		selected := c.Seq == 0 || c.Seq == a.seq
-		if selected && (c.Step == AsideDrop || !a.retry) { // a letter that already awaits a retry is not counted again
+		switch {
+		case selected && c.Step == AsideDrop:
+			n++
+			continue // leaves it out of the new list
+		case selected && !a.retry: // a letter that already awaits a retry is not counted again
 			n++
 			a.retry = true
-			if c.Step == AsideDrop {
-				continue
-			}
 		}
 		list = append(list, a)
 	}
@@ -251,7 +252,9 @@ func (h *subscriber) checkDeadLetters(isNewestChange func(seq uint64) bool) erro
 	}
 	last := uint64(0)
 	for _, a := range h.aside {
-		if a.seq <= last || a.seq > h.seq || a.at < 0 || a.at > maxStamp || !isNewestChange(a.seq) {
+		inOrder := last < a.seq && a.seq <= h.seq
+		validTime := 0 <= a.at && a.at <= maxStamp
+		if !inOrder || !validTime || !isNewestChange(a.seq) {
 			return fmt.Errorf("subscriber %x has received %d changes, but has the dead letter %d after change %d, at %d", h.id, h.seq, a.seq, last, a.at)
 		}
 		last = a.seq

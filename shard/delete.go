@@ -130,7 +130,10 @@ func (s *State) DropCharts(sums ...[32]byte) {
 
 // checkTombstone verifies that nothing is left of a deleted event.
 func (s *State) checkTombstone(tombstone *inventory.Event) error {
-	if _, found := s.FindDeleted(tombstone.ID(), tombstone.Epoch()); !found || tombstone.Seats() > 0 || tombstone.LastHold() > 0 || tombstone.Bookings() > 0 || tombstone.OffsaleAt() == 0 {
+	_, found := s.FindDeleted(tombstone.ID(), tombstone.Epoch())
+	isEmpty := tombstone.Seats() == 0 && tombstone.LastHold() == 0 && tombstone.Bookings() == 0
+	saleHasEnd := tombstone.OffsaleAt() != 0
+	if !found || !isEmpty || !saleHasEnd {
 		return fmt.Errorf("deleted event %s has %d seats, %d holds and %d bookings (indexed: %v)", tombstone.ID(), tombstone.Seats(), tombstone.LastHold(), tombstone.Bookings(), found)
 	}
 	return nil

@@ -90,13 +90,19 @@ func (c *RecordDispute) refuse(s *State, e *inventory.Event) error {
 	switch {
 	case !c.Valid() || c.RespondBy > maxStamp || s.version < TicketsVersion:
 		return inventory.ErrBadRequest
-	case !s.hasPayment(c.Payment), c.Booking != 0 && !s.bookingIsShown(e, s.shownBooking(c.Payment)):
+	case !s.hasPayment(c.Payment):
+		return inventory.ErrUnknownBooking
+	case c.Booking != 0 && !s.bookingIsShown(e, s.shownBooking(c.Payment)): // such as a later record of a booking over several events
 		return inventory.ErrUnknownBooking
 	}
 
 	// A report that names no booking must wait if the payment has a booking by now, or may still get one.
-	if r := s.checkouts.Get(s.checkoutOfPayment(c.Payment)); c.Booking == 0 && r != nil &&
-		(r.booking != 0 || r.state == CheckoutPaying || r.state == CheckoutLapsed || r.state == CheckoutDeclined) {
+	r := s.checkouts.Get(s.checkoutOfPayment(c.Payment))
+	if c.Booking != 0 || r == nil {
+		return nil
+	}
+	mayStillBeBooked := r.state == CheckoutPaying || r.state == CheckoutLapsed || r.state == CheckoutDeclined
+	if r.booking != 0 || mayStillBeBooked {
 		return ErrPaymentOpen
 	}
 	return nil

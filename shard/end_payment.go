@@ -50,7 +50,9 @@ func (c *EndPayment) apply(s *State, now int64, out *Result) {
 	case !c.valid():
 		out.Err = inventory.ErrBadRequest
 		return
-	case r.wantsMoney(), r.endedAs() == ReportRefunded && s.disputes.Totals(r.disputeKey()).Withholds():
+	case r.wantsMoney():
+		out.Err = ErrMoneyWanted
+	case r.endedAs() == ReportRefunded && s.disputes.Totals(r.disputeKey()).Withholds(): // a chargeback may replace the refund
 		out.Err = ErrMoneyWanted
 	case r.endedAs() != 0 && r.returned == c.Step: // the void or refund that the operator saw is still outstanding
 		s.endPayment(now, c, *r)
@@ -60,7 +62,9 @@ func (c *EndPayment) apply(s *State, now int64, out *Result) {
 }
 
 func (c *EndPayment) valid() bool {
-	return c.Step >= 0 && len(c.By) > 0 && len(c.By) <= MaxByLen && len(c.Reason) > 0 && len(c.Reason) <= inventory.MaxReasonLen
+	validName := len(c.By) > 0 && len(c.By) <= MaxByLen
+	validReason := len(c.Reason) > 0 && len(c.Reason) <= inventory.MaxReasonLen
+	return c.Step >= 0 && validName && validReason
 }
 
 // endPayment ends the checkout's current refund or void. r is a copy of the checkout from before the change.

@@ -159,10 +159,13 @@ func (s *State) endingProblem(r *ending) string {
 		return fmt.Sprintf("a manually ended payment refers to event %d", r.event)
 	}
 	e := s.at(r.event)
+	validTime := 0 <= r.at && r.at <= maxStamp
+	validAmounts := r.step >= 0 && r.amount >= 0
+	isExplained := r.by != "" && r.reason != ""
 	switch {
 	case r.hold == 0 || r.hold > e.LastHold() || r.booking > e.Bookings():
 		return fmt.Sprintf("event %s: a manually ended payment refers to hold %d of %d, booking %d of %d", e.ID(), r.hold, e.LastHold(), r.booking, e.Bookings())
-	case r.at < 0 || r.at > maxStamp || r.step < 0 || r.amount < 0 || r.by == "" || r.reason == "":
+	case !validTime || !validAmounts || !isExplained:
 		return fmt.Sprintf("event %s: %q ended a payment of %d at %d for %q", e.ID(), r.by, r.amount, r.at, r.reason)
 	}
 	switch r.state {

@@ -21,8 +21,10 @@ import (
 // checked that the seats are available, on general sale or in the named channel.
 func (s *State) HoldAndPayIn(now int64, c *Pay, seats []uint32, channel string, holder []byte, ttl int64, out *Result) {
 	e := s.own(c.Event)
+	validTTL := inventory.MinTTL <= ttl && ttl <= inventory.MaxTTL
+	isPlain := len(c.Parts) == 0 && c.Key.IsZero() // an extra payment is for a single hold, and has no idempotency key of its own
 	switch {
-	case !c.valid() || ttl < inventory.MinTTL || ttl > inventory.MaxTTL || len(c.Parts) > 0 || !c.Key.IsZero():
+	case !c.valid() || !validTTL || !isPlain:
 		out.Err = inventory.ErrBadRequest
 	case e.HoldsUsedUp(), s.checkouts.Last == math.MaxUint32:
 		out.Err = inventory.ErrTooManyHolds

@@ -128,7 +128,12 @@ func (s *State) Feed(seq uint64, limit int, buf []inventory.FeedEntry) []invento
 // EventSet says, by number, which of a group's events are in a set. The nil set contains all events.
 type EventSet []bool
 
-func (x EventSet) has(no uint32) bool { return x == nil || int(no) < len(x) && x[no] }
+func (x EventSet) has(no uint32) bool {
+	if x == nil {
+		return true
+	}
+	return int(no) < len(x) && x[no]
+}
 
 // FeedOf appends up to limit changes of some events after seq, in order. It reads nothing of the other events, in memory or in the
 // archive: each of their changes costs one comparison.
@@ -147,17 +152,18 @@ func (s *State) FeedWith(past *PastChanges, events EventSet, seq uint64, limit i
 	// until the page is full. It drops the notifications that are superseded or about other events.
 	mergeUpTo := func(position uint64) {
 		for len(buf) < end {
+			nextArchived, nextNotification := firstSeq(archived), firstSeq(notifications)
 			switch {
-			case len(archived) > 0 && archived[0].Seq < position && (len(notifications) == 0 || archived[0].Seq < notifications[0].Seq):
+			case min(nextArchived, nextNotification) >= position:
+				return
+			case nextArchived < nextNotification:
 				buf = append(buf, archived[0])
 				archived = archived[1:]
-			case len(notifications) > 0 && notifications[0].Seq < position:
+			default:
 				if events.has(notifications[0].Event) && s.feed.notifications.isNewest(&notifications[0]) {
 					buf = append(buf, notifications[0])
 				}
 				notifications = notifications[1:]
-			default:
-				return
 			}
 		}
 	}
@@ -181,6 +187,14 @@ func (s *State) FeedWith(past *PastChanges, events EventSet, seq uint64, limit i
 	}
 	mergeUpTo(math.MaxUint64)
 	return buf
+}
+
+// firstSeq returns the Seq of a list's first entry. For an empty list it returns the largest number, which sorts after all entries.
+func firstSeq(entries []inventory.FeedEntry) uint64 {
+	if len(entries) == 0 {
+		return math.MaxUint64
+	}
+	return entries[0].Seq
 }
 
 // FeedEnd returns the Seq of the newest change; 0 until the feed begins.

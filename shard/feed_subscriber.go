@@ -63,7 +63,9 @@ type subscriber struct {
 func (s *State) subscribe(id [16]byte, seq uint64) (at int, err error) {
 	at = s.feed.indexOf(id)
 	switch {
-	case id == [16]byte{}, seq > s.feedEnd(), at < 0 && !s.feed.hasRoomFor(id):
+	case id == [16]byte{} || seq > s.feedEnd():
+		return at, inventory.ErrBadRequest
+	case at < 0 && !s.feed.hasRoomFor(id): // one subscriber too many
 		return at, inventory.ErrBadRequest
 	case at >= 0 && seq <= s.feed.subscribers[at].seq:
 		return at, nil

@@ -162,8 +162,10 @@ func (s *State) RefuseHold(now int64, c *Hold, out *Result) bool {
 	}
 
 	// If expired holds must end first, here or in the tour, only the log can decide the claim, because ending them is a write.
-	if e.Due() <= now && (c.Buyer || e.MustSweepFirst(c.Seats)) {
-		return false
+	if e.Due() <= now {
+		if c.Buyer || e.MustSweepFirst(c.Seats) {
+			return false
+		}
 	}
 	if e.InTour(now) && s.tourIsDue(now, c.Event) {
 		return false

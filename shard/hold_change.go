@@ -156,7 +156,7 @@ func (c *Release) apply(s *State, now int64, out *Result) {
 	e, ok := s.startCommand(now, c.Event, key, out)
 
 	// A release must succeed even if the buyer, or a guest's network, has no room left for idempotency keys.
-	if key.Buyer() != 0 && (errors.Is(out.Err, inventory.ErrIdempotencyFull) || out.Err == network.ErrKeys) {
+	if key.Buyer() != 0 && lacksRoomForKey(out.Err) {
 		key = &inventory.Key{} // release without a key: others wait for the seats, and a second release does no harm
 		e, ok = s.startCommand(now, c.Event, key, out)
 	}
@@ -198,6 +198,11 @@ func (c *Release) apply(s *State, now int64, out *Result) {
 		out.Count = 1 // makes Result.Declined true
 	}
 	e.Remember(now, key, &out.Outcome)
+}
+
+// lacksRoomForKey reports whether err means that there is no room for a command's idempotency key.
+func lacksRoomForKey(err error) bool {
+	return errors.Is(err, inventory.ErrIdempotencyFull) || err == network.ErrKeys
 }
 
 // CheckUsable returns nil if hold n is held at the time now with this token (0: not checked). Otherwise it says why

@@ -145,7 +145,9 @@ func (s *State) ApplyRetried(now int64, event uint32, k *inventory.Key, former [
 	sent := *k
 	*k = s.KnownKey(now, event, sent, &former)
 	apply()
-	if out.Err == nil && !out.Replayed && *k == sent && !sent.IsZero() {
+	tookEffect := out.Err == nil && !out.Replayed
+	usedSentKey := *k == sent && !sent.IsZero()
+	if tookEffect && usedSentKey {
 		s.own(event).LinkKey(now, former, &sent)
 	}
 }

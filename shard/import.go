@@ -16,8 +16,9 @@ type Import struct {
 
 // Valid reports whether everything but the seats is within its limits.
 func (c *Import) Valid() bool {
-	return len(c.Holder) > 0 && len(c.Holder) <= inventory.MaxHolderLen &&
-		c.Sale.Amount >= 0 && len(c.Sale.Payment) <= inventory.MaxPaymentLen
+	validHolder := len(c.Holder) > 0 && len(c.Holder) <= inventory.MaxHolderLen
+	validSale := c.Sale.Amount >= 0 && len(c.Sale.Payment) <= inventory.MaxPaymentLen
+	return validHolder && validSale
 }
 
 // Import books seats that another system has sold, and returns the booking's number. It ignores the event's rules and times of sale,

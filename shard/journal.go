@@ -83,18 +83,22 @@ func (e *JournalEntry) Valid() bool {
 		// A tax entry sets no other fields than these.
 		return *e == JournalEntry{Payment: e.Payment, Kind: JournalTax, Night: e.Night, At: e.At}
 	}
+	validNumbers := e.Kind != 0 && e.Amount > 0 && e.From >= 0
+	return validNumbers && e.reasonFitsKind() && len(e.By) <= MaxJournalName
+}
 
-	// Each reason belongs to certain kinds of entries. The reasons that the switch omits belong to refunds and to kept money.
-	reasonFits := e.Kind == JournalRefund || e.Kind == JournalKept
+// reasonFitsKind reports whether an entry of this kind can have this reason.
+func (e *JournalEntry) reasonFitsKind() bool {
 	switch e.Reason {
 	case 0: // no reason; the kinds from JournalShare on are those of split bookings
-		reasonFits = e.Kind == JournalPayout || e.Kind == JournalCovered || e.Kind >= JournalShare
+		return e.Kind == JournalPayout || e.Kind == JournalCovered || e.Kind >= JournalShare
 	case TenderCash, TenderCard:
-		reasonFits = e.Kind == JournalPayout || e.Kind == JournalTender
+		return e.Kind == JournalPayout || e.Kind == JournalTender
 	case RefundOfKept:
-		reasonFits = e.Kind == JournalRefund
+		return e.Kind == JournalRefund
+	default:
+		return e.Kind == JournalRefund || e.Kind == JournalKept
 	}
-	return e.Kind != 0 && e.Amount > 0 && e.From >= 0 && reasonFits && len(e.By) <= MaxJournalName
 }
 
 // NamesTender reports whether the entry says how the money was paid: in cash or by card.

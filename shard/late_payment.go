@@ -66,10 +66,11 @@ func (s *State) grantAgain(t *transition) (hold uint32, why string) {
 		e = s.endAllExpired(t.now, e)
 	}
 
-	// A hold without seats pays for a change of a booking, whose new seats may be held in another event. This event then refuses
-	// the payment only if it has no hold number left.
-	forChange := len(seats) == 0 && s.version >= SeasonsVersion
-	if err := e.RefuseAgain(t.now, seats, &again); err != nil && (!forChange || e.HoldsUsedUp()) {
+	// From SeasonsVersion on, a hold without seats pays for a change of a booking whose new seats may be held in another event. This
+	// event then refuses the payment only if it has no hold number left.
+	paysForChange := len(seats) == 0 && s.version >= SeasonsVersion
+	isExempt := paysForChange && !e.HoldsUsedUp()
+	if err := e.RefuseAgain(t.now, seats, &again); err != nil && !isExempt {
 		return 0, whyNotGranted[err]
 	}
 	if s.refuseSeatsInTour(e.No(), again.Holder, seats, new(inventory.Outcome)) != nil { // the limit per holder that several events share
@@ -117,8 +118,12 @@ func (s *State) findReplacement(t *transition, ended inventory.Hold) (hold uint3
 // the same events, and in this group also the same seats.
 func (s *State) replaces(now int64, e *inventory.Event, ended inventory.Hold, newHold uint32) bool {
 	h, ok := e.Hold(newHold)
-	isPayable := ok && h.State() == inventory.HoldHeld && h.Expires() > now && !h.Paying()
-	if !isPayable || h.Bundle() == 0 || !s.holdIsShown(e, newHold) || !bytes.Equal(ended.Holder(), h.Holder()) {
+	isActive := ok && h.State() == inventory.HoldHeld && h.Expires() > now
+	if !isActive || h.Paying() {
+		return false
+	}
+	isFirstOfBundle := h.Bundle() != 0 && s.holdIsShown(e, newHold)
+	if !isFirstOfBundle || !bytes.Equal(ended.Holder(), h.Holder()) {
 		return false
 	}
 

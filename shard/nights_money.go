@@ -212,7 +212,8 @@ func (s *State) CheckNights(event, booking uint32) error {
 	for _, payment := range append([]uint32{booking}, s.office.PaymentsOf(event, booking)...) {
 		for entry := range s.office.Journal(event, payment) {
 			mayNameNight := split != nil || entry.Kind == JournalKept
-			if entry.Night > 0 && (!mayNameNight || int(entry.Night) >= nights) {
+			isValidNight := mayNameNight && int(entry.Night) < nights
+			if entry.Night > 0 && !isValidNight {
 				return fmt.Errorf("booking %d has no night %d", booking, entry.Night)
 			}
 		}

@@ -165,9 +165,11 @@ func (s *State) readNotifications(f *frame.Reader) frame.Kind {
 	for ; n > 0 && f.Err == nil; n-- {
 		entry := inventory.FeedEntry{Seq: f.U64(), Kind: inventory.ChangeKind(f.U8()), At: f.I64(), Event: f.U32(), About: f.U32()}
 		inOrder := last < entry.Seq && entry.Seq <= s.feed.seq
-		inRange := entry.Kind.IsNews() && 0 <= entry.At && entry.At <= maxStamp && int(entry.Event) < len(s.events)
+		validTime := 0 <= entry.At && entry.At <= maxStamp
+		inRange := validTime && s.isNewsOfKnownEvent(&entry)
 		isDuplicate := all.newest[subjectOf(&entry)] != 0
-		if f.Err == nil && (!inOrder || !inRange || isDuplicate) {
+		isValid := inOrder && inRange && !isDuplicate
+		if f.Err == nil && !isValid {
 			f.Fail("notification %+v after place %d of %d, of %d events", entry, last, s.feed.seq, len(s.events))
 			return 0
 		}
@@ -178,6 +180,11 @@ func (s *State) readNotifications(f *frame.Reader) frame.Kind {
 	return f.Read()
 }
 
+// isNewsOfKnownEvent reports whether an entry is a notification, and its event exists.
+func (s *State) isNewsOfKnownEvent(entry *inventory.FeedEntry) bool {
+	return entry.Kind.IsNews() && int(entry.Event) < len(s.events)
+}
+
 // checkNotifications verifies that the notifications are in the order of the feed, and adds their positions to seen.
 func (s *State) checkNotifications(seen *positionSet) error {
 	all := &s.feed.notifications
@@ -185,7 +192,8 @@ func (s *State) checkNotifications(seen *positionSet) error {
 	sum := uint64(0)
 	found := 0
 	for entry := range all.live(all.list) {
-		if entry.Seq <= last || entry.Seq > s.feed.seq || seen.has(entry.Seq) || !entry.Kind.IsNews() || int(entry.Event) >= len(s.events) {
+		inOrder := last < entry.Seq && entry.Seq <= s.feed.seq
+		if !inOrder || seen.has(entry.Seq) || !s.isNewsOfKnownEvent(&entry) {
 			return fmt.Errorf("notification %+v has a place after %d in a feed of %d", entry, last, s.feed.seq)
 		}
 		sum += notificationSum(&entry)

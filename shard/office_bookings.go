@@ -15,7 +15,9 @@ func (s *State) NoteChange(now int64, event, booking uint32, kind inventory.Chan
 
 	// Readers of the feed see only a bundle's first record. So if there is no record to modify, and this group has the first record,
 	// the change is published under that record. Cluster versions before TicketsVersion did not do this.
-	if r := s.bundles.Get(s.at(event).Booking(booking).Bundle); r != nil && r.home == 0 && change == nil && s.Version() >= TicketsVersion {
+	r := s.bundles.Get(s.at(event).Booking(booking).Bundle)
+	firstRecordIsHere := r != nil && r.home == 0
+	if firstRecordIsHere && change == nil && s.Version() >= TicketsVersion {
 		event, booking = r.parts[0].Event, r.parts[0].Booking
 	}
 	s.noteChange(now, s.own(event), booking, kind, change)
@@ -60,8 +62,11 @@ func (s *State) RefundResold(now int64, event, booking uint32, amount int64) int
 func (s *State) CancelAnyBooking(now int64, event, n uint32) bool {
 	e := s.own(event)
 	b := e.Booking(n)
-	if b.State != inventory.BookingBooked || b.Bundle == 0 && !s.bookingIsShown(e, n) {
-		return true // already cancelled, or an extra payment, which is cancelled with its booking
+	if b.State != inventory.BookingBooked {
+		return true // already cancelled
+	}
+	if b.Bundle == 0 && !s.bookingIsShown(e, n) {
+		return true // an extra payment, which is cancelled with its booking
 	}
 	if r := s.bundles.Get(b.Bundle); r != nil {
 		if r.home != 0 { // another group decides

@@ -88,7 +88,7 @@ func (s *State) ReleaseNextUnless(now int64, event, after uint32, stays func(inv
 			return 0
 		}
 		h, _ := e.Hold(n)
-		if r := s.bundles.Get(h.Bundle()); r != nil && (r.home != 0 || r.state == BundleOpen) {
+		if s.awaitsDecision(h) {
 			after = n
 			continue
 		}
@@ -98,4 +98,13 @@ func (s *State) ReleaseNextUnless(now int64, event, after uint32, stays func(inv
 		}
 		return n
 	}
+}
+
+// awaitsDecision reports whether a hold belongs to a bundle that another group decides, or that is still undecided.
+func (s *State) awaitsDecision(h inventory.Hold) bool {
+	r := s.bundles.Get(h.Bundle())
+	if r == nil {
+		return false
+	}
+	return r.home != 0 || r.state == BundleOpen
 }

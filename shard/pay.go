@@ -138,7 +138,8 @@ func (c *Pay) valid() bool {
 	validMethod := len(c.Method) > 0 && len(c.Method) <= MaxMethodLen && !bytes.ContainsRune(c.Method, ':')
 	validSizes := len(c.Options) <= MaxOptionsLen && len(c.Seller) <= MaxJournalName && len(c.Parts) <= MaxAmounts
 	partsAddUp := len(c.Parts) == 0 || total == c.Amount
-	validAmount := c.Amount >= 0 && (c.Amount == 0 || c.Currency != [3]byte{})
+	lacksCurrency := c.Amount > 0 && c.Currency == [3]byte{}
+	validAmount := c.Amount >= 0 && !lacksCurrency
 	validGrace := c.Grace >= 0 && c.Grace <= inventory.MaxTTL
 	return validMethod && validSizes && partsAddUp && validAmount && validGrace
 }

@@ -17,40 +17,51 @@ import (
 // there one by one, so that they are never in memory together. Events that the snapshot already stores as blocks are only copied.
 // All events stay in memory if endedFor is negative or archive is nil; with a nil archive, the snapshot must have no blocks.
 func Restore(r io.Reader, archive frame.Archive, endedFor int64) (*State, error) {
-	// Read the header. f.Read moves to the next frame and returns its kind, and f.Done checks that a frame was read to its end. The
-	// reader keeps its first error in f.Err, so errors need no check after each call.
+	// f.Read moves to the next frame and returns its kind, and f.Done checks that a frame was read to its end. The reader keeps its
+	// first error in f.Err, so errors need no check after each call.
 	f := frame.NewReader(r, maxFrame, ErrBadSnapshot)
+	s := New()
+	s.SetArchive(archive)
+	chartCount, eventCount := s.readSnapshotHeader(f)
+	s.readCharts(f, chartCount)
+	kind, hasBlocks := s.readEvents(f, endedFor)
+	s.readGroupRecords(f, kind)
+	s.verifyRestored(f, eventCount, hasBlocks)
+	if f.Err != nil {
+		return nil, f.Err
+	}
+	s.changes.restart(s.now, s.Digest()) // makes the leader's jobs scan the restored state afresh
+	return s, nil
+}
+
+// readSnapshotHeader reads the first frame. It sets f.Version and the state's time, and returns how many charts and events follow.
+func (s *State) readSnapshotHeader(f *frame.Reader) (chartCount, eventCount uint32) {
 	if f.Read() != frameHeader || string(f.Take(8)) != "USHERSNP" {
 		f.Fail("this is not a snapshot")
 	}
 	f.Version = f.U16()
-	if f.Err == nil && (f.Version < 2 || f.Version > snapshotVersion) {
+	isKnownVersion := 2 <= f.Version && f.Version <= snapshotVersion
+	if f.Err == nil && !isKnownVersion {
 		f.Fail("version %d, this release reads 2 to %d", f.Version, snapshotVersion)
 	}
-	s := New()
-	s.SetArchive(archive)
 	s.now = f.I64()
-	chartCount := f.U32()
-	eventCount := f.U32()
+	chartCount = f.U32()
+	eventCount = f.U32()
 	f.Done()
 	if chartCount > MaxEvents || eventCount > MaxEvents {
 		f.Fail("%d charts, %d events", chartCount, eventCount)
 	}
+	return chartCount, eventCount
+}
 
-	// Read the sections in their fixed order. Most are optional, and each returns the kind of the frame that follows it.
-	s.readCharts(f, chartCount)
-	kind, hasBlocks := s.readEvents(f, endedFor)
+// readGroupRecords reads the sections between the events and the last frame, the trailer. kind is the kind of the current frame. The
+// sections have a fixed order, most are optional, and the reader of each returns the kind of the frame that follows it.
+func (s *State) readGroupRecords(f *frame.Reader, kind frame.Kind) {
 	if f.Err == nil && kind == frameBundles {
 		kind = s.readBundles(f)
 	}
 	if f.Err == nil && inventory.VersionHasFeed(f.Version) {
-		kind = s.readFeed(f, kind)
-		if f.Err == nil {
-			kind = s.readEndings(f, kind)
-		}
-		if f.Err == nil && kind == frameNotifications {
-			kind = s.readNotifications(f)
-		}
+		kind = s.readFeedSections(f, kind)
 	}
 	if f.Err == nil && kind == frameFeedKey {
 		kind = s.readFeedKey(f)
@@ -70,33 +81,42 @@ func Restore(r io.Reader, archive frame.Archive, endedFor int64) (*State, error)
 	if f.Err == nil && kind != frameTrailer {
 		f.Fail("a frame of kind %d where an event or the end was expected", kind)
 	}
+}
 
-	// Verify the restored state against the header and the trailer, and check its invariants.
+// readFeedSections reads the feed of booking changes, and the sections that a snapshot has only together with a feed. It returns the
+// kind of the next frame.
+func (s *State) readFeedSections(f *frame.Reader, kind frame.Kind) frame.Kind {
+	kind = s.readFeed(f, kind)
+	if f.Err == nil {
+		kind = s.readEndings(f, kind)
+	}
+	if f.Err == nil && kind == frameNotifications {
+		kind = s.readNotifications(f)
+	}
+	return kind
+}
+
+// verifyRestored reads the trailer, which is the current frame. It compares the restored state with the header and the trailer, and
+// checks the state's invariants.
+func (s *State) verifyRestored(f *frame.Reader, eventCount uint32, hasBlocks bool) {
 	storedDigest := f.U64()
 	f.Done()
-	if f.Err == nil && len(s.events) != int(eventCount) {
+	neededVersion := versionFor(s.events, &s.feed, hasBlocks) // a snapshot is written in the oldest version that can hold its content
+	switch {
+	case f.Err != nil: // the state is incomplete
+	case len(s.events) != int(eventCount):
 		f.Fail("%d events of %d", len(s.events), eventCount)
-	}
-	// A snapshot is written in the oldest version that can hold its content.
-	if needed := versionFor(s.events, &s.feed, hasBlocks); f.Err == nil && f.Version > 2 && needed != f.Version {
-		f.Fail("version %d, but its content needs version %d", f.Version, needed)
-	}
-	if f.Err == nil && hasBlocks && !s.CopiesHistory() {
+	case f.Version > 2 && f.Version != neededVersion:
+		f.Fail("version %d, but its content needs version %d", f.Version, neededVersion)
+	case hasBlocks && !s.CopiesHistory(): // the cluster version is too old for blocks
 		f.Fail("it has blocks in cluster version %d", s.version)
-	}
-	if f.Err == nil && s.Digest() != storedDigest {
+	case s.Digest() != storedDigest:
 		f.Fail("the digest is %016x, recomputed %016x", storedDigest, s.Digest())
-	}
-	if f.Err == nil {
+	default:
 		if err := s.CheckLive(); err != nil {
 			f.Fail("%v", err)
 		}
 	}
-	if f.Err != nil {
-		return nil, f.Err
-	}
-	s.changes.restart(s.now, s.Digest()) // makes the leader's jobs scan the restored state afresh
-	return s, nil
 }
 
 // readCharts reads n charts, each from a frame of its own.

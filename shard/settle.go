@@ -164,9 +164,15 @@ func (c *Settle) apply(s *State, now int64, out *Result) {
 
 func (c *Settle) valid() bool {
 	isKnown := c.Word >= ReportAuthorized && c.Word <= lastReport
+	if !isKnown {
+		return false
+	}
 	needsPaymentID := c.Word == ReportAuthorized || c.Word == ReportCaptured
-	validPaymentID := len(c.Payment) <= MaxPaymentIDLen && (len(c.Payment) > 0 || !needsPaymentID)
-	return isKnown && validPaymentID && c.Amount >= 0 && c.Step >= 0 && len(c.Reason) <= inventory.MaxReasonLen
+	if needsPaymentID && len(c.Payment) == 0 {
+		return false
+	}
+	validSizes := len(c.Payment) <= MaxPaymentIDLen && len(c.Reason) <= inventory.MaxReasonLen
+	return validSizes && c.Amount >= 0 && c.Step >= 0
 }
 
 // isOtherPayment reports whether the checkout is already tied to a payment with another ID.
@@ -207,7 +213,8 @@ func (s *State) writeSettleResult(n uint32, out *Result) {
 // matches reports whether the provider's amount and currency are those asked for. An amount of 0 needs no
 // currency.
 func (t *transition) matches() bool {
-	return t.settle.Amount == t.checkout.amount && (t.checkout.amount == 0 || t.settle.Currency == t.checkout.currency)
+	currencyFits := t.checkout.amount == 0 || t.settle.Currency == t.checkout.currency
+	return t.settle.Amount == t.checkout.amount && currencyFits
 }
 
 // notePayment records the payment's id, and whether its money was captured.

@@ -263,11 +263,14 @@ func (s *State) noteRefund(t *transition) {
 	r.returned += r.refunding
 	r.refunding = r.next
 	r.next = 0
+
+	// Before TicketsVersion, every cancellation refunded everything.
+	keepsNothing := r.returned == r.amount || s.version < TicketsVersion
 	money := inventory.MoneyTaken
 	switch {
 	case r.refunding > 0:
 		money = inventory.MoneyReturning
-	case !s.isStillBooked(r) && (r.returned == r.amount || s.version < TicketsVersion): // cancelled, and the organizer keeps nothing
+	case !s.isStillBooked(r) && keepsNothing:
 		s.finishRefunded(t)
 		return
 	default:

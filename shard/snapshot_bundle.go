@@ -91,7 +91,8 @@ func (s *State) readBundle(f *frame.Reader, r *bundle) {
 
 	// Read the parts, and then the groups that have yet to acknowledge the bundle's state.
 	n := f.U32()
-	if n > MaxItems || r.state < BundleOpen || r.state > BundleCancelled || r.home > MaxGroups {
+	validState := BundleOpen <= r.state && r.state <= BundleCancelled
+	if n > MaxItems || !validState || r.home > MaxGroups {
 		f.Fail("a bundle in state %d of group %d with %d holds", r.state, r.home, n)
 		return
 	}
@@ -107,14 +108,21 @@ func (s *State) readBundle(f *frame.Reader, r *bundle) {
 		r.pending = append(r.pending, f.U16())
 	}
 
-	// A split bundle, whose parts change independently, has more fields. It must be booked, and entirely in this group.
 	if flags&bundleIsSplit != 0 {
-		r.split = Split{Sold: f.U8(), Fees: f.I64(), Refunded: f.I64()}
-		for i := range r.parts {
-			r.parts[i].End = NightEnd(f.U8())
-		}
-		if r.split.Sold == 0 || int(r.split.Sold) > len(r.parts) || r.state < BundleBooked || r.home != 0 || len(otherGroups(r.parts)) > 0 {
-			f.Fail("a split bundle in state %d that was sold with %d of %d parts", r.state, r.split.Sold, len(r.parts))
-		}
+		r.readSplit(f)
+	}
+}
+
+// readSplit decodes the further fields of a split bundle, and checks that the bundle was booked and is entirely in this group.
+func (r *bundle) readSplit(f *frame.Reader) {
+	r.split = Split{Sold: f.U8(), Fees: f.I64(), Refunded: f.I64()}
+	for i := range r.parts {
+		r.parts[i].End = NightEnd(f.U8())
+	}
+	validCount := r.split.Sold > 0 && int(r.split.Sold) <= len(r.parts) // Sold counts the parts of the original sale
+	wasBooked := r.state >= BundleBooked                                // it may have been cancelled since
+	isAllHere := r.home == 0 && len(otherGroups(r.parts)) == 0
+	if !validCount || !wasBooked || !isAllHere {
+		f.Fail("a split bundle in state %d that was sold with %d of %d parts", r.state, r.split.Sold, len(r.parts))
 	}
 }

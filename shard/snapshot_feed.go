@@ -64,7 +64,9 @@ func (s *State) readSubscriber(f *frame.Reader) {
 	var h subscriber
 	copy(h.id[:], f.Take(16))
 	h.seq = f.U64()
-	if f.Err == nil && (h.id == [16]byte{} || s.DeliveredUpTo(h.id) != 0 || h.seq > s.feed.seq) {
+	isListedTwice := s.DeliveredUpTo(h.id) != 0
+	isValid := h.id != [16]byte{} && !isListedTwice && h.seq <= s.feed.seq
+	if f.Err == nil && !isValid {
 		f.Fail("subscriber %x has received %d of %d changes", h.id, h.seq, s.feed.seq)
 	}
 	if versionHasDeadLetters(f.Version) {

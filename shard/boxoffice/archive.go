@@ -200,14 +200,19 @@ func (l *Eviction) Store(to frame.Archive) error {
 // that has changed since EvictableFiles returned it, and a file whose event is back in memory.
 func (o *Office) Evict(list []Eviction) (done int) {
 	for _, eviction := range list {
-		if f := o.slot(eviction.was.event).file; f != nil && eviction.into.stored != nil && f.digest() == eviction.was.digest && o.seats.Archived(f.event) {
-			into := eviction.into // a copy, which does not keep the frozen file in memory
-			into.fileSummary = o.summarize(f)
-			into.rareSummary = into.shared()
-			into.linked = o.seats.IsLinked(f.event)
-			o.setSlot(f.event, slot{archived: &into})
-			done++
+		f := o.slot(eviction.was.event).file
+		if f == nil || eviction.into.stored == nil {
+			continue // the file is no longer in memory, or Store has failed
 		}
+		if f.digest() != eviction.was.digest || !o.seats.Archived(f.event) {
+			continue // the file has changed, or its event is back in memory
+		}
+		into := eviction.into // a copy, which does not keep the frozen file in memory
+		into.fileSummary = o.summarize(f)
+		into.rareSummary = into.shared()
+		into.linked = o.seats.IsLinked(f.event)
+		o.setSlot(f.event, slot{archived: &into})
+		done++
 	}
 	return done
 }

@@ -51,7 +51,12 @@ func (o *Office) freezeFile(event uint32) func(*frame.Writer) {
 // isHistory reports whether a file in memory is written as blocks, which happens on replicas that keep old events in memory. It is
 // false for the file of an archived event, because summarize might have to parse that event.
 func (o *Office) isHistory(f *file) bool {
-	return !o.seats.Archived(f.event) && o.seats.IsHistory(f.event) && !f.isBusy() && len(f.header.cancellation.Elsewhere) == 0
+	if o.seats.Archived(f.event) || !o.seats.IsHistory(f.event) {
+		return false
+	}
+
+	// No work may be left for the file, here or in another group that must cancel some of its bookings.
+	return !f.isBusy() && len(f.header.cancellation.Elsewhere) == 0
 }
 
 // writeBlocks writes a frame with the file's summary, and then the three blocks. id names the event in errors.
@@ -75,7 +80,9 @@ func (o *Office) readEvicted(r *frame.Reader) frame.Kind {
 	indexVersion := r.U64()
 	err := fields.Read(r.Str(maxFrame), &a.fileSummary)
 	r.Done()
-	if err != nil || a.version == 0 || int(event) >= o.seats.Events() || o.seats.Deleted(event) || !o.seats.CopiesHistory() {
+	validSummary := err == nil && a.version != 0
+	eventExists := int(event) < o.seats.Events() && !o.seats.Deleted(event)
+	if !validSummary || !eventExists || !o.seats.CopiesHistory() {
 		r.Fail("the evicted file of event %d is invalid, or must not be a block: %v", event, err)
 	}
 	o.wantNext(r, event) // files must come in the order of their events

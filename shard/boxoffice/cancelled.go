@@ -146,10 +146,14 @@ func (r *cancellation) open() bool {
 // KeepsOtherNights reports whether a bundle loses only one night to a CancelEvent with this Series. That is so if the bundle is
 // already split into nights that change independently, or if this group has all its events and they all belong to the series.
 func KeepsOtherNights(series []uint32, b *shard.BundleInfo) bool {
-	return b.IsSplit() || b.InOneGroup() && !slices.ContainsFunc(b.Parts, func(p shard.Part) bool {
+	if b.IsSplit() {
+		return true
+	}
+	isOutsideSeries := func(p shard.Part) bool {
 		_, found := slices.BinarySearch(series, p.Event)
 		return !found
-	})
+	}
+	return b.InOneGroup() && !slices.ContainsFunc(b.Parts, isOutsideSeries)
 }
 
 // CancelsWhole reports whether the cancellation of an event ends a whole bundle, or is about to. Read-only.
@@ -215,7 +219,8 @@ func (o *Office) endCancelled(now int64, f *file, limit int) (done int) {
 			return true // a hold without seats may carry the payment for a change of another night
 		}
 		b, _ := o.seats.Bundle(h.Bundle())
-		return (h.Renewal() || inventory.IsLong(h.Expires()-h.HeldAt())) && KeepsOtherNights(progress.Series, &b)
+		isLong := h.Renewal() || inventory.IsLong(h.Expires()-h.HeldAt())
+		return isLong && KeepsOtherNights(progress.Series, &b)
 	}
 	for ; done < limit && progress.DoneHold < progress.LastHold; done++ {
 		progress.DoneHold = o.seats.ReleaseNextUnless(now, f.event, progress.DoneHold, stays)

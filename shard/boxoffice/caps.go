@@ -167,15 +167,16 @@ func (c *issued) recount(e *inventory.Event, booking uint32) {
 // their first change on; until then their Revision is 0. Tickets that one of the old commands in positional.go has cancelled count
 // until the booking's next change, because only the engine knows their types.
 func (c *issued) ofBooking(e *inventory.Event, booking uint32) []TicketType {
-	// A cancelled booking has no tickets. Neither has the record of a booking over several events (a bundle) that has lost all its
-	// seats in this event. An unchanged booking has the tickets that its hold was made with.
 	b := e.Booking(booking)
 	paid := c.file.paid.of(booking)
+	isStored := paid.Tickets.Revision != 0
 	switch {
-	case b.State != inventory.BookingBooked, b.Bundle != 0 && paid.Tickets.Revision == 0 && len(e.BookingSeats(booking)) == 0:
+	case b.State != inventory.BookingBooked:
 		return nil
-	case paid.Tickets.Revision == 0 && !paid.Listed: // Listed means that the older list, paid.Places, is in use
-		return c.file.terms.typesOf(b.Hold)
+	case !isStored && b.Bundle != 0 && len(e.BookingSeats(booking)) == 0:
+		return nil // a booking over several events (a bundle) has lost all its seats in this event
+	case !isStored && !paid.Listed: // Listed means that the older list, paid.Places, is in use
+		return c.file.terms.typesOf(b.Hold) // an unchanged booking has the tickets that its hold was made with
 	}
 
 	// Otherwise count the stored tickets. A move is an exchange that waits for its payment. If the booking has a move that still

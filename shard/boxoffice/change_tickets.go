@@ -259,7 +259,7 @@ func (c *ChangeTickets) refuseTickets(o *Office, now int64, out *shard.Result) e
 			return err
 		}
 	}
-	_, take := TicketDifference(before, after)
+	_, take := TicketDifference(before, after) // the places that the booking gains
 	switch {
 	case after.CodesUsedUp(), e.HoldsUsedUp() && len(take) > 0:
 		return inventory.ErrTooManyHolds
@@ -275,9 +275,12 @@ func (c *ChangeTickets) refuseTickets(o *Office, now int64, out *shard.Result) e
 	case c.Action != ActionTakeBack:
 		return e.UnavailableIn(c.Channel, now, take, &out.Outcome)
 	}
+	return c.refuseTakeBack(o, e, take, out)
+}
 
-	// What remains is a withdrawal from resale. Its seats must not be held or awaiting a buyer's payment, and the holder's limit
-	// applies.
+// refuseTakeBack checks a withdrawal from resale. The seats that it takes must not be held or awaiting a buyer's payment, and the
+// holder's limit applies.
+func (c *ChangeTickets) refuseTakeBack(o *Office, e *inventory.Event, take []uint32, out *shard.Result) error {
 	out.Conflicts = e.HeldOf(take, out.Conflicts)
 	if len(out.Conflicts) > 0 { // blocked seats can be taken back too
 		return inventory.ErrSeatsUnavailable
@@ -294,10 +297,14 @@ func (c *ChangeTickets) refuseTickets(o *Office, now int64, out *shard.Result) e
 // refuseBooking returns why the booking or its event allows no such action. paying says whether another change is being paid.
 func (c *ChangeTickets) refuseBooking(o *Office, now int64, paying bool) error {
 	e := o.seats.Event(c.Event)
+	issuesCodes := c.Action == ActionExchange || c.Action == ActionReissue
+
+	// Only a cancellation can keep money, and only from TicketsVersion on, which added the journal that records it.
+	validKeep := c.Keep > 0 && c.Action == ActionCancel && o.seats.Version() >= shard.TicketsVersion
 	switch b := e.Booking(c.Booking); {
 	case c.Action == ActionTakeBack && len(c.Resales) == 0:
 		return nil // all are sold, or were taken back before
-	case o.IsCancelled(c.Event) && (c.Action == ActionExchange || c.Action == ActionReissue):
+	case o.IsCancelled(c.Event) && issuesCodes:
 		return ErrEventCancelled
 	case c.Action == ActionGiveBack && e.SaleOver(now):
 		return inventory.ErrSaleOver
@@ -309,7 +316,7 @@ func (c *ChangeTickets) refuseBooking(o *Office, now int64, paying bool) error {
 		return inventory.ErrNotOfBooking
 	case c.Action != ActionCancel && paying:
 		return shard.ErrPaymentOpen
-	case c.Keep != 0 && (c.Keep < 0 || c.Action != ActionCancel || o.seats.Version() < shard.TicketsVersion):
+	case c.Keep != 0 && !validKeep:
 		return inventory.ErrBadRequest
 	case c.Action == ActionGiveBack && o.read(c.Event).resale.last() > math.MaxUint32-seating.MaxSeatsPerHold: // the numbers of listings would overflow
 		return inventory.ErrTooManyHolds
@@ -323,28 +330,46 @@ func (c *ChangeTickets) refuseOutdated(o *Office, e *inventory.Event, before Tic
 	case o.SettingsVersion(c.Event) != c.Settings:
 		return ErrSettingsChanged
 	// The booking must still have the tickets, the hold, the seats and the open listings that the engine has read.
-	case o.Tickets(c.Event, c.Booking).Revision != c.From.Revision, e.Booking(c.Booking).Hold != c.Hold,
-		!slices.Equal(before.Seats(), e.BookingSeats(c.Booking)), !o.read(c.Event).resale.areOpen(c.Booking, c.Resales):
+	case o.Tickets(c.Event, c.Booking).Revision != c.From.Revision || e.Booking(c.Booking).Hold != c.Hold:
+		return ErrBookingChanged
+	case !slices.Equal(before.Seats(), e.BookingSeats(c.Booking)):
+		return ErrBookingChanged
+	case !o.read(c.Event).resale.areOpen(c.Booking, c.Resales):
 		return ErrBookingChanged
 	}
 	return nil
 }
 
-// refuseMalformed rejects a command that the engine does not make. Only an exchange can cost money, only an exchange or a
-// cancellation can refund money, and no command does both. A withdrawal from resale names only listings, and every other action
-// names only tickets.
+// refuseMalformed rejects a command that the engine does not make.
 func (c *ChangeTickets) refuseMalformed(before TicketList) error {
-	pays := c.Payment.Amount != 0
-	refunds := c.Refund != 0
-	takesBack := c.Action == ActionTakeBack
-	badMoney := c.Refund < 0 || c.Payment.Amount < 0 || pays && refunds
-	mayRefund := c.Action == ActionExchange || c.Action == ActionCancel
-	moneyMisfits := pays && c.Action != ActionExchange || refunds && !mayRefund
-	listsMisfit := takesBack != (len(c.Changes) == 0) || !takesBack && len(c.Resales) > 0
-	if c.Action == 0 || !before.Accepts(c.Changes) || badMoney || moneyMisfits || listsMisfit {
+	if c.Action == 0 || !before.Accepts(c.Changes) {
+		return inventory.ErrBadRequest
+	}
+	if !c.moneyFitsAction() || !c.listsFitAction() {
 		return inventory.ErrBadRequest
 	}
 	return nil
+}
+
+// moneyFitsAction reports whether the action can have the command's payment or refund.
+func (c *ChangeTickets) moneyFitsAction() bool {
+	switch {
+	case c.Payment.Amount < 0 || c.Refund < 0:
+		return false
+	case c.Payment.Amount > 0:
+		return c.Action == ActionExchange && c.Refund == 0
+	case c.Refund > 0:
+		return c.Action == ActionExchange || c.Action == ActionCancel
+	}
+	return true
+}
+
+// listsFitAction reports whether a withdrawal from resale names only listings, and any other action only tickets.
+func (c *ChangeTickets) listsFitAction() bool {
+	if c.Action == ActionTakeBack {
+		return len(c.Changes) == 0
+	}
+	return len(c.Changes) > 0 && len(c.Resales) == 0
 }
 
 // refuseUsed returns an error if a ticket that must be unused is checked in.

@@ -210,16 +210,24 @@ func (c *ChangeChart) noteRenamed(o *Office, now int64, e *inventory.Event) {
 	}
 }
 
-// mergedInto returns Merged as a map from old to new category numbers. It ignores a category that the plan lacks, which it finds out
-// by asking whether a request for one seat of that category fits the plan.
+// mergedInto returns Merged as a map from old to new category numbers. It ignores a category that the plan lacks.
 func (c *ChangeChart) mergedInto(plan *seating.Plan) map[uint32]uint32 {
 	into := make(map[uint32]uint32, len(c.Merged))
 	for _, m := range c.Merged {
-		if m.From > 0 && m.Into > 0 && m.Into <= 0xffff && (&Wish{Quantity: 1, Category: m.Into}).best().Fits(plan) {
+		if m.From > 0 && planHasCategory(plan, m.Into) {
 			into[m.From] = m.Into
 		}
 	}
 	return into
+}
+
+// planHasCategory reports whether a plan has a category, by asking whether a request for one seat of that category fits the plan.
+func planHasCategory(plan *seating.Plan, category uint32) bool {
+	if category == 0 || category > 0xffff { // a request stores its category in 16 bits, where 0 means any
+		return false
+	}
+	oneSeat := Wish{Quantity: 1, Category: category}
+	return oneSeat.best().Fits(plan)
 }
 
 // RefuseChart returns why the state of an event's sale keeps it from moving to a plan now, and sets out.Conflicts. Read-only.

@@ -79,12 +79,14 @@ func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
 
 	// Look for an entry that rules this scan out. A new scan has no number yet, and sorts after stored scans with the same time.
 	other, conflicts := stored.scans[scan.Ticket].Conflict(scan.Scan(cmp.Or(storedAs, math.MaxUint32)))
+	wasAdmittedOffline := c.At > 0 && refusal.err == nil
+	storesDuplicates := o.seats.Version() >= shard.ConsoleVersion // earlier cluster versions reject such a scan
 	switch {
 	case conflicts && storedAs != 0: // a retry of a stored duplicate
 		out.Count = other.Number
 		return
 	// An offline door has already let the holder in, so the conflict is recorded instead of rejected.
-	case conflicts && refusal.err == nil && c.At > 0 && o.seats.Version() >= shard.ConsoleVersion:
+	case conflicts && wasAdmittedOffline && storesDuplicates:
 		scan.Kind = ScanDuplicate
 		out.Count = other.Number
 		out.Number = o.write(scan.Ticket.Event).checkins.record(o.gen, now, scan)
