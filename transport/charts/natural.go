@@ -7,7 +7,7 @@ import (
 
 // compareNatural compares names in natural order: 2 before 10, A before AA, A2 before B1. It ignores case.
 func compareNatural(a, b string) int {
-	if a != "" && b != "" && a[0] != '0' && b[0] != '0' && isDigits(a) && isDigits(b) { // the usual case
+	if isPlainNumber(a) && isPlainNumber(b) { // the usual case
 		return cmp.Or(cmp.Compare(len(a), len(b)), strings.Compare(a, b))
 	}
 	if isRowLetter(a) && isRowLetter(b) && len(a) != len(b) {
@@ -25,6 +25,9 @@ func compareNatural(a, b string) int {
 	}
 	return cmp.Compare(len(restA), len(restB))
 }
+
+// isPlainNumber reports whether a name consists of digits, and has no leading zero.
+func isPlainNumber(s string) bool { return s != "" && s[0] != '0' && isDigits(s) }
 
 // isRowLetter reports whether a name counts rows by letters, such as A and AA.
 func isRowLetter(s string) bool {

@@ -32,7 +32,7 @@ type originRow []rowSource
 type rowSource struct {
 	path, list string
 	first      int // index of its first seat in the chart's row
-	reversed   int // how many seats it has if the chart has them in reverse order, otherwise 0
+	reversed   int // 0 if the chart keeps the order of its seats; if the chart reverses them, their number
 }
 
 // seat returns the document's path of the row's seat k.

@@ -198,14 +198,7 @@ func (b *pretixBuilder) zone(z *pretixZone, path string) {
 		}
 
 		// The section is created with its first row, so that a zone without seats leaves none.
-		i, known := b.sections[name]
-		if !known {
-			i = len(b.chart.Sections)
-			b.sections[name] = i
-			b.chart.Sections = append(b.chart.Sections, chart.Section{Name: name, Unnamed: z.name == "" && z.id == ""})
-			b.from.sections = append(b.from.sections, originSection{path: path})
-			b.rows = append(b.rows, rowCollector{})
-		}
+		i := b.sectionIndex(chart.Section{Name: name, Unnamed: z.name == "" && z.id == ""}, path)
 
 		// Convert the seats, and list them from the end at which buyers should begin.
 		from := rowSource{path: element(path+".rows", j), list: "seats"}
@@ -226,6 +219,20 @@ func (b *pretixBuilder) zone(z *pretixZone, path string) {
 		b.size.row(name, built.Name)
 		b.rows[i].add(&b.chart.Sections[i], &b.from.sections[i], built, from)
 	}
+}
+
+// sectionIndex returns the index of the chart's section with the name of s. If there is no such section, it adds s, which comes from
+// the zone at path.
+func (b *pretixBuilder) sectionIndex(s chart.Section, path string) int {
+	if i, known := b.sections[s.Name]; known {
+		return i
+	}
+	i := len(b.chart.Sections)
+	b.sections[s.Name] = i
+	b.chart.Sections = append(b.chart.Sections, s)
+	b.from.sections = append(b.from.sections, originSection{path: path})
+	b.rows = append(b.rows, rowCollector{})
+	return i
 }
 
 // category returns the plan's category that a seat names, in any letter case.

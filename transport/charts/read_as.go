@@ -74,7 +74,9 @@ func (in *sheetReader) fieldOf(at int) string {
 		return columnNames[colSection]
 	case at == in.at[colCategory]:
 		return columnNames[colCategory]
-	case field == colSection, field == colView && at != in.viewAt: // another column was preferred for this field
+	case field == colSection: // the header suggests the section, but the section is read from other columns
+		return spreadsheet.Ignore
+	case field == colView && at != in.viewAt: // the header suggests the view, but the views are read from another column
 		return spreadsheet.Ignore
 	}
 	return fieldName(t, at)

@@ -33,16 +33,17 @@ type lastRow struct {
 	numbers map[string]bool // of its seats
 }
 
-// add adds a row's seats to the row of the section that they belong to, or as a new row. It returns that row's index.
+// add adds a row's seats to the row of the section that they belong to, or as a new row. It returns that row's index. For
+// messages, it also records in o that the seats came from the row of the document that from describes.
 func (c *rowCollector) add(s *chart.Section, o *originSection, row chart.Row, from rowSource) int {
 	if c.rows == nil {
 		c.rows = map[string]*lastRow{}
 		c.used = rowNames{}
 	}
 
-	// Start a new row, unless the seats can join the last row of this name. A row that is sold whole is never joined.
+	// Start a new row, unless the seats can join the last row of this name.
 	last := c.rows[row.Name]
-	if last == nil || row.Whole || s.Rows[last.at].Whole || !last.canAppend(&s.Rows[last.at], row.Seats) {
+	if last == nil || !last.canAppend(&s.Rows[last.at], &row) {
 		last = &lastRow{at: len(s.Rows), numbers: map[string]bool{}}
 		c.rows[row.Name] = last
 		name := c.used.makeUnique(row.Name)
@@ -65,12 +66,16 @@ func (c *rowCollector) add(s *chart.Section, o *originSection, row chart.Row, fr
 	return last.at
 }
 
-// canAppend reports whether these seats can belong to the row. All seats must have positions, which show who sits side by
-// side, and no number may occur twice.
-func (l *lastRow) canAppend(row *chart.Row, seats []chart.Seat) bool {
+// canAppend reports whether the seats of piece can be appended to row, the chart's row that l describes. A row that is sold whole is
+// never joined. All seats must have positions, which show who sits side by side, and no number may occur twice.
+func (l *lastRow) canAppend(row, piece *chart.Row) bool {
+	if piece.Whole || row.Whole {
+		return false
+	}
 	if row.Seats[0].X == nil {
 		return false
 	}
+	seats := piece.Seats
 	for i := range seats {
 		if seats[i].X == nil || l.numbers[seats[i].Number] {
 			return false
@@ -79,9 +84,10 @@ func (l *lastRow) canAppend(row *chart.Row, seats []chart.Seat) bool {
 	return true
 }
 
-// rowNames makes the names of a section's rows unique.
+// rowNames makes the names of a section's rows unique. It counts how often each name has been used.
 type rowNames map[string]int
 
+// makeUnique returns name if it is new. Otherwise it adds the next number that gives an unused name: "A (2)", "A (3)" and so on.
 func (used rowNames) makeUnique(name string) string {
 	used[name]++
 	for used[name] > 1 {

@@ -79,13 +79,14 @@ type sioBuilder struct {
 	problems   []chart.Problem
 }
 
-// sioContext is where a sub-chart belongs: the label of its section ("" for none), the text shown for it, its floor, path and
-// category, and the offset of its coordinates.
+// sioContext describes the floor and the section that surround an object of the document.
 type sioContext struct {
-	section, shown string
-	floor          string
-	path, category string
-	x, y           float64
+	section  string  // the section's label; "" outside all sections
+	shown    string  // the text that buyers see for the section
+	floor    string  // the floor's name; "" if the chart has only one floor
+	path     string  // the section's location in the document
+	category string  // the key of the category for objects that have none of their own
+	x, y     float64 // the offset to add to the object's coordinates
 }
 
 func (at sioContext) frame() drawingFrame { return drawingFrame{Floor: at.floor, X: at.x, Y: at.y} }
@@ -212,11 +213,12 @@ func (b *sioBuilder) row(source *sioRow, at sioContext) {
 	for k := range source.seats {
 		seat := &source.seats[k]
 		category := b.category(seat.category, at.category)
+		// A companion's seat may be in the category of wheelchair places, but is not one.
+		accessibleByCategory := category.accessible && !seat.companion
 		seats[k] = chart.Seat{
 			SeatID: seatID(at.section, source.label, seat.label), Number: cmp.Or(seat.shown, seat.label), Category: category.label,
 			X: plus(seat.x, at.x), Y: plus(seat.y, at.y),
-			// A companion's seat may be in the category of wheelchair places, but is not one.
-			Accessible: seat.accessible || category.accessible && !seat.companion, Companion: seat.companion, RestrictedView: seat.obscured,
+			Accessible: seat.accessible || accessibleByCategory, Companion: seat.companion, RestrictedView: seat.obscured,
 		}
 		if !b.size.seat(&seats[k]) {
 			return
@@ -302,7 +304,10 @@ func (b *sioBuilder) addToEqualNames(textOf func(section int) string) {
 		times[s.Name]++
 	}
 	for i := range b.chart.Sections {
-		if s, text := &b.chart.Sections[i], textOf(i); times[s.Name] > 1 && text != "" && text != s.Name {
+		s := &b.chart.Sections[i]
+		text := textOf(i)
+		tellsApart := text != "" && text != s.Name
+		if times[s.Name] > 1 && tellsApart {
 			s.Name += " (" + text + ")"
 		}
 	}

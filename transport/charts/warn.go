@@ -153,41 +153,57 @@ func (w *warner) rows(i int, s *chart.Section) {
 }
 
 // positions warns of seats that hide each other in the picture. Seats on different floors do not. A misplaced section hides many seats,
-// so there is one warning for each pair of sections.
+// so there is one warning for each pair of sections. positions also warns of seats that are far from their row.
 func (w *warner) positions(c *chart.Chart) {
-	var overlaps []overlap
-	pairs := map[[2]int]int{} // indexes in overlaps
-	floors := map[string]map[chart.Point]chart.Place{}
+	finder := overlapFinder{occupied: map[string]map[chart.Point]chart.Place{}, byPair: map[[2]int]int{}}
 	for i := range c.Sections {
-		occupied := floors[c.Sections[i].Floor]
-		if occupied == nil {
-			occupied = map[chart.Point]chart.Place{}
-			floors[c.Sections[i].Floor] = occupied
-		}
-		for j := range c.Sections[i].Rows {
-			for k, s := range c.Sections[i].Rows[j].Seats {
-				if s.X == nil {
-					continue
-				}
-				p := chart.Place{Kind: chart.ASeat, I: i, J: j, K: k}
-				here := chart.Point{X: *s.X, Y: *s.Y}
-				if first, taken := occupied[here]; taken {
-					pair := [2]int{i, first.I}
-					if _, known := pairs[pair]; !known {
-						pairs[pair] = len(overlaps)
-						overlaps = append(overlaps, overlap{above: p, below: first})
-					}
-					overlaps[pairs[pair]].seats++
-					continue
-				}
-				occupied[here] = p
-			}
-			w.farSeats(i, j, c.Sections[i].Rows[j].Seats)
+		section := &c.Sections[i]
+		for j := range section.Rows {
+			finder.addRow(section.Floor, i, j, section.Rows[j].Seats)
+			w.farSeats(i, j, section.Rows[j].Seats)
 		}
 	}
-	for _, o := range overlaps {
+	for _, o := range finder.overlaps {
 		w.overlap(c, o)
 	}
+}
+
+// An overlapFinder finds the seats that have the same position as an earlier seat.
+type overlapFinder struct {
+	occupied map[string]map[chart.Point]chart.Place // for each floor, the first seat at each position
+	overlaps []overlap
+	byPair   map[[2]int]int // for each pair of sections, its index in overlaps
+}
+
+// addRow looks at the seats of row j of section i.
+func (f *overlapFinder) addRow(floor string, i, j int, seats []chart.Seat) {
+	occupied := f.occupied[floor]
+	if occupied == nil {
+		occupied = map[chart.Point]chart.Place{}
+		f.occupied[floor] = occupied
+	}
+	for k, s := range seats {
+		if s.X == nil {
+			continue
+		}
+		seat := chart.Place{Kind: chart.ASeat, I: i, J: j, K: k}
+		here := chart.Point{X: *s.X, Y: *s.Y}
+		if below, taken := occupied[here]; taken {
+			f.count(seat, below)
+		} else {
+			occupied[here] = seat
+		}
+	}
+}
+
+// count records that the seat above hides the seat below.
+func (f *overlapFinder) count(above, below chart.Place) {
+	pair := [2]int{above.I, below.I}
+	if _, known := f.byPair[pair]; !known {
+		f.byPair[pair] = len(f.overlaps)
+		f.overlaps = append(f.overlaps, overlap{above: above, below: below})
+	}
+	f.overlaps[f.byPair[pair]].seats++
 }
 
 // An overlap counts the seats that hide other seats, for one pair of sections. above and below are the first such pair of seats.
@@ -255,7 +271,9 @@ func isPlain(text string) bool {
 		return false
 	}
 	for i := range len(text) {
-		if c := text[i]; c <= ' ' || c >= utf8.RuneSelf || 'A' <= c && c <= 'Z' {
+		c := text[i]
+		upperCase := 'A' <= c && c <= 'Z'
+		if c <= ' ' || c >= utf8.RuneSelf || upperCase {
 			return false
 		}
 	}

@@ -35,18 +35,22 @@ func Header(name, value string) Option { return header{http.CanonicalHeaderKey(n
 type header struct{ name, value string }
 
 func (h header) apply(c *call) error {
-	// A value can be sent as it is unless HTTP would trim or reject it, or the server would take it for an encoded value.
-	plain := isPrintable(h.value) && h.value == strings.TrimSpace(h.value) && !strings.HasPrefix(strings.ToUpper(h.value), "UTF-8'")
+	acceptsEncoding := h.name == "Usher-Holder" || h.name == "Usher-Reason"
 	switch {
 	case h.name == keyHeader && !c.keyed:
 		return fmt.Errorf("usher: %s %s does not accept an idempotency key", c.method, c.path)
-	case !plain && (h.name == "Usher-Holder" || h.name == "Usher-Reason"):
+	case acceptsEncoding && needsEncoding(h.value):
 		h.value = "UTF-8''" + strings.ReplaceAll(url.QueryEscape(h.value), "+", "%20") // RFC 8187
 	case !isPrintable(h.value):
 		return fmt.Errorf("usher: the header %s must be printable ASCII", h.name)
 	}
 	c.header.Set(h.name, h.value)
 	return nil
+}
+
+// needsEncoding reports whether HTTP would reject or trim a header's value, or the server would take it for an encoded value.
+func needsEncoding(value string) bool {
+	return !isPrintable(value) || value != strings.TrimSpace(value) || strings.HasPrefix(strings.ToUpper(value), "UTF-8'")
 }
 
 func isPrintable(text string) bool {

@@ -36,7 +36,7 @@ type Client struct {
 func New(config Config) (*Client, error) {
 	config.Server = strings.TrimRight(strings.TrimSpace(config.Server), "/")
 	config.Key = strings.TrimSpace(config.Key)
-	if u, err := url.Parse(config.Server); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+	if !isWebURL(config.Server) {
 		return nil, errors.New("usher: Server must be the server's URL, such as https://tickets.example.com")
 	}
 	if !isPrintable(config.Key) {
@@ -46,6 +46,15 @@ func New(config Config) (*Client, error) {
 	// Following a redirect would turn a POST into a GET.
 	stay := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	return &Client{config, &http.Client{Transport: config.Transport, CheckRedirect: stay}}, nil
+}
+
+// isWebURL reports whether text is an HTTP or HTTPS URL with a host.
+func isWebURL(text string) bool {
+	u, err := url.Parse(text)
+	if err != nil || u.Host == "" {
+		return false
+	}
+	return u.Scheme == "http" || u.Scheme == "https"
 }
 
 // Download requests a response that is not JSON, or whose headers you need. An example target is
@@ -125,20 +134,16 @@ func (c *Client) send(ctx context.Context, k *call, options []Option) (*http.Res
 			return response, nil
 		}
 
-		// Add the call's idempotency key to the error, and work out whether the write may have been applied. Suppose that an earlier
-		// attempt is in doubt, and this attempt was turned away by a proxy or before the server checked the idempotency key. This
-		// rejection then says nothing about the earlier attempt, so the outcome stays unknown.
-		failure = failure.of(k)
+		failure = failure.of(k) // adds the call's idempotency key
+
+		// An attempt that was turned away, by a proxy or before the server checked the idempotency key, says nothing about an earlier
+		// attempt. If that one may have been applied, the outcome stays unknown.
 		if inDoubt && failure.Outcome == ProblemOutcomeNotApplied && failure.turnedAway() {
 			failure.Outcome = ProblemOutcomeUnknown
 		}
 		inDoubt = failure.Outcome == ProblemOutcomeUnknown
 
-		// Retry only if that cannot apply a write twice, and may have another result. k.keyed means that the call has an idempotency key.
-		safe := k.method == http.MethodGet || k.keyed || failure.Outcome == ProblemOutcomeNotApplied
-		helps := failure.Retryable || inDoubt && failure.Status != http.StatusUnauthorized
-		buyerDecides := failure.Code == "payment_failed" || failure.Code == "payment_in_progress"
-		if !safe || !helps || buyerDecides || failure.RetryAfter > longestWait || tries >= c.config.Attempts {
+		if !mayRetry(k, failure) || tries >= c.config.Attempts {
 			return nil, failure
 		}
 
@@ -154,6 +159,31 @@ func (c *Client) send(ctx context.Context, k *call, options []Option) (*http.Res
 	}
 }
 
+// mayRetry reports whether another attempt after this failure is safe, and may have another result.
+func mayRetry(k *call, failure *Error) bool {
+	safe := k.method == http.MethodGet || k.keyed || failure.Outcome == ProblemOutcomeNotApplied
+	switch {
+	case !safe: // without an idempotency key, the write could be applied twice
+		return false
+	case failure.Code == "payment_failed" || failure.Code == "payment_in_progress": // the buyer decides what happens next
+		return false
+	case failure.RetryAfter > longestWait:
+		return false
+	case failure.Retryable:
+		return true
+	}
+	// A retry reveals an unknown outcome, unless the server rejects the credentials.
+	return failure.Outcome == ProblemOutcomeUnknown && failure.Status != http.StatusUnauthorized
+}
+
+// isSuccess reports whether a status means that the call has succeeded. A download may be conditional, so it also succeeds with 304.
+func isSuccess(k *call, status int) bool {
+	if status == http.StatusNotModified {
+		return k.streamed
+	}
+	return status/100 == 2
+}
+
 // try sends the request once. Unless the call is streamed, it reads the whole response, so that a truncated one counts
 // as lost.
 func (c *Client) try(ctx context.Context, k *call, request *http.Request) (*http.Response, *Error) {
@@ -165,7 +195,7 @@ func (c *Client) try(ctx context.Context, k *call, request *http.Request) (*http
 	request = request.Clone(ctx)
 	request.Body, _ = request.GetBody() // cannot fail: the bytes are in memory
 	response, err := c.http.Do(request)
-	good := err == nil && (response.StatusCode/100 == 2 || k.streamed && response.StatusCode == http.StatusNotModified)
+	good := err == nil && isSuccess(k, response.StatusCode)
 	if good && k.streamed {
 		response.Body = closesContext{response.Body, cancel}
 		return response, nil

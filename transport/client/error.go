@@ -75,7 +75,8 @@ func errorOf(response *http.Response, body []byte, server string) *Error {
 	status := response.StatusCode
 	var p Problem
 	if json.Unmarshal(body, &p) != nil || p.Code == "" {
-		busy := status == http.StatusTooManyRequests || status >= http.StatusBadGateway && status <= http.StatusGatewayTimeout
+		unreachable := status >= http.StatusBadGateway && status <= http.StatusGatewayTimeout // 502, 503 or 504
+		busy := status == http.StatusTooManyRequests || unreachable
 		p = Problem{Code: fmt.Sprint(proxyPrefix, status), Detail: http.StatusText(status), Retryable: busy}
 	}
 	p.Status = status

@@ -73,7 +73,8 @@ func (h handler) page(r *http.Request) *content.File {
 // can belong to an ID: /console/charts/hall.seated.
 func namesFile(urlPath string) bool {
 	dir, name := path.Split(urlPath)
-	return (dir == root || dir == root+"texts/") && path.Ext(name) != ""
+	dirHasFiles := dir == root || dir == root+"texts/"
+	return dirHasFiles && path.Ext(name) != ""
 }
 
 // shared matches the files that pages of other origins may load: those of <usher-chart-designer>.

@@ -66,7 +66,7 @@ func (c Config) validate() error {
 	switch {
 	case !isBaseURL(c.Server):
 		return errors.New("gate: Config.Server must be a URL such as https://tickets.example.com")
-	case !isBaseURL(c.QueueURL) && isAmbiguous(c.QueueURL):
+	case !isBaseURL(c.QueueURL) && isAmbiguous(c.QueueURL): // isAmbiguous is true of anything but a plain, absolute path
 		return errors.New("gate: Config.QueueURL must be a URL or a path, without a query")
 	case c.EventID == "":
 		return errors.New("gate: Config.EventID is missing")
@@ -88,9 +88,15 @@ func (c Config) validate() error {
 	return cmp.Or(checkPaths("Guard", c.Guard), checkPaths("Except", c.Except), checkPaths("Done", c.Done), checkPaths("LongPoll", c.LongPoll))
 }
 
+// isBaseURL reports whether text is an HTTP or HTTPS URL without credentials, a query or a fragment.
 func isBaseURL(text string) bool {
 	u, err := url.Parse(text)
-	return err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" && u.User == nil && !strings.ContainsAny(text, "?#")
+	if err != nil || u.Host == "" {
+		return false
+	}
+	isWeb := u.Scheme == "http" || u.Scheme == "https"
+	hasExtras := u.User != nil || strings.ContainsAny(text, "?#")
+	return isWeb && !hasExtras
 }
 
 func checkPaths(field string, list []string) error {

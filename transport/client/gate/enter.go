@@ -48,10 +48,12 @@ const (
 // turnAway responds to a request that needs a permit and has none. It does not call Usher, so a client without cookies takes no position.
 func (g *Gate) turnAway(w http.ResponseWriter, r *http.Request) {
 	v := visitorOf(r)
+
 	// Only a request for a page (a navigation) can follow a redirect to the queue, so requireAdmission gives any other a 401. A submitted
-	// form, which is no read (GET or HEAD), is redirected only if the visitor has a cookie already. The form then survives a long pause if
-	// the room has space.
-	if !isNavigation(r) || !isRead(r) && v == "" {
+	// form is redirected only if the visitor has a cookie already. The form then survives a long pause if the room has space.
+	isForm := !isRead(r)
+	formOfNewVisitor := isForm && v == ""
+	if !isNavigation(r) || formOfNewVisitor {
 		requireAdmission(w, r)
 		return
 	}
@@ -144,12 +146,21 @@ func (g *Gate) takeTurn(r *http.Request, v visitor, returnURL string) (p *permit
 		}
 		p, err = g.sessions.start(ctx, claim)
 
-		// isOver means that Usher has refused the token permanently, for example as outdated or as another visitor's. The visitor then
-		// joins like anybody else. The exception is a guest's token that another browser uses: the visitor is told so.
-		if !isOver(err) || query.Has(asGuest) && codeOf(err) == "admission_in_use" {
+		// isOver means that Usher has refused the token permanently, for example as outdated or as another visitor's.
+		if !isOver(err) {
+			return p, "", err
+		}
+		// If another browser uses a guest's token, the visitor is told so. After any other refusal they join like anybody else.
+		if query.Has(asGuest) && codeOf(err) == "admission_in_use" {
 			return p, "", err
 		}
 	}
+	return g.joinQueue(r, holder, returnURL)
+}
+
+// joinQueue joins the queue under a visitor's holder id, and waits briefly for their turn. Its results are those of takeTurn.
+func (g *Gate) joinQueue(r *http.Request, holder, returnURL string) (p *permit, ticket string, err error) {
+	ctx := r.Context()
 
 	// The first join can return an admission that is just ending. The second one then gives a new position.
 	for range 2 {
@@ -202,5 +213,6 @@ func (g *Gate) awaitTurn(ctx context.Context, at position) position {
 // isNear reports whether the turn may come within shortWait. That includes Position 0: a ticket that is kept out of the line because its
 // network has too many tickets. Such a ticket is admitted soon if nobody else waits.
 func (p position) isNear() bool {
-	return p.State == "waiting" && p.Phase == "line" && !p.Paused && p.Position <= nearPosition
+	inMovingLine := p.State == "waiting" && p.Phase == "line" && !p.Paused
+	return inMovingLine && p.Position <= nearPosition
 }

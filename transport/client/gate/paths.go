@@ -66,15 +66,18 @@ func longestMatch(prefixes []string, path string, matches func(path, prefix stri
 	return longest
 }
 
+// isBelow reports whether path is prefix itself, or continues it after a slash.
 func isBelow(path, prefix string) bool {
 	rest, found := strings.CutPrefix(path, prefix)
-	return found && (rest == "" || rest[0] == '/')
+	endsSegment := rest == "" || rest[0] == '/'
+	return found && endsSegment
 }
 
-// mayBeBelow also matches /buy.json with /buy, as Rails does, and the NTFS stream /buy::$DATA.
+// mayBeBelow is like isBelow, but also matches /buy.json with /buy, as Rails does, and the NTFS stream /buy::$DATA.
 func mayBeBelow(path, prefix string) bool {
 	rest, found := strings.CutPrefix(path, prefix)
-	return found && (rest == "" || strings.Contains("/.:", rest[:1]))
+	endsName := rest == "" || strings.Contains("/.:", rest[:1])
+	return found && endsName
 }
 
 // foldCase goes through upper case, so that letters such as the long s become their ASCII twins.

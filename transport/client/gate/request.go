@@ -24,12 +24,18 @@ func (g *Gate) VisitorAddress(r *http.Request) netip.Addr {
 		})
 		return address
 	}
-	for _, entry := range slices.Backward(strings.Split(strings.Join(forwarded, ","), ",")) {
-		before := parseAddress(strings.TrimSpace(entry))
-		if !g.trusts(address) || !before.IsValid() {
+
+	// Each proxy has appended the address of its own peer. So go backwards through the list, for as long as the sender is trusted.
+	entries := strings.Split(strings.Join(forwarded, ","), ",")
+	for _, entry := range slices.Backward(entries) {
+		sender := parseAddress(strings.TrimSpace(entry))
+		if !sender.IsValid() {
 			break
 		}
-		address = before
+		address = sender
+		if !g.trusts(sender) {
+			break
+		}
 	}
 	return address
 }

@@ -31,7 +31,7 @@ const (
 type sessions struct {
 	usher      *usher
 	renewAfter time.Duration // the age of a lease from which a request renews it
-	lease      time.Duration // Config.Idle + renewAfter + renewalMargin, rounded up to seconds
+	lease      time.Duration // the length of each lease: Config.Idle + renewAfter + renewalMargin, rounded up to seconds
 
 	mu       sync.Mutex
 	byTicket map[string]*session
@@ -106,14 +106,15 @@ func (all *sessions) permitOf(ticket string) *permit {
 // of returns the session of a permit, which it adds if necessary. The caller holds mu.
 func (all *sessions) of(p *permit) *session {
 	s := all.byTicket[p.Ticket]
-	if s != nil && s.over && s.doneAt.IsZero() && p.Lease.After(s.permit.Lease) {
-		// Another gate has issued a newer permit. Usher may have refused only the old token, after the room's keys were rotated.
+	if s != nil && s.isSupersededBy(p) {
 		s = &session{permit: p}
 		all.byTicket[p.Ticket] = s
 	}
 	if s != nil {
 		return s
 	}
+
+	// Make room for the new session by evicting arbitrary others.
 	for _, other := range all.byTicket {
 		if len(all.byTicket) < maxSessions {
 			break
@@ -123,6 +124,13 @@ func (all *sessions) of(p *permit) *session {
 	s = &session{permit: p, lease: p.Lease}
 	all.byTicket[p.Ticket] = s
 	return s
+}
+
+// isSupersededBy reports whether Usher has refused the session, but another gate has since issued the newer permit p. Usher may have
+// refused only the old token, after the room's keys were rotated. The caller holds sessions.mu.
+func (s *session) isSupersededBy(p *permit) bool {
+	refused := s.over && s.doneAt.IsZero()
+	return refused && p.Lease.After(s.permit.Lease)
 }
 
 // remove forgets a session. The caller holds mu.
@@ -162,7 +170,11 @@ func (all *sessions) admits(r *http.Request, p *permit, now time.Time) bool {
 
 // isActive reports whether a session's lease runs, or would run if Usher had got its renewals. The caller holds mu.
 func (all *sessions) isActive(s *session, now time.Time) bool {
-	return now.Before(s.lease) || all.due[s] && now.Sub(s.seen) < all.lease
+	if now.Before(s.lease) {
+		return true
+	}
+	renewalPending := all.due[s]
+	return renewalPending && now.Sub(s.seen) < all.lease
 }
 
 // finish notes that a visitor is done.
@@ -222,8 +234,9 @@ func (all *sessions) update(ctx context.Context, s *session) bool {
 	defer all.mu.Unlock()
 	close(s.updating)
 	s.updating = nil
+	departed := leaving && err == nil
 	switch {
-	case isOver(err) || leaving && err == nil: // Usher has refused the session permanently, or has accepted the departure
+	case isOver(err) || departed: // Usher has refused the session permanently, or has accepted the departure
 		s.over = true
 		delete(all.due, s)
 	case err != nil:

@@ -69,17 +69,22 @@ func longEntrance(target string) string {
 // enteredTarget returns the target of a request for an entrance, or "/" if it has no valid one. The target begins with a slash, so
 // that it cannot lead away from the origin that is put before it.
 func enteredTarget(r *http.Request) string {
-	short, err := encoding.DecodeString(r.URL.Query().Get("to"))
-	target := string(short)
-	complete := err == nil && len(target) <= maxShortTarget
-	if r.URL.Path != enterPath {
-		target = unescapeTarget(cookieValue(r, targetCookies[0]) + cookieValue(r, targetCookies[1]))
-		complete = r.URL.Path == longEntrance(target)
-	}
-	if !complete || !strings.HasPrefix(target, "/") || strings.ContainsFunc(target, func(c rune) bool { return c <= ' ' || c == 0x7f }) {
+	target, complete := carriedTarget(r)
+	hasSpaceOrControl := strings.ContainsFunc(target, func(c rune) bool { return c <= ' ' || c == 0x7f })
+	if !complete || !strings.HasPrefix(target, "/") || hasSpaceOrControl {
 		return "/"
 	}
 	return target
+}
+
+// carriedTarget decodes the target of a request for an entrance: a short target from the query, or a long target from the cookies.
+func carriedTarget(r *http.Request) (target string, complete bool) {
+	if r.URL.Path == enterPath {
+		short, err := encoding.DecodeString(r.URL.Query().Get("to"))
+		return string(short), err == nil && len(short) <= maxShortTarget
+	}
+	target = unescapeTarget(cookieValue(r, targetCookies[0]) + cookieValue(r, targetCookies[1]))
+	return target, r.URL.Path == longEntrance(target)
 }
 
 // escapeTarget writes the bytes that a cookie cannot hold as # and two hex digits. Base64 would add a third to a header that proxies

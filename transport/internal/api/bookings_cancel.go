@@ -57,9 +57,11 @@ func readSelection(c *Request) (engine.ResaleRequest, *request.Fields) {
 	})
 
 	// The holder may be named in the query or in the body, but the two must not disagree.
-	if named := body.OptionalText("holder_id"); holder == "" {
-		holder = named
-	} else if named != "" && named != holder {
+	inBody := body.OptionalText("holder_id")
+	if holder == "" {
+		holder = inBody
+	}
+	if inBody != "" && inBody != holder {
 		body.Refuse("holder_id", "is not the holder_id of the query")
 	}
 	c.ActFor(holder)

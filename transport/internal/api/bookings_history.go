@@ -141,17 +141,22 @@ func attribute(items []history.Item, actions []auditedAction) []history.Item {
 // that was logged before the item is preferred to any that was logged after it.
 func closestCause(item *history.Item, actions []auditedAction) int {
 	closest := -1
-	distance := func(j int) time.Duration {
-		if d := item.At.Sub(actions[j].At); d >= 0 {
-			return d
-		}
-		return longestCall + actions[j].At.Sub(item.At) // only clocks that differ put an entry after its change
-	}
+	var shortest time.Duration
 	for j, a := range actions {
 		delay := item.At.Sub(a.At)
-		canBeCause := slices.Contains(a.itemTypes, item.Type) && delay >= -clockSkew && delay <= longestCall
-		if canBeCause && (closest < 0 || distance(j) < distance(closest)) {
+		inTime := delay >= -clockSkew && delay <= longestCall
+		if !inTime || !slices.Contains(a.itemTypes, item.Type) {
+			continue
+		}
+
+		// Only clocks that differ put an entry after its change. Such an entry ranks behind even the longest delay.
+		distance := delay
+		if delay < 0 {
+			distance = longestCall + delay.Abs()
+		}
+		if closest < 0 || distance < shortest {
 			closest = j
+			shortest = distance
 		}
 	}
 	return closest

@@ -24,7 +24,7 @@ var bookingStates = []engine.BookingStatus{engine.BookingBooked, engine.BookingC
 func readBookingQuery(c *Request) exportRequest[engine.BookingQuery] {
 	// Read the filter, the order and the page.
 	q := c.Query()
-	holderValid := c.ActFor(q.Text("holder_id")) // sets c.Caller.Holder
+	holderValid := c.ActFor(q.Text("holder_id")) // sets c.Caller.Holder, the buyer; false if that has made the request invalid
 	query := engine.BookingQuery{
 		EventID:        q.Text("event_id"),
 		HolderID:       c.Caller.Holder,

@@ -90,7 +90,7 @@ func chartError(err error, data []byte, contentType string, readAs charts.ReadAs
 	switch {
 	case errors.Is(err, charts.ErrUnknownFormat) && !isBad:
 		return problem.BadField("format", "must be one of "+strings.Join(charts.Formats, ", "))
-	case err != nil && contentType == request.CurlType && !bytes.HasPrefix(data, []byte("{")) && !bytes.ContainsAny(data, "\r\n"):
+	case err != nil && looksFlattenedByCurl(data, contentType):
 		return problem.BadField("body", "is a single line: curl -d strips line breaks from a file, so use curl -T")
 	case !isBad:
 		return err
@@ -107,6 +107,12 @@ func chartError(err error, data []byte, contentType string, readAs charts.ReadAs
 		p.Extra["read_as"] = readAs
 	}
 	return p
+}
+
+// looksFlattenedByCurl reports whether an upload seems to be a table that curl -d has sent without its line breaks.
+func looksFlattenedByCurl(data []byte, contentType string) bool {
+	isJSON := bytes.HasPrefix(data, []byte("{"))
+	return contentType == request.CurlType && !isJSON && !bytes.ContainsAny(data, "\r\n")
 }
 
 // uploadInScope allows a dry run under any id, but only for the caller's own events.
@@ -153,7 +159,13 @@ func (a *API) storeChart(ctx context.Context, upload chartUpload) (engine.ChartI
 	put := func(c *chart.Chart) (engine.ChartInfo, bool, error) {
 		return a.putChartIf(ctx, upload.chartID, c, upload.ifSHA256)
 	}
-	if upload.drawings != nil || upload.Format == "usher" || !upload.Chart.HasPresentation() {
+	if upload.drawings != nil { // the caller has chosen, and putChart has applied that choice
+		return put(upload.Chart)
+	}
+	if upload.Format == "usher" { // Usher's own JSON is stored as it is
+		return put(upload.Chart)
+	}
+	if !upload.Chart.HasPresentation() { // the chart is plain already
 		return put(upload.Chart)
 	}
 

@@ -71,10 +71,16 @@ func (a *API) HoldAsync(ctx context.Context, callers []context.Context, claims [
 
 // IsQuickClaim reports whether a call is a claim that ReadClaim and HoldAsync can take without waiting.
 func IsQuickClaim(method, target string, h request.Header, body string) bool {
-	return method == http.MethodPost && target == ClaimPath &&
-		h.Values(botcheck.Header) == nil && // verifying the solution to a bot challenge may wait for another service
-		h.Values("If-Match") == nil && // only the route checks this header
-		len(body) <= limits.SmallBody // a longer body may wait for memory
+	if method != http.MethodPost || target != ClaimPath {
+		return false
+	}
+	if h.Values(botcheck.Header) != nil { // verifying the solution to a bot challenge may wait for another service
+		return false
+	}
+	if h.Values("If-Match") != nil { // only the route checks this header
+		return false
+	}
+	return len(body) <= limits.SmallBody // a longer body may wait for memory
 }
 
 // ReadClaim decodes a claim and checks that it is within its caller's scope. The caller must already be authorized. ReadClaim returns

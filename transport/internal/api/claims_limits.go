@@ -61,7 +61,7 @@ func (a *API) guess(caller engine.Caller, claim *engine.HoldRequest) (settle fun
 
 	// A claim is one guess, unless it tries several keys as alternatives.
 	alternativeKeys, keysDiffer := countAlternativeKeys(claim)
-	decided, err := a.Limiter.Guess(caller, max(alternativeKeys, 1))
+	reportWrong, err := a.Limiter.Guess(caller, max(alternativeKeys, 1))
 	if err != nil {
 		return nil, err
 	}
@@ -70,8 +70,9 @@ func (a *API) guess(caller engine.Caller, claim *engine.HoldRequest) (settle fun
 		provenWrong := errors.Is(err, engine.ErrUnknownVoucher) || errors.Is(err, engine.ErrUnknownChannel)
 		// Among alternatives, the grant or the error of one item hides what was wrong with the others. So their keys count as wrong,
 		// unless all items have the same key and a grant has proved it right.
-		possiblyWrong := alternativeKeys > 0 && (keysDiffer || err != nil)
-		decided(provenWrong || possiblyWrong)
+		provenRight := err == nil && !keysDiffer
+		possiblyWrong := alternativeKeys > 0 && !provenRight
+		reportWrong(provenWrong || possiblyWrong)
 	}, nil
 }
 
@@ -107,12 +108,13 @@ func countAlternativeKeys(claim *engine.HoldRequest) (distinct int, differ bool)
 // countGuess runs a call that tries a voucher or a channel key, either of which may be "". A wrong code counts against the same
 // limit as in a claim.
 func (a *API) countGuess(ctx context.Context, voucher, channelKey string, call func() error) error {
-	decided, err := a.guess(engine.CallerFrom(ctx), &engine.HoldRequest{Voucher: voucher, ChannelKey: channelKey})
+	settle, err := a.guess(engine.CallerFrom(ctx), &engine.HoldRequest{Voucher: voucher, ChannelKey: channelKey})
 	if err != nil {
 		return err
 	}
-	if err = call(); decided != nil {
-		decided(err)
+	err = call()
+	if settle != nil {
+		settle(err)
 	}
 	return err
 }

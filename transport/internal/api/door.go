@@ -25,7 +25,9 @@ import (
 // scope), the decoder of the request, the call to make, and the builder of the response. Costly makes a request wait for its turn at a
 // CPU. Long allows a long upload or download. ForOrderLinks also admits the limited token in the link to a buyer's order.
 func (a *API) doorRoutes() []Route {
-	if a.Backend.SignedTickets == nil || a.Backend.TicketByText == nil || a.Backend.CheckinByID == nil || a.Backend.Guests == nil {
+	hasTickets := a.Backend.SignedTickets != nil && a.Backend.TicketByText != nil
+	hasAttendance := a.Backend.CheckinByID != nil && a.Backend.Guests != nil
+	if !hasTickets || !hasAttendance {
 		return nil
 	}
 	return []Route{
@@ -165,7 +167,8 @@ func readAttendeeQuery(c *Request) exportRequest[engine.GuestQuery] {
 	format := readFormat(c, response.TypeJSON, response.TypeNDJSON, response.TypeCSV, response.TypeHTML, response.TypeXLSX)
 	media := format.Media
 	c.Consistency()
-	if media != response.TypeJSON && (query.Limit != 0 || query.After != "") {
+	wantsPage := query.Limit != 0 || query.After != ""
+	if wantsPage && media != response.TypeJSON {
 		q.Refuse("limit", "cannot be used with "+media+", and neither can after")
 	}
 	return exportRequest[engine.GuestQuery]{query: query, Format: format}

@@ -84,7 +84,8 @@ const csvWithHeader = response.TypeCSV + "; charset=utf-8; header=present"
 func readPaging(c *Request, media string) (after string, limit int) {
 	after, limit = c.Query().Page()
 	c.Consistency()
-	if media != response.TypeJSON && (limit != 0 || after != "") {
+	wantsPage := limit != 0 || after != ""
+	if wantsPage && media != response.TypeJSON {
 		c.Query().Refuse("limit", "cannot be used with "+media+", and neither can after")
 	}
 	return after, limit

@@ -195,15 +195,19 @@ func readCancellation(c *Request) dryRunnable[engine.EventCancellation] {
 
 // cancelEvent cancels an event, or previews that. A cancellation responds with 202,
 // because the refunds are still in flight.
-func (a *API) cancelEvent(ctx context.Context, r dryRunnable[engine.EventCancellation]) (_ Response, err error) {
-	effects := preview.Cancellation{Refunds: []preview.Refunds{}}
-	switch {
-	case !r.dryRun:
+func (a *API) cancelEvent(ctx context.Context, r dryRunnable[engine.EventCancellation]) (Response, error) {
+	if !r.dryRun {
 		event, err := a.Backend.CancelEvent(ctx, r.request)
 		return Response{Status: http.StatusAccepted, Value: response.Event(event)}, err
-	case a.Backend.PreviewCancellation == nil:
+	}
+	if a.Backend.PreviewCancellation == nil {
 		return Response{}, errNoDryRun
-	case !r.request.KeepBookings: // if the bookings are kept, nothing is refunded, and effects stays empty
+	}
+
+	// If the bookings are kept, nothing is refunded, and effects stays empty.
+	effects := preview.Cancellation{Refunds: []preview.Refunds{}}
+	if !r.request.KeepBookings {
+		var err error
 		effects, err = a.Backend.PreviewCancellation(ctx, r.request.EventID)
 		if err != nil {
 			return Response{}, err

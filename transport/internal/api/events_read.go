@@ -43,8 +43,7 @@ func (a *API) wantEvents(c *Request) *response.Wanted {
 	filter.After, filter.Limit = q.Page()
 	level := engine.ConsistencyFrom(c.Context())
 	want := eventsWanted(fmt.Sprintf("events %d %#v", level, filter), level)
-	// The index of events does not cover names, statuses or charts, so filtering by them is costly.
-	want.Costly = filter.Query != "" || filter.Status != "" || filter.Unpublished || filter.ChartID+filter.ChartSHA256 != "" || filter.Limit > cheapEvents
+	want.Costly = needsScan(&filter) || filter.Limit > cheapEvents
 	want.Now = func(ctx context.Context) (response.State, error) {
 		page, err := a.Backend.Events(engine.WithConsistency(ctx, level), filter)
 		return pageState(&page, filter.Own), err
@@ -65,6 +64,14 @@ func (a *API) wantEvents(c *Request) *response.Wanted {
 	}
 	want.Head = func(h http.Header, state response.State) { h.Set("ETag", `"`+state.Name+`"`) }
 	return want
+}
+
+// needsScan reports whether a filter selects by something that the index of events does not cover: names, statuses or charts.
+func needsScan(f *engine.EventFilter) bool {
+	byName := f.Query != ""
+	byStatus := f.Status != "" || f.Unpublished
+	byChart := f.ChartID != "" || f.ChartSHA256 != ""
+	return byName || byStatus || byChart
 }
 
 // cheapEvents is the longest page of events that does not count as a costly read; see dispatch.Route.Costly.
@@ -196,7 +203,8 @@ func shareBriefly(h http.Header) {
 // currentForKnownCallers undoes shareBriefly for a caller with credentials, whose next read must show its writes.
 func currentForKnownCallers(c *Request, res Response) (Response, error) {
 	identity := c.Caller.Identity
-	hasCredentials := c.Caller.Name != "" || identity != nil && identity.Role != access.Nobody
+	hasRole := identity != nil && identity.Role != access.Nobody
+	hasCredentials := c.Caller.Name != "" || hasRole
 	isShared := res.Header[cdnCaching] != nil
 	if hasCredentials && isShared {
 		res.Header = res.Header.Clone()

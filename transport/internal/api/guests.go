@@ -116,7 +116,10 @@ func (a *API) readSaleQuery(c *Request) guest.SaleQuery {
 // request has no known address. A proxy that adds no header can be recognized only by the private address from which it connects.
 func (a *API) cameThroughUntrustedProxy(c *Request) bool {
 	from := c.Caller.Address
-	return !from.IsValid() || from.IsPrivate() && !a.TrustsProxies
+	if !from.IsValid() {
+		return true
+	}
+	return from.IsPrivate() && !a.TrustsProxies
 }
 
 // guestLanguage returns the language that the request names. If it names none and the caller is a guest, it returns the browser's

@@ -104,10 +104,14 @@ func (a *API) nightsSeats(ctx context.Context, read nightsReader, versionOnly bo
 	}
 
 	// Unless the caller is a visitor, read the version again as a visitor. If that fails, the map is private.
-	if i := scope.Of(ctx); i == nil || i.Role != access.Nobody {
-		_, err = read(engine.WithCaller(ctx, engine.Caller{Identity: &access.Identity{Role: access.Nobody}}), onlyVersion)
+	identity := scope.Of(ctx) // nil for a trusted caller
+	isVisitor := identity != nil && identity.Role == access.Nobody
+	hiddenFromVisitors := false
+	if !isVisitor {
+		visitor := engine.Caller{Identity: &access.Identity{Role: access.Nobody}}
+		_, err := read(engine.WithCaller(ctx, visitor), onlyVersion)
+		hiddenFromVisitors = err != nil
 	}
-	hiddenFromVisitors := err != nil
 	state, err := a.withStale(ctx, seatMap.EventID, response.State{Name: seatMap.Epoch, Version: seatMap.Version, Private: hiddenFromVisitors})
 	seatMap.Stale = state.Stale
 	return seatMap, state, err

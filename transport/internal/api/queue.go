@@ -83,13 +83,15 @@ func readJoin(c *Request) joinRequest {
 	join.Language = body.TextOrEmpty("language")
 
 	// The language matters only if the buyer can be mailed. For a buyer without an account, it defaults to the browser's language.
-	if identity := c.Caller.Identity; join.Email != "" || identity != nil && identity.Email != "" {
+	identity := c.Caller.Identity
+	tokenHasEmail := identity != nil && identity.Email != ""
+	if join.Email != "" || tokenHasEmail {
 		join.Language = guestLanguage(c, join.Language)
 	}
 
 	// A channel, such as a presale, can have a line of its own.
 	// Choose the line: by a channel's key, by a channel's name, or else by the channels in the caller's token.
-	switch identity := c.Caller.Identity; {
+	switch {
 	case body.Has("channel_key"):
 		join.ChannelKey = body.Text("channel_key")
 		if body.Has("channel") {
@@ -144,7 +146,10 @@ func (a *API) checkJoin(ctx context.Context, r *joinRequest) (err error) {
 	if r.Request != nil || r.ChannelKey != "" {
 		action = a.anyBotCheck(ctx)
 	}
-	if err = a.checkJoiner(ctx, action, r.HolderID, r.EventID); err == nil && r.ChannelKey != "" {
+	if err := a.checkJoiner(ctx, action, r.HolderID, r.EventID); err != nil {
+		return err
+	}
+	if r.ChannelKey != "" {
 		r.guessed, err = a.guess(engine.CallerFrom(ctx), &engine.HoldRequest{ChannelKey: r.ChannelKey})
 	}
 	return err

@@ -23,14 +23,18 @@ type Respond func(i int, res Response, err error)
 
 // IsQuickJoin reports whether a request is for JoinAll. A long body may wait for memory, and only the route checks If-Match.
 func IsQuickJoin(c *Request) bool {
-	return c.Method == http.MethodPost && c.Resource.Pattern == JoinPath && c.Header.Values("If-Match") == nil && len(c.Text) <= limits.SmallBody
+	isJoin := c.Method == http.MethodPost && c.Resource.Pattern == JoinPath
+	return isJoin && c.Header.Values("If-Match") == nil && len(c.Text) <= limits.SmallBody
 }
 
 // IsQuickPosition reports whether a request is for ReadPositions, which reads all at the default consistency.
 func IsQuickPosition(c *Request) bool {
+	if c.Method != http.MethodGet || c.Resource.Pattern != PositionPath {
+		return false
+	}
 	query := c.URL.RawQuery
 	onlyReturnURL := strings.HasPrefix(query, "return_url=") && !strings.Contains(query, "&")
-	return c.Method == http.MethodGet && c.Resource.Pattern == PositionPath && (query == "" || onlyReturnURL)
+	return query == "" || onlyReturnURL
 }
 
 // JoinAll serves joins for one event, and returns when all have their response. The requests must already be authenticated and
@@ -142,14 +146,16 @@ func (a *API) ReadPositions(ctx context.Context, all []*Request, respond Respond
 
 	// Read all positions in one call. k is an index into the three lists.
 	a.Backend.Core.QueuePlaces(ctx, tickets, func(k int, p engine.Place, err error) {
-		var res Response
-		if err == nil {
-			if a.checkPosition(forReturnURL(all[indexes[k]], returnURLs[k]), p.EventID, returnURLs[k]) == nil {
-				res = positionReply(ticketPosition{p, returnURLs[k]})
-			} else {
-				err = ErrNotAsync // this replica may be behind, so let the route ask the leader before it rejects
-			}
+		i := indexes[k]
+		returnURL := returnURLs[k]
+		if err != nil {
+			respond(i, Response{}, err)
+			return
 		}
-		respond(indexes[k], res, err)
+		if a.checkPosition(forReturnURL(all[i], returnURL), p.EventID, returnURL) != nil {
+			respond(i, Response{}, ErrNotAsync) // this replica may be behind, so let the route ask the leader before it rejects
+			return
+		}
+		respond(i, positionReply(ticketPosition{p, returnURL}), nil)
 	})
 }

@@ -33,8 +33,9 @@ func readQuotaChange(c *Request) quota.Change {
 	for _, name := range quota.Names() {
 		value, given := body.Value(string(name))
 		number, _ := value.(json.Number)
-		switch limit, err := number.Int64(); {
-		case !given:
+		limit, err := number.Int64() // fails for any value but a whole number
+		switch {
+		case !given: // the limit stays as it is
 		case value == nil:
 			r.Limits[name] = quota.Default
 		case err != nil || limit < 0 || limit > request.MaxExact:

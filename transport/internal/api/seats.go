@@ -99,8 +99,11 @@ func readSeatsRequest(c *Request) seatsRequest {
 	c.Consistency()
 	req.level = engine.ConsistencyFrom(c.Context())
 	acceptsPacked := c.Accepted(response.TypeJSON, packedType) == packedType
-	req.packed = format == "packed" || format == "" && acceptsPacked
-	req.negotiated = format == "" && req.section == "" && !req.versions
+	req.packed = format == "packed"
+	if format == "" { // the Accept header decides
+		req.packed = acceptsPacked
+		req.negotiated = req.section == "" && !req.versions // only JSON has a section or versions, so these leave no choice
+	}
 	if req.packed && req.section != "" {
 		q.Refuse("section", "the packed map always has all seats; request JSON instead")
 	}

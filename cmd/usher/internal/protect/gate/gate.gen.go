@@ -140,7 +140,10 @@ func (g *Gate) admits(r *http.Request, p *permit) bool {
 	case p == nil || !now.Before(p.Ends):
 		return false
 	case p.isProvisional():
-		return g.config.FailOpen && (now.Before(p.Lease) || g.usher.down.Load())
+		if !g.config.FailOpen {
+			return false
+		}
+		return now.Before(p.Lease) || g.usher.down.Load()
 	default:
 		return g.sessions.admits(r, p, now)
 	}

@@ -70,11 +70,15 @@ func (p *probe) end(status int) {
 	delete(h.waiting, p)
 	slow := p.isSlow()
 	brokenOff := p.uploadError || p.request.Err() == context.Canceled
-	if !uncounted || brokenOff && !slow {
+	if !uncounted { // take has counted it while it hung
+		return
+	}
+	if brokenOff && !slow { // this says nothing about the site
 		return
 	}
 	h.requests++
-	if slow || status >= 500 && status != http.StatusNotImplemented { // any visitor can send an unknown method
+	failed := status >= 500 && status != http.StatusNotImplemented // any visitor can cause a 501, by sending an unknown method
+	if slow || failed {
 		h.slow[p.ticket]++
 	}
 }
@@ -115,11 +119,14 @@ func (h *health) capWorstVisitor() {
 		}
 	}
 
-	// The limit is the second highest count. If nobody else was slow, a visitor who was also the worst last time counts for nothing.
-	limit := 0
-	if h.worst != previous {
-		limit = 1 // a quiet site may be slow for a different visitor in each report
+	// If nobody else was slow, the visitor counts once, because a quiet site may be slow for a different visitor in each report. But a
+	// visitor who was also the worst last time then counts for nothing.
+	limit := 1
+	if h.worst == previous {
+		limit = 0
 	}
+
+	// If others were slow, the limit is the highest of their counts.
 	for ticket, n := range h.slow {
 		if ticket != h.worst {
 			limit = max(limit, n)

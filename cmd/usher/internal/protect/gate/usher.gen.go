@@ -67,9 +67,10 @@ func (r *refusal) Error() string { return fmt.Sprintf("%d %s: %s", r.Status, r.C
 // isOutage reports whether the response means that Usher has failed or is overloaded. A 429 for one visitor or network does not count.
 // Otherwise a flood of joins would open a gate with Config.FailOpen, which lets everybody in during an outage.
 func (r *refusal) isOutage() bool {
-	limit, _, _ := strings.Cut(r.Detail, ":")
+	limit, _, _ := strings.Cut(r.Detail, ":") // the detail of a 429 begins with the name of the limit
 	ofVisitor := r.Code == "network_limit" || limit == "holder-joins" || limit == "address-joins"
-	return r.Status >= 500 || r.Status == http.StatusTooManyRequests && !ofVisitor
+	overloaded := r.Status == http.StatusTooManyRequests && !ofVisitor
+	return r.Status >= 500 || overloaded
 }
 
 // codeOf returns the code of a refusal, and "" for any other error.
@@ -157,8 +158,7 @@ func (u *usher) call(ctx context.Context, method, path string, body, result any)
 	if err != nil && ctx.Err() != nil {
 		return ctx.Err() // a visitor who hangs up causes no outage
 	}
-	var refused *refusal
-	if err != nil && (!errors.As(err, &refused) || refused.isOutage()) {
+	if err != nil && meansOutage(err) {
 		err = fmt.Errorf("%w: %v", errOutage, err)
 	}
 	u.down.Store(errors.Is(err, errOutage))
@@ -166,6 +166,15 @@ func (u *usher) call(ctx context.Context, method, path string, body, result any)
 		u.logFailure(err)
 	}
 	return err
+}
+
+// meansOutage reports whether an error of send means that Usher is unavailable.
+func meansOutage(err error) bool {
+	var refused *refusal
+	if errors.As(err, &refused) {
+		return refused.isOutage()
+	}
+	return true // there was no usable response
 }
 
 func (u *usher) send(ctx context.Context, method, path string, body, result any) error {
@@ -205,7 +214,8 @@ func (u *usher) send(ctx context.Context, method, path string, body, result any)
 // logFailure logs the errors that an operator must look into, at most one in each logInterval.
 func (u *usher) logFailure(err error) {
 	code := codeOf(err)
-	if isOver(err) || needsPage(err) || code == "rate_limited" || code == "network_limit" || code == "room_closed" {
+	keptOut := code == "rate_limited" || code == "network_limit" || code == "room_closed"
+	if isOver(err) || needsPage(err) || keptOut { // these happen in normal operation
 		return
 	}
 	now := time.Now().UnixNano()
