@@ -160,8 +160,8 @@ type changedNight struct {
 func (a *API) changeSeries(ctx context.Context, r seriesChange) (changedSeries, error) {
 	res, err := a.Backend.ChangeSeries(ctx, r.SeriesChange)
 	out := changedSeries{SeriesResult: res, Warnings: r.file.Warnings}
-	sameError := true // every night so far was skipped, or has failed with the same 400
-	var lastProblem *problem.Problem
+	var problems []*problem.Problem
+	anySucceeded := false
 	for _, night := range res.Items {
 		item := changedNight{NightResult: night}
 		if night.Err != nil {
@@ -169,16 +169,25 @@ func (a *API) changeSeries(ctx context.Context, r seriesChange) (changedSeries, 
 			if p.Status == http.StatusInternalServerError { // so that it is logged
 				return out, night.Err
 			}
-			sameError = sameError && p.Status == http.StatusBadRequest && (lastProblem == nil || lastProblem.Detail == p.Detail)
 			item.Error = p.Body(engine.OutcomeNotApplied)
-			lastProblem = p
+			problems = append(problems, p)
 		} else if night.Status != engine.ChangeSkipped {
-			sameError = false
+			anySucceeded = true
 		}
 		out.Items = append(out.Items, item)
 	}
-	if sameError && lastProblem != nil {
-		return out, lastProblem
+	if !anySucceeded && isSameBadRequest(problems) {
+		return out, problems[len(problems)-1]
 	}
 	return out, err
+}
+
+// isSameBadRequest reports whether there are problems, and all of them are a 400 with the same detail.
+func isSameBadRequest(problems []*problem.Problem) bool {
+	for _, p := range problems {
+		if p.Status != http.StatusBadRequest || p.Detail != problems[0].Detail {
+			return false
+		}
+	}
+	return len(problems) > 0
 }

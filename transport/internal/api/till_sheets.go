@@ -56,7 +56,9 @@ func (t tills) zoneOf(ctx context.Context, q tillQuery, span till.Span) (*time.L
 	r, err := t.ReportUpTo(ctx, span, 1)
 
 	// If the period has no entries, search all earlier time too.
-	if earliest := time.Unix(1, 0); err == nil && len(r.Entries) == 0 && r.From.After(earliest) {
+	earliest := time.Unix(1, 0)
+	isEmpty := err == nil && len(r.Entries) == 0
+	if isEmpty && r.From.After(earliest) {
 		span.From = earliest
 		r, err = t.ReportUpTo(ctx, span, 1)
 	}

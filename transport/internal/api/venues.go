@@ -89,9 +89,11 @@ func (a *API) wantLogo(c *Request) *response.Wanted {
 	if sum != "" {
 		want.Caching = response.Immutable
 	}
+	otherVersionWanted := func(current string) bool { return sum != "" && sum != current }
 	want.Now = func(ctx context.Context) (response.State, error) {
 		p, err := a.Backend.VenueProfile(ctx, id)
-		if err == nil && (p.LogoSHA256 == "" || sum != "" && sum != p.LogoSHA256) {
+		missing := p.LogoSHA256 == "" || otherVersionWanted(p.LogoSHA256)
+		if err == nil && missing {
 			err = errNoLogo
 		}
 		return response.State{Name: p.LogoSHA256}, err
@@ -99,7 +101,8 @@ func (a *API) wantLogo(c *Request) *response.Wanted {
 	want.Read = func(ctx context.Context) ([]byte, response.State, error) {
 		logo, err := a.Backend.VenueLogo(ctx, id)
 		at := response.State{Name: fmt.Sprintf("%x", sha256.Sum256(logo.Data)), Type: logo.Type}
-		if err == nil && (logo.Type == "" || sum != "" && sum != at.Name) { // it has changed since Now
+		missing := logo.Type == "" || otherVersionWanted(at.Name) // the logo may have changed since Now
+		if err == nil && missing {
 			err = errNoLogo
 		}
 		return logo.Data, at, err

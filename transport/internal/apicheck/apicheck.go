@@ -45,6 +45,9 @@ func newDescription(name string, text []byte) (*description, error) {
 	return d, d.schemas.AddResource(name, doc)
 }
 
+// valueKeywords are the keywords that hold plain values, which may look like schemas.
+var valueKeywords = []string{"example", "examples", "default", "enum"}
+
 // closeObjects forbids members that are not described, in all schemas below v.
 func closeObjects(v any) {
 	switch v := v.(type) {
@@ -58,7 +61,7 @@ func closeObjects(v any) {
 			v["additionalProperties"] = false
 		}
 		for name, member := range v {
-			if name != "example" && name != "examples" && name != "default" && name != "enum" {
+			if !slices.Contains(valueKeywords, name) {
 				closeObjects(member)
 			}
 		}
@@ -175,7 +178,7 @@ func (d *description) note(pointer string, value any) {
 }
 
 // members walks a schema and its inner schemas, and records their pointers in into. The value is true for a member of an object,
-// and false for a schema that is recorded only so that it is not visited twice.
+// and false for any other schema. Only the members have to occur in an exchange.
 func (d *description) members(pointer string, into map[string]bool) {
 	pointer, schema := d.resolve(pointer)
 	if schema == nil || into[pointer] {

@@ -68,24 +68,13 @@ type Exchange struct {
 
 // Check returns an error if anything in the exchange is not described. The content of a rejected request is not checked.
 func (c *Checker) Check(x *Exchange) error {
-	// Find the call. A request that matches none must have been turned away, or be for a web page or a file.
 	method := x.Request.Method
 	if method == http.MethodHead {
 		method = http.MethodGet
 	}
 	_, call := c.calls.Handler(httptest.NewRequest(method, (&url.URL{Path: x.Request.URL.Path}).String(), nil))
 	if call == "" {
-		if x.Status == http.StatusNotFound || x.Status == http.StatusMethodNotAllowed || method == http.MethodOptions {
-			if x.Header.Get("Content-Type") != problemType || len(x.Body) == 0 {
-				return nil
-			}
-			_, err := c.problem(x.Body)
-			return err
-		}
-		if isPageOrFile(x.Request.URL.Path) {
-			return nil
-		}
-		return fmt.Errorf("%s %s is not described, and the response is %d", method, x.Request.URL.Path, x.Status)
+		return c.undescribed(method, x)
 	}
 	method, path, _ := strings.Cut(call, " ")
 	at := below("#/paths", path, strings.ToLower(method))
@@ -108,9 +97,26 @@ func (c *Checker) Check(x *Exchange) error {
 	return nil
 }
 
+// undescribed checks an exchange whose request matches no call. It must have been turned away, or be for a web page or a file.
+func (c *Checker) undescribed(method string, x *Exchange) error {
+	turnedAway := x.Status == http.StatusNotFound || x.Status == http.StatusMethodNotAllowed
+	if turnedAway || method == http.MethodOptions {
+		if x.Header.Get("Content-Type") != problemType || len(x.Body) == 0 {
+			return nil
+		}
+		_, err := c.problem(x.Body)
+		return err
+	}
+	if isPageOrFile(x.Request.URL.Path) {
+		return nil
+	}
+	return fmt.Errorf("%s %s is not described, and the response is %d", method, x.Request.URL.Path, x.Status)
+}
+
 // isPageOrFile reports whether an address is that of the web page, or of a file: these are not described.
 func isPageOrFile(address string) bool {
-	return address == "/" || !strings.HasPrefix(address, "/v1/") && path.Ext(address) != ""
+	isFile := !strings.HasPrefix(address, "/v1/") && path.Ext(address) != ""
+	return address == "/" || isFile
 }
 
 const problemType = "application/problem+json"
@@ -205,9 +211,20 @@ func (c *Checker) body(at, kind string, media map[string]any, x *Exchange) error
 
 // request checks the query, headers and body of a request against the operation at the pointer.
 func (c *Checker) request(at string, x *Exchange) error {
-	described := c.at(at)
-	known := map[string]string{} // pointers of the parameters, by location and name, such as "query limit"
-	list, _ := described["parameters"].([]any)
+	known := c.parameterPointers(at)
+	if err := c.requestQuery(known, x); err != nil {
+		return err
+	}
+	if err := c.requestHeaders(known, x); err != nil {
+		return err
+	}
+	return c.requestBody(at, x)
+}
+
+// parameterPointers returns the pointers of an operation's parameters, by location and name, such as "query limit".
+func (c *Checker) parameterPointers(at string) map[string]string {
+	known := map[string]string{}
+	list, _ := c.at(at)["parameters"].([]any)
 	for i := range list {
 		pointer := below(at, "parameters", strconv.Itoa(i))
 		if ref, ok := list[i].(map[string]any)["$ref"].(string); ok {
@@ -216,8 +233,11 @@ func (c *Checker) request(at string, x *Exchange) error {
 		p := c.at(pointer)
 		known[fmt.Sprint(p["in"], " ", p["name"])] = pointer
 	}
+	return known
+}
 
-	// Every query parameter must be described, and valid.
+// requestQuery checks that every query parameter is among the known parameters, and valid.
+func (c *Checker) requestQuery(known map[string]string, x *Exchange) error {
 	for name, values := range x.Request.URL.Query() {
 		plain, _, _ := strings.Cut(name, "[") // an object's member, as fencing_tokens[hall:2027-05-01]
 		pointer := known["query "+plain]
@@ -231,8 +251,11 @@ func (c *Checker) request(at string, x *Exchange) error {
 			}
 		}
 	}
+	return nil
+}
 
-	// Usher's own headers must be described.
+// requestHeaders checks that Usher's own headers are among the known parameters.
+func (c *Checker) requestHeaders(known map[string]string, x *Exchange) error {
 	for name := range x.Request.Header {
 		pointer := known["header "+name]
 		if pointer != "" {
@@ -241,12 +264,15 @@ func (c *Checker) request(at string, x *Exchange) error {
 			return fmt.Errorf("the header %s is not described", name)
 		}
 	}
+	return nil
+}
 
-	// The body must have a described content type and, if it is JSON, match its schema.
+// requestBody checks that a request's body has a described content type and, if it is JSON, matches its schema.
+func (c *Checker) requestBody(at string, x *Exchange) error {
 	if len(x.Sent) == 0 {
 		return nil
 	}
-	content, _ := described["requestBody"].(map[string]any)["content"].(map[string]any)
+	content, _ := c.at(at)["requestBody"].(map[string]any)["content"].(map[string]any)
 	kind, _, _ := mime.ParseMediaType(x.Request.Header.Get("Content-Type"))
 	if content["*/*"] != nil {
 		return nil // any body

@@ -74,17 +74,25 @@ func (s *Socket) Got(frame []byte) error {
 	id := idOf(frame)
 	request := s.sent[id]
 	delete(s.sent, id)
-	var rejected struct {
-		Error  json.RawMessage
-		Status int
-	}
-	if request == nil || json.Unmarshal(frame, &rejected) != nil || rejected.Error != nil || rejected.Status >= 400 {
+	if request == nil || !isAcceptance(frame) {
 		return nil
 	}
 	if err := s.live.checkOneOf(s.live.fromClient, request); err != nil {
 		return fmt.Errorf("the request was accepted, but: %w", err)
 	}
 	return nil
+}
+
+// isAcceptance reports whether a response says that the server has accepted the request.
+func isAcceptance(frame []byte) bool {
+	var response struct {
+		Error  json.RawMessage
+		Status int
+	}
+	if json.Unmarshal(frame, &response) != nil {
+		return false
+	}
+	return response.Error == nil && response.Status < 400
 }
 
 func idOf(frame []byte) string {

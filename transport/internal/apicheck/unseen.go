@@ -24,24 +24,27 @@ func (c *Checker) Unseen() []string {
 		c.requestElements(at, all)
 		responses, _ := c.at(at)["responses"].(map[string]any)
 		for status, response := range responses {
-			if status >= "400" {
-				continue // errors are counted by their codes instead
-			}
-			at := below(at, "responses", status)
-			all[at] = true
-			headers, _ := response.(map[string]any)["headers"].(map[string]any)
-			for name := range headers {
-				all[below(at, "headers", name)] = true
-			}
-			content, _ := response.(map[string]any)["content"].(map[string]any)
-			for kind := range content {
-				all[below(at, "content", kind)] = true
-				c.members(below(at, "content", kind, "schema"), all)
+			if status < "400" { // errors are counted by their codes instead
+				c.responseElements(below(at, "responses", status), response.(map[string]any), all)
 			}
 		}
 	}
 	c.members("#/components/schemas/Problem", all)
 	return c.unseen(all)
+}
+
+// responseElements adds the pointers of a response, of its headers and content types, and of the members of its body.
+func (c *Checker) responseElements(at string, response map[string]any, into map[string]bool) {
+	into[at] = true
+	headers, _ := response["headers"].(map[string]any)
+	for name := range headers {
+		into[below(at, "headers", name)] = true
+	}
+	content, _ := response["content"].(map[string]any)
+	for kind := range content {
+		into[below(at, "content", kind)] = true
+		c.members(below(at, "content", kind, "schema"), into)
+	}
 }
 
 // requestElements adds the pointers of a request's parameters and of the members of its body.

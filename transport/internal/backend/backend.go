@@ -31,13 +31,13 @@ type Backend struct {
 	// and Limited are set.
 	Settings func(ctx context.Context, eventID string, known engine.EventRevision) (Settings, error)
 
-	// HoldAsync, FindChart and Voting are faster or stricter forms of Hold, Chart and Ready. HoldAsync and FindChart are not taken from
-	// Core, because that would bypass a wrapper's own Hold or Chart. Without a Voting of the wrapper's own, its Ready is asked first.
-
-	// HoldAsync is nil if the engine decides claims only one by one.
+	// HoldAsync decides several claims together. It is nil unless Config.Engine itself has the method, because Core's would bypass a
+	// wrapper's Hold.
 	HoldAsync func(ctx context.Context, rs []engine.HoldRequest, done func(i int, r engine.HoldResult))
+	// FindChart describes a chart. It is Config.Engine's method of that name, or else calls its Chart, which is slower.
 	FindChart func(ctx context.Context, chartID, sha256 string) (engine.ChartInfo, error)
-	Voting    func() error
+	// Voting is a stricter form of Ready. It is Config.Engine's method of that name, or else readyAndVoting.
+	Voting func() error
 
 	candidateCores []*engine.Engine // the engines found behind a wrapper that does not say whose API keys to check
 }
@@ -72,7 +72,7 @@ func Resolve(e Engine, ownAuth bool) *Backend {
 	var cores []*engine.Engine
 	if b.Core == nil && !ownAuth {
 		cores = unwrap(e)
-		if len(cores) == 1 && !hasUnwrap {
+		if len(cores) == 1 && !hasUnwrap { // a wrapper whose Unwrap returns nil withholds its engine
 			b.Core = cores[0]
 		}
 	}

@@ -35,7 +35,14 @@ type LimitedTypes = map[string]engine.TicketTypeStatus
 // Newer reports whether s is newer than the given revision. Epochs have no order, so any different epoch counts as newer.
 func (s *Settings) Newer(than engine.EventRevision) bool {
 	r := s.Revision
-	return r.Epoch != "" && (r.Epoch != than.Epoch || r.SettingsVersion > than.SettingsVersion || r.Cancelled && !than.Cancelled)
+	switch {
+	case r.Epoch == "": // s is the zero value
+		return false
+	case r.Epoch != than.Epoch:
+		return true
+	}
+	newlyCancelled := r.Cancelled && !than.Cancelled
+	return r.SettingsVersion > than.SettingsVersion || newlyCancelled
 }
 
 // readSettings implements Backend.Settings on a node, by reading the event with the permissions of staff.
@@ -65,7 +72,7 @@ func (b *Backend) readRevision(asStaff context.Context, eventID string, known en
 	if err == nil && s.Private {
 		var public engine.Event
 		public, err = b.Event(engine.WithCaller(asStaff, engine.Caller{Identity: &access.Identity{Role: access.Nobody}}), eventID)
-		if errors.Is(err, engine.ErrUnknownEvent) {
+		if errors.Is(err, engine.ErrUnknownEvent) { // visitors may not see the event at all
 			return Settings{Revision: revisionOf(&e), Private: true}, nil
 		}
 		e = public

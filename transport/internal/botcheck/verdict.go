@@ -64,13 +64,22 @@ func (v *Verifier) objection(result *verdict) string {
 	if v.Action != "" && result.Action != nil && *result.Action != v.Action {
 		return fmt.Sprintf("its action is %.100q, not %q", *result.Action, v.Action)
 	}
-	if len(v.Hostnames) == 0 || result.Hostname == nil || v.isHCaptcha() && *result.Hostname == "not-provided" {
+	if len(v.Hostnames) == 0 || !v.namesHost(result) {
 		return ""
 	}
 	if !slices.ContainsFunc(v.Hostnames, func(own string) bool { return strings.EqualFold(own, *result.Hostname) }) {
 		return fmt.Sprintf("its hostname is %.100q, not one of %q", *result.Hostname, v.Hostnames)
 	}
 	return ""
+}
+
+// namesHost reports whether the verdict says which host has shown the widget.
+func (v *Verifier) namesHost(result *verdict) bool {
+	if result.Hostname == nil {
+		return false
+	}
+	isPlaceholder := v.isHCaptcha() && *result.Hostname == "not-provided"
+	return !isPlaceholder
 }
 
 func (v *Verifier) isHCaptcha() bool {

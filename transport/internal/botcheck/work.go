@@ -97,10 +97,14 @@ func newExemption(secret [32]byte, expires time.Time) string {
 func judgeExemption(secret [32]byte, exemption string, now time.Time) error {
 	const expiryBytes = 8
 	text, err := base64.RawURLEncoding.DecodeString(exemption[len(exemptionPrefix):])
-	switch {
-	case err != nil || len(text) != expiryBytes+sha256.Size || !hmac.Equal(text[expiryBytes:], signature(secret, text[:expiryBytes])):
+	if err != nil || len(text) != expiryBytes+sha256.Size {
 		return errForeign
-	case int64(binary.BigEndian.Uint64(text)) < now.Unix():
+	}
+	expiry, mac := text[:expiryBytes], text[expiryBytes:]
+	switch {
+	case !hmac.Equal(mac, signature(secret, expiry)):
+		return errForeign
+	case int64(binary.BigEndian.Uint64(expiry)) < now.Unix():
 		return errExpired
 	}
 	return nil

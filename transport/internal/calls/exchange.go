@@ -68,7 +68,9 @@ func (x *exchange) Send() error {
 	h := http.Header{}
 	res.MoveBelow(x.base) // puts the base path before the response's links
 	x.CopyHeaders(h)
-	if media, _, _ := strings.Cut(cmp.Or(res.Type, h.Get("Content-Type")), ";"); media != "" && media != response.TypeJSON && media != problem.Type {
+	media, _, _ := strings.Cut(cmp.Or(res.Type, h.Get("Content-Type")), ";")
+	isJSON := media == response.TypeJSON || media == problem.Type
+	if media != "" && !isJSON {
 		return &problem.Problem{Kind: problem.OnlyHTTP, Detail: "the response is " + media + ", not JSON: make this call over HTTP"}
 	}
 

@@ -81,7 +81,8 @@ func (c *Call) inherit(named []string) error {
 		return nil
 	}
 	own := c.header.Values(dispatch.HolderHeader)
-	if len(own) > 0 && (len(own) > 1 || own[0] != named[0]) {
+	namesAnother := len(own) == 1 && own[0] != named[0]
+	if namesAnother || len(own) > 1 {
 		return problem.BadField(dispatch.HolderHeader, "is not the holder that this connection or batch acts for")
 	}
 
@@ -102,7 +103,8 @@ func (c *Call) readRoute(f *request.Fields) {
 	if f.Failed() != nil {
 		return
 	}
-	if !ok || !isToken(method) || !strings.HasPrefix(target, "/") || !request.Printable(target) {
+	isPath := strings.HasPrefix(target, "/") && request.Printable(target)
+	if !ok || !isToken(method) || !isPath {
 		f.Refuse("call", badRoute)
 		return
 	}
@@ -114,8 +116,9 @@ func (c *Call) readRoute(f *request.Fields) {
 func (c *Call) readHeaders(f *request.Fields) {
 	for _, name := range f.Names() {
 		value := f.TextOrEmpty(name)
+		hasControl := !request.Printable(value) && strings.ContainsFunc(value, unicode.IsControl) // Printable is only a fast path
 		switch {
-		case !isToken(name) || !request.Printable(value) && strings.ContainsFunc(value, unicode.IsControl):
+		case !isToken(name) || hasControl:
 			f.Refuse(name, "is not a header")
 		case !strings.EqualFold(name, "Accept-Encoding"):
 			c.header.Add(http.CanonicalHeaderKey(name), strings.TrimSpace(value))
@@ -127,8 +130,12 @@ func (c *Call) readHeaders(f *request.Fields) {
 // isToken reports whether HTTP allows s as a method or as a header's name.
 func isToken(s string) bool {
 	for i := range len(s) {
-		c := s[i]
-		if (c < 'a' || c > 'z') && (c < 'A' || c > 'Z') && (c < '0' || c > '9') && !strings.ContainsRune("!#$%&'*+-.^_`|~", rune(c)) {
+		switch c := s[i]; {
+		case 'a' <= c && c <= 'z':
+		case 'A' <= c && c <= 'Z':
+		case '0' <= c && c <= '9':
+		case strings.ContainsRune("!#$%&'*+-.^_`|~", rune(c)):
+		default:
 			return false
 		}
 	}

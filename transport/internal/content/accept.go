@@ -28,7 +28,9 @@ func AcceptedType(header []string, offers ...string) (string, bool) {
 	best := ""
 	bestRank := rank{}
 	for _, offer := range offers {
-		if r := rankOf(offer, ranges); r.q > 0 && (best == "" || r.before(bestRank)) {
+		r := rankOf(offer, ranges)
+		isBestSoFar := best == "" || r.before(bestRank)
+		if r.q > 0 && isBestSoFar {
 			best = offer
 			bestRank = r
 		}
@@ -130,7 +132,8 @@ func parseElement(element string) (weighted, bool) {
 			continue
 		}
 		q, err := strconv.ParseFloat(strings.TrimSpace(value), 64)
-		if err != nil || !(q >= 0 && q <= 1) {
+		inRange := 0 <= q && q <= 1 // false for NaN too
+		if err != nil || !inRange {
 			return weighted{}, false
 		}
 		w.q = q

@@ -28,7 +28,9 @@ var commonRisks = []spreadsheet.Risk{
 	{
 		Header: regexp.MustCompile(`status|statut|cancel|revok|void|disabled|delet|expir|redeemed|\b(used|valid|active|enabled|until|from|starts?|ends?)\b|gultig|aktiv|eingelost|benutzt|verwendet|ablauf|gesperrt`),
 		Matters: func(cell, _ string) bool {
-			return !spreadsheet.IsBlank(cell) || spreadsheet.No[spreadsheet.Word(cell)] && cell != "0"
+			// IsBlank is true for "no", but that word matters below a header such as "Valid".
+			saysNo := spreadsheet.No[spreadsheet.Word(cell)] && cell != "0"
+			return saysNo || !spreadsheet.IsBlank(cell)
 		},
 		Could: "say whether or when a code is valid",
 	},

@@ -170,7 +170,8 @@ func (r *voucherReader) validUntil(row spreadsheet.Row) (string, error) {
 // discount reads a line's percentage and amount, or the default if it has neither.
 func (r *voucherReader) discount(row spreadsheet.Row, v *engine.Voucher) (err error) {
 	percent, amount := r.Text(row, colPercent), r.Text(row, colAmount)
-	if percent+amount == "" {
+	hasOwnDiscount := percent != "" || amount != ""
+	if !hasOwnDiscount {
 		percent = r.defaults.Percent
 	} else if n, err := strconv.ParseFloat(percent, 64); err == nil && row.Type(r.At(colPercent)).Unit == "%" {
 		// A workbook stores a cell that shows 10% as 0.1.
@@ -188,7 +189,7 @@ func (r *voucherReader) discount(row spreadsheet.Row, v *engine.Voucher) (err er
 	switch {
 	case amount != "":
 		m, err = r.amounts.Read(row, r.At(colAmount), r.currenciesOf(row))
-	case r.defaults.Amount != "" && r.Text(row, colPercent) == "":
+	case !hasOwnDiscount && r.defaults.Amount != "":
 		m, err = spreadsheet.ParseAmount(r.defaults.Amount, r.currenciesOf(row))
 	default:
 		return nil

@@ -62,16 +62,11 @@ func (n *Names) orderRows(booking *engine.Booking, eventID string, fees map[stri
 	event := n.event(eventID)
 	share := cmp.Or(ledgerOf(booking, eventID), &ledger.Ledger{})
 	money := append(readableMoney(share), nil) // the extra cell is "Of which fees"
-	voucher := cmp.Or(booking.Ledger, share).TermsOf(eventID).Voucher
+	voucher := cmp.Or(booking.Ledger, &ledger.Ledger{}).TermsOf(eventID).Voucher
 	if fee, known := fees[eventID]; known {
 		money[len(money)-1] = engine.Money{Amount: fee, Currency: share.Currency}
 	}
-	var methods []string
-	for _, entry := range share.Entries {
-		if entry.Type == ledger.Payment && !slices.Contains(methods, methodName(entry.Method)) {
-			methods = append(methods, methodName(entry.Method))
-		}
-	}
+	methods := paymentMethodsCell(share)
 	order := []any{booking.Code, booking.BuyerName, booking.Email, orderStatus(booking, eventID, event, share), event.name, event.when}
 	details := detailsCell(booking.Metadata)
 	tax := taxOfLedger(share).cells(forPeople)
@@ -83,7 +78,7 @@ func (n *Names) orderRows(booking *engine.Booking, eventID string, fees map[stri
 			price = *t.Price
 		}
 		all = append(all, slices.Concat(order, place, []any{t.Name, price}, money, []any{
-			voucher, strings.Join(methods, " and "), booking.Seller,
+			voucher, methods, booking.Seller,
 			localCell(&booking.BookedAt, event.zone), localCell(booking.CancelledAt, event.zone), localCell(t.CheckedInAt, event.zone), event.zone.String(), booking.OrderReference, details,
 		}, taxOfTicket(t).cells(forPeople), tax))
 		clear(tax)
@@ -100,6 +95,17 @@ func (n *Names) orderRows(booking *engine.Booking, eventID string, fees map[stri
 		add(&engine.Ticket{}, make([]any, len(placeHeadings)))
 	}
 	return all
+}
+
+// paymentMethodsCell names the methods of a ledger's payments, each once.
+func paymentMethodsCell(l *ledger.Ledger) string {
+	var names []string
+	for _, entry := range l.Entries {
+		if name := methodName(entry.Method); entry.Type == ledger.Payment && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return strings.Join(names, " and ")
 }
 
 // detailsCell lists a booking's metadata, with spaces in place of control and bidirectional characters.

@@ -73,15 +73,20 @@ func (s style) markFor(separator byte, currency string) byte {
 	if strings.Contains(withDecimalComma, currency) {
 		localThousandsSeparator = '.'
 	}
+	hasConvention := decimals == 2 && currency != "EUR"
+	followsCountry := hasConvention && !s.mixed
+	usualDecimalMark := separator == '.' || currency == "TND" // Tunisia writes its three decimals after a comma too
 
 	switch {
 	case !s.padded && hasWholePrices:
 		return otherMark(separator) // prices have no decimals, so it separates thousands
 	case s.mark != 0 && !s.mixed:
 		return s.mark // the file's other amounts agree on it
-	case decimals == 3 && (separator == '.' || currency == "TND"):
+	case decimals == 3 && usualDecimalMark:
 		return separator // the currency has three decimals, so the digits after the separator are decimals
-	case currency == "IQD", decimals == 2 && !s.mixed && currency != "EUR" && separator == localThousandsSeparator:
+	case currency == "IQD":
+		return otherMark(separator) // it has three decimals too, but a comma separates its thousands
+	case followsCountry && separator == localThousandsSeparator:
 		return otherMark(separator) // it is the thousands separator of the currency's country
 	}
 	return 0
@@ -136,15 +141,16 @@ func (a *Amounts) read(line int, text string, isNumber bool, currencies Currenci
 	// Convert the number. excess is how many more decimals it has than the currency. Rounding and guessing are reported as warnings.
 	n, excess, ok := minorUnits(amount.number, mark, payment.Decimals(code))
 	m := payment.Money{Amount: n, Currency: code}
+	mayBeComputed := isNumber || payment.Decimals(code)+excess > 3
+	assumedForeign := assumed && code != currencies.Event
 	switch {
 	case !ok:
 		return payment.Money{}, notAmount(text)
-	case excess > 0 && !isNumber && payment.Decimals(code)+excess <= 3:
+	case excess > 0 && !mayBeComputed:
 		return payment.Money{}, tooPrecise(text, code)
 	case excess > 0:
 		a.rounded.Add(line, fmt.Sprintf("the amount %s was rounded to %v", Quote(text), m))
-	// Warn if the decimal mark was guessed, or if a currency other than the event's was assumed.
-	case guessed || assumed && code != currencies.Event:
+	case guessed || assumedForeign:
 		a.guessed.Add(line, fmt.Sprintf("the amount %s was read as %v", Quote(text), m))
 	}
 	return m, nil

@@ -149,7 +149,6 @@ func (s *Sheet) settle(field *Field, columns []int) []int {
 	}
 
 	// Put the most certain column first. A mapped column displaces those of a worse rank.
-	line := s.Header.Number
 	slices.SortStableFunc(columns, func(a, b int) int { return s.Columns[a].rank - s.Columns[b].rank })
 	best := &s.Columns[columns[0]]
 	if field.Twice == Add {
@@ -165,22 +164,27 @@ func (s *Sheet) settle(field *Field, columns []int) []int {
 		s.checkAgreement(field, columns)
 		return columns[:1]
 	}
+	return s.settleSingle(field, columns)
+}
 
-	// The remaining rule, Refuse, allows only one column: the one whose header is the field's own name, or else the leftmost. Each
-	// other column causes a question or a warning.
+// settleSingle applies the rule Refuse, which allows only one column: the one whose header is the field's own name, or else the
+// leftmost. Each other column causes a question or a warning.
+func (s *Sheet) settleSingle(field *Field, columns []int) []int {
+	line := s.Header.Number
 	if own := slices.IndexFunc(columns, func(at int) bool { return s.Columns[at].Header == field.Name }); own >= 0 {
 		columns[0], columns[own] = columns[own], columns[0]
 	} else {
 		slices.Sort(columns)
 	}
-	best = &s.Columns[columns[0]]
+	best := &s.Columns[columns[0]]
 	for _, at := range columns[1:] {
 		c := &s.Columns[at]
 		c.Extra = false
+		sameWord := Word(c.Header) == Word(best.Header)
 		switch {
-		case Word(c.Header) == Word(best.Header) && c.Unit() == best.Unit():
+		case sameWord && c.Unit() == best.Unit():
 			s.Ask(line, noOption, noKey, "column %s appears twice", Quote(c.Header))
-		case best.Header == field.Name && Word(c.Header) != Word(best.Header):
+		case best.Header == field.Name && !sameWord:
 			s.Warn(line, "column %s was ignored: it duplicates %s", Quote(c.Header), Quote(best.Header))
 		default:
 			s.askWhichColumn(line, field, best, c)
@@ -198,7 +202,11 @@ func (s *Sheet) settleSum(field *Field, columns []int) []int {
 	}
 	best := &s.Columns[columns[0]]
 	for _, at := range columns[1:] {
-		if c := &s.Columns[at]; !c.Mapped() && (best.Mapped() || c.Unit() != best.Unit()) {
+		c := &s.Columns[at]
+		if c.Mapped() {
+			continue
+		}
+		if best.Mapped() || c.Unit() != best.Unit() {
 			s.askWhichColumn(s.Header.Number, field, best, c)
 		}
 	}
@@ -211,7 +219,9 @@ func (s *Sheet) checkAgreement(field *Field, columns []int) {
 	others := slices.Clone(columns[1:])
 	for row := range s.Below() {
 		others = slices.DeleteFunc(others, func(at int) bool {
-			differs := row.Cell(at) != "" && row.Cell(at) != row.Cell(columns[0]) && row.Cell(at) != s.Header.Cell(at)
+			cell := row.Cell(at)
+			isData := cell != "" && cell != s.Header.Cell(at) // a report may repeat its header
+			differs := isData && cell != row.Cell(columns[0])
 			if differs {
 				s.askWhichColumn(row.Number, field, &s.Columns[columns[0]], &s.Columns[at])
 			}

@@ -10,40 +10,16 @@ import (
 // Risks, each a pattern for headers of columns that could change what is imported, such as a status column. If such a column has a
 // cell that matters, the user is asked, and the import stops until the column is mapped.
 
+// A suspect is an extra column whose header suggests a risk.
+type suspect struct {
+	at   int // the column's index
+	risk *Risk
+}
+
 // checkExtras asks about the extra columns that are a risk, and warns of the others.
 func (s *Sheet) checkExtras() {
-	// Pair each extra column with the risks that its header suggests.
-	type suspect struct {
-		at   int
-		risk *Risk
-	}
-	var suspects []suspect
-	for at, column := range s.Columns {
-		if !column.Extra || column.Mapped() {
-			continue
-		}
-		phrase := Phrase(column.Header[:min(len(column.Header), maxHeader)])
-		isSurvey := strings.Contains(column.Header, "?") && strings.Count(phrase, " ") >= 3 // a question that buyers were asked
-		// The layout lists some headers as harmless. A second column for a known field has been dealt with when the field's columns
-		// were chosen, unless its header is only a weak match.
-		isKnown := column.Field == harmless || s.layout.harmless[Word(column.Header)] || column.Field >= 0 && !column.Weak
-		for i := range s.layout.Risks {
-			r := &s.layout.Risks[i]
-
-			// A risk without a pattern applies to every extra column. A risk with a pattern spares known headers and survey questions.
-			// Either kind is dropped if the sheet has one of the fields in Unless, which settle the matter.
-			headerMatches := r.Header == nil || !isKnown && !isSurvey && r.Header.MatchString(phrase)
-			if headerMatches && !s.Has(r.Unless...) {
-				suspects = append(suspects, suspect{at, r})
-			}
-		}
-	}
-
 	// Scan the rows for a cell that confirms a risk. Each suspect is reported once, and then removed from the list.
-	keepAsIs := Ignore
-	if s.layout.Metadata {
-		keepAsIs = Metadata
-	}
+	suspects := s.suspects()
 	for row := range s.Below() {
 		if len(suspects) == 0 {
 			break
@@ -54,26 +30,65 @@ func (s *Sheet) checkExtras() {
 		suspects = slices.DeleteFunc(suspects, func(candidate suspect) bool {
 			column := &s.Columns[candidate.at]
 			cell := row.Cell(candidate.at)
-			if cell == "" || !candidate.risk.Matters(cell, column.First) {
-				return false
+			confirmed := cell != "" && candidate.risk.Matters(cell, column.First)
+			if confirmed {
+				s.reportRisk(candidate.risk, row.Number, column.Header, cell)
 			}
-
-			// A risk with advice in Warn only causes a warning. Any other risk causes a question, which suggests the risk's Fields if it
-			// has any. Could says what the column might do.
-			if candidate.risk.Warn != "" {
-				s.Warn(row.Number, "column %s has %s, and could %s. %s", Quote(column.Header), Quote(cell), candidate.risk.Could, candidate.risk.Warn)
-				return true
-			}
-			found := fmt.Sprintf("column %s has %s, and could %s", Quote(column.Header), Quote(cell), candidate.risk.Could)
-			if candidate.risk.Fields == "" {
-				s.Ask(row.Number, "column", column.Header, "%s. Delete the lines that must not be imported, and choose %s for the column", found, Choice(keepAsIs))
-			} else {
-				s.Ask(row.Number, "column", column.Header, "%s. Choose %s: %s; or choose %s if it changes nothing", found, AnyField, candidate.risk.Fields, Choice(keepAsIs))
-			}
-			return true
+			return confirmed
 		})
 	}
 	s.warnOfExtras()
+}
+
+// suspects pairs each extra column that is not mapped with the risks that its header suggests.
+func (s *Sheet) suspects() (all []suspect) {
+	for at := range s.Columns {
+		column := &s.Columns[at]
+		if !column.Extra || column.Mapped() {
+			continue
+		}
+		phrase := Phrase(column.Header[:min(len(column.Header), maxHeader)])
+		exempt := s.isExempt(column, phrase)
+		for i := range s.layout.Risks {
+			risk := &s.layout.Risks[i]
+			applies := risk.Header == nil // a risk without a pattern applies to every extra column, even an exempt one
+			if !applies && !exempt {
+				applies = risk.Header.MatchString(phrase)
+			}
+			if applies && !s.Has(risk.Unless...) { // any of the fields in Unless settles the matter
+				all = append(all, suspect{at, risk})
+			}
+		}
+	}
+	return all
+}
+
+// isExempt reports whether a column is not matched against the patterns of risks. phrase is the words of its header.
+func (s *Sheet) isExempt(column *Column, phrase string) bool {
+	listedAsHarmless := column.Field == harmless || s.layout.harmless[Word(column.Header)]
+	isSurveyQuestion := strings.Contains(column.Header, "?") && strings.Count(phrase, " ") >= 3
+
+	// A second column that certainly names a field has been dealt with when that field's columns were chosen.
+	repeatsField := column.Field >= 0 && !column.Weak
+	return listedAsHarmless || isSurveyQuestion || repeatsField
+}
+
+// reportRisk tells the user about a cell that confirms a risk. A risk with advice in Warn only causes a warning. Any other risk causes
+// a question, which suggests the fields to which the column could be mapped, if there are any.
+func (s *Sheet) reportRisk(risk *Risk, row int, header, cell string) {
+	keepAsIs := Ignore
+	if s.layout.Metadata {
+		keepAsIs = Metadata
+	}
+	found := fmt.Sprintf("column %s has %s, and could %s", Quote(header), Quote(cell), risk.Could)
+	switch {
+	case risk.Warn != "":
+		s.Warn(row, "%s. %s", found, risk.Warn)
+	case risk.Fields == "":
+		s.Ask(row, "column", header, "%s. Delete the lines that must not be imported, and choose %s for the column", found, Choice(keepAsIs))
+	default:
+		s.Ask(row, "column", header, "%s. Choose %s: %s; or choose %s if it changes nothing", found, AnyField, risk.Fields, Choice(keepAsIs))
+	}
 }
 
 // warnOfExtras adds one warning that lists the extra columns, except those that the user has mapped. A column without a header is listed
@@ -81,7 +96,8 @@ func (s *Sheet) checkExtras() {
 func (s *Sheet) warnOfExtras() {
 	var extras []string
 	for at, c := range s.Columns {
-		if c.Extra && c.rank != byUser && (s.Header.Cell(at) != "" || s.layout.Metadata) {
+		worthListing := s.Header.Cell(at) != "" || s.layout.Metadata
+		if c.Extra && c.rank != byUser && worthListing {
 			extras = append(extras, Quote(c.Header))
 		}
 	}

@@ -35,24 +35,38 @@ func (c Currencies) resolve(amount amountText) (code string, assumed bool, _ err
 		return "", false, err
 	}
 
-	// Decide among the candidates. They are nil if the file gives no sign at all.
-	chosen := currenciesOfSign(c.Chosen)
 	switch {
 	case payment.IsCurrency(sign): // the file gives an ISO code
 		return sign, false, nil
-	case candidates == nil && c.Chosen != "": // treat the user's choice as if the line had said it
+	case candidates != nil:
+		return c.choose(amount, sign, candidates)
+	}
+
+	// The file gives no sign at all.
+	switch {
+	case c.Chosen != "": // treat the user's choice as if the line had said it
 		return Currencies{Line: c.Chosen, Event: c.Event}.resolve(amount)
-	case candidates == nil && c.Event == "":
-		return "", false, Needs("currency", "the amount %s has no currency: add a currency column, or choose the currency", Quote(amount.text))
+	case c.Event != "":
+		return c.Event, true, nil
+	}
+	return "", false, Needs("currency", "the amount %s has no currency: add a currency column, or choose the currency", Quote(amount.text))
+}
+
+// choose decides among the candidates, which are the currencies that an amount's sign can stand for.
+func (c Currencies) choose(amount amountText, sign string, candidates []string) (code string, assumed bool, _ error) {
+	chosen := currenciesOfSign(c.Chosen)
+	choiceApplies := c.Chosen != "" && c.Line == "" // a line's own currency overrides the user's choice
+	mayBeYuan := sign == "¥" && c.Event != ""       // for an event in a third currency, yen is not a safe guess
+	switch {
 	case len(chosen) == 1 && slices.Contains(candidates, chosen[0]): // the user's choice fits the sign
 		return chosen[0], false, nil
-	case candidates == nil || slices.Contains(candidates, c.Event): // the event's currency fits; it is assumed unless the sign can mean nothing else
+	case slices.Contains(candidates, c.Event): // the event's currency fits; it is assumed unless the sign can mean nothing else
 		return c.Event, len(candidates) != 1, nil
-	case c.Chosen != "" && c.Line == "" && plainSign(c.Chosen) != sign: // the user's choice contradicts the sign
+	case choiceApplies && plainSign(c.Chosen) != sign: // the user's choice contradicts the sign
 		return "", false, amount.notIn(c.Chosen)
 	case len(candidates) == 1 && len(sign) > 1: // a single letter can mean anything, as in 5M
 		return candidates[0], false, nil
-	case slices.Contains(candidates, defaultBySign[sign]) && (sign != "¥" || c.Event == ""): // for an event in a third currency, ¥ may be yuan
+	case slices.Contains(candidates, defaultBySign[sign]) && !mayBeYuan:
 		return defaultBySign[sign], true, nil
 	case c.Event != "":
 		return "", false, Needs("currency", "the amount %s is not in the event's currency, %s: choose the currency that it is in", Quote(amount.text), c.Event)
@@ -64,8 +78,9 @@ func (c Currencies) resolve(amount amountText) (code string, assumed bool, _ err
 // the line and the header. It returns nil if there is no sign. sign is the first of these signs, or an ISO code if there is one.
 func (c Currencies) candidates(amount amountText) (candidates []string, sign string, _ error) {
 	for i, unit := range []string{amount.after, amount.before, c.Line, c.Header} {
-		outsideCell := i >= 2                                      // Line or Header
-		if unit == "" || outsideCell && payment.IsCurrency(sign) { // an ISO code overrides Line and Header, if it comes before them
+		outsideCell := i >= 2                                 // Line or Header
+		overridden := outsideCell && payment.IsCurrency(sign) // by an ISO code that was found earlier
+		if unit == "" || overridden {
 			continue
 		}
 		meant := currenciesOfSign(unit)

@@ -94,20 +94,11 @@ func (d *Dates) Read(text string, zone *time.Location) (time.Time, error) {
 
 	// Normalize the text, and drop a weekday and the words around the time of day.
 	plain := strings.ToUpper(norm.NFKC.String(text[:min(len(text), maxDate)]))
-	forms := dateForms
 	plain = strings.TrimSuffix(strings.Replace(weekday.ReplaceAllString(plain, ""), " AT ", " ", 1), " UHR")
 
-	// For a date of three numbers, build the layouts from its separator and the order of day and month.
-	if first, second, ok := threeNumbers(plain); ok {
-		if d.order == dayUnknown && first <= 12 && second <= 12 && first != second {
-			return time.Time{}, fmt.Errorf("the date %s %w", Quote(text), ErrAmbiguous)
-		}
-		separator := string(plain[strings.IndexAny(plain, "./-")])
-		form := "2" + separator + "1" + separator // in the layouts of package time, 2 is the day and 1 the month
-		if d.order == monthFirst || d.order == dayUnknown && second > 12 {
-			form = "1" + separator + "2" + separator
-		}
-		forms = []string{form + "2006", form + "06"}
+	forms, ambiguous := d.formsOf(plain)
+	if ambiguous {
+		return time.Time{}, fmt.Errorf("the date %s %w", Quote(text), ErrAmbiguous)
 	}
 
 	// Find the layout of the date alone, and then try it with each layout of a time of day.
@@ -127,14 +118,47 @@ func (d *Dates) Read(text string, zone *time.Location) (time.Time, error) {
 			if err != nil {
 				continue
 			}
-			// Package time treats an abbreviation that the zone does not know as UTC.
-			if name, _ := t.Zone(); strings.HasSuffix(clock, "MST") && t.Location() != zone && name != "UTC" && name != "GMT" {
+			if name, _ := t.Zone(); strings.HasSuffix(clock, "MST") && hasUnknownAbbreviation(t, zone) {
 				return t, fmt.Errorf("%s is in the time zone %s: %w", Quote(text), name, ErrOtherZone)
 			}
 			return t, nil
 		}
 	}
 	return time.Time{}, fmt.Errorf("%s is not a date, such as 2029-11-30 18:05", Quote(text))
+}
+
+// formsOf returns the layouts that the date in a text may have. For a date of three numbers, they follow from its separator and the
+// order of day and month. ambiguous is true if that order matters and is not known.
+func (d *Dates) formsOf(text string) (forms []string, ambiguous bool) {
+	first, second, ok := threeNumbers(text)
+	if !ok {
+		return dateForms, false
+	}
+	order := d.order
+	if order == dayUnknown {
+		switch {
+		case second > 12:
+			order = monthFirst
+		case first > 12, first == second:
+			order = dayFirst
+		default:
+			return nil, true
+		}
+	}
+	separator := string(text[strings.IndexAny(text, "./-")])
+	form := "2" + separator + "1" + separator // in the layouts of package time, 2 is the day and 1 the month
+	if order == monthFirst {
+		form = "1" + separator + "2" + separator
+	}
+	return []string{form + "2006", form + "06"}, false
+}
+
+// hasUnknownAbbreviation reports whether t, which was parsed in zone from a text with an abbreviation such as CET, has one that the
+// zone does not know. Package time then gives t a location of its own, with the offset of UTC, which is right only for UTC and GMT.
+func hasUnknownAbbreviation(t time.Time, zone *time.Location) bool {
+	name, _ := t.Zone()
+	isUniversal := name == "UTC" || name == "GMT"
+	return t.Location() != zone && !isUniversal
 }
 
 // maxDate is more bytes than any date has.

@@ -117,22 +117,28 @@ func (l *Layout) index() {
 	}
 
 	// Later entries overwrite earlier entries, so weak headers come first, and each list is walked from its least certain word.
-	for _, weak := range []bool{true, false} {
-		for f, field := range l.Fields {
-			list := field.Weak
-			if !weak {
-				list = field.Name + ", " + field.Words
-			}
-			for rank, w := range slices.Backward(strings.Split(list, ", ")) {
-				known, ok := l.words[Word(w)]
-				nameStaysWeak := ok && rank == 0 && known.Weak && known.Field == f // a field's name may be one of its weak words
-				if !nameStaysWeak {
-					l.words[Word(w)] = Meaning{Field: f, Weak: weak, rank: rank}
-				}
-			}
+	for f, field := range l.Fields {
+		for rank, w := range slices.Backward(strings.Split(field.Weak, ", ")) {
+			l.addWord(w, Meaning{Field: f, Weak: true, rank: rank})
+		}
+	}
+	for f, field := range l.Fields {
+		for rank, w := range slices.Backward(strings.Split(field.Name+", "+field.Words, ", ")) {
+			l.addWord(w, Meaning{Field: f, rank: rank})
 		}
 	}
 	delete(l.words, "")
+}
+
+// addWord gives a header a meaning. The header of rank 0 leaves an earlier weak meaning for the same field unchanged, so a field's own
+// name is weak if the field lists it in Weak.
+func (l *Layout) addWord(header string, m Meaning) {
+	earlier := l.words[Word(header)]
+	isListedAsWeak := earlier.Weak && earlier.Field == m.Field
+	if m.rank == 0 && isListedAsWeak {
+		return
+	}
+	l.words[Word(header)] = m
 }
 
 // Meaning returns the field that a text names. It may be in several languages: Row / Reihe / Rang.

@@ -39,26 +39,33 @@ func (s *Sheet) Lines() iter.Seq[Row] {
 				s.remarks.Add(row.Number, ListNames(QuoteAll(row.Cells))+" is a remark below the list and was ignored")
 				continue
 			}
-			if flaw := s.Overflow(row); flaw != "" && s.layout.Ragged {
-				s.ragged.Add(row.Number, "the cells beyond the header's were ignored")
-			} else if flaw != "" {
-				row.Flaw = flaw
-			}
-			if !yield(row) {
+			if !yield(s.checkWidth(row)) {
 				return
 			}
 		}
 	}
 }
 
+// checkWidth returns the row, with a Flaw if it has too many cells. If the layout allows such rows (Ragged), it only counts a warning.
+func (s *Sheet) checkWidth(row Row) Row {
+	switch flaw := s.Overflow(row); {
+	case flaw == "":
+	case s.layout.Ragged:
+		s.ragged.Add(row.Number, "the cells beyond the header's were ignored")
+	default:
+		row.Flaw = flaw
+	}
+	return row
+}
+
 // Finish adds the warnings about what Lines has left out.
 func (s *Sheet) Finish() { s.Report(s.Totals, s.remarks, s.ragged) }
 
-// lastLine returns the number of the last row that is not a remark.
+// lastLine returns the number of the row that ends the list. Only remarks, totals and rules follow it.
 func (s *Sheet) lastLine() int {
 	if s.lastLineNumber == 0 {
 		for row := range s.Below() {
-			if row.Flaw != "" || !s.isRemark(row) && !s.isTotal(row) && !isRule(row) {
+			if row.Flaw != "" || !s.mayFollowList(row) {
 				s.lastLineNumber = row.Number
 			}
 		}
@@ -66,11 +73,18 @@ func (s *Sheet) lastLine() int {
 	return s.lastLineNumber
 }
 
+// mayFollowList reports whether a row is of a kind that people put below a list.
+func (s *Sheet) mayFollowList(row Row) bool { return s.isRemark(row) || s.isTotal(row) || isRule(row) }
+
 // isRemark reports whether a row is a sentence in a single cell. In a sheet with only one column the sentence must contain a
 // colon, since codes may contain spaces.
 func (s *Sheet) isRemark(row Row) bool {
 	cell := Only(row)
-	return strings.Contains(cell, ": ") || len(s.Columns) > 1 && strings.Count(cell, " ") >= 2 && strings.ToUpper(cell) != cell
+	if strings.Contains(cell, ": ") {
+		return true
+	}
+	hasThreeWords := strings.Count(cell, " ") >= 2
+	return len(s.Columns) > 1 && hasThreeWords && strings.ToUpper(cell) != cell
 }
 
 // Only returns a row's text if exactly one of its cells has text, and otherwise "".
@@ -221,9 +235,17 @@ func IsTotal(cell string) bool {
 // isRule reports whether a row has only dashes and units, as below the header of a table made for reading.
 func isRule(row Row) bool {
 	return row.Flaw == "" && !slices.ContainsFunc(row.Cells, func(cell string) bool {
-		isUnit := len(cell) > 2 && len(cell) < 20 && strings.ContainsAny(cell[:1], "([") && Word(cell) == "" && !IsAmount(cell)
-		return !isUnit && strings.Trim(cell, "-:=+_` $€£") != ""
+		return !isBracketedUnit(cell) && strings.Trim(cell, "-:=+_` $€£") != ""
 	})
+}
+
+// isBracketedUnit reports whether a cell is only a short text in brackets, such as "(EUR)". "(5.00)" is a negative amount instead.
+func isBracketedUnit(cell string) bool {
+	if len(cell) <= 2 || len(cell) >= 20 {
+		return false
+	}
+	allInBrackets := strings.ContainsAny(cell[:1], "([") && Word(cell) == "" // Word leaves out text in brackets
+	return allInBrackets && !IsAmount(cell)
 }
 
 // Overflow returns a message if a line of a text file has more cells than the header, and otherwise "". The likely cause is a

@@ -79,7 +79,11 @@ func IsAmount(cell string) bool {
 	if !ok && strings.ContainsAny(cell, "-()") {
 		amount, ok = splitAmount(strings.Trim(strings.Replace(cell, "-", "", 1), "()"))
 	}
-	return ok && (amount.before+amount.after == "" || currenciesOfSign(amount.before) != nil || currenciesOfSign(amount.after) != nil)
+	if !ok {
+		return false
+	}
+	isBareNumber := amount.before == "" && amount.after == ""
+	return isBareNumber || currenciesOfSign(amount.before) != nil || currenciesOfSign(amount.after) != nil
 }
 
 // Count reads a whole number from 1 to limit. It accepts zero decimals, as in 2.00.
@@ -120,10 +124,13 @@ func decimalMark(number string) byte {
 // the number has, not counting final zeros.
 func minorUnits(number string, mark byte, decimals int) (n int64, excess int, ok bool) {
 	whole, fraction, _ := strings.Cut(number, string(rune(mark)))
+	if !wholeForm.MatchString(whole) || strings.ContainsAny(fraction, ".,' ") {
+		return 0, 0, false // a separator is misplaced
+	}
 	isSeparator := func(r rune) bool { return r < '0' } // point, comma, apostrophe and space all sort before the digits
 	digits := strings.Join(strings.FieldsFunc(whole, isSeparator), "")
 	n, err := strconv.ParseInt(digits, 10, 64)
-	if err != nil || n > 1e12 || !wholeForm.MatchString(whole) || strings.ContainsAny(fraction, ".,' ") {
+	if err != nil || n > 1e12 {
 		return 0, 0, false
 	}
 	excess = max(0, len(strings.TrimRight(fraction, "0"))-decimals)

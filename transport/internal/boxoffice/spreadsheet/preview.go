@@ -47,7 +47,10 @@ func (s *Sheet) Likely(mapping map[string]string) *Sheet {
 	seen := 0
 	for row := range s.Rows() {
 		filled := len(slices.DeleteFunc(slices.Clone(row.Cells), func(cell string) bool { return cell == "" }))
-		if 2*filled > 3*headerCells { // more than half as full again: a header may lack a name or two, but a title lacks most
+
+		// A later row replaces the header only if it has over 1.5 times as many cells with text. A header may lack a name or two, but a
+		// title lacks most.
+		if 2*filled > 3*headerCells {
 			t.Header = Row{Number: row.Number, Cells: slices.Clone(row.Cells)}
 			headerCells = filled
 		}

@@ -56,7 +56,8 @@ const noOption, noKey = "", ""
 // Ask adds a question about a row, unless a question with the same option and key has been asked. The format's arguments of type
 // Choice also become the question's possible answers.
 func (s *Sheet) Ask(row int, option, key, format string, args ...any) {
-	if len(s.Questions) == maxQuestions || option != "" && s.asked[[2]string{option, key}] {
+	isRepetition := option != noOption && s.asked[[2]string{option, key}]
+	if isRepetition || len(s.Questions) == maxQuestions {
 		return
 	}
 	q := newQuestion(option, key, format, args...)

@@ -142,8 +142,8 @@ func (t *Table) Cell(row, column int) string {
 // ColumnLetters returns the name of a column: A…Z, AA…ZZ and so on.
 func ColumnLetters(column int) string {
 	name := ""
-	for column++; column > 0; column = (column - 1) / 26 {
-		name = string(rune('A'+(column-1)%26)) + name
+	for ; column >= 0; column = column/26 - 1 {
+		name = string(rune('A'+column%26)) + name
 	}
 	return name
 }

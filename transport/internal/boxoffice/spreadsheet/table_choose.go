@@ -37,34 +37,43 @@ func readWorkbook(data []byte, o tableOptions, b *budget) (*Table, error) {
 		return nil, fileError("workbook", "has no sheet")
 	}
 
-	// Order the candidates: only the named sheet, or else the visible sheets and then the hidden sheets.
-	var visible, hidden, requested []unreadSheet
 	var names []string
-	for _, s := range sheets {
+	for i := range sheets {
+		s := &sheets[i]
 		if len(s.name) > maxName {
 			s.name = strings.ToValidUTF8(s.name[:maxName], "") + "…"
 		}
 		names = append(names, s.name)
-		switch {
-		case o.Sheet != "" && requested == nil && strings.EqualFold(Clean(s.name), Clean(o.Sheet)):
-			requested = []unreadSheet{s}
-		case s.hidden:
-			hidden = append(hidden, s)
-		default:
-			visible = append(visible, s)
-		}
 	}
-	sheets = append(visible, hidden...)
-	if requested != nil {
-		sheets = requested
-	} else if o.Sheet != "" {
-		return nil, fileError("workbook", "has no sheet %q, only %s", o.Sheet, namesOf(sheets))
+	sheets, err = sheetsToTry(sheets, o.Sheet)
+	if err != nil {
+		return nil, err
 	}
 	t, err := choose(sheets, o)
 	if err == nil {
 		t.Sheets = names
 	}
 	return t, err
+}
+
+// sheetsToTry returns only the requested sheet or, if requested is "", the visible sheets and then the hidden sheets.
+func sheetsToTry(sheets []unreadSheet, requested string) ([]unreadSheet, error) {
+	var visible, hidden []unreadSheet
+	for _, s := range sheets {
+		switch {
+		case requested != "" && strings.EqualFold(Clean(s.name), Clean(requested)):
+			return []unreadSheet{s}, nil
+		case s.hidden:
+			hidden = append(hidden, s)
+		default:
+			visible = append(visible, s)
+		}
+	}
+	ordered := append(visible, hidden...)
+	if requested != "" {
+		return nil, fileError("workbook", "has no sheet %q, only %s", requested, namesOf(ordered))
+	}
+	return ordered, nil
 }
 
 // choose returns the first sheet that has a header. With tableOptions.Compare it also reads the remaining visible sheets, and returns the

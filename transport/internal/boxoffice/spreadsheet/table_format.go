@@ -63,8 +63,7 @@ func (w *workbook) readStyles(entry string) error {
 // 1, 18.8.30).
 func formatOf(id int, code string) cellFormat {
 	if code == "" {
-		isDate := 14 <= id && id <= 22 || 27 <= id && id <= 36 || 45 <= id && id <= 47 || 50 <= id && id <= 58
-		f := cellFormat{date: isDate, exponent: id == 11 || id == 48}
+		f := cellFormat{date: isBuiltInDate(id), exponent: id == 11 || id == 48}
 		if id == 9 || id == 10 {
 			f.unit = "%"
 		}
@@ -80,6 +79,14 @@ func formatOf(id int, code string) cellFormat {
 		f.digits = len(code)
 	}
 	return f
+}
+
+// isBuiltInDate reports whether the built-in format with this number shows a date or a time.
+func isBuiltInDate(id int) bool {
+	between := func(first, last int) bool { return first <= id && id <= last }
+	isWestern := between(14, 22) || between(45, 47)
+	isEastAsian := between(27, 36) || between(50, 58)
+	return isWestern || isEastAsian
 }
 
 // show returns a cell's text and type, given its stored value and its attributes t (kind) and s (style). Numbers have a decimal

@@ -81,23 +81,32 @@ func (d *document) row(tokens *decoder, e xml.StartElement) error {
 				return err
 			}
 
-			// Record the rows over which the cell is merged, and store the cell once for each of its repetitions.
-			bottom := g.row.Number + repeated(token, "number-rows-spanned") - 1
-			if err := g.cover(merged{column: column, top: g.row.Number, bottom: bottom}); err != nil {
+			column, err = d.store(token, column, text, kind)
+			if err != nil {
 				return err
-			}
-			for n := repeated(token, "number-columns-repeated"); n > 0; n-- {
-				if err := g.put(column, text, kind); err != nil {
-					return err
-				}
-				if text == "" || column >= maxColumns {
-					column += n // nothing to store; such a repetition usually fills the rest of the row
-					break
-				}
-				column++
 			}
 		}
 	}
+}
+
+// store puts the text and type of the cell element e into the current row, once for each of its repetitions, beginning at column. It
+// also records the rows over which the cell is merged. It returns the column of the next cell.
+func (d *document) store(e xml.StartElement, column int, text string, kind CellType) (next int, _ error) {
+	g := d.grid
+	bottom := g.row.Number + repeated(e, "number-rows-spanned") - 1
+	if err := g.cover(merged{column: column, top: g.row.Number, bottom: bottom}); err != nil {
+		return 0, err
+	}
+	times := repeated(e, "number-columns-repeated")
+	for i := range times {
+		if err := g.put(column+i, text, kind); err != nil {
+			return 0, err
+		}
+		if text == "" || column+i >= maxColumns {
+			break // nothing to store; such a repetition usually fills the rest of the row
+		}
+	}
+	return column + times, nil
 }
 
 // repeated returns the number in an attribute, 1 if the element does not have it.
@@ -116,12 +125,38 @@ var zeroPadded = regexp.MustCompile(`^0\d+$`)
 // cell reads a cell element, and returns its text and type. The text is that of its paragraphs or, for a number, date or boolean,
 // its stored value.
 func (d *document) cell(tokens *decoder, e xml.StartElement) (string, CellType, error) {
-	// Collect the displayed text, without that of a comment on the cell.
+	text, err := d.displayedText(tokens)
+	if err != nil {
+		return "", CellType{}, err
+	}
+
+	// Prefer the stored value, because the displayed text depends on the locale. Keep text such as 007 or 1E+15 as it is shown.
+	switch kind := attribute(e, "value-type"); kind {
+	case "float", "percentage", "currency":
+		v, err := strconv.ParseFloat(attribute(e, "value"), 64)
+		if err == nil && !strings.Contains(text, "E+") && !zeroPadded.MatchString(text) {
+			text := cellFormat{}.number(v, 0)
+			unit := attribute(e, "currency")
+			if kind == "percentage" {
+				unit = "%"
+			}
+			return text, typeOf(text, unit), nil
+		}
+	case "date":
+		return strings.Replace(strings.TrimSuffix(attribute(e, "date-value"), "T00:00:00"), "T", " ", 1), CellType{}, nil
+	case "boolean":
+		return attribute(e, "boolean-value"), CellType{}, nil
+	}
+	return text, CellType{}, nil
+}
+
+// displayedText reads up to the end of the current cell element, and returns its text, without that of a comment on the cell.
+func (d *document) displayedText(tokens *decoder) (string, error) {
 	d.text = d.text[:0]
 	for depth, commentDepth := 1, 0; depth > 0; { // commentDepth is 0 outside a comment
 		token, err := tokens.Token()
 		if err != nil {
-			return "", CellType{}, err
+			return "", err
 		}
 		switch token := token.(type) {
 		case xml.StartElement:
@@ -143,27 +178,8 @@ func (d *document) cell(tokens *decoder, e xml.StartElement) (string, CellType, 
 			}
 		}
 		if err != nil {
-			return "", CellType{}, err
+			return "", err
 		}
 	}
-
-	// Prefer the stored value, because the displayed text depends on the locale. Keep text such as 007 or 1E+15 as it is shown.
-	text := Clean(string(d.text))
-	switch kind := attribute(e, "value-type"); kind {
-	case "float", "percentage", "currency":
-		v, err := strconv.ParseFloat(attribute(e, "value"), 64)
-		if err == nil && !strings.Contains(text, "E+") && !zeroPadded.MatchString(text) {
-			text := cellFormat{}.number(v, 0)
-			unit := attribute(e, "currency")
-			if kind == "percentage" {
-				unit = "%"
-			}
-			return text, typeOf(text, unit), nil
-		}
-	case "date":
-		return strings.Replace(strings.TrimSuffix(attribute(e, "date-value"), "T00:00:00"), "T", " ", 1), CellType{}, nil
-	case "boolean":
-		return attribute(e, "boolean-value"), CellType{}, nil
-	}
-	return text, CellType{}, nil
+	return Clean(string(d.text)), nil
 }

@@ -75,7 +75,8 @@ func (w *workbook) content(d *decoder, element string) (string, error) {
 			if skipping > 0 || token.Name.Local == "rPh" {
 				skipping++
 			}
-			reading = skipping == 0 && (token.Name.Local == "v" || token.Name.Local == "t")
+			holdsText := token.Name.Local == "v" || token.Name.Local == "t"
+			reading = holdsText && skipping == 0
 		case xml.EndElement:
 			if token.Name.Local == element {
 				return string(w.buffer), nil
@@ -96,8 +97,10 @@ func (w *workbook) content(d *decoder, element string) (string, error) {
 // parseCellRef returns column 1 and row 7 for "B7". The column is −1 if ref is not a cell.
 func parseCellRef(ref string) (column, row int) {
 	ref = strings.ReplaceAll(ref, "$", "")
+	const maxLetters = 3
+	isLetter := func(c byte) bool { return 'A' <= c && c <= 'Z' }
 	i := 0
-	for ; i < len(ref) && i < 3 && 'A' <= ref[i] && ref[i] <= 'Z'; i++ {
+	for ; i < min(len(ref), maxLetters) && isLetter(ref[i]); i++ {
 		column = column*26 + int(ref[i]-'A') + 1
 	}
 	row, err := strconv.Atoi(ref[i:])

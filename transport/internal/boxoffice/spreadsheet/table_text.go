@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"unicode"
 )
 
 // This file reads CSV and similar text files into a Table. It detects the separator. A row with broken quotes does not fail the
@@ -64,10 +65,14 @@ func overlong(text []byte) (line int, found bool) {
 func excelSeparator(text []byte) (separator rune, rest []byte, found bool) {
 	first, rest, _ := bytes.Cut(text, []byte("\n"))
 	first = bytes.Trim(first, "\"\r ")
-	if len(first) != len("sep=;") || !strings.EqualFold(string(first[:4]), "sep=") || strings.ContainsRune("\"\r\n", rune(first[4])) || first[4] >= 0x80 {
+	if len(first) != len("sep=;") || !strings.EqualFold(string(first[:4]), "sep=") {
 		return 0, nil, false
 	}
-	return rune(first[4]), rest, true
+	separator = rune(first[4])
+	if separator > unicode.MaxASCII || strings.ContainsRune("\"\r\n", separator) {
+		return 0, nil, false // this character cannot separate cells
+	}
+	return separator, rest, true
 }
 
 // guessSeparator chooses the separator that gives the header the most recognized columns, and in a tie the most cells. Without a
@@ -80,7 +85,8 @@ func (t *Table) guessSeparator(text []byte, o tableOptions) {
 		try := &Table{ctx: t.ctx, rows: separated(text, separator, 0)}
 		named := try.findHeader(o.Header)
 		count := bytes.Count(head, []byte(string(separator)))
-		betterHeader := named > bestNamed || named == bestNamed && len(try.Header.Cells) > len(t.Header.Cells)
+		winsTie := named == bestNamed && len(try.Header.Cells) > len(t.Header.Cells)
+		betterHeader := named > bestNamed || winsTie
 		moreFrequent := bestNamed == 0 && count > bestCount
 		if betterHeader || moreFrequent {
 			t.rows, t.Header = try.rows, try.Header

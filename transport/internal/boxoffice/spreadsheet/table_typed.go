@@ -52,24 +52,8 @@ func withType(cells []typedCell, column int, t CellType) []typedCell {
 func unitOf(code string) string {
 	code, _, _ = strings.Cut(code, ";") // the first section is the format of positive numbers
 
-	// Look for a currency in the code's literal text: in brackets, in quotes, or escaped with backslashes.
-	literal := ""
-	for _, piece := range quotedInFormat.FindAllString(code, -1) {
-		if unit, named := strings.CutPrefix(piece, "[$"); named {
-			unit, _, _ = strings.Cut(strings.TrimSuffix(unit, "]"), "-")
-			if unit != "" {
-				return plainSign(unit)
-			}
-		} else if piece[0] == '"' || piece[0] == '\\' {
-			text := strings.Trim(piece, `"\ `)
-			if piece[0] == '"' && isCurrency(text) {
-				return plainSign(text)
-			}
-			literal += strings.Trim(text, "-,()") // a sign may be escaped letter by letter
-		}
-	}
-	if isCurrency(literal) {
-		return plainSign(literal)
+	if currency, found := literalCurrency(code); found {
+		return plainSign(currency)
 	}
 
 	// Otherwise look for a bare percent sign or currency symbol.
@@ -81,8 +65,29 @@ func unitOf(code string) string {
 	return ""
 }
 
+// literalCurrency looks for a currency in the literal text of a format code: in brackets, in quotes, or escaped with backslashes.
+func literalCurrency(code string) (currency string, found bool) {
+	literal := ""
+	for _, piece := range quotedInFormat.FindAllString(code, -1) {
+		if unit, named := strings.CutPrefix(piece, "[$"); named {
+			unit, _, _ = strings.Cut(strings.TrimSuffix(unit, "]"), "-") // the number of a locale follows the dash
+			if unit != "" {
+				return unit, true
+			}
+		} else if piece[0] == '"' || piece[0] == '\\' {
+			text := strings.Trim(piece, `"\ `)
+			if piece[0] == '"' && isCurrency(text) {
+				return text, true
+			}
+			literal += strings.Trim(text, "-,()") // a sign may be escaped letter by letter
+		}
+	}
+	return literal, isCurrency(literal)
+}
+
 // isCurrency reports whether a text has a currency's symbol, or the form of its code.
 func isCurrency(text string) bool {
-	return currenciesOfSign(text) != nil || strings.ContainsFunc(text, func(r rune) bool { return unicode.Is(unicode.Sc, r) }) ||
-		len(text) == 3 && !strings.ContainsFunc(text, func(r rune) bool { return r < 'A' || r > 'Z' })
+	hasSymbol := strings.ContainsFunc(text, func(r rune) bool { return unicode.Is(unicode.Sc, r) })
+	isThreeCapitals := len(text) == 3 && !strings.ContainsFunc(text, func(r rune) bool { return r < 'A' || r > 'Z' })
+	return hasSymbol || isThreeCapitals || currenciesOfSign(text) != nil
 }

@@ -23,8 +23,8 @@ func Word(s string) string {
 			brackets++
 		case strings.ContainsRune(")]}", r):
 			brackets--
-		case brackets > 0 || !unicode.IsLetter(r) && !unicode.IsDigit(r):
-		default:
+		case brackets > 0: // left out
+		case unicode.IsLetter(r) || unicode.IsDigit(r):
 			b.WriteRune(unicode.ToLower(r))
 		}
 	}
