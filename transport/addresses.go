@@ -25,6 +25,11 @@ type cachedOrigin struct {
 	api, main    *net.TCPAddr
 }
 
+// isFor reports whether the origin was computed from this host and these addresses.
+func (c *cachedOrigin) isFor(host string, api, main *net.TCPAddr) bool {
+	return c.host == host && c.api == api && c.main == main
+}
+
 // tcpAddr returns a listener's address, or nil if it is not a TCP listener.
 func tcpAddr(l net.Listener) *net.TCPAddr {
 	a, _ := l.Addr().(*net.TCPAddr)
@@ -37,7 +42,7 @@ func (a *listenerAddresses) mainFor(host string) string {
 	cached := a.lastMain.Load()
 	api := a.api.Load()
 	main := a.main.Load()
-	if cached != nil && cached.host == host && cached.api == api && cached.main == main {
+	if cached != nil && cached.isFor(host, api, main) {
 		return cached.origin
 	}
 	host = strings.Clone(host) // do not keep the request's other headers alive

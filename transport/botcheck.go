@@ -53,8 +53,7 @@ type Verifier struct {
 func (p PeopleCheck) validate(hasKeys bool) error {
 	v := p.Verifier
 	if v.URL != "" {
-		u, err := url.Parse(v.URL)
-		if err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" {
+		if !isWebURL(v.URL) {
 			return fmt.Errorf("transport: Config.People.Verifier.URL is not an address such as https://verifier.example/siteverify: %q", v.URL)
 		}
 		if !(v.MinScore <= 1) { // true for NaN too
@@ -64,19 +63,27 @@ func (p PeopleCheck) validate(hasKeys bool) error {
 			return errors.New("transport: Config.People.Verifier.Secret is missing")
 		}
 	}
-	if !hasKeys && (p.Join || p.Hold) {
+	enabled := p.Join || p.Hold
+	if enabled && !hasKeys {
 		return errors.New("transport: Config.People needs an engine created by View")
 	}
 	return nil
 }
 
+// isWebURL reports whether text is an HTTP or HTTPS URL with a host.
+func isWebURL(text string) bool {
+	u, err := url.Parse(text)
+	if err != nil || u.Host == "" {
+		return false
+	}
+	return u.Scheme == "https" || u.Scheme == "http"
+}
+
 // newBotChecker returns the bot protection checker. Its metric exists even if it is disabled.
 func newBotChecker(cfg *Config, b *backend.Backend, log *slog.Logger) (*botcheck.Checker, error) {
 	people := cfg.People
-	isExempt := func(action botcheck.Action) bool {
-		return action == botcheck.Join && !people.Join || action == botcheck.Hold && !people.Hold
-	}
-	challenged := slices.DeleteFunc(slices.Clone(botcheck.Actions), isExempt)
+	exempt := map[botcheck.Action]bool{botcheck.Join: !people.Join, botcheck.Hold: !people.Hold}
+	challenged := slices.DeleteFunc(slices.Clone(botcheck.Actions), func(action botcheck.Action) bool { return exempt[action] })
 
 	var verifier *botcheck.Verifier
 	if v := people.Verifier; v.URL != "" {

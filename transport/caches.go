@@ -58,5 +58,8 @@ func isRead(method string) bool { return method == http.MethodGet || method == h
 
 // isFile reports whether a request is for a page, the console or one of their files.
 func (s *Server) isFile(r *dispatch.Request) bool {
-	return r.Resource != nil && (r.Resource == s.page || r.Resource == s.console)
+	if r.Resource == nil {
+		return false
+	}
+	return r.Resource == s.page || r.Resource == s.console
 }

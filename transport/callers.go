@@ -136,21 +136,27 @@ func (c *callers) with(ctx context.Context, authorization, origin string) (engin
 		return engine.Caller{}, nil
 	}
 
-	// Until the first key exists, tokens are not examined. The exception is the token of a guest, a buyer without an account: it is
-	// verified, so that the guest owns the same holds before and after the first key. A closed server makes no exception. KnowsKeys
-	// returns an error while the engine is starting, and may still find keys in its log.
+	// KnowsKeys returns an error while the engine is starting, and may still find keys in its log.
 	keysUnknownErr := c.access.KnowsKeys() // asked first, since keys may be read meanwhile
 	hasKeys, err := c.access.HasKeys()
 	if err != nil {
 		return engine.Caller{}, err
 	}
+
+	// Until the first key exists, tokens are not examined. The exception is the token of a guest, a buyer without an account: it is
+	// verified, so that the guest owns the same holds before and after the first key. A closed server makes no exception.
 	token := request.BearerToken(authorization)
-	if !hasKeys && (c.closed || !access.IsGuestToken(token)) {
-		return engine.Caller{}, c.refusalBeforeFirstKey(keysUnknownErr)
+	if !hasKeys {
+		verifiesGuest := !c.closed && access.IsGuestToken(token)
+		if !verifiesGuest {
+			return engine.Caller{}, c.refusalBeforeFirstKey(keysUnknownErr)
+		}
 	}
 
-	// With TrustCallers, a token that is not Usher's own counts as no token.
-	if token == "" || c.trust && !access.IsOurs(token) {
+	if token == "" {
+		return c.withoutKey(), nil
+	}
+	if c.trust && !access.IsOurs(token) { // with TrustCallers, a token that is not Usher's own counts as no token
 		return c.withoutKey(), nil
 	}
 
@@ -211,5 +217,8 @@ func (c *callers) isClosed() bool {
 
 // ownAuth reports whether an application authenticates the callers itself, on this server or on the one behind this gateway.
 func (c *callers) ownAuth() bool {
-	return c.check != nil || c.upstream != nil && c.upstream.Policy().OwnAuth
+	if c.check != nil {
+		return true
+	}
+	return c.upstream != nil && c.upstream.Policy().OwnAuth
 }

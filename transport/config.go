@@ -86,8 +86,8 @@ type Config struct {
 
 // Limits bounds what clients may use. Zero means the default. Negative values are refused, except in Callers.
 type Limits struct {
-	// Connections is how many websockets may be open. Further ones get a 503. One organizer (a tenant with its own venues) can have 95
-	// % of them, and so can all anonymous visitors together.
+	// Connections is how many websockets may be open. Further ones get a 503. One organizer (a tenant with its own venues) can have
+	// 95 % of them, and so can all anonymous visitors together.
 	Connections int
 	// Subscriptions is how many subscriptions a websocket may have, and in how many events it may have a focus.
 	Subscriptions int
@@ -188,13 +188,19 @@ func (c Config) withDefaults() Config {
 // checkOrigin returns an error, which names the field of Config, unless origin has the form in which browsers send an origin.
 func checkOrigin(field, origin string) error {
 	u, err := url.Parse(origin)
-	if err != nil || u.Scheme == "" || u.Host == "" || u.Path != "" || u.RawQuery != "" {
+	if err != nil || !isOrigin(u) {
 		return fmt.Errorf("transport: Config.%s: %q is not an origin such as https://shop.example", field, origin)
 	}
 	if !request.Printable(u.Host) {
 		return fmt.Errorf("transport: Config.%s: %q: browsers send non-ASCII host names in Punycode (https://xn--…): use that form", field, origin)
 	}
 	return nil
+}
+
+// isOrigin reports whether a URL has a scheme and a host, and neither a path nor a query.
+func isOrigin(u *url.URL) bool {
+	complete := u.Scheme != "" && u.Host != ""
+	return complete && u.Path == "" && u.RawQuery == ""
 }
 
 // Validate returns an error that names an invalid field and quotes its value, or nil if all are valid.

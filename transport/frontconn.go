@@ -258,8 +258,9 @@ func (f *frontConn) addHeaders() (cacheControl string) {
 	// Copy the route's headers, except for those that the response's fields replace.
 	for _, header := range f.Headers() {
 		for name, values := range header {
-			isReplaced := name == "Content-Type" && res.Type != "" || name == "Location" && res.Location != ""
-			if isReplaced {
+			typeReplaced := name == "Content-Type" && res.Type != ""
+			locationReplaced := name == "Location" && res.Location != ""
+			if typeReplaced || locationReplaced {
 				continue
 			}
 			if name == "Cache-Control" {

@@ -21,7 +21,11 @@ import (
 
 // checkTLS refuses a configuration with which every handshake would fail.
 func checkTLS(c *tls.Config) error {
-	if c != nil && len(c.Certificates) == 0 && c.GetCertificate == nil && c.GetConfigForClient == nil {
+	if c == nil {
+		return nil
+	}
+	hasCertificate := len(c.Certificates) > 0 || c.GetCertificate != nil || c.GetConfigForClient != nil
+	if !hasCertificate {
 		return errors.New("transport: Config.TLS has no certificate")
 	}
 	return nil

@@ -53,13 +53,20 @@ func (o *origins) allow(r *http.Request) bool {
 		return true
 	}
 
-	// The page is allowed if a venue allows it, but only with a caller who is confined or anonymous. The venue may have allowed the
-	// origin after the caller was authenticated, and so too late to confine that caller.
+	// Any other page must be allowed by a venue.
+	if venues, _ := o.venuesOf(r.Header.Get("Origin")); len(venues) == 0 {
+		return false
+	}
+
+	// Its caller must be confined or anonymous. A caller is neither if the venue has allowed the origin only after the caller was
+	// authenticated.
 	identity := engine.CallerFrom(r.Context()).Identity
-	venues, _ := o.venuesOf(r.Header.Get("Origin"))
-	// confine sets identity.Page, and access.Nobody is the role of an anonymous visitor.
-	isHarmless := identity != nil && (identity.Page != "" || identity.Role == access.Nobody)
-	return len(venues) > 0 && isHarmless
+	if identity == nil { // the caller has full access
+		return false
+	}
+	isConfined := identity.Page != "" // confine sets Page
+	isAnonymous := identity.Role == access.Nobody
+	return isConfined || isAnonymous
 }
 
 // judge reports whether pages of an origin may call the API. origin is "" for a request without one. pageOrigin is the origin of the
@@ -149,13 +156,15 @@ func errOtherPage(origin string) error {
 // port, but browsers never do.
 func hostWithoutDefaultPort(host string) string {
 	host = strings.ToLower(host)
-	if name, port, err := net.SplitHostPort(host); err == nil && (port == "80" || port == "443") {
-		if strings.Contains(name, ":") {
-			return "[" + name + "]"
-		}
-		return name
+	name, port, err := net.SplitHostPort(host)
+	isDefaultPort := port == "80" || port == "443"
+	if err != nil || !isDefaultPort {
+		return host
 	}
-	return host
+	if strings.Contains(name, ":") { // an IPv6 address gets its brackets back
+		return "[" + name + "]"
+	}
+	return name
 }
 
 func canonicalOrigin(origin string) string { return integration.CanonicalOrigin(origin) }

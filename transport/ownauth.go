@@ -52,7 +52,10 @@ func (c *callers) narrowed(caller, fromContext engine.Caller) (engine.Caller, er
 		return caller, withoutText(err)
 	}
 	identity := fromContext.Identity
-	if identity != nil && (identity.Role == access.Buyer || identity.Role == access.Nobody) {
+	if identity == nil {
+		return caller, nil
+	}
+	if identity.Role == access.Buyer || identity.Role == access.Nobody {
 		return fromContext, nil
 	}
 	return caller, nil
@@ -110,11 +113,15 @@ func canonical(caller engine.Caller) engine.Caller {
 	}
 
 	// Allocate a new identity only if something has changed.
-	unchanged := given != nil && identity.Role == given.Role && identity.Holder == given.Holder && identity.Organizer == given.Organizer
-	if !unchanged {
+	if given == nil || completedFieldsDiffer(given, &identity) {
 		caller.Identity = new(identity)
 	}
 	return caller
+}
+
+// completedFieldsDiffer reports whether two identities differ in one of the fields that canonical can change.
+func completedFieldsDiffer(a, b *access.Identity) bool {
+	return a.Role != b.Role || a.Holder != b.Holder || a.Organizer != b.Organizer
 }
 
 // canonicalHolder returns a holder's ID in the form in which the engine compares IDs. It leaves an invalid ID as it is, for the engine to reject.

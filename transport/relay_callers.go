@@ -54,7 +54,38 @@ func (c relayedCallers) checkGateway(ctx context.Context) error {
 // ofRequest authenticates a call that a gateway has sent as an HTTP request, and not over its link. It returns the request's context with
 // the gateway's client as the caller.
 func (c relayedCallers) ofRequest(r *http.Request) (context.Context, error) {
-	// Authenticate the gateway, as if it had asked to open a link with its key.
+	// A request that is refused before its client is known counts as coming from the gateway's address.
+	gateway, err := c.gatewayOf(r)
+	refuse := func(err error) (context.Context, error) {
+		return engine.WithCaller(r.Context(), engine.Caller{Address: gateway.Address}), err
+	}
+	if err != nil {
+		return refuse(err)
+	}
+
+	// Decode the description of the client.
+	encoded, base64Err := base64.StdEncoding.DecodeString(r.Header.Get(link.ClientHeader))
+	client, clientErr := link.DecodeClient(string(encoded))
+	if base64Err != nil || clientErr != nil {
+		return refuse(problem.BadField(link.ClientHeader, "is malformed"))
+	}
+
+	// Authenticate the client. asSent is nil unless an application checks callers. That check may change the headers or replace the
+	// body of asSent, and the route must see these changes.
+	asSent := c.requestOf(r.Context(), &client, func() *http.Request { return r })
+	caller, err := c.ofClient(r.Context(), &client, asSent)
+	if asSent != nil {
+		adoptHeader(r.Header, &client, asSent)
+		if !client.Socket {
+			r.Body = asSent.Body
+		}
+	}
+	return engine.WithCaller(r.Context(), caller), err
+}
+
+// gatewayOf authenticates the gateway that has sent a request, as if it had asked to open a link with its key. It returns an error
+// unless that caller may relay calls.
+func (c relayedCallers) gatewayOf(r *http.Request) (engine.Caller, error) {
 	asGateway := r.Clone(r.Context())
 	asGateway.Method = http.MethodGet
 	asGateway.URL = &url.URL{Path: link.Path}
@@ -69,28 +100,7 @@ func (c relayedCallers) ofRequest(r *http.Request) (context.Context, error) {
 	if err == nil {
 		err = c.gateway(engine.WithCaller(r.Context(), caller))
 	}
-
-	// Decode the description of the client.
-	encoded, malformed := base64.StdEncoding.DecodeString(r.Header.Get(link.ClientHeader))
-	client, invalid := link.DecodeClient(string(encoded))
-	if err == nil && (malformed != nil || invalid != nil) {
-		err = problem.BadField(link.ClientHeader, "is malformed")
-	}
-	if err != nil {
-		return engine.WithCaller(r.Context(), engine.Caller{Address: caller.Address}), err
-	}
-
-	// Authenticate the client. asSent is nil unless an application checks callers. That check may change the headers or replace the
-	// body of asSent, and the route must see these changes.
-	asSent := c.requestOf(r.Context(), &client, func() *http.Request { return r })
-	caller, err = c.ofClient(r.Context(), &client, asSent)
-	if asSent != nil {
-		adoptHeader(r.Header, &client, asSent)
-		if !client.Socket {
-			r.Body = asSent.Body
-		}
-	}
-	return engine.WithCaller(r.Context(), caller), err
+	return caller, err
 }
 
 // OfCall authenticates the client of a call that has come over a link. expired reports that the call is from a websocket whose
@@ -190,12 +200,16 @@ func (c relayedCallers) ofClient(ctx context.Context, client *link.Client, asSen
 	}
 	caller.Address = client.Address
 
-	// If this server is a gateway too, it keeps the client's description in the caller's Name, to forward it later. Otherwise, a web
-	// page whose origin the gateway does not trust (client.Foreign) is limited to the venues that allow that origin.
+	// If this server is a gateway too, it keeps the client's description in the caller's Name, to forward it later.
 	if c.upstream != nil {
 		caller.Name = client.Encode()
-	} else if err == nil && client.Foreign {
-		if venues, _ := c.origins.venuesOf(client.Origin); len(venues) > 0 || client.Socket { // a websocket stays limited if its origin is removed
+		return caller, err
+	}
+
+	// A web page whose origin the gateway does not trust (client.Foreign) is limited to the venues that allow that origin. A websocket
+	// stays limited even if no venue allows its origin any longer.
+	if err == nil && client.Foreign {
+		if venues, _ := c.origins.venuesOf(client.Origin); len(venues) > 0 || client.Socket {
 			return c.origins.confine(caller, client.Origin)
 		}
 	}

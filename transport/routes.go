@@ -100,8 +100,13 @@ func outsideAPI(r *dispatch.Request) bool {
 
 // isPage reports whether a request without a route is for the page or the documentation.
 func (s *Server) isPage(r *dispatch.Request) bool {
-	path := r.URL.Path
-	return outsideAPI(r) && (!s.onlyDocs || slices.Contains(documentation, path) || strings.HasPrefix(path, "/docs/"))
+	if !outsideAPI(r) {
+		return false
+	}
+	if s.onlyDocs { // there is no page
+		return slices.Contains(documentation, r.URL.Path) || strings.HasPrefix(r.URL.Path, "/docs/")
+	}
+	return true
 }
 
 // inConsole reports whether a path belongs to the console.

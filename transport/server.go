@@ -88,7 +88,8 @@ func New(cfg Config) (*Server, error) {
 	}
 	cfg = cfg.withDefaults()
 	cfg.Logger = guard.Logger(cfg.Logger)
-	if resolved != nil && resolved.Keys == nil && resolved.Core == nil && cfg.Callers == nil {
+	cannotHaveKeys := resolved != nil && resolved.Keys == nil && resolved.Core == nil
+	if cannotHaveKeys && cfg.Callers == nil {
 		cfg.Logger.Warn("Config.Engine has no API keys and Config.Callers is not set: every caller may do everything")
 	}
 

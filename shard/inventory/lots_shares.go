@@ -16,8 +16,10 @@ func (l *Lots) Take(hold, area, places uint32, channel string) {
 		var soonest *Lot
 		for i := range l.list {
 			lot := &l.list[i]
-			hasPlaces := lot.Area == area && lot.Channel == channel && lot.Free > 0
-			if hasPlaces && (soonest == nil || lot.end() < soonest.end()) {
+			if lot.Area != area || lot.Channel != channel || lot.Free == 0 {
+				continue
+			}
+			if soonest == nil || lot.end() < soonest.end() {
 				soonest = lot
 			}
 		}
@@ -45,9 +47,10 @@ func (l *Lots) Keep(hold, area, places uint32) {
 	var kept []share
 	for _, held := range l.shares[hold] {
 		if lot := l.lot(held.lot); lot.Area == area {
-			returned := held.places - min(held.places, places)
-			held.places -= returned
-			places -= held.places
+			stays := min(held.places, places)
+			returned := held.places - stays
+			held.places = stays
+			places -= stays
 			lot.Taken -= returned
 			if !lot.Ended {
 				lot.Free += returned

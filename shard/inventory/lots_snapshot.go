@@ -59,7 +59,7 @@ const (
 
 // Read reads one of the frames that Write has written. Call Check after the last one.
 func (l *Lots) Read(f *frame.Reader) {
-	// The first field tells the two kinds of frame apart. The loop reads one lot in each round, or the shares of one hold.
+	// The first field tells the two kinds of frame apart. count is the number of lots, or of holds with shares.
 	first := f.U32()
 	count := f.U32()
 	f.InOrder(first)
@@ -67,14 +67,19 @@ func (l *Lots) Read(f *frame.Reader) {
 		f.Fail("a frame with %d lots or shares", count)
 	}
 	for ; count > 0 && f.Err == nil; count-- {
-		if first != lotsFrameMark {
+		if first == lotsFrameMark {
+			l.readLot(f)
+		} else {
 			l.readShares(f)
-			continue
 		}
-		lot := Lot{no: f.U32(), Area: f.U32(), Free: f.U32(), Ended: f.Flag()}
-		lot.Label = Label{Until: f.I64(), Channel: string(f.Str(maxText)), Reason: string(f.Str(maxText))}
-		l.list = append(l.list, lot)
 	}
+}
+
+// readLot reads one lot. Its Taken is not stored, and readShares adds it up.
+func (l *Lots) readLot(f *frame.Reader) {
+	lot := Lot{no: f.U32(), Area: f.U32(), Free: f.U32(), Ended: f.Flag()}
+	lot.Label = Label{Until: f.I64(), Channel: string(f.Str(maxText)), Reason: string(f.Str(maxText))}
+	l.list = append(l.list, lot)
 }
 
 // readShares reads the shares of one hold, and counts them as taken in their lots.
@@ -118,33 +123,23 @@ func sumOfShares(hold uint32, shares []share) (h uint64) {
 // Check verifies the invariants of the lots, given the event's number of areas. placesOf, if not nil, returns how many places of
 // an area a hold or its booking has.
 func (l *Lots) Check(areas int, placesOf func(hold, area uint32) uint32) error {
-	// Every share must be of an existing lot, and a hold's shares cannot exceed its places.
-	taken := make(map[uint32]uint32)
+	// Check each hold's shares, and add them up.
+	taken := make(map[uint32]uint32) // places, by the number of their lot
 	sum := uint64(0)
 	for _, hold := range slices.Sorted(maps.Keys(l.shares)) {
+		if err := l.checkShares(hold, placesOf); err != nil {
+			return err
+		}
 		sum += sumOfShares(hold, l.shares[hold])
 		for _, s := range l.shares[hold] {
-			if l.lot(s.lot) == nil || s.places == 0 {
-				return fmt.Errorf("hold %d has %d places of lot %d", hold, s.places, s.lot)
-			}
 			taken[s.lot] += s.places
-		}
-		for _, s := range l.shares[hold] {
-			area := l.lot(s.lot).Area
-			if places, _ := l.Of(hold, area); placesOf != nil && places > placesOf(hold, area) {
-				return fmt.Errorf("hold %d has %d places of area %d, but %d of its lots", hold, placesOf(hold, area), area, places)
-			}
 		}
 	}
 
-	// Every lot must be consistent in itself, and with the shares.
+	// The lots must ascend by number. Each must be valid in itself, and agree with the shares.
 	for i, lot := range l.list {
 		outOfOrder := i > 0 && lot.no <= l.list[i-1].no
-		outOfRange := int(lot.Area) >= areas || lot.Until < 0
-		empty := lot.Free == 0 && lot.Taken == 0
-		partlyEnded := lot.Ended && (lot.Free > 0 || lot.Until != 0)
-		blockedButTaken := lot.Channel == "" && lot.Taken > 0
-		if outOfOrder || outOfRange || empty || partlyEnded || blockedButTaken || lot.Taken != taken[lot.no] {
+		if outOfOrder || !lot.valid(areas) || lot.Taken != taken[lot.no] {
 			return fmt.Errorf("a lot is %+v, and holds have %d of its places", lot, taken[lot.no])
 		}
 	}
@@ -153,4 +148,39 @@ func (l *Lots) Check(areas int, placesOf func(hold, area uint32) uint32) error {
 		return errors.New("the digest of the shares of lots is wrong")
 	}
 	return nil
+}
+
+// checkShares verifies that each share of a hold has places of an existing lot. Unless placesOf is nil, it also verifies that the
+// shares in an area do not exceed the hold's places there.
+func (l *Lots) checkShares(hold uint32, placesOf func(hold, area uint32) uint32) error {
+	for _, s := range l.shares[hold] {
+		if l.lot(s.lot) == nil || s.places == 0 {
+			return fmt.Errorf("hold %d has %d places of lot %d", hold, s.places, s.lot)
+		}
+	}
+	if placesOf == nil {
+		return nil
+	}
+	for _, s := range l.shares[hold] {
+		area := l.lot(s.lot).Area
+		if fromLots, _ := l.Of(hold, area); fromLots > placesOf(hold, area) {
+			return fmt.Errorf("hold %d has %d places of area %d, but %d of its lots", hold, placesOf(hold, area), area, fromLots)
+		}
+	}
+	return nil
+}
+
+// valid reports whether a lot's fields are in range and agree with each other, in an event with this number of areas.
+func (lot *Lot) valid(areas int) bool {
+	switch {
+	case int(lot.Area) >= areas || lot.Until < 0:
+		return false
+	case lot.Free == 0 && lot.Taken == 0:
+		return false // an empty lot would have been dropped
+	case lot.Channel == "" && lot.Taken > 0:
+		return false // a lot without a channel is blocked, so no hold can take its places
+	case lot.Ended:
+		return lot.Free == 0 && lot.Until == 0 // its free places have gone on general sale
+	}
+	return true
 }

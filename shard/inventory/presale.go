@@ -83,25 +83,24 @@ func (e *Event) SaleOf(channel string, now int64) ChannelSale {
 		return ChannelSale{Over: true, OpensAt: never, ChangesAt: never}
 	}
 
-	// Count the channel's seats: own.all is their total, and own.free is how many are neither held nor booked. The code below only
-	// compares these counts with 0, so the channel's standing places are added only until a free one is found.
 	presale := e.presaleOf(no)
-	own := e.allottedTo(no)
-	for i := 0; own.free == 0 && i < len(e.lots.list); i++ {
-		if lot := &e.lots.list[i]; lot.Channel == channel && !lot.Ended {
-			own.all += lot.Free + lot.Taken
-			own.free += lot.Free
-		}
-	}
+	sale := ChannelSale{OpensAt: presale.From, ChangesAt: never}
+	hasAny, hasFree := e.stockOfChannel(no, channel)
 
 	// A channel without seats or places has nothing to offer once its presale is over.
-	const byLine = true
-	reach, begun := e.reachAt(now, no, byLine)
 	presaleOver := now >= min(e.onsale, orNever(presale.Until))
-	sale := ChannelSale{OpensAt: presale.From, ChangesAt: never, Over: e.SaleOver(now) || own.all == 0 && presaleOver}
-	// The buyers can get the channel's free seats and, unless they are limited to the channel, seats of the general sale that the
-	// waiting room has not promised to others.
-	sale.Left = begun && !sale.Over && (own.free > 0 || !reach.Only && e.hasUnpromised(now))
+	nothingToOffer := !hasAny && presaleOver
+	sale.Over = e.SaleOver(now) || nothingToOffer
+
+	// The buyers can get the channel's free seats. Unless they are limited to the channel, they can also get the seats of the general
+	// sale that the waiting room has not promised to others.
+	const byLine = true
+	if reach, begun := e.reachAt(now, no, byLine); begun && !sale.Over {
+		sale.Left = hasFree
+		if !hasFree && !reach.Only {
+			sale.Left = e.hasUnpromised(now)
+		}
+	}
 
 	if now < presale.From {
 		sale.ChangesAt = presale.From
@@ -109,4 +108,19 @@ func (e *Event) SaleOf(channel string, now int64) ChannelSale {
 		sale.ChangesAt = e.onsale
 	}
 	return sale
+}
+
+// stockOfChannel reports whether the channel with this number and name has any seats or standing places, and whether one of them is
+// free.
+func (e *Event) stockOfChannel(no uint8, name string) (hasAny, hasFree bool) {
+	stock := e.allottedTo(no) // counts only the seats
+
+	// Add the standing places, until a free one is found.
+	for i := 0; stock.free == 0 && i < len(e.lots.list); i++ {
+		if lot := &e.lots.list[i]; lot.Channel == name && !lot.Ended {
+			stock.all += lot.Free + lot.Taken
+			stock.free += lot.Free
+		}
+	}
+	return stock.all > 0, stock.free > 0
 }

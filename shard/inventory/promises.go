@@ -132,37 +132,50 @@ func (e *Event) GeneralOnReturn(hold uint32, has, dropped []uint32) (places int)
 // GeneralLostToChannels returns how many free places the general sale would lose by changes that RefuseChannels has allowed. The
 // result is negative if it would gain some. Read-only.
 func (e *Event) GeneralLostToChannels(changes ChannelChanges) (places int) {
-	// The general sale loses the available seats that any channel gets. A change with End ends its channel. A change with SetSeats
-	// replaces the channel's seats by two lists: Seats, which the channel must get, and IfFree, which it gets if they are available.
-	var allotted seating.SeatSet
-	allotted = allotted.Sized(int(e.seats+63) / 64) // an empty bit set, in words of 64 seats
+	allotted, lost := e.seatsAllottedBy(changes)
+	for i := range changes {
+		lost -= e.releasedBy(&changes[i], allotted)
+	}
+	return lost
+}
+
+// seatsAllottedBy returns the seats that the changes name for any channel, and how many of them are on general sale now.
+func (e *Event) seatsAllottedBy(changes ChannelChanges) (allotted seating.SeatSet, fromGeneral int) {
+	allotted = seating.NewSeatSet(e.seats)
 	for _, change := range changes {
-		if change.End || !change.SetSeats {
+		if change.End || !change.SetSeats { // the change ends its channel, or leaves the channel's seats as they are
 			continue
 		}
+
+		// The channel must get Seats, and gets IfFree as far as they are available.
 		for _, runs := range []SeatRuns{change.Seats, change.IfFree} {
 			for seat := range runs.All() {
 				if !allotted.Has(seat) && e.Status(seat) == Available {
-					places++
+					fromGeneral++
 				}
 				allotted.Add(seat)
 			}
 		}
 	}
+	return allotted, fromGeneral
+}
 
-	// What a channel gives up goes on general sale, unless another channel gets it.
-	for _, change := range changes {
-		no := e.channelNamed(change.Name)
-		if no == 0 || !change.End && !change.SetSeats {
-			continue
+// releasedBy returns how many free seats and places a change puts on general sale, by ending its channel or replacing the channel's
+// seats. The seats in allotted stay off general sale, because a channel gets them.
+func (e *Event) releasedBy(change *ChannelChange, allotted seating.SeatSet) (places int) {
+	no := e.channelNamed(change.Name) // 0 for a new channel
+	givesUpSeats := change.End || change.SetSeats
+	if no == 0 || !givesUpSeats {
+		return 0
+	}
+	for seat := range e.seatsOfChannel(no) {
+		if !allotted.Has(seat) && !e.isTaken(seat) {
+			places++
 		}
-		for seat := range e.seatsOfChannel(no) {
-			if !allotted.Has(seat) && !e.isTaken(seat) {
-				places--
-			}
-		}
-		for area := 0; change.End && area < len(e.areas); area++ {
-			places -= int(e.channelPlaces(uint32(area), no))
+	}
+	if change.End {
+		for area := range e.areas {
+			places += int(e.channelPlaces(uint32(area), no))
 		}
 	}
 	return places
@@ -172,11 +185,14 @@ func (e *Event) GeneralLostToChannels(changes ChannelChanges) (places int) {
 // changed chart. RefuseChart must have allowed the move. The result is negative if it would gain some.
 func (e *Event) GeneralLostToChart(plan *seating.Plan) int {
 	// Count the seats that are free after the move. Seats keep their numbers, so the numbers from e.seats on are new seats, which are
-	// all free. An old seat of the new plan is free if it is available now, or if the current chart lacks it (e.offers is false) and
-	// the new plan brings it back.
+	// all free.
 	freeAfter := plan.Count() - e.seats
 	for seat := range e.seats {
-		if plan.Has(seat) && (e.Status(seat) == Available || !e.offers(seat)) {
+		if !plan.Has(seat) {
+			continue
+		}
+		// An old seat is free if it is available now, or if the current chart does not offer it and the new plan brings it back.
+		if e.Status(seat) == Available || !e.offers(seat) {
 			freeAfter++
 		}
 	}

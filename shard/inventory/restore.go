@@ -149,8 +149,7 @@ func (e *Event) readRules(f *frame.Reader, plans PlanFinder) {
 		e.sum += a.sum(uint32(i))
 	}
 
-	// A channel is a set of seats for buyers who know its secret, of which the hash is stored. Every channel has a name. Channels that
-	// have not ended must differ in both name and hash.
+	// A channel is a set of seats for buyers who know its secret, of which the hash is stored.
 	n := f.U32()
 	if n > MaxChannels {
 		f.Fail("event %q has %d channels", e.id, n)
@@ -160,14 +159,25 @@ func (e *Event) readRules(f *frame.Reader, plans PlanFinder) {
 		var c channel
 		copy(c.hash[:], f.Take(16))
 		c.name = string(f.Str(MaxChannelName))
-		duplicate := !c.ended() && (e.channelOf(c.hash) != 0 || e.channelNamed(c.name) != 0)
-		if f.Err == nil && (c.name == "" || duplicate) {
+		if f.Err == nil && !e.mayRestoreChannel(&c) {
 			f.Fail("event %q: channel %q", e.id, c.name)
 			return
 		}
 		e.channels = append(e.channels, c)
 		e.sum += c.sum(uint8(i + 1))
 	}
+}
+
+// mayRestoreChannel reports whether c can join the channels that have been read so far. Every channel has a name, and channels that
+// have not ended must differ in both name and hash.
+func (e *Event) mayRestoreChannel(c *channel) bool {
+	if c.name == "" {
+		return false
+	}
+	if c.ended() {
+		return true
+	}
+	return e.channelOf(c.hash) == 0 && e.channelNamed(c.name) == 0
 }
 
 // readEras reads the eras after the first, which readHeader has already read. An era is the period between two restores from a backup.
@@ -254,7 +264,9 @@ func (e *Event) finishHolds(f *frame.Reader) {
 		e.holdBlocks = append(e.holdBlocks, nil)
 	}
 	block := e.holdBlocks[blockNo]
-	if slot+1 < holdsInPage && (block == nil || block.pages[pageNo] == nil) {
+	pageMissing := block == nil || block.pages[pageNo] == nil
+	pageFull := slot+1 >= holdsInPage
+	if pageMissing && !pageFull {
 		f.Fail("event %s: its newest holds are missing", e.id)
 		return
 	}

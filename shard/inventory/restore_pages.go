@@ -42,7 +42,8 @@ func (e *Event) readSeats(f *frame.Reader) {
 		if version == 0 && owner == 0 && page.status(index) == Available {
 			continue
 		}
-		if seat >= e.seats || version == 0 || version > e.version || owner > e.lastHold {
+		validVersion := 0 < version && version <= e.version
+		if seat >= e.seats || !validVersion || owner > e.lastHold {
 			f.Fail("seat %d: owner %d, version %d", seat, owner, version)
 			return
 		}
@@ -65,7 +66,9 @@ func (e *Event) readChannels(f *frame.Reader, pageNo uint32) {
 	}
 	for i, channelNo := range list {
 		seat := pageNo<<seatShift + uint32(i)
-		if int(channelNo) > len(e.channels) || channelNo != 0 && seat >= e.seats {
+		unknownChannel := int(channelNo) > len(e.channels)
+		unknownSeat := channelNo != 0 && seat >= e.seats
+		if unknownChannel || unknownSeat {
 			f.Fail("seat %d is of channel %d", seat, channelNo)
 			return
 		}
@@ -85,13 +88,17 @@ func (e *Event) readEnds(f *frame.Reader) {
 	for i := uint32(0); i < seatsInPage && f.Err == nil; i++ {
 		seat := pageNo<<seatShift + i
 		until := f.I64()
-		if until != 0 && (until < 0 || int(pageNo) >= len(e.seatPages) || seat >= e.seats) {
+		seatExists := int(pageNo) < len(e.seatPages) && seat < e.seats
+		endsUnknownSeat := until != 0 && !seatExists
+		if until < 0 || endsUnknownSeat {
 			f.Fail("the block of seat %d ends at %d", seat, until)
 			return
 		}
 		e.setUntil(seat, until)
 	}
-	if page := e.reasons[pageNo]; f.Err == nil && (page == nil || page.timed == 0) {
+	page := e.reasons[pageNo]
+	hasEnds := page != nil && page.timed != 0
+	if f.Err == nil && !hasEnds {
 		f.Fail("seat page %d has a frame of ends, and none in it", pageNo)
 	}
 }
@@ -271,9 +278,12 @@ func (e *Event) readKeys(f *frame.Reader) {
 		expected = (keys.base + uint64(len(keys.pages))) * keysInPage
 	}
 	stop := seq + uint64(count)
-	fits := count > 0 && seq%keysInPage+uint64(count) <= keysInPage && stop <= keys.next
-	complete := stop%keysInPage == 0 || stop == keys.next
-	if f.Err != nil || seq != expected || !fits || !complete {
+	inOnePage := count > 0 && seq%keysInPage+uint64(count) <= keysInPage
+	endsPage := stop%keysInPage == 0 && stop < keys.next
+	endsTable := stop == keys.next
+	validEnd := endsPage || endsTable
+	validRange := seq == expected && inOnePage && validEnd
+	if f.Err != nil || !validRange {
 		f.Fail("%d idempotency keys from %d", count, seq)
 		return
 	}

@@ -41,8 +41,11 @@ func (e *Event) refuseRules(now int64, terms *Terms, seats []uint32, scratch *Sc
 	// The claim must leave no orphans, if its own policy or the event's forbids them.
 	policy := max(e.rules.Orphans, terms.Orphans)
 	seats = seatsOnly(seats)
-	if policy == seating.OrphansAllow || terms.orphansChecked || len(seats) == 0 || scratch == nil {
-		return nil
+	if policy == seating.OrphansAllow || len(seats) == 0 {
+		return nil // orphans are allowed, or the claim has only standing places
+	}
+	if terms.orphansChecked || scratch == nil {
+		return nil // the check has been made already, or the call is read-only
 	}
 	if e.plan == nil {
 		return ErrNoPlan
@@ -84,7 +87,8 @@ func (e *Event) Rules() Rules { return e.rules }
 //
 // The caller must also sweep before any claim with Terms.Buyer, which this method does not see.
 func (e *Event) MustSweepFirst(seats []uint32) bool {
-	return e.rules.needWholeEvent() || len(seats) > 0 && isAreaCode(seats[len(seats)-1])
+	hasStandingPlaces := len(seats) > 0 && isAreaCode(seats[len(seats)-1]) // they come last in a list
+	return e.rules.needWholeEvent() || hasStandingPlaces
 }
 
 // RefuseLimit returns ErrLimitExceeded if more places, added to what the holder has, would exceed the holder's limit. out.Count is

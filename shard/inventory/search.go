@@ -95,7 +95,11 @@ func (e *Event) finder(scratch *Scratch, reach Reach) *finder {
 
 // canCatchUp reports whether a finder is still valid for the event, and the ring holds all changes that it lacks.
 func (e *Event) canCatchUp(f *finder) bool {
-	return f.Plan() == e.plan && f.history == e.history && (f.version == e.version || e.ringHas(f.version))
+	valid := f.Plan() == e.plan && f.history == e.history
+	if !valid {
+		return false
+	}
+	return f.version == e.version || e.ringHas(f.version)
 }
 
 // exhausted reports whether earlier searches prove that there are no seats for an item with Best. If it returns false, a search

@@ -14,9 +14,13 @@ import (
 
 // isFreeFor reports whether a claim with this reach may have a seat.
 func (e *Event) isFreeFor(seat uint32, reach Reach) bool {
-	status := e.Status(seat)
-	return status == Available && !reach.Only || // on general sale
-		status == Blocked && reach.Channel != 0 && e.seatChannel(seat) == reach.Channel // kept for the claim's channel
+	switch e.Status(seat) {
+	case Available: // on general sale
+		return !reach.Only
+	case Blocked: // free only if it is kept for the claim's channel
+		return reach.Channel != 0 && e.seatChannel(seat) == reach.Channel
+	}
+	return false
 }
 
 // FreeIn returns the set of seats that a claim with this reach may have. It reuses buf if that is large enough. Read-only.

@@ -132,10 +132,12 @@ func Without(seats, cut []uint32) (left []uint32, ok bool) {
 	for _, seat := range seats {
 		areaNo, quantity, isArea := SplitCode(seat)
 		switch {
-		case len(cut) == 0 || (cut[0] != seat && !isArea): // the element stays
+		case len(cut) == 0: // nothing is left to cut
 			left = append(left, seat)
-		case !isArea: // the seat is cut
+		case !isArea && seat == cut[0]: // the seat is cut
 			cut = cut[1:]
+		case !isArea: // the seat stays
+			left = append(left, seat)
 		default: // an area code loses the places that cut has in the same area
 			cutArea, cutQuantity, cutIsArea := SplitCode(cut[0])
 			if !cutIsArea || cutArea != areaNo {

@@ -51,7 +51,10 @@ func (r SeatRuns) has(seat uint32) bool {
 func (r SeatRuns) fit(end uint32) bool {
 	next := uint32(0)
 	for _, run := range r {
-		if run.First < next || run.First >= end || run.Count == 0 || run.Count > end-run.First {
+		if run.First < next || run.Count == 0 {
+			return false
+		}
+		if run.First >= end || run.Count > end-run.First { // First+Count could overflow
 			return false
 		}
 		next = run.First + run.Count

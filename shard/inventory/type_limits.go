@@ -14,7 +14,10 @@ type TypeLimit struct {
 }
 
 // OnSale reports whether now, in unix ms, is within the type's dates.
-func (l *TypeLimit) OnSale(now int64) bool { return now >= l.From && (l.Until == 0 || now < l.Until) }
+func (l *TypeLimit) OnSale(now int64) bool {
+	beforeEnd := l.Until == 0 || now < l.Until
+	return now >= l.From && beforeEnd
+}
 
 // TypeLimits are the limits of an event's ticket types. They are replaced, and never modified, because snapshots share them.
 type TypeLimits []TypeLimit

@@ -78,10 +78,15 @@ func (r *Rules) Fields(f *fields.Fields) {
 
 // Allow reports whether the buyer with a mark may be offered seats.
 func (r Rules) Allow(m Mark) bool {
-	if m == 0 {
+	switch {
+	case m == 0: // the buyer is not a guest
 		return true
+	case r.NoGuests:
+		return false
+	case m.IsAnonymous():
+		return !r.NoAnonymous
 	}
-	return !r.NoGuests && !(r.NoAnonymous && m.IsAnonymous())
+	return true
 }
 
 // SharePercent returns Percent, or its default.

@@ -78,7 +78,8 @@ func (q *Best) Fits(p *Plan) bool {
 	special := uint32(q.Accessible) + uint32(q.Companion)
 	validParty := q.Quantity > 0 && q.Quantity <= MaxSeatsPerHold && special <= uint32(q.Quantity)
 	inPlan := q.Category <= p.categories && q.Section <= p.sections && q.NearSeat <= p.Count()
-	validPoint := !q.NearPoint || min(q.X, q.Y) >= 0 && max(q.X, q.Y) <= MaxCoordinate
+	pointInRange := min(q.X, q.Y) >= 0 && max(q.X, q.Y) <= MaxCoordinate
+	validPoint := !q.NearPoint || pointInRange
 	return validParty && inPlan && validPoint
 }
 

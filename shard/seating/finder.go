@@ -113,8 +113,10 @@ func (f *Finder) FindBest(request *Best, orphans Orphans, buffers *Buffers) ([]u
 // that must still run before another ranking may be built.
 func (f *Finder) worthRanking(c criteria, apart bool, buffers *Buffers) bool {
 	switch {
-	case c.size > maxRankedSize || apart && c.size > maxRankedApart:
-		return false // the party is too large for rankings
+	case c.size > maxRankedSize:
+		return false // the party is too large for a ranking
+	case apart && c.size > maxRankedApart:
+		return false // its pieces would need too many rankings
 	case f.plan.Seats() <= smallPlan || f.byCriteria[c] != nil:
 		return true // the ranking is cheap, or exists
 	case f.counted[c] == searchesBeforeRanking && buffers.plainSearches > 0:

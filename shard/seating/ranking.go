@@ -143,7 +143,8 @@ func (r *ranking) best(p *Plan, free SeatSet) (first uint32, ok bool) {
 		r.stale[i] = 0
 	}
 	top := r.tree[0]
-	if top == noGroup || top >= leavesOrphan && r.orphans == OrphansForbid {
+	forbidden := top >= leavesOrphan && r.orphans == OrphansForbid
+	if top == noGroup || forbidden {
 		return 0, false
 	}
 	return uint32((top &^ leavesOrphan) % MaxSeats), true

@@ -145,7 +145,10 @@ type closest struct {
 // mayLoseTo reports whether the best group so far could be beaten by a group that is at least this far away, and begins at first or
 // later. Of two groups at the same distance, the group with the lower seats wins.
 func (b *closest) mayLoseTo(distance int64, first uint32) bool {
-	return distance < b.distance || distance == b.distance && first < b.first
+	if distance == b.distance {
+		return first < b.first
+	}
+	return distance < b.distance
 }
 
 // nearest returns the first seat of the nearest group of n among groups. It begins with the nearest tract (a block of consecutive
@@ -200,7 +203,7 @@ func (f *search) compareGroups(groups SeatSet, from, to, n uint32, best *closest
 	coordinates := f.plan.positions
 	for i := groups.next(from, to); i < to; i = groups.next(i+1, to) {
 		away := coordinates[i].middle(coordinates[i+n-1]).distance(f.near)
-		if away < best.distance || away == best.distance && i < best.first {
+		if best.mayLoseTo(away, i) {
 			*best = closest{i, away}
 		}
 	}

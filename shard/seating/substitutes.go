@@ -135,7 +135,7 @@ func (d *party) replace(gone uint32) bool {
 			continue
 		}
 		away := d.plan.positions[seat].doubled().distance(d.plan.positions[gone].doubled())
-		if !found || away < best.distance || away == best.distance && seat < best.first {
+		if !found || best.mayLoseTo(away, seat) { // the nearer seat wins, and then the lower one
 			best = closest{seat, away}
 			found = true
 		}

@@ -80,21 +80,31 @@ func (f *search) removeUnfilled(size uint32) {
 	unfilled := f.spare[:len(f.plan.inWhole)]
 	copy(unfilled, f.plan.inWhole)
 	for _, row := range f.plan.whole {
-		from := row.First
-		to := row.First + row.Seats
-		fills := row.Seats == size
-
-		// The sets have 64 seats to a word, and at>>6 is the word of a seat. The first loop tests whether all seats of the row are
-		// free. If so, the second takes them out of unfilled.
-		for at := from; fills && at < to; at = nextWordStart(at) {
-			fills = bitsUpTo(at, to)&^f.free[at>>6] == 0
-		}
-		for at := from; fills && at < to; at = nextWordStart(at) {
-			unfilled[at>>6] &^= bitsUpTo(at, to)
+		if row.Seats == size && f.free.hasRun(row) {
+			unfilled.removeRun(row)
 		}
 	}
 	for w, seats := range unfilled {
 		f.free[w] &^= seats
+	}
+}
+
+// hasRun reports whether the set has all seats of a run. It tests a word of 64 seats at a time; at>>6 is the word of a seat.
+func (m SeatSet) hasRun(run Run) bool {
+	end := run.First + run.Seats
+	for at := run.First; at < end; at = nextWordStart(at) {
+		if missing := bitsUpTo(at, end) &^ m[at>>6]; missing != 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// removeRun removes the seats of a run from the set, a word at a time.
+func (m SeatSet) removeRun(run Run) {
+	end := run.First + run.Seats
+	for at := run.First; at < end; at = nextWordStart(at) {
+		m[at>>6] &^= bitsUpTo(at, end)
 	}
 }
 

@@ -95,7 +95,8 @@ func (s *PlanSpec) Encode() []byte {
 // whole returns the positions of the first seats of rows that are sold whole.
 func (s *PlanSpec) whole() (first []uint32) {
 	for i := range s.Seats {
-		if s.Seats[i].Whole && (s.Seats[i].Row || i == 0) {
+		beginsRow := s.Seats[i].Row || i == 0
+		if beginsRow && s.Seats[i].Whole {
 			first = append(first, uint32(i))
 		}
 	}
@@ -212,14 +213,17 @@ func (r *planReader) plan() *Plan {
 	if r.err == nil {
 		r.seats(p, seats)
 	}
+	if r.err != nil {
+		return p
+	}
 
 	// Check the extended fields against the seats.
 	for _, row := range whole {
-		if r.err == nil && (row.First >= uint32(seats) || p.traits[row.First]&isRow == 0) {
+		if row.First >= uint32(seats) || p.traits[row.First]&isRow == 0 {
 			r.fail("no row begins with seat %d", row.First)
 		}
 	}
-	if numbers != nil && r.err == nil && numbers.seats() != uint64(seats) {
+	if numbers != nil && numbers.seats() != uint64(seats) {
 		r.fail("%d numbers for %d seats", numbers.seats(), seats)
 	}
 	return p
@@ -250,7 +254,8 @@ func (r *planReader) numbers() *numbering {
 	}
 	for i := range n.Runs {
 		n.Runs[i] = Run{uint32(r.number("the first number of a run", MaxSeats)), uint32(r.number("the seats of a run", MaxSeats))}
-		if n.Runs[i].Seats == 0 || i > 0 && n.Runs[i-1].First+n.Runs[i-1].Seats == n.Runs[i].First {
+		continuesPrevious := i > 0 && n.Runs[i-1].First+n.Runs[i-1].Seats == n.Runs[i].First
+		if n.Runs[i].Seats == 0 || continuesPrevious {
 			r.fail("run %d is empty, or continues the one before it", i)
 		}
 	}
@@ -316,7 +321,7 @@ func (r *planReader) position(at *lastSeat, differs bool) {
 		x += dx
 		y += dy
 	}
-	if x < 0 || x > MaxCoordinate || y < 0 || y > MaxCoordinate {
+	if min(x, y) < 0 || max(x, y) > MaxCoordinate {
 		r.fail("a seat at %d, %d", x, y)
 	}
 	at.move(x, y)
@@ -335,7 +340,8 @@ func (r *planReader) byte() byte {
 // varint reads a number in its shortest form. The last byte of a longer form would be 0.
 func (r *planReader) varint() uint64 {
 	v, n := binary.Uvarint(r.rest)
-	if n <= 0 || n > 1 && r.rest[n-1] == 0 {
+	isPadded := n > 1 && r.rest[n-1] == 0
+	if n <= 0 || isPadded {
 		r.fail("a number is missing")
 		return 0
 	}

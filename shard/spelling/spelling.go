@@ -5,6 +5,7 @@
 package spelling
 
 import (
+	"bytes"
 	"iter"
 	"strings"
 	"unicode"
@@ -73,15 +74,22 @@ func appendPlain(to []byte, text string) []byte {
 
 // separates reports whether a character is between words. Some apostrophes are letters or symbols to Unicode.
 func separates(r rune) bool {
-	return unicode.IsSpace(r) || unicode.IsPunct(r) || r == '`' || 'ʹ' <= r && r <= 'ʿ'
+	isModifierApostrophe := 'ʹ' <= r && r <= 'ʿ'
+	isApostrophe := r == '`' || isModifierApostrophe
+	return unicode.IsSpace(r) || unicode.IsPunct(r) || isApostrophe
 }
 
 // standsForAccent reports whether a letter may be written for an accent on the letter before it: ue for ü, aa for å, dj for đ.
 func standsForAccent(before, c byte) bool {
-	umlaut := c == 'e' && (before == 'a' || before == 'o' || before == 'u')
-	ring := c == 'a' && before == 'a'
-	stroke := c == 'j' && before == 'd'
-	return umlaut || ring || stroke
+	switch c {
+	case 'e':
+		return before == 'a' || before == 'o' || before == 'u'
+	case 'a':
+		return before == 'a'
+	case 'j':
+		return before == 'd'
+	}
+	return false
 }
 
 // appendLetter appends a byte of a plain text, unless it stands for an accent.
@@ -104,28 +112,34 @@ type Term struct {
 // Terms yields the terms of a name, ordered by From. Text is valid until the next term.
 func Terms(name string) iter.Seq[Term] {
 	return func(yield func(Term) bool) {
-		plain := appendPlain(make([]byte, 0, 64), name)
+		rest := appendPlain(make([]byte, 0, 64), name) // loses its first word in each round
 		text := make([]byte, 0, 64)
-		for word, start := 0, 0; start < len(plain); word++ {
-			// Yield the terms that begin with this word, which is at the offset start. Each round adds one more word to the term.
-			term := Term{Text: text, From: word, To: word}
-			at := start
-			for ; at < len(plain) && term.To-term.From < maxJoined; at++ {
-				for ; at < len(plain) && plain[at] != ' '; at++ {
-					term.Text = appendLetter(term.Text, plain[at])
+		for from := 0; len(rest) > 0; from++ {
+			// Yield the terms that begin with the first word of rest. Each round joins one more word to the term.
+			term := Term{Text: text, From: from, To: from}
+			unjoined := rest
+			for len(unjoined) > 0 && term.To-term.From < maxJoined {
+				var word []byte
+				word, unjoined = cutWord(unjoined)
+				for _, c := range word {
+					term.Text = appendLetter(term.Text, c)
 				}
 				term.To++
-
-				// After the term's first word, note where the next word begins, for the outer loop.
-				if term.To == word+1 {
-					start = at + 1
-				}
 				if !yield(term) {
 					return
 				}
 			}
+			_, rest = cutWord(rest)
 		}
 	}
+}
+
+// cutWord splits a plain text into its first word and the words after it.
+func cutWord(plain []byte) (word, rest []byte) {
+	if space := bytes.IndexByte(plain, ' '); space >= 0 {
+		return plain[:space], plain[space+1:]
+	}
+	return plain, nil
 }
 
 // Caseless returns a name in the form that it has in any letter case, with one space between its words. Unlike Fold it keeps
