@@ -38,10 +38,15 @@ type SignIn struct {
 }
 
 func (c SignIn) validate() error {
-	if n := c.SessionLength; n != 0 && (n < time.Second || n > access.MaxSessionLength) {
+	n := c.SessionLength
+	inRange := time.Second <= n && n <= access.MaxSessionLength
+	if n != 0 && !inRange {
 		return fmt.Errorf("transport: Config.SignIn.SessionLength is %v: it must be from 1s to %v", n, access.MaxSessionLength)
 	}
-	if c.URL == "" || sessions.IsURL(c.URL) && request.Printable(c.URL) {
+	if c.URL == "" {
+		return nil
+	}
+	if sessions.IsURL(c.URL) && request.Printable(c.URL) {
 		return nil
 	}
 	return checkOrigin("SignIn.URL", c.URL)
@@ -85,15 +90,18 @@ func (c *callers) keylessMay() (string, error) {
 		return sessions.Everything, nil
 	}
 
-	// The result depends on whether a key exists, which is unknown while the engine is starting. c.closed is Config.ClosedWithoutKeys,
-	// and c.trust is Config.TrustCallers.
-	keysUnknownErr := c.knowsKeys()
-	switch hasKeys, err := c.access.HasKeys(); {
-	case keysUnknownErr != nil || err != nil:
-		return "", cmp.Or(keysUnknownErr, err)
-	case !hasKeys && c.closed:
+	// The result depends on whether a key exists. knowsKeys returns an error while that is unknown, because the engine is starting.
+	startingErr := c.knowsKeys()
+	hasKeys, readErr := c.access.HasKeys()
+	if err := cmp.Or(startingErr, readErr); err != nil {
+		return "", err
+	}
+	switch {
+	case !hasKeys && c.closed: // Config.ClosedWithoutKeys
 		return sessions.Nothing, nil
-	case !hasKeys || c.trust:
+	case !hasKeys: // everybody is trusted until the first key is created
+		return sessions.Everything, nil
+	case c.trust: // Config.TrustCallers
 		return sessions.Everything, nil
 	}
 	return sessions.OnlyPublic, nil

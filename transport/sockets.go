@@ -17,7 +17,7 @@ import (
 // This file authenticates the callers of websockets. Three setups recur. c.upstream is set on a gateway, a server without an engine,
 // which asks its upstream server. c.check is set if an application authenticates callers itself (Config.Callers). Otherwise c.access
 // verifies Usher's own keys and tokens. c.trust is Config.TrustCallers, which leaves callers without a key trusted even after keys
-// exist.
+// exist. c.with authenticates a caller by the values of an Authorization header and an Origin header.
 
 // socketCallers authenticates the callers of websockets; it implements live.Callers. A websocket can outlast its caller's token, so
 // the caller is checked again and again, and can send a new token. A caller without an Identity is trusted with everything.
@@ -76,12 +76,12 @@ func (c socketCallers) recognizer(r *http.Request) func(context.Context, string)
 		address, _ = proxy.ClientAddr(r, c.proxies)
 	}
 
-	// The opener is the caller who has opened the websocket. If the opener has an identity but no key, an application's middleware may
-	// have restricted it to a buyer or a visitor. A later token must not lift that restriction, so narrowed applies it again whenever
-	// a token results in full access. That result is possible only if mayTrust is true; otherwise the opener is not kept, which saves
-	// memory for each websocket.
+	// The opener is the caller who has opened the websocket. An opener with an identity but no key may have been restricted to a buyer
+	// or a visitor by an application's middleware. If a later token results in full access, c.narrowed applies that restriction again.
+	// Unless mayTrust is true, no token has that result, so the opener is not kept, which saves memory.
 	var restricted *engine.Caller
-	if identity := opener.Identity; identity != nil && identity.KeyID == "" && c.mayTrust() {
+	mayBeRestricted := opener.Identity != nil && opener.Identity.KeyID == ""
+	if mayBeRestricted && c.mayTrust() {
 		restricted = new(opener)
 	}
 	return func(ctx context.Context, token string) (engine.Caller, error) {

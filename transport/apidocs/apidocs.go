@@ -39,7 +39,9 @@ func AsyncAPI() []byte { return asyncAPI }
 // own page can mount Handler next to it.
 func Handler() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path != "/docs" && !strings.HasPrefix(r.URL.Path, "/docs/") && r.URL.Path != "/openapi.json" && r.URL.Path != "/asyncapi.json" {
+		isPage := r.URL.Path == "/docs" || strings.HasPrefix(r.URL.Path, "/docs/")
+		isDescription := r.URL.Path == "/openapi.json" || r.URL.Path == "/asyncapi.json"
+		if !isPage && !isDescription {
 			http.NotFound(w, r)
 			return
 		}

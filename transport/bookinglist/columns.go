@@ -119,7 +119,12 @@ var fields = [columns]spreadsheet.Field{
 // isName tells a name from a number, and from the answer to "Guest?".
 func isName(cell string) bool {
 	w := spreadsheet.Word(cell)
-	return strings.ContainsFunc(cell, unicode.IsLetter) && (len(w) == 1 || !spreadsheet.Yes[w] && !spreadsheet.No[w])
+	isYesOrNo := spreadsheet.Yes[w] || spreadsheet.No[w]
+	mayBeInitial := len(w) == 1
+	if isYesOrNo && !mayBeInitial {
+		return false
+	}
+	return strings.ContainsFunc(cell, unicode.IsLetter)
 }
 
 // layout tells package spreadsheet how to read a file of bookings. The header is a row that names the order's column and at least one
@@ -160,7 +165,8 @@ var risks = []spreadsheet.Risk{
 	{
 		Header: isValid,
 		Matters: func(cell, _ string) bool {
-			return spreadsheet.No[spreadsheet.Word(cell)] && !spreadsheet.IsAmount(cell) || cell == "0"
+			saysNo := spreadsheet.No[spreadsheet.Word(cell)] && !spreadsheet.IsAmount(cell)
+			return saysNo || cell == "0"
 		},
 		Could: "say whether a ticket is valid", Fields: "status",
 	},
@@ -183,7 +189,8 @@ var risks = []spreadsheet.Risk{
 		// The column is a risk only if some cells are valid statuses and others are not. Two-letter cells never count as statuses.
 		Header: header(`\b(state|zustand|etat|estado)\b`),
 		Matters: func(cell, first string) bool {
-			return (len(cell) > 2 && valid[spreadsheet.Word(cell)]) != (len(first) > 2 && valid[spreadsheet.Word(first)])
+			isValidStatus := func(text string) bool { return len(text) > 2 && valid[spreadsheet.Word(text)] }
+			return isValidStatus(cell) != isValidStatus(first)
 		},
 		Could: "say whether a ticket is valid", Fields: "status",
 	},

@@ -72,7 +72,7 @@ func (r *reader) noteStatus(row spreadsheet.Row, performance string, invalidated
 	invalid := c.invalidLines[reference]
 	if invalid == nil {
 		invalid = &invalidLines{seats: map[string]int{}, statuses: map[int]int{}}
-		c.invalidLines[c.previous] = invalid
+		c.invalidLines[c.previous] = invalid // c.previous is a copy of reference
 	}
 	seats := r.seatKeys(row, performance)
 	for _, seat := range seats {
@@ -129,7 +129,12 @@ func (r *reader) checkStillValid(row spreadsheet.Row, performance string) {
 	for _, at := range slices.Concat(r.All(colStatus), r.All(colVoid)) {
 		line := invalid.statuses[at]
 		isGivenElsewhere := line != 0 && row.Cell(at) == ""
-		if isGivenElsewhere && (!r.conflicts.optional[at] || r.isAboutOrder(at)) {
+		if !isGivenElsewhere {
+			continue
+		}
+
+		// An empty cell is normal in an optional column, unless the header says that the column is about the order.
+		if !r.conflicts.optional[at] || r.isAboutOrder(at) {
 			r.Ask(row.Number, "", "", "column %s is empty, but in %s it may end the whole of order %s. Fill it in on each line of the order",
 				spreadsheet.Quote(r.Columns[at].Header), r.Location(line), spreadsheet.Quote(reference))
 		}

@@ -46,19 +46,22 @@ func (r *reader) name(row spreadsheet.Row) string {
 
 	// A weak header, such as "Buyer name", gives the buyer's name, which only stands in for the attendee's.
 	isBuyerColumn := func(field int) bool { return r.Has(field) && r.Columns[r.At(field)].Weak }
-	onlySplitNameIsAttendees := first+last != "" && isBuyerColumn(colName) && !isBuyerColumn(colFirstName)
-
-	// Use the split name if there is no full name, or if the full name is only the buyer's. Otherwise the column "name" is taken for
-	// the complete name if last names have their own column, if the first name is only the buyer's, or if the name already contains
-	// the first name.
-	containsFirst := strings.HasPrefix(name, first+" ") || strings.HasSuffix(name, " "+first)
-	switch {
-	case name == "" || onlySplitNameIsAttendees:
+	if name == "" {
 		return strings.TrimSpace(first + " " + last)
-	case r.Has(colLastName) || isBuyerColumn(colFirstName) || containsFirst:
-		return strings.Clone(name)
 	}
-	return strings.TrimSpace(first + " " + name) // next to a column of first names, the one called "name" has last names
+	if first+last != "" && isBuyerColumn(colName) && !isBuyerColumn(colFirstName) {
+		return strings.TrimSpace(first + " " + last) // the full name is the buyer's, and the split name is the attendee's
+	}
+
+	// Next to a column of first names, the column "name" may hold only last names. These cases show that it holds the whole name.
+	switch {
+	case r.Has(colLastName): // last names have a column of their own
+	case isBuyerColumn(colFirstName): // the first name is another person's
+	case strings.HasPrefix(name, first+" "), strings.HasSuffix(name, " "+first): // the name already contains the first name
+	default:
+		return strings.TrimSpace(first + " " + name)
+	}
+	return strings.Clone(name)
 }
 
 // addBuyer adds the buyer's details. An order's later lines may omit what its first line says.
@@ -93,10 +96,13 @@ func (r *reader) addDate(row spreadsheet.Row, b *draft, e *event) error {
 		return nil
 	}
 	t, err := r.dates.Read(text, r.zoneOf(row, e))
-	if err == nil && (b.BookedAt.IsZero() || t.Before(b.BookedAt)) {
+	if err != nil {
+		return err
+	}
+	if b.BookedAt.IsZero() || t.Before(b.BookedAt) {
 		b.BookedAt = t
 	}
-	return err
+	return nil
 }
 
 // A keptColumn becomes metadata.
@@ -142,9 +148,13 @@ func (r *reader) addKept(row spreadsheet.Row, b *draft) error {
 	// Add the kept columns. If the lines of an order differ, the first value stays, and the column is noted for a warning.
 	for _, column := range r.kept {
 		text := spreadsheet.UnescapeFormula(row.Cell(column.at))
-		if first, has := b.Metadata[column.key]; !has {
+		first, has := b.Metadata[column.key]
+		if !has {
 			r.addMetadata(b, column.key, text)
-		} else if text != "" && len(text) <= maxValue && first != text && !slices.Contains(r.differ, column.key) {
+			continue
+		}
+		canCompare := text != "" && len(text) <= maxValue // a longer text would differ from its own stored copy, which is cut
+		if canCompare && first != text && !slices.Contains(r.differ, column.key) {
 			r.differ = append(r.differ, column.key)
 			r.firstDiffer = cmp.Or(r.firstDiffer, row.Number)
 		}

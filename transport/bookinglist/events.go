@@ -186,29 +186,38 @@ func (r *reader) compareDate(p *performance, e *event) verdict {
 		return undecided
 	}
 
-	// Examine the cells from the last, which is p.date if the file gives a date or a time. A full date decides at once. A time of day
-	// without a date can rule the event out at once, but accepts it only if no other cell decides, and is skipped if the event has no
-	// time. Any other cell, such as a title, decides if it is a date or contains one.
+	// Examine the cells from the last, which is p.date if the file gives a date or a time.
 	byClock := undecided
 	for _, text := range slices.Backward(p.cells) {
 		switch {
-		case text == p.date && !p.onlyTime:
+		case text != p.date: // another cell, such as a title, decides if it has a date
+			if v, hasDate := r.compareTitle(text, e); hasDate {
+				return v
+			}
+		case !p.onlyTime: // a full date decides at once
 			return r.compareTime(text, e)
-		case text == p.date && e.time != "":
+		case e.time != "": // a time of day can rule the event out at once, but accepts it only if no other cell decides
 			byClock = r.compareTime(spreadsheet.WithClock(e.date, text), e)
 			if byClock != accepted {
 				return byClock
 			}
-		case text == p.date, spreadsheet.IsAmount(text): // a number may be the event's id
-		default:
-			if v := r.compareTime(text, e); v != unreadable {
-				return v
-			} else if date := dateInTitle.FindString(text); date != "" {
-				return r.compareTime(date, e)
-			}
 		}
 	}
 	return byClock
+}
+
+// compareTitle is like compareTime for a cell that may be a date, contain one, or have none at all.
+func (r *reader) compareTitle(text string, e *event) (v verdict, hasDate bool) {
+	if spreadsheet.IsAmount(text) { // a number may be the event's id
+		return undecided, false
+	}
+	if v := r.compareTime(text, e); v != unreadable {
+		return v, true
+	}
+	if date := dateInTitle.FindString(text); date != "" {
+		return r.compareTime(date, e), true
+	}
+	return undecided, false
 }
 
 // compareTime compares the date and time in one cell with the event's, and returns accepted, ruledOut or unreadable. An ambiguous date

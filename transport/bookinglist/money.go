@@ -61,8 +61,11 @@ func (r *reader) readCharge(row spreadsheet.Row, c *charge) error {
 	known := r.currenciesOf(row)
 	for _, field := range moneyFields {
 		for _, at := range r.All(field) {
+			if row.Cell(at) == "" {
+				continue
+			}
 			isAdjustment := field >= colFee // a fee, a discount or a refund
-			if row.Cell(at) == "" || isAdjustment && spreadsheet.IsBlank(row.Cell(at)) {
+			if isAdjustment && spreadsheet.IsBlank(row.Cell(at)) {
 				continue
 			}
 			known.Header = r.currencies[at]
@@ -172,6 +175,21 @@ type evidence struct {
 
 func (e evidence) isClear() bool { return e.perItem != e.forWhole && !e.neither }
 
+// comparePrices adds the evidence of two lines that sell the same product: does the price stay the same, or grow with the quantity?
+func (e *evidence) comparePrices(a, b *charge) {
+	same := a.price == b.price
+	grows := a.price*int64(b.count) == b.price*int64(a.count)
+	switch {
+	case same && grows: // the quantities are equal, which shows nothing
+	case same:
+		e.perItem = true
+	case grows:
+		e.forWhole = true
+	default:
+		e.neither = true
+	}
+}
+
 // decide reports whether a field's amounts are per item. Clear evidence decides. Otherwise, if the column has the header that Usher
 // documents and no line suggests amounts per item, the documented meaning applies: the amounts are for the whole. The user is then
 // warned at row, with rule as the description of that meaning. In all other cases ok is false, and the user must be asked.
@@ -201,7 +219,11 @@ func (r *reader) settlePrices() {
 	for _, o := range r.orders {
 		for i := range o.charges {
 			c := &o.charges[i]
-			if c.price > 0 && (c.from == colUnitPrice || c.from == colPrice && priceIsPerTicket) {
+			isPerTicket := c.from == colUnitPrice
+			if c.from == colPrice {
+				isPerTicket = priceIsPerTicket
+			}
+			if isPerTicket && c.price > 0 {
 				c.price = min(c.price, maxAmount) * int64(c.count) // cannot overflow: 53 bits times 10 bits
 			}
 			if c.price != none {
@@ -214,11 +236,9 @@ func (r *reader) settlePrices() {
 	}
 }
 
-// pricesAreForEach reports whether the price column gives the price of each ticket, rather than of the whole line. It drops the
-// ambiguous price of an order's only line if that line has a total.
-func (r *reader) pricesAreForEach() bool {
-	var found evidence
-	var ambiguous []*charge
+// priceEvidence collects the evidence about the price column, and the lines whose amount depends on how that column is read. It drops
+// the ambiguous price of an order's only line if that line has a total.
+func (r *reader) priceEvidence() (found evidence, ambiguous []*charge) {
 	seen := map[string]charge{} // the first line that sells each product
 	for _, o := range r.orders {
 		for i := range o.charges {
@@ -226,16 +246,10 @@ func (r *reader) pricesAreForEach() bool {
 			if c.price <= 0 || c.from != colPrice || c.booking == nil {
 				continue
 			}
-
-			// Compare lines that sell the same product: does the price stay the same, or grow with the quantity?
 			if other, ok := seen[c.what]; !ok {
 				seen[c.what] = *c
 			} else if c.what != "" {
-				same := c.price == other.price
-				grows := c.price*int64(other.count) == other.price*int64(c.count)
-				found.perItem = found.perItem || same && !grows
-				found.forWhole = found.forWhole || grows && !same
-				found.neither = found.neither || !same && !grows
+				found.comparePrices(c, &other)
 			}
 
 			// The question matters only for a line of several tickets whose price does not follow from the order's total.
@@ -250,6 +264,12 @@ func (r *reader) pricesAreForEach() bool {
 			}
 		}
 	}
+	return found, ambiguous
+}
+
+// pricesAreForEach reports whether the price column gives the price of each ticket, rather than of the whole line.
+func (r *reader) pricesAreForEach() bool {
+	found, ambiguous := r.priceEvidence()
 	if len(ambiguous) == 0 {
 		return false
 	}
@@ -284,26 +304,21 @@ func (r *reader) totalsAreForLines() bool {
 			continue
 		}
 
-		// Compare the order's totals with each other, and with the prices of their lines.
-		totals := 0
-		differ := false
-		equalPrices := true
 		total := o.total()
-		for _, c := range o.charges {
-			if c.total != none {
-				totals++
-				differ = differ || c.total != total
-			}
-			equalPrices = equalPrices && c.price == c.total
-		}
-		if totals < 2 || !differ && total == 0 {
+		totals, differ := o.countTotals()
+		allZero := !differ && total == 0
+		if totals < 2 || allZero {
 			continue // both readings give the same sum
 		}
 
 		// Totals that differ, or that equal the lines' prices, belong to the lines. A repeated sum of the prices belongs to the order.
 		ambiguousRow = cmp.Or(ambiguousRow, o.charges[1].row)
-		found.perItem = found.perItem || differ || equalPrices
-		found.forWhole = found.forWhole || !differ && !equalPrices && sum(o.charges, nil) == total
+		equalPrices := !slices.ContainsFunc(o.charges, func(c charge) bool { return c.price != c.total })
+		if differ || equalPrices {
+			found.perItem = true
+		} else if sum(o.charges, nil) == total {
+			found.forWhole = true
+		}
 	}
 	if ambiguousRow == 0 {
 		return false
@@ -354,6 +369,18 @@ func (o *order) total() int64 {
 	return none
 }
 
+// countTotals returns how many lines of the order give a total, and whether those totals differ.
+func (o *order) countTotals() (n int, differ bool) {
+	first := o.total()
+	for _, c := range o.charges {
+		if c.total != none {
+			n++
+			differ = differ || c.total != first
+		}
+	}
+	return n, differ
+}
+
 // sum adds the prices of booking b's charges, or of all charges if b is nil. It returns the constant none if a charge has no price.
 // The result is capped at maxAmount+1, so that it cannot overflow.
 func sum(charges []charge, b *draft) (n int64) {
@@ -369,75 +396,114 @@ func sum(charges []charge, b *draft) (n int64) {
 	return n
 }
 
-// settleBooking sets a booking's amount: the order's total if that covers only this booking, otherwise the sum of its lines. With an
-// error, it returns the row to blame.
-func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
-	total := o.total()
-	currency := ""
-	refund := int64(0)
-	fee := int64(0)
-	hasOtherLines := false // the total also covers lines that are not this booking's
-	unpriced := 0          // the number of a line without a price, or 0
-	var orderRefund int64
+// lineSums is what the lines that count for a booking say, apart from their prices.
+type lineSums struct {
+	currency    string // empty if the lines give no amount at all
+	lineRefunds int64  // the sum of the lines' own refunds
+	orderRefund int64  // the refund of the whole order
+	fee         int64  // the booking fee; it is collected only if the order has no total
+	unpriced    int    // the number of a line without a price, or 0; it is set only if the order has no total
+}
 
-	// Check that the lines agree, and collect their refunds and fees. An order's total covers all its lines. Without a total, only
-	// the lines of this booking count, and each refund is subtracted from its line's price.
+// sumLines checks that the lines that count for booking b agree, and collects their refunds and fees. If the order has a total, all its
+// lines count. Otherwise only the booking's lines do, and each refund is subtracted from its line's price. With an error, sumLines
+// returns the row to blame.
+func (r *reader) sumLines(o *order, b *draft) (s lineSums, row int, _ error) {
+	total := o.total()
 	for i := range o.charges {
 		c := &o.charges[i]
 		if c.total != none && c.total != total {
 			header := r.totalHeader
-			return c.row, spreadsheet.NeedsMapping(header, "order %s has two totals in column %s: if they are those of the lines, choose %s", b.OrderReference, spreadsheet.Quote(header), spreadsheet.Choice("line_total"))
+			return s, c.row, spreadsheet.NeedsMapping(header, "order %s has two totals in column %s: if they are those of the lines, choose %s", b.OrderReference, spreadsheet.Quote(header), spreadsheet.Choice("line_total"))
 		}
 		if c.booking != b && total == none {
 			continue
 		}
-		currency = cmp.Or(currency, c.currency)
-		if c.currency != "" && c.currency != currency {
-			return c.row, fmt.Errorf("order %s is paid in %s and %s", b.OrderReference, currency, c.currency)
+		s.currency = cmp.Or(s.currency, c.currency)
+		if c.currency != "" && c.currency != s.currency {
+			return s, c.row, fmt.Errorf("order %s is paid in %s and %s", b.OrderReference, s.currency, c.currency)
 		}
-		if c.orderRefund != 0 && orderRefund != 0 && c.orderRefund != orderRefund {
-			return c.row, fmt.Errorf("order %s has two refunds: if they are those of the lines, choose “line_paid_back” for their column", b.OrderReference)
+		if c.orderRefund != 0 && s.orderRefund != 0 && c.orderRefund != s.orderRefund {
+			return s, c.row, fmt.Errorf("order %s has two refunds: if they are those of the lines, choose “line_paid_back” for their column", b.OrderReference)
 		}
-		orderRefund = max(orderRefund, c.orderRefund)
-		hasOtherLines = hasOtherLines || c.booking != b
-		refund = min(refund+c.refund, maxAmount+1)
-		if total == none {
-			fee = max(fee, c.fee)
-			if c.price == none {
-				unpriced = c.row
-			}
-			c.price = max(c.price, 0) - c.refund
-			if c.price < 0 {
-				return c.row, fmt.Errorf("more was paid back for order %s than was paid", b.OrderReference)
-			}
+		s.orderRefund = max(s.orderRefund, c.orderRefund)
+		s.lineRefunds = min(s.lineRefunds+c.refund, maxAmount+1)
+		if total != none {
+			continue
+		}
+
+		// Without a total, the line's own price is what counts.
+		s.fee = max(s.fee, c.fee)
+		if c.price == none {
+			s.unpriced = c.row
+		}
+		c.price = max(c.price, 0) - c.refund
+		if c.price < 0 {
+			return s, c.row, fmt.Errorf("more was paid back for order %s than was paid", b.OrderReference)
 		}
 	}
+	return s, 0, nil
+}
 
-	// Choose between the sum of the booking's lines and the order's total.
-	amount := sum(o.charges, b)
-	refund += orderRefund
-	switch {
-	case currency == "": // the lines give no amount at all
+// hasOtherLines reports whether the order has lines that are left out, or are for another booking than b.
+func (o *order) hasOtherLines(b *draft) bool {
+	return slices.ContainsFunc(o.charges, func(c charge) bool { return c.booking != b })
+}
+
+// amountByPrices returns the amount of a booking whose order has no total.
+func (r *reader) amountByPrices(o *order, b *draft, s lineSums) (int64, error) {
+	if s.orderRefund > 0 && o.hasOtherLines(b) {
+		return 0, fmt.Errorf("the refund of order %s may be for its lines that are left out or are for another event: give each line its own, and choose “line_paid_back” for their column", b.OrderReference)
+	}
+	if s.unpriced != 0 {
+		r.free.Add(s.unpriced, fmt.Sprintf("it has no price, although other lines of order %s do: it counts as free", b.OrderReference))
+	}
+	return sum(o.charges, b) + s.fee - s.orderRefund, nil
+}
+
+// amountByTotal returns the amount of a booking whose order has a total.
+func (r *reader) amountByTotal(o *order, b *draft, s lineSums) (int64, error) {
+	total := o.total()
+	refund := s.lineRefunds + s.orderRefund
+	if !o.hasOtherLines(b) {
+		return total - refund, nil
+	}
+
+	// The total covers other lines too. The booking's own prices can stand in, but only if something explains the total.
+	ownPrices := sum(o.charges, b)
+	if refund > 0 && total-refund == ownPrices {
+		return ownPrices, nil // the refund accounts for the other lines
+	}
+	pricesAddUp := total == ownPrices || total == sum(o.charges, nil)
+	if ownPrices != none && pricesAddUp {
+		return ownPrices, nil
+	}
+	return 0, spreadsheet.NeedsMapping(r.totalHeader, "the total of order %s includes lines that are left out or are for another event, and its prices do not add up to it. To go by the prices, choose %s for the column of totals",
+		b.OrderReference, spreadsheet.Choice(spreadsheet.Metadata))
+}
+
+// settleBooking sets the amounts of a booking and its tickets. With an error, it returns the row to blame.
+func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
+	sums, row, err := r.sumLines(o, b)
+	if err != nil {
+		return row, err
+	}
+	if sums.currency == "" { // the lines give no amount at all
 		return 0, nil
-	case total == none && orderRefund > 0 && slices.ContainsFunc(o.charges, func(c charge) bool { return c.booking != b }):
-		return b.row, fmt.Errorf("the refund of order %s may be for its lines that are left out or are for another event: give each line its own, and choose “line_paid_back” for their column", b.OrderReference)
-	case total == none:
-		amount += fee - orderRefund
-		if unpriced != 0 {
-			r.free.Add(unpriced, fmt.Sprintf("it has no price, although other lines of order %s do: it counts as free", b.OrderReference))
-		}
-	case !hasOtherLines || refund > 0 && total-refund == amount:
-		// The total is for this booking alone, or the refund accounts for the other lines.
-		amount = total - refund
-	case amount == none || total != amount && total != sum(o.charges, nil):
-		// The total covers other lines too. The booking's own prices can stand in only if the prices explain the total.
-		return b.row, spreadsheet.NeedsMapping(r.totalHeader, "the total of order %s includes lines that are left out or are for another event, and its prices do not add up to it. To go by the prices, choose %s for the column of totals",
-			b.OrderReference, spreadsheet.Choice(spreadsheet.Metadata))
+	}
+	var amount int64
+	if o.total() == none {
+		amount, err = r.amountByPrices(o, b, sums)
+	} else {
+		amount, err = r.amountByTotal(o, b, sums)
+	}
+	if err != nil {
+		return b.row, err
 	}
 	if amount < 0 || amount > maxAmount {
 		return b.row, fmt.Errorf("the amount of order %s is negative, or more than %d in minor units", b.OrderReference, int64(maxAmount))
 	}
-	b.Amount = &engine.Money{Amount: amount, Currency: currency}
+	b.Amount = &engine.Money{Amount: amount, Currency: sums.currency}
 	r.priceTickets(o, b)
 	return 0, nil
 }

@@ -86,8 +86,15 @@ func (r *reader) seatsOf(row spreadsheet.Row, places *placeIndex) (ids []string,
 	if number == "" && ids == nil && r.Text(row, colRow) != "" {
 		return nil, errors.New("it has a row, but no seat")
 	}
-	cannotCompare := len(ids) > 1 || len(ids) == 1 && len(places.ids) == 0 // there are several ids, or no known seats
-	if number == "" || cannotCompare {
+	if number == "" {
+		return ids, nil
+	}
+
+	// The seat with that number can be compared with an id only if the line has a single id, and the event's seats are known.
+	if len(ids) > 1 {
+		return ids, nil
+	}
+	if len(ids) == 1 && len(places.ids) == 0 {
 		return ids, nil
 	}
 
@@ -132,11 +139,12 @@ func (r *reader) areaOf(row spreadsheet.Row, places *placeIndex) (string, error)
 		return id, nil
 	}
 	id := r.findArea(places, area, section, product)
+	nothingToChoose := name == "" && len(places.areas) == 0
 	switch {
 	case id != "":
 		r.areas[areaKey{places, [3]string{strings.Clone(area), strings.Clone(section), strings.Clone(product)}}] = id
 		return id, nil
-	case r.seated[product] || name == "" && len(places.areas) == 0:
+	case r.seated[product] || nothingToChoose:
 		return "", errors.New("it has no seat")
 	case name == "":
 		r.Ask(row.Number, "area", "", "it has no seat. If such lines are standing room, choose their area: %s", places.areaList())
@@ -171,8 +179,7 @@ func (r *reader) findArea(places *placeIndex, area, section, product string) str
 	}
 
 	// Otherwise go by the product's name, the user's default area (r.o.AreaID), or the chart's only area. A product can be an extra
-	// only if the line names no location, and no line gives that product a seat (r.seated). The chart's only area is taken if the line
-	// says something like "standing", or if the line names nothing and the chart has no seats.
+	// only if the line names no location, and no line gives that product a seat (r.seated).
 	onlyUnseatedProduct := location == "" && !r.seated[product]
 	switch {
 	case area != "" && !places.known: // without a chart, the name is taken for an id
@@ -183,10 +190,19 @@ func (r *reader) findArea(places *placeIndex, area, section, product string) str
 		return ""
 	case r.o.AreaID != "" && area == "":
 		return cmp.Or(places.area(r.o.AreaID), r.o.AreaID)
-	case len(places.areas) == 1 && (standing.MatchString(spreadsheet.Phrase(cmp.Or(location, product))) || location+product == "" && len(places.ids) == 0):
+	case len(places.areas) == 1 && places.meansStanding(cmp.Or(location, product)):
 		return places.areas[0].AreaID
 	}
 	return ""
+}
+
+// meansStanding reports whether a line that sells this name is for standing room. It is if the name is something like "standing", or
+// if the line names nothing and the chart has no seats.
+func (x *placeIndex) meansStanding(name string) bool {
+	if name == "" {
+		return len(x.ids) == 0
+	}
+	return standing.MatchString(spreadsheet.Phrase(name))
 }
 
 // areaList returns the ids of the first ten areas, for messages.

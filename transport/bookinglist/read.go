@@ -262,7 +262,7 @@ func (r *reader) survey() error {
 		}
 		r.dates.Learn(r.Text(row, colBookedAt))
 		r.dates.Learn(r.Text(row, colEventDate))
-		if product := r.Text(row, colProduct); product != "" && !r.seated[product] && r.Text(row, colSeat)+r.Text(row, colNumber) != "" {
+		if product := r.Text(row, colProduct); product != "" && !r.seated[product] && r.namesSeat(row) {
 			r.seated[strings.Clone(product)] = true
 		}
 
@@ -283,6 +283,11 @@ func (r *reader) survey() error {
 	return r.matchEvents(names)
 }
 
+// namesSeat reports whether a line has a seat's id or number.
+func (r *reader) namesSeat(row spreadsheet.Row) bool {
+	return r.Text(row, colSeat) != "" || r.Text(row, colNumber) != ""
+}
+
 // isHeading reports whether a line has only one filled cell, and that cell holds several words.
 func isHeading(row spreadsheet.Row) bool { return strings.Contains(spreadsheet.Only(row), " ") }
 
@@ -295,7 +300,7 @@ func (r *reader) line(row spreadsheet.Row) {
 		r.rejectUnknown(row, reference, row.Flaw)
 	case isHeading(row):
 		r.Refuse(row.Number, fmt.Errorf("%s is not a ticket. If it says something about the lines below, such as their event, put that into a column. Then delete the line", spreadsheet.Quote(spreadsheet.Only(row))))
-	case spreadsheet.TotalOf(reference) != "" && r.Text(row, colSeat)+r.Text(row, colNumber) == "":
+	case spreadsheet.TotalOf(reference) != "" && !r.namesSeat(row):
 		r.Refuse(row.Number, fmt.Errorf("%s may be a total. Delete the line if it is, or else give the order another number", spreadsheet.Quote(reference)))
 	case reference == "" && r.invalidatedBy(row) < 0:
 		r.rejectUnknown(row, "", "it has no order number")

@@ -102,18 +102,27 @@ func (r *reader) verdictOn(field, at int, text string) verdict {
 func (r *reader) judge(field, at int, text string) verdict {
 	// In a void column, a blank cell means valid, and a yes or a date means cancelled. These rules come before the user's mapping,
 	// because that mapping applies to all columns, and "1" may mean active in a status column but cancelled in a void column.
-	if field == colVoid && spreadsheet.IsBlank(text) {
-		return accepted
-	} else if field == colVoid && (spreadsheet.Yes[spreadsheet.Word(text)] || r.isDate(text)) {
-		return ruledOut
+	if field == colVoid {
+		if spreadsheet.IsBlank(text) {
+			return accepted
+		}
+		if spreadsheet.Yes[spreadsheet.Word(text)] || r.isDate(text) {
+			return ruledOut
+		}
 	}
 
-	// Then the user's mapping decides, and then the known words. An amount means cancelled only in a column that the user has mapped
-	// as void; elsewhere it may be a partial refund.
-	switch mapped := r.statuses[spreadsheet.Key(text)]; {
-	case mapped == Import:
+	// Then the user's mapping decides, and then the known words.
+	switch r.statuses[spreadsheet.Key(text)] {
+	case Import:
 		return accepted
-	case mapped == Skip, isInvalidStatus(text), field == colVoid && r.Columns[at].Mapped() && spreadsheet.IsAmount(text):
+	case Skip:
+		return ruledOut
+	}
+	switch {
+	case isInvalidStatus(text):
+		return ruledOut
+	case field == colVoid && r.Columns[at].Mapped() && spreadsheet.IsAmount(text):
+		// An amount means cancelled only in a column that the user has mapped as void. Elsewhere it may be a partial refund.
 		return ruledOut
 	case field == colStatus && valid[spreadsheet.Word(text)] && !strings.ContainsAny(text, "(["): // not "Paid (refund requested)"
 		return accepted

@@ -19,7 +19,8 @@ func (d *draft) fillCategories() {
 	for _, category := range c.Categories {
 		taken[strings.ToLower(category.Name)] = true
 	}
-	for others := (rowNames{}); taken[strings.ToLower(name)]; {
+	others := rowNames{} // each call of makeUnique returns another variant of the name
+	for taken[strings.ToLower(name)] {
 		name = others.makeUnique("No category")
 	}
 

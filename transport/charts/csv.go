@@ -52,7 +52,8 @@ func readTable(ctx context.Context, data []byte, o Options, as *ReadAs) (*draft,
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	if in.stopped || len(in.problems) > 0 && len(in.chart.Sections)+len(in.chart.Areas) == 0 {
+	onlyProblems := len(in.problems) > 0 && len(in.chart.Sections)+len(in.chart.Areas) == 0
+	if in.stopped || onlyProblems {
 		return nil, &chart.BadChart{Problems: in.problems}
 	}
 
@@ -138,12 +139,16 @@ func (in *sheetReader) read() {
 	for row := range in.table.Below() {
 		// A list of seats such as 1,3,5 may have been split at its commas. A Flaw says why the line could not be split into cells.
 		row = in.rejoined(row)
+
+		// Each of the calls in the cases deals with the line if it returns true.
 		switch {
 		case row.Flaw != "":
 			in.addProblem(row.Number, "%s", row.Flaw)
-		case in.hasOtherWidth(row), in.table.Skips(row), in.isNoSeat(row), in.hasLongLabel(row), in.area(row):
-			// The first of these calls that returned true has dealt with the line. In order, they handle a wrong number of cells,
-			// a line that the sheet skips, a heading or remark, a label that is too long, and a standing area.
+		case in.hasOtherWidth(row): // a wrong number of cells is a problem
+		case in.table.Skips(row): // the sheet leaves out lines such as totals
+		case in.isNoSeat(row): // a heading or a remark is noted
+		case in.hasLongLabel(row): // a label that is too long is a problem
+		case in.area(row): // a standing area is added to the chart
 		default:
 			in.line(row)
 		}

@@ -19,18 +19,17 @@ import (
 // guessColumns returns a mapping for columns that the user has not mapped. For most files it is empty.
 func guessColumns(t *spreadsheet.Sheet) map[string]string {
 	g := columnGuess{Sheet: t, mapping: map[string]string{}}
-	g.complete = g.isRecognized(colNumber) && (g.isRecognized(colRow) || namesRow(t.Columns[t.At(colNumber)].First))
+	if g.isRecognized(colNumber) {
+		g.complete = g.isRecognized(colRow) || namesRow(t.Columns[t.At(colNumber)].First)
+	}
 	g.pairs()
 	g.marks()
 
-	// Find the columns for the seat's number and row. A row column that was only guessed is dropped again if seat numbers such as A12
-	// name the row, and the column either repeats that row or holds a database key, such as row_id.
+	// Find the columns for the seat's number and row.
 	number := g.best(colNumber)
 	row := g.best(colRow)
-	if row >= 0 && number >= 0 && !g.isRecognized(colRow) {
-		if seat, ok := splitSeat(t.Columns[number].First); ok && (seat.row == t.Columns[row].First || g.compound(row).rank == rankKey) {
-			g.set(row, spreadsheet.Ignore) // the seats name their rows
-		}
+	if row >= 0 && number >= 0 && g.isRedundantRow(row, number) {
+		g.set(row, spreadsheet.Ignore)
 	}
 
 	// Find the end of a range of seats, the category, and further columns that name the section. In a sheet whose row and seat were
@@ -117,12 +116,34 @@ func (g *columnGuess) isRecognized(field column) bool {
 	return known || c.Mapped()
 }
 
+// isRedundantRow reports whether the row column was only guessed, and adds nothing to seat numbers such as A12, which name their rows.
+// That is so if the column repeats those rows, or holds a database key such as row_id.
+func (g *columnGuess) isRedundantRow(row, number int) bool {
+	if g.isRecognized(colRow) {
+		return false
+	}
+	seat, ok := splitSeat(g.Columns[number].First)
+	if !ok {
+		return false
+	}
+	return seat.row == g.Columns[row].First || g.compound(row).rank == rankKey
+}
+
 // candidates returns the columns that could have one of the fields, the best first.
 func (g *columnGuess) candidates(fields ...column) []int {
 	var all []int
 	for at, c := range g.Columns {
-		isOpen := c.First != "" && !c.Mapped() && (c.Field < 0 || c.Weak)
-		if isOpen && (slices.Contains(fields, c.Field) || c.Field < 0 && slices.Contains(fields, g.compound(at).field)) {
+		if c.First == "" || c.Mapped() {
+			continue
+		}
+		fits := false
+		switch {
+		case c.Field < 0: // the header is unrecognized, but may be a compound
+			fits = slices.Contains(fields, g.compound(at).field)
+		case c.Weak:
+			fits = slices.Contains(fields, c.Field)
+		}
+		if fits {
 			all = append(all, at)
 		}
 	}
@@ -133,8 +154,11 @@ func (g *columnGuess) candidates(fields ...column) []int {
 // best chooses the column for a field that can have only one column, and adds it to the mapping. It returns −1 if no column fits.
 func (g *columnGuess) best(field column) int {
 	current := g.At(field)
-	if current >= 0 && (g.complete || !g.Columns[current].Weak) {
-		return current
+	if current >= 0 {
+		mayReplace := g.Columns[current].Weak && !g.complete
+		if !mayReplace {
+			return current
+		}
 	}
 	for _, at := range g.candidates(field) {
 		if g.compound(at).field == field {
@@ -159,7 +183,8 @@ var usualPairs = [][2]map[string]bool{
 func (g *columnGuess) pairs() {
 	find := func(words map[string]bool) int {
 		return slices.IndexFunc(g.Columns, func(c spreadsheet.Column) bool {
-			return c.Field >= 0 && c.First != "" && !c.Mapped() && words[spreadsheet.Word(c.Header)]
+			inUse := c.Field >= 0 && c.First != ""
+			return inUse && !c.Mapped() && words[spreadsheet.Word(c.Header)]
 		})
 	}
 	for _, pair := range usualPairs {
@@ -177,7 +202,10 @@ func (g *columnGuess) marks() {
 		rest, found := strings.CutPrefix(spreadsheet.Word(shortened(c.Header)), "is")
 		m, _ := layout.Meaning(rest)
 		namesMark := found && m.Field >= colAccessible && m.Field < colKind
-		if namesMark && (spreadsheet.Yes[spreadsheet.Word(c.First)] || spreadsheet.No[spreadsheet.Word(c.First)]) {
+		if !namesMark {
+			continue
+		}
+		if first := spreadsheet.Word(c.First); spreadsheet.Yes[first] || spreadsheet.No[first] {
 			g.set(at, columnNames[m.Field])
 		}
 	}
@@ -196,18 +224,28 @@ func (g *columnGuess) locations(row, number int) {
 	}
 	before := len(used)
 
-	// Take the unused columns whose headers clearly name a further level of the section. A header is clear if its noun always means a
-	// section, is not in use yet, and is not a database key beside another section column. If row and seat were recognized without
-	// guessing (g.complete), a clear header is not enough: the sheet must have no section column, and the column must have several
-	// values.
+	// isClear reports whether a column certainly names a further level of the section.
+	isClear := func(at int) bool {
+		switch c := g.compound(at); {
+		case c.noun == "" || c.vague: // the header does not always mean a section
+			return false
+		case nouns[c.noun]: // another column already names this level
+			return false
+		case c.rank == rankKey && len(used) > 0: // a database key may only repeat another section column
+			return false
+		case g.complete: // the header is not enough: the sheet must lack a section column, and this column must have several values
+			return before == 0 && countDistinct(g.Sheet, -1, at) > 1
+		}
+		return true
+	}
+
+	// Take the clear columns among the unused ones.
 	spare := slices.DeleteFunc(g.candidates(colSection, colFloor), func(at int) bool { return slices.Contains(used, at) })
 	var doubtful []int
 	for _, at := range spare[:min(len(spare), maxLocations)] {
-		c := g.compound(at)
-		isClear := c.noun != "" && !c.vague && !nouns[c.noun] && (c.rank < rankKey || len(used) == 0)
-		if isClear && (!g.complete || before == 0 && countDistinct(g.Sheet, -1, at) > 1) {
+		if isClear(at) {
 			used = append(used, at)
-			nouns[c.noun] = true
+			nouns[g.compound(at).noun] = true
 		} else {
 			doubtful = append(doubtful, at)
 		}

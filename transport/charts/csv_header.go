@@ -157,19 +157,11 @@ func (in *sheetReader) noHeader() {
 // drawnHall returns the first line of a hall that is drawn in the sheet, as several lines of many short cells such as x
 // and 12. A list has a few such cells too, but no equal marks side by side. It returns 0 if there is no such drawing.
 func (in *sheetReader) drawnHall() (first int) {
-	const minLines, minCells, wideRow, maxShortLen = 3, 3, 6, 3
+	const minLines, minCells, wideRow = 3, 3, 6
 	drawn := 0
 	isGrid := false
 	for row := range in.table.Below() {
-		short := 0
-		long := 0
-		for _, cell := range row.Cells {
-			if n := utf8.RuneCountInString(cell); n > maxShortLen {
-				long++
-			} else if n > 0 {
-				short++
-			}
-		}
+		short, long := countByLength(row)
 		if short < minCells || long > 1 {
 			continue
 		}
@@ -183,6 +175,19 @@ func (in *sheetReader) drawnHall() (first int) {
 		}
 	}
 	return 0
+}
+
+// countByLength counts the cells of a line that have one to three characters, and those that have more.
+func countByLength(row spreadsheet.Row) (short, long int) {
+	const maxShortLen = 3
+	for _, cell := range row.Cells {
+		if n := utf8.RuneCountInString(cell); n > maxShortLen {
+			long++
+		} else if n > 0 {
+			short++
+		}
+	}
+	return short, long
 }
 
 // hasEqualMarks reports whether two consecutive cells have the same text, once empty cells and numbers are left out.

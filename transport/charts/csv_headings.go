@@ -75,7 +75,12 @@ func sectionIn(row spreadsheet.Row) string {
 	i := slices.IndexFunc(row.Cells, func(cell string) bool { return cell != "" })
 	text := strings.Clone(row.Cells[i])
 	before, after, found := strings.Cut(text, ":")
-	if m, known := layout.Meaning(before); found && known && (m.Field == colSection || m.Field == colFloor) && after != "" {
+	if !found || after == "" {
+		return text
+	}
+	m, known := layout.Meaning(before)
+	namesSection := m.Field == colSection || m.Field == colFloor
+	if known && namesSection {
 		return strings.TrimSpace(after)
 	}
 	return text

@@ -41,7 +41,7 @@ func (in *sheetReader) label(line int, c column, cell string) string {
 			return number
 		}
 		in.noteCell(line, in.at[c], "%s %s is a number that a spreadsheet has truncated: format the column as text and enter the label again", columnNames[c], spreadsheet.Quote(cell))
-	case strings.HasPrefix(cell, "#") && (strings.HasSuffix(cell, "!") || strings.HasSuffix(cell, "?")) || noValue[cell]:
+	case isFormulaError(cell) || noValue[cell]:
 		in.noteCell(line, in.at[c], "%s %s is a placeholder for an error or a missing value, not a label", columnNames[c], spreadsheet.Quote(cell))
 	}
 	return cell
@@ -51,6 +51,14 @@ func (in *sheetReader) label(line int, c column, cell string) string {
 func withoutZeroDecimals(cell string) (string, bool) {
 	whole, zeros, _ := cutAny(cell, ".,")
 	return whole, isDigits(whole) && zeros != "" && strings.Trim(zeros, "0") == ""
+}
+
+// isFormulaError reports whether a cell is the error of a formula, such as #REF! or #NAME?.
+func isFormulaError(cell string) bool {
+	if !strings.HasPrefix(cell, "#") {
+		return false
+	}
+	return strings.HasSuffix(cell, "!") || strings.HasSuffix(cell, "?")
 }
 
 // noValue lists what applications write in place of a missing value.
@@ -73,7 +81,8 @@ func isAsTyped(s string) bool {
 		}
 	}
 	mayBeDate := hasSeparator && !startsNoDate(s)
-	isPlaceholder := s != "" && (s[0] == 'n' || s[0] == 'N') && noValue[s] // the first letter saves most lookups
+	startsWithN := strings.HasPrefix(s, "n") || strings.HasPrefix(s, "N")
+	isPlaceholder := startsWithN && noValue[s] // the first letter saves most lookups
 	return !mayBeDate && !isPlaceholder
 }
 
@@ -90,7 +99,11 @@ func startsNoDate(s string) bool {
 	return !isMonth(string(start[:]))
 }
 
-func isLetter(r rune) bool { return 'A' <= r && r <= 'Z' || 'a' <= r && r <= 'z' }
+func isLetter(r rune) bool {
+	isUpper := 'A' <= r && r <= 'Z'
+	isLower := 'a' <= r && r <= 'z'
+	return isUpper || isLower
+}
 
 func isDigits(s string) bool {
 	for i := range len(s) {
@@ -115,8 +128,8 @@ func (in *sheetReader) hasDecimals(c column) bool {
 	}
 	has := false
 	for row := range in.table.Rows() {
-		whole, rest, found := cutAny(in.cell(row, c), ".,")
-		if found && isDigits(whole) && isDigits(rest) && strings.Trim(rest, "0") != "" {
+		whole, rest, _ := cutAny(in.cell(row, c), ".,")
+		if isDigits(whole) && isDigits(rest) && strings.Trim(rest, "0") != "" {
 			has = true
 			break
 		}
@@ -157,16 +170,36 @@ func isDate(s string) bool {
 	years := 0
 	for _, field := range fields {
 		switch {
-		case isDigits(field) && len(field) <= 2:
-		case isDigits(field) && len(field) == 4 && (field[:2] == "19" || field[:2] == "20"):
+		case isDigits(field) && len(field) <= 2: // a day, or a month or year in two digits
+		case isFullYear(field):
 			years++
-		case len(field) >= 3 && len(field) <= 5 && (isMonth(spreadsheet.Word(field)) || longerMonths[spreadsheet.Word(field)]):
+		case isMonthName(field):
 			months++
 		default:
 			return false
 		}
 	}
-	return months == 1 || months == 0 && years == 1 && len(fields) == 3
+	if months > 0 {
+		return months == 1
+	}
+	return years == 1 && len(fields) == 3 // a date without a month's name needs all three numbers
+}
+
+// isFullYear reports whether s is a year from 1900 to 2099.
+func isFullYear(s string) bool {
+	if len(s) != 4 || !isDigits(s) {
+		return false
+	}
+	return s[:2] == "19" || s[:2] == "20"
+}
+
+// isMonthName reports whether s is a month's name or abbreviation of three to five bytes.
+func isMonthName(s string) bool {
+	if len(s) < 3 || len(s) > 5 {
+		return false
+	}
+	word := spreadsheet.Word(s)
+	return isMonth(word) || longerMonths[word]
 }
 
 // isExponential reports whether s is a number such as 1.23E+12. A label such as 1E3 is not one.
@@ -183,8 +216,13 @@ func shownWhole(s string) (string, bool) {
 	end, err := strconv.Atoi(power)
 	end++
 
-	// The whole number is the first end digits of the mantissa. These digits must all be there, and only zeros may follow them.
-	if err != nil || end > len(digits) || strings.Trim(digits[end:], "0") != "" || end > 1 && digits[end-1] == '0' {
+	// The whole number is the first end digits of the mantissa.
+	switch {
+	case err != nil || end > len(digits): // some of its digits are lost
+		return "", false
+	case strings.Trim(digits[end:], "0") != "": // it has a fraction
+		return "", false
+	case end > 1 && digits[end-1] == '0': // it ends in 0
 		return "", false
 	}
 	return digits[:end], true

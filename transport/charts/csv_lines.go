@@ -85,7 +85,11 @@ func (in *sheetReader) numberOf(row spreadsheet.Row) string {
 
 	// Only a longer text that stands alone in the first column can be a heading, and only if the user has not turned Options.Split
 	// off.
-	if len(cell) < 4 || in.at[colNumber] > 0 || filledCells(row) > 1 || isFalse(in.options.Split) {
+	if len(cell) < 4 || isFalse(in.options.Split) {
+		return cell
+	}
+	aloneInFirstColumn := in.at[colNumber] <= 0 && filledCells(row) <= 1
+	if !aloneInFirstColumn {
 		return cell
 	}
 
@@ -93,7 +97,8 @@ func (in *sheetReader) numberOf(row spreadsheet.Row) string {
 	// aisles".
 	word, _, _ := strings.Cut(cell, " ")
 	m, _ := layout.Meaning(word)
-	namesSection := (m.Field == colSection || m.Field == colFloor) && strings.Count(cell, " ") == 1 // Block 2
+	isSectionWord := m.Field == colSection || m.Field == colFloor
+	namesSection := isSectionWord && strings.Count(cell, " ") == 1 // Block 2
 	if namesSection || !strings.ContainsFunc(cell, unicode.IsDigit) || strings.Contains(cell, ": ") {
 		return ""
 	}
@@ -129,10 +134,11 @@ func (in *sheetReader) isNoSeat(row spreadsheet.Row) bool {
 
 	// Skip a line of units or dashes. A line without a seat number is a heading or a remark, unless it has an id and further cells.
 	filled := spreadsheet.QuoteAll(row.Cells)
+	isSeatByID := id != "" && len(filled) != 1
 	switch {
 	case !slices.ContainsFunc(row.Cells, hasContent):
 		return true
-	case number == "" && (id == "" || len(filled) == 1):
+	case number == "" && !isSeatByID:
 		if in.underHeading && in.isHeading(row) {
 			in.current = sectionIn(row)
 		} else if len(in.headings) < maxHeadings {

@@ -71,9 +71,12 @@ func withoutHeader(sheet *spreadsheet.Sheet, mapping map[string]string) *spreads
 
 // looseLayout accepts any line with a seat column as the header, and also knows database-style names such as seat_row_no.
 var looseLayout = &spreadsheet.Layout{
-	Fields:   looseFields(),
-	IsHeader: func(has []bool, _ int) bool { return (has[colNumber] || has[colSeatID]) && has[colX] == has[colY] },
-	Keys:     layout.Keys, Group: layout.Group, Risks: layout.Risks, FirstSheet: true,
+	Fields: looseFields(),
+	IsHeader: func(has []bool, _ int) bool {
+		hasSeat := has[colNumber] || has[colSeatID]
+		return hasSeat && has[colX] == has[colY] // an x without a y is probably a mark in a line of data
+	},
+	Keys: layout.Keys, Group: layout.Group, Risks: layout.Risks, FirstSheet: true,
 }
 
 // looseFields returns the usual fields, with the database-style headers for rows and seat numbers added as weak matches.
@@ -81,7 +84,8 @@ func looseFields() []spreadsheet.Field {
 	all := fields()
 	words := map[column][]string{}
 	for word, c := range compounds {
-		if _, known := layout.Meaning(word); !known && (c.field == colNumber || c.field == colRow) {
+		isRowOrSeat := c.field == colNumber || c.field == colRow
+		if _, known := layout.Meaning(word); isRowOrSeat && !known {
 			words[c.field] = append(words[c.field], word)
 		}
 	}

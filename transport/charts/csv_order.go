@@ -53,27 +53,17 @@ func (in *sheetReader) orderSeats() {
 	}
 
 	// Decide for all rows together, because one row can prove that the whole column was sorted as text.
-	var all []sequence
-	for i := range in.chart.Sections {
-		for j := range in.chart.Sections[i].Rows {
-			seats := in.chart.Sections[i].Rows[j].Seats
-			numbers := make([]string, len(seats))
-			for k := range numbers {
-				numbers[k] = seats[k].Number
-			}
-			all = append(all, sequence{names: numbers, interleaved: in.rowsInterleaved[i][j], fixed: len(seats) > 0 && seats[0].X != nil})
-		}
-	}
+	all := in.seatSequences()
 	newOrders := orders(all)
 
-	// Walk the rows again in the same order, and take each row's result from the front of the lists.
+	// Both lists have one element for each row, in the order of the chart.
+	n := 0
 	for i := range in.chart.Sections {
 		for j := range in.chart.Sections[i].Rows {
 			row := &in.chart.Sections[i].Rows[j]
-			seq := all[0]
-			newOrder := newOrders[0]
-			all = all[1:]
-			newOrders = newOrders[1:]
+			seq := all[n]
+			newOrder := newOrders[n]
+			n++
 			if newOrder != nil {
 				row.Seats = permuted(row.Seats, newOrder)
 				in.lines[i][j] = permuted(in.lines[i][j], newOrder)
@@ -82,6 +72,22 @@ func (in *sheetReader) orderSeats() {
 			}
 		}
 	}
+}
+
+// seatSequences returns the seat numbers of each row of the chart.
+func (in *sheetReader) seatSequences() (all []sequence) {
+	for i := range in.chart.Sections {
+		for j := range in.chart.Sections[i].Rows {
+			seats := in.chart.Sections[i].Rows[j].Seats
+			numbers := make([]string, len(seats))
+			for k := range numbers {
+				numbers[k] = seats[k].Number
+			}
+			hasPositions := len(seats) > 0 && seats[0].X != nil
+			all = append(all, sequence{names: numbers, interleaved: in.rowsInterleaved[i][j], fixed: hasPositions})
+		}
+	}
+	return all
 }
 
 // seatsAreInOrder is a quick test whether the seat numbers go up in all rows, as they do in most tables.
@@ -113,36 +119,49 @@ func (s *sequence) allCountable() bool {
 
 // orders decides which sequences to sort by number. For each sequence it returns the old indexes in their new order, or nil if the
 // order stays.
-//
-// A sequence was certainly sorted as text if it goes up by text, but neither up nor down by number. If there is such a sequence, and
-// all others go up by text too, the whole column was sorted as text. Then even 10, 9 becomes 9, 10.
 func orders(all []sequence) [][]int {
-	allSortedAsText := true
-	proven := false
-	sortedAsText := make([]bool, len(all))
-	for i, s := range all {
-		if s.fixed {
-			continue
-		}
-		sortedAsText[i] = slices.IsSortedFunc(s.names, byText)
-		allSortedAsText = allSortedAsText && sortedAsText[i]
-		proven = proven || sortedAsText[i] && !s.monotone()
-	}
-
-	// Sort the sequences that were sorted as text, and those that are scattered over the file without a deliberate order. An order
-	// counts as deliberate if odd and even numbers are on separate sides, or if three or more names count down.
+	wholeColumn := columnWasSortedAsText(all)
 	found := make([][]int, len(all))
 	for i, s := range all {
 		if s.fixed || slices.IsSortedFunc(s.names, compareNatural) {
 			continue
 		}
-		scattered := s.interleaved && s.allCountable() && !s.hasSides() && !(s.monotone() && len(s.names) > 2)
-		missorted := sortedAsText[i] && (!s.monotone() || allSortedAsText && proven)
-		if scattered || missorted {
+		if wholeColumn || s.wasSortedAsText() || s.isScattered() {
 			found[i] = s.byNumber()
 		}
 	}
 	return found
+}
+
+// columnWasSortedAsText reports whether all sequences that may be sorted go up by text, and one of them was certainly sorted as text.
+// Then even 10, 9 is an accident, and becomes 9, 10.
+func columnWasSortedAsText(all []sequence) bool {
+	proven := false
+	for _, s := range all {
+		if s.fixed {
+			continue
+		}
+		if !slices.IsSortedFunc(s.names, byText) {
+			return false
+		}
+		proven = proven || !s.monotone()
+	}
+	return proven
+}
+
+// wasSortedAsText reports whether the names were certainly sorted as text: they go up by text, but neither up nor down by number.
+func (s *sequence) wasSortedAsText() bool {
+	return slices.IsSortedFunc(s.names, byText) && !s.monotone()
+}
+
+// isScattered reports whether the names are spread over the file without a deliberate order. An order counts as deliberate if odd and
+// even numbers are on separate sides, or if three or more names count up or down.
+func (s *sequence) isScattered() bool {
+	if !s.interleaved || !s.allCountable() {
+		return false
+	}
+	counts := len(s.names) > 2 && s.monotone()
+	return !counts && !s.hasSides()
 }
 
 func byText(a, b string) int { return strings.Compare(strings.ToLower(a), strings.ToLower(b)) }

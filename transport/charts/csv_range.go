@@ -25,29 +25,41 @@ func (in *sheetReader) numbers(row spreadsheet.Row, cell string) []string {
 	}
 
 	// A plain number is one seat.
-	if last == "" && (isDigits(cell) || len(cell) < 3) {
+	isPlain := isDigits(cell) || len(cell) < 3 // a range needs three characters
+	if isPlain && last == "" {
 		if in.countOf(row) > 1 {
 			in.counts++ // checkNumbers later asks whether such numbers are really counts
 		}
 		return nil
 	}
 
-	// Parse the cell. With a column for the last seat, the two numbers must form a range. Without one, the cell is the label of one
-	// seat if it is not a range, or if expandsRanges finds that this sheet writes row 5, seat 12 as 5-12. Such a label gets a warning
-	// if it looks like several seats.
+	// With a column for the last seat, the two numbers must form a range.
 	if last != "" {
 		cell += "-" + last
-	}
-	ranges := parseRanges(cell)
-	if ranges == nil || last == "" && !in.expandsRanges() {
-		if last != "" {
+		ranges := parseRanges(cell)
+		if ranges == nil {
 			in.noteCell(row.Number, in.at[colNumber], "number %s is not a range of seats: write the first and the last, such as 1-24", spreadsheet.Quote(cell))
-		} else if ranges == nil && in.at[colSeatID] < 0 && (likeSeats.MatchString(cell) || letterRange.MatchString(cell)) {
+			return nil
+		}
+		return in.expand(row, cell, ranges)
+	}
+
+	// Any other cell that is not a range is the label of one seat. It gets a warning if it looks like several seats.
+	ranges := parseRanges(cell)
+	if ranges == nil {
+		if in.at[colSeatID] < 0 && looksLikeSeveralSeats(cell) {
 			in.unexpanded.Add(row.Number, fmt.Sprintf("number %s was treated as one seat: if it is several, write them as in \"1-6, 9\", or a line for each", spreadsheet.Quote(cell)))
 		}
 		return nil
 	}
+	if !in.expandsRanges() {
+		return nil // this sheet writes row 5, seat 12 as 5-12
+	}
+	return in.expand(row, cell, ranges)
+}
 
+// expand returns the seat numbers of the ranges that were parsed from cell. If there are too many, it notes a problem and returns nil.
+func (in *sheetReader) expand(row spreadsheet.Row, cell string, ranges []seatRange) []string {
 	// Count the seats, and compare the result with the limit and with the row's own count.
 	n := 0
 	count := in.countOf(row)
@@ -78,7 +90,7 @@ func (in *sheetReader) numbers(row spreadsheet.Row, cell string) []string {
 	if in.cell(row, colX) != "" || in.cell(row, colY) != "" {
 		in.unplaced.Add(row.Number, fmt.Sprintf("x and y were ignored: they give one position, but number %s is %d seats", spreadsheet.Quote(cell), n))
 	}
-	if r, ok := parseRange(in.cell(row, colRow)); ok && r.len() > 1 || letterRange.MatchString(in.cell(row, colRow)) {
+	if looksLikeSeveralRows(in.cell(row, colRow)) {
 		in.unnamed.Add(row.Number, fmt.Sprintf("row %s was treated as one row: if it is several, write a line for each", spreadsheet.Quote(in.cell(row, colRow))))
 	}
 	return all
@@ -100,7 +112,7 @@ var (
 type seatRange struct {
 	prefix      string
 	first, last int // last is less than first if the numbers go down
-	step        int
+	step        int // 1, or 2 for every second seat
 	digits      int // the minimum number of digits, padded with zeros
 }
 
@@ -172,6 +184,17 @@ var (
 	letterRange = regexp.MustCompile(`^\p{Lu}{1,2}(?: ?[-–—] ?| to | bis )\p{Lu}{1,2}$`)
 )
 
+func looksLikeSeveralSeats(cell string) bool {
+	return likeSeats.MatchString(cell) || letterRange.MatchString(cell)
+}
+
+func looksLikeSeveralRows(cell string) bool {
+	if r, ok := parseRange(cell); ok && r.len() > 1 {
+		return true
+	}
+	return letterRange.MatchString(cell)
+}
+
 // countOf returns how many seats a row of the table says that it has, 0 if it does not say.
 func (in *sheetReader) countOf(row spreadsheet.Row) int {
 	if in.at[colCount] < 0 {
@@ -212,7 +235,9 @@ func parseRanges(cell string) []seatRange {
 	for _, separators := range []string{",;&/+|", ",;&/+| "} {
 		ranges := splitAt(separators)
 		mixed := slices.ContainsFunc(ranges, func(r seatRange) bool { return r.prefix != ranges[0].prefix })
-		if !mixed && (len(ranges) > 3 || slices.ContainsFunc(ranges, func(r seatRange) bool { return r.len() > 1 })) {
+		hasRange := slices.ContainsFunc(ranges, func(r seatRange) bool { return r.len() > 1 })
+		isList := hasRange || len(ranges) > 3
+		if isList && !mixed {
 			return ranges
 		}
 	}
@@ -223,8 +248,11 @@ var andToComma = strings.NewReplacer(", and ", ",", " and ", ",", " und ", ",", 
 
 // isNumbers reports whether a cell is a number, a range or a list, without letters before the numbers.
 func isNumbers(cell string) bool {
+	if isDigits(cell) {
+		return true
+	}
 	ranges := parseRanges(cell)
-	return isDigits(cell) || ranges != nil && !slices.ContainsFunc(ranges, func(r seatRange) bool { return r.prefix != "" })
+	return ranges != nil && !slices.ContainsFunc(ranges, func(r seatRange) bool { return r.prefix != "" })
 }
 
 // parseList parses pieces that are each a range or a seat number. It returns nil if a piece is neither, or if there is only one
@@ -233,20 +261,29 @@ func parseList(pieces []string) (ranges []seatRange) {
 	for _, piece := range pieces {
 		piece = strings.TrimSpace(piece)
 		r, ok := parseRange(piece)
+		if !ok && len(pieces) > 1 {
+			r, ok = parseSingle(piece)
+		}
 		if !ok {
-			digits := strings.TrimLeft(piece, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz")
-			n, err := strconv.Atoi(digits)
-			if err != nil || len(pieces) == 1 || !isDigits(digits) || len(digits) > 6 {
-				return nil
-			}
-			r = seatRange{prefix: piece[:len(piece)-len(digits)], first: n, last: n, step: 1}
-			if digits[0] == '0' {
-				r.digits = len(digits)
-			}
+			return nil
 		}
 		ranges = append(ranges, r)
 	}
 	return ranges
+}
+
+// parseSingle parses a seat number such as 12 or A12 as a range of one seat. It returns false if s is anything else.
+func parseSingle(s string) (seatRange, bool) {
+	digits := strings.TrimLeft(s, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz")
+	if !isDigits(digits) || len(digits) > 6 {
+		return seatRange{}, false
+	}
+	n, _ := strconv.Atoi(digits) // at most six digits
+	r := seatRange{prefix: s[:len(s)-len(digits)], first: n, last: n, step: 1}
+	if digits[0] == '0' {
+		r.digits = len(digits)
+	}
+	return r, true
 }
 
 // idsOf returns the ids of a range's seats, from the row's cell with ids.
@@ -281,7 +318,7 @@ func prefixOfRange(id, first, last string) (string, bool) {
 	}
 	prefix, between := left[:i], left[i+len(first):]
 	between = strings.TrimSpace(strings.TrimSuffix(between, prefix))
-	return prefix, between == "-" || between == "–" || between == ".." || between == "bis" || between == "to"
+	return prefix, slices.Contains([]string{"-", "–", "..", "bis", "to"}, between)
 }
 
 // checkNumbers notes a problem if the table has only one number for each row, in a column such as "Seats" or beside a

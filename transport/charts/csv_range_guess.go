@@ -28,15 +28,10 @@ func (in *sheetReader) expandsRanges() bool {
 // needed: a cell such as 1-1 or 5-2, cells that count up by one, or a column of ids or positions.
 func (in *sheetReader) rangesAreLabels() (labels bool, line int, example string) {
 	var (
-		hash     maphash.Hash
-		all      int // cells that look like a range
-		overlaps int // cells that overlap a different, earlier range of their row
-		counting int // overlapping cells that count up from the previous cell, as 5-3 does from 5-2
-		heading  string
-		previous seatRange
+		hash    maphash.Hash
+		heading string
 	)
-	otherEvidence := in.at[colSeatID] >= 0 || in.at[colX] >= 0
-	taken := map[uint64][]seatRange{} // the first ten ranges of each row of seats, by the row's hash
+	found := rangeEvidence{taken: map[uint64][]seatRange{}}
 	labelColumns := append(slices.Clone(in.sectionAt), in.at[colRow])
 	above := make([]string, len(labelColumns))
 	for row := range in.table.Below() {
@@ -54,37 +49,55 @@ func (in *sheetReader) rangesAreLabels() (labels bool, line int, example string)
 			line = row.Number
 			example = cell
 		}
-		current, ok := parseRange(cell)
-		if !ok {
-			continue
-		}
-
-		// Compare the cell, read as a range, with the earlier ranges of that row.
-		rowHash := hash.Sum64()
-		all++
-		if slices.ContainsFunc(taken[rowHash], current.overlaps) && !slices.Contains(taken[rowHash], current) {
-			overlaps++
-			if current.first == previous.first && current.last == previous.last+1 {
-				counting++
-			}
-		}
-
-		// A real range rarely goes down, has a single seat, or ends at seat 1 or 2.
-		otherEvidence = otherEvidence || current.last <= max(current.first, 2)
-		previous = current
-		if len(taken[rowHash]) < 10 {
-			taken[rowHash] = append(taken[rowHash], current)
+		if current, ok := parseRange(cell); ok {
+			found.add(hash.Sum64(), current)
 		}
 	}
-	halfOverlap := overlaps > 0 && 2*overlaps >= all
-	mostCountUp := 2*counting > all
-	return halfOverlap && (otherEvidence || mostCountUp), line, example
+	halfOverlap := found.overlaps > 0 && 2*found.overlaps >= found.all
+	mostCountUp := 2*found.counting > found.all
+	hasIDsOrPositions := in.at[colSeatID] >= 0 || in.at[colX] >= 0
+	otherEvidence := found.unlikely || mostCountUp || hasIDsOrPositions
+	return halfOverlap && otherEvidence, line, example
+}
+
+// rangeEvidence collects the signs that cells which look like ranges are really the labels of single seats.
+type rangeEvidence struct {
+	all      int  // cells that look like a range
+	overlaps int  // cells that overlap a different, earlier range of their row
+	counting int  // overlapping cells that count up from the previous cell, as 5-3 does from 5-2
+	unlikely bool // some cell would be an unusual range
+	previous seatRange
+	taken    map[uint64][]seatRange // the first ten ranges of each row of seats, by the row's hash
+}
+
+// add compares a cell, read as a range, with the earlier ranges of its row of seats.
+func (e *rangeEvidence) add(rowHash uint64, current seatRange) {
+	earlier := e.taken[rowHash]
+	e.all++
+	if slices.ContainsFunc(earlier, current.overlaps) && !slices.Contains(earlier, current) {
+		e.overlaps++
+		if current.first == e.previous.first && current.last == e.previous.last+1 {
+			e.counting++
+		}
+	}
+
+	// A real range rarely goes down, has a single seat, or ends at seat 1 or 2.
+	if current.last <= max(current.first, 2) {
+		e.unlikely = true
+	}
+	e.previous = current
+	if len(earlier) < 10 {
+		e.taken[rowHash] = append(earlier, current)
+	}
 }
 
 // isRanges reports whether a cell looks like a range or list of seats, perhaps after the name of its row.
 func (in *sheetReader) isRanges(cell string) bool {
 	seat, _ := splitSeat(cell)
-	return parseRanges(cell) != nil || in.rowInNumber && parseRanges(seat.number) != nil
+	if in.rowInNumber && parseRanges(seat.number) != nil {
+		return true
+	}
+	return parseRanges(cell) != nil
 }
 
 // overlaps reports whether two ranges can share a seat. A range of odd numbers shares none with a range of even numbers.

@@ -54,7 +54,10 @@ func (in *sheetReader) present() {
 	for i := range in.chart.Sections {
 		s := &in.chart.Sections[i]
 		s.DisplayName = in.shown.names[displayKey{colSectionShown, s.Name}]
-		s.Unnamed = i == 0 && in.shown.firstUnnamed && s.Name == defaultSection && s.DisplayName == ""
+
+		// The seats above the first heading form a section with a made-up name, which buyers should not see.
+		isAboveHeadings := i == 0 && in.shown.firstUnnamed && s.Name == defaultSection
+		s.Unnamed = isAboveHeadings && s.DisplayName == ""
 		for j := range s.Rows {
 			if tables {
 				s.Rows[j].Kind = chart.RowTable

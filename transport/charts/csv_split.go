@@ -95,7 +95,7 @@ func (in *sheetReader) findRows() {
 			in.sectionInNumber = in.sectionInNumber || seat.section != ""
 			withRow++
 			example = cmp.Or(example, cell)
-		} else if _, whole := withoutZeroDecimals(cell); !whole && !isNumbers(withoutLeadingWord(cell, seatWords)) {
+		} else if !isPlainNumber(cell) {
 			other = cmp.Or(other, cell)
 		}
 	}
@@ -106,15 +106,31 @@ func (in *sheetReader) findRows() {
 	}
 	in.sectionInNumber = in.sectionInNumber && in.rowInNumber
 
-	// Cells that should name a row but never do are a problem. So are seat numbers that repeat within a section when the cells are not
-	// split, unless the user has chosen that, or headings name the sections, which countDistinct cannot tell apart.
-	switch line := in.table.Header.Number; {
-	case in.rowInNumber && withRow == 0:
-		in.addProblem(line, "%s, and seats such as %s do not name their row as A12 does", missing(colRow), spreadsheet.Quote(other))
-	case in.rowInNumber:
-	case in.options.Split == nil && !in.underHeading && countDistinct(in.table, in.at[colNumber], in.sectionAt...) < all:
-		in.addProblem(line, "%s, and seat numbers repeat: say which column has the rows", missing(colRow))
-	default:
-		in.warn(line, "there is no row column: each section is one row without a name")
+	// Check the result. Cells that should name a row but never do are a problem.
+	if !in.rowInNumber {
+		in.checkWithoutRows(all)
+	} else if withRow == 0 {
+		in.addProblem(in.table.Header.Number, "%s, and seats such as %s do not name their row as A12 does", missing(colRow), spreadsheet.Quote(other))
 	}
+}
+
+// checkWithoutRows accepts seats without rows, with a warning, unless their numbers repeat within a section. all is the number of cells
+// with a seat.
+func (in *sheetReader) checkWithoutRows(all int) {
+	line := in.table.Header.Number
+
+	// Repeats are not checked here if the user has turned splitting off, or if headings name the sections, which countDistinct cannot
+	// tell apart.
+	checksRepeats := in.options.Split == nil && !in.underHeading
+	if checksRepeats && countDistinct(in.table, in.at[colNumber], in.sectionAt...) < all {
+		in.addProblem(line, "%s, and seat numbers repeat: say which column has the rows", missing(colRow))
+		return
+	}
+	in.warn(line, "there is no row column: each section is one row without a name")
+}
+
+// isPlainNumber reports whether a cell has only seat numbers, as 12, 12.0, 1-12 and "Seat 12" do.
+func isPlainNumber(cell string) bool {
+	_, whole := withoutZeroDecimals(cell)
+	return whole || isNumbers(withoutLeadingWord(cell, seatWords))
 }

@@ -28,20 +28,8 @@ func (in *sheetReader) mark(row spreadsheet.Row, seat *chart.Seat) {
 		if m.at >= len(row.Cells) || row.Cells[m.at] == "" {
 			continue
 		}
-		cell := spreadsheet.Word(row.Cells[m.at])
-		meaning := m.meaning
-
-		// The cell may name a mark itself. Otherwise it must say yes to the column's mark.
-		about, known := layout.Meaning(cell)
-		namesMark := known && about.Field >= colAccessible && about.Field < colKind // accessible, companion or restricted view
-		if namesMark {
-			meaning = about.Field // "companion" in the column of accessible seats
-		} else if meaning == colKind {
-			continue // a column of seat types has no mark of its own
-		} else if cell != "" && !spreadsheet.Yes[cell] && !spreadsheet.No[cell] {
-			in.noteCell(row.Number, m.at, "%s %s is neither yes nor no: use x, yes or 1 for yes, and an empty cell, no or 0 for no", columnNames[meaning], spreadsheet.Quote(row.Cells[m.at]))
-			continue
-		} else if !spreadsheet.Yes[cell] && !strings.ContainsAny(row.Cells[m.at], "✓✔☑•●") {
+		meaning, isSet := in.markIn(row, m)
+		if !isSet {
 			continue
 		}
 		switch meaning {
@@ -55,6 +43,31 @@ func (in *sheetReader) mark(row spreadsheet.Row, seat *chart.Seat) {
 			in.chart.Sections[in.section].Rows[in.row].Whole = true
 		}
 	}
+}
+
+// markIn returns the mark that a line's cell in column m sets, if it sets any. The cell must not be empty.
+func (in *sheetReader) markIn(row spreadsheet.Row, m markColumn) (meaning column, isSet bool) {
+	cell := row.Cells[m.at]
+	word := spreadsheet.Word(cell)
+
+	// The cell may name a mark itself, as "companion" does in the column of accessible seats.
+	about, known := layout.Meaning(word)
+	namesMark := known && about.Field >= colAccessible && about.Field < colKind // accessible, companion or restricted view
+	if namesMark {
+		return about.Field, true
+	}
+
+	// Otherwise it must say yes to the column's mark.
+	switch {
+	case m.meaning == colKind: // a column of seat types has no mark of its own
+		return 0, false
+	case spreadsheet.Yes[word]:
+		return m.meaning, true
+	case word == "" || spreadsheet.No[word]: // word lacks the cell's symbols, and a tick among them means yes
+		return m.meaning, strings.ContainsAny(cell, "✓✔☑•●")
+	}
+	in.noteCell(row.Number, m.at, "%s %s is neither yes nor no: use x, yes or 1 for yes, and an empty cell, no or 0 for no", columnNames[m.meaning], spreadsheet.Quote(cell))
+	return 0, false
 }
 
 // commaMeaning is what a comma means in the coordinates of a table.
@@ -75,12 +88,16 @@ func (in *sheetReader) coordinate(row spreadsheet.Row, c column) *float64 {
 		return nil
 	}
 
-	// Most cells are plain numbers. But in a text file, which has no sheet name, the point in 1.234 may separate thousands.
+	// Most cells are plain numbers, and need none of these cases.
 	v, err := strconv.ParseFloat(cell, 64)
-	if err == nil && (math.IsNaN(v) || math.IsInf(v, 0)) {
+	switch {
+	case err != nil:
+		v = in.spreadsheetNumber(row.Number, c, cell)
+	case math.IsNaN(v) || math.IsInf(v, 0):
 		in.noteCell(row.Number, in.at[c], "%s %s is not a number", columnNames[c], spreadsheet.Quote(cell))
 		v = 0
-	} else if err != nil || in.table.Sheet == "" && strings.IndexByte(cell, '.') > 0 && couldBeThousands(cell, '.') {
+	case in.table.Sheet == "" && strings.IndexByte(cell, '.') > 0 && couldBeThousands(cell, '.'):
+		// In a text file, which has no sheet name, the point in 1.234 may separate thousands.
 		v = in.spreadsheetNumber(row.Number, c, cell)
 	}
 	return &v
@@ -149,8 +166,11 @@ func (in *sheetReader) meaningOfComma() commaMeaning {
 			switch {
 			case comma > point && !couldBeThousands(cell, ',') && strings.Count(cell, ",") == 1:
 				return decimalComma
-			case comma >= 0 && point > comma, strings.Count(cell, ",") > 1, comma < 0 && point >= 0 && !couldBeThousands(cell, '.'):
-				// The cell is like 1,234.5 or 1,234,567, or like 1.5, where the point is the decimal mark.
+			case comma >= 0 && point > comma: // as in 1,234.5
+				return thousandsComma
+			case strings.Count(cell, ",") > 1: // as in 1,234,567
+				return thousandsComma
+			case comma < 0 && point >= 0 && !couldBeThousands(cell, '.'): // as in 1.5, where the point is the decimal mark
 				return thousandsComma
 			}
 		}

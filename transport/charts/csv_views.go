@@ -67,7 +67,8 @@ func shareViews(c *chart.Chart) {
 func takeShared[T any](elements []T, viewField func(*T) *chart.View) (shared chart.View) {
 	for i := range elements {
 		view := *viewField(&elements[i])
-		if view == 0 || i > 0 && view != shared {
+		differs := i > 0 && view != shared
+		if view == 0 || differs {
 			return 0
 		}
 		shared = view

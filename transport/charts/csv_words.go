@@ -77,8 +77,13 @@ var weakWords = [columns]string{
 var layout = &spreadsheet.Layout{
 	Fields: fields(),
 	// A header needs a section, row or category, and a second field other than the view. "no" and "x" also occur as data.
+	// has says which fields a line names, and n counts them.
 	IsHeader: func(has []bool, n int) bool {
-		return (n > 2 || n == 2 && !has[colView]) && (has[colSection] || has[colRow] || has[colCategory])
+		if has[colView] {
+			n--
+		}
+		hasMainField := has[colSection] || has[colRow] || has[colCategory]
+		return hasMainField && n >= 2
 	},
 	Keys:  []int{colCategory},
 	Group: func(s *spreadsheet.Sheet, row spreadsheet.Row) bool { return s.Text(row, colNumber) == "" },

@@ -46,8 +46,9 @@ func detect(data []byte, named string) (string, error) {
 	}
 
 	// Compare the result with the requested format. All spreadsheet formats count as one, and an uncertain result gives way.
+	bothTables := isTable(found) && isTable(named)
 	switch {
-	case named == "" || isTable(found) && isTable(named):
+	case named == "" || bothTables:
 		return found, nil
 	case named == found || !certain:
 		return named, nil

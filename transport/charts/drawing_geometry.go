@@ -87,7 +87,9 @@ func boundsOf(points []chart.Point) bounds {
 }
 
 func (b bounds) has(p chart.Point) bool {
-	return b.left <= p.X && p.X <= b.right && b.top <= p.Y && p.Y <= b.bottom
+	withinWidth := b.left <= p.X && p.X <= b.right
+	withinHeight := b.top <= p.Y && p.Y <= b.bottom
+	return withinWidth && withinHeight
 }
 
 func (b bounds) centre() chart.Point {

@@ -75,7 +75,8 @@ func readPretixShapes(r *jsonread.Reader) pretixShapes {
 func (l pretixShapes) Labelled(f drawingFrame, match func(text string) bool) (points []chart.Point) {
 	for _, a := range l.items {
 		p := f.transform(chart.Point{X: a.position.X + a.textAt.X, Y: a.position.Y + a.textAt.Y})
-		if a.text != "" && match(a.text) && math.Abs(p.X) <= chart.MaxCoordinate && math.Abs(p.Y) <= chart.MaxCoordinate {
+		inRange := math.Abs(p.X) <= chart.MaxCoordinate && math.Abs(p.Y) <= chart.MaxCoordinate
+		if a.text != "" && match(a.text) && inRange {
 			points = append(points, chart.Point{X: chart.Round(p.X), Y: chart.Round(p.Y)})
 		}
 	}
@@ -206,5 +207,7 @@ func surround(seats []chart.Point, d *chart.Drawing) bool {
 			below = below || y > 0
 		}
 	}
-	return left && right || above && below
+	faceSideways := left && right
+	faceUpAndDown := above && below
+	return faceSideways || faceUpAndDown
 }

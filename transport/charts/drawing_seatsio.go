@@ -170,23 +170,36 @@ func (o *seatsioShape) alpha() *float64 {
 	return new(max(a, 0.01))
 }
 
+// kindOrGuess returns the object's kind. If the file gives none, a width implies a rectangle, and points imply a polygon.
+func (o *seatsioShape) kindOrGuess() string {
+	switch {
+	case o.kind != "":
+		return o.kind
+	case o.width != 0:
+		return "rectangle"
+	case len(o.points) > 0:
+		return "polygon"
+	}
+	return ""
+}
+
 // form returns the object's shape, or false if the file does not give one.
 func (c *canvas) form(object *seatsioShape, frame drawingFrame) (d chart.Drawing, ok bool) {
 	if !c.readable(object.drawingSource) {
 		return d, false
 	}
-	switch {
-	case object.kind == "circle" || object.kind == "round":
+	switch object.kindOrGuess() {
+	case "circle", "round":
 		d = boxed(chart.DrawEllipse, frame.transform(object.centre), 2*object.radiusX, 2*cmp.Or(object.radiusY, object.radiusX), object.rotation)
-	case object.kind == "rectangle" || object.kind == "rectangular" || object.kind == "" && object.width != 0:
+	case "rectangle", "rectangular":
 		d = boxed(chart.DrawRect, frame.transform(object.centre), object.width, object.height, object.rotation)
 		d.CornerRadius = min(object.corner, object.width/2, object.height/2)
-	case object.kind == "polygon" || object.kind == "" && len(object.points) > 0:
+	case "polygon":
 		d.Kind = chart.DrawPolygon
 		for _, p := range rounded(object.points, cmp.Or(object.cutoffAngle, 180)) {
 			d.Points = append(d.Points, frame.transform(p))
 		}
-	case object.kind == "":
+	case "":
 		return d, false
 	default:
 		c.lose("type", object.path, "is not drawn: Usher does not know the type %.40q", object.kind)

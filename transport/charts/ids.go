@@ -157,23 +157,20 @@ func (a alphabet) ascii(text string) string {
 	out := make([]byte, 0, len(text))
 	apart := false // a syllable or word has ended; "_" comes before the next one
 	for _, r := range text {
-		written, known := a[r]
-		if !known {
-			written = spelling(r)
-			a[r] = written
-		}
-
 		// Append the transliteration. A space in it becomes "_" only between two letters or digits. An "_" that replaces another
 		// character is dropped if the output already ends with one.
-		for _, c := range []byte(written) {
-			switch {
-			case c == ' ':
+		for _, c := range []byte(a.spell(r)) {
+			if c == ' ' {
 				apart = true
 				continue
-			case apart && alphanumeric(c) && len(out) > 0 && alphanumeric(out[len(out)-1]):
-				out = append(out, '_')
-			case c == '_' && r != '_' && len(out) > 0 && out[len(out)-1] == '_':
+			}
+			previous := lastByte(out)
+			isReplacement := c == '_' && r != '_'
+			if isReplacement && previous == '_' {
 				continue
+			}
+			if apart && alphanumeric(previous) && alphanumeric(c) {
+				out = append(out, '_')
 			}
 			apart = false
 			out = append(out, c)
@@ -183,6 +180,24 @@ func (a alphabet) ascii(text string) string {
 		return "_"
 	}
 	return string(out)
+}
+
+// lastByte returns the last byte of b, or 0 if b is empty.
+func lastByte(b []byte) byte {
+	if len(b) == 0 {
+		return 0
+	}
+	return b[len(b)-1]
+}
+
+// spell returns the spelling of a character, and caches it.
+func (a alphabet) spell(r rune) string {
+	written, known := a[r]
+	if !known {
+		written = spelling(r)
+		a[r] = written
+	}
+	return written
 }
 
 // spelling transliterates one character. A space in the result separates syllables.
@@ -209,5 +224,6 @@ func spelling(r rune) string {
 }
 
 func alphanumeric(c byte) bool {
-	return 'A' <= c && c <= 'Z' || 'a' <= c && c <= 'z' || '0' <= c && c <= '9'
+	isDigit := '0' <= c && c <= '9'
+	return isDigit || isLetter(rune(c))
 }

@@ -75,7 +75,8 @@ func readChart(ctx context.Context, data []byte, o Options, as *ReadAs) (*Readin
 	if err != nil {
 		return nil, err
 	}
-	if !isTable(format) && (o.Sheet != "" || len(o.Columns) > 0 || cmp.Or(o.Ranges, o.Split, o.Headings) != nil) {
+	hasTableOptions := o.Sheet != "" || len(o.Columns) > 0 || cmp.Or(o.Ranges, o.Split, o.Headings) != nil
+	if hasTableOptions && !isTable(format) {
 		return nil, oneProblem("is JSON, but the options for sheets, columns and cells are for spreadsheets")
 	}
 	d, err := reader(ctx, format, o, as)(data)

@@ -61,13 +61,17 @@ func isOfCompanions(name string) bool {
 // spreadsheets do not.
 func (d *draft) markByCategory() {
 	for _, mark := range seatMarks {
-		marked := false
-		d.eachSeat(func(s *chart.Seat) { marked = marked || *mark.flag(s) })
+		if d.anySeatHas(mark.flag) {
+			continue
+		}
 
 		// Find the categories whose names imply the mark, and mark and count their seats.
 		seats := map[string]int{} // the number of seats in each such category
 		for _, c := range d.chart.Categories {
-			if !marked && categorySays(c.Name, mark.pattern) && !(mark.name == "accessible" && isOfCompanions(c.Name)) {
+			if mark.name == "accessible" && isOfCompanions(c.Name) {
+				continue // "Wheelchair companion" is not for a wheelchair
+			}
+			if categorySays(c.Name, mark.pattern) {
 				seats[c.Name] = 0
 			}
 		}
@@ -84,6 +88,12 @@ func (d *draft) markByCategory() {
 			}
 		}
 	}
+}
+
+// anySeatHas reports whether a flag is set on any seat.
+func (d *draft) anySeatHas(flag func(*chart.Seat) *bool) (has bool) {
+	d.eachSeat(func(s *chart.Seat) { has = has || *flag(s) })
+	return has
 }
 
 func (d *draft) eachSeat(do func(*chart.Seat)) {

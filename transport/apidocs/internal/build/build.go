@@ -168,22 +168,29 @@ func extend(schemas, all *yaml.Node) error {
 			}
 		}
 
-		// Put the base's fields first, and then the schema's own.
-		for _, list := range []string{"properties", "required"} {
-			own := remove(derived, list)
-			if inherited := member(base, list); inherited != nil {
-				inherited = copyOf(inherited)
-				for _, name := range without {
-					remove(inherited, name)
-				}
-				set(derived, list, inherited)
+		if err := inherit(derived, base, name.Value, without); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// inherit puts the fields of base, except those named in without, in front of the fields of derived. baseName is for error messages.
+func inherit(derived, base *yaml.Node, baseName string, without []string) error {
+	for _, list := range []string{"properties", "required"} {
+		own := remove(derived, list)
+		if inherited := member(base, list); inherited != nil {
+			inherited = copyOf(inherited)
+			for _, field := range without {
+				remove(inherited, field)
 			}
-			if own == nil {
-				continue
-			}
-			if err := merge(derived, object(list, own), name.Value); err != nil {
-				return err
-			}
+			set(derived, list, inherited)
+		}
+		if own == nil {
+			continue
+		}
+		if err := merge(derived, object(list, own), baseName); err != nil {
+			return err
 		}
 	}
 	return nil

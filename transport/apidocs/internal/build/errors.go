@@ -108,14 +108,14 @@ func (all problems) respond(write bool, operation *yaml.Node, codes []listed) er
 	// the code under that status too.
 	byStatus := map[int][]string{}
 	for _, p := range all {
-		hasUsualStatus := all.common(p.Value.Of, write, member(operation, "requestBody") != nil)
 		for _, entry := range codes {
 			if entry.code == p.Name && entry.status != 0 {
 				byStatus[entry.status] = append(byStatus[entry.status], p.Name)
 			}
-			hasUsualStatus = hasUsualStatus || entry == listed{code: p.Name}
 		}
-		if hasUsualStatus {
+		isCommon := all.common(p.Value.Of, write, member(operation, "requestBody") != nil)
+		isListedWithoutStatus := slices.Contains(codes, listed{code: p.Name})
+		if isCommon || isListedWithoutStatus {
 			byStatus[p.Value.Status] = append(byStatus[p.Value.Status], p.Name)
 		}
 	}
@@ -140,9 +140,17 @@ func (all problems) respond(write bool, operation *yaml.Node, codes []listed) er
 	return nil
 }
 
-// common reports whether an operation of this kind can return an error without listing it.
+// common reports whether an operation of this kind can return an error without listing it. of is the error's problem.Of.
 func (problems) common(of string, write, body bool) bool {
-	return of == "every" || of == "write" && write || of == "body" && body
+	switch of {
+	case "every":
+		return true
+	case "write":
+		return write
+	case "body":
+		return body
+	}
+	return false
 }
 
 // responseOf returns the OpenAPI response for a status, with an example for each of its error codes.

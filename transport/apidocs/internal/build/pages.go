@@ -47,7 +47,7 @@ func (out *Output) writePages(api, live *yaml.Node, pages []source, errors Map[p
 	for i, page := range pages {
 		out.Pages[page.name+".md"] = generatedHeader + b.page(&own[i])
 		if i == len(pages)-1 {
-			index.WriteString(otherPages) // before the operations API
+			index.WriteString(otherPages) // the last page, the API for operators, stays at the end of the index
 		}
 		fmt.Fprintf(&index, "\n## [%s](/docs/api/%s)\n\n| request | |\n|---|---|\n", own[i].Tags[0].Name, page.name)
 		b.eachCall(&own[i], func(method, address string, op *operation) {
@@ -279,39 +279,45 @@ func (b *book) responses(out *strings.Builder, op *operation) {
 	var errors strings.Builder // listed after the success responses
 	for _, r := range op.Responses {
 		if isError(r.Value) {
-			var codes []string
-			for code := range strings.SplitSeq(strings.Trim(r.Value.Description, "`"), "`, `") {
-				if p, _ := b.errors.Get(code); p.Of != "" {
-					continue // common errors are listed once, on the errors page
-				}
-				codes = append(codes, fmt.Sprintf("[`%s`](/docs/api/errors#%s)", code, code))
-			}
-			if len(codes) > 0 {
-				fmt.Fprintf(&errors, "| %s | error | %s |\n", r.Name, strings.Join(codes, ", "))
-			}
-			continue
+			b.errorRow(&errors, r.Name, r.Value)
+		} else {
+			b.successRow(out, r.Name, r.Value)
 		}
-
-		// A successful response lists its headers and the types of its body.
-		what := strings.TrimSuffix(inLine(r.Value.Description), ".") + "."
-		for _, h := range r.Value.Headers {
-			if r.Name == "304" {
-				break // the same headers as the 200
-			}
-			what += fmt.Sprintf("<br>`%s`: %s", h.Name, inLine(b.parameter(h.Value).Description))
-		}
-		var bodies []string
-		for _, m := range r.Value.Content {
-			switch {
-			case m.Name == "application/json":
-				bodies = append(bodies, m.Value.Schema.words(b))
-			default:
-				bodies = append(bodies, "`"+m.Name+"`")
-			}
-		}
-		fmt.Fprintf(out, "| %s | %s | %s |\n", r.Name, strings.Join(bodies, ", or "), what)
 	}
 	out.WriteString(errors.String())
+}
+
+// errorRow writes the table row of an error response, with a link for each code. The response's description is the list of its codes.
+func (b *book) errorRow(out *strings.Builder, status string, r response) {
+	var codes []string
+	for code := range strings.SplitSeq(strings.Trim(r.Description, "`"), "`, `") {
+		if p, _ := b.errors.Get(code); p.Of != "" {
+			continue // common errors are listed once, on the errors page
+		}
+		codes = append(codes, fmt.Sprintf("[`%s`](/docs/api/errors#%s)", code, code))
+	}
+	if len(codes) > 0 {
+		fmt.Fprintf(out, "| %s | error | %s |\n", status, strings.Join(codes, ", "))
+	}
+}
+
+// successRow writes the table row of a successful response, with its headers and the types of its body.
+func (b *book) successRow(out *strings.Builder, status string, r response) {
+	what := strings.TrimSuffix(inLine(r.Description), ".") + "."
+	if status != "304" { // a 304 has the same headers as the 200
+		for _, h := range r.Headers {
+			what += fmt.Sprintf("<br>`%s`: %s", h.Name, inLine(b.parameter(h.Value).Description))
+		}
+	}
+	var bodies []string
+	for _, m := range r.Content {
+		if m.Name == "application/json" {
+			bodies = append(bodies, m.Value.Schema.words(b))
+		} else {
+			bodies = append(bodies, "`"+m.Name+"`")
+		}
+	}
+	fmt.Fprintf(out, "| %s | %s | %s |\n", status, strings.Join(bodies, ", or "), what)
 }
 
 func isError(r response) bool {

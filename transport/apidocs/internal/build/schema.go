@@ -176,7 +176,7 @@ type row struct {
 	Name, Kind, Description string
 }
 
-// rows returns the fields of an object. An optional field has a question mark.
+// rows returns the fields of an object. An optional field has a question mark. path precedes each name, as "seats[]." does.
 func (s *schema) rows(path string, l linker) (all []row) {
 	required := map[string]bool{}
 	for _, name := range s.Required {
@@ -191,27 +191,33 @@ func (s *schema) rows(path string, l linker) (all []row) {
 		if what == "" && p.Value.Ref != "" {
 			what = l.about(nameOf(p.Value.Ref))
 		}
-		ownFieldsSuffice := what == "" && required[p.Name] && p.Value.Type == "object" && len(p.Value.Properties) > 0
+
+		// A required object without a description needs no row, because the rows of its own fields say everything.
+		hasOwnFields := p.Value.Type == "object" && len(p.Value.Properties) > 0
+		ownFieldsSuffice := hasOwnFields && required[p.Name] && what == ""
 		if !ownFieldsSuffice {
 			all = append(all, row{"`" + path + p.Name + mark + "`", p.Value.words(l), inLine(what)})
 		}
-
-		// Add the fields of an inner object, which may be within lists or a map.
-		inner := p.Value
-		at := path + p.Name
-		for inner.Type == "array" && inner.Items != nil {
-			inner = inner.Items
-			at += "[]"
-		}
-		if of := inner.members(); of != nil && len(inner.Properties) == 0 {
-			inner = of
-			at += ".…"
-		}
-		if inner.Ref == "" {
-			all = append(all, inner.rows(at+".", l)...)
-		}
+		all = append(all, p.Value.innerRows(path+p.Name, l)...)
 	}
 	return all
+}
+
+// innerRows returns the fields of the object in the field at path. That object may be within lists or a map.
+func (s *schema) innerRows(path string, l linker) []row {
+	inner := s
+	for inner.Type == "array" && inner.Items != nil {
+		inner = inner.Items
+		path += "[]"
+	}
+	if of := inner.members(); of != nil && len(inner.Properties) == 0 {
+		inner = of
+		path += ".…"
+	}
+	if inner.Ref != "" {
+		return nil // a named schema is described elsewhere
+	}
+	return inner.rows(path+".", l)
 }
 
 // nameOf returns the name at the end of a reference.

@@ -185,32 +185,36 @@ func wideJSON(n *yaml.Node, indent string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if len(flat)+len(indent) <= lineWidth || n.Kind != yaml.MappingNode && n.Kind != yaml.SequenceNode {
+	isMapping := n.Kind == yaml.MappingNode
+	canBreak := isMapping || n.Kind == yaml.SequenceNode
+	if !canBreak || len(flat)+len(indent) <= lineWidth {
 		return string(flat), nil
 	}
 
 	// The list or mapping is too long for one line, so give each element a line of its own.
 	var out bytes.Buffer
 	inner := indent + "  "
-	step := 1
 	open := "["
 	end := "]"
-	if n.Kind == yaml.MappingNode {
-		step = 2
+	nodesPerElement := 1
+	if isMapping {
 		open = "{"
 		end = "}"
+		nodesPerElement = 2 // a key and a value
 	}
 	out.WriteString(open)
-	for i := 0; i < len(n.Content); i += step {
+	for i := 0; i < len(n.Content); i += nodesPerElement {
 		if i > 0 {
 			out.WriteByte(',')
 		}
 		out.WriteString("\n" + inner)
-		if step == 2 {
+		element := n.Content[i]
+		if isMapping {
 			out.Write(appendText(nil, n.Content[i].Value))
 			out.WriteString(": ")
+			element = n.Content[i+1]
 		}
-		value, err := wideJSON(n.Content[i+step-1], inner)
+		value, err := wideJSON(element, inner)
 		if err != nil {
 			return "", err
 		}

@@ -42,9 +42,7 @@ func (r reader) examples(doc ast.Node) error {
 			}
 			doc.ReplaceChild(doc, n, form)
 		} else if h, ok := n.(*ast.Heading); ok && h.Level == 2 && r.describesCall(h) {
-			for next != nil && !isSection(next) {
-				next = next.NextSibling()
-			}
+			next = endOfSection(h) // callSection handles all nodes up to there
 			if err := r.callSection(doc, h, next); err != nil {
 				return err
 			}
@@ -52,6 +50,15 @@ func (r reader) examples(doc ast.Node) error {
 		n = next
 	}
 	return nil
+}
+
+// endOfSection returns the heading that begins the section after that of title, or nil if there is none.
+func endOfSection(title *ast.Heading) ast.Node {
+	n := title.NextSibling()
+	for n != nil && !isSection(n) {
+		n = n.NextSibling()
+	}
+	return n
 }
 
 // isSection reports whether a node is a heading that begins a new section.
@@ -113,7 +120,7 @@ func (r reader) callSection(doc ast.Node, title *ast.Heading, end ast.Node) erro
 	section.AppendChild(section, head)
 	section.AppendChild(section, example)
 	section.AppendChild(section, rest)
-	return r.examples(rest)
+	return r.examples(rest) // the section's other requests become forms too
 }
 
 var headerPattern = regexp.MustCompile(`^header ([\w-]+)(\??)$`)

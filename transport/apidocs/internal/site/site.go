@@ -227,15 +227,19 @@ func navigation(pages map[string]*page) []*group {
 	}
 	slices.SortFunc(rest, func(a, b *page) int { return strings.Compare(a.Name, b.Name) })
 	for _, p := range rest {
-		title := "More"
-		if i := slices.IndexFunc(groups, func(g *group) bool {
-			return slices.ContainsFunc(g.Pages, func(other *page) bool { return path.Dir(other.Name) == path.Dir(p.Name) })
-		}); i >= 0 {
-			title = groups[i].Title
-		}
-		add(title, p, p.Title)
+		add(groupOfDirectory(groups, path.Dir(p.Name)), p, p.Title)
 	}
 	return groups
+}
+
+// groupOfDirectory returns the title of the first group that has a page from the directory, or "More" if no group has one.
+func groupOfDirectory(groups []*group, dir string) string {
+	for _, g := range groups {
+		if slices.ContainsFunc(g.Pages, func(p *page) bool { return path.Dir(p.Name) == dir }) {
+			return g.Title
+		}
+	}
+	return "More"
 }
 
 // searchIndex lists all headings for the search: text, address, page, and the call that the section describes.
