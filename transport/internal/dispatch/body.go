@@ -38,7 +38,8 @@ func (r *Request) readBody(limit int64, timeout time.Duration) ([]byte, error) {
 
 	// One HTTP/2 connection can keep many requests open. There, even a small body counts against the budget once its client stalls.
 	if r.Multiplexed && !r.upload {
-		defer r.countIfStalled(capacity)()
+		stopCounting := r.countIfStalled(capacity)
+		defer stopCounting()
 	}
 	body := make([]byte, 0, capacity+1) // the extra byte shows whether the body goes on
 	reserved := 0                       // bytes of the budget
@@ -72,9 +73,9 @@ func (r *Request) readBody(limit int64, timeout time.Duration) ([]byte, error) {
 			continue
 		}
 
-		// The buffer is full. Make it four times as large, but no larger than the limit or a declared length that still holds.
+		// The buffer is full, so enlarge it. A buffer that is no longer small needs memory from the budget.
 		capacity = min(max(4*capacity, usualBody), int(limit))
-		if int(declared) >= len(body) {
+		if declaredStillHolds := int(declared) >= len(body); declaredStillHolds {
 			capacity = min(capacity, int(declared))
 		}
 		if capacity > limits.SmallBody {

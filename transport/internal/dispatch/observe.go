@@ -65,9 +65,7 @@ func (p *Pipeline) Refuse(r *Request, err error) {
 // LogRequest logs a request whose response has been sent, if the request was slow or has failed.
 func (p *Pipeline) LogRequest(r *Request, took time.Duration) {
 	status := cmp.Or(r.Sent, http.StatusOK)
-	isInformational := status < http.StatusOK // such as the opening of a websocket
-	worthLogging := r.cause != nil || !isInformational && p.Observer.MayLog(status, took)
-	if !worthLogging {
+	if !p.worthLogging(r, status, took) {
 		return
 	}
 	p.Observer.Log(&observe.Request{
@@ -82,6 +80,15 @@ func (p *Pipeline) LogRequest(r *Request, took time.Duration) {
 		Details:   r.logAttributes,
 		Abandoned: r.abandoned(),
 	})
+}
+
+// worthLogging reports whether a request is passed to the log, given its status and its duration.
+func (p *Pipeline) worthLogging(r *Request, status int, took time.Duration) bool {
+	if r.cause != nil { // an internal error, or a response that was cut off
+		return true
+	}
+	isInformational := status < http.StatusOK // such as the opening of a websocket
+	return !isInformational && p.Observer.MayLog(status, took)
 }
 
 // abandoned reports whether the request has ended because its client has gone.

@@ -31,7 +31,8 @@ func (r *Request) checkIfMatch() error {
 			return err
 		}
 		exists := err == nil
-		satisfied = exists && (acceptsAny || slices.Contains(tags, current))
+		matches := acceptsAny || slices.Contains(tags, current)
+		satisfied = exists && matches
 	}
 	if !satisfied {
 		return &problem.Problem{Kind: problem.PreconditionFailed, Detail: "If-Match does not have the current ETag of " + r.URL.Path}

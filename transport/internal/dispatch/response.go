@@ -80,10 +80,15 @@ func (r *Request) CopyHeaders(h http.Header) {
 		}
 	}
 
+	r.Response.setUsualHeaders(h)
+}
+
+// setUsualHeaders sets Location and, unless the response is a stream or has no type, Content-Type, Content-Length and a default for
+// Cache-Control.
+func (res *Response) setUsualHeaders(h http.Header) {
 	// The values of the four usual headers share one allocation. Each header gets a slice of it without spare capacity, so that
 	// appending to one header cannot overwrite the next.
 	const location, contentType, contentLength, cacheControl = 0, 1, 2, 3
-	res := &r.Response
 	values := []string{location: res.Location, contentType: res.Type, cacheControl: "no-store"}
 	only := func(i int) []string { return values[i : i+1 : i+1] }
 	if res.Location != "" {

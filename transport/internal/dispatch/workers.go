@@ -33,11 +33,8 @@ func (g *Workers) keepSpare() {
 
 // run is one goroutine. It begins as the spare, and runs tasks until none is waiting.
 func (g *Workers) run() {
-	for isSpare := true; ; isSpare = false {
-		task := g.take(isSpare)
-		if task == nil {
-			return
-		}
+	const asSpare, asWorker = true, false
+	for task := g.take(asSpare); task != nil; task = g.take(asWorker) {
 		task()
 	}
 }

@@ -110,12 +110,22 @@ func (c *Call) Lines() iter.Seq2[string, string] {
 			return
 		}
 		for name, value := range request.Lines(c.Header) {
-			replaced := name == observe.IDHeader && c.RequestID != "" || name == observe.ParentHeader && c.Traceparent != ""
-			if Travels(name) && !replaced && !yield(name, value) {
+			if c.forwards(name) && !yield(name, value) {
 				return
 			}
 		}
 	}
+}
+
+// forwards reports whether the client's own header of this name is sent with the call.
+func (c *Call) forwards(name string) bool {
+	switch {
+	case name == observe.IDHeader && c.RequestID != "": // RequestID replaces it
+		return false
+	case name == observe.ParentHeader && c.Traceparent != "": // Traceparent replaces it
+		return false
+	}
+	return Travels(name)
 }
 
 // IsRead reports whether the call changes nothing, and so can be repeated.
@@ -191,7 +201,8 @@ func DecodeResponse(payload []byte) (Response, error) {
 	res.Location = string(r.text())
 	res.Header = r.header()
 	res.Body = r.text()
-	if res.Status != UseHTTP && (res.Status < http.StatusOK || res.Status > 599) {
+	isFinalStatus := http.StatusOK <= res.Status && res.Status <= 599
+	if !isFinalStatus && res.Status != UseHTTP {
 		return res, errMalformed
 	}
 	return res, r.err

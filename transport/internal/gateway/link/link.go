@@ -184,8 +184,9 @@ func (c *Conn) read(to []byte) ([]byte, error) {
 
 // split decodes a message, and appends its records to records. The payloads share the message's memory.
 func split(records []Record, message []byte) ([]Record, error) {
-	for r := (reader[[]byte]{rest: message}); len(r.rest) > 0; {
-		records = append(records, Record{Kind(r.number()), r.number(), r.text()})
+	r := reader[[]byte]{rest: message}
+	for len(r.rest) > 0 {
+		records = append(records, Record{Kind: Kind(r.number()), ID: r.number(), Payload: r.text()})
 		if r.err != nil {
 			return nil, r.err
 		}

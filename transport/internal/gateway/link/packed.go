@@ -32,11 +32,13 @@ func DecodeCaller(payload []byte) (caller engine.Caller, _ error) {
 	return caller, packer.Err
 }
 
-// callerFields encodes or decodes a caller. A caller without an identity is trusted with everything, and a truncated payload also decodes
-// as having no identity. So a missing identity is accepted only if the flag trusted, at the start of the payload, confirms it.
+// callerFields encodes or decodes a caller.
+//
+// A caller without an identity is trusted with everything. But fields beyond the end of a payload are read as zero, so a truncated payload
+// would yield such a caller too. To tell the two apart, the payload begins with the flag trusted, which must confirm a missing identity.
 func callerFields(p *Packer, caller *engine.Caller) {
 	address := caller.Address.AsSlice()
-	trusted := caller.Identity == nil
+	trusted := caller.Identity == nil // when decoding, Flags overwrites this
 	p.Flags(&trusted, &caller.MayRepeatKeyless)
 	p.Text(&caller.Holder)
 	p.Bytes(&address)

@@ -67,7 +67,8 @@ func (p *Packer) Flags(all ...*bool) {
 // length writes n, or reads a count of things that take at least a byte each.
 func (p *Packer) length(n int) int {
 	PackNumber(p, &n)
-	if p.Reading && (n < 0 || n > len(p.Data)) {
+	fitsData := 0 <= n && n <= len(p.Data)
+	if p.Reading && !fitsData {
 		p.fail()
 		return 0
 	}

@@ -91,7 +91,10 @@ func (f *follower) step() {
 		f.refresh()
 	case st.status != published:
 		sleep(ctx, time.Second)
-	case sleep(ctx, time.Until(f.pollAt)):
+	default:
+		if !sleep(ctx, time.Until(f.pollAt)) {
+			return // interrupted
+		}
 		longPoll := f.backoff == 0            // after a failure, ask for an immediate response
 		_ = f.update(ctx, longPoll, noWrites) // the outcome is recorded in the state
 	}
@@ -141,7 +144,7 @@ func (f *follower) update(ctx context.Context, wait bool, writes uint64) error {
 		req.Epoch = old.table.epoch
 	}
 
-	// Apply the response to a copy of the state. If the request has timed out, the event has been stale since it was sent.
+	// Apply the response to a copy of the state.
 	timed, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	st := *old
@@ -154,26 +157,38 @@ func (f *follower) update(ctx context.Context, wait bool, writes uint64) error {
 		st.writes = max(st.writes, writes)
 		f.backoff = 0
 		f.pollAt = time.Now().Add(res.Tick)
-	// The request was interrupted, or there is no copy yet that could be marked stale.
-	case ctx.Err() != nil, st.status == loading:
+	case ctx.Err() != nil: // the request was interrupted
+		return err
+	case st.status == loading: // there is no copy yet that could be marked stale
 		return err
 	case errors.Is(err, engine.ErrUnknownEvent):
 		st.status = gone
-	case timed.Err() != nil:
+	case timed.Err() != nil: // the request has timed out, so the event has been stale since it was sent
 		f.fail(&st, sent, err)
 	default:
 		f.fail(&st, time.Now(), err)
 	}
 	f.state.Store(&st)
 
-	// Wake the watchers if the status, epoch, seats, settings or staleness have changed.
-	newSettings := res.Settings != nil || !maps.Equal(st.settings.Limited, req.Limited)
-	newSeats := st.table != old.table || res.Version > req.Version
-	isStale := !st.staleSince.IsZero()
-	if st.status != old.status || newSeats || newSettings || isStale != req.Stale {
+	if concernsWatchers(old, &st, &req, &res) {
 		f.signalWatchers()
 	}
 	return err
+}
+
+// concernsWatchers reports whether the status, seats, settings or staleness of an event have changed. The request req was made from the
+// state old, and its response res has led to the state now.
+func concernsWatchers(old, now *state, req *SeatsRequest, res *SeatsResponse) bool {
+	switch {
+	case now.status != old.status:
+		return true
+	case now.table != old.table || res.Version > req.Version: // a new epoch, or changed seats
+		return true
+	case res.Settings != nil || !maps.Equal(now.settings.Limited, req.Limited): // new settings, or a change in the limited ticket types
+		return true
+	}
+	isStale := !now.staleSince.IsZero()
+	return isStale != req.Stale
 }
 
 // fail marks the event as stale, and schedules a retry.

@@ -16,9 +16,11 @@ import (
 // This file serves an event's heat, which says how contested its seats are, to a gateway's websockets. The gateway does not compute heat:
 // it regularly reports its viewers to the upstream, and keeps the last response.
 
-// reading is the upstream's response to one report of this gateway's viewers. It is immutable. It has a class, which is a level of heat,
-// for each seat and section. It also has a look for each reported sight: a sight is the seats or the section that some viewers look at,
-// and its look is the number of those viewers and their chance of getting a seat.
+// reading is the upstream's response to one report of this gateway's viewers. It is immutable. It uses three terms:
+//
+//   - A class is a level of heat. Each seat and each section has one.
+//   - A sight is the seats or the section that some viewers look at.
+//   - A look is what the viewers of one sight are told: how many they are, and their chance of getting a seat.
 type reading struct {
 	epoch   string    // the event's epoch when the report was made; a new epoch can have another chart
 	asOf    time.Time // when the report was collected
@@ -68,11 +70,15 @@ func (f *frames) Classes() engine.HeatClasses { return f.sent }
 // is set and the rest follow in later calls.
 func (f *frames) Next() engine.HeatChange {
 	now := f.latest().classes
-	seats, sections := changedClasses(f.sent.Seats, now.Seats), changedClasses(f.sent.Sections, now.Sections)
+	seats := changedClasses(f.sent.Seats, now.Seats)
+	sections := changedClasses(f.sent.Sections, now.Sections)
 	slices.SortStableFunc(seats, func(a, b engine.HeatClass) int { return cmp.Compare(b.Class, a.Class) })
+
+	// Put as many changes as fit into this frame, and remember that they have been handed out.
 	change := engine.HeatChange{
-		Seats: seats[:min(len(seats), heat.FrameSeats)], Sections: sections[:min(len(sections), heat.FrameSeats)],
-		More: max(len(seats), len(sections)) > heat.FrameSeats,
+		Seats:    seats[:min(len(seats), heat.FrameSeats)],
+		Sections: sections[:min(len(sections), heat.FrameSeats)],
+		More:     max(len(seats), len(sections)) > heat.FrameSeats,
 	}
 	f.sent = engine.HeatClasses{Seats: withClasses(f.sent.Seats, change.Seats), Sections: withClasses(f.sent.Sections, change.Sections)}
 	return change

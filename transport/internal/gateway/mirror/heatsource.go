@@ -72,8 +72,10 @@ type crowd struct {
 // this epoch.
 func (s *BackendSource) audience(ctx context.Context, req HeatRequest) (*audience, error) {
 	id := req.EventID
-	if a := s.audiences[id]; a != nil && a.epoch == req.Epoch && a.expiry.Reset(heatExpiry) { // Reset is false if the timer has fired
-		return a, nil
+	if a := s.audiences[id]; a != nil && a.epoch == req.Epoch {
+		if notExpiredYet := a.expiry.Reset(heatExpiry); notExpiredYet {
+			return a, nil
+		}
 	}
 
 	// Begin a new audience, on the event's current chart.
@@ -128,7 +130,8 @@ func (s *BackendSource) count(ctx context.Context, a *audience, req HeatRequest)
 	if err := checkSights(req.Sights, a.chart); err != nil {
 		return nil, err
 	}
-	if s.sights-len(a.crowds)+len(req.Sights) > maxLinkSights {
+	sightsOfOtherEvents := s.sights - len(a.crowds)
+	if sightsOfOtherEvents+len(req.Sights) > maxLinkSights {
 		return nil, fmt.Errorf("%w: a gateway may report %d sights", engine.ErrOverloaded, maxLinkSights)
 	}
 
@@ -166,7 +169,8 @@ func checkSights(sights []Sight, index *chart.Index) error {
 	for i, s := range sights {
 		badViewers := s.Viewers < 1 || s.Viewers > viewersLeft
 		badSection := s.Section < 0 || s.Section > len(index.Chart().Sections)
-		badSeats := len(s.Seats) > engine.MaxFocus || len(s.Seats) > 0 && int(slices.Max(s.Seats)) >= index.Len()
+		hasUnknownSeat := len(s.Seats) > 0 && int(slices.Max(s.Seats)) >= index.Len()
+		badSeats := hasUnknownSeat || len(s.Seats) > engine.MaxFocus
 		if badViewers || badSection || badSeats {
 			return &engine.InvalidError{Field: fmt.Sprintf("sights[%d]", i), Problem: "its viewers, section or seats are out of range"}
 		}

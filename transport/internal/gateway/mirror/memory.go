@@ -65,14 +65,7 @@ func (m *Seats) reserve(ev *event, l *layout) error {
 		return errDropped
 	}
 	for !m.fits(ev, l) {
-		var oldest *event
-		now := time.Now()
-		for other := range m.loaded {
-			other.noteRead(now)
-			if other != ev && other.pins == 0 && (oldest == nil || other.readAt.Before(oldest.readAt)) {
-				oldest = other
-			}
-		}
+		oldest := m.nextToEvict(ev)
 		if oldest == nil {
 			return errFull
 		}
@@ -83,6 +76,22 @@ func (m *Seats) reserve(ev *event, l *layout) error {
 	}
 	m.loaded[ev] = l
 	return nil
+}
+
+// nextToEvict returns the least recently read event, other than keep, that is not pinned. It returns nil if there is none. The caller
+// holds mu.
+func (m *Seats) nextToEvict(keep *event) (oldest *event) {
+	now := time.Now()
+	for ev := range m.loaded {
+		ev.noteRead(now)
+		if ev == keep || ev.pins != 0 {
+			continue
+		}
+		if oldest == nil || ev.readAt.Before(oldest.readAt) {
+			oldest = ev
+		}
+	}
+	return oldest
 }
 
 // fits reports whether the limits hold if ev gets this chart. The caller holds mu.

@@ -64,16 +64,21 @@ func (r *room) lookUpDraw(doc *progress.Document, byChunk map[int][]*ticketFollo
 	reads.SetLimit(chunksAtOnce)
 	for chunk, followers := range byChunk {
 		reads.Go(func() error {
-			var data []byte
-			firstTicket := uint32(chunk)*progress.ChunkTickets + 1 // tickets are numbered from 1
-			if path := doc.ChunkPath(firstTicket); src != nil && path != "" && ctx.Err() == nil {
-				data = src.DrawChunk(ctx, path)
-			}
-			r.takeChunk(doc.DrawID, data, followers)
+			r.takeChunk(doc.DrawID, readChunk(ctx, src, doc, chunk), followers)
 			return nil
 		})
 	}
 	_ = reads.Wait() // none fails
+}
+
+// readChunk returns the chunk with this index of the document's draw, or nil if it is unavailable. src may be nil.
+func readChunk(ctx context.Context, src DrawSource, doc *progress.Document, chunk int) []byte {
+	firstTicket := uint32(chunk)*progress.ChunkTickets + 1 // tickets are numbered from 1
+	path := doc.ChunkPath(firstTicket)
+	if src == nil || path == "" || ctx.Err() != nil {
+		return nil
+	}
+	return src.DrawChunk(ctx, path)
 }
 
 // takeChunk gives followers their drawn positions from a chunk. A follower that the chunk lacks is marked to be fetched from the

@@ -28,17 +28,25 @@ const (
 func (r *room) run() {
 	ticker := time.NewTicker(time.Second / pollsPerSecond)
 	defer ticker.Stop()
-	for failing := false; ; {
+	failedBefore := false // the previous poll has failed
+	for {
 		select {
 		case <-r.ctx.Done():
 			return
 		case <-ticker.C:
 		}
 		err := r.poll()
-		if err != nil && !failing && r.ctx.Err() == nil && !errors.Is(err, engine.ErrNoQuorum) {
-			r.mirror.log.Warn("a waiting room could not be read from the upstream", "error", err)
+		if err != nil && !failedBefore {
+			r.logFailure(err)
 		}
-		failing = err != nil
+		failedBefore = err != nil
+	}
+}
+
+// logFailure logs the error of a poll, unless the room is closing or the error is an outage, which the link logs once for all rooms.
+func (r *room) logFailure(err error) {
+	if r.ctx.Err() == nil && !errors.Is(err, engine.ErrNoQuorum) {
+		r.mirror.log.Warn("a waiting room could not be read from the upstream", "error", err)
 	}
 }
 
@@ -93,9 +101,11 @@ func (r *room) someLive(n int) (list []*ticketFollower) {
 // askProgress brings the document up to date. It returns the followers whose positions must be fetched at once, and a batch of those
 // that can wait.
 func (r *room) askProgress(ticket string) (urgent, later []*ticketFollower, err error) {
+	// r.since is the version after which the next poll asks for changes. Take it for this poll, and leave the highest version in its
+	// place. From there it is only lowered: by positions that are stored during the call, and by the call's outcome.
 	r.mu.Lock()
 	since := r.since
-	r.since = never // the highest version; a position that is stored during the call lowers it to its own
+	r.since = never
 	r.mu.Unlock()
 
 	ctx, cancel := context.WithTimeout(r.ctx, callTimeout)
@@ -197,8 +207,11 @@ func (r *room) markDue(f *ticketFollower, update *engine.LineUpdate, changed boo
 	}
 
 	// Do not delay a ticket that has changed, is admitted, or whose turn has come.
-	if f.due == paced && (changed || f.state == engine.QueueAdmitted || r.doc.Passed(f.position)) {
-		f.due = atOnce
+	if f.due == paced {
+		isAtFront := f.state == engine.QueueAdmitted || r.doc.Passed(f.position)
+		if changed || isAtFront {
+			f.due = atOnce
+		}
 	}
 }
 
@@ -206,7 +219,7 @@ func (r *room) markDue(f *ticketFollower, update *engine.LineUpdate, changed boo
 func (r *room) settle(f *ticketFollower) {
 	switch {
 	case f.fetched == nil || !f.queues(): // there is nothing to drop, or the position cannot be computed
-	case f.origin != r.origin || r.doc.Version < f.version || r.doc.ServerTime.Before(f.fetched.ServerTime): // the document is not as new yet
+	case !r.documentCovers(f):
 		r.unsettled = true
 	default:
 		f.fetched = nil
@@ -214,6 +227,14 @@ func (r *room) settle(f *ticketFollower) {
 			r.revision++
 		}
 	}
+}
+
+// documentCovers reports whether the progress document is at least as new as a follower's fetched position.
+func (r *room) documentCovers(f *ticketFollower) bool {
+	if f.origin != r.origin {
+		return false // their versions cannot be compared
+	}
+	return r.doc.Version >= f.version && !r.doc.ServerTime.Before(f.fetched.ServerTime)
 }
 
 // refetch fetches the positions of at most maxBatch followers again. If the read of a ticket fails, its follower keeps its position
@@ -233,7 +254,8 @@ func (r *room) refetch(batch []*ticketFollower) error {
 		found, err := positions.at(i)
 		// f.needs is the version at which the position became outdated. An upstream that lags can return an older position.
 		behind := found != nil && found.Epoch == f.origin.epoch.Value() && found.Version < f.needs
-		if err != nil || behind || r.followers[f.handle] != f {
+		unsubscribed := r.followers[f.handle] != f
+		if err != nil || behind || unsubscribed {
 			continue
 		}
 		queued := f.queues()
@@ -242,10 +264,7 @@ func (r *room) refetch(batch []*ticketFollower) error {
 
 		// Wake the sender of positions for an admission, without waiting.
 		if queued && f.state == engine.QueueAdmitted {
-			select {
-			case r.admissions <- struct{}{}:
-			default:
-			}
+			notify(r.admissions)
 		}
 	}
 	return nil

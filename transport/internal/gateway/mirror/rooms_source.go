@@ -219,12 +219,15 @@ func (s nodeRooms) update(ctx context.Context, ticket string, since uint64) (eng
 // admissions returns up to maxAdmissions admitted tickets. Tickets whose holders have begun to shop come last, since those holders
 // already know of their admission.
 func admissions(v *engine.LineView) (tickets []uint32) {
-	for _, inShop := range []bool{false, true} {
+	collect := func(shopping bool) {
 		v.Admitted(func(n uint32, _ int64, started bool) {
-			if started == inShop && len(tickets) < maxAdmissions {
+			if started == shopping && len(tickets) < maxAdmissions {
 				tickets = append(tickets, n)
 			}
 		})
 	}
+	const notShoppingYet, alreadyShopping = false, true
+	collect(notShoppingYet)
+	collect(alreadyShopping)
 	return tickets
 }

@@ -84,10 +84,8 @@ func (m *Seats) find(ctx context.Context, id string) (*event, *state, error) {
 			return nil, nil, err
 		}
 
-		// Wait for the upstream if the event is still loading. Unless the read is local, also wait if the copy lacks the caller's
-		// write, or if the event is not known to be published.
 		st := ev.state.Load()
-		if st.status == loading || !local && (st.status != published || st.writes < write) {
+		if st.needsRefresh(local, write) {
 			briefly := st.status == published // there is a state to serve if the upstream is slow
 			err = ev.awaitRefresh(ctx, write, briefly)
 			st = ev.state.Load()
@@ -96,7 +94,7 @@ func (m *Seats) find(ctx context.Context, id string) (*event, *state, error) {
 		case err == errDropped: // evicted meanwhile: open it again
 		case st.status == published:
 			return ev, st, nil
-		case st.status == unpublished && local && engine.CallerFrom(ctx) == engine.Caller{}: // the event's hub
+		case st.status == unpublished && isHub(ctx): // the hub must see the last public state to end its subscriptions
 			return ev, st, nil
 		case st.status == loading:
 			return nil, nil, err
@@ -104,6 +102,20 @@ func (m *Seats) find(ctx context.Context, id string) (*event, *state, error) {
 			return nil, nil, fmt.Errorf("%w: %s", engine.ErrUnknownEvent, id)
 		}
 	}
+}
+
+// needsRefresh reports whether a reader must wait for the upstream. local says that it reads at level engine.Local, and write is the
+// number of the write that it must see.
+func (st *state) needsRefresh(local bool, write uint64) bool {
+	if local {
+		return st.status == loading
+	}
+	return st.status != published || st.writes < write
+}
+
+// isHub reports whether a read is made by an event's hub, which reads at level engine.Local and without a caller.
+func isHub(ctx context.Context) bool {
+	return engine.ConsistencyFrom(ctx) == engine.Local && engine.CallerFrom(ctx) == engine.Caller{}
 }
 
 // SeatVersion returns the event's epoch and version.

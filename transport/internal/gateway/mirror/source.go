@@ -75,18 +75,8 @@ func asVisitor(ctx context.Context, level engine.Consistency) context.Context {
 // Seats returns what the mirror lacks of an event. It implements [SeatSource].
 func (s *BackendSource) Seats(ctx context.Context, req SeatsRequest) (SeatsResponse, error) {
 	local := asVisitor(ctx, engine.Local)
-	var at engine.Cursor
 	var res SeatsResponse
-	var err error
-
-	// Find the event's cursor. A long poll reads local state, which may not have a new event yet. So an unknown event is looked up again
-	// at level engine.Stale, at which a replica catches up before it reports an event as unknown.
-	if req.Wait {
-		at, err = s.await(local, req)
-	}
-	if !req.Wait || errors.Is(err, engine.ErrUnknownEvent) {
-		at, err = s.b.SeatVersion(asVisitor(ctx, engine.Stale), req.EventID)
-	}
+	at, err := s.cursorFor(ctx, req)
 	if err == nil {
 		res, err = s.read(local, req, at)
 	}
@@ -94,6 +84,20 @@ func (s *BackendSource) Seats(ctx context.Context, req SeatsRequest) (SeatsRespo
 		return SeatsResponse{Unpublished: true}, nil
 	}
 	return res, err
+}
+
+// cursorFor returns the event's current cursor. For a long poll, it first waits until there is something new.
+func (s *BackendSource) cursorFor(ctx context.Context, req SeatsRequest) (engine.Cursor, error) {
+	if req.Wait {
+		at, err := s.await(asVisitor(ctx, engine.Local), req)
+		if !errors.Is(err, engine.ErrUnknownEvent) {
+			return at, err
+		}
+		// The local state may not have a new event yet, so look again below.
+	}
+
+	// At level engine.Stale, a replica catches up before it reports an event as unknown.
+	return s.b.SeatVersion(asVisitor(ctx, engine.Stale), req.EventID)
 }
 
 // stillExists tells an unpublished event from a deleted one. Only somebody who has seen the event knows its epoch, so nobody else
@@ -127,12 +131,7 @@ func (s *BackendSource) await(ctx context.Context, req SeatsRequest) (engine.Cur
 		if err != nil || seatsChanged || time.Since(start) >= pollTimeout {
 			return at, err
 		}
-		if stale, err := s.b.Stale(ctx, req.EventID); err != nil || (stale > 0) != req.Stale {
-			return at, err
-		}
-		newer, limited, err := s.settings(ctx, req, at)
-		limitedChanged := len(req.Limited) > 0 && !maps.Equal(limited, req.Limited) // an older gateway never sends Limited
-		if err != nil || newer != nil || limitedChanged {
+		if outdated, err := s.detailsOutdated(ctx, req, at); err != nil || outdated {
 			return at, err
 		}
 		select {
@@ -144,6 +143,21 @@ func (s *BackendSource) await(ctx context.Context, req SeatsRequest) (engine.Cur
 			return at, engine.ErrClosed
 		}
 	}
+}
+
+// detailsOutdated reports whether the mirror needs a response although no seat has changed: for the event's staleness, its settings, or
+// the state of its ticket types that have a limit.
+func (s *BackendSource) detailsOutdated(ctx context.Context, req SeatsRequest, at engine.Cursor) (bool, error) {
+	staleFor, err := s.b.Stale(ctx, req.EventID)
+	if err != nil {
+		return false, err
+	}
+	if isStale := staleFor > 0; isStale != req.Stale {
+		return true, nil
+	}
+	newer, limited, err := s.settings(ctx, req, at)
+	limitedChanged := len(req.Limited) > 0 && !maps.Equal(limited, req.Limited) // an older gateway never sends Limited
+	return newer != nil || limitedChanged, err
 }
 
 // read returns what the mirror lacks of an event that was at this cursor a moment ago.

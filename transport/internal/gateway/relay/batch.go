@@ -85,15 +85,20 @@ func (b *batch) respond(i int, res dispatch.Response, err error) {
 	if err != api.ErrNotAsync {
 		b.respondWith(i, func(*dispatch.Request) (dispatch.Response, error) { return res, err })
 	} else if x := b.take(i); x != nil {
-		// Start the request anew, but keep its trace span. If admit has found the caller, the rate limit has already counted the
-		// call.
-		span := x.Span
-		// begin resets the request, and b.start serves it on a goroutine of its own.
-		x.begin()
-		x.Counted = x.Counted || x.caller != nil
-		x.Span = span
-		b.start(x.id, x.serve)
+		b.serveAlone(x)
 	}
+}
+
+// serveAlone takes a call through the whole pipeline, on a goroutine of its own.
+func (b *batch) serveAlone(x *exchange) {
+	// Reset the request, but keep its trace span.
+	span := x.Span
+	x.begin()
+	x.Span = span
+	if x.caller != nil { // admit has found the caller, so the rate limit has already counted the call
+		x.Counted = true
+	}
+	b.start(x.id, x.serve)
 }
 
 // respondWith sends the result of respond as the response to call i, unless that call already has a response.

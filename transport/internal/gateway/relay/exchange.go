@@ -119,9 +119,8 @@ func (x *exchange) Send() error {
 	res := &x.Response
 	conn := x.session.conn
 	out := link.Response{Status: res.Status, Type: res.Type, Location: res.Location, Header: res.Header, Body: res.Body}
-	long := len(res.Body) > maxRead || len(res.Body) > limits.SmallFrame && conn.Backlog() > congested
 	x.Sent = res.Status
-	if x.call.IsRead() && (long || res.Stream != nil || x.Failure == errStream) {
+	if x.call.IsRead() && x.needsHTTP() {
 		out = link.Response{Status: link.UseHTTP}
 		x.Sent = http.StatusContinue // a status below 200 is not measured; the repeated call will be
 	}
@@ -129,4 +128,16 @@ func (x *exchange) Send() error {
 	moreHeaders := x.Headers()[0] // those of ResponseHeader, which are sent after a failure too
 	conn.Send(link.KindResult, x.id, out.Append(buffer[:0], moreHeaders))
 	return nil
+}
+
+// needsHTTP reports whether the response is unfit for the link.
+func (x *exchange) needsHTTP() bool {
+	res := &x.Response
+	switch {
+	case res.Stream != nil || x.Failure == errStream: // the link carries no streams
+		return true
+	case len(res.Body) > maxRead:
+		return true
+	}
+	return len(res.Body) > limits.SmallFrame && x.session.conn.Backlog() > congested
 }

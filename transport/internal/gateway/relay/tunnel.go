@@ -82,11 +82,15 @@ func (t *tunnel) post(request []byte) {
 	t.requests = append(t.requests, bytes.Clone(request))
 	if len(t.requests) == 1 {
 		first := t.requests[0]
-		t.working.Go(func() {
-			for request, more := first, true; more; request, more = t.next() {
-				t.serveGuarded(request)
-			}
-		})
+		t.working.Go(func() { t.serveQueue(first) })
+	}
+}
+
+// serveQueue serves the first request of the queue, and then the following requests until the queue is empty.
+func (t *tunnel) serveQueue(request []byte) {
+	for more := true; more; {
+		t.serveGuarded(request)
+		request, more = t.next()
 	}
 }
 

@@ -119,16 +119,36 @@ type cached struct {
 // keyOf returns the cache key of a request. It returns false if the request is too unusual to share a response, for example if it does
 // not accept JSON or has a malformed query.
 func keyOf(r *dispatch.Request) (cacheKey, bool) {
-	_, usual := response.KeyOf("", &r.URL, r.Header)
-	_, wantsJSON := content.AcceptedType(r.Header.Values("Accept"), response.TypeJSON)
-	target := (&url.URL{Path: r.URL.Path}).EscapedPath()                                  // all spellings share one entry
-	usual = usual && strings.Count(target, "/") == strings.Count(r.Resource.Pattern, "/") // no segment contains an escaped slash
-	if usual && r.URL.RawQuery != "" {
-		query, err := url.ParseQuery(r.URL.RawQuery)
-		target = target + "?" + query.Encode()
-		usual = err == nil
+	if _, usual := response.KeyOf("", &r.URL, r.Header); !usual { // for example, the request is too long
+		return cacheKey{}, false
 	}
-	return cacheKey{target: target, coding: content.AcceptedEncoding(r.Header.Values("Accept-Encoding"), response.Zstd, response.Gzip)}, usual && wantsJSON
+	if _, wantsJSON := content.AcceptedType(r.Header.Values("Accept"), response.TypeJSON); !wantsJSON {
+		return cacheKey{}, false
+	}
+
+	// Encode the path and the query anew, so that all their spellings share one entry.
+	target := (&url.URL{Path: r.URL.Path}).EscapedPath()
+	if hasEscapedSlash := strings.Count(target, "/") != strings.Count(r.Resource.Pattern, "/"); hasEscapedSlash {
+		return cacheKey{}, false
+	}
+	if r.URL.RawQuery != "" {
+		query, err := url.ParseQuery(r.URL.RawQuery)
+		if err != nil {
+			return cacheKey{}, false
+		}
+		target += "?" + query.Encode()
+	}
+	coding := content.AcceptedEncoding(r.Header.Values("Accept-Encoding"), response.Zstd, response.Gzip)
+	return cacheKey{target: target, coding: coding}, true
+}
+
+// canServe reports whether the entry's response can be served without asking the upstream. minWrite is the number of the caller's last
+// write, which the response must show.
+func (e *cacheEntry) canServe(minWrite uint64) bool {
+	if e.key.immutable && e.copy.shareable { // it never changes once it is cached
+		return true
+	}
+	return e.copy.writes >= minWrite && time.Since(e.copy.checked) < freshFor
 }
 
 // lookUp returns the cached response, and nil if it can be served. Otherwise it also returns a fetch to wait for, which it starts if
@@ -143,10 +163,7 @@ func (c *cache) lookUp(key cacheKey, minWrite uint64) (cached, *fetch) {
 		entry.element = c.recent.PushFront(entry)
 	}
 	c.recent.MoveToFront(entry.element)
-	// An immutable response is served as soon as it is cached. Any other response must show the caller's last write (minWrite), and must
-	// have been checked within freshFor.
-	neverChanges := key.immutable && entry.copy.shareable
-	if neverChanges || entry.copy.writes >= minWrite && time.Since(entry.copy.checked) < freshFor {
+	if entry.canServe(minWrite) {
 		return entry.copy, nil
 	}
 	if entry.pending == nil {
@@ -162,8 +179,9 @@ func (c *cache) refresh(e *cacheEntry, old cached, f *fetch) {
 
 	// Ask the upstream. If that fails, keep the old response and mark it stale.
 	res, err := c.request(e.key, old.Header.Get("ETag"))
+	failed := err != nil || res.Status >= http.StatusInternalServerError
 	switch now := time.Now(); {
-	case old.shareable && (err != nil || res.Status >= http.StatusInternalServerError):
+	case failed && old.shareable:
 		f.copy = old
 		f.copy.checked = now
 		f.copy.stale = true
@@ -250,7 +268,7 @@ func (c *cached) responseTo(r *dispatch.Request) dispatch.Response {
 	if c.stale {
 		res.Header = c.staleHeader()
 	}
-	if ifNoneMatch, etag := r.Header.Values("If-None-Match"), res.Header.Get("Etag"); ifNoneMatch != nil && etag != "" && content.HasETag(ifNoneMatch, etag) {
+	if content.HasETag(r.Header.Values("If-None-Match"), res.Header.Get("Etag")) {
 		res = dispatch.Response{Status: http.StatusNotModified, Header: res.Header.Clone()}
 		for _, name := range [...]string{"Content-Type", "Content-Length", "Content-Encoding"} {
 			delete(res.Header, name)

@@ -202,10 +202,12 @@ func (u *Upstream) PolicyFor(ctx context.Context, r link.PolicyRequest) (link.Po
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, id := range r.KeyIDs {
-		if err, known := c.valid[id]; err != nil {
+		switch err, known := c.valid[id]; {
+		case err != nil:
 			policy.InvalidKeys[id] = problem.Of(err).Detail
-		} else if !known && len(c.valid) < link.MaxKeyIDs && len(id) <= request.MaxKey {
-			c.valid[id] = nil
+		case known: // the key is valid, and is already asked about
+		case len(c.valid) < link.MaxKeyIDs && len(id) <= request.MaxKey:
+			c.valid[id] = nil // presume that it is valid, and ask about it with the next poll
 		}
 	}
 	return policy, nil

@@ -117,8 +117,10 @@ func (u *Upstream) attempt(ctx context.Context, repeatable bool, try func(*sessi
 			return errBacklog
 		}
 		err = try(s)
-		safeToRetry := err == errNotSent || err == errBroken && repeatable
-		if !safeToRetry {
+		switch {
+		case err == errNotSent: // the request has had no effect, so try again
+		case err == errBroken && repeatable: // it may have had an effect, but repeating it does no harm
+		default:
 			return err
 		}
 	}

@@ -114,7 +114,8 @@ func needsNode(r *dispatch.Request) bool {
 		return false // as for nearly all reads, without parsing
 	}
 	values, _ := url.ParseQuery(q)
-	return values.Has("versions") || values.Has("consistency") && values.Get("consistency") != "stale"
+	wantsStronger := values.Has("consistency") && values.Get("consistency") != "stale"
+	return wantsStronger || values.Has("versions")
 }
 
 // shared serves a public read from the cache, if the caller would get the same response as everybody.
@@ -127,8 +128,12 @@ func (f *Forwarder) shared(r *dispatch.Request) (dispatch.Response, error) {
 	if err != nil {
 		return dispatch.Response{}, err
 	}
+	if !entry.shareable {
+		return f.call(r)
+	}
+
 	// The cache holds what a caller without credentials gets. Unless that is marked public, other callers may be entitled to more.
-	if !entry.shareable || !entry.public && f.maySeeMore(r) {
+	if !entry.public && f.maySeeMore(r) {
 		return f.call(r)
 	}
 	return entry.responseTo(r), nil
@@ -206,8 +211,8 @@ func (f *Forwarder) call(r *dispatch.Request) (dispatch.Response, error) {
 	// Read a short body into the call. A long body, or one of unknown length, is streamed.
 	if !c.IsRead() && c.Body == "" {
 		_, length := r.Conn.OpenBody(request.MaxList)
-		if (length < 0 || length > limits.SmallBody || r.Header.Values("Expect") != nil) && r.Conn.CanStream() == nil {
-			return f.stream(r) // the node decides whether the body is read
+		if shouldStreamBody(r, length) {
+			return f.stream(r)
 		}
 		if length != 0 {
 			body, err := r.OpaqueBody(request.MaxList)
@@ -229,6 +234,16 @@ func (f *Forwarder) call(r *dispatch.Request) (dispatch.Response, error) {
 	}
 	f.throttle.note(&client, class, res)
 	return responseOf(res), err
+}
+
+// shouldStreamBody reports whether a request's body is forwarded as a stream. length is its declared length, or -1 if it has none.
+func shouldStreamBody(r *dispatch.Request, length int64) bool {
+	mayBeLong := length < 0 || length > limits.SmallBody
+	awaitsPermission := r.Header.Values("Expect") != nil // the node must decide whether the client sends the body
+	if !mayBeLong && !awaitsPermission {
+		return false
+	}
+	return r.Conn.CanStream() == nil
 }
 
 // longRead repeats, over HTTP, a read whose response is too long for the link. The response is streamed if the client's transport allows

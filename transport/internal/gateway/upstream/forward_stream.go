@@ -57,9 +57,10 @@ func (f *Forwarder) stream(r *dispatch.Request) (dispatch.Response, error) {
 		res, err := f.Mirrors.Upstream.RoundTrip(in.Context(), client.Address, c, body, length)
 		wait.end()
 		_ = body.control.SetWriteDeadline(time.Now().Add(writePause))
-		if p := body.failed.Load(); err != nil && p != nil {
-			return p
-		} else if err != nil {
+		if err != nil {
+			if bodyErr := body.failed.Load(); bodyErr != nil {
+				return bodyErr
+			}
 			return err
 		}
 		defer res.Body.Close()

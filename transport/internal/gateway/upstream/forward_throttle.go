@@ -75,20 +75,8 @@ func (t *throttle) note(c *link.Client, class Class, res link.Response) {
 		return // a shop's key has hit the limit for one of its visitors, which must not stop its other visitors
 	}
 
-	// The problem's detail begins with the name of the limit, which tells whether it counts by holder or by network.
-	var doc struct{ Detail string }
-	_ = json.Unmarshal(res.Body, &doc)
-	who := throttleKey{class: class}
-	switch limit, _, _ := strings.Cut(doc.Detail, ":"); {
-	case limit != limits.HolderCalls.String() && class != Join:
-		// Joining a waiting list counts for the limits on joins, but is in the class of writes. Caching its refusal would block
-		// all other writes too.
-		return
-	case limit == limits.HolderCalls.String(), limit == limits.HolderJoins.String():
-		who.authorization = strings.Clone(c.Authorization)
-	case limit == limits.AddressJoins.String():
-		who.network = guest.NetworkOf(c.Address)
-	default:
+	who, ok := limitedCaller(c, class, res.Body)
+	if !ok {
 		return
 	}
 	if c.Authorization == "" { // an application identifies such a caller by other headers, which the key lacks
@@ -105,4 +93,25 @@ func (t *throttle) note(c *link.Client, class Class, res link.Response) {
 		t.refusals = map[throttleKey]refusal{}
 	}
 	t.refusals[who] = refusal{Response: res, retry: now.Add(wait), until: now.Add(max(wait-time.Second, minRefusal))}
+}
+
+// limitedCaller returns the key under which a 429 with this body is cached. It returns false if the response must not be cached.
+func limitedCaller(c *link.Client, class Class, body []byte) (throttleKey, bool) {
+	// The detail in the body begins with the name of the limit, which tells whether it counts by holder or by network.
+	var doc struct{ Detail string }
+	_ = json.Unmarshal(body, &doc)
+	limit, _, _ := strings.Cut(doc.Detail, ":")
+	switch {
+	case limit == limits.HolderCalls.String():
+		return throttleKey{class: class, authorization: strings.Clone(c.Authorization)}, true
+	case class != Join:
+		// The remaining limits are on joins. Joining a waiting list counts for them too, but is in the class of writes. Caching its
+		// refusal would block all other writes.
+		return throttleKey{}, false
+	case limit == limits.HolderJoins.String():
+		return throttleKey{class: class, authorization: strings.Clone(c.Authorization)}, true
+	case limit == limits.AddressJoins.String():
+		return throttleKey{class: class, network: guest.NetworkOf(c.Address)}, true
+	}
+	return throttleKey{}, false
 }

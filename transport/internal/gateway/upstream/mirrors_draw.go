@@ -24,14 +24,19 @@ func (f *Forwarder) drawChunk(r *dispatch.Request) (dispatch.Response, error) {
 	// The cache shares only public responses, so a shareable event is a public event. Only then read the chunk.
 	event := "/v1/events/" + url.PathEscape(r.Path("event_id"))
 	entry, err := f.Mirrors.cache.get(r.Context(), cacheKey{target: event})
-	if err == nil && entry.shareable {
-		path := event + "/room/draw/" + url.PathEscape(r.Path("draw_id")) + "/" + url.PathEscape(r.Path("chunk"))
-		entry, err = f.Mirrors.cache.get(r.Context(), cacheKey{target: path, immutable: true})
+	if err != nil {
+		return responseOf(entry.Response), err
 	}
-	if err == nil && !entry.shareable {
+	if !entry.shareable {
 		return f.call(r)
 	}
-	return responseOf(entry.Response), err
+
+	path := event + "/room/draw/" + url.PathEscape(r.Path("draw_id")) + "/" + url.PathEscape(r.Path("chunk"))
+	chunk, err := f.Mirrors.cache.get(r.Context(), cacheKey{target: path, immutable: true})
+	if err == nil && !chunk.shareable {
+		return f.call(r)
+	}
+	return responseOf(chunk.Response), err
 }
 
 // drawSource lets the mirror of the waiting rooms use the chunks that clients read.

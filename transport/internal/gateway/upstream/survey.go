@@ -108,7 +108,8 @@ func (u *Upstream) accepts(base string, p *link.Policy) bool {
 	}
 	// lineage.At is nonzero only for a restored cluster, and identifies the restore. Remember a newly seen restored cluster, and forget
 	// the clusters that it replaces.
-	if lineage.At != 0 && !slices.ContainsFunc(c.restored, func(known engine.Lineage) bool { return known.At == lineage.At }) {
+	isKnown := slices.ContainsFunc(c.restored, func(known engine.Lineage) bool { return known.At == lineage.At })
+	if lineage.At != 0 && !isKnown {
 		all := append(slices.DeleteFunc(slices.Clone(c.restored), lineage.Replaces), lineage)
 		c.restored = all[max(0, len(all)-link.MaxRestored):]
 		u.log.Info("an upstream is in a restored cluster: the clusters that it replaces are not used any more", "upstream", base)
@@ -116,15 +117,24 @@ func (u *Upstream) accepts(base string, p *link.Policy) bool {
 
 	// When an upstream's cluster is new or has changed, warn if it and another upstream's cluster are copies of each other.
 	if previous, known := c.at[base]; !known || previous.Differs(lineage) {
-		for _, other := range slices.Sorted(maps.Keys(c.at)) {
-			if other != base && (lineage.IsCopyOf(c.at[other]) || c.at[other].IsCopyOf(lineage)) {
-				u.log.Error("of two upstreams, one is a copy of the other: remove the wrong one, or seats can be sold twice", "upstream", base, "other", other)
-				break
-			}
-		}
+		u.warnOfCopy(base, lineage)
 	}
 	c.at[base] = lineage
 	return true
+}
+
+// warnOfCopy logs an error if the cluster at base is a copy of another upstream's cluster, or the reverse. The caller holds clusters.mu.
+func (u *Upstream) warnOfCopy(base string, lineage engine.Lineage) {
+	at := u.clusters.at
+	for _, other := range slices.Sorted(maps.Keys(at)) {
+		if other == base {
+			continue
+		}
+		if lineage.IsCopyOf(at[other]) || at[other].IsCopyOf(lineage) {
+			u.log.Error("of two upstreams, one is a copy of the other: remove the wrong one, or seats can be sold twice", "upstream", base, "other", other)
+			return
+		}
+	}
 }
 
 // isOtherCluster reports whether the link s leads to a different cluster than the last link did, and not to a cluster that replaces

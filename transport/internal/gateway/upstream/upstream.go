@@ -62,8 +62,7 @@ func (c *Config) Validate() error {
 		return errors.New("gateway: Config.Upstreams is empty: list the URLs of nodes or gateways")
 	}
 	for _, text := range c.URLs {
-		u, err := url.Parse(text)
-		if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.User != nil || strings.ContainsAny(text, "?#") {
+		if !isBaseURL(text) {
 			return fmt.Errorf("gateway: Config.Upstreams: %q is not a URL such as http://node1:8080", text)
 		}
 	}
@@ -71,6 +70,17 @@ func (c *Config) Validate() error {
 		return errors.New("gateway: Config.Key has a line break or another character that no key has")
 	}
 	return nil
+}
+
+// isBaseURL reports whether text is an HTTP or HTTPS URL with a host, and without credentials, a query or a fragment.
+func isBaseURL(text string) bool {
+	u, err := url.Parse(text)
+	if err != nil {
+		return false
+	}
+	isHTTP := u.Scheme == "http" || u.Scheme == "https"
+	hasExtras := u.User != nil || strings.ContainsAny(text, "?#")
+	return isHTTP && u.Host != "" && !hasExtras
 }
 
 const (
@@ -173,7 +183,7 @@ func (u *Upstream) setState(st state) {
 // failures. It logs a repeated error only once.
 func (u *Upstream) run() {
 	u.startSurveys()
-	var s *session
+	var s *session // the link to use next; nil if one has to be opened
 	backoff := minBackoff
 	logged := "" // the last error that was logged
 	for u.ctx.Err() == nil {
@@ -280,30 +290,25 @@ func (u *Upstream) connect(replacing *session) (*session, error) {
 	defer cancel()
 
 	// Dial the upstreams one after another, each with a head start. The first suitable link wins, and later links are retired.
-	var won, otherCluster atomic.Pointer[session]
+	var found candidates
 	var dialling sync.WaitGroup
 	errs := make([]error, len(u.config.URLs))
 	for _, i := range mathrand.Perm(len(errs)) {
 		base := strings.TrimRight(u.config.URLs[i], "/")
 		ended := make(chan struct{})
-		if replacing != nil && replacing.base == base || ctx.Err() != nil {
+		isBeingReplaced := replacing != nil && replacing.base == base
+		if isBeingReplaced || ctx.Err() != nil {
 			continue
 		}
 		dialling.Go(func() {
 			defer close(ended)
-			switch s, err := u.dial(ctx, base); {
-			case err != nil:
+			s, err := u.dial(ctx, base)
+			if err != nil {
 				errs[i] = fmt.Errorf("%s: %w", base, err)
-			case replacing != nil && (s.firstPolicy.NotReady != "" || u.isOtherCluster(s)):
-				s.retire()
-			case u.isOtherCluster(s):
-				if !otherCluster.CompareAndSwap(nil, s) {
-					s.retire()
-				}
-			case won.CompareAndSwap(nil, s):
+				return
+			}
+			if won := u.consider(s, replacing, &found); won {
 				cancel()
-			default:
-				s.retire()
 			}
 		})
 		select {
@@ -313,25 +318,67 @@ func (u *Upstream) connect(replacing *session) (*session, error) {
 	}
 	dialling.Wait()
 
-	// Fall back to another cluster only if nothing else has responded.
-	if s := otherCluster.Load(); s != nil && !won.CompareAndSwap(nil, s) {
-		s.retire()
-	}
-	if s := won.Load(); s != nil {
+	if s := found.best(); s != nil {
 		return s, nil
 	}
 	return nil, errors.Join(append(errs, ctx.Err())...)
+}
+
+// consider offers a newly opened link to found, and reports whether it has won. If replacing is not nil, a link that cannot replace it is
+// retired instead.
+func (u *Upstream) consider(s, replacing *session, found *candidates) (won bool) {
+	inOtherCluster := u.isOtherCluster(s)
+	canReplace := s.firstPolicy.NotReady == "" && !inOtherCluster
+	if replacing != nil && !canReplace {
+		s.retire()
+		return false
+	}
+	return found.offer(s, inOtherCluster)
+}
+
+// candidates holds the best of the links that connect has opened. It retires all others.
+type candidates struct {
+	winner     atomic.Pointer[session] // the first link to the same cluster as before
+	lastResort atomic.Pointer[session] // the first link to another cluster
+}
+
+// offer keeps s if it is the first link of its kind, and otherwise retires it. It reports whether s has become the winner.
+func (c *candidates) offer(s *session, inOtherCluster bool) (won bool) {
+	slot := &c.winner
+	if inOtherCluster {
+		slot = &c.lastResort
+	}
+	if !slot.CompareAndSwap(nil, s) {
+		s.retire()
+		return false
+	}
+	return !inOtherCluster
+}
+
+// best returns the winner, or else the last resort, or else nil. It is called once, after all offers.
+func (c *candidates) best() *session {
+	winner, lastResort := c.winner.Load(), c.lastResort.Load()
+	if winner == nil {
+		return lastResort
+	}
+	if lastResort != nil {
+		lastResort.retire()
+	}
+	return winner
 }
 
 // current returns the link, and waits for one during a failover.
 func (u *Upstream) current(ctx context.Context) (*session, error) {
 	for {
 		st := u.state.Load()
+		if st.session != nil && st.session.usable.Err() == nil {
+			return st.session, nil
+		}
+
+		// Wait for the next state, until failoverWait after the loss of the link. A link that is still in the state has only just ended.
 		wait := failoverWait
 		if st.session == nil {
 			wait -= time.Since(st.lost)
-		} else if st.session.usable.Err() == nil {
-			return st.session, nil
 		}
 		select {
 		case <-st.replaced:
