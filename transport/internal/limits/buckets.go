@@ -49,13 +49,8 @@ func (b *buckets) take(id uint64, now int64, interval, burst time.Duration) (wai
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	// Find the bucket. Rather than evict a bucket that is not full, grow the stripe while that is allowed.
-	found := s.find(id)
-	full := now
-	for found.id != id && found.full > now && len(s.rows) < maxRows {
-		s.grow()
-		found = s.find(id)
-	}
+	found := s.findOrMakeRoom(id, now)
+	full := now // a bucket that is not stored is full
 	if found.id == id {
 		full = max(found.full, now)
 	}
@@ -69,6 +64,19 @@ func (b *buckets) take(id uint64, now int64, interval, burst time.Duration) (wai
 	}
 	*found = bucket{id, full}
 	return 0
+}
+
+// findOrMakeRoom returns the bucket with this id, or else a bucket that the caller may overwrite. Rather than evict a bucket that is
+// not full, it grows the stripe while that is allowed. The caller holds mu.
+func (s *stripe) findOrMakeRoom(id uint64, now int64) *bucket {
+	for {
+		found := s.find(id)
+		evictionLosesNothing := found.full <= now
+		if found.id == id || evictionLosesNothing || len(s.rows) >= maxRows {
+			return found
+		}
+		s.grow()
+	}
 }
 
 // giveBack puts a token back.

@@ -68,10 +68,12 @@ func (g *Grant) GrowWithinHalf(n int) bool {
 	p := g.pool
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if g.account == nil {
+		return false // the grant has been released
+	}
 	for a := g.account; a != &p.root; a = a.parent {
 		// The account would hold a.used+n. That is half of its share if twice as much fits, which is a.used+2*n more than now.
-		// The account is nil if the grant has been released.
-		if a == nil || !p.fits(a, a.used+2*n) {
+		if !p.fits(a, a.used+2*n) {
 			return false
 		}
 	}

@@ -159,15 +159,12 @@ func (p *Pool) exceeded(a *account, n int) *account {
 // unit that it holds. A party is single if it is one buyer or one network, and not a group.
 func (p *Pool) fits(a *account, n int) bool {
 	left := p.size - p.root.used - n
-	// Some pools grant the first request of a party that holds nothing, whatever its share: a soft pool to every party, and a pool of
-	// slots or websockets to a single party. A strict pool never does, because one request can ask for any number of bytes.
-	firstIsFree := p.sharing == soft || p.sharing != strict && a.party.single()
 	isOperators := a.party == Party{}
 	switch {
 	case a.party.kind == ticket:
 		// A queue ticket has a fixed share.
 		return a.used+n <= perTicket
-	case a.used == 0 && firstIsFree:
+	case a.used == 0 && p.grantsFirstRequest(a.party):
 		// The party's parents are still checked, by exceeded.
 		return true
 	case p.reserve > 0 && a.party.kind != tickets && left < p.unusedReserve():
@@ -183,6 +180,18 @@ func (p *Pool) fits(a *account, n int) bool {
 
 	// The usual rule: for each unit that the party holds, as many units as its weight must stay free.
 	return left >= 0 && a.party.weight()*(a.used+n) <= left+1 // the 1 lets somebody have the last slot
+}
+
+// grantsFirstRequest reports whether a party that holds nothing gets its first request, whatever its share.
+func (p *Pool) grantsFirstRequest(party Party) bool {
+	switch p.sharing {
+	case soft:
+		return true
+	case strict:
+		return false // one request can ask for any number of bytes
+	default: // a pool of slots or websockets
+		return party.single()
+	}
 }
 
 // unusedReserve returns how much of the reserve the queue tickets have not taken.

@@ -118,8 +118,10 @@ func (p *Pool) wake() {
 	}
 }
 
-// next returns the next waiter to serve in a queue, and moves the queues that lead to it to the back of their rotations. If no waiter
-// fits, w is nil, and full is the account that has blocked the search, or nil if each member was blocked by its own share.
+// next returns the next waiter to serve in a queue, and moves the queues that lead to it to the back of their rotations.
+//
+// If no waiter fits, w is nil, and full tells the search in the parent queue why. It is the account whose share has stopped the
+// search. It is nil if the search has tried every member, and each had only used up its own share.
 func (p *Pool) next(q *queue) (w *waiter, full *account) {
 	for e := q.members.Front(); e != nil; e = e.Next() {
 		switch member := e.Value.(type) {

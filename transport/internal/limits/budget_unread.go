@@ -34,16 +34,10 @@ func (p *Pool) droppable(party Party, cut func(), n int, chunks [][]byte) *Grant
 		g.addBody(chunk)
 	}
 
-	// If that has added anything, drop earlier responses until the account and its parents are within their shares.
+	// Make room only if the account has grown. It has not if it already held these chunks, as with a cached body.
 	var full *account
-	grown := g.account.used > before // false if the account already held these chunks, as with a cached body
-	for a := g.account; grown && a != &p.root; a = a.parent {
-		for !p.fits(a, 0) {
-			if !p.drop(a) {
-				break
-			}
-			full = a
-		}
+	if g.account.used > before {
+		full = p.dropExcess(g.account)
 	}
 
 	// Only now can this response itself be dropped.
@@ -54,6 +48,20 @@ func (p *Pool) droppable(party Party, cut func(), n int, chunks [][]byte) *Grant
 		p.warn(full.party)
 	}
 	return g
+}
+
+// dropExcess drops unread responses until an account and its parents are within their shares, or have nothing more to drop. It
+// returns the last account for which it has dropped a response, or nil if it has dropped none.
+func (p *Pool) dropExcess(a *account) (full *account) {
+	for ; a != &p.root; a = a.parent {
+		for !p.fits(a, 0) {
+			if !p.drop(a) {
+				break
+			}
+			full = a
+		}
+	}
+	return full
 }
 
 // drop cuts off an unread response that counts for an account. It returns false if there is none.
@@ -77,31 +85,38 @@ func (p *Pool) drop(owner *account) bool {
 // victim chooses the grant to drop among an account's grants, which are sorted by age. It descends the tree to the party with the
 // largest burden, and takes that party's oldest response that frees memory, or else its oldest.
 func (p *Pool) victim(owner *account, grants []*Grant) *Grant {
-	// Add up the burden of each branch below the account.
-	for _, g := range grants {
-		g.branch(owner).burden = 0
-	}
-	largest := grants[0].branch(owner)
-	for _, g := range grants {
-		a := g.branch(owner)
-		burden, _ := g.burden(owner)
-		a.burden += burden
-		if a.burden > largest.burden {
-			largest = a
-		}
+	// Keep only the grants of the heaviest branch. If that branch is a child's, choose among them in the same way.
+	heaviest := heaviestBranch(owner, grants)
+	grants = slices.DeleteFunc(grants, func(g *Grant) bool { return g.branch(owner) != heaviest })
+	if heaviest != owner {
+		return p.victim(heaviest, grants)
 	}
 
-	// Continue within the largest branch, unless that is the account's own grants.
-	grants = slices.DeleteFunc(grants, func(g *Grant) bool { return g.branch(owner) != largest })
-	if largest != owner {
-		return p.victim(largest, grants)
-	}
+	// The remaining grants are the account's own.
 	for _, g := range grants {
 		if _, frees := g.burden(owner); frees {
 			return g
 		}
 	}
 	return grants[0]
+}
+
+// heaviestBranch divides grants, which all count for owner, into branches: one for each child of owner, and one for owner's own
+// grants. It returns the account of the branch that burdens owner most. The sums are kept in account.burden.
+func heaviestBranch(owner *account, grants []*Grant) *account {
+	for _, g := range grants {
+		g.branch(owner).burden = 0
+	}
+	heaviest := grants[0].branch(owner)
+	for _, g := range grants {
+		branch := g.branch(owner)
+		burden, _ := g.burden(owner)
+		branch.burden += burden
+		if branch.burden > heaviest.burden {
+			heaviest = branch
+		}
+	}
+	return heaviest
 }
 
 // branch returns the child of owner through which the grant counts for owner. It returns owner itself for owner's own grant, and nil

@@ -31,8 +31,13 @@ func (l *Limiter) Hold(c engine.Caller) (decided func(holdID string), err error)
 		return nil, err
 	}
 	return func(holdID string) {
-		// Remember the tokens until the hold is booked. Give them back at once if the claim was refused, or was only a retry.
-		if holdID == "" || !l.held.put(maphash.String(l.seed, holdID), tokens) {
+		if holdID == "" {
+			l.giveBack(tokens) // the claim was refused
+			return
+		}
+
+		// Remember the tokens until the hold is booked. A retry of an earlier claim costs nothing.
+		if isNew := l.held.put(maphash.String(l.seed, holdID), tokens); !isNew {
 			l.giveBack(tokens)
 		}
 	}, nil

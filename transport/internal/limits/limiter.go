@@ -61,7 +61,7 @@ func (l *Limiter) Call(c engine.Caller) error {
 	if !l.Limits(c) {
 		return nil
 	}
-	if c.Identity.Role != access.Buyer && c.Identity.Role != access.Nobody {
+	if !isBuyerOrVisitor(c.Identity) {
 		_, err := l.take(c, KeyCalls, noAddressLimit)
 		return err
 	}
@@ -81,14 +81,25 @@ func (l *Limiter) Join(c engine.Caller) error {
 // Limits reports whether any limit applies to the caller. Buyers and visitors are always limited, API keys only if KeyCalls is set,
 // and trusted callers never. A nil Limiter limits nobody.
 func (l *Limiter) Limits(c engine.Caller) bool {
-	return l != nil && c.Identity != nil && (l.rates[KeyCalls] > 0 || c.Identity.Role == access.Buyer || c.Identity.Role == access.Nobody)
+	if l == nil || c.Identity == nil { // a trusted caller has no identity
+		return false
+	}
+	return l.rates[KeyCalls] > 0 || isBuyerOrVisitor(c.Identity)
+}
+
+// isBuyerOrVisitor reports whether a caller has a buyer's token or no credentials at all, rather than an API key.
+func isBuyerOrVisitor(i *access.Identity) bool {
+	return i.Role == access.Buyer || i.Role == access.Nobody
 }
 
 // spent records the tokens that one action has taken, so that they can be given back: the first from the caller's bucket, and the
 // second from the address's.
-type spent [2]struct {
-	bucket   uint64 // 0 if there is none
-	interval time.Duration
+type spent [2]takenToken
+
+// takenToken records where a token came from. Its zero value means that no token was taken.
+type takenToken struct {
+	bucket   uint64        // the bucket's id
+	interval time.Duration // how often that bucket gains a token
 }
 
 // noAddressLimit tells take that an action does not count for the caller's address.
@@ -96,29 +107,46 @@ const noAddressLimit Limit = 0
 
 // take takes a token under the limit own from the caller's bucket, and a token under the limit byAddress from the address's bucket.
 // If either bucket is empty, it takes nothing, and returns the error for the client.
-func (l *Limiter) take(c engine.Caller, own, byAddress Limit) (s spent, err error) {
+func (l *Limiter) take(c engine.Caller, own, byAddress Limit) (spent, error) {
 	now := l.now()
-	for i, limit := range [...]Limit{own, byAddress} {
-		allowed := l.rates[limit]
-		isAddress := i == 1
-		id := l.callerHash(c, isAddress)
-		if allowed == 0 || id == 0 || isAddress && byAddress == noAddressLimit {
-			continue
-		}
-		if isAddress && behindProxy(c.Address) {
-			allowed *= proxyFactor
-		}
-		// Mix the limit into the hash, so that a caller has a separate bucket for each limit.
-		const goldenRatio = 0x9e3779b97f4a7c15 // spreads small numbers over all 64 bits
-		s[i].bucket = id ^ uint64(limit+1)*goldenRatio
-		s[i].interval = rules[limit].per / time.Duration(allowed)
-		if wait := l.buckets().take(s[i].bucket, now, s[i].interval, rules[limit].burst); wait > 0 {
-			s[i].bucket = 0 // this bucket gave no token, but the caller's bucket may have
-			l.giveBack(s)
-			return spent{}, l.refuse(c, limit, allowed, wait)
-		}
+
+	// Count the action for the caller.
+	ofCaller, wait := l.takeToken(l.callerHash(c), own, l.rates[own], now)
+	if wait > 0 {
+		return spent{}, l.refuse(c, own, l.rates[own], wait)
 	}
-	return s, nil
+	if byAddress == noAddressLimit {
+		return spent{ofCaller}, nil
+	}
+
+	// Count it for the address. The callers whose addresses a proxy hides share one bucket, so they are allowed more.
+	allowed := l.rates[byAddress]
+	if behindProxy(c.Address) {
+		allowed *= proxyFactor
+	}
+	ofAddress, wait := l.takeToken(l.addressHash(c.Address), byAddress, allowed, now)
+	if wait > 0 {
+		l.giveBack(spent{ofCaller})
+		return spent{}, l.refuse(c, byAddress, allowed, wait)
+	}
+	return spent{ofCaller, ofAddress}, nil
+}
+
+// takeToken takes a token from the bucket that a caller or an address, given by its hash, has for one limit. allowed is the number of
+// tokens that the bucket gains in the limit's period. If the bucket is empty, wait is the time until it gains the next token.
+func (l *Limiter) takeToken(hash uint64, limit Limit, allowed int, now int64) (taken takenToken, wait time.Duration) {
+	if allowed == 0 || hash == 0 {
+		return takenToken{}, 0 // the limit is turned off, or the caller is a visitor, who has no bucket of their own
+	}
+
+	// Mix the limit into the hash, so that a caller has a separate bucket for each limit.
+	const goldenRatio = 0x9e3779b97f4a7c15 // spreads small numbers over all 64 bits
+	id := hash ^ uint64(limit+1)*goldenRatio
+	interval := rules[limit].per / time.Duration(allowed)
+	if wait := l.buckets().take(id, now, interval, rules[limit].burst); wait > 0 {
+		return takenToken{}, wait
+	}
+	return takenToken{bucket: id, interval: interval}, 0
 }
 
 func (l *Limiter) giveBack(s spent) {
@@ -129,12 +157,13 @@ func (l *Limiter) giveBack(s spent) {
 	}
 }
 
-// callerHash returns a hash of the caller or, if byAddress is set, of its address. A visitor, who has no credentials, is limited by
-// address alone, so its own hash is 0. All other hashes have their lowest bit set, so that they are never 0.
-func (l *Limiter) callerHash(c engine.Caller, byAddress bool) uint64 {
+// addressHash returns the hash under which an address is limited. Its lowest bit is set, so that it is never 0.
+func (l *Limiter) addressHash(a netip.Addr) uint64 { return l.address(a) | 1 }
+
+// callerHash returns the hash under which a caller is limited. A visitor, who has no credentials, is limited by address alone, so its
+// hash is 0. All other hashes have their lowest bit set, so that they are never 0.
+func (l *Limiter) callerHash(c engine.Caller) uint64 {
 	switch i := c.Identity; {
-	case byAddress:
-		return l.address(c.Address) | 1
 	case i.Role == access.Buyer:
 		return l.key(i)*31 + maphash.String(l.seed, i.Holder) | 1
 	case i.Role == access.Nobody:

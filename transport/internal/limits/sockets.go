@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/access"
 )
 
 // socketWait is how long a caller with too many websockets is told to wait. It is a guess, since nobody knows when one will end.
@@ -20,27 +19,31 @@ type sockets struct {
 // Open counts a websocket against the limits of its holder and its address. The returned function must be called when the websocket
 // has ended, or has another caller.
 func (l *Limiter) Open(c engine.Caller) (ended func(), err error) {
-	if !l.Limits(c) || c.Identity.Role != access.Buyer && c.Identity.Role != access.Nobody {
+	if !l.Limits(c) || !isBuyerOrVisitor(c.Identity) {
 		return func() {}, nil
 	}
-	var ids [2]uint64 // the holder's hash and the address's; 0 if that limit does not apply
+
+	// Find the hashes under which the websocket counts. A hash is 0 if its limit does not apply. An address that a proxy hides is
+	// bounded only by the limit on all websockets.
+	var holder, address uint64
+	if l.rates[HolderSockets] > 0 {
+		holder = l.callerHash(c) // 0 for a visitor, who has no credentials
+	}
+	if l.rates[AddressSockets] > 0 && !behindProxy(c.Address) {
+		address = l.addressHash(c.Address)
+	}
+
 	l.sockets.mu.Lock()
 	defer l.sockets.mu.Unlock()
-	for i, limit := range [...]Limit{HolderSockets, AddressSockets} {
-		allowed := l.rates[limit]
-		isAddress := i == 1
-		id := l.callerHash(c, isAddress)
-		addressHidden := isAddress && behindProxy(c.Address) // then the limit on all websockets is enough
-		if allowed == 0 || id == 0 || addressHidden {
-			continue
-		}
-		if l.sockets.open[id] >= allowed {
-			return nil, l.refuse(c, limit, allowed, socketWait)
-		}
-		ids[i] = id
+	if allowed := l.rates[HolderSockets]; holder != 0 && l.sockets.open[holder] >= allowed {
+		return nil, l.refuse(c, HolderSockets, allowed, socketWait)
+	}
+	if allowed := l.rates[AddressSockets]; address != 0 && l.sockets.open[address] >= allowed {
+		return nil, l.refuse(c, AddressSockets, allowed, socketWait)
 	}
 
 	// Both limits allow the websocket, so count it for both.
+	ids := [2]uint64{holder, address}
 	l.sockets.add(ids, 1)
 	return sync.OnceFunc(func() {
 		l.sockets.mu.Lock()

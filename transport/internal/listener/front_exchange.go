@@ -90,8 +90,9 @@ func (h *head) servableMethod() string {
 		if string(h.method) != method {
 			continue
 		}
-		if h.bodySize > MaxFrontBody || h.bodySize > 0 && method == http.MethodGet {
-			break
+		isGetWithBody := method == http.MethodGet && h.bodySize > 0
+		if h.bodySize > MaxFrontBody || isGetWithBody {
+			return ""
 		}
 		return method
 	}

@@ -23,11 +23,8 @@ func scan(text []byte) head {
 	if lineSize == incomplete || lineSize == unusual {
 		return head{size: lineSize}
 	}
-	method, afterMethod, _ := bytes.Cut(line, []byte(" "))
-	target, version, _ := bytes.Cut(afterMethod, []byte(" "))
-	methodIsToken := len(method) > 0 && tokenLength(method) == len(method)
-	targetIsPath := len(target) > 0 && target[0] == '/' && isText(target)
-	if !methodIsToken || !targetIsPath || string(version) != "HTTP/1.1" {
+	method, target, usual := parseRequestLine(line)
+	if !usual {
 		return head{size: unusual}
 	}
 	headersStart := lineSize
@@ -42,12 +39,7 @@ func scan(text []byte) head {
 		if len(line) == 0 {
 			break
 		}
-		colon := tokenLength(line)
-		hasName := colon > 0 && colon < len(line) && line[colon] == ':'
-		if !hasName || !isText(line) {
-			return head{size: unusual}
-		}
-		if usual := framing.note(line[:colon], line[colon+1:]); !usual {
+		if usual := framing.noteLine(line); !usual {
 			return head{size: unusual}
 		}
 	}
@@ -58,6 +50,15 @@ func scan(text []byte) head {
 		return head{size: unusual}
 	}
 	return h
+}
+
+// parseRequestLine returns the method and the target of a request line. usual is false unless the line asks for a path with HTTP/1.1.
+func parseRequestLine(line []byte) (method, target []byte, usual bool) {
+	method, afterMethod, _ := bytes.Cut(line, []byte(" "))
+	target, version, _ := bytes.Cut(afterMethod, []byte(" "))
+	methodIsToken := len(method) > 0 && tokenLength(method) == len(method)
+	targetIsPath := len(target) > 0 && target[0] == '/' && isText(target)
+	return method, target, methodIsToken && targetIsPath && string(version) == "HTTP/1.1"
 }
 
 // head describes the request line and the headers of a request.
@@ -85,6 +86,16 @@ func (h *head) requestSize() int { return h.size + int(h.bodySize) }
 // framingHeaders holds the values of the headers that decide where a request ends and what follows it. A value is nil if its header
 // is absent.
 type framingHeaders struct{ contentLength, connection, upgrade []byte }
+
+// noteLine checks the syntax of a header's line, and notes the header. It returns false if the line or the header is unusual.
+func (f *framingHeaders) noteLine(line []byte) (usual bool) {
+	colon := tokenLength(line)
+	hasName := colon > 0 && colon < len(line) && line[colon] == ':'
+	if !hasName || !isText(line) {
+		return false
+	}
+	return f.note(line[:colon], line[colon+1:])
+}
 
 // note stores the value of a framing header, and ignores other headers. It returns false if the header is unusual: a framing header
 // that is repeated or empty, Transfer-Encoding, or Expect.

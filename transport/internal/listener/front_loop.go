@@ -54,21 +54,32 @@ func (c *frontConn) serveRequests(buffer []byte) error {
 
 		// If no response was sent, the request is for net/http.
 		if sentAt.IsZero() {
-			c.toForward = int64(h.size) + h.bodySize
-			c.lastForwardedWasPost = c.lastWasPost
-			if h.upgrade || h.closes {
-				c.toForward = forwardAll
-			}
+			c.prepareForwarding(&h)
 			return nil
 		}
+		c.finishServed(&h, sentAt)
+	}
+}
 
-		// The request has been served. Drop its bytes, and restart the idle timeout unless that was done a moment ago.
-		c.unread = c.unread[h.requestSize():]
-		c.tracked.SetBusy(false)
-		if sentAt.Sub(c.idleSince) > idleSlack {
-			c.idleSince = sentAt
-			_ = c.SetReadDeadline(sentAt.Add(c.server.http.IdleTimeout))
-		}
+// prepareForwarding records how much net/http may read of the request whose head is h. After an upgrade, or a request that closes
+// the connection, the front does not take the connection back, so net/http gets everything.
+func (c *frontConn) prepareForwarding(h *head) {
+	c.lastForwardedWasPost = c.lastWasPost
+	if h.upgrade || h.closes {
+		c.toForward = forwardAll
+	} else {
+		c.toForward = int64(h.size) + h.bodySize
+	}
+}
+
+// finishServed drops the bytes of a request whose response the front has sent at sentAt. It restarts the idle timeout, unless that
+// was done a moment ago.
+func (c *frontConn) finishServed(h *head, sentAt time.Time) {
+	c.unread = c.unread[h.requestSize():]
+	c.tracked.SetBusy(false)
+	if sentAt.Sub(c.idleSince) > idleSlack {
+		c.idleSince = sentAt
+		_ = c.SetReadDeadline(sentAt.Add(c.server.http.IdleTimeout))
 	}
 }
 
@@ -124,12 +135,16 @@ func (c *frontConn) readHead(buffer []byte) (head, error) {
 			continue
 		}
 
-		// Leave the request to net/http. After a POST, net/http skips up to four bytes of line breaks. Give it four to skip, so that
-		// it cannot skip any that the front has left in the request.
-		if c.lastForwardedWasPost {
-			c.unread = append([]byte("\r\n\r\n"), c.unread...)
-		}
+		c.padLineBreaks()
 		return h, nil
+	}
+}
+
+// padLineBreaks prepares an invalid head for net/http. If net/http's own last request was a POST, it skips up to four bytes of line
+// breaks before the next head. The front has already skipped all that may be skipped, so it gives net/http four extra bytes to skip.
+func (c *frontConn) padLineBreaks() {
+	if c.lastForwardedWasPost {
+		c.unread = append([]byte("\r\n\r\n"), c.unread...)
 	}
 }
 

@@ -45,10 +45,11 @@ func (l *lastChanges[T]) add(changes []T, index func(T) uint32, version, oldestV
 	// Merge the two sorted lists. A new change replaces an old entry with the same index.
 	merged := make(lastChanges[T], 0, len(old)+len(changes))
 	for _, change := range sorted {
-		for len(old) > 0 && index(old[0].change) <= index(change) {
-			if index(old[0].change) < index(change) {
-				merged = append(merged, old[0])
-			}
+		for len(old) > 0 && index(old[0].change) < index(change) {
+			merged = append(merged, old[0])
+			old = old[1:]
+		}
+		for len(old) > 0 && index(old[0].change) == index(change) {
 			old = old[1:]
 		}
 		merged = append(merged, lastChange[T]{change, version})

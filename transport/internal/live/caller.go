@@ -44,22 +44,31 @@ func (c *conn) authenticate(req clientFrame) error {
 		return err
 	}
 
-	// Each caller may have only a limited number of websockets, so move this websocket to the new caller's count. c.uncount is the
-	// function that removes it from its current count. If the new caller has too many, move it back.
-	previous := engine.CallerFrom(c.ctx)
-	c.uncount()
-	c.uncount, err = c.server.callers.Count(caller)
-	if err != nil {
-		c.uncount = func() {}
-		if uncount, countErr := c.server.callers.Count(previous); countErr == nil {
-			c.uncount = uncount
-		}
+	if err := c.moveCount(caller); err != nil {
 		return err
 	}
-
 	c.become(caller)
 	c.send(jsonFrame("ok", recognisedMessage{ID: req.id, OK: true, Caller: api.CallerShown(c.ctx)}))
 	return nil
+}
+
+// moveCount counts the websocket for a new caller instead of the current one, because each caller may have only a limited number
+// of websockets. It returns an error if the new caller has too many. c.uncount is the function that undoes the current count.
+func (c *conn) moveCount(to engine.Caller) error {
+	previous := engine.CallerFrom(c.ctx)
+	c.uncount()
+	uncount, refusal := c.server.callers.Count(to)
+	if refusal == nil {
+		c.uncount = uncount
+		return nil
+	}
+
+	// Count the websocket for its previous caller again. If that fails too, it counts for nobody.
+	c.uncount = func() {}
+	if uncount, err := c.server.callers.Count(previous); err == nil {
+		c.uncount = uncount
+	}
+	return refusal
 }
 
 // become replaces the connection's caller, and ends the subscriptions that the new one may not have. c.following must be held.

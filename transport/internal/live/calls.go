@@ -59,8 +59,10 @@ type connCalls struct {
 	claims []*calls.Call   // claims that have been read, and not given to the engine yet
 	caller context.Context // carries the caller who made those claims
 
-	room chan struct{} // wakes the reader when a call ends or responses are sent; its capacity is 1
-	free atomic.Int64  // the bytes of small calls in flight, which the server's memory budget does not count; only the reader adds to it
+	// room wakes the reader when a call ends or responses are sent. Its capacity is 1.
+	room chan struct{}
+	// unbudgeted is the memory of the small calls in flight that the server's budget does not count. Only the reader adds to it.
+	unbudgeted atomic.Int64
 
 	// conn.mu guards the remaining fields. The first group describes the calls in flight.
 	inFlight      map[uint64]int // the size of each call in flight, by id
@@ -106,11 +108,11 @@ func (c *conn) startCall(ctx context.Context, call *calls.Call, size int) {
 	cost := calls.CallCost + size
 
 	// A few small calls need nothing from the server's memory budget.
-	if size <= limits.SmallBody && int(state.free.Load())+cost <= freeBytes {
-		state.free.Add(int64(cost))
+	if size <= limits.SmallBody && int(state.unbudgeted.Load())+cost <= freeBytes {
+		state.unbudgeted.Add(int64(cost))
 		c.server.running.Go(func() {
 			frame := c.server.calls.Do(ctx, call, c.backlog)
-			state.free.Add(-int64(cost)) // before the client can send its next call
+			state.unbudgeted.Add(-int64(cost)) // before the client can send its next call
 			c.completeCall(ctx, call.ID.N, frame)
 		})
 		return
@@ -178,6 +180,7 @@ func (c *conn) tryBegin(id *calls.ID, size int, timedOut bool) (begun bool, err 
 		return false, engine.ErrClosed // the client never gets this error
 	case clientIsBehind:
 		// The client does not read. It gets no further responses, not even rejections, until it does or the writer gives up.
+		// So the reader waits, below.
 	case !id.Given:
 		return false, problem.BadField("id", "is missing")
 	case idInUse:
@@ -194,6 +197,8 @@ func (c *conn) tryBegin(id *calls.ID, size int, timedOut bool) (begun bool, err 
 		state.stuck = true
 		return false, &problem.Problem{Kind: problem.Overloaded, Detail: fmt.Sprintf("%d calls are already in flight on this websocket", len(state.inFlight))}
 	}
+
+	// The client is behind, or there is no room yet.
 	state.waits = true
 	return false, nil
 }

@@ -116,18 +116,11 @@ func (c *conn) send(f frame) {
 		return
 	}
 
-	// A subscription that has ended gets nothing. A subscription that has lost seat frames cannot apply deltas, so it gets no
-	// seat frames until the next snapshot, which is marked as fresh.
-	if f.sub != nil {
-		if f.fresh {
-			f.sub.needsSnapshot = false
-		}
-		if f.sub.unsubscribed || (f.seats && f.sub.needsSnapshot) {
-			return
-		}
+	if f.sub != nil && !f.sub.admitFrame(f) {
+		return
 	}
 
-	// Make room if necessary.
+	// If the queue is full, drop the frames about heat. If it is still full, drop those about seats.
 	if c.full(f) {
 		c.dropHeatFrames()
 	}
@@ -135,6 +128,20 @@ func (c *conn) send(f frame) {
 		return
 	}
 	c.enqueue(f)
+}
+
+// admitFrame reports whether one of the subscription's frames may be queued. The caller holds conn.mu.
+func (s *sub) admitFrame(f frame) bool {
+	if f.fresh { // the frame makes up for those that were dropped
+		s.needsSnapshot = false
+	}
+	if s.unsubscribed {
+		return false
+	}
+
+	// A client that has lost seat frames cannot apply deltas until it has had a snapshot.
+	isUseless := f.seats && s.needsSnapshot
+	return !isUseless
 }
 
 // enqueue appends a frame to the queue, and wakes the writer unless the frame is meant to wait. The caller holds mu.
@@ -147,11 +154,15 @@ func (c *conn) enqueue(f frame) {
 	c.queue = append(c.queue, f)
 	c.bytes += f.size
 
-	// Urgent frames, and changes to the buyer's own holds, do not wait behind broadcasts to other websockets. Two kinds of frame do not
-	// wake the writer at all: a deferred frame, which its hub flushes later, and the first responses of a new websocket, which share one
-	if f.urgent || c.noteOwnChange(f) {
+	switch {
+	case f.urgent || c.noteOwnChange(f):
+		// Urgent frames, and changes to the buyer's own holds, do not wait behind broadcasts to other websockets.
 		c.hurryWriter()
-	} else if !f.deferred && !c.waitsForOpening(f) {
+	case f.deferred:
+		// The frame's hub wakes the writer later.
+	case c.waitsForOpening(f):
+		// The first responses of a new websocket share one write, which the reader starts.
+	default:
 		c.wakeWriter()
 	}
 }

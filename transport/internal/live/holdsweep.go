@@ -10,8 +10,7 @@ import (
 
 // This file keeps the subscribers to holds and to waiting list entries up to date. The engine signals that an event has
 // changed, but not which holds have. So after each change the event's hub, the goroutine that serves its subscribers,
-// sweeps: it reads all followed holds and entries
-// again, a bounded number in each tick.
+// sweeps: it reads all followed holds and entries again, a bounded number in each tick.
 
 // holdSweep tracks which of an event's followed holds and entries must be read again. Only the hub's goroutine uses it.
 type holdSweep struct {

@@ -42,24 +42,26 @@ func (l *Server) attachAtCurrentVersion(ctx context.Context, eventID string) (*h
 func (l *Server) shareHub(eventID string, candidate *hub) *hub {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	h := l.events[eventID]
-	switch {
-	case h != nil && candidate != nil:
-		candidate.watcher.Close()
-	case h == nil && candidate != nil:
-		h = candidate
-		l.events[eventID] = h
-		l.metrics.hubs.Inc()
-		l.running.Go(func() {
-			if !l.RunGuarded(h.run) {
-				h.closeAll(reasonCrashed)
-			}
-		})
+	if running := l.events[eventID]; running != nil {
+		if candidate != nil {
+			candidate.watcher.Close()
+		}
+		running.refs++
+		return running
 	}
-	if h != nil {
-		h.refs++
+	if candidate == nil {
+		return nil
 	}
-	return h
+
+	l.events[eventID] = candidate
+	l.metrics.hubs.Inc()
+	l.running.Go(func() {
+		if !l.RunGuarded(candidate.run) { // an embedder's engine has panicked
+			candidate.closeAll(reasonCrashed)
+		}
+	})
+	candidate.refs++
+	return candidate
 }
 
 // release tells the hub that a subscription has ended, and gives back the subscription's reference. The last release stops

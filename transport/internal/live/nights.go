@@ -146,10 +146,12 @@ func (req *clientFrame) readNights(subject *request.Fields) {
 
 // nightsVersion reads a map without its seats, which shows whether the caller in ctx may see it.
 func (l *Server) nightsVersion(ctx context.Context, subject *nights) (*engine.SeatMap, error) {
+	isPackage := subject.Package != ""
+	lacksPackageSupport := isPackage && l.backend.PackageSeats == nil
 	switch {
-	case l.backend.Spans == nil, subject.Package != "" && l.backend.PackageSeats == nil:
+	case l.backend.Spans == nil || lacksPackageSupport:
 		return nil, problem.BadField("subscribe", "cannot have through or package on this server")
-	case subject.Package != "":
+	case isPackage:
 		return l.backend.PackageSeats(ctx, engine.PackageSeatsQuery{EventID: subject.EventID, Name: subject.Package, VersionOnly: true})
 	}
 	return l.backend.Spans().Seats(ctx, engine.SpanSeatsQuery{EventID: subject.EventID, Through: subject.Through, VersionOnly: true})
@@ -158,7 +160,8 @@ func (l *Server) nightsVersion(ctx context.Context, subject *nights) (*engine.Se
 // maySeeMoreUpstream reports whether this is a gateway, whose upstream may show the caller in ctx what it refuses to visitors.
 func (l *Server) maySeeMoreUpstream(ctx context.Context) bool {
 	identity := engine.CallerFrom(ctx).Identity
-	return l.Tunnels != nil && (identity == nil || identity.Role != access.Nobody)
+	isVisitor := identity != nil && identity.Role == access.Nobody
+	return l.Tunnels != nil && !isVisitor
 }
 
 // isRefusal reports whether an error says that there is no such map for the caller, so that reading it again would not help.

@@ -26,11 +26,15 @@ func (h *hub) tickNights() error {
 	}
 	h.handleOps()
 
-	// The hub retries after an error, unless the error is a refusal, which another read would only repeat, or a gateway has lost its
-	// upstream node.
 	err := h.advanceNights()
+	if err == nil {
+		return nil
+	}
+
+	// The map is gone if a gateway has lost its upstream node, or after a refusal, which another read would only repeat. After any
+	// other error, the hub tries again.
 	upstreamLost := errors.Is(err, errUpstreamLost)
-	mapIsGone := err != nil && (upstreamLost || isRefusal(err))
+	mapIsGone := upstreamLost || isRefusal(err)
 	if !mapIsGone {
 		return err
 	}

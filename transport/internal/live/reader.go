@@ -58,32 +58,36 @@ func (c *conn) readFrames() (parked bool) {
 		}
 		c.linger = linger
 		if !c.begun {
-			c.beginOpening()
+			c.beginOpening() // holds back the first responses, so that they share one write
 		}
 
 		// Handle the frame, and give back its memory.
-		rateLimited := false // the frame counts against the rate limit of requests
-		switch {
-		case c.ended(): // read on until the client acknowledges the close frame
-		case kind != websocket.TextMessage:
-			c.close(CloseMisuse, "requests must be text frames")
-		default:
-			isCall := c.takeFrame(frame.Bytes())
-			rateLimited = !isCall // API calls have their own limits
-		}
+		isRequest := c.takeMessage(kind, frame.Bytes())
 		c.releaseFrame()
 		if frame.Cap() <= maxPooledFrame {
 			frameBuffers.Put(frame)
 		}
 
-		// A websocket's first responses are held back, to share one write. That period, the opening, ends after an API call, or when the
-		// reader has to wait. Any frame other than an API call counts against the rate limit.
-		if !rateLimited {
-			c.endOpening()
+		if !isRequest {
+			c.endOpening() // sends the websocket's first responses, if they were still held back to share one write
 		} else if !c.awaitRateLimit() {
 			return false
 		}
 	}
+}
+
+// takeMessage handles a message of any kind. It reports whether it was a request that counts against the rate limit, such as a
+// subscription. API calls do not count, because they have their own limits.
+func (c *conn) takeMessage(kind int, data []byte) (isRequest bool) {
+	if c.ended() {
+		return false // the reader only waits for the client to acknowledge the close frame
+	}
+	if kind != websocket.TextMessage {
+		c.close(CloseMisuse, "requests must be text frames")
+		return false
+	}
+	isCall := c.takeFrame(data)
+	return !isCall
 }
 
 // awaitFrame waits until a frame other than a pong begins. If none begins within c.linger, it parks the socket and returns true.

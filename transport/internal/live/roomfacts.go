@@ -67,7 +67,8 @@ func (h *roomHub) oneOfEachEvent() map[string]*ticketSub {
 	samples := make(map[string]*ticketSub, len(h.facts))
 	for _, s := range h.subs {
 		sample := samples[s.eventID]
-		isFirstInLobby := s.state == engine.QueueLobby && (sample == nil || sample.state != engine.QueueLobby)
+		hasLobbySample := sample != nil && sample.state == engine.QueueLobby
+		isFirstInLobby := s.state == engine.QueueLobby && !hasLobbySample
 		isFirstWaiting := s.state == engine.QueueWaiting && sample == nil
 		if isFirstInLobby || isFirstWaiting {
 			samples[s.eventID] = s

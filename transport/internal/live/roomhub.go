@@ -135,14 +135,17 @@ func (h *roomHub) add(s *ticketSub) {
 		h.admissionsLeft = true
 	}
 
-	// The dirty followers must be adjacent in subs. The new follower goes to the end, so it extends their range only if that range, which
-	// begins at h.next, reaches exactly to the end. Otherwise all become dirty.
+	// The dirty followers must be one range of subs, which begins at h.next. If there are none, the range begins with the new follower.
 	if h.dirty == 0 {
 		h.next = len(h.subs)
 	}
+
+	// The new follower goes to the end. It can extend the range only if the range ends there. Otherwise all followers become dirty.
+	extendsRange := h.next+h.dirty == len(h.subs)
 	h.subs = append(h.subs, s)
-	h.dirty++
-	if h.next+h.dirty != len(h.subs) {
+	if extendsRange {
+		h.dirty++
+	} else {
 		h.dirty = len(h.subs)
 	}
 }

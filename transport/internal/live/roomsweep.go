@@ -59,11 +59,7 @@ func (h *roomHub) advance() error {
 func (h *roomHub) sweep(unmarkedChange bool) error {
 	readsLeft := statusReadsPerTick
 
-	// Newly admitted buyers must not wait until a sweep reaches them, so search for them first if this sweep might miss them. A
-	// gateway is signalled each admission, so it searches only if an earlier search was not completed.
-	isSignalled := h.admissions != nil
-	mayMissAdmissions := unmarkedChange || h.dirty > readsLeft
-	if h.admissionsLeft || (!isSignalled && mayMissAdmissions) {
+	if h.mustSearchAdmissions(unmarkedChange) {
 		sent, err := h.sendAdmissions()
 		readsLeft -= sent
 		if err != nil {
@@ -96,6 +92,19 @@ func (h *roomHub) sweep(unmarkedChange bool) error {
 		}
 	}
 	return nil
+}
+
+// mustSearchAdmissions reports whether a sweep must first search for newly admitted buyers, who must not wait until it reaches them.
+func (h *roomHub) mustSearchAdmissions(unmarkedChange bool) bool {
+	if h.admissionsLeft {
+		return true // an earlier search was not completed, or a new follower has asked for one
+	}
+	if h.admissions != nil {
+		return false // a gateway is signalled each admission
+	}
+
+	// The sweep would miss an admitted follower who is not marked as dirty, or who is beyond what one tick can read.
+	return unmarkedChange || h.dirty > statusReadsPerTick
 }
 
 const (

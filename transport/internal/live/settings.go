@@ -126,8 +126,12 @@ func (f *settingsFeed) sendUpdates(h *hub) error {
 		return err
 	}
 
-	// Note a change of the limited types, if any subscriber has their old status.
-	f.limitedUnsent = len(f.subs) > 0 && (f.limitedUnsent || !maps.Equal(current.Limited, f.limited))
+	// Note a change of the limited types. Without subscribers, nobody has their old status.
+	if len(f.subs) == 0 {
+		f.limitedUnsent = false
+	} else if !maps.Equal(current.Limited, f.limited) {
+		f.limitedUnsent = true
+	}
 	f.due = false
 	f.limited = current.Limited
 
@@ -196,7 +200,10 @@ func mustReadItself(caller *access.Identity, eventID string, current *backend.Se
 	if current.Event == nil {
 		return true
 	}
-	return current.Private && (caller.IsStaffOf(eventID) || len(caller.Channels) > 0)
+	if !current.Private {
+		return false
+	}
+	return caller.IsStaffOf(eventID) || len(caller.Channels) > 0
 }
 
 // broadcastRevision sends one shared frame without the event.

@@ -160,7 +160,8 @@ func (s *ticketSub) differs(status engine.Place) bool {
 	sessionChanged := status.State != s.state || status.SessionStarted != s.sessionStarted || status.AdmissionToken != s.token
 	expiryChanged := status.ExpiresAt != nil && !status.ExpiresAt.Equal(s.expires)
 	guaranteeChanged := status.Guaranteed != nil && *status.Guaranteed != int(s.guaranteed)
-	return sessionChanged || expiryChanged || guaranteeChanged || status.HoldID != s.holdID
+	holdChanged := status.HoldID != s.holdID
+	return sessionChanged || expiryChanged || guaranteeChanged || holdChanged
 }
 
 // ended reports whether a ticket in this state can never change again.

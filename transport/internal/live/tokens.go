@@ -75,11 +75,8 @@ func (l *Server) checkTokens(now time.Time) {
 	endingIn := map[*conn]time.Duration{}
 	l.tokens.mu.Lock()
 	for _, group := range l.tokens.groups {
-		// One check clears a whole group, unless a warning is due in it.
-		if group.first != nil && !warningIsDue(group.warn, now) {
-			if _, err := l.callers.Now(group.first.ctx); err == nil {
-				continue
-			}
+		if l.groupIsValid(group, now) {
+			continue
 		}
 
 		// Check each token, and work out the group's first expiry and first warning again.
@@ -105,6 +102,16 @@ func (l *Server) checkTokens(now time.Time) {
 	for c, token := range ended {
 		c.endToken(token)
 	}
+}
+
+// groupIsValid reports whether a single check shows that all tokens of a group are valid, and need no warning yet. The caller holds
+// l.tokens.mu.
+func (l *Server) groupIsValid(group *tokenGroup, now time.Time) bool {
+	if group.first == nil || warningIsDue(group.warn, now) {
+		return false
+	}
+	_, err := l.callers.Now(group.first.ctx)
+	return err == nil
 }
 
 // endToken ends the subscriptions that need an expired token. If the connection's reader holds c.following, the next check does it.
@@ -195,7 +202,10 @@ func (g *tokenGroup) note(token *heldToken) {
 	if g.first == nil || token.expires.Before(g.first.expires) {
 		g.first = token
 	}
-	if !token.warn.IsZero() && (g.warn.IsZero() || token.warn.Before(g.warn)) {
+	if token.warn.IsZero() {
+		return // the token has no warning pending
+	}
+	if g.warn.IsZero() || token.warn.Before(g.warn) {
 		g.warn = token.warn
 	}
 }

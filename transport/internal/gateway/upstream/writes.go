@@ -33,7 +33,11 @@ func (w *Writes) Invalidate() { raise(&w.all, w.count.Add(1)) }
 
 // raise sets v to the given value, unless v is already greater.
 func raise(v *atomic.Uint64, to uint64) {
-	for old := v.Load(); old < to && !v.CompareAndSwap(old, to); old = v.Load() {
+	for {
+		old := v.Load()
+		if old >= to || v.CompareAndSwap(old, to) {
+			return
+		}
 	}
 }
 
