@@ -71,12 +71,22 @@ func (c *Config) site() (s letter.Site, err error) {
 // baseURL checks an address below which links are made, and returns it without a trailing slash. field names it in the error.
 func baseURL(field, given string) (string, error) {
 	u, err := url.Parse(strings.TrimSpace(given))
-	isWebAddress := err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Hostname() != ""
-	if !isWebAddress || u.User != nil || strings.ContainsAny(given, "?#") {
+	if err != nil || !isWebAddress(u) || hasQueryOrFragment(given) {
 		return "", &ConfigError{field, "want an address such as https://tickets.example.com, without a user, a query or a fragment"}
 	}
 	return u.Scheme + "://" + u.Host + strings.TrimRight(u.EscapedPath(), "/"), nil
 }
+
+// isWebAddress reports whether u is an http or https URL with a host and without a user.
+func isWebAddress(u *url.URL) bool {
+	isWeb := u.Scheme == "http" || u.Scheme == "https"
+	return isWeb && u.Hostname() != "" && u.User == nil
+}
+
+func hasQueryOrFragment(address string) bool { return strings.ContainsAny(address, "?#") }
+
+// hasHostWithoutPath reports whether u has a host, and at most a slash as its path.
+func hasHostWithoutPath(u *url.URL) bool { return u.Hostname() != "" && len(u.Path) <= 1 }
 
 // destination returns where messages are delivered: a directory, or a pool of connections to a mail server.
 func (c *Config) destination(from string) (destination, error) {
@@ -100,7 +110,7 @@ func (c *Config) destination(from string) (destination, error) {
 // server parses an smtp:// or smtps:// URL, and checks that the user and the password fit together.
 func (c *Config) server(from string) (*server, error) {
 	u, err := url.Parse(strings.TrimSpace(c.URL))
-	if err != nil || u.Hostname() == "" || len(u.Path) > 1 || strings.ContainsAny(c.URL, "?#") {
+	if err != nil || !hasHostWithoutPath(u) || hasQueryOrFragment(c.URL) {
 		return nil, &ConfigError{"URL", "want USER:PASSWORD@HOST:PORT after the scheme, and no path or query. Percent-encode special characters in the user and the password, such as %2F for /"}
 	}
 	s := &server{port: cmp.Or(u.Port(), "587"), user: u.User.Username(), password: c.Password, roots: c.RootCAs, from: from}
@@ -113,6 +123,7 @@ func (c *Config) server(from string) (*server, error) {
 
 	// Check the host and the port, and that a user has exactly one password: from the URL, or from Config.Password.
 	password, _ := u.User.Password()
+	hasPassword := password != "" || c.Password != nil
 	switch port, _ := strconv.Atoi(s.port); {
 	case err != nil || port < 1 || port > 65535:
 		return nil, &ConfigError{"URL", "the host or the port is invalid"}
@@ -120,9 +131,9 @@ func (c *Config) server(from string) (*server, error) {
 		return nil, &ConfigError{"URL", "port 465 needs smtps://"}
 	case password != "" && c.Password != nil:
 		return nil, &ConfigError{"Password", "the URL has a password too: give only one"}
-	case s.user == "" && (password != "" || c.Password != nil):
+	case s.user == "" && hasPassword:
 		return nil, &ConfigError{"URL", "a password needs a user, as in smtps://USER@HOST"}
-	case s.user != "" && password == "" && c.Password == nil:
+	case s.user != "" && !hasPassword:
 		return nil, &ConfigError{"Password", "is required, because the URL has a user without a password"}
 	case c.Password == nil:
 		s.password = func() string { return password }

@@ -19,7 +19,8 @@ func pathOf(rest, goos string) string {
 	if decoded, err := url.PathUnescape(rest); err == nil {
 		rest = decoded
 	}
-	if goos == "windows" && len(rest) > 2 && rest[0] == '/' && rest[2] == ':' {
+	slashBeforeDrive := len(rest) > 2 && rest[0] == '/' && rest[2] == ':'
+	if goos == "windows" && slashBeforeDrive {
 		return rest[1:] // file:///D:/mail
 	}
 	return rest

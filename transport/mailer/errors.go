@@ -60,8 +60,9 @@ var (
 func (c *connection) explain(ctx context.Context, at step, err error, to string) error {
 	reply, replied := errors.AsType[*textproto.Error](err)
 	_, garbled := errors.AsType[textproto.ProtocolError](err)
+	stepCanReject := at == stepRecipient || at == stepData // the earlier steps are the same for all messages
 	switch {
-	case replied && (at == stepRecipient || at == stepData) && isAboutMessage(reply):
+	case replied && stepCanReject && isAboutMessage(reply):
 		// A rejection is explained if it clearly blames the recipient's address or mailbox. That needs a reply to RCPT TO, because after
 		// the data Microsoft 365 uses the same codes for the sender's mailbox.
 		explained := at == stepRecipient && recipientFault.MatchString(reply.Msg)
@@ -78,8 +79,12 @@ func (c *connection) explain(ctx context.Context, at step, err error, to string)
 
 // isAboutMessage reports whether a reply rejects only the current message, and not the session or the account.
 func isAboutMessage(reply *textproto.Error) bool {
-	return reply.Code >= 400 && reply.Code <= 599 && !slices.Contains(sessionCodes, reply.Code) &&
-		!accountFault.MatchString(anyAddress.ReplaceAllString(reply.Msg, "@"))
+	isFailure := reply.Code >= 400 && reply.Code <= 599
+	if !isFailure || slices.Contains(sessionCodes, reply.Code) {
+		return false
+	}
+	withoutAddresses := anyAddress.ReplaceAllString(reply.Msg, "@")
+	return !accountFault.MatchString(withoutAddresses)
 }
 
 func isRejection(err error) bool {

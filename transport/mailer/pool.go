@@ -32,33 +32,36 @@ func newPool(s *server, size int) *pool {
 }
 
 // deliver sends a message over an idle connection, or over a new one.
-func (p *pool) deliver(ctx context.Context, to string, message []byte) (err error) {
+func (p *pool) deliver(ctx context.Context, to string, message []byte) error {
 	if err := p.acquire(ctx); err != nil {
 		return err
 	}
 	defer p.release()
 
-	// The loop runs at most twice: with an idle connection if there is one, and then with a new connection.
-	for c := p.take(); ; c = nil {
-		reused := c != nil
-		if !reused {
-			c, err = p.server.connect(ctx)
-			if err != nil {
-				return err
-			}
-		}
-		lastStep, err := c.send(ctx, p.server.from, to, message)
-		if err == nil || isRejection(err) {
-			p.put(c)
-			return err
-		}
-
-		// Servers close connections that are idle, or have carried many messages, so a reused connection gets one retry. After the
-		// DATA step the server may have the message already, and a retry could send it twice.
-		if !reused || lastStep == stepData || ctx.Err() != nil {
+	// Try an idle connection first. Servers close connections that are idle, or have carried many messages, so it may fail.
+	if c := p.take(); c != nil {
+		mayRetry, err := p.sendOver(ctx, c, to, message)
+		if !mayRetry || ctx.Err() != nil {
 			return err
 		}
 	}
+	c, err := p.server.connect(ctx)
+	if err != nil {
+		return err
+	}
+	_, err = p.sendOver(ctx, c, to, message)
+	return err
+}
+
+// sendOver sends a message over c, and puts c into the pool unless it has failed. mayRetry says that c failed before the DATA step.
+// From that step on the server may have the message already, and a retry could send it twice.
+func (p *pool) sendOver(ctx context.Context, c *connection, to string, message []byte) (mayRetry bool, err error) {
+	lastStep, err := c.send(ctx, p.server.from, to, message)
+	if err == nil || isRejection(err) {
+		p.put(c)
+		return false, err
+	}
+	return lastStep != stepData, err
 }
 
 // check opens a new connection, since an old one says nothing about the present password.

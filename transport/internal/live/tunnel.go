@@ -14,6 +14,8 @@ import (
 // A gateway is a server that mirrors only the public data of a node, its upstream. So it forwards subscriptions to holds,
 // holders, waiting list entries and unpublished events through a tunnel to the upstream, and relays the frames that come back.
 // This file is the gateway's end of a tunnel. The upstream's end is a [Remote].
+//
+// A connection's reader is the goroutine that handles the client's frames, and conn.following is the mutex of its subscriptions.
 
 // tunnelSub is a subscription that the upstream serves. The connection's reader opens it. The tunnel then calls receive and
 // ended from another goroutine, one call at a time.
@@ -43,7 +45,8 @@ func (c *conn) subscribeUpstream(ctx context.Context, req clientFrame) (err erro
 	// of their requests. A subscription to a holder (one buyer's holds and bookings) is answered only when the upstream next polls its
 	// holders. So the reader does not wait for that answer if the event is known to exist.
 	toHolder := req.topic == topicHolder
-	if !toHolder || !c.server.hasHub(req.eventID) {
+	skipsWait := toHolder && c.server.hasHub(req.eventID)
+	if !skipsWait {
 		t.result = make(chan error, 1)
 	}
 	t.Tunnel, err = c.server.Tunnels.OpenTunnel(ctx, req.text, c.binary, toHolder, t.receive, t.ended)
@@ -118,14 +121,15 @@ func (c *conn) handOver(s *eventSub, from resumePoint, why error) bool {
 
 	// Write the request that the client would send to resume. from.sent is the version of the seat map that the client was last sent, and
 	// has no epoch if there was none. With a version, the client keeps its map and does not notice the handover.
-	req := clientFrame{id: s.id, eventID: eventID, handedOver: from.sent.Epoch != ""}
+	hasSeatMap := from.sent.Epoch != ""
+	req := clientFrame{id: s.id, eventID: eventID, handedOver: hasSeatMap}
 	fields := map[string]any{"event_id": eventID}
 	if s.subject == subjectSettings {
 		req.topic = topicSettings
 		fields["topic"] = topicSettings
 	} else {
 		fields["heat"] = from.wantsHeat
-		if req.handedOver {
+		if hasSeatMap {
 			fields["since"] = map[string]any{"epoch": from.sent.Epoch, "version": from.sent.Version}
 		}
 	}
@@ -161,12 +165,9 @@ func (t *tunnelSub) receive(from TunnelFrame) {
 	}
 
 	// An error with the subscription's id rejects or ends the subscription.
-	if from.Label == "error" {
-		var failure errorMessage
-		if json.Unmarshal(from.Payload, &failure) == nil && failure.ID != nil && *failure.ID == t.id {
-			t.end(failure.Error.problem(), upstreamRefused)
-			return
-		}
+	if failure := t.ownError(from); failure != nil {
+		t.end(failure.Error.problem(), upstreamRefused)
+		return
 	}
 
 	// Any other frame shows that the subscription was accepted. Relay it, or keep it until subscribeUpstream lets frames through.
@@ -186,6 +187,21 @@ func (t *tunnelSub) receive(from TunnelFrame) {
 	default:
 		t.early = append(t.early, f)
 	}
+}
+
+// ownError decodes a frame that is an error with this subscription's id. It returns nil for any other frame.
+func (t *tunnelSub) ownError(from TunnelFrame) *errorMessage {
+	if from.Label != "error" {
+		return nil
+	}
+	var failure errorMessage
+	if json.Unmarshal(from.Payload, &failure) != nil {
+		return nil
+	}
+	if failure.ID == nil || *failure.ID != t.id {
+		return nil
+	}
+	return &failure
 }
 
 // reportResult gives the outcome of the subscription to subscribeUpstream. It returns false if the outcome was already known,

@@ -68,9 +68,11 @@ func (h *hub) sendTurns() {
 	}
 }
 
-// sendBacklog brings a follower to the hub's version, in one write with the frames that have waited for its turn. It reports whether there
-// was anything to send. The hub's version is that of the newest seats that it knows. The delta is marked as deferred, which queues it
-// without waking the connection's writer, and flushDeferred then wakes the writer once for all frames.
+// sendBacklog brings a follower up to h.version, the newest version of the seats that the hub knows. It reports whether there was
+// anything to send.
+//
+// The turn must take only one write. So the delta is marked as deferred, which queues it without waking the connection's writer.
+// flushDeferred then wakes the writer once, for the delta and for all other frames that have waited for this turn.
 func (h *hub) sendBacklog(s *seatSub, when urgency) bool {
 	behind := s.version != h.version
 	if behind {
@@ -194,7 +196,10 @@ func (t *turns) pay(rate float64, tick time.Duration, now time.Time) {
 	// tick. The low lane gets the rest of the rate.
 	normalCount := float64(t.lanes[normal].queue.Len())
 	lowCount := float64(t.lanes[low].queue.Len())
-	normalRate := normalCount * min(rate/(normalCount+lowCount/lowSlowdown), 1/tick.Seconds())
+	weightedCount := normalCount + lowCount/lowSlowdown
+	ticksPerSecond := 1 / tick.Seconds()
+	ratePerNormalFollower := min(rate/weightedCount, ticksPerSecond)
+	normalRate := normalCount * ratePerNormalFollower
 
 	for i, laneRate := range [priorities]float64{normal: normalRate, low: rate - normalRate} {
 		l := &t.lanes[i]

@@ -98,8 +98,8 @@ func (l *Server) upgrade(w http.ResponseWriter, r *http.Request, protocol string
 		return refused
 	}
 
-	// Give the connection what it needs of the request. c.life is a context that lasts as long as the connection, and c.ctx adds the
-	// current caller to it. The client may later authenticate as somebody else, and c.life would keep the first caller in memory.
+	// Give the connection what it needs of the request. c.life is a context that lasts as long as the connection. The caller goes
+	// into a derived context, c.ctx, which is replaced if the client later authenticates as somebody else.
 	c := newConn(l.ctx, l, ws, protocol == ProtocolBin)
 	c.ctx = engine.WithCaller(c.life, engine.CallerFrom(r.Context()))
 	c.opened = calls.Inherited(r.Header)

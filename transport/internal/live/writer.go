@@ -52,8 +52,9 @@ func (c *conn) flush() bool {
 	// A connection that is ending sends nothing but its close frame.
 	if ending != nil {
 		c.sendClose(ending)
+		return false
 	}
-	if ending != nil || readerEnded {
+	if readerEnded {
 		return false
 	}
 
@@ -217,11 +218,11 @@ func (c *conn) next() (msg *message, more bool) {
 	}
 	msg = c.queue[0].message
 
-	// A short array is kept for reuse. A long one is replaced when it is nearly empty, so that an idle connection stays small.
+	// Remove the frame in such a way that an idle connection is left with a short array.
 	switch {
-	case cap(c.queue) <= shortQueue:
+	case cap(c.queue) <= shortQueue: // the array is short, and is kept for reuse
 		c.queue = slices.Delete(c.queue, 0, 1)
-	case len(c.queue) <= shortQueue+1:
+	case len(c.queue) <= shortQueue+1: // the array is long, but the remaining frames fit into a short one
 		c.queue = append(make([]frame, 0, shortQueue), c.queue[1:]...)
 	default:
 		c.queue[0] = frame{}

@@ -97,7 +97,13 @@ type Request struct {
 
 // MayLog returns false for nearly all requests that Log would ignore, and is much cheaper than describing one.
 func (o *Observer) MayLog(status int, took time.Duration) bool {
-	return o != nil && (took >= o.slow || status >= http.StatusInternalServerError || o.rejected && status >= http.StatusBadRequest)
+	if o == nil {
+		return false
+	}
+	if took >= o.slow || status >= http.StatusInternalServerError {
+		return true
+	}
+	return o.rejected && status >= http.StatusBadRequest
 }
 
 // Log logs a request if it was slow or has failed, unless too many have been logged just before.

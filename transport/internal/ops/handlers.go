@@ -47,11 +47,12 @@ func read(timeout time.Duration, do func(ctx context.Context, r *http.Request) (
 
 // fail sends an error as a problem document. For a write, the document also gives the outcome: whether the change was applied. done
 // says that the engine's method had succeeded, and only the response has failed.
-//
-// problemOf shows an internal error to the operator as a refusal. The outcome must not say that nothing was applied, however, because
-// a change of the cluster may have failed halfway. So the outcome is derived from the error's original status, that of problem.Of.
 func fail(w http.ResponseWriter, r *http.Request, done bool, err error) {
-	problemOf(err).Write(w, dispatch.Outcome(r.Method, done, problem.Of(err).Status, err))
+	// An internal error may have stopped a change halfway. problemOf presents it as a refusal, whose status would suggest that nothing
+	// was applied. So the outcome is derived from the status that the public API would give.
+	publicStatus := problem.Of(err).Status
+	outcome := dispatch.Outcome(r.Method, done, publicStatus, err)
+	problemOf(err).Write(w, outcome)
 }
 
 // list makes a handler that responds with a page of a list. The query may have after and limit.

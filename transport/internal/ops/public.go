@@ -60,7 +60,10 @@ func forAdmins[In, Out any](method, path string, read func(*dispatch.Request) In
 // notForBuyers rejects a request that has no key (Identity), but names a buyer (Holder), as after a proxy has authenticated that buyer. A
 // server that trusts callers without a key would otherwise take the buyer for an admin.
 func notForBuyers[In any](r *dispatch.Request, _ In) error {
-	if r.Caller.Identity == nil && (r.Caller.Holder != "" || len(r.Header.Values(dispatch.HolderHeader)) > 0) {
+	if r.Caller.Identity != nil {
+		return nil
+	}
+	if r.Caller.Holder != "" || len(r.Header.Values(dispatch.HolderHeader)) > 0 {
 		return &problem.Problem{Kind: problem.Forbidden, Detail: "this is for admins, and the request is a buyer's"}
 	}
 	return nil

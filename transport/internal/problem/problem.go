@@ -325,10 +325,13 @@ func Trimmed(err error) string {
 // ended or if earlier steps of the write have taken effect.
 func OutcomeOf(err error) engine.Outcome {
 	outcome := engine.OutcomeOf(err)
+	if outcome != engine.OutcomeNotApplied {
+		return outcome
+	}
 	ended := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
 	p, _ := errors.AsType[*Problem](err)
 	partial := p != nil && p.Partial
-	if (ended || partial) && outcome == engine.OutcomeNotApplied {
+	if ended || partial {
 		return engine.OutcomeUnknown
 	}
 	return outcome

@@ -93,7 +93,10 @@ func namesMachine(host string) bool {
 	if name, _, err := net.SplitHostPort(host); err == nil {
 		host = name
 	}
-	if strings.EqualFold(host, "localhost") || host != "" && strings.EqualFold(host, hostname()) {
+	if strings.EqualFold(host, "localhost") {
+		return true
+	}
+	if host != "" && strings.EqualFold(host, hostname()) {
 		return true
 	}
 	_, err := netip.ParseAddr(strings.Trim(host, "[]"))
@@ -116,45 +119,68 @@ var googleFrontEnds = []netip.Prefix{netip.MustParsePrefix("35.191.0.0/16"), net
 // address of its own peer, so walk reads the list from its end, and stops at the first address that is not a trusted proxy. It
 // returns false, with the last proxy's address, if it meets an element that it cannot read.
 func walk(addr netip.Addr, trusted []netip.Prefix, forwardedFor, forwarded []string) (netip.Addr, bool) {
-	lines := forwardedFor
-	read := address
-	if len(lines) == 0 {
-		lines = forwarded
-		read = forwardedElement
+	list := backwardList{lines: forwarded}
+	read := forwardedElement
+	usesForwardedFor := len(forwardedFor) > 0
+	if usesForwardedFor {
+		list.lines = forwardedFor
+		read = address
 	}
-	justSkipped := false // the previous element was the public address of the Google Front End at addr
-	for i := len(lines) - 1; i >= 0; i-- {
-		for rest, more := lines[i], true; more; {
-			// Cut the last element off the line.
-			comma := strings.LastIndexByte(rest, ',')
-			element := rest[comma+1:]
-			rest = rest[:max(comma, 0)]
-			more = comma >= 0
-			element = strings.Trim(element, " \t")
-			if element == "" {
-				continue // empty elements of a list do not count (RFC 9110, 5.6.1.2)
-			}
-			sender, ok := read(element)
-			if !ok {
+
+	// Each iteration moves addr from a trusted proxy to that proxy's peer.
+	for {
+		element := list.pop()
+
+		// A Google Front End appends its own public address after its peer's, so skip that element. An operator can configure it to
+		// list only the client, so the first element of the list is never skipped.
+		isFrontEnd := usesForwardedFor && Within(googleFrontEnds, addr)
+		if isFrontEnd && !list.usedUp() {
+			if _, ok := read(element); !ok {
 				return addr, false
 			}
+			element = list.pop()
+		}
 
-			// A Google Front End appends its own public address after the client's, so skip one element of X-Forwarded-For behind
-			// it. An operator can replace Google's header with a header that lists only the client, so the first entry is never
-			// skipped.
-			isFirstEntry := !more && i == 0
-			isFrontEndsOwn := !justSkipped && !isFirstEntry && len(forwardedFor) > 0 && Within(googleFrontEnds, addr)
-			justSkipped = isFrontEndsOwn
-			if isFrontEndsOwn {
-				continue
-			}
-			addr = sender
-			if !Within(trusted, addr) {
-				return addr, true
-			}
+		if element == "" {
+			return addr, true // the list has ended, so the proxy itself has sent the request
+		}
+		peer, ok := read(element)
+		if !ok {
+			return addr, false
+		}
+		if !Within(trusted, peer) {
+			return peer, true
+		}
+		addr = peer
+	}
+}
+
+// backwardList reads a header's comma-separated list from its end. The list may be spread over several lines.
+type backwardList struct {
+	lines  []string // the lines that have not been begun
+	rest   string   // the unread beginning of the current line
+	inLine bool     // the current line has a further element, which may be empty
+}
+
+func (l *backwardList) usedUp() bool { return !l.inLine && len(l.lines) == 0 }
+
+// pop removes and returns the last element, or "" if none is left. Empty elements do not count (RFC 9110, 5.6.1.2).
+func (l *backwardList) pop() string {
+	for !l.usedUp() {
+		if !l.inLine {
+			last := len(l.lines) - 1
+			l.rest = l.lines[last]
+			l.lines = l.lines[:last]
+		}
+		comma := strings.LastIndexByte(l.rest, ',')
+		element := strings.Trim(l.rest[comma+1:], " \t")
+		l.rest = l.rest[:max(comma, 0)]
+		l.inLine = comma >= 0
+		if element != "" {
+			return element
 		}
 	}
-	return addr, true
+	return ""
 }
 
 // address reads an element of X-Forwarded-For. Some proxies add the port, and some put IPv6 addresses in brackets.

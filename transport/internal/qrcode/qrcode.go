@@ -32,7 +32,9 @@ func New(text string) (*Code, error) {
 	return &Code{side + 2*quietZone, func(x, y int) bool {
 		x -= quietZone
 		y -= quietZone
-		if x < 0 || y < 0 || x >= side || y >= side {
+		insideX := 0 <= x && x < side
+		insideY := 0 <= y && y < side
+		if !insideX || !insideY {
 			return false
 		}
 		r, _, _, _ := code.At(x, y).RGBA()
@@ -98,10 +100,13 @@ func (c *Code) PNG(size int) []byte {
 	_ = compressor.Close()
 
 	// Wrap them in the chunks of a PNG file: header, palette of white and black, data, end.
-	head := binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(nil, uint32(side)), uint32(side))
-	out := pngChunk([]byte("\x89PNG\r\n\x1a\n"), "IHDR", append(head, 1, 3, 0, 0, 0)) // one bit a pixel, with a palette
+	head := binary.BigEndian.AppendUint32(nil, uint32(side)) // the width
+	head = binary.BigEndian.AppendUint32(head, uint32(side)) // the height
+	head = append(head, 1, 3, 0, 0, 0)                       // one bit a pixel, with a palette
+	out := pngChunk([]byte("\x89PNG\r\n\x1a\n"), "IHDR", head)
 	out = pngChunk(out, "PLTE", []byte{0xff, 0xff, 0xff, 0, 0, 0})
-	return pngChunk(pngChunk(out, "IDAT", pixels.Bytes()), "IEND", nil)
+	out = pngChunk(out, "IDAT", pixels.Bytes())
+	return pngChunk(out, "IEND", nil)
 }
 
 // filterUp marks a row that has its difference from the row above.

@@ -56,9 +56,9 @@ func (d EventDocument) Apply(spec *engine.EventSpec) error {
 		}
 	}
 
-	// Merge the patch into that body, with its voucher codes in the event's spelling (withCodesOf), and decode the result. The reader
-	// records the first error, which Done returns.
-	body := ReadObject(EventDocument(merge(toCheck, d.withCodesOf(spec))).Text())
+	// Merge the patch into that body, and decode the result. The reader records the first error, which Done returns.
+	merged := EventDocument(merge(toCheck, d.withCodesOf(spec)))
+	body := ReadObject(merged.Text())
 	decoded := EventSpec(body)
 	if err := body.Done(); err != nil {
 		return err
@@ -133,11 +133,17 @@ func (d EventDocument) removePresales(spec *engine.EventSpec) {
 	channels, _ := d["channels"].(map[string]any)
 	for name, c := range spec.Channels {
 		patch, _ := channels[name].(map[string]any)
-		if value, named := patch["presale"]; named && value == nil {
+		if setsToNull(patch, "presale") {
 			c.Presale = new(engine.Presale)
 			spec.Channels[name] = c
 		}
 	}
+}
+
+// setsToNull reports whether a patch gives a field the value null, as opposed to leaving it out.
+func setsToNull(patch map[string]any, field string) bool {
+	value, given := patch[field]
+	return given && value == nil
 }
 
 // merge applies a patch as in RFC 7396, section 2. It modifies target, which may be nil, but not patch. Its work is linear in
@@ -177,12 +183,13 @@ func (d EventDocument) withCodesOf(spec *engine.EventSpec) EventDocument {
 	for _, code := range slices.Sorted(maps.Keys(vouchers)) {
 		stored := strings.ToUpper(strings.TrimSpace(code))
 		_, known := spec.Vouchers[stored]
-
-		// A new code keeps the sender's spelling, and so does a second spelling of the same code.
-		if _, twice := spelled[stored]; !known || twice {
-			stored = code
+		_, taken := spelled[stored]
+		if known && !taken {
+			spelled[stored] = vouchers[code]
+		} else {
+			// A new code keeps the sender's spelling, and so does a second spelling of the same code.
+			spelled[code] = vouchers[code]
 		}
-		spelled[stored] = vouchers[code]
 	}
 	out := maps.Clone(d)
 	out["vouchers"] = spelled
@@ -195,10 +202,14 @@ func (d EventDocument) checkChannels() error {
 	channels, _ := d["channels"].(map[string]any)
 	for _, name := range slices.Sorted(maps.Keys(channels)) {
 		channel, _ := channels[name].(map[string]any)
-		for _, field := range []string{"key", "seat_ids", "sections"} {
-			// Seats and sections are two ways to say the same, so either may be null if the patch gives the other.
-			replaced := field != "key" && (channel["seat_ids"] != nil || channel["sections"] != nil)
-			if value, named := channel[field]; named && value == nil && !replaced {
+
+		// Seats and sections are two ways to say the same, so either may be null if the patch gives the other.
+		neverNull := []string{"key", "seat_ids", "sections"}
+		if channel["seat_ids"] != nil || channel["sections"] != nil {
+			neverNull = []string{"key"}
+		}
+		for _, field := range neverNull {
+			if setsToNull(channel, field) {
 				return problem.BadField("channels."+name+"."+field, "cannot be removed: set the whole channel to null to remove it, or seat_ids to an empty list to remove its seats")
 			}
 		}

@@ -133,7 +133,7 @@ func readPercent(body *Fields, to json.Unmarshaler, ifMissing string) {
 	switch raw := body.Any("percent"); {
 	case raw == nil:
 		body.Refuse("percent", ifMissing)
-	case raw[0] != '-' && (raw[0] < '0' || raw[0] > '9'):
+	case !beginsNumber(raw[0]):
 		body.Refuse("percent", "must be a number, not "+jsonread.Kind(raw[0]))
 	case bytes.ContainsAny(raw, "eE"):
 		body.Refuse("percent", "must be written without an exponent")

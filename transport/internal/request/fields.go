@@ -370,7 +370,7 @@ func (f *Fields) integer(name string, raw string, min, max int64) int64 {
 	if raw == "" {
 		return 0
 	}
-	if c := raw[0]; c != '-' && (c < '0' || c > '9') {
+	if !beginsNumber(raw[0]) {
 		f.Refuse(name, "must be a whole number, not "+jsonread.Kind(raw[0]))
 		return 0
 	}
@@ -380,6 +380,12 @@ func (f *Fields) integer(name string, raw string, min, max int64) int64 {
 		return 0
 	}
 	return n
+}
+
+// beginsNumber reports whether a JSON value with the first byte c is a number.
+func beginsNumber(c byte) bool {
+	isDigit := '0' <= c && c <= '9'
+	return isDigit || c == '-'
 }
 
 // TimeIn returns a time in a format of engine.ParseTime, nil if it is not given. A time without an offset is in the

@@ -140,7 +140,8 @@ func HeaderText(h Header, name string, max int) (string, error) {
 		return "", nil
 	}
 	text := given[0]
-	if len(given) > 1 || len(text) < 1 || len(text) > max || !Printable(text) {
+	lengthFits := 1 <= len(text) && len(text) <= max
+	if len(given) > 1 || !lengthFits || !Printable(text) {
 		return "", problem.BadField(name, fmt.Sprintf("must be given once, 1 to %d printable ASCII characters", max))
 	}
 	return text, nil

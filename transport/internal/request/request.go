@@ -43,19 +43,27 @@ func CheckContentType(h Header, allowed ...string) error {
 	if given == "application/json" && slices.Contains(allowed, given) {
 		return nil // as most clients write it
 	}
-	if (given == "" || given == CurlType) && len(h.Values("Origin")) == 0 {
+	unspecified := given == "" || given == CurlType
+	if unspecified && len(h.Values("Origin")) == 0 {
 		return nil
 	}
 	media, params, err := mime.ParseMediaType(given)
-	charset := strings.ToLower(params["charset"])
-	badCharset := charset != "" && charset != "utf-8" && charset != "us-ascii" && !strings.HasPrefix(media, "text/") // text may have any charset
-	if err != nil || !slices.Contains(allowed, media) || badCharset {
+	if err != nil || !slices.Contains(allowed, media) || !isCharsetAllowed(media, params["charset"]) {
 		return &problem.Problem{
 			Kind:   problem.UnsupportedMedia,
 			Detail: fmt.Sprintf("the Content-Type is %q; use %s in UTF-8", given, strings.Join(allowed, " or ")),
 		}
 	}
 	return nil
+}
+
+// isCharsetAllowed reports whether a body of a media type may have a charset. Text may have any, and all else must be UTF-8.
+func isCharsetAllowed(media, charset string) bool {
+	switch strings.ToLower(charset) {
+	case "", "utf-8", "us-ascii":
+		return true
+	}
+	return strings.HasPrefix(media, "text/")
 }
 
 // ReadBody reads a body of at most limit bytes, which must arrive within the given time.

@@ -142,7 +142,7 @@ func (f *Fields) Number(name string) float64 {
 	if raw == "" {
 		return 0
 	}
-	if c := raw[0]; c != '-' && (c < '0' || c > '9') {
+	if c := raw[0]; !beginsNumber(c) {
 		f.Refuse(name, "must be a number, not "+jsonread.Kind(c))
 		return 0
 	}

@@ -117,26 +117,27 @@ func appendPrice(to []byte, price *engine.Price) []byte {
 		to = appendNonzero(to, `,"tax_amount":`, place.TaxAmount)
 		to = append(to, "},"...)
 	}
-
-	// One list is always open here. If there are fees or discounts, close the open list and open theirs. The CloseList at the end
-	// closes whichever list is the last.
+	to = CloseList(to)
 	if len(price.Fees) > 0 {
-		to = append(CloseList(to), `,"fees":[`...)
-	}
-	for _, fee := range price.Fees {
-		to = appendNonzero(appendAmount(to, fee.EventID, `"name":`, fee.Name, fee.Amount), `,"tax_amount":`, fee.TaxAmount)
-		if fee.Waived {
-			to = append(to, `,"waived":true`...)
+		to = append(to, `,"fees":[`...)
+		for _, fee := range price.Fees {
+			to = appendAmount(to, fee.EventID, `"name":`, fee.Name, fee.Amount)
+			to = appendNonzero(to, `,"tax_amount":`, fee.TaxAmount)
+			if fee.Waived {
+				to = append(to, `,"waived":true`...)
+			}
+			to = append(to, "},"...)
 		}
-		to = append(to, "},"...)
+		to = CloseList(to)
 	}
 	if len(price.Discounts) > 0 {
-		to = append(CloseList(to), `,"discounts":[`...)
+		to = append(to, `,"discounts":[`...)
+		for _, discount := range price.Discounts {
+			to = appendAmount(to, discount.EventID, `"voucher":`, discount.Voucher, discount.Amount)
+			to = append(to, "},"...)
+		}
+		to = CloseList(to)
 	}
-	for _, discount := range price.Discounts {
-		to = append(appendAmount(to, discount.EventID, `"voucher":`, discount.Voucher, discount.Amount), "},"...)
-	}
-	to = CloseList(to)
 	if price.Tax != nil {
 		to = appendTax(append(to, `,"tax":`...), price.Tax)
 	}

@@ -20,7 +20,7 @@ type Wanted struct {
 	Caching string   // Cache-Control
 	Codings []string // the content encodings in which the body can be sent, best first
 	Long    bool     // the body may take megabytes, or long to make
-	Costly  bool     // even the function Now may take milliseconds
+	Costly  bool     // Now is an exception to its rule, and may take milliseconds
 	Once    bool     // an equal request is unlikely, so the decoded request is not cached
 
 	// Now returns the resource's state. It is called for each request, so it must be cheap.
@@ -40,28 +40,28 @@ func (c *Cache) Answer(ctx context.Context, want *Wanted, coding string, ifNoneM
 	if err != nil {
 		return nil, 0, err
 	}
-	entry := c.find(want, now)
+	if entry := c.find(want, now); entry != nil {
+		return entry.to(coding, ifNoneMatch), now.Stale, nil // to picks a 304, or the body in the client's encoding
+	}
 
 	// On a miss, the client may still have the current state. The ETag follows from the state, so nothing needs to be rendered.
-	if entry == nil && len(ifNoneMatch) > 0 {
+	if len(ifNoneMatch) > 0 {
 		if head := want.header(now); content.HasETag(ifNoneMatch, head.Get("ETag")) {
 			return &Form{http.StatusNotModified, head, nil}, now.Stale, nil
 		}
 	}
 
-	// Otherwise render the response.
-	if entry == nil && want.Long {
+	// Otherwise render the response, and cache it.
+	if want.Long {
 		if err := awaitCPU(); err != nil {
 			return nil, 0, err
 		}
 	}
-	if entry == nil {
-		entry, err = c.get(ctx, want, now)
-		if err != nil {
-			return nil, 0, err
-		}
+	entry, err := c.get(ctx, want, now)
+	if err != nil {
+		return nil, 0, err
 	}
-	return entry.to(coding, ifNoneMatch), now.Stale, nil // to picks a 304, or the body in the client's encoding
+	return entry.to(coding, ifNoneMatch), now.Stale, nil
 }
 
 // State identifies the version of a resource that a cached response shows. Within one Name a higher Version is newer.
@@ -90,7 +90,9 @@ const (
 // covers reports whether a response that was rendered in state s may be given while the resource is in state now. The response must
 // be at least as new, and must agree on whether it is stale and whether it is private.
 func (s State) covers(now State) bool {
-	return s.Name == now.Name && s.Version >= now.Version && (s.Stale > 0) == (now.Stale > 0) && s.Private == now.Private
+	newEnough := s.Name == now.Name && s.Version >= now.Version
+	sameStaleness := (s.Stale > 0) == (now.Stale > 0)
+	return newEnough && sameStaleness && s.Private == now.Private
 }
 
 func (want *Wanted) header(at State) http.Header {

@@ -56,7 +56,9 @@ func sizeOf(v reflect.Value) (n int) {
 func textSize[Text string | []byte](text Text) int {
 	n := len(text) + 2
 	for i := range len(text) {
-		if c := text[i]; c < ' ' || c == '<' || c == '>' || c == '&' {
+		c := text[i]
+		specialInHTML := c == '<' || c == '>' || c == '&'
+		if c < ' ' || specialInHTML {
 			n += len(`\u003c`) - 1
 		}
 	}

@@ -18,7 +18,10 @@ func Of(ctx context.Context) *access.Identity { return engine.CallerFrom(ctx).Id
 
 // Unlimited reports whether all holds and bookings are in scope, so that none has to be read.
 func Unlimited(caller *access.Identity) bool {
-	return caller == nil || caller.Role != access.Buyer && !caller.Limited()
+	if caller == nil {
+		return true
+	}
+	return caller.Role != access.Buyer && !caller.Limited()
 }
 
 // Covers reports whether a hold, a booking or an entry of a waiting list is in scope.
@@ -85,7 +88,10 @@ func CheckTier(caller *access.Identity, tier string) error {
 // CheckChannel returns ErrForbidden unless the caller may use a sales channel without the channel's key. That is allowed if the
 // caller's token names the channel, or if the caller has the permission access.Run, as staff who sell at the counter do.
 func CheckChannel(caller *access.Identity, channel string) error {
-	if channel != "" && caller != nil && !caller.May(access.Run) && !slices.Contains(caller.Channels, channel) {
+	if channel == "" || caller == nil {
+		return nil
+	}
+	if !caller.May(access.Run) && !slices.Contains(caller.Channels, channel) {
 		return fmt.Errorf("%w: the credentials do not name the channel %q: send its channel_key instead", engine.ErrForbidden, channel)
 	}
 	return nil

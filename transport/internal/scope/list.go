@@ -52,7 +52,11 @@ func (l List[T]) Fill(ctx context.Context, after string, limit int) (items []T, 
 				items = append(items, l.Show(got[i]))
 			}
 		}
-		if Unlimited(Of(ctx)) || next == "" || next == after || len(items) >= want {
+		if Unlimited(Of(ctx)) {
+			return items, next, nil // the filter has removed nothing
+		}
+		canReadOn := next != "" && next != after
+		if !canReadOn || len(items) >= want {
 			return items, next, nil
 		}
 		if err := ctx.Err(); err != nil {
@@ -68,21 +72,24 @@ func (l List[T]) Fill(ctx context.Context, after string, limit int) (items []T, 
 func Feed(ctx context.Context, read func(context.Context, engine.FeedQuery) (engine.FeedPage, error), q engine.FeedQuery) (engine.FeedPage, error) {
 	callersCursor := q.After
 	deadline := time.Now().Add(q.Wait)
-	dropped := false // some page had items, but none in the caller's scope
+	sawOthersItems := false // some page had items, but none in the caller's scope
 	for {
 		page, err := read(ctx, q)
 		if err != nil || Unlimited(q.Scope) {
 			return page, err
 		}
-		unfiltered := len(page.Items)
+		hadItems := len(page.Items) > 0
 		page.Items = slices.DeleteFunc(slices.Clone(page.Items), func(it engine.FeedItem) bool { return !it.InScope(q.Scope) })
+		if len(page.Items) > 0 {
+			return page, nil
+		}
+		if hadItems {
+			sawOthersItems = true
+		}
 
-		// Return the page if it has items for the caller. Also return an empty page that ends the feed, if no earlier page lost items to
-		// the filter: that is the engine's own result. An empty page with More set is skipped. The feed leaves out a change that a later
-		// change has replaced, so such a page may stem from other callers' bookings.
-		dropped = dropped || unfiltered > 0
-		nothingToSkip := !dropped && !page.More
-		if len(page.Items) > 0 || nothingToSkip {
+		// If the feed has ended and the filter has removed nothing, the empty page is the engine's own result. An empty page before
+		// the end is skipped, because it may stand for changes of other callers' bookings that later changes have replaced.
+		if !page.More && !sawOthersItems {
 			return page, nil
 		}
 

@@ -73,10 +73,13 @@ func checkBooking(r *dispatch.Request) error {
 		return nil
 	}
 	b, err := r.Backend.Engine.BookingByID(r.Context(), r.Path("booking_id"))
-	if err == nil && !(actsFor(r, b.HolderID) && Covers(r.Caller.Identity, b.HolderID, b.EventID, b.Items)) {
+	if err != nil {
+		return err
+	}
+	if !actsFor(r, b.HolderID) || !Covers(r.Caller.Identity, b.HolderID, b.EventID, b.Items) {
 		return engine.ErrUnknownBooking
 	}
-	return err
+	return nil
 }
 
 // WaitlistEntry checks {entry_id}. A request that acts for a holder finds only that holder's entries.
@@ -84,10 +87,13 @@ func WaitlistEntry[In any](r *dispatch.Request, _ In) error { return checkWaitli
 
 func checkWaitlistEntry(r *dispatch.Request) error {
 	w, err := r.Backend.WaitlistEntry(r.Context(), r.Path("entry_id"))
-	if err == nil && !(actsFor(r, w.HolderID) && Covers(r.Caller.Identity, w.HolderID, w.EventID, nil)) {
+	if err != nil {
+		return err
+	}
+	if !actsFor(r, w.HolderID) || !Covers(r.Caller.Identity, w.HolderID, w.EventID, nil) {
 		return engine.ErrUnknownEntry
 	}
-	return err
+	return nil
 }
 
 // QueueTicket checks the event of {ticket}. It does not check the holder: whoever has a queue ticket may use it.

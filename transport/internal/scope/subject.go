@@ -60,5 +60,8 @@ var subjects = map[string]func(r *dispatch.Request, id string) error{
 }
 
 func isForbiddenOrMissing(err error) bool {
-	return errors.Is(err, engine.ErrForbidden) || err != nil && problem.Of(err).Status == http.StatusNotFound
+	if err == nil {
+		return false
+	}
+	return errors.Is(err, engine.ErrForbidden) || problem.Of(err).Status == http.StatusNotFound
 }

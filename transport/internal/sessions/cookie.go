@@ -59,11 +59,11 @@ func Secret(h request.Header, id string) (string, error) {
 
 	// A request that names its session without the header is a websocket's handshake. CORS does not protect a handshake, but
 	// browsers always send its origin, so the origin is required.
-	isSocket := h.Values(Header) == nil
+	socketWithoutOrigin := h.Values(Header) == nil && origin == ""
 	crossSite := site != "" && site != "same-origin"
 	otherOrigin := secret != "" && origin != "" && origin != signedInAt
 	switch {
-	case crossSite, otherOrigin, isSocket && origin == "":
+	case crossSite, otherOrigin, socketWithoutOrigin:
 		return "", fmt.Errorf("%w: only the pages of the origin that signed in may use a session", access.ErrUnauthenticated)
 	case !isSecretOf(id, secret):
 		return "", access.ErrSessionEnded // the browser has dropped the cookie
@@ -89,12 +89,22 @@ func cookieValue(h request.Header, name string) string {
 // proxy that does not pass the Host on, but browsers send it only over HTTPS and to loopback.
 func checkOwnPage(c *dispatch.Request) error {
 	site, origin := header(c.Header, "Sec-Fetch-Site"), header(c.Header, "Origin")
-	u, err := url.Parse(origin)
-	originIsOwnHost := err == nil && u.Host != "" && strings.EqualFold(u.Host, HostOf(c))
-	if site == "same-origin" || site == "" && (origin == "" || originIsOwnHost) {
+	if isOwnPage(site, origin, HostOf(c)) {
 		return nil
 	}
 	return &problem.Problem{Kind: problem.OriginRefused, Detail: fmt.Sprintf("pages of %q may not sign in or out: only this server's own may", origin)}
+}
+
+// isOwnPage goes by the header Sec-Fetch-Site if there is one, and otherwise compares the Origin with the host of the request.
+func isOwnPage(site, origin, host string) bool {
+	if site != "" {
+		return site == "same-origin"
+	}
+	if origin == "" {
+		return true // a page of another origin would have sent the header
+	}
+	u, err := url.Parse(origin)
+	return err == nil && u.Host != "" && strings.EqualFold(u.Host, host)
 }
 
 // browser is the sender of a request to sign in or out.

@@ -104,16 +104,25 @@ func header(h request.Header, name string) string { return request.First(h.Value
 // maxOrigin is the length of a scheme, the longest domain and a port. It keeps a link within a QR code.
 const maxOrigin = 8 + 253 + 6
 
+// isOrigin reports whether text consists of the scheme http or https and a host, with nothing after it.
 func isOrigin(text string) bool {
 	u, err := url.Parse(text)
-	return err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" && text == u.Scheme+"://"+u.Host && len(text) <= maxOrigin
+	if err != nil || len(text) > maxOrigin {
+		return false
+	}
+	isWeb := u.Scheme == "http" || u.Scheme == "https"
+	return isWeb && u.Host != "" && text == u.Scheme+"://"+u.Host
 }
 
 // IsURL reports whether text is an origin, with or without a base path. It rejects the base path /console, which people are likely to
 // include by accident, and which links add themselves.
 func IsURL(text string) bool {
 	u, err := url.Parse(text)
-	return err == nil && proxy.ValidBasePath(u.Path) && u.Path != "/console" && isOrigin(strings.TrimSuffix(text, u.Path))
+	if err != nil {
+		return false
+	}
+	validBase := proxy.ValidBasePath(u.Path) && u.Path != "/console"
+	return validBase && isOrigin(strings.TrimSuffix(text, u.Path))
 }
 
 type linkRequest struct {

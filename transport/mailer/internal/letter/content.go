@@ -130,7 +130,11 @@ func (w *writer) venue() {
 		w.Contact = &link{contact, "mailto:" + url.PathEscape(contact)}
 	}
 	for _, l := range []link{{w.texts.Terms, v.TermsURL}, {w.texts.Privacy, v.PrivacyURL}} {
-		if u, err := url.Parse(l.URL); err == nil && (u.Scheme == "https" || u.Scheme == "http") {
+		u, err := url.Parse(l.URL)
+		if err != nil {
+			continue
+		}
+		if u.Scheme == "https" || u.Scheme == "http" {
 			w.Legal = append(w.Legal, link{l.Label, u.String()})
 		}
 	}

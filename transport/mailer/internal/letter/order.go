@@ -41,11 +41,14 @@ func (w *writer) order(whole *mail.Order) error {
 		w.isSpan = true
 	}
 
-	// Write the introduction, the money, and the notices.
+	// Count the tickets that the buyer owns. A ticket that is offered for resale is not valid, but is still the buyer's.
 	valid, codes := countTickets(o)
 	validInWhole, _ := countTickets(whole)
-	stillOwned := validInWhole + whole.ForResale // a ticket that is offered for resale is not valid, but is still the buyer's
-	hasOtherTickets := stillOwned > valid+o.ForResale
+	owned := valid + o.ForResale
+	ownedInWhole := validInWhole + whole.ForResale
+
+	// Write the introduction, the money, and the notices.
+	hasOtherTickets := ownedInWhole > owned
 	onlySomeNights := len(o.Events) < len(whole.Events)
 	w.introduce(o, valid, hasOtherTickets)
 	w.receipt(o)
@@ -56,7 +59,7 @@ func (w *writer) order(whole *mail.Order) error {
 	if o.ForResale > 0 && valid > 0 {
 		w.Notices = append(w.Notices, w.forResale(o))
 	}
-	if stillOwned > 0 {
+	if ownedInWhole > 0 {
 		w.Button = w.orderLink(whole)
 		w.Notes = append(w.Notes, w.texts.KeepPrivate)
 	}
@@ -65,14 +68,19 @@ func (w *writer) order(whole *mail.Order) error {
 	if o.IsSpan {
 		return w.stay(o, codes) // a span has its own layout, with one card for all its nights
 	}
-	var err error
 	if len(o.Passes) > 0 {
-		err = w.addCard(eventCard{Name: Line(o.Package.DisplayName), When: w.texts.Pass, Where: where(mainEvent(o))}, o.Passes, codes)
+		card := eventCard{Name: Line(o.Package.DisplayName), When: w.texts.Pass, Where: where(mainEvent(o))}
+		if err := w.addCard(card, o.Passes, codes); err != nil {
+			return err
+		}
 	}
-	for i := 0; err == nil && i < len(o.Events); i++ {
-		err = w.addCard(w.night(o, &o.Events[i]), o.Events[i].Tickets, codes)
+	for i := range o.Events {
+		ev := &o.Events[i]
+		if err := w.addCard(w.night(o, ev), ev.Tickets, codes); err != nil {
+			return err
+		}
 	}
-	return err
+	return nil
 }
 
 // newsOf returns an order with only the nights that its message is about.
@@ -206,7 +214,9 @@ func (w *writer) introduce(o *mail.Order, tickets int, hasOthers bool) {
 		w.begin(w.texts.Zone, topic, w.texts.ZoneIntro)
 		return
 	}
-	if tickets == 0 && o.ForResale > 0 && w.msg.Kind != mail.EventPostponed && w.msg.Kind != mail.EventCancelled {
+	allForResale := tickets == 0 && o.ForResale > 0
+	eventHasNews := w.msg.Kind == mail.EventPostponed || w.msg.Kind == mail.EventCancelled // that matters more than the resale
+	if allForResale && !eventHasNews {
 		w.begin(w.texts.Changed, topic, w.forResale(o))
 		return
 	}

@@ -93,7 +93,9 @@ func (w *writer) refundsOfNights(o *mail.Order) {
 // far. It returns "" if there is nothing to say. The message that an event is cancelled may be sent before the refunds are recorded,
 // and the event need not refund automatically at all (Event.Refunds).
 func (w *writer) refundOutlook(o *mail.Order) string {
-	if w.msg.Kind == mail.OrderCancelled && o.Amount != nil && o.Refunded == nil && o.Owed == nil && o.ChargedBack == nil {
+	wasPaid := o.Amount != nil
+	nothingComesBack := o.Refunded == nil && o.Owed == nil && o.ChargedBack == nil
+	if w.msg.Kind == mail.OrderCancelled && wasPaid && nothingComesBack {
 		return w.texts.AskForRefund
 	}
 
@@ -103,7 +105,9 @@ func (w *writer) refundOutlook(o *mail.Order) string {
 		return ""
 	}
 	// A chargeback may replace the refund, and a provider that has refused one refund is likely to refuse the next.
-	if o.ChargedBack != nil || o.Refunds.Refused != nil || slices.ContainsFunc(unrefunded, func(ev mail.Event) bool { return !ev.Refunds }) {
+	refundInDoubt := o.ChargedBack != nil || o.Refunds.Refused != nil
+	notAutomatic := slices.ContainsFunc(unrefunded, func(ev mail.Event) bool { return !ev.Refunds })
+	if refundInDoubt || notAutomatic {
 		return w.texts.AskForRefund
 	}
 	return w.texts.RefundsFollow

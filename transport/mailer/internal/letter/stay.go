@@ -62,8 +62,11 @@ func (w *writer) needsOwnCard(ev *mail.Event) bool {
 	if hasOwnCodes(ev) {
 		return true
 	}
+	if ev.Unchanged || ev.Exchanged {
+		return false
+	}
 	isMoved := w.msg.Kind == mail.EventPostponed && len(ev.Tickets) > 0
-	return !ev.Unchanged && !ev.Exchanged && (isMoved || ev.Cancelled || isGivenBack(ev))
+	return isMoved || ev.Cancelled || isGivenBack(ev)
 }
 
 // voidNights returns the runs of nights whose tickets a message reports as cancelled.
@@ -71,7 +74,8 @@ func voidNights(whole *mail.Order) [][]mail.Event {
 	news := newsOf(whole) // the order with only the nights that the message is about
 	return runsOf(whole, func(ev *mail.Event) bool {
 		isNews := slices.ContainsFunc(news.Events, func(other mail.Event) bool { return other.EventID == ev.EventID })
-		return isNews && len(ev.Tickets) == 0 && !ev.Exchanged && !ev.Cancelled && !isGivenBack(ev)
+		hasOtherReason := ev.Exchanged || ev.Cancelled || isGivenBack(ev) // why the night has no tickets
+		return isNews && len(ev.Tickets) == 0 && !hasOtherReason
 	})
 }
 
@@ -110,11 +114,12 @@ func stretchesOf(o *mail.Order, keyOf func(*mail.Event) string) (all [][]mail.Ev
 	previous := ""
 	for _, ev := range byDate(o) {
 		key := keyOf(&ev)
-		if key != "" && key != previous {
-			all = append(all, nil)
-		}
-		if key != "" {
+		switch key {
+		case "": // the night is left out
+		case previous:
 			all[len(all)-1] = append(all[len(all)-1], ev)
+		default:
+			all = append(all, []mail.Event{ev})
 		}
 		previous = key
 	}
