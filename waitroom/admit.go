@@ -48,11 +48,8 @@ func (r *Room) admit(now int64, limit int) uint32 {
 // left. A ticket is excluded if none of its events sells to its buyer any more. Up to maxBarred such tickets are barred on the way, which
 // ends them without an admission.
 func (r *Room) admitInTurn(now int64, quota uint32, maxBarred int, withSeats uint64) (admitted uint32) {
-	// This runs while a Raft log entry is applied, and delays all later commands. Offers and bars are expensive, so an entry may spend
-	// only offerWork on them, and rs.entryWork is what it has spent so far.
-	// This room may add an equal share among the rs.sharing rooms that compete, plus 1 so that the share is never empty.
 	rs := r.rooms
-	budget := min(offerWork, rs.entryWork+1+offerWork/max(rs.sharing, 1))
+	budget := rs.workBudget()
 
 	turns := r.pick(withSeats)
 	barred := 0
@@ -88,6 +85,14 @@ func (r *Room) admitInTurn(now int64, quota uint32, maxBarred int, withSeats uin
 		}
 	}
 	return admitted
+}
+
+// workBudget returns the value of entryWork at which the current room must stop making offers and barring tickets. Both are expensive, and
+// delay all later commands. So one Raft log entry may spend only offerWork on them, and entryWork is what it has spent so far.
+func (rs *Rooms) workBudget() int {
+	competingRooms := max(rs.sharing, 1)
+	share := 1 + offerWork/competingRooms // the 1 keeps the share from being empty
+	return min(offerWork, rs.entryWork+share)
 }
 
 // admitTicket admits the ticket at a slot, and returns the set of events that still have seats after its offer.

@@ -16,9 +16,13 @@ func (rs *Rooms) RefuseEvents(c *OpenRoom, events []uint32) error {
 	no, exists := rs.byID[c.ID]
 	hasOtherRoom := func(event uint32) bool {
 		other, has := rs.byEvent[event]
-		return has && (!exists || other != no)
+		isThisRoom := exists && other == no
+		return has && !isThisRoom
 	}
-	guarantee := c.Config.Guarantee || exists && rs.Room(no).cfg.Guarantee
+	guarantee := c.Config.Guarantee
+	if exists && !guarantee {
+		guarantee = rs.Room(no).cfg.Guarantee
+	}
 	switch {
 	case len(events) > MaxNights:
 		return ErrTooManyNights

@@ -180,6 +180,8 @@ func (r *Room) checkFamily() error {
 
 // matchesGeneral reports whether general is a general room that has all that a family shares with r.
 func (r *Room) matchesGeneral(general *Room) bool {
-	return general.channel == "" && slices.Equal(general.events, r.events) &&
-		general.secret == r.secret && general.cfg.Invited == r.cfg.Invited
+	if general.channel != "" {
+		return false
+	}
+	return slices.Equal(general.events, r.events) && general.secret == r.secret && general.cfg.Invited == r.cfg.Invited
 }

@@ -166,7 +166,8 @@ func (r *Room) checkTicket(n uint32) error {
 	request := r.request(n)
 	// A contact is the address that is mailed at the admission. It is always removed when a ticket ends in these two states.
 	keepsNoContact := state == Lapsed || state == Finished
-	if !r.acceptsRequest(&request) || keepsNoContact && r.Contact(n) != nil {
+	hasStrayContact := keepsNoContact && r.Contact(n) != nil
+	if !r.acceptsRequest(&request) || hasStrayContact {
 		return fmt.Errorf("in state %d it has an invalid request, or a contact", state)
 	}
 	if err := r.checkSlot(n); err != nil {
@@ -175,7 +176,8 @@ func (r *Room) checkTicket(n uint32) error {
 
 	// The index must find this ticket or a newer one of its entrant, and only the newest may be live.
 	newest := r.index.find(r, &t.id)
-	if newest < n || newest != n && state.live() {
+	liveButReplaced := newest > n && state.live()
+	if newest < n || liveButReplaced {
 		return fmt.Errorf("it is in state %d, but its entrant's newest ticket is %d", state, newest)
 	}
 	if admission := r.active.get(n); state.isInside() != (admission != nil) {
@@ -191,10 +193,11 @@ func (r *Room) checkSlot(n uint32) error {
 	state := t.current()
 	slot := t.slot
 	hasSlot := slot != noSlot
-	if hasSlot && (slot >= l.slots || l.ticket(slot) != n || l.waits(slot) != (state == Waiting)) {
+	if hasSlot && !l.agreesOnSlot(slot, n, state) {
 		return fmt.Errorf("it is in state %d, but place %d belongs to ticket %d (waiting: %v)", state, slot, l.ticket(slot), l.waits(slot))
 	}
-	if state == InLobby && (hasSlot || r.phase == Opened) {
+	lobbyIsOver := hasSlot || r.phase == Opened
+	if state == InLobby && lobbyIsOver {
 		return fmt.Errorf("in the lobby in phase %d, with place %d", r.phase, slot)
 	}
 	mayLackSlot := state == InLobby || state == GaveUp || state == Deferred
@@ -210,6 +213,14 @@ func (r *Room) checkSlot(n uint32) error {
 		return fmt.Errorf("place %d before the opening of a room whose lobby is %v", slot, r.cfg.Lobby)
 	}
 	return nil
+}
+
+// agreesOnSlot reports whether the lane has ticket n at a slot, and marks the slot as waiting exactly if that is the ticket's state.
+func (l *lane) agreesOnSlot(slot, n uint32, state TicketState) bool {
+	if slot >= l.slots || l.ticket(slot) != n {
+		return false
+	}
+	return l.waits(slot) == (state == Waiting)
 }
 
 // checkActive verifies the admissions and their indexes, and adds the admissions to the recounted digest.
@@ -342,7 +353,9 @@ func (r *Room) checkLanes(c *recount) error {
 func (r *Room) checkPhase(c *recount) error {
 	switch r.phase {
 	case Before:
-		if r.drawAt != 0 || c.entered != 0 || r.cfg.Lobby && c.states[Waiting] != 0 {
+		drawHasBegun := r.drawAt != 0 || c.entered != 0
+		lobbyWasSkipped := r.cfg.Lobby && c.states[Waiting] != 0
+		if drawHasBegun || lobbyWasSkipped {
 			return fmt.Errorf("before the opening, %d have entered the draw and %d wait", c.entered, c.states[Waiting])
 		}
 	case Drawing:

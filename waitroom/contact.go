@@ -66,7 +66,8 @@ func (c *SetContact) apply(rs *Rooms, now int64) Result {
 	removes := c.Contact == Contact{}
 
 	// A ticket that has ended can only lose a contact that it still has.
-	allowed := state.live() || removes && old != nil
+	removesExisting := removes && old != nil
+	allowed := state.live() || removesExisting
 	unchanged := old != nil && *old == c.Contact
 	if !allowed || unchanged {
 		return Result{}
@@ -119,8 +120,11 @@ func (p *ticketPage) setContact(offset uint32, c *Contact) {
 // link if the address is corrected or erased.
 func (r *Room) lastingContact(n uint32) *Contact {
 	contact := r.Contact(n)
-	if contact == nil || r.ticket(n).current() != InShop || r.rooms.version() < endedLinksSince {
+	if contact == nil || r.ticket(n).current() != InShop {
 		return nil
+	}
+	if r.rooms.version() < endedLinksSince {
+		return nil // older nodes remove the contact, and all replicas must agree
 	}
 	isActive := func(h holdRef) bool { return r.rooms.inv.Held(h.event, h.hold) }
 	if !slices.ContainsFunc(r.active.get(n).holds, isActive) {

@@ -28,7 +28,10 @@ func (a deadlines) Len() int { return len(a) }
 
 // Less breaks ties by ticket, so that all replicas end admissions in the same order.
 func (a deadlines) Less(i, j int) bool {
-	return a[i].at < a[j].at || a[i].at == a[j].at && a[i].ticket < a[j].ticket
+	if a[i].at != a[j].at {
+		return a[i].at < a[j].at
+	}
+	return a[i].ticket < a[j].ticket
 }
 
 func (a deadlines) Swap(i, j int) { a[i], a[j] = a[j], a[i] }

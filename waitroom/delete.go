@@ -54,8 +54,11 @@ func (rs *Rooms) empty(now int64, old *Room) {
 // NarrowNights events, one of which is deleted, the new event takes the deleted event's index. Call it before c is applied.
 func (rs *Rooms) ReuseNight(now int64, c *OpenRoom, deleted func(event uint32) bool) {
 	no, exists := rs.byID[c.ID]
-	if _, hasRoom := rs.byEvent[c.Event]; hasRoom || !exists || rs.Room(no).channel != "" {
-		return
+	if _, hasRoom := rs.byEvent[c.Event]; hasRoom {
+		return // c is a retry, or will be rejected
+	}
+	if !exists || rs.Room(no).channel != "" {
+		return // c adds no event to an existing general room
 	}
 
 	events := rs.Room(no).events

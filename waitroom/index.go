@@ -67,7 +67,10 @@ func (t *indexTable) seekFrom(r *Room, id *[16]byte, tag uint32, home int, bucke
 			slot := bucket[k]
 			slotTag := uint32(slot >> 32)
 			ticket := uint32(slot)
-			if slot == 0 || slotTag == tag && r.ticket(ticket).id == *id {
+			if slot == 0 {
+				return &bucket[k]
+			}
+			if slotTag == tag && r.ticket(ticket).id == *id {
 				return &bucket[k]
 			}
 		}

@@ -154,10 +154,12 @@ func (rs *Rooms) EraseInvitation(now int64, event, n uint32, holder string) {
 	if r == nil {
 		return
 	}
-	switch info, ok := r.InvitationAt(n); {
-	case ok && holder == "":
+	info, ok := r.InvitationAt(n)
+	switch {
+	case !ok: // there is nothing to erase
+	case holder == "":
 		_ = rs.Withdraw(now, &Withdraw{Room: r.no, Code: info.Code}) // it cannot fail: the room and the invitation exist
-	case info.Holder != "":
+	case info.Holder != "": // only a used invitation has a name to replace
 		r.changeInvitation(n, func(to *invitation) { to.holder = holder })
 		r.version++
 	}

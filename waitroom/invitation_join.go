@@ -54,10 +54,13 @@ func (r *Room) joinInvited(now int64, invitee *Invitee, all, onSale uint64) Join
 	// The code is stored in the general room, so a channel's room must have it marked as used there before the invitee joins. If this room
 	// takes no new buyers, the code stays unused, and join can only return a ticket that the invitee has already.
 	if r.channel != "" {
-		if !r.TakesEntrants() || r.rooms.roomForWrite(r.generalNo).useInvitation(now, invitee.ID, invitee.Holder, invitee.Code) {
-			return r.join(&invitee.Entrant, nil, all, onSale, invitedRules)
+		if r.TakesEntrants() {
+			general := r.rooms.roomForWrite(r.generalNo)
+			if !general.useInvitation(now, invitee.ID, invitee.Holder, invitee.Code) {
+				return Joined{}
+			}
 		}
-		return Joined{}
+		return r.join(&invitee.Entrant, nil, all, onSale, invitedRules)
 	}
 
 	// In the general room, the invitee joins first, and the code is used only if that yields a ticket.
@@ -76,9 +79,15 @@ func (r *Room) joinInvited(now int64, invitee *Invitee, all, onSale uint64) Join
 // reports whether the code is now used. An invitation must record the ticket for which it was used, so the holder gets a ticket in r, and
 // gives it up at once. An unknown code, a code that is used already, and a room without ticket numbers left change nothing.
 func (r *Room) useInvitation(now int64, entrant [16]byte, holder, code string) bool {
-	if info, known := r.Invitation(code); !known || info.Holder != "" || r.tickets >= maxTickets {
-		return info.Holder != ""
+	info, known := r.Invitation(code)
+	if info.Holder != "" {
+		return true
 	}
+	if !known || r.tickets >= maxTickets {
+		return false
+	}
+
+	// r is a general room, so joinInvited uses the code itself, and does not call useInvitation again.
 	r.openIfDue(now)
 	invitee := &Invitee{Entrant: Entrant{ID: entrant}, Code: code, Holder: holder}
 	joined := r.joinInvited(now, invitee, r.allNights(), r.onSale(now))

@@ -70,7 +70,7 @@ const everyNight = 1<<MaxNights - 1
 
 // within reports whether at least one wanted night is in a set.
 func (n Nights) within(set uint64) bool {
-	return n.Set() == 0 && set != 0 || n.Set()&set != 0
+	return n.explicitSet()&set != 0
 }
 
 // choice returns the night that has a rank in the order of preference. Rank 0 is the best.

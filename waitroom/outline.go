@@ -27,19 +27,26 @@ func (r *Room) Outline(now int64, last Outline) Outline {
 			cutter.cut(cutPoint{}, cutter.pointAt(l.slots))
 		}
 
-		// Each of the room's events (nights) has a front: the lowest ordinal that still waits for it. No ticket ever gains a night or
-		// returns to the queue, so the search for the fronts continues from the last outline's.
-		fronts := make([]uint32, len(r.events))
+		var lastFronts []uint32
 		if lastIsEarlier && i < len(last.Lanes) {
-			copy(fronts, last.Lanes[i].Fronts)
+			lastFronts = last.Lanes[i].Fronts
 		}
-		for night, ordinal := range fronts {
-			fromSlot := max(ordinal, 1) - 1
-			fronts[night] = r.frontSlot(l, fromSlot, 1<<night) + 1
-		}
+		fronts := r.findFronts(l, lastFronts)
 		outline.Lanes[i] = LaneOutline{Base: l.base, Served: l.served, Waiting: l.countPresent(), Runs: cutter.runs, Fronts: fronts}
 	}
 	return outline
+}
+
+// findFronts returns a lane's front for each of the room's events (nights): the lowest ordinal that still waits for it. No ticket ever
+// gains a night or returns to the queue, so the search continues from the earlier fronts, which may be nil.
+func (r *Room) findFronts(l *lane, earlier []uint32) []uint32 {
+	fronts := make([]uint32, len(r.events))
+	copy(fronts, earlier)
+	for night, ordinal := range fronts {
+		fromSlot := max(ordinal, 1) - 1
+		fronts[night] = r.frontSlot(l, fromSlot, 1<<night) + 1
+	}
+	return fronts
 }
 
 // Outline is the summary of a room's queue. The room's events are its nights, and a set of them has bit i for RoomInfo.Events[i].
@@ -97,7 +104,8 @@ func (c *runCutter) pointAt(slot uint32) cutPoint {
 // cut adds the runs between two points, halving the stretch until each run is accurate enough.
 func (c *runCutter) cut(from, to cutPoint) {
 	run := Run{Slots: to.slot - from.slot, Waiting: to.before - from.before}
-	if run.Waiting != run.Slots && !c.accurate(from, run, from, to) {
+	isFull := run.Waiting == run.Slots // a ticket waits at every slot, so the run is exact
+	if !isFull && !c.accurate(from, run, from, to) {
 		middle := c.pointAt((from.slot + to.slot) / 2)
 		c.cut(from, middle)
 		c.cut(middle, to)
@@ -116,7 +124,8 @@ func (c *runCutter) cut(from, to cutPoint) {
 	c.runs = append(c.runs, run)
 }
 
-// accurate reports whether a run that begins at start is sure to give all tickets between from and to their positions within 1 %.
+// accurate reports whether a run that begins at start is sure to give all tickets between from and to their positions within 1 %. from
+// and to are first the ends of the whole run, and then narrow in the recursive calls.
 // Both true and estimated positions grow with the slot, so the values at the two points bound all the values between them.
 func (c *runCutter) accurate(start cutPoint, run Run, from, to cutPoint) bool {
 	if from.before == to.before {
@@ -132,7 +141,7 @@ func (c *runCutter) accurate(start cutPoint, run Run, from, to cutPoint) bool {
 	first := position(from.before + 1)
 	last := position(to.before)
 	switch {
-	case first <= exactPositions:
+	case first <= exactPositions: // an estimate is not good enough near the front
 		return false
 	case 100*estimate(to.slot-1) <= 101*first && 100*estimate(from.slot) >= 99*last: // even the extremes are within 1 %
 		return true

@@ -22,7 +22,8 @@ func (rs *Rooms) RefuseParty(event uint32, holder []byte, code string) (seats ui
 	// places to those that the holder's earlier invitations allow.
 	allowed, invited := r.invited.byHolder[string(holder)]
 	switch {
-	case !r.cfg.Invited || code == "" && invited: // no code is needed
+	case !r.cfg.Invited: // anybody may join
+	case code == "" && invited: // the holder has used an invitation before
 	case code == "":
 		return 0, ErrInvitationRequired
 	default:

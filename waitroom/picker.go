@@ -40,8 +40,7 @@ func (p *picker) next() (lane uint8, slot uint32, ok bool) {
 	haveBest := false
 	for i := range p.room.lanes {
 		candidate, found := p.first(i)
-		competes := found || p.stillDrawing(i) && p.room.lanes[i].countPresent() > 0
-		if !competes {
+		if !found && !p.awaitsDraw(i) {
 			continue
 		}
 		due := p.room.clock + 1
@@ -95,6 +94,11 @@ func (p *picker) first(i int) (slot uint32, ok bool) {
 	return cursor.slot, true
 }
 
+// awaitsDraw reports whether buyers wait in lane i while the draw is still filling its slots.
+func (p *picker) awaitsDraw(i int) bool {
+	return p.stillDrawing(i) && p.room.lanes[i].countPresent() > 0
+}
+
 // stillDrawing reports whether lane i has reserved slots that the draw has yet to fill. Nobody knows yet whose they are.
 func (p *picker) stillDrawing(i int) bool {
 	l := &p.room.lanes[i]
@@ -117,16 +121,7 @@ func (r *Room) firstWaiting(table *slotTable, from, stop uint32, left uint64) (s
 
 		// Visit the block's waiting tickets, and collect the events that the unsuitable ones want.
 		wantedInBlock := uint64(0)
-		for slot := from; slot < end; slot++ {
-			word := table.waitBits[slot/64] >> (slot % 64)
-			if word == 0 {
-				slot |= 63 // nobody waits in the rest of this word
-				continue
-			}
-			slot += uint32(bits.TrailingZeros64(word))
-			if slot >= end {
-				break
-			}
+		for slot := table.nextWaiting(from, end); slot < end; slot = table.nextWaiting(slot+1, end) {
 			if everyEventHasSeats {
 				return slot, true
 			}
@@ -138,10 +133,21 @@ func (r *Room) firstWaiting(table *slotTable, from, stop uint32, left uint64) (s
 		}
 
 		// After a scan of the whole block its summary is exact, and the next search can skip the block.
-		if from == block<<blockShift && end == (block+1)<<blockShift {
+		if end-from == blockSlots {
 			table.blockNights[block] = wantedInBlock
 		}
 		from = end
 	}
 	return 0, false
+}
+
+// nextWaiting returns the lowest of the slots from…end-1 whose ticket waits. If there is none, the result is at least end.
+func (l *slotTable) nextWaiting(from, end uint32) uint32 {
+	for from < end {
+		if word := l.waitBits[from/64] >> (from % 64); word != 0 {
+			return from + uint32(bits.TrailingZeros64(word))
+		}
+		from += 64 - from%64 // nobody waits in the rest of this word
+	}
+	return end
 }

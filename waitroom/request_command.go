@@ -33,7 +33,10 @@ func (c *SetRequest) apply(rs *Rooms, _ int64) Result {
 
 // acceptsRequest reports whether a ticket of the room may have this request. The zero request, which means none, is always accepted.
 func (r *Room) acceptsRequest(request *PackedRequest) bool {
-	return request.Quantity() > 0 && r.takesRequests || *request == PackedRequest{}
+	if request.Quantity() > 0 {
+		return r.takesRequests
+	}
+	return *request == PackedRequest{}
 }
 
 // changeRequest replaces the request of ticket n. It returns false, and changes nothing, if the ticket no longer waits, or if the
@@ -41,9 +44,11 @@ func (r *Room) acceptsRequest(request *PackedRequest) bool {
 func (r *Room) changeRequest(n uint32, to *PackedRequest) bool {
 	t := *r.ticket(n)
 	old := r.request(n)
-	changeable := t.current().waits() || t.current() == Deferred
-	if !changeable || old == *to {
-		return changeable
+	if !t.current().waits() && t.current() != Deferred {
+		return false
+	}
+	if old == *to {
+		return true
 	}
 	if r.search.ticket == n {
 		return false

@@ -18,10 +18,9 @@ import (
 // Restore reads a snapshot, and nothing after it. It verifies every frame's checksum and order, every number's range, the digest and
 // every invariant. It returns either the rooms that were frozen, or an error that wraps ErrBadSnapshot and says where the fault is.
 //
-// A room whose events are all archived is moved to an archive, the parameter to, as soon as it is read. So such rooms are never
-// in memory together.
-// If the snapshot has such a room as a compressed block, the block is only copied, and verifying it is left to Check. With a nil
-// archive all rooms stay in memory, and archived is not called.
+// The parameter to is the archive, and archived reports whether an event is there. A room whose events are all archived follows them as
+// soon as it is read, so such rooms are never in memory together. If the snapshot has such a room as a compressed block, the block is
+// only copied, and verifying it is left to Check. With a nil archive all rooms stay in memory, and archived is not called.
 func Restore(in io.Reader, inv Inventory, to frame.Archive, archived func(event uint32) bool) (*Rooms, error) {
 	// The header identifies the format, and says how many rooms follow.
 	f := frame.NewReader(in, maxFrame, ErrBadSnapshot)
@@ -60,7 +59,7 @@ func Restore(in io.Reader, inv Inventory, to frame.Archive, archived func(event 
 // readRooms reads and adds all rooms, and returns the kind of the frame after them.
 func (rs *Rooms) readRooms(f *frame.Reader, archived func(event uint32) bool) frame.Kind {
 	kind := f.Read()
-	for f.Err == nil && (kind == frameRoom || kind == frameEvicted) {
+	for f.Err == nil && beginsRoom(kind) {
 		if kind == frameEvicted {
 			kind = rs.readEvicted(f, rs.archive, archived)
 			continue
@@ -76,6 +75,9 @@ func (rs *Rooms) readRooms(f *frame.Reader, archived func(event uint32) bool) fr
 	}
 	return kind
 }
+
+// beginsRoom reports whether a frame of this kind is the first of a room.
+func beginsRoom(kind frame.Kind) bool { return kind == frameRoom || kind == frameEvicted }
 
 // read reads room no, whose first frame is the current one. It returns the room, and the kind of the frame after it.
 func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
@@ -256,18 +258,40 @@ func (h *head) read(f *frame.Reader) {
 
 // valid reports whether the head's values are possible. It does not read the tickets.
 func (h *head) valid() bool {
-	identityOK := h.id != "" && len(h.events) > 0 && len(h.eras) > 0 && h.eras[0] == Era{} && h.keyNo >= 1
-	stateOK := h.state <= Draining && h.phase <= Opened && h.tickets <= maxTickets
-	paceOK := h.pace >= 1 && h.pace <= h.cfg.NewPerMinute && h.credit >= 0 && h.credit <= creditCap(h.pace)
-	return identityOK && stateOK && paceOK && h.cfg.valid() && h.drawIsValid()
+	// A room has an id, an event and a signing key. Its first era, which lasts until a restore from a backup, is the zero value.
+	if h.id == "" || len(h.events) == 0 || h.keyNo == 0 {
+		return false
+	}
+	if len(h.eras) == 0 || h.eras[0] != (Era{}) {
+		return false
+	}
+	if h.state > Draining || h.phase > Opened || h.tickets > maxTickets {
+		return false
+	}
+	return h.paceIsValid() && h.cfg.valid() && h.drawIsValid()
+}
+
+// paceIsValid reports whether the rate of admissions, and the credit that the room has saved up for them, are within their limits.
+func (h *head) paceIsValid() bool {
+	paceOK := h.pace >= 1 && h.pace <= h.cfg.NewPerMinute
+	creditOK := h.credit >= 0 && h.credit <= creditCap(h.pace)
+	return paceOK && creditOK
 }
 
 // drawIsValid reports whether the progress of the draw fits the room's phase and its number of tickets. The draw orders the entrants, the
 // buyers who came before the opening. It first scans the tickets to list the entrants, and then draws a slot in the queue for each.
 func (h *head) drawIsValid() bool {
-	countsOK := h.entrants <= h.tickets && h.scanned <= h.tickets && h.listed <= min(h.entrants, h.scanned) && h.drawn <= h.listed
-	listedBeforeDrawn := h.drawn == 0 || h.listed == h.entrants
-	if !countsOK || !listedBeforeDrawn || h.drawAt < 0 {
+	if h.drawAt < 0 {
+		return false
+	}
+
+	// No stage of the draw can count more than the stage before it.
+	if max(h.entrants, h.scanned) > h.tickets || h.listed > min(h.entrants, h.scanned) || h.drawn > h.listed {
+		return false
+	}
+
+	// Slots are drawn only when all entrants are listed.
+	if h.drawn > 0 && h.listed != h.entrants {
 		return false
 	}
 

@@ -61,8 +61,11 @@ func (r *Room) countSlots() []slotCounts {
 			if t.isInDraw() {
 				counts.drawn++
 			}
-		case r.phase == Drawing && (t.current() == InLobby || t.isInDraw()):
-			counts.undrawn++
+		case r.phase == Drawing:
+			// The draw owes a slot to every ticket in the lobby, and to those that have left since it began.
+			if t.current() == InLobby || t.isInDraw() {
+				counts.undrawn++
+			}
 		}
 	}
 	return list

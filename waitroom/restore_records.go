@@ -25,9 +25,34 @@ func (r *Room) readTickets(f *frame.Reader) {
 		return
 	}
 
-	// The tickets are stored field by field.
 	page := ticketPage{gen: r.rooms.gen, tickets: new([ticketsInPage]ticket)}
 	list := page.tickets[:used]
+	readTicketFields(f, list)
+
+	// lowNights can name only the first NarrowNights events. In a larger room, a flag says whether the further bits follow.
+	if len(r.events) > NarrowNights && f.Flag() {
+		for i := range used {
+			page.setWanted(i, Nights{list[i].lowNights, f.U64()})
+		}
+		if page.highNights == nil {
+			f.Fail("room %s has an empty list of nights", r.id)
+		}
+	}
+
+	// The rest of the restore uses the tickets' values as indexes, so they must be in range.
+	all := r.allNights()
+	for i := range list {
+		if !r.ticketIsInRange(&list[i]) || !page.wanted(uint32(i)).valid(all) {
+			f.Fail("ticket %d of room %s", int(pageNo)*ticketsInPage+i+1, r.id)
+			return
+		}
+	}
+	r.pages = append(r.pages, page)
+	r.readRequests(f, &r.pages[pageNo], used)
+}
+
+// readTicketFields fills a list of tickets. They are stored field by field: first all ids, then all slots, and so on.
+func readTicketFields(f *frame.Reader, list []ticket) {
 	for i := range list {
 		copy(list[i].id[:], f.Take(16))
 	}
@@ -43,31 +68,14 @@ func (r *Room) readTickets(f *frame.Reader) {
 	for i := range list {
 		list[i].state = f.U8()
 	}
+}
 
-	// lowNights can name only the first NarrowNights events. In a larger room, a flag says whether the further bits follow.
-	if len(r.events) > NarrowNights && f.Flag() {
-		for i := range used {
-			page.setWanted(i, Nights{list[i].lowNights, f.U64()})
-		}
-		if page.highNights == nil {
-			f.Fail("room %s has an empty list of nights", r.id)
-		}
-	}
-
-	// The rest of the restore uses these values as indexes, so they must be in range.
-	all := r.allNights()
-	for i := range list {
-		t := &list[i]
-		stateOK := t.current() < ticketStates
-		laneOK := int(t.lane) < len(r.lanes)
-		slotOK := t.slot == noSlot || t.slot < r.tickets
-		if !stateOK || !laneOK || !slotOK || !page.wanted(uint32(i)).valid(all) {
-			f.Fail("ticket %d of room %s", int(pageNo)*ticketsInPage+i+1, r.id)
-			return
-		}
-	}
-	r.pages = append(r.pages, page)
-	r.readRequests(f, &r.pages[pageNo], used)
+// ticketIsInRange reports whether a ticket's state, lane and slot can exist in the room.
+func (r *Room) ticketIsInRange(t *ticket) bool {
+	stateOK := t.current() < ticketStates
+	laneOK := int(t.lane) < len(r.lanes)
+	slotOK := t.slot == noSlot || t.slot < r.tickets
+	return stateOK && laneOK && slotOK
 }
 
 // readRequests reads what may follow the first used tickets of a page: their requests for seats, and then their contacts for mail.
@@ -192,16 +200,11 @@ func (r *Room) readInvitations(f *frame.Reader) {
 	count := f.U32()
 	f.InOrder(frameNo)
 
-	// Invitations refer to tickets, so they come after all of those. Only the first frame may be empty, and only the last may be short.
+	// Invitations refer to tickets, so they come after all of those.
 	list := &r.invited
-	isFirst := frameNo == 0
 	ticketsAreRead := len(r.pages)*ticketsInPage >= int(r.tickets)
 	withinLimits := lastNumber <= maxTickets && count <= invitationsInFrame
-	hadEarlierFrame := r.cfg.Invited
-	earlierFramesAreFull := uint64(frameNo)*invitationsInFrame == uint64(len(list.byCode))
-	inOrder := hadEarlierFrame != isFirst && earlierFramesAreFull
-	continuesList := isFirst || lastNumber == r.lastInvitation && count > 0
-	if !ticketsAreRead || !withinLimits || !inOrder || !continuesList {
+	if !ticketsAreRead || !withinLimits || !r.continuesInvitations(frameNo, lastNumber, count) {
 		f.Fail("%d invitations in frame %d of room %s, %d before, %d numbers given", count, frameNo, r.id, len(list.byCode), lastNumber)
 		return
 	}
@@ -210,6 +213,20 @@ func (r *Room) readInvitations(f *frame.Reader) {
 	for ; count > 0 && f.Err == nil; count-- {
 		r.readInvitation(f)
 	}
+}
+
+// continuesInvitations reports whether a frame of count invitations fits the frames before it. lastNumber is the number of the room's
+// newest invitation, which every frame repeats.
+func (r *Room) continuesInvitations(frameNo, lastNumber, count uint32) bool {
+	earlierFramesAreFull := uint64(frameNo)*invitationsInFrame == uint64(len(r.invited.byCode))
+	if !earlierFramesAreFull {
+		return false
+	}
+	hadEarlierFrame := r.cfg.Invited
+	if frameNo == 0 {
+		return !hadEarlierFrame
+	}
+	return hadEarlierFrame && lastNumber == r.lastInvitation && count > 0 // only the first frame may be empty
 }
 
 // readInvitation reads and adds one invitation.
@@ -224,7 +241,8 @@ func (r *Room) readInvitation(f *frame.Reader) {
 	codeOK := public.valid() && list.byCode[key] == 0
 	unused := record.holder == "" && record.ticket == 0
 	used := record.holder != "" && r.hasTicket(record.ticket)
-	if !numberOK || !codeOK || !unused && !used {
+	holderOK := unused || used
+	if !numberOK || !codeOK || !holderOK {
 		f.Fail("invitation %d of room %s", number, r.id)
 		return
 	}

@@ -156,7 +156,11 @@ func (r *Room) allNights() uint64 { return uint64(1<<len(r.events) - 1) }
 // onSale returns the set of events whose sale has not ended, including those whose sale has not begun.
 func (r *Room) onSale(now int64) (set uint64) {
 	for night, event := range r.events {
-		if !r.rooms.inv.Over(event, now) && (r.channel == "" || !r.supply(event, now).Over) {
+		if r.rooms.inv.Over(event, now) {
+			continue
+		}
+		endedForChannel := r.channel != "" && r.supply(event, now).Over
+		if !endedForChannel {
 			set |= 1 << night
 		}
 	}

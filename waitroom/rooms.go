@@ -93,9 +93,12 @@ func (rs *Rooms) Open(now int64, c *OpenRoom) (no uint32, err error) {
 func (rs *Rooms) addEvent(no, event uint32) error {
 	general := rs.roomForWrite(no)
 	nights := len(general.events)
+	if nights >= MaxNights {
+		return ErrTooManyNights
+	}
 
-	// Before cluster version seasonsSince, a room had the lower limit NarrowNights.
-	if nights >= MaxNights || nights >= NarrowNights && rs.version() < seasonsSince {
+	// Nodes from before cluster version seasonsSince can encode only NarrowNights events in a ticket.
+	if nights >= NarrowNights && rs.version() < seasonsSince {
 		return ErrTooManyNights
 	}
 	if general.channel != "" || general.cfg.Guarantee {

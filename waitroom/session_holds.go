@@ -9,19 +9,23 @@ import "slices"
 // record is updated through r.active.change, which returns the difference to add to the room's digest, r.sum. An offer is a hold that
 // the room itself made for the buyer.
 
-// NoteHold records that a hold was granted to a session. A hold that belongs to another session stays there.
+// NoteHold records that a hold was granted to a session. A hold that belongs to another session stays there. A session lists up to
+// maxHolds holds, and one more element marks its list as incomplete.
 func (rs *Rooms) NoteHold(ref TicketRef, event, hold uint32) {
 	r, a := rs.inside(ref)
-	if a == nil || len(a.holds) > maxHolds {
+	if a == nil {
 		return
+	}
+	if len(a.holds) > maxHolds {
+		return // the list has overflowed, and is known to be incomplete
 	}
 	added := holdRef{event, hold}
 	if r.active.byHold.Get(added.key()) != 0 {
 		return
 	}
 
-	// The list may reach maxHolds+1 elements, which marks it as incomplete.
 	r.sum += r.active.change(rs.gen, ref.Ticket, func(a *admissionRecord) {
+		// Nodes from before cluster version seasonsSince keep ended holds in the list, and all replicas must have the same list.
 		if len(a.holds) == maxHolds && rs.version() >= seasonsSince {
 			r.forgetEndedHolds(a)
 		}

@@ -56,7 +56,10 @@ func (r *Room) anyPossible(withSeats uint64) bool { return r.sets.anyWithin(with
 
 // anyWithin reports whether a counted ticket wants one of the nights in a set. s may be nil.
 func (s *setCounts) anyWithin(nights uint64) bool {
-	return s != nil && (nights != 0 && s.anyNight > 0 || s.listed.set&nights != 0)
+	if s == nil || nights == 0 {
+		return false
+	}
+	return s.anyNight > 0 || s.listed.set&nights != 0
 }
 
 // countSet adds by, which is 1 or -1, to the number of waiting tickets that want a set of nights.

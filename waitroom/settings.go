@@ -89,25 +89,39 @@ func (r *Room) setState(now int64, c *Set) {
 // valid reports whether the command changes something, and all its values are allowed in room r.
 func (c *Set) valid(r *Room) bool {
 	const firstUnknownBit = SetNewKey << 1
+	sets := func(bit uint8) bool { return c.Mask&bit != 0 }
 	switch {
-	case c.Mask == 0 && !c.Announce || c.Mask >= firstUnknownBit:
+	case c.Mask == 0 && !c.Announce: // the command changes nothing
+		return false
+	case c.Mask >= firstUnknownBit:
 		return false
 	case c.Announce && len(c.Message) > MaxMessage:
 		return false
-	case c.Mask&SetNewKey != 0 && r.channel != "": // a family shares its keys
+	case sets(SetNewKey) && r.channel != "": // a family shares its keys
 		return false
-	case c.Mask&SetMaxActive != 0 && (c.MaxActive < 1 || c.MaxActive > MaxCount):
+	case sets(SetMaxActive) && !positiveUpTo(c.MaxActive, MaxCount):
 		return false
-	case c.Mask&SetNewPerMinute != 0 && (c.NewPerMinute < 1 || c.NewPerMinute > MaxCount):
+	case sets(SetNewPerMinute) && !positiveUpTo(c.NewPerMinute, MaxCount):
 		return false
-	case c.Mask&SetPace != 0 && (!r.cfg.Auto || c.Pace < 1 || c.Pace > MaxCount):
+	case sets(SetPace) && !r.cfg.Auto: // a fixed pace always equals NewPerMinute
 		return false
-	case c.Mask&SetState != 0 && (c.State > Draining || len(c.Reason) > MaxReason):
+	case sets(SetPace) && !positiveUpTo(c.Pace, MaxCount):
+		return false
+	case sets(SetState) && !c.stateIsValid():
 		return false
 	}
+	return true
+}
 
-	// Only a pause or a closure can have a reason.
-	return c.Mask&SetState == 0 || c.Reason == "" || c.State == Paused || c.State == Closed
+// stateIsValid reports whether State is known, and Reason fits it. Only a pause or a closure can have a reason.
+func (c *Set) stateIsValid() bool {
+	switch c.State {
+	case Paused, Closed:
+		return len(c.Reason) <= MaxReason
+	case Open, Draining:
+		return c.Reason == ""
+	}
+	return false
 }
 
 // Set changes the settings of a room that Mask names.

@@ -88,7 +88,8 @@ func (h *head) write(f *frame.Writer) {
 
 // hasExtras reports whether snapshots and digests include the headExtras.
 func (h *head) hasExtras() bool {
-	return h.channel != "" || h.takesRequests || h.cfg.hasOptions() || h.pacing != Pacing{}
+	hasOwnExtras := h.channel != "" || h.takesRequests || h.pacing != Pacing{}
+	return hasOwnExtras || h.cfg.hasOptions()
 }
 
 func (h *head) writeExtras(f *frame.Writer) {
@@ -159,17 +160,29 @@ func (p *ticketPage) write(f *frame.Writer, no, used uint32, wide bool) {
 		f.U8(list[i].state)
 	}
 
-	// Optional data is written only if a ticket of the page has some. A reader finds the contacts after the requests, so
-	// the requests are written whenever there are contacts.
 	if wide {
-		hasHighNights := p.highNights != nil && *p.highNights != [ticketsInPage]uint64{}
-		f.Flag(hasHighNights)
-		if hasHighNights {
-			for _, high := range p.highNights[:used] {
-				f.U64(high)
-			}
+		p.writeHighNights(f, used)
+	}
+	p.writeRequests(f, used)
+	f.End()
+}
+
+// writeHighNights writes a flag that says whether a ticket of the page names an event beyond the first NarrowNights. If one does, each
+// ticket's bits for those events follow.
+func (p *ticketPage) writeHighNights(f *frame.Writer, used uint32) {
+	hasHighNights := p.highNights != nil && *p.highNights != [ticketsInPage]uint64{}
+	f.Flag(hasHighNights)
+	if hasHighNights {
+		for _, high := range p.highNights[:used] {
+			f.U64(high)
 		}
 	}
+}
+
+// writeRequests writes the page's requests and then its contacts, each only if a ticket has one. A reader finds the contacts after the
+// requests, so the requests are also written whenever there are contacts.
+func (p *ticketPage) writeRequests(f *frame.Writer, used uint32) {
+	list := p.tickets[:used]
 	hasContacts := p.contacts != nil && *p.contacts != [ticketsInPage]*Contact{}
 	if hasContacts || slices.ContainsFunc(list, func(t ticket) bool { return t.request != 0 }) {
 		for i := range used {
@@ -182,7 +195,6 @@ func (p *ticketPage) write(f *frame.Writer, no, used uint32, wide bool) {
 			f.Str(fields.Append(nil, cmp.Or(contact, new(Contact))))
 		}
 	}
-	f.End()
 }
 
 // writeMarks writes the networks of the page's guests, if it has any.
@@ -199,19 +211,8 @@ func (p *ticketPage) writeMarks(f *frame.Writer, used uint32) {
 
 // writeActive writes the admissions in the order of their tickets, and returns their digest.
 func (z *frozenRoom) writeActive(f *frame.Writer) (sum uint64) {
-	// The order of the records in memory differs between replicas, so they are sorted.
-	var list []admissionRecord
-	for _, page := range z.active {
-		for i := range page.recs {
-			if page.recs[i].ticket != 0 {
-				list = append(list, page.recs[i])
-			}
-		}
-	}
-	slices.SortFunc(list, func(a, b admissionRecord) int { return cmp.Compare(a.ticket, b.ticket) })
-
 	frameNo := uint32(0)
-	for chunk := range slices.Chunk(list, activeInFrame) {
+	for chunk := range slices.Chunk(z.sortedAdmissions(), activeInFrame) {
 		f.Begin(frameActive)
 		f.U32(frameNo)
 		f.U32(uint32(len(chunk)))
@@ -226,22 +227,38 @@ func (z *frozenRoom) writeActive(f *frame.Writer) (sum uint64) {
 			}
 			sum += a.sum()
 		}
-
-		// The offers and the extras are separate lists, which a frame has only if it needs them.
-		if z.takesRequests {
-			for i := range chunk {
-				chunk[i].offer.write(f)
-			}
-		}
-		if slices.ContainsFunc(chunk, func(a admissionRecord) bool { return a.activeExtras != activeExtras{} }) {
-			for i := range chunk {
-				f.Str(fields.Append(nil, &chunk[i].activeExtras))
-			}
-		}
+		z.writeOffersAndExtras(f, chunk)
 		f.End()
 		frameNo++
 	}
 	return sum
+}
+
+// sortedAdmissions returns the admissions in the order of their tickets. Their order in memory differs between replicas.
+func (z *frozenRoom) sortedAdmissions() (list []admissionRecord) {
+	for _, page := range z.active {
+		for i := range page.recs {
+			if page.recs[i].ticket != 0 {
+				list = append(list, page.recs[i])
+			}
+		}
+	}
+	slices.SortFunc(list, func(a, b admissionRecord) int { return cmp.Compare(a.ticket, b.ticket) })
+	return list
+}
+
+// writeOffersAndExtras writes the two optional lists that end a frame of admissions. An offer is the result of a request for seats.
+func (z *frozenRoom) writeOffersAndExtras(f *frame.Writer, chunk []admissionRecord) {
+	if z.takesRequests {
+		for i := range chunk {
+			chunk[i].offer.write(f)
+		}
+	}
+	if slices.ContainsFunc(chunk, func(a admissionRecord) bool { return a.activeExtras != activeExtras{} }) {
+		for i := range chunk {
+			f.Str(fields.Append(nil, &chunk[i].activeExtras))
+		}
+	}
 }
 
 // activeInFrame is how many admissions one frame holds. They fit into maxFrame with all their holds.

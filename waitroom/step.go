@@ -75,8 +75,10 @@ func (rs *Rooms) step(now int64, limit int, draws uint32) (admitted uint32, more
 }
 
 // DropOutdated prepares a step by discarding deadlines that were replaced or whose admissions have ended. Such a deadline makes its
-// room due, but snapshots omit it, so a restored replica would share the step's work differently. Rooms without requests keep theirs
-// unless all is set, so that logs from before cluster version 17 apply as they did.
+// room due. Snapshots omit it, so a restored replica would otherwise count fewer due rooms, and share the step's work differently.
+//
+// Unless all is set, only the rooms that take requests for seats are affected. Such rooms exist only from cluster version 17 on, so
+// older logs still apply as they did.
 func (rs *Rooms) DropOutdated(now int64, all bool) {
 	for r := range rs.inMemory() {
 		if all || r.takesRequests {
@@ -172,7 +174,10 @@ func (r *Room) nextDue(now int64) int64 {
 	// If only the rate limits hold tickets back, any moment may be the next turn.
 	admits := r.phase != Before && r.state != Paused && r.state != Closed
 	hasSpace := r.countInside() < r.cfg.MaxActive
-	if admits && hasSpace && anybodyWaits && r.hasNext(now) && r.coveredAdmissions(now) > 0 {
+	if !admits || !hasSpace || !anybodyWaits {
+		return next
+	}
+	if r.hasNext(now) && r.coveredAdmissions(now) > 0 { // a room that guarantees places also needs enough free ones
 		return now
 	}
 	return next

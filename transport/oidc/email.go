@@ -17,10 +17,15 @@ var errUnverified = errors.New("has an e-mail address that the identity provider
 // emailMarks are the claims that say whether the address is verified. Microsoft Entra sends only xms_edov, and only on request.
 var emailMarks = []string{"email_verified", "xms_edov"}
 
-// marksEmail reports whether some claim marks the address as verified (if verified is true) or as unverified (if it is false). A
-// provider may do neither.
-func (c claims) marksEmail(verified bool) bool {
-	return slices.ContainsFunc(emailMarks, func(name string) bool { return c[name] == verified || c[name] == strconv.FormatBool(verified) })
+// saysVerified reports whether some claim marks the address as verified.
+func (c claims) saysVerified() bool { return c.hasEmailMark(true) }
+
+// saysUnverified reports whether some claim marks the address as unverified. A provider may also say nothing, or say both.
+func (c claims) saysUnverified() bool { return c.hasEmailMark(false) }
+
+// hasEmailMark reports whether one of the emailMarks has a value, either as a boolean or as text.
+func (c claims) hasEmailMark(value bool) bool {
+	return slices.ContainsFunc(emailMarks, func(name string) bool { return c[name] == value || c[name] == strconv.FormatBool(value) })
 }
 
 func (c claims) dropEmailMarks() {
@@ -31,9 +36,7 @@ func (c claims) dropEmailMarks() {
 
 // checkEmail returns an error unless the person's address may give them a role.
 func (p *Provider) checkEmail(c claims) error {
-	saysVerified := c.marksEmail(true)
-	saysUnverified := c.marksEmail(false)
-	if !saysVerified || saysUnverified {
+	if !c.saysVerified() || c.saysUnverified() {
 		return errUnverified
 	}
 	// A private Google account can have any address, which stays marked as verified after its owner has lost the mailbox.

@@ -19,8 +19,7 @@ import (
 //
 // The subject is the provider's permanent id for a person.
 //
-// A provider may mark an e-mail address as verified, as unverified, or not at
-// all: marksEmail(true) and marksEmail(false) test for the first two.
+// A provider may mark an e-mail address as verified, as unverified, or not at all.
 
 // personOf returns the person whom the claims describe, with the strongest role among their groups, for the venues of all groups
 // with that role.
@@ -129,12 +128,12 @@ func (c claims) complete(ctx context.Context, provider *gooidc.Provider, tokens 
 		return fmt.Errorf("%w: the identity provider has described another user", access.ErrUnauthenticated)
 	}
 
-	// A mark of verification counts only for the address that came with it. So the token's mark is dropped if the token names no
-	// address (unless it says unverified), and the endpoint's mark is dropped if the endpoint names a different address.
-	if c["email"] == nil && !c.marksEmail(false) {
+	// A mark of verification counts only for the address that came with it.
+	tokenHasStrayMark := c["email"] == nil && !c.saysUnverified() // a mark that says unverified is kept, to be safe
+	if tokenHasStrayMark {
 		c.dropEmailMarks()
 	} else if !sameAddress(c.text("email"), more.text("email")) {
-		more.dropEmailMarks()
+		more.dropEmailMarks() // the endpoint's marks are about another address
 	}
 	for name, value := range more {
 		if c[name] == nil {
@@ -147,7 +146,9 @@ func (c claims) complete(ctx context.Context, provider *gooidc.Provider, tokens 
 // lacksClaims reports whether the groups, the name, or a needed verification of the address is missing from the claims.
 func (p *Provider) lacksClaims(c claims) bool {
 	name, _ := p.nameIn(c)
-	return c.at(p.cfg.GroupsClaim) == nil || name == "" || p.cfg.GroupsClaim == "email" && !c.marksEmail(true)
+	lacksGroups := c.at(p.cfg.GroupsClaim) == nil
+	lacksVerification := p.cfg.GroupsClaim == "email" && !c.saysVerified()
+	return lacksGroups || name == "" || lacksVerification
 }
 
 // nameIn returns the person's name in the claims, and whether it can be trusted to identify them. It prefers the e-mail address to
@@ -156,7 +157,7 @@ func (p *Provider) nameIn(c claims) (name string, trusted bool) {
 	if p.cfg.NameClaim != "" {
 		return c.text(p.cfg.NameClaim), true
 	}
-	if !c.marksEmail(false) && c.text("email") != "" {
+	if !c.saysUnverified() && c.text("email") != "" {
 		return c.text("email"), true
 	}
 	return c.text("preferred_username"), false
@@ -171,13 +172,16 @@ const (
 func (p *Provider) nameOf(subject string, c claims) string {
 	text, trusted := p.nameIn(c)
 	var suffix []rune
-	if all := []rune(subject); text != "" && !trusted {
-		suffix = []rune(" (" + string(all[max(len(all)-subjectEnd, 0):]) + ")")
+	if text != "" && !trusted {
+		all := []rune(subject)
+		end := all[max(len(all)-subjectEnd, 0):]
+		suffix = []rune(" (" + string(end) + ")")
 	}
 
 	// Shorten the name until it fits with the suffix, both in characters and in bytes.
 	name := []rune(cmp.Or(text, subject))
-	for name = name[:min(len(name), maxName-len(suffix))]; len(string(name)+string(suffix)) > 2*maxName; {
+	name = name[:min(len(name), maxName-len(suffix))]
+	for len(string(name)+string(suffix)) > 2*maxName {
 		name = name[:len(name)-1]
 	}
 	return string(name) + string(suffix)
@@ -194,20 +198,23 @@ func (p *Provider) groupsOf(c claims) (own []Group, _ error) {
 		return nil, fmt.Errorf("has no claim %q from the identity provider: ask an admin to give you a group or role there, or to check which claim has them", claim)
 	}
 
-	// Match each configured group. If the groups claim is "email", the name of a group is one person's address, and checkEmail demands
-	// that the provider has verified it. With any other claim, a group that is named like the person's address still must not match if
-	// that address is marked as unverified.
-	why := errors.New("is in no group that may use the console: ask an admin to add you to one")
+	// If the groups claim is "email", the name of a group is one person's address, which the provider must have verified.
 	if claim == "email" {
 		if err := p.checkEmail(c); err != nil {
 			return nil, err
 		}
 	}
+
+	why := errors.New("is in no group that may use the console: ask an admin to add you to one")
 	for _, g := range p.cfg.Groups {
-		switch isAddress := sameAddress(g.Name, c.text("email")); {
-		case isAddress && c.marksEmail(false): // another claim, such as the username, may repeat the address
+		namesAddress := sameAddress(g.Name, c.text("email"))
+		switch {
+		case namesAddress && c.saysUnverified():
+			// An unverified address gives no role, even if another claim, such as the username, repeats it.
 			why = errUnverified
-		case isAddress && claim == "email", c.has(claim, g.Name):
+		case namesAddress && claim == "email":
+			own = append(own, g)
+		case c.has(claim, g.Name):
 			own = append(own, g)
 		}
 	}

@@ -73,7 +73,8 @@ func New(c Config) (*Provider, error) {
 			return nil, fmt.Errorf("oidc: the group %q: %w", g.Name, err)
 		}
 	}
-	c.Name, c.GroupsClaim = cmp.Or(c.Name, issuer.Hostname()), cmp.Or(c.GroupsClaim, "groups")
+	c.Name = cmp.Or(c.Name, issuer.Hostname())
+	c.GroupsClaim = cmp.Or(c.GroupsClaim, "groups")
 	c.Client = cmp.Or(c.Client, &http.Client{Timeout: 10 * time.Second})
 	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	return &Provider{cfg: c}, nil
@@ -81,12 +82,18 @@ func New(c Config) (*Provider, error) {
 
 // isSecure reports whether a URL uses HTTPS, or HTTP on loopback.
 func isSecure(u *url.URL) bool {
-	return u.Scheme == "https" || u.Scheme == "http" && isLoopback(u.Hostname())
+	if u.Scheme == "http" {
+		return isLoopback(u.Hostname())
+	}
+	return u.Scheme == "https"
 }
 
 func isLoopback(host string) bool {
+	if host == "localhost" {
+		return true
+	}
 	addr, err := netip.ParseAddr(host)
-	return host == "localhost" || err == nil && addr.IsLoopback()
+	return err == nil && addr.IsLoopback()
 }
 
 // Name returns Config.Name.

@@ -47,18 +47,26 @@ func (g *Groups) Add(q Question) {
 	if to.count <= maxSingle {
 		g.listed = append(g.listed, member{Question: q, of: to, first: to.count == 1})
 	}
-
-	// Record the line: extend the last range if the line continues it, or else begin a new range.
-	line, ok := lineOf(q.Where)
-	switch n := len(to.ranges); {
-	case to.count == 1: // the first problem is listed with its own line
-	case n > 0 && (to.ranges[n-1][1] == line-1 || to.ranges[n-1][1] == line):
-		to.ranges[n-1][1] = line
-	case ok && n < maxRanges:
-		to.ranges = append(to.ranges, [2]int{line, line})
-	default:
-		to.cut = true
+	if to.count > 1 { // the first problem is listed with its own line
+		to.addLine(q.Where)
 	}
+}
+
+// addLine records the line that a problem's position names. It extends the last range if it can, and otherwise begins a new one.
+func (g *group) addLine(where string) {
+	line, ok := lineOf(where)
+	if len(g.ranges) > 0 {
+		end := &g.ranges[len(g.ranges)-1][1]
+		if line == *end || line == *end+1 {
+			*end = line
+			return
+		}
+	}
+	if !ok || len(g.ranges) >= maxRanges {
+		g.cut = true
+		return
+	}
+	g.ranges = append(g.ranges, [2]int{line, line})
 }
 
 // groupOf returns the group for a problem. Among the groups of the problem's shape, that is the group with the same text, or else a
@@ -84,29 +92,36 @@ func (g *Groups) groupOf(q Question) *group {
 // lineOf returns the number in "line 17" or "sheet Plan, row 17".
 func lineOf(where string) (line int, ok bool) {
 	line, err := strconv.Atoi(where[strings.LastIndexByte(where, ' ')+1:])
-	return line, err == nil && (strings.HasPrefix(where, "line ") || strings.HasPrefix(where, "sheet "))
+	namesLine := strings.HasPrefix(where, "line ") || strings.HasPrefix(where, "sheet ")
+	return line, err == nil && namesLine
 }
 
 // withoutValues removes what differs between similar problems: quoted cells, order references, and words with digits. A regular
 // expression would be too slow, since a chart can have 100,000 problems.
 func withoutValues(text string) string {
 	kept := make([]byte, 0, len(text))
-	for previous := ""; text != ""; text = strings.TrimLeft(text, " ,…") {
-		// A quoted cell is skipped whole. Any other word ends at a space or a quote, and is kept unless it is a value.
-		word, err := strconv.QuotedPrefix(text)
-		if err != nil {
-			word = text
-			if end := strings.IndexAny(text[1:], ` "`); end >= 0 {
-				word = text[:1+end]
-			}
-			if previous != "order" && !strings.ContainsAny(word, "0123456789") {
-				kept = append(kept, word...)
-			}
+	previous := ""
+	for text != "" {
+		word, quoted := firstWord(text)
+		isValue := quoted || previous == "order" || strings.ContainsAny(word, "0123456789")
+		if !isValue {
+			kept = append(kept, word...)
 		}
 		previous = word
-		text = text[len(word):]
+		text = strings.TrimLeft(text[len(word):], " ,…")
 	}
 	return string(kept)
+}
+
+// firstWord returns the word with which a non-empty text begins. A quoted cell is one word, and any other ends at a space or a quote.
+func firstWord(text string) (word string, quoted bool) {
+	if cell, err := strconv.QuotedPrefix(text); err == nil {
+		return cell, true
+	}
+	if end := strings.IndexAny(text[1:], ` "`); end >= 0 {
+		return text[:1+end], false
+	}
+	return text, false
 }
 
 // List returns the problems in their order. If more than three are similar, it lists only the first, with the lines of the others.

@@ -92,14 +92,15 @@ func onDemand(root string, queries map[string]string) api.Plugin {
 			return ""
 		}
 
-		// A browser remembers that a module failed to load, so the sources retry with a query that makes the URL new. That query is kept
-		// only beside a version. The npm package has no versions, and its imports stay plain file names.
 		name, retry, _ := strings.Cut(filepath.Base(i.Path), "?")
 		if filepath.Base(i.ResolveDir) == "texts" {
 			return root + "texts/" + name
 		}
+
+		// A browser remembers that a module failed to load, so the sources import it again with a query, retry, that makes the URL new.
+		// The npm package, which has no queries, drops that one too, because a shop's bundler needs plain file names.
 		query := queries[name]
-		if query != "" && retry != "" { // a shop's bundler needs plain names
+		if query != "" && retry != "" {
 			return root + name + query + "&retry=" + retry
 		}
 		return root + name + query
