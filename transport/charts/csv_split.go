@@ -95,7 +95,7 @@ func (in *sheetReader) findRows() {
 			in.sectionInNumber = in.sectionInNumber || seat.section != ""
 			withRow++
 			example = cmp.Or(example, cell)
-		} else if !isPlainNumber(cell) {
+		} else if !hasOnlySeatNumbers(cell) {
 			other = cmp.Or(other, cell)
 		}
 	}
@@ -129,8 +129,8 @@ func (in *sheetReader) checkWithoutRows(all int) {
 	in.warn(line, "there is no row column: each section is one row without a name")
 }
 
-// isPlainNumber reports whether a cell has only seat numbers, as 12, 12.0, 1-12 and "Seat 12" do.
-func isPlainNumber(cell string) bool {
+// hasOnlySeatNumbers reports whether a cell has only seat numbers, as 12, 12.0, 1-12 and "Seat 12" do.
+func hasOnlySeatNumbers(cell string) bool {
 	_, whole := withoutZeroDecimals(cell)
 	return whole || isNumbers(withoutLeadingWord(cell, seatWords))
 }
