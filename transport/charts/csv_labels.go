@@ -213,13 +213,14 @@ func isExponential(s string) bool {
 func shownWhole(s string) (string, bool) {
 	mantissa, power, _ := strings.Cut(strings.ToUpper(s), "E+")
 	digits := strings.NewReplacer(",", "", ".", "").Replace(mantissa)
-	end, err := strconv.Atoi(power)
-	end++
+	exponent, err := strconv.Atoi(power)
+	if err != nil || exponent >= len(digits) { // some of the number's digits are lost
+		return "", false
+	}
 
 	// The whole number is the first end digits of the mantissa.
+	end := exponent + 1
 	switch {
-	case err != nil || end > len(digits): // some of its digits are lost
-		return "", false
 	case strings.Trim(digits[end:], "0") != "": // it has a fraction
 		return "", false
 	case end > 1 && digits[end-1] == '0': // it ends in 0

@@ -110,6 +110,7 @@ func TestNotUnderstood(t *testing.T) {
 		"count":                {"section,row,seats,category\nS,A,24,x\nS,B,26,x\n", []string{`line 1: column "seats" seems to give the number of seats per row`}},
 		"date":                 {head + "S,A,1-Feb,x\nS,01.03.2026,1,x\nS,A,2026-02-01,x\nS,Feb-32,5,x\n", []string{`line 2: number "1-Feb" is a date`, `line 3: row "01.03.2026" is a date`, `line 4: number "2026-02-01" is a date`, `line 5: row "Feb-32" is a date`}},
 		"shortened":            {csvHead + "1.23E+12,S,A,1,x\nb,S,A,1.00E+03,x\n", []string{`line 2: seat_id "1.23E+12" is a number that a spreadsheet has truncated`, `line 3: number "1.00E+03" is a number that`}},
+		"largest exponent":     {head + "S,A,1E+9223372036854775807,x\n", []string{`line 2: number "1E+9223372036854775807" is a number that`}},
 		"error":                {head + "S,#REF!,1,x\n", []string{`line 2: row "#REF!" is a placeholder for an error`}},
 		"heading in between":   {"section,row,number,category\nS,A,1,x\nBalcony,,,\n,A,1,x\n", []string{`line 3: "Balcony" is not a seat. If it is the section`, `line 4: duplicates seat "S-A-1"`}},
 		"neither yes nor no":   {"section,row,number,category,accessible\nS,A,1,x,perhaps\n", []string{`line 2: accessible "perhaps" is neither yes nor no`}},
