@@ -357,7 +357,8 @@ func (c *candidates) offer(s *session, inOtherCluster bool) (won bool) {
 
 // best returns the winner, or else the last resort, or else nil. It is called once, after all offers.
 func (c *candidates) best() *session {
-	winner, lastResort := c.winner.Load(), c.lastResort.Load()
+	winner := c.winner.Load()
+	lastResort := c.lastResort.Load()
 	if winner == nil {
 		return lastResort
 	}
