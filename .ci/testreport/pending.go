@@ -39,8 +39,8 @@ func printPending(out io.Writer, tests []string, ran string, minimums []minimum)
 
 var moduleLine = regexp.MustCompile(`(?m)^module (\S+)`)
 
-// declaredTests returns "package test" for each test below root, sorted. It covers the module at root and the files that are built
-// with tags or, if everywhere is set, all modules and all files.
+// declaredTests returns "package test" for each test below root, sorted. By default, it reads only the module at root, and only the
+// files that a build with the given tags would include. If everywhere is set, it reads all modules and all files.
 //
 // It reads the source, because go test -list would link every test binary, and would miss a file whose build tag no step uses.
 func declaredTests(root string, tags []string, everywhere bool) (tests []string, err error) {

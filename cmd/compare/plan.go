@@ -93,7 +93,8 @@ const (
 
 const (
 	seats = 90_000 // of an event, as in a stadium
-	// hotTTL lets about as many claims win in Redis as in usher bench claims --hot, whose winners give their seat back.
+	// hotTTL is how long a winner keeps a hot seat in Redis. In usher bench claims --hot, a winner gives the seat back instead. With
+	// this TTL, about as many claims win in both systems.
 	hotTTL = 25 * time.Millisecond
 	// longTTL is longer than any run.
 	longTTL = 10 * time.Minute

@@ -21,7 +21,7 @@ import (
 // A load is one measurement of one binary. A real claim has the features of a real on-sale, such as an admission and an
 // idempotency key, and a plain claim is the benchmark's default, without them.
 
-// thisBinary stands for the binary under test, wherever the path of an older binary could stand.
+// thisBinary means the binary under test. Use it in place of the path of an older binary.
 const thisBinary = ""
 
 // runAgainst measures this binary and the older ones, and prints the comparison. A regression is returned as an error.
@@ -37,7 +37,8 @@ func (f *flags) runAgainst(ctx context.Context, out, progress io.Writer) error {
 		return fmt.Errorf("--only %s: with --against there are only %s", strings.Join(f.Only, ","), benchmarkIDs(benchmarks(normal)))
 	}
 
-	// Every benchmark runs with the first older binary and with this binary. Further releases run only the plain ones.
+	// --against may name several older binaries. Every benchmark runs with the first of them and with this binary. The other older
+	// binaries run only the benchmarks that make plain claims.
 	var loads []timedLoad
 	for _, b := range chosen {
 		if f.Quick {
@@ -159,8 +160,9 @@ func crowdBenchmark(id string, size size, tls bool) benchmark {
 		{"idle", "Idle", " cores", false},
 	} {
 		for _, tier := range []string{"gateway", "nodes"} {
-			// During the phase "live maps", the nodes only process claims. The more CPU the gateway takes from them, the more
-			// claims they pack into a log entry, and the cheaper they seem. That number is therefore not judged.
+			// During the phase "live maps", the nodes do nothing but process claims, and they share the CPUs with the gateway. A
+			// busier gateway leaves them less CPU time, so they pack more claims into each log entry and seem cheaper. The nodes' cost
+			// in this phase is therefore reported, but never counts as a regression.
 			misleading := p.phase == "live maps" && tier == "nodes"
 			judged := p.judged && !misleading
 			b.metrics = append(b.metrics, metric{p.work + tlsLabel + ": " + tier, p.unit, cost(p.phase + ", " + tier), judged})

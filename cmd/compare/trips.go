@@ -19,8 +19,8 @@ import (
 
 const (
 	replicatedValkey = "Valkey, 2 replicas, WAIT 1"
-	// The replicas of Valkey 9.1 leave Nagle's algorithm on, which can hold back an acknowledgement. Redis is measured too, so that
-	// no ratio depends on that.
+	// The replicas of Valkey 9.1 leave Nagle's algorithm on, which can delay their acknowledgements and so favour Usher. Redis is
+	// measured too, so that the comparison does not rest on Valkey alone.
 	replicatedRedis = "Redis, 2 replicas, WAIT 1"
 	// steadyRate is the number of claims per second at which the rows compare latencies.
 	steadyRate = 2000

@@ -69,9 +69,9 @@ func (m *issuedCert) print(t *cli.Term) {
 // makeDir creates the directory, readable for everybody. The key files have modes of their own.
 func (c *certFlags) makeDir() error { return os.MkdirAll(c.Dir, 0o755) }
 
-// keptPair reports whether an existing certificate and its key are to be kept, because of --keep. It returns false if they are to
-// be written: neither exists, or --force is set. It fails if a file exists without either flag, or if --keep finds only one of the
-// two.
+// keptPair decides what to do about the files of a certificate and its key. It returns true if both exist and --keep is set. It
+// returns false, which means that they must be written, if neither exists or --force is set. It fails if a file exists and neither
+// flag is set, or if --keep finds only one of the two files.
 func (c *certFlags) keptPair(cert, key string) (bool, error) {
 	existsErr := peertls.Absent(c.Force, cert, key) // nil if neither file exists, or with --force
 	if existsErr == nil {

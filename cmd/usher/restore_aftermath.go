@@ -96,7 +96,8 @@ func (a *aftermath) accessCheck() string {
     (usher key rotate-guest-secret), and the webhooks, webhook secrets and origins of venues`
 }
 
-// purpose says what the result does to the old cluster, and whom it contacts.
+// purpose returns a text that says whether the restored data replaces the old cluster or is only a copy. For a copy, the text also
+// says whether it will contact real buyers, shops and payment providers.
 func (a *aftermath) purpose() string {
 	switch {
 	case a.replaces:

@@ -211,8 +211,9 @@ func explainFirstKey(ctx context.Context, t *cli.Term, node *server.Node) {
 	t.Printf("usher: closed until there is a key: on this machine, run usher key create --name ops --role admin --admin %s\n", server.URLOf(node.Operators))
 }
 
-// checkAPIAddress refuses an API address that other machines can reach without HTTPS, because callers' keys could be read in transit.
-// With --trust-callers it only warns, since callers then send no secrets. flag names the address in errors, and logKey in the log.
+// checkAPIAddress checks one address on which the API listens. If other machines can reach the address, it must use HTTPS, or callers'
+// API keys could be read in transit. With --trust-callers, callers send no keys, so checkAPIAddress only logs a warning. flag is the
+// address's name in errors, and logKey is its name in the log.
 func (c *serveCmd) checkAPIAddress(log *slog.Logger, flag, logKey, addr string) error {
 	local, err := server.IsLoopback(addr)
 	switch {

@@ -125,8 +125,9 @@ func (l *Lab) Version(program, flag string) (string, error) {
 // Port returns a port of 127.0.0.1 that is free now, and that the lab has not returned before.
 func (l *Lab) Port() (int, error) { return l.freePort(net.IPv4(127, 0, 0, 1)) }
 
-// Addresses returns n addresses to listen on. Their host is a loopback address that is derived from the process id, so
-// that no other program or outgoing connection takes a port before its server has started, or after it was killed.
+// Addresses returns n addresses to listen on. A port is unused until its server starts, and again after the server is killed. On
+// 127.0.0.1, another program or an outgoing connection could take the port at those times. The addresses therefore use a loopback host
+// of their own, which is derived from this process's id.
 func (l *Lab) Addresses(n int) (addrs []string, err error) {
 	pid := os.Getpid()
 

@@ -55,7 +55,8 @@ func (f *Figures) latencies(all []time.Duration) {
 	f.P50, f.P99 = quantile(all, 0.50), quantile(all, 0.99)
 }
 
-// quantile returns the smallest of the sorted durations that at least the share q does not exceed, in milliseconds.
+// quantile returns a percentile of the sorted durations, in milliseconds. For q = 0.99, it is the smallest duration that is at least
+// as long as 99 % of them.
 func quantile(sorted []time.Duration, q float64) float64 {
 	if len(sorted) == 0 {
 		return 0

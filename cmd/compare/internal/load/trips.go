@@ -143,8 +143,9 @@ type trip struct {
 	answered time.Time // when the response arrived
 }
 
-// run sends the requests in their order, and returns the response and the latency of each that was sent. Without a rate, it stops
-// after d. With a rate it sends all, so that a server that falls behind cannot escape its slowest responses.
+// run sends the requests in their order, and returns the response and the latency of each that was sent. If rate is 0, it stops after
+// d. Otherwise it sends every request, however long that takes. Stopping early would hide the slowest responses of a server that has
+// fallen behind.
 func (cs tripClients) run(ctx context.Context, requests [][]byte, rate int, d time.Duration) ([]response, []time.Duration, error) {
 	trips := schedule(requests, rate)
 	if rate > 0 {

@@ -48,8 +48,8 @@ type redisGroup struct {
 	copies  []*redisInventory // a client for each server, in the same order
 }
 
-// add starts the primary, or a further replica. r only configures the client for that server, with which the admissions are stored and
-// the free seats are listed.
+// add starts a server, and connects a client to it. The first server is the primary, and each later one is a replica. r configures
+// that client, which stores admissions and lists free seats. The measured claims use other connections.
 func (g *redisGroup) add(ctx context.Context, lab *process.Lab, program string, r Real) error {
 	flags := []string{"--repl-diskless-sync-delay", "0"}
 	if len(g.servers) > 0 {

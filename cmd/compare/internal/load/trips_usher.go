@@ -45,7 +45,8 @@ func (t RoundTrips) Usher(name string, c Cluster) *Load {
 		sale := usherSale{nodes: nodes, seats: t.Seats}
 		claims := t.claims(d)
 		if c.Delay > 0 {
-			// Each claim takes at least the delay, so further buyers would be admitted in vain.
+			// Each claim takes at least c.Delay, which limits how many claims a client can make in the time d. Drop the claims beyond
+			// that limit, so that no time is spent on admitting their buyers.
 			mostPerClient := warmUp + int(d/c.Delay)
 			claims = claims[:min(len(claims), t.Clients*mostPerClient)]
 		}

@@ -15,8 +15,8 @@ import (
 // This file measures the usher binary in two ways: by running one of its built-in benchmarks (UsherBench), and by load-testing the
 // seat maps that it serves (UsherMap).
 
-// UsherBench is a benchmark of the usher binary. It checks by itself that no seat was sold twice, and that its record of the responses agrees
-// with the seat map at the end, and fails otherwise.
+// UsherBench is a benchmark that is built into the usher binary. The benchmark audits its own run. It fails if a seat was sold twice,
+// or if the final seat map disagrees with the responses that its clients got.
 type UsherBench struct {
 	// Args are the name of the benchmark and its flags.
 	Args []string

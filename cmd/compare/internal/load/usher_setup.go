@@ -68,8 +68,9 @@ func importChart(ctx context.Context, lab *process.Lab, server, id string, seats
 	return err
 }
 
-// findLeader returns the node that leads Raft group 1, which holds all events. Group 0 is the cluster's directory. While one of
-// several nodes leads both groups, findLeader waits, because that node is about to hand one group over.
+// findLeader returns the node that leads Raft group 1, which holds all events. Group 0 is the cluster's directory. In a cluster of
+// several nodes, a node that leads both groups will soon hand one of them over. findLeader therefore waits until the two groups have
+// different leaders.
 func findLeader(ctx context.Context, nodes process.Tier) (leader *process.Process, _ error) {
 	err := process.Await(ctx, "a leader", func(ctx context.Context) error {
 		text, err := process.Call(ctx, http.MethodGet, "http://"+nodes[0].Admin+"/cluster", "", "")

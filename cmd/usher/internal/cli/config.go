@@ -140,8 +140,8 @@ func (c *Config) add(p yamlPair, dir string) (err error) {
 	return nil
 }
 
-// resolve gives kong the file's value for a flag. kong would prefer that value to an environment variable, so resolve relies on
-// inFile, whose value is nil if the flag is overridden.
+// resolve gives kong the file's value for a flag. An environment variable must win over the file, but kong would prefer whatever
+// resolve returns. resolve therefore returns nil if the flag is overridden, which inFile checks.
 func (c *Config) resolve(_ *kong.Context, _ *kong.Path, flag *kong.Flag) (any, error) {
 	return c.inFile(flag).value, nil
 }
@@ -154,8 +154,9 @@ func (c *Config) inFile(flag *kong.Flag) configEntry {
 	return configEntry{}
 }
 
-// overridden reports whether the command line or the environment sets this flag, or another flag that excludes it. The second case
-// lets a flag on the command line replace a conflicting choice in the file. onCommandLine returns nil for a flag that was not typed.
+// overridden reports whether the file's value for a flag must be ignored. That is so if the command line or the environment sets the
+// same flag. It is also so if they set a flag that cannot be combined with this one, so that a user can replace a choice in the file
+// without editing it. onCommandLine returns nil for a flag that was not typed.
 func (c *Config) overridden(flag *kong.Flag) bool {
 	for _, other := range c.ctx.Flags() {
 		if other != flag && !excludeEachOther(other, flag) {

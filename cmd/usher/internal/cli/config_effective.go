@@ -224,8 +224,8 @@ func withoutSecrets(message string, settings []setting) string {
 	return message
 }
 
-// sourcesOfNamedFlags returns a remark to append to a message, or "". It says where in the environment or the file the flags that the
-// message names were set.
+// sourcesOfNamedFlags returns a remark to append to an error message, or "". The message may name flags that the user has not typed,
+// because they were set by an environment variable or in the file. The remark says where each of them was set.
 func sourcesOfNamedFlags(message string, settings []setting) string {
 	named := flagInText.FindAllString(message, -1)
 	var sources []string

@@ -58,7 +58,8 @@ func ParseAmount(text string) (m engine.Money, problem string) {
 	if groups == nil || !payment.IsCurrency(strings.ToUpper(code)) {
 		local, err := bookinglist.ParseAmount(typed, "")
 
-		// That parser would guess in two cases: ¥ may be yen or yuan, and a whole number directly before letters may be in minor units.
+		// Do not trust the importer's parser in two cases, in which it would have to guess. The sign ¥ may mean yen or yuan. A whole
+		// number with letters directly after it may be meant in minor units.
 		yenOrYuan := strings.ContainsAny(typed, "¥￥")
 		isWhole := !strings.ContainsAny(digits, ".,")
 		lettersFollowDirectly := code != "" && strings.HasSuffix(text, digits+code)
@@ -105,8 +106,9 @@ func simpleAmount(groups []string, currency string, inMinorUnits bool) (m engine
 	return m, ""
 }
 
-// DoubtfulPrice returns a warning if a whole number comes to less than one euro, yen or dinar: whoever types 45EUR probably
-// means 45.00 EUR, and would sell for 0.45. It returns "" if there is no doubt.
+// DoubtfulPrice returns a warning about a price that was probably mistyped, or "". A whole number is read as minor units, so 45EUR
+// means 0.45 EUR, although the user probably meant 45.00 EUR. The warning is given if a whole number comes to more than zero but less
+// than one major unit, such as one euro.
 func DoubtfulPrice(text string) string {
 	category, price, err := ParsePrice(text)
 	digits := strings.TrimRight(text[strings.LastIndexByte(text, '=')+1:], lettersAndSpace)

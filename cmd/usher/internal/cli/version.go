@@ -44,8 +44,8 @@ var ThisBuild = sync.OnceValue(func() Build {
 	return b
 })
 
-// buildOf finds version and revision in the builder's release, in Go's build information, and in the
-// line that git archive filled in, in this order.
+// buildOf works out a build's version and revision from three sources, and prefers the earlier ones. release is the version that was
+// set at build time. info is Go's build information. archived is the commit and tag that git archive has filled in.
 func buildOf(info *debug.BuildInfo, release, archived string) Build {
 	b := Build{version: release, goVersion: info.GoVersion}
 	if v := info.Main.Version; b.version == "" && v != "(devel)" {

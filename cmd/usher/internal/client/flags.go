@@ -87,7 +87,8 @@ func (f ServerFlag) API() (*API, error) {
 	return a, errors.Join(f.Trust(), f.authenticate(a))
 }
 
-// ReadEvent gets an event, without the idempotency key or the reason of the command.
+// ReadEvent fetches an event. A command's --idempotency-key and --reason are meant for its change, so they are not sent with this
+// read.
 func (f ServerFlag) ReadEvent(ctx context.Context, id string, into *engine.Event) error {
 	_, err := Send(ctx, f, Get(EventPath(id)), into)
 	return err

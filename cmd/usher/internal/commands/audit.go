@@ -44,7 +44,8 @@ func printAudit(t *cli.Term, page *access.AuditPage) {
 			status = strings.TrimSpace(strconv.Itoa(e.Status) + " " + e.Made)
 		}
 
-		// Privilege is set for a routine action, such as a sale, and says why that action needed an operator, e.g. external_payment.
+		// A routine action, such as a sale, may have needed an operator's rights. Privilege then gives the reason, e.g.
+		// external_payment.
 		action := e.Action
 		if e.Privilege != "" {
 			action += " (" + e.Privilege + ")"

@@ -74,7 +74,7 @@ func (c *bookingsCorrectPaymentCmd) Run(ctx context.Context, t *cli.Term) error 
 	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/tender", body), printLedger)
 }
 
-// printMoney prints a booking's payment and sums. Only what has reached the buyer counts as refunded.
+// printMoney prints a booking's payment and sums. A refund is counted only once the buyer has received the money.
 func printMoney(t *cli.Term, b *engine.Booking) {
 	account := cmp.Or(b.Ledger, &ledger.Ledger{}) // a booking without prices has no ledger
 

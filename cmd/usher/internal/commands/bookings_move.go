@@ -42,8 +42,9 @@ func (c *bookingsMoveCmd) Run(ctx context.Context, t *cli.Term) error {
 		return errors.New("nothing to change: give FROM=TO, --best-for or --ticket-type, or else --to-night or --through")
 	}
 
-	// Build the request. c.Night, from nightFlag, limits the move to some events of a booking for several nights. c.Override, from
-	// overrideFlag, allows a move that breaks a limit or a rule. The tickets of --best-for get the best available seats, one each.
+	// Build the request. A booking may cover several nights, and c.Night, from nightFlag, chooses the nights to move. c.Override, from
+	// overrideFlag, allows a move that breaks a limit or a rule. Each ticket that --best-for names gets one of the best available
+	// seats.
 	body := object{"seats": seats}
 	addGiven(body, object{"override": c.Override, "ticket_types": types, "channel": c.Channel, "event_id": c.ToNight, "event_ids": c.Night, "through": c.Through})
 	if len(c.BestFor) > 0 {

@@ -110,8 +110,10 @@ func (s *offlineScanner) admit(text, door string, exit bool) (*engine.Guest, err
 	}
 	entry := s.tickets[id]
 
-	// Refuse a ticket that is not valid, or whose holder is already inside. A ticket counts as lost in a restore only if it was
-	// scanned as a signed JWT, because only the signature proves that a ticket with this id was really sold.
+	// Refuse a ticket that is not valid, or whose holder is already inside.
+	//
+	// Restoring a backup may have lost some sales, and s.lost holds the ranges of their ticket ids. Anybody could type an id from
+	// these ranges. The door is therefore told that a sale was lost only for a signed JWT, which proves that the ticket was sold.
 	isSigned := strings.Contains(text, ".")
 	wasLost := slices.ContainsFunc(s.lost, func(r engine.TicketRange) bool { return r.From < id && id < r.To })
 	switch {
@@ -158,7 +160,8 @@ func (s *offlineScanner) idIn(text string) (string, error) {
 		return nil, errors.New("unknown key")
 	})
 	switch {
-	// A ticket's audience is its event, and the scanner has only the keys of its own event.
+	// The scanner has only the keys of its own event, so it cannot verify a ticket for another event. The JWT's audience field names
+	// the event that the ticket is for.
 	case errors.Is(err, jwt.ErrTokenUnverifiable) && len(claims.Audience) == 1:
 		return "", &refusedScanError{"the ticket is for another event: " + claims.Audience[0]}
 	case err != nil:

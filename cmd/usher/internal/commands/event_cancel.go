@@ -44,8 +44,9 @@ func (c *eventCancelCmd) Run(ctx context.Context, t *cli.Term) error {
 	return nil
 }
 
-// printCancellation prints the result of a dry run. A booking may cover several events. SeriesBookings counts those that would lose
-// only this event, and MultiEventBookings those that would lose their other events too.
+// printCancellation prints what cancelling the event would do. Some bookings cover other events too. SeriesBookings counts the
+// bookings that would lose this event but keep other nights of its series. MultiEventBookings counts the bookings that would also lose
+// their tickets for other events.
 func printCancellation(t *cli.Term, dryRun *struct{ Cancellation preview.Cancellation }) {
 	c := &dryRun.Cancellation
 	t.Line("would cancel %s with %s", cli.Counted(c.Bookings, "booking"), cli.Counted(c.Tickets, "ticket"))

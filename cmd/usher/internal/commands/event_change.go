@@ -34,8 +34,9 @@ type eventChangeCmd struct {
 	client.WriteFlags
 }
 
-// AfterApply ignores the variables USHER_ROOM_… unless the command line is about the waiting room, because scripts export them for
-// usher event create. kong calls it after parsing.
+// AfterApply is called by kong, the command-line library, after parsing. A script may have exported the variables USHER_ROOM_… for
+// usher event create, and they must not change a waiting room by accident. AfterApply therefore discards their values, unless
+// --waiting-room is set or a flag --room-… was given.
 func (c *eventChangeCmd) AfterApply(k *kong.Context) error {
 	isRoomFlag := func(p *kong.Path) bool { return p.Flag != nil && strings.HasPrefix(p.Flag.Name, "room-") }
 	if c.WaitingRoom == "" && !slices.ContainsFunc(k.Path, isRoomFlag) {
@@ -53,13 +54,14 @@ func (c *eventChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 
-	// For several nights, showChange prints a table of its own, and does not call the function below, which would warn of prices that
-	// look mistyped. Warn of them here instead. Given an empty event, printWarnings checks only the prices.
+	// Warn of prices that look mistyped. For a single event, the callback below does that. For several nights, showChange prints a
+	// table instead of calling the callback, so warn here. Given an empty event, printWarnings checks only the prices.
 	if c.several() {
 		printWarnings(t, new(engine.Event), c.Price)
 	}
 
-	// Send the patch. The changed event says which of its buyers get mail, and the function that prints it saves that in mailTo.
+	// Send the patch. The response's field MailTo says which of the event's buyers get mail. The callback saves it, so that the note
+	// about mail below can be left out if nobody gets any.
 	var mailTo engine.MailTo
 	err = showChange(ctx, t, c, c.seriesFlags, c.Event, client.Patch(client.EventPath(c.Event), change), func(t *cli.Term, e *engine.Event) {
 		t.Printf("event %s changed: settings_version %d\n", e.EventID, e.SettingsVersion)

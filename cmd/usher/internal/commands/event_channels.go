@@ -85,7 +85,8 @@ func printChannels(t *cli.Term, e *engine.Event) {
 	}
 }
 
-// presaleWords describes each presale that the caller may see, or else when the first one begins.
+// presaleWords returns a line for each of the event's presales. The server may hide the presales from the caller, and send only the
+// time at which the first one begins. The result is then one line with that time.
 func presaleWords(e *engine.Event) (lines []string) {
 	for _, name := range slices.Sorted(maps.Keys(e.Presales)) {
 		p := e.Presales[name]

@@ -34,8 +34,8 @@ type eventCopyCmd struct {
 	client.WriteFlags
 }
 
-// copyKey is the idempotency key of copies without --idempotency-key. It is always the same, so that a second run completes the copy
-// at which the first was interrupted.
+// copyKey is the idempotency key that is used if --idempotency-key is not given. A run may be interrupted in the middle of a copy. The
+// next run sends the same key, so the server completes that copy.
 const copyKey = "usher event copy"
 
 // firstSettingsVersion is the version of settings that have not changed since the event was created.
@@ -139,7 +139,8 @@ func (c *eventCopyCmd) existingEvents(ctx context.Context, copies []plannedCopy)
 	return existing, nil
 }
 
-// checkSeriesOf rejects a copy of a whole series that would lack an event, because an event of another series occupies its slot.
+// checkSeriesOf fails if, with --whole-series, the slot of a planned copy is taken by an event of another series. That copy could not
+// be created, so the new series would have a gap.
 func (c *eventCopyCmd) checkSeriesOf(copies []plannedCopy, existing map[string]*engine.Event) error {
 	if !c.WholeSeries {
 		return nil
@@ -158,8 +159,9 @@ func (c *eventCopyCmd) checkSeriesOf(copies []plannedCopy, existing map[string]*
 	return nil
 }
 
-// canSkip reports whether a copy whose id another event already has can be skipped without leaving a gap in a new series. slotTaken says
-// whether an event takes place in the copy's slot.
+// canSkip is called when a copy cannot be created because another event already has its id. It reports whether the command may skip
+// that copy and go on. With --whole-series, the other event must belong to the copy's series, or the new series would have a gap.
+// slotTaken says whether an event takes place at the copy's venue, date and time.
 func (c *eventCopyCmd) canSkip(ctx context.Context, next plannedCopy, slotTaken bool) bool {
 	if !c.WholeSeries { // no new series is being made
 		return true
@@ -168,8 +170,8 @@ func (c *eventCopyCmd) canSkip(ctx context.Context, next plannedCopy, slotTaken 
 		return true
 	}
 
-	// The event with the id was cancelled or postponed. If it belongs to the copy's series, it is an earlier copy. A slot has the form of
-	// an event's id, so it is also the id that the copy would get.
+	// The slot is empty, so the event that has the copy's id was cancelled or postponed. If that event belongs to the copy's series,
+	// it is an earlier copy, and this one can be skipped. next.slot() serves as the event's id, because both have the same form.
 	var earlier engine.Event
 	err := c.ReadEvent(ctx, next.slot(), &earlier)
 	return err == nil && earlier.Series == next.series

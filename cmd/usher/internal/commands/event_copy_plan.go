@@ -67,8 +67,9 @@ func (c *eventCopyCmd) plan(ctx context.Context, body object) (copies []plannedC
 		return nil, fmt.Errorf("these are %d events, and one command creates at most %d: choose a shorter period", n, maxCopies)
 	}
 
-	// Plan a copy of each source for each date and time. With --whole-series, the date and time are those of the named event's copy,
-	// and each other copy is shifted by its source's distance from the named event.
+	// Plan a copy of each source for each date and time. With --whole-series, the named event's copy starts at that date and time, and
+	// the other copies keep their distance from it. For example, a leg that starts two hours after the named event is copied to two
+	// hours after the named event's copy.
 	for _, date := range dates {
 		for _, showTime := range times {
 			for _, source := range sources {

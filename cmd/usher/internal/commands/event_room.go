@@ -58,7 +58,8 @@ func (f *roomFlags) addRoom(body object, size string) (err error) {
 		return err
 	}
 
-	// Convert the room to a JSON object, and merge it into what --settings gave. Without a size, leave out the two zero limits.
+	// Convert the room to a JSON object, and merge it into what --settings gave. If --waiting-room was not given, max_active and
+	// new_per_minute are 0. Leave them out, so that they do not overwrite the real limits.
 	var given object
 	text, err := json.Marshal(room)
 	if err := cmp.Or(err, client.Decode(text, &given)); err != nil {

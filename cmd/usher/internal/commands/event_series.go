@@ -92,7 +92,8 @@ func printChangedNights(t *cli.Term, result *changedNights) {
 			details = append(details, fmt.Sprintf("%s: %s → %s", strings.Join(change.Path, "."), settingText(change.From), settingText(change.To)))
 		}
 
-		// Changed counts all changes on this night. Changes describes them only in a dry run of settings, and at most the first 50.
+		// Changed is the number of changes on this night. The list Changes may be shorter: the server fills it only in a dry run of a
+		// change of settings, and with at most 50 entries. Add the total if the list is incomplete.
 		if night.Changed > len(details) {
 			details = append(details, fmt.Sprintf("%d in all", night.Changed))
 		}

@@ -129,7 +129,8 @@ func printPriceList(t *cli.Term, e *engine.Event) {
 		t.Field("type", typeWords(e, name))
 	}
 
-	// A reserved ticket type is only for staff, and for the buyers of the listed channels, who know a key as in a presale.
+	// A reserved ticket type is not on general sale. Staff can sell it, and buyers can get it through the listed channels. A channel
+	// is for buyers who know its key, as in a presale.
 	for _, name := range slices.Sorted(maps.Keys(e.ReservedTypes)) {
 		t.Field("reserved", fmt.Sprintf("%s: for %s", name, strings.Join(append([]string{"staff"}, e.ReservedTypes[name].Channels...), ", ")))
 	}
@@ -201,8 +202,9 @@ func printEventStatus(t *cli.Term, e *engine.Event) {
 		t.Line("event %s is open", e.EventID)
 	}
 
-	// Refunds that somebody must still pay out by hand are not shown as done. Staff must pay those in Owed, which Total leaves out.
-	// The shop must pay those in WithShop, which Done includes.
+	// Show a refund as done only if nobody still has to pay it out by hand. Owed counts the refunds that staff must pay out. The
+	// server leaves them out of Total, so add them. WithShop counts the refunds that the shop must pay out. The server includes them
+	// in Done, so subtract them.
 	if r := e.Refunds; r != nil {
 		t.Printf("refunds: %d of %d done, %d failed\n", r.Done-r.WithShop, r.Total+r.Owed, r.Failed)
 		if owed := r.Owed + r.WithShop; owed > 0 {

@@ -121,7 +121,8 @@ func (c *addVouchersCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 
-	// For a single event, the request already carries --dry-run, and showChange would reject the flag.
+	// showChange accepts a dry run only for several nights. For a single event, hide --dry-run from it: c.request has already put the
+	// dry run into the request.
 	nights := seriesFlags{nightsFlags: c.nightsFlags, DryRun: c.DryRun && c.several()}
 	err = showChange(ctx, t, c, nights, c.Event, request, c.print)
 	return explainFile(t, c.File, err)

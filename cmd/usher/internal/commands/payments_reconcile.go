@@ -68,8 +68,9 @@ func (c *paymentsReconcileCmd) collect(ctx context.Context) (all *ledger.Mismatc
 			return nil, false, err
 		}
 
-		// Unsupported names the payment methods whose providers cannot list their payments. If a page names such methods, compares no
-		// payment and has no next page, then it is no evidence that any provider can list them.
+		// Some providers cannot list their payments, and Unsupported names their payment methods. If no provider can, the response is
+		// a last page that has entries in Unsupported and no compared payments. Any other page shows that some provider can list its
+		// payments.
 		onlyUnsupported := len(page.Unsupported) > 0 && page.Compared == 0 && page.Next == ""
 		listed = listed || !onlyUnsupported
 		all.Compared += page.Compared

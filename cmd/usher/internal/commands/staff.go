@@ -80,8 +80,9 @@ type staffArg struct {
 	Person string `arg:"" help:"Their e-mail address, or their id as usher staff list shows it."`
 }
 
-// withPath calls change with the person's URL path, which it looks up if the person was named by address. A change that fails
-// halfway may already have removed that address from the list, so the error includes the person's id for a retry.
+// withPath calls change with the person's URL path, which contains their id. If the user gave an e-mail address instead, withPath
+// looks the id up first. A change that fails halfway may already have removed the address from the staff list. The error therefore
+// includes the id, with which the user can retry.
 func (a staffArg) withPath(ctx context.Context, server client.Target, change func(path string) error) error {
 	who := strings.TrimSpace(a.Person)
 	if who != "" && !strings.Contains(who, "@") {
