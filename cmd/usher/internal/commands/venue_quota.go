@@ -67,8 +67,8 @@ func printQuotaUsage(t *cli.Term, u *quota.Usage) {
 	for _, name := range quota.Names() {
 		use := u.Quotas[name]
 
-		// Default means that the venue has no limit of its own for this quota. A default limit also counts the usage of the other
-		// venues of the caller's API key, and Counted is that sum.
+		// Default is true if the venue has no limit of its own for this quota. All venues of one API key share a default limit. Used
+		// is this venue's usage, and Counted is the usage of all venues that share the limit.
 		note := ""
 		if use.Default {
 			note = "default"

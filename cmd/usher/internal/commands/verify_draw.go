@@ -132,11 +132,12 @@ func (c *VerifyDrawCmd) locate(ctx context.Context) (err error) {
 		return err
 	}
 
-	// Each line (queue) of a waiting room has its own draw. lineQuery returns the URL query that selects a line, and line.On appends
-	// that query to a path.
+	// A waiting room can have several lines (queues), and each has its own draw. lineQuery turns --line into the URL query that
+	// selects a line, and line.On appends that query to a path.
 	//
-	// lineQuery fails for buyers, who may not look up a presale by the name of its sales channel. It then still returns a query, which
-	// treats --line as the line's id. That is what buyers give, so the error is ignored.
+	// Staff may give --line as the name of a presale's sales channel, which lineQuery looks up at the server. Buyers give the line's
+	// id, and are not allowed to make that lookup. After a failed lookup, lineQuery still returns a query that uses --line as an id,
+	// so the error is ignored.
 	line, _ := lineQuery(ctx, server, c.Event, c.Line)
 	room := client.EventPath(c.Event) + "/room/"
 	c.Draw, c.Entrants = line.On(room+"draw"), line.On(room+"entrants")

@@ -23,17 +23,18 @@ const (
 	gcInterval = 500 * time.Millisecond
 )
 
-// Slack limits the heap's growth between collections when there is much live data. The heap may grow by a number of bytes or by a
-// percentage of the live data, whichever is more, but never by more than gcPercent.
+// Slack limits how far the heap grows between collections. It has two allowances: a number of bytes, and a percentage of the live
+// data. The larger one applies, up to gcPercent. For example, NodeSlack lets 1 GiB of live data grow by 1 GiB, and 4 GiB by 2 GiB.
 type Slack struct {
 	bytes, percent uint64
 }
 
 var (
-	// NodeSlack is for nodes. At gcPercent, a waiting room of millions would touch gigabytes of new memory, only once, which costs more
-	// than a collection.
+	// NodeSlack is for nodes. With millions of people in a waiting room, gcPercent alone would let the heap grow by gigabytes. Getting
+	// that memory from the operating system, to use it once, costs more than a collection.
 	NodeSlack = Slack{bytes: 1 << 30, percent: 50}
-	// GatewaySlack is for gateways. Their live data is connections, and growth multiplies the cost of each.
+	// GatewaySlack is for gateways, whose live data is mostly connections. It is small, because a heap that may grow fivefold needs
+	// five times the memory for each connection.
 	GatewaySlack = Slack{bytes: 16 << 20, percent: 50}
 	// DemoSlack is for usher demo, whose three nodes share one heap on a laptop.
 	DemoSlack = Slack{bytes: 128 << 20, percent: 25}

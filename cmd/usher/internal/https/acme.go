@@ -212,8 +212,9 @@ func (m *ACME) keep(ctx context.Context, domain string, tried func()) {
 		if time.Now().Before(retryAt) {
 			return
 		}
-		// autocert returns its cached certificate, which it renews itself, or orders one now. Without an ECDSA cipher suite in the
-		// hello, it would choose RSA.
+		// Ask autocert for the certificate by imitating a client's handshake. autocert returns the one in its cache, which it renews
+		// by itself, or else orders one now. The imitated client offers an ECDSA cipher suite, because autocert would otherwise choose
+		// RSA.
 		cert, err := m.manager.GetCertificate(&tls.ClientHelloInfo{ServerName: domain, CipherSuites: []uint16{tls.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256}})
 		if ctx.Err() != nil {
 			return

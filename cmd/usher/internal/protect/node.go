@@ -25,7 +25,8 @@ import (
 // usher protect puts a gate in front of a website, which sends new visitors to a waiting room. Unless a cluster is named, that
 // waiting room lives in a node inside this process. This file starts the embedded node, and creates its keys and its waiting room.
 
-// The embedded node has one event, which is standalone: only a waiting room, without seats. Its date merely completes its id.
+// The embedded node has one event, which has a waiting room and no seats. An event's id must contain a date, so this one gets an
+// arbitrary date.
 const (
 	venueID   = "site"
 	eventDate = "2099-01-01"
@@ -38,8 +39,9 @@ const (
 	gateKeyFile       = "gate.key"
 )
 
-// nodeFlags are the settings of the embedded node. They have no defaults for kong, so that a restart does not undo what an operator
-// has changed since the first start.
+// nodeFlags are the settings of the embedded node. An operator may also change the waiting room while the node runs, for example in
+// the console. If the flags had default values, each restart would overwrite those changes. So a flag that is not given stays empty,
+// and changes nothing.
 type nodeFlags struct {
 	MaxActive     *int          `placeholder:"N" help:"Let at most N visitors be inside at once (1000)."`
 	PerMinute     *int          `placeholder:"N" help:"Admit at most N visitors a minute (600)."`
@@ -88,7 +90,8 @@ func (f *nodeFlags) startNode(ctx context.Context, dir string, log *slog.Logger,
 	// free for admitted visitors.
 	site.Config.Limits.Connections = server.HandlerConnections(log) / 2
 
-	// The node sells nothing. The engine would default to the sandbox payment method anyway, but would then warn that seats are free.
+	// The node sells nothing, but an engine needs a payment method. Left to itself, it would choose the sandbox and warn that seats
+	// are free. Naming the sandbox here avoids that warning.
 	payments := map[string]payment.Provider{"sandbox": payment.NewSandbox(0)}
 	config := engine.Config{Dir: filepath.Join(dir, "node"), Groups: 1, Logger: log, Payments: payments}
 	if err := n.Open(ctx, config); err != nil {

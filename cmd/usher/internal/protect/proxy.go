@@ -101,7 +101,8 @@ func describeVisitor(out http.Header, in *http.Request, g *gate.Gate) {
 	out.Set("X-Forwarded-Proto", scheme)
 	out.Del("X-Real-Ip")
 
-	// Some frameworks route by these headers, which would lead from an unguarded path to a guarded one.
+	// Some web frameworks take the path from these headers instead of the URL. A visitor could then request a path that the gate does
+	// not guard, and name a guarded path in the header.
 	out.Del("X-Original-Url")
 	out.Del("X-Rewrite-Url")
 }

@@ -37,15 +37,16 @@ var publicRoutes = []string{
 // privateFiles match "GET /{file}", but are no part of the page.
 var privateFiles = []string{"console", "docs", "openapi.json", "asyncapi.json"}
 
-// withheldHeaders are removed before a request reaches the node. They carry the site's and the console's cookies, or would make the
-// node doubt the visitor's address.
+// withheldHeaders are removed before a request reaches the node. Cookie may hold a session of the site or of the console. The others
+// are set by proxies. The node does not need them, because withQueue puts the visitor's address into RemoteAddr.
 var withheldHeaders = []string{"Cookie", "Forwarded", "Via", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-Ip"}
 
 // withQueue serves the queue page from the embedded node, and leaves all other paths to next.
 func withQueue(next, node http.Handler, g *gate.Gate) http.Handler {
 	node = http.StripPrefix(queuePath, node)
 	asVisitor := func(w http.ResponseWriter, r *http.Request) {
-		// A wildcard also matches an escaped slash, behind which the node would find another route.
+		// A wildcard such as {file} also matches a segment with an escaped slash, %2F. The node could read that as two segments, and
+		// serve a route that is not public. So these paths are refused.
 		hidesSlash := strings.Contains(strings.ToLower(r.URL.RawPath), "%2f")
 		if hidesSlash || slices.Contains(privateFiles, r.PathValue("file")) {
 			http.NotFound(w, r)

@@ -42,8 +42,8 @@ func checkBackup(f *nodeFacts) transport.Finding {
 func checkContinuousBackup(id string, f *nodeFacts) transport.Finding {
 	backup := &f.Backup
 
-	// Prepare the sentences that the findings share. The lag is rounded up to a tenth of a second, so that 0.0 means that nothing is
-	// missing. Operators wait for that value before they leave a region.
+	// Prepare the sentences that the findings share. The lag is rounded up to a tenth of a second, so 0.0 appears only if the backup
+	// is complete. Operators who move a cluster to another region wait for 0.0 before they shut down the old one.
 	status := fmt.Sprintf("The continuous backup is %.1f s behind.", math.Ceil(backup.Lag.Seconds()*10)/10)
 	cause := ""
 	if backup.Error != "" {

@@ -48,7 +48,8 @@ func InFlags(err error) error {
 		return &flagError{text, err}
 	}
 
-	// A node that has lost its data can be replaced with a flag, unless the old node still responds.
+	// ErrNodeWiped means that this node was a member of the cluster, but has lost its data. Suggest --replace-lost, unless the error
+	// says that the old node is still running.
 	if errors.Is(err, engine.ErrNodeWiped) && !strings.Contains(err.Error(), bootstrap.StillAnswers) {
 		return &flagError{err.Error() + "; if that directory is permanently lost, use --replace-lost", err}
 	}

@@ -34,8 +34,8 @@ func (f *SignInFlags) SignIn(secrets *Secrets, domains []string) (s transport.Si
 		return s, fmt.Errorf("--session-length %v: want 1s to 720h", f.SessionLength)
 	}
 	s.SessionLength = f.SessionLength
-	// s.URL is where one-time sign-in links lead. A node without a console cannot be their target, so it must not default to its own
-	// address or domain.
+	// s.URL is the console's address, to which one-time sign-in links lead. It defaults to this node's own domain or address. With
+	// --no-console, links to this node would not work, so there is no default.
 	s.URL = OriginOf(f.ConsoleURL)
 	s.RequireURL = f.NoConsole
 	if s.URL == "" && len(domains) > 0 && !f.NoConsole {

@@ -72,7 +72,7 @@ func (m *monitor) note(why string) {
 	}
 }
 
-// serveFrom hands the listener over to s.
+// serveFrom replaces the placeholder handler. From now on, s answers the probes and serves the metrics.
 func (m *monitor) serveFrom(s *transport.Server) {
 	if m != nil {
 		h := s.MonitorHandler()

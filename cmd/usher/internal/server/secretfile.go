@@ -28,7 +28,8 @@ type flagFile struct {
 	problem string   // why the file's present content is not in use; "" if it is
 }
 
-// secretStart matches a secret that was given instead of its file's name. No message may contain it.
+// secretStart matches the beginning of a Stripe key or a webhook secret. It detects that an operator has put the secret itself into a
+// flag, instead of the name of a file. Error messages must then not quote the flag's value.
 var secretStart = regexp.MustCompile(`^\s*(sk|rk|whsec)_`)
 
 // lines reads the file, and ignores empty lines. It refuses a file that everybody can write to. Errors never contain the

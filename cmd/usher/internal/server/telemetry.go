@@ -20,8 +20,8 @@ import (
 // SDK and an exporter, so applications that embed Usher link neither.
 
 const (
-	// maxFollowed is how many spans per second are sampled because another process has sampled their parent. Anyone can send a
-	// traceparent, and a crowd that did would otherwise have all its claims traced.
+	// maxFollowed limits the tracing that callers can ask for, in spans per second. A request is normally traced if its traceparent
+	// header says that the caller traces it. Anyone can send that header, so without a limit a crowd could have all its claims traced.
 	maxFollowed = 2000
 	// maxQueued is how many spans may wait for the collector. Further spans are dropped.
 	maxQueued = 16384

@@ -63,7 +63,8 @@ func (l *claimLoad) client(ctx context.Context, w worker) error {
 	rng := rand.New(rand.NewPCG(uint64(w.No), 42))
 	holder := holderName(w)
 	for n := 0; l.Running(); n++ {
-		// A single client alternates between sampling the disk and making as many claims.
+		// A run with a single client also measures the bare latency of the disk. The client takes limitSamples samples of it, then
+		// makes limitSamples claims, and so on.
 		if l.limit != nil && n%limitSamples == 0 {
 			if err := l.limit.measure(); err != nil {
 				return err

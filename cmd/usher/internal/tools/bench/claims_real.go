@@ -123,8 +123,9 @@ func (l *realLoad) newStocks(events []*Event) (stocks []*stock) {
 	return stocks
 }
 
-// sellOut opens the next events, and sends waves of parties who together want exactly the free seats, until no seat is left
-// that a party could get. A refused party leaves, and only smaller ones come for its category afterwards.
+// sellOut opens the next events, and sells them out in waves. The parties of a wave together ask for exactly as many seats as are
+// free. A party that is refused leaves, and later waves bring only smaller parties for that category. The sale ends when no party
+// could get any of the remaining seats.
 func (l *realLoad) sellOut(ctx context.Context, rng *rand.Rand) error {
 	if err := l.Open(ctx, l.Series); err != nil {
 		return err
@@ -204,7 +205,8 @@ func (l *realLoad) client(_ context.Context, w worker) error {
 		if from >= len(l.wave) {
 			break
 		}
-		// The parent is not the run's context, whose mutex all clients would share.
+		// The context derives from Background. If it derived from the run's context, all clients would compete for that context's
+		// mutex.
 		callCtx, cancel := context.WithTimeout(context.Background(), claimTimeout)
 		if l.cmd.Batch == 0 {
 			start := time.Now()

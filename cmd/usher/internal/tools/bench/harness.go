@@ -43,8 +43,8 @@ func (f *engineFlags) Setup() string {
 	return setup
 }
 
-// RequestsFlag is the flag --requests of the benchmarks that have a waiting room. A request says, on joining, what seats a person
-// wants, so that their admission can hold them.
+// RequestsFlag is the flag --requests of the benchmarks that have a waiting room. A person may say which seats they want when they
+// join the room. That is called a request. The engine then tries to hold matching seats as soon as the person is admitted.
 type RequestsFlag struct {
 	Requests float64 `json:"requests,omitempty" placeholder:"SHARE" help:"Share of the people who join with a request, so that their admission holds seats: 0 to 1. Default: none."`
 }

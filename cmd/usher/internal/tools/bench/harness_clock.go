@@ -7,9 +7,11 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// fastClock is an engine.Clock that lets a benchmark simulate hours in minutes. Its wall, monotonic and boot clocks advance alike,
-// rate times as fast as real time, and can be stepped forward. Raft's own timers use real time. At a rate of 1 or more the engine
-// stays correct: anything that it trusts for a limited time only ends earlier than necessary.
+// fastClock is an engine.Clock that lets a benchmark simulate hours in minutes. Its wall, monotonic and boot clocks all run rate times
+// as fast as real time, and can be stepped forward. Raft's own timers still use real time.
+//
+// A clock that runs fast is safe for the engine, because timeouts merely expire early. A slow clock would not be, so rate is at least
+// 1.
 type fastClock struct {
 	mu     sync.Mutex
 	start  time.Time     // the wall clock when passed was 0

@@ -55,8 +55,8 @@ func (s *stage) Grant(e *Event, seatIDs []string) {
 func seatTaken(s engine.SeatStatus) bool  { return s != engine.SeatAvailable }
 func seatBooked(s engine.SeatStatus) bool { return s == engine.SeatBooked }
 
-// Audit compares the ledgers of events with the engine's seat maps, which may take up to lag to agree. Writes with an unknown
-// outcome cannot be the reason for a difference, because they make the run fail.
+// Audit compares the ledgers of events with the engine's seat maps, and waits up to lag for them to agree. A write whose outcome the
+// client never learned would also cause a difference. Audit need not allow for that, because a run with such a write fails anyway.
 func (s *stage) Audit(ctx context.Context, lag time.Duration, granted func(engine.SeatStatus) bool, events ...*Event) (a Audit, err error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()

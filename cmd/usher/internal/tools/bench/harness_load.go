@@ -38,8 +38,8 @@ type latencyShard struct {
 	_            cpu.CacheLinePad
 }
 
-// worker is one simulated client. It is passed by value, because thousands of other clients run while one waits for the log:
-// behind a pointer, it would cost a cache miss for each call.
+// worker is one simulated client. It is passed by value to avoid a cache miss in each call. While a client waits for its response,
+// thousands of others run, so a struct behind a pointer would no longer be in the CPU cache.
 type worker struct {
 	No      int
 	shard   *latencyShard

@@ -96,7 +96,8 @@ func (s *stage) create(ctx context.Context, i int) error {
 func (s *stage) Seat(n int) (e *Event, seat int) {
 	seats := len(s.SeatIDs)
 
-	// The claims fill one batch of s.Series events after the other. Within a batch, they go to the events in turn.
+	// s.Series events are on sale at a time, and form a batch. The claims go to these events in turn until they are full, and then to
+	// the next batch. With two series, they go to the events 0, 1, 0, 1, … and later to 2, 3, 2, 3, …
 	batch := n / (s.Series * seats)
 	event := batch*s.Series + n%s.Series
 	if event >= len(s.Events) {

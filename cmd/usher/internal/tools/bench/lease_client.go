@@ -24,8 +24,8 @@ const (
 	// One lease in oneIn is released early, and one in oneIn is renewed. Independently of that,
 	// one holder in oneIn comes back after its lease has ended.
 	oneIn = 10
-	// lateAfter is how long after the lease's end a late holder comes back, by its own clock.
-	// If the log's time shows that the lease had not ended yet, the call does not count as late.
+	// lateAfter is how long a late holder waits after the end of its lease before it uses the token again. The holder measures that on
+	// its own clock. If the lease is still valid by the engine's clock, the call is not counted as late.
 	lateAfter = 50 * time.Millisecond
 	// attemptsTaken is how many attempts a client reserves at a time, to reduce contention on the shared counter.
 	attemptsTaken = 32
@@ -135,8 +135,9 @@ func (c *leaseClient) finish() {
 	}
 }
 
-// attempt calls Hold, or HoldMany with up to limit claims, and returns how many it made. A claim that loses takes less than
-// a microsecond, so the clock is read once for each call: an attempt begins where the one before it ended.
+// attempt calls Hold, or HoldMany with up to limit claims, and returns how many claims it made. A refusal takes less than a
+// microsecond, so reading the clock is a noticeable cost. attempt therefore reads it only after the call, and uses the end of the
+// previous call as the start time.
 func (c *leaseClient) attempt(limit int) int {
 	n := min(limit, len(c.requests))
 	began := c.now
@@ -236,8 +237,9 @@ func (c *leaseClient) lateRenew(lease scheduledCall) {
 	c.ledger.add(c.No, lease.leaseRecord)
 }
 
-// lateRelease releases a lease that has ended. That is not an error and must change nothing: if it
-// freed the seat of a later lease, the ledger would show that lease and the next as a double.
+// lateRelease releases a lease that has already ended. The engine must accept the call and change nothing, because the seat may have a
+// new holder by now. If the call wrongly freed the seat, a third client could lease it too, and the ledger would show a double
+// allocation.
 func (c *leaseClient) lateRelease(lease scheduledCall) {
 	err := c.Engine.Release(context.Background(), engine.ReleaseRequest{HoldID: lease.holdID, FencingToken: lease.token})
 	switch {
@@ -257,8 +259,8 @@ func (c *leaseClient) extend(lease *scheduledCall) {
 	c.extended(lease, h, err)
 }
 
-// extended evaluates the response to a renewal. A renewal that succeeds although the lease had
-// ended or was released, by the log time of the response, is a fault.
+// extended evaluates the response to a renewal. The response carries the log time at which the engine handled it. If the lease had
+// already ended by then, the engine should have refused, so a success is counted as a fault (LateBelieved).
 func (c *leaseClient) extended(lease *scheduledCall, h engine.Hold, err error) {
 	switch {
 	case err == nil && h.ServerTime.UnixMilli() >= lease.end:

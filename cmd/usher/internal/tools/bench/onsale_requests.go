@@ -14,8 +14,8 @@ import (
 // who is a person's index in s.fans, and now is in milliseconds since the opening. call holds the engine's response. Capitalized
 // fields of s are counters for the report.
 
-// offered handles the result of an admitted person's request. The benchmark's ledger of grants gets the hold even if its buyer
-// never comes.
+// offered handles the result of an admitted person's request. If seats were held, it records them at once in the benchmark's ledger of
+// granted seats. They are taken from now on, even if the person never enters the shop.
 func (s *onsale) offered(call *engineCall, who uint32, now int64) {
 	switch {
 	case call.err != nil:
@@ -33,8 +33,8 @@ func (s *onsale) offered(call *engineCall, who uint32, now int64) {
 	s.notify(who, now)
 }
 
-// accepted handles a person who has entered the shop with a hold. They look at its seats for as long as they would have taken to
-// choose some, so that the model does not make a sale with requests faster by assumption.
+// accepted handles a person who enters the shop and finds seats already held. The person still spends as much time as a buyer who has
+// to choose seats. Otherwise the simulation would favour requests merely by assuming that these buyers are quicker.
 func (s *onsale) accepted(call *engineCall, who uint32, person *fan, now int64) {
 	person.state = fanInside
 	s.holds[who] = call
@@ -47,8 +47,9 @@ func (s *onsale) accepted(call *engineCall, who uint32, person *fan, now int64) 
 	s.schedule.add(now+min(looking+deciding, longestDecision).Milliseconds(), who, toDecide)
 }
 
-// countRefusal counts a refused claim. A person with a request claims only if no seats fitted it, so their refusals also count as
-// RefusedNoFit. Requests exist only in the sale with a waiting room, s.line.
+// countRefusal counts a refused claim. A person with a request normally gets an offer, and makes no claim. If they do claim, no seats
+// fitted their request, so the refusal is also counted in RefusedNoFit. s.line is nil in the sale without a waiting room, which has no
+// requests.
 func (s *onsale) countRefusal(who uint32) {
 	s.Refused++
 	if s.line != nil && s.cmd.HasRequest(int(who)) {

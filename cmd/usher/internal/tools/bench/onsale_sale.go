@@ -169,8 +169,8 @@ func (s *onsale) run(ctx context.Context) error {
 	return errors.Join(s.finish(ctx), s.err)
 }
 
-// skipToOpening steps the clock forward before the opening once all joins have returned, as nothing else happens then. It reports
-// whether it did.
+// skipToOpening saves real time before the opening, when nothing happens but people joining. If no call is outstanding, it advances
+// the clock by lobbyStep. It reports whether it did.
 func (s *onsale) skipToOpening() bool {
 	tooLate := s.now() > -2*lobbyStep // the opening is less than two steps away, or has passed
 	if tooLate || s.hasCalls() {
@@ -180,8 +180,8 @@ func (s *onsale) skipToOpening() bool {
 	return true
 }
 
-// speed returns the rate of the clock. It is slower at the opening, when most happens, and faster after it in a sale without a
-// waiting room.
+// speed returns the rate of the simulated clock. Most happens around the opening, so until openingTakes the clock runs at a third of
+// its normal speed. After that, it runs at normal speed in the sale with a waiting room, and at twice that in the sale without one.
 func (s *onsale) speed(now int64) float64 {
 	switch {
 	case now < openingTakes:

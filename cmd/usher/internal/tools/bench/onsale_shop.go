@@ -60,7 +60,9 @@ func (s *onsale) entered(call *engineCall, who uint32, person *fan, now int64) {
 		person.state = fanInside
 		s.tokens[who] = call.position.AdmissionToken
 		if call.position.NoHold != "" {
-			person.Refusals++ // the buyer knows as much as after a rejected claim
+			// No seats fitted the request that the person made on joining. Count that as a refusal, so that they choose like a buyer
+			// whose first claim has failed.
+			person.Refusals++
 		}
 		s.advance(who, person, buyer.Entered, now)
 	case isAdmissionEnded(call.err), isHoldEnded(call.err):

@@ -12,8 +12,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// admissions stands in for the engine's waiting room in usher bench patterns, which decides by itself who enters next. A buyer's
-// admission token is a MAC over event and holder, and is valid until the buyer leaves.
+// admissions replaces the engine's waiting room in usher bench patterns, because that benchmark decides by itself which buyer enters
+// next. It issues admission tokens, and checks them for the engine. A token is a MAC over event and holder, and is valid until the
+// buyer leaves.
 type admissions struct {
 	key    [32]byte
 	inside sync.Map // token → struct{}

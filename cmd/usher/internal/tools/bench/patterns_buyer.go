@@ -78,7 +78,8 @@ func (b *flashBuyer) shop() (err error) {
 // pick chooses seats, and returns the version of the map that they were chosen from. The seats are nil if no row has room for the
 // party. With b.kind.heat, the buyer consults the engine's heat map, which shows where others compete, and avoids those seats.
 func (b *flashBuyer) pick() (seats []int, version uint64, err error) {
-	// Until a claim is refused, the buyer reads the board for first attempts, which may be older than the sale's main board.
+	// A sale has two cached maps. A buyer who has not been refused yet reads b.first, which may be older. After a refusal, the buyer
+	// reads b.board.
 	from := b.board
 	if b.known == 0 {
 		from = b.first

@@ -107,7 +107,9 @@ func (h *rankedStadium) open(ctx context.Context, c *PatternsCmd, k saleKind, ga
 		board:  &board{stadium: h, event: event.ID, stale: c.Stale},
 	}
 	s.first = s.board
-	if k.mapEvery > 0 { // a rejected buyer's newer map must not help the others
+	// Give first attempts a cached map of their own. A refused buyer refreshes the map that it reads. If all shared one map, that
+	// would also refresh it for first attempts, and --map-every would have little effect.
+	if k.mapEvery > 0 {
 		s.first = &board{stadium: h, event: event.ID, stale: k.mapEvery}
 	}
 	_, err := s.board.look(ctx, 0)

@@ -11,9 +11,9 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// This file is usher bench queue --requests. A request says, on joining the waiting room, what seats a person wants: how many, of
-// which categories, and at what price. The person's admission then holds such seats, which is called an offer. The file generates
-// varied requests, and checks that they are stored correctly and that the offers fit them.
+// This file is usher bench queue --requests. A person who joins the waiting room may say which seats they want: how many, of which
+// categories, and at what price. That is a request. When the person is admitted, the engine holds matching seats, and that hold is an
+// offer. The file generates varied requests, and checks that they are stored correctly and that the offers fit them.
 
 var (
 	queueCategories = []string{"upper tier", "corner", "lower tier", "side", "pitch", "premium"} // the cheapest first

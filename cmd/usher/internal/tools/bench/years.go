@@ -85,7 +85,8 @@ func (y *years) measurePast(ctx context.Context, r *yearsReport) (err error) {
 		return err
 	}
 	y.term.Notef("measuring the history")
-	if err := y.reopen(ctx); err != nil { // a start evicts at once, and a running node only once a minute
+	// Restart the node to evict the past events now. A node evicts when it starts, and after that only once a minute.
+	if err := y.reopen(ctx); err != nil {
 		return err
 	}
 	if err := y.awaitEvicted(ctx, y.stadiums); err != nil {

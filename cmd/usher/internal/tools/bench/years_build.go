@@ -37,7 +37,8 @@ const (
 	// unevictedAtMost is how many past stadiums may wait for their eviction while more are sold.
 	unevictedAtMost = 96
 
-	// probedSeries keeps the two oldest stadiums in the group of the event whose claims are timed.
+	// probedSeries is the series of the two oldest stadiums and of the probed event. Sharing a series puts all three into one Raft
+	// group, so the benchmark can see whether work on an old stadium delays claims.
 	probedSeries = "probed"
 )
 
@@ -279,8 +280,8 @@ func (y *years) awaitEvicted(ctx context.Context, events int) error {
 	})
 }
 
-// snapshot makes every Raft group write a snapshot. The only public way to cause that is the purge after an erasure, so it erases
-// an event without personal data.
+// snapshot makes every Raft group write a snapshot. The engine has no public call for that. But after an erasure of personal data, it
+// writes snapshots to purge the data from disk. So snapshot asks for the erasure of an event that has no personal data.
 func (y *years) snapshot(ctx context.Context) error {
 	erasure, err := y.Erase(ctx, engine.EraseRequest{EventID: y.probed})
 	if err != nil {

@@ -168,7 +168,8 @@ func (y *years) longestClaim(ctx context.Context, do func() error) (float64, err
 		}
 		took := time.Since(start)
 		err = y.Release(ctx, engine.ReleaseRequest{HoldID: hold.HoldID})
-		return max(took, time.Since(start)-took), err // a stall may just as well meet the release
+		// Return the longer of the claim and the release, because a stall can delay either.
+		return max(took, time.Since(start)-took), err
 	}
 	if _, err := claim(0); err != nil { // the first one loads the event's chart
 		return 0, err

@@ -23,7 +23,8 @@ type claimsReport struct {
 	bench.Audit
 }
 
-// comparison holds the costs of one protocol. Its ratios divide the nodes' CPU time for direct claims by that through gateways.
+// comparison holds the costs of one protocol, HTTP or websocket. Each ratio is the nodes' CPU time when buyers call them directly,
+// divided by the nodes' CPU time when buyers call through gateways.
 type comparison struct {
 	Direct         claimCost `json:"direct"`
 	Gateway        claimCost `json:"gateway"`
@@ -38,8 +39,8 @@ type claimCost struct {
 	Connecting float64 `json:"connecting_node_cpu_us"` // opening the connection, and fetching the admission token
 }
 
-// claims runs the scenario. A site is the running installation, and a sale is one event with its crowd, whose steps do nothing
-// after the first error.
+// claims runs the scenario. A site is the running installation, and a sale is one event with its crowd. A sale remembers its first
+// error and skips all later steps, so the steps need no error checks of their own.
 func (s *site) claims(ctx context.Context) (bench.Report, error) {
 	report := &claimsReport{heading: s.heading()}
 	leader, err := s.leader(ctx)

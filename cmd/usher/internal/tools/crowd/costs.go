@@ -23,7 +23,8 @@ import (
 // timedWatchers is about how many watchers note when each change reaches them.
 const timedWatchers = 200
 
-// warmUpSeconds of claims come before live maps are measured, since new watchers get their first frames early.
+// warmUpSeconds is how long buyers claim before the live maps are measured. A new watcher gets its first frames sooner than later
+// ones, which would make the maps look faster than they are.
 const warmUpSeconds = 2
 
 type costsReport struct {

@@ -49,8 +49,8 @@ func (s *share) enter(p *person, overWebsocket bool) error {
 func (s *share) keepClaiming(perSecond, seconds int) error {
 	start := time.Now()
 
-	// The first s.Connected people only watch, and the next s.paced have claimed in earlier calls. Now it is the turn of those after
-	// them, with the numbers in [from, to).
+	// Find the people who claim in this call: those with the numbers in [from, to). Skip the first s.Connected people, who only watch,
+	// and the next s.paced, who have claimed in earlier calls.
 	from := s.Connected + s.paced
 	to := from + perSecond*seconds
 	s.paced += perSecond * seconds
@@ -62,7 +62,7 @@ func (s *share) keepClaiming(perSecond, seconds int) error {
 	})
 }
 
-// claim asks for a pair that nobody else wants, far from that of the buyer before.
+// claim has the person claim a pair of seats that nobody else asks for. The pairs of consecutive people are far apart in the chart.
 func (s *share) claim(p *person) error {
 	const attempt = 1
 	seat := buyer.PairsOf(s.Seats).Seat(p.No)

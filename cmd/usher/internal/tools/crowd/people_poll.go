@@ -98,7 +98,8 @@ func (s *share) approach() error {
 	return s.await(before[:removed], "a connection", (*browser).isConnected)
 }
 
-// keepPolling polls in the background. Polls that slow responses have delayed are not made up for.
+// keepPolling fetches the progress document in the background, perSecond times a second over all processes. If responses are slow,
+// polls are skipped, and not sent later in a burst.
 func (s *share) keepPolling(perSecond int) {
 	var ctx context.Context
 	ctx, s.away.stop = context.WithCancel(s.ctx)

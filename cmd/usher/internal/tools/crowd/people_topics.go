@@ -15,8 +15,9 @@ import (
 // Each kind of request has a fixed id, such as authID or seatsID, which the server repeats in its reply. A share is the set of
 // simulated people in this process.
 
-// protocol says how a process's browsers subscribe. Once an older server rejects batches or priorities, all browsers stop sending
-// them, since that server's own page would never send them.
+// protocol says how a process's browsers subscribe. The benchmark can run against an older server, which rejects batched requests or
+// priorities. After the first rejection, all browsers stop using that feature. That is realistic, because the page that an older
+// server delivers does not use it either.
 type protocol struct {
 	pages      atomic.Bool // websockets also follow the event's settings and their holder, as those of the page do
 	noBatch    atomic.Bool // a server has rejected several requests in one frame

@@ -20,7 +20,8 @@ import (
 
 const venue = "bench" // also the chart's id
 
-// On loopback, the whole crowd counts as one address. The limits of each holder stay in force.
+// noAddressLimits turns off the servers' limits per IP address. The whole crowd connects over loopback, and would be limited as a
+// single caller. The limits per holder stay on.
 const noAddressLimits = "--limit=address-calls=off,address-joins=off,address-holds=off,address-sockets=off"
 
 // site is the installation that usher bench crowd measures: nodes and gateways, and the load processes that simulate the people.

@@ -53,8 +53,9 @@ func (b banner) markup() template.HTML {
 
 // banner returns the banner for the page with this query. quorum is false while the cluster cannot sell.
 //
-// The first show is called home. The engine panel appears on its page, and on that of a rush. followed is the id of the event that
-// the panel shows: the rush if there is one, and otherwise home. The tab of home links to followed.
+// In the code, home is the first show. The engine panel appears on the page of home, and on the page of a rush. followed is the id of
+// the event that the panel shows: the rush if there is one, and otherwise home. A rush has no tab of its own, so the tab of home links
+// to followed.
 func (sale *onSale) banner(query url.Values, followed string, quorum bool) banner {
 	home := sale.shows[0]
 	current := cmp.Or(query.Get("event"), home.id)

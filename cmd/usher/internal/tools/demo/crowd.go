@@ -21,8 +21,8 @@ import (
 
 const (
 	maxBuyers = 4096 // in the shop at once
-	// Once the share returnsFrom of the seats is sold, each new buyer may cancel an earlier booking, so that the demo can run for
-	// hours. The probability rises to 1 over a further returnsSpan.
+	// New buyers cancel earlier bookings when a show fills up, so that the demo can run for hours without selling out. The chance of a
+	// cancellation is 0 until the share returnsFrom of the seats is sold. It rises to 1 when returnsFrom + returnsSpan is sold.
 	returnsFrom = 0.65
 	returnsSpan = 0.1
 	maxBookings = 1 << 17 // remembered for cancellations
@@ -137,8 +137,8 @@ func (c *crowd) startRegulars(ctx context.Context, showIndex int) error {
 // currentRate returns how many buyers come a second, on average.
 func (c *crowd) currentRate() float64 { return c.rate * c.currentPace() }
 
-// nextArrival returns when the next buyer comes. It counts from when the last one was due, so that late timers do not lower the
-// rate, but makes up for at most a second.
+// nextArrival returns when the next buyer comes. It adds a random gap to the time at which the last buyer was due, so that a timer
+// that fires late does not lower the rate. After a long stall, it catches up on at most one second of arrivals.
 func (c *crowd) nextArrival(rng *rand.Rand, last, now time.Time) time.Time {
 	if earliest := now.Add(-time.Second); last.Before(earliest) {
 		last = earliest

@@ -80,8 +80,8 @@ func (in *inbox) serve(w http.ResponseWriter, id string) {
 	_ = inboxMarkup.Execute(w, map[string]any{"Messages": all, "Size": inboxSize})
 }
 
-// buyersPage is the handler that serves the buyers' page, from package web. The interface includes First, whose results the server
-// preloads, so that wrapping the handler in pages does not hide that method.
+// buyersPage is the handler from package web that serves the buyers' page. The server looks for a method First on its page handler, to
+// learn what to preload. The type pages wraps this handler, and would hide that method if it embedded a plain http.Handler.
 type buyersPage interface {
 	http.Handler
 	First(eventID, chartID, chartSHA256 string) []string

@@ -72,7 +72,8 @@ func startVisitorsRush(ctx context.Context, c *controls, r *http.Request) error 
 	return nil
 }
 
-// onlyOwnPages keeps other sites that the visitor has open from pressing the buttons, also if their name resolves to this machine.
+// onlyOwnPages refuses requests from other websites that the visitor has open, so that they cannot press the panel's buttons. That
+// includes a website whose domain name resolves to this machine (DNS rebinding).
 func onlyOwnPages(h http.Handler) http.Handler {
 	sameOrigin := http.NewCrossOriginProtection().Handler(h)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

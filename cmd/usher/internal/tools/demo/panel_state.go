@@ -72,7 +72,8 @@ func (c *controls) state(since int64) panelState {
 	if event.rush != nil {
 		s.Rush = new(event.rush.State())
 	}
-	s.Seats = c.meter.countSeats(event) // after the phase, so that a rush that is sold out has no seat left
+	// Count the seats after reading the rush's state. In the other order, the panel could show a sold-out rush with seats left.
+	s.Seats = c.meter.countSeats(event)
 
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -21,9 +21,10 @@ type runSpec struct {
 	nights []showSpec // their days count from the show's date
 }
 
-// chekhovSeason follows the theatre's first show, The Cherry Orchard. The other plays begin at another time of day, because an event's
-// id consists of venue, date and time. A demo that is restarted with the same --data on a later day looks for its first show by id,
-// and must not find one of those plays instead.
+// chekhovSeason lists the nights after the theatre's first show, The Cherry Orchard.
+//
+// The other plays begin at a different time of day than the first show. A demo that is restarted with the same --data on a later day
+// looks up its first show by venue, date and time. If another play had the same time, the demo could find that play instead.
 var chekhovSeason = runSpec{series: "chekhov", title: "Chekhov season", nights: []showSpec{
 	{name: "The Cherry Orchard", days: 1, time: "19:30"},
 	{name: "The Cherry Orchard", days: 2, time: "14:30"},

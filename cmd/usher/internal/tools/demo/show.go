@@ -166,8 +166,8 @@ func (h *demoHall) eventSpec(entry *showSpec, date time.Time) engine.EventSpec {
 	return spec
 }
 
-// rushShow is the show of every rush, the simulated on-sale that a visitor starts. No other show has its time, so isRush recognizes
-// its events by their ids, even those from an earlier start of the demo.
+// rushShow is the show of every rush, the simulated on-sale that a visitor starts. An event's id contains its show time, and no other
+// show begins at 20:45. So isRush can recognize a rush by its id, even one from an earlier start of the demo.
 var rushShow = showSpec{name: "The concert of the year", days: 60, time: "20:45"}
 
 // rushSpec returns the settings of a rush's event.

@@ -173,8 +173,9 @@ func (s *soldOut) listForResale(ctx context.Context, seatIDs []string) error {
 	return nil
 }
 
-// seatsFor returns seats of simulated buyers that suit a party, or nil. They are side by side, and as many as the party has
-// people. Failing that, a party that may sit apart or needs accessible seats gets whole rows, for Usher to choose from.
+// seatsFor chooses seats that simulated buyers can give back for a waiting party, or returns nil. It first looks for adjacent seats,
+// one for each person. If there are none, and the party may sit apart or needs accessible seats, it returns whole rows. Usher then
+// picks the party's seats from those rows.
 func (s *soldOut) seatsFor(m *engine.SeatMap, party *engine.WaitlistEntry) []string {
 	// Try every seat, in random order, as the first of adjacent seats.
 	isUnsuitable := func(seat int) bool { return !s.suits(m, seat, party) }

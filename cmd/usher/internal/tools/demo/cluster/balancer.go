@@ -37,9 +37,10 @@ func (c *Cluster) PreferFollower(group int) {
 // retryEvery is the pause between the attempts of Retry. The engine itself waits out elections.
 const retryEvery = 20 * time.Millisecond
 
-// Retry makes an idempotent call on the serving node, and repeats it after each outage until ctx ends, as a shop would. An attempt
-// that has begun is finished even then, so that the caller learns its result. For that reason, the call gets node.Reachable instead of
-// ctx: a context that ends when the node is stopped or cut off.
+// Retry makes an idempotent call on the serving node. As a shop would, it repeats the call after each outage, until ctx ends.
+//
+// The end of ctx does not interrupt an attempt, so that the caller always learns its result. The call therefore gets node.Reachable
+// instead of ctx. That context ends when the node is stopped or cut off.
 func Retry[T any](ctx context.Context, c *Cluster, call func(context.Context, *engine.Engine) (T, error)) (T, error) {
 	for {
 		node := c.Serving()
@@ -68,8 +69,8 @@ func (c *Cluster) balance(handlerOf func(*Endpoint) http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		node := c.Serving()
 		if conn, ok := r.Context().Value(connKey{}).(net.Conn); ok {
-			// Close the connection when the node becomes unreachable. A websocket outlives its handler, so only a plain request
-			// cancels that on return.
+			// Close the client's connection when the node becomes unreachable. For a plain request, this arrangement is cancelled when
+			// the handler returns. For a websocket it stays, because the websocket remains open after its handler has returned.
 			cancelClosing := context.AfterFunc(node.Reachable, func() { _ = conn.Close() }) // the client may have closed it
 			if r.Header.Get("Upgrade") == "" {
 				defer cancelClosing()
