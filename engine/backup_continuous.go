@@ -116,8 +116,8 @@ type BackupStatus struct {
 	gaps *[]BackupGap // a pointer, so that the struct stays comparable
 }
 
-// BackupGap is a time of which no moment can be restored, because objects are corrupt or missing, or after a long outage of the store.
-// A restore to a later moment has everything that happened in it.
+// BackupGap is a period to which the cluster cannot be restored. It arises if objects in the store are corrupt or missing, or after a
+// long outage of the store. A restore to a moment after the gap still includes the changes that were made during the gap.
 type BackupGap struct {
 	From time.Time `json:"from"`
 	To   time.Time `json:"to,omitzero"` // zero while the gap is open: new snapshots are still being uploaded

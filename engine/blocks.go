@@ -66,8 +66,8 @@ func (eng *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, erro
 	}
 	return commit(ctx, txn.Op[BlockResult]{
 		Event: ref, Key: idempotencyKey(ctx, "block", r.IdempotencyKey), Fields: r.fields(),
-		// Repeating the command is harmless only for named seats without an end. A repeat would take further standing places,
-		// and an end may have passed by then.
+		// Repeating the command is harmless if it only names seats and has no Until. With Areas, a repeat would take further standing
+		// places. With Until, that time may have passed when the command is repeated.
 		Idempotent: len(r.Areas) == 0 && r.Until == "",
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			return blockCommand(&r, ref, key)

@@ -153,8 +153,8 @@ func (a *attempt) checkHold(ctx context.Context) error {
 }
 
 // replay writes the log's stored result for this request to out, and returns false if there is none. The hash of an idempotency key
-// covers the caller's name, so an earlier attempt that was sent without an API key has another hash, request.Former. KnownKey returns
-// the idempotency key in the form that the log knows, and the command then uses that form.
+// includes the caller's name. If an earlier attempt was sent without an API key, its result is therefore stored under another hash,
+// request.Former. KnownKey picks the hash that the log has, and the command then uses that hash.
 func (a *attempt) replay(s *shard.State, now int64, out *shard.Result) bool {
 	a.cmd.Key = s.KnownKey(now, a.ref.No, a.cmd.Key, a.request.Former)
 	return s.Replay(now, a.ref.No, &a.cmd.Key, out)
@@ -162,8 +162,8 @@ func (a *attempt) replay(s *shard.State, now int64, out *shard.Result) bool {
 
 // propose writes the checkout to the log. The idempotency key makes all retries one checkout.
 func (a *attempt) propose(ctx context.Context) (shard.Result, error) {
-	// A checkout with order details needs the command PayOrder. Unlike Pay, it does not carry request.Former, the hash of an earlier
-	// attempt without an API key, because order details were introduced after API keys.
+	// A checkout with order details needs the command PayOrder. Pay also carries request.Former, the hash of an earlier attempt that
+	// was sent without an API key. PayOrder has no need for it, because order details were introduced after API keys.
 	if !a.order.IsZero() {
 		return a.e.replicas.Commit(ctx, a.ref.Group, &boxoffice.PayOrder{Pay: a.cmd, Order: a.order, CopiedFrom: a.subscriber})
 	}

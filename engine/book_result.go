@@ -99,7 +99,8 @@ func (a *attempt) respond(ctx context.Context, res *shard.Result) (Booking, erro
 		return Booking{}, replicas.Applied(err)
 	}
 
-	// Later changes are left out, so that a retry gets the same response. Only seats that were cancelled individually are missing.
+	// A retry must get the same response as the first call, so reset the fields that may have changed since the sale. There is one
+	// exception: seats that were cancelled individually since then are not put back into the response.
 	b.Status = BookingBooked
 	b.CancelledAt = nil
 	b.Version = res.Version

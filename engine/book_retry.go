@@ -85,7 +85,8 @@ func (e *instance) awaitPrepaid(ctx context.Context, ref *catalog.Event, hold ui
 	return nil
 }
 
-// replayBooking returns the response that a retry with the idempotency key of booking n would get, with the event's present version.
+// replayBooking builds the response for booking n as if the request were a retry with the original idempotency key. The Version in the
+// response is the event's current one.
 func (e *instance) replayBooking(ctx context.Context, ref *catalog.Event, n uint32) (Booking, error) {
 	// Make up the result that the log would have stored for the key, and build the response from it as Book does.
 	a := attempt{e: e, ref: ref}

@@ -80,8 +80,8 @@ type Booking struct {
 	Series string `json:"series,omitempty"`
 	// Package is the name of the package that the booking was sold as, if any.
 	Package string `json:"package,omitempty"`
-	// Through is the last event of a span that has not ended. It is empty if the booking was neither sold as a span nor extended to
-	// one. The Items and Tickets of a span are ordered by date.
+	// Through is the last night of a span, not counting nights that were cancelled or exchanged. It is empty if the booking was neither
+	// sold as a span nor extended to one. The Items and Tickets of a span are ordered by date.
 	Through string `json:"through,omitempty"`
 
 	// Tax is the tax in Amount; nil if there is none. Ledger.Tax is what refunds have left of it.
@@ -117,9 +117,9 @@ type OrderDetails struct {
 	Language       string            `json:"language,omitempty"`        // of the buyer's mail, as a BCP 47 tag such as de-AT; empty: the venue's
 }
 
-// BookingHistory returns what has happened to a booking, as far as its records tell. They have no changes of its order details, and
-// no moves or cancellations of tickets that moved no money: only the audit log has those. Errors: ErrUnknownBooking, ErrForbidden for
-// a buyer, read errors.
+// BookingHistory returns what has happened to a booking, as far as its records tell. Two kinds of change are missing: changes of the
+// order details, and moves or cancellations of tickets for which nothing was paid or refunded. Those are only in the audit log.
+// Errors: ErrUnknownBooking, ErrForbidden for a buyer, read errors.
 func (eng *Engine) BookingHistory(ctx context.Context, bookingID string) (history.History, error) {
 	if buyerOf(identityFrom(orBackground(ctx))) != "" {
 		return history.History{}, fmt.Errorf("%w: a history names staff", ErrForbidden)

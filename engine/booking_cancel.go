@@ -34,8 +34,8 @@ type CancelRequest struct {
 	EventIDs []string
 	// Override allows splitting a table that is sold whole. Booking.Warnings then says so.
 	Override bool
-	// Keep is how much of the refund is not made, such as a cancellation fee; KeepAll is all of it. No later cancellation
-	// refunds what is kept: see Engine.RefundKept.
+	// Keep is an amount to withhold from the refund, such as a cancellation fee. KeepAll withholds the whole refund. A later
+	// cancellation does not refund the withheld money; Engine.RefundKept does.
 	Keep    *Money
 	KeepAll bool
 	// IfRevision is the Booking.Revision that the caller has seen. If the booking has another one, nothing is changed, and the error

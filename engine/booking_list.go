@@ -43,9 +43,9 @@ type BookingQuery struct {
 	Name           string // one or more words from the buyer's name, or from one of the names on tickets
 	Metadata       string // KEY:VALUE of a metadata entry
 
-	// Search is what staff type or scan: a booking's id or code, a ticket, with EventID a seat, or parts of the names, the e-mail
-	// address and the order number. Exact matches come first, and it implies Newest. Without EventID, archived events are searched
-	// only for exact matches and for whole words of names.
+	// Search is text that staff type or scan. It can be a booking's id or code, a ticket, or part of a name, an e-mail address or an
+	// order number. If EventID is set, it can also be a seat. Exact matches come first, and it implies Newest. Without EventID,
+	// archived events are searched only for exact matches and for whole words of names.
 	Search string
 	// Newest lists the newest bookings first, over all events. It and Search can be combined only with EventID, HolderID, Status
 	// and Owed.

@@ -130,8 +130,9 @@ func correctLedger(ctx context.Context, booking uint32, plan func(txn.View, *acc
 	}
 }
 
-// withMoney calls fn with a booking's payments and journal, as this replica has them. A record that callers never see as a booking of
-// its own, such as a later night of a booking over several events, counts as unknown.
+// withMoney calls fn with a booking's payments and journal, as this replica has them. A booking over several events has a record in
+// each event, but callers never see the later records as bookings. withMoney treats any record that is hidden from callers as an
+// unknown booking.
 func withMoney(ctx context.Context, ref *catalog.Event, booking uint32, fn func(txn.View, *account.Booking) error) error {
 	return txn.Local(ctx, ref, func(v txn.View) error {
 		if !v.Seats().BookingIsShown(v.No, booking) {

@@ -61,7 +61,8 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 		return Booking{}, err
 	}
 
-	// A night has no details if it is in another Raft group, which never booked it. The loop above has not visited such a night.
+	// A night may belong to another Raft group in which the booking was never completed. That night has no Detail, and the loop above
+	// has not checked its series. So report no series and no package.
 	if slices.ContainsFunc(whole.Nights, func(n account.Night) bool { return n.Detail == nil }) {
 		b.Series = ""
 		b.Package = ""

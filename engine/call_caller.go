@@ -94,8 +94,8 @@ func (v *callerValue) APIKey() apikey.ID { return v.key }
 // InScope reports whether a caller may see a hold, a booking or an entry of a waiting list: it acts for the holder, and
 // reaches all the events. A nil identity sees everything.
 //
-// The lists over several events take an identity as their query's Scope, and apply it before they are paged. Their items,
-// pages and cursors, and the end of a wait for the feed, then do not depend on anything that is out of scope.
+// The lists over several events take an identity as their query's Scope, and apply it before they are paged. Data outside the scope
+// then has no effect on the items, the pages or the cursors, and does not end a wait for the feed.
 func InScope(i *access.Identity, holderID, eventID string, items []HoldItem) bool {
 	return i.ActsFor(holderID) && i.Reaches(eventID) && !slices.ContainsFunc(items, func(it HoldItem) bool { return !i.Reaches(it.EventID) })
 }

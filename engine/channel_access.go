@@ -17,7 +17,8 @@ import (
 // ChannelRequest names a channel by its key, or else by the channels that a buyer belongs to.
 type ChannelRequest struct {
 	EventID, ChannelKey string
-	// Channels are as in JoinRequest. Without a presale, the first one that the event has counts.
+	// Channels are the names of the channels that the buyer belongs to. The channel whose presale is next is chosen. If there is no
+	// presale, the first of them that exists in the event is chosen.
 	Channels []string
 }
 

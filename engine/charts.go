@@ -24,8 +24,8 @@ type ChartInfo struct {
 	Categories int    `json:"categories"`
 	Areas      int    `json:"areas"`
 	SHA256     string `json:"sha256"` // hex, of the canonical JSON
-	// Private means that other callers may get another version or none, because only unpublished events use one. Only Chart and
-	// FindChart set it.
+	// Private means that the response depends on the caller. A version of the chart is used only by unpublished events, and is hidden
+	// from callers who may not see those events. They may get another version, or none. Only Chart and FindChart set it.
 	Private bool `json:"-"`
 }
 
@@ -138,7 +138,8 @@ type ChartDeletion struct {
 	ChartID string
 	// OldVersions deletes only the earlier versions that no event is on, and keeps the chart and its draft.
 	OldVersions bool
-	// IdempotencyKey is as in EventSpec: for 24 hours a retry succeeds, and leaves a new chart with the id alone.
+	// IdempotencyKey makes a retry succeed for 24 hours. If a new chart has been stored under the same id meanwhile, the retry does not
+	// delete it.
 	IdempotencyKey string
 }
 
@@ -195,9 +196,10 @@ func chartInfo(id string, c *chart.Chart, sum [32]byte) ChartInfo {
 	}
 }
 
-// Chart returns the canonical JSON of the chart that chartID names now or, with sha256 (hex), of an earlier one with
-// this id. For a caller from whom unpublished events hide the current version, the id names the newest one that it may see.
-// The caller may change the bytes. Errors: ErrUnknownChart, read errors.
+// Chart returns the canonical JSON of the chart that chartID names now or, with sha256 (hex), of an earlier one with this id. If the
+// current version is used only by unpublished events that the caller may not see, Chart returns the newest version that the caller may
+// see. The caller may change the bytes.
+// Errors: ErrUnknownChart, read errors.
 func (eng *Engine) Chart(ctx context.Context, chartID, sha256 string) (canonical []byte, info ChartInfo, err error) {
 	e := instanceOf(eng)
 	info, sum, err := e.findChart(ctx, chartID, sha256)

@@ -172,14 +172,16 @@ func (c *claim) readAdmission(ctx context.Context, ref *catalog.Event, r *HoldRe
 	admission := claimAdmission{ok: true, shown: true, room: issuer, ticket: state.Ticket, event: ref.No, begun: state.InSession()}
 	sessionOver := err == ErrAdmissionExpired || err == ErrAdmissionReplayed
 	if sessionOver && r.IdempotencyKey != "" {
-		// This may be the retry of a claim that was granted in time. The log knows that, and rejects all other claims.
+		// The admission is over, but this may be the retry of a claim that was granted while it was valid. So let the claim through.
+		// The log replays a known idempotency key, and rejects any other claim.
 		admission.begun = true
 		return admission, nil
 	}
 	return admission, err
 }
 
-// checkOneRoom rejects a claim with events that its admission is not for, since a claim can carry only one admission for a group.
+// checkOneRoom rejects a claim on several events if its admission does not apply to one of them. The command for a group has room for
+// only one admission, so all events in the waiting room's group must share that room.
 func (c *claim) checkOneRoom() error {
 	room := c.admission.room
 	if room == nil || len(c.parts) == 1 {
@@ -227,9 +229,9 @@ func (a *claimAdmission) line() string {
 // mayBeginSession reports whether the claim may be the first use of its admission.
 func (a *claimAdmission) mayBeginSession() bool { return a.room != nil && !a.begun }
 
-// beginSession makes sure that the holder's session has begun, because a claim that loses, or is a retry, counts as the token's first
-// use too. Usually the log begins the session when it decides the claim. It does not if a rejected voucher or a known idempotency key
-// ends the claim earlier, or if a leader of an earlier release rejects the claim without logging it.
+// beginSession makes sure that the holder's session has begun. The first use of a token begins the session, even if that claim gets no
+// seats or is a retry. Usually the log begins the session when it decides the claim. It does not if a rejected voucher or a known
+// idempotency key ends the claim earlier, or if a leader of an earlier release rejects the claim without logging it.
 func (c *claim) beginSession(ctx context.Context) error {
 	a := &c.admission
 	if !a.mayBeginSession() {

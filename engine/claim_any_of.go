@@ -56,7 +56,8 @@ func (c *claim) claimFirstPossible(ctx context.Context, h *Hold) error {
 // anyOfRounds is how many rounds of tries one idempotency key allows. After the last round, every retry with the key is refused.
 const anyOfRounds = 16
 
-// errRoundOver means that all tries of a round are closed, and that an earlier attempt began it. Its items may be available again.
+// errRoundOver means that an earlier attempt of the request began this round, and that all its tries are now closed. The items may have
+// become available since, so the claim goes on to the next round.
 var errRoundOver = errors.New("usher: the claim needs another round")
 
 // tryRound tries each item once, until one is granted. If none is, it returns the first item's refusal, or errRoundOver if another

@@ -62,8 +62,9 @@ func (c *claim) openChannels(ctx context.Context, channels []string) error {
 	return nil
 }
 
-// reach returns the seats among which the log would search for an item, given the item's channel. A reach with Only is limited to
-// the channel's own seats. That limit is dropped before the sale has begun, so that a price quote sees the seats that will be on sale.
+// reach returns the seats among which the log would search for an item, given the item's channel. If the result's Only is set, the
+// search is limited to the channel's own seats. Before the sale has begun, reach clears Only, so that a price quote sees the seats that
+// will be on sale.
 func (c *claim) reach(v txn.View, it *inventory.Item) inventory.Reach {
 	r, begun := v.Inventory().ReachOf(v.Now, it.Channel, c.admission.line() != "")
 	r.Only = r.Only && begun

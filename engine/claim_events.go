@@ -50,8 +50,9 @@ func (c *claim) findEvents(ctx context.Context, r *HoldRequest) error {
 	return nil
 }
 
-// findEvent returns the event with this id. An event whose sale is long over may have been evicted from memory. findEvent then
-// loads it in advance, here and at the leader, so that the log does not stall other sales while it loads the event to reject the claim.
+// findEvent returns the event with this id. An event whose sale is long over may have been evicted from memory. The log would have to
+// load that event just to reject the claim, and other sales would wait meanwhile. So findEvent loads it in advance, on this node and on
+// the leader.
 func (c *claim) findEvent(ctx context.Context, id string) (*catalog.Event, error) {
 	ref, err := c.e.catalog.Event(ctx, id)
 	if err == nil && ref.Evicted {

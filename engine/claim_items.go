@@ -121,7 +121,8 @@ func (c *claim) inOneGroup() bool {
 func (c *claim) claimInGroups(ctx context.Context, h *Hold) error {
 	bundle := c.reservation()
 
-	// Even a refused bundle leaves a record in the log. A random idempotency key counts it against the buyer's quota of keys.
+	// Even a refused bundle leaves a record in the log. To limit how many records a buyer can cause, a request without an idempotency
+	// key gets a random one, which counts against the buyer's quota of keys.
 	if c.buyer && bundle.Key.IsZero() {
 		key := idempotencyKey(ctx, "hold", "")
 		bundle.Key = key.Random(c.parts[0].ref)

@@ -35,8 +35,9 @@ func (c *claim) findNights(ctx context.Context, r *HoldRequest) (err error) {
 	}
 	nights, err := c.e.nightsToSell(ctx, r.EventID, r.Package, r.Through)
 
-	// The request may be a retry. The log looks for the idempotency key only at the claim's first night, so this node must search
-	// in two cases: a package's first night changes as its nights pass, and after an error the claim will not reach the log.
+	// The request may be a retry. The log looks for the idempotency key only at the claim's first night. This node must search for the
+	// key itself in two cases. A package drops the nights that have passed, so the earlier attempt may have had another first night.
+	// And after an error, the claim does not reach the log at all.
 	logMayMissKey := r.Package != "" || err != nil
 	if !c.key.IsZero() && logMayMissKey {
 		keyed, keyedErr := c.findKeyedNight(ctx, r)

@@ -25,7 +25,8 @@ func (c *claim) respond(ctx context.Context, res *shard.Result, h *Hold) error {
 	granted := c.granted(res)
 	c.countAttempts(c.group(), res, granted)
 
-	// Every claim counts as a use of its waiting room admission, so a rejection and a replay begin the holder's session too.
+	// A holder who was admitted by a waiting room has a limited time for shopping, the session. It begins with their first claim, even
+	// if that claim is rejected or replayed.
 	switch {
 	case res.Err != nil:
 		if err := c.beginSession(ctx); err != nil {

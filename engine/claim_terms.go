@@ -139,8 +139,9 @@ func (c *claim) setCounterFees(ctx context.Context, part *claimPart, r *HoldRequ
 		}
 	}
 
-	// If the fees are the same, the terms do not mention the counter, so that nodes before shard.TaxVersion can read them. A span,
-	// such as a hotel stay, always mentions it, since a night that the span gains later may have such fees.
+	// If the fees are those of an online sale, the terms need not say that the sale was at the counter. Leaving that out lets nodes
+	// before shard.TaxVersion read them. The terms of a span, such as a hotel stay, always say it: the stay may be extended later by a
+	// night whose fees differ at the counter.
 	isSpan := c.pkg != nil && c.pkg.IsSpan()
 	if !differs && !isSpan {
 		return nil

@@ -97,7 +97,7 @@ type GroupPanic struct {
 	Commands int    `json:"commands"` // in the entry
 	Type     string `json:"type"`     // of the command, e.g. "boxoffice.CheckIn"
 	Cause    string `json:"cause"`    // the kind of panic, and its function and line
-	// Objection is why this replica does not let the command be skipped; empty if it does.
+	// Objection says why this replica refuses to let Engine.SkipCommand skip the command. It is empty if the replica allows that.
 	Objection string `json:"objection,omitempty"`
 }
 

@@ -62,8 +62,9 @@ type Config struct {
 	TracerProvider trace.TracerProvider
 	// Clock replaces the system's clock; nil means the system's.
 	Clock Clock
-	// Payments are the payment providers by method name, at least one; nil means only the sandbox, which charges nothing.
-	// Serving such an engine with package transport gives a warning, even without a Logger. A sandbox that is listed here does not.
+	// Payments are the payment providers by method name, at least one; nil means only the sandbox, which charges nothing. If Payments
+	// is nil, package transport warns about the sandbox when it serves the engine, even without a Logger. List the sandbox here
+	// explicitly to avoid the warning.
 	Payments map[string]payment.Provider
 	// PaymentGrace is how long a hold outlives its ExpiresAt while its checkout is in flight. 0 means 30 s,
 	// at most 1 h; negative means not at all.
@@ -78,8 +79,8 @@ type Config struct {
 	// PauseVenueWebhooks keeps this node from sending to the webhooks of venues, whose messages then wait. Set it for a copy of
 	// an installation, which has the original's webhooks.
 	PauseVenueWebhooks bool
-	// Mail sends tickets, notices, codes and sign-in links; nil sends none. Give it to all nodes of a cluster, since a group's mail
-	// waits while its leader has none. It counts as one of the 16 Hooks.
+	// Mail sends tickets, notices, codes and sign-in links; nil sends none. Set it on all nodes of a cluster: the leader of a group
+	// sends that group's mail, so the mail waits while a node without Mail leads. It counts as one of the 16 Hooks.
 	Mail mail.Sender
 	// MailLimits bound the mail that visitors can cause without paying. Give all nodes the same.
 	MailLimits guest.MailLimits

@@ -30,9 +30,9 @@ type Cluster struct {
 	API string
 	// Join are the addresses of the cluster's nodes; this node's own may be among them.
 	Join []string
-	// BootstrapExpect is the number of nodes that bootstrap a new cluster: the alphabetically first ones of
-	// Join, once all of them are reachable and none belongs to a cluster. 0 means that this node only joins
-	// or, if Join is empty too, bootstraps a cluster alone (a read replica never does).
+	// BootstrapExpect is the number of nodes that bootstrap a new cluster. With 3, these are the nodes at the first three addresses of
+	// Join in alphabetical order. They wait until all of them are reachable, and bootstrap only if none belongs to a cluster already. 0
+	// means that this node only joins or, if Join is empty too, bootstraps a cluster alone (a read replica never does).
 	BootstrapExpect int
 	// Zone names a failure domain, e.g. a data centre. A group's voters are in different zones if possible.
 	Zone string

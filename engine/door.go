@@ -61,11 +61,13 @@ func (e *CheckedInError) Is(target error) bool { return target == ErrAlreadyChec
 type CheckinRequest struct {
 	Ticket string // SignedTicket.Signed or Ticket.TicketID, or the same of a Pass
 	Door   string // up to 64 characters; may be empty
-	// EventID, if set, is the event that the door admits to. Tickets for other events are rejected. Without it, a season pass
-	// is for the only event in the caller's scope, or else for its night on the day of the scan.
+	// EventID, if set, is the event that the door admits to. Tickets for other events are rejected. If EventID is empty, the event for
+	// a season pass is inferred. If the caller's scope has a single event, that event is used. Otherwise it is the pass's night on the
+	// day of the scan.
 	EventID string
-	// ScannedAt is the time of an earlier offline scan. The zero time means now. If the ticket has got another id since the door's
-	// list was made, such a scan counts for that id, unless the ticket had been reissued before the scan.
+	// ScannedAt is the time of an earlier offline scan. The zero time means now. An offline scanner's list may be outdated, so the
+	// ticket may have a newer id than the one that was scanned. The scan then counts for the newer id. It does not count if the ticket
+	// had already been reissued at the time of the scan.
 	ScannedAt time.Time
 	// IdempotencyKey makes it safe to retry the request. Without one, a retry is rejected because the ticket is already
 	// checked in.

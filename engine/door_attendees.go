@@ -53,8 +53,9 @@ func (eng *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) 
 		return GuestPage{}, err
 	}
 
-	// Read a page of tickets from this event, and note the bookings that also cover other events. Such a booking is a bundle, with a
-	// record in each event, and its code or its cancellation may be recorded only in another of those events.
+	// Read a page of tickets from this event, and note the bookings that also cover other events. A booking over several events is
+	// called a bundle, and has a record in each event. This event's record may lack the booking's code, or not show that the booking
+	// was cancelled.
 	ctx = replicas.OneRead(ctx)
 	multiEvent := make(map[string]records.Ref) // by booking id
 	page, err := read(ctx, e, tickets.EventToList(q.EventID, q.After), func(v txn.View, _ uint32) (GuestPage, error) {

@@ -153,7 +153,7 @@ func doorListPage(v txn.View, q *DoorListQuery, multiEvent map[int]records.Ref) 
 		}
 	}
 
-	// Say where to continue. The last page also says from which id on tickets are newer than the list.
+	// Say where to continue. The last page also gets SoldAfter: a ticket whose id sorts after it was sold after the list was made.
 	list.Next = round.Cursor(v)
 	list.More = !round.Done
 	list.Reset = round.Reset

@@ -21,8 +21,9 @@ import (
 // ErrUnknownErasure means that there is no erasure with this id in the caller's scope.
 var ErrUnknownErasure = erasures.ErrUnknown
 
-// AttendeeKey, followed by a number, is a key of metadata for the attendees of an imported order. Its value has the form
-// "Ann Lee <ann@example.org>", with the name as on her tickets. An erasure of that address then spares the other tickets' names.
+// AttendeeKey, followed by a number, is a key of metadata for the attendees of an imported order. Its value has the form "Ann Lee
+// <ann@example.org>", with the name as on her tickets. Erasing Ann's address then removes her name, but not the names on the order's
+// other tickets.
 const AttendeeKey = erasures.AttendeeKey
 
 // EraseRequest says whose personal data to erase. Exactly one of HolderID, Email and EventID is set.

@@ -62,9 +62,9 @@ var (
 	ErrIdempotencyFull = inventory.ErrIdempotencyFull
 	// ErrIdempotencyShare means that a buyer has used up its own share of that store. It is also an ErrIdempotencyFull.
 	ErrIdempotencyShare = inventory.ErrKeyShare
-	// ErrRemembered marks a rejection that stays the response to its idempotency key, because the request said that money had
-	// been taken: see [payment.Believer]. No attempt of the request will take effect, so refund the money or use a new key. The
-	// error also matches its reason, such as ErrSeatsUnavailable.
+	// ErrRemembered marks a rejection as final. The request said that the caller had already taken the money (see [payment.Believer]),
+	// so the log has stored the rejection, and every retry with the same idempotency key gets it too. No attempt of the request will
+	// take effect, so refund the money or use a new key. The error also matches its reason, such as ErrSeatsUnavailable.
 	ErrRemembered = inventory.ErrRemembered
 )
 

@@ -184,8 +184,8 @@ type Event struct {
 	// Warnings lists likely configuration errors, e.g. categories without a price, or a date in the past. Only CreateEvent,
 	// ChangeEvent and ChangeChart set it.
 	Warnings []chart.Problem `json:"warnings,omitempty"`
-	// Audience is empty if all callers get these settings. Otherwise it names the callers who do, and only they may be given a
-	// cached copy.
+	// Audience is a key for caches. It is empty for the public view of the event's settings. Otherwise it names the callers who get
+	// this view, such as "staff", and a cached copy must go only to them.
 	Audience string `json:"-"`
 	// Uniform means that no caller gets other settings, so a cache need not tell callers apart.
 	Uniform bool `json:"-"`
@@ -374,11 +374,12 @@ const (
 
 // RefundCounts is the refund progress of a cancelled event, counting one refund per priced booking.
 type RefundCounts struct {
-	Total  int `json:"total"`          // excludes imports and Owed, so Done and Failed add up to it without anybody's help
+	Total  int `json:"total"`          // the refunds that providers or a shop make; excludes imported bookings and Owed
 	Done   int `json:"done"`           // fully refunded
 	Failed int `json:"failed"`         // the provider rejects them, and an operator must act: OpenPayments says why. Usher keeps retrying
 	Owed   int `json:"owed,omitempty"` // staff have yet to pay them out
-	// WithShop is the part of Done that a shop has collected itself, and was told to refund. It has recorded no payout for them.
+	// WithShop counts the refunds for which a shop had collected the payment itself. The shop was told to refund them, but has not
+	// recorded a payout yet. They are included in Done.
 	WithShop int `json:"with_shop,omitempty"`
 }
 

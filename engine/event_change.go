@@ -32,16 +32,16 @@ var ErrTooManyChanges = boxoffice.ErrTooManySettings
 type EventChange struct {
 	EventID   string
 	IfVersion uint32 // the Event.SettingsVersion that the change is for; 0: any
-	// Change gets the current settings and changes them. VenueID, ChartID, IDSuffix, Series and Strategy must not change.
-	// A WaitingRoom can be added, and its Pace, SessionSeconds and ReturnURLs can be changed. With the scope series, it is added to all
-	// nights that have none and whose sale has not ended, and changed for all that share it.
-	// Channels is never nil, and has each one of the event, with only its Presale: deleting an entry removes the
-	// channel. It may be called several times, if others change the event at the same moment. Its error is returned
-	// unchanged.
+	// Change gets the current settings and changes them. VenueID, ChartID, IDSuffix, Series and Strategy must not change. A WaitingRoom
+	// can be added, and its Pace, SessionSeconds and ReturnURLs can be changed. A room with the scope series is added to every night
+	// that has no room and whose sale has not ended. A change of a shared room applies to all nights that share it. Channels is never
+	// nil. It has an entry for each channel of the event, in which only Presale is set. Deleting an entry removes the channel. Change
+	// may be called several times, if others change the event at the same moment. An error from Change is returned unchanged.
 	Change         func(*EventSpec) error
 	IdempotencyKey string // as in EventSpec; a retry returns the event as it is then
 	Fingerprint    string // describes the change, so that a different change with the same IdempotencyKey is rejected
-	// Vouchers are codes of vouchers from AddVouchers that Change is to get in EventSpec.Vouchers too, to change or delete them.
+	// Vouchers lists codes of vouchers that were added with AddVouchers. Change normally does not see those vouchers. The ones listed
+	// here appear in EventSpec.Vouchers, so that Change can modify or delete them.
 	Vouchers []string
 	// Override gives seats to channels even if WaitingRoom.Guarantee keeps them for admitted buyers.
 	Override bool
@@ -156,7 +156,8 @@ var (
 // EventDeletion deletes an event.
 type EventDeletion struct {
 	EventID string
-	// IdempotencyKey is as in EventSpec: for 24 hours a retry succeeds, and leaves a new event with the id alone.
+	// IdempotencyKey makes a retry succeed for 24 hours. If a new event has been created with the same id meanwhile, the retry does not
+	// delete it.
 	IdempotencyKey string
 }
 

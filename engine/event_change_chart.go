@@ -32,9 +32,9 @@ type ChartChange struct {
 	IfVersion      uint32 // the Event.SettingsVersion that the change is for; 0: any
 	IdempotencyKey string // as in EventSpec; a retry returns the event as it is then
 	ChartSHA256    string // one of the chart's versions, in hex; empty: the current one
-	// RenamedCategories maps names of the event's categories to different ones of the new chart. A new name gets the old one's
-	// price and its prices for ticket types and channels, in place of its own. Prices then overrides the first of these. Parties
-	// who wait for the old name then wait for the new one.
+	// RenamedCategories maps names of the event's categories to different ones of the new chart. The new category takes over all prices
+	// of the old one: the base price, and the prices for ticket types and channels. They replace any prices that the new category had.
+	// An entry in Prices then overrides the base price. Parties who wait for the old name then wait for the new one.
 	RenamedCategories map[string]string
 	// Override removes places even if WaitingRoom.Guarantee keeps them for admitted buyers.
 	Override bool

@@ -305,8 +305,8 @@ func (c *eventCopier) blockInChunks(ctx context.Context, request BlockRequest, s
 	return nil
 }
 
-// scoped returns a voucher as the copy can take it. A copy outside any series would reject a voucher for a whole series, so there
-// the voucher counts for the copy alone.
+// scoped adapts a voucher's Scope to the copy. An event without a series rejects a voucher whose scope is the series. So if the copy
+// has no series, the voucher is changed to apply to the copy alone.
 func (c *eventCopier) scoped(v Voucher) Voucher {
 	if c.spec.Series == "" && v.Scope == "series" {
 		v.Scope = ""
@@ -314,7 +314,8 @@ func (c *eventCopier) scoped(v Voucher) Voucher {
 	return v
 }
 
-// copyVouchers adds to the copy ref the source's vouchers that Change has not decided about. It warns about limits that start anew.
+// copyVouchers adds the source's remaining vouchers to the copy ref: those that the caller's Change was not given. It warns if vouchers
+// have limits whose use is counted from zero again in the copy.
 func (c *eventCopier) copyVouchers(ctx context.Context, ref *catalog.Event) error {
 	var list []CodedVoucher
 	renewed := 0 // vouchers whose limits count from zero in the copy

@@ -85,7 +85,9 @@ type VenuePage struct {
 	Next  string  `json:"next,omitempty"`
 }
 
-// Venues lists the caller's venues by id: those of its key or, if it has all, those with an event or a profile. Errors: as for Charts.
+// Venues lists the venues of the caller's API key, by id. A caller that is not limited to some venues gets every venue that has an
+// event or a profile.
+// Errors: as for Charts.
 func (eng *Engine) Venues(ctx context.Context, f VenueFilter) (VenuePage, error) {
 	e := instanceOf(eng)
 	if err := e.checkReady(ctx, needWholeVenues(ctx, "list venues"), input.PageLimit(&f.Limit), input.CheckOptionalID("after", f.After)); err != nil {

@@ -88,8 +88,8 @@ type FeedPage struct {
 // restore from a backup, or beyond the end of the feed: start at the beginning; *InvalidError if it is not
 // a position.
 //
-// Bookings from versions of Usher without checkouts in the log enter the feed with the next booking,
-// cancellation or provider webhook in their group.
+// Early versions of Usher did not record checkouts in the log, so their bookings are missing from the feed at first. They enter it with
+// the next booking, cancellation or provider webhook in their group.
 func (eng *Engine) Feed(ctx context.Context, q FeedQuery) (FeedPage, error) {
 	e := instanceOf(eng)
 	var invalid error

@@ -141,8 +141,9 @@ func (e *instance) checkOwnOrders(ctx context.Context, t *linkTarget) error {
 	return err
 }
 
-// reachedOrders returns the guest's bookings at the events that a link opens. The link of an order opens no events.
-// The query runs without a caller, who has no token yet. More than one page of bookings makes the link invalid.
+// reachedOrders returns the guest's bookings at the events that a link opens. The link of an order opens no events. The guest has no
+// token yet, so the query runs with the empty Caller, who may read everything. If the guest has more than one page of bookings at an
+// event, the link is invalid.
 func (e *instance) reachedOrders(ctx context.Context, t *linkTarget) (all []Booking, _ error) {
 	for _, id := range t.scope.Events {
 		own, err := e.Bookings(WithCaller(ctx, Caller{}), BookingQuery{EventID: id, HolderID: t.HolderID})
@@ -154,8 +155,8 @@ func (e *instance) reachedOrders(ctx context.Context, t *linkTarget) (all []Book
 	return all, nil
 }
 
-// checkNotReissued returns guest.ErrLinkInvalid if tickets of a booking have been reissued. That ends the links that were mailed
-// before the booking was made; the buyer then gets a link to the order.
+// checkNotReissued returns guest.ErrLinkInvalid if tickets of a booking have been reissued. The link of an offer or a turn was mailed
+// before the booking existed, and must not give access to the new tickets. After a reissue the buyer gets a link to the order instead.
 func (e *instance) checkNotReissued(ctx context.Context, bookingID string) error {
 	ctx = WithCaller(ctx, Caller{})
 	ref, n, err := e.find(ctx, catalog.BookingID(bookingID))
@@ -275,7 +276,7 @@ func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint3
 	opensHolds := newest && target.email != ""
 	switch {
 	case !e.replicas.Supports(shard.EndedLinksVersion):
-		// Before this cluster version, no ended queue ticket keeps its address, so the address in the link must do.
+		// Before shard.EndedLinksVersion, a queue ticket loses its address when it ends. Use the address in the link instead.
 		target.email = email
 		opensHolds = true
 	case state == waitroom.Finished:

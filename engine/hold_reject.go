@@ -142,7 +142,8 @@ func (c *claim) mayHaveLostNight(err error) bool {
 	return hasEnded || errors.Is(err, ErrUnknownEvent)
 }
 
-// isLost reports whether the log has found a seat held or booked, and not just in a channel. A fresher replica cannot change that.
+// isLost reports whether the log has refused the claim because a seat is held or booked. Catching up and trying again would not help
+// then. It might help with a blocked seat, which may belong to a channel whose newest key this node lacks.
 func isLost(err error) bool {
 	taken, ok := err.(*SeatsUnavailableError)
 	return ok && slices.ContainsFunc(taken.Conflicts, func(k SeatConflict) bool { return k.Status != SeatBlocked })

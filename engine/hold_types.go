@@ -48,8 +48,8 @@ type HoldRequest struct {
 
 	Orphans    Orphans // a policy stricter than the event's
 	ChannelKey string  // gives access to a channel's seats
-	// Channels are names of channels whose seats the caller may have without their keys. A hold has seats of at most one
-	// channel of an event: that of the first seat named, or for Best the first of Channels that has enough seats.
+	// Channels are names of channels whose seats the caller may have without their keys. In each event, a hold can use only one
+	// channel. For named seats, that is the channel of the first seat. For Best, it is the first of Channels that has enough seats.
 	Channels       []string
 	Tickets        []TicketRequest // which places are of which ticket type; the others are of none
 	Voucher        string          // the code of one of the event's vouchers, case-insensitive; empty: none
@@ -225,8 +225,8 @@ type HoldChange struct {
 	Tickets []TicketRequest
 	Voucher *string // an empty code removes the voucher
 
-	// Reprice accepts that what the hold has already costs more now than when it was made. With it, even a change that only gives
-	// seats back has the current prices.
+	// Reprice accepts higher prices. If the seats that the hold already has cost more now than when it was made, a change without
+	// Reprice fails with a *PricesChangedError. With Reprice, even a change that only gives seats back is made at the current prices.
 	Reprice bool
 
 	// The next three are as in HoldRequest. Seats that the hold has already need none of them.
@@ -304,8 +304,8 @@ const (
 	HoldPaymentReturned  HoldPaymentStatus = "returned"  // there is no booking; the payment was refunded, or nothing was charged
 )
 
-// HoldPayment is a hold's checkout. If a late payment could still buy the seats, Status is succeeded, Late is true and
-// BookingID is set, though the hold itself has expired.
+// HoldPayment is a hold's checkout. A payment that succeeds after the hold has expired still buys the seats if they are free. Status is
+// then succeeded, Late is true and BookingID is set, although the hold itself stays expired.
 type HoldPayment struct {
 	Status    HoldPaymentStatus `json:"status"`
 	Method    string            `json:"method"`           // as in BookRequest.PaymentMethod

@@ -60,7 +60,8 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 		}
 
 		paid, hasCheckout := checkoutOfHold(v, n, &info)
-		if moved := state.PaidFor(v.No, paid.Booking); moved != 0 { // The hold has paid for moving a booking, so it names that booking.
+		// The hold may have served to pay for moving an existing booking to other seats. Report the booking that was moved.
+		if moved := state.PaidFor(v.No, paid.Booking); moved != 0 {
 			info.Booking = moved
 			paid.Booking = moved
 		}
@@ -151,7 +152,8 @@ func (h *Hold) rewindTo(res *shard.Result) {
 	h.Version = res.Version
 }
 
-// lastEventOf returns the last of a span's events that has not ended. It returns first if all have ended, or the span has no items.
+// lastEventOf returns the last night of a span, skipping the nights that have ended because they were cancelled or exchanged. It
+// returns first if all have ended, or the span has no items.
 func lastEventOf(first string, items []HoldItem) string {
 	for _, it := range slices.Backward(items) {
 		if it.Status == "" {

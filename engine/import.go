@@ -58,8 +58,9 @@ type ImportItem struct {
 	BookedAt  time.Time // zero: now
 	Amount    *Money    // what was paid there; nil: nothing is known
 	PaymentID string    // the payment's id there, up to 200 bytes
-	// Tickets describes some or all of the seats and places above. Tickets without an amount share what the others leave
-	// of Amount equally. If all have one, the rest of Amount is a fee per booking. Without Amount, it is their sum.
+	// Tickets describes some or all of the seats and places above. Tickets that have no amount of their own share the rest of the
+	// item's Amount equally. If every ticket has an amount, that rest is a fee per booking. If the item has no Amount, it is the sum of
+	// the tickets' amounts.
 	Tickets []ImportTicket
 	OrderDetails
 }
@@ -192,8 +193,8 @@ func (m *importer) event(ctx context.Context, id string) (ref *catalog.Event, er
 	return ref, err
 }
 
-// rejected returns the result of an item that prepare has rejected. Its status is ImportKnown if it was imported before its event
-// was cancelled, or before its seats were renamed or removed.
+// rejected returns the result of an item that prepare has rejected. The item may have been imported successfully before, and fail now
+// only because its event was cancelled, or its seats were renamed or removed. Its status is then ImportKnown, and not ImportFailed.
 func (m *importer) rejected(ctx context.Context, it *ImportItem, cause error) ImportResult {
 	result := ImportResult{Status: ImportFailed, Err: cause}
 	ref := m.events[it.EventID]

@@ -92,9 +92,10 @@ func (m *importer) convertOrder(ctx context.Context, ref *catalog.Event, it *Imp
 	return billing.ConvertOrder(ctx, m.e.catalog, &details, seats)
 }
 
-// checkNotSold rejects a booking from Usher's own export that the event still has. Such a duplicate usually fails because its seats
-// are taken, but not if it has standing places, or has moved to other seats since.
-// The export's booking_id arrives as metadata, or as the reference of an order that had none.
+// checkNotSold guards against importing Usher's own export again: it rejects an item whose original booking the event still has.
+// Usually the duplicate would fail anyway, because its seats are taken. It would succeed if it has only standing places, or if the
+// original has moved to other seats. The original's id is in the item's metadata as booking_id, or is the item's order reference if the
+// original had no reference.
 func (m *importer) checkNotSold(ctx context.Context, eventID string, it *ImportItem) error {
 	id, _ := it.Metadata["booking_id"].(string)
 	id = cmp.Or(id, it.OrderReference)

@@ -25,9 +25,9 @@ func (l Lineage) Differs(other Lineage) bool {
 	return directory.Lineage(l).Differs(directory.Lineage(other))
 }
 
-// Meet exchanges lineages, and returns the engine's own. If one of the others replaces it, the engine first stops selling
-// permanently. Package transport calls it for gateways. They need not be trusted: it takes this cluster's backup to make such a
-// lineage.
+// Meet exchanges lineages, and returns the engine's own. If one of the others replaces it, the engine first stops selling permanently.
+// Package transport calls it for gateways. The gateways need not be trusted, because only somebody who has this cluster's backup can
+// make a lineage that replaces it.
 func (eng *Engine) Meet(others ...Lineage) Lineage {
 	e := instanceOf(eng)
 	if !e.isOpen() {

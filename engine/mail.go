@@ -98,9 +98,9 @@ func (eng *Engine) RetryMail(ctx context.Context) (int, error) {
 	return e.outbox.ResendOrDrop(ctx, [][16]byte{webhooks.MailSubscriber}, nil, shard.AsideRetry)
 }
 
-// SendOrderLinks sends an address the links to its orders for a venue's coming events, if it has any that get mail. The caller
-// does not learn which. Each call counts against Config.MailLimits. Errors: *InvalidError, mail.ErrOff, guest.ErrNetworkLimit, ErrOverloaded,
-// read errors.
+// SendOrderLinks looks for orders with an e-mail address at a venue's coming events, and mails their links to that address. It leaves
+// out orders that get no mail. The caller does not learn whether there are any orders. Each call counts against Config.MailLimits.
+// Errors: *InvalidError, mail.ErrOff, guest.ErrNetworkLimit, ErrOverloaded, read errors.
 func (eng *Engine) SendOrderLinks(ctx context.Context, q mail.OrderSearch) error {
 	e := instanceOf(eng)
 	var badEmail, badLanguage error

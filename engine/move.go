@@ -35,18 +35,18 @@ import (
 // In an exchange for another night, the new tickets keep the voucher, the channel and the fees of their sale. They have that night's
 // taxes, and count against its limit per holder. The booking gains an item. Tickets that are checked in give a *CheckedInError.
 //
-// With Through, the nights that stay keep their tickets. Added nights get the places and types of the nearest night that stays, at their
-// current prices, and dropped nights give back what they have cost. Only the difference is charged or refunded. The fees per booking do
-// not change, and a voucher for a fixed amount still counts once. A percentage applies to tickets that replace dropped ones, and to
-// more only within the voucher's limits on their night. The added nights must be on sale, and a *SpanUnavailableError names
-// those whose places are taken. The booking must be of a span, or of one event of a series.
+// With Through, the nights that stay keep their tickets. Added nights get the places and types of the nearest night that stays, at
+// their current prices, and dropped nights give back what they have cost. Only the difference is charged or refunded. The fees per
+// booking do not change, and a voucher for a fixed amount still counts once. A percentage voucher applies to the added tickets that
+// replace dropped ones. It applies to further tickets only as far as its limits on their night allow. The added nights must be on sale,
+// and a *SpanUnavailableError names those whose places are taken. The booking must be of a span, or of one event of a series.
 //
 // The orphan policy does not apply, and without Through neither does the sale period.
 // If the tickets then break a ticket rule, Booking.Warnings says so.
 //
 // A surcharge that the caller has taken itself is identified by its method and its reference. If it has already bought this move,
-// MoveBooking returns the booking, whatever the request's idempotency key is. If it has bought a move, but the booking has other
-// tickets now or the amount differs, every rejection is an *AlreadyBookedError.
+// MoveBooking returns the booking, whatever the request's idempotency key is. The payment may instead have bought another move, with
+// other tickets or another amount. If the request is rejected then, the error is always an *AlreadyBookedError.
 //
 // Errors: *SeatsUnavailableError; *PaymentRequiredError if the new seats cost more and the request has no payment;
 // *PaymentDeclinedError, *PaymentFailedError and *PaymentPendingError as in Book (retry the request with its
@@ -116,8 +116,8 @@ type MoveRequest struct {
 	// Seats maps each old seat_id, or a ticket_id, to the new seat. An area_id on either side means one place in that area.
 	Seats map[string]string
 	Areas []AreaMove // more places of areas. Unused tickets go first, from the last one
-	// PaymentMethod and PaymentOptions pay the difference, as in BookRequest. They are not used if the tickets cost no more,
-	// but it is then a *PaymentFailedError to say that an amount has been collected.
+	// PaymentMethod and PaymentOptions pay the difference, as in BookRequest. They are not used if the new tickets cost no more. If
+	// they claim that the caller has collected money although nothing is due, the error is a *PaymentFailedError.
 	PaymentMethod  string
 	PaymentOptions json.RawMessage
 	Seller         string // who takes that payment, as in BookRequest
@@ -128,8 +128,9 @@ type MoveRequest struct {
 	// taking places that WaitingRoom.Guarantee keeps. Booking.Warnings then says so.
 	Override   bool
 	IfRevision string // as in CancelRequest
-	// Channel is the name of a channel whose free seats and places the tickets may take, at its prices. Tickets need not name the
-	// channel that they are in. One move takes seats of at most one channel, and that of a buyer takes none.
+	// Channel is the name of a channel whose free seats and places the tickets may take, at its prices. It is not needed for the
+	// channel that the tickets are in already. One move can take seats from only one channel, and a move by a buyer cannot take any
+	// channel's seats.
 	Channel string
 	// Best gives the best free seats to the tickets in BestFor, which are named as in Seats. Its Quantity is their number.
 	Best    *BestRequest

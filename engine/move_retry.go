@@ -64,9 +64,9 @@ func (e *instance) movedBefore(ctx context.Context, ref *catalog.Event, change *
 	return Booking{}, rejection
 }
 
-// refuseReusedPayment rejects a planned move whose prepaid payment is used up. There are two cases. The payment has already bought
-// this move, and the request would succeed again because it names a standing area in which the booking has more places. Or the payment
-// has bought nothing, and is being refunded.
+// refuseReusedPayment rejects a planned move whose prepaid payment is used up. There are two cases. In the first, the payment has
+// already bought this move, but the move could be made again: the request names a standing area, and the booking has further places
+// there. In the second, the payment has bought nothing, and is being refunded.
 //
 // It must run after the move has been planned: if an earlier request completes after this check, the plan is then out of date, and the
 // log rejects it.

@@ -17,9 +17,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file lists how much of an event each network has: held places, queue tickets and entries on the waiting list. Guests are
-// buyers without accounts, so one person could pose as many; the guests of one network may therefore have only a share of an event.
-// networks_remove.go removes a network.
+// This file lists what the guests from each IP network have taken in an event: held places, queue tickets and entries on the waiting
+// list. Guests are buyers without accounts, so one person could pose as many; the guests of one network may therefore have only a share
+// of an event. networks_remove.go removes a network.
 
 // Networks shows what the guests of each network have of an event, and removes a network that runs a script. A network is an IPv4
 // address or an IPv6 prefix: see [guest.NetworkOf]. The engine learns it from Caller.Address.

@@ -145,8 +145,8 @@ func (c *claim) freeOnAdjacent(ctx context.Context) (sets []seating.SeatSet, _ e
 // SpanUnavailableError says which events keep a span from being sold; no seat was taken.
 type SpanUnavailableError struct {
 	// EventIDs are the events that are in the way, by date. For named seats and areas, these are the events that lack any of them. For
-	// the best seats, they are the events that have no such seats left. If each event has some, but not the same ones, they are
-	// events that together leave none, and no event can be left out of the list.
+	// the best seats, they are the events that have no such seats left. It may be that every event has suitable seats, but never the
+	// same ones. The list is then a minimal set of events that have no suitable seats in common.
 	EventIDs []string
 	// Cause lists the seats and areas that one of these events lacks.
 	Cause *SeatsUnavailableError

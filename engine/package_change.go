@@ -174,8 +174,9 @@ func (c *packageChange) shrink(ctx context.Context) (done bool, _ error) {
 	return true, nil
 }
 
-// plan completes the commands with the steps of a claim. They are the admission, the search for the best seats, each night's terms and
-// channel, the division of a span's voucher among its nights, and the check that the kept seats have not become more expensive.
+// plan completes the commands by running the steps of a new claim. It checks the admission, searches for the best seats, and works out
+// each night's terms and channel. It then divides a span's voucher among the nights, and checks that the kept seats have not become
+// more expensive.
 func (c *packageChange) plan(ctx context.Context) error {
 	// A change that adds seats needs the admission that a claim needs, on every night. A renewal does not.
 	seats, err := resolvePlaces(c.old[0].ref, c.wanted.SeatIDs, c.wanted.Areas)

@@ -30,10 +30,10 @@ type PackageSeatsQuery struct {
 	VersionOnly bool // leaves out Packed and Areas, which is much cheaper
 }
 
-// PackageSeats returns a map on the chart of a package's first night to come. A seat is available if it is free on all these
-// nights, blocked if the package does not sell it, and otherwise booked. An area has the fewest free places of any night. The Epoch or
-// the Version changes whenever the map does, and [Spans.WatchPackage] follows it. Errors: ErrUnknownEvent, ErrUnknownPackage,
-// ErrNotOnSale unless the package is open, ErrUnknownChannel, read errors.
+// PackageSeats returns one seat map for all nights of a package that are still to come. It uses the chart of the first of these nights.
+// A seat is available if it is free on all these nights, blocked if the package does not sell it, and otherwise booked. An area has the
+// fewest free places of any night. The Epoch or the Version changes whenever the map does, and [Spans.WatchPackage] follows it.
+// Errors: ErrUnknownEvent, ErrUnknownPackage, ErrNotOnSale unless the package is open, ErrUnknownChannel, read errors.
 func (eng *Engine) PackageSeats(ctx context.Context, q PackageSeatsQuery) (*SeatMap, error) {
 	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {

@@ -229,7 +229,7 @@ func describePackage(ctx context.Context, season *catalog.Season, name string) (
 	return out, nil
 }
 
-// commonTypes returns the ticket types that a caller may have on all nights, in order.
+// commonTypes returns the ticket types that the caller may have on every one of the nights, sorted by name.
 func commonTypes(caller *access.Identity, nights []*catalog.Event) (types []string) {
 	for i, night := range nights {
 		visible := typesFor(caller, night)

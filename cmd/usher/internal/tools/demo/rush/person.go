@@ -147,8 +147,8 @@ var endings = []error{
 	engine.ErrLimitExceeded,     // staff have lowered the limit below the seats that the waiting room has held for the person
 }
 
-// enter fetches the person's admission token. Some people said which seats they want when they joined the waiting room, which has then
-// held such seats for their turn. enter accepts that hold, and counts it as the person's claim.
+// enter fetches the person's admission token. Some people said which seats they want when they joined the waiting room. The room has
+// held matching seats for them by the time their turn comes. enter accepts that hold, and counts it as the person's claim.
 func (r *Rush) enter(ctx context.Context, p *person) (buyer.Outcome, error) {
 	outcome, err := cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (buyer.Outcome, error) {
 		line, err := e.LineOf(ctx, r.EventID)

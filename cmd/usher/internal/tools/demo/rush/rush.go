@@ -26,7 +26,8 @@ const (
 	callers = 256
 	// mapEvery is how often the crowd's seat map is refreshed, which is about as often as a page's.
 	mapEvery = 200 * time.Millisecond
-	// saleLasts ends the sale of a rush that nobody resets, such as one in --data whose demo was killed.
+	// saleLasts is how long the event stays on sale unless the demo ends the sale. That matters if the demo is killed, and its event
+	// stays behind in the --data directory.
 	saleLasts = 2 * time.Hour
 	// admittedPerSeat is how many people the waiting room admits in a minute, for each seat. They buy over two seats each, so the
 	// hall sells out in about a minute.

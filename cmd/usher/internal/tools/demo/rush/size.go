@@ -14,7 +14,7 @@ const (
 	// FullCrowd is the number of people on a machine that has fullCores to spare. With one core, 100,000 come.
 	FullCrowd = 150_000
 	fullCores = 1.5
-	// smallestCrowd still wants three times the seats of the stadium.
+	// smallestCrowd is the fewest people that come. Together they still want three times as many seats as the stadium has.
 	smallestCrowd = 50_000
 	probeFor      = 250 * time.Millisecond
 )
