@@ -28,7 +28,8 @@ type Ledger struct {
 	// Refunds breaks down the refunds that are not Owed by how far they have come.
 	Refunds Refunds `json:"refunds,omitzero"`
 
-	// Transferred is what exchanges have moved to an event's share, less what they have moved away. It is 0 for a whole booking.
+	// Transferred matters only in one event's share of a ledger. When a ticket is exchanged for another night, its money moves with it.
+	// Transferred is the money that has moved to this event, less the money that has moved away. It is 0 for a whole booking.
 	Transferred int64 `json:"transferred,omitempty"`
 
 	// ForResaleByEvent breaks ForResale down by event id, for OfEvent. It is nil for a booking of one event.

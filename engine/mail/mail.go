@@ -72,7 +72,8 @@ type Message struct {
 
 	// Orders is set in the messages about bookings.
 	Orders []Order
-	// ZoneCorrected means that Tickets are sent again because an event's time zone was corrected. Its local date and time are as before.
+	// ZoneCorrected is for a message of the kind Tickets. It means that the tickets are sent again because staff have corrected an
+	// event's time zone. The event's local date and time have not changed.
 	ZoneCorrected bool
 
 	// The remaining fields are for the other messages: an offer of seats from the waiting list, an admission by a waiting room, a
@@ -160,7 +161,8 @@ type Event struct {
 
 	ForResale         int  // its share of Order.ForResale
 	Resold, Exchanged bool // why it has no tickets, if they were not cancelled
-	// Unchanged means that the message is about other nights of the order. Its passes have not changed either.
+	// Unchanged is for an order with several events. It means that the message is about a change to the other events, and not
+	// to this one. The order's passes have not changed either.
 	Unchanged bool
 }
 

@@ -27,8 +27,8 @@ type Summary struct {
 	BookingsLastMinute int `json:"bookings_last_minute"`
 
 	Demand *Demand `json:"demand,omitempty"` // nil without a waiting room
-	// SellOutSeconds is how long the free and held places last at the last minute's pace. It is 0 unless that pace can be expected
-	// to hold: see docs/console/events.md.
+	// SellOutSeconds estimates the time until the free and held places are all sold, if sales go on as in the last minute. It is 0 if
+	// that pace cannot be expected to last: see docs/console/events.md.
 	SellOutSeconds int `json:"sell_out_seconds,omitempty"`
 
 	// History has at most 200 points, the oldest first. It is empty until somebody has booked or joined the waiting room. If Minutes

@@ -68,8 +68,9 @@ type Payment struct {
 	Stuck string
 	// Disputed means that the payment has, or has had, a dispute. A Notice about a dispute needs to set only this and ID.
 	Disputed bool
-	// Redirect means that the buyer pays on another site, which may take minutes. Checkout then lets a Pending payment outlast
-	// its hold for a while, and keeps the hold after a decline, since that may only be the buyer's way back.
+	// Redirect means that the buyer pays on another site, which may take minutes. Checkout then keeps a Pending payment open for a while
+	// after its hold has expired. It also keeps the hold after a decline, because the buyer may just have left that site to pay in
+	// another way.
 	Redirect bool
 }
 

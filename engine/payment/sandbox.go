@@ -154,8 +154,8 @@ func (s *Sandbox) Lookup(ctx context.Context, c Charge) (Payment, error) {
 	return r.payment, nil
 }
 
-// Disputes returns the dispute of a payment with OutcomeDispute. The sandbox never decides it, and leaves it to checkout to
-// withhold refunds. It lists nothing for an empty id.
+// Disputes returns the dispute of a payment with OutcomeDispute. The dispute stays open: it is never won or lost. The sandbox does not
+// refuse refunds meanwhile, so checkout must withhold them itself. Disputes lists nothing for an empty id.
 func (s *Sandbox) Disputes(ctx context.Context, paymentID string) ([]Dispute, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -68,7 +68,8 @@ func (s *share) discount(v *Voucher, sum, step int64) int64 {
 	// The sale of a single event has no share, and a percentage in a span is taken off each night by itself.
 	case s == nil, s.isSpan && v.Amount == nil:
 		return v.off(sum, step)
-	// A fixed amount in a span was divided among the nights in advance. The seats may cost less than was expected then.
+	// In a span, a fixed discount was divided among the nights in advance, from expected prices. This night's seats may turn out to cost
+	// less than its share of the discount, so the share is capped.
 	case s.isSpan:
 		return min(s.off, sum)
 	}

@@ -75,8 +75,9 @@ type Lane struct {
 	// Fronts lists, for each of the document's nights, the first position that waits for that night. If nobody waits for it, the front
 	// is the first position that has not been given out yet.
 	Fronts []int `json:"fronts"`
-	// CheckUpTo covers the nights that are not published, and so have no element in Fronts. It is the last position that has an unused
-	// admission for such a night. Holders up to that position must fetch their own position to learn whether they were admitted.
+	// CheckUpTo is needed because unpublished nights have no element in Fronts, so their admissions cannot be seen there. It is the
+	// highest position whose holder was admitted for an unpublished night, and has not used the admission yet. Holders at or before that
+	// position must ask the server whether they were admitted.
 	CheckUpTo int `json:"check_up_to,omitempty"`
 }
 

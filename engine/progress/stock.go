@@ -19,9 +19,10 @@ type Category struct {
 	PlusTax    bool   `json:"plus_tax,omitempty"`    // a tax is added
 	TicketType string `json:"ticket_type,omitempty"` // the preselected type that has these prices; empty: the base type
 
-	// TypeLeft is how many tickets TicketType's cap still allows, in all categories together. It is 0 unless that is below Left.
+	// TicketType may have a cap, such as 100 early-bird tickets for all categories together. TypeLeft is how many of them remain. It is
+	// set only if that is fewer than Left, and is otherwise 0.
 	TypeLeft int `json:"type_left,omitempty"`
-	// LaterPrice and LaterMaxPrice are Price and MaxPrice for the tickets after those of TypeLeft.
+	// LaterPrice and LaterMaxPrice replace Price and MaxPrice once the TypeLeft tickets are sold.
 	LaterPrice    int64 `json:"later_price,omitempty"`
 	LaterMaxPrice int64 `json:"later_max_price,omitempty"`
 }

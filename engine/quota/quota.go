@@ -1,9 +1,9 @@
 // Package quota limits the memory that the events and charts of one organizer take on each node. Engine.Quotas returns an
 // engine's [Quotas].
 //
-// Each venue has a limit for each [Name]. A limit that was set applies to every caller. A default limit applies only to callers
-// that are restricted to some venues, and counts these venues together. The state machine enforces the limits, so concurrent calls
-// cannot exceed them.
+// Each venue has a limit for each [Name]. A limit that was set for the venue applies to every caller. If none was set, a default applies,
+// but only to callers that are restricted to certain venues. For example, an API key for two venues must stay within the default with
+// both venues together. The state machine enforces the limits, so concurrent calls cannot exceed them.
 package quota
 
 import (

@@ -72,8 +72,8 @@ func (b *booking) night() *account.Night { return &b.Booking.Nights[b.Night] }
 // sale returns the entry of the sale's payment, which even a booking without a ledger has.
 func (b *booking) sale() *ledger.Entry { return &b.Booking.Sale().Entry }
 
-// count returns how many tickets the event has sold to the booking, and how many of the booking's tickets are valid for it. A ticket has
-// arrived if an exchange brought it from another night, and then does not count as sold by this event.
+// count returns two numbers of the booking's tickets for this event: how many the event has sold, and how many are valid now. A ticket
+// that was exchanged from another night has Arrived. It can be valid here, but was not sold here.
 func (b *booking) count() (sold, valid int) {
 	for i := range b.Detail.Tickets {
 		t := &b.Detail.Tickets[i]
@@ -101,7 +101,8 @@ type adder struct {
 	taxes   taxSums
 	taxKeys map[tax.Key]string // caches the results of TaxKey
 
-	// repeats counts the bookings that an earlier night counts too, so that a report on several events can subtract them.
+	// A booking over several events is counted in each of them. repeats notes the bookings that also include an earlier event, so that a
+	// report on both events can subtract the duplicates.
 	repeats repeats
 
 	// These fields describe the booking that is being added.
@@ -152,8 +153,9 @@ func (a *adder) addBooking(b *booking) {
 		}
 	}
 
-	// Three groupings go by the ledger's entries. The counts of tickets and bookings belong to the item of the sale's payment. The money
-	// is cleared from whole, because each entry of the ledger adds its own money to its own item.
+	// Add the booking to the groupings by payment method, seller and day. Its tickets and the booking itself are counted once, under the
+	// payment of the original sale. Its money is added entry by entry, since a refund may have another day or seller. So the money is
+	// first cleared from whole.
 	addPayment := func(e *ledger.Entry, amounts *sums) {
 		add(ByPaymentMethod, e.Method, amounts)
 		add(BySeller, e.Seller, amounts)

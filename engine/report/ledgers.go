@@ -23,8 +23,9 @@ type LedgerQuery struct {
 
 // Share is one event's share of a booking's ledger. Most bookings have one event, and so one share.
 //
-// The ledger's ForResale is the money that is refunded once tickets are resold. After a chargeback it can be too low here. A chargeback
-// replaces such refunds, and a share does not see the other events' tickets, whose refunds may be replaced first.
+// The ledger's ForResale is the money that the buyer gets back once their returned tickets are resold. A chargeback lowers it, because
+// the buyer already has that money. A share sees only its own event's tickets, and may deduct a chargeback that really covers another
+// event's tickets. ForResale can then be too low.
 type Share struct {
 	EventID, BookingID string
 	Tickets            int // the booking's valid tickets for this event

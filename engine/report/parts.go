@@ -19,12 +19,12 @@ import (
 // stays the same. A catalog.Key names an event by its group and its number (No) there. Group 0 holds no events, so the zero Key names
 // none.
 
-// sources maps the first events of an event's bookings to the digests that they had when the ledgers were read. The zero key stands
-// for a group that did not know its booking yet.
+// sources records which other events a tally has read ledgers from, and the digest that each had at that time. An entry under the zero
+// key means that some ledger was not found, so the next report must try again.
 type sources map[catalog.Key]uint64
 
-// complete gives an event's bookings their ledgers, and adds the first events that it has read to digests. It drops a booking that its
-// first event does not know, as the event's list of bookings does.
+// complete gives the bookings of the event own their ledgers. Each first event that it reads is recorded in digests. If a booking is not
+// found in its first event, complete drops it. The API's list of an event's bookings omits such a booking too.
 func (s *service) complete(ctx context.Context, own *catalog.Event, list []booking, digests sources) ([]booking, error) {
 	// Read the money of the linked bookings, under one lock for each first event.
 	byEvent, err := s.findFirstEvents(ctx, own, list)
@@ -82,8 +82,9 @@ func (s *service) findFirstEvents(ctx context.Context, own *catalog.Event, list 
 
 // followLinks reads the money of some bookings from their first event.
 func followLinks(first txn.View, eventID string, bookings []*booking, digests sources) error {
-	// Keep the oldest known digest, which is the link's if it has one. A check-in changes only the first event's digest, so a newer
-	// digest could hide a check-in that was made after the tickets were read.
+	// Record the oldest known digest of the first event. That is the link's, if the link has one. A ticket may have been checked in since
+	// the tickets were read, and a check-in changes only the first event's digest. With a newer digest, the cached sums would look
+	// current although they lack that check-in.
 	event := catalog.Key{Group: first.Group, No: first.No}
 	if _, known := digests[event]; !known {
 		digests[event] = cmp.Or(bookings[0].Link.Digest, first.Seats().DigestOf(first.No))

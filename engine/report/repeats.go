@@ -7,10 +7,9 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 )
 
-// This file keeps a venue's report from counting a booking twice. A booking over several events ("nights") counts in the "tally", the
-// cached sums, of each. A report on several events must count it only with the first of them, and which that is depends on the
-// report's dates and on its caller. So a tally also notes which earlier nights its bookings have, and the report subtracts the
-// repeats.
+// This file keeps a venue's report from counting a booking twice. Each event, or night, has cached sums, its "tally". A booking for
+// Friday and Saturday is counted in both tallies. A report on both days must count it once, but a report on Saturday alone must count it
+// too. So Saturday's tally notes that the booking also includes Friday, and a report that covers Friday subtracts this "repeat".
 //
 // A "heading" names one sum: a grouping (by), a key in that grouping, and a currency. An empty grouping means the total. A "sheet" is
 // a report in one currency while it is being added up.
@@ -52,7 +51,7 @@ type repeat struct {
 	earlier eventList
 }
 
-// repeats counts such bookings. The zero value is empty.
+// repeats holds the number of bookings for each repeat. The zero value is empty.
 type repeats map[repeat]int32
 
 func (all *repeats) add(r repeat, bookings int32) {

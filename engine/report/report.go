@@ -30,7 +30,7 @@ const (
 	ByEvent   By = "event"   // only for a venue
 )
 
-// Groupings by a property of ledger entries. Tickets count where the payment of their sale does.
+// Groupings by a property of ledger entries. A ticket is counted under the method, seller and day of the payment that bought it.
 const (
 	ByPaymentMethod By = "payment_method"
 	BySeller        By = "seller"
@@ -112,8 +112,8 @@ type Figures struct {
 	Fees        payment.Money `json:"fees"`      // in the prices of Tickets, and of their bookings
 	Discounts   payment.Money `json:"discounts"` // how much more Tickets would have cost without vouchers
 
-	// Transferred is the part of Net that exchanges have brought from other nights, less what they have taken there. It is zero,
-	// without a currency, if that is nothing.
+	// Transferred is the part of Net that comes from exchanges: the money of tickets that were moved here from other nights, less that of
+	// tickets that were moved away. If that is 0, the field is the zero Money, without a currency.
 	Transferred payment.Money `json:"transferred,omitzero"`
 
 	// Tax is the tax in Net; nil if no ledger in this currency has any, and in the items of groupings by a property of tickets.

@@ -160,7 +160,8 @@ func (s *service) tallyOf(ctx context.Context, eventID string, group int) (*tall
 	return s.cache.renew(ctx, eventID, func(old *tally) (_ *tally, err error) {
 		var ledgersChanged bool
 		if old != nil {
-			// A booking over several events keeps its ledger with the first event, so a tally has those events as its sources.
+			// The ledger of a booking over several events is stored with the booking's first event. old.sources lists the events from
+			// which the tally has read such ledgers. Check whether one of them has changed.
 			ledgersChanged, err = old.sources.changed(ctx, s)
 			if err != nil {
 				return old, err

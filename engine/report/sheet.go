@@ -76,8 +76,9 @@ func (d *draft) addTaxes(tallies []*tally) {
 	}
 }
 
-// subtractRepeats keeps a booking over several of the report's events only in the first, since addCells has counted it in each. A
-// tally's repeats count such bookings by the earlier events that they also cover.
+// subtractRepeats corrects the number of bookings. A booking for Friday and Saturday is in both events' tallies, so addCells has counted
+// it twice. Saturday's tally lists it in repeats, with Friday as an earlier event. If the report covers Friday too, the booking is
+// subtracted from Saturday's count.
 func (d *draft) subtractRepeats(tallies []*tally) {
 	events := make(map[catalog.Key]bool, len(tallies))
 	for _, t := range tallies {

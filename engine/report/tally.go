@@ -35,7 +35,8 @@ const (
 	lastBlocks = 4
 	// changesAtOnce is how many changes are read from the feed under one lock.
 	changesAtOnce = 1024
-	// maxBehind is how many changes of the whole group are searched for those of the event. Beyond it, all blocks are read again.
+	// The feed mixes the changes of all events in the group. If more than maxBehind are unread, the walk does not search them, and reads
+	// all blocks again instead.
 	maxBehind = 1 << 16
 	// keptBlocks is how many blocks an event needs for their sums to be cached. Smaller events are read again as a whole.
 	keptBlocks = 8
@@ -111,8 +112,9 @@ type walk struct {
 	changes  []inventory.FeedEntry // a buffer for reading the feed
 }
 
-// newTally returns an event's current sums. old is its previous tally, or nil. A booking over several events keeps its ledger with the
-// first event, and ledgersChanged says whether one of those first events has changed since old.
+// newTally returns an event's current sums. old is its previous tally, or nil. The ledger of a booking over several events is stored with
+// the booking's first event, so the sums can depend on other events. ledgersChanged says that one of those has changed since old was
+// made.
 func (s *service) newTally(ctx context.Context, ref *catalog.Event, old *tally, ledgersChanged bool) (*tally, error) {
 	w := &walk{ref: ref}
 	w.sources = make(sources)

@@ -18,9 +18,11 @@ const (
 	latePoll = 30 * time.Second
 )
 
-// cancel voids a payment whose hold still stands. The log learns of the void only after the provider has confirmed it, so the buyer never
-// has two payments that can succeed. If the payment is still open afterwards, cancel runs again. It flips voidTried each time, and so
-// alternates between an immediate void and a delayed lookup (poll), instead of repeating the void without a pause.
+// cancel voids a payment whose hold still stands. The void is written to the log only after the provider has confirmed it, so the buyer
+// never has two payments that can succeed.
+//
+// If the payment is still open after the void, cancel is called again. To avoid a tight loop of voids, it alternates: one call voids at
+// once, and the next schedules a lookup after a delay. voidTried remembers which is due.
 func (j *judge) cancel() Verdict {
 	j.mem.PaymentID = j.payment.ID
 	j.mem.Cancelled = true

@@ -117,9 +117,9 @@ type judge struct {
 	now      Times
 }
 
-// afterCall handles the successful result of any call but Lookup. If the buyer has given the payment up, a void that finds it declined
-// counts as successful. The result of an Authorize, or of any call while the checkout is paying, is judged like a lookup. Otherwise the
-// payment must have the status that the call should have caused.
+// afterCall handles the success of any call but Lookup. In general, it checks that the payment has the status that the call should have
+// caused. There are two special cases. If the buyer has given the payment up and Void finds it declined, it counts as voided. And the
+// response to Authorize, or to any call while the checkout is paying, is treated as the response to a lookup.
 func (j *judge) afterCall(ask Ask) Verdict {
 	switch {
 	case ask == Void && j.mem.Cancelled && j.payment.Status == payment.Declined:
@@ -220,9 +220,11 @@ func (j *judge) whilePaying() Verdict {
 	return v
 }
 
-// wrongAmount handles a payment of the wrong amount. The first time, the payment is voided or refunded before the log learns of it, so
-// that the seats stay held. If that fails, fallback goes into the log, which then records the payment and releases the hold. Memory.Other
-// makes Next void or refund the payment, and OtherSeen records that this was tried. Words is the reason that the buyer is shown.
+// wrongAmount handles a payment of the wrong amount. If the log learned of that payment, it would release the hold. So wrongAmount first
+// tries to undo the payment without writing to the log: it sets Memory.Other, which makes Next void or refund it. Words is the reason
+// that the buyer is shown.
+//
+// If the payment is seen again, that attempt has failed. wrongAmount then returns fallback, which reports the payment to the log.
 func (j *judge) wrongAmount(fallback Verdict) Verdict {
 	if j.mem.OtherSeen {
 		return fallback
@@ -466,8 +468,9 @@ func (j *judge) unknownPayment(ask Ask) Verdict {
 // lostPayment handles a payment that the provider does not know at all. A payment that was never made may
 // still appear, but after a day the checkout stops waiting for it.
 func (j *judge) lostPayment() Verdict {
-	// asked is the log time of the last call. Once the wait is over, a booked checkout is reported as uncollected, and one that has taken
-	// no money as voided. In all other cases the lookups go on, with an alarm if the log has the payment's id.
+	// asked is the log time of the last call. If that was over a day after the hold's end, stop waiting: a booked checkout is reported as
+	// uncollected, and one that has taken no money as voided. Otherwise keep looking the payment up. If the log has the payment's id, the
+	// provider should know it, so raise an alarm.
 	overdue := j.mem.asked >= j.checkout.Until+giveUpAfter
 	isUnwindingUncaptured := j.checkout.State == shard.CheckoutUnwinding && !j.checkout.Taken
 	needsVoid := j.checkout.State == shard.CheckoutLapsed || isUnwindingUncaptured

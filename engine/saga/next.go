@@ -51,8 +51,8 @@ func Next(hold string, c *shard.CheckoutInfo, m *Memory, now Times) Step {
 		return Step{}
 	}
 	if m.Spoken {
-		// Spoken says that the last response was to be written to the log, and follow clears it when the record moves on. So the record
-		// has not changed: the log was unreachable, or ignored it. Retrying immediately would not help.
+		// The last verdict should have changed the checkout's record, and follow would then have cleared Spoken. It is still set, so the
+		// log was unreachable or ignored the verdict. Retrying immediately would not help.
 		m.Spoken = false
 		m.Later(now)
 		return Step{}
@@ -148,9 +148,9 @@ func (m *Memory) call(hold string, c *shard.CheckoutInfo, ask Ask) payment.Call 
 	return call
 }
 
-// refund returns the key and the amount of the next refund. At first that is the record's amount, under the record's
-// key, even if less is left at the provider. The provider may already have made this refund, and it does not know about
-// refunds that staff made some other way.
+// refund returns the key and the amount of the next refund. Normally it asks for the amount in the checkout's record, even if the
+// provider reports that less is left. Less may be left because an earlier attempt has already made this very refund, and the same key and
+// amount then make the call a harmless retry.
 //
 // The whole remaining amount is refunded instead if the provider rejected the record's amount as too high, or if a full
 // refund is due. That refund has its own key, because a key must not be used for two amounts. It cannot happen twice,

@@ -9,9 +9,11 @@ import (
 // one node drives the checkout, making its calls to the provider. So the Memory of those calls is not available here. A Verdict says what
 // to write to the log: its Settle reports the payment's state.
 
-// JudgePayment returns the verdict on a payment's current state, for a caller that is not driving the checkout. The log records a webhook
-// together with a report. So if the payment changes nothing, the verdict carries a report that the log ignores in the checkout's state.
-// If there is no such harmless report, the verdict is empty.
+// JudgePayment returns the verdict on a payment's current state, for a caller that is not driving the checkout.
+//
+// The log can record that a webhook has arrived only as part of a report about the payment. So even if the payment brings no news,
+// JudgePayment returns a report, and picks one that has no effect in the checkout's current state. If every report could have an effect,
+// the verdict is empty.
 func JudgePayment(c *shard.CheckoutInfo, p payment.Payment) Verdict {
 	// Judge the payment as the result of a lookup by a node that has just taken the checkout over.
 	m := New()
@@ -33,8 +35,9 @@ func JudgePayment(c *shard.CheckoutInfo, p payment.Payment) Verdict {
 	return v
 }
 
-// RefusedFirst returns nil unless report is for a payment of the wrong amount. It then returns a failure to write to the log
-// before report, so that the payment buys nothing and the seats stay held.
+// RefusedFirst keeps a payment of the wrong amount from ending the hold. If report is about such a payment, RefusedFirst returns a report
+// of failure, which the caller must write to the log first. The payment then buys nothing, and the seats stay held. For any other report
+// it returns nil.
 func RefusedFirst(c *shard.CheckoutInfo, report *shard.Settle) *shard.Settle {
 	paid := payment.Money{Amount: report.Amount}
 	if report.Currency != [3]byte{} {

@@ -232,9 +232,11 @@ type spanStarts struct {
 	others  time.Time // for the venues that byVenue lacks
 }
 
-// spanStartsOf returns when a span that nominally begins at from begins in each venue. Usually that is from everywhere. But if a
-// closing ended exactly at from, the span continues that closing, and each venue begins at the end of the last closing that covered
-// it. Otherwise one organizer's closing would hide what a till of the same name took in other venues.
+// spanStartsOf returns when a span begins in each venue. Usually that is from, in all venues. But if a closing ended exactly at from,
+// each venue begins where its own last closing ended.
+//
+// For example, "till 1" was closed for venue A at 18:00, and for venue B at 12:00. A span from 18:00 then begins at 12:00 in venue B.
+// Otherwise the money that was taken there in the afternoon would be in no span.
 func spanStartsOf(from time.Time, closings []record) spanStarts {
 	if last := lastUntil(closings, from); last == nil || !last.To.Equal(from) {
 		return spanStarts{others: from}

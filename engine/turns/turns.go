@@ -241,9 +241,9 @@ func (t *Turns) dispatchOne(now time.Time) (wait time.Duration) {
 // noCallWaits is the wait that dispatchFirst returns if no call waits.
 const noCallWaits = time.Duration(1<<63 - 1)
 
-// dispatchFirst lets the first call of a queue go whose kinds of requests are below their limits. If there is none, dispatchFirst
-// returns how long it takes until a call can go. exhausted means that a limit for all kinds together is reached.
-// Then calls behind this one must not use up what becomes free.
+// dispatchFirst gives a turn to the oldest call in a queue that the limits allow, and returns 0. If no call can go, it returns how long
+// that will last. exhausted is true if the obstacle is a limit that all calls share. The caller must then not try a queue of lower
+// priority, whose calls would take the capacity that this queue is waiting for.
 func (t *Turns) dispatchFirst(l queue, now time.Time) (wait time.Duration, exhausted bool) {
 	// Among the first calls of each name, find the oldest whose kinds of requests are all below their limits.
 	wait = noCallWaits

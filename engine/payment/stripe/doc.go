@@ -20,9 +20,9 @@
 // Once Stripe may have forgotten the key, Lookup and Void first search for the intent by its metadata, with
 // GET /v1/payment_intents/search.
 //
-// Every intent is created for a card. For another method, the confirmation replaces the intent's type
-// and capture method. They follow from the buyer's options, which are in the log, and never from
-// Config.Methods, so every node sends the same parameters under a key.
+// Every intent is created for a card. If the buyer has chosen another method, the confirmation changes the intent's type and capture
+// method. Both values come from the buyer's options, which are stored in the log. They never depend on Config.Methods, which may differ
+// between nodes. So a retry from another node sends the same parameters, as Stripe requires for the same key.
 //
 // An intent's status becomes a payment's status:
 //

@@ -132,9 +132,9 @@ func replayedError(err error) *stripego.Error {
 	return nil
 }
 
-// isStoredFailure reports whether err is a failure that Stripe stored under the idempotency key. The same request may succeed under
-// another key. That holds for a replayed server error, for a request on which Stripe did not start, and for a refusal because of the
-// intent's status, which may have changed since.
+// isStoredFailure reports whether Stripe has replayed an old failure, so that the same request may succeed under another idempotency key.
+// Three kinds of failures qualify: a server error, a request that Stripe did not process, and a refusal because of the intent's status,
+// which may have changed since.
 func isStoredFailure(err error) bool {
 	e := replayedError(err)
 	if e == nil {

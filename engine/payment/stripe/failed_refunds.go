@@ -30,9 +30,9 @@ const (
 
 var _ payment.RefundWatcher = (*Provider)(nil)
 
-// FailedRefunds reads Stripe's events, which Stripe keeps for 30 days. A restricted key needs
-// permission to read them. The response omits refunds after SeeTo, and those for which staff made
-// another refund in the Dashboard.
+// FailedRefunds lists the failed refunds that staff still have to resolve. It finds them in Stripe's events, which Stripe keeps for 30
+// days. A restricted key needs permission to read events. A refund is resolved once staff have marked it with SeeTo, or have refunded the
+// amount again in Stripe's Dashboard.
 func (p *Provider) FailedRefunds(ctx context.Context) ([]payment.FailedRefund, error) {
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)
 	defer cancel()

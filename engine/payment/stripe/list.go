@@ -71,7 +71,8 @@ func (p *Provider) createdSince(ctx context.Context, since time.Time, last strin
 	return intents, "refunds:", nil
 }
 
-// refundedSince reads a page of the refunds made since a time, and returns those of their intents that are older than that time.
+// refundedSince reads a page of the refunds made since a time, and returns the intents that they belong to. It leaves out the intents
+// that were created since that time, because createdSince has listed them.
 func (p *Provider) refundedSince(ctx context.Context, since time.Time, last string) (intents []*stripego.PaymentIntent, next string, err error) {
 	refunds, more, err := listPage[stripego.Refund](ctx, p.api(), "/v1/refunds", last,
 		"created[gte]", strconv.FormatInt(since.Unix(), 10), "expand[0]", "data.payment_intent.latest_charge")

@@ -88,7 +88,7 @@ func (p *Provider) Authorize(ctx context.Context, c payment.Charge) (payment.Pay
 		return refused(err)
 	}
 
-	// Confirm the intent. Only a fresh response shows its present state, so after any other the intent is retrieved.
+	// Confirm the intent. If Stripe replays a stored response, that response may be outdated, so retrieve the intent's current state.
 	confirmed, err := p.confirm(ctx, made.ID, c.Key, o)
 	if err == nil {
 		if replayed(confirmed.LastResponse) {

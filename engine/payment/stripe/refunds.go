@@ -60,8 +60,8 @@ func (p *Provider) Refund(ctx context.Context, c payment.Call) (payment.Payment,
 	return current, refundError(made, c)
 }
 
-// refundable returns an intent and its refunds after checking that it was captured, in the right
-// currency. Stripe would cancel an intent that is only authorized.
+// refundable returns an intent and its refunds, after checking that it was captured, and in the currency of m. The check is needed
+// because Stripe does not refuse to refund an intent that is only authorized: it cancels the intent instead.
 func (p *Provider) refundable(ctx context.Context, id string, m payment.Money) (payment.Payment, []*stripego.Refund, error) {
 	current, refunds, err := p.retrieveWhole(ctx, id)
 	switch {
@@ -106,8 +106,8 @@ func (p *Provider) makeRefund(ctx context.Context, id string, c payment.Call, be
 			continue // with the next key
 		}
 
-		// Another key can help if Stripe has replayed a refusal. It can also help if the key was used for another amount, since
-		// a chargeback may have lowered the amount after the key was refused.
+		// Another key can help in two cases. Stripe may have replayed an old refusal. Or an earlier attempt has used this key with a
+		// higher amount: Stripe refused that attempt, and a chargeback has since lowered what is left to refund.
 		nextKeyMayHelp := isStoredRefusal(err) || errors.Is(classifyAny(err), payment.ErrKeyReused)
 		if n == maxKeys || !nextKeyMayHelp {
 			retryLater := laterIfTemporary("refund", n, err) // nil unless the refusal is temporary

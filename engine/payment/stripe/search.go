@@ -11,8 +11,9 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file finds the intent, Stripe's record of a payment, for an old charge whose payment id is unknown. A recent charge's intent
-// is found by repeating its creation under the same idempotency key, but Stripe forgets these keys.
+// This file finds the intent, Stripe's record of a payment, when its id is unknown. Normally Usher repeats the request that created the
+// intent, and Stripe recognizes the idempotency key and returns the same intent. Stripe may forget a key after a day, so the intent of an
+// older charge must be searched for.
 
 // keysTrustedFor is how long a charge's idempotency key is relied on to find its intent. Stripe keeps keys for at least 24 hours
 // (https://docs.stripe.com/api/idempotent_requests). The rest is a margin for clocks that differ.

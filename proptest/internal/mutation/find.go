@@ -60,8 +60,8 @@ func list(all []location) string {
 	return strings.Join(where, " and ")
 }
 
-// The name of the surrounding function counts as one more name of a match. These constants are what that name adds to the count of equal
-// names: 1 in the function that the mutant names, and 0 in the search through all functions.
+// A match is scored by how many of its names equal the mutant's. The name of the surrounding function is one of them. These constants are
+// its score: 1 in the function that the mutant names, and 0 in any other function.
 const (
 	inAnyFunction   = 0
 	inNamedFunction = 1

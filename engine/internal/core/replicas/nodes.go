@@ -18,8 +18,8 @@ import (
 // This file opens the replicas of a process: one in memory, one or several in a data directory, or one that is a member
 // of a cluster.
 //
-// A node has one replica of every Raft group, which is a set of events with one log. The identity of a data directory is a file that
-// names its nodes and its fixed settings.
+// A Raft group is a set of events with one log, and a node has one replica of every group. Each data directory contains an identity file.
+// That file records the names of the directory's nodes, and the settings that cannot change later.
 
 // NodeConfig says which replicas to open. The fields are those of engine.Config, unless they say otherwise.
 type NodeConfig struct {

@@ -51,8 +51,8 @@ func (o *opener) openMember(ctx context.Context) error {
 		return err
 	}
 
-	// Join or bootstrap a cluster, and then let markUsed create the groups' directories if this is the first start. A later start can
-	// thus tell that a missing directory was lost.
+	// Join or bootstrap a cluster. On the first start, markUsed then creates a directory for each group. If one of these directories is
+	// missing at a later start, the node knows that it has lost data.
 	port, err := o.openPort(c, id)
 	if err != nil {
 		return err

@@ -103,8 +103,8 @@ func (s *Set) retryWith(ctx context.Context, r *propose.Request, retryable bool,
 		err = attempt(r)
 	}
 
-	// An earlier attempt to extend a hold may have reached the hold's limit, so that the last attempt was rejected. The hold was extended
-	// nonetheless, so Repeated turns that rejection into a success.
+	// A hold can be extended only up to a limit. An earlier attempt, whose response was lost, may already have extended it that far. The
+	// log then rejects the retry, although the caller got what it asked for. Repeated turns that rejection into a success.
 	if extend, ok := r.Cmd.(*shard.Extend); ok && maybeApplied {
 		extend.Repeated(&r.Result.Result)
 	}

@@ -43,8 +43,8 @@ type Set struct {
 	alone bool            // all replicas of the cluster are in this process
 	nodes []*raftfsm.Node // the first one also talks to other processes
 
-	// A read at the level Stale waits briefly for this process's own writes. gaveUpAt holds, by group, the index of the last entry
-	// for which such a wait has timed out, so that later reads do not wait for it again.
+	// Even a read that accepts stale data waits briefly until the local replica has applied this process's own writes. That wait can time
+	// out. gaveUpAt then stores the index of the awaited log entry, for each group, so that later reads do not wait for it again.
 	gaveUpAt [MaxGroups + 1]atomic.Uint64
 
 	version atomic.Uint32 // caches a cluster version that all nodes support; it never falls
@@ -72,9 +72,8 @@ func (s *Set) Has(group int) bool { return group >= 1 && group < s.Groups() }
 // Alone reports whether all replicas are in this process.
 func (s *Set) Alone() bool { return s.alone }
 
-// Reader returns this process's replica of a group that has applied most. Its state never goes back
-// in time. It has every write that any replica of this process has acknowledged. Writes that another
-// node acknowledged may arrive a moment later, see AwaitFreshness.
+// Reader returns the most up-to-date of this process's replicas of a group. Successive calls never see an older state, and see every
+// write that this process has acknowledged. Writes that another node acknowledged may arrive a moment later: see AwaitFreshness.
 func (s *Set) Reader(group int) *raftfsm.Group {
 	best := s.nodes[0].Group(group)
 	for _, n := range s.nodes[1:] {

@@ -2,9 +2,9 @@ package replicas
 
 import "sync/atomic"
 
-// Signal wakes callers that wait for a change in a group, a set of events with one Raft log. The change is one of a checkout (the payment
-// steps of a hold), or of the group's feed, the list of changed bookings. The zero value is ready to use. While nobody waits, Raise costs
-// two atomic loads, regardless of the number of groups.
+// Signal wakes callers that wait for a change in a group, a set of events with one Raft log. Two kinds of changes raise it: the payment
+// for a hold has advanced, or a booking has changed. The zero value is ready to use. While nobody waits, Raise costs two atomic loads,
+// regardless of the number of groups.
 type Signal struct {
 	groups   [MaxGroups + 1]Latch
 	anyGroup Latch

@@ -97,8 +97,10 @@ func (s *Set) Supports(want uint32) bool {
 	return true
 }
 
-// KnowFormerKeys reports whether all nodes accept a command's FormerKey: its idempotency key as hashed for a caller without an API
-// key. It does not wait for an upgrade: API keys need the same version, so until then no request has two hashes.
+// KnowFormerKeys reports whether all nodes understand the field FormerKey of a command. A client may send a request without an API key,
+// and retry it with one. The idempotency key then has two different hashes, and FormerKey carries the first.
+//
+// KnowFormerKeys does not wait for an upgrade. A cluster that is too old for FormerKey has no API keys either, so the case cannot arise.
 func (s *Set) KnowFormerKeys(ctx context.Context) (bool, error) {
 	version, err := s.Version(ctx, raftfsm.KeysVersion)
 	return err == nil && version >= raftfsm.KeysVersion, err
@@ -107,8 +109,8 @@ func (s *Set) KnowFormerKeys(ctx context.Context) (bool, error) {
 // Upgrade switches a group (a set of events with one Raft log) to the newest rules that all nodes support. Each group records in its own
 // log which version's rules it applies, so that all replicas switch at the same entry.
 //
-// Upgrade has work to do even in the middle of a rolling upgrade: a group without events is not upgraded, so it may still lack the rules
-// of the old release. Versions before raftfsm.Version16 are not recorded, so Upgrade does nothing for them.
+// Upgrade can have work to do even while some nodes still run the previous release. A group stays at its version while it has no events,
+// so it may be behind even that release. The log cannot record versions before raftfsm.Version16, so Upgrade skips them.
 func (s *Set) Upgrade(ctx context.Context, group int) error {
 	var current uint32
 	if err := s.Reader(group).View(func(st *shard.State) { current = st.Version() }); err != nil {

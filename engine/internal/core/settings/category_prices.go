@@ -31,8 +31,8 @@ func (s *Settings) CategoryPrices(x *chart.Index) *CategoryPrices {
 	c := &CategoryPrices{settings: s, list: s.Pricing().List(), ownPrice: map[string][]numberedSeat{}, plain: map[string]bool{}}
 	shown := x.Shown() // the current chart, indexed by position; x.Number converts a position to the seat's number
 
-	// A seat is plain if it has the price of its category. Neighbours mostly share a category, so remembering that of the previous plain
-	// seat spares most writes to the map.
+	// A seat is plain if it has the price of its category. Neighbouring seats mostly share a category. last is the category of the
+	// previous plain seat, so that the loop writes to the map only when the category changes.
 	last := ""
 	for i := range uint32(shown.Len()) {
 		seat := shown.Seat(i)

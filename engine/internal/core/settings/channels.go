@@ -60,8 +60,8 @@ type channelEditor struct {
 func (d *channelEditor) change(name string, want eventspec.Channel) (c inventory.ChannelChange, err error) {
 	c = inventory.ChannelChange{Name: name, SetSeats: want.SeatIDs != nil || want.Sections != nil}
 
-	// A new channel needs a key and seats. It may lack seats only if it has a presale that opens all seats of the general sale to
-	// it.
+	// A new channel needs a key and seats. The exception is a channel whose presale has AllSeats: its buyers choose among the seats of
+	// the general sale, so it needs none of its own.
 	if !slices.Contains(d.existing, name) {
 		switch {
 		case want.Key == "":
@@ -84,7 +84,7 @@ func (d *channelEditor) change(name string, want eventspec.Channel) (c inventory
 		d.keys[want.Key] = name
 	}
 
-	// The channel must get the seats that it lists by id. Of a section, it gets only the seats that are available.
+	// Seats that are listed by id are mandatory. A listed section is not: the channel takes its available seats, and skips the others.
 	c.Seats, err = d.namedSeats(name, want.SeatIDs)
 	if err != nil {
 		return c, err

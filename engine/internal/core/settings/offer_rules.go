@@ -10,9 +10,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file condenses an event's settings for the log's offers. A buyer in a waiting room can request seats, and the log then holds
-// seats for the request by itself, as an offer. The log cannot read the settings, so it gets the limits, names and highest prices
-// that it needs as inventory.OfferRules.
+// A buyer can request seats while waiting in a waiting room. When their turn comes, the log's state machine holds matching seats for
+// them. That hold is called an offer. The state machine cannot read an event's settings, so this file copies the limits, names and
+// highest prices that it needs into inventory.OfferRules.
 
 // OfferRules returns what the log needs to serve requests. x is the event's chart.
 func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {
@@ -68,8 +68,8 @@ func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {
 	return rules
 }
 
-// companyOf converts the ticket rule of the type name. Such a rule demands company: a child's ticket, say, may need an adult's ticket in
-// the same order. The result has one bit for each of types whose tickets count as its company.
+// companyOf converts the ticket rule of the type name. A rule demands other tickets in the same order, its "company": a child's ticket
+// may need an adult's. Bit i of the result's Needs is set if a ticket of types[i] satisfies the rule.
 func (s *Settings) companyOf(name string, types []string) inventory.TypeCompany {
 	rule, ruled := s.TicketRules[name]
 	c := inventory.TypeCompany{Ruled: ruled, PerNeeded: uint32(min(rule.PerNeeded, waitroom.MaxQuantity))}
@@ -99,9 +99,9 @@ func (c *CategoryPrices) highest(categories []chart.Category, channel string, ty
 	return prices
 }
 
-// channelsWithOwnOffers returns the channels that have prices or ticket types of their own, those with a presale first. A presale lets a
-// channel's buyers buy before the general sale. There are at most inventory.MaxPresales of those, so the number of the other channels is
-// capped to keep the total within inventory.MaxChannels.
+// channelsWithOwnOffers returns the channels that have prices or ticket types of their own. Channels with a presale, whose buyers may buy
+// before the general sale, come first and are always included. The list of the other channels is cut short, so that the result never
+// exceeds inventory.MaxChannels.
 func (s *Settings) channelsWithOwnOffers() []string {
 	var presales, others []string
 	all := input.SortedKeys(s.ChannelPrices)

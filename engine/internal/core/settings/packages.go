@@ -24,8 +24,8 @@ const (
 type Package struct {
 	eventspec.Package
 	Night int `json:"night"` // this event's index in EventIDs
-	// Revision tells definitions apart, and a later one is higher. The copies are written one by one, and a package is sold only
-	// while they agree.
+	// Revision rises each time the package is redefined. A new definition is written to one night after another, so the nights may
+	// briefly differ. The package is sold only while they all have the same revision.
 	Revision uint64 `json:"revision,string"`
 }
 
@@ -45,8 +45,9 @@ func (s *Settings) packagePrices() map[string]pricing.Package {
 	return all
 }
 
-// HasBegun reports whether it is too late at now, in unix ms, to sell the event as part of a package. That is the case from missedAt on,
-// which is the show time or, without one, the end of the event's day, unless the sale expects late arrivals.
+// HasBegun reports whether it is too late at now, in unix ms, to sell the event as part of a package. The deadline is the show time, or
+// the end of the day if the event has no show time. If OffsaleBeforeSeconds keeps the sale open longer, the end of the sale is the
+// deadline.
 func (s *Settings) HasBegun(now int64) bool { return now >= s.missedAt().UnixMilli() }
 
 // CheckPackage makes the checks of a package that do not depend on the settings of its nights. categories lists the categories of

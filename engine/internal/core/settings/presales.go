@@ -72,8 +72,8 @@ func (s *Settings) FirstPresale() int64 {
 	return 0
 }
 
-// NextPresale returns which of these channels has the earliest presale that has not ended at now, or "" if none has. A presale counts
-// only if both now and its beginning are before Onsale, the start of the general sale.
+// NextPresale looks for presales of these channels that are running at now or still to come, and returns the channel of the earliest. It
+// returns "" if there is none, or if the general sale has begun. A presale that would not begin before the general sale is ignored.
 func (s *Settings) NextPresale(channels []string, now int64) string {
 	for _, p := range s.StoredPresales() {
 		beforeGeneralSale := max(now, p.From) < s.Onsale()

@@ -24,8 +24,8 @@ const (
 	defaultSessionSeconds  = 600
 	defaultFirstUseSeconds = 120
 	maxFirstUseSeconds     = 7 * 24 * 3600
-	// first_use_seconds is how long an admitted buyer has to begin shopping. Up to maxLiveFirstUse, buyers are expected to watch
-	// the line. Cluster versions before 17 allow no more than that.
+	// The setting first_use_seconds is how long an admitted buyer has to begin shopping. With at most maxLiveFirstUse seconds, buyers
+	// must keep the queue's page open, or they miss their turn. Cluster versions before 17 allow no higher value.
 	maxLiveFirstUse = 300
 )
 

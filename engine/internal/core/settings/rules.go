@@ -104,8 +104,9 @@ func (s *Settings) LimitsToStore() inventory.HoldLimits {
 	return l
 }
 
-// GuestRules returns the rules for guests, who are buyers without an account, in the log's form. They say what percentage of the event
-// the guests of one IP network may take, and which guests may not buy, so that the log holds no seats for them.
+// GuestRules returns the rules for guests, who are buyers without an account, in the log's form. One rule limits the percentage of the
+// event that the guests of one IP network may take. The others say whether guests may buy at all, and whether they must confirm an email
+// address. The log needs these so that it holds no seats for a waiting guest who could not buy them.
 func (s *Settings) GuestRules() network.Rules {
 	rules := network.Rules{NoAnonymous: s.ConfirmEmail, NoGuests: !s.GuestCheckout}
 	if s.Limits != nil {

@@ -21,8 +21,9 @@ func (s *Settings) ChosenOffsale() (end time.Time, ok bool) {
 	return time.Time{}, false
 }
 
-// relativeOffsale returns the end of the sale that OffsaleBeforeSeconds sets. Without a show time the seconds count on the venue's
-// clock, so that a hotel's sale ends at the same hour on the nights when clocks change.
+// relativeOffsale returns the end of the sale that OffsaleBeforeSeconds sets. An event without a show time, such as a hotel's night,
+// starts at midnight. The seconds are then subtracted from the local clock time, so that the sale ends at the usual hour even on a day
+// when clocks change.
 func (s *Settings) relativeOffsale() time.Time {
 	before := time.Duration(*s.OffsaleBeforeSeconds) * time.Second
 	if s.ShowTime != "" {

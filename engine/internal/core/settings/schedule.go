@@ -29,8 +29,8 @@ func (s *Settings) MovedFrom(old *Settings) bool {
 // Title returns the event's name and its present date, which differs from the date in its id after a postponement.
 func (s *Settings) Title() string { return strings.TrimPrefix(s.Name+", "+s.When(), ", ") }
 
-// starts returns the times at which the event may start, in the venue's zone: two if clocks go back over its show time. It rejects
-// a show time that clocks skip. Without one the event starts with its day, which need not be at midnight.
+// starts returns the moments at which the event may start, in the venue's zone. Usually there is one. There are two if daylight saving
+// repeats the show time, and an error if it skips the show time. An event without a show time starts at the first moment of its day.
 func (s *Settings) starts() ([]time.Time, error) {
 	day, err := input.ParseDate("event_date", s.EventDate)
 	if err != nil {
@@ -159,9 +159,9 @@ func (s *Settings) missedAt() time.Time {
 	return missed
 }
 
-// Outlasts returns a function that reports whether a hold keeps its seats from others until it is too late to sell them. Times are in
-// unix ms. Only long holds count, such as those that staff make for an invoice, because it is normal that buyers are still paying when a
-// show begins.
+// Outlasts returns a function that reports whether a hold expires too late for its seats to be sold again. Times are in unix ms. The
+// function is true only for long holds, such as one that staff make for an invoice. A short hold may well run into the show, because its
+// buyer is still paying.
 func (s *Settings) Outlasts(now int64) func(expires int64) bool {
 	missed := s.missedAt().UnixMilli()
 	return func(expires int64) bool { return expires > missed && inventory.IsLong(expires-now) }

@@ -106,9 +106,10 @@ func (k *Key) SetFields(r *Request, fields ...string) {
 	}
 }
 
-// SetNumberedFields gives a request two fingerprints: one of its fields with seat numbers, as earlier releases compute it, and one
-// of its fields as they were sent, which survives the renaming of a seat. resolved is false if the request names something that has
-// no number now; asSent then stands in for numbered.
+// SetNumberedFields gives a request two fingerprints. In numbered, the fields name seats by their internal numbers, which is what earlier
+// releases hash. In asSent, they name seats as the client did, so this hash stays the same when a seat is renamed.
+//
+// resolved is false if the request names something that the chart no longer has. Both fingerprints are then made from asSent.
 func (k *Key) SetNumberedFields(r *Request, asSent, numbered []string, resolved bool) {
 	r.unresolved = !resolved
 	if r.unresolved {
@@ -131,7 +132,7 @@ func (k *Key) NameBuyer(event *catalog.Event, key *inventory.Key) {
 	hash := input.HalfFingerprint(k.Buyer)
 	buyerID := binary.LittleEndian.Uint64(hash[:])
 
-	// A guest, who buys without an account, is named together with the mark, an id of their IP network.
+	// For a guest, who buys without an account, the key also records an id of their IP network, the mark.
 	if networkMark := guests.Mark(event.Replicas, k.Buyer, k.From); networkMark != 0 {
 		key.SetGuest(buyerID, networkMark)
 		return

@@ -24,9 +24,9 @@ type Op[T any] struct {
 	// It stays in the log for 24 hours, across upgrades, so the list for an existing request must never change. A field that a
 	// later release adds is listed only if the request sets it.
 	Fields []string
-	// NumberedFields is for operations whose fingerprint in earlier releases has seat numbers instead of seat ids, and returns
-	// the fields in that form. Fields then holds the request as it was sent, which still identifies a retry after seats were
-	// renamed or removed.
+	// NumberedFields is optional. Earlier releases fingerprinted some operations with seat numbers instead of seat ids. For these
+	// operations, it returns the fields in that old form, so that a retry is recognized across an upgrade. Fields still holds the request
+	// as it was sent, which identifies a retry even after seats were renamed or removed.
 	NumberedFields func(event *catalog.Event) ([]string, error)
 	// Prepaid means that the caller has taken money for the request, and will refund it after a rejection. The rejection is
 	// then stored under the key, so that no other attempt can succeed later.
@@ -36,8 +36,9 @@ type Op[T any] struct {
 	// AtMostOnce means that the command must not be proposed again if its outcome is unknown.
 	AtMostOnce bool
 
-	// Command builds the command. Every check that reads the chart, the settings or the state belongs here, and not before Commit:
-	// only then does a retry get its first response, and a lagging node catch up before it rejects. It may be called several times.
+	// Command builds the command, and may be called several times. Put every check that reads the chart, the settings or the state here,
+	// and not before Commit. If such a check fails here, Commit still gives a retry its original response. It also lets a lagging node
+	// catch up and check again before the request is rejected.
 	Command func(event *catalog.Event, key inventory.Key) (command.Command, error)
 	// Optimistic means that Command reads state, and that the log rejects the command if this state has changed since.
 	// Command then sees what the leader has, and is called again after each conflict. It is not called for a retry whose

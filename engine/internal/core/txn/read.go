@@ -11,9 +11,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file reads an event from this node's replica, which may lag behind the leader. The caller names the event by a
-// *catalog.Event, an immutable version of its settings and chart. The functions here see to it that the state that the caller reads
-// belongs to the same version, and that a request is not rejected merely because the replica lags.
+// This file reads an event from this node's replica, which may lag behind the leader. The caller names the event by a *catalog.Event, an
+// immutable copy of its settings and chart. If that copy is outdated, the functions that pass a View reload it.
+//
+// Read waits until the replica is fresh enough, and catches up with the leader before it rejects a request. Local and Get use whatever
+// the replica has now. Confirm takes no lock and does not wait first, but catches up and checks again after a rejection.
 
 // Read calls fn with a view that is as fresh as the consistency level in ctx demands. If fn rejects the request, the replica catches
 // up with the leader, and fn is called again.

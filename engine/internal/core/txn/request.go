@@ -54,10 +54,11 @@ func (r *Request) Recall(result *shard.Result) (known bool) {
 	return known
 }
 
-// AgreeOnResult ends a request whose attempt has failed with cause. If another attempt has a result, AgreeOnResult returns that result.
-// Otherwise it returns the error for the caller, and first stores the rejection of a prepaid request in the log. A node can reject a
-// request by itself, without the log. The caller must then have checked the request on a replica that had caught up with the leader, as
-// Confirm does.
+// AgreeOnResult decides the response to a request whose attempt has failed with cause. If another attempt with the same key has a result,
+// it returns that result. Otherwise it returns the error. For a prepaid request, it first stores the rejection in the log.
+//
+// cause may come from this node's own checks, and not from the log. In that case the caller must have made these checks on a replica that
+// had caught up with the leader. Confirm does that.
 func (r *Request) AgreeOnResult(ctx context.Context, cause error) (result shard.Result, err error) {
 	// A failure such as a timeout says nothing about the request, which may be retried.
 	if !replicas.IsRejection(cause) {
@@ -69,8 +70,8 @@ func (r *Request) AgreeOnResult(ctx context.Context, cause error) (result shard.
 		// The log has a stored rejection, which is fetched below.
 		result.Err = inventory.ErrRemembered
 	case r.Recall(&result):
-		// Another attempt has a result, which prevails. There is one exception. If this request names a seat that the chart now lacks, its
-		// fingerprint (the hash of its fields) cannot be computed as before cluster version 16, from seat numbers. A mismatch then proves
+		// Another attempt has a result, which prevails, with one exception. Before cluster version 16, a request's fingerprint was a hash
+		// of its seat numbers. If the chart no longer has one of the seats, that hash cannot be computed again. A mismatch then proves
 		// nothing, since the request may well be a retry.
 		if result.Err == inventory.ErrIdempotencyMismatch && r.unresolved {
 			return result, cause

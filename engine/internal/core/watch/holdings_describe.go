@@ -23,8 +23,9 @@ import (
 // entry of the waiting list) is reported with its id and a revision. The revision is made from a stamp, a hash of the record's
 // state, and so changes whenever the record does.
 
-// With up to exactAhead parties ahead, every change of a party's position is reported. Further back, only a change of the position's
-// three highest bits is: otherwise each party that leaves would notify everybody behind it.
+// A party near the front, with at most exactAhead parties ahead, is notified of every step forward. For the others, the number of parties
+// ahead is rounded down to its three highest bits, so that 96 to 111 all count as 96. Otherwise each party that leaves would notify
+// everybody behind it.
 const exactAhead = 8
 
 // part is this event's part of a multi-event hold or booking. It is reported under the id of the first event's part.
