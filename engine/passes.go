@@ -30,7 +30,8 @@ type Pass struct {
 	EventIDs  []string `json:"event_ids"`  // the nights that the pass admits to
 	TicketIDs []string `json:"ticket_ids"` // its tickets on these nights
 
-	// These are as in SignedTicket. If the tickets differ, they describe the place on most of the nights that are still to come.
+	// The following fields describe the place, as in SignedTicket. The place can differ between nights, for example after an exchange.
+	// The pass then shows the place that its holder has on most of the nights that are still to come.
 	SeatID      string `json:"seat_id,omitempty"`
 	AreaID      string `json:"area_id,omitempty"`
 	Section     string `json:"section,omitempty"`
@@ -44,8 +45,8 @@ type Pass struct {
 
 // PassError says why a season pass does not admit to one of its nights.
 type PassError struct {
-	// Reason says what has become of the night's ticket: listed (for resale), resold, exchanged, cancelled or reissued. It is
-	// replaced if the booking has newer passes.
+	// Reason says what has become of the night's ticket: "listed" (for resale), "resold", "exchanged", "cancelled" or "reissued".
+	// Reason is "replaced" if the booking has newer passes than this one.
 	Reason string
 }
 

@@ -57,8 +57,8 @@ type OpenPayment struct {
 type OpenPaymentPage struct {
 	Items []OpenPayment `json:"items"`
 	Next  string        `json:"next,omitempty"` // empty on the last page
-	// FailedRefunds lists refunds that failed after their payments were completed: the buyers must be refunded some other
-	// way. Only the first page has them, and it has all of them.
+	// FailedRefunds lists refunds that failed after their payments were completed: the buyers must be refunded some other way. The
+	// list is not paged: all of it comes with the first page.
 	FailedRefunds []FailedRefund `json:"failed_refunds,omitempty"`
 	// FailedRefundsProblem says why FailedRefunds may be incomplete; empty if it is complete.
 	FailedRefundsProblem string `json:"failed_refunds_problem,omitempty"`

@@ -91,8 +91,8 @@ type QuoteRequest struct {
 	WaiveFees      []string
 }
 
-// NeedsAdmission reports whether the quote reveals more than the event's public prices: whether a code or a key is right, or which
-// seats are the best.
+// NeedsAdmission reports whether the quote would reveal more than the event's public prices. A quote can show that a voucher code or a
+// channel key is valid, and which seats are the best available.
 func (r *QuoteRequest) NeedsAdmission() bool {
 	return r.Voucher != "" || r.ChannelKey != "" || r.Best != nil
 }
@@ -113,7 +113,8 @@ type Quote struct {
 // does not check whether named seats are free. It begins no session in a waiting room. Read-only.
 //
 // An application may check admission tokens itself, with Config.Admission. Quote never calls that function, which may accept a token
-// only once. In such an application, an event that requires admissions rejects the quotes for which NeedsAdmission is true.
+// only once. So if Config.Admission is set and the event requires an admission, Quote rejects every request whose NeedsAdmission is
+// true.
 //
 // Errors: *InvalidError, *UnknownSeatError, *SeatsUnavailableError if there are no best seats, *ClaimSizeError, *TicketsMissingError,
 // a claim's errors about vouchers and admissions, ErrUnknownEvent, ErrUnknownArea, ErrUnknownChannel, ErrNoPlan, read errors.

@@ -21,8 +21,9 @@ import (
 // The feed is the list of changes that shops poll. A buyer may have asked for seats while waiting, and the admission then holds
 // seats. That hold is the Offer of the buyer's queue ticket, the record of their position.
 
-// QueueAdmission is the FeedItem.News of queue.admitted: the turn of a holder who has given JoinRequest.Email. The feed has it only
-// while it lasts. It lacks the queue ticket and the admission token, since readers of the feed may have no permission to buy.
+// QueueAdmission is the FeedItem.News of queue.admitted: the turn of a holder who has given JoinRequest.Email. The feed shows this
+// item only until the admission ends. The item leaves out the queue ticket and the admission token, because a caller who may read the
+// feed may have no permission to buy.
 type QueueAdmission struct {
 	EventID  string `json:"event_id"` // of the hold, or else the first wanted event that had something left
 	HolderID string `json:"holder_id"`

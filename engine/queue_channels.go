@@ -95,7 +95,8 @@ func mayJoinChannel(ref *catalog.Event, r *JoinRequest) bool {
 		return true
 	}
 
-	// A holder who asks for no channel gets the line of one of their own channels only if it has a presale.
+	// The request asks for no particular channel, but r.Channels may list channels that the holder belongs to. The holder joins the
+	// line of one of these only for a presale, so the event must have a presale.
 	return len(r.Channels) > 0 && len(ref.Settings.Presales) > 0
 }
 
@@ -146,8 +147,8 @@ func (e *instance) chooseLine(ctx context.Context, ref *catalog.Event, general *
 	return &catalog.Room{Room: room, Night: general.Night}, err
 }
 
-// isSpent reports whether a channel's buyers are better off in the general line: its sale is over or, outside a presale, only the
-// general sale has free seats.
+// isSpent reports whether a channel's buyers are better off in the general line. That is so if the channel's sale is over. It is also
+// so if the channel has no free seats while the general sale has some, unless the channel has a presale that has not ended.
 func isSpent(v txn.View, channel string) bool {
 	ev := v.Inventory()
 	sale := ev.SaleOf(channel, v.Now)
@@ -163,8 +164,8 @@ func isSpent(v txn.View, channel string) bool {
 	return ev.HasSeatsLeft() && !ev.SaleOf(channel, bothOpen).Left
 }
 
-// channelNights returns the wanted events at which the holder has a channel. The channel's name alone proves nothing: at another
-// event it may have another key, or be another organizer's.
+// channelNights returns the events that the holder wants, and at which the holder may buy from this channel. Comparing names is not
+// enough: at another event, a channel of the same name may have a different key, or belong to a different organizer.
 func (e *instance) channelNights(ctx context.Context, ref *catalog.Event, channel string, r *JoinRequest) ([]string, error) {
 	sharing, err := e.sharingRoom(ctx, ref)
 	if err != nil {

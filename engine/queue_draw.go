@@ -69,8 +69,9 @@ func (eng *Engine) DrawChunk(ctx context.Context, eventID, drawID string, chunk 
 		return nil, err
 	}
 
-	// Look for the draw in all of the room's lines. If no line has it, the result is ErrDrawNotDone while some line may still hold
-	// its draw, and an empty chunk otherwise. A channel's line that is already open without a draw is not waited for.
+	// Look for the draw in all of the room's lines. If no line has it, some line's draw may be still to come, and the result is then
+	// ErrDrawNotDone. Otherwise the result is an empty chunk. A channel's line that has already opened without a draw does not count
+	// as having a draw to come.
 	found := false
 	err = e.replicas.RetryAfterCatchUp(ctx, general.Group, func() error { // drawID may come from a node that is ahead of this one
 		rooms, err := general.ChannelRooms(ctx, ref.No) // the id of a draw names its line

@@ -169,8 +169,8 @@ func (c *positionsCall) failAll(list []queued, err error) {
 	}
 }
 
-// read delivers the position of each ticket in list, all of which belong to room. All errors go through wrap, with which JoinEach
-// marks that the join itself has taken effect.
+// read delivers the position of each ticket in list, all of which belong to room. Every error is passed through wrap first. JoinEach
+// uses wrap to mark that the join has succeeded, and that only reading the position has failed.
 func (c *positionsCall) read(room *queue.Room, list []queued, wrap func(error) error) {
 	var view queue.TicketView // a copy of the room's state and of one ticket
 	var tickets [positionsPerView]waitroom.TicketInfo

@@ -48,8 +48,9 @@ type JoinRequest struct {
 	// Channels applies only without ChannelKey and Channel. If one of these channels has a presale that has not ended, the holder
 	// joins the line of the channel with the earliest such presale.
 	Channels []string
-	// Email is told of the admission, if the holder gets mail: see EventSpec.MailTo. It needs WaitingRoom.FirstUseSeconds above 300.
-	// A guest who has confirmed an address can give no other, and with their own token need not give it. Language is as in OrderDetails.
+	// Email is the address that gets a message when the holder is admitted, provided that EventSpec.MailTo includes the holder.
+	// WaitingRoom.FirstUseSeconds must be above 300. A guest who has confirmed an address must not give a different one. If the call
+	// has that guest's token, Email may be left empty. Language is the message's language, as in OrderDetails.
 	Email, Language string
 	// VisitorAddress is the IP address of a visitor for whom a backend joins. If it is set, the holder counts as an anonymous guest of
 	// that address's network, so the event must accept such guests. A guest's own join ignores it.
@@ -209,7 +210,8 @@ func checkedInvitee(ctx context.Context, room *catalog.Room, entrant waitroom.En
 	return invitee, input.WithPath("request.", checkInvitedSeats(room.Room, entrant.ID, invitee.Code, request.Request))
 }
 
-// checkInvitedSeats rejects a request that the holder's invitations do not allow, so that nobody waits to be told that.
+// checkInvitedSeats rejects a request for seats that the holder's invitations do not allow. Without this check, the holder would wait
+// in line and learn of the problem only when admitted.
 func checkInvitedSeats(room *queue.Room, entrant [16]byte, code string, r *SeatRequest) error {
 	allowed := 0
 	err := room.View(func(line *waitroom.Room, _ int64) { allowed = int(line.SeatsOfEntrant(entrant, code)) })

@@ -33,7 +33,9 @@ const (
 // Joined is the result of one join in JoinMany. It is a tenth of the size of a Place, because a million
 // Places would cost more garbage collection than all their joins.
 type Joined struct {
-	Ticket string // a substring of one string with all tickets: clone a few tickets to free the rest
+	// Ticket is the queue ticket's id. Many results share one long string, which stays in memory while any Ticket points into it. To
+	// keep only a few tickets, copy them with strings.Clone.
+	Ticket string
 	State  QueueState
 	New    bool // the holder had no position before
 }

@@ -131,7 +131,7 @@ func (v *LineView) At(n uint32) (state QueueState, position int) {
 	return state, int(at)
 }
 
-// Stamp changes when Place.Request or Place.HasEmail of ticket n does. It takes constant time.
+// Stamp returns a value that changes whenever ticket n's Place.Request or Place.HasEmail changes. It takes constant time.
 func (v *LineView) Stamp(n uint32) uint64 { return v.room.Stamp(n) }
 
 // Admitted calls fn for each admission that is not over, in no order. deadline, in unix ms, is the end of

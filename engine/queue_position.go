@@ -38,8 +38,9 @@ const (
 	QueueLeft     QueueState = "left"    // Reason: left, booked
 )
 
-// ReasonNetworkLimit is the Place.Reason of a deferred guest, whose network has its share of the lobby or the line. The guest waits
-// without a position, takes no part in the draw, and gets a position when the network is below its share, or nobody else is waiting.
+// ReasonNetworkLimit is the Place.Reason of a deferred guest. Guests are buyers without an account, and those of one network (IP
+// address or prefix) may fill only a share of the lobby or the line. A guest beyond that share waits without a position, and takes no
+// part in the draw. The guest gets a position once the network is below its share, or nobody else is waiting.
 const ReasonNetworkLimit = "network_limit"
 
 // Place is the current state of a queue ticket.
@@ -81,7 +82,9 @@ type Place struct {
 	NothingLeft  bool       `json:"nothing_left,omitempty"`  // nothing is left of the wanted events at the moment
 	SaleOver     bool       `json:"sale_over,omitempty"`     // the sale of all wanted events has ended: nobody is admitted for them any more
 	InLobby      int        `json:"in_lobby,omitempty"`      // how many holders wait for the draw
-	Epoch        string     `json:"epoch,omitempty"`         // Room.Epoch, while the holder is in the lobby: whose published draw will have the position
+	// Epoch is Room.Epoch, and is set only while the holder is in the lobby. It identifies the published draw in which the holder's
+	// position will appear.
+	Epoch string `json:"epoch,omitempty"`
 
 	AdmissionToken string     `json:"admission_token,omitempty"` // for HoldRequest; empty until the holder is admitted
 	ExpiresAt      *time.Time `json:"expires_at,omitempty"`      // the end of the session or, before it has begun, the latest time to begin it
@@ -298,9 +301,9 @@ func (e *instance) nights(ctx context.Context, room *catalog.Room, ids []string)
 	return n, nil
 }
 
-// wantedNights returns the ids of a ticket's events in order of preference. first is the first of these events that has something
-// left, or else the first of all. Deleted and unpublished events are left out, unless no event would remain; then the ticket's
-// first event stays.
+// wantedNights returns the ids of a ticket's events in order of preference. Deleted and unpublished events are left out. If that
+// leaves none, the list has just the ticket's first event. The result first is the most preferred event that is not sold out, or
+// simply the most preferred event if all are sold out.
 func (e *instance) wantedNights(ctx context.Context, room *queue.Room, info *waitroom.RoomInfo, wanted waitroom.Nights) (first string, ids []string, err error) {
 	indexes := wanted.List(len(info.Events))
 	if len(indexes) == 0 {

@@ -186,9 +186,9 @@ func pricedCategory(ref *catalog.Event, name, channel string, preselected []stri
 	return category
 }
 
-// addLaterPrices adds to a category what it will cost once the cap of its shown ticket type is reached. It does nothing unless
-// that happens before the category's last place is sold. priced returns the category's prices while only the given types are on
-// sale.
+// addLaterPrices adds to a category what it will cost later. For example, the price shown is an early-bird price for 100 tickets, and
+// 500 places are left, so later buyers will pay another price. It does nothing if the shown ticket type lasts until the category's
+// last place is sold. priced returns the category's prices while only the given types are on sale.
 func addLaterPrices(category *progress.Category, preselected []string, states map[string]TicketTypeState, priced func([]string) progress.Category) {
 	capLeft := states[category.TicketType].Left
 	if capLeft == nil || *capLeft >= category.Left {

@@ -42,8 +42,9 @@ type SeatRequest struct {
 	Categories []string `json:"categories,omitempty"`
 	// Types says how many tickets are of each ticket type; the others have none.
 	Types map[string]int `json:"ticket_types,omitempty"`
-	// MaxPrice rules out the categories in which one of the tickets may cost more at the admission, with its fees, as in
-	// progress.Category. Above 262,142 minor units it is rounded down, and keeps at least five digits. nil: no limit.
+	// MaxPrice is the most that one ticket may cost with its fees; nil means no limit. At the admission, a category is skipped if any
+	// of the requested tickets could cost more there. Prices are calculated as for progress.Category. An amount above 262,142 minor
+	// units is rounded down, but keeps at least five significant digits.
 	MaxPrice *Money `json:"max_price,omitempty"`
 }
 
@@ -108,10 +109,10 @@ type AcceptRequest struct {
 	HolderID string // as in the JoinRequest
 }
 
-// AcceptHold gives the hold of a Place to its holder, whom a waiting room knows only by a hash, and begins the session. The hold then
-// lasts at least the event's HoldSeconds, and is like any other. Until then it can only be read and released, and ends with the
-// admission. A buyer need not call it: any call of theirs that reads, extends, changes or books the hold accepts it, and so does any
-// claim with the admission. It is safe to retry.
+// AcceptHold gives a holder the hold that their admission has made, Place.HoldID, and begins their session. This step is needed
+// because a waiting room knows a holder only by a hash. Until the hold is accepted, it can only be read and released, and it ends with
+// the admission. Afterwards it is an ordinary hold, and lasts at least the event's HoldSeconds. A buyer need not call AcceptHold:
+// reading, extending, changing or booking the hold accepts it, and so does any claim with the admission. The call is safe to retry.
 //
 // Errors: ErrUnknownHold, also for another holder; ErrHoldExpired; ErrHoldReleased; *LimitError if the holder has got too many other
 // seats meanwhile, which releases the hold; *InvalidError; consensus errors.

@@ -177,8 +177,9 @@ func (c *requestCodec) addCategories(night uint64, ref *catalog.Event, rules *in
 			needed.Categories = append(needed.Categories, category.Name)
 		}
 
-		// Stored requests may still have the number of a former name. That number unpacks to the category's current name, unless
-		// the former name now belongs to another category.
+		// A category may have been renamed after a request was stored, say from "A" to "B". The request still has the number of "A",
+		// so that number must unpack to "B". The exception is that another category is now called "A": the number then stands for that
+		// category.
 		mayTakeNumber := isCurrentName || c.categoryNames[number] == ""
 		if number != 0 && mayTakeNumber {
 			c.categoryNames[number] = name

@@ -36,10 +36,10 @@ func (e *instance) packRequest(ctx context.Context, room *queue.Room, nights wai
 	return p, err
 }
 
-// pack checks a request for some nights. Its party and each of its categories must be possible at one of them. Its ticket types and
-// its currency must be right for all.
+// pack checks a request against the wanted nights n, and packs it. At least one night must allow the party, and each requested
+// category must exist on at least one night. The ticket types, and the currency of the maximum price, must be valid on every night.
 func (c *requestCodec) pack(n waitroom.Nights, r *SeatRequest) (none waitroom.PackedRequest, _ error) {
-	// Check against the wanted nights that exist, and only against the public ones if there are any.
+	// Ignore deleted nights. Also ignore the nights that are hidden or whose sale is over, unless no other night would remain.
 	wanted := c.existingOf(n)
 	if public := wanted & c.public; public != 0 {
 		wanted = public

@@ -37,9 +37,11 @@ type Room struct {
 	Phase   string     `json:"phase"`              // before, drawing, line
 	Opens   *time.Time `json:"opens_at,omitempty"` // when the sale begins, and with it the draw; nil: the waiting room is open since it was made
 
-	Channel string        `json:"channel,omitempty"` // this and LineID are set for the line of a channel: see WithLine
-	LineID  string        `json:"line_id,omitempty"`
-	Lines   []ChannelLine `json:"lines,omitempty"` // of the general line, for staff; they are not in its counts
+	Channel string `json:"channel,omitempty"` // this and LineID are set for the line of a channel: see WithLine
+	LineID  string `json:"line_id,omitempty"`
+	// Lines describes the channels' lines. It is set only for staff, and only in the Room of the general line. The counts below do not
+	// include these lines.
+	Lines []ChannelLine `json:"lines,omitempty"`
 
 	MaxActive       int    `json:"max_active"` // this and NewPerMinute are as in WaitingRoom, or as SetRoom has changed them
 	NewPerMinute    int    `json:"new_per_minute"`
@@ -48,10 +50,12 @@ type Room struct {
 	SessionSeconds  int    `json:"session_seconds"` // this and FirstUseSeconds are as in WaitingRoom
 	FirstUseSeconds int    `json:"first_use_seconds"`
 
-	// LimitedBy says what holds the line back: max_active, new_per_minute or guarantee; with pace auto also usher, payments, shop, or
-	// ramp_up while none of those is slow. Empty: nothing does, or the room does not admit.
+	// LimitedBy says what holds the line back: max_active, new_per_minute or guarantee. A room with the automatic pace has four more
+	// values. With usher, payments or shop, that system is slow and keeps the pace down. With ramp_up, nothing is slow and the pace is
+	// still rising. LimitedBy is empty if nothing holds the line back, or if the room admits nobody.
 	LimitedBy string `json:"limited_by,omitempty"`
-	// HealthReports is arriving or stopped, once a room with pace auto has had a HealthReport. While stopped, the pace does not rise.
+	// HealthReports says whether the shop still sends its HealthReport: "arriving" or "stopped". It is set only in a room with the
+	// automatic pace, after the first report. While it is "stopped", the pace does not rise.
 	HealthReports string `json:"health_reports,omitempty"`
 
 	Joined         int               `json:"joined"`                // all queue tickets ever given

@@ -20,8 +20,8 @@ type LineUpdate struct {
 	ServerTime time.Time `json:"server_time"`
 	// Document gives the positions. It is shared, and may be half a second older than Version.
 	Document *progress.Document `json:"document"`
-	// Basis changes when any place may have changed in a way that neither Document nor Changed shows, for example because an event
-	// was published.
+	// Basis is a value to compare with that of the previous update. If it differs, any Place may have changed in a way that neither
+	// Document nor Changed shows, for example because an event was published.
 	Basis string `json:"basis"`
 	// Changed lists the numbers of the tickets whose state, events or admission token have changed, except by the draw.
 	Changed []uint32 `json:"changed,omitempty"`

@@ -28,11 +28,12 @@ type VerifyRequest struct {
 	HolderID string // as in JoinRequest; empty: do not check the holder
 	Token    string // Place.AdmissionToken
 	Start    bool   // also begin the session, if it has not begun
-	// Session is the shop's id for one browser, of up to 128 bytes. The first one begins the session and binds the admission, and
-	// any other then gets ErrAdmissionInUse. Empty: do not check it.
+	// Session is the shop's id for one browser, of up to 128 bytes. The first call with a Session begins the buyer's session, and
+	// binds the admission to that browser. A later call with a different Session gets ErrAdmissionInUse. Empty: do not check it.
 	Session string
-	// Idle begins the session, and ends it after this time, 1 s…24 h, unless another call with Idle comes. The session never lasts
-	// longer than WaitingRoom.SessionSeconds. 0: its end stays as it is.
+	// Idle is a timeout for inactivity, 1 s…24 h. A call with Idle begins the session if necessary. The session then ends after this
+	// time, unless another call with Idle extends it. It never lasts longer than WaitingRoom.SessionSeconds. With 0, the session's end
+	// does not change.
 	Idle time.Duration
 }
 

@@ -30,12 +30,12 @@ type ReissueRequest struct {
 }
 
 // ReissueTickets gives tickets new ids and codes, and ends the old ones: a phone was lost, or a ticket has a new owner. Seats, names
-// and check-ins stay. The links that were mailed for the booking end, and the message about the change has a new one.
+// and check-ins stay. Links to the booking in earlier mails stop working, and the mail about this change contains a new link.
 //
 // The events of a multi-event booking are changed one after the other, so retry after an error.
 //
-// The nights of a series change atomically. A request that names no tickets and no events also replaces the season passes.
-// Any other takes the tickets off their passes.
+// The nights of a series change atomically. A request that names no tickets and no events also replaces the season passes. After any
+// other request, the passes stay as they are, but no longer stand for the reissued tickets.
 //
 // Errors: ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, ErrEventCancelled, ErrPaymentOpen while a move of the booking is being
 // paid, *InvalidError, idempotency errors, and consensus errors.
@@ -116,8 +116,8 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 		partVersion, err := changeTickets(ctx, e, bookings.Reissue(part), checkRest, op)
 		switch {
 		case err != nil && i > 0:
-			// Shops must still hear of the earlier parts. This announcement has no idempotency key. If it used the request's key,
-			// the announcement of a later retry would count as a duplicate.
+			// This part has failed, but the earlier parts are already reissued, and shops must learn of that. This announcement has no
+			// idempotency key. If it used the request's key, the announcement of a later retry would count as a duplicate.
 			_ = announceReissue(context.WithoutCancel(ctx), first, booking, "")
 			return 0, replicas.Applied(err)
 		case err != nil:
@@ -127,8 +127,9 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 		}
 	}
 
-	// The events may be in different groups, each with its own Raft log. Changes in other groups than the first event's do not reach
-	// the feed, the list of changed bookings that shops poll, so they are announced there.
+	// The events may be in different groups, each with its own Raft log. Shops poll the feed, a list of changed bookings, and only the
+	// group of a booking's first event reports the booking there. So if another group has changed a part, announce that in the first
+	// event's group.
 	if slices.ContainsFunc(parts, func(part tickets.Part) bool { return part.Event.Group != first.Group }) {
 		return version, replicas.Applied(announceReissue(context.WithoutCancel(ctx), first, booking, r.IdempotencyKey))
 	}

@@ -87,9 +87,9 @@ func (e *instance) renewalLinkTarget(ctx context.Context, ref *catalog.Event, ho
 	return target, err
 }
 
-// checkStillOwn returns guest.ErrLinkInvalid if a renewal's booking no longer belongs to the subscriber: it was erased or reissued,
-// or has another e-mail address than the link was sent to. Another address is tolerated for bookedOfferLife after the booking was
-// made, so that the link's page can still show the tickets to whoever has just paid.
+// checkStillOwn returns guest.ErrLinkInvalid if a renewal's booking no longer belongs to the subscriber. That is so if the booking was
+// erased or reissued, or if its e-mail address differs from the one that the link was sent to. A different address is tolerated for
+// the time bookedOfferLife after booking, so that the link's page can show the tickets to whoever has just paid.
 func (e *instance) checkStillOwn(ctx context.Context, bookingID string, subscriber *renewals.Person) error {
 	booking, err := e.BookingByID(ctx, bookingID)
 	hasOtherAddress := booking.Email != "" && mail.Mailbox(booking.Email) != mail.Mailbox(subscriber.Email)

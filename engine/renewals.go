@@ -28,8 +28,9 @@ import (
 // events that share that log. In all functions, ref is this node's copy of an event of the new season.
 
 // StartRenewals makes the group's leader hold last season's places for each subscriber, as a hold of a package that lasts until a
-// deadline. It returns at once, with a report without items. Another call tries again those that were not held or have expired, and
-// moves the deadline of those that are held. What was paid or declined is never held again.
+// deadline. It returns at once, with a report without items. Calling it again retries the renewals whose seats could not be held or
+// whose holds have expired. It also moves the deadline of the renewals that are still held. What was paid or declined is never held
+// again.
 //
 // Errors: ErrUnknownEvent, also for a night of either season that is out of the caller's scope; ErrUnknownPackage; *InvalidError;
 // ErrNotOnSale if the package is incomplete or has no nights left; idempotency errors; consensus errors.

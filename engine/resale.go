@@ -34,7 +34,8 @@ type ResaleRequest struct {
 	IdempotencyKey string
 	TicketIDs      []string // to take a ticket back, the id that it had: see ResaleItem
 	Tickets        []TicketRequest
-	EventIDs       []string // as in CancelRequest. GiveBack without any ticket or event leaves out the nights whose sale is over
+	// EventIDs is as in CancelRequest. If the request names neither tickets nor events, GiveBack skips the nights whose sale is over.
+	EventIDs []string
 	// Override lets staff break the event's rules: EventSpec.Resale, the holder's limit, the seats of its invitations, ticket rules and
 	// whole tables. Resale.Warnings then says which. It has no effect for a buyer.
 	Override bool

@@ -90,13 +90,15 @@ type RestoreOptions struct {
 	// LogStore is the storage for its logs; empty means LogStoreWAL for Restore, and the old directory's
 	// store for Recover.
 	LogStore LogStore
-	// Replace says that the new cluster replaces the one whose data it gets, and any that was restored earlier to replace that one.
-	// When their nodes meet the new cluster, or a gateway that knows it, they stop selling permanently: see OtherClusterError. Leave it
-	// false for a rehearsal or a staging copy.
+	// Replace says that the new cluster takes the place of the cluster that the data comes from. It also takes the place of any
+	// cluster that was restored earlier as a replacement for that one. A node of a replaced cluster stops selling permanently when it
+	// meets the new cluster, or a gateway that knows the new cluster: see OtherClusterError. Leave it false for a rehearsal or a
+	// staging copy.
 	Replace bool
 	// Isolated makes a copy for rehearsals. Whatever its Config, it sends no mail and no webhooks, and calls no payment provider but
 	// payment.Sandbox and payment.External, which contact nobody. That is permanent, and also holds for nodes that join it and for
-	// restores of its backups. It excludes Replace. A copy with neither contacts buyers, shops and providers like its original.
+	// restores of its backups. Isolated and Replace cannot both be set. If neither is set, the copy contacts buyers, shops and
+	// providers just as the original does.
 	Isolated bool
 }
 
@@ -225,7 +227,7 @@ type BackupSource struct {
 	Store objectstore.Store
 	// Decrypt undoes ContinuousBackup.Encrypt. It may be nil if the backup is not encrypted.
 	Decrypt func(sealed []byte) ([]byte, error)
-	// At is the moment, by the wall clock of the node that shipped; zero means the latest.
+	// At is the moment to restore, by the wall clock of the node that uploaded the backup. Zero means the latest moment.
 	At time.Time
 	// File, if not nil, is a backup that [Engine.Backup] has written. It is restored instead of a cut, and only the erasures and
 	// decisions about access come from Store, even beyond its retention time. At must be zero.

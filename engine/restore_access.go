@@ -34,9 +34,9 @@ type laterAccess struct {
 	own  bool      // the store belongs to the cluster whose data is restored
 }
 
-// compare gives the order in which the stores' decisions are repeated, so that the last one wins. The restored cluster's own
-// stores come first, because its successors overrule it even if it has kept running for longer than they did. Otherwise the store
-// that ends earlier comes first.
+// compare gives the order in which the stores' decisions are repeated, so that the last one wins. The restored cluster's own stores
+// come first, and the stores of the clusters that have succeeded it come later. So a successor's decision wins, even if the old
+// cluster kept running for longer than the successor. Otherwise the store that ends earlier comes first.
 func (a laterAccess) compare(b laterAccess) int {
 	switch {
 	case a.own == b.own:
@@ -85,9 +85,10 @@ func (from BackupSource) repeatAccess(ctx context.Context, state *continuous.Sta
 	return report, ctx.Err()
 }
 
-// loadLaterAccess returns the two states of access between which a store's decisions lie. The field After is the state at the
-// store's end. The field Before is the restored state if the store is the cluster's own, and otherwise the store's state at the
-// restored time. If that cannot be read, Before equals After, so there is no difference between them.
+// loadLaterAccess loads two states of access for a store. The differences between them are the decisions that the store has recorded
+// since the cut. The field After is the state at the store's end. The field Before is the restored state if the store is the cluster's
+// own, and otherwise the store's state at the restored time. If that cannot be read, Before equals After, so there is no difference
+// between them.
 func loadLaterAccess(ctx context.Context, src continuous.Source, state *continuous.State, end *continuous.DirectoryCut) (later laterAccess, _ error) {
 	restored := state.Directory()
 	later.After = end.Access()

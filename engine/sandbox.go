@@ -13,7 +13,8 @@ const sandboxWarning = "buyers get seats for free, because engine.Config.Payment
 	"set a payment provider, or list payment.NewSandbox there if this is intended"
 
 // WarnOfDefaultSandbox tells the engine that buyers can choose their payment method. Package transport calls it. If Config.Payments
-// was nil, the first call adds that to Warnings and logs it: to log or, if that is nil, to Config.Logger or else to [slog.Default].
+// was nil, buyers pay with the sandbox, so the first call adds a warning to Warnings and logs it. The logger is the first that is not
+// nil of log, Config.Logger and [slog.Default].
 func (eng *Engine) WarnOfDefaultSandbox(log *slog.Logger) {
 	e := instanceOf(eng)
 	if !e.wasOpened() {

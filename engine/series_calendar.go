@@ -67,8 +67,9 @@ type CalendarEntry struct {
 	// Price is the lowest for one ticket with all fees, among the seats and places that are left; nil: there is none.
 	Price   *Money `json:"price,omitempty"`
 	PlusTax bool   `json:"plus_tax,omitempty"` // a tax is added to Price
-	// Categories divides Left, in the order of the chart. They need not be the same seats on two nights: see [Spans.Availability].
-	// It is a pointer so that entries can be compared with ==.
+	// Categories breaks Left down by category, in the order of the chart. Two nights may both have seats left in a category, and yet
+	// have no free seat in common. To count the seats that are free on several nights, use [Spans.Availability]. It is a pointer so
+	// that entries can be compared with ==.
 	Categories *[]CategoryCount `json:"categories,omitempty"`
 
 	ResaleClosed bool `json:"resale_closed,omitempty"` // as in Event

@@ -25,8 +25,8 @@ import (
 const (
 	// MaxChangedNights is how many events one SeriesChange may select, besides those that it skips.
 	MaxChangedNights = 20_000
-	// MaxSeriesChange is how many events a SeriesChange can select and still report 50 differences and warnings for each. With more
-	// events, these lists are shorter.
+	// MaxSeriesChange bounds the size of a result. If a SeriesChange selects up to this many events, each reports up to 50 differences
+	// and 50 warnings. It may select more events, but each then reports fewer.
 	MaxSeriesChange = 1000
 )
 
@@ -39,7 +39,8 @@ type SeriesChange struct {
 	WithdrawVouchers *VoucherWithdrawal // with the same limit
 
 	Nights NightFilter // the zero value selects all that are to come
-	// ShiftUntil means that Block.Until is meant for Block.EventID. Each night's block then ends as long before its own start.
+	// ShiftUntil moves the end of a block with each night's start. For example, if Block.Until is two hours before the start of the
+	// event Block.EventID, each night's block ends two hours before that night starts.
 	ShiftUntil bool
 	DryRun     bool // changes nothing, and returns what would happen. It does not check quotas
 }

@@ -17,7 +17,8 @@ import (
 // A span is a range of consecutive events of a series, and a package is a named set of them. A combined map's Epoch or Version
 // changes whenever the map does, so the two can be compared instead of the seats.
 
-// recheckNightsEvery is how often a SpanWatcher looks for what changes no seat: a new night, and the end of a sale.
+// recheckNightsEvery is how often a SpanWatcher reads again without a change of seats. A night may have been added, or a sale may have
+// ended, and neither signals the watcher.
 const recheckNightsEvery = 2 * time.Second
 
 // SpanWatcher follows the map of a span or a package on the local replica. It has no queue: a slow reader skips maps. It notices a
@@ -151,7 +152,8 @@ func (w *nightsWatcher) findAndFollow(ctx context.Context) (*catalog.Package, er
 		return p, err
 	}
 	if w.nights != nil && slices.Equal(p.Nights, w.nights.Nights) {
-		return w.nights, nil // the same nights; the old value has already matched the seats of their charts
+		// The nights have not changed. Keep the old Package, which has already worked out which seats of their charts correspond.
+		return w.nights, nil
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()

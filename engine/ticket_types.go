@@ -103,8 +103,11 @@ type TicketTypeError struct {
 	EventID    string
 	TicketType string
 	Status     TicketTypeStatus // TypeUpcoming, TypeEnded, or TypeSoldOut if too few are left
-	Left       int              // with TypeSoldOut: how many can be had, besides those that the hold or booking has
-	At         time.Time        // otherwise: when its sale begins, or has ended, in the event's time zone
+	// Left is set with TypeSoldOut. It is how many more tickets of the type can be had, on top of those already in the hold or
+	// booking.
+	Left int
+	// At is when the type's sale begins (TypeUpcoming) or when it ended (TypeEnded), in the event's time zone.
+	At time.Time
 }
 
 func (e *TicketTypeError) Error() string {

@@ -38,8 +38,8 @@ type Ticket struct {
 	// TicketType is that of the claim, such as child; empty: none.
 	TicketType string `json:"ticket_type,omitempty"`
 	Name       string `json:"name,omitempty"` // the attendee's name, from OrderDetails.Names
-	// Price is what was paid for the ticket, with its fees and taxes, minus its share of a discount. It is nil if the event has
-	// no prices, if the booking was imported without any, and at the door.
+	// Price is what was paid for the ticket, with its fees and taxes, minus its share of a discount. It is nil if the event has no
+	// prices, or if the booking was imported without prices. Tickets that are returned to the staff at a door have no Price either.
 	Price *Money `json:"price,omitempty"`
 	// Tax is the tax in Price; nil if the sale had no taxes.
 	Tax *tax.Breakdown `json:"tax,omitempty"`

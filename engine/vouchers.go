@@ -102,10 +102,10 @@ type AddedVouchers struct {
 	Warnings []chart.Problem `json:"warnings"` // about codes that are easy to guess; never nil
 }
 
-// AddVouchers adds vouchers to an event, at any time. They work like those in its settings, and use up none of its price
-// changes. Nothing is added if one is invalid. A long list takes several log entries, so after an error with OutcomeUnknown a part
-// of it may have been added: retry. Errors: *InvalidError, ErrUnknownEvent, ErrTooManyVouchers, *quota.Error, idempotency
-// errors, and consensus errors.
+// AddVouchers adds vouchers to an event, at any time. They work like the vouchers in the event's settings. An event's prices can be
+// changed only a limited number of times, but adding vouchers does not count as such a change. Nothing is added if one is invalid. A
+// long list takes several log entries, so after an error with OutcomeUnknown a part of it may have been added: retry. Errors:
+// *InvalidError, ErrUnknownEvent, ErrTooManyVouchers, *quota.Error, idempotency errors, and consensus errors.
 func (eng *Engine) AddVouchers(ctx context.Context, r VoucherAddition) (AddedVouchers, error) {
 	e := instanceOf(eng)
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))

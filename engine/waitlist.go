@@ -79,7 +79,8 @@ type WaitRequest struct {
 
 // WaitChoices are a party's acceptable categories and its maximum price, as in SeatRequest.
 type WaitChoices struct {
-	// Categories take the place of WaitRequest.Category. An entry has those that were within MaxPrice.
+	// Categories take the place of WaitRequest.Category. Categories that cost more than MaxPrice when the party joins are dropped, so
+	// a WaitlistEntry lists only the remaining ones.
 	Categories []string `json:"categories,omitempty"`
 	// MaxPrice is compared with the prices and ticket types at the time of the join.
 	MaxPrice *Money `json:"max_price,omitempty"`
@@ -161,9 +162,9 @@ type WaitlistEntry struct {
 	Choices *WaitChoices `json:"choices,omitempty"`
 }
 
-// JoinWaitlist puts a party on the waiting list of an event. When enough matching seats become free, and match no
-// earlier party, they are held for its holder for the event's HoldSeconds, at most until the sale ends. Such a hold
-// needs no admission. If the holder does not book it, the seats go to the next party.
+// JoinWaitlist puts a party on the waiting list of an event. When enough matching seats become free, and no earlier party can use
+// them, they are held for the party's holder. The hold lasts for the event's HoldSeconds, but not beyond the end of the sale. Such a
+// hold needs no admission. If the holder does not book it, the seats go to the next party.
 //
 // If the event has a waiting room, the party joins on the same conditions as in Join, and gets no offer before everybody who
 // is in the room now has left it. Errors: *InvalidError, ErrUnknownEvent, ErrSeatsLeft, *WaitingError, *LimitError,

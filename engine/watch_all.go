@@ -76,12 +76,12 @@ type allWatcher struct {
 // never seems to have changed.
 const notSelected = math.MaxUint64
 
-// WatchAll follows the seats of all events that the filter selects, including those created later. from has the cursors
-// up to which the caller knows the events, by event id: from EventDelta.Cursor, or from Cursors for the present. The
-// first delta of any other event has every seat that ever changed, and From 0. The same applies to an event whose
-// cursor is from another epoch, so replace your state for it. The caller must close the watcher.
+// WatchAll follows the seats of all events that the filter selects, including those created later. from says, by event id, how far the
+// caller already knows each event. Take these cursors from EventDelta.Cursor to resume, or from Cursors to start at the present. If an
+// event has no cursor in from, its first delta has From 0 and lists every seat that ever changed. The same happens if its cursor is
+// from another epoch; discard what you know of that event. The caller must close the watcher.
 //
-// Errors: *InvalidError, for a filter with Limit, After, Status, Own, Unpublished, Descending or a chart, too.
+// Errors: *InvalidError if the filter is invalid, or if it sets Limit, After, Status, Own, Unpublished, Descending or a chart.
 func (eng *Engine) WatchAll(ctx context.Context, filter EventFilter, from map[string]Cursor) (*AllWatcher, error) {
 	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {

@@ -10,7 +10,8 @@ import (
 // This file lets a caller follow what some holders, the owners of holds and bookings, have at one event. It is a thin wrapper:
 // watch.Tracker finds the changes on this node's replica. A party is the people of one entry of a waiting list.
 
-// Holdings names what one holder has at an event. A hold or a booking over several events is among those of each event.
+// Holdings names what one holder has at an event. A hold or a booking that covers several events is listed in the Holdings of each of
+// these events.
 type Holdings struct {
 	HolderID  string
 	Holds     []Holding // the active ones
@@ -22,9 +23,9 @@ type Holdings struct {
 // Holding is a hold, a booking or an entry of a waiting list.
 type Holding struct {
 	ID string // its hold_id, booking_id or entry_id
-	// Revision is opaque, and the same on all replicas. It changes when a hold is extended or paid for, with each change of a booking that
-	// the feed reports, and with an entry. For a party with more than 8 ahead of it, only a change of that number by a fifth or
-	// more is sure to count.
+	// Revision is opaque, and the same on all replicas. A hold's revision changes when the hold is extended or paid for. A booking's
+	// changes whenever the feed reports the booking. An entry's changes when the entry does, including the number of parties ahead of
+	// it. Above 8 parties, however, a change of that number by less than a fifth may leave the revision as it is.
 	Revision string
 }
 
@@ -48,8 +49,8 @@ func (eng *Engine) WatchHolders(eventID string) *HolderWatcher {
 	return &HolderWatcher{&holderWatcher{e: instanceOf(eng), eventID: eventID}}
 }
 
-// Follow makes the next Poll return a holder's holdings, even if they are empty or were returned before, and later ones when they
-// have changed. holderID must be as CanonicalHolderID returns it.
+// Follow starts to follow a holder. The next Poll returns the holder's holdings, even if they are empty or were returned before. Later
+// polls return them only if they have changed. holderID must be as CanonicalHolderID returns it.
 //
 //go:noinline
 func (watcher *HolderWatcher) Follow(holderID string) {

@@ -37,8 +37,9 @@ type AuditEntry struct {
 	Made string `json:"made,omitempty"`
 	// HolderID is the holder that the call named.
 	HolderID string `json:"holder_id,omitempty"`
-	// Privilege is set for the actions that come with every sale or guest, and says why they need an operator:
-	// external_payment, long_hold, staff_ticket, check_in or sign_in. They are retained separately, so that they do not push out other entries.
+	// Privilege marks routine actions, which may occur with every sale or visitor. It says why the action needs an operator:
+	// external_payment, long_hold, staff_ticket, check_in or sign_in. These entries are numerous, so they are retained separately and
+	// cannot push other entries out of the audit log.
 	Privilege string `json:"privilege,omitempty"`
 	// Note is the data of an action that the audit log alone records: see [Access.BeginNote].
 	Note string `json:"-"`
@@ -134,7 +135,8 @@ func (acc *Access) End(number uint32, status int, made string) {
 }
 
 // Reject records the result of a call that changed nothing. Such entries are retained separately, so that they do not push out
-// changes. Unless the server is at fault, Reject waits for the record, so that a flood of calls cannot outrun its results.
+// changes. Reject waits until the result is stored, unless the status is a server error. Otherwise a flood of rejected calls could add
+// entries faster than they are marked as rejected.
 func (acc *Access) Reject(number uint32, status int) {
 	a := serviceOf(acc)
 	if number == 0 {

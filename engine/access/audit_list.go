@@ -88,8 +88,9 @@ func isOnEarlierPage(e *directory.AuditEntry, cursor uint64) bool {
 
 // auditCandidates returns the stored entries that may belong on a page. It only saves work, so the result may have others too.
 func (a *service) auditCandidates(q *AuditQuery, cursor uint64) (directory.AuditLog, error) {
-	// Decoding an entry takes far longer than searching its JSON text, so search for q.About first. That works only if the JSON has
-	// it verbatim: it must need no escapes, and no space may let it reach over two fields.
+	// Decoding an entry takes far longer than searching its JSON text, so search for q.About first. That works only if the JSON
+	// contains the text verbatim. So the text must have no character that JSON escapes. It must have no space either, because a text
+	// with a space could match across two fields of the record.
 	quoted, _ := json.Marshal(q.About)
 	verbatim := string(quoted) == `"`+q.About+`"` && !strings.Contains(q.About, " ")
 	return directory.AuditSearch{Selects: func(e *directory.AuditEntry) bool {

@@ -18,9 +18,10 @@ type Identity struct {
 	// Venues and Events restrict the caller to these venues and events; empty means unrestricted. Public data is always
 	// readable.
 	Venues, Events []string
-	// Organizer is the tenant whose shares and quotas the caller uses: the venues of its key, sorted and joined by commas. A
-	// buyer has that of the key that signed its token, and a guest that of the newest shop key that names its venue, or else the
-	// venue. It is empty for a key of all venues, and for a caller without a key.
+	// Organizer is the tenant whose shares and quotas the caller uses: the venues of its key, sorted and joined by commas. A buyer has
+	// the organizer of the key that signed their token. A guest has the organizer of the newest shop key that names the guest's venue;
+	// without such a key, the venue itself is the organizer. Organizer is empty for a key that covers all venues, and for a caller
+	// without a key.
 	Organizer string
 
 	// Page is set if the call comes from a web page whose origin only some venues allow. Venues is then narrowed to those.
@@ -91,8 +92,9 @@ func (i *Identity) IsStaffOf(eventID string) bool {
 // Limited reports whether the caller is limited to some venues or events.
 func (i *Identity) Limited() bool { return i != nil && len(i.Venues)+len(i.Events) > 0 }
 
-// OwnsChart reports whether the caller may use this chart id. A caller that is limited to some venues names each chart after one of
-// them: "metalist", or "metalist.seated". The engine still rejects the latter if it is the id of somebody else's venue.
+// OwnsChart reports whether the caller may use this chart id. A caller that is limited to some venues must name each chart after one
+// of these venues. With the venue "metalist", it may use "metalist" or "metalist.seated". The engine still rejects "metalist.seated"
+// if somebody else has a venue with that id.
 func (i *Identity) OwnsChart(chartID string) bool {
 	return i == nil || len(i.Venues) == 0 || slices.ContainsFunc(i.Venues, func(venue string) bool {
 		return chartID == venue || strings.HasPrefix(chartID, venue+".")

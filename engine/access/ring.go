@@ -135,7 +135,9 @@ func (a *service) catchUpTogether() error {
 	a.lastSyncErr = a.replicas.CatchUp(a.life, directoryGroup, replicas.Linearizable)
 	a.lastSync = startedAt
 	if a.lastSyncErr != nil {
-		a.lastSync = time.Now() // callers that arrived meanwhile had no leader either
+		// The catch-up has failed. Callers that arrived while it ran get the same error, instead of each waiting for a timeout of
+		// their own.
+		a.lastSync = time.Now()
 	}
 	return a.lastSyncErr
 }

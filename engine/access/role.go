@@ -40,7 +40,9 @@ const (
 	Run      Right = "run"       // block seats, cancel and refund, record external payments, run waiting rooms, verify admissions
 	Make     Right = "make"      // charts and events
 	Govern   Right = "govern"    // keys, the cluster, backups, the audit log, manually resolved payments
-	Relay    Right = "relay"     // report callers' addresses; not even for admins, so that no such key is put on a gateway
+	// Relay lets a gateway report the IP addresses of its callers. Even admins lack this permission, so that nobody is tempted to put
+	// an admin's key on a gateway.
+	Relay Right = "relay"
 )
 
 // rolesByPermission lists the roles that have each permission. Buyers have theirs only for themselves: see [Identity.ActsFor].

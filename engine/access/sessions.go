@@ -39,8 +39,8 @@ func (a *service) started(s *directory.Session, secret string) Started {
 // NewLink is a request for a one-time link.
 type NewLink struct {
 	Person
-	// By is who asks for the link. The link and its session end with that caller's key, or with the key or the member of staff
-	// behind that caller's session.
+	// By is who asks for the link. The link and its session end when that caller's API key does. If the caller is signed in with a
+	// session, they end with the key from which that session was made, or when the caller is removed from the staff list.
 	By *Identity
 	// Validity is how long the link can be used, and Length how long its session lasts from then on. 0 means the default.
 	Validity, Length time.Duration
@@ -237,8 +237,9 @@ func (a *service) revokeSessionsInGroups(ctx context.Context, matches func(*dire
 		return err
 	}
 
-	// Select the sessions that have started, and that the groups would not forget at once.
-	// A group forgets a revocation once both the wall clock and the log's clock have passed ForgetAt.
+	// Select the matching sessions that the groups must be told about. An unused link has sent no commands, so it is skipped. A group
+	// keeps a revocation only until both the wall clock and the log's clock have passed the session's ForgetAt. A session that is
+	// already past that time is skipped too.
 	var ended []apikey.Expiring
 	now := min(a.now().UnixMilli(), a.replicas.Reader(directoryGroup).Now())
 	for _, s := range all {

@@ -163,8 +163,8 @@ func IsOurs(token string) bool {
 // IsSecret reports whether a bearer token looks like a key's secret, valid or not.
 func IsSecret(token string) bool { return strings.HasPrefix(token, secretPrefix) }
 
-// SeesOnlyPublic reports whether a bearer token, even if it is valid, shows no more of an event than a caller without one sees. It
-// verifies nothing.
+// SeesOnlyPublic reports whether a caller with this bearer token would see only an event's public data, just as a caller without a
+// token does. It verifies nothing.
 func SeesOnlyPublic(token string) bool {
 	segments := strings.SplitN(token, ".", 3)
 	if len(segments) < 3 {

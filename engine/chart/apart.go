@@ -13,8 +13,9 @@ import (
 // Apart reports for each seat whether it is separated from the seat before it in its row: by an aisle, by a missing seat, or because one of the two
 // sits behind the other. It is false for the first seat of a row.
 //
-// Two seats are separated if their gap is more than 1.5 times the median gap of the row. Aisles and misplaced seats hardly change this median. In a
-// row of a few single seats, however, the median itself is large, so at most twice the chart's median counts.
+// Two seats are separated if their gap is more than 1.5 times the median gap of the row. Aisles and misplaced seats hardly change this
+// median. In a row of a few scattered seats, however, the median itself is large. The row's median is therefore capped at twice the
+// median gap of the whole chart.
 //
 // One gap may be up to twice the usual one: the gap between seats 1 and 2 in a row with odd numbers on one side and even numbers on the other. Such a
 // row is often drawn by number, which leaves an empty place for a seat 0.

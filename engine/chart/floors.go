@@ -26,8 +26,8 @@ func (c *Chart) eachFloor(visit func(p Place, floor string)) {
 	}
 }
 
-// Floor returns the name of seat i's floor, or "" in a chart without floors. x must number its seats in chart order. The index of an
-// event that has moved to another chart does not, so call Floor on the result of [Index.Shown].
+// Floor returns the name of seat i's floor, or "" in a chart without floors. i is the seat's position in chart order. After an event
+// has moved to another chart, its Index numbers the seats differently, so call Floor on the result of [Index.Shown].
 func (x *Index) Floor(i uint32) string { return x.chart.Sections[x.rowOf(i).section].Floor }
 
 // floors checks that all sections and areas name a floor, or none does. Buyers choose a floor by its name. v.text checks that a name

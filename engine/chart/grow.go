@@ -250,7 +250,8 @@ func rename(old, to *Index, renamed map[string]string, seats, areas map[string]u
 			newAreas[newID] = uint32(area)
 		}
 	}
-	for oldID := range renamed { // anything else with the former id in the new chart is new
+	// Forget the former ids. If the new chart uses one of them for another seat or area, that one counts as new.
+	for oldID := range renamed {
 		delete(seats, oldID)
 		delete(areas, oldID)
 	}

@@ -86,9 +86,9 @@ func (b *block) byNumber(first int) {
 	b.depth = last + 1
 }
 
-// slots returns the position of each seat in its row, counted from 0. If the numbers rise or fall throughout, missing
-// numbers leave gaps. A common step, as with odd numbers on the left and even ones on the right, counts as one
-// position. With any other numbering, or with more gaps than seats, the seats are placed without gaps.
+// slots returns the position of each seat in its row, counted from 0. If the numbers rise or fall throughout, missing numbers leave
+// gaps. If the numbers advance by a common step, such as 1, 3, 5, each step counts as one position. With any other numbering, or with
+// more gaps than seats, the seats are placed without gaps.
 func slots(seats []Seat) []int {
 	numbers := make([]int, len(seats))
 	dense := make([]int, len(seats))
@@ -148,9 +148,10 @@ func gcd(a, b int) int {
 	return a
 }
 
-// align puts the rows of neighbouring sections on common strips by their numbers: row 6 of a corner section continues row 6
-// of the section beside it, and the space of rows 1 to 5 stays empty. It does so only if all sections have row numbers and at least
-// half of them begin with the same, lowest number. Otherwise each section has its own numbering, and all stay as they are.
+// align lines up the rows of neighbouring sections by their numbers. For example, a corner section begins with row 6, and the section
+// beside it with row 1. Both rows 6 then get the same depth, and the corner stays empty where rows 1 to 5 would be. It does so only if
+// all sections have row numbers and at least half of them begin with the same, lowest number. Otherwise each section has its own
+// numbering, and all stay as they are.
 func align(blocks []*block) {
 	lowest := 0
 	beginAtLowest := 0

@@ -93,9 +93,9 @@ func bisect(lo, hi float64, fits func(float64) bool) float64 {
 	return hi
 }
 
-// arrange gives each section its piece of the side and its distance from the front. The first tier takes the whole side, with wider aisles if there
-// is room. Each further tier is centred and stands directly behind the sections in front of it. So boxes fill the bay that short sections leave
-// between long ones.
+// arrange gives each section its piece of the side and its distance from the front. The first tier takes the whole side, with wider
+// aisles if there is room. Each further tier is centred and stands directly behind the sections in front of it. For example, if a
+// section with few rows stands between two deeper ones, a tier of VIP boxes can fill the recess behind it.
 func (s *stand) arrange(c curve) {
 	var before []*block
 	for i, tier := range s.tiers {
@@ -141,7 +141,8 @@ func (c curve) center(tier []*block, front, aisle float64) {
 	c.run(tier, front, -reach, aisle)
 }
 
-// skyline returns the distance from the front at which the blocks within from…to end, plus an aisle. It returns 0 if there are none.
+// skyline looks at the blocks that stand between the positions from and to. It returns how far behind the front line the deepest of
+// them ends, plus an aisle. It returns 0 if there are none.
 func skyline(blocks []*block, from, to float64) float64 {
 	behind := 0.0
 	for _, b := range blocks {

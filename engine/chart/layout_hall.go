@@ -10,9 +10,10 @@ import (
 // measured in seats and rows, and a "strip" is one of its rows. SeatPitch and RowPitch are the distances between seats and between
 // rows. The resulting plan has a focus, the point that the seats face.
 
-// drawHall draws sections as a theatre: the stage at the top, and all rows facing it, each section's first row in front. Sections whose names differ only
-// after the last "-", "_" or space ("stalls-left", "stalls-right") stand side by side, and other sections one behind another. With more than four
-// such groups, the names no longer count, and the sections fill lines of similar width. The focus is the middle of the stage's edge.
+// drawHall draws sections as a theatre: the stage at the top, and all rows facing it, each section's first row in front. Sections
+// whose names differ only after the last "-", "_" or space ("stalls-left", "stalls-right") stand side by side, and other sections one
+// behind another. If that gives more than four groups, the names are ignored. The sections are then placed side by side in their
+// order, and a new line of sections begins whenever the hall's width is filled. The focus is the middle of the stage's edge.
 func drawHall(sections []*Section) *plan {
 	drawn := newPlan()
 	y := 0.0

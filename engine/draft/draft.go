@@ -62,7 +62,8 @@ type Save struct {
 	// Pictures are base64 data: URLs of PNG, JPEG or WebP files, by name. They replace all earlier ones. If Pictures is nil,
 	// the earlier pictures stay.
 	Pictures map[string]string
-	// IdempotencyKey prevents a retry of a draft's first save from recreating the draft, for 24 hours after it was deleted.
+	// IdempotencyKey matters for a draft's first save. If the draft is deleted and that save is then retried, the retry would create
+	// the draft again. The key prevents that for 24 hours after the deletion.
 	IdempotencyKey string
 }
 
@@ -72,7 +73,8 @@ type Deletion struct {
 	// IfRevision is the only revision to delete. If it is empty, any revision is deleted. If it is set, a draft that is already gone
 	// is not an error.
 	IfRevision string
-	// IdempotencyKey makes a retry succeed for 24 hours, and leave a new draft alone.
+	// IdempotencyKey makes the deletion safe to retry for 24 hours. The retry succeeds, and does not delete a new draft that was saved
+	// in the meantime.
 	IdempotencyKey string
 }
 

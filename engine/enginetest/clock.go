@@ -12,8 +12,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/jobs"
 )
 
-// Clock is an engine.Clock that the test moves. Holds, sales, waiting rooms and sessions go by it. The backoff before a
-// payment provider or a webhook is called again ends when it has passed on this clock or in real time.
+// Clock is an engine.Clock that the test moves. Holds, sales, waiting rooms and sessions go by it. After a failed call to a payment
+// provider or a webhook, the engine waits before it retries. That wait ends as soon as its duration has passed, either on this clock
+// or in real time.
 type Clock struct {
 	start   time.Time
 	running bool         // if true, the real time since start counts too

@@ -29,8 +29,8 @@ import (
 // Option changes the engine that Open opens.
 type Option func(*engine.Config)
 
-// WithConfig opens the engine with this configuration, such as payment providers of your own. Dir, Replicas and Cluster
-// must be empty. It replaces all that earlier options have set, but keeps their clock if it has none.
+// WithConfig opens the engine with this configuration, such as payment providers of your own. Dir, Replicas and Cluster must be empty.
+// It replaces everything that earlier options have set. The exception is their clock, which stays if c has no Clock.
 func WithConfig(c engine.Config) Option {
 	return func(to *engine.Config) {
 		earlier := to.Clock

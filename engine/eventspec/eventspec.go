@@ -96,21 +96,29 @@ type Limits struct {
 	// MaxHoldSeconds is how long a hold can last from its grant, with all extensions and payments: 1…3,888,000. It applies to every
 	// caller, but not to a TTL of more than an hour. 0 means two hours for buyers' tokens, and no limit for others.
 	MaxHoldSeconds int `json:"max_hold_seconds,omitempty"`
-	// NetworkPercent is the share that the guests of one network may have together, 1…100: of the event's places while they are unpaid,
-	// of the people in its waiting room and on its waiting list, and of its idempotency keys. Anonymous guests stop at half the share.
-	// 0 means 5, and with 100 there is no bound. See guest.NetworkOf, and docs/reference/networks.md.
+	// NetworkPercent limits what the guests of one network (IP address or prefix) may take together, 1…100. The percentage applies
+	// separately to the event's places, counting only unpaid holds; to the people in its waiting room; to those on its waiting list;
+	// and to its idempotency keys. Anonymous guests stop at half the share. 0 means 5, and with 100 there is no bound. See
+	// guest.NetworkOf, and docs/reference/networks.md.
 	NetworkPercent int `json:"network_percent,omitempty"`
 }
 
 // WaitingRoom configures the queue before an event.
 type WaitingRoom struct {
-	MaxActive       int               `json:"max_active"`                  // admitted holders at one time, with those who have not begun their session: 1…10,000,000
-	NewPerMinute    int               `json:"new_per_minute"`              // admissions in any 60 s: 1…10,000,000
-	SessionSeconds  int               `json:"session_seconds,omitempty"`   // how long an admitted holder may shop: 1…86,400; 0 means 600
-	FirstUseSeconds int               `json:"first_use_seconds,omitempty"` // how long an admitted holder has to begin the session: 1…604,800; 0 means 120
-	Lobby           *bool             `json:"lobby,omitempty"`             // nil means true: those who join before OnsaleAt wait for a draw; false: they queue in order of arrival
-	Tiers           map[string]string `json:"tiers,omitempty"`             // general admissions to admissions of the tier, e.g. "platinum": "3:1"
-	Pace            string            `json:"pace,omitempty"`              // fixed: as NewPerMinute says; auto: as fast as Usher, payments and the shop allow. Empty means fixed
+	// MaxActive is how many holders may be admitted at one time, including those who have not begun their session: 1…10,000,000.
+	MaxActive      int `json:"max_active"`
+	NewPerMinute   int `json:"new_per_minute"`            // admissions in any 60 s: 1…10,000,000
+	SessionSeconds int `json:"session_seconds,omitempty"` // how long an admitted holder may shop: 1…86,400; 0 means 600
+	// FirstUseSeconds is how long an admitted holder has to begin the session: 1…604,800; 0 means 120.
+	FirstUseSeconds int `json:"first_use_seconds,omitempty"`
+	// Lobby makes those who join before OnsaleAt wait for a draw. If it is false, they queue in order of arrival. Nil means true.
+	Lobby *bool `json:"lobby,omitempty"`
+	// Tiers gives groups of buyers priority lanes, each with a ratio. With "platinum": "3:1", one platinum buyer is admitted for every
+	// three general buyers.
+	Tiers map[string]string `json:"tiers,omitempty"`
+	// Pace is "fixed" to admit as NewPerMinute says, or "auto" to admit as fast as Usher, payments and the shop allow. Empty means
+	// fixed.
+	Pace string `json:"pace,omitempty"`
 	// Scope is "event" for a waiting room of this event alone, or "series" for one room that all events of
 	// the series with this scope share; their settings must then be equal. Empty means series if the event
 	// has one, else event.
@@ -126,8 +134,8 @@ type WaitingRoom struct {
 	Standalone bool `json:"standalone,omitempty"`
 	// PerHolder limits the held and booked places of one holder in all events of the room together: 1…1,000; 0 means no limit.
 	PerHolder int `json:"per_holder,omitempty"`
-	// Guarantee admits a buyer only while the free places cover what everybody inside may still take. It needs PerHolder or
-	// Limits.PerHolder, and a room of one event.
+	// Guarantee makes sure that admitted buyers find places. The room admits another buyer only if enough places are free for all
+	// admitted buyers to reach their per-holder limit. It needs PerHolder or Limits.PerHolder, and a room of one event.
 	Guarantee bool `json:"guarantee,omitempty"`
 }
 
@@ -163,7 +171,8 @@ type Channel struct {
 // event can have 8. The times have the forms of TicketTypeInfo.From and Until.
 type Presale struct {
 	From string `json:"from"` // the channel's key opens nothing before
-	// Until ends the presale before the general sale begins, from which the key opens the channel's seats again. Empty means OnsaleAt.
+	// Until lets the presale end before the general sale begins. Between the two, the channel's key opens nothing. Once the general
+	// sale begins, the key opens the channel's seats again. Empty means OnsaleAt.
 	Until    string `json:"until,omitempty"`
 	AllSeats bool   `json:"all_seats,omitempty"` // the presale also has the seats of the general sale, at the general prices
 }

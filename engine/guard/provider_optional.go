@@ -11,8 +11,9 @@ import (
 // This file forwards the optional methods of a payment provider. provider wraps the embedder's provider, p.inner, and p.guard.Run turns
 // a panic in it into an error. p.run and call do the same, but first consult a gate that can refuse the call.
 
-// A guarded provider implements all optional interfaces of payment.Provider. For those that the wrapped provider lacks,
-// it accepts every price, has no limits and reports no failed refunds; its other lists return errors.ErrUnsupported.
+// A guarded provider implements all optional interfaces of payment.Provider. If the wrapped provider lacks one, the wrapper uses a
+// default: it accepts every price, has no limits, and reports no failed refunds. The other methods that list things return
+// errors.ErrUnsupported.
 var (
 	_ payment.PriceChecker  = (*provider)(nil)
 	_ payment.Limited       = (*provider)(nil)

@@ -98,7 +98,8 @@ type SaleQuery struct {
 	EventID string
 	// Trusting means that the server does not require Usher's keys, even if there are some.
 	Trusting bool
-	// HiddenAddresses means that the server seems to be behind a proxy that it does not trust. It counts until guests have come.
+	// HiddenAddresses means that the server seems to be behind a proxy that it does not trust. This is only a guess. The check uses it
+	// until the IP addresses of actual guests show whether they are hidden.
 	HiddenAddresses bool
 }
 
@@ -107,7 +108,8 @@ type SaleQuery struct {
 type SaleCheck struct {
 	CanBuy  bool    `json:"can_buy"`
 	Warning Warning `json:"warning,omitempty"` // the most urgent one
-	// These are set whenever the warnings of the same names apply.
+	// Warning holds only one warning. Each of these flags is set whenever the warning of the same name applies, even if another is
+	// more urgent.
 	UnknownAddresses    bool `json:"unknown_addresses,omitempty"`
 	AnonymousGuests     bool `json:"anonymous_guests,omitempty"`
 	PresalePricesUnused bool `json:"presale_prices_unused,omitempty"`
@@ -123,7 +125,7 @@ const (
 	TicketsNotMailed Warning = "tickets_not_mailed" // guests can buy, but the engine sends no mail
 	UnknownAddresses Warning = "unknown_addresses"  // the IP addresses of guests are unknown, so no network's share applies
 	AnonymousGuests  Warning = "anonymous_guests"   // guests need not confirm an address, so a script with many IP addresses is unbounded
-	// PresalePricesUnused means that a presale of all seats sells those of the general sale at the general prices, although its
-	// channel has prices.
+	// PresalePricesUnused is about a presale that includes the seats of the general sale. The presale's channel has prices of its own,
+	// but they do not apply to these seats, which sell at the general prices.
 	PresalePricesUnused Warning = "presale_prices_unused"
 )

@@ -26,8 +26,9 @@ func NetworkOf(a netip.Addr) netip.Prefix {
 	return prefix
 }
 
-// MailLimits bound the mail that the visitors of one network can cause in any 24 hours without paying, in the whole cluster: codes,
-// links, offers, turns, and the messages about free bookings. 0 means the default.
+// MailLimits bound how many messages the visitors of one network can trigger without paying. The limits apply to any 24 hours, in the
+// whole cluster. They cover confirmation codes, links, offers of seats, admissions from a waiting room, and messages about free
+// bookings. 0 means the default.
 type MailLimits struct {
 	PerRecipient int // to one mailbox; DefaultMailPerRecipient
 	PerNetwork   int // to anybody; DefaultMailPerNetwork
@@ -70,8 +71,11 @@ type NetworkRemoval struct{ EventID, NetworkID string }
 
 // RemovedNetwork counts what a NetworkRemoval has ended.
 type RemovedNetwork struct {
-	Holds      int `json:"holds"`      // without the offers that have ended with their admissions
+	// Holds counts the released holds. A hold that a waiting room made for an admitted guest is not counted if it ended together with
+	// that admission.
+	Holds      int `json:"holds"`
 	Queued     int `json:"queued"`     // queue tickets, deferred ones included
 	Waitlisted int `json:"waitlisted"` // parties
-	HoldsKept  int `json:"holds_kept"` // because they are being paid for, or are not complete yet
+	// HoldsKept counts the holds that were not released, because they are being paid for or are not complete yet.
+	HoldsKept int `json:"holds_kept"`
 }

@@ -46,8 +46,8 @@ func (b *budget) give(n int64) {
 func (b *budget) used() int64 { return b.max - max(b.left.Load(), 0) }
 
 // makeRoom drops the maps of quiet events, which have no recent claims and no viewers; dropIdle ends such a map, and reports whether
-// it did. Then makeRoom drops the coldest maps until an eighth of the events and of the pages is free for events that become hot
-// before the next tick. Ticks come about once a second.
+// it did. Then makeRoom drops the least busy maps, until an eighth of the limit on events and an eighth of the limit on pages are
+// unused. That leaves room for events that become busy before the next tick. Ticks come about once a second.
 func (h *Heat) makeRoom() {
 	h.mu.Lock()
 	defer h.mu.Unlock()

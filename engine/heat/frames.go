@@ -65,10 +65,10 @@ func nibbles(classes []uint8) []byte {
 	return out
 }
 
-// next returns a frame of at most limit seats and limit sections from m. A nil m means that
-// the event is quiet. If more seats have changed, three quarters of the frame are the
-// hottest of them, and one quarter are the next in seat order. So seats that have cooled
-// are sent too, however hot the others are.
+// next returns a frame of at most limit seats and limit sections from m. A nil m means that the event is quiet. If more seats have
+// changed than fit, the hottest of them fill three quarters of the frame. The last quarter goes to the sweep, which takes changed
+// seats in seat order and continues where the previous frame stopped. So seats that have cooled are sent too, however hot the others
+// are.
 func (f *Frames) next(m *Map, limit int) Change {
 	if m != nil {
 		m.mu.Lock()

@@ -11,10 +11,11 @@ import (
 
 // History says what has happened to a booking.
 type History struct {
-	BookingID string  `json:"booking_id"`
-	EventID   string  `json:"event_id"` // the first, if it has several
-	Items     []Item  `json:"items"`    // the oldest first
-	Ended     []Place `json:"ended"`    // of the tickets that were cancelled or resold, or are for resale
+	BookingID string `json:"booking_id"`
+	EventID   string `json:"event_id"` // the first, if it has several
+	Items     []Item `json:"items"`    // the oldest first
+	// Ended lists the places that the booking no longer has: their tickets were cancelled, resold or listed for resale.
+	Ended []Place `json:"ended"`
 }
 
 // Item is one thing that has happened.
@@ -32,7 +33,8 @@ type Item struct {
 	Paid     *payment.Money `json:"paid,omitempty"`     // each of these amounts is nil if the item has none
 	Refunded *payment.Money `json:"refunded,omitempty"` // for PaidOut, what was handed over
 	Owed     *payment.Money `json:"owed,omitempty"`     // a refund that has yet to be paid out, and is not in Refunded
-	Kept     *payment.Money `json:"kept,omitempty"`     // of a cancellation, and not refunded
+	// Kept is the part of the price that was not refunded at a cancellation.
+	Kept     *payment.Money `json:"kept,omitempty"`
 	Disputed *payment.Money `json:"disputed,omitempty"` // by a chargeback
 }
 
@@ -55,18 +57,19 @@ const (
 	Reissued         Type = "reissued"
 	TicketsCancelled Type = "tickets_cancelled"
 	Cancelled        Type = "cancelled"
-	Returned         Type = "returned" // a payment for a move that was not made
-	PaidOut          Type = "paid_out"
-	KeptRefunded     Type = "kept_refunded"
-	TenderCorrected  Type = "tender_corrected" // to Method
-	Listed           Type = "listed"           // for resale
-	Withdrawn        Type = "withdrawn"
-	Resold           Type = "resold"
-	CheckedIn        Type = "checked_in"
-	CheckedOut       Type = "checked_out"
-	ScannedTwice     Type = "scanned_twice" // a door that was offline has admitted a ticket that was in already
-	Disputed         Type = "disputed"
-	DisputeWon       Type = "dispute_won"
-	DisputeLost      Type = "dispute_lost"
-	EventCancelled   Type = "event_cancelled"
+	// Returned is a refund: the buyer paid for a move to other seats or ticket types, but the move did not take place.
+	Returned        Type = "returned"
+	PaidOut         Type = "paid_out"
+	KeptRefunded    Type = "kept_refunded"
+	TenderCorrected Type = "tender_corrected" // to Method
+	Listed          Type = "listed"           // for resale
+	Withdrawn       Type = "withdrawn"
+	Resold          Type = "resold"
+	CheckedIn       Type = "checked_in"
+	CheckedOut      Type = "checked_out"
+	ScannedTwice    Type = "scanned_twice" // a door that was offline has admitted a ticket that was in already
+	Disputed        Type = "disputed"
+	DisputeWon      Type = "dispute_won"
+	DisputeLost     Type = "dispute_lost"
+	EventCancelled  Type = "event_cancelled"
 )

@@ -12,8 +12,9 @@ import (
 // This file lists, retries and drops the dead letters of a venue's webhook. They are kept by s.outbox, which delivers webhooks and
 // knows each webhook as a "subscriber" with a 16-byte id.
 
-// DeadLetter is a message that a webhook's receiver has rejected for so long that later ones were sent instead. It stays in the
-// list until it is delivered, is dropped, or its booking changes: that change has its own message.
+// DeadLetter is a message that a webhook's receiver has rejected for so long that later ones were sent instead. It stays in the list
+// until it is delivered or dropped. It also leaves the list if its booking changes again, because the new change is sent as a new
+// message.
 type DeadLetter struct {
 	MessageID string    `json:"message_id"` // the engine.FeedItem.ID of the message
 	Type      string    `json:"type"`       // engine.FeedItem.Type

@@ -45,8 +45,9 @@ type Settings struct {
 	URL      string `json:"url"`
 	News     bool   `json:"news"`     // also send event notifications, as in engine.Hook
 	Imported bool   `json:"imported"` // also send imported bookings, as in engine.Hook
-	// OtherVenues are venues that a booking may include besides the webhook's own. A booking over several events is sent to
-	// the webhooks of its first event's venue, and only to those that list the venues of all its other events.
+	// OtherVenues are venues that a booking may include besides the webhook's own. A booking can cover events at several venues, say
+	// first at A and then at B. It is sent only to the webhooks of A, the venue of its first event. Such a webhook receives it only if
+	// OtherVenues lists all the booking's other venues, here B.
 	OtherVenues []string `json:"other_venues,omitempty"`
 }
 
