@@ -124,8 +124,8 @@ func (s *Service) sendDirect(ctx context.Context, d directMessage) error {
 // maxOrderLinks is how many orders one message lists.
 const maxOrderLinks = 50
 
-// OrderLinks returns the message with links to the bookings in found that belong to the address q.Email, and have tickets for a coming
-// event. It returns nil if there are none.
+// OrderLinks returns the message for a person who has asked for links to their orders. found holds the results of the search. A booking
+// is listed if its address is q.Email and it has tickets for a coming event. The message is nil if no booking qualifies.
 func (s *Service) OrderLinks(ctx context.Context, q mail.OrderSearch, found []records.Ref) (_ *mail.Message, err error) {
 	m := &mail.Message{Kind: mail.OrderLinks, Language: q.Language}
 	ctx = replicas.OneRead(ctx)
@@ -140,7 +140,8 @@ func (s *Service) OrderLinks(ctx context.Context, q mail.OrderSearch, found []re
 		if b.over || b.content.Tickets == 0 { // no ticket is left for a coming event
 			continue
 		}
-		// The search may ignore more than letter case, and links must go only to the address of their order.
+		// The search may also have found bookings with a similar address. A link opens the order, so compare the address again, ignoring
+		// only letter case.
 		if b.content.Address != addressHash(b.order.BookingID, q.Email) {
 			continue
 		}

@@ -63,8 +63,8 @@ type booking struct {
 // are reissued.
 func (b *booking) linkSubject() string { return guests.OrderSubject(b.stored.Email, b.reissues) }
 
-// isFollowed reports whether the buyer of booking n gets mail. Only the first part of a booking is "shown" to callers, and it needs an
-// address.
+// isFollowed reports whether the buyer of booking n gets mail. The order must have an address. A booking over several events gets its
+// mail through its first part, so the result is false for the later parts, which BookingIsShown rejects.
 func isFollowed(v txn.View, n uint32) bool {
 	if !v.Seats().BookingIsShown(v.No, n) || v.Office.Order(v.No, n).Email == "" {
 		return false
@@ -239,8 +239,9 @@ func (b *booking) floods(now int64) bool {
 	return isFilledToday && told.Resends == b.content.Resends
 }
 
-// kind returns the kind of the message that is due. After a correction of the time zone, the tickets are sent again for their
-// calendar entries. The entry of an event without a show time has no time zone, and needs no message.
+// kind returns the kind of the message that is due. A corrected time zone is a special case: the local date and time are the same, but
+// the calendar entries that came with the tickets are now wrong, so the tickets are sent again. An all-day event's entry has no time
+// zone, so it needs no message.
 func (b *booking) kind() mail.Kind {
 	switch {
 	case !b.onlyZoneChanged():

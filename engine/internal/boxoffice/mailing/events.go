@@ -114,7 +114,7 @@ func (s *Service) turn(ctx context.Context, ref *catalog.Event, entry *webhooks.
 	return s.unlogged(entry, admission.Message, admission.Mark), nil
 }
 
-// renewal returns the message about a renewal, or nil if none is due. The feed adds RenewalSubject to a renewal's number.
+// renewal returns the message about a renewal, or nil if none is due. f.About holds the renewal's number plus the offset RenewalSubject.
 func (s *Service) renewal(ctx context.Context, ref *catalog.Event, f *webhooks.Entry) (*webhooks.Message, error) {
 	m, err := s.Renewal(ctx, ref, f.About-boxoffice.RenewalSubject)
 	if m == nil || err != nil {
@@ -124,8 +124,9 @@ func (s *Service) renewal(ctx context.Context, ref *catalog.Event, f *webhooks.E
 	return s.unlogged(f, m, noGuest), nil
 }
 
-// unlogged prepares a message that is not about a booking, so that no booking's mail log records it. Mail that a guest causes without
-// paying is limited for each IP network. by is the "mark" that identifies that network, or 0 if no guest has asked for the message.
+// unlogged prepares the message for an offer, a turn or a renewal. These are not about a booking, so no mail log records them. Mail that
+// a guest causes without paying is limited for each IP network. by is the "mark" that identifies that network, or 0 if no guest has asked
+// for the message.
 func (s *Service) unlogged(f *webhooks.Entry, m *mail.Message, by network.Mark) *webhooks.Message {
 	m.ID = strings.ReplaceAll(f.ID(), "_", "")
 	return &webhooks.Message{ID: f.ID(), Type: string(m.Kind), Event: m.Event.EventID, SendMail: func(ctx context.Context) error { return s.sendCounted(ctx, m, by) }}
@@ -144,7 +145,8 @@ func (s *Service) queueAffected(ctx context.Context, ref *catalog.Event, seq uin
 				}
 			}
 			more = n <= e.Bookings()
-			if v.Office.Cancellation(v.No).Refund { // each booking is about to change, and gets its refund then
+			if v.Office.Cancellation(v.No).Refund {
+				// The event was cancelled with refunds. Each booking is about to be cancelled too, which puts it into the feed anyway.
 				candidates = nil
 				more = false
 			}

@@ -1,8 +1,9 @@
 // Package mailing decides which mail is due, and hands it to the engine's mail.Sender.
 //
-// No message is stored. A booking's mail log has hashes of what its buyer was last told, and a message is due while the booking
-// differs from them (due.go). The outbox of package webhooks asks about each booking that appears in the feed, and retries. So
-// quick changes make one message, a restored cluster sends only what its backup had not, and an erased order gets nothing.
+// No message is stored. A booking's mail log has hashes of what its buyer was last told, and a message is due while the booking differs
+// from them (due.go). The outbox of package webhooks asks about each booking that appears in the feed, and retries. This has three
+// effects. Several quick changes cause only one message. A restored cluster does not repeat the mail that its backup records as sent. And
+// an erased order gets no mail.
 //
 // Codes and sign-in links are useless after minutes, and anybody can ask for them, so they bypass the log (direct.go).
 // All mail that a visitor causes without paying counts against the visitor's network (count.go).
@@ -34,7 +35,8 @@ import (
 // as a postponement or an offer from the waiting list.
 
 const (
-	sendTimeout = 10 * time.Minute   // with the wait for a connection: a message that is cut off may arrive twice
+	// sendTimeout includes the wait for a connection. It is long because a message that is cut off may arrive twice.
+	sendTimeout = 10 * time.Minute
 	noteTimeout = 2 * time.Second    // for one attempt to log that a message was sent
 	giveUpAfter = 7 * 24 * time.Hour // for a deferred message about an event that has ended
 )
@@ -183,8 +185,8 @@ func (s *Service) send(ctx context.Context, m *mail.Message) error {
 // accepted is the reply that a mail log stores for a message that was not rejected.
 const accepted = 0
 
-// note adds a message to a booking's mail log. reply is the SMTP code of a rejection, or 0 if the message was accepted. It retries
-// until ctx ends, and tries once even then, because the message would otherwise be sent again.
+// note adds a message to a booking's mail log. reply is the SMTP code of a rejection, or 0 if the message was accepted. A message that is
+// missing from the log would be sent again. So note retries until ctx ends, and makes one attempt even if ctx has already ended.
 func (s *Service) note(ctx context.Context, b *booking, kind mail.Kind, reply int) error {
 	cmd := &boxoffice.NoteMail{Event: b.Event.No, Booking: b.Number, Nights: b.nights, Mail: boxoffice.Mail{Kind: kindNumber(kind), Content: b.content, Reply: uint32(reply)}}
 	if s.Catalog.Replicas.Supports(shard.LocalDatesVersion) { // nodes of earlier releases do not know this field

@@ -61,14 +61,15 @@ func stampOf(v txn.View) uint32 {
 	return uint32(hash(v.ChartSHA, fmt.Sprint(v.Settings.StartsAt.Unix(), v.Office.IsCancelled(v.No))))
 }
 
-// knowsNight reports whether an event is unchanged since the last message about its booking record n. That avoids reading each season
-// ticket with all its nights whenever a price changes. It returns false for a booking with fewer than two logged nights.
+// knowsNight reports whether the buyer of booking record n has already been told the present chart, start and cancellation of the event
+// ref. If so, the caller skips the booking. A mere change of prices would otherwise make it read every season ticket with all its nights.
+// The result is false if the mail log has hashes for fewer than two nights.
 func knowsNight(ctx context.Context, ref *catalog.Event, n uint32) bool {
 	// The mail log is stored with the booking's first record, which at.Event and at.Booking locate. at.Index is the index of this night
 	// in the booking.
 	at, err := txn.Get(ctx, ref, func(v txn.View) (shard.Night, error) { return v.Seats().NightOf(v.No, n), nil })
 	if err != nil {
-		return false // the read of the booking reports it
+		return false // the caller then reads the booking, and meets the error there
 	}
 	defer ref.Replicas.Reader(ref.Group).Pin(at.Event)()
 	knows, _ := txn.Get(ctx, ref, func(v txn.View) (bool, error) {

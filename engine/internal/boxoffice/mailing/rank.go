@@ -12,9 +12,9 @@ import (
 // Rank returns how urgent the mail for an entry of the feed is: expiring offers go first, then the tickets of paid orders, then other
 // mail about an order, and bulk mail last.
 //
-// The kind of an entry does not tell who waits for its message. A later change replaces the sale in the feed, and news of an event
-// appears there as a change of each booking's details. So Rank consults the booking's mail log, which records what the buyer was last
-// told.
+// The kind of an entry is not enough to find the buyers who are waiting for tickets. The feed keeps only a booking's last change, so a
+// sale may appear as some later change. And a "change of details" may be a corrected address, or just news that goes to all buyers. So
+// Rank also reads the booking's mail log, which records what the buyer was last told.
 func (s *Service) Rank(o *boxoffice.Office, entry *inventory.FeedEntry) webhooks.MailRank {
 	switch {
 	case entry.Kind == inventory.NewsOffered:

@@ -157,7 +157,8 @@ func (r *round) step(ctx context.Context, pkg *catalog.Package, left []*Subscrib
 		bytes += len(fields.Append(nil, &boxoffice.Renew{Subscribers: []boxoffice.Subscriber{planned}}))
 	}
 
-	// The terms give each night its share of the package, and the version of the settings that the command was planned for.
+	// Add two facts for each night: what its holds must record about the package, and the version of its settings that the plan is based
+	// on.
 	for i, ref := range pkg.Nights {
 		cmd.Terms.Events = append(cmd.Terms.Events, boxoffice.EventTerms{Event: ref.No, Settings: ref.Version, HoldTerms: boxoffice.HoldTerms{Package: pkg.Share(i)}})
 	}
@@ -228,8 +229,8 @@ func idsOf(m *boxoffice.MissedPlace) (seatID, areaID string) {
 	return m.ID, ""
 }
 
-// offersType reports whether all nights of a package sell a ticket type. It ignores when the type's sale begins, since renewals
-// precede the sale.
+// offersType reports whether all nights of a package sell a ticket type. Renewals come before the public sale, so a type whose sale has
+// yet to begin counts as sold.
 func offersType(p *catalog.Package, name string, now int64) bool {
 	lacksType := func(ref *catalog.Event) bool {
 		_, known := ref.Settings.TicketTypes[name]

@@ -47,8 +47,9 @@ type place struct {
 type stay struct {
 	place
 	nights, last int // how many nights, and the last of them; both include nights offered for resale
-	// until decides who had a seat later. It is 2n+1 if night n is the last that the subscriber kept. If the subscriber offered all the
-	// nights for resale, it is 2n for the first of them, which ranks just below somebody who kept that night.
+	// until is a score that decides between two subscribers who want one seat: the higher score wins. If night n is the last on which the
+	// subscriber kept the seat, the score is 2n+1. If the subscriber offered the seat for resale on all nights, the score is 2n, where n
+	// is the first of them. So on the same night, keeping a seat beats offering it for resale.
 	until int
 }
 
@@ -70,7 +71,8 @@ func (s *Subscriber) note(ticket, night int, p place, kept bool) {
 	}
 }
 
-// placeToHold is the place that a renewal has for one of last season's tickets.
+// placeToHold is the place that the new season offers in return for one of last season's tickets. If lost is set, the place is only
+// reported, and not held.
 type placeToHold struct {
 	place
 	lost bool // another subscriber had the seat later

@@ -100,8 +100,8 @@ func renewSameSeason(a, b *boxoffice.Campaign) bool {
 	return a.FromGroup == b.FromGroup && a.FromEvent == b.FromEvent && a.FromPackage == b.FromPackage
 }
 
-// lastSeason returns the season that the request renews. If the request names no old package, a package with the new one's name is
-// assumed, provided that it is in another series.
+// lastSeason returns the season that the request renews. A request need not name last season's package. If last season is another series
+// and has a package with the same name as the new one, that package is used.
 func lastSeason(ctx context.Context, ref *catalog.Event, request *renewal.Request, caller *access.Identity) (*Season, error) {
 	if err := checkScope(caller, request.FromEventID); err != nil {
 		return nil, err

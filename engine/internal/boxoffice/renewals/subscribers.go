@@ -151,8 +151,9 @@ func (s *Season) firstRecord(v txn.View, n uint32) (first shard.Part, ok bool) {
 	return first, hasOtherEvents && slices.ContainsFunc(b.Parts, func(p shard.Part) bool { return p.Group == 0 && p.Event == s.From.No })
 }
 
-// complete points each subscriber to the first record of its booking, which may be in another group, and assigns the places. It omits
-// bookings whose orders are stored with another venue.
+// complete finishes the list of subscribers, and assigns their places. A booking's order is stored with its first event, which may be in
+// another Raft group, so each subscriber's field from is set to the record there. A booking is left out if that event belongs to both
+// another series and another venue.
 func (s *Season) complete(ctx context.Context, found []*Subscriber) (all []*Subscriber, _ error) {
 	for _, sub := range found {
 		whole, err := recordOf(ctx, s.From.Catalog, sub.from)

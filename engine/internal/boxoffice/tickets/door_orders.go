@@ -16,7 +16,8 @@ import (
 // A txn.View is a read of one event, and v.No is that event's number in its Raft group. Booking records are numbered from 1 in each
 // event.
 
-// OrderOf returns the order of the booking that a record belongs to, unless that is in another group.
+// OrderOf returns the order for a booking record of the view's event. It cannot find the order if the booking's first event is in another
+// Raft group.
 func OrderOf(v txn.View, booking uint32) boxoffice.OrderInfo {
 	at := orderRecordOf(v, booking)
 	return v.Office.Order(at.Event, at.Booking)
@@ -63,8 +64,9 @@ func eventsWithOrders(v txn.View) []uint32 {
 	return events
 }
 
-// EventToList returns the target that looks an event up for a page of its door list. Before the first page, it also preloads the
-// earlier events of the series that store its bookings' orders.
+// EventToList returns the target that looks an event up for a page of its door list. The list shows names, and the order of a season
+// ticket is stored with its first event, which may have been evicted from memory. So for the first page of an event in a series, the
+// target also loads the events that store the orders.
 func EventToList(eventID, cursor string) catalog.Target {
 	return func(ctx context.Context, c *catalog.Catalog) (*catalog.Event, uint32, error) {
 		ref, _, err := catalog.EventID(eventID)(ctx, c)

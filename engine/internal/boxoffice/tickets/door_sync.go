@@ -36,11 +36,13 @@ type Round struct {
 
 // roundPosition is where a round stands.
 type roundPosition struct {
-	Epoch   [16]byte // the event's epoch when the round began
-	First   bool     // the reader has nothing, and needs all valid bookings
-	Since   uint64   // unless First: the reader has all changes up to this sequence number of the feed
-	Until   uint64   // Since of the next round: the event's last change when this one began, or less if a node lagged
-	Booking uint32   // the last booking that this round has checked; 0 before it has begun
+	Epoch [16]byte // the event's epoch when the round began
+	First bool     // the reader has nothing, and needs all valid bookings
+	Since uint64   // unless First: the reader has all changes up to this sequence number of the feed
+	// Until becomes the next round's Since. It is the event's last change at the start of this round. Resume lowers it on a node that
+	// lags.
+	Until   uint64
+	Booking uint32 // the last booking that this round has checked; 0 before it has begun
 }
 
 // roundCursor is a roundPosition in the form that a cursor encodes.
@@ -97,10 +99,11 @@ func Resume(v txn.View, cursor string) (*Round, error) {
 // neverExact, as the parameter exactAfter, lets lastChange always return an upper bound for an archived event.
 const neverExact = math.MaxUint64
 
-// lastChange returns the sequence number of the last change of booking n. A result up to exactAfter may be only an upper bound.
+// lastChange returns the sequence number of the last change of booking n. A result above exactAfter is exact. Any other result may be too
+// high, which does no harm to a caller that only asks whether the booking has changed after exactAfter.
 //
-// The bound keeps the scanners' polls from reading the disk. The feed records the changes of a multi-event booking under its first event,
-// which may have been archived. The last change of that whole event is known without loading it, and serves as the bound.
+// That shortcut keeps the scanners' polls from reading the disk. The changes of a multi-event booking are recorded in its first event,
+// which may have been archived. The last change of any booking in that event is known without loading it, and is used instead.
 func lastChange(v txn.View, n uint32, exactAfter uint64) uint64 {
 	b := v.Inventory().Booking(n)
 	if b.Bundle == 0 {

@@ -18,8 +18,8 @@ import (
 // of a series, which were sold together as a named package or as a span, such as a hotel stay. The parameter first is the first event
 // of the pass's booking.
 
-// NightAt returns the event for which a pass is scanned at a time. pass is a result of FindPass. If eventID is empty and the caller is
-// limited to one event, that event is meant. If eventID is empty otherwise, the booking's night at the time of the scan is meant.
+// NightAt returns the event for which a pass is scanned at a time. pass is a result of FindPass. The event is the first of these that
+// applies: the one with eventID, the only event in the caller's scope, or the booking's night at the time of the scan.
 func NightAt(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef, eventID string, at time.Time) (*catalog.Event, error) {
 	if caller := first.Catalog.Identity(ctx); eventID == "" && caller.Limited() && len(caller.Events) == 1 {
 		eventID = caller.Events[0]

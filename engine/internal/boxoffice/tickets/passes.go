@@ -66,9 +66,9 @@ func PassHash(id string) string {
 	return hex.EncodeToString(sum[:16])
 }
 
-// ResolvePass returns the ticket that a pass stands for in the view's event, and the reason why the pass does not admit, if any. pass
-// is a result of FindPass. The state machine still has the last word: it accepts retries, exits and earlier scans of codes that no
-// longer admit.
+// ResolvePass returns the ticket that a pass stands for in the view's event, and the reason why the pass does not admit, if any. pass is
+// a result of FindPass. A refusal is not final, because the state machine decides. It still accepts a retried scan, an exit, and a scan
+// that was made while the code was valid.
 func ResolvePass(v txn.View, pass boxoffice.TicketRef) (t boxoffice.TicketRef, refusal string, _ error) {
 	booking, err := recordOfPass(v, pass)
 	if booking == 0 {
@@ -81,8 +81,8 @@ func ResolvePass(v txn.View, pass boxoffice.TicketRef) (t boxoffice.TicketRef, r
 	}
 	refusal = night.Refusal(scanned)
 
-	// A pass that is newer than its ticket comes from a replacement that a restore has lost. A night that is long over is the
-	// exception, because replacements skip it.
+	// Replacing the passes also raises the issue of their tickets. So if the pass has a higher issue than its ticket, a restore from a
+	// backup has lost the replacement. That does not follow on a night that is long over, because a replacement leaves its tickets alone.
 	isNewerThanTicket := refusal == "" && scanned.Issue > night.Ticket(scanned).Reissue
 	if isNewerThanTicket && v.Inventory().WasRestored() && !LongOver(v) {
 		return t, "", lostError{boxoffice.ErrTicketEnded}

@@ -14,8 +14,9 @@ import (
 // Sale identifies a purchase or a paid move that was in flight in a restored backup. It has either a HoldID or a BookingID.
 type Sale struct{ EventID, HoldID, BookingID, HolderID, Email, OrderReference string }
 
-// Unfinished returns the sales of a group's state whose tickets do not all exist yet: payments without a result, also for moves, and
-// multi-event bookings that other groups have yet to confirm. A restored cluster completes them under other ids than the old one did.
+// Unfinished returns a Raft group's sales whose tickets do not all exist yet. There are two kinds: a purchase or a move whose payment has
+// no result, and a multi-event booking that other groups have yet to confirm. The restored cluster completes these sales, but gives their
+// tickets different ids than the old cluster did.
 func Unfinished(group int, office *boxoffice.Office) (all []Sale) {
 	// add appends a sale. If booking is not 0, the sale is that booking, with its stored order. Otherwise it is the hold, with the
 	// given order, which may be nil. Public ids are made from numbers with the event's ciphers.

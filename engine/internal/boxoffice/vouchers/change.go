@@ -74,8 +74,8 @@ type addition struct {
 	entries []boxoffice.Voucher
 	made    []pricing.CodedVoucher // the vouchers that got a generated code
 
-	// invalid is the error of the first invalid voucher. It is reported late, by check, so that the retry of a request that has
-	// succeeded still succeeds after the event's currency has changed.
+	// invalid is the error of the first invalid voucher. planAddition only stores it, and check returns it later. The reason is retries:
+	// if a request has succeeded and the event's currency changes, its vouchers become invalid, but its retry must still succeed.
 	invalid error
 }
 

@@ -100,9 +100,9 @@ func (e *Edit) Finish(ctx context.Context, next *settings.Settings, cmd *boxoffi
 	return err
 }
 
-// rewrites reports whether stored changes or drops a voucher that is now in the settings. That matters because a party on the waiting
-// list may have asked for the voucher. Earlier releases do not set DropOverrides for that reason, so rewrites returns false until all
-// nodes support raftfsm.Version16.
+// rewrites reports whether stored changes or drops a voucher that is now in the settings. Finish then sets DropOverrides, because a party
+// on the waiting list may have asked for the old voucher. Earlier releases do not use the flag for this purpose, so rewrites returns
+// false until all nodes support raftfsm.Version16.
 func (e *Edit) rewrites(stored map[string]pricing.Voucher) bool {
 	for code, old := range e.ref.Settings.Vouchers {
 		if changed, exists := stored[code]; !exists || entryOf(e.ref, code, changed) != entryOf(e.ref, code, old) {

@@ -122,7 +122,8 @@ func limitsOf(ref *catalog.Event, v *pricing.Voucher) boxoffice.VoucherLimits {
 func Usage(v txn.View, one *pricing.CodedVoucher) boxoffice.Usage {
 	used := v.Office.VoucherUsage(v.No, one.Code)
 	if series := limitsOf(v.Event, &one.Voucher).Series; series != 0 {
-		all := v.Office.SeriesUsage(series, one.Code) // lacks the uses from before the voucher had this scope
+		// The series' count began when the voucher got this scope, so the event's own count can be higher.
+		all := v.Office.SeriesUsage(series, one.Code)
 		return boxoffice.Usage{Uses: max(used.Uses, all.Uses), Tickets: max(used.Tickets, all.Tickets)}
 	}
 	return used
@@ -172,10 +173,12 @@ func Page(v txn.View, cursor string, limit int) (page []pricing.CodedVoucher, ne
 	return page, "", nil
 }
 
-// codeCursor begins a cursor that has the last code of the settings. Other cursors are the number of an entry of the list.
+// codeCursor is the prefix of a cursor whose page ended among the vouchers of the settings. The code of the page's last voucher follows
+// it. If the page ended in the voucher list, the cursor is just the number of its last entry.
 const codeCursor = "c"
 
-// parseCursor returns the code of the settings, or else the number of the list's entry, after which a page begins.
+// parseCursor returns where the previous page ended: at the settings' voucher with this code if n is 0, and otherwise at entry n of the
+// voucher list.
 func parseCursor(cursor string) (code string, n uint32, _ error) {
 	if encoded, ok := strings.CutPrefix(cursor, codeCursor); ok || cursor == "" {
 		if code, err := base64.RawURLEncoding.DecodeString(encoded); err == nil {

@@ -67,8 +67,8 @@ func (h *Hook) allows(a netip.Addr, plain bool) bool {
 // Networks are the networks that an operator has opened to untrusted hooks: those whose URLs the organizers choose.
 type Networks []netip.Prefix
 
-// allows reports whether an untrusted hook may connect to an address. own are the addresses of this machine, which count as
-// private whatever they are: its operations listener trusts callers that come from them.
+// allows reports whether an untrusted hook may connect to an address. own lists this machine's addresses. They are treated as private
+// even if they are public, because the node's operations port trusts connections from them.
 func (n Networks) allows(a netip.Addr, plain bool, own []net.Addr) bool {
 	a = a.Unmap().WithZone("")
 	switch {
@@ -94,8 +94,8 @@ func (n Networks) allowsHere(a netip.Addr, plain bool) bool {
 	return n.allows(a, plain, own)
 }
 
-// CheckURL returns what is wrong with the URL of an untrusted hook. It resolves no names, so that its result tells nothing about
-// the operator's network: the address of a name is checked at every connection.
+// CheckURL returns what is wrong with the URL of an untrusted hook. It does not resolve the host name, because the result would reveal
+// names in the operator's network. The address is checked later, at every connection.
 func (n Networks) CheckURL(text string) error {
 	if err := (&Hook{URL: text}).checkURL(); err != nil {
 		return err

@@ -71,8 +71,8 @@ func (d *delivery) deadLetter(ctx context.Context, item *Message, out *outgoing,
 }
 
 // canDeadLetter reports whether the log can dead-letter a change that the receiver refuses. All nodes must run a release that knows dead
-// letters, and the list must have room. Room is not checked in two cases: if again is set, the change is a dead letter that was sent
-// again, and is still in the list; and for mail, deadLetter makes room itself.
+// letters, and the list must have room. again means that the change is a dead letter that was sent again. It is still in the list, so it
+// needs no room. Mail is not checked for room either, because deadLetter makes room for it.
 func (d *delivery) canDeadLetter(ctx context.Context, again bool) bool {
 	ctx, cancel := context.WithTimeout(ctx, logTimeout)
 	defer cancel()
@@ -93,9 +93,10 @@ func (d *delivery) canDeadLetter(ctx context.Context, again bool) bool {
 	return false
 }
 
-// deadLetterAllowance is how many rejected messages in a row are dead-lettered without delay after the receiver has accepted
-// another message. With a limit of one, a receiver that rejects most messages would delay the rest for long. Without a
-// limit, a receiver that rejects everything during an outage would have all its messages dead-lettered.
+// deadLetterAllowance is for a receiver that rejects some messages and accepts others. Once it has accepted a message after a recent dead
+// letter, this many further rejections are dead-lettered without the usual delay. With a limit of one, a receiver that rejects most
+// messages would delay the rest for long. Without a limit, a receiver that rejects everything during an outage would have all its
+// messages dead-lettered.
 const deadLetterAllowance = 10
 
 // remedy tells operators what to do about dead letters.

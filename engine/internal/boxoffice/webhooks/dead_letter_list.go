@@ -29,8 +29,8 @@ type Failed struct {
 	position           failedPosition
 }
 
-// failedPosition is a dead letter's sort key across all groups and receivers. Cursors contain it, so it reveals no more about the
-// feed than the message's id does.
+// failedPosition is a dead letter's sort key across all groups and receivers. Callers get it in cursors, and must not learn the feed's
+// sequence numbers from it. So it identifies the change by parts of the message's id, which callers see anyway.
 type failedPosition struct {
 	since int64 // when the message was dead-lettered, in unix ms
 	group int

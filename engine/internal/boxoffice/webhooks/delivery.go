@@ -39,8 +39,8 @@ type delivery struct {
 	idle, idleResend *jobs.Waiter // run and resendLoop, respectively, wait on them for work
 
 	view     view          // filters the feed to the events in the receiver's scope
-	at       uint64        // Seq of the last change that was delivered
-	stored   uint64        // the value of at that the log has
+	at       uint64        // the receiver's position: the Seq of the last change that was delivered
+	stored   uint64        // the position as it was last written to the log
 	since    int           // how many messages were delivered since the position was last stored
 	storedAt time.Duration // when the position was last stored
 

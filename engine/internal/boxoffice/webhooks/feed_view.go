@@ -15,7 +15,7 @@ import (
 type view struct {
 	scope   *access.Identity
 	events  shard.EventSet    // by event number, whether the event is in scope; empty if the scope has no limit
-	scanned uint64            // up to this Seq the feed has nothing more for the reader
+	scanned uint64            // next has searched the feed up to this Seq, and need not search that stretch again
 	past    shard.PastChanges // the changes of evicted events that were loaded for the page
 }
 

@@ -30,7 +30,8 @@ const (
 	rejectedMailKept = 7 * 24 * time.Hour
 	// mailHopelessAfter is the age at which a deferred message is worth no more than a rejected one.
 	mailHopelessAfter = 24 * time.Hour
-	// maxUnreadable is how often composing a message may fail, a second apart, before later ones no longer wait for it.
+	// maxUnreadable limits the attempts to compose a message, which are a second apart. The message is then dead-lettered, so that later
+	// messages can go on.
 	maxUnreadable = 10
 )
 
@@ -118,7 +119,8 @@ func (l *doubtfulLetters) add(seq uint64, run *rejectionRun) {
 	l.list = append(l.list, doubtfulLetter{seq, run})
 }
 
-// takeLong removes and returns the letters whose run has become long. It forgets those whose run has ended before.
+// takeLong removes and returns the letters whose run has become long. It also removes the letters whose run has ended while it was still
+// short, since their rejections are final.
 func (l *doubtfulLetters) takeLong() (long []doubtfulLetter) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -133,7 +135,8 @@ func (l *doubtfulLetters) takeLong() (long []doubtfulLetter) {
 	return long
 }
 
-// deferLongRuns turns the first rejections of a long run into deferrals, so that they are retried. It reports whether there were any.
+// deferLongRuns handles the messages that were rejected early in a run, before it became long. They were dead-lettered as permanent
+// failures, so it changes their status to a temporary one, and they are retried. It reports whether there were any.
 func (d *delivery) deferLongRuns(ctx context.Context) bool {
 	long := d.mail.doubtful.takeLong()
 	for _, letter := range long {

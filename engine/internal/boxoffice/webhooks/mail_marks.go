@@ -28,8 +28,8 @@ func isUnlogged(k inventory.ChangeKind) bool {
 	return k == inventory.NewsOffered || k == inventory.NewsAdmitted || k == inventory.NewsRenewal
 }
 
-// markOf returns the subscriber of a venue's mark. It depends on the feed's key, so that nobody can name a venue to share the
-// mark of another.
+// markOf returns the subscriber id under which the log stores a venue's mark. The id is a short hash of the venue's id. The hash uses the
+// feed's secret key, so that nobody can choose a venue id whose hash collides with another venue's.
 func markOf(key shard.FeedKey, venue string) [16]byte {
 	mac := hmac.New(sha256.New, key.Secret[:])
 	mac.Write([]byte("mail mark " + venue))
@@ -62,8 +62,8 @@ type venueNews struct {
 	letters []*letter // in the order of the feed
 }
 
-// usesMark reports whether a letter is one for which its venue's mark is kept: the letter is unlogged, and the feed has the secret key from
-// which the ids of marks are derived. An old feed may have no key yet.
+// usesMark reports whether a letter is tracked by its venue's mark. The letter must be unlogged, and the feed must have the secret key
+// that markOf needs. An old feed may have no key yet.
 func usesMark(s *shard.State, l *letter) bool {
 	key := s.FeedKey()
 	return isUnlogged(l.Kind) && !key.IsZero()

@@ -162,8 +162,8 @@ func (q *mailQueue) advance(ctx context.Context) (busy bool) {
 	if len(q.letters) == 0 {
 		q.stall = stall{}
 
-		// Letters that are still in turns were all sent out of turn. While the server is down no round would remove them, and run
-		// would spin.
+		// turns may still hold letters that were sent outside the rounds. Clear it: while the server is down no round would remove them,
+		// and run would never sleep.
 		q.turns = Turns[*letter]{}
 		d.at = q.readTo
 		d.to.lastSeq[d.group].Store(max(d.at, d.view.scanned))

@@ -81,9 +81,10 @@ func (q *mailQueue) deadLetterOrStall(ctx context.Context, l *letter) bool {
 	return false
 }
 
-// mustWait reports whether a letter must stay in the queue because its rejection may be the account's fault. That is ruled out once
-// the server has accepted another message and then rejected the letter again. But a sending quota may have let just one message
-// through, so paid tickets wait for longer.
+// mustWait reports whether a rejected letter must stay in the queue. In a long run, the server may be rejecting the account and not the
+// letter. So the letter waits until the server has accepted another message, and has then rejected the letter again. Even that is no
+// proof, since a sending quota may have let just one message through. Paid tickets therefore also wait until they are mailHopelessAfter
+// old.
 func (q *mailQueue) mustWait(l *letter) bool {
 	if !l.rejection.isInLongRun() {
 		return false

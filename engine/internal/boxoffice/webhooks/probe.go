@@ -44,7 +44,8 @@ func (d *delivery) chooseProbe(blocking uint64) *inventory.FeedEntry {
 		}
 	})
 
-	// Forget the probes that the delivery has passed without reaching them, because a later change of their booking replaced them.
+	// Forget the probes from before the blocking change. They are left over when a booking changes again: its entry moves to the end of
+	// the feed, so the delivery never comes to the old one.
 	maps.DeleteFunc(d.probed, func(seq uint64, _ bool) bool { return seq < blocking })
 
 	// Search from the random start, and then from the blocking change. If all changes were tried, forget the failed probes and search

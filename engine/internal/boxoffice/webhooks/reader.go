@@ -74,8 +74,9 @@ func NewReader(set *replicas.Set, scope *access.Identity, after string) (*Reader
 			g.at = Position{Era: g.feed.Era}
 		}
 
-		// A reader with a limited scope could forge unencrypted positions to learn sequence numbers. So such a position is moved back
-		// to where encryption began. If it was genuine, it was issued to a reader of all events, who now gets some changes again.
+		// A reader with a limited scope is given encrypted positions. If it sends an unencrypted one, it may be guessing, to learn
+		// sequence numbers. So the position is moved back to where encryption began. The position may also be genuine, from a time when
+		// the reader could see all events. That reader just gets some changes twice.
 		if key := &g.feed.key; scope.Limited() && !g.at.Encrypted && key.Covers(g.at.Seq) {
 			g.at.Seq = key.After
 		}

@@ -30,10 +30,11 @@ type receiver struct {
 	gate   *Gate        // holds messages back while the receiver is down
 	counts resultCounters
 
-	// These fields select the receiver's changes. The feed lists a booking over several events under its first event.
+	// These fields select the receiver's changes. A booking can cover events at several venues. The field first decides whether the
+	// receiver hears of the booking, going by the booking's first event. The field whole decides which events the message may describe.
 	subscription
-	first *access.Identity // the receiver gets a change only if its first event is in this set of events
-	whole *access.Identity // the events that a message may describe, which can include further venues
+	first *access.Identity // the events of the receiver's own venues
+	whole *access.Identity // the same events, plus those of a venue webhook's OtherVenues
 
 	// These fields are set only for a webhook that a venue has registered.
 	webhook        *directory.Webhook

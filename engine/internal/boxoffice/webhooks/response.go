@@ -138,8 +138,8 @@ const (
 
 var secretText = regexp.MustCompile(`whsec_[\w+/=]+`)
 
-// withoutSecrets hides what a text echoes of a request's URL behind the host, as many servers do for a path that they
-// do not know, and webhook secrets.
+// withoutSecrets replaces the secrets in a response's text with "[hidden]". It hides webhook secrets, and the path and query of the
+// request's URL. Those may contain a token, and many servers repeat them in a "not found" message.
 func withoutSecrets(text string, r *http.Request) string {
 	text = secretText.ReplaceAllString(text, hidden)
 	if r == nil {

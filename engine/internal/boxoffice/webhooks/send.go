@@ -84,8 +84,9 @@ func (s *Sender) Send(ctx context.Context, id string, at time.Time, body []byte)
 	maps.Copy(req.Header, signed.Sign(*s.secrets.Load(), id, at, body))
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("User-Agent", "usher-webhooks/1")
-	// net/http retries a POST on a new connection, if the receiver has closed the old one, only if this key exists. A
-	// retry is harmless, because a message has an id. Without values the header itself is not sent.
+	// The receiver may have closed an idle connection. net/http then retries a POST on a new connection, but only if the header map has
+	// the key Idempotency-Key. A nil value enables the retry without sending the header. A retry is harmless, because a message has an
+	// id.
 	req.Header["Idempotency-Key"] = nil
 	res, err := s.client.Do(req)
 	if err != nil {

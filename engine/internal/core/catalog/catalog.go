@@ -107,8 +107,9 @@ const (
 	smallChart = 4096
 )
 
-// Prune forgets the archived and the idle events, and the charts that nothing needs any more. It also brings the index up to date, if there
-// is one, while the replicas can still tell what has changed.
+// Prune forgets the archived and the idle events, and the charts that nothing needs any more. If the index for lists has been built,
+// Prune also updates it. The replicas remember only their recent changes, so an index that falls too far behind must be rebuilt from all
+// events.
 func (c *Catalog) Prune() {
 	if c.listed.Load() != nil {
 		_, _ = c.index() // the next list reports the error
@@ -148,7 +149,8 @@ func (c *Catalog) Prune() {
 	c.Charts.Prune(inUse)
 }
 
-// Current returns an event with the settings that its group's leader has, once this replica has caught up.
+// Current returns the newest version of ref in the cluster. It waits until this node's replica has caught up with the group's leader, and
+// then calls Local.
 func (c *Catalog) Current(ctx context.Context, ref *Event) (*Event, error) {
 	if err := c.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable); err != nil {
 		return nil, err
@@ -156,7 +158,8 @@ func (c *Catalog) Current(ctx context.Context, ref *Event) (*Event, error) {
 	return c.Local(ctx, ref)
 }
 
-// Local returns an event with the settings that this replica has.
+// Local returns the newest version of ref on this node, which may be behind the leader. That is ref itself, unless the replica's settings
+// have changed since ref was loaded.
 func (c *Catalog) Local(ctx context.Context, ref *Event) (*Event, error) {
 	version := ref.Version
 	if err := c.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) { version = o.SettingsVersion(ref.No) }); err != nil || version == ref.Version {

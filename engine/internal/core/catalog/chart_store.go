@@ -23,8 +23,8 @@ import (
 
 // This file stores charts in the Raft log, and caches in memory what is computed from them. The log stores "documents", of type
 // shard.Chart: a chart's JSON, a draft of the chart designer, or a chart's floor plan, the compact form in which the log searches for
-// seats. A document is identified by its SHA-256, or "sum", so what a sum stands for never changes. A node that finishes an event
-// which another node began to create therefore finds the same plan.
+// seats. A document is identified by its SHA-256, or "sum", so what a sum stands for never changes. One node may begin to create an event
+// and another may finish it. Both then use exactly the same plan.
 //
 // A document is sent in chunks, first to the directory (group 0, which holds what is common to the whole cluster). Charts and plans
 // are copied from there to each group that has an event on them.

@@ -136,9 +136,9 @@ func (ref *Event) Resolve(ids []string, limit int) ([]uint32, error) {
 	return input.Seats(ref.Chart, ids, limit, nil)
 }
 
-// Covering returns an Event whose chart has all the seats and places in codes, and the codes themselves. That Event is ref, unless
-// the event has moved to another chart since ref was read. If this replica has not applied that change yet, Covering waits. If the
-// engine ends meanwhile, the codes that ref cannot name are left out.
+// Covering returns an Event that can name all the seats and places in codes. Usually that is ref. But the event may have moved to a chart
+// with more seats since ref was loaded, and Covering then waits until this node has the newer Event. It also returns the codes. If the
+// newer Event cannot be loaded, as when the engine closes, it leaves out the codes that are not in the old chart.
 func (ref *Event) Covering(codes []uint32) (*Event, []uint32) {
 	for ref.lacks(codes) {
 		newer, err := ref.Catalog.ByNumber(context.Background(), ref.Group, ref.No)

@@ -29,8 +29,8 @@ import (
 type index struct {
 	stamps []stamp // by group, including the directory: the index is at least as new as these states
 	groups []int   // the groups that have events
-	// seen maps each replica to the newest stamp from which this index or an earlier one was made. A process may have several
-	// replicas of a group, and reads whichever is ahead.
+	// seen holds the last stamp that was read from each replica, for this index or an earlier one. A process may have several replicas of
+	// a group, and reads whichever is ahead. A cursor is valid only in its own replica, so each needs its own stamp.
 	seen map[*raftfsm.Group]stamp
 
 	byKey    *listings  // by Listing.Key, which orders by date and time
@@ -352,7 +352,8 @@ func (b *indexer) remove(x *index, id string) {
 	}
 }
 
-// newListings returns an empty tree that sorts by a prefix, and then by Key. Only its copies are changed once readers have it.
+// newListings returns an empty tree that sorts by a prefix, and then by Key. Readers use a published tree without a lock, so changes are
+// made to a copy.
 func newListings(prefix func(*Listing) string) *listings {
 	less := func(a, b *Listing) bool {
 		return cmp.Or(strings.Compare(prefix(a), prefix(b)), strings.Compare(a.Key, b.Key)) < 0

@@ -147,9 +147,9 @@ func (c *Catalog) CheckChartOwner(ctx context.Context, chartID string) error {
 	})
 }
 
-// CheckPage rejects a call from a web page, unless the caller's venues own the chart id. If only some venues allow the page's origin, the
-// caller's Venues are narrowed to those. The log cannot enforce this narrower set, because it knows only the wider set of venues that
-// share the caller's quotas. So the check is made here.
+// CheckPage rejects a call from a web page, unless the caller's venues own the chart id. Suppose that a caller has venues A and B, but
+// only A allows the page's origin. The call then has only A in its Venues, and must not touch B's charts. The log cannot enforce that,
+// because it is given both venues, which share the caller's quotas. So the check is made here.
 func (c *Catalog) CheckPage(ctx context.Context, chartID string) error {
 	if caller := c.Identity(ctx); caller != nil && caller.Page != "" && !c.ownsChart(caller, chartID) {
 		return ForeignChart(directory.ErrForeignChart)

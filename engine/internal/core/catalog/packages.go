@@ -45,7 +45,9 @@ type Season struct {
 // The list of nights comes from the directory, and the packages from the series' group. If this node's directory lags behind that
 // group, Season waits for it at any consistency level. A package would otherwise be sold without its newest nights.
 func (c *Catalog) Season(ctx context.Context, eventID string) (*Season, error) {
-	var confirmed []string // nights that were still unlisted after catching up, and so are not waited for again
+	// confirmed holds the nights that were unlisted before the last catch-up. If the same nights are unlisted after it, lag is not the
+	// cause.
+	var confirmed []string
 	for {
 		s, err := c.readSeason(ctx, eventID)
 		if err != nil {

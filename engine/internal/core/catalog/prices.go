@@ -32,7 +32,7 @@ type PriceList struct {
 	TypeLimits inventory.TypeLimits // the limits on ticket types, in the form that the log checks
 
 	// These functions compute their results on first use, and cache them.
-	firstNight, laterNight func() *pricing.List // the lists for the nights of a span that is sold online, if its shares have no amounts
+	firstNight, laterNight func() *pricing.List // the price lists for the first and the later nights of a span; see ForSpan
 	ByCategory             func() *settings.CategoryPrices
 	OfferRules             func() *inventory.OfferRules
 }
@@ -71,7 +71,8 @@ func (p *PriceList) For(t *boxoffice.HoldTerms) *pricing.List {
 	return p.AtCounter(t.Counter.Waived)
 }
 
-// ForSpan returns the list for a hold that is a night of a span.
+// ForSpan returns the list for a hold that is a night of a span. Usually the span is sold online and the hold's share has no amounts, so
+// one of two cached lists fits. Otherwise a list is made for the hold.
 func (p *PriceList) ForSpan(t *boxoffice.HoldTerms) *pricing.List {
 	share := t.Package
 	switch {
@@ -88,7 +89,8 @@ type pastPrices []atomic.Pointer[PriceList]
 
 // PricesAt returns the price list that a hold was made with.
 func (ref *Event) PricesAt(hold uint32) (*PriceList, error) {
-	// Find the oldest earlier settings that lasted until this hold. If there are none, the hold has the current prices.
+	// ref.past lists the earlier settings, oldest first, each with the number of the last hold that was made with them. Find the first
+	// whose LastHold is not below this hold. If there is none, the hold has the current prices.
 	i, _ := slices.BinarySearchFunc(ref.past, hold, func(p boxoffice.PastSettings, hold uint32) int {
 		return int(int64(p.LastHold) - int64(hold))
 	})

@@ -28,7 +28,8 @@ func (ref *Event) SeriesListings(ctx context.Context) ([]*Listing, error) {
 // Period selects events of a series by their dates. The zero value selects all.
 type Period struct {
 	From, To string // YYYY-MM-DD, inclusive
-	// WithoutPast leaves out most events that have begun and sell no more, so that the age of a series costs nothing. Some may remain.
+	// WithoutPast skips the past events of a series, so that listing a series does not get slower as it ages. An event is past if it has
+	// begun and its sale has ended. The cut is made by date, so the result may still contain some past events.
 	WithoutPast bool
 }
 

@@ -36,9 +36,9 @@ const (
 // errUnlisted means that this node's list of a series lacks an event of a span, or has it as still being created.
 var errUnlisted = errors.New("usher: an event of the span is not listed yet")
 
-// Span returns the span between two events that the caller may see. It does not check that the span is on sale, and loads no
-// evicted event. Errors: shard.ErrUnknownEvent, *invalid.Error about the field "through", inventory.ErrNotOnSale if an event
-// between the two is unpublished, and read errors.
+// Span returns the span between two events that the caller may see. It does not check that the span is on sale. It needs only each
+// night's settings, so the seats and bookings of an evicted event stay on disk. Errors: shard.ErrUnknownEvent, *invalid.Error about the
+// field "through", inventory.ErrNotOnSale if an event between the two is unpublished, and read errors.
 func (c *Catalog) Span(ctx context.Context, firstID, lastID string) (*Package, error) {
 	first, err := c.Visible(ctx, firstID)
 	if err != nil {
@@ -53,7 +53,8 @@ func (c *Catalog) Span(ctx context.Context, firstID, lastID string) (*Package, e
 		return p, err
 	}
 
-	// The events may just have been created, moved or published through another node.
+	// The events may just have been created, moved or published through another node. So catch up with the directory, and then with the
+	// events' group (Current), and try again.
 	if err := c.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
 		return nil, err
 	}
@@ -68,7 +69,8 @@ func (c *Catalog) Span(ctx context.Context, firstID, lastID string) (*Package, e
 	return p, err
 }
 
-// readSpan returns a span as this node's replicas have it. caughtUp means that they have what their leaders have.
+// readSpan returns a span as this node's replicas have it. caughtUp means that they have just caught up with their leaders. Visible,
+// which hides unpublished events from buyers, may then return a cached event that is older than the replica, so Local refreshes it.
 func (c *Catalog) readSpan(ctx context.Context, first *Event, lastID string, caughtUp bool) (*Package, error) {
 	last, err := c.Visible(ctx, lastID)
 	if err == nil && caughtUp {
@@ -85,7 +87,7 @@ func (c *Catalog) readSpan(ctx context.Context, first *Event, lastID string, cau
 		return nil, err
 	}
 
-	// Load each night, and note the first that no longer sells.
+	// Look up each night's settings, and note the first night that is cancelled or whose sale has ended.
 	nights := make([]*Event, len(listings))
 	var closed *Event
 	now := c.Replicas.Reader(first.Group).Now()
@@ -165,7 +167,7 @@ func (c *Catalog) listSpan(first, last *Event, caughtUp bool) (span []*Listing, 
 		case !l.Active && !caughtUp:
 			return nil, errUnlisted
 		case !l.Active && l.ID != first.ID && l.ID != last.ID:
-			continue // nobody has been told yet that it exists
+			continue // it is still being created, so no caller can expect it in the span
 		case len(span) == MaxSpan:
 			return nil, input.Invalid("through", "makes a span of more than %d events, which is the limit", MaxSpan)
 		}

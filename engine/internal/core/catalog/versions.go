@@ -90,9 +90,9 @@ func (c *Catalog) visibleVersions(ctx context.Context, chartID string, venues []
 	return versions, nil
 }
 
-// eventsByVersion counts the events on each version of a chart, for the given venues or, if there are none, for all. It reads the
-// events' own settings. The directory would count too many, because for a minute it also lists the chart to which an event has failed
-// to move.
+// eventsByVersion counts the events on each version of a chart, for the given venues or, if there are none, for all. It reads the events'
+// own settings. The directory's record would give too high a count: after an event has failed to move to another chart, the directory
+// lists it on both charts for a minute.
 func (c *Catalog) eventsByVersion(chartID string, venues []string) (map[[32]byte]int, error) {
 	x, err := c.index()
 	if err != nil {

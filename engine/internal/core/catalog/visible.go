@@ -18,8 +18,8 @@ func (c *Catalog) Visible(ctx context.Context, id string) (*Event, error) {
 	return ref, c.CheckVisible(ctx, ref)
 }
 
-// CheckVisible returns the error for an unknown event if the caller may not see this one. As for an unknown event, it asks
-// the leader first: the event may just have been published through another node.
+// CheckVisible returns the error for an unknown event if the caller may not see this one. Before it rejects an unpublished event, it asks
+// the leader, because the event may just have been published through another node.
 func (c *Catalog) CheckVisible(ctx context.Context, ref *Event) error {
 	if !ref.Settings.Unpublished {
 		return nil

@@ -10,9 +10,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file decides which versions of a chart a caller may see, so that a chart does not give away an unpublished event. A caller
-// sees a version if it may see an event on that version, or may replace the chart. A version without events may be a near copy of
-// an unpublished event's version, so it is shown only to callers who see every version that has events.
+// This file decides which versions of a chart a caller may see, so that a chart does not give away an unpublished event. A caller sees a
+// version if it may see an event on that version, or may replace the chart. A version without events may be a near copy of the version
+// that an unpublished event uses. So it is hidden from a caller as long as any version with events is hidden from that caller.
 //
 // A version is identified by its SHA-256, or "sum". The directory is the Raft group that lists all charts and events. If another group
 // has "halted", this node cannot read the settings of its events.
@@ -153,8 +153,8 @@ func (c *Catalog) usersOf(chartID string) (*chartUsers, error) {
 	u := &chartUsers{published: make(map[[32]byte]bool), hidden: make(map[[32]byte][]string)}
 	undecided := func(use directory.ChartUse) bool { return use.ChartID == chartID && !u.published[use.Sum] }
 	for l := range x.byKey.Reverse { // archived events come last, and are seldom needed
-		// l.Charts is the directory's record of the event's charts. It can be trusted to skip an event only while the event has its
-		// first settings, since the directory may lag behind a later change.
+		// Skip the event without reading its settings if l.Charts, the directory's record of its charts, has no undecided version. That
+		// is safe only if the settings have never changed, because the directory may not show a move to another chart yet.
 		hasFirstSettings := l.version <= 1
 		if hasFirstSettings && !slices.ContainsFunc(l.Charts, undecided) {
 			continue

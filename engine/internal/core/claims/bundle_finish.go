@@ -37,9 +37,9 @@ const (
 	tellTimeout = 2 * time.Second
 )
 
-// Finish takes the next step for each unfinished bundle of a group. It returns the numbers of those bundles in seen, and before is
-// what the previous call has returned there. A bundle that is new since then is usually skipped once, because its coordinator is
-// probably still at work. next is the time until there is more work: 0 if a bundle was skipped, and otherwise jobs.Never.
+// Finish takes the next step for each unfinished bundle of a group. seen holds the numbers of those bundles, and the caller passes it to
+// the next call in the parameter before. A bundle that is not in before is usually skipped once, because its coordinator is probably
+// still at work. next is the time until there is more work: 0 if a bundle was skipped, and otherwise jobs.Never.
 func (c *Coordinator) Finish(ctx context.Context, g *raftfsm.Group, before map[uint32]bool) (seen map[uint32]bool, next time.Duration) {
 	var busy []shard.BundleInfo
 	_ = g.View(func(s *shard.State) { busy = s.BusyBundles(nil) }) // a halted replica has none
@@ -60,9 +60,9 @@ func (c *Coordinator) Finish(ctx context.Context, g *raftfsm.Group, before map[u
 	return seen, next
 }
 
-// endedAfterCommit reports whether a bundle was committed and has ended since. If such a bundle expired, only the job tells the
-// other groups, which keep its seats until then, so Finish must not skip it. A bundle that was given up before the commit lists
-// only the holds of its home, and its coordinator tells the other groups.
+// endedAfterCommit reports whether a bundle was committed and has ended since, for example because its hold expired. No coordinator is at
+// work on an expired bundle, and the other groups keep its seats until this job tells them. So Finish must not skip it. The commit adds
+// the other groups' holds to Parts, which is how the function recognizes a committed bundle.
 func endedAfterCommit(b *shard.BundleInfo) bool {
 	return b.State == shard.BundleEnded && slices.ContainsFunc(b.Parts, func(p shard.Part) bool { return p.Group != ownGroup })
 }

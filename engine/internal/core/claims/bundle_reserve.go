@@ -74,7 +74,7 @@ func NewCoordinator(ctx context.Context, set *replicas.Set, log *slog.Logger) *C
 type Bundle struct {
 	Items []BundleItem // the first one's group is the home
 	TTL   time.Duration
-	Life  inventory.Life // the limit on the hold's total lifetime that the events of other groups set
+	Life  inventory.Life // limits the hold's total lifetime; it comes from the events outside the home
 	Key   inventory.Key  // idempotency key, stored in the home group
 	// FormerKey is the hash under which the same reservation may have been made before, or nil.
 	FormerKey *[16]byte
@@ -239,7 +239,8 @@ func (c *Coordinator) giveUp(ctx context.Context, r *Bundle, why error) error {
 		return replicas.MaybeApplied(why)
 	}
 
-	// Tell all groups. If somebody else has ended the bundle, a group may have acknowledged that before this attempt took seats there.
+	// Tell all groups, even those that have already acknowledged the end. Somebody else may have ended the bundle earlier, and this
+	// attempt may have taken seats in a group after that group was told.
 	c.TellGroups(ctx, r.Home(), r.bundle, r.otherGroups()...)
 	// The bundle has ended, so the reservation was certainly not made. Mark the error as NotApplied unless it already implies that.
 	if IsRefusal(why) || outcome.Of(why) == outcome.NotApplied {

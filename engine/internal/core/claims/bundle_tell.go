@@ -105,8 +105,9 @@ func (c *Coordinator) TellGroup(ctx context.Context, group int, msg *shard.Resol
 	return err == nil
 }
 
-// tellMissedBooking makes a group book its part of a cancelled bundle, unless it has done so. Without that record, the booking would
-// lack the part's tickets and tax, and the event's report its share of the money. It returns false if the group did not store it.
+// tellMissedBooking handles a bundle that was booked and then cancelled before a group heard of the booking. It tells the group of the
+// booking first, so that the group has a record to cancel. Without that record, the booking would lack this part's tickets and tax, and
+// the event's report would lack its share of the money. It returns false if the group did not store it.
 func (c *Coordinator) tellMissedBooking(ctx context.Context, group int, msg shard.Resolve) bool {
 	var joined shard.BundleInfo
 	_ = c.replicas.Reader(group).View(func(s *shard.State) { joined, _ = s.JoinedBundle(msg.Txn) }) // if the read fails, so does TellGroup below

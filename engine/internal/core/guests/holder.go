@@ -17,7 +17,7 @@ const (
 	// HolderPrefix begins the holder id of every guest.
 	HolderPrefix = "usher-guest-"
 
-	// The id says whether its guest is confirmed, so no token or record has to.
+	// The letter after HolderPrefix says whether the guest has confirmed an address. Tokens and records therefore need no field for that.
 	anonymousPrefix = HolderPrefix + "a"
 	confirmedPrefix = HolderPrefix + "c"
 

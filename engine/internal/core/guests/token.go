@@ -47,7 +47,7 @@ func keyOf(secret *[32]byte, revision uint32, expires int64) *directory.Key {
 // Claims is the payload of a token.
 type Claims struct {
 	jwt.RegisteredClaims
-	Venues   []string `json:"venues"` // the first one decides whose shares the buyer uses
+	Venues   []string `json:"venues"` // the buyer counts against the limits of the first venue's organizer
 	Events   []string `json:"events,omitempty"`
 	Channels []string `json:"channels,omitempty"`
 	Booking  string   `json:"usher_booking,omitempty"`

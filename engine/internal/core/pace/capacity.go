@@ -15,8 +15,8 @@ const (
 	mildMargin   = 1.05 // the target, as such a fraction, after a mild overload, which may have been chance
 	retreat      = 0.95 // each further overload leaves at most this fraction of the target
 
-	// A rise in load is steep if the load before the overload was below this fraction of the overload's first load. The average of the
-	// first window then understates the capacity, so the estimate is at least peakFraction of the overload's highest load.
+	// A rise is steep if the load just before an overload was less than 70% of the load in its first window. The average of that window
+	// then understates the capacity. So the estimate is raised to at least peakFraction of the highest load of the overload.
 	steep        = 0.7
 	peakFraction = 0.95
 

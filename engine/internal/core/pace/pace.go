@@ -65,8 +65,9 @@ type Decision struct {
 type Controller struct {
 	last Decision // the result of the previous Step
 
-	// Each of these allows some pace. A brake is a limit that is tightened while claims or payments are slow, and loosened while they are
-	// healthy. It sets no limit until it is first tightened, whereas the shop, the web site that admitted buyers use, always has a pace.
+	// The claims, the payments and the shop each allow some pace, and the lowest applies. The shop is the web site that admitted buyers
+	// use, and it always sets a pace. The other two are brakes: a brake sets no limit until its claims or payments first become slow. It
+	// is tightened while they are slow, and loosened while they are healthy.
 	claims   brake
 	payments brake
 	shop     shop

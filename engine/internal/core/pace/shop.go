@@ -25,7 +25,8 @@ const (
 	// A shop is slow if more than this share and at least this number of its responses are.
 	slowShopShare    = 0.02
 	minSlowResponses = 5
-	// alarmShare is the share of slow responses in the latest reports at which a slow shop cannot wait for the window's end.
+	// If the shop is slow, and more than alarmShare of the responses in its latest reports are slow, the pace is cut at once instead of
+	// at the window's end.
 	alarmShare = 0.25
 )
 
@@ -40,7 +41,8 @@ type shop struct {
 	reports    waitroom.Reports // whether reports are arriving, have stopped, or have never come
 	lastReport time.Time
 
-	// A window begins and ends with a report, so that its request rate is right at any interval of the reports.
+	// These fields describe the present window. It begins and ends when a report arrives, so the reports cover exactly its duration,
+	// however often the shop sends them.
 	began        time.Time // zero: the next report begins a window
 	counts       Counts    // the sum of the window's reports
 	admitted     uint32    // the people admitted in the window

@@ -86,8 +86,9 @@ func (a *era) ticketsFrom(group int, event, booking uint32) string {
 	return string(Encoding.AppendEncode(a.ticketStart(nil), raw[:]))
 }
 
-// SoldAfter returns a text that sorts after all ticket ids that an event has had, lost ones included, and before those of the
-// bookings from number next on. If a restore recorded no time, lost and future ids are mixed, and the text sorts after both.
+// SoldAfter returns a boundary for offline scanners: a ticket whose id sorts after it was sold later. next is the event's next booking
+// number. All earlier ids sort before the boundary, including those that a restore has lost. If the last restore recorded no time, lost
+// ids cannot be told from future ones, so the boundary is put after both.
 func (c *Ciphers) SoldAfter(group int, event, next uint32) string {
 	if len(c.past) > 0 && c.now.at == 0 {
 		next = math.MaxUint32

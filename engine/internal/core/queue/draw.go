@@ -14,9 +14,9 @@ import (
 // This file publishes the result of a waiting room's draw, the random order of the buyers who came before the opening. The result
 // is cut into chunks, in which a buyer's page looks up its own position.
 
-// DrawID returns an id for the result of a room's draw, or "" until the draw is done. The id is the same on all replicas. It covers
-// the epoch, which is new for each room and after each restore from a backup. It also covers the digest and the time of the draw,
-// which tell apart the draws that two copies of a data directory make.
+// DrawID returns an id for the result of a room's draw, or "" until the draw is done. The id is the same on all replicas. It is a hash of
+// the epoch, which is new for each room and after each restore from a backup. Two copies of a data directory have the same epoch but make
+// their own draws, so the hash also includes the draw's digest and time.
 func DrawID(room *waitroom.Room, epoch [16]byte) string {
 	d := room.Draw()
 	if !d.Done {

@@ -21,8 +21,8 @@ const (
 	minMeasured = 5 * time.Second
 	steadyAfter = 60 * time.Second
 
-	// typicalVisit is how long the visitors of a standalone room are assumed to stay until its rate is measured. Its sessions are
-	// only an upper bound, since the shop ends them when a visitor is done or idle.
+	// typicalVisit is how long the visitors of a standalone room are assumed to stay until its rate is measured. The configured length of
+	// a session would be too long a guess, because the site ends a session as soon as its visitor is done or idle.
 	typicalVisit = 10 * time.Minute
 )
 
@@ -127,8 +127,8 @@ func (in *estimateInput) followGuarantee(info *waitroom.RoomInfo) {
 	in.Free = int(info.Covered)
 	in.Turnover = turnover(&shop)
 
-	// The rate at which such a shop has filled does not predict the rate at which its buyers leave. So the measured rate counts
-	// only after a whole minute, in which more buyers were admitted than are inside now.
+	// While the shop is still filling, admissions are fast, and say nothing about how fast buyers will leave. So the measured rate is
+	// used only if it covers a whole minute, and more buyers were admitted in that minute than are inside now.
 	isFilling := in.Admitted <= int(info.Admitted+info.InShop)
 	in.InBursts = in.InBursts || in.Measured < steadyAfter || isFilling
 }
@@ -182,6 +182,8 @@ func PerMinute(info *waitroom.RoomInfo) int {
 	case in.Free > 0:
 		return int(info.Pace)
 	default:
-		return int(math.Round(rate * 60)) // the page omits a rate of 0, whereas 1 would contradict the wait in a small room
+		// The rate may round to 0, which the page does not show. Rounding up to 1 would promise a faster line than the estimated wait in
+		// a small room.
+		return int(math.Round(rate * 60))
 	}
 }

@@ -44,8 +44,9 @@ type pacer struct {
 // pacedLine is a general line or that of a channel. The lines of a room get the same measurements, since they load the same shop.
 type pacedLine struct {
 	controller *pace.Controller
-	// read is the decision that the room had at the last run, and decided is the controller's latest. The room now has one of the
-	// two, depending on whether the last write has succeeded. Anything else is an operator's change.
+	// These fields detect that an operator has changed the pace. read is the decision that was stored in the room at the last run, and
+	// decided is the one that the controller made then. If the pacer's write succeeded, the room now has decided, and otherwise it still
+	// has read. Any third value comes from an operator.
 	read, decided pace.Decision
 }
 

@@ -158,8 +158,8 @@ func flagHiddenAdmissions(d *progress.Document, room *waitroom.Room, lanes []wai
 // hasNight reports whether a bit set of nights contains the night with an index.
 func hasNight(set uint64, night int) bool { return set>>night&1 == 1 }
 
-// newDocument returns a document without nights and lanes. Its polling intervals are short enough that a holder learns of an
-// admission with at least half of the time to use it left.
+// newDocument returns a document without nights and lanes. An admitted buyer has only FirstUse to begin shopping. The polling intervals
+// are chosen so that the buyer learns of the admission within the first half of that time.
 func newDocument(info *waitroom.RoomInfo, now int64) *progress.Document {
 	estimate := inputOf(info)
 	firstUse := int(info.Config.FirstUse / 1000) // the seconds that a buyer has to begin using an admission

@@ -41,9 +41,9 @@ type BookingQuery struct {
 	List func(epoch string) []string
 }
 
-// Bookings returns one page of bookings. It calls read for each record that it finds, which may be one event's part of a
-// multi-event booking: see WholeBooking. In a search by order or by code, read also gets bookings of other events than the query's,
-// since their later parts may be in that event.
+// Bookings returns one page of bookings. It calls read for each record that it finds, which may be one event's part of a multi-event
+// booking: see WholeBooking. A search by order or by code finds a multi-event booking at its first event, even if the query names a later
+// one. So read may get a booking of another event, and must check whether it includes the query's event.
 func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, read Read[T]) (out Page[T], err error) {
 	// Decide which events to walk, and where to resume.
 	w := bookingWalk{BookingQuery: q}
@@ -175,8 +175,8 @@ func (w *bookingWalk) scanOrders(o *boxoffice.Office) {
 	}
 }
 
-// selects reports whether a booking that a search has found has the query's state and holder, and may belong to the query's event.
-// A booking over several events (a bundle) always may, since another of its parts can be in that event.
+// selects checks a booking that a search has found against the query's state, holder and event. A booking over several events (a bundle)
+// always passes the check of the event, because one of its other parts may be in the query's event.
 func (w *bookingWalk) selects(o *boxoffice.Office, at boxoffice.OrderAt) bool {
 	ev := o.Seats().Event(at.Event)
 	if w.State != 0 && ev.Booking(at.Booking).State != w.State {

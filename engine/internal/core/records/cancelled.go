@@ -13,13 +13,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file finds out whether a booking over several events is cancelled before its own event knows. Such a booking is a bundle,
-// with one part in each event. The events may be in different groups, each with its own log, and the group of the first event, the
-// home, lists all parts.
+// When a booking over several events is cancelled, the records in its events are updated one after the other. This file detects the
+// cancellation from a record that has not been updated yet. Such a booking is a bundle, with one part in each event. The events may be in
+// different groups, each with its own log, and the group of the first event, the home, lists all parts.
 
-// CancelledElsewhere reports whether a booking is part of a multi-event booking that is cancelled, or that is bound to be because
-// one of its events was cancelled with refunds. The part's own record learns that only later, in the background. The groups of
-// all parts are read at the consistency level of ctx. A booking of one event costs one local read.
+// CancelledElsewhere reports whether a record belongs to a multi-event booking that is cancelled. A booking also counts as cancelled if
+// one of its events was cancelled with refunds, since a background job is about to cancel it. The groups of all parts are read at the
+// consistency level of ctx. A booking of one event costs one local read.
 func CancelledElsewhere(ctx context.Context, booking Ref) (cancelled bool, err error) {
 	// Find the booking's bundle.
 	event := booking.Event

@@ -22,8 +22,8 @@ type HoldQuery struct {
 	Scope                    *access.Identity
 }
 
-// Holds returns one page of a holder's active holds. There is no index by holder, so it scans the events in order: see walk. A
-// multi-event hold matches a query for any of its events, and appears once in a query for all events.
+// Holds returns one page of a holder's active holds. There is no index by holder, so it scans the events in order: see walk. A hold over
+// several events is listed if the query names any of them. If the query names no event, the hold is listed only once.
 func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Read[T]) (out Page[T], err error) {
 	w, err := newWalk(ctx, c, q.Scope, q.EventID)
 	if err != nil {

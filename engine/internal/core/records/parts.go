@@ -53,7 +53,8 @@ func Parts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([]Par
 			return nil, err
 		}
 
-		// Read the part. If its records are gone it stays without seats, unless this replica may just be behind.
+		// Read the part. If its records are missing, it is returned without seats. But if they may be missing only because this replica
+		// lags, the call fails with a retryable error.
 		err = txn.Read(ctx, event, func(v txn.View) error {
 			parts[i] = Part{Event: v.Event, Hold: p.Hold, Token: v.Inventory().Token(p.Hold), Version: v.Inventory().Version()}
 			parts[i].Seats, parts[i].Booking = partSeats(v.Seats(), shard.Txn{Home: uint16(home.Group), Bundle: b.Number}, p)

@@ -27,8 +27,8 @@ const StaleWait = 500 * time.Millisecond
 // already lists it.
 var ErrNotHere = fmt.Errorf("%w: this node does not have all events yet", outcome.ErrStarting)
 
-// AwaitFreshness waits until Reader's state of a group is as new as the context asks for. It may also wait for the context's
-// Pauser, so the caller must hold no lock but one from Acquire. With a context from OneRead, it waits only once for each group.
+// AwaitFreshness waits until Reader's state of a group is as new as the context asks for. It may also wait for the call's next turn, so
+// the caller must hold no lock, except one that it took with Acquire. With a context from OneRead, it waits only once for each group.
 func (s *Set) AwaitFreshness(ctx context.Context, group int) error {
 	level, sharedRead := readOf(ctx)
 	// sharedRead is set by OneRead, and records the groups for which this read has already waited.

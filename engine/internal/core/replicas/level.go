@@ -41,9 +41,9 @@ func LevelOf(ctx context.Context) Level {
 	return l
 }
 
-// OneRead returns a context with which AwaitFreshness waits only once for each group. That is enough, because a level covers the
-// writes before a read begins, and replicas never go back. So the context must not outlive the read, or be used to read back a
-// write. A nested OneRead shares the outer one's state, and WithLevel discards that state.
+// OneRead returns a context with which AwaitFreshness waits only once for each group. A level only promises the writes from before the
+// read began, and a replica never loses what it has applied, so one wait is enough. Later writes may be missing. Do not keep the context
+// for another read, or use it to read back a write. A nested OneRead shares the outer one's state, and WithLevel discards that state.
 func OneRead(ctx context.Context) context.Context {
 	l, r := readOf(ctx)
 	if r != nil {
