@@ -49,7 +49,7 @@ func sweep(pattern *regexp.Regexp) error {
 		if len(selected) == 0 {
 			continue
 		}
-		r, err := newRunner(s, dir, all) // with all, so that Go's build cache serves any pattern
+		r, err := newRunner(s, dir, all) // build in all mutants, so that another pattern can reuse Go's cached build
 		if err != nil {
 			return fmt.Errorf("%s: %w", s.name, err)
 		}

@@ -24,7 +24,7 @@ type suite struct {
 	dir   string // the directory of its package, below proptest
 	tests string // a pattern for its tests, which leaves out those that use rapid, because shrinking takes time
 
-	// With the build tag slow, the first of the tests plays as many seeds by itself.
+	// seeds matches what the first of the suite's tests plays in an ordinary run with the build tag slow.
 	seeds int // a mutant that passes this many seeds has survived
 	batch int // seeds per process; small batches let several tests take turns, and keep the control short
 }
@@ -49,7 +49,8 @@ var suites = []suite{
 	{"claims", "engine/claims", "ClaimsAgainstModel|LostClaimsStayOutOfTheLog", 60, 4},
 }
 
-// mutantsFile is testdata/mutants.diff for the suite that has its package's name, and testdata/NAME_mutants.diff for any other.
+// mutantsFile returns the file that lists the suite's mutants. That is testdata/mutants.diff if the suite is named after its package, and
+// otherwise testdata/NAME_mutants.diff, where NAME is the suite's name.
 func (s suite) mutantsFile() string {
 	file := "mutants.diff"
 	if s.name != filepath.Base(s.dir) {

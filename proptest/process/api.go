@@ -80,8 +80,9 @@ func (a API) Do(request Request) (Response, error) {
 		req.Header.Set("Content-Type", cmp.Or(request.MediaType, "application/json"))
 	}
 	if request.Key != "" {
-		// If Go's client finds this header in canonical form, it retries a request by itself after a broken connection.
-		// The tests must do the retrying, because the response to a second request does not show how the first one ended.
+		// The header is written in lower case on purpose. If Go's client sees the canonical Idempotency-Key, it silently retries the
+		// request after a broken connection. The tests must do the retrying, because the response to a second request does not show how the
+		// first one ended.
 		req.Header["idempotency-key"] = []string{request.Key}
 	}
 	if secret := cmp.Or(request.Secret, a.Secret); secret != "" {

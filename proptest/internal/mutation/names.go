@@ -15,7 +15,7 @@ import (
 // names maps the names in a mutant's code to the names at one location of the source.
 type names struct {
 	imports   map[string]bool   // the names of the packages that the source file imports
-	all, same int               // number of names, and how many of them are equal, ignoring the case of letters
+	all, same int               // how many names were compared, and how many were unchanged (ignoring case)
 	now       map[string]string // the source's name for each of the mutant's; keys of fields and methods begin with "."
 }
 

@@ -17,8 +17,11 @@ const Switch = "USHER_MUTANT"
 // ErrNotSwitchable means that a mutant needs a build of its own.
 var ErrNotSwitchable = errors.New("only functions and variables can be switched, with one change each")
 
-// ApplySwitched returns the changed files by absolute path, with every mutant in them but off unless Switch has its name. A changed
-// function begins by calling a changed copy of its body, and a changed variable is assigned again at the start.
+// ApplySwitched returns the changed files by absolute path. They contain all the mutants, but a mutant is active only if the environment
+// variable Switch is set to its name.
+//
+// A mutated function gets a copy of its body with the bug in it, and runs that copy if the mutant is active. A mutated variable gets its
+// wrong value in an init function.
 func (m *Module) ApplySwitched(mutants ...Mutant) (map[string][]byte, error) {
 	// Both maps are keyed by path, since a file is read again for each directory that mutants name.
 	files := map[string]*file{}

@@ -38,8 +38,8 @@ func setFlag(name string, value int) {
 	}
 }
 
-// Rounds returns how many rounds a test runs: the number in the environment variable, if it is set; otherwise many with the build
-// tag slow, and few without it or under the race detector.
+// Rounds returns how many rounds a test runs. If the environment variable name is set, its value decides. If not, Rounds returns the
+// argument many with the build tag slow, and the argument few without that tag or under the race detector.
 func Rounds(t testing.TB, name string, few, many int) int {
 	t.Helper()
 	if full {
@@ -48,8 +48,8 @@ func Rounds(t testing.TB, name string, few, many int) int {
 	return FromEnv(t, name, few)
 }
 
-// FromEnv returns the number in the environment variable name, or the argument otherwise if the variable is not set. It logs the number
-// for the CI script .ci/run, which fails if the number is below the minimum in .ci/rounds.
+// FromEnv returns the number in the environment variable name. If the variable is not set, it returns the default, otherwise. It logs the
+// number for the CI script .ci/run, which fails if the number is below the minimum in .ci/rounds.
 func FromEnv(t testing.TB, name string, otherwise int) int {
 	t.Helper()
 	n := otherwise

@@ -68,8 +68,8 @@ type Tally map[string]int
 // Seeds calls play for consecutive seeds from [FirstSeed] on, and adds up the tallies. It plays few seeds, or many with the build tag
 // slow, unless USHER_PROPTEST_SEEDS gives the number.
 //
-// reach says how often each case must occur at least. That is checked only with at least many seeds, and only for the fixed ones: other
-// seeds may miss a rare case by chance.
+// reach gives the minimum count for each case. The minimums are checked only if the number of seeds played is at least the argument many.
+// They are not checked if [SeedVariable] selects other seeds than the default ones, because other seeds may miss a rare case by chance.
 func Seeds(t *testing.T, few, many int, reach Tally, play func(d Dice) (Tally, error)) {
 	t.Helper()
 	first := FirstSeed(t)

@@ -59,7 +59,7 @@ type rushRoom struct {
 // plannedChange is a command that a node has built, and that may be stale by the time it reaches the log.
 type plannedChange struct {
 	cmd     boxoffice.ChangeEvent
-	version uint32 // the settings' version in its first successful result, or 0 before that
+	version uint32 // the version of the settings that the command returned when it first succeeded; 0 until then
 }
 
 // rushHold is a successful claim, kept so that it can be retried and booked.
@@ -152,7 +152,7 @@ func (r *Rush) noteChange(c *boxoffice.ChangeEvent) {
 		n.version++
 	}
 
-	// A room opens with the earliest sale of its nights. Once it is open, that time stays.
+	// A room opens when the first of its nights goes on sale. Once the room is open, its opening time no longer changes.
 	if !exists || r.now < room.config.OpensAt {
 		room.config.OpensAt = slices.Min(r.salesOf(room))
 	}

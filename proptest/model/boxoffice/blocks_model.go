@@ -15,7 +15,7 @@ import (
 // spot is a seat, or one place of an area.
 type spot struct {
 	code  uint32          // the seat's number, or the area's code for one place
-	off   bool            // blocked or kept for a channel; if it is taken, that applies again once it is freed
+	off   bool            // blocked or kept for a channel; stays set while the spot is held or booked
 	label inventory.Label // while it is off: the channel, the reason and the end
 	age   int             // orders blocks, higher is newer; places blocked under the same label share it
 	owner *blockOrder     // nil while nobody holds or has booked it
@@ -157,7 +157,8 @@ func (m *blockModel) takeOffSale(spots []*spot, label inventory.Label) {
 	}
 }
 
-// release opens the newest free spot with this code that matches, and reports whether there was one.
+// release puts one spot back on general sale, and reports whether it found one. The spot must be free, have this code, and have a label
+// that match accepts. If several qualify, release picks the one that was taken off sale last.
 func (m *blockModel) release(code uint32, match func(inventory.Label) bool) bool {
 	kept := m.where(func(s *spot) bool {
 		isOffAndFree := s.off && s.owner == nil

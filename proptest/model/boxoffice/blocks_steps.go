@@ -119,7 +119,8 @@ func (h *BlockHouse) unblock() error {
 	return h.retry(c, &out, changed)
 }
 
-// retry checks the count of a command's result, and of its retry, which must change nothing.
+// retry applies command c a second time. first is the result of the first time. Both results must report the same number of changed spots,
+// which is given in changed.
 func (h *BlockHouse) retry(c *shard.Restrict, first *shard.Result, changed int) error {
 	again, _, err := h.expect(nil, c)
 	countsMatch := first.Changed() == changed && again.Changed() == changed
@@ -151,7 +152,8 @@ func (h *BlockHouse) endChannel() error {
 	return err
 }
 
-// changeChart gives the first area another capacity. Places on general sale go first, then the newest of the others.
+// changeChart gives the first area another capacity. If the area shrinks, it loses places on general sale first, and then the places that
+// were most recently taken off sale.
 func (h *BlockHouse) changeChart() error {
 	place := inventory.AreaCode(0, 1)
 	capacity := 3 + h.Roll(5)

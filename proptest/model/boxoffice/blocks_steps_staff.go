@@ -51,9 +51,11 @@ func (h *BlockHouse) exchange() error {
 		return nil
 	}
 
-	// Build the command. It states whether the new ticket comes from the channel, and is stale if that statement is wrong. find returns
-	// the spots that a buyer with the channel's key would get. A named seat of the channel counts as the channel's even if the seat is
-	// taken, in which case find returns nothing.
+	// Build the command. Its field FromChannel says whether the new ticket comes out of the channel's stock. If that is wrong, the command
+	// is rejected as stale.
+	//
+	// find tells us where the ticket comes from: it returns the spots that a buyer with the channel's key would get. But find returns
+	// nothing for a seat that is taken, so namesChannelSeat also looks at the seat's own label.
 	c := h.changeOf(o, boxoffice.ActionExchange, from)
 	c.Changes[0].Seat = to[0]
 	c.Channel = h.someChannel()

@@ -68,8 +68,8 @@ func countType(types []string, name string) (n int) {
 	return n
 }
 
-// issued returns how many tickets count against a type's cap. While an exchange is being paid, its booking counts with the larger of
-// its numbers before and after.
+// issued returns how many tickets count against a type's cap. An exchange whose payment is open may still succeed or fail, so its booking
+// counts with whichever number is larger. For example, a booking that goes from one "early" ticket to two counts as two.
 func (h *CapHouse) issued(name string) (n int) {
 	for hold, types := range h.granted {
 		if h.isHeld(hold) {
@@ -88,9 +88,11 @@ const (
 	capsOnly     = false
 )
 
-// predict returns the expected outcome when a buyer trades tickets of the types in has for the types in wanted. Its Err is nil if the
-// limits allow that. Otherwise Number is the index of the violated limit, and for a cap Count is how many tickets are left. If dated
-// is false, only the caps apply.
+// predict returns the expected outcome when a buyer asks for tickets. wanted lists their types, and has lists the types of the tickets that
+// the buyer gives up in return. If dated is false, the types' dates are ignored, and only the caps apply.
+//
+// The outcome's Err is nil if the limits allow the request. Otherwise Number is the index of the violated limit. If that limit is a cap,
+// Count is how many tickets are left.
 func (h *CapHouse) predict(wanted, has []string, dated bool) inventory.Outcome {
 	for i, l := range h.limits {
 		gain := countType(wanted, l.Name) - countType(has, l.Name)

@@ -30,7 +30,8 @@ func (h *CapHouse) randomTypes(n uint32) (types []string) {
 }
 
 // typeTerms returns the terms for tickets of these types. Terms are the pricing data that a command brings, here the number of tickets of
-// each type. Only adjacent tickets are merged, so that a type can be listed more than once.
+// each type. Tickets share an entry only if they are next to each other in types. For example, a, a, b, a gives three entries: two of a,
+// one of b, and one of a. That tests terms which list a type twice.
 func typeTerms(types []string) (t boxoffice.EventTerms) {
 	for i, name := range types {
 		switch {

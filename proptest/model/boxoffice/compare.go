@@ -148,8 +148,8 @@ func (h *House) compareDoors(o *boxoffice.Office) error {
 	return nil
 }
 
-// compareWaiting checks who is on the waiting list, and that no party waits for seats that are free, unless the waiting room delays
-// it.
+// compareWaiting checks who is on the waiting list. It also checks that no party still waits although enough seats are free. That is
+// allowed only while people in the waiting room must be served first.
 func (h *House) compareWaiting() error {
 	for _, p := range h.First.Office.Parties(0, 0, boxoffice.MaxWaiting) {
 		if waits := h.parties[p.Number] != nil; !h.over && waits != (p.Status == boxoffice.PartyWaiting) {
@@ -195,7 +195,8 @@ func (h *House) Thaw() error {
 	return errors.Join(h.Verify(), h.twins.Thaw())
 }
 
-// paidFor returns what the records of a booking and of its extra payments say that Usher has kept.
+// paidFor returns how much money Usher has kept for booking n, according to its records. That includes extra payments, such as for a move
+// to other seats, which have records of their own.
 func (h *House) paidFor(n uint32) (sum int64) {
 	for _, record := range append(h.First.State.ExtraPayments(0, n), n) {
 		if b := h.event().Booking(record); b.Money != inventory.MoneyElsewhere {

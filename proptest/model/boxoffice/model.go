@@ -60,7 +60,7 @@ type booking struct {
 	terms    []string               // the terms of sale that its buyer has accepted
 	mail     mailLog
 
-	takenBack map[uint32]int // how many entries its resale may list as taken back, by seat or place
+	takenBack map[uint32]int // by seat or place: the most resale listings that may have the status "taken back"
 }
 
 type ticket struct {
@@ -88,7 +88,7 @@ type move struct {
 type party struct {
 	holder         string
 	quantity       uint32
-	behind, ticket uint32 // queue tickets: the newest one when the party joined, and the party's own or 0
+	behind, ticket uint32 // behind is the waiting room's newest ticket when the party joined; ticket is the party's own, or 0
 	voucher        partyVoucher
 }
 
@@ -198,7 +198,7 @@ func (h *House) follow() error {
 		n := h.records + 1
 		record := e.Booking(n)
 		hold := record.Hold
-		if c, ok := h.First.State.Checkout(record.Checkout); ok && c.Late { // another hold was sold in its place
+		if c, ok := h.First.State.Checkout(record.Checkout); ok && c.Late { // the model knows a late payment by its expired hold
 			hold = c.Hold
 			h.Seen["late payment"]++
 		}
@@ -214,9 +214,11 @@ func (h *House) follow() error {
 			return fmt.Errorf("booking %d is of hold %d, which nobody has asked for", n, record.Hold)
 		}
 
-		// End the resale listings that this record has bought. sell leaves as many standing listings on sale as the area has unsold
-		// places. If the record was cancelled at once, its standing places are free again, but the sale still took place, so they are
-		// subtracted. The code for standing places is the last in a list.
+		// The record may have bought tickets that were listed for resale, so end those listings. Standing places have no numbers, so sell
+		// works from a count: if the area still has two unsold places, two listings stay on sale.
+		//
+		// A record that was cancelled at once has already freed its standing places. Its sale still took place, so those places must not
+		// count as unsold. They are the last code in sold.
 		unsold := h.unsoldPlaces()
 		if last := sold[len(sold)-1]; last >= seats && record.State != inventory.BookingBooked {
 			unsold -= min(unsold, inventory.People([]uint32{last}))
@@ -232,8 +234,8 @@ func (h *House) follow() error {
 	return h.followOffers()
 }
 
-// followMoves ends the moves whose money is captured or lost. The checkout, Usher's record of the payment, is still open in the three
-// states that the loop skips. A paid move succeeds unless its booking has changed meanwhile.
+// followMoves ends the moves whose payment has succeeded or failed. It reads that from the move's checkout, Usher's record of the payment.
+// The loop skips the three states in which the payment is still open. A paid move succeeds unless its booking has changed meanwhile.
 func (h *House) followMoves() error {
 	for _, checkout := range slices.Sorted(maps.Keys(h.moves)) {
 		mv := h.moves[checkout]

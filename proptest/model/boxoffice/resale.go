@@ -18,8 +18,10 @@ import (
 // noBuyer stands in for the number of a booking when no payment has to be awaited.
 const noBuyer = 0
 
-// sell marks the listings of these seats and places as sold to the booking record buyer. unsold is the number of standing places that the
-// area still has, and that many of the area's listings stay on sale.
+// sell ends the listings that a new booking has bought. buyer is the number of that booking, and codes are its seats and places.
+//
+// Standing places have no numbers, so they are handled by count. unsold is how many places the area has left. If it has one left and three
+// are listed, the two oldest listings are sold.
 func (h *House) sell(buyer uint32, codes []uint32, unsold uint32) {
 	for _, code := range codes {
 		seat := code

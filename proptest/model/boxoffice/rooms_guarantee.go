@@ -172,7 +172,8 @@ func (h *GuaranteeHouse) followEnds() {
 	})
 }
 
-// followAdmissions checks that the free places have covered each new admission, in the order of the line.
+// followAdmissions adds the newly admitted buyers to the model, in the order of the line. It checks that enough places were spare when each
+// was admitted.
 func (h *GuaranteeHouse) followAdmissions() error {
 	// Find the new admissions, and the seats that were held for their requests.
 	admitted := map[uint32]string{}
@@ -203,8 +204,9 @@ func (h *GuaranteeHouse) followAdmissions() error {
 			h.Seen["admitted to the last places"]++
 		}
 
-		// The promise is what the buyer's limit still allows, as far as places are spare, and an offer uses some of it at once. The
-		// promise's ceiling also covers the places that the buyer has already, since releasing those restores the promise.
+		// The buyer is promised as many places as their limit still allows, but no more than are spare. An offer uses some of the promise
+		// at once. The promise can grow later, if the buyer releases places that they had before this admission. So its upper bound,
+		// turn.places, includes those places.
 		has := int(h.placesOf(0, holder))
 		places := min(spare, max(h.limit-has, 0))
 		h.turns[holder] = &turn{ticket: n, places: min(places+has, h.limit), left: places - offered[holder]}

@@ -70,8 +70,8 @@ func (h *GuaranteeHouse) leave() error {
 	return nil
 }
 
-// admit admits buyers as the leader does, for as long as the room says that admissions are due. That must end, and afterwards nobody
-// may wait whom the spare places would cover.
+// admit admits buyers as the leader does, for as long as the room says that admissions are due. The room must stop saying so eventually. If
+// somebody still waits after that, there must be too few spare places to admit them.
 func (h *GuaranteeHouse) admit() error {
 	for steps := 0; h.First.Rooms.NextDue(h.now) <= h.now; steps++ {
 		if steps > len(guaranteeBuyers) {
@@ -179,7 +179,7 @@ func (h *GuaranteeHouse) payLate() error {
 	return h.captureLate(&c, want == nil)
 }
 
-// block takes places off general sale with each of the three commands for that.
+// block takes places off general sale, with one of the commands Restrict, Block and Allot.
 func (h *GuaranteeHouse) block() error {
 	codes, general := h.someFree("")
 	if len(codes) == 0 {

@@ -97,7 +97,7 @@ func (h *TourHouse) hold() error {
 	return err
 }
 
-// claim asks for both of two nights, or for either.
+// claim claims places at two nights. The claim either needs both nights, or accepts whichever of the two is possible.
 func (h *TourHouse) claim() error {
 	holder := h.holder()
 	first := inventory.Item{Event: h.night(), Seats: h.places()}

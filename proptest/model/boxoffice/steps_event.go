@@ -81,9 +81,12 @@ func (h *House) changeChart() error {
 	return h.follow()
 }
 
-// needsMoreThan reports whether somebody would lose a seat or a place in a chart with count seats and a standing area of this
-// capacity. Tickets that are listed for resale need their room too. A listing that awaits a buyer's payment is already counted as
-// booked. The other listed places are on sale, so a buyer's hold may be for one of them, and only the larger of the two counts applies.
+// needsMoreThan reports whether somebody would lose a seat or a place if the chart had only count seats and a standing area of this
+// capacity.
+//
+// Tickets that are listed for resale must fit too. A listed place that another buyer is paying for already counts as booked. The other
+// listed places are on sale, so the area's held places may be the very same ones. That is why the area needs room for the larger of the two
+// numbers, held and listed, and not for their sum.
 func (h *House) needsMoreThan(count, capacity uint32) bool {
 	a := h.event().Area(0)
 	forResale := uint32(0)

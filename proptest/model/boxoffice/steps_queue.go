@@ -15,9 +15,9 @@ import (
 // These steps of a House test how the waiting room (the "queue") delays the waiting list. A party on the waiting list must get no offer
 // of seats while somebody who was in the queue before it is still waiting or shopping.
 //
-// A House is the model test of one event's sale; the event has the number 0. must applies a command that cannot be rejected. follow
-// updates the model with a command's side effects, and Seen counts the cases that the run has reached. A party records in behind the
-// newest queue ticket at the time when it joined, and in ticket its own queue ticket.
+// A House is the model test of one event's sale; the event has the number 0. must applies a command that cannot be rejected. follow updates
+// the model with a command's side effects, and Seen counts the cases that the run has reached. A party's field `behind` is the newest queue
+// ticket at the time when the party joined. Its field `ticket` is its own queue ticket.
 
 // queue is the model of the event's waiting room, as far as the waiting list depends on it. Claims need no admission here, and
 // nobody's time runs out. Package rooms tests the rest, and invitations.
@@ -33,10 +33,12 @@ func (h *House) openRoom() error {
 	return err
 }
 
-// isolated reports whether the replicas have been upgraded to the version from which the waiting list waits for the waiting room.
+// isolated reports whether the replicas have been upgraded to shard.IsolationVersion. From that version on, people in the waiting room can
+// delay offers to the waiting list.
 func (h *House) isolated() bool { return h.First.State.Version() >= shard.IsolationVersion }
 
-// upgrade raises the group's version by one of the two steps that change this model's rules.
+// upgrade raises the group's version: first to IsolationVersion, and the next time to CapturedResaleVersion. These are the two versions
+// that change this model's rules.
 func (h *House) upgrade() error {
 	next := uint32(shard.IsolationVersion)
 	if h.isolated() {

@@ -105,7 +105,8 @@ func (h *House) claim() (uint32, error) {
 	return out.Number, h.follow()
 }
 
-// claimAsSpan gives a claim the terms of a span's first night. The log only keeps their amounts, so these are arbitrary.
+// claimAsSpan makes a claim look like the first night of a span, by adding that night's share of the total price. The state machine stores
+// these amounts without checking them, so any values will do.
 func (h *House) claimAsSpan(b *booking, c *command.Envelope) {
 	if c.Terms == nil {
 		c.Terms = &boxoffice.Terms{Events: []boxoffice.EventTerms{{Settings: h.settings}}}

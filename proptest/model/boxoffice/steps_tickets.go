@@ -140,8 +140,8 @@ func (h *House) giveBack() error {
 	for _, t := range going {
 		h.resale = append(h.resale, forResale{booking: n, ticket: t})
 
-		// takenBack counts the seat's resale entries that may be listed as taken back. After the upgrade that isolated reports, giving the
-		// seat back again removes one such entry.
+		// The booking may have listed this seat before and then taken it back. The office keeps the old listing with the status "taken
+		// back", and b.takenBack counts those listings. From IsolationVersion on (h.isolated), listing the seat again removes one of them.
 		if h.isolated() && b.takenBack[t.seat] > 0 {
 			b.takenBack[t.seat]--
 			h.Seen["given back again"]++

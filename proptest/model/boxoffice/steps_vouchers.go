@@ -66,8 +66,11 @@ func (h *House) changeVoucher() error {
 	return h.follow()
 }
 
-// rewriteVouchers updates the model after a change of the event's settings has dropped the voucher list's entry for the voucher. From then
-// on, a party that already waits can get the voucher only from the list, so min lowers fromSettings to fromList (see partyVoucher).
+// rewriteVouchers updates the model after the event's settings have changed. The change has dropped the voucher's entry from the voucher
+// list.
+//
+// A party that already waits may have chosen the voucher from the old settings. It can now get the voucher only if the list has it again,
+// so min lowers fromSettings to fromList (see partyVoucher).
 func (h *House) rewriteVouchers() {
 	delete(h.vouchers, voucher)
 	for _, p := range h.parties {
@@ -137,9 +140,9 @@ func (h *House) voucherTerms(tickets int, replaced uint32) (*boxoffice.Terms, er
 	return &boxoffice.Terms{Events: []boxoffice.EventTerms{t}}, want
 }
 
-// partyVoucher says from where a waiting party may get its voucher when its offer is made. A party that chose the voucher from the event's
-// settings may get it from there or from the voucher list. A party with fromList gets it only while the list has it. So each value allows
-// what the lower ones do.
+// partyVoucher says where a waiting party's voucher may come from when the party gets its offer. With fromList, the party gets the voucher
+// only if the voucher list has it at that time. With fromSettings, the voucher may come from the event's settings or from the list. The
+// values are ordered: a higher value allows everything that a lower one does.
 type partyVoucher int
 
 const (
@@ -185,8 +188,8 @@ func (h *House) setPartyVoucher() error {
 	return h.resendPartyVoucher(p.Number)
 }
 
-// resendPartyVoucher sets a party's voucher once more, if the party's own offer has taken what was left of the voucher. That use must
-// not count against the party. Random steps rarely get this far.
+// resendPartyVoucher tests a case that random steps rarely reach: a party's own offer has used up the voucher, so that nobody else can get
+// it. Setting the voucher for that party again must still succeed, because the new hold replaces the offer.
 func (h *House) resendPartyVoucher(number uint32) error {
 	p, _ := h.First.Office.Party(0, number)
 	tickets := int(p.Wish.Quantity)

@@ -36,10 +36,10 @@ type Venues struct {
 	replicas [2]*twins[machine.Machine] // by group
 	now      int64
 
-	charts    map[string][]uint32            // by chart id: its versions, each known by its number of seats, the current one last
+	charts    map[string][]uint32            // by chart id: the number of seats of each version; the current one is last
 	drafts    map[string]*draft              // by chart id
 	saves     []*directory.SaveDraft         // every save so far, for retries
-	discarded map[*directory.SaveDraft]int64 // when the draft of a first save was deleted
+	discarded map[*directory.SaveDraft]int64 // when each deleted draft was deleted, keyed by the save that created it
 	events    map[string]*venueEvent         // the events that the directory lists, by id
 	all       []*venueEvent                  // all events, including deleted ones
 	limits    map[string]directory.Amounts   // the quotas that were set, by venue
@@ -122,8 +122,8 @@ func (w *Venues) exceeds(venue string, by directory.Scope, r directory.Resource,
 	limit := w.limit(venue, r)
 	total := w.used(venue)[r] + more
 
-	// A default limit does not apply to a caller with all venues. For other callers it is shared by their venues without a limit of their
-	// own.
+	// A venue without a limit of its own gets the default limit. A caller that may act for all venues is exempt from it. For any other
+	// caller, the default covers the sum over all of the caller's venues that have no limit of their own.
 	if limit == directory.Default {
 		limit = directory.Defaults[r]
 		if len(by) == 0 {

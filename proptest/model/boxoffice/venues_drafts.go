@@ -65,8 +65,10 @@ func (w *Venues) saveDraft() error {
 	return w.save(c)
 }
 
-// saveAgain retries one of the last saves, whether it succeeded or not. It skips the first save of a draft whose deletion the
-// directory has already forgotten: that save would use its revision a second time, which a real retry does not.
+// saveAgain retries one of the last saves, whether it succeeded or not.
+//
+// It skips one case: the save created a draft, and that draft was deleted so long ago that the directory has forgotten the deletion. The
+// save would then create the draft again and use its revision a second time, which a real retry does not do.
 func (w *Venues) saveAgain() error {
 	if len(w.saves) == 0 {
 		return nil

@@ -33,7 +33,8 @@ func (w *Venues) Actions() map[string]func() error {
 	}
 }
 
-// withEvent returns a step on one of the last events that were placed. It may be deleted: the command is then a late one.
+// withEvent returns an action that runs step on one of the newest events. That event may already be deleted, which tests a command that
+// arrives late.
 func (w *Venues) withEvent(step func(*venueEvent) error) func() error {
 	return func() error {
 		if len(w.all) == 0 {
@@ -159,8 +160,8 @@ func (w *Venues) assign() error {
 	return w.admit(e)
 }
 
-// assignAgain retries the assignment of an event. The directory remembers a removed event for a limited time, and would then take the
-// retry for a new event. The model skips that case.
+// assignAgain retries the assignment of an event. The directory remembers a removed event only for a limited time. After that time it would
+// treat the retry as a new event, so the model skips that case.
 func (w *Venues) assignAgain(e *venueEvent) error {
 	var want error
 	if e.removedAt != 0 {
@@ -282,7 +283,8 @@ func (w *Venues) sell(e *venueEvent) error {
 	return err
 }
 
-// grow reserves seats for a change of chart. The larger number lets two venues of one key exceed the default quota together.
+// grow reserves more seats for an event, as a change of chart does. The larger of the amounts is chosen so that two venues of the same API
+// key can exceed their shared default quota.
 func (w *Venues) grow(e *venueEvent) error {
 	c := &directory.Reserve{By: e.assignment.By}
 	c.ID = e.assignment.Create.ID

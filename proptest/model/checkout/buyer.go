@@ -326,8 +326,8 @@ func (x *Run) sweep() error {
 	return err
 }
 
-// wait lets time pass. No call is on its way for more than some minutes, and a former leader learns within
-// the same time that another node leads.
+// wait lets time pass. The simulation assumes that a provider call is delayed by less than ten minutes, and that a deposed leader notices
+// its replacement within that time.
 func (x *Run) wait() error {
 	millis := property.Pick[int64](x.Dice, 1, 60, 60, 1_000, 1_000, 5_000, 30_000, 30_000)
 	if x.Roll(30) == 0 {

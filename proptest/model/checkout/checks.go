@@ -89,8 +89,8 @@ func paysFor(d *deposit, info *shard.CheckoutInfo) bool {
 	return info.Booking == 0 || d.amount == moneyOf(info.Amount, info.Currency)
 }
 
-// checkPromise returns an error if what the waiting buyer was told is no longer true. It also records the first definite result as the one
-// that the buyer is told.
+// checkPromise checks that the result which the buyer was told is still true. If the buyer has not been told anything yet and the checkout
+// now has a definite result, checkPromise records that result as told.
 //
 // A buyer who was told of a booking must keep it. After a reported failure or an expired hold, a booking is allowed only if the checkout
 // is marked Late, which says that the payment arrived afterwards. A late payment that ends without a booking must give a reason. Busy
@@ -112,7 +112,7 @@ func (x *Run) checkPromise(p *purchase, info *shard.CheckoutInfo) error {
 		return fmt.Errorf("its hold had expired, but the booking is not marked as paid late")
 	}
 
-	// The buyer is told the first definite result, which later checks hold the log to.
+	// The buyer is told the first definite result. Later checks compare the log with it.
 	if p.toldState != 0 {
 		return nil
 	}

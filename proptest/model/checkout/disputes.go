@@ -119,14 +119,16 @@ func (x *Run) closeDisputes() error {
 	return nil
 }
 
-// covered returns how much of a payment's refunds the log has replaced by its chargeback.
+// covered returns how much of a payment Usher no longer has to refund, because a chargeback has already returned that money to the buyer.
 func (x *Run) covered(d *deposit) int64 {
 	return x.house.Disputes().Totals(d.chargeback.Payment).Covered
 }
 
-// refuseDisputed rejects a refund during a dispute. After a lost dispute a provider allows refunds, so the run fails if Usher pays twice.
-// Usher must first have deducted the whole chargeback from the refunds that it owes. And the refunds, including those in flight
-// (returning), must not exceed the captured amount together with the chargeback.
+// refuseDisputed rejects a refund while the payment's dispute is open.
+//
+// Once the dispute is lost, the provider allows refunds again, so it is up to Usher not to pay the buyer twice. The run fails in two cases.
+// Either Usher sends a refund before it has deducted the whole chargeback from what it owes. Or the chargeback and all refunds, including
+// pending ones (returning), add up to more than was captured.
 func (t *fakeProvider) refuseDisputed(d *deposit, amount int64) error {
 	switch c := &d.chargeback; {
 	case c.Status == dispute.Open:

@@ -184,8 +184,8 @@ func (x *Run) begin(worker *process, j *job) bool {
 			return false
 		}
 
-		// If the log has changed the checkout's state, its refunded amount (Returned) or whether its money is captured (Taken), the result
-		// of the last call is known.
+		// The last call's result is no longer unknown if the checkout has moved on in the log. That shows as a new state, a new refunded
+		// amount (Returned), or a change in whether the money is captured (Taken).
 		if info.State != j.info.State || info.Returned != j.info.Returned || info.Taken != j.info.Taken {
 			j.mustLookUp = false
 		}

@@ -77,8 +77,9 @@ func (x *Run) call(j *job) {
 	}
 }
 
-// refusal returns the error for a call that the provider rejects. A rejection is final, so a call that the provider may still execute
-// later gets no response instead: a charge, or the void of a payment that is not authorized.
+// refusal returns the error for a call that the provider refuses. That is normally ErrRejected, which tells Usher that the call will never
+// take effect. For two kinds of call that could be untrue, because the provider may still execute them later: a charge, and the void of a
+// payment that is not authorized. These calls get no response instead.
 func (x *Run) refusal(s saga.Step) error {
 	d := x.provider.find(s.Call.Charge, s.Call.PaymentID)
 	isAuthorized := d != nil && d.status == payment.Authorized
@@ -207,7 +208,7 @@ func (x *Run) recordNotice(notice *payment.Notice) error {
 	}
 	verdict.Settle.Key = key
 	x.tally["notice"]++
-	if x.fails(x.rates.report) { // it reaches the log later, additionally or only then
+	if x.fails(x.rates.report) { // the report reaches the log later, either for the first time or as a duplicate
 		x.reports = append(x.reports, verdict.Settle)
 		if x.Roll(2) == 0 {
 			x.notices = append(x.notices, pendingNotice{*notice, true})

@@ -99,8 +99,11 @@ func (m *Model) liveTicketsFor(night int) (numbers []uint32) {
 	return numbers
 }
 
-// compareHoldsUp checks HoldsUp: a party gets no offer while the room is stopped, or while an earlier ticket other than its own
-// is live. It tries several values for the last ticket at the time of joining (newest) and for the party's ticket (own).
+// compareHoldsUp checks HoldsUp, which says whether a party must wait for its offer. The party must wait while the room is stopped. It must
+// also wait while somebody else who was in the queue before it still waits or is admitted.
+//
+// The check tries several values for two arguments: newest is the room's last ticket when the party joined, and own is the party's own
+// ticket.
 func (m *Model) compareHoldsUp(rs *waitroom.Rooms, event uint32, live []uint32) error {
 	isStopped := m.State == waitroom.Paused || m.State == waitroom.Closed
 

@@ -120,7 +120,8 @@ func (x *Run) book() error {
 	return nil
 }
 
-// holdsEnd lets some holds expire, without telling the waiting rooms. That may keep a waiting list busy until after the next step.
+// holdsEnd lets some holds expire, without telling the waiting rooms. Freed seats go to the event's waiting list first. To simulate that,
+// holdsEnd sometimes sets stock.Busy, which stays set until the rooms have done their next timed work.
 func (x *Run) holdsEnd() error {
 	x.stock.Busy = property.OneIn(x.Dice, 3)
 	for _, h := range x.heldHolds() {

@@ -62,8 +62,10 @@ func (x *Run) moment() int64 {
 
 func (x *Run) step() error { return x.stepBy(property.Pick(x.Dice, 1, 1, 2, 5, 30, 200)) }
 
-// stepBy does the timed work that is due, at most limit items of each kind. The real room decides how many positions of a draw one step
-// reveals, so the model takes that number from it, and stepBy only checks that the draw ends.
+// stepBy does the timed work that is due, at most limit items of each kind.
+//
+// The model does not predict how many positions of a draw one step reveals. It copies that number from the real room, and stepBy only
+// checks that the draw ends eventually.
 func (x *Run) stepBy(limit int) error {
 	type result struct {
 		admitted uint32
@@ -75,10 +77,11 @@ func (x *Run) stepBy(limit int) error {
 		x.stock.Busy = false
 	}()
 
-	// Choose one of the two kinds of step. StepShared divides the work that a log entry may spend on offers among the due rooms in which
-	// buyers have requested seats. x.shares tells the models how many rooms those are.
+	// Choose between Step and StepShared. A log entry may spend only a limited amount of work on offers, and StepShared divides that budget
+	// among the rooms. A room gets a share if it has work due and one of its waiting buyers has requested seats. x.shares tells the models
+	// how many rooms get a share.
 	step := (*waitroom.Rooms).Step
-	if x.Roll(4) > 0 { // StepShared also divides limit, but only among more rooms than a run has
+	if x.Roll(4) > 0 { // with many rooms StepShared would divide limit too, but a run never has that many
 		step = (*waitroom.Rooms).StepShared
 		takesNoShare := func(m *Model) bool { return !m.due(x.now) || len(m.requests()) == 0 }
 		x.shares = len(slices.DeleteFunc(slices.Clone(x.models), takesNoShare))

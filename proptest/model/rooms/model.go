@@ -84,7 +84,7 @@ type Ticket struct {
 // Lane holds the order of a lane's tickets, and the lane's share of the admissions.
 type Lane struct {
 	General, Lane      uint64   // the ratio: this lane gets Lane admissions for every General admissions of the general lane
-	Base, Served, Last uint64   // the Clock from which its share counts; its admissions since; when the last one was due
+	Base, Served, Last uint64   // since Clock was Base, the lane has had Served admissions; the last was due at Last
 	Line               []uint32 // tickets in the order of their positions, including those that have left
 }
 

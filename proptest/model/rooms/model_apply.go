@@ -18,7 +18,8 @@ import (
 // admitOnTheWay is the most holders that a command other than Step admits as a side effect.
 const admitOnTheWay = 64
 
-// rememberedHolds is the most holds that a room tracks for one session. A list with one more hold marks an overflow.
+// rememberedHolds is the most holds that a room tracks for one session. If a session gets more, its list grows to rememberedHolds+1 entries
+// and stops there. That length means that the list is incomplete.
 const rememberedHolds = 64
 
 // Join gives positions in the queue.
@@ -138,8 +139,9 @@ func (m *Model) Enter(now int64, n, event uint32) (int64, error) {
 	return t.Deadline, nil
 }
 
-// NoteHold records a hold for the session of ticket n, unless the hold belongs to a session already. A full list first drops the holds
-// that have ended, except the ticket's offer. If the list is still full, the new hold marks the overflow, and no later hold is recorded.
+// NoteHold adds a hold to the list of ticket n's session, unless the hold belongs to a session already. If the list is full, NoteHold first
+// drops the holds that have ended, except the ticket's offer. If the list is still full, the new hold is added all the same. That extra
+// entry marks the list as incomplete, and no later hold is recorded.
 func (m *Model) NoteHold(n uint32, h Hold) {
 	t := m.ticket(n)
 	if t == nil || !t.inside() || len(t.Holds) > rememberedHolds {
@@ -259,7 +261,7 @@ func (m *Model) validSet(c *waitroom.Set) bool {
 		return false
 	case has(waitroom.SetPace) && !inRange(c.Pace):
 		return false
-	case has(waitroom.SetPace) && !m.Cfg.Auto: // only an automatic pace can be set apart from NewPerMinute
+	case has(waitroom.SetPace) && !m.Cfg.Auto: // unless the pace is automatic, it always equals NewPerMinute
 		return false
 	}
 	return !has(waitroom.SetState) || validStateAndReason(c)

@@ -111,9 +111,11 @@ func (m *Model) JoinInvited(now int64, invitees []waitroom.Invitee) ([]waitroom.
 	return list, nil
 }
 
-// useElsewhere assigns an unused invitation to a holder who does not want to wait in this room, and reports whether that was possible.
-// Such a holder joins a channel's line or the event's waiting list instead. An invitation must name a ticket of this room, so the holder
-// joins and leaves at once, unless the holder had an active ticket already.
+// useElsewhere gives an unused invitation to a holder who is not joining this room, but a channel's line or the event's waiting list. It
+// reports whether that was possible.
+//
+// A used invitation must refer to a ticket of this room. So a holder without an active ticket joins the room to get one, and leaves again
+// at once.
 func (m *Model) useElsewhere(now int64, v *Invitation, id [16]byte, holder string) bool {
 	m.openIfDue(now)
 	got := m.join(&waitroom.Entrant{ID: id})

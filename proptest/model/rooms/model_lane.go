@@ -37,7 +37,7 @@ func (m *Model) beginWaiting(lane int) {
 	}
 }
 
-// due returns the general admission after which the first ticket of a tier's lane is due.
+// due returns the value of Model.Clock at which a tier's lane gets its next admission.
 func (l *Lane) due() uint64 {
 	general := (l.Served + 1) * l.General
 	whole := general / l.Lane

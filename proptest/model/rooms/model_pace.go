@@ -29,8 +29,8 @@ func (m *Model) addCredit(now int64) {
 	}
 }
 
-// lastMinute returns how many of these times count for the last minute: those in the present tenth of a
-// second and in the 600 before it.
+// lastMinute returns how many of these times fall in the last minute. Time is divided into slots of 100 ms. The last minute consists of the
+// present slot and the 600 slots before it.
 func lastMinute(times []int64, now int64) (n int) {
 	for _, at := range times {
 		if at/100 >= now/100-600 {

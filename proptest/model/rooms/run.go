@@ -23,7 +23,7 @@ type Run struct {
 	rooms    *waitroom.Rooms
 	replica  *waitroom.Rooms
 	calls    [2][]string // the calls that the rooms and the replica have made to the stock
-	presales bool        // the run has presales and rushes. In the others, lines stay slow and long
+	presales bool        // the run has presales and rushes; runs without them test long, slow queues
 
 	steps []int        // number of steps in the draw of each room
 	watch watch        // checks guarantees without the model

@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// Stock is a fake seat inventory for the waiting rooms under test. It only counts seats: package features tests which seats a request
-// gets. It records the rooms' calls, so that they can be compared with the model's.
+// Stock is a fake seat inventory for the waiting rooms under test. It only counts seats; which seats a request gets is tested in package
+// features. Stock records the calls that the rooms make, so that they can be compared with the model's calls.
 type Stock struct {
 	Taken map[Pool]int    // how many seats of each pool are gone
 	From  map[Pool]int64  // when a channel's sale begins; missing: the event has no such channel

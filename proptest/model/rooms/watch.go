@@ -11,8 +11,8 @@ import (
 // shop, and then the final ones. A ticket's Ordinal is its fixed number in its lane (the general one or a priority tier's), or 0 while the
 // opening lottery has not revealed it.
 
-// watch observes without a model whom the waiting rooms admit, and when. It checks the guarantees that hold
-// without conditions.
+// watch observes whom the waiting rooms admit, and when. It uses no model, and checks only the guarantees that must hold in every
+// situation, such as the order of admissions.
 type watch struct{ rooms []watchedRoom }
 
 // watchedRoom is a room as it was read at the last check.

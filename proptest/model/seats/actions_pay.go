@@ -65,8 +65,8 @@ func (x *Run) needsNewHold(h *ModelHold) bool {
 	return h.Bundle == nil && x.Roll(3) > 0
 }
 
-// holdMore lets the holder of an ended hold take other seats up to the event's limit. A late payment can then
-// buy nothing.
+// holdMore prepares a late payment that must fail. The hold gone has ended, and its holder now takes other seats, up to the event's limit
+// per holder. When the payment for gone arrives, booking it would exceed that limit.
 func (x *Run) holdMore(no uint32, e *ModelEvent, gone *ModelHold) error {
 	limit := int(e.Create.Rules.PerHolder) - int(e.holderSeats(gone.Holder))
 	if limit < 1 || x.Roll(3) == 0 {
@@ -131,8 +131,8 @@ func (x *Run) reportOnCheckout(n uint32) error {
 	return nil
 }
 
-// chooseReport returns a report that fits the checkout's state, or sometimes any of the first seven kinds. That happens more often once
-// the checkout's hold has expired.
+// chooseReport usually returns a report that fits the checkout's state. Sometimes it picks any of the first seven kinds of report instead.
+// It does so more often once the checkout's hold has expired.
 func (x *Run) chooseReport(k *ModelCheckout) shard.Report {
 	likely := x.likelyReport(k)
 	anyKind := property.OneIn(x.Dice, 5)

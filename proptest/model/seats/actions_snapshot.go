@@ -51,7 +51,7 @@ func (x *Run) restore() error {
 	x.restores++
 	seed := [32]byte{9}
 	binary.LittleEndian.PutUint64(seed[1:], uint64(x.restores))
-	at := slot0 + int64(1<<20+x.restores)*slotLength // beyond the highest base of a new event
+	at := slot0 + int64(1<<20+x.restores)*slotLength // so late that its base exceeds any base that an event is created with
 	epochs := x.epochs()
 	s, err := load(x.saved.bytes)
 	if err == nil {
@@ -97,8 +97,9 @@ func (e *ModelEvent) restored(at int64) {
 	e.Eras = append(e.Eras[:len(e.Eras):len(e.Eras)], ModelEra{len(e.Holds), base})
 }
 
-// raiseFloor sets the lowest allowed tokens after a restore. It skips events that the restore has lost:
-// whoever creates them again must choose their first tokens.
+// raiseFloor runs after a restore. It notes the highest token that each event has ever given, which all later tokens must exceed. It skips
+// events that were created after the backup, and so no longer exist. Whoever creates such an event again is responsible for choosing a high
+// enough first token.
 func (x *Run) raiseFloor() {
 	x.floor = make(map[string]uint64)
 	for _, e := range x.m.Events {

@@ -126,7 +126,8 @@ func (x *BundleRun) checkTold(b shard.BundleInfo) error {
 		home.State = shard.BundleEnded
 	}
 
-	// A participant that was never told of the booking has only holds to release, so it ends a bundle that the home group has cancelled.
+	// The states may differ in one case. The home group booked the bundle and then cancelled it, before the participant heard of the
+	// booking. The participant has no booking to cancel, so it releases its holds, and its state is BundleEnded.
 	endedInstead := home.State == shard.BundleCancelled && b.State == shard.BundleEnded
 	if home.State != b.State && !endedInstead {
 		return fmt.Errorf("at home it is in state %d", home.State)

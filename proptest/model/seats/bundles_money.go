@@ -169,8 +169,8 @@ func (a *providerAccount) refund(step, amount int64) shard.Report {
 	return shard.ReportRefunded
 }
 
-// finishCheckouts handles open checkouts until none is left. In its first rounds commands may be lost, in the
-// last ones none: once a fuzzer's input is used up, its rolls would otherwise lose every command.
+// finishCheckouts handles open checkouts until none is left. In the first rounds, commands may be lost at random. In the last rounds they
+// always arrive. That is needed for fuzzing: once the fuzzer's input is used up, every roll is 0, and every command would be lost.
 func (x *BundleRun) finishCheckouts() error {
 	for round := range 20 {
 		send := x.send
@@ -209,7 +209,7 @@ func (x *BundleRun) checkMoney() error {
 		if checkout.Booking != 0 {
 			booking := m.Events[checkout.Event].Bookings[checkout.Booking-1]
 			if booking.Checkout != checkout.Number {
-				continue // another checkout has replaced it after it was forgotten
+				continue // this checkout was forgotten, and a newer one now handles the booking's refunds
 			}
 			if !booking.Cancelled {
 				want = checkout.Amount - checkout.Returned

@@ -16,8 +16,10 @@ import (
 // is a hold over several events. If another group decides a bundle, Home and At name that group and the bundle's number there; otherwise
 // Home is 0.
 
-// CompareResult checks that a command's result equals the model's. The exception is More in the result of Expire, which says that more
-// work is due. The state machine computes it from lower bounds, so a sweep with a small limit may set it needlessly.
+// CompareResult checks that a command's result equals the model's.
+//
+// The exception is the field More in the result of Expire, which says that more work is due. The state machine knows only lower bounds for
+// when work is due. So a sweep with a small limit may set More although nothing is left.
 func CompareResult(op Op, got, want shard.Result) error {
 	if c, ok := op.(*shard.Expire); ok {
 		missed := want.More && !got.More
@@ -214,7 +216,8 @@ func (e *ModelEvent) channelName(no int) string {
 	return e.Channels[no-1].Name
 }
 
-// compareRules compares the rules, the counts that they need, and the areas.
+// compareRules compares the event's rules and its standing areas. If the rules have a limit per holder, it also compares how many seats
+// each holder has.
 func (e *ModelEvent) compareRules(g *inventory.Event) error {
 	if g.Rules() != e.Create.Rules || (g.Plan() != nil) != (e.Plan != nil) || g.Areas() != e.areas() {
 		return fmt.Errorf("rules %+v, a plan: %v, %d areas; model %+v, %d areas", g.Rules(), g.Plan() != nil, g.Areas(), e.Create.Rules, e.areas())

@@ -107,8 +107,8 @@ func (g *gen) token(e *ModelEvent, hold uint32) uint64 {
 	return e.token(hold)
 }
 
-// target returns a random hold, as its event's number and model and its own number. Sometimes it is the first hold of a bundle (a
-// multi-event hold), which stands for the whole bundle.
+// target picks a random hold. It returns the number of the hold's event, the model of that event, and the number of the hold. Sometimes it
+// picks the first hold of a bundle (a multi-event hold), which stands for the whole bundle.
 func (g *gen) target() (no uint32, e *ModelEvent, n uint32) {
 	if b := g.homeBundle(); b != nil {
 		p := b.Parts[0]

@@ -232,9 +232,12 @@ func (g *gen) deliver() Op {
 	return c
 }
 
-// setAside returns a command about dead letters, the changes that a webhook's receiver has refused. With AsideSet, the webhook refuses a
-// change, mostly one of its next three, and Status is the receiver's HTTP status. With AsideRetry or AsideDrop, an operator resends or
-// discards dead letters, mostly one of those that m.aside lists. Step is the kind of command here, and unrelated to a report's Step.
+// setAside returns a command about dead letters, the changes that a webhook's receiver has refused. The command's field Step is its kind,
+// and has nothing to do with the Step of a payment report.
+//
+// AsideSet records a refusal, with the receiver's HTTP status in Status. It mostly names one of the next three changes that the webhook has
+// to deliver. AsideRetry and AsideDrop come from an operator, who resends or discards dead letters. They mostly name an existing dead
+// letter, from m.aside.
 func (g *gen) setAside() Op {
 	c := &shard.SetAside{Subscriber: [16]byte{byte(g.Roll(3))}, Step: property.Pick(g.Dice, shard.AsideSet, shard.AsideSet, shard.AsideSet, shard.AsideRetry, shard.AsideDrop)}
 	next := g.m.feedAfter(g.m.delivered(c.Subscriber))

@@ -19,9 +19,9 @@ import (
 // through everything. It follows the contract (docs/api and the documentation of shard) and shares only types
 // and constants with shard, so the two can agree only if both are right.
 //
-// Every command is checked in the same order: the event exists; the key is known; the event has room for
-// the key; the values are in range; and then the request itself. Only claims and payments check the room
-// for the key last.
+// The checks of a command run in this order: whether the event exists, whether the idempotency key is known, whether the idempotency table
+// has room for the key, whether the values are in range, and then the request itself. Claims and payments differ in one point: they check
+// for room in the table last.
 type Model struct {
 	Charts  map[[32]byte]uint32            // complete charts, with their number of seats
 	Plans   map[[32]byte]*seating.PlanSpec // the charts that are plans

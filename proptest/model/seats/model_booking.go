@@ -179,7 +179,8 @@ func (m *Model) cancelSeats(now int64, c *shard.CancelSeats, out *shard.Result) 
 	e.remember(now, &c.Key, out)
 }
 
-// wholeBooking returns booking n. It returns nil if there is none, or if it is in a bundle and not the part that stands for it.
+// wholeBooking returns booking n, or nil if there is none. A bundle can be cancelled only through the booking of its first part, so
+// wholeBooking also returns nil for the bookings of its other parts.
 func (m *Model) wholeBooking(e *ModelEvent, n uint32) *ModelBooking {
 	if n < 1 || int(n) > len(e.Bookings) {
 		return nil

@@ -29,10 +29,10 @@ type ModelBundle struct {
 	At        uint32 // its number in the home group
 	Parts     []ModelPart
 	Pending   []uint16 // groups that do not know its present state yet
-	Since     int64    // while open: in the home group the deadline of its commit, elsewhere when it was prepared
+	Since     int64    // while open: the deadline for the commit if this is its home group, otherwise when it was prepared
 	EndedAt   int64
 	Life      inventory.Life // how long its events in other groups let a hold last
-	Key       inventory.Key  // while open, in the home group
+	Key       inventory.Key  // the idempotency key of Begin; kept only by the home group, and only while open
 	Forgotten bool
 }
 
@@ -90,8 +90,8 @@ func (b *ModelBundle) otherGroups() (groups []uint16) {
 	return slices.Compact(groups)
 }
 
-// isShown reports whether a caller may use hold h directly. Of a bundle's holds only the first one in the
-// home group may be used, and only once the bundle is complete.
+// isShown reports whether a caller may use hold h directly. That is always true of a hold outside a bundle. A bundle is used through a
+// single hold, the first one in its home group, and only after the commit.
 func (h *ModelHold) isShown() bool {
 	b := h.Bundle
 	switch {
@@ -169,7 +169,7 @@ func (m *Model) cancelParts(now int64, b *ModelBundle, kind inventory.ChangeKind
 	}
 }
 
-// busy reports whether a bundle is open, or another group still has to be told of its end.
+// busy reports whether a bundle is open, or another group still has to be told of its state.
 func (b *ModelBundle) busy() bool {
 	if b.Forgotten {
 		return false
@@ -370,8 +370,8 @@ func (m *Model) commit(now int64, c *shard.Decide, b *ModelBundle, out *shard.Re
 	e.remember(now, &k, out)
 }
 
-// sameParts checks a list of parts. It must have all holds that were prepared here, start with the first of
-// them, and otherwise contain only holds of the expected groups.
+// sameParts reports whether the parts that a commit lists fit the bundle. The list must start with a part in this group, and must name each
+// hold that was prepared here exactly once. All other parts must be in the groups of b.Pending. No part may have a booking or a price yet.
 func (b *ModelBundle) sameParts(parts []shard.Part) bool {
 	if len(parts) == 0 || parts[0].Group != 0 {
 		return false

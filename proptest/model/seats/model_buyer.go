@@ -93,8 +93,10 @@ func (m *Model) lifeEnd(e *ModelEvent, h *ModelHold, buyer bool) int64 {
 	return h.HeldAt + life
 }
 
-// extendedEnd returns the end of a hold after an extension. It returns false, and sets out.Err, if the extension is refused. Only a
-// buyer's command has a BuyerTTL, the most by which the buyer may extend. Another caller's TTL of over an hour is exempt from all limits.
+// extendedEnd returns the end of a hold after an extension. It returns false, and sets out.Err, if the extension is refused.
+//
+// c.BuyerTTL is set only if the command comes from a buyer, and is the most by which the buyer may extend. If the caller is not a buyer and
+// asks for more than an hour, no limit applies.
 func (m *Model) extendedEnd(now int64, e *ModelEvent, h *ModelHold, c *shard.Extend, out *shard.Result) (int64, bool) {
 	buyer := c.BuyerTTL > 0
 	end := now + c.TTL

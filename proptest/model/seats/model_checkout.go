@@ -95,7 +95,7 @@ func (m *Model) pay(now int64, c *shard.Pay, out *shard.Result) {
 	}
 }
 
-// paysWithKey reports whether a payment with this key is in flight, or was until its hold expired.
+// paysWithKey reports whether an unfinished payment uses this idempotency key. That includes a payment whose hold has expired meanwhile.
 func (m *Model) paysWithKey(key *inventory.Key) bool {
 	return !key.IsZero() && slices.ContainsFunc(m.Checkouts, func(k *ModelCheckout) bool {
 		return (k.State == shard.CheckoutPaying || k.State == shard.CheckoutLapsed) && k.Key.Hash == key.Hash
@@ -229,9 +229,8 @@ func (k *ModelCheckout) finish(now int64, st shard.CheckoutState) {
 	k.Next = 0
 }
 
-// checkoutsPerChunk is how many checkouts with consecutive numbers are forgotten together. All of them must
-// have been complete for at least Retention. Those that were captured in time need no wait, because the
-// booking has all their data.
+// checkoutsPerChunk is how many checkouts with consecutive numbers are forgotten together. All of them must have been complete for at least
+// Retention. A checkout whose money was captured, and did not arrive late, need not wait that long, because its booking has all its data.
 const checkoutsPerChunk = 64
 
 // checkoutsForgettable returns when the chunk of checkouts that begins at index first can be forgotten, or never.

@@ -44,7 +44,8 @@ func (m *Model) claim(now int64, c *shard.Claim, out *shard.Result) {
 		return
 	}
 
-	// A claim that depends on more than its own seats first ends the event's expired holds.
+	// Some claims depend on more than the status of their own seats, for example because they search for the best seats. Before such a
+	// claim is decided, all expired holds of its event are ended.
 	for i := range c.Items {
 		it := &c.Items[i]
 		looksAtOtherSeats := c.Buyer || searches(it) || it.Orphans != seating.OrphansAllow
@@ -324,7 +325,8 @@ func (m *Model) sameSeats(now int64, c *shard.Claim, out *shard.Result) []uint32
 		common = h
 	}
 
-	// The search prefers seats that are already taken in the adjacent events.
+	// c.Adjacent names the events just before and after the claimed ones, such as the nights around a hotel stay. The search prefers a seat
+	// that is taken at those events, so that the new stay leaves no gap next to an existing one.
 	m.event(first.No, out)
 	for _, no := range c.Adjacent {
 		if int(no) < len(m.Events) && m.Events[no].Create.Plan == first.Create.Plan {

@@ -14,8 +14,8 @@ import (
 // To forget a record is to drop it from the real state, inventory.Retention after it has ended. The model only marks holds, bundles (holds
 // over several events) and checkouts as forgotten. e.Answers is an event's idempotency table, oldest first.
 
-// holdsPerChunk is how many holds with consecutive numbers are forgotten together: when all of them exist
-// and have ended, Retention after the last one.
+// holdsPerChunk is how many holds with consecutive numbers are forgotten together. The chunk must be full, and all its holds must have
+// ended. It is forgotten Retention after the last of them has ended.
 const holdsPerChunk = 64
 
 // never is the due time of something whose time is not known yet.

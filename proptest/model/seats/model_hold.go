@@ -373,8 +373,8 @@ func (m *Model) usableHold(now int64, e *ModelEvent, n uint32, token uint64, out
 	return nil
 }
 
-// checkUsable returns why a hold cannot be used: it has ended, or one of its seats has been granted to another
-// hold since. If both are true, it returns the second reason.
+// checkUsable returns why a hold cannot be used, or nil. A released or expired hold may have lost one of its seats to a later hold. The
+// error is then ErrStaleFencingToken, and not ErrHoldReleased or ErrHoldExpired.
 func (e *ModelEvent) checkUsable(now int64, n uint32, token uint64) error {
 	var out shard.Result
 	h := e.shownHold(n, token, &out)

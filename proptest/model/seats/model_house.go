@@ -135,8 +135,9 @@ func (h *house) distance(q *seating.Best, first, last int) int64 {
 	return dx*dx + dy*dy
 }
 
-// sidesTaken counts for each of n seats the adjacent events in which it is taken, and returns the lowest count. It returns 0 if the
-// request asks to be near a seat or a point.
+// sidesTaken rates how well the n seats from first on fit between existing bookings, such as hotel stays. A seat scores one point for each
+// adjacent event in which it is taken, and the result is the lowest score among the seats. The result is always 0 if the request asks to be
+// near a seat or a point.
 func (h *house) sidesTaken(q *seating.Best, first, n int) int {
 	if q.NearSeat > 0 || q.NearPoint {
 		return 0
@@ -286,7 +287,8 @@ func (h *house) moveParty(wanted []uint32, policy seating.Orphans) []uint32 {
 	return h.group(q, n, 0, 0, policy)
 }
 
-// substitute returns the nearest free seat next to the group that is like the taken one, or -1.
+// substitute returns a replacement for the taken seat gone, or -1. The replacement must be free, be next to one of the party's seats, and
+// have the same category and accessibility flags as gone. Of those seats, the one nearest to gone wins.
 func (h *house) substitute(gone uint32, party []uint32) int {
 	best := -1
 	least := 0

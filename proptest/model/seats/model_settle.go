@@ -264,8 +264,9 @@ func (m *Model) onCaptured(now int64, k *ModelCheckout) {
 // onNotPaid handles the report that no money is reserved. The effect depends on how far the checkout has come:
 //   - During the payment, a decline releases the hold. Any other report fails the checkout, and the hold gets its own end back.
 //   - After the booking, a void means that the money cannot be captured, which cancels the booking.
-//   - After the hold has expired, or while reserved money is being released, a void completes the checkout. A decline or a failure does
-//     so only for an expired hold without a known payment. Otherwise such a report is outdated, because money came after it.
+//   - After the hold has expired, a void completes the checkout. A decline or a failure completes it only if no payment is known. If one
+//     is known, the report is older than that payment, and is ignored.
+//   - While reserved money is being released, a void completes the checkout, and other reports are ignored.
 func (m *Model) onNotPaid(now int64, e *ModelEvent, k *ModelCheckout, c *shard.Settle) {
 	switch {
 	case k.State == shard.CheckoutPaying && c.Word == shard.ReportDeclined:

@@ -44,7 +44,8 @@ func (x *Run) asKnown(now int64, op Op) Op {
 	return withKey(c.Op, x.state.KnownKey(now, event, *keyOf(c.Op), &c.Former))
 }
 
-// repeated applies a command under its own key, unless the same command is known under the former one only.
+// repeated applies a command that has two keys. If the same request is known under the former key and not under its own, the former key is
+// used. In every other case the command's own key is used.
 func (m *Model) repeated(now int64, c *Repeated) shard.Result {
 	no, _ := eventOf(c.Op)
 	if int(no) >= len(m.Events) {
@@ -96,7 +97,8 @@ func (e *ModelEvent) linked(now int64, k inventory.Key) inventory.Key {
 	return k
 }
 
-// repeat returns a command that its caller repeats with another key, or one that it may repeat later.
+// repeat returns a Repeated command, in one of two forms. Either the command keeps its key and gets an unused Former hash, or it gets a new
+// key and its old hash becomes Former. A command without a key is returned as it is.
 func (g *gen) repeat() Op {
 	g.keys++
 	fresh := [16]byte{3, byte(g.keys), byte(g.keys >> 8)}

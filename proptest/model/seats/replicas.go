@@ -111,8 +111,11 @@ func (f *follower) apply(e Entry) (results []shard.Result) {
 	return results
 }
 
-// agree compares a follower's digest with the leader's, and its results with those of the first follower that applied this entry. It
-// skips the results if some are missing, as under a mutant: callers never see a follower's results, so the digest must reveal that.
+// agree compares a follower's digest with the leader's. It also compares the follower's results with those of the first follower that
+// applied this entry.
+//
+// With a mutant (a deliberate bug), some results may be missing, and agree then compares only the digest. In production nobody sees a
+// follower's results, so the digest alone must reveal such a bug.
 func (r *Replicas) agree(f *follower, results []shard.Result) error {
 	i := f.index - 1
 	if digest := f.s.Digest(); digest != r.digests[i] {
@@ -129,7 +132,7 @@ func (r *Replicas) agree(f *follower, results []shard.Result) error {
 	for k := range ops {
 		out := results[k]
 		want := r.results[i][k]
-		// More is computed from lower bounds, which may differ.
+		// More says that a sweep has work left. It is only an estimate, which may differ between replicas.
 		out.More = false
 		want.More = false
 		if err := CompareResult(ops[k], out, want); err != nil {

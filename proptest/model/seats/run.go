@@ -144,14 +144,14 @@ func (f *knownBefore) compare(op Op, want shard.Result) error {
 		return nil
 	}
 	if _, begin := op.(*shard.Begin); begin && want.Bundle == shard.BundleOpen {
-		return nil // only the open bundle knows the key
+		return nil // the key is stored in the open bundle, not yet in the idempotency table
 	}
 	if f.isException(op, &want) {
 		return nil
 	}
 
-	// keyNotReached says that a claim may have been decided without a look at its key, so that Replay need not agree with the result. That
-	// holds for a rejected claim, and for a claim with a Txn, which prepares a multi-event hold (a bundle) and has no key.
+	// A claim may be decided without a look at its idempotency key, and Replay then need not agree with the result. keyNotReached marks the
+	// two cases: the claim was rejected, or it has a Txn. A claim with a Txn prepares a multi-event hold (a bundle), and has no key.
 	keyNotReached := false
 	if c, ok := op.(*shard.Claim); ok {
 		f.mustBeCertain = f.mustBeCertain && !errors.Is(want.Err, inventory.ErrIdempotencyFull) // only the log checks the room for keys
@@ -159,12 +159,12 @@ func (f *knownBefore) compare(op Op, want shard.Result) error {
 		keyNotReached = rejected || c.Txn != shard.Txn{}
 	}
 
-	// The key must have been known exactly if the command was a retry, and with the same result.
+	// Replay must have found the key if the command was a retry, and must not have found it otherwise. The results must be equal too.
 	if known := want.Replayed || want.Err == inventory.ErrIdempotencyMismatch; f.known != known && !keyNotReached {
 		return fmt.Errorf("%s\nits key is known: %v, model %v", show(op), f.known, known)
 	}
 	if f.known && !keyNotReached {
-		f.recalled.Event = want.Event // for a claim with Any, only the claim knows the event
+		f.recalled.Event = want.Event // Replay cannot tell which event a claim with Any was granted
 		if err := CompareResult(op, f.recalled, want); err != nil {
 			return err
 		}

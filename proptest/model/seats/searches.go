@@ -224,8 +224,9 @@ func (x *SearchRun) endHold() {
 	}
 }
 
-// overrunRing changes some seats, and then changes others so often that the event's ring of recent changes no longer lists the first. A
-// cached ranking can then not catch up from the ring, and the next search must still be right.
+// overrunRing tests a cached ranking that has fallen too far behind. A ranking normally catches up from the event's ring buffer of recent
+// changes. overrunRing changes some seats, and then makes so many other changes that the ring no longer has the first ones. The next search
+// must still be right.
 func (x *SearchRun) overrunRing(event uint32) {
 	x.endHold()
 	x.endHold()

@@ -6,8 +6,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// These checks of a Run need no model. A reader that follows change notifications must miss nothing, the feed's era (the scope of its
-// positions) must change only with a restore, and the state's digest must change with the data that it covers.
+// These checks of a Run need no model. A reader that follows change notifications must miss nothing. The state's digest must change
+// whenever the data that it covers changes. And the feed's era must change only with a restore; the era is an id, and a position in the
+// feed is valid only within one era.
 //
 // The feed lists the changes of bookings for its subscribers, the webhooks. A checkout is an attempt to pay, which a Settle command
 // advances. A SetAside command handles the changes that a webhook has refused. A notification is a rise of the state's ChangeCount, and

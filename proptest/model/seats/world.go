@@ -28,8 +28,8 @@ func NewRun(d property.Dice) (*Run, error) {
 	return x, x.addEvents()
 }
 
-// newRun returns a run without events. The run restores no backups, which would break a larger simulation, unless the caller turns that on
-// by creating the map x.highest.
+// newRun returns a run without events. By default the run never restores a backup, because that would break a simulation in which the run
+// is only one part. To allow restores, the caller creates the map x.highest.
 func newRun(d property.Dice) *Run {
 	return &Run{gen: gen{Dice: d, m: NewModel()}, state: shard.New(), now: runStart, stamp: runStart}
 }
