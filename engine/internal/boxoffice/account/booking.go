@@ -52,7 +52,8 @@ type Night struct {
 
 	Sold  bool  // the night was included in the sale, and not added by an exchange
 	Share int64 // how much of the sale's payment was for this night
-	// PackageFees is the share of Share that is refunded only with the whole booking: the fees per booking of a package.
+	// PackageFees is the amount of a package's fees per booking. Share includes it. These fees are refunded when the whole booking is
+	// cancelled, but not when this night is cancelled alone.
 	PackageFees int64
 	End         shard.NightEnd // why the night has ended; 0 if it has not
 
@@ -63,12 +64,16 @@ type Night struct {
 
 // Detail holds the facts about a Night that only the night's own event knows.
 type Detail struct {
-	Currency  string   // of the tickets; empty if they have no prices
-	Charges   Charges  // the fees and taxes of the night's sale
-	Voucher   string   // the code that the night was sold with, or else the code that its first ticket has brought along
-	Tickets   []Ticket // every ticket, valid or ended, in the order of boxoffice.Tickets
-	AsSold    []Ticket // the types and amounts of the sale. It is set only if Charges are taxed
-	ForResale []Ticket // the unsold resale listings. A listing by an early release has no counterpart in Tickets.
+	Currency string  // of the tickets; empty if they have no prices
+	Charges  Charges // the fees and taxes of the night's sale
+	// Voucher is the voucher code that the night was sold with. If the night was added after the sale, it is the voucher code of the
+	// night's first ticket.
+	Voucher string
+	Tickets []Ticket // every ticket, valid or ended, in the order of boxoffice.Tickets
+	AsSold  []Ticket // the types and amounts of the sale. It is set only if Charges are taxed
+	// ForResale holds the tickets that are listed for resale and not sold yet. Early releases of Usher did not link a listing to its
+	// ticket, so their listings have no counterpart in Tickets.
+	ForResale []Ticket
 
 	InSpan         bool // the night was sold in a span, or a change of a stay has added it
 	Cancelled      bool // the night's record was cancelled with the whole booking

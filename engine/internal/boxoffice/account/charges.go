@@ -76,11 +76,12 @@ type Ticket struct {
 	Voucher string // the code; empty if the ticket had no voucher
 	Channel string // the sales channel, such as a presale; empty for general sale
 
-	// SoldOn is the index of the night that has sold the ticket, and SoldAs the ticket's index in that night. SoldAs is -1 if a
-	// change of a stay has added the ticket, or if an exchange of an earlier release has not recorded it.
+	// SoldOn is the index of the night that has sold the ticket, and SoldAs the ticket's index in that night. SoldAs is -1 if the
+	// ticket was added to a stay after the sale. It is also -1 if an earlier release of Usher exchanged the ticket without recording
+	// where it came from.
 	SoldOn, SoldAs int
-	// For a ticket that a change of a stay added and that was later exchanged, AddedOn is the index of the night on which it was
-	// added, and AddedAs is its index in that night plus 1. AddedAs is 0 for other tickets.
+	// AddedOn and AddedAs are set if the ticket was added to a stay after the sale, and then exchanged for another night. AddedOn is
+	// the index of the night that it was added to. AddedAs is its index in that night plus 1, and is 0 for all other tickets.
 	AddedOn, AddedAs int
 
 	Moved    bool // the ticket has another place or type than it first had on this night

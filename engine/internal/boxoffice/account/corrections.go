@@ -108,8 +108,9 @@ func (b *Booking) PlanTender(correction *ledger.TenderCorrection, by string) ([]
 	return nil, input.Invalid("payment_id", "%q is not a payment of this booking", correction.PaymentID)
 }
 
-// PlanKeptRefund returns the records that refund an amount of kept money, or all of it if amount is nil. The caller must set the From
-// field of each record to the money that its payment has kept so far, so that the log rejects the command if that amount has changed.
+// PlanKeptRefund returns the records that refund an amount of kept money, or all of it if amount is nil. The caller must set each
+// record's From field to the amount that is currently kept of the record's payment. The state machine then rejects the command if that
+// amount has changed in the meantime.
 func (b *Booking) PlanKeptRefund(amount *payment.Money) ([]shard.JournalEntry, error) {
 	current := b.keepBooks()
 	if slices.ContainsFunc(current.Disputes, func(d dispute.Record) bool { return d.Status == dispute.Open }) {
@@ -137,8 +138,8 @@ func (b *Booking) PlanKeptRefund(amount *payment.Money) ([]shard.JournalEntry, e
 			continue
 		}
 
-		// A chargeback has already given the buyer money back, and so cancels refunds up to its amount. If the existing refunds have
-		// not used that amount up, the new refund would be cancelled too.
+		// A chargeback has already returned money to the buyer, so it replaces refunds up to its own amount. For example, after a
+		// chargeback of 50 that has replaced refunds of 30, it would also replace the next 20. The buyer would not receive that money.
 		if sums.ChargedBack > replacedRefunds(rows) {
 			return nil, input.Invalid("amount", "cannot be refunded, because a lost chargeback would replace the refund")
 		}

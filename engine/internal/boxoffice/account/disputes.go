@@ -55,8 +55,9 @@ func (k *books) addDisputes(template row, r *refunds) (chargedBack int64) {
 	}
 	replaced := r.replaceOutstanding(toOffset)
 
-	// Replaced refunds come out of what is still being refunded. Any excess had already counted as returned, because a shop's refund
-	// is complete for the checkout before the shop has paid it out.
+	// The replaced refunds are first deducted from the refunds in progress, p.Refunding. The remainder is deducted from r.returned.
+	// There can be a remainder if a shop pays the refund: it counts as returned as soon as it is handed to the shop, even though the
+	// shop still owes it to the buyer.
 	r.returned -= max(replaced-p.Refunding, 0)
 	return chargedBack
 }
@@ -83,7 +84,8 @@ func (l *row) isOutstandingRefund() bool {
 	return l.Type == ledger.Refund && (l.State == ledger.Owed || l.State == ledger.Pending)
 }
 
-// limitKeptToNet cancels kept money that the organizer no longer has, because a chargeback exceeds what was left of its own payment.
+// limitKeptToNet cancels kept money that the organizer no longer has. A chargeback can take more than was left of the disputed payment.
+// The excess then reduces what was kept of the booking's other payments.
 func (k *books) limitKeptToNet() {
 	sums := figuresOfRows(k.rows)
 	if sums.Kept > max(sums.Net(), 0) {

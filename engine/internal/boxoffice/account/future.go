@@ -295,7 +295,8 @@ func apportion(payments []*Payment, amount int64, disputedFirst bool) []int64 {
 	first := make([]int64, len(payments)) // by payment: the money that is taken first
 	all := make([]int64, len(payments))
 	for i, p := range payments {
-		// The disputed money is what the bank has taken, less the refunds that this has covered already or is about to cover.
+		// The disputed money is what the bank has taken back. Subtract the refunds that the chargebacks have already replaced
+		// (Covered), and the pending refunds that they are about to replace (Refunding).
 		disputed := -p.Refunding
 		for _, d := range p.Disputes {
 			if d.Status != dispute.Won {
@@ -343,8 +344,8 @@ func (f *future) sharesOf(p *Payment, night int, amount int64) []int64 {
 		return shares
 	}
 
-	// Work out how much of this payment each night still has: its share, less what was refunded or kept, and at most the night's
-	// balance.
+	// Work out how much of this payment is left on each night. Start with the night's share of the payment, and subtract what was
+	// refunded or kept. The result is capped at the night's balance, which is its refundable money from all payments.
 	own := make([]int64, len(f.Nights))
 	balances := f.balances()
 	for _, r := range f.journalOf(p) {

@@ -82,8 +82,9 @@ func (b *Booking) balances() []int64 {
 		}
 	}
 
-	// Add the later nights' shares of the sale. The first night's sum is discarded, because the journal lacks the refunds that early
-	// releases of Usher made. That night instead gets all that is refundable, less the balances of the other nights.
+	// Each night after the first also has its share of the sale. The first night is computed differently, because early releases of
+	// Usher made refunds without a journal record, so its sum above may be wrong. Its balance is the booking's total refundable money,
+	// less the balances of the other nights.
 	left[0] = 0
 	for p := range b.spentPayments() {
 		left[0] += p.Refundable
@@ -146,8 +147,8 @@ func (k *books) dividePooled() {
 		shares[i] = k.Nights[i].Share
 	}
 
-	// A cancellation may have said which nights keep money. The rows of kept money then have their nights already, and use up those
-	// nights' shares before any other row does.
+	// A cancellation can specify how much is kept for each night. In that case the rows of kept money are already assigned to nights.
+	// Deduct them from those nights' shares first.
 	used := make([]int64, len(shares))
 	keptIsDivided := slices.ContainsFunc(k.rows, func(entry row) bool { return entry.Type == ledger.Kept && entry.night > 0 })
 	if keptIsDivided {

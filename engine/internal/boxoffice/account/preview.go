@@ -32,7 +32,8 @@ func (b *Booking) Preview(command any) ledger.Preview {
 	after := planned.settle()
 	totalsBefore, totalsAfter := figuresOfRows(before), figuresOfRows(after)
 
-	// Report the differences. What the change gives back, and the ledger shows as neither refunded nor kept, was covered.
+	// Report the differences. planned.givenBack is the total that the change would refund or keep. If the ledger's totals grow by less
+	// than that, the missing amount was covered by a chargeback.
 	preview := ledger.Preview{Currency: b.Currency(), Due: planned.due}
 	preview.Refund = max(totalsAfter.Refunded-totalsBefore.Refunded, 0)
 	preview.Kept = max(totalsAfter.Kept-totalsBefore.Kept, 0)
@@ -77,7 +78,7 @@ type Refunds struct {
 // keepNothing is the amount that the organizer keeps when it cancels an event.
 const keepNothing = 0
 
-// RefundsOfNight returns the refunds if one night were called off. The last night takes the whole booking with it.
+// RefundsOfNight returns the refunds if one night were called off. If no other night remains, the whole booking is cancelled too.
 func (b *Booking) RefundsOfNight(night int) Refunds {
 	f := b.future()
 	f.splitNights()

@@ -93,8 +93,9 @@ type Taking struct {
 	Sum              // negative for a payout. The Amount is 0 if only tax has moved
 }
 
-// Takings yields the entries of a ledger that concern a till: payments, refunds that were paid out by hand, and changes of tax. A
-// change of tax goes to the till of the sale, because otherwise a later payout would reverse a tax that no till has taken.
+// Takings yields the entries of a ledger that concern a till: payments, refunds that were paid out by hand, and changes of tax. When
+// tickets move to another tax rate, the change of tax is assigned to the till that made the sale. Otherwise a later payout would refund
+// tax at a rate that no till had collected.
 func Takings(l *ledger.Ledger) iter.Seq[Taking] {
 	return func(yield func(Taking) bool) {
 		for i := range l.Entries {

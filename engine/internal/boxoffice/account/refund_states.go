@@ -40,8 +40,8 @@ func (b *Booking) newRefunds(earlier row) refunds {
 	r := refunds{returned: p.Refunded, done: p.Refunded, pending: p.Refunding, covered: b.coveredRefunds(p)}
 	journaled, _ := b.Journaled(p)
 
-	// Whatever the checkout's totals have beyond the journal was refunded without a record. Its reason and time are known only if it
-	// was the cancellation of the whole payment.
+	// If the checkout's totals exceed the refunds in the journal, the difference was refunded without a record. The reason and time of
+	// that refund are unknown, unless it came from cancelling the whole payment.
 	earlier.Amount = p.Refunded + p.Refunding - journaled
 	earlier.Reason = ""
 	earlier.At = time.Time{}
@@ -49,7 +49,8 @@ func (b *Booking) newRefunds(earlier row) refunds {
 		earlier.Reason = ledger.Cancellation
 		earlier.At = localtime.FromLog(p.CancelledAt)
 	}
-	// Those releases could not record a shop's payouts, so such a refund counts as paid unless the booking was imported.
+	// Early releases could not record that a shop had paid a refund out, so the refund is assumed to be paid. For an imported booking
+	// it is listed as owed.
 	r.add(earlier, p.imported())
 	return r
 }

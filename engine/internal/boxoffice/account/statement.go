@@ -23,9 +23,12 @@ import (
 type Statement struct {
 	Ledger *ledger.Ledger // nil if nothing has a price
 
-	Amount   int64                // the sale plus the surcharges of later moves
-	Refunded int64                // what has been returned of the payments that were collected like the sale: by a shop, or by a provider
-	ToReturn int64                // what is still owed by hand on the other payments and on imports
+	Amount int64 // the sale plus the surcharges of later moves
+	// Refunded is what has been refunded by whoever collected the sale, which is either a shop or a provider. For example, if a shop
+	// collected the sale and a provider collected a surcharge, the refunds of that surcharge are not included.
+	Refunded int64
+	// ToReturn is what must still be paid out by hand for the payments that Refunded does not cover, including imported payments.
+	ToReturn int64
 	State    inventory.MoneyState // of all payments together
 
 	Debts    []Debt
@@ -85,7 +88,8 @@ type row struct {
 	night   int      // the index in Booking.Nights
 	payment *Payment // the payment that the entry is about
 	// source is the money that the entry takes its tax from; nil if it has no tax. The pieces of an entry that is split share one
-	// source. If the source is empty, the entry takes a share of the tax that the night's other entries leave.
+	// source. A source that is not nil but holds no money is a placeholder: the entry then gets a proportional share of the tax that
+	// remains after the night's other entries.
 	source *Pool
 }
 

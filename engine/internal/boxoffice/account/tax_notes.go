@@ -29,8 +29,8 @@ func (d *Detail) NoteOfPrices(after []Ticket) string {
 	return change.note()
 }
 
-// NotesOfPurchase returns the notes for tickets that are paid with a transfer from another night, and with a surcharge. Each of the
-// two has its share of the tickets' tax.
+// NotesOfPurchase returns the notes for new tickets that are paid from two sources: money transferred from another night, and a further
+// payment by the buyer (the surcharge). The tickets' tax is divided between the two notes in proportion to these amounts.
 func NotesOfPurchase(tickets []Ticket, transfer, surcharge int64) (ofTransfer, ofSurcharge string) {
 	rest := poolOf(tickets)
 	if transfer > 0 {

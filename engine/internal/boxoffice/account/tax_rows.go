@@ -38,8 +38,9 @@ func (k *books) addTax() {
 			if entry.source == nil || !isOnTrail {
 				continue
 			}
-			// When kept money is refunded after all ("waived"), the ledger cancels the newest rows of kept money, whichever money it
-			// was. The remaining rows therefore share what is still kept.
+			// Kept money can be refunded after all ("waived"). The ledger then cancels the newest rows of kept money, even if the
+			// refund was for tickets with another tax rate. The rows' own sources would no longer match, so the remaining rows all take
+			// their tax from the pool of money that is still kept.
 			if nightTrail.waived && entry.counts(ledger.Kept) {
 				entry.source = &nightTrail.kept
 			}
@@ -149,8 +150,8 @@ func takeTax(rows []*row) {
 		}
 	}
 
-	// If no money is left, no tax may be left either. Some would be if a sale was voided after its tickets had moved to another rate,
-	// so the last outflow takes it.
+	// If no money is left, no tax may be left either. Tax can remain if tickets moved to another tax rate and their sale was then
+	// voided. Add that remainder to the last row that takes money out.
 	if lastOutflow >= 0 && rest.open.gross() == 0 {
 		taken[lastOutflow].add(rest.open, 1)
 	}

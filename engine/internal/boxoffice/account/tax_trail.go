@@ -49,8 +49,8 @@ func (b *Booking) followTax() taxes {
 		return taxes{}
 	}
 
-	// Start each taxed night's trail with its share of the sale. An imported booking has a single trail: its tax belongs to its
-	// surcharges, and not to tickets that could take the tax to another night.
+	// Start each taxed night's trail with its share of the sale. In an imported booking, all nights share one trail. The tax of the
+	// imported tickets is unknown, so only surcharges have tax, and that tax does not follow the tickets to other nights.
 	result := taxes{trails: make([]trail, len(b.Nights)), oneTrail: b.Imported()}
 	for i := range b.Nights {
 		if n := &b.Nights[i]; n.Detail != nil && n.Charges.Taxed() {
@@ -244,8 +244,8 @@ func (t *trail) keep(amount int64) Pool {
 	return taken
 }
 
-// waive removes an amount from the kept money, and returns it. It works backwards: it takes out what stays kept, fees first, as if
-// only that much had been kept. The remainder is the refund.
+// waive removes an amount from the kept money, and returns it. Fees are kept before ticket prices, so they must be refunded last. waive
+// therefore picks the money that stays kept, fees first, and refunds the remainder.
 func (t *trail) waive(amount int64) Pool {
 	refunded := t.kept
 	t.kept = refunded.takeFeesFirst(max(refunded.gross()-amount, 0))

@@ -73,9 +73,9 @@ func (b *Booking) TicketFigures(night int, share *ledger.Ledger) []TicketFigures
 	return all
 }
 
-// feesPerBooking returns the fees per booking that a night has, and has neither refunded nor kept. They belong to the sale, so they
-// count as long as the booking goes on, even if the night's tickets were cancelled or have left for another night. OwnFees are refunded
-// with the night, and PackageFees only with the whole booking.
+// feesPerBooking returns the night's remaining fees per booking, which are those that were neither refunded nor kept. The fees belong
+// to the sale, not to a ticket. They therefore count until the booking ends, even if the night's tickets were cancelled or exchanged.
+// OwnFees are refunded with the night, and PackageFees only with the whole booking.
 func (b *Booking) feesPerBooking(night int) int64 {
 	n := &b.Nights[night]
 	switch {
@@ -204,7 +204,9 @@ func (d division) takeBack(amount int64, give giver) {
 	amount = d.divideUpTo(amount, func(f *TicketFigures) int64 { return onlyIf(f.Cancelled, f.amountLeft()) }, give)
 	unkept := func(f *TicketFigures) int64 { return f.Net() - f.Kept }
 	if sold := d.ofSale(); !slices.ContainsFunc(sold, func(f TicketFigures) bool { return f.Valid }) {
-		amount = sold.divideUpTo(amount, unkept, give) // no sold ticket is valid, so their fees per booking go before any arrived ticket's money
+		// None of the originally sold tickets is valid. What remains of their money is the fees per booking. Take that first, before
+		// the money of tickets that came from other nights.
+		amount = sold.divideUpTo(amount, unkept, give)
 	}
 	amount = d.divideUpTo(amount, unkept, give)
 	amount = d.divideUpTo(amount, func(f *TicketFigures) int64 { return f.Net() }, give)

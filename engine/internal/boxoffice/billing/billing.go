@@ -148,8 +148,9 @@ func AppendPlaces(places []pricing.Place, index *chart.Index, codes []uint32) []
 	return places
 }
 
-// assignTypes sets the ticket types of places. codes has their codes, as eachPlace returns them. A type that names no seat, or
-// a seat that the claim did not get, goes to the last place that has no type yet. Seats are filled before standing places.
+// assignTypes sets the ticket types of places. codes has their codes, as eachPlace returns them. A type that was requested for a
+// specific seat goes to that seat, if the hold has it. Every other type goes to the last place that has no type yet. Seats are filled
+// before standing places.
 func assignTypes(places []pricing.Place, codes []uint32, types []boxoffice.TicketType) {
 	// Assign the types that name one of the seats.
 	rest := make([]boxoffice.TicketType, 0, 4)

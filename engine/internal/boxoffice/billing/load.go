@@ -27,8 +27,9 @@ import (
 // of its own. The "journal" lists the refunds, kept money and transfers of the payments. v is a locked view of one event and its
 // group's state: v.No is the event's number, v.Seats() holds the group's bookings, and v.Office holds the terms of their sales.
 
-// Load returns the booking that record n belongs to, with the details of the nights that v has loaded: its own event, or all events
-// if it is from txn.WithNights. The booking's payments must be in v's group.
+// Load returns the booking that record n belongs to. A night gets its Detail only if its event is loaded in v. An ordinary view has
+// loaded only its own event. A view from txn.WithNights has also loaded the booking's other events in the group. The booking's payments
+// must be in v's group.
 func Load(v txn.View, n uint32) (*account.Booking, error) {
 	b, err := LoadMoney(v, n)
 	if err != nil {
@@ -159,9 +160,9 @@ func loadPayment(v txn.View, b *account.Booking, n uint32, bundle *shard.BundleI
 		payment.Entry.State = ledger.Pending
 	}
 
-	// Work out how much was refunded. The record's own total is exact for most payments. But an import has no such total, and in an
-	// unsplit bundle the total is capped at the first night's share. Refunds that a lost chargeback has replaced (Covered) were never
-	// made.
+	// Work out how much was refunded. For most payments, the record stores that total. There are two exceptions, for which it is
+	// computed. An imported booking stores no total. In a bundle that is not split, the stored total stops growing at the first night's
+	// share. disputes.Covered is subtracted because a lost chargeback has replaced those refunds, so they were never made.
 	journaled, kept := b.Journaled(&payment)
 	isCapped := bundle.Number != 0 && !bundle.IsSplit()
 	switch {

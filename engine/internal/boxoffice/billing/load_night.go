@@ -80,9 +80,10 @@ func loadDetail(v txn.View, n uint32) (*account.Detail, error) {
 	return detail, err
 }
 
-// currencyOfTickets returns the currency of a night's tickets, or "" if they have no prices. There are three special cases. A move
-// gives a record a new hold, with the prices of that time. An imported booking has a currency of its own, and may have no prices. And
-// a night without prices can hold tickets with the fees of another night's sale.
+// currencyOfTickets returns the currency of a night's tickets, or "" if they have no prices. Usually that is the currency of the price
+// list of the record's current hold, which is the hold of the last move if there was one. That does not work for an imported booking,
+// which has its own currency. Nor does it work for a free night whose tickets came from another night with their fees. In both cases
+// the record's currency is used, provided that a valid ticket has an amount.
 func currencyOfTickets(v txn.View, record *inventory.Booking, tickets boxoffice.TicketList) (string, error) {
 	prices, err := v.PricesAt(v.Office.PriceTerms(v.No, record.Hold).Hold)
 	switch {

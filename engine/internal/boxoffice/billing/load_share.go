@@ -57,8 +57,8 @@ func LoadShare(v txn.View, n uint32) (share Share, err error) {
 		share.Link.hold = bundle.Parts[share.Night].Hold // a move gives the record another hold
 	}
 
-	// An unsplit bundle leaves its money to Follow. In any other booking the night can change alone, so its tickets and its money must
-	// be read at one moment.
+	// For a bundle that is not split, load only the tickets now; Follow loads the money later. In any other booking this night can
+	// change on its own. Its tickets and its money must then be read under the same lock, or they might not match.
 	if record.Bundle != 0 && !bundle.IsSplit() {
 		share.Detail, err = loadDetail(v, n)
 		return share, err
@@ -93,8 +93,8 @@ func (s *Share) Find(state *shard.State, event *catalog.Event) {
 }
 
 // Follow completes the share with the booking's payments. first is the view of the event Link.First, and eventID is the id of the
-// share's own event. Follow does nothing if the view is from a replica that does not have the booking yet, although the replica that
-// Find read had it.
+// share's own event. Find and Follow may read different replicas. If the replica behind first lags and does not have the booking yet,
+// Follow does nothing.
 func (s *Share) Follow(first txn.View, eventID string) error {
 	link := s.Link
 	bundle, _ := first.Seats().Bundle(link.bundle)

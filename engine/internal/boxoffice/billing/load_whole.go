@@ -41,8 +41,9 @@ func Read(ctx context.Context, event *catalog.Event, n uint32, reader txn.Reader
 		visit = func(txn.View, *account.Booking, int) error { return nil }
 	}
 
-	// read learns the shape of the booking, and loads the nights that its view holds. It loads nothing if it must be called again with
-	// another view.
+	// read finds out whether the booking is a bundle, and loads the nights whose events are in v. In two cases it loads nothing, and
+	// the code below tries again: if v is not the booking's first event, or if the booking has other events in this group that v has
+	// not loaded yet.
 	var whole Whole
 	var bundle shard.BundleInfo
 	var isLaterNight bool // set by read: record n is not in the booking's first event

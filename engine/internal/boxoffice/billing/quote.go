@@ -72,9 +72,9 @@ func HasRisen(v txn.View, hold *inventory.HoldInfo, next *boxoffice.HoldTerms, a
 	return risen, err
 }
 
-// withWaivers returns the waived fees with which to price the old hold for a comparison: the fees that next waives, plus the fees that
-// old waived and that the event no longer has. Both arguments may be nil, which at the counter means only that the fees were those of
-// an online sale.
+// withWaivers returns the waived fees with which HasRisen prices the old hold. A fee that staff stop waiving is their own choice, and
+// must not count as a price rise. The old hold is therefore priced with the waivers of next. It also keeps its own waivers of fees that
+// the event has since removed. Either argument may be nil, which means that no fee is waived.
 func withWaivers(v txn.View, old, next *boxoffice.CounterSale) *boxoffice.CounterSale {
 	var none boxoffice.CounterSale
 	isStillCharged := func(fee string) bool {

@@ -179,8 +179,9 @@ func (p *pricer) newPrice(old, changed *account.Ticket, channels ticketChannels)
 	price = p.priceOf(changed, channels.after)
 	general := p.priceOf(changed, "")
 
-	// The new place is as good as the old place if both have the same general price, and no channel's price interferes: the ticket did
-	// not get into a channel through an earlier move, and does not take a place at a channel's own price now.
+	// The new place counts as equal to the old place if both have the same general price. There are two exceptions, both about
+	// channels. Either an earlier move has put the ticket into a channel (joined), or this move takes a place from a channel that has a
+	// different price for it.
 	takesChannelPrice := channels.takes && price != general
 	isEqualPlace := !channels.joined && p.priceOf(old, "") == general && !takesChannelPrice
 	isSameOrEqualPlace := old.Seat == changed.Seat || isEqualPlace
@@ -191,8 +192,8 @@ func (p *pricer) newPrice(old, changed *account.Ticket, channels ticketChannels)
 }
 
 // newShare returns this night's share of the package price for a changed ticket of a package, and whether it differs from the old
-// ticket's. In a category that the package does not sell, the share changes by as much as the price of a single ticket would. A
-// reduction stops at the price of a single ticket.
+// ticket's. The ticket may move to a category that the package does not sell. Its share then changes by the difference between the two
+// places' prices outside the package. A move to a cheaper place never lowers the share below that place's own price.
 func (p *pricer) newShare(old, changed *account.Ticket) (price int64, differs bool) {
 	pkg, stillSold := p.Prices.Packages[p.terms.Package.Name]
 	if !stillSold {
@@ -219,8 +220,9 @@ func (p *pricer) priceOf(t *account.Ticket, channel string) int64 {
 	return p.Prices.Price(places, "").Places[0].Price.Amount
 }
 
-// keepDiscounts prices foreign tickets. Their voucher is unknown, so each keeps the discount that it seems to have had, even while
-// its price is lower than that.
+// keepDiscounts prices foreign tickets. Their voucher is unknown, so a ticket's discount is estimated from what was paid for it. The
+// ticket keeps that discount in its new place. If the discount exceeds the new price, the ticket is free, and the full discount is
+// still stored for later moves.
 func (p *pricer) keepDiscounts(after []account.Ticket, prices map[int]int64) {
 	for i, price := range prices {
 		t := &after[i]
@@ -331,8 +333,8 @@ func (p *pricer) voucherLeft(night int, tickets []int) pricing.Voucher {
 	return pricing.Voucher{Amount: &pricing.Money{Amount: left}}
 }
 
-// taxNote returns ChangeTickets.Tax for the results of reprice. The tax of foreign tickets is unknown, so only a surcharge has one,
-// in the proportion of the tickets that cost more.
+// taxNote returns ChangeTickets.Tax for the results of reprice. The tax that was paid on foreign tickets is unknown, so for them the
+// note covers only the surcharge. The surcharge is taxed like the tickets that became more expensive.
 func (p *pricer) taxNote(after []account.Ticket, more int64) string {
 	if !p.charges.Taxed() {
 		return ""

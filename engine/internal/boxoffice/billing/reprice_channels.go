@@ -42,8 +42,9 @@ func (p *pricer) findChannels() {
 		return
 	}
 
-	// Add the channels that tickets have moved into since. A seat knows its channel. A standing area only counts a hold's places in a
-	// channel, so the places that the sale does not explain go to the first tickets that have changed.
+	// Add the channels that tickets have moved into since. A seat knows its channel. A standing area stores only how many of the hold's
+	// places are in a channel, not which tickets have them. If that count is higher than the sale bought through the channel, the extra
+	// places are assigned to the first tickets that have changed since the sale.
 	event := p.Inventory()
 	hold := event.Booking(p.booking.Nights[p.night].Record).Hold
 	for i := range p.tickets {
@@ -109,9 +110,9 @@ func (p *pricer) soldThrough(place, key uint32) string {
 	return ""
 }
 
-// costsAsMuch reports whether ticket i's own place now costs exactly today, which is the current price of some other place. For a
-// ticket that was sold through a channel, both the channel's price and the general price count. For a ticket that has only moved into
-// a channel, only the channel's price counts.
+// costsAsMuch reports whether the place of ticket i has the same current price as some other place. The parameter today is the current
+// price of that other place. For a ticket that was sold through a channel, both the channel's price and the general price count. For a
+// ticket that has only moved into a channel, only the channel's price counts.
 func (p *pricer) costsAsMuch(i int, today int64) bool {
 	ticket := &p.tickets[i]
 	channels := p.channels[i]

@@ -31,8 +31,8 @@ type Exchange struct {
 	Leave    *boxoffice.ChangeTickets // ends the old tickets
 	Arrival  *boxoffice.Arrival       // holds the new places and types, in the order of the old tickets
 	Channels []string                 // for each new ticket, the channel that it takes its place from
-	// WithOrigins means that the cluster can record where tickets come from. If not, they get the fees of the new night, and no
-	// more of a voucher's amount than they have.
+	// WithOrigins means that all nodes can record the sale that a new ticket comes from. If it is false, the new tickets pay the fees
+	// of the new night. Their discount from a fixed-amount voucher also cannot grow.
 	WithOrigins bool
 }
 
@@ -218,9 +218,10 @@ func feesNote(fees map[string]pricing.Fee) string {
 	return string(text)
 }
 
-// priceImported prices t, the successor of the imported ticket p.tickets[index]. The fees of an import are unknown, so t keeps the
-// amount of the old ticket, or of the sold ticket, if today their places cost the same. Otherwise t costs today's amount, less the
-// discount that the old ticket seems to have had.
+// priceImported prices t, the successor of the imported ticket p.tickets[index]. The fees of an import are unknown, so an existing
+// amount is reused where possible. If the new place costs the same today as the old place, t gets the old ticket's amount. If it costs
+// the same as the place that was originally sold, t gets the sold ticket's amount. Otherwise t costs today's amount, less the old
+// ticket's estimated discount.
 func (p *pricer) priceImported(index int, t *account.Ticket, target *pricer) error {
 	_, soldIn, soldAs, err := p.saleOf(index)
 	if err != nil {

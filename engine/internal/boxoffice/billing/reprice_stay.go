@@ -75,8 +75,8 @@ func PriceStay(v txn.View, b *account.Booking, change StayChange) (currency stri
 	}
 	s.settle()
 
-	// The fees per booking must outlast the first night. Unless they are already set apart as refundable only with the whole booking,
-	// the command sets them apart.
+	// The fees per booking were paid with the first night, but must not be refunded if that night is dropped. Stay.Fees turns them into
+	// PackageFees, which are refunded only with the whole booking. That is needed only once.
 	if b.Nights[0].PackageFees == 0 {
 		change.Command.Stay.Fees = b.OwnFees(0)
 	}

@@ -28,10 +28,11 @@ func (s *stayPricer) droppedUses() (nights []uint8) {
 // voucherNights decides which tickets of an added night get the voucher. Element i of the result is the night on which ticket i counts
 // as a use. Tickets beyond the end of the result do not get the voucher.
 //
-// A new ticket takes over the use of a dropped ticket if it can, so that shifting a stay keeps the voucher and frees no uses. For
-// further tickets, a fixed amount counts on the night of the sale, night 0. A percentage gives more away with each ticket, so the added
-// night's own voucher must cover them. index is the night's position in Stay.Added, and to is its event. s.freed holds the results of
-// droppedUses that no new ticket has taken over yet.
+// A new ticket takes over the use of a dropped ticket if it can, so that shifting a stay keeps the voucher and frees no uses. There may
+// be more new tickets than dropped tickets. If the voucher is a fixed amount, the extra tickets count as uses on night 0, the night of
+// the sale. If it is a percentage, each extra ticket costs the organizer more money. These tickets then get the discount only if the
+// added night offers the same voucher and has enough uses left. index is the night's position in Stay.Added, and to is its event.
+// s.freed holds the results of droppedUses that no new ticket has taken over yet.
 func (s *stayPricer) voucherNights(index int, to txn.View) []uint8 {
 	if s.voucher.Code == "" {
 		return nil

@@ -84,7 +84,8 @@ type AreaMove struct {
 	Quantity         int
 }
 
-// ErrWholeBooking means that a cancellation names the only event of its booking, which has no series.
+// ErrWholeBooking means that a request to cancel one event of a booking amounts to cancelling the whole booking. The booking has no
+// other event, and the event is not in a series.
 var ErrWholeBooking = errors.New("usher: the whole booking is meant")
 
 // PlanChange works out a change. Except for a reissue, v must be from Change.WithNights. The errors are those that the log would give,

@@ -34,7 +34,7 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, from selected, nights 
 	} else if len(nights) == shard.MaxItems {
 		return input.Invalid("event_id", "cannot be added: the booking has had %d nights, which is the limit", shard.MaxItems)
 	}
-	// only narrows the request to the tickets of the old night.
+	// The method r.only narrows the request to the tickets of the old night.
 	request, err := r.only(from, to.View)
 	switch {
 	case err != nil:
@@ -149,9 +149,9 @@ func (r *Change) lateExchange(v txn.View) []chart.Problem {
 }
 
 // departures returns the tickets that go to another night, with their places and types there. c holds the valid tickets of the old
-// night. If the request gives some tickets new places, only the tickets that it names go. Otherwise all tickets go, as they also do
-// when a stay (a booking of consecutive nights) gains a night. A ticket without a new place gets the place with the same id on the new
-// night.
+// night. If the request gives some tickets new places, only the tickets that it names are returned. If it names no new places, all
+// tickets are returned. All are also returned when a stay (a booking of consecutive nights) gains a night, because the added night
+// copies every ticket. A ticket without a new place gets the place with the same id on the new night.
 func (c *candidates) departures() (changes []boxoffice.TicketChange, _ error) {
 	if max(len(c.Change.Seats), len(c.Areas), len(c.Types)) > seating.MaxSeatsPerHold {
 		return nil, input.Invalid("seats", "must name at most %d seats and places", seating.MaxSeatsPerHold)

@@ -19,7 +19,8 @@ import (
 func (p *planner) openChannel(cmd *boxoffice.ChangeTickets, free, take []uint32) []uint32 {
 	ev := p.to.Inventory()
 
-	// Among the allowed channels, choose the one whose key helps to get the places. cmd.Channel stays empty if no key helps.
+	// A channel's places can be taken only with its key. KeyFor chooses, among the allowed channels, the key that unlocks the needed
+	// places. If there is no such key, cmd.Channel stays empty.
 	keyHash := ev.KeyFor(&inventory.Item{Seats: take}, p.channelsFor(free))
 	cmd.Channel = ev.ChannelWithKey(keyHash)
 	taken := ev.FromChannel(cmd.Channel, take)

@@ -62,9 +62,9 @@ func (p *planner) priceMove(cmd *boxoffice.ChangeTickets) error {
 	return nil
 }
 
-// revisionsOfVoucherNights returns the revisions that the command must still find, by night, or nil if it depends on none. Exchanges
-// spread the tickets of one voucher over several nights. Without this check, two concurrent moves on different nights would each grant
-// what is left of the voucher's amount.
+// revisionsOfVoucherNights returns, by night, the revisions of the ticket lists that share a voucher, or nil if there are none. After
+// an exchange, tickets on several nights can share one voucher. Two concurrent moves on different nights could then both spend what is
+// left of it. The command carries these revisions, so that the state machine rejects the second move.
 func (r *Change) revisionsOfVoucherNights(v txn.View) (revisions []uint32) {
 	wasExchanged := func(t account.Ticket) bool { return t.Departed || t.Arrived() }
 	usesVoucher := func(t account.Ticket) bool {

@@ -280,8 +280,8 @@ func (r *Change) selectsByPlace(n Night, tickets, places []string) bool {
 	return n.offers(r.Action, places)
 }
 
-// only returns a copy of the request that is narrowed to the night s. seatsIn is the event with whose chart the request's seat ids and
-// criteria are resolved.
+// only returns a copy of the request that is narrowed to the night s. The request's seat ids and its criteria for the best seats are
+// looked up in the chart of seatsIn. In an exchange for another night, that is the new night.
 func (r *Change) only(s selected, seatsIn txn.View) (*Change, error) {
 	r.Night = s.Event
 	if s.byPlace || r.Best != nil {

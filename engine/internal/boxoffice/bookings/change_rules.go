@@ -39,7 +39,9 @@ func (p *planner) checkRules(tickets boxoffice.TicketList) error {
 	switch p.Action {
 	case boxoffice.ActionExchange:
 		field = "seats"
-	case boxoffice.ActionTakeBack: // a buyer who had only some seats of a table may take those seats back
+	// The table counts as split only if the buyer leaves some of its seats listed for resale. So a buyer who never had the whole table
+	// may still take back their own seats.
+	case boxoffice.ActionTakeBack:
 		listed := p.listed().list
 		countsAsSplit = func(seat uint32) bool {
 			return slices.ContainsFunc(listed, func(t candidate) bool { return t.Seat == seat })

@@ -324,11 +324,11 @@ func (r *Change) addNight(change *billing.StayChange, model, to Night, passes []
 			// An exchange has taken the ticket off its pass, so use the pass of the ticket as it was sold.
 			position = passes[ticket.SoldOn].PositionOf(ticket.SoldAs)
 		}
-		// Reissue and Revoked are the issues of the ticket's last two reissues. IsPassIssue is false for an issue from a reissue of
-		// this ticket alone.
+		// A ticket stores the issue numbers of only its last two reissues, in Reissue and Revoked. If both were reissues of this ticket
+		// alone, IsPassIssue is false for both. The ticket then no longer shows whether its pass was replaced before that.
 		hasForgottenPass := !boxoffice.IsPassIssue(ticket.Reissue) && !boxoffice.IsPassIssue(ticket.Revoked)
 		if hasForgottenPass && change.Command.Stay.Issue == 0 {
-			// The ticket no longer shows whether its pass was replaced, and a replaced pass must not admit on the new night.
+			// The pass may have been replaced, and its old code must not admit anybody on the new night.
 			position = noPass
 		}
 		added.Copies = append(added.Copies, boxoffice.Model{Key: ticket.Key, Pass: uint32(position + 1)})

@@ -68,8 +68,8 @@ func parseCursor(text string, list []string) (rank, error) {
 // lateSales is how long after the end of its sale an event's bookings still sort by their own times, in milliseconds.
 const lateSales = 24 * 60 * 60 * 1000
 
-// maxSortTime returns the highest sortTime in an event. It is known without reading an archived event, so a list of the newest
-// bookings can pass over those of the past.
+// maxSortTime returns the highest sortTime in an event. Computing it does not load an archived event. A search for the newest bookings
+// can therefore skip old events cheaply.
 func maxSortTime(event shard.EventFacts) int64 {
 	if event.OffsaleAt == 0 {
 		return math.MaxInt64

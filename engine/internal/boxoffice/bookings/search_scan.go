@@ -144,8 +144,9 @@ type searchCandidate struct {
 	isPart bool // it is a later part of a multi-event booking, whose order is stored with the first event
 }
 
-// scan adds one event's results that rank lower than below to found, newest first. It returns the highest rank that such a result can
-// have, or the zero rank if there is none.
+// scan adds one event's matching bookings to found, newest first. It skips those that rank at or above the parameter below. The result
+// is an upper bound for the ranks of the event's remaining matches, including those just added. It is the zero rank if the event has
+// none.
 func (s *searcher) scan(ctx context.Context, src *source, below rank, found *topRanks) (first rank, _ error) {
 	defer s.catalog.Replicas.Reader(src.group).Pin(src.event)()
 	var excluded rank // the rank at which the scan stopped, because found had enough higher ranks
@@ -175,7 +176,8 @@ func (s *searcher) scan(ctx context.Context, src *source, below rank, found *top
 				}
 			}
 		}
-		const keptBytes = 0 // replicas.Use only lets a long scan wait for its turn
+		// replicas.Use is called only to make a long scan wait for its turn. The scan has no memory to report to it.
+		const keptBytes = 0
 		if err := cmp.Or(ctx.Err(), replicas.Use(ctx, keptBytes), s.catalog.Replicas.Reader(src.group).ViewOffice(copyBatch)); err != nil {
 			return first, err
 		}

@@ -18,7 +18,8 @@ type leaderRequest struct {
 	Checkout  uint32 `json:"checkout"`
 	Look      bool   `json:"look,omitempty"`       // the provider has sent a webhook, so look the payment up now
 	PaymentID string `json:"payment_id,omitempty"` // with Look: the payment that the webhook names
-	Cancel    bool   `json:"cancel,omitempty"`     // the buyer gives the payment up. A node before cluster version 17 ignores it
+	// Cancel means that the buyer has abandoned the payment. Nodes older than cluster version 17 ignore this field.
+	Cancel bool `json:"cancel,omitempty"`
 	// Refunds, in place of Checkout, asks about all refunds of the event with number Event.
 	Refunds bool   `json:"refunds,omitempty"`
 	Event   uint32 `json:"event,omitempty"`

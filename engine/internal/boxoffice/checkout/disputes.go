@@ -34,9 +34,9 @@ var disputeStatuses = map[payment.DisputeStatus]dispute.Status{payment.DisputeOp
 // disputeStatusNames maps the stored states of a dispute to their public names.
 var disputeStatusNames = [...]payment.DisputeStatus{dispute.Open: payment.DisputeOpen, dispute.Won: payment.DisputeWon, dispute.Lost: payment.DisputeLost}
 
-// DisputeCommand returns the command that records a report of a dispute. The command also cancels the booking if the settings of one
-// of its events ask for that, unless one of the events has begun: a buyer who attended would get a refund if the dispute is won.
-// Events that the booking has given up do not count.
+// DisputeCommand returns the command that records a report of a dispute. The command also cancels the booking if one of its events has
+// the setting CancelOnDispute. It does not if one of the events has begun: the buyer may have attended, and would get a refund if the
+// organizer wins the dispute. Events that were cancelled from the booking, or exchanged for others, are ignored.
 func (s *Service) DisputeCommand(ctx context.Context, ref *catalog.Event, report *dispute.Report) (*shard.RecordDispute, error) {
 	cmd := &shard.RecordDispute{Report: *report}
 	if report.Booking == 0 || report.Status == dispute.Won {
@@ -57,7 +57,8 @@ func (s *Service) DisputeCommand(ctx context.Context, ref *catalog.Event, report
 	}
 	parts, err := records.Parts(ctx, ref, &bundle)
 
-	// Decide whether to cancel. An event cancels for any dispute if its CancelOnDispute is "open", and for a lost dispute if it is "lost".
+	// Decide whether to cancel. If an event's CancelOnDispute is "open", both an open and a lost dispute cancel the booking. If it is
+	// "lost", only a lost dispute does.
 	hasBegun := func(p records.Part) bool { return !s.Wall().Before(p.Event.Settings.StartsAt) }
 	cancels := func(p records.Part) bool {
 		when := p.Event.Settings.CancelOnDispute

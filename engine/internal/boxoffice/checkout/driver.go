@@ -55,21 +55,23 @@ type driver struct {
 	updated   bool   // the provider has reported an update that no lookup has seen yet
 	watched   string // the driver's key in pendingPayments; empty if it is not listed there
 
-	// forBuyer says which kind of slot the driver has: one for a waiting buyer, or one for background work. It changes only under the service's mu:
-	// while the driver is queued, or on the runner that has it.
+	// forBuyer says which kind of slot the driver has: one for a waiting buyer, or one for background work. Changing it requires the
+	// service's mu. It is changed either while the driver is queued, or by the runner that is running the driver.
 	forBuyer bool
 
 	// Other goroutines communicate with the driver through the remaining fields, which the worker's mu guards.
-	heapIndex int                 // index in the worker's resting heap; -1 while the driver works or is queued
-	changed   bool                // the checkout has changed since it was read
-	uncertain bool                // this process lost leadership and regained it
-	update    *update             // set if the provider has reported an update since the checkout was read
-	cancelled bool                // the buyer has given the payment up
-	polls     bool                // the driver waits for the turn of a low-priority poll, and cancel ends that wait
-	asked     shard.CheckoutState // the checkout's state when the current call or wait began
-	cancel    context.CancelFunc  // ends the call in progress, if there is one
-	buyer     json.RawMessage     // what the provider wants from the buyer, while it waits for the buyer
-	problem   string              // the last alarm
+	heapIndex int     // index in the worker's resting heap; -1 while the driver works or is queued
+	changed   bool    // the checkout has changed since it was read
+	uncertain bool    // this process lost leadership and regained it
+	update    *update // set if the provider has reported an update since the checkout was read
+	cancelled bool    // the buyer has given the payment up
+	// polls is true while the driver waits for a low-priority turn to poll its payment. If the provider reports an update meanwhile,
+	// the worker calls cancel, and the driver queues again with a higher priority.
+	polls   bool
+	asked   shard.CheckoutState // the checkout's state when the current call or wait began
+	cancel  context.CancelFunc  // ends the call in progress, if there is one
+	buyer   json.RawMessage     // what the provider wants from the buyer, while it waits for the buyer
+	problem string              // the last alarm
 
 	refundInFlight bool // the refund was made, and has not arrived
 	redirected     bool // the buyer is paying on another site
@@ -199,7 +201,7 @@ func (d *driver) step(info *shard.CheckoutInfo) bool {
 		d.mem.Later(d.now())
 		return false
 	}
-	// watch lists an undecided payment among those for which the provider's recent webhooks are polled.
+	// While the payment is undecided, watch registers it as pending. Usher polls the provider's recent webhooks for such payments.
 	d.watch(info)
 	step := saga.Next(d.names.Hold, info, &d.mem, d.now())
 	if step.Ask == saga.None {
@@ -255,7 +257,8 @@ func (d *driver) judge(info *shard.CheckoutInfo, step saga.Step, answer saga.Ans
 		return
 	}
 
-	// The response itself needs no entry, but the log may still be wrong about whether the provider refuses the refund.
+	// The response does not change the checkout's state. However, the log also records whether the provider is refusing a refund, and
+	// that flag may need an update.
 	if report, due := saga.RefundReport(info, &d.mem); due && d.w.s.Replicas.Supports(shard.RefusedRefundVersion) {
 		d.report.settle = report
 		d.report.due = true

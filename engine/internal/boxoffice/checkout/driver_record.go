@@ -62,7 +62,8 @@ func (d *driver) afterStep(info *shard.CheckoutInfo, settle *shard.Settle, res *
 	case shard.CheckoutUncollected:
 		d.alarm(info, "a booking was cancelled because its payment could not be captured", d.whyRefused())
 	case shard.CheckoutFailed:
-		// KeptHold recognizes a declined payment that is recorded as failed so that its hold stays held.
+		// An event can let buyers keep their hold after a declined payment. The decline is then recorded as a failure, and KeptHold
+		// tells it from a real failure.
 		wasDeclined := saga.KeptHold(&shard.CheckoutInfo{State: res.Checkout, Reason: string(settle.Reason)})
 		if !d.mem.Cancelled && !wasDeclined { // a cancelled or declined payment is no fault
 			s.Logger.Warn("usher: checkout: the payment failed", logAttrs(d.names, info, d.whyRefused())...)

@@ -18,8 +18,9 @@ import (
 // EndRequest names the payment to end, the operator who ends it, and the reason. It has the same fields as engine.EndPaymentRequest.
 type EndRequest struct{ CheckoutID, By, Reason string }
 
-// End lets an operator resolve a stuck payment without its provider. It ends the open checkout, and marks a refund that failed
-// after the provider had accepted it as handled. If the checkout's record is gone, the result's State is empty.
+// End lets an operator resolve a stuck payment without its provider. It ends the checkout if that is still open. A refund can also fail
+// after the provider has accepted it. End marks such a refund as handled. If the checkout's record is gone, the result's State is
+// empty.
 func (s *Service) End(ctx context.Context, request EndRequest) (Payment, error) {
 	if err := cmp.Or(input.CheckText("by", request.By), input.CheckReason(request.Reason, inventory.MaxReasonLen)); err != nil {
 		return Payment{}, err

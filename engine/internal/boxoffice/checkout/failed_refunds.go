@@ -217,7 +217,8 @@ func (f *FailedRefunds) convert(ctx context.Context, method string, reported *pa
 		return out, false, err
 	}
 
-	// Each partial refund has an id of its own, which ends with the amount that was refunded before it.
+	// A payment can have several partial refunds. To tell them apart, the CheckoutID of each ends with step, the amount that was
+	// refunded before it. Operators pass that id to End.
 	if step, ok := saga.ParseRefundKey(reported.Call); ok {
 		const tryInCharge = 0 // the charge already names the attempt
 		out.CheckoutID = checkoutID(reported.Charge, tryInCharge, step)
@@ -266,7 +267,9 @@ func (f *FailedRefunds) end(ctx context.Context, r *EndRequest) (seen *Payment, 
 	defer cancel()
 	f.invalidate()
 	found, err := f.list(ctx)
-	if err != nil { // continue: the checkout in the log has ended, and the refund stays listed
+	// If a provider does not respond, go on with the refunds of the others. The caller has already ended the checkout, if it was open.
+	// A refund that is missed here stays in the list of failed refunds, so the operator can try again.
+	if err != nil {
 		f.s.Logger.Warn("usher: checkout: a payment provider could not be asked for failed refunds", "err", err)
 	}
 	for i := range found {

@@ -40,9 +40,11 @@ type pendingPayments struct {
 
 	mu       sync.Mutex // may be taken while a worker's mu is held
 	byCharge map[string]*pendingPayment
-	running  bool          // run is running, or has found that the provider has no list
-	newest   time.Duration // when the last payment was added, by the jobs' clock
-	since    time.Time     // where the next list begins; zero until a payment is added
+	// running is true while the goroutine run exists. It stays true if run finds that the provider cannot list notices, so that run is
+	// not started again.
+	running bool
+	newest  time.Duration // when the last payment was added, by the jobs' clock
+	since   time.Time     // where the next list begins; zero until a payment is added
 }
 
 // pendingPayment is a payment that waits for its buyer.
@@ -73,7 +75,8 @@ func (d *driver) watch(info *shard.CheckoutInfo) {
 	}
 }
 
-// add adds a driver. unseen is how far back its payment may have changed without this node's knowledge.
+// add adds a driver. If the payment began under another leader, this node may have missed notices about it. unseen is then the
+// payment's age, and the next list reaches back that far.
 func (p *pendingPayments) add(d *driver, unseen time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -13,8 +13,9 @@ import (
 // "turn", which is the permission for one call. Package turns hands out the turns by priority, so that waiting buyers go before
 // background work.
 //
-// A call is for a payment that is known to have changed (turns.Paid) or for a waiting buyer (turns.Buyer), is background work, or is
-// the retry of a refused refund (turns.Idle). A driver is "paying" while its buyer waits.
+// There are four priorities. turns.Paid is for a payment that is known to have changed, and turns.Buyer for any other call that a buyer
+// waits for. turns.Background is for background work, and turns.Idle for retrying a refund that the provider has refused. A driver is
+// "paying" while its buyer waits.
 
 // takeTurn waits for the driver's turn, and returns true if the driver may call the provider now. It returns false if it had to wait,
 // or if the checkout has changed: the caller must then read the checkout again. A turn that was granted after a wait is kept for the
@@ -49,9 +50,9 @@ func (d *driver) takeTurn(info *shard.CheckoutInfo, step *saga.Step) bool {
 // hasLimits reports whether calls to a provider must wait for their turn.
 func (s *Service) hasLimits(method string) bool { return s.turns[method] != nil }
 
-// share returns the fraction of a provider's limits that this process may use, from 0 to 1. Each group weighs as much as its open
-// checkouts plus one, because one event may have all the buyers, and the share is the weight of the groups that this process leads.
-// Every node sees the same numbers, so the shares of all nodes add up to 1.
+// share returns the fraction of a provider's limits that this process may use, from 0 to 1. The limits are divided among the Raft
+// groups by their number of open checkouts plus one. An even division would not do, because one event may have all the buyers. This
+// process gets the portions of the groups that it leads. Every node sees the same numbers, so the shares of all nodes add up to 1.
 func (s *Service) share() float64 {
 	ledWeight := 0
 	totalWeight := 0

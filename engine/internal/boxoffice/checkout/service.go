@@ -62,9 +62,11 @@ type Service struct {
 	Config
 	Refunds *FailedRefunds
 
-	ctx     context.Context             // ends when the engine is closed
-	turns   map[string]*turns.Turns     // the rate limiter of each provider that has limits, by method
-	pending map[string]*pendingPayments // the payments that wait for buyers, for such providers that can list their webhooks
+	ctx   context.Context         // ends when the engine is closed
+	turns map[string]*turns.Turns // the rate limiter of each provider that has limits, by method
+	// pending holds the payments that wait for their buyers, by method. A provider has an entry only if it has rate limits and can list
+	// its recent webhooks.
+	pending map[string]*pendingPayments
 	metrics metrics
 	causes  causes // for tracing: see traces.go
 

@@ -35,8 +35,8 @@ type Pending struct {
 }
 
 // Await waits for the outcome of a checkout, and returns its last update. pending is nil if the outcome is known, and otherwise says
-// why the wait has ended early. If done is not nil, it decides instead of the checkout's state: it is called at first and after each
-// update or poll, and the returned update may be zero.
+// why the wait has ended early. If done is not nil, the outcome counts as known when done returns true, whatever the checkout's state.
+// Await calls done at the start, and after each update or poll. If done returns true before any update has arrived, latest is zero.
 func (s *Service) Await(ctx context.Context, ref *catalog.Event, number uint32, done func() bool) (latest Update, pending *Pending) {
 	ctx, wait := s.Replicas.BeginWait(ctx, timing.Payment, ref.Group)
 	defer wait.End(nil)

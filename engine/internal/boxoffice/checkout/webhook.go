@@ -63,8 +63,8 @@ type paymentChange struct {
 	result   WebhookResult // what to return if the handling ends before anything is recorded
 }
 
-// handlePaymentChange handles a verified webhook about the state of a payment. It looks the payment up and records the result, unless
-// the webhook tells nothing new or the checkout's driver does that.
+// handlePaymentChange handles a verified webhook about the state of a payment. It looks the payment up at the provider, and records the
+// result. It skips both steps if the webhook reports nothing new, or if the checkout's driver does the lookup instead.
 func (s *Service) handlePaymentChange(ctx context.Context, method string, provider payment.Provider, notice payment.Notice) (WebhookResult, error) {
 	c := &paymentChange{s: s, method: method, notice: &notice, key: webhookKey(method, &notice)}
 	if done, err := c.findCheckout(ctx); done {
@@ -137,8 +137,8 @@ func (c *paymentChange) checkAgain(ctx context.Context) (done bool, err error) {
 
 // record writes the result of the lookup, report, to the log.
 func (c *paymentChange) record(ctx context.Context, report *shard.Settle) (WebhookResult, error) {
-	// If the payment has the wrong amount, RefusedFirst returns a failure to record before the report, so that the payment buys
-	// nothing.
+	// A payment with the wrong amount must not buy the seats. In that case RefusedFirst returns a command that marks the payment as
+	// failed, which is recorded before the report.
 	if refused := saga.RefusedFirst(c.checkout, report); refused != nil {
 		if _, err := c.s.Record(ctx, c.ref.Group, refused); err != nil {
 			return c.result, err

@@ -257,8 +257,9 @@ func (w *worker) atBank() map[uint32]bool {
 	return all
 }
 
-// lastInherited returns the highest checkout number for which another leader may have called the provider, or MaxUint32 if that is
-// unknown. Call it after reading the checkouts that are compared with it, because it checks that the term has not changed since.
+// lastInherited returns the highest number of a checkout that this process has inherited from an earlier leader, which may already have
+// called the provider. It returns MaxUint32 if that is unknown. Read the checkouts first and call lastInherited afterwards: its check
+// of the Raft term then proves that no other leader came in between.
 func (w *worker) lastInherited() uint32 {
 	const unknown = math.MaxUint32
 	if !w.last.first || !w.s.Replicas.Alone() {

@@ -61,7 +61,8 @@ func (s *subject) isIn(text string) bool {
 // A mention is a change that removes the person from somebody else's order.
 type mention struct {
 	boxoffice.ChangeOrder
-	attends bool // otherwise the person has only sold or organized it
+	// attends is true if the person is an attendee. It is false if the order names them only as staff, such as its seller.
+	attends bool
 }
 
 // visitMentions looks for the person in the order of booking booking, which belongs to somebody else, and notes the change that removes
@@ -104,8 +105,8 @@ func (f *findings) visitMentions(o *boxoffice.Office, booking uint32) {
 	f.mentions = append(f.mentions, found)
 }
 
-// attendsByNoteOnly reports whether this run repeats the erasure after a restore, and has yet to erase a booking in which a note says
-// that the person attends.
+// attendsByNoteOnly handles an erasure that is repeated after a restore. The restored order may not contain the person's address, but
+// the original erasure has noted that they attend. It reports whether the booking has such a note, and this run has not erased it yet.
 func (f *findings) attendsByNoteOnly(o *boxoffice.Office, booking uint32) bool {
 	isRestore := !f.canNote() // a restore takes no notes of its own
 	return isRestore && !f.erased[f.at.bookingRecord(booking)] && f.isNoted(o, ofAttendee, booking)

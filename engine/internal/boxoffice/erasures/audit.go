@@ -148,8 +148,9 @@ func (r *run) hasErased(at eventRef, kind publicid.Kind, number uint32) bool {
 	return kind != publicid.Party && r.erased[record{eventRef: at, booking: kind == publicid.Booking, number: number}]
 }
 
-// isErasedCheckin reports whether a check-in belongs to a booking that this run has erased. A check-in that was undone may be
-// forgotten after inventory.Retention. It could then belong to any booking of its event, and so counts if any of them was erased.
+// isErasedCheckin reports whether a check-in belongs to a booking that this run has erased. The state may forget a check-in that was
+// undone, once inventory.Retention has passed. Its booking is then unknown. To be safe, the result is true if this run has erased any
+// booking of the check-in's event.
 func (r *run) isErasedCheckin(id publicid.CheckinID) (bool, error) {
 	var scan boxoffice.Checkin
 	var known bool

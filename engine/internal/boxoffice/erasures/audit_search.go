@@ -45,8 +45,9 @@ func (r *run) coversVenues(venues []string) bool {
 	return len(venues) > 0 && !slices.ContainsFunc(venues, func(v string) bool { return !r.hasVenueOf(v) })
 }
 
-// isForeign reports whether the share of an entry belongs to an organizer who has none of the erasure's venues. Only the rejected
-// calls of such an organizer can name something in them.
+// isForeign reports whether the search can skip the share of the audit log that contains e. It can if the share belongs to an organizer
+// who has none of the erasure's venues, because that organizer's accepted calls cannot concern those venues. Rejected calls can, so
+// they are never skipped.
 func (s *auditSearch) isForeign(d *directory.Directory, e *directory.AuditEntry) bool {
 	var venues []string
 	if v := rawField(e.Action, `"v":"`); v != "" {
@@ -57,7 +58,8 @@ func (s *auditSearch) isForeign(d *directory.Directory, e *directory.AuditEntry)
 	if e.Pool == directory.AuditRejected || len(venues) == 0 || slices.ContainsFunc(venues, s.hasVenueOf) {
 		return false
 	}
-	// Check that the entry is in that organizer's own share. A node that did not know the key used the share of all venues.
+	// Check that the entry is in that organizer's own share. It may not be: if the node that logged the call did not know the API key,
+	// it stored the entry in the share for callers with all venues.
 	var record directory.AuditRecord
 	return json.Unmarshal([]byte(e.Action), &record) == nil && e.Share == directory.AuditShareOf(strings.Join(venues, ","), record.Name)
 }

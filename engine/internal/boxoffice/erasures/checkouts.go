@@ -65,7 +65,8 @@ func (r *run) eraseCheckouts(ctx context.Context, g int) error {
 func (r *run) visitCheckout(o *boxoffice.Office, g int, n uint32, items []group.EraseItem) (_ []group.EraseItem, hold *findings) {
 	checkout, known := o.Seats().Checkout(n)
 	order := o.UnpaidOrder(n)
-	if !known { // nothing tells whose order it is, and it can no longer become that of a booking
+	// The checkout's record is gone, so the order's buyer is unknown. The order can never become a booking, so it is safe to erase.
+	if !known {
 		return append(items, group.EraseItem{Kind: group.EraseUnpaidOrder, Number: n}), nil
 	}
 	f := &findings{run: r, at: eventRef{g, checkout.Event}}
@@ -73,8 +74,9 @@ func (r *run) visitCheckout(o *boxoffice.Office, g int, n uint32, items []group.
 		return items, nil
 	}
 
-	// A search by holder misses the hold if only the checkout shows that it is the person's. Such a hold is added here, with its bundle
-	// if it covers several events.
+	// The later search of the event finds holds by their holder id. It would miss this hold if the person's address is only in the
+	// checkout's order or options. So add the hold here. If it covers several events, add its bundle too, which links its parts in
+	// those events.
 	var holder []byte
 	h, holdIsKnown := o.Seats().Event(checkout.Event).Hold(checkout.Hold) // the state forgets holds some time after their end
 	if holdIsKnown {

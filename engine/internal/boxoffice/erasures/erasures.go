@@ -38,8 +38,9 @@ import (
 // ErrUnknown means that there is no erasure with an id.
 var ErrUnknown = errors.New("usher: no such erasure")
 
-// Wait is how long Begin waits until the state is erased. An erasure spares everything that is created later than that, so
-// it never hits what was created after Begin has returned.
+// Wait is how long Begin waits until the state is erased. It is also the erasure's cutoff: records that are created more than Wait
+// after the request are spared. So if Begin times out and the erasure continues in the background, it does not erase what the caller
+// creates afterwards.
 const Wait = 10 * time.Second
 
 // Service begins erasures, and applies them.
@@ -135,8 +136,8 @@ func (s *Service) add(ctx context.Context, k key, r *Request) (id [16]byte, err 
 		return id, err
 	}
 
-	// Describe the person only by keyed hashes. For an address, Guest is the hash from which the person's holder ids as a guest, a
-	// buyer without an account, are derived.
+	// Describe the person only by keyed hashes. A guest, who is a buyer without an account, has holder ids that are derived from a hash
+	// of their e-mail address. An erasure by address stores that hash in Guest, so that it finds those holder ids too.
 	now := s.Replicas.Reader(directoryGroup).Now()
 	spec := &directory.ErasureSpec{ID: id, KeyID: k.id(), Kind: r.Kind, Venues: r.Venues, At: now, Deadline: now + s.Within.Milliseconds()}
 	if r.Kind == directory.OfEvent {

@@ -53,8 +53,9 @@ func (r *run) eraseInRoom(ctx context.Context, at eventRef, room uint32) error {
 	defer r.pinRoom(at.group, room)()
 	var items []group.EraseItem
 	if err := walk(ctx, at.group, r.viewRooms, func(rs *waitroom.Rooms) uint32 { return rs.Room(room).LastInvitation() }, func(rs *waitroom.Rooms, n uint32) {
-		// An invitation loses its code if that identifies the person, or is any address in the erasure of an event. Otherwise, if the
-		// erasure covers ("owns") the invitation's holder id, a pseudonym replaces that id.
+		// Erase the invitation's code if it is the person's holder id or address. When all buyers of an event are erased, erase every
+		// code that is an e-mail address. If the code can stay but the holder id belongs to the person, replace that id with a
+		// pseudonym.
 		invitation, ok := rs.Room(room).InvitationAt(n)
 		if !ok {
 			return
@@ -73,8 +74,9 @@ func (r *run) eraseInRoom(ctx context.Context, at eventRef, room uint32) error {
 	return r.erase(ctx, at, items)
 }
 
-// coversRoom reports whether the invitations of a waiting room with these events may be erased. All events must be at the erasure's
-// venues, and the sale of each event that the erasure does not search must have ended, because the invitations are needed until then.
+// coversRoom reports whether the invitations of a waiting room with these events may be erased. Two conditions apply. All the events
+// must be at the erasure's venues. And if the room also serves events that the erasure is not about, their sales must have ended,
+// because they need the invitations until then.
 func (r *run) coversRoom(g int, events []uint32) (covered bool, err error) {
 	if len(events) == 0 {
 		return false, nil

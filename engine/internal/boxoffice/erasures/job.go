@@ -25,8 +25,8 @@ type job struct {
 	rotation rotation               // chooses the organizer whose turn it is
 }
 
-// Start starts the job that applies erasures while this process leads the directory. Only one process may: a second one could
-// still be searching when the caller has got its response, and erase what is created then.
+// Start starts the job that applies erasures while this process leads the directory. No other process may apply them. It could still be
+// searching after the caller was told that the erasure is done, and would then erase records that the caller creates afterwards.
 func (s *Service) Start(r *jobs.Runner) {
 	for _, n := range s.Replicas.Nodes() {
 		r.WhileLeading(n.Group(directoryGroup).Leadership(), func(term *jobs.Runner) {
@@ -46,8 +46,8 @@ func (j *job) applyOpen(ctx context.Context) time.Duration {
 		return jobs.Never
 	}
 
-	// Make one attempt for each open erasure. If e has erased the state, it only waits for the person's unfinished payments, and is
-	// continued directly. Otherwise the rotation chooses which erasure gets the attempt, which need not be e.
+	// Make as many attempts as there are open erasures. If e.Erased is set, e only waits for the person's unfinished payments, so
+	// attempt e itself. Otherwise give the attempt to the organizer whose turn it is, which may mean another erasure than e.
 	k, open := j.open()
 	for _, e := range open {
 		if e.Erased {

@@ -129,8 +129,9 @@ func latest[T any](m *accessMerge, l label, own *T, ownRevision uint32, find fun
 		m.noteRepeated(l.name+" was removed", l.removal)
 		return nil
 	case revisionAfter > min(ownRevision, revisionBefore):
-		// The other cluster has changed the record. Repeat only the fields that differ from the version that it began with, base. If
-		// it began with an older version than own, its unchanged fields must not undo what the restored state has decided since.
+		// The other cluster has changed the record. Repeat only the fields that it has changed, which are those that differ between
+		// base and after. base is the version that the other cluster began with, which may be older than own. Copying all fields would
+		// then undo the changes that own has and base lacks.
 		base := own
 		if before != nil && revisionBefore <= ownRevision {
 			base = before

@@ -153,8 +153,8 @@ func (r *run) hasVenueOf(eventID string) bool {
 	return len(r.Venues) == 0 || slices.Contains(r.Venues, access.VenueOf(eventID))
 }
 
-// searches reports whether an event is searched. The other events of the erasure's venues are changed only for a booking that
-// spans several.
+// searches reports whether the erasure scans an event for the person's records. The erasure of a person scans all events at its venues.
+// The erasure of an event scans only that event, but still follows a multi-event booking into the other events at its venues.
 func (r *run) searches(at eventRef) bool {
 	id, ok := r.events[at]
 	if r.Kind == directory.OfEvent {

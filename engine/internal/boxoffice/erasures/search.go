@@ -127,8 +127,9 @@ func (f *findings) commitAll(ctx context.Context) error {
 	return f.eraseMentions(ctx)
 }
 
-// ownsBooking reports whether booking n is the person's, and older than the erasure. A noted booking always counts. Otherwise the
-// holder, the address or the shop's order reference must match, but an erasure by holder id accepts only the holder.
+// ownsBooking reports whether booking n is the person's, and older than the erasure. A noted booking always counts. Otherwise it
+// depends on the kind of erasure. An erasure by address compares the holder id, the order's address and the shop's order reference. An
+// erasure by holder id compares only the holder id.
 func (f *findings) ownsBooking(o *boxoffice.Office, n uint32) bool {
 	e := o.Seats().Event(f.at.event)
 	b := e.Booking(n)
@@ -234,7 +235,8 @@ func (f *findings) visitHold(o *boxoffice.Office, n uint32) {
 	}
 	f.addHold(h, n)
 
-	// The erasures of a package's earlier nights may have spared an unpaid hold, so erase its other parts too.
+	// A package is several events that are sold together. When its earlier events were erased, this unpaid hold may have been spared,
+	// because this event was still on sale. So erase the hold's parts in those events now.
 	isUnpaidBundle := h.State() != inventory.HoldBooked && h.Bundle() != 0
 	if f.Kind == directory.OfEvent && isUnpaidBundle && o.PriceTerms(f.at.event, n).Package != nil {
 		f.bundles = append(f.bundles, h.Bundle())
@@ -261,8 +263,8 @@ func (f *findings) visitLinkedHold(o *boxoffice.Office, n uint32) {
 	}
 }
 
-// addHold adds a hold to the findings. It skips a waiting room's pending offer, whose holder is only the keyed hash that its queue
-// ticket keeps too.
+// addHold adds a hold to the findings. It skips a hold that a waiting room has made for a buyer who has not picked it up yet. Such a
+// hold has no holder id to erase, only a keyed hash, which the buyer's queue ticket stores anyway.
 func (f *findings) addHold(h inventory.Hold, n uint32) {
 	if !isErased(h.Holder()) && !h.Pending() {
 		f.holds = append(f.holds, group.EraseItem{Kind: group.EraseHold, Number: n, Holder: f.pseudonym(h.Holder())})

@@ -42,11 +42,13 @@ func (f *findings) inRunningSeason(o *boxoffice.Office, bundle uint32) bool {
 	return b.IsSplit() || o.PriceTerms(first.Event, first.Hold).Package != nil
 }
 
-// eraseRenewals erases the renewals of the bookings that a search has found. They have the bookings' holders,
-// but may have no address by which a search could find them, or may have got last season's details since the erasure began.
+// eraseRenewals erases the renewals of the bookings that a search has found. The ordinary search can miss a renewal for two reasons.
+// The renewal may have no e-mail address to match. Or it may have copied the buyer's details from last season's booking after the
+// erasure began.
 //
-// The order of the steps leaves no gap for a payment. Once a hold is erased, no new order gets those details (see
-// boxoffice.PayOrder.CopiedFrom). An earlier order then waits for its payment, or else it has become a booking.
+// A renewal may be paid while this runs, so the order of the steps matters. First the holds are erased, after which no new order copies
+// the buyer's details (see boxoffice.PayOrder.CopiedFrom). An order that has copied them already is either still unpaid, or has become
+// a booking. The second step erases the unpaid orders, and the third the new bookings.
 func (f *findings) eraseRenewals(ctx context.Context) error {
 	if f.Kind == directory.OfEvent || len(f.linkedBookings) == 0 {
 		return nil

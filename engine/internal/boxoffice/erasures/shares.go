@@ -23,8 +23,10 @@ import (
 // venues, or one key for all venues, could take all slots.
 const reservedSlots = directory.MaxOpenErasures / 10
 
-// checkShare returns an error unless an organizer may open another erasure. It may take half of what the others leave free.
-// Erasures in some of its venues count as its own, because a page's origin narrows the venues of a key.
+// checkShare returns an error unless an organizer may open another erasure. An organizer may use half of the slots that other
+// organizers leave free. An open erasure counts as the organizer's own even if it covers only some of the organizer's venues. That is
+// because a call from a web page is limited to the venues that allow the page's origin, so one API key can appear with several lists of
+// venues.
 func checkShare(organizer []string, open []*directory.Erasure) error {
 	own := 0
 	free := directory.MaxOpenErasures - len(open)

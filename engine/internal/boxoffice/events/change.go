@@ -30,8 +30,10 @@ import (
 type Change struct {
 	Override bool                        // make the change even if it breaks the waiting room's guarantee of tickets
 	Apply    func(*eventspec.Spec) error // edits a copy of the settings
-	Vouchers []string                    // the codes of vouchers from the event's separate list that Apply should see too
-	Nights   []string                    // the events that a new waiting room of the series is for; empty: all whose sale has not ended
+	// An event stores vouchers both in its settings and in a separate list. Vouchers names the codes from that list that Apply may
+	// edit. They are added to the copy of the settings that Apply gets.
+	Vouchers []string
+	Nights   []string // the events that a new waiting room of the series is for; empty: all whose sale has not ended
 }
 
 // PlanChange returns the command that applies change to an event's settings, and warnings about prices, vouchers, channels and dates.

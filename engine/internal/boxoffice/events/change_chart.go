@@ -63,8 +63,9 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 	next := move.next
 	cmd.Chart = move.sum
 
-	// Priced tells the state machine that existing sales need the present settings and chart. That also applies to renamed seats in a
-	// series, because season passes go by the seat ids of their sale.
+	// Priced makes the state machine keep a copy of the old settings and chart, for the sales that were made with them. That is needed
+	// if prices change. It is also needed if seats are renamed in a series, because a season pass identifies its seat by the id that
+	// the seat had when it was sold.
 	changesPrices := !ref.Settings.SamePrices(next) || !sameCategories(ref.Chart, newChart)
 	renamesSeatsInSeries := len(to.Renamed) > 0 && ref.Settings.Series != ""
 	cmd.Priced = changesPrices || renamesSeatsInSeries

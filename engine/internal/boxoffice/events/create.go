@@ -213,7 +213,8 @@ func (m *Manager) assignGroup(ctx context.Context, assignment *directory.PlaceEv
 	}
 	// This process may still know an earlier event with the id.
 	if ref := m.Catalog.Cached(id); ref != nil {
-		_, _ = m.Catalog.Current(ctx, ref) // it forgets the event if that is deleted
+		// Current checks the cached event against the state, and drops it from the cache if it was deleted.
+		_, _ = m.Catalog.Current(ctx, ref)
 	}
 	return replicas.Applied(m.Replicas.AwaitWrites(ctx, directoryGroup))
 }
@@ -260,8 +261,9 @@ func (m *Manager) checkPossible(ctx context.Context, set *settings.Settings, by 
 	return err
 }
 
-// checkSeries rejects a series that has events of other venues. It is needed only during an upgrade, while the caller's venues cannot
-// be sent to the directory and by is empty. Afterwards the directory keeps the series of organizers apart.
+// checkSeries rejects a series that has events of other venues. Normally the directory keeps the series of different organizers apart,
+// using the caller's venues in by. During an upgrade, older nodes cannot decode those venues, so by is empty and this check is made
+// instead.
 func (m *Manager) checkSeries(ctx context.Context, set *settings.Settings, by directory.Scope) error {
 	venues := m.Venues(ctx)
 	if set.Series == "" || len(venues) == 0 || len(by) > 0 {

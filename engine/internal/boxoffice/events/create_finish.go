@@ -40,7 +40,9 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 	// that buyers make while they wait. A guest is a buyer without an account.
 	create.Limits = m.holdLimits(&set)
 	if set.WaitingRoom == nil {
-		create.Limits.Guests.NoGuests = false // no guest can be waiting for the event yet, and most events then store no limits
+		// Without a waiting room, no guest can be waiting for the event, so this rule is not needed yet. Clearing it leaves the limits
+		// of most events empty, and empty limits are not stored.
+		create.Limits.Guests.NoGuests = false
 	} else {
 		x, err := m.Charts.Index(create.Chart)
 		if err != nil {
@@ -51,8 +53,9 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 			create.Limits.Offers = nil // the first request stores them with a command of their own
 		}
 	}
-	// A deleted event's id can be used again, so the activation names this placement by its nonce, and the event gets an epoch of its
-	// own. The epoch tells the event's seat versions from those of an earlier event with the id.
+	// A deleted event's id can be used again, so the id alone is ambiguous. The activation therefore includes the placement's nonce, a
+	// value that is unique to this placement. The event also gets a unique epoch, by which clients tell its seat versions from those of
+	// an earlier event with the same id.
 	activate := &directory.ActivateEvent{EventID: create.ID}
 	if m.Replicas.Supports(raftfsm.Version16) { // older clusters cannot delete events
 		create.Epoch = directory.UniqueEpoch(&create)

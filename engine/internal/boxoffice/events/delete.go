@@ -100,8 +100,9 @@ func (m *Manager) DeleteChart(ctx context.Context, chartID string, oldVersions b
 	return replicas.Applied(m.forget(ctx, noEvent, directoryGroup))
 }
 
-// checkDraftOwner rejects a caller who may not delete the draft of a chart id, if there is one. The state machine checks only the
-// venues that share the caller's quotas, and a web origin or an event scope can limit the caller to fewer.
+// checkDraftOwner rejects a caller who may not delete the draft of a chart id, if there is one. The state machine checks ownership too,
+// but against all venues of the caller's organizer. The caller may be limited to fewer venues, by the web origin of the call or by an
+// API key for certain events.
 func (m *Manager) checkDraftOwner(ctx context.Context, chartID string) error {
 	var draft *directory.Draft
 	err := m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { draft, _ = d.Draft(chartID, nil) })

@@ -14,9 +14,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file has the background job that a group's leader runs for events that are over or cancelled. It publishes a notification in
-// the feed when an event has ended. And it cancels the "bundles" of a cancelled event, which are bookings over several events, if
-// another group, their "home", coordinates them.
+// This file has the background job that a group's leader runs for events that are over or cancelled. It publishes a notification in the
+// feed when an event has ended. It also helps to cancel "bundles", which are bookings over several events. A bundle can be cancelled
+// only in its "home", the group of its first event. If a cancelled event has bundles whose home is another group, the job sends the
+// cancellations there.
 
 // PollInterval is how often leaders check for events that have ended.
 const PollInterval = 10 * time.Second
@@ -92,8 +93,8 @@ func (m *Manager) endEvents(ctx context.Context, group int, starts map[uint32]ca
 	}
 }
 
-// isTimeToNotify reports whether an event counts as ended, which it does settings.EndsAfter after its start, and has not been over for
-// longer than notifyWithin.
+// isTimeToNotify reports whether an event has ended within the last notifyWithin. An event counts as ended settings.EndsAfter after its
+// start.
 func isTimeToNotify(startsAt, now time.Time) bool {
 	since := now.Sub(startsAt)
 	return settings.EndsAfter <= since && since <= settings.EndsAfter+notifyWithin

@@ -148,7 +148,8 @@ func (m *Manager) writePackage(ctx context.Context, season *catalog.Season, name
 }
 
 // eventsToWrite returns the events that are among ids or that have the package now, the latest first. It skips cancelled events. It
-// also skips events that have ended, since they may be evicted from memory, unless ids is empty because the package is being deleted.
+// also skips events that have ended, because they may be evicted and would have to be loaded. A deletion, for which ids is empty, does
+// include the events that have ended.
 func (m *Manager) eventsToWrite(ctx context.Context, season *catalog.Season, name string, ids []string) (events []*catalog.Event, _ error) {
 	for _, l := range slices.Backward(season.Listings) {
 		summary, err := m.Catalog.Summary(l)

@@ -221,7 +221,8 @@ func corrections(o *boxoffice.Office, group int, events []*directory.Listed, now
 	return cmds
 }
 
-// measure returns an event's actual footprint, and whether the directory has a different one and would accept the correction.
+// measure returns an event's actual footprint. differs is true if the directory needs a correction: its footprint is out of date, and
+// it would accept the new footprint now.
 func measure(o *boxoffice.Office, listed *directory.Listed, now int64) (footprint directory.Footprint, differs bool) {
 	no, found := o.Seats().Find(listed.ID)
 	if !found || !listed.Active || !listed.Accepts(now, o.SettingsVersion(no)) {
@@ -230,7 +231,8 @@ func measure(o *boxoffice.Office, listed *directory.Listed, now int64) (footprin
 	footprint = listed.Footprint
 	footprint.Version = o.SettingsVersion(no)
 	footprint.Archived = o.Seats().Archived(no)
-	if isMeasured(o, no, listed) { // only the archiving can be news
+	// The directory has the right sizes, so the only thing that can have changed is whether the event is archived.
+	if isMeasured(o, no, listed) {
 		return footprint, footprint.Archived != listed.Archived
 	}
 

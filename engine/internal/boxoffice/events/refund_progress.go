@@ -61,7 +61,9 @@ const leaderTimeout = time.Second
 
 // refundStatus describes the refund of a booking for which no provider has anything left to do.
 type refundStatus struct {
-	ofEvent bool             // the event's cancellation refunds it: Usher took its payment, and it was not cancelled earlier
+	// ofEvent is true if the refund is caused by the event's cancellation. It is false for an imported booking, and for a booking that
+	// was cancelled before the event was.
+	ofEvent bool
 	owedBy  billing.Refunder // who must still pay the refund out; ByProvider means that nothing is owed
 }
 
@@ -144,8 +146,9 @@ func (c *Refunds) addNight(v txn.View, n uint32, cancelledAt int64) {
 	night := booking.NightOf(v.No)
 	imported := booking.Imported()
 	share := booking.LedgerOf(night)
-	// An open night awaits a refund if it has money that the organizer does not keep. A night that has ended counts if a refund for a
-	// cancellation was recorded since the event was cancelled, and stays pending until the provider has made that refund.
+	// Decide whether this night counts as one of the event's refunds. A night that is not cancelled yet counts as pending if it has
+	// money to refund. A night that has ended counts if its refund was recorded at or after the event's cancellation. That refund is
+	// pending until the provider has made it.
 	open := !booking.Sale().Cancelled && booking.Nights[night].End == 0
 	status := refundStatus{ofEvent: open && share.Net > share.Kept && !imported}
 	pending := open

@@ -111,8 +111,9 @@ func (m *Manager) reserveRoom(ctx context.Context, p *plannedRoom) error {
 }
 
 // storeRoomRules stores two sets of rules with the events that are about to join a room: the rules for guests, and those for
-// "requests", in which waiting buyers name the seats that they want. The room's command has no space for these rules, and people who
-// wait in the room may be admitted to the events at once. Without a room the rules have no effect.
+// "requests", in which waiting buyers name the seats that they want. The rules must be in place first, because people who already wait
+// in the room may be admitted to these events at once. They do not fit into the room's command, so each event gets a separate command.
+// If the room's command then fails, no harm is done: without a room the rules have no effect.
 func (m *Manager) storeRoomRules(ctx context.Context, p *plannedRoom) error {
 	for _, ref := range p.joining {
 		cmd := &boxoffice.LimitHolds{Event: ref.No, IfVersion: ref.Version, Limits: m.holdLimits(&ref.Settings)}
@@ -173,8 +174,8 @@ func (m *Manager) nightsOnSale(ctx context.Context, ref *catalog.Event) (ids []s
 	return ids, err
 }
 
-// checkWholePackages rejects a waiting room for only some nights of a package. A claim has one admission, so nobody could buy the
-// package.
+// checkWholePackages rejects a waiting room for only some nights of a package. A package is held in one claim, and a claim carries the
+// admission of one waiting room. If the nights did not all share that room, nobody could buy the package.
 func checkWholePackages(inRoom []*catalog.Event, onSale []string) error {
 	outside := make(map[string]bool)
 	for _, id := range onSale {

@@ -31,8 +31,8 @@ type cachedStart struct {
 // salesCachedFor is how long the cache is valid.
 const salesCachedFor = time.Second
 
-// IsSelling reports whether an event of the group is on sale. A sale begins at OnsaleAt, or with a presale. It ends at OffsaleAt
-// (without one, when the event begins), or earlier once no seat or place is left to sell or to pay for.
+// IsSelling reports whether an event of the group is on sale. A sale begins at OnsaleAt, or with a presale. It ends at OffsaleAt or, if
+// that is not set, when the event begins. It also ends once no seat or standing place is free or held.
 func (s *Sales) IsSelling(group int) bool {
 	select {
 	case <-s.Opened:

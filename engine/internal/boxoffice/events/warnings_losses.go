@@ -121,8 +121,8 @@ func categoryLosses(ctx context.Context, ref *catalog.Event, next *chart.Index, 
 	return all, err
 }
 
-// splitCategories maps each category that loses seats or areas to a new category, to the name of that new one. A category is new if
-// the old chart did not use it, and it is not just another name for an old one.
+// splitCategories finds the seats and areas that move into a new category. The result maps the name of their old category to the name
+// of the new category. A category is new if the old chart did not use it, and it is not just another name for an old one.
 func splitCategories(old, next *chart.Index, usedBefore map[string]bool, renamed map[string]string) map[string]string {
 	newNames := make(map[string]bool)
 	for _, name := range renamed {
@@ -192,7 +192,8 @@ func countWaiting(ctx context.Context, ref *catalog.Event) (map[uint32]int, erro
 	}
 }
 
-// channelWarnings lists the seats that changes of channels take from blocks, and from channels whose seats they do not set.
+// channelWarnings warns when a change gives a channel seats that are blocked, or that belong to another channel. There is no warning if
+// the same request ends that other channel or sets its seats, because the caller then intends the loss.
 func channelWarnings(ctx context.Context, ref *catalog.Event, changes inventory.ChannelChanges) (all []chart.Problem, _ error) {
 	replaced := make(map[string]bool)
 	for _, c := range changes {

@@ -76,8 +76,9 @@ func (s *Service) count(ctx context.Context, id network.ID, to, messageID string
 	return ctx.Err()
 }
 
-// causedBy returns the mark of the guest against whose network a booking's message counts. It returns 0 if the message is not counted,
-// because the booking was paid for, or because the organizer caused the message.
+// causedBy decides whether a message about a booking counts against the mail limits. If so, it returns the booking's mark, which
+// identifies the network of the guest who made the booking. It returns 0 if the booking was paid for, or if the organizer caused the
+// message.
 func (b *booking) causedBy(kind mail.Kind) network.Mark {
 	told, _ := b.log.Told()                                         // what the buyer's last message said
 	paidLater := b.order.Amount != nil && b.order.Amount.Amount > 0 // for a move to better seats
