@@ -34,7 +34,8 @@ func (c *CorrectLedger) Fields(f *fields.Fields) {
 	key(f, &c.Key)
 }
 
-// apply makes all of the corrections, or none. The error is ErrBookingChanged if another amount is kept by now.
+// apply makes all of the corrections, or none. It fails with ErrBookingChanged if the money that the organizer has kept is no longer
+// the amount that the caller has read (the entry's From).
 func (c *CorrectLedger) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		if out.Err = c.refuse(o); out.Err != nil {

@@ -51,8 +51,9 @@ func (c *DeleteEvent) apply(o *Office, now int64, out *shard.Result) {
 		return
 	}
 
-	// A renewal, the long hold for a season's subscriber, prevents the deletion as a reservation over several events (a bundle)
-	// does. A renewal for only the last event of its package has no bundle, so RefuseDeletion misses it.
+	// An active renewal, which is a long hold for a season's subscriber, also prevents the deletion. Most renewals cover several
+	// events, and RefuseDeletion finds them as bundles. A renewal that covers only one event is in no bundle, so this loop looks for
+	// it.
 	for _, h := range o.seats.Event(event).Holds() {
 		if h.Renewal() && h.State() == inventory.HoldHeld {
 			out.Err = shard.ErrHasBundles

@@ -108,8 +108,8 @@ func (c *ChangePackageHold) refuse(o *Office, now int64, out *shard.Result) erro
 		return err
 	}
 
-	// A voucher whose uses count over the whole series is checked only with the first night. Checking a later night serves that
-	// night's waiting list, whose offers may have used the voucher up, so the first night is checked again.
+	// A voucher's limit may apply to the whole series, and then only the first night checks it. But checking a later night also
+	// makes offers to that night's waiting list, and an offer may use the voucher up. So check the first night once more.
 	first := &c.Nights[0]
 	out.Event = first.Terms.Event
 	if first.Terms.Limits.Series != 0 {

@@ -100,9 +100,13 @@ func (c *PayOut) refuse(o *Office, e *inventory.Event) error {
 // maxTaxNote is the maximum size in bytes of JournalRecord.Tax.
 const maxTaxNote = 64 << 10
 
-// JournalRecord is a stored journal entry, with details about tax. An entry of kind shard.JournalTax has either Tax or Resold set.
-// It precedes the entries for the money that its change refunds or keeps, and its Payment is the extra payment for the change, or
-// else the booking. In an entry that gives money to a night of a booking, Tax describes the tax in that money.
+// JournalRecord is a stored journal entry, with details about tax.
+//
+// An entry of kind shard.JournalTax records how a change of the booking affects its tax, and has either Tax or Resold set. It is
+// written before the entries for the money that the change refunds or keeps. Its Payment is the extra payment that was made for the
+// change, or the booking itself if there was none.
+//
+// An entry that gives money to one night of a booking can have Tax too, which then describes the tax included in that money.
 type JournalRecord struct {
 	shard.JournalEntry
 	Tax    string // opaque to the state machine

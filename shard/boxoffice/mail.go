@@ -149,7 +149,8 @@ func (c *NoteMail) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 
-		// The message replaces a rejection before it, if it is a rejection too or a successful retry.
+		// If the last message in the log was rejected, the new message overwrites it in two cases: the new message was rejected too,
+		// or it has the same content and so is a successful retry.
 		if rejection := log.Rejected(); rejection != nil {
 			isRejected := message.Reply != 0
 			isRetry := message.Content == rejection.Content

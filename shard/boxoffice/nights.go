@@ -21,8 +21,8 @@ import (
 type ChangeNights struct {
 	Event, Booking uint32 // the first record, whose event remembers Key
 
-	// Nights lists a change for each night, without a key, and with only the Amount of its Payment. An ActionCancel without Changes
-	// cancels the whole night, including its tickets that are up for resale.
+	// Nights lists one change for each night. The changes have no idempotency keys of their own, and in each change's Payment only
+	// Amount is set. An ActionCancel without Changes cancels the whole night, including its tickets that are up for resale.
 	Nights []ChangeTickets
 
 	// To is set for an exchange for another night. Nights then holds only the ActionCancel that ends the old tickets.
@@ -32,11 +32,13 @@ type ChangeNights struct {
 	Payment Payment // of all nights
 	Key     inventory.Key
 
-	// Revisions lists, by the index of a night, the Tickets.Revision that the change was priced with, or 0 for any. It is for nights
-	// whose tickets share a voucher with the changed tickets, and needs shard.OriginsVersion.
+	// Revisions guards the price of a change when several nights share a voucher: the price then depends on the tickets of other
+	// nights too. Element i is the Tickets.Revision that the booking's night i must still have, or 0 for any. The field needs
+	// shard.OriginsVersion.
 	Revisions []uint32
 
-	// Revision is the Office.RevisionOfNights that the change was worked out with, or 0 for any. It needs shard.SpansVersion.
+	// Revision guards the booking as a whole, where Revisions guards single nights. Unless it is 0, Office.RevisionOfNights must
+	// still return this value. The field needs shard.SpansVersion.
 	Revision uint32
 	Stay     *Stay // set if a span is extended, shortened or shifted
 }

@@ -66,8 +66,8 @@ func (o *Office) RevisionOfNights(event, booking uint32) uint32 {
 	}
 	revision := uint32(1)
 	for _, night := range nights {
-		// A change of tickets counts twice, so that the sum still grows when an ended night gets tickets again and loses the 1 for
-		// its end.
+		// Each night adds 2 for each change of its tickets, and 1 if it has ended. An ended night can get tickets again. It then
+		// loses the 1 but gains 2, so the sum still grows.
 		revision += 2 * o.Tickets(night.Event, night.Booking).Revision
 		if night.End != 0 {
 			revision++

@@ -67,8 +67,9 @@ func (o *Office) GrantsVouchers(now int64, uses []StayVoucher) bool {
 	return o.vouchersCover(uses)
 }
 
-// vouchersCover reports whether the vouchers' limits leave room for the new tickets. Over a series only the tickets are checked,
-// because the booking already counts as one use there.
+// vouchersCover reports whether the vouchers' limits leave room for the new tickets. If a voucher's limits apply to a whole series,
+// its tickets in the series are checked, but not its uses in the series: the booking already counts as one use, and a further night
+// adds none.
 func (o *Office) vouchersCover(uses []StayVoucher) bool {
 	exceeds := func(count, limit uint32) bool { return limit > 0 && count > limit }
 	var seriesTickets uint32

@@ -34,15 +34,15 @@ type Origin struct {
 	Live uint32
 }
 
-// Descent links a ticket to the ticket that was sold.
+// Descent links a ticket that has arrived by an exchange to its ancestor: the ticket that the buyer originally bought.
 type Descent struct {
 	Index uint32 // in the TicketList of the new night
 
-	// Sold is 1 + the index of the sold ticket in the TicketList of Origin.Night. It is 0 if a change of a stay has added the
-	// ticket, if an earlier exchange has not recorded it, or if no night has sold it.
+	// Sold is 1 + the index of the original ticket in the TicketList of Origin.Night. It is 0 if that ticket was not part of a sale,
+	// for example because it was added when a stay was extended. It is also 0 if an earlier exchange did not record the original.
 	Sold uint32
 
-	// A change of a stay adds tickets that no night has sold. Once such a ticket is exchanged, these fields name the ticket that was added.
+	// If the original ticket was added by a change of a stay, and not sold, these two fields identify it instead of Sold.
 	AddedOn uint8  // the index of its night among the parts of the booking
 	AddedAs uint32 // 1 + its index in that night's TicketList; 0 if there is no such ticket
 }

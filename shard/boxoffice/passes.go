@@ -36,10 +36,11 @@ func PassWith(code uint32) (p Pass) {
 // IsPassIssue reports whether an issue can belong to a pass, rather than to a ticket that was reissued alone.
 func IsPassIssue(issue uint32) bool { return issue%2 == 0 }
 
-// CodeFor returns the code of ticket i that a scan of its pass is recorded with. While the pass stands for the ticket, that is the
-// ticket's current code. Otherwise it is the revoked code that the ticket had with the pass's issue, so that an earlier offline scan
-// counts as it does for any reissued ticket. The code with issue 0 is Ticket.Key, and codeOf packs each later code from the ticket's
-// index and an issue.
+// CodeFor returns the ticket code under which a scan of pass p is recorded for ticket i. Normally that is the ticket's current code.
+//
+// If the ticket was reissued after the pass was made, CodeFor returns the older, revoked code that has the pass's issue. An offline
+// door may have scanned the pass before the reissue, and that scan is then judged like a scan of the old ticket. The code with issue
+// 0 is Ticket.Key, and codeOf packs each later code from the ticket's index and an issue.
 func (l TicketList) CodeFor(i int, p Pass) uint32 {
 	switch {
 	case p.Issue >= l[i].Reissue:

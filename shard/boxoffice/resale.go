@@ -33,9 +33,10 @@ func (o *Office) noteResold(now int64, f *file, buyer uint32, seats []uint32) {
 	for _, seat := range seats {
 		listings := o.onSale(now, f, TicketPlace(seat))
 
-		// Work out how many listings stay open: none for a seat, and for an area as many as it has unsold places. If the area has
-		// lots (places that are blocked or allotted), listed places may be among them and are not sold. The sale then ends at most
-		// as many listings as it has places.
+		// Work out how many listings stay open. For a seat, none does. For an area, as many stay open as it has unsold places.
+		//
+		// An area may also have lots: batches of places that are blocked or allotted. A listed place that was blocked is missing
+		// from the unsold places, although nobody bought it. So if the event has lots, a sale of n places ends at most n listings.
 		stayOpen := 0
 		if area, quantity, inArea := inventory.SplitCode(seat); inArea {
 			stayOpen = int(e.UnsoldPlaces(area))
@@ -250,8 +251,9 @@ func (t *resale) withdraw(gen uint64, now int64, records []uint32) {
 // maxTakenBack is how many records of seats that a booking has taken back remain when it gives back others.
 const maxTakenBack = seating.MaxSeatsPerHold
 
-// supersede empties a booking's ResaleTakenBack records for the places that it gives back again, and its oldest such records beyond
-// maxTakenBack. No money has moved for them, and giving back and taking back repeatedly would otherwise pile them up.
+// supersede keeps records from piling up when a booking gives places back and takes them back again and again. It empties the
+// booking's ResaleTakenBack records for the places in given. Of the booking's other ResaleTakenBack records, it keeps the newest
+// maxTakenBack. This is safe because no money was moved for a listing that was taken back.
 func (t *resale) supersede(gen uint64, booking uint32, given []Place) {
 	givenAgain := make(map[uint32]int)
 	for _, p := range given {

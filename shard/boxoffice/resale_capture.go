@@ -104,8 +104,9 @@ func (o *Office) relist(now int64, f *file, n uint32) {
 	switch {
 	case !o.isBooked(f.event, listing.Booking):
 		o.resell(now, f, n) // the place is the organizer's again
-	// The place is taken if the area has no more unsold places than its other listings account for. That cannot be told if the area
-	// has lots (blocked or allotted places), which are not sold either.
+	// Standing places have no numbers, so count them. If the other listings account for all of the area's unsold places, this
+	// listing's place must have been sold. The count proves nothing if the event has lots (blocked or allotted places), because the
+	// place may be in one of them.
 	case inArea:
 		if len(otherListings) >= int(e.UnsoldPlaces(area)) && len(e.Lots()) == 0 {
 			o.sellTo(now, f, n, o.uncapturedIn(f.event, listing.Seat))

@@ -126,8 +126,11 @@ func (o *Office) keepsAside(r *moveRecord) bool {
 	return true
 }
 
-// roomsAllowPaid checks a move again when it has been paid. The tour's limit is always checked, because places that were kept aside
-// have not counted for their holder meanwhile. The guarantee matters only if the places were not kept aside throughout.
+// roomsAllowPaid checks the two rules again once a move has been paid. keptAside says whether the new places stayed held during the
+// whole payment.
+//
+// The tour's limit is always checked: the held places did not count towards it, so the holder may have bought others meanwhile. The
+// guarantee is checked only if the places did not stay held, because they must then be taken from the free places again.
 func (o *Office) roomsAllowPaid(now int64, r *moveRecord, keptAside bool) bool {
 	changes := r.Nights.placeChanges(o, now)
 	holder := o.seats.Event(r.Event).BookingHolder(r.Booking)

@@ -160,7 +160,8 @@ func (c *LimitHolds) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 
-		// The stored rules for offers and for guests stay if the command has none. They belong to the same version of the settings.
+		// If the command has no rules for offers or for guests, the event keeps its stored rules. These are still correct, because
+		// they were derived from the same version of the settings.
 		limits := c.Limits
 		limits.Offers = cmp.Or(limits.Offers, e.HoldLimits().Offers)
 		limits.Guests = cmp.Or(limits.Guests, e.HoldLimits().Guests)

@@ -93,9 +93,11 @@ func issueOf(code uint32) uint32 {
 	return issue
 }
 
-// CountsScan reports whether an entry with one of the ticket's codes, made at a door that was offline, uses the ticket up. It does
-// unless the code had been revoked by then. Only the time of the last reissue is known, so a code that an earlier reissue has
-// revoked never counts: it must not lock the owner out. at is in unix ms.
+// CountsScan reports whether an entry at an offline door uses the ticket up. The door scanned code at the time at, in unix ms. The
+// entry counts unless the code was already revoked at that time.
+//
+// The ticket stores only the time of its last reissue. If an earlier reissue revoked the code, it is unknown whether the scan came
+// first. The scan then does not count, so that it cannot lock the ticket's owner out.
 func (t *Ticket) CountsScan(code uint32, at int64) bool {
 	issue := issueOf(code)
 	neverRevoked := issue >= t.Reissue

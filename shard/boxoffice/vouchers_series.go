@@ -86,8 +86,9 @@ func (o *Office) seriesUsageWithout(v seriesVoucher, event, hold uint32) Usage {
 		used = Usage{used.Uses - 1, used.Tickets - ofBundle.Tickets}
 	}
 
-	// Subtract the hold's own use, unless it was subtracted with its bundle above. useOf returns a zero hold if the record no longer
-	// uses the voucher. A bundle that has the voucher on another night as well still counts as a use.
+	// Subtract the hold's own use, unless it was subtracted with its bundle above. own.hold is 0 if the record no longer uses the
+	// voucher, and there is then nothing to subtract. If the use belongs to a bundle that has the voucher on another night too, only
+	// its tickets are subtracted, because the bundle remains one use.
 	r := f.terms.of(hold)
 	if r == nil || r.seriesVoucher() != v {
 		return used

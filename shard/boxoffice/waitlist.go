@@ -112,8 +112,8 @@ func (c *JoinWaitlist) apply(o *Office, now int64, out *shard.Result) {
 			Mark: c.Mark,
 		}
 		if o.isolated() {
-			// isolated reports whether the cluster version is new enough for the list to follow the event's waiting room, o.queues.
-			// The party then comes after everybody who is in that room now.
+			// o.isolated is true in the cluster versions in which the list must respect the event's waiting room. Tell the room
+			// (o.queues) about the party, which takes its turn after everybody who is in the room now.
 			party.Behind, party.OwnTicket = o.queues.AddParty(now, c.Event, c.Entrant, c.Holder, c.Invitation)
 		}
 		out.Number = o.write(c.Event).waitlist.add(o.gen, party)
@@ -526,8 +526,8 @@ func (o *Office) PartyOf(event uint32, holder string) uint32 {
 	return o.read(event).waitlist.byHolder[holder]
 }
 
-// PartyStamp returns a number that changes whenever party n does and, if the party waits, how many parties are ahead of it. It is
-// much cheaper than Party. Read-only.
+// PartyStamp is a cheap way to see whether party n has changed, without calling Party. stamp changes whenever the party does. If the
+// party is waiting, ahead is the number of waiting parties before it. Read-only.
 func (o *Office) PartyStamp(event, n uint32, now int64) (stamp uint64, ahead int) {
 	w := &o.read(event).waitlist
 	r := w.get(n)

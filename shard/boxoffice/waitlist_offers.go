@@ -118,9 +118,11 @@ func (o *Office) refusePartyTerms(now int64, event uint32, terms *Terms, p *part
 	return o.refuseTerms(now, &t, p.Hold, &out.Outcome)
 }
 
-// distrustSettings is called when vouchers in the event's settings are rewritten. Waiting parties have copies of the old vouchers,
-// and the state machine cannot read the new limits. So it sets Discount.Listed in these copies, which says that a voucher comes from
-// the event's voucher list. An offer then gets its voucher only if that list has it.
+// distrustSettings is called when the vouchers in the event's settings are rewritten. Waiting parties still have copies of the old
+// vouchers, and the state machine cannot read the settings to update these copies.
+//
+// So distrustSettings marks each copy as coming from the event's voucher list, by setting Discount.Listed. When the party gets an
+// offer, its voucher is looked up in that list, and is dropped if it is not there.
 func (w *waitlist) distrustSettings(gen uint64) {
 	for _, n := range w.waiting {
 		p := *w.get(n)

@@ -40,8 +40,9 @@ const (
 type round struct {
 	State roundState
 	Next  uint32 // the first party that has not had its turn
-	// Skipped lists the queues in which a party was skipped because of its holder. In any other queue with a party before Next, the
-	// search has failed.
+	// A party whose number is below Next has had its turn. If it still waits, that normally means that no seats suit its queue, and
+	// the round ignores the queue. Skipped lists the exceptions: queues in which a party got no offer for a reason of its own, such
+	// as its holder's seat limit. The later parties of these queues still get their turns.
 	Skipped []Wish
 }
 

@@ -28,8 +28,9 @@ func (g *Group) Decided(now int64, e *Envelope, out *shard.Result) bool {
 			return true
 		}
 
-		// Invalid terms decide the claim. The exception is an unavailable ticket type in a claim with alternative events or over
-		// several groups, which Apply examines further.
+		// If the terms are invalid, the claim is rejected here. But Apply gives an unavailable ticket type a second look in two
+		// cases: the claim lists alternative events, or it is part of a reservation over several groups. These claims must be
+		// proposed.
 		if e.Terms != nil && g.Office.Refuses(now, e.Terms, out) {
 			return !mayReconsider(e, out.Err)
 		}

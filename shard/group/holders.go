@@ -45,7 +45,8 @@ func (g *Group) indexHolders(room uint32, limit int) (more bool) {
 	info := r.Info(g.Now())
 	remaining := limit
 	for _, event := range info.Events {
-		// An event whose sale is over needs no index, unless it counts towards a limit that all the room's events share.
+		// Index the events that are still on sale. If the room has one limit per holder for all its events, also index those whose
+		// sale is over, because their seats count towards that limit. Archived events are skipped.
 		sharesLimit := info.Config.PerHolder != 0 && !g.State.Archived(event)
 		if sharesLimit || !g.seats().Over(event, g.Now()) {
 			toEntrant := entrantOf(waitroom.NewEntrantKey(info.Secret))

@@ -66,8 +66,8 @@ func (s seller) Offer(now int64, turn *waitroom.Turn) (missed waitroom.Offer, wo
 
 // offerAt tries to hold seats for a turn at the event of attempt, and fills in the rest of attempt. It returns noMiss on success.
 func (s seller) offerAt(now int64, turn *waitroom.Turn, attempt *boxoffice.QueueOffer) waitroom.Miss {
-	// A limit that several events share (a tour) must not count expired holds, but BeforeOffers has skipped the events whose sale
-	// is over.
+	// The events of a tour share one limit per holder, and expired holds must not count towards it. BeforeOffers has ended expired
+	// holds only in the events that are still on sale, so end them here for an event of a tour.
 	if s.state.Event(attempt.Event).InTour(now) {
 		s.state.EndExpired(now, attempt.Event)
 	}

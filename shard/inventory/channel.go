@@ -208,8 +208,9 @@ func (e *Event) setChannel(seat uint32, no uint8) {
 		page.channel = nil
 	}
 
-	// The event's version does not show this change, so cached searches must be invalidated. They compare the address of
-	// e.history, and followed says whether any search has seen the current one.
+	// Searches cache their rankings of seats, and this change does not raise the event's version, so they would miss it. Replacing
+	// e.history invalidates them, because each remembers the address of the history that it follows. That is needed only if a search
+	// has used the current history (followed).
 	if e.history.followed {
 		e.history = new(history)
 	}

@@ -196,7 +196,8 @@ func (e *Event) allotOptional(change *ChannelChange) {
 	}
 }
 
-// keeps reports whether a change that ends a channel or replaces its seats leaves one of these seats to the channel.
+// keeps reports whether a seat that is in the channel now stays in it after the change. It is called only for a change that ends the
+// channel or replaces its seats.
 func (c *ChannelChange) keeps(seat uint32) bool {
 	if c.End {
 		return false

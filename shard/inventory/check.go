@@ -339,8 +339,9 @@ func (c *checker) reasons() error {
 	return nil
 }
 
-// mayHaveReason reports whether a seat is blocked, is allotted to a channel, or was ever held. The last is allowed because a booking
-// can take a seat back from resale that was blocked meanwhile.
+// mayHaveReason reports whether a seat may have a stored reason for a block. It may if it is blocked, is allotted to a channel, or
+// was ever held. The last case covers resale: a buyer gives a seat back, staff block it, and the buyer takes it back. The seat is
+// then booked, but still has the reason.
 func (c *checker) mayHaveReason(seat uint32) bool {
 	return c.e.Status(seat) == Blocked || c.e.seatChannel(seat) != 0 || c.e.Owner(seat) != 0
 }

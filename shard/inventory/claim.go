@@ -78,17 +78,18 @@ func (e *Event) CheckItem(now int64, item *Item, terms *Terms) error {
 	// A buyer who was admitted from a channel's own queue (ByLine) gets only that channel's seats, unless a presale decides otherwise.
 	terms.channelOnly = terms.ByLine
 	if e.limits.Presales != nil && item.Channel != [16]byte{} {
-		// A presale decides from when the channel's key works. terms.early waives that start, and the start of the event's sale.
+		// A presale sets the time from which the channel's key works. If terms.early is set, the claim need not wait for that time.
 		reach, begun := e.ReachOf(now, item.Channel, terms.ByLine)
 		keyIsKnown := reach.Channel != 0
 		if keyIsKnown && !begun && !terms.early {
 			return ErrNotOnSale
 		}
 
-		// It also decides whether the key opens only the channel's seats. That never limits a subscriber who changes a renewal.
+		// The presale also says whether the key opens only the channel's seats, or the general sale too. A subscriber who changes a
+		// renewal is never restricted to the channel's seats.
 		terms.channelOnly = reach.Only && !terms.renewal
 
-		// The start of the event's sale no longer matters.
+		// The presale's start was checked above, so checkTerms must not check the start of the event's sale as well.
 		terms.early = true // an unknown key gets ErrUnknownChannel below, and not ErrNotOnSale
 	}
 	if err := e.checkTerms(now, terms); err != nil {

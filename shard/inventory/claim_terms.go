@@ -34,7 +34,8 @@ type Terms struct {
 	ByLine bool
 	// Override lets staff take places that a waiting room has promised to others.
 	Override bool
-	// Replaces means that the hold replaces other seats, so Grant does not deduct it from what its holder was promised.
+	// Replaces means that the holder gets this hold in place of an earlier one. A waiting room may have promised places to the
+	// holder, and Grant normally deducts a new hold from that promise. With Replaces it does not.
 	Replaces bool
 
 	// The package sets the remaining fields itself while it checks the claim.

@@ -79,7 +79,7 @@ func (e *Event) BeginEra(seed [32]byte, base uint64) {
 	e.era = next
 }
 
-// DateEra sets the time of the era that has just begun to that of its restore, in unix ms, unless the previous era is later.
+// DateEra records the time of the restore, in unix ms, in the era that has just begun. It never moves the era's time backwards.
 func (e *Event) DateEra(at int64) { e.era.At = max(e.era.At, at) }
 
 // NextEraBase returns the token base for the era that a restore at the given time begins. The error wraps ErrNoEras if there can

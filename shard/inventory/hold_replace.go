@@ -21,8 +21,8 @@ func (e *Event) RefuseReplacement(now int64, n uint32, item *Item, terms *Terms,
 	hold, _ := e.Hold(n)
 	held := hold.Seats()
 
-	// The sale must be open to the holder, unless terms.early waives that. A presale opens the sale early for buyers who know a key,
-	// and a hold from a presale needs no key if it adds no seats. An invalid list of seats is left for CheckItem to reject.
+	// During a presale, only buyers with a key may take seats. A change that adds no seats should need no key, so it gets
+	// terms.early, which skips the check that the sale has begun. An invalid list of seats is left for CheckItem to reject.
 	if e.limits.Presales != nil && e.CheckSeats(item.Seats, seating.MaxSeatsPerHold) == nil {
 		terms.early = len(beyond(item.Seats, held)) == 0
 	}
@@ -159,9 +159,11 @@ func (e *Event) ReplaceIn(now int64, n uint32, item *Item, buyer bool, bundle ui
 	}
 }
 
-// mixesChannels reports whether hold n, if it had the wanted seats, would take seats or places of a channel while it keeps some of
-// another channel. It returns false for channel 0, and if no standing places are off general sale: the caller's check of the
-// numbered seats is then enough.
+// mixesChannels reports whether changing hold n from the held to the wanted seats would mix two channels. That happens if the change
+// adds seats or places of the given channel, while the hold keeps some from another channel.
+//
+// It returns false for channel 0. It also returns false if no standing places are off general sale, because only numbered seats can
+// then belong to a channel, and the caller checks those.
 func (e *Event) mixesChannels(n uint32, held, wanted []uint32, channel uint8) bool {
 	if channel == 0 || !e.lots.Any() {
 		return false

@@ -75,8 +75,9 @@ func (e *Event) NextHeld(n uint32) uint32 {
 	return 0
 }
 
-// lastOf takes the number of holds up to the end of a page or block, and returns the number of the last of them. Holds are numbered
-// from 1, so the two are equal, unless the count has overflowed to 0 at the end of the very last block.
+// lastOf returns the number of the last hold in a page or block, given the count of holds up to its end. Holds are numbered from 1,
+// so that is normally the count itself. At the end of the very last block the count overflows to 0, and the result is then the
+// highest hold number.
 func lastOf(count uint32) uint32 {
 	if count == 0 {
 		return math.MaxUint32

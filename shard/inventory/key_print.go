@@ -60,9 +60,11 @@ func (k *Key) Mark() network.Mark {
 	return 0
 }
 
-// AddPrint gives k a second fingerprint, so that a retry is recognized if either one matches. It is for requests whose first
-// fingerprint has seat numbers: after a change of the chart, the same seat ids may have other numbers, or none. Each fingerprint
-// keeps 64 bits. Replicas before cluster version 11 would take the key for that of another request.
+// AddPrint gives k a second fingerprint, so that a retry is recognized if either one matches. Each fingerprint keeps 64 bits.
+//
+// Some first fingerprints cover seat numbers. If the chart changes before a retry, the same seat IDs may have other numbers, or
+// none, and the first fingerprint no longer matches. Replicas before cluster version 11 do not know this layout, and would mistake a
+// retry for a different request.
 func (k *Key) AddPrint(second [32]byte) {
 	buyer := k.Buyer()
 	copy(k.Print[secondPrintAt:markerAt], second[:])

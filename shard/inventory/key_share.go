@@ -79,9 +79,9 @@ func (e *Event) refuseGuestKey(mark network.Mark) error {
 	return nil
 }
 
-// RefusePaymentKey returns why there is no room to remember the result of a command that sells a hold, or nil. For a buyer, only
-// the buyer's own records count, so nobody can prevent another's payment. The table has extra room for one such result for each
-// hold; see maxKeyRecords.
+// RefusePaymentKey returns why there is no room to remember the result of a command that sells a hold, or nil. A buyer is refused
+// only if their own share is used up, however full the table is. So nobody can block another buyer's payment by filling the table.
+// To allow for this, the table may exceed its size by one result for each hold; see maxKeyRecords.
 func (e *Event) RefusePaymentKey(key *Key) error {
 	if key.Buyer() == 0 {
 		return e.RefuseKey(key)
