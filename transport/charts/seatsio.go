@@ -14,8 +14,8 @@ import (
 // object in the document, for messages. look is its drawn shape, focus is the point that the audience faces, and whole means that it
 // is sold only as a whole.
 
-// The sio types hold what Usher reads of a seats.io chart as published by its API. The format has no public schema. They follow the
-// charts in the tests of seats.io's own client libraries (versions 17 to 22 of the format).
+// The sio types hold what Usher reads of a seats.io chart as published by its API. The format has no public schema, so the types are
+// modelled on the charts in the tests of seats.io's own client libraries (versions 17 to 22 of the format).
 type (
 	sioChart struct {
 		name       string

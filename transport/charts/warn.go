@@ -71,8 +71,8 @@ func (w *warner) warn(p chart.Place, format string, args ...any) {
 // maxExamples is how many different texts of one kind are shown.
 const maxExamples = 3
 
-// Group shortens a list of problems for people. Of those that differ only in their names, numbers and locations, it keeps the first
-// three different texts, and adds to them how many more there are.
+// Group shortens a list of problems for people. Problems are similar if they differ only in names, numbers and locations. From each set of
+// similar problems, Group keeps the first three different texts, and says how many more there are.
 func Group(problems []chart.Problem) (list []chart.Problem) {
 	groups := unclear.Groups{Examples: maxExamples}
 	for _, p := range problems {

@@ -12,9 +12,8 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// Engine is transport.Engine; see [engine.Engine] for what its methods do.
-// It is frozen, because applications implement it, and gets no newer methods. It is
-// called from many goroutines at once.
+// Engine is the interface that applications know as transport.Engine; see [engine.Engine] for what its methods do. No methods may be added
+// to it, because that would break the applications that implement it. It is called from many goroutines at once.
 type Engine interface {
 	Reader
 

@@ -12,8 +12,8 @@
 //	health    measures the site for the room's pace
 //	auth      forward auth for nginx, Caddy and Traefik
 //
-// The package imports only the standard library, because the binary contains a generated copy of it: `go install` would not work if
-// the main module depended on this one through a replace directive.
+// The package must import only the standard library, because the usher binary is built from a generated copy of it. The binary cannot
+// import the original, which is in another module: that would need a replace directive, and `go install` refuses those.
 package gate
 
 import (

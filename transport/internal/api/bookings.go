@@ -142,8 +142,8 @@ func (a *API) book(ctx context.Context, r bookRequest) (booked, error) {
 	return booked{booking: response.Booking(b)}, nil
 }
 
-// acceptFor makes holderID the holder of a hold that a waiting room has offered. It writes nothing if the hold already belongs to
-// holderID, and returns ErrUnknownHold if it belongs to another holder.
+// acceptFor makes sure that a hold belongs to holderID before it is booked. If it already does, nothing is written. If it is an offer from
+// a waiting room, acceptFor accepts the offer for holderID. If it belongs to another holder, the error is ErrUnknownHold.
 func (a *API) acceptFor(ctx context.Context, holderID, holdID string) error {
 	holderID, err := engine.CanonicalHolderID(holderID)
 	if err != nil {

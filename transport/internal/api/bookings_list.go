@@ -144,8 +144,8 @@ func (a *API) bookingPage(ctx context.Context, q engine.BookingQuery) (page engi
 		Show: response.Booking,
 	}
 
-	// Page looks ahead, so that it returns a cursor only if more bookings follow. An export uses Fill, which does not: it shows no
-	// cursors, and looking ahead would make its scan start again.
+	// list.Page reads beyond the end of the page, so that it returns a cursor only if more bookings follow. An export (q.Scan is set)
+	// would have to restart its scan after reading too far. It therefore uses list.Fill, which stops at the end of the page.
 	read := list.Page
 	if q.Scan != nil {
 		read = list.Fill

@@ -151,10 +151,11 @@ func (a *API) putChart(ctx context.Context, upload chartUpload) (_ *chartReport,
 	return report, err
 }
 
-// storeChart stores an upload, and reports whether that has created a chart. A plain chart is one without drawings and display
-// names. Earlier releases imported only plain charts, and a request that they served must give the same result. So unless the
-// caller asks for drawings, an imported chart is stored in its plain form, with a warning, in two cases: if the ID already has
-// exactly that plain chart, or if the cluster cannot store drawings yet.
+// storeChart stores an upload, and reports whether that has created a chart.
+//
+// A plain chart is one without drawings and display names. Earlier releases imported only plain charts, and an upload that worked with
+// them must still give the same result. So if the request does not say whether to keep drawings, storeChart drops them in two cases: the
+// ID already holds exactly this chart in its plain form, or the cluster cannot store drawings yet. The caller then gets a warning.
 func (a *API) storeChart(ctx context.Context, upload chartUpload) (engine.ChartInfo, bool, error) {
 	put := func(c *chart.Chart) (engine.ChartInfo, bool, error) {
 		return a.putChartIf(ctx, upload.chartID, c, upload.ifSHA256)
@@ -198,9 +199,10 @@ func (a *API) storeChart(ctx context.Context, upload chartUpload) (engine.ChartI
 
 var errConditionLost = errors.New("usher: the chart was stored without checking if_sha256, because the PutChart of Config.Engine does not pass its context on")
 
-// putChartIf stores a chart under the request's condition if_sha256, or unconditionally if ifSHA256 is empty. The signature of
-// PutChart is frozen, so the condition travels in the context. An application may have wrapped the engine, so putChartIf checks
-// afterwards that the condition has arrived.
+// putChartIf stores a chart under the request's condition if_sha256, or unconditionally if ifSHA256 is empty.
+//
+// Applications implement PutChart, so it cannot get another parameter, and the condition is passed in the context instead. An
+// application's wrapper around the engine might drop that context. So putChartIf checks afterwards that the engine has seen the condition.
 func (a *API) putChartIf(ctx context.Context, chartID string, c *chart.Chart, ifSHA256 string) (engine.ChartInfo, bool, error) {
 	if ifSHA256 != "" && a.Backend.ChartVersions == nil { // nothing shows that Usher's engine is behind it
 		return engine.ChartInfo{}, false, problem.BadField("if_sha256", "is not supported by this server")

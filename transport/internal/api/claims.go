@@ -147,8 +147,9 @@ func auditReservedTypes(c *Request, eventID string, tickets []engine.TicketReque
 	}
 }
 
-// mayTakeReservedTypes reports whether the request names ticket types and comes from the event's staff. It spares buyers' claims the
-// lookup of those types, which also needs Usher's own engine, Backend.Core.
+// mayTakeReservedTypes reports whether the request's ticket types need to be looked up. That is the case if it names any, and comes from
+// the event's staff, so buyers' claims skip the lookup. The result is false without Usher's own engine (Backend.Core), which the lookup
+// needs.
 func mayTakeReservedTypes(c *Request, eventID string, tickets []engine.TicketRequest) bool {
 	return len(tickets) > 0 && c.Backend.Core != nil && c.Caller.Identity.IsStaffOf(eventID)
 }

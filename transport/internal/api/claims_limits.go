@@ -68,8 +68,8 @@ func (a *API) guess(caller engine.Caller, claim *engine.HoldRequest) (settle fun
 
 	return func(err error) {
 		provenWrong := errors.Is(err, engine.ErrUnknownVoucher) || errors.Is(err, engine.ErrUnknownChannel)
-		// Among alternatives, the grant or the error of one item hides what was wrong with the others. So their keys count as wrong,
-		// unless all items have the same key and a grant has proved it right.
+		// A claim with alternatives has only one result, which does not show whether each of its keys was right. So its keys count as
+		// wrong guesses. The exception is a claim that was granted and has the same key in every alternative: that key must be right.
 		provenRight := err == nil && !keysDiffer
 		possiblyWrong := alternativeKeys > 0 && !provenRight
 		reportWrong(provenWrong || possiblyWrong)

@@ -25,8 +25,8 @@ type exportRequest[Query any] struct {
 	entries bool // only for bookings: export a row for each payment and refund, instead of each ticket
 }
 
-// download returns a response that streams a file. If write fails after the first byte, the connection is dropped, so that the
-// client sees that the file is incomplete. what names the content in the log. Package dispatch limits how many run at once.
+// download returns a response that streams a file. If write fails after the first byte, the connection is dropped, so that the client sees
+// that the file is incomplete. what names the content in the log. Package dispatch limits how many downloads run at once.
 func (a *API) download(what, contentType string, header http.Header, write func(io.Writer) error) Response {
 	return Response{Type: contentType, Stream: func(w http.ResponseWriter, r *http.Request) error {
 		body := response.NewStream(w, contentType, header)

@@ -96,8 +96,8 @@ func pageState(page *engine.EventPage, own bool) (state response.State) {
 }
 
 // stateOf returns the state by which an event's response is cached. Staff and some buyers see more of an event's settings than the public
-// does. Audience then names the callers who get this form of the event, and the response is private. Uniform means that no caller at all
-// gets another form.
+// does. If e is their fuller view of the event, e.Audience is set, and the response is private. e.Uniform is true if the event looks the
+// same to every caller.
 func stateOf(e *engine.Event) response.State {
 	return response.State{Name: settingsTag(e), Version: e.Version, Private: e.Audience != "", Uniform: e.Uniform}
 }

@@ -112,8 +112,9 @@ func (a *API) readSaleQuery(c *Request) guest.SaleQuery {
 	return guest.SaleQuery{EventID: c.Path("event_id"), Trusting: a.TrustsCallers || a.OwnAuth, HiddenAddresses: a.cameThroughUntrustedProxy(c)}
 }
 
-// cameThroughUntrustedProxy guesses, from a request of staff, whether a proxy hides the addresses of buyers. It does if the
-// request has no known address. A proxy that adds no header can be recognized only by the private address from which it connects.
+// cameThroughUntrustedProxy guesses whether a proxy hides the addresses of buyers from the server. It judges by c, a request of staff.
+// There are two signs. The caller's address may be unknown. Or it may be a private address while no proxy is trusted, which suggests a
+// proxy that adds no forwarding header.
 func (a *API) cameThroughUntrustedProxy(c *Request) bool {
 	from := c.Caller.Address
 	if !from.IsValid() {

@@ -55,8 +55,9 @@ func readWebhookDeletion(c *Request) integration.Ref {
 
 // webhookPatch holds the settings of a webhook that a request gives. A field is nil if the request does not give it.
 //
-// news also sends notifications about events, and imported also sends bookings that were imported from another system. A booking for
-// events at several venues is sent only if otherVenues lists all of those venues besides the webhook's own.
+// If news is true, the webhook also gets notifications about events. If imported is true, it also gets the bookings that were imported
+// from another system. One booking can cover events at several venues. The webhook gets that booking only if otherVenues lists every other
+// venue in it.
 type webhookPatch struct {
 	integration.Ref
 	url            *string

@@ -96,7 +96,8 @@ func (a *API) wantNightsSeats(req *seatsRequest, subject string, read nightsRead
 	return want
 }
 
-// nightsSeats reads a map and its state, which is private if visitors cannot read it: any of the nights may be unpublished.
+// nightsSeats reads the combined seat map of several nights, and its state for the cache. One of the nights may be unpublished, so that
+// callers without credentials (visitors) cannot read the map. The state is then marked private.
 func (a *API) nightsSeats(ctx context.Context, read nightsReader, versionOnly bool) (*engine.SeatMap, response.State, error) {
 	seatMap, err := read(ctx, versionOnly)
 	if err != nil {

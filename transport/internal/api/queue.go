@@ -260,8 +260,8 @@ type verified struct {
 	engine.VerifiedAdmission
 }
 
-// verifyAdmission tells a shop that uses Usher's waiting room whether an admission is valid now. It asks the log and
-// does not rely on what the token says. With start, the admission's session begins.
+// verifyAdmission tells a shop that uses Usher's waiting room whether an admission is valid now. It checks the room's current state in the
+// log, instead of relying on what the token says. If the request has the flag start, the admission's session begins.
 func (a *API) verifyAdmission(ctx context.Context, r engine.VerifyRequest) (verified, error) {
 	v, err := a.Engine.VerifyAdmission(ctx, r)
 	v.ExpiresAt = v.ExpiresAt.UTC()

@@ -172,8 +172,8 @@ func readHoldChange(c *Request) engine.HoldChange {
 	return change
 }
 
-// changeHold replaces a hold with a changed hold. It applies a claim's bot check and limit on guesses. The new hold takes over what
-// the old hold counted for in the limiter.
+// changeHold replaces a hold with a changed hold. It applies a claim's bot check and limit on guesses. Afterwards the new hold counts
+// against the caller's limit on holds, in place of the old hold.
 func (a *API) changeHold(ctx context.Context, r engine.HoldChange) (h engine.Hold, err error) {
 	h, err = a.Engine.HoldByID(ctx, r.HoldID)
 	if err == nil {

@@ -77,8 +77,8 @@ func (a *API) wantProgress(read progressReader, eventID, lineID string) *respons
 		if err != nil {
 			return nil, response.State{}, err
 		}
-		// The state's version is the sum of the document's version and its time. Either can advance without the other, and neither
-		// decreases. The time also covers the stock, which has no version.
+		// The cache needs one number that grows whenever the document changes. document.Version is not enough, because it does not cover
+		// how many seats are left. So add the document's time. Neither number ever decreases, so the sum grows when either does.
 		state, err := a.withStale(ctx, eventID, response.State{Name: document.Epoch, Version: document.Version + uint64(document.ServerTime.UnixMilli())})
 		return document, state, err
 	}

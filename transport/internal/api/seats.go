@@ -34,10 +34,11 @@ type seatsRequest struct {
 	level      engine.Consistency
 }
 
-// wantSeats decodes the request that browsers make most often, and describes its response to the cache. Unless the request asks
-// for a stricter consistency than the default (engine.Stale), shared caches may keep the response for a second. They may not if
-// only the Accept header selects the format: a CDN that ignores Vary would give JSON to a page that expects bytes, and released
-// pages draw whatever they get.
+// wantSeats decodes a request for a seat map, which is what browsers ask for most often, and describes its response to the cache.
+//
+// At the default consistency (engine.Stale), shared caches may keep the response for a second. The exception is a request that chooses
+// between JSON and bytes only by its Accept header. A CDN that ignores Vary could then give JSON to a page that expects bytes, and the
+// pages of earlier releases would draw it without noticing.
 func (a *API) wantSeats(c *Request) *response.Wanted {
 	req := readSeatsRequest(c)
 	if req.through != "" {

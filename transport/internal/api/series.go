@@ -36,7 +36,8 @@ func (a *API) seriesRoutes() []Route {
 		dispatch.Define("GET", path, access.See, scope.None, readCalendarQuery, a.Backend.Calendar, dispatch.OK).Costly().Then(shareCalendar).If(a.Backend.Calendar != nil),
 		change("PATCH", "", access.Make, readSeriesSettings),
 
-		// With ShiftUntil, the end of the block is given for the event in the path, and moves with the start of each night.
+		// This route blocks seats on many nights. ShiftUntil gives each night its own end of the block. For example, if the request's end
+		// is two hours before the event in the path starts, each night's block ends two hours before that night starts.
 		change("POST", "/seats", access.Run, func(c *Request, r *seriesChange) {
 			r.ShiftUntil = c.Query().Flag("shift_until")
 			r.Block = new(readBlock(c))

@@ -15,8 +15,8 @@ import (
 // Backend is what a server serves from: a node's resolved engine, or a gateway's mirrors. It is safe for concurrent use.
 type Backend struct {
 	Reader
-	// Optional holds the newer methods that the interface Engine lacks. Each is the outermost wrapper's if it has that method, and
-	// otherwise Core's, or nil. Only Published is never nil.
+	// Optional holds, as function fields, the newer methods that the interface Engine lacks. Each is taken from Config.Engine if that has
+	// the method, and otherwise from Core. If neither has it, the field is nil, except for Published, which has a fallback.
 	Optional
 	// Engine is Config.Engine. It is nil on a gateway, which passes upstream whatever Reader cannot serve.
 	Engine Engine
@@ -27,8 +27,8 @@ type Backend struct {
 	Keys *access.Access
 	// Integrations holds the webhooks and origins of venues. It is nil for an engine without them.
 	Integrations *integration.Service
-	// Settings returns an event's settings as this server sees them. Unless they are newer than the known revision, only Revision
-	// and Limited are set.
+	// Settings returns an event's settings as this server sees them. known is the revision that the caller already has. If the settings
+	// have not changed since then, the result has only the fields Revision and Limited.
 	Settings func(ctx context.Context, eventID string, known engine.EventRevision) (Settings, error)
 
 	// HoldAsync decides several claims together. It is nil unless Config.Engine itself has the method, because Core's would bypass a
@@ -77,8 +77,10 @@ func Resolve(e Engine, ownAuth bool) *Backend {
 		}
 	}
 
-	// Collect the methods, the API keys and the integrations. Where the wrapper has its own, they take precedence. Access, a field of
-	// Optional, returns the API keys. If it is nil, remember the engines, so that CheckKeys can find API keys that would go unchecked.
+	// Collect the methods, the API keys and the integrations. Where the wrapper has its own, they take precedence.
+	//
+	// b.Access is the method that returns the API keys. Without it the server cannot check keys, although the engines behind the wrapper
+	// may have some. Remember these engines, so that CheckKeys can detect that.
 	b.bindMethods(e)
 	if b.Access != nil {
 		b.Keys = b.Access()

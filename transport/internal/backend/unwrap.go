@@ -96,9 +96,11 @@ func (s *search) walk(v reflect.Value) {
 // contain itself.
 const maxNesting = 3
 
-// mayWrap reports whether walk reads values of this type. walk follows only pointers and interfaces that look like an engine,
-// because other goroutines may be writing to the rest of the application. nesting starts at maxNesting, and falls with each slice,
-// array or map around t. A struct is always read when it is reached directly, but as an element only if it looks like an engine.
+// mayWrap reports whether walk should read values of type t. Other goroutines may be writing to the rest of the application, so walk
+// follows a pointer or an interface only if its type looks like an engine (engineLike). A struct is always read, unless it is an element
+// of a slice, array or map. An element must look like an engine too.
+//
+// nesting starts at maxNesting, and falls by one for each slice, array or map around t.
 func mayWrap(t reflect.Type, nesting int) bool {
 	switch t.Kind() {
 	case reflect.Struct:

@@ -31,8 +31,10 @@ var mismatches = []string{
 }
 
 // fault returns an error if the service could not judge the token. The caller then stops using the service for a while. There are three
-// such cases: a success that comes with an error code, as from a service that accepts everybody once its quota is used up; an outage; and
-// a mismatch, unless proven is true.
+// cases:
+//   - The service reports success together with an error code. Some services accept everybody once their quota is used up.
+//   - An error code is listed in outages.
+//   - An error code is listed in mismatches, and proven is false.
 //
 // proven means that the service has accepted an earlier token with the same secret. A mismatch is then blamed on the token, so that a bot
 // cannot switch the service off for everybody.

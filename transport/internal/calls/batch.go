@@ -141,7 +141,8 @@ func (b *batch) do(ctx context.Context, c *Call) Frame {
 	// Counted returns the bytes of a large response, which count against the caller's memory. It returns nil for a small response, whose
 	// memory runBatch has already reserved.
 	if counted := frame.Counted(); counted != nil {
-		// Only a read's response may be replaced by the error. A write has had its effect, so its response is kept.
+		// keep fails if the batch's responses take too much memory. The response to a read is then replaced by that error. A write has
+		// already had its effect, so the client gets its response anyway.
 		if err := b.keep(frame.Len(), counted); err != nil && c.Method == http.MethodGet {
 			return b.server.Refuse(c, err)
 		}

@@ -76,8 +76,8 @@ func (s *Server) Refuse(c *Call, err error) Frame {
 	return x.frame
 }
 
-// Inherited returns the header of the request that opened a websocket or a batch which names a holder (buyer). All calls in that
-// websocket or batch act for this holder.
+// Inherited returns the values of the header Usher-Holder in the request that opened a websocket or a batch. That header names a holder
+// (buyer). All calls in the websocket or batch then act for this holder.
 func Inherited(opened request.Header) []string {
 	return slices.Clone(opened.Values(dispatch.HolderHeader))
 }

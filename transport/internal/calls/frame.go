@@ -95,8 +95,8 @@ func (c *Call) inherit(named []string) error {
 
 const badRoute = `must be a method and a path, such as "GET /v1/events"`
 
-// readRoute reads the method and the target. A method is checked like that of an HTTP request: one that no route has is
-// refused there.
+// readRoute reads the method and the target from a text such as "GET /v1/events". It checks only their syntax. A method that no route
+// supports is refused later, when the call is routed.
 func (c *Call) readRoute(f *request.Fields) {
 	text := f.Text("call")
 	method, target, ok := strings.Cut(text, " ")

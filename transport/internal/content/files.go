@@ -104,8 +104,11 @@ func LinksBelow(base string, page []byte) []byte {
 	return page
 }
 
-// Below returns the file as it is served below a base path. Only HTML differs. An application may let clients choose that path, so
-// only the page for the first one is kept and compressed.
+// Below returns the file as it is served below a base path. For an HTML page, that puts the base path before its links. Other files are
+// returned unchanged.
+//
+// An application may let clients choose the base path, so there can be any number of them. To bound memory, the page is cached and
+// compressed only for the first base path that is asked for.
 func (f *File) Below(base string) *File {
 	if base == "" || f.kind != fileTypes[".html"] {
 		return f

@@ -28,7 +28,8 @@ var commonRisks = []spreadsheet.Risk{
 	{
 		Header: regexp.MustCompile(`status|statut|cancel|revok|void|disabled|delet|expir|redeemed|\b(used|valid|active|enabled|until|from|starts?|ends?)\b|gultig|aktiv|eingelost|benutzt|verwendet|ablauf|gesperrt`),
 		Matters: func(cell, _ string) bool {
-			// IsBlank is true for "no", but that word matters below a header such as "Valid".
+			// IsBlank treats the word "no" like an empty cell. But below a header such as "Valid", "no" restricts the code, so it is a
+			// reason to ask.
 			saysNo := spreadsheet.No[spreadsheet.Word(cell)] && cell != "0"
 			return saysNo || !spreadsheet.IsBlank(cell)
 		},

@@ -47,21 +47,23 @@ const colSeats = 1
 // invitationHeader is the header row of exported invitations.
 var invitationHeader = []string{"code", "seats", "holder_id", "holder_seats"}
 
-// invitationLayout lists, for each field, the headers that name it (Words), and those that count only if no other column does (Weak).
-// EvenEmpty accepts a code column without any text, and Keys says that the code tells a row of data from a row of totals.
-//
-// The preset ignores the extra columns of Usher's own export. Harmless exempts a header from the Risks, and Ragged makes surplus cells in
-// a row a warning instead of an error.
+// invitationLayout describes the columns of a spreadsheet of invitations.
 var invitationLayout = &spreadsheet.Layout{
 	Fields: []spreadsheet.Field{
+		// Words lists other headers for a field. EvenEmpty accepts the column even if all its cells are empty.
 		colCode: {Name: "code", EvenEmpty: true, Words: "invitation, invitation code, invite code, access code, presale code, Einladungscode, Zugangscode, code d'invitation, code d'accès, código, código de acceso"},
+		// A Weak header is used only if no other column gives the seats.
 		colSeats: {Name: "seats", Weak: "seat count, seat limit, num seats, ticket count, ticket limit, num tickets",
 			Words: "places, tickets, quantity, qty, max seats, max tickets, number of seats, number of tickets, Plätze, Anzahl, Karten, quantité, asientos, entradas, cantidad"},
 	},
 	IsHeader: hasCode,
-	Keys:     []int{colCode},
-	Presets:  []spreadsheet.Preset{{When: invitationHeader, Columns: map[string]string{"holder_id": spreadsheet.Ignore, "holder_seats": spreadsheet.Ignore}}},
+	// A row of data is recognized by its code. That is how rows of totals are found and skipped.
+	Keys: []int{colCode},
+	// Usher's own export has two more columns, which are ignored when it is imported again.
+	Presets: []spreadsheet.Preset{{When: invitationHeader, Columns: map[string]string{"holder_id": spreadsheet.Ignore, "holder_seats": spreadsheet.Ignore}}},
+	// This header contains the word "seats", but is no reason to ask the user.
 	Harmless: "holder_seats",
+	// An unknown column with one of these headers may restrict the invitations, so the user is asked what it means.
 	Risks: append([]spreadsheet.Risk{{
 		Header:  regexp.MustCompile(`\b(seats?|tickets?|max\w*|limit|allowance|allocation|quota|uses|guests|persons|count|number of)\b|anzahl|platz|kontingent`),
 		Matters: spreadsheet.Filled, Could: "limit the seats of an invitation", Fields: "seats",
@@ -70,6 +72,7 @@ var invitationLayout = &spreadsheet.Layout{
 		Matters: func(cell, _ string) bool { return spreadsheet.IsAmount(cell) && !spreadsheet.IsBlank(cell) },
 		Could:   "limit the seats of an invitation", Fields: "seats",
 	}}, commonRisks...),
+	// A row with more cells than the header causes a warning instead of an error.
 	Ragged: true,
 }
 

@@ -49,8 +49,10 @@ var voucherLayout = &spreadsheet.Layout{
 		colScope:         {Name: "scope"},
 	},
 	IsHeader: hasCode,
-	Keys:     []int{colCode},
-	Presets:  []spreadsheet.Preset{{When: exportedColumns, Columns: map[string]string{"used": spreadsheet.Ignore, "tickets_used": spreadsheet.Ignore}}},
+	// A row of data is recognized by its code. That is how rows of totals are found and skipped.
+	Keys: []int{colCode},
+	// Usher's own export has two more columns, which are ignored when it is imported again.
+	Presets: []spreadsheet.Preset{{When: exportedColumns, Columns: map[string]string{"used": spreadsheet.Ignore, "tickets_used": spreadsheet.Ignore}}},
 	Risks: append([]spreadsheet.Risk{{
 		Header: regexp.MustCompile(`\b(discount|value|price|off|type|mode|min\w*|max\w*|limit|uses?|usages?|quantity|tickets?|seats?|products?|category|quota|remise|valeur|descuento|valor)\b|` +
 			`rabatt|wert|preis|produkt|kategorie|anzahl`),

@@ -108,8 +108,10 @@ func (s *Sheet) firstCells() (firsts []string, hasLines bool) {
 	return firsts, hasLines
 }
 
-// assign chooses the columns from which field f is read. Columns with a certain header come first, then those with a weak header. A
-// column without text is a last resort, unless the whole sheet has no lines or the user has mapped it.
+// assign chooses the columns from which field f is read. It prefers columns with a certain header to those with a weak header.
+//
+// An empty column is used only if there is no other, and the field allows it (EvenEmpty). But a column is not treated as empty if the user
+// has mapped it, or if the sheet has no data at all.
 func (s *Sheet) assign(f int, hasLines bool) {
 	field := &s.layout.Fields[f]
 	var strong, weak, empty []int
@@ -193,9 +195,9 @@ func (s *Sheet) settleSingle(field *Field, columns []int) []int {
 	return columns[:1]
 }
 
-// settleSum chooses the columns of a field whose columns are added up. All count if all are mapped. Otherwise only the first does,
-// and the user is asked unless the others merely repeat it. "Tickets (adult)" and "Tickets (child)" count different things, even if
-// their cells agree.
+// settleSum chooses the columns of a field whose columns are added up. If every column is mapped, all are read. Otherwise only the first
+// is read, and the user is asked about the others, unless they are mere copies of it. Columns with different units in their headers are
+// never copies: "Tickets (adult)" and "Tickets (child)" count different things, even if their cells agree.
 func (s *Sheet) settleSum(field *Field, columns []int) []int {
 	if !slices.ContainsFunc(columns, func(at int) bool { return !s.Columns[at].Mapped() }) {
 		return columns

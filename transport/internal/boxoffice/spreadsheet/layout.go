@@ -130,8 +130,8 @@ func (l *Layout) index() {
 	delete(l.words, "")
 }
 
-// addWord gives a header a meaning. The header of rank 0 leaves an earlier weak meaning for the same field unchanged, so a field's own
-// name is weak if the field lists it in Weak.
+// addWord gives a header a meaning, which replaces any earlier meaning. There is one exception. A field's own name, which has rank 0, is
+// normally a certain header. But if the field also lists its name in Weak, the name stays weak.
 func (l *Layout) addWord(header string, m Meaning) {
 	earlier := l.words[Word(header)]
 	isListedAsWeak := earlier.Weak && earlier.Field == m.Field

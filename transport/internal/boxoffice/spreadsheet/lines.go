@@ -110,8 +110,8 @@ func (s *Sheet) Skips(row Row) bool {
 			return slices.ContainsFunc(columns, func(at int) bool { return row.Cell(at) != s.Header.Cell(at) })
 		}
 
-		// s.asked records the questions by the import option that answers them. No option answers this question, so Ask would repeat it
-		// for each page of a report.
+		// A report repeats its header on every page, but the user should be asked only once. Ask drops repeated questions only if an
+		// import option answers them. No option answers this question, so check s.asked here.
 		alreadyAsked := s.asked[[2]string{noOption, noKey}]
 		if slices.ContainsFunc(s.columnsOf, moved) && !alreadyAsked {
 			s.Ask(row.Number, noOption, noKey, "is a header with other columns than that in %s: put each list into a file of its own", s.Location(s.Header.Number))

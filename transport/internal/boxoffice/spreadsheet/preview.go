@@ -39,8 +39,9 @@ func (s *Sheet) Samples() [][]string {
 	return samples
 }
 
-// Likely is for a sheet in which no header was recognized. It returns a copy whose header is the first row that is about as full as
-// any, so that the user can see the columns and map them. mapping is Options.Columns.
+// Likely guesses the header of a sheet in which none was recognized, so that the user can see the columns and map them. It returns a copy
+// of the sheet with that header. The guess is the first row that has about as many filled cells as the fullest row. mapping is
+// Options.Columns.
 func (s *Sheet) Likely(mapping map[string]string) *Sheet {
 	t := *s.Table
 	headerCells := 0

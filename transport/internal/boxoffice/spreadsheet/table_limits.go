@@ -72,7 +72,8 @@ func appendText(text, more []byte) ([]byte, error) {
 	return append(text, more...), nil
 }
 
-// grow is like append, but doubles the capacity. In total that allocates 2 times a long list's final size, and append 5 times.
+// grow is like append, but doubles the capacity. While a long list is built, grow allocates about twice its final size in total, whereas
+// append would allocate about five times that size.
 func grow[T any](list []T, v T) []T {
 	if len(list) == cap(list) {
 		list = append(make([]T, 0, 2*len(list)+1), list...)
