@@ -13,8 +13,8 @@ import (
 // This file waits until a replica has applied an entry, and decides when a starting replica is ready. A Group is this node's
 // replica of one Raft group. It is ready once it has applied everything that was committed when it started.
 
-// appliedCheck is how often WaitApplied also checks the installed snapshots: the state machine is not told with
-// which entry a snapshot ends.
+// appliedCheck is how often WaitApplied asks Raft where the newest snapshot ends. A snapshot from the leader may contain the awaited
+// entry, but Raft does not tell the state machine the snapshot's index.
 const appliedCheck = 50 * time.Millisecond
 
 // WaitApplied waits until View shows the command at index and all commands before it. It returns an error when ctx

@@ -267,7 +267,8 @@ func (n *Node) serveDigest(_ context.Context, _ string, c digestCall) (any, erro
 	if err := g.fsm.HaltedErr(); err != nil {
 		return nil, err
 	}
-	response := digestResponse{Applied: g.Applied()} // read before the digest: every entry applied by now has its digest noted
+	// Read Applied first. If it has reached the entry, the digest was noted before the lookup below.
+	response := digestResponse{Applied: g.Applied()}
 	response.Digest, response.Known = g.fsm.Notes.At(c.Index)
 	return response, nil
 }

@@ -57,13 +57,14 @@ type Config struct {
 	// OnSeatsChanged is called after entries were applied, with the events of a group that they touched. nil events means
 	// all: a snapshot was installed. The group's state machine goroutine calls it, so it must not block.
 	OnSeatsChanged func(group int, events []uint32)
-	// OnSettingsChanged is called, under the same rules, when a group's events were created, or their settings changed. nil events means
-	// that any may have.
+	// OnSettingsChanged is called with the events of a group that were created, or whose settings have changed. nil events means that
+	// any event may have changed. Like OnSeatsChanged, it must not block.
 	OnSettingsChanged func(group int, events []uint32)
-	// OnEvicted is called regularly, under the same rules, with all evicted events of a group. If it is nil, OnSettingsChanged is called instead.
+	// OnEvicted is called regularly with all events of a group that were evicted from memory to disk. It must not block. If it is nil,
+	// OnSettingsChanged is called instead.
 	OnEvicted func(group int, events []uint32)
-	// OnCheckoutsChanged is called, under the same rules, when shard.State.ChangeCount of a group has grown or its state was
-	// replaced: checkouts or the feed have changed.
+	// OnCheckoutsChanged is called when a group's checkouts or its feed may have changed: shard.State.ChangeCount has grown, or the
+	// whole state was replaced. It must not block.
 	OnCheckoutsChanged func(group int)
 	// OnSuspend, if not nil, is called when Ready begins to fail because another cluster takes precedence. From then on
 	// nothing may be served from memory.

@@ -47,6 +47,7 @@ func (g *Group) newWatcher() *failover.Watcher {
 	}
 }
 
-// leasesAreShort reports whether every node keeps its leader lease within Config.voteHold. The leases of earlier releases
-// rely on raft's whole timeout.
+// leasesAreShort reports whether every node keeps its leader lease within Config.voteHold. The lease is the time in which a leader
+// answers from memory, trusting that no other leader can be elected. Earlier releases trust that for raft's whole timeout, so a faster
+// election is unsafe while one of them runs.
 func (n *Node) leasesAreShort() bool { return n.Group(directoryGroup).clusterVersion() >= Version16 }

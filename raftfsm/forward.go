@@ -94,14 +94,13 @@ func (n *Node) ProposeMany(ctx context.Context, group int, b *propose.Batch) {
 	n.forwards.ProposeMany(leader, group, b, forward.Deadline(ctx))
 }
 
-// Floor returns the highest index of a group's log that came with a response from another node. Local state below that
-// index may be older than what this node's callers have already been told.
+// Floor returns the highest log index that another node has reported for a group, in a response to this node. Callers may already have
+// seen the result of that entry. So until the local replica has applied it, a local read could show them older state.
 func (n *Node) Floor(group int) uint64 { return n.forwards.Floor(group) }
 
-// ReadIndex returns an index of a group's log. A replica that has applied it shows everything that any replica has
-// shown before the call. With linearizable the leader also proves that it still leads; without, a leader deposed a
-// moment ago may respond. Errors wrap ErrNotLeader when no leader is known or it has changed, and ErrNoQuorum when it
-// cannot be reached.
+// ReadIndex returns an index of a group's log. A replica that has applied it shows everything that any replica has shown before the
+// call. If linearizable is true, the leader first proves that it still leads. Otherwise the index may come from a leader that was
+// deposed a moment ago. Errors wrap ErrNotLeader when no leader is known or it has changed, and ErrNoQuorum when it cannot be reached.
 func (n *Node) ReadIndex(ctx context.Context, group int, linearizable bool) (uint64, error) {
 	g := n.Group(group)
 	if g.IsLeader() {

@@ -50,8 +50,9 @@ const (
 	// logCache is how many entries are kept in memory for followers that are nearly caught up.
 	logCache = 32
 
-	// These are how long a failed write counts as a problem if no later write succeeds or fails. The group's time is written every
-	// second, and raft retries a snapshot after 30 to 60 s.
+	// A failed write of the group's time, or of a snapshot, is reported as a problem until the next write has a result. If no write
+	// follows, the report ends after these periods. The group's time is written every second, and raft retries a snapshot after 30 to 60
+	// s.
 	timeFailureStays     = 5 * time.Second
 	snapshotFailureStays = 5 * time.Minute
 )
@@ -115,8 +116,8 @@ func openGroup(n *Node, no int) (*Group, error) {
 		return nil, fmt.Errorf("group %d: %w", no, err)
 	}
 	if n.cfg.isAlone() && raftnet.IsOnlyVoter(g.raft, n.cfg.NodeID) {
-		// A sole voter stands for election at once. It must do so before anything is proposed: if the timeout has already elected
-		// the replica, this begins a new term.
+		// A sole voter stands for election at once, without waiting for the timeout. If the timeout has already elected it, standing
+		// again begins a new term, which would interrupt the commands in flight. So this must happen before anything is proposed.
 		g.trans.Stand()
 	}
 
@@ -216,8 +217,9 @@ func (g *Group) open(dir string) error {
 	g.sealedLog.Started()
 
 	// Connect the replica to the process's vector clock (Config.Causes), by which a backup orders the entries of different groups.
-	// Entries may carry that clock only once all nodes can read it. enableCauses learns that from the cluster version in the snapshot,
-	// because a purge of erased personal data may have left no log entry that shows it.
+	// Entries may carry that clock only once the cluster version says that all nodes can read it. An entry that has a clock would prove
+	// this too, but a purge of erased personal data may have deleted all such entries. So enableCauses reads the version from the
+	// restored snapshot.
 	g.followCauses()
 	g.enableCauses()
 

@@ -87,7 +87,8 @@ func (w *healthWatcher) Update(now time.Time, responses map[string]healthRespons
 		all = append(all, n.NodeHealth)
 	}
 
-	// A group that some node claims to lead is not leaderless: this node's replica hears of no leader while it installs a snapshot.
+	// While this node's replica installs a snapshot, it hears from no leader even if there is one. So do not count a group as leaderless
+	// if any node says that it leads the group.
 	for _, response := range responses {
 		isLedByNode := func(group int) bool { return slices.Contains(response.Report.Leads, group) }
 		leaderless = slices.DeleteFunc(slices.Clone(leaderless), isLedByNode)

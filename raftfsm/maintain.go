@@ -22,9 +22,9 @@ const (
 	// snapshotRetry is the backoff after a failed snapshot.
 	snapshotRetry = 30 * time.Second
 
-	// Large snapshots are taken less often. The number of entries between two snapshots is snapshotEntries for every snapshotUnit
-	// bytes of the last snapshot, up to maxSnapshotPace times as many. So each entry pays for about a kilobyte of snapshots, and a
-	// start replays at most 262,144 entries or snapshotBytes.
+	// Large snapshots are taken less often. Up to a size of snapshotUnit, a snapshot is taken every snapshotEntries entries. After a
+	// snapshot of twice that size, twice as many entries must follow, and so on up to maxSnapshotPace times as many. So about a kilobyte
+	// of snapshot is written per entry, and a starting node replays at most 262,144 entries, or snapshotBytes of log.
 	snapshotUnit    = 16 << 20
 	maxSnapshotPace = 16
 	// paceEvery is how often that number is recomputed. It is shorter than snapshotInterval.

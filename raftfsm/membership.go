@@ -30,7 +30,7 @@ var ClusterVersion = opcode.Newest
 const (
 	RoomsVersion       = 3 // waiting rooms
 	AsideVersion       = 5 // dead letters: changes of bookings that a subscriber has refused are kept separately
-	ReplacementVersion = 5 // all nodes accept the certificate of usher-0 for usher-0.2, which replaces it
+	ReplacementVersion = 5 // a node's replacement, such as usher-0.2, may use the certificate of usher-0
 	LongHoldersVersion = 5 // holder ids of more than 128 bytes
 	SaleEndsVersion    = 6 // events whose sale has an end
 	KeysVersion        = 7 // API keys, and the audit log of operators' actions

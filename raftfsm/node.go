@@ -77,7 +77,8 @@ type Node struct {
 	stopped sync.Once // for Stop
 	closed  sync.Once // for Close
 
-	// faulted ends at the first call of fail, with an *outcome.Fault as its cause. Unlike life, it outlasts an orderly Close.
+	// faulted is cancelled by the first call of fail, with an *outcome.Fault as its cause. An orderly Close cancels life, but not
+	// faulted.
 	faulted  context.Context
 	setFault context.CancelCauseFunc
 }

@@ -180,8 +180,9 @@ func (r *recovery) supervise() {
 		case <-r.wake:
 		}
 		if g.Panic() != nil && g.IsLeader() {
-			// Log a barrier, because the followers learn only with the next entry that the panicking entry is committed. The
-			// sooner they panic too, the less likely a restart leaves a follower unable to tell whether it has applied the entry.
+			// Log a barrier, because the followers learn only with the next entry that the panicking entry is committed. They should
+			// panic soon too. A follower that restarts before it has panicked may be unable to tell whether it has applied the entry,
+			// and would then object to a skip.
 			g.raft.Barrier(proposeTimeout)
 		}
 		for !r.superviseOnce() {
@@ -204,8 +205,8 @@ func (r *recovery) superviseOnce() bool {
 		return true
 	}
 
-	// With a snapshot, a restart need not replay the entry that panics. A snapshot cannot be undone, so it waits for all
-	// committed skips.
+	// The replica has resumed. Take a snapshot, so that a restart need not replay the entry that panics. A command that is in a snapshot
+	// can no longer be skipped, so first apply everything that is committed, including any further skips.
 	return g.awaitCommitted() == nil && g.Snapshot() == nil
 }
 

@@ -20,9 +20,10 @@ import (
 	"github.com/usherhq/usher/shard/group"
 )
 
-// This file purges erased personal data from a node's files: older log entries, snapshots and archived events still have it. Each
-// node purges its own files, and reports that to the directory. There are two causes. An erasure (of a person or an event) concerns
-// all groups, because a log also has the claims that lost. A removal (of details from one booking) concerns only its group.
+// This file purges erased personal data from a node's files: older log entries, snapshots and archived events still have it. Each node
+// purges its own files, and reports that to the directory. Two things call for a purge. The first is the erasure of a person or an
+// event. It concerns all groups, because even a rejected claim leaves its data in a log. The second is the removal of details from one
+// booking, which concerns only that booking's group.
 //
 // A purge takes a snapshot, which lacks the erased data, and then deletes the older entries and snapshots. Finished erasures have
 // rising sequence numbers, and each group counts its removals, so two numbers say how far a group is purged. The directory is
@@ -34,8 +35,9 @@ const (
 
 	purgePoll    = 250 * time.Millisecond
 	purgeBackoff = 2 * time.Second
-	// purgeTrailing is how many entries stay in the log behind a purge's snapshot, at least. Raft compares an append with the entry
-	// before it, so a follower without that entry would reject it, and the leader would go back until it sends a snapshot.
+	// purgeTrailing is how many entries stay in the log behind a purge's snapshot, at least. A follower accepts new entries only if it
+	// can check the entry just before them. If the purge had deleted that entry, the follower would reject them. The leader would then
+	// try ever older entries, and finally send a whole snapshot.
 	purgeTrailing = 2
 	// purgeSettle is how long the log stays after the snapshot, for followers that are slightly behind.
 	purgeSettle = time.Second

@@ -276,8 +276,8 @@ func (g *Group) Stale() (since time.Time, stale bool) {
 // CheckVotes returns nil once this node is ready and votes in every group in which it should vote. Until then it returns an
 // ErrStarting, or the error of Ready.
 //
-// After its first success it checks only Ready. Whoever restarts nodes one by one has to wait for the votes, but a node that can
-// serve requests must not be taken out of service because other nodes have problems.
+// After its first success it checks only Ready. A rolling restart must wait for the votes before it stops the next node. Later, though,
+// the votes can depend on problems of other nodes, and those must not take a working node out of service.
 func (n *Node) CheckVotes() error {
 	if err := n.Ready(); err != nil {
 		return err

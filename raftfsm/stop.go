@@ -76,8 +76,8 @@ func (n *Node) fail(err error) {
 // fail stops the node, because this replica cannot go on.
 func (g *Group) fail(err error) { g.node.fail(fmt.Errorf("group %d: %w", g.no, err)) }
 
-// failInstalls stops a node that receives snapshots without progress. If it could not write the last one, the operator needs
-// that cause, and not the advice to replace the node.
+// failInstalls stops a node that keeps receiving snapshots from the leader without catching up. err advises the operator to replace the
+// node. If the last snapshot could not be written, failInstalls reports that write error instead, because it is the real cause.
 func (g *Group) failInstalls(err error) {
 	if result := g.snapshotResult.Load(); result != nil && *result != nil {
 		err = fmt.Errorf("the leader's snapshot cannot be stored: %w", *result)

@@ -52,8 +52,8 @@ var build = sync.OnceValues(func() (string, error) {
 	return path, err
 })
 
-// Binary returns the path of the real binary. It has the race detector if the test has.
-// USHER_PROPTEST_BINARY names one that was built from this source before, so that packages need not link one each.
+// Binary returns the path of the real binary. The binary is built with the race detector if the test is. If USHER_PROPTEST_BINARY is
+// set, it is the path of a binary that was already built from this source. That saves each test package from linking its own.
 func Binary(t testing.TB) string {
 	t.Helper()
 	needLinux(t)

@@ -29,7 +29,7 @@ type socket struct {
 	waiting map[uint64]chan Response // by id; a break of the connection closes the channels, and sets the map to nil
 }
 
-// do makes a call. As with HTTP, a net.OpError of a dial means that the call was not made. After any other error it may
+// do makes a call. As with HTTP, an error from dialing (a net.OpError) means that the call was never sent. After any other error it may
 // have had an effect.
 func (s *Sockets) do(api API, w Request) (Response, error) {
 	to, err := s.to(api)

@@ -19,8 +19,8 @@ import (
 
 const mutantsFile = "testdata/mutants.diff"
 
-// killMutants checks that each mutant fails every script that names it, in one of its variants. A mutant that no script names
-// must fail one of the seeds.
+// killMutants checks that the simulator detects every mutant. If a script names a mutant, at least one run of that script must fail with
+// the mutant turned on. If no script names it, the run of at least one seed must fail.
 func (w *world) killMutants(ctx context.Context, jobs []job) error {
 	killed := 0
 	survived := 0

@@ -84,7 +84,8 @@ func (w *world) run(ctx context.Context, p plan.Plan, env ...string) (r plan.Res
 		return plan.Result{Failure: &plan.Failure{Check: crash, Message: err.Error()}}
 	}
 	defer os.RemoveAll(dir)
-	// Restores write temporary files. A simulated disk lists their directory, so that must be the run's own.
+	// Restores write temporary files, and the simulated disk lists the directory that holds them. Give the run its own temporary
+	// directory, so that the listing shows no files of other programs.
 	if err := os.Mkdir(filepath.Join(dir, "tmp"), 0o700); err != nil {
 		return plan.Result{Failure: &plan.Failure{Check: crash, Message: err.Error()}}
 	}

@@ -26,8 +26,8 @@ type NewFolder struct {
 	LogStore store.Kind
 	// Seed must be random and new for each restore. Later epochs and ids are derived from it.
 	Seed [32]byte
-	// At is the time of the restore. New fencing tokens are higher than those of an earlier
-	// restore of the same backup, if that was at least 20 minutes before.
+	// At is the time of the restore. Fencing tokens depend on it: if one backup is restored twice, at least 20 minutes apart, the later
+	// restore gives out higher tokens.
 	At time.Time
 	// Replace says that the new cluster replaces the one whose data it gets. The old cluster's nodes then stop
 	// selling when they learn of it. Otherwise the new cluster is a copy, which never displaces the original.

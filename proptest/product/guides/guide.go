@@ -6,10 +6,10 @@
 //	                           does not matter
 //	any other than sh          below a line that ends in "as `NAME`:", it is saved as that file
 //
-// The shell works in a new directory, which has all that a clone of the repository has. A block must print what the
-// page shows. Without such a text, its last command must succeed. What a command in the background prints belongs
-// to the text below its block, so the next block waits for it. Every server needs such a text: without it, the next
-// block can come too early.
+// The shell works in a new directory, which has all that a clone of the repository has. If the page shows output below a block of
+// commands, the block must print that output. Otherwise the block's last command must succeed. The output of a background command counts
+// too, and the next block waits until it has appeared. So a page that starts a server must show the server's output, or the next block
+// may run before the server is up.
 //
 // The tests also run the Go and JavaScript programs that the README and the manual show.
 package guides

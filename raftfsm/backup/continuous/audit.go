@@ -155,7 +155,7 @@ func (a *auditor) auditLatest(ctx context.Context, checkpoints []checkpointName,
 	}
 
 	if hasNewerCheckpoint := a.checkpoints[len(a.checkpoints)-1] != checkpoints[len(checkpoints)-1]; hasNewerCheckpoint {
-		return nil // it was completed during the examination, so the result is out of date
+		return nil // a newer checkpoint was completed meanwhile, so the result is out of date
 	}
 
 	// A restore that ends in an earlier run, or before the last uploaded segment, would lose data: that opens a gap.

@@ -52,9 +52,9 @@ const (
 
 // manifest describes a checkpoint. It is written last, so a checkpoint that has one is complete.
 //
-// The groups' states are from different moments, none of them before the beginning of segment From. Replaying the segments from
-// there brings each to the stream's position by the end of segment Through. From then on, every prefix of the stream is a
-// consistent state of all groups.
+// The groups' snapshots are taken at different moments, so they are not consistent with each other. None is older than the start of
+// segment From, and none is newer than the end of segment Through. A restore therefore replays the segments From to Through, which
+// brings all groups to the same point of the stream. After that it can stop anywhere, and the groups are consistent.
 type manifest struct {
 	Cluster string       `json:"cluster"` // the backup ID of the cluster
 	Run     checkpointID `json:"run"`

@@ -115,7 +115,8 @@ func (s *session) storeGap(ctx context.Context, g Gap) error {
 // audit, a job that reads the stored objects back, cannot find losses at either end, because nothing that is left refers to them.
 // previous is that progress, and end describes what the store has now.
 func (s *session) findLosses(ctx context.Context, previous progress, end storeEnd) error {
-	// Nothing can have been lost if this node knew of no backup, or only of one that is past the retention time.
+	// There is nothing to look for if this node knew of no backup. The same holds if even the newest moment that it knew of is too old
+	// to be retained.
 	if previous.Stored == nil || !previous.Newest.After(s.retainedFrom()) {
 		return nil
 	}

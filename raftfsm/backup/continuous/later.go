@@ -16,7 +16,7 @@ import (
 type DirectoryCut struct {
 	*directory.Directory
 	Cut time.Time
-	// Partial says that the location should have a later cut, which cannot be read.
+	// Partial is true if the replay stopped early, because a later part of the backup could not be read.
 	Partial bool
 }
 

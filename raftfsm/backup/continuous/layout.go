@@ -44,7 +44,8 @@ func randomName() string {
 	return hex.EncodeToString(b[:])
 }
 
-// checkpointID names one attempt at a checkpoint. IDs sort by their number, which is one more than that of the location's latest.
+// checkpointID names one attempt at a checkpoint. IDs sort by their number. A new ID gets the number of the latest checkpoint in the
+// location, plus one.
 type checkpointID string
 
 func newCheckpointID(number uint64) checkpointID {

@@ -155,7 +155,7 @@ func (d *Disk) isFullFor(op string, fd int, path string, off int64) bool {
 		path, _ = os.Readlink(pathOf(fd))
 	}
 
-	// Let the fault decide by the name of the call.
+	// Describe the call, as in "write n1/data/LOCK", and let the hook FillsAt decide whether it fails.
 	_, name, onDisk := strings.Cut("/"+path, "/"+d.Dir+"/") // what precedes the disk's directory differs between runs
 	return onDisk && d.FillsAt(op+" "+filepath.Join(d.Dir, name))
 }
@@ -199,7 +199,8 @@ func (d *Disk) evict(fd int) {
 // Unlinked returns paths to the files that the process has written after it removed their names.
 func (p *Process) Unlinked() []string { return p.unlinked }
 
-// noteUnlinked keeps a file without a name open, so that a fault can reach it.
+// noteUnlinked handles a file that the process has deleted but still writes to. It keeps the file open, so that a fault can still
+// corrupt it.
 func (p *Process) noteUnlinked(fd int) {
 	kept, err := syscall.Dup(fd)
 	must(err)

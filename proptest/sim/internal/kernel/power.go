@@ -18,8 +18,8 @@ import (
 // After the loss, the disk is rebuilt from one possible listing of each directory, with some sectors of each file reverted. The "attic"
 // keeps a hard link to each file, so that a deleted file can come back.
 
-// directory holds the listings that a power loss can leave a directory with, besides the current one. Directories are independent of each
-// other, and within one the changes survive in their order.
+// directory holds the listings that a power loss can leave a directory with, besides the current one. Each directory loses its changes
+// independently of the others. Within one directory, a change survives only if all earlier changes do.
 type directory struct {
 	fd       int       // keeps the inode's number from being used again
 	versions []listing // as of the last fsync, then some later ones

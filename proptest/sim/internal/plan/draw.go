@@ -41,21 +41,21 @@ const (
 	FlipBit        Kind = "flip-bit"            // one bit of a file changes; the node restarts after For
 	LoseDisk       Kind = "lose-disk"           // the node dies, and starts with an empty disk after For
 
-	FullInWrite      Kind = "full-disk-in-write"      // the disk is full for up to 50 ms, from a write of a random kind on
+	FullInWrite      Kind = "full-disk-in-write"      // a randomly chosen write finds the disk full, which lasts up to 50 ms
 	FullInTruncation Kind = "full-disk-in-truncation" // Isolate, then FullInWrite while it removes a suffix of its log, then Kill
 	FlipInSnapshot   Kind = "flip-in-snapshot"        // Kill, and one bit of a number changes in the meta.json of a newest snapshot
 
 	ClockJump Kind = "clock-jump" // the wall clock is wrong by up to ten minutes
-	Transfer  Kind = "transfer"   // an operator makes the target lead all groups, or for follower:G that one
+	Transfer  Kind = "transfer"   // an operator makes the target lead all groups; only group G if it is follower:G
 	Join      Kind = "join"       // a new node joins, and gets its share of the votes
 	Leave     Kind = "leave"      // an operator removes the target, if enough nodes remain
 
 	ProviderDown Kind = "provider-down"
-	StoreDown    Kind = "store-down"    // the backup's object store
-	ReceiverDown Kind = "receiver-down" // of the webhooks, and the mail server
+	StoreDown    Kind = "store-down"    // the backup's object store is down
+	ReceiverDown Kind = "receiver-down" // the receiver of the webhooks and the mail server are down
 
 	LoseObject    Kind = "lose-object"    // one object of the backup is deleted
-	CorruptObject Kind = "corrupt-object" // one bit of such an object changes
+	CorruptObject Kind = "corrupt-object" // one bit changes in an object of the backup
 )
 
 // kindRule says how a kind of fault is drawn.
@@ -120,7 +120,7 @@ func Draw(seed uint64) Plan {
 		p.Voters = oneOf(r, 3, 5)
 	}
 	p.drawFeatures(r)
-	// Each run leaves out half of the kinds, so that the others meet more often (Groce et al., "Swarm Testing").
+	// Each run leaves out half of the kinds, so that the remaining kinds occur together more often (Groce et al., "Swarm Testing").
 	var pool []kindRule
 	for len(pool) == 0 {
 		for _, k := range kinds {

@@ -1,5 +1,5 @@
-// Package plan has what the simulator's two programs exchange: the Plan of a run, which Draw makes from a seed and people write as
-// a script, and its Result.
+// Package plan defines what the simulator's two programs exchange. One sends the Plan of a run, and the other runs it and returns the
+// Result. A Plan is either drawn from a seed, by Draw, or written by hand as a script.
 package plan
 
 import (

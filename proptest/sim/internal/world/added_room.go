@@ -98,7 +98,7 @@ func addRoom(nights []*event, room engine.WaitingRoom) callTimes {
 	return s
 }
 
-// checkHasRoom checks that an event has got a room, by its only change.
+// checkHasRoom checks that an event has a room, and that its settings have changed exactly once since it was created.
 func checkHasRoom(ev engine.Event) {
 	if ev.WaitingRoom == nil || ev.SettingsVersion != 2 {
 		fail("added room", "%s has the room %+v in version %d of its settings", ev.EventID, ev.WaitingRoom, ev.SettingsVersion)
@@ -156,7 +156,7 @@ func claimInBothRushes(seat int) {
 	case err == nil:
 		first := slices.MinFunc(rushes, func(x, y *rush) int { return cmp.Compare(x.knownAt, y.knownAt) })
 		first.useEarlyHold(b, times)
-	case times.lastAttempt > times.start: // an attempt that was given up may still have its seat in one group
+	case times.lastAttempt > times.start: // an earlier attempt timed out, and may still hold its seat in one group
 		expect(b.holder+"'s claim", err, engine.ErrAdmissionRequired, engine.ErrSeatsUnavailable)
 
 		// The final audit repeats the claim, to learn whether the abandoned attempt has won.

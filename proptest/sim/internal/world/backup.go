@@ -59,8 +59,8 @@ func checkRestores() {
 	}
 	oldest := restore(engine.BackupSource{Store: store}, checkState).Oldest
 
-	// A moment is covered if neither the restore nor the status says that the backup begins later. A gap excuses a moment only if a
-	// fault has hit the backup.
+	// The restore and the backup's status each report the oldest moment that can be restored. Pick a moment after both. If a fault has
+	// hit the backup, also avoid the gaps in the status. Without a fault, every moment must be restorable.
 	isCovered := func(at time.Time) bool {
 		if backupFaulted && inGap(status, at) {
 			return false
@@ -81,8 +81,8 @@ func checkRestores() {
 	}
 }
 
-// chooseMoments returns some moments since the start of the sale, in a random order. A restore compares them with the wall clock of
-// whichever node wrote the backup, so there are none if clocks jump.
+// chooseMoments returns some moments since the start of the sale, in a random order. It returns none if the plan makes wall clocks jump.
+// A restore finds a moment by the wall clock of the node that wrote the backup, so it could then stop at the wrong point.
 func chooseMoments() (moments []time.Time) {
 	const maxMoments = 8
 	saleStart := saleEnd - script.Length
@@ -247,8 +247,9 @@ func checkCutSeats(ctx context.Context, e *engine.Engine, moment time.Duration, 
 	return nil
 }
 
-// checkCutBookings checks that the restore has no booking from after its moment, and none while it lacks an earlier booking of the same
-// event. b.booked holds the times at which a buyer's call of Book began and ended. The function fills missing, which must be empty.
+// checkCutBookings checks two rules. First, the restore has no booking that began after its moment. Second, if it has a booking, it also
+// has every booking of that event which was finished before that one began. b.booked holds the times at which a buyer's call of Book
+// began and ended. The function fills missing, which must be empty.
 func checkCutBookings(ctx context.Context, e *engine.Engine, moment time.Duration, missing map[string]*buyer) error {
 	var kept []*buyer // the buyers whose bookings the restore has
 	for _, b := range customers() {

@@ -77,8 +77,9 @@ func (b *provider) Refund(ctx context.Context, c payment.Call) (payment.Payment,
 	return remote(ctx, func(ctx context.Context) (payment.Payment, error) { return b.Provider.Refund(ctx, c) })
 }
 
-// checkMoney checks that the provider has kept, of each booking's payments, exactly what its ledger says and what its tickets cost, and
-// nothing of any other payment. It first adds up what the provider has kept, and then crosses off each booking's payments.
+// checkMoney checks the money that the provider has kept. For each booking, the amount must equal both the booking's ledger and the cost
+// of its tickets. Of a payment that belongs to no booking, nothing may be kept. It first adds up what the provider has kept, and then
+// crosses off each booking's payments.
 func checkMoney() error {
 	kept := map[string]int64{} // by payment id
 	for _, key := range slices.Sorted(maps.Keys(bank.charges)) {

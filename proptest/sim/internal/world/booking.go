@@ -126,8 +126,8 @@ func (b *buyer) changeBooking() {
 	}
 }
 
-// changeTickets may resell, exchange, move or cancel a ticket of a pair of seats or of a package, which is one seat on all nights of a
-// series. A stay, which is one place on consecutive nights, gets other nights instead.
+// changeTickets may resell, exchange, move or cancel one ticket, if the buyer has a pair of seats or a package. A package is one seat on
+// all nights of a series. If the buyer has a stay, which is one place on consecutive nights, changeTickets changes its nights instead.
 func (b *buyer) changeTickets() {
 	if b.isStay() {
 		b.changeStays()
@@ -193,7 +193,7 @@ func (b *buyer) cancelSeat() {
 	r := engine.CancelRequest{SeatIDs: []string{seat}, KeepAll: kernel.OneIn(2), IdempotencyKey: b.holder + "-cancel-seat"}
 	b.cancelFirstSeat(r)
 	count("partial refund")
-	if r.KeepAll { // checkMoney expects it back, exactly once
+	if r.KeepAll { // refund the kept price; checkMoney verifies that it is refunded exactly once
 		refund := ledger.KeptRefund{BookingID: b.booking.BookingID, IdempotencyKey: b.holder + "-refund-kept"}
 		refunded, _ := mustCall(refund.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.RefundKept(ctx, refund) })
 		b.update(refunded)

@@ -49,7 +49,8 @@ type buyer struct {
 	earlyIn   string          // the event of that seat
 	forSale   []engine.Ticket // listed for resale, and not sold yet
 
-	// If not zero, a rejected claim or move that began at this time may have taken effect all the same, through a delayed attempt.
+	// A claim or a move may be rejected while an earlier attempt of it is still in flight, and that attempt may yet succeed. These
+	// fields then hold the time at which the call began. Otherwise they are zero.
 	unsureClaim, unsureMove time.Duration
 	tryMove                 func() (callTimes, error) // sends the move, and records its result
 	resolve                 func()                    // if not nil, the audit first calls it to undo what a delayed attempt may have done
@@ -316,7 +317,7 @@ func (b *buyer) countTaken(sign int) {
 		ev.inPit += sign * places(p.Areas)
 		ev.earlyBirds += sign * b.earlyBirdsIn(ev)
 	}
-	if b.request.Voucher != "" { // the use stays with the night of the sale
+	if b.request.Voucher != "" { // a voucher counts at the event first claimed, even after an exchange
 		ev := eventByID(b.request.EventID)
 		ev.vouchers += sign * b.vouchersIn(ev)
 	}
@@ -355,8 +356,9 @@ func (b *buyer) checkRetry(again engine.Hold, err error) {
 	}
 }
 
-// exceedLimit checks the limit per holder: with two places held, a claim of holderLimit-1 more must be rejected. A delayed attempt
-// may win after the hold has ended, so the claim is for the lawn, a large area in which short holds disturb nobody.
+// exceedLimit checks the limit per holder: with two places held, a claim of holderLimit-1 more must be rejected. An attempt of that
+// claim may be delayed until the buyer's hold has ended, and then succeed. So it asks for a short hold on the lawn, an area so large
+// that the hold disturbs no other buyer.
 func (b *buyer) exceedLimit() {
 	r := engine.HoldRequest{
 		EventID: b.hold.EventID, HolderID: b.hold.HolderID, IdempotencyKey: b.holder + "-more", TTL: time.Second,
@@ -377,8 +379,8 @@ func (b *buyer) release() {
 	b.recordOp(free, times.start, times.end)
 }
 
-// resolveClaim finds out whether a rejected claim has won after all, when no attempt can be in flight any more. Its retry gets the
-// hold that an earlier attempt has won, a new one, or a rejection.
+// resolveClaim finds out whether a rejected claim has won after all, through a delayed attempt. It is called once no attempt can be in
+// flight any more, and repeats the claim. The response is the hold that the delayed attempt has won, a new hold, or a rejection.
 func (b *buyer) resolveClaim() {
 	h, _, err := b.send(b.request)
 	expect(b.holder+"'s claim", err, engine.ErrSeatsUnavailable, engine.ErrTicketTypeSoldOut, engine.ErrVoucherUsedUp,

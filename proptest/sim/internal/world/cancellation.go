@@ -63,7 +63,8 @@ func (b *buyer) buyBeforeCancellation(seat string) {
 		r.Items = slices.Insert(r.Items, rand.N(2), other)
 	}
 	h, times, err := b.send(r)
-	// An attempt that was given up may still hold its seat in one group when the retry arrives there.
+	// A claim of two events can lose against itself: an attempt that timed out may still hold its seat in one Raft group when the retry
+	// arrives there.
 	metOwnAttempt := len(r.Items) > 1 && times.lastAttempt > times.start && errors.Is(err, engine.ErrSeatsUnavailable)
 	if metOwnAttempt || b.isTooLate(err) {
 		return
@@ -79,7 +80,7 @@ func (b *buyer) buyBeforeCancellation(seat string) {
 	}
 	b.parts = holdParts(h)
 	b.status = engine.SeatBooked
-	if cancelBegun && len(booking.Tickets) < len(b.parts) { // the response has the cancellation already
+	if cancelBegun && len(booking.Tickets) < len(b.parts) { // the event was cancelled before the response was built
 		b.loseCancelledEvent()
 	}
 	b.update(booking)

@@ -37,7 +37,8 @@ func oneOf[T any](values []T) T { return values[rand.N(len(values))] }
 
 func anyNode() *node { return oneOf(members()) }
 
-// attempt calls f in a node's process. A node that is paused calls it late, as it would read a request from its socket.
+// attempt calls f in a node's process. If the node is paused, f runs when the node resumes, just as a real request would wait in the
+// node's socket.
 func attempt[T any](n *node, f func(context.Context, *engine.Engine) (T, error)) (v T, err error) {
 	time.Sleep(kernel.Between(100*time.Microsecond, time.Millisecond))
 	e := n.running()
@@ -70,8 +71,8 @@ func attempt[T any](n *node, f func(context.Context, *engine.Engine) (T, error))
 // callTimes records when a call began, when its last attempt began, and when it ended.
 type callTimes struct {
 	start, lastAttempt, end time.Duration
-	// unsure means that an attempt may yet take effect, or did so although the last one was rejected. Usher does not remember
-	// rejections, so a delayed attempt can win after its retry has lost.
+	// unsure is true if an attempt got no clear response, so that it may take effect even if the last attempt was rejected. Usher does
+	// not remember rejections, so a delayed attempt can win after its retry has lost.
 	unsure bool
 }
 

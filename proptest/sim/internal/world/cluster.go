@@ -210,8 +210,9 @@ func (n *node) serve(p *kernel.Process) {
 	n.stopped(p, started, err)
 }
 
-// checkSynced checks that a node, once it has opened its groups, has synced whatever its killed predecessor left in the page
-// cache. Only a rare schedule of faults would reveal the loss otherwise.
+// checkSynced is called when a node has opened its groups. If the node's previous process was killed, it may have left writes in the
+// page cache, and the new process must have synced them by now. Without this check, a missing fsync would show only if a power loss
+// happened to follow.
 func (n *node) checkSynced() {
 	for _, file := range filesBelow(filepath.Join(n.dataDir(), "groups")) {
 		if n.Disk.Inherited(file) {

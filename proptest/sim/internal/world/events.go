@@ -54,7 +54,8 @@ type event struct {
 	id    string
 	seats [seatCount]seatHistory
 
-	// acknowledged lists the versions that writes have returned, rising in both time and version.
+	// acknowledged lists the event's versions that writes have returned, each with its time. Each entry is later, and has a higher
+	// version, than the one before it.
 	acknowledged []versionAt
 	maps         map[uint64]string // the seats of each version that anybody has seen, packed
 	lastRead     time.Duration     // when the last recorded read of the seat map ended

@@ -13,8 +13,8 @@ import (
 // This file checks in the simulator that a short hold expires neither too early nor too late. The allowed window depends on the faults in
 // the run's plan (script), since they make clocks drift and entries arrive late.
 
-// timeMayJump reports whether the clock by which a Raft group expires holds may jump. That takes a wrong wall clock, and a node that
-// boots: only the wall clock can tell such a node how long it was off.
+// timeMayJump reports whether the clock by which a Raft group expires holds may jump. A node that boots has only its wall clock to tell
+// how long it was off. So the time can jump if the plan both sets a wall clock wrong and makes a node boot.
 func timeMayJump() bool {
 	if !hasFault(plan.ClockJump) {
 		return false
@@ -41,8 +41,8 @@ func expiryWindow() (shortest, longest time.Duration) {
 		}
 	}
 
-	// Two clocks may drift in opposite directions, each by DriftPPM millionths, for the life of the hold, a margin, and the time
-	// cut off.
+	// Two clocks may drift in opposite directions, each by DriftPPM millionths. The drift adds up over the life of the hold, a margin of
+	// 3 s, and the time in which a replica gets no entries.
 	drift := (shortTTL + 3*time.Second + cutOff) * 2 * time.Duration(script.DriftPPM) / 1e6
 	const followerLag = 200 * time.Millisecond // a follower's clock is corrected only beyond 100 ms, and entries take a while
 	// The delays count both ways: a replica whose clock lags by them may stamp the hold while another reads it, or the reverse.

@@ -18,7 +18,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
-// This file aims full disks and flipped bits at the moments and the bytes that chance would rarely hit.
+// This file injects full disks and flipped bits. It targets particular writes and bytes, which a purely random fault would rarely hit.
 //
 // The simulated disk asks its hook FillsAt before each call that needs space, and fails the call if the hook returns true. An
 // archive is a file without a name, in which a node keeps evicted events. count records that a rare path was reached.
@@ -117,7 +117,8 @@ func usedOffsets(data []byte) (used []int) {
 	return used
 }
 
-// snapshotNumbers match up to the last digit of a snapshot's index, and of any of its numbers.
+// snapshotNumbers find a number in a snapshot's meta.json. The first pattern finds the snapshot's index, and the second any number. Each
+// match ends with the number's last digit.
 var snapshotNumbers = []*regexp.Regexp{regexp.MustCompile(`"Index":\d+`), regexp.MustCompile(`":\d+`)}
 
 // flipSnapshotNumber flips a low bit of a number in the meta.json of a group's newest snapshot. The file mostly remains valid JSON.

@@ -63,7 +63,7 @@ func createCellar() *cellar {
 	})}
 }
 
-// claimSeat completes a claim of any one seat, and sends it.
+// claimSeat makes r a claim of the best available seat in the cellar, and sends it.
 func (c *cellar) claimSeat(r engine.HoldRequest) (engine.Hold, callTimes, error) {
 	r.EventID = c.id
 	r.Best = &engine.BestRequest{Quantity: 1}

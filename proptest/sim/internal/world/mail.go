@@ -83,7 +83,8 @@ func (s mailServer) Send(ctx context.Context, m *mail.Message) error {
 	return nil
 }
 
-// read copies what a message says about its order. The order must not lack the tickets of an unrelated event.
+// read copies what a message says about its order. If the buyer has booked several events in one claim, read also checks that the
+// message lists the tickets of all these events, or none.
 func (l *letter) read(m *mail.Message) {
 	l.forResale = m.Orders[0].ForResale
 	for _, ev := range m.Orders[0].Events {
@@ -108,7 +109,8 @@ func addressee(to string) *buyer {
 	return buyers[slices.IndexFunc(buyers, func(b *buyer) bool { return b.email() == to })]
 }
 
-// checkRepeat checks that a buyer is told the same twice only if the first sender could not record its success.
+// checkRepeat checks a message that repeats an earlier one. A repeat is allowed only if the node that sent the first copy could not
+// record that it had been sent.
 func checkRepeat(to string, l *letter) {
 	for _, earlier := range slices.Backward(mailboxes[to]) {
 		// If the buyer has withdrawn a ticket from resale since then, the order may be as it was before, and that is news again.

@@ -29,8 +29,8 @@ const (
 	// recoveryLimit is how long after the last fault every node must sell every event again. It allows for the timeouts of
 	// calls and writes that began during the fault.
 	recoveryLimit = 15 * time.Second
-	// purgeTime is added with erasures. A node that starts purges before it is ready: that takes a second, some fsyncs for each
-	// group, and up to 5 s for the backup.
+	// purgeTime is extra time to recover, for plans with erasures. A starting node removes erased data from its files before it is
+	// ready. That takes a second, some fsyncs for each group, and up to 5 s of waiting for the backup.
 	purgeTime = 10 * time.Second
 	// settleLimit is how long clients, operators and background work may then take to finish. It allows for the longest backoffs,
 	// which are those of payments and webhooks.

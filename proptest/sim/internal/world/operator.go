@@ -19,7 +19,8 @@ import (
 // count is 0.
 
 // operatorBusy is set while the simulated operator adds, removes or replaces a node: one at a time, as in docs/operations/cluster.md.
-// Raft promises nothing if a majority loses its data, so a fault that destroys data is skipped while another node's is in doubt.
+// Raft promises nothing if a majority loses its data. So a fault that destroys data is skipped while another node is being changed, or
+// may have corrupt files.
 var operatorBusy bool
 
 // mayChange reports whether the cluster can afford to lose or change a node: the sale has begun, the operator is idle, and no node
@@ -86,7 +87,7 @@ func join(f plan.Fault) {
 		add := func(ctx context.Context, e *engine.Engine) error {
 			return e.AddNode(ctx, engine.NodeChange{NodeID: n.Name, DuringSales: true})
 		}
-		if inspect(n, add) != nil { // the operator begins on the new machine, which has no data yet
+		if inspect(n, add) != nil { // try on the new node first; if that fails, retry until the node is added
 			operate("add "+n.Name, add)
 		}
 		finishChange(n, "node joined")

@@ -126,7 +126,8 @@ func (ev *event) checkVoucher(ctx context.Context, e *engine.Engine) error {
 	if got[0].Used != uses {
 		return fmt.Errorf("%d buyers use the voucher, but it counts %d", uses, got[0].Used)
 	}
-	// A ticket counts on the night of its sale, wherever it is. Listed tickets count too, but buyers do not have them in their parts.
+	// The voucher counts a ticket at the night for which it was first sold, even after an exchange to another night. It also counts
+	// tickets that are listed for resale. Those are missing from the buyers' parts, so skip the comparison if the plan has resale.
 	if slices.Contains(series, ev) && !script.Resale && got[0].TicketsUsed != tickets {
 		return fmt.Errorf("%d tickets have the voucher, but it counts %d", tickets, got[0].TicketsUsed)
 	}

@@ -177,7 +177,8 @@ func (a *asker) checkLine() {
 	}
 }
 
-// leaveAllLines ends any position that a delayed attempt to join has got. In a ballot, its offer would outlast the run.
+// leaveAllLines takes the asker out of every line, in case a delayed attempt to join has put it there. In a ballot, the asker would
+// otherwise get an offer that holds its seats beyond the end of the run.
 func (a *asker) leaveAllLines() {
 	a.join()
 	a.leave()

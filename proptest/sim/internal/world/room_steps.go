@@ -16,7 +16,8 @@ import (
 // This file has the steps that three workloads of the simulator share: rooms that are added during a sale, tours with a limit over
 // several nights, and rooms with a guarantee. mustCall and mustRead retry a call at random nodes, and fail the run if it is rejected.
 
-// firstOwnSeat begins the seats that a workload divides among its buyers.
+// firstOwnSeat is the number of the first seat that these workloads use. Each buyer gets its own seats from there on, so buyers do not
+// compete.
 const firstOwnSeat = 20
 
 // nearFault returns a time, counted from the start of the sale, that is just before a random fault or in its first half. A write

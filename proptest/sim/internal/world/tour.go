@@ -18,7 +18,7 @@ import (
 const (
 	tourLimit   = 4
 	tourHolders = 6
-	// tourSeats is how many seats of each night only one holder wants.
+	// tourSeats is how many seats each holder has to itself on each night. No other holder claims them.
 	tourSeats = 6
 )
 

@@ -13,8 +13,9 @@ import (
 	"github.com/usherhq/usher/engine/report"
 )
 
-// This file compares the tickets and the money in each view of a booking with what its simulated buyer has: b.parts lists the buyer's
-// places in each event. The feed and the webhooks are in shop.go, mail is in mail.go, and the door is in door.go.
+// A booking can be read in several ways, such as by its id, in an event's list, or in a sales report. This file checks that each of
+// these views shows the tickets and the money that the simulated buyer has. b.parts lists the buyer's places in each event. The feed and
+// the webhooks are in shop.go, mail is in mail.go, and the door is in door.go.
 
 // checkViews checks what a shop can read about each event and booking.
 func checkViews(ctx context.Context, e *engine.Engine) error {
@@ -43,7 +44,7 @@ func checkWhole(source string, b engine.Booking) {
 	}
 }
 
-// update stores the response to a change of the booking. The buyer's parts must have the change already.
+// update stores the response to a change of the booking. The caller must first apply the change to b.parts.
 func (b *buyer) update(response engine.Booking) {
 	checkWhole("a response", response)
 	if got, want := describe(response.Tickets, placeOf), placeNames(b.parts); !slices.Equal(got, want) {
