@@ -60,8 +60,8 @@ const (
 	activeShift  = 8
 	activeInPage = 1 << activeShift
 
-	// maxHolds is how many holds a session tracks. A booking normally ends a session that has no other active hold. A longer list may
-	// be incomplete, so such a session is not ended by a booking.
+	// maxHolds is how many holds a session tracks. A booking normally ends a session that has no other active hold. If a session has had
+	// more holds than it can track, an untracked one may still be active, so a booking does not end that session.
 	maxHolds = 64
 )
 

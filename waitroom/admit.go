@@ -60,7 +60,8 @@ func (r *Room) admitInTurn(now int64, quota uint32, maxBarred int, withSeats uin
 		}
 		number := r.lanes[lane].ticket(slot)
 
-		// An expensive ticket that exceeds the budget waits for the next log entry. Nobody overtakes it, and the room stays due.
+		// Barring a ticket and searching for its seats are expensive. If this log entry's budget of work is used up, a ticket that needs
+		// either waits for the next entry. No later ticket is admitted before it, and the room still reports that it has work to do.
 		excluded := r.isExcluded(now, number)
 		expensive := excluded || r.lanes[lane].quantity(slot) > 0
 		if expensive && rs.entryWork >= budget {

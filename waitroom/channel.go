@@ -68,8 +68,9 @@ func (r *Room) newChannelRoom(now int64, no uint32, channel string, opensAt int6
 	room.keyNo = r.keyNo
 	room.message = r.message
 
-	// After a restore from a backup, this room may get the number of a room that the backup lacks. Public ticket ids are salted by
-	// era, so an era with a salt of its own keeps this room's ids different from those of the lost room.
+	// A restore from a backup loses the rooms that were made after the backup, and this room may reuse the number of one of them. Its
+	// tickets must not get the same public ids as the lost room's. Those ids depend on the salt of the room's current era, so the room
+	// begins an era with a new salt.
 	room.eras = append(room.eras, Era{First: 1, Salt: [16]byte(epochAndSalt[16:])})
 	room.setState(now, &Set{State: r.state, Reason: r.reason})
 	return room
@@ -178,7 +179,8 @@ func (r *Room) checkFamily() error {
 	return nil
 }
 
-// matchesGeneral reports whether general is a general room that has all that a family shares with r.
+// matchesGeneral reports whether general can be the general room of r's family. It must serve no channel, and must agree with r on the
+// values that a family shares, such as the events and the secret.
 func (r *Room) matchesGeneral(general *Room) bool {
 	if general.channel != "" {
 		return false

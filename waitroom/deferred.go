@@ -67,7 +67,7 @@ func confirmedMark(id network.ID) network.Mark { return network.NewMark(id, true
 // anonymousMark returns the mark of a network's other guests.
 func anonymousMark(id network.ID) network.Mark { return network.NewMark(id, false) }
 
-// promote gives a network's deferred tickets the share that the end of one of its tickets has freed.
+// promote is called when a ticket of a network has ended. The network may now be below its share, so its deferred tickets can move up.
 func (r *Room) promote(now int64, id network.ID) {
 	if r.deferred.countOfNetwork(id) > 0 {
 		r.promoteWithin(id, r.shareRules(now))
@@ -114,9 +114,9 @@ func (r *Room) promoteIfLifted(now int64, limit int) {
 	}
 }
 
-// spareAdmissions returns how many deferred tickets the room could admit beyond their networks' shares. Such tickets may fill only
-// half of MaxActive, so that the buyers of other networks are still admitted when they come. If the room guarantees places to the
-// buyers whom it admits, the same bound applies to half of the free places.
+// spareAdmissions returns how many deferred tickets the room could admit beyond their networks' shares. Such tickets may fill only half
+// of MaxActive, so that the buyers of other networks are still admitted when they come. For the same reason, in a room that guarantees
+// places to admitted buyers, they are admitted only until half of the free places are promised.
 func (r *Room) spareAdmissions(now int64) uint32 {
 	half := (r.cfg.MaxActive + 1) / 2
 	if r.phase != Opened || r.inState[Deferred] == 0 || r.countInside() >= half {

@@ -24,7 +24,7 @@ func (r *Room) coveredAdmissions(now int64) uint32 {
 	case spare == 0 || limit == 0:
 		return 0
 	case spare < limit && r.countInside() == 0:
-		return 1 // no full allowance will come back, and the last places must be sold too
+		return 1 // nobody is inside to give places back, so one buyer is admitted for the last few
 	}
 	return spare / limit
 }
@@ -56,7 +56,7 @@ func (r *Room) unpromised(now int64) (spare, limit uint32) {
 
 // promise is what one admission guarantees. Invariant: left ≤ places.
 type promise struct {
-	places uint32 // the most that left can return to when the buyer's holds end unsold
+	places uint32 // the upper bound of left, which grows again when a hold of the buyer ends unsold
 	left   uint32 // the free places that are kept for the buyer now
 }
 

@@ -162,8 +162,9 @@ func (ix *index) preload(entrants []Entrant) {
 	ix.sink = sum
 }
 
-// spreadPages is the number of pages at which, once in its life, each table grows by a different amount, which depends on the table's
-// number. Otherwise all tables would always grow at the same time, and the memory per ticket would jump.
+// spreadPages is the size, in pages, at which the tables stop growing in step. All tables fill at the same rate, so they would all grow
+// at the same moment, and memory use would jump. To prevent that, each table grows once, at this size, by an amount that depends on its
+// number.
 const spreadPages = 28
 
 // grow makes table t, whose number is no, half as large again. Between two growths 57 to 85 % of its slots are used. With more,

@@ -51,8 +51,8 @@ func (r *Room) joinInvited(now int64, invitee *Invitee, all, onSale uint64) Join
 		return Joined{}
 	}
 
-	// The code is stored in the general room, so a channel's room must have it marked as used there before the invitee joins. If this room
-	// takes no new buyers, the code stays unused, and join can only return a ticket that the invitee has already.
+	// r may be a channel's room, but the codes are stored in the general room. So first mark the code as used there, and then join r. If
+	// r takes no new buyers, the code stays unused: join then only returns a ticket that the invitee has already.
 	if r.channel != "" {
 		if r.TakesEntrants() {
 			general := r.rooms.roomForWrite(r.generalNo)

@@ -84,8 +84,8 @@ func (r *Room) recordWants(l *lane, slot, number uint32) {
 	r.countSet(wanted.Set(), 1)
 }
 
-// beginWaiting must be called before tickets are added to a lane. It restarts the schedule of an empty lane. The clock is never
-// behind the lane's last admission, so an empty lane saves up nothing.
+// beginWaiting must be called before tickets are added to a lane. It restarts the schedule of an empty lane. The new schedule begins at
+// the current clock, so a lane earns no admissions for the time in which it was empty.
 func (r *Room) beginWaiting(l *lane) {
 	if l.countPresent() == 0 {
 		l.base = r.clock

@@ -75,7 +75,7 @@ type Turn struct {
 const (
 	offerWork    = 4000 // the budget for all offers in one log entry; the search at one event may exceed it
 	releaseWork  = 4    // cost of ending a pending offer
-	nightsInWork = 16   // barring a guest to whom no event sells reads the events' rules, at one unit for this many events
+	nightsInWork = 16   // turning a guest away reads the rules of the events; this many events cost one unit
 )
 
 // BeginEntry renews the budget for offers. Call it before the first command of each log entry.

@@ -65,8 +65,9 @@ type LaneOutline struct {
 	Base, Served uint64 // the Clock when tickets began to wait in the lane, and its admissions since then
 	Waiting      uint32 // how many tickets wait, including those that the draw has yet to reach
 	Runs         []Run  // cover all slots, in order
-	// Fronts holds, for each night, the lowest ordinal that waits for it, or else the first ordinal not given yet. Whoever is
-	// admitted for a night is ahead of its front, and whoever still waits for it is not.
+	// Fronts holds, for each night, the lowest ordinal that waits for it, or else the first ordinal not given yet. That ordinal is the
+	// night's front. A buyer who wants the night and has a lower ordinal no longer waits. So a client can tell from the front that its
+	// turn may have come.
 	Fronts []uint32
 }
 

@@ -99,7 +99,8 @@ type oldestLive struct {
 }
 
 // nextLive returns the first of the tickets from…to that has not ended and wants r.events[night], or else a number above to. It skips
-// tickets that were deferred as beyond their network's share, with which one network could hold up a waiting list for hours.
+// tickets that were ever deferred, that is, kept out of the queue because their IP network had too many tickets. Otherwise one network
+// could flood the room, and hold up a waiting list for hours.
 func (r *Room) nextLive(from, to uint32, night int) uint32 {
 	for ; from <= to; from++ {
 		if t := r.ticket(from); t.current().live() && t.state&wasDeferred == 0 && r.wanted(from).within(1<<night) {

@@ -18,9 +18,10 @@ import (
 // Restore reads a snapshot, and nothing after it. It verifies every frame's checksum and order, every number's range, the digest and
 // every invariant. It returns either the rooms that were frozen, or an error that wraps ErrBadSnapshot and says where the fault is.
 //
-// The parameter to is the archive, and archived reports whether an event is there. A room whose events are all archived follows them as
-// soon as it is read, so such rooms are never in memory together. If the snapshot has such a room as a compressed block, the block is
-// only copied, and verifying it is left to Check. With a nil archive all rooms stay in memory, and archived is not called.
+// The parameter to is the archive, and archived reports whether an event is there. If all events of a room are archived, the room is
+// moved to the archive as soon as it is read. So at most one such room is in memory at a time. If the snapshot has such a room as a
+// compressed block, the block is only copied, and verifying it is left to Check. With a nil archive all rooms stay in memory, and
+// archived is not called.
 func Restore(in io.Reader, inv Inventory, to frame.Archive, archived func(event uint32) bool) (*Rooms, error) {
 	// The header identifies the format, and says how many rooms follow.
 	f := frame.NewReader(in, maxFrame, ErrBadSnapshot)

@@ -78,7 +78,8 @@ func (r *Room) ticketIsInRange(t *ticket) bool {
 	return stateOK && laneOK && slotOK
 }
 
-// readRequests reads what may follow the first used tickets of a page: their requests for seats, and then their contacts for mail.
+// readRequests reads the optional lists that follow a page's tickets: their requests for seats, and then their contacts for mail. used is
+// the number of tickets in the page.
 func (r *Room) readRequests(f *frame.Reader, page *ticketPage, used uint32) {
 	if !f.More() {
 		return
@@ -93,7 +94,8 @@ func (r *Room) readRequests(f *frame.Reader, page *ticketPage, used uint32) {
 		}
 	}
 
-	// If contacts follow, the list of requests may be empty, because it only precedes them.
+	// Contacts can be stored only after a list of requests. So a page that has contacts but no requests has an empty list of requests,
+	// and only the last list must have content.
 	if f.More() {
 		for offset := range used {
 			var contact Contact

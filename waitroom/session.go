@@ -131,8 +131,8 @@ type Admission struct {
 func (a *Admission) InSession(now int64) bool { return a.State == InShop && a.Deadline > now }
 
 // expire ends at most limit admissions whose deadlines have passed. The heap of deadlines keeps an outdated entry when an admission ends
-// or gets a new deadline. Such entries do not count against limit, because a replica that was restored from a snapshot has none, and must
-// end the same admissions.
+// or gets a new deadline. Outdated entries do not count against limit. A replica that was restored from a snapshot has none of them, and
+// all replicas must end the same admissions.
 func (r *Room) expire(now int64, limit int) {
 	for ; limit > 0; limit-- {
 		admission := r.active.firstOverdue(now)

@@ -5,8 +5,9 @@ import "math/bits"
 // This file counts queue tickets by the events that they want, to answer one question quickly: how many of them could be admitted,
 // given the events that have seats left? A room's events are its nights, and a set of nights is a bit mask.
 
-// setCounts counts tickets by their sets of wanted nights. Every ticket may want a different set, so the list can be long. The
-// summaries and the cache mean that it must be scanned only between a change of the nights with seats left and the next admission.
+// setCounts counts tickets by their sets of wanted nights. Every ticket may want a different set, so the list can be long. Most questions
+// are answered from the summaries and the cache below, without a scan of the list. A scan is needed only after a night has sold out or
+// got seats back, until the next admission refreshes the cache.
 type setCounts struct {
 	anyNight uint32            // how many tickets accept any night
 	list     []setCount        // the other tickets, in no order; no count is 0

@@ -24,7 +24,8 @@ func (rs *Rooms) Set(now int64, c *Set) error {
 	}
 	r.set(now, c)
 
-	// Each room has its own pace. If the command sets nothing else, the remainder is invalid, and is not forwarded.
+	// Forward the command to the channels' rooms without the pace, because each room has its own. If the pace was all that it set, the
+	// copy is empty, fails valid, and is not forwarded.
 	shared := *c
 	shared.Mask &^= SetPace
 	if r.channel == "" && shared.valid(r) {

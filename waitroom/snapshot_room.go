@@ -136,7 +136,7 @@ func (m *minuteCounter) write(f *frame.Writer) {
 	}
 }
 
-// write writes the first used tickets of page number no. wide says whether the room has more than NarrowNights events.
+// write writes page number no. used is the number of tickets in the page. wide says whether the room has more than NarrowNights events.
 func (p *ticketPage) write(f *frame.Writer, no, used uint32, wide bool) {
 	list := p.tickets[:used]
 	f.Begin(frameTickets)

@@ -74,8 +74,9 @@ func (rs *Rooms) step(now int64, limit int, draws uint32) (admitted uint32, more
 	return admitted, more
 }
 
-// DropOutdated prepares a step by discarding deadlines that were replaced or whose admissions have ended. Such a deadline makes its
-// room due. Snapshots omit it, so a restored replica would otherwise count fewer due rooms, and share the step's work differently.
+// DropOutdated keeps replicas in agreement about which rooms are due, and is called before a step. When an admission ends or gets a new
+// deadline, its old deadline stays in the room's heap, and later makes the room look due. A replica that was restored from a snapshot has
+// no such deadlines. It would count fewer due rooms, and divide the step's work differently. So every replica discards them first.
 //
 // Unless all is set, only the rooms that take requests for seats are affected. Such rooms exist only from cluster version 17 on, so
 // older logs still apply as they did.

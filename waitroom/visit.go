@@ -7,8 +7,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file serves shops that use only the waiting room, and keep their own inventory. Such a shop makes no claims, so it reports
-// itself which browser uses an admission, and that the visitor is still there.
+// This file serves shops that use only the waiting room, and keep their own inventory. Such a shop makes no claims, so the room cannot
+// see its buyers' activity. The shop sends Visit commands instead, which say which browser uses an admission, and that the visitor is
+// still there.
 //
 // An admission is the permission to shop that a queue ticket gets at its turn. Its first use begins a session, which has a deadline.
 // r.active.change updates the admission's record, and returns the difference to add to the room's digest, r.sum.

@@ -33,7 +33,8 @@ type Config struct {
 	// Connections is how many may be open at once; 0 means 4.
 	Connections int
 
-	// From is the sender, as "tickets@example.com" or "Tickets <tickets@example.com>". A venue's name replaces the name.
+	// From is the sender, as "tickets@example.com" or "Tickets <tickets@example.com>". In a message from a venue, the venue's name
+	// replaces the display name ("Tickets").
 	From string
 	// PublicURL is where buyers reach the page, with the base path if the server is mounted below one.
 	PublicURL string

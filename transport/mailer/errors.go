@@ -40,9 +40,9 @@ var (
 	// sessionCodes are about the connection (RFC 5321) or the login (RFC 4954), whichever command gets them.
 	sessionCodes = []int{421, 432, 454, 530, 534, 535, 538}
 
-	// accountFault matches replies about the sender or the account, which many servers delay until RCPT TO or the end of the data. Such a
-	// fault stops all mail, and replies often quote the recipient. So no pattern may match within an address: each is anchored at the
-	// reply's start, or contains a space or a colon.
+	// accountFault matches replies about the sender or the account, which many servers delay until RCPT TO or the end of the data. A
+	// match is treated as a fault that stops all mail. Replies often quote the recipient's address, and an odd address must not cause a
+	// match. So each pattern is anchored at the reply's start, or contains a space or a colon.
 	accountFault = regexp.MustCompile(`(?i)^[45]\.(1\.[78]|7\.(8|57|60)|2\.252|4\.5) |relay limit exceeded|not authorized to perform|` +
 		`relay(ing)? (access )?(is )?(denied|not (permitted|allowed))|(unable|not (permitted|allowed)) to relay|` +
 		`authentication (is )?required|(sender address|client host|helo command) rejected|sender verify failed|` +

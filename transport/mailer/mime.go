@@ -26,7 +26,8 @@ func (m *Mailer) encode(msg *mail.Message, to string, now time.Time) ([]byte, er
 	out := gomail.NewMsg(gomail.WithNoDefaultUserAgent())
 	out.FromMailAddress(named(cmp.Or(msg.Venue.Name, m.from.Name), m.from.Address))
 	out.ToMailAddress(named(msg.Name, to))
-	// A header with an address in UTF-8 would need SMTPUTF8 at every buyer's provider. The footer has the address too.
+	// The venue's contact address goes into a header only if it is ASCII. Otherwise the buyer's mail provider would have to support
+	// SMTPUTF8. The buyer can still find the address in the footer.
 	if contact, ok := mail.ParseAddress(msg.Venue.ContactEmail); ok && isASCII(contact) {
 		out.ReplyToMailAddress(named(msg.Venue.Name, contact))
 	}
@@ -58,5 +59,6 @@ func named(name, address string) *netmail.Address {
 	return &netmail.Address{Name: headerText(strings.ReplaceAll(letter.Line(name), `\`, "")), Address: address}
 }
 
-// headerText breaks up what mail programs would decode as an encoded word, which can hide any character.
+// headerText breaks up the sequence "=?" in a header's text. Mail programs take it as the start of an encoded word (RFC 2047), which
+// could decode to any character, including the ones that were filtered out.
 func headerText(line string) string { return strings.ReplaceAll(line, "=?", "= ?") }

@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// idleTimeout is short enough that no firewall has forgotten a connection, which would make the next message hang.
+// idleTimeout is how long an unused connection stays open. It is short, because firewalls silently drop connections that are idle for
+// long, and the next message over a dropped connection would hang.
 const idleTimeout = 30 * time.Second
 
 // pool delivers over a limited number of connections, and reuses them: providers limit both connections and logins.

@@ -147,7 +147,8 @@ func (c *connection) send(ctx context.Context, from, to string, message []byte) 
 	return at, err
 }
 
-// transact ends with the reply to the data, so that nothing can fail once the server has accepted the message.
+// transact sends the SMTP commands for one message. Its last step is reading the server's reply to the data. Nothing follows, so a
+// message that the server has accepted is never reported as failed.
 func (c *connection) transact(from, to string, message []byte) (step, error) {
 	c.client.SkipSMTPUTF8(isASCII(to)) // or a relay may bounce the message when the next server lacks the extension
 	if err := c.client.Mail("<" + from + ">"); err != nil {

@@ -21,8 +21,8 @@ import (
 //
 // A provider may mark an e-mail address as verified, as unverified, or not at all.
 
-// personOf returns the person whom the claims describe, with the strongest role among their groups, for the venues of all groups
-// with that role.
+// personOf returns the person whom the claims describe. A person in several groups gets the strongest of their roles. That role applies
+// to the venues of all groups that give it.
 func (p *Provider) personOf(subject string, c claims) (access.Person, error) {
 	person := access.Person{Name: p.nameOf(subject, c), Subject: subject}
 	own, err := p.groupsOf(c)
@@ -128,7 +128,8 @@ func (c claims) complete(ctx context.Context, provider *gooidc.Provider, tokens 
 		return fmt.Errorf("%w: the identity provider has described another user", access.ErrUnauthenticated)
 	}
 
-	// A mark of verification counts only for the address that came with it.
+	// The ID token and the endpoint may each give an address, and a mark that says whether it is verified. After the merge, a mark from
+	// one source must not vouch for a different address from the other, so such marks are dropped first.
 	tokenHasStrayMark := c["email"] == nil && !c.saysUnverified() // a mark that says unverified is kept, to be safe
 	if tokenHasStrayMark {
 		c.dropEmailMarks()
@@ -168,7 +169,8 @@ const (
 	subjectEnd = 8  // characters of the subject that follow a username. Subjects often begin alike
 )
 
-// nameOf returns the name for the audit log. A username gets the end of the subject, so that it cannot pass for somebody else's name.
+// nameOf returns the name for the audit log. Two people can have the same username, so the last characters of the subject are appended to
+// it, as in "ada (3f9c21b7)".
 func (p *Provider) nameOf(subject string, c claims) string {
 	text, trusted := p.nameIn(c)
 	var suffix []rune

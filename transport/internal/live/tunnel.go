@@ -104,8 +104,8 @@ type TunnelFrame struct {
 // reasonUpstream is the close reason when a tunnel ends. The client subscribes again, as when its node stops.
 const reasonUpstream = "the gateway has lost its node"
 
-// mayExistUpstream reports whether this is a gateway whose upstream may have an event that the gateway's own lookup, with the error
-// err, did not find. The mirror lacks unpublished events, which staff may see.
+// mayExistUpstream reports whether an event that this server did not find may still exist upstream. err is the error of that lookup. This
+// can happen only on a gateway: its mirror lacks the unpublished events, which staff may see.
 func (c *conn) mayExistUpstream(ctx context.Context, eventID string, err error) bool {
 	return c.server.Tunnels != nil && errors.Is(err, engine.ErrUnknownEvent) && engine.CallerFrom(ctx).Identity.IsStaffOf(eventID)
 }
@@ -243,7 +243,8 @@ func (t *tunnelSub) end(why error, cause endCause) {
 		case neverAccepted:
 			c.endWithError(&t.sub, why)
 		case cause == tunnelBroke && t.subject == subjectHolder:
-			// Every page follows a holder, and the pages must not all reconnect. So only the subscription ends.
+			// Every buyer's page subscribes to its holder. Closing their websockets would make all pages reconnect at once, so the
+			// websocket stays open, and only this subscription ends.
 			c.endWithError(&t.sub, fmt.Errorf("%w: %s", engine.ErrNoQuorum, reasonUpstream))
 		case cause == tunnelBroke:
 			c.closeAfterCalls(CloseRestart, reasonUpstream)

@@ -49,8 +49,8 @@ func (h *hub) sendTurns() {
 		slices.Reverse(turns.batch)
 	}
 	for _, s := range turns.batch {
-		// A turn without a write is refunded. That is common in a round that began only for heat (how contested the seats are),
-		// which has nothing new for most followers.
+		// If there was nothing to write, the turn is taken off the lane's debt again. That often happens when a round began because the
+		// heat (how contested the seats are) has changed: most followers then have nothing new to receive.
 		if wrote := h.sendBacklog(s, withBroadcast); !wrote {
 			turns.lanes[s.priority].debt--
 		}
@@ -147,7 +147,7 @@ func (t *turns) all() []*seatSub {
 	return all
 }
 
-// add adds a subscription that has the hub's version.
+// add makes a subscription a follower. Its client must be up to date: version is the hub's newest version of the seats.
 func (t *turns) add(s *seatSub, version uint64) {
 	s.inLane = t.lanes[s.priority].queue.PushBack(s)
 	s.version = version

@@ -47,7 +47,7 @@ type resumePoint struct {
 func (h *hub) dropIfOutsider(s subscription, event *eventSub, from resumePoint) error {
 	ctx, _ := h.server.callers.Now(event.caller) // after an error, ctx carries a caller without a key
 
-	// Ask as the subscriber. To a caller who may not see the event, it is unknown.
+	// Look the event up with the subscriber's identity. If the subscriber may not see it, the lookup reports an unknown event.
 	_, err := h.server.backend.Published(engine.WithCaller(h.ctx, engine.CallerFrom(ctx)), h.eventID)
 	if !errors.Is(err, engine.ErrUnknownEvent) {
 		return err

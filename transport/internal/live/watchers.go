@@ -63,8 +63,8 @@ func (c *conn) removeSeatSub(s *seatSub) {
 	}
 }
 
-// indexHolder files a connection that follows seats under its current holder, whom the client's token or the headers of its handshake
-// (c.opened) name. Only the reader calls it, and holds c.following.
+// indexHolder puts a connection that follows seats into the index, under its current holder. The holder comes from the client's token, or
+// from the headers of the handshake (c.opened). Only the reader calls it, and holds c.following.
 func (c *conn) indexHolder() {
 	if len(c.seatSubs) > 0 {
 		holder, _ := dispatch.SocketHolder(engine.CallerFrom(c.ctx).Holder, c.opened, "") // noHolder after an error

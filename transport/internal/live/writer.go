@@ -101,7 +101,8 @@ func (c *conn) startWriter() {
 
 // sendPing asks the writer for a ping, and schedules the next one. It runs on the timer's goroutine.
 func (c *conn) sendPing() {
-	// A node that has yielded to another cluster would leave the subscriptions silent, so make the client reconnect.
+	// If this node has stopped serving in favour of another cluster, its subscriptions get no more changes. Close the websocket, so that
+	// the client reconnects.
 	if core := c.server.backend.Core; core != nil && errors.Is(core.Ready(), engine.ErrOtherCluster) {
 		c.close(CloseRestart, reasonClosing)
 	}

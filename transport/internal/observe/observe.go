@@ -86,7 +86,8 @@ type Request struct {
 	Took              time.Duration
 	// Expected is how much of Took is not the server's slowness, such as the time that a long poll has asked for.
 	Expected time.Duration
-	// Cause is the error behind a 500, or behind a response that was cut off. Other errors can quote the request.
+	// Cause is the error behind a 500, or behind a response that was cut off. Other errors are not logged, because their text can contain
+	// parts of the request.
 	Cause error
 	// Abandoned says that the client has gone. That is no failure, whatever the status is.
 	Abandoned bool

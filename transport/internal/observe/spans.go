@@ -28,8 +28,8 @@ const scope = "github.com/usherhq/usher/transport"
 // Traces reports whether tracing is on.
 func (o *Observer) Traces() bool { return o != nil && o.tracer != nil }
 
-// Start starts the span of a request, and returns nil if tracing is off. Its parent is the span in ctx, such as that of a batch or
-// of an application's middleware, or else the one in the header. It may not be sampled; then it need not be ended.
+// Start starts the span of a request, and returns nil if tracing is off. Its parent is the span in ctx, such as that of a batch or of an
+// application's middleware, or else the one in the header. A span that is not sampled need not be ended.
 func (o *Observer) Start(ctx context.Context, h request.Header, method, route string) trace.Span {
 	if !o.Traces() {
 		return nil
@@ -58,8 +58,8 @@ func End(span trace.Span, id string, status int, code string) {
 	span.End()
 }
 
-// TraceID returns the trace in which a request can be found: that of its span, which may be nil, or else its caller's. It returns ""
-// if that trace is not sampled.
+// TraceID returns the ID of the trace that a request belongs to. It takes the ID from span or, if span is nil, from the caller's headers.
+// It returns "" if that trace is not sampled.
 func TraceID(span trace.Span, h request.Header) string {
 	if span == nil {
 		span = trace.SpanFromContext(extract(context.Background(), h))

@@ -48,8 +48,9 @@ func read(timeout time.Duration, do func(ctx context.Context, r *http.Request) (
 // fail sends an error as a problem document. For a write, the document also gives the outcome: whether the change was applied. done
 // says that the engine's method had succeeded, and only the response has failed.
 func fail(w http.ResponseWriter, r *http.Request, done bool, err error) {
-	// An internal error may have stopped a change halfway. problemOf presents it as a refusal, whose status would suggest that nothing
-	// was applied. So the outcome is derived from the status that the public API would give.
+	// The outcome is derived from an HTTP status. problemOf's status is the wrong one for that: it reports an internal error as a
+	// rejection, which means "not applied", although the change may have stopped halfway. So use the status that the public API would
+	// give.
 	publicStatus := problem.Of(err).Status
 	outcome := dispatch.Outcome(r.Method, done, publicStatus, err)
 	problemOf(err).Write(w, outcome)

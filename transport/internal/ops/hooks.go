@@ -52,7 +52,7 @@ func messageChoiceIn(body *request.Fields) engine.FailedMessageChoice {
 		which.MessageIDs = body.Texts("message_ids")
 	}
 	if body.Has("hook") {
-		which.Hook = new(int(body.Integer("hook", 0, 1000))) // the engine knows how many there are
+		which.Hook = new(int(body.Integer("hook", 0, 1000))) // the engine checks that this webhook exists
 	}
 	return which
 }

@@ -77,9 +77,9 @@ type readiness struct {
 
 var errStopping = errors.New("stopping")
 
-// NotReady returns why this node should get no requests and no other node should be stopped now, nil if it is ready.
-// The reasons are: the engine has not caught up, the node should have a vote but has none yet, or the server is
-// stopping.
+// NotReady returns nil if this node is ready, and otherwise the reason. While a node is not ready, it should get no requests, and
+// operators should not stop any other node. The reasons are: the engine has not caught up, the node should have a vote but has none yet,
+// or the server is stopping.
 func (o *Ops) NotReady() error {
 	select {
 	case <-o.stopping:

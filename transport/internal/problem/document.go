@@ -94,5 +94,5 @@ func ResetHeader(h http.Header) {
 	h["Cache-Control"] = []string{"no-store"}
 }
 
-// NextHeader is the header with the cursor of the next page of the feed of changed bookings, for bodies that have no room for it.
+// NextHeader carries the cursor of the next page in the feed of changed bookings. It is for formats whose body has no place for a cursor.
 const NextHeader = "Usher-Next"

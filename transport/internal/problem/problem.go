@@ -31,7 +31,8 @@ type Problem struct {
 	Extra   map[string]any // further members, e.g. field, conflicts, problems
 	Cause   error          // for the log and errors.Is; clients never see it
 	Partial bool           // earlier steps of the write have taken effect
-	// RetryAfter is how long the client should wait before it tries again; 0 means a second, if at all.
+	// RetryAfter is how long the client should wait before it tries again; 0 means the default of one second, for the problems that
+	// suggest a wait.
 	RetryAfter time.Duration
 	// Document is the whole JSON of a problem that is so frequent that it has a writer of its own. If it is nil, Write
 	// makes the JSON from the other fields.
@@ -92,8 +93,9 @@ type Kind struct {
 	Retryable bool
 }
 
-// The kinds of problems that are not errors of the engine. A code that says no more than its status has the status's phrase as
-// its title, as RFC 9457, 4.2.1, recommends for the type about:blank. Released clients rely on that type, and show the other titles.
+// The kinds of problems that are not errors of the engine. Some codes say no more than their HTTP status. Their title is the standard
+// phrase of that status, as RFC 9457, 4.2.1, recommends for the type about:blank. The other codes have titles of their own, but keep that
+// type. Released clients rely on the type, and show those titles.
 var (
 	BadRequest         = Kind{400, "bad_request", "Bad Request", false}
 	OnlyHTTP           = Kind{400, "http_only", "This operation needs its own HTTP request", false}
@@ -213,7 +215,7 @@ var kinds = []struct {
 	{engine.ErrNotOnSale, Kind{409, "not_on_sale", "The event is not on sale yet", false}},
 	{engine.ErrTooManyHolds, Kind{409, "holds_exhausted", "The event has reached its hold limit", false}},
 	{engine.ErrHoldExpired, Kind{410, "hold_expired", "The hold has expired", false}},
-	// A holder has lost a released hold just as an expired one.
+	// A released hold gets the same code as an expired one, because in both cases the buyer has lost the seats.
 	{engine.ErrHoldReleased, Kind{410, "hold_expired", "The hold was released", false}},
 	{engine.ErrPaymentRequired, Kind{402, "payment_required", "The new seats cost more", false}},
 	{engine.ErrPaymentDeclined, Kind{402, "payment_declined", "The payment was declined", false}},
@@ -270,8 +272,8 @@ type redacted interface {
 	Redacted() string
 }
 
-// networkRetry is how long a guest, a buyer without an account, should wait when the guests of the same IP network have used up
-// their limit. It suits the limit on holds, since holds end all the time.
+// networkRetry is the wait that is suggested to a guest, a buyer without an account. The guests of one IP network share a limit on holds.
+// When they have reached it, a short wait is enough, because holds end all the time.
 const networkRetry = 10 * time.Second
 
 // Sentinel returns the first of the engine's errors that has this code, or nil if there is none.

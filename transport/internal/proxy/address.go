@@ -12,11 +12,12 @@ import (
 	"sync"
 )
 
-// ClientAddr returns the address of the client that sent a request, and whether it is known to be that of one client.
+// ClientAddr returns the address of the client that sent a request, and whether the address is known. Known means that it certainly
+// belongs to this client, and not to a proxy that many clients share.
 //
-// If the peer is not a trusted proxy, the address is the peer's. It is known unless the request has headers of a proxy:
-// then many clients may share the address, or the client has made the headers up. So a limit for an address that is not
-// known must have room for many clients, but there must be one.
+// If the peer is not a trusted proxy, the address is the peer's. It is known unless the request has headers of a proxy: then many clients
+// may share the address, or the client has made the headers up. Callers should still rate-limit an address that is not known, but with a
+// limit that is high enough for many clients.
 //
 // If the peer is a trusted proxy, the address is the last one in X-Forwarded-For that does not belong to a trusted
 // proxy. Forwarded (RFC 7239) counts only if there is no X-Forwarded-For. Where the list cannot be read further, the
@@ -87,8 +88,8 @@ var hostname = sync.OnceValue(func() string {
 	return name
 })
 
-// namesMachine reports whether a Host header has an address, localhost or this machine's name. A page cannot have come from
-// another machine under one of these.
+// namesMachine reports whether a Host header has an address, localhost or this machine's name. DNS rebinding needs a domain that the
+// attacker controls, so it cannot produce any of these.
 func namesMachine(host string) bool {
 	if name, _, err := net.SplitHostPort(host); err == nil {
 		host = name

@@ -22,7 +22,7 @@ type Code struct {
 	dark func(x, y int) bool // reports whether a module is black; false in and beyond the border
 }
 
-// New returns the code of a text. 15 % of it may be dirty or torn.
+// New returns the code of a text. The code still scans if up to 15 % of it is dirty or torn.
 func New(text string) (*Code, error) {
 	code, err := qr.Encode(text, qr.M, qr.Unicode)
 	if err != nil {
@@ -61,8 +61,8 @@ func (c *Code) SVG() []byte {
 		c.side, c.side, c.side, c.side, path.String())
 }
 
-// PNG draws the code as a square of at most size pixels a side. It may be smaller, because all modules must be equally large, and
-// larger only if a module would otherwise have no pixel.
+// PNG draws the code as a square of at most size pixels a side. All modules must be equally large, so the image may be smaller than size.
+// If size allows less than one pixel for each module, the image is larger instead.
 //
 // Package image/png packs each pixel by itself, which takes a quarter of a second for the largest image. Here a row of modules is
 // packed once, and the rows of pixels that repeat it are zeros for the filter "up".

@@ -127,8 +127,8 @@ func (d EventDocument) replaceSaleEnd(spec *engine.EventSpec) {
 	}
 }
 
-// removePresales marks the presales that the patch sets to null, by giving their channels the zero Presale. The engine would keep a
-// presale that is merely left out.
+// removePresales handles a patch that sets a channel's presale to null. The merge has only deleted that field, and the engine takes a
+// missing presale to mean "no change". So removePresales gives the channel the zero Presale, which tells the engine to remove it.
 func (d EventDocument) removePresales(spec *engine.EventSpec) {
 	channels, _ := d["channels"].(map[string]any)
 	for name, c := range spec.Channels {

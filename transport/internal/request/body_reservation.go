@@ -76,7 +76,8 @@ func Quote(body *Fields) engine.QuoteRequest {
 	}
 }
 
-// HoldChange reads a change of a hold. An empty list or code removes what the hold has.
+// HoldChange reads a change of a hold. An empty list, such as that of the seats, removes those items from the hold. An empty voucher code
+// removes its voucher.
 func HoldChange(body *Fields) (change engine.HoldChange) {
 	// The request must change something. waive_fees counts as a change, although only the route for sales at the counter reads it.
 	if !slices.ContainsFunc([]string{"seat_ids", "seats", "best", "areas", "voucher", "reprice", "waive_fees"}, body.Has) {

@@ -30,7 +30,8 @@ type Fields struct {
 	members []member
 	names   uint64 // a Bloom filter of the members' names, which rules out most absent fields without a search
 
-	// The object is in the field name of parent, at index if that is a list. The body itself has no parent.
+	// parent, name and index say where this object is, for error messages. For "items[3]", parent is the enclosing object, name is
+	// "items" and index is 3. The body itself has no parent.
 	parent *Fields
 	name   string
 	index  int
@@ -100,8 +101,8 @@ func Unreadable(err error) *Fields { return &Fields{doc: &document{err: err}} }
 // maxShared is the size up to which a body's strings may share its memory, and its own memory is reused.
 const maxShared = 4 << 10
 
-// Share lets the strings that are read from a short body point into its text. That saves an allocation for each, but each
-// keeps the whole text alive: it is for strings that end with the request.
+// Share lets the strings that are read from a short body point into its text. That saves an allocation for each string, but any one of
+// them then keeps the whole text in memory. So use it only if the strings are dropped when the request ends.
 func (f *Fields) Share() { f.doc.shared = f.doc.size <= maxShared }
 
 // Free lets another body reuse the memory. It is optional. The body's objects must not be used afterwards; the values that were

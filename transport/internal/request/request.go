@@ -32,9 +32,9 @@ var JSONTypes = []string{"application/json", "application/merge-patch+json"}
 // CurlType is the content type that curl -d gives every body.
 const CurlType = "application/x-www-form-urlencoded"
 
-// CheckContentType returns an error unless the body's media type is one of those allowed. A missing type, or the one that curl
-// gives every body, is accepted too, unless the request has an origin. Browsers let pages of other
-// origins send such bodies without a preflight, but always send the page's origin along.
+// CheckContentType returns an error unless the body's media type is one of those allowed. A missing type, or the one that curl gives
+// every body, is accepted too, unless the request has an origin. The reason is cross-site requests: a page of another origin can send
+// such a body without a CORS preflight. Browsers always add the Origin header to those requests, which is how they are recognized.
 func CheckContentType(h Header, allowed ...string) error {
 	if coding := First(h.Values("Content-Encoding")); coding != "" && coding != "identity" {
 		return &problem.Problem{Kind: problem.UnsupportedMedia, Detail: fmt.Sprintf("Content-Encoding %q is not supported", coding)}
@@ -72,7 +72,7 @@ func ReadBody(w http.ResponseWriter, r *http.Request, limit int64, within time.D
 		return nil, TooLarge(limit)
 	}
 	control := http.NewResponseController(w)
-	// The error only says that the writer has no deadlines, as a test's recorder.
+	// The error is ignored. It means that w does not support deadlines, which is true of a test's recorder.
 	_ = control.SetReadDeadline(time.Now().Add(within))
 	text, err := io.ReadAll(http.MaxBytesReader(w, r.Body, limit))
 	var over *http.MaxBytesError

@@ -46,8 +46,8 @@ func newZstdEncoder() *zstd.Encoder {
 
 // zstdEncode compresses a body. The result is cloned, so that the cache does not keep a buffer's spare capacity.
 func zstdEncode(body []byte) []byte {
-	// All calls share one encoder. A test that may run in a synctest bubble stops that reuse, because the encoder's channels must
-	// not leave the bubble.
+	// All calls share one encoder. The exception is tests that use testing/synctest, where a channel that is made inside a bubble must
+	// not be used outside it. The encoder has channels, so after such a test has switched reuse off, each call makes its own encoder.
 	encoder := zstdEncoder
 	if reuse.Stopped() {
 		encoder = newZstdEncoder

@@ -20,7 +20,7 @@ type Wanted struct {
 	Caching string   // Cache-Control
 	Codings []string // the content encodings in which the body can be sent, best first
 	Long    bool     // the body may take megabytes, or long to make
-	Costly  bool     // Now is an exception to its rule, and may take milliseconds
+	Costly  bool     // the function Now, which is normally cheap, may take milliseconds for this resource
 	Once    bool     // an equal request is unlikely, so the decoded request is not cached
 
 	// Now returns the resource's state. It is called for each request, so it must be cheap.
@@ -41,7 +41,7 @@ func (c *Cache) Answer(ctx context.Context, want *Wanted, coding string, ifNoneM
 		return nil, 0, err
 	}
 	if entry := c.find(want, now); entry != nil {
-		return entry.to(coding, ifNoneMatch), now.Stale, nil // to picks a 304, or the body in the client's encoding
+		return entry.to(coding, ifNoneMatch), now.Stale, nil // a 304, or the body in the client's encoding
 	}
 
 	// On a miss, the client may still have the current state. The ETag follows from the state, so nothing needs to be rendered.

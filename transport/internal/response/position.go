@@ -87,7 +87,7 @@ func optionalCount(to []byte, prefix string, n int) []byte {
 	return AppendInt(to, prefix, n)
 }
 
-// optionalTexts needs a prefix that opens the list.
+// optionalTexts appends a list of strings, or nothing if the list is empty. prefix must end with the opening bracket.
 func optionalTexts(to []byte, prefix string, list []string) []byte {
 	if len(list) == 0 {
 		return to

@@ -67,8 +67,8 @@ func (l List[T]) Fill(ctx context.Context, after string, limit int) (items []T, 
 	}
 }
 
-// Feed returns a page of the feed of changed bookings, with only the items in q.Scope. It reads on past pages that hold only other
-// items, so those neither produce a response nor end a long poll.
+// Feed returns a page of the feed of changed bookings, with only the items in q.Scope. If a page has only items outside that scope, Feed
+// reads the next page instead of returning. So other people's bookings do not end the caller's long poll.
 func Feed(ctx context.Context, read func(context.Context, engine.FeedQuery) (engine.FeedPage, error), q engine.FeedQuery) (engine.FeedPage, error) {
 	callersCursor := q.After
 	deadline := time.Now().Add(q.Wait)
@@ -87,8 +87,9 @@ func Feed(ctx context.Context, read func(context.Context, engine.FeedQuery) (eng
 			sawOthersItems = true
 		}
 
-		// If the feed has ended and the filter has removed nothing, the empty page is the engine's own result. An empty page before
-		// the end is skipped, because it may stand for changes of other callers' bookings that later changes have replaced.
+		// The page is empty. If the feed has ended and nothing was filtered out, return the page as the engine gave it. A page can also
+		// be empty before the end, when later changes have replaced all its items. Those may have been other callers' bookings, so that
+		// page is skipped too.
 		if !page.More && !sawOthersItems {
 			return page, nil
 		}

@@ -48,8 +48,9 @@ func Hold[In any](r *dispatch.Request, _ In) error { return HoldByID(r, r.Path("
 
 // HoldByID returns ErrUnknownHold if a hold is out of scope.
 //
-// The check cannot race with the call that follows it. A hold's events never change. Its holder changes only when a buyer accepts a
-// hold that a waiting room has made for them, and for that buyer this very read accepts the hold.
+// The result is still true when the route then uses the hold, because a hold's events never change, and its holder changes in only one
+// case. A waiting room can make a hold for a buyer, and that hold gets its holder when the buyer accepts it. The buyer's first read
+// counts as accepting, so the change happens in the read below, before the comparison.
 func HoldByID(r *dispatch.Request, holdID string) error {
 	if Unlimited(r.Caller.Identity) {
 		return nil

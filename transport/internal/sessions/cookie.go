@@ -22,9 +22,10 @@ import (
 // the origin that signed in, and also gives the session's ID in a header. Without that header, the buyers' page, which has the same origin
 // as the console, would act with the rights of staff.
 //
-// The cookie's name includes the ID, because cookies ignore ports, and two servers on one host would otherwise overwrite each other's. The
-// name has no __Host- prefix, which would send the secret to every path of the host, such as those of an application that embeds Usher. So
-// a sibling host name can set a cookie of that name, but gains nothing: only the named session's secret counts.
+// The cookie's name includes the ID, because cookies ignore ports, and two servers on one host would otherwise overwrite each other's.
+// The name has no __Host- prefix, which would send the secret to every path of the host, such as those of an application that embeds
+// Usher. Without the prefix, another subdomain can set a cookie with the same name. That does no harm, because a cookie is used only if
+// it holds the secret of the session that the request's header names.
 
 // Header names the session of a request. It is not among the headers that CORS allows.
 const Header = "Usher-Session"
@@ -101,7 +102,7 @@ func isOwnPage(site, origin, host string) bool {
 		return site == "same-origin"
 	}
 	if origin == "" {
-		return true // a page of another origin would have sent the header
+		return true // a page of another origin would have sent an Origin header
 	}
 	u, err := url.Parse(origin)
 	return err == nil && u.Host != "" && strings.EqualFold(u.Host, host)

@@ -1,5 +1,5 @@
-// Package sessions has the routes by which people sign in and admins manage their sessions, and reads a session from a request.
-// Only nodes serve them: a gateway must never see a person's credentials.
+// Package sessions has the routes by which people sign in and admins manage their sessions, and reads a session from a request. Only
+// nodes serve these routes: a gateway must never see a person's credentials.
 //
 //	sessions  the routes for admins: list, revoke, make a one-time link
 //	signin    the routes for browsers: sign in and out

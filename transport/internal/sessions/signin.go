@@ -34,8 +34,8 @@ func (s *Service) BrowserRoutes() []dispatch.Route {
 		dispatch.Define("POST", signInPath+"/oidc", access.See, scope.None, s.readBrowser, ifAvailable(s, s.begin), dispatch.OK),
 	}
 
-	// Cookies need an HTTP request of their own, so Long restricts these routes to the main listener. EvenIfClosed serves them while
-	// the server waits for its first key.
+	// These routes use cookies, so each call must be a real HTTP request, and not part of a batch or a websocket frame. Marking a route
+	// as Long has that effect. EvenIfClosed serves them while the server waits for its first key.
 	for i, route := range routes {
 		routes[i] = route.Long().EvenIfClosed()
 	}

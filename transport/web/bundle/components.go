@@ -97,8 +97,9 @@ func onDemand(root string, queries map[string]string) api.Plugin {
 			return root + "texts/" + name
 		}
 
-		// A browser remembers that a module failed to load, so the sources import it again with a query, retry, that makes the URL new.
-		// The npm package, which has no queries, drops that one too, because a shop's bundler needs plain file names.
+		// A browser does not fetch a URL again once its import has failed. To try again, the sources import the module with the parameter
+		// retry, which makes the URL new. That parameter is kept only if the file has a query anyway. In the npm package no file has one,
+		// because a shop's bundler needs plain file names.
 		query := queries[name]
 		if query != "" && retry != "" {
 			return root + name + query + "&retry=" + retry

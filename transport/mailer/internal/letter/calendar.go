@@ -66,9 +66,9 @@ func entriesOf(o *mail.Order) (all []calendarEntry) {
 		return all
 	}
 
-	// A pass is one code for the same seat on several nights, and runsOf groups the nights that the order's passes admit to. A night with
-	// separate tickets need not be adjacent to those, so it is a run of its own. If no night is left, one event stands for the order, so
-	// that the entry can be cancelled.
+	// Group the nights of the span into runs. First come the nights that a pass admits to; a pass is one QR code for the same seat on
+	// several nights. Each night that has only separate tickets becomes a run of its own. If the order has no valid night left, use its
+	// main event: the file still needs an entry, to cancel the one in the buyer's calendar.
 	runs := runsOf(o, isOnPass)
 	for _, ev := range o.Events {
 		if admits(&ev) && !isOnPass(&ev) {

@@ -148,7 +148,7 @@ func (w *writer) night(o *mail.Order, ev *mail.Event) eventCard {
 	// List the night's places that a pass admits to, if they differ from the passes' own places.
 	if places := w.places(ev.Tickets, coveredByPass); len(places) > 0 && !slices.Equal(places, w.places(o.Passes, withOwnCode)) {
 		card.Held = places
-		if !o.IsSpan { // the note speaks of a season pass
+		if !o.IsSpan { // the note's text says "season pass", which would be wrong for a stay
 			card.Note = w.texts.OnPass
 		}
 	}
@@ -314,7 +314,7 @@ func currentEvents(o *mail.Order) []mail.Event {
 	return o.Events
 }
 
-// mainEvent returns the first event for which an order has valid tickets, or else the first that it is named after.
+// mainEvent returns the first event for which an order has valid tickets. If there is none, it returns the first of currentEvents.
 func mainEvent(o *mail.Order) *mail.Event {
 	current := currentEvents(o)
 	return &current[max(0, slices.IndexFunc(current, func(ev mail.Event) bool { return len(ev.Tickets) > 0 }))]

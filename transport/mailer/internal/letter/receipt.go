@@ -31,7 +31,8 @@ func (w *writer) receipt(o *mail.Order) {
 	}
 }
 
-// withTax splits an amount into net and taxes. Included and added taxes look alike, since all prices in a message contain both.
+// withTax splits an amount into net and taxes. Every price in a message already contains all taxes. So a tax that was included in the
+// listed price is shown in the same way as a tax that was added on top.
 func (w *writer) withTax(label string, total *payment.Money, b *tax.Breakdown) summaryRow {
 	row := summaryRow{Label: label, Value: w.money(total)}
 	if b == nil || len(b.Rates) == 0 || total.Amount == 0 {

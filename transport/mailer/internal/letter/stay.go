@@ -79,7 +79,8 @@ func voidNights(whole *mail.Order) [][]mail.Event {
 	})
 }
 
-// stayTopic returns the name of a span and its dates. A span without passes has the dates that it has just lost.
+// stayTopic returns the name of a span and its dates. The dates are those of the nights that its passes admit to. If no pass is left,
+// they are those of the nights that the message reports as cancelled.
 func (w *writer) stayTopic(whole *mail.Order) (name, when string) {
 	runs := runsOf(whole, isOnPass)
 	if len(runs) == 0 {
@@ -155,8 +156,8 @@ func (w *writer) whenOfAll(runs [][]mail.Event) string {
 	return w.facts(texts...)
 }
 
-// whenOf returns the first and the last date of consecutive nights. It leaves out a time that both have: that is a hotel's
-// check-in, and would read as the end of the stay.
+// whenOf returns the first and the last date of consecutive nights. If both nights begin at the same time of day, it leaves the time out.
+// In a hotel that is the check-in time, and beside the last date it would look like the time of departure.
 func (w *writer) whenOf(run []mail.Event) string {
 	first := &run[0]
 	last := &run[len(run)-1]
