@@ -51,8 +51,9 @@ const (
 	SignIn          = "sign_in"
 )
 
-// Uses records the request in the audit log as a routine use of an operator's privilege. It is for a route that buyers may call too,
-// when a request asks for more than a buyer may have. It does nothing for a buyer, whom the engine refuses.
+// Uses records in the audit log that the request uses an operator's privilege. Some routes are open to buyers, but have options that need
+// an operator, such as a very long hold. The route calls Uses when a request has one of these options. For a buyer, Uses does nothing,
+// because the engine refuses the request.
 func (r *Request) Uses(privilege string) {
 	if identity := r.Caller.Identity; identity == nil || identity.Role != access.Buyer {
 		r.audit.enabled = true
@@ -60,9 +61,11 @@ func (r *Request) Uses(privilege string) {
 	}
 }
 
-// AuditDetails adds fields of the body to the request's entry in the audit log, as query parameters of its action, where searches find
-// them. The log retains routine uses of a privilege separately from changes, so that they do not push changes out. An entry with details
-// counts as a change, even if [Request.Uses] was called.
+// AuditDetails adds fields of the body to the request's entry in the audit log. They are appended to the logged URL as query parameters, so
+// that a search of the log finds them.
+//
+// The log retains two kinds of entries separately: changes, and the routine uses of a privilege that [Request.Uses] records. That way the
+// many routine entries cannot push out the changes. An entry with details is always retained as a change.
 func (r *Request) AuditDetails(fields url.Values) { r.audit.details = fields.Encode() }
 
 // Audited reports whether a decoded request must be recorded in the audit log.

@@ -78,8 +78,11 @@ func (r *Request) WaitsForFeed() {
 	r.held.turn.Pause()
 }
 
-// send sends the response. The client decides how long that takes, so the request first releases all its grants, and then takes only what
-// the response needs. If unread responses exceed a share, the budget drops the earlier ones with the function that Conn.Breaker returns.
+// send sends the response. A slow client can make that take long, so the request first releases all its grants, and then takes only what
+// the response needs.
+//
+// If a caller's unread responses exceed its share, the budget drops the earlier ones. It aborts each with the function that Conn.Breaker
+// returns.
 func (r *Request) send() error {
 	res := &r.Response
 	budget := &r.pipeline.Budget
@@ -92,8 +95,8 @@ func (r *Request) send() error {
 		// The enclosing batch or websocket counts the response.
 
 	case isStreamedList:
-		// A list needs a slot. The result from which the list is written stays in memory until the end, so Stalled counts that result,
-		// unless it is small (freeCost).
+		// A streamed list takes a slot. The engine's whole result stays in memory until the client has read the list. If that result is
+		// larger than freeCost, Stalled charges it to the caller's share meanwhile.
 		err := r.Conn.CanStream()
 		if err != nil {
 			return err

@@ -10,8 +10,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// A write with an If-Match header is applied only if the header has the ETag that GET returns for the same path, or is "*"
-// (RFC 9110, 13.1.1). Define checks that just before it calls the engine.
+// A client can make a write conditional with an If-Match header (RFC 9110, 13.1.1). The write is then applied only if the header is "*", or
+// lists the ETag that a GET of the same path would return now. A route's handler, which Define builds, checks this just before it calls the
+// engine.
 
 // checkIfMatch returns an error if the request has an If-Match header that the resource does not satisfy.
 func (r *Request) checkIfMatch() error {

@@ -34,8 +34,8 @@ type Request struct {
 	Multiplexed bool
 	// WritesFirst says that Conn.Send writes what it can at once, and itself calls CountUnread before it waits for the client.
 	WritesFirst bool
-	// Counted exempts the request from the rate limit, because the limit has already counted it, or because a gateway makes this read
-	// once for many callers.
+	// Counted exempts the request from the rate limit. It is set when the limit has already counted the request, as for a call that is
+	// taken out of a batch and served again. It is also set when a gateway reads for its cache, which serves many callers.
 	Counted bool
 	// SubjectFound says that what the path names is known to exist and to be in the caller's scope (the venues, events and bookings that
 	// the caller may touch). The pipeline then skips its own check, Config.Subject.

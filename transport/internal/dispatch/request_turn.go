@@ -47,8 +47,8 @@ func (r *Request) WithTurn(ctx context.Context) context.Context {
 // TakeTurn waits until a read may use a CPU, and until its client has read enough of the earlier responses.
 func (r *Request) TakeTurn() error { return r.held.turn.begin(r.Context(), resumeWithTurn) }
 
-// TakeTurnOnce waits for a read's first turn only: after a pause, the read continues without a turn. It is for a read whose work other
-// reads wait for while they hold turns. If such a read needed another turn, it could deadlock with them.
+// TakeTurnOnce waits for a turn like TakeTurn, but after a pause the read continues without a turn. Use it when other reads wait for this
+// read's result. They may hold all turns while they wait, so asking for another turn could deadlock.
 func (r *Request) TakeTurnOnce() error { return r.held.turn.begin(r.Context(), resumeWithoutTurn) }
 
 // largeBody is the size in bytes above which JSON takes about a millisecond to parse, and so needs a turn.

@@ -44,8 +44,9 @@ func (t *turn) growResult(ctx context.Context, bytes int) (err error) {
 		return nil
 	}
 
-	// The memory is not available. Waiting for it could deadlock, since half-built results keep their memory and would wait for each
-	// other. Instead, results that do not fit are finished one at a time, in a slot. So no result is too large to be read.
+	// The memory is not available. Waiting for it could deadlock, since half-built results keep their memory and would wait for each other.
+	// Instead the read takes a slot of the Oversized pool, which lets it finish without being counted further. The slots make these reads
+	// run one after another, and even a result that is larger than the caller's share can be read.
 	result.oversized = result.budget.Oversized.TryTake(t.party, 1)
 	if result.oversized != nil {
 		return nil

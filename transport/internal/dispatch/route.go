@@ -190,8 +190,9 @@ func (t Route) ForRenewalLinks() Route {
 	return t
 }
 
-// Costly marks a call that can take milliseconds of CPU, at most in proportion to its organizer's data. Such calls take turns, so
-// that nobody can occupy all CPUs. Any other call must have a small, constant cost.
+// Costly marks a call that can take milliseconds of CPU, such as a report. Only a few costly calls run at once, so that nobody can occupy
+// all CPUs. The cost may grow with the amount of data that the call's organizer has, but no faster. A call without this mark must have a
+// small, constant cost.
 func (t Route) Costly() Route {
 	t.costly = true
 	return t

@@ -24,7 +24,8 @@ func (p *Pipeline) Run(r *Request, respond func(*Request) (Response, error)) {
 func (r *Request) respondAndSend(respond func(*Request) (Response, error)) (err error) {
 	defer func() {
 		panicked := recover()
-		// ErrAbortHandler asks net/http to drop the connection. A transport that can stream has net/http below it.
+		// A handler panics with ErrAbortHandler to make net/http drop the connection. Pass that panic on if net/http is there to catch it,
+		// which is so for every transport that can stream.
 		if panicked == http.ErrAbortHandler && r.Conn.CanStream() == nil {
 			panic(panicked)
 		}

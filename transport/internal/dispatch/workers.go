@@ -5,8 +5,9 @@ import "sync"
 // Workers is a sync.WaitGroup whose goroutines run one task after another. It is for short tasks, which cost less than
 // growing a new goroutine's stack.
 //
-// Any task may block. So while tasks wait, there is always a spare goroutine that has been started and has not run yet. The
-// scheduler runs it when a CPU is idle or a task blocks. That makes about one goroutine for each CPU and one for each slow task.
+// Any task may block, and must not hold up the tasks behind it. So while tasks are waiting, Workers keeps one spare goroutine, which has
+// been started but has not run yet. Go's scheduler runs the spare when a CPU is idle or a task blocks. The result is about one goroutine
+// for each CPU, plus one for each blocked task.
 type Workers struct {
 	sync.WaitGroup
 

@@ -72,7 +72,8 @@ func (g *Grant) GrowWithinHalf(n int) bool {
 		return false // the grant has been released
 	}
 	for a := g.account; a != &p.root; a = a.parent {
-		// The account would hold a.used+n. That is half of its share if twice as much fits, which is a.used+2*n more than now.
+		// The account would hold a.used+n. That is within half of its share if twice that amount would fit. fits takes the number of
+		// additional units, which is 2*(a.used+n) - a.used.
 		if !p.fits(a, a.used+2*n) {
 			return false
 		}

@@ -86,8 +86,11 @@ func (p Party) parent() (_ Party, ok bool) {
 // single reports whether the party is one buyer or one network, rather than a group.
 func (p Party) single() bool { return p.kind == buyer || p.network.IsValid() }
 
-// weight says how much of a pool must stay free for each unit that the party holds. Alone, it can hold 1/(1+weight) of the
-// pool. The operators may have all, because the keys of an installation with one organizer need not name venues.
+// weight says how many units of a pool must stay free for each unit that the party holds. With weight 2, for example, a party can hold a
+// third of an otherwise empty pool.
+//
+// The operators have weight 0, and may use the whole pool. An installation with one organizer need not limit its keys to venues, and all
+// those keys then count as the operators.
 func (p Party) weight() int {
 	switch {
 	case p == Party{}:

@@ -43,14 +43,16 @@ type Pool struct {
 type sharing int
 
 const (
-	// slots follows [Party.weight], but each buyer or network may have one slot if its group has room. Its share of a small pool
-	// would otherwise round down to 0.
+	// slots sizes the shares by [Party.weight]. In a small pool, the share of one buyer or network would round down to 0, so each of them
+	// may always have one slot if its group has room.
 	slots sharing = iota
 	// strict follows [Party.weight]. It is for bytes, of which one request can ask for any number.
 	strict
-	// soft gives every group half. A party that holds nothing is within its own share, even if that exceeds the size.
+	// soft lets a group hold up to half of the pool. A party that holds nothing always passes the check of its own share, so the pool can
+	// give out more than its size.
 	soft
-	// wide is for websockets, of which one party may need nearly all. It may hold wideShare times what stays free.
+	// wide is for websockets, of which one party may need nearly all. A party may hold wideShare times as many as stay free, which is 95%
+	// of an otherwise empty pool.
 	wide
 )
 

@@ -120,8 +120,9 @@ func (p *Pool) wake() {
 
 // next returns the next waiter to serve in a queue, and moves the queues that lead to it to the back of their rotations.
 //
-// If no waiter fits, w is nil, and full tells the search in the parent queue why. It is the account whose share has stopped the
-// search. It is nil if the search has tried every member, and each had only used up its own share.
+// If no waiter fits, w is nil. full is then the account whose share was too small, and the search in the parent queue uses it to decide
+// whether to go on. If that account is a group, its other members cannot be served either. full is nil if every member was tried, and each
+// was stopped only by its own share.
 func (p *Pool) next(q *queue) (w *waiter, full *account) {
 	for e := q.members.Front(); e != nil; e = e.Next() {
 		switch member := e.Value.(type) {

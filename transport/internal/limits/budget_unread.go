@@ -6,9 +6,9 @@ import "slices"
 // the account of its caller and of the caller's groups, which form a tree. When an account exceeds its share, one of its unread
 // responses is dropped, from the member that burdens it most.
 
-// Unread counts the chunks of a response until the grant is released. A response cannot be rejected, because its call has
-// had its effect. Instead, earlier unread responses in a share that it exceeds are dropped, so clients that do not read
-// cannot keep out those that do.
+// Unread counts the chunks of a response until the grant is released. It never rejects the response, because the call has already had its
+// effect. If the response exceeds a share, older unread responses of that share are dropped instead. So clients that do not read cannot
+// keep out clients that do.
 //
 // cut drops the response. It is called at most once, never after Release has returned, and must not use the pool.
 func (p *Pool) Unread(party Party, cut func(), chunks ...[]byte) *Grant {

@@ -60,9 +60,10 @@ func (l *Limiter) takeOfAllNetworks(c engine.Caller, mailbox string) error {
 	return nil
 }
 
-// MailLink counts a request for a mailed link, and calls send. If send fails, the request does not count. what names the link's
-// target. Links go only to known addresses, so each exact address counts for itself: a stranger then cannot use up a person's
-// allowance without sending them working links.
+// MailLink counts a request for a mailed link, and calls send. If send fails, the request does not count. what names the link's target.
+//
+// The limit is per exact address, not per normalized mailbox. A link is mailed only to an address that is on record. If all spellings of a
+// mailbox shared a limit, a stranger could use it up with spellings for which no mail is sent.
 func (l *Limiter) MailLink(c engine.Caller, what, address string, send func() error) error {
 	if l == nil {
 		return send()

@@ -140,8 +140,9 @@ func (c *frontConn) readHead(buffer []byte) (head, error) {
 	}
 }
 
-// padLineBreaks prepares an invalid head for net/http. If net/http's own last request was a POST, it skips up to four bytes of line
-// breaks before the next head. The front has already skipped all that may be skipped, so it gives net/http four extra bytes to skip.
+// padLineBreaks prepares a head that the front could not parse for net/http. If the last request that net/http has served was a POST, it
+// skips up to four bytes of line breaks before the next head. The front has already skipped the line breaks that are allowed. So four extra
+// bytes are put in front, and net/http skips those instead of more of the client's input.
 func (c *frontConn) padLineBreaks() {
 	if c.lastForwardedWasPost {
 		c.unread = append([]byte("\r\n\r\n"), c.unread...)

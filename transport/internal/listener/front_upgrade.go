@@ -18,8 +18,10 @@ import (
 // IsUpgrade reports whether the request is a websocket's handshake.
 func (x *Exchange) IsUpgrade() bool { return x.head.upgrade }
 
-// Upgrade gives a handshake to the server's handler, which must either hijack the connection or write a short response. After a
-// hijack, net/http believes that the connection has ended. It then reuses its 10 KB of buffers, which its own Hijack would give away.
+// Upgrade gives a handshake to the server's handler, which must either hijack the connection or write a short response.
+//
+// net/http is not told of a hijack, and believes that the connection has ended. That saves memory: net/http reuses the connection's 10 KB
+// of buffers, whereas its own Hijack would hand them to the websocket.
 func (x *Exchange) Upgrade(r *http.Request) {
 	// The request's strings share one copy of all headers. Separate them, so that a websocket that keeps its Origin does not keep the
 	// cookies too.
@@ -107,8 +109,8 @@ func (w upgradeWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	return c, rw, err
 }
 
-// WriteHeader closes the connection of a client that is told to come back later. A full server has few files to spare, and
-// the next client would wait in the kernel's queue until this one had been idle for long enough.
+// WriteHeader also closes the connection after a 503 or a 429, which tell the client to come back later. A full server has few file
+// descriptors to spare. If this connection stayed open, the next client would have to wait until it was closed as idle.
 func (w upgradeWriter) WriteHeader(status int) {
 	if status == http.StatusServiceUnavailable || status == http.StatusTooManyRequests {
 		w.Header().Set("Connection", "close")

@@ -94,9 +94,10 @@ func (c *conn) become(caller engine.Caller) {
 	c.watchToken()
 }
 
-// keepsScope reports whether the identity now may see all holds and queue tickets that the identity before could see. That holds if now
-// is trusted, or is staff that may buy for anybody without being limited to some venues or events. Otherwise both identities must have
-// the same role, venues and events, and the same Scope, which is the name of the API key and, for a buyer, the holder.
+// keepsScope reports whether a client's new identity (now) may see all holds and queue tickets that its old identity (before) could see.
+//
+// A trusted caller may see them all. So may staff who can buy for anybody at all venues and events. Any other identity must match the old
+// one in role, venues, events and Scope. Scope is the name of the API key and, for a buyer, the holder.
 func keepsScope(before, now *access.Identity) bool {
 	if now == nil {
 		return true // a caller without an identity is trusted with everything

@@ -24,9 +24,10 @@ import (
 //   - The writer writes the queued frames to the socket (writer.go). Nobody else writes messages.
 //   - Hubs, the goroutines that serve the subscribers of an event or a waiting room, queue frames with send.
 //
-// The reader and the writer are roles. At most one goroutine at a time plays each, and none does while the websocket is idle.
+// The reader and the writer are not permanent goroutines. At most one goroutine at a time does each job, and an idle websocket has neither.
 //
-// Take following before mu. The reader holds following while it waits for the engine, so hubs must not wait for that lock.
+// Lock order: take the mutex conn.following before conn.mu. The reader holds conn.following while it waits for the engine, so hubs must not
+// wait for that mutex.
 type conn struct {
 	// These fields are set before the reader and the writer start, and never change.
 	server *Server

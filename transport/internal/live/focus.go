@@ -14,8 +14,8 @@ import (
 // focus toward the event's heat, a measure of how contested the seats are. A viewer is the engine's handle for one client's
 // focus in one event. Only the connection's reader runs this code.
 
-// focus sets what the client looks at in an event. A connection has one focus for each event. The response follows all
-// frames about the old focus.
+// focus sets what the client looks at in an event. A connection has one focus for each event. The response is queued after all frames about
+// the old focus, so the client knows that later frames are about the new one.
 func (c *conn) focus(req clientFrame) error {
 	// A gateway, a server that mirrors a node, may have forwarded the subscription to that node. It then forwards the focus too.
 	if forwarded, ok := c.subs[req.key()].(*tunnelSub); ok {

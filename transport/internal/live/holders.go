@@ -57,8 +57,8 @@ const (
 
 // followableHolder returns the canonical id of a holder whom the client may follow: one whose holds and bookings it may list.
 func (c *conn) followableHolder(ctx context.Context, req clientFrame) (string, error) {
-	// Where API calls over websockets are turned off, a proxy in front of the server decides which lists a client may read. The proxy
-	// cannot see subscriptions, so a subscription to a holder would bypass it.
+	// API calls over websockets may be turned off so that a proxy in front of the server can decide which lists a client may read. That
+	// proxy cannot see subscriptions. A subscription to a holder would bypass it, and so is refused too.
 	behindProxy := c.server.calls == nil
 	canWatch := c.server.backend.WatchHolders != nil || c.server.Tunnels != nil
 	if behindProxy || !canWatch {
@@ -79,8 +79,10 @@ func (c *conn) followableHolder(ctx context.Context, req clientFrame) (string, e
 	return holder, cmp.Or(err, scope.CheckHolder(caller.Identity, holder), scope.CheckEvents(caller.Identity, req.eventID))
 }
 
-// holderFeed serves an event's holderSubs. Only the hub's goroutine uses it. It polls on a timer, because the event's own change
-// signal misses some changes: a booking that covers several events may be changed through one of the other events.
+// holderFeed serves an event's holderSubs. Only the hub's goroutine uses it.
+//
+// It polls on a timer, because the event's change signal is not enough. A booking can cover several events, such as the nights of a stay.
+// If it is changed through another of those events, this event signals nothing.
 type holderFeed struct {
 	watcher *engine.HolderWatcher   // nil without subscriptions
 	subs    map[string][]*holderSub // by holder

@@ -17,8 +17,8 @@ import (
 // hub serves the subscriptions to one event, or to the combined seat map of several events that are sold together, such
 // as the nights of a hotel stay.
 //
-// A follower is a subscription to seats that has had its first seat map. Between ticks, each follower has been sent the
-// seats up to exactly its own version, and turns.backlog holds all changes from there to the hub's version.
+// A follower is a subscription to seats that has had its first seat map. Under load, followers are not all served in each tick, so each has
+// its own version: the last one that it was sent. turns.backlog keeps the changes that bring any follower from its version to the hub's.
 type hub struct {
 	server  *Server
 	eventID string // the event's ID, or the name of the combined map

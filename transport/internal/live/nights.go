@@ -55,8 +55,9 @@ func (l *Server) attachNights(ctx context.Context, subject *nights) (*hub, error
 		return h, nil
 	}
 
-	// The server limits the open maps by a pool of slots, and the map's slots come from the share of its first subscriber. All
-	// subscribers share the feed, which supplies the map's current state, so the feed is opened without a caller.
+	// The server limits the open maps by a pool of slots. The first subscriber pays for the map from their share of that pool.
+	//
+	// The feed supplies the map's current state to all subscribers, so it is opened without this subscriber's identity.
 	slots, err := takeMapSlot(ctx, l.limits.Budget.SpanMaps)
 	if err != nil {
 		return nil, err

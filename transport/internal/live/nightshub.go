@@ -71,8 +71,8 @@ func (h *hub) advanceNights() error {
 }
 
 // dropOutsidersOfNights ends the subscriptions of the callers who may not see the map, because one of its nights is unpublished.
-// A night cannot be unpublished without a new epoch, so a public map is checked only once in each epoch. A gateway checks nothing,
-// since it gets only what visitors may see.
+// Unpublishing a night always gives the map a new epoch. So once the map has been found to be public, it need not be checked again in that
+// epoch. A gateway checks nothing, since it gets only what visitors may see.
 func (h *hub) dropOutsidersOfNights(epoch string) error {
 	if h.server.Tunnels != nil || epoch == h.nights.publicEpoch {
 		return nil

@@ -10,8 +10,8 @@ import "time"
 // Any goroutine may ask for this with hurry. The methods of turns and hub run on the event's hub, the goroutine that serves its
 // subscribers in ticks.
 
-// hurry asks the hub to make a subscription prompt. It does not wake the hub, because the change of seats will do that. Ticks are a
-// minimum interval apart, so a tick that ran before the change had arrived would only delay it.
+// hurry asks the hub to make a subscription prompt. It does not wake the hub, because the change of seats will do that. Waking it now could
+// start a tick before the change has arrived. The change would then have to wait for the minimum interval between two ticks.
 func (s *seatSub) hurry() {
 	// hurriedAt is nonzero while a request is in the hub's inbox. A further call only updates the time.
 	alreadyPosted := s.hurriedAt.Swap(time.Now().UnixNano()) != 0

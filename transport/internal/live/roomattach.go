@@ -44,8 +44,8 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 		return err
 	}
 
-	// Replace the earlier subscription. The field first records the details that all tickets share, such as a pause, as the response
-	// shows them. The hub can then tell whether this client has missed a change of them.
+	// Replace the earlier subscription. Some details, such as a pause, are the same for all tickets. ticketSub.first records them as this
+	// response shows them, so that the hub can tell whether they have changed since.
 	c.unsubscribe(req.key())
 	s := &ticketSub{
 		sub:    c.newSub(req),

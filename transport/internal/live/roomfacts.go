@@ -42,7 +42,8 @@ type commonFacts struct {
 func (h *roomHub) readFacts() error {
 	for eventID, s := range h.oneOfEachEvent() {
 		if mirror, ok := h.line.(mirroredLine); ok && mirror.Ahead(s.number) {
-			// A gateway's copy of this ticket may be newer than its other copies, whose frames would then lack these facts.
+			// On a gateway, this ticket may have been fetched more recently than the others. Facts read from it would be too new: the
+			// frames of the other tickets would not show them yet. So wait for a later poll.
 			continue
 		}
 		status, err := h.line.Place(h.ctx, s.number)

@@ -14,8 +14,8 @@ import (
 // takes several ticks. A follower is a subscription to one ticket. It is dirty if it has not been checked since the last
 // change, and checking the dirty followers is called a sweep. A gateway is a server that mirrors a node's waiting room.
 
-// roomHub tells the followers of one waiting room how their tickets stand. A follower that lacks an update is never forgotten: either it
-// is dirty, or the field deferred is set, so that a later tick checks all followers again.
+// roomHub sends the followers of one waiting room the updates of their tickets. An update can be delayed, but is never lost. Until it is
+// sent, either its follower stays dirty, or h.deferred is set, which makes a later tick check all followers again.
 type roomHub struct {
 	server *Server
 	line   backend.Line // the waiting room's queue

@@ -124,8 +124,8 @@ type ticketStatus struct {
 	stamp    uint64
 }
 
-// stampOf returns a ticket's stamp, a number that changes when the ticket's request for seats does, or whether it has an email
-// address. A new stamp thus calls for a frame even if state and position are the same. It returns 0 for a view without stamps.
+// stampOf returns a ticket's stamp, or 0 if the view has no stamps. The stamp is a number that changes when the buyer changes their request
+// for seats, or adds or removes an email address. A new stamp calls for a frame even if the state and the position are the same.
 func stampOf(view backend.LineView, number uint32) uint64 {
 	if stamper, ok := view.(interface{ Stamp(number uint32) uint64 }); ok {
 		return stamper.Stamp(number)
@@ -189,8 +189,8 @@ func (h *roomHub) checkNext(count int) error {
 
 // update sends a checked follower what is new. It reports whether it had to read the ticket's whole status.
 func (h *roomHub) update(check ticketStatus) (readStatus bool, err error) {
-	// Decide from the cheap check whether a frame is due. factsRevision counts the changes that concern all tickets, such as a pause. The
-	// action later means that the client's next frame must wait, since positions far from the front are sent less often.
+	// Decide from the cheap check whether a frame is due. factsRevision counts the changes that concern all tickets, such as a pause. If
+	// compare returns `later`, there is news but its frame must wait, since positions far from the front are sent less often.
 	s := check.sub
 	action := s.compare(check.state, check.position, h.factsRevision(s), h.version, h.tick)
 	if check.stamp != s.stamp && check.state != engine.QueueAdmitted {

@@ -173,8 +173,8 @@ func (f *settingsFeed) servePending(eventID string, current *backend.Settings) {
 	f.pending = settingsSubs{}
 }
 
-// broadcastSettings sends the whole event, in one shared frame, to all subscribers who would read the same. The others get only
-// the revision.
+// broadcastSettings sends the whole event in one shared frame. Some subscribers, such as staff, may see more of the event than that frame
+// shows. They get only the revision, and fetch the event themselves.
 func broadcastSettings(subs settingsSubs, eventID string, current *backend.Settings) {
 	if len(subs) == 0 {
 		return

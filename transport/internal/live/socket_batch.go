@@ -151,8 +151,9 @@ func (s *socket) writeBy(deadline time.Time, data []byte) (n int, err error) {
 	return n, s.failed
 }
 
-// Write sends the library's response to the handshake, or one control frame. The time that it waits for a batch does not
-// count, or a client that pings during a long response would lose its connection.
+// Write sends the library's response to the handshake, or one control frame. It may first have to wait while a batch is written, and
+// extends its deadline by that time. Otherwise the pong to a client that pings during a long response would time out, and end the
+// connection.
 func (s *socket) Write(data []byte) (int, error) {
 	deadline := s.deadline
 	called := time.Now()

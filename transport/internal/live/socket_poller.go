@@ -36,7 +36,7 @@ func (p *poller) Takes(s *socket) bool { return s.raw != nil }
 // Park calls resume on another goroutine, once: when the socket has input or its peer has gone, at the deadline, or on
 // Wake. Until then nobody may read. If Park returns false, the caller must wait in a read instead.
 //
-// The last read must have timed out, which shows that TLS holds no input either.
+// Call Park only after a read has timed out. TLS can buffer input that epoll does not see, and the timeout shows that it has none.
 func (p *poller) Park(s *socket, deadline time.Time, resume func()) bool {
 	if !p.Takes(s) || s.HasInput() {
 		return false

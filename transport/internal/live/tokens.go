@@ -29,8 +29,9 @@ type tokenWatch struct {
 	groups map[tokenKind]*tokenGroup
 }
 
-// tokenGroup holds the tokens of one kind. If the first of them to expire is valid, all are. So the cost of a check grows with the
-// number of groups, not of websockets.
+// tokenGroup holds tokens that are valid under the same conditions, and expire at about the same time; see tokenKind. If the token that
+// expires first is still valid, all are, so one check usually covers the group. The cost of checking thus grows with the number of groups,
+// not of websockets.
 type tokenGroup struct {
 	kind  tokenKind
 	held  map[*conn]*heldToken

@@ -21,7 +21,8 @@ import (
 type Client struct {
 	Authorization, Origin string
 	Address               netip.Addr // invalid if it is not known
-	// Foreign says that Origin is neither the gateway's own nor one that it lists.
+	// Foreign says that the request comes from a page of another site: Origin is not the gateway's own origin, and is not in the gateway's
+	// list of allowed origins.
 	Foreign bool
 	// Socket says that the credentials are those of a websocket, which can outlive them.
 	Socket bool
@@ -92,11 +93,13 @@ type Call struct {
 	Header         request.Header
 	Body           string
 	Nested         bool // it came in a websocket frame
-	// Counted exempts a read from the rate limit, because it has been counted or is made for many callers.
+	// Counted exempts a read from the rate limit. Either the gateway repeats a read that was already counted, or it reads for its cache,
+	// which serves many callers.
 	Counted bool
 	// RequestID and Traceparent replace the client's headers, unless they are "". They are sent as headers, which older nodes ignore.
 	RequestID, Traceparent string
-	// Base is the gateway's base path, for a call over HTTP whose response is passed through unread.
+	// Base is the path prefix under which the client has reached the gateway. It is sent only with a call over HTTP: the gateway passes
+	// that response on without reading it, so the node must know the prefix.
 	Base string
 }
 

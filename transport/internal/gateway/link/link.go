@@ -194,8 +194,10 @@ func split(records []Record, message []byte) ([]Record, error) {
 	return records, nil
 }
 
-// write is the goroutine that sends the queued records as one message, and an empty message as a heartbeat. It needs no deadline: a
-// peer that does not read is silent too, or falls behind by MaxBacklog.
+// write is the goroutine that sends the queued records as one message, and an empty message as a heartbeat.
+//
+// Its writes need no deadline, because a peer that stops reading loses the link in another way. If the peer has also stopped sending, read
+// times out after Silence. Otherwise the queue grows to MaxBacklog, and Send closes the link.
 func (c *Conn) write(ended <-chan struct{}, linger func() time.Duration) {
 	defer c.Close()
 	beat := time.NewTicker(heartbeat)

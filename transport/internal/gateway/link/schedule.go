@@ -4,7 +4,8 @@ import (
 	"time"
 )
 
-// gatherResults is how long the first result of a batch waits for the others, which are computed in a row.
+// gatherResults is how long a node delays a result for a client's websocket. A gateway's requests arrive in batches, so more results
+// usually follow at once, and can share the message.
 const gatherResults = time.Millisecond
 
 // schedule decides when the writer of a link, the websocket between a gateway and a node, sends its next message. A message is a

@@ -64,9 +64,9 @@ type status uint8
 const (
 	loading   status = iota // the first response has not arrived yet
 	published               // everybody may read the event
-	// An unpublished event is unknown to all readers except its hub, the goroutine that sends its changes to websockets. The hub
-	// still gets the last public state, so that it ends its subscriptions as on a node, and does not close the websockets as for a
-	// deleted event. It is recognized because it reads at level engine.Local without a caller.
+	// unpublished means that the event was public until a moment ago. Readers are told that it is unknown, with one exception: the event's
+	// hub, the goroutine that sends its changes to websockets. The hub would take an unknown event for a deleted one, and close the
+	// websockets. So it still gets the last public state, and ends only the subscriptions. See isHub for how the hub is recognized.
 	unpublished
 	gone // the event was deleted, or has been unpublished for a while
 )
@@ -92,9 +92,10 @@ func newRefresh() *refresh { return &refresh{since: time.Now(), done: make(chan 
 // errDropped means that an event was removed from memory, and must be opened again.
 var errDropped = errors.New("mirror: the event was dropped")
 
-// awaitRefresh waits for a refresh that shows the write with this number. If briefly is set, it gives up without an error when that
-// refresh is writesTimeout old, so that the several reads of one request do not each wait that long. It returns errDropped if the
-// event is removed from memory first.
+// awaitRefresh waits for a refresh that shows the write with this number. It returns errDropped if the event is removed from memory first.
+//
+// If briefly is set, it gives up after writesTimeout, and returns nil. That time runs from when the refresh was first wanted, not from this
+// call. A request that reads the event several times therefore waits for a slow refresh only once.
 func (ev *event) awaitRefresh(ctx context.Context, write uint64, briefly bool) error {
 	r := ev.refreshFor(write)
 	var timeout <-chan time.Time

@@ -25,8 +25,8 @@ const (
 	refreshInterval = 10 * time.Millisecond
 	minBackoff      = 50 * time.Millisecond
 	maxBackoff      = time.Second
-	// unpublishedFor is how long the senders of websocket updates, and other gateways, have to learn that an event was unpublished and
-	// not deleted.
+	// unpublishedFor is how long the copy of an unpublished event is kept before it counts as gone. In that time, the code that feeds
+	// websockets and any gateways behind this one can learn that the event was not deleted.
 	unpublishedFor = 5 * time.Second
 	// maxFormer is how many former epochs of an event are remembered.
 	maxFormer = 8
@@ -119,7 +119,8 @@ func (f *follower) refresh() {
 		wanted.err = f.update(f.ctx, returnAtOnce, wanted.writes)
 	}
 
-	// If the event could not be loaded, its failed refresh stays current for the readers who already have the event.
+	// If the first load has failed, leave the failed refresh in f.current. Readers who already hold a pointer to this event then get its
+	// error. Remove the event from the map, so that later readers start a new load.
 	if f.state.Load().status == loading {
 		f.mirror.events.CompareAndDelete(f.id, f.event) // so that later readers do not get this error
 	} else {
@@ -238,8 +239,10 @@ func (f *follower) apply(st *state, res *SeatsResponse) (err error) {
 	return nil
 }
 
-// replaceTable replaces the seats with the snapshot of another epoch. Epochs have no order, so an upstream that lags can lead back
-// to a former epoch. That is accepted, but never with an older version than the mirror has already shown.
+// replaceTable replaces the seats with the snapshot of another epoch.
+//
+// Epochs have no order, so the mirror cannot tell which of two is newer. After a failover to an upstream that lags, it may get an epoch
+// that it has had before. It accepts that snapshot, unless it has already served a later version of the same epoch.
 func (f *follower) replaceTable(st *state, res *SeatsResponse) error {
 	seen := f.former
 	if st.table != nil {

@@ -71,7 +71,8 @@ func (h *eventHeat) run(wake <-chan struct{}) {
 		asOf := time.Now()
 		req, before := h.collect(st.table)
 		if st.status == published {
-			// The next report makes up for one that fails, and the follower tells of an outage.
+			// A failed report needs no retry, since the next one replaces it. Only a malformed response is logged here: an outage is
+			// noticed by the goroutine that polls the event's seats.
 			if err := h.report(st.table, req, before, asOf); errors.Is(err, errMalformed) {
 				h.ev.mirror.log.Warn("an event's heat could not be read from the upstream", "event_id", h.ev.id, "error", err)
 			}
@@ -118,7 +119,7 @@ func (h *eventHeat) collect(t *table) (req HeatRequest, before *reading) {
 	for id, counted := range h.tallies {
 		if id.layout == t.layout {
 			sights = append(sights, counted.Sight)
-		} else { // as on a node, viewers of a former chart look at nothing
+		} else { // the event has a new chart, in which these viewers' seat numbers mean nothing
 			sights = append(sights, Sight{Viewers: counted.Viewers})
 		}
 	}

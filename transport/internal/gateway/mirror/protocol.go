@@ -28,7 +28,8 @@ type SeatsRequest struct {
 	Stale   bool   `json:"stale,omitempty"` // the mirror's copy is marked as possibly outdated
 	// Settings is the revision of the mirror's settings. It is nil from an older gateway, which wants none.
 	Settings *engine.EventRevision `json:"settings,omitempty"`
-	// Limited repeats the last response's Limited. An older gateway never sends it, so an empty value does not end a long poll.
+	// Limited is the state of the limited ticket types, as the mirror last received it. A long poll ends when that state changes. If the
+	// field is empty, it is not compared, because an older gateway never sends it.
 	Limited backend.LimitedTypes `json:"limited,omitempty"`
 	// Wait makes the request a long poll, which ends when the mirror's copy is outdated, or after pollTimeout.
 	Wait bool `json:"wait,omitempty"`
@@ -45,7 +46,8 @@ type SeatsResponse struct {
 	Tick    time.Duration `json:"tick,omitempty"`    // how long to wait before the next poll, so that changes share a response
 
 	Settings *backend.Settings `json:"settings,omitempty"` // only if they are newer than the request's
-	// Limited is in every response, so that a mirror forgets it when it moves to an older upstream, which would not update it.
+	// Limited is sent in every response, even if it has not changed, and the mirror always replaces its copy. An upstream of an older
+	// release never sends it. After a switch to that upstream, the mirror's copy thus becomes empty instead of outdated.
 	Limited backend.LimitedTypes `json:"limited,omitempty"`
 
 	Snapshot *Snapshot `json:"snapshot,omitempty"`
@@ -99,7 +101,8 @@ type Sight struct {
 
 // HeatResponse holds an event's heat.
 type HeatResponse struct {
-	// Frame is a random id. It is 0 in an empty response, which also comes from a gateway that still waits for its own upstream.
+	// Frame is a random ID for this response, or 0 if the response is empty. It is empty if the request has not set Follow, or if the
+	// upstream is a gateway that has not received the heat yet.
 	Frame   uint64              `json:"frame,omitempty"`
 	Classes *engine.HeatClasses `json:"classes,omitempty"` // the heat of all seats and sections; if nil, apply Change to the request's frame
 	Change  engine.HeatChange   `json:"change,omitzero"`

@@ -175,7 +175,8 @@ func (v roomView) At(n uint32) (engine.QueueState, int) {
 
 var stampSeed = maphash.MakeSeed()
 
-// Stamp returns a hash of what the holder of subscription n can change while waiting, so that the hub notices a change.
+// Stamp returns a hash of the preferences of subscription n: the buyer's request for seats, and whether they have given a mail address. The
+// buyer can change both while waiting, and the hub compares stamps to notice that.
 func (v roomView) Stamp(n uint32) uint64 {
 	if f := v.r.followers[n]; f != nil && f.preferences != "" {
 		return maphash.String(stampSeed, f.preferences)

@@ -27,8 +27,8 @@ var errMalformedPositions = errors.New("the upstream's response about a waiting 
 
 // Rooms holds the waiting rooms of the queue tickets that a gateway's clients follow. It is safe for concurrent use.
 type Rooms struct {
-	// RoomSource makes a mirror the upstream of other gateways. Their requests pass through, so that a chain of gateways does
-	// not add up polling intervals.
+	// RoomSource is the upstream. It is embedded so that Rooms can itself be the source of other gateways. Their requests go straight to
+	// the upstream. If they were served from this copy, each gateway in a chain would add its polling interval to the delay.
 	RoomSource
 	log     *slog.Logger
 	ctx     context.Context
@@ -59,10 +59,10 @@ func (m *Rooms) Close() {
 	m.running.Wait()
 }
 
-// Line fetches the position of a queue ticket, which therefore shows the caller's earlier writes. It keeps the position current until
-// the line's method Release is called with n.
+// Line starts to follow a queue ticket, and returns its waiting room and a handle n for the subscription. The position is fetched from the
+// upstream now, so it shows the caller's earlier writes. It is kept current until line.Release(n) is called.
 //
-// n names this subscription, and is not the ticket's number on the nodes: after a restore, that may be somebody else's.
+// n is not the ticket's number on the nodes. That number would be no safe handle, because after a restore it can belong to another ticket.
 // Errors: engine.ErrUnknownTicket, engine.ErrClosed, and those of the RoomSource.
 func (m *Rooms) Line(ctx context.Context, ticket string) (line backend.Line, n uint32, err error) {
 	found, err := m.lookUp(ctx, ticket)

@@ -41,8 +41,9 @@ type ticketFollower struct {
 	handle uint32 // identifies the subscription within its room
 	number uint32 // the ticket's number on the nodes
 
-	// fetched is the position as the upstream has sent it. For a ticket that queues, it is set to nil once the room's progress
-	// document is as new, and the position is then computed. For any other ticket, nil means that it does not exist.
+	// fetched is the position as the upstream has sent it. What nil means depends on the ticket's state. If the ticket still queues, nil
+	// means that the progress document has caught up, and the position is computed from it. In any other state, nil means that the ticket
+	// does not exist.
 	fetched *engine.Place
 
 	// These fields are kept from the fetched position, so that compute can rebuild it.
@@ -139,7 +140,7 @@ func (f *ticketFollower) compute(doc *progress.Document, lobby int) engine.Place
 		if doc.HeldByGuarantee {
 			result.Reason = engine.ReasonGuarantee
 		}
-	case doc.Phase == "line": // the draw is over, but for this holder it lasts until the position is fetched
+	case doc.Phase == "line": // the draw is over, but this ticket's result has not arrived: show the draw as still running
 		result.Phase = "drawing"
 		result.InLobby = lobby
 		result.ETA = nil

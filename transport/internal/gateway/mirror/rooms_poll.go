@@ -101,8 +101,9 @@ func (r *room) someLive(n int) (list []*ticketFollower) {
 // askProgress brings the document up to date. It returns the followers whose positions must be fetched at once, and a batch of those
 // that can wait.
 func (r *room) askProgress(ticket string) (urgent, later []*ticketFollower, err error) {
-	// r.since is the version after which the next poll asks for changes. Take it for this poll, and leave the highest version in its
-	// place. From there it is only lowered: by positions that are stored during the call, and by the call's outcome.
+	// r.since is the version after which the next poll asks for changes. Take it for this poll, and reset it to never, the highest version.
+	// It is then lowered to the minimum that is needed: the version of the response, or the old value after an error. If an older position
+	// is stored during the call, store lowers it further, so that no change of that ticket is missed.
 	r.mu.Lock()
 	since := r.since
 	r.since = never

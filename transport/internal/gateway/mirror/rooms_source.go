@@ -209,8 +209,8 @@ func (s nodeRooms) update(ctx context.Context, ticket string, since uint64) (eng
 	}
 	u, err := line.Update(ctx, since)
 	if err == nil && u.Gap {
-		// List the admitted tickets instead of the changes. For a ticket without a drawn position, the gateway could not tell from
-		// the document that its turn has come.
+		// The changes are no longer known, so list the admitted tickets instead. The gateway needs that list for tickets without a drawn
+		// position, because the progress document does not show when their turn has come.
 		err = line.View(func(v engine.LineView) { u.Changed = admissions(&v) })
 	}
 	return u, err

@@ -100,8 +100,9 @@ func (s *BackendSource) cursorFor(ctx context.Context, req SeatsRequest) (engine
 	return s.b.SeatVersion(asVisitor(ctx, engine.Stale), req.EventID)
 }
 
-// stillExists tells an unpublished event from a deleted one. Only somebody who has seen the event knows its epoch, so nobody else
-// learns that it exists.
+// stillExists reports whether an event that visitors cannot see has only been unpublished, and not deleted. It returns true only if the
+// request has the event's current epoch. That proves that the mirror has seen the event before, so a hidden event is not revealed to
+// anybody else.
 func (s *BackendSource) stillExists(ctx context.Context, req SeatsRequest) bool {
 	if req.Epoch == "" {
 		return false
@@ -186,8 +187,10 @@ func (s *BackendSource) read(ctx context.Context, req SeatsRequest, at engine.Cu
 	return res, nil
 }
 
-// settings returns the event's settings if the mirror wants them and has an older revision, and otherwise nil. It also returns the
-// state of the ticket types that have a limit. If this server is behind the mirror, that is the state which the mirror has sent.
+// settings returns the event's settings if the mirror wants them and has an older revision, and otherwise nil.
+//
+// It also returns the state of the ticket types that have a limit. This server can be behind the mirror, as after a failover. It then
+// returns the mirror's own state, req.Limited, so that the mirror does not go back to an older one.
 func (s *BackendSource) settings(ctx context.Context, req SeatsRequest, at engine.Cursor) (*backend.Settings, backend.LimitedTypes, error) {
 	if req.Settings == nil || s.b.Settings == nil {
 		return nil, nil, nil

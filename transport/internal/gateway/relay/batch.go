@@ -43,7 +43,8 @@ func (l *session) serveTogether(calls []*exchange, serve func(*batch)) {
 	serve(b)
 }
 
-// noWait is a context that has ended. A token of an unknown key makes a node ask the leader, and a batch must not wait for that.
+// noWait is a context that is already cancelled. If a token is signed by a key that this node does not know, authentication asks the
+// leader. With noWait it fails at once instead, so that one call cannot hold up its batch.
 var noWait = func() context.Context {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()

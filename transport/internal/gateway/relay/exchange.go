@@ -18,8 +18,8 @@ import (
 const (
 	// maxRead is the longest response to a read that goes over the link, in bytes. Claims wait behind it.
 	maxRead = 128 << 10
-	// congested is the number of unsent bytes on the link above which limits.SmallFrame replaces maxRead. The gateway repeats a read
-	// with a longer response over HTTP.
+	// congested is the number of unsent bytes above which the link counts as congested. The limit for the response to a read then drops
+	// from maxRead to limits.SmallFrame. If a response is over the limit, the gateway repeats the read over HTTP.
 	congested = 4 << 20
 )
 
@@ -108,7 +108,8 @@ func (*exchange) SetReadDeadline(time.Time) {}
 // Breaker has nothing to break, because Send does not wait.
 func (*exchange) Breaker() func() { return func() {} }
 
-// errStream is only seen by clients of a gateway that does not know a route's responses to be streams.
+// errStream rejects an upload or a download on the link. A gateway normally sends these over HTTP, so a client sees this error only if its
+// gateway does not know that the route streams.
 var errStream = &problem.Problem{Kind: problem.OnlyHTTP, Detail: "an upload or a download does not fit into a gateway's batch"}
 
 func (*exchange) CanStream() error { return errStream }

@@ -48,8 +48,8 @@ type Config struct {
 	Pipeline *dispatch.Pipeline
 	Live     *live.Server // serves the subscriptions that gateways send through tunnels
 	Callers  Callers
-	// Batches serves the calls of one message together. It is nil if the engine does not support that. It is also nil if Callers cannot
-	// be kept from blocking by a cancelled context, because no call in a batch may block.
+	// Batches serves the calls of one message together. If it is nil, each call is served on its own. It is nil if the engine does not
+	// support batches, or if Callers may block even with a cancelled context: no call in a batch may block.
 	Batches *api.API
 	Backend *backend.Backend
 	// Lines serves the waiting rooms, and CatchUp waits until this server shows all acknowledged writes. Only a gateway sets them. On

@@ -65,8 +65,10 @@ func (f *inFlight) add(from netip.Addr, n int32) (all, own int32) {
 	return f.all.Add(n), own
 }
 
-// enter takes a slot for a call. Unless it returns an error, the caller must call leave. A network may hold only as many slots as
-// remain free, so that slow calls from a few addresses keep nobody else out.
+// enter takes a slot for a call. Unless it returns an error, the caller must call leave.
+//
+// The clients of one network may together hold at most as many slots as are still free, so one network alone gets half. That way, slow
+// calls from a few addresses cannot lock everybody else out.
 func (u *Upstream) enter(class Class, from netip.Addr) error {
 	if all, own := u.inFlight[class].add(from, 1); all+own > MaxInFlight {
 		u.leave(class, from)
@@ -140,7 +142,8 @@ func (u *Upstream) wrote(ctx context.Context, s *session, from netip.Addr, answe
 	u.Writes.note(from)
 }
 
-// Ask makes a query. It is not repeated if the link breaks, so that mirrors learn when their upstream has lost their state.
+// Ask makes a query. If the link breaks, Ask returns an error instead of repeating the query on the next link. The mirror that has asked
+// must learn of the break, because the next upstream does not have what the mirror had reported.
 func Ask[Request, Result any](ctx context.Context, u *Upstream, q link.Query[Request, Result], r Request) (result Result, _ error) {
 	const repeatable = false
 	err := u.attempt(ctx, repeatable, func(s *session) (err error) {

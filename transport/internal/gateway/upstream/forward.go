@@ -32,7 +32,7 @@ import (
 // Forwarder serves a gateway's calls. Its methods are safe for concurrent use.
 type Forwarder struct {
 	Mirrors *Mirrors
-	// Seats is the node's route for seat maps, on the mirrors.
+	// Seats is the same route for seat maps that a node has, but it reads from Mirrors instead of an engine.
 	Seats dispatch.Route
 	// Client describes the sender of an HTTP request.
 	Client func(*dispatch.Request) link.Client
@@ -51,8 +51,9 @@ func (f *Forwarder) Routes(ofNode []dispatch.Route) (routes []dispatch.Route) {
 	return routes
 }
 
-// keepingCaller wraps a handler so that it rejects a call that another gateway has relayed, if that gateway's key could not be
-// verified. The call would otherwise be forwarded without its original caller.
+// keepingCaller wraps a handler so that a relayed call cannot lose its original caller. Another gateway can relay a call over HTTP, and
+// describes its client in link.ClientHeader. That header is believed only if the other gateway's key is verified. If it could not be, the
+// call is rejected, instead of being forwarded without that client.
 func keepingCaller(h handler) handler {
 	return func(r *dispatch.Request) (dispatch.Response, error) {
 		if r.Caller.Name == "" && !r.Resource.IsProviderWebhook && r.Header.Values(link.ClientHeader) != nil {

@@ -74,8 +74,8 @@ type upload struct {
 	from    io.Reader
 	control *http.ResponseController
 	failed  atomic.Pointer[problem.Problem] // why reading the client's body has failed; nil otherwise
-	// complete says that the end was read. net/http's client reads once more, perhaps after the server has closed the body for the
-	// response, and an error would cut that response off.
+	// complete says that the body has been read to its end. net/http's client calls Read once more after that. By then the server may have
+	// closed the body, and the resulting error would cut off the response. So Read returns io.EOF without touching the body.
 	complete bool
 
 	mu    sync.Mutex

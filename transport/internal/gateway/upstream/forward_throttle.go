@@ -16,9 +16,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// throttle caches a node's 429 responses, and replays them until the caller may retry, so that floods end here. A gateway applies the
-// limit on calls per address itself. The limits per holder (a buyer with a token) and on joining a queue depend on whether a token is
-// valid, which only a node knows.
+// throttle stops a flood of calls at the gateway. It caches a node's 429 response, and replays it until the caller may retry.
+//
+// The gateway can enforce only the limit on calls per address by itself. The limits per holder (a buyer with a token) and on joining a
+// queue depend on whether a token is valid, which only a node knows. The throttle is for these limits.
 type throttle struct {
 	mu       sync.RWMutex
 	refusals map[throttleKey]refusal
@@ -79,7 +80,7 @@ func (t *throttle) note(c *link.Client, class Class, res link.Response) {
 	if !ok {
 		return
 	}
-	if c.Authorization == "" { // an application identifies such a caller by other headers, which the key lacks
+	if c.Authorization == "" { // the caller was identified by some other header, which a throttleKey cannot hold
 		return
 	}
 

@@ -17,8 +17,9 @@ import (
 // for each: an exchange on the link to its upstream, through which the client's frames travel in both directions.
 
 const (
-	// maxTunnels bounds a gateway's tunnels. Subscriptions to a holder (a buyer's own holds) have a separate limit of the same size,
-	// because every page has one and they would crowd out the rest. One caller may use half of what the other callers leave free.
+	// maxTunnels bounds a gateway's tunnels. It applies twice: to the subscriptions to a holder (a buyer's own holds), and to all other
+	// subscriptions. Every page subscribes to its holder, so under a single limit these would crowd out the rest. One caller may use half
+	// of what the other callers leave free.
 	maxTunnels = 30_000
 	// maxBuyerTunnels bounds the tunnels of one buyer: two websockets with the default number of subscriptions.
 	maxBuyerTunnels = 128

@@ -9,10 +9,12 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// Writes lets the callers of a gateway read their own writes, although reads are served from copies: mirrored seats and cached
-// responses. It numbers the writes that pass through the gateway. A copy that was requested when Count was n shows the writes up to
-// n, so only a caller with a later write must wait for a refresh. Callers are told apart by address, because public reads have no
-// credentials. Addresses that share a slot only wait more often.
+// Writes lets the callers of a gateway read their own writes, although reads are served from copies: mirrored seats and cached responses.
+// It numbers the writes that pass through the gateway. A copy that was requested when Count was n shows the writes up to n. Only a caller
+// who has made a later write must wait for a refresh.
+//
+// Callers are told apart by address, because public reads have no credentials. Each address is hashed to a slot. If two addresses get the
+// same slot, each also waits for the other's writes, which costs time but is still correct.
 type Writes struct {
 	count atomic.Uint64
 	all   atomic.Uint64          // the last write that everybody must see
@@ -44,8 +46,8 @@ func raise(v *atomic.Uint64, to uint64) {
 // Count returns the number of the last write.
 func (w *Writes) Count() uint64 { return w.count.Load() }
 
-// Of returns the number of the last write that the caller in ctx must see. One without an address, such as another gateway, may
-// have made any of them.
+// Of returns the number of the last write that the caller in ctx must see. A caller without an address, such as another gateway, may have
+// made any of the writes, and so must see them all.
 func (w *Writes) Of(ctx context.Context) uint64 {
 	if a := engine.CallerFrom(ctx).Address; a.IsValid() {
 		return max(w.slot(a).Load(), w.all.Load())
