@@ -248,7 +248,7 @@ func (p *Port) bootstrap(addrs []string, hellos []Hello, errs []error) (*Joined,
 	return newCluster(hellos[:len(addrs)]), "", nil
 }
 
-// newCluster returns the cluster with these initial members, from which its id is derived. See clusterID.
+// newCluster returns a new cluster whose initial members are the nodes that sent these Hellos. clusterID derives its id from them.
 func newCluster(hellos []Hello) *Joined {
 	j := &Joined{Groups: hellos[0].Groups, Voters: hellos[0].Voters}
 	for i := range hellos {

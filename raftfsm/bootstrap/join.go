@@ -11,8 +11,9 @@ import (
 // This file admits a node to a running cluster. A node that has lost its data may ask to replace the member that it used to be. It
 // then joins under a new id.
 
-// StillAnswers is in the text of the error that refuses to replace a member because that member still responds. The joining node
-// then asks no other node. The text must not change: between nodes, only it distinguishes this ErrNodeWiped from others.
+// StillAnswers is part of an error's text. A cluster returns that error, an ErrNodeWiped, if it is asked to replace a member that
+// still responds. The joining node looks for these words, and gives up instead of asking the next node. They must not change,
+// because nothing else distinguishes this error from any other ErrNodeWiped once it has been sent to another node.
 const StillAnswers = "still answers"
 
 // replaceTimeout replaces joinTimeout when the cluster first has to remove a lost member.

@@ -12,8 +12,8 @@ import (
 const (
 	// bootTrust is how long a reading of the boot clock is extrapolated with the monotonic clock, before it is read again.
 	bootTrust = time.Millisecond
-	// bootSlack is how much less time than the other clocks the boot clock may count and still be correct, since the clocks are
-	// not read at the same moment. The leader lease has a larger safety margin.
+	// bootSlack is a tolerance. The clocks are not read at the same moment, so a correct boot clock can seem to have advanced a
+	// little less than the others. A difference up to bootSlack is ignored; the leader lease has a larger safety margin.
 	bootSlack = 10 * time.Millisecond
 	// bootLost is added when the boot clock was slower than the monotonic clock, which a correct one never is. No leader
 	// lease lasts that long.

@@ -24,9 +24,11 @@ const (
 	SpareSuffix = ".spare"
 	spareEvery  = 5 * time.Minute
 
-	// maxDowntime bounds what a wall clock can add to logical time over a restart, since it may be wrong by years. After a
-	// longer stop holds expire late. It is an hour less than idempotency keys last: however wrong the clock is, a request that
-	// was in flight at the stop can be retried for that hour, and does not buy or refund twice.
+	// maxDowntime limits the downtime that Load adds to the group's time after a reboot. Only the wall clock can measure that
+	// downtime, and it may be wrong by years. If the node really was down for longer, holds expire late.
+	//
+	// The limit is an hour less than the lifetime of idempotency keys. So even with a wrong clock, a request that was in flight when
+	// the node stopped can be retried for an hour, and does not buy or refund twice.
 	maxDowntime = 23 * time.Hour
 )
 
@@ -108,8 +110,8 @@ func (f File) downtime(c Clock) time.Duration {
 
 // Keeper writes a group's time beside its log about once a second.
 //
-// It does not fsync the file each time. If a power loss brings back a file of some minutes ago, nothing is lost: the older
-// pair of logical and wall time has the same difference, and the older Index is still a lower bound. A
+// It does not fsync the file each time, so a power loss may bring back a file that is some minutes old. That does no harm. Load adds
+// the time since the file was written, and so arrives at the same result. The old Index is still one that the log must reach. A
 // half-written file fails its checksum.
 type Keeper struct {
 	path    string
@@ -161,8 +163,9 @@ func (k *Keeper) run() {
 	}
 }
 
-// refresh writes the file. If its spare copy is due, refresh writes both durably. A power loss could otherwise bring back the file
-// from before the start, whose age may be beyond maxDowntime.
+// refresh writes the file. At its first call, and then every spareEvery, it also writes the spare copy and syncs both. Without that
+// sync, a power loss could bring back the file of the previous run. That file may be older than maxDowntime, and the group's time
+// would then fall behind.
 func (k *Keeper) refresh() error {
 	if time.Now().Before(k.spareDue) {
 		return k.write(k.path, false)

@@ -9,7 +9,9 @@ import "github.com/usherhq/usher/shard"
 // Buffer is an Envelope (a command with its optional prefixes) that has built-in memory for the most frequent commands, so that
 // these need no allocation. Cmd may point into the Buffer, so copy only the Envelope, never the Buffer.
 type Buffer struct {
-	encoded []byte // set by Prepare; empty for a hold. It is always read, so it comes first, in the Envelope's cache line
+	// encoded is the command as Prepare has encoded it. It stays empty for a hold without Terms. AppendTo reads this field for every
+	// command, so it comes first, where it shares a cache line with the Envelope.
+	encoded []byte
 	Envelope
 	hold    shard.Hold
 	release shard.Release

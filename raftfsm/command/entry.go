@@ -74,8 +74,10 @@ func EndAfter(buf []byte, h Head, causes *VectorClock) []byte {
 // HasCauses reports whether an entry has a vector clock. The entry must have passed CheckEntry.
 func HasCauses(data []byte) bool { return data[1]&flagCauses != 0 }
 
-// Causes returns the entries that an entry may depend on, in the memory of into. known is false if the entry does not say. An
-// entry without a proposer has no causes, because it concerns only its own group. The entry must have passed CheckEntry.
+// Causes decodes an entry's vector clock, and reuses the memory of into. The entry must have passed CheckEntry.
+//
+// If the entry has no vector clock, its causes are unknown and known is false. The exception is an entry that no proposer has built
+// (Head.Origin is 0). It concerns only its own group, so it is known to have no causes.
 func Causes(data []byte, into Vector) (causes Vector, known bool) {
 	if !HasCauses(data) {
 		return into[:0], binary.LittleEndian.Uint64(data[originAt:]) == 0 // Head.Origin 0: no proposer

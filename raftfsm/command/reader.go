@@ -210,8 +210,8 @@ func mayHaveTerms(number uint8) bool {
 	return number == opHold || number == opHoldFlags || isClaimOp(number)
 }
 
-// readTerms reads the terms of a claim. Many claims of an on-sale have the same terms as the one before, and then share them. The
-// memory of their ticket types is never reused, because holds keep it.
+// readTerms reads the terms of a claim. In a busy sale, consecutive claims often have equal terms, so they share one decoded value.
+// The list of ticket types inside the terms always gets new memory, because a hold keeps a reference to it.
 func (r *Reader) readTerms(inBlock bool) *boxoffice.Terms {
 	data := r.Bytes()
 	last := &r.terms

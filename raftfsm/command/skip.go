@@ -12,8 +12,8 @@ import (
 type Skip struct {
 	Index    uint64 // of the earlier entry
 	Position uint32 // of the command in that entry, from 1
-	// Term is the one in which the leader found that no replica had applied the entry. In an entry of another term the Skip
-	// means nothing, since a leader in between may have applied the command and acknowledged it.
+	// Term is the Raft term in which the leader checked that no replica had applied the earlier entry. The Skip counts only if it is
+	// logged in that same term. Otherwise another leader may have applied and acknowledged the command since the check.
 	Term uint64
 }
 

@@ -22,8 +22,8 @@ const (
 // Position names a committed entry of a group.
 type Position struct {
 	Index uint64
-	// Term is no earlier than the term in which the entry was committed, so the leader of Term had the entry. If a log
-	// has an entry of this term at Index, it is therefore the committed one.
+	// Term is the term in which the entry was committed, or a later one. The leader of Term therefore had the committed entry in its
+	// log. So if a replica's entry at Index is of this term, the replica can be sure that it is the committed entry.
 	Term uint64
 }
 

@@ -59,8 +59,9 @@ func (c *VectorClock) Merge(v Vector) {
 	}
 }
 
-// raise moves a group's position forward to p. The same index may be reported with several terms, none of them earlier than the
-// entry's own. raise keeps the first, which is the most likely to be the entry's own. The caller holds c.mu.
+// raise moves a group's position forward to p, if p has a higher index. One index may be reported several times, with the entry's
+// own term or a later one. raise ignores the repeats, because the first report is the most likely to have the entry's own term. The
+// caller holds c.mu.
 func (c *VectorClock) raise(group int, p Position) {
 	for len(c.known) <= group {
 		c.known = append(c.known, Position{})
@@ -93,8 +94,8 @@ func (c *VectorClock) AppendTo(message []byte) []byte {
 	return c.known.appendTo(message)
 }
 
-// Blind makes Complete return false until end is called. Call it while proposing commands that came without a vector, from a node
-// that has yet to learn of the cluster's upgrade.
+// Blind makes Complete return false until end is called. A node that has not yet learned of the cluster's upgrade forwards commands
+// without a vector, so nobody knows what they depend on. The leader calls Blind while it proposes those commands.
 func (c *VectorClock) Blind() (end func()) {
 	c.blind.Add(1)
 	return func() { c.blind.Add(-1) }

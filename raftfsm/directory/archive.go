@@ -50,8 +50,8 @@ func (d *Directory) listed(p *Placement) *Listed {
 	return event
 }
 
-// Nonce returns a hash that tells the event from earlier and later events with the same id. It covers the event's random secret,
-// and its epoch, which follows from the request that created the event.
+// Nonce returns a hash that identifies this event. An id can be used again after a deletion, but the new event gets another nonce.
+// The hash covers the event's random secret, and its epoch, a value derived from the request that created the event.
 func (p *Placement) Nonce() [16]byte {
 	h := sha256.Sum256(slices.Concat([]byte("nonce\x00"), p.Create.Secret[:], p.Create.Epoch[:]))
 	return [16]byte(h[:])

@@ -32,8 +32,8 @@ func (s AuditSearch) Run(view func(func(*Directory)) error) (found AuditLog, err
 		found.entries = s.appendSelected(found.entries, d.audit.entries.Pending())
 	})
 
-	// Read each share in steps, and release the lock between the steps. A share is read backwards, because the index of an entry
-	// can only fall in the meantime, so no entry is missed.
+	// Read each share in steps, and release the lock between the steps. Old entries may be dropped meanwhile, which moves the others
+	// towards the start of the list. Reading from the end to the start therefore misses none.
 	for _, share := range shares {
 		unread := math.MaxInt // the entries below this index have not been read yet
 		for unread > 0 && err == nil {

@@ -45,12 +45,14 @@ type AuditEntry struct {
 	Result  string // empty if there is none
 }
 
-// AuditRecord is the JSON of an entry's Action or Result. Below cluster version 16, a result is an entry of its own, and Of is the
-// number of its action. The log reads it only for its indexes.
+// AuditRecord is the JSON in an entry's Action or Result. This package decodes it only to index the entries. Below cluster version
+// 16, an action and its result are two separate entries, and the result's Of is the number of the action's entry.
 type AuditRecord struct {
-	KeyID     string `json:"k,omitempty"`
-	Session   string `json:"e,omitempty"`
-	Venues    string `json:"v,omitempty"` // of the session, joined by commas: an erasure needs them after the session is forgotten
+	KeyID   string `json:"k,omitempty"`
+	Session string `json:"e,omitempty"`
+	// Venues lists the session's venues, joined by commas. They are copied here because an erasure of personal data still needs them
+	// after the session has been deleted.
+	Venues    string `json:"v,omitempty"`
 	Name      string `json:"n,omitempty"`
 	Address   string `json:"a,omitempty"`
 	Action    string `json:"d,omitempty"`

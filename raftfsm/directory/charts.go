@@ -94,7 +94,8 @@ func (d *Directory) ChartVersions(chartID string, by Scope) (versions []ChartVer
 	return versions, nil
 }
 
-// HasChartVersion reports whether a chart has had an id. A deleted version counts while an event is on it.
+// HasChartVersion reports whether the document with this sum is a version of chartID, current or earlier. It is also true for a
+// deleted version that an event still uses.
 func (d *Directory) HasChartVersion(chartID string, sum [32]byte) bool {
 	if slices.ContainsFunc(d.byName[chartID], func(i int) bool { return d.names[i].Sum == sum }) {
 		return true
@@ -338,9 +339,9 @@ func (c *DeleteChart) Fields(f *fields.Fields) {
 	f.Array(c.Key[:])
 }
 
-// apply deletes the chart. Only the caller's own events prevent that, so that no organizer can use up the quota of another. A
-// version that other events are on stays for them, and counts for their venues. Errors: ErrForeignChart, ErrUnknownChart,
-// ErrChartInUse.
+// apply deletes the chart. It refuses a full deletion if an event at one of the caller's venues uses the chart. Another organizer's
+// event does not block the deletion, or that organizer could keep the caller from freeing quota. The document then stays in memory
+// for that event, and counts towards the quota of the event's venue. Errors: ErrForeignChart, ErrUnknownChart, ErrChartInUse.
 func (c *DeleteChart) apply(d *Directory, now int64, out *shard.Result) {
 	out.Replayed = d.HasDeleted(now, c.Key) // a retry
 	if out.Replayed {
@@ -384,7 +385,9 @@ func (c *DeleteChart) apply(d *Directory, now int64, out *shard.Result) {
 		deletion.Epoch = draft.Origin // so that a late retry of the draft's first save does not bring it back
 	}
 	d.charts.Drop(d.unused(removedSums)...)
-	if len(removedSums) > 0 { // no quota would limit the records of deletions that delete nothing
+	// Record the deletion only if it has removed something. Otherwise a caller could add records without limit, by repeating a
+	// deletion that has nothing to remove.
+	if len(removedSums) > 0 {
 		d.addDeletion(deletion)
 	}
 }
@@ -423,7 +426,8 @@ func (c *DropCharts) apply(d *Directory, _ int64, _ *shard.Result) {
 	d.charts.Drop(d.unused(slices.Clone(c.Sums))...)
 }
 
-// UnusedCharts returns the sums of the documents that have no id and that no event or draft needs, or not yet. Read-only.
+// UnusedCharts returns the sums of the documents that have no id, and that no event or draft needs. That includes a fresh upload,
+// which a command may be about to use. Read-only.
 func (d *Directory) UnusedCharts() shard.Sums { return d.unused(d.charts.Sums()) }
 
 // unused removes from sums those that have an id, or that an event or a draft needs.

@@ -77,8 +77,9 @@ func unindex(index map[string][]string, name, eventID string) {
 	}
 }
 
-// Deletion records that an event, a chart or a draft was deleted, for as long as idempotency keys are kept. So a late retry of the
-// deletion does not delete a successor with the same id, and a late retry of the creation does not bring it back.
+// Deletion records that an event, a chart or a draft was deleted. It is kept for as long as idempotency keys are, and makes two late
+// retries harmless. A retried deletion does not delete something new that has taken the same id. A retried creation does not bring
+// back what was deleted.
 type Deletion struct {
 	Venue   string
 	Key     [16]byte // hash of the deletion's idempotency key; zero: none

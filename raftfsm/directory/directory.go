@@ -69,7 +69,9 @@ type Directory struct {
 	named     map[[32]byte]bool      // the sums in names
 	eventsSum uint64                 // the sum of the events' hashes, by which replicas compare their states
 	changes   *table.Changes[string] // the ids of changed events, for caches
-	sharedLen atomic.Int64           // length of the prefix of events that Events has handed out, and that must be copied before a write
+	// sharedLen is the length of the slice that Events last returned. Its callers may still read that slice, so replace copies
+	// d.events before it overwrites an element below this index.
+	sharedLen atomic.Int64
 }
 
 // New returns the empty directory of a cluster with the given number of shard groups.
@@ -91,7 +93,8 @@ type PlaceEvent struct {
 	By      Scope             // the caller's venues
 	// SeriesNo tells series of one name apart. The directory chooses it, see [Directory.Series].
 	SeriesNo uint32
-	// Avoid has bit n−1 set if group n has halted. Such a group gets the event only if it has the series, or if all have halted.
+	// Avoid has bit n−1 set if group n has halted. The event goes to a halted group in only two cases: the rest of its series is in
+	// that group, or all groups have halted.
 	Avoid uint64
 }
 
@@ -179,7 +182,7 @@ func (d *Directory) Placement(eventID string) *Placement {
 	return nil
 }
 
-// Listed returns the summary of an event that is always in memory, or nil.
+// Listed returns an event's summary, or nil if there is no such event. Unlike Placement, it never has to read the disk.
 func (d *Directory) Listed(eventID string) *Listed {
 	if i, ok := d.byID[eventID]; ok {
 		return d.events[i]

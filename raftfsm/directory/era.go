@@ -16,9 +16,9 @@ import (
 // be compared. Its secret is a random value that the event gets when it is created. Its fencing tokens are numbers that increase
 // with each granted hold, and so expose a stale holder.
 
-// Era distinguishes a restored cluster from the one that was backed up. The old cluster may have created and sold events that the
-// backup lacks, or has only in the directory. If the same request creates them here, Era gives them another epoch, secret and
-// fencing tokens than they had there.
+// Era distinguishes a restored cluster from the one that was backed up. The old cluster may have created an event and sold its seats
+// after the backup was made. If that event is created again in the restored cluster, by the same request, the two must not be
+// confused. So Era gives the new one another epoch, another secret and higher fencing tokens.
 type Era struct {
 	Salt [16]byte // mixed into the epochs and secrets of later events
 	Base uint64   // fencing tokens of later events begin above it; 0: never restored
@@ -143,9 +143,11 @@ func UniqueEpoch(c *shard.CreateEvent) [16]byte {
 	return [16]byte(h[:])
 }
 
-// CreatedFrom reports whether the event e, as its group has it, was created from the placement p. That is so if its epoch is one of
-// the four that p can lead to: with or without the salt of a restore, and with or without UniqueEpoch. An event that existed before
-// a restore has more than one era. The restore gave it a new epoch, which cannot be checked, so such an event is accepted.
+// CreatedFrom reports whether the event e, read from its Raft group, was created from the placement p. It compares e's epoch with
+// the four that p can lead to: with or without the salt of a restore, and with or without UniqueEpoch.
+//
+// A restore gives every existing event a new epoch, which cannot be computed from p. So CreatedFrom returns true, without a check,
+// for an event that has been through a restore.
 func (d *Directory) CreatedFrom(p *Placement, e inventory.Head) bool {
 	c := d.CreationOf(p)
 	if wasRestored := len(e.Eras()) > 1; wasRestored {
@@ -155,8 +157,9 @@ func (d *Directory) CreatedFrom(p *Placement, e inventory.Head) bool {
 	return slices.Contains(possibleEpochs, e.Epoch())
 }
 
-// HasSecretOf reports whether e has the secret that p gives an event, which no other event with its id has. It does not
-// recognise an event that was created between two restores.
+// HasSecretOf reports whether the event e was created from the placement p, judging by its secret. Two events never have the same
+// secret, even if they have the same id. The result is wrongly false for an event that was created between two restores, because its
+// secret was made with an earlier salt.
 func (d *Directory) HasSecretOf(p *Placement, e inventory.Head) bool {
 	return e.Secret() == p.Create.Secret || e.Secret() == d.CreationOf(p).Secret
 }

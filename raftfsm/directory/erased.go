@@ -16,9 +16,11 @@ import (
 // MaxErasedRecords bounds NoteErased.Records.
 const MaxErasedRecords = 1000
 
-// NoteErased lists records that an erasure by e-mail address has found. A restore to an earlier time repeats the erasure, and needs
-// the list because a record may have had another address then. It is idempotent. A note without records shows that the erasure has
-// found nothing.
+// NoteErased lists the records that an erasure by e-mail address has found. It is idempotent. A note without records says that the
+// erasure found nothing.
+//
+// After a restore to an earlier time, the erasure is repeated. A booking may have had a different address at that time, so a search
+// by address would miss it. This list finds it anyway.
 type NoteErased struct {
 	ID      [16]byte // of the erasure
 	Records []ErasedRecord

@@ -40,9 +40,11 @@ type ErasureSpec struct {
 	KeyID   [8]byte // identifies the erasure key
 	Kind    ErasureKind
 	Subject [16]byte // keyed hash of the holder id or e-mail address
-	Guest   [32]byte // for OfEmail: the keyed hash from which the holder ids of a confirmed guest follow; zero if there are no guests
-	EventID string   // for OfEvent
-	Venues  Scope    // the only venues in which data is erased; empty means all
+	// Guest is set for OfEmail. It is the keyed hash of the address from which a guest's holder ids are derived, once the guest has
+	// confirmed the address. It is zero if the cluster has no guests.
+	Guest   [32]byte
+	EventID string // for OfEvent
+	Venues  Scope  // the only venues in which data is erased; empty means all
 
 	At, Deadline int64 // unix ms of the directory's time
 	// Until holds a time for each group, in unix ms of that group's clock. What the group creates later is not erased.
@@ -95,7 +97,7 @@ func (c *PutErasure) MinVersion() uint32 {
 	return 0
 }
 
-// PurgeAt returns when nodes begin to purge, in unix ms. Half the time is left for retries.
+// PurgeAt returns when nodes begin to purge their files, in unix ms. That is halfway to the deadline, which leaves time for retries.
 func (c *ErasureSpec) PurgeAt() int64 { return c.At + (c.Deadline-c.At)/2 }
 
 func (c *PutErasure) apply(d *Directory, _ int64, out *shard.Result) {
@@ -249,7 +251,8 @@ type NotePurged struct {
 // Purged says which erased data is gone from the files of one replica.
 type Purged struct {
 	Erasures uint32 // the erasures up to this sequence number are purged
-	Removals uint64 // so is what the group has removed, up to this value of its counter shard.State.Removals
+	// Removals is a value of the group's counter shard.State.Removals. The data that the group had removed by then is purged too.
+	Removals uint64
 }
 
 var opNotePurged = opcode.Define[NotePurged](opcode.Op{Number: 112, Since: shard.RecoveryVersion})

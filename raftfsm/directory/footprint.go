@@ -19,7 +19,9 @@ import (
 
 // Footprint is what an event takes of its venue's quota.
 type Footprint struct {
-	Version  uint32 // the version of the event's settings that was measured, or that a reservation is to change
+	// Version is a version of the event's settings. For a measured footprint, it is the version that was measured. For a
+	// reservation, it is the version before the change.
+	Version  uint32
 	Seats    uint32
 	Settings uint32     // the size of the settings in bytes, including earlier prices
 	Archived bool       // the event is not in memory
@@ -33,8 +35,9 @@ type ChartUse struct {
 	Changed   bool     // the event has moved to the chart, so its seats have their own numbers and their own index
 }
 
-// chartLists caches the last distinct values of Footprint.Charts, so that events can share them. Most events are on the same few
-// charts as their neighbors, and a list for each would be a tenth of what an ended event leaves in memory.
+// chartLists caches the last distinct values of Footprint.Charts, so that events with equal lists can share one slice. Events that
+// are created one after the other mostly use the same charts. Without sharing, these lists would be a tenth of the memory that ended
+// events still take.
 type chartLists struct {
 	recent [32][]ChartUse
 	next   int // the slot of recent that is overwritten next

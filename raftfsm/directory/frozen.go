@@ -25,7 +25,8 @@ type Frozen struct {
 	Era    Era    // whether and how the cluster was restored
 	Keys   []*Key // the API keys, in order of creation
 	Audit  AuditLog
-	// Keyless is when calls without an API key were last accepted although there were keys, in unix ms; 0: never.
+	// Keyless is the last time at which the cluster had API keys, but still accepted calls without one. It is in unix ms, and 0 if
+	// that never happened.
 	Keyless int64
 	// Sessions are in order of creation.
 	Sessions []*Session

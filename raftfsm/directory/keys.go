@@ -48,7 +48,8 @@ type keyring struct {
 	byID map[string]*Key
 	// revoked is the set of revoked keys, by the numeric ID that commands carry.
 	revoked map[apikey.ID]bool
-	// keyless is when calls without a key were last accepted although there were keys, in unix ms; 0: never.
+	// keyless is the last time at which the cluster had API keys, but still accepted calls without one. It is in unix ms, and 0 if
+	// that never happened.
 	keyless int64
 }
 

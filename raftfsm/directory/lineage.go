@@ -52,8 +52,9 @@ func (a Ancestry) Replacement(own ClusterNames, at int64) Ancestry {
 	return Ancestry{Replaced: replaced, At: max(at, a.At+1), CopyOf: a.CopyOf}
 }
 
-// Copy returns the ancestry of a copy of the cluster with ancestry a and the names own. It has none of their secrets, so neither
-// the copy nor anything that is restored from it can replace the original.
+// Copy returns the ancestry for a copy of a cluster, such as one for staging. a and own are the original's ancestry and names. The
+// result holds only public names, and no secrets. Replacing a cluster takes one of its secrets, so neither the copy nor a cluster
+// that is restored from the copy can replace the original.
 func (a Ancestry) Copy(own ClusterNames) Ancestry {
 	return Ancestry{CopyOf: joinAncestors(a.CopyOf, a.Replaced.public(), own.public())}
 }

@@ -79,8 +79,10 @@ type Member struct {
 	ReadReplica bool   // never votes
 	Version     uint32 // the highest cluster version that its release supports
 	State       MemberState
-	Urgent      bool  // votes move to or from it even in groups that are selling
-	Since       int64 // unix ms of log time: when it joined
+	// Urgent says that an operator does not want to wait for sales to end. The node is then made a voter of a group, or removed as
+	// one, even while that group has an event on sale.
+	Urgent bool
+	Since  int64 // unix ms of log time: when it joined
 }
 
 // memberFields encodes or decodes a Member.

@@ -374,9 +374,9 @@ func (d *Directory) Replacement(node *Member) string {
 	return peertls.Replacement(node.NodeID, next)
 }
 
-// VoteMissing returns why a node does not yet vote wherever it should, or "" if it does. It should vote in
-// each group that lists it as a voter. A group with too few voters counts as well, until this or another node
-// has become its voter. votes reports whether the node already has its vote in a group.
+// VoteMissing returns what a node still waits for before it votes in all its groups, or "" if it waits for nothing. The node waits
+// for each group that lists it in Voters, but where it cannot vote yet. It also waits for each group that has too few voters, since
+// it may be chosen to fill the gap. votes reports whether the node can already vote in a group.
 func (n *Membership) VoteMissing(node string, votes func(group int) bool) string {
 	m := n.Member(node)
 	if m == nil {

@@ -128,8 +128,8 @@ func (p *voterPlan) replace(int) (int, []string) {
 	return 0, nil
 }
 
-// fill is rule 2. It also acts on groups that are selling: too few voters are a danger, and one more moves
-// nothing, since it gets its vote only when it has caught up.
+// fill is rule 2. It also acts on groups that are selling, because too few voters are a danger. Adding a voter does not disturb the
+// sale: no voter is removed, and the new one votes only once it has caught up.
 func (p *voterPlan) fill(voters int) (int, []string) {
 	for g := range p.groups {
 		if len(p.groups[g].Voters) >= voters {

@@ -18,9 +18,12 @@ type GroupLead struct {
 	Selling bool
 }
 
-// NextLead returns the next leadership transfer. zones holds the zone of each node, by id. Eventually, no node leads two more groups
-// than another node that could lead one of them. ok is false if there is nothing to move. Groups with an active sale are counted,
-// but moved only with duringSales, and then last.
+// NextLead returns the next leadership transfer: a group, and the node that should lead it. ok is false if there is nothing to move.
+// zones holds the zone of each node, by id.
+//
+// The goal is an even spread. If one node leads at least two groups more than another, it hands over a group that the other can
+// lead. A group with an event on sale counts towards its leader's load. It is moved only if duringSales is true, and even then other
+// groups are preferred.
 //
 // Repeated calls converge in as few moves as possible. Between nodes that lead equally many groups, the one whose zone
 // leads fewer is chosen; a node without a zone is a zone of its own.

@@ -138,8 +138,8 @@ func (d *Directory) freezeQuotas() (all []SetQuota) {
 	return all
 }
 
-// Usage returns what a venue itself uses, and what counts against its limits for a caller. The second is more if the caller's
-// other venues share a default limit with it. Read-only.
+// Usage returns two amounts: own is what the venue itself uses, and counted is what is compared with its limits. The venues of a
+// caller share the default limits, so counted can include the use of the caller's other venues. Read-only.
 func (d *Directory) Usage(venue string, by Scope) (own, counted Amounts) {
 	const withCharts = true
 	return d.usage(venue, by, growth{}, withCharts)
@@ -181,10 +181,10 @@ func (d *Directory) refuseGrowth(venue string, by Scope, g growth) error {
 
 // mayAddCharts reports whether a growth can raise Charts or ChartBytes. If it cannot, the costly count of charts is skipped.
 //
-// An event's Charts lists the documents that it needs, and Changed marks one that the event has moved to after its creation. Such a
-// chart takes extra memory. So does a chart that is no version of any id, and so is missing from d.named, because only events keep
-// it in memory. A new event with neither kind adds nothing. A change of an existing event adds nothing if the event has never left
-// its chart.
+// An event's charts count against the quota in two cases. One is a chart that the event has switched to after its creation
+// (Changed). The other is a chart that no longer has an id (it is missing from d.named), and stays in memory only for events. So a
+// new event adds nothing unless one of its charts is of these kinds. An update of an event adds nothing if the event has never
+// switched charts, and does not do so now.
 func (d *Directory) mayAddCharts(g growth) bool {
 	if g.event == nil {
 		return true

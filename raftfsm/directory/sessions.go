@@ -23,7 +23,8 @@ var (
 	ErrLinkEnded       = fmt.Errorf("%w: the link was already used, has expired, or was revoked", apikey.ErrUnauthenticated)
 )
 
-// The limits of sign-in sessions. A revoked one counts until its ForgetAt, since every group remembers the revocation that long.
+// The limits of sign-in sessions. A revoked session still counts towards them until its ForgetAt, because every Raft group has to
+// remember the revocation for that long.
 const (
 	MaxSessions = 20_000
 	// MaxOwnSessions is how many of them people may start themselves. The rest are for one-time sign-in links, so that an admin can

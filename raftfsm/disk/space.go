@@ -31,8 +31,8 @@ type SpaceStatus struct {
 	Total  uint64 `json:"total_bytes"`
 	// Reserve is how much should stay free. With 0 no warning comes before a write fails.
 	Reserve uint64 `json:"reserve_bytes"`
-	// Problem says what is wrong and what to do; "" while there is space. A node with a problem leads no
-	// group that another node with space can lead.
+	// Problem says what is wrong and what to do; "" while there is space. A node with a problem hands the leadership of its Raft
+	// groups to nodes that have space, where that is possible.
 	Problem string `json:"problem,omitempty"`
 }
 

@@ -89,7 +89,8 @@ func createPrivateDir(dir string) error {
 	return windows.CreateDirectory(name, &windows.SecurityAttributes{Length: uint32(unsafe.Sizeof(windows.SecurityAttributes{})), SecurityDescriptor: access})
 }
 
-// lockedByte returns the position of the byte that is locked. Nobody else can read it, so it lies far behind the process id.
+// lockedByte returns the position of the one byte that tryLock locks. On Windows, other processes cannot read a locked byte. They
+// must be able to read the process id at the start of the file, so the byte lies far beyond it.
 func lockedByte() *windows.Overlapped { return &windows.Overlapped{Offset: 1 << 30} }
 
 // tryLock takes a lock that belongs to the handle, so it also excludes a second node in this process.

@@ -87,7 +87,8 @@ func (w *Watcher) check(ctx context.Context) (next time.Duration) {
 
 // probe asks the leader's node whether it still leads. It returns why the leader counts as lost, or "" if it does not.
 func (w *Watcher) probe(ctx context.Context, leader string) Cause {
-	// The deadline counts from now, not from the last contact: this process may have been the one that stalled.
+	// The deadline counts from now, not from the leader's last message. The silence may be due to a stall of this process, and a
+	// healthy leader must then still get the full time to respond.
 	ctx, cancel := context.WithTimeout(ctx, w.Timeout-w.VoteHold)
 	defer cancel()
 	for {

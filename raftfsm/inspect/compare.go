@@ -168,8 +168,8 @@ func (g *storedGroup) voters() []string {
 	return ids
 }
 
-// isMissing reports whether the event's group lacks the event, as it was placed, on all replicas. An event that the
-// group has deleted is not missing: the directory removes it next.
+// isMissing reports whether no replica has the event that was created from the placement p. An event that its group has deleted does
+// not count as missing: the directory was about to remove it too.
 func (in *inspection) isMissing(d *directory.Directory, p *directory.Placement) bool {
 	for _, r := range in.replicas {
 		if int(p.Group) >= len(r.groups) {

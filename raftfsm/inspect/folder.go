@@ -75,8 +75,9 @@ func (r *Folder) DropMissingEvents() (warnings []string) {
 	return warnings
 }
 
-// FinishDeletions deletes, in their groups, the events that the directory group has removed. Such a group is at a moment before
-// the deletion. It returns a warning for each event that cannot be deleted there.
+// FinishDeletions completes the deletions that a group has missed. The directory group may have removed an event, while this node's
+// replica of the event's group stopped before it deleted the event. FinishDeletions then deletes it there too. It returns a warning
+// for each event that cannot be deleted.
 func (r *Folder) FinishDeletions() (warnings []string) {
 	group0, ok := r.Machines[0].(*machine.Directory)
 	if !ok {

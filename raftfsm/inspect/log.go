@@ -39,7 +39,8 @@ func (g *storedGroup) openLog() {
 		g.problem("%v", err)
 		return
 	}
-	// The log is never started, so that a corrupt entry is only an error of Read.
+	// After a call of Started, a SealedLog would cut its replica off at a corrupt entry. Started is not called here, so Read just
+	// returns an error.
 	g.log = store.NewSealedLog(g.stores.Log, command.CheckEntry, nil)
 	g.readStable()
 }
@@ -92,8 +93,8 @@ func (g *storedGroup) readEntries(ctx context.Context) error {
 		}
 		var entry raft.Log
 		if err := g.log.Read(i, &entry); err != nil {
-			// A store that is not monotonic may have a gap where a snapshot covers the entries. An empty mark stands for such an
-			// entry.
+			// Some log stores allow gaps (IsMonotonic is false). A missing entry is no problem there if a snapshot covers it, and it
+			// gets an empty mark.
 			isInSnapshot := i <= g.report.Last // until the end of this loop, Last is the newest snapshot's last entry
 			if errors.Is(err, raft.ErrLogNotFound) && isInSnapshot && !g.log.IsMonotonic() {
 				g.marks = append(g.marks, entryMark{})

@@ -47,8 +47,8 @@ func New(c clock.Clock) *Scheduler {
 	return s
 }
 
-// Now returns the time since New. It advances with the clock or with real time, whichever is faster: a test that moves
-// its clock skips a backoff, and under a clock that stands still a payment is still retried.
+// Now returns the time since New. It advances with the Scheduler's clock or with real time, whichever is faster. So a test can skip
+// a backoff by moving its clock forward. And if the test's clock stands still, jobs such as the retry of a payment still become due.
 func (s *Scheduler) Now() time.Duration {
 	if s.clock == nil {
 		return time.Since(s.start)
@@ -113,8 +113,9 @@ func (s *Scheduler) addActive(n int) {
 	}
 }
 
-// CatchUp runs the periodic jobs on the calling goroutine until none has work, and returns the time until the next is due. It wakes
-// the tasks that are due, but does not wait for them, so a payment provider may call it.
+// CatchUp runs the periodic jobs on the calling goroutine until none has work, and returns the time until the next is due. It also
+// wakes the tasks that are due. Unlike Drain it does not wait for them, so it may be called from inside a task, for example by a
+// test's payment provider.
 func (s *Scheduler) CatchUp() (next time.Duration) {
 	for next <= 0 {
 		s.mu.Lock()

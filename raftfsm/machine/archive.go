@@ -82,7 +82,9 @@ type Archiving struct {
 	// pinned is true if they are parsed in advance, without the FSM's lock. OnParse may be nil.
 	OnParse func(pinned bool)
 
-	shared bool // Dir is for temporary files: other processes use it too, and it is not fit for personal data
+	// shared says that Dir is the system's directory for temporary files, which other processes use too. The archive then gets a
+	// random name, and is encrypted because it holds personal data.
+	shared bool
 }
 
 // NewOffline returns an empty machine for a check, a restore or the verification of a backup, which run without a node. number is

@@ -8,9 +8,10 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// This file caches what was parsed from the archive, which stores the ended events that were evicted from memory. Two kinds of
-// value get special treatment. A pinned value stays until its reader releases it. A linked value belongs to an event with
-// bookings over several events. Reading such a booking needs all its events at once, so linked values have a larger budget.
+// This file caches what was parsed from the archive, which stores the ended events that were evicted from memory. Two kinds of value
+// get special treatment. A pinned value stays until its reader releases it. A linked value is an event that shares a booking with
+// other events, such as one match of a season ticket. Reading that booking needs all its events at once, so linked values have a
+// larger budget.
 
 const (
 	// cacheBytes limits the cache. It counts the encoded size of the values that stay in memory after a read.

@@ -13,8 +13,8 @@ import (
 // read or change an event pins it first: the event is parsed without the lock, and stays in the archive's cache until it is
 // released. Nothing but speed depends on a pin.
 
-// Pin parses the evicted data of an event, and keeps it in memory until release is called. That data is the event's seats and its
-// box office records, for both of which m.Office returns the loaders. For an event in memory it takes no lock.
+// Pin parses an evicted event's seats and box office records, and keeps them in memory until release is called. m.Office.Loaders
+// covers both. If the event is not evicted, Pin does nothing and takes no lock.
 func (f *FSM) Pin(event uint32) (release func()) {
 	if !f.mayBeEvicted(event) {
 		return func() {}

@@ -12,9 +12,11 @@ import (
 // ended events that were evicted from memory, each as a block of the file. The state refers to a block through a handle, an
 // inFile.
 
-// Wipe overwrites everything in the file except for the blocks in keep. The file is only appended to, so it has the old versions
-// of events that were reloaded and changed. A wiped block stays readable from memory, because a snapshot in flight may need it.
-// Nothing may be stored between the moment at which the caller lists keep and this call.
+// Wipe overwrites everything in the file except for the blocks in keep. Blocks are only ever appended, so an event that was loaded
+// back and changed leaves its old block behind. A wiped block stays readable from memory, because a snapshot in progress may need
+// it.
+//
+// The caller must not let anything be stored after it has listed keep, or Wipe would overwrite the new block too.
 func (a *diskArchive) Wipe(keep []frame.Stored) error {
 	a.ForgetParsed()
 	a.mu.Lock()

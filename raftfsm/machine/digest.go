@@ -34,8 +34,8 @@ type NotedDigest struct {
 	Digest Digest `json:"digest"`
 }
 
-// DigestsKept is how many digests a replica keeps. The leader asks for the digest at the index of its own newest digest, and a
-// replica may have noted later digests by then.
+// DigestsKept is how many digests a replica keeps. The leader asks each replica for the digest at one particular entry. The replica
+// may have noted newer digests by the time the request arrives, so keeping only the newest would not be enough.
 const DigestsKept = 4
 
 // DigestNotes holds the newest digests of a replica, oldest first. A group's leader collects them to check that all replicas have

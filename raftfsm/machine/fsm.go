@@ -329,9 +329,11 @@ func (f *FSM) HaltQuietly(err error) bool {
 	}
 }
 
-// LockSeats read-locks the seats until UnlockSeats, and returns them with the index of the last applied entry. Claims may be refused
-// from this state. LockSeats returns nil, and locks nothing, in three cases: for group 0, which has no seats; after the replica has halted, because
-// its last entry may be half applied; and, if wait is false, while an entry is being applied.
+// LockSeats read-locks the seats until UnlockSeats, and returns them with the index of the last applied entry. The caller can then
+// reject a claim for seats that are taken, without writing it to the log.
+//
+// LockSeats returns nil, and locks nothing, in three cases. Group 0 has no seats. A replica that has halted may have applied only
+// half of its last entry. And if wait is false, it gives up while an entry is being applied.
 func (f *FSM) LockSeats(wait bool) (m *Seats, applied uint64) {
 	if wait {
 		f.mu.RLock()

@@ -113,8 +113,9 @@ func (f *FSM) recoverEntry(l *raft.Log, err *error) {
 	}
 }
 
-// ViewOrHalt calls do with the machine, for reading, and turns a panic in do into a halt of the replica. It is for code that every
-// leader runs by itself, where a panic would crash one node after the other.
+// ViewOrHalt calls do with the machine, for reading. If do panics, the replica halts instead of crashing the process. It is for the
+// background work of a leader. Each new leader would repeat that work and panic too, so a crash would take down one node after the
+// other.
 func (f *FSM) ViewOrHalt(do func(Machine)) (err error) {
 	f.mu.RLock()
 	defer f.mu.RUnlock()

@@ -85,7 +85,8 @@ func (s *Skips) Note(l *raft.Log) (index uint64) {
 	return skip.Index
 }
 
-// skipIn returns the skip in an entry, or nil. A skip counts only if it was logged in the term in which the leader checked it.
+// skipIn returns the skip in an entry, or nil. Before it logs a skip, the leader checks that no replica has applied the command, and
+// notes its term in the skip. skipIn ignores a skip that was logged in another term, because the check may be out of date.
 func skipIn(l *raft.Log) *command.Skip {
 	if c := command.SkipIn(l.Data); c != nil && l.Type == raft.LogCommand && c.Term == l.Term {
 		return c

@@ -18,8 +18,9 @@ import (
 // Layout of every object: magic, version (1 byte), flags (1), length of the header (4), the header in JSON, the payload, and
 // the xxHash64 of the object's name and all these bytes (8). Integers are little-endian.
 //
-// The header is never encrypted, because nodes have only a public key and must read it. It has nothing but indexes, times and
-// random names. The checksum is of the encrypted bytes, which tells a corrupt object from a wrong key.
+// The header is never encrypted, because nodes have only a public key and must read it. It holds nothing but indexes, times and
+// random names. The checksum is computed after encryption, so it can be verified without the key. A corrupt object is therefore
+// never mistaken for a wrong key.
 const (
 	magic         = "USHEROBJ"
 	formatVersion = 1

@@ -50,7 +50,8 @@ func (s *session) claim(ctx context.Context, end storeEnd, hadBackup bool) error
 		}
 	}
 
-	// The check at the top has shown that a manifest is this cluster's. That proves ownership, even beside another cluster's name.
+	// If there is a manifest, the check at the top has shown that this cluster wrote it. This cluster then owns the location, even
+	// if another cluster's name is among the owners.
 	if end.latest != nil {
 		return nil
 	}
@@ -73,7 +74,9 @@ func (s *session) checkVanished(ctx context.Context, end storeEnd) error {
 	if other := s.findSuccessor(ctx, s.cfg.Node.ID(), hasBackup); other != "" {
 		return fmt.Errorf("the location is empty on node %s, but node %s finds the backup there: check the mount and the URL", s.cfg.Node.ID(), other)
 	}
-	if end.latest == nil { // after a restart of all nodes, nothing else tells of a location that has vanished
+	// The location may have been lost, for example with its mount. If all nodes have restarted since, none remembers what it held,
+	// so this warning is the only sign of the loss.
+	if end.latest == nil {
 		s.cfg.Logger.Warn("usher: the location of the continuous backup is empty, so no earlier moment can be restored from it; unless it is new, check its mount")
 	}
 	return nil

@@ -39,7 +39,8 @@ type recordList struct {
 	applied uint64          // the applied index of group 0, which holds the records, at the last update; 0 forces an update
 }
 
-// missing returns the records that the store is not known to have, or none if group 0 has not changed since the last call.
+// missing returns the records that still have to be uploaded, as far as this node knows. Records are made by entries of group 0, so
+// it skips the search and returns none if that group has applied nothing since the last call.
 func (l *recordList) missing(s *Shipper) ([]Record, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -109,7 +109,8 @@ type replayer struct {
 	groups int // how many groups are replayed, beginning with the directory
 }
 
-// errAbandoned is returned for a checkpoint whose segments nobody continued, because its writer was no longer the shipper.
+// errAbandoned is returned for a checkpoint that cannot be used, although nothing is corrupt. Another node took over the uploads
+// while the checkpoint was being written, so the run continues with other segments than those that the checkpoint needs.
 var errAbandoned = errors.New("the checkpoint was abandoned")
 
 // badEntry is the error for an entry that is intact, but cannot be applied.
@@ -177,8 +178,9 @@ func (p *plan) needed() (names []string) {
 	return names
 }
 
-// noteComplete replaces the warning about groups that are behind the cut's time. complete comes from a segment's header: it is the
-// time up to which the uploading node had every entry that it knew of.
+// noteComplete warns if the restored state may lack changes from before its time, rp.Cut. That happens if the uploading node knew of
+// committed entries that it had not received yet. complete, from a segment's header, is the time up to which nothing was missing.
+// Each call replaces the warning of the previous segment.
 func (rp *replayer) noteComplete(complete time.Time) {
 	rp.Warnings = nil
 	if complete.UnixMilli() > 0 && rp.Cut.Sub(complete) > incompleteAfter {

@@ -62,7 +62,8 @@ const (
 	// A restore tries each call for about half a minute.
 	restoreAttempts = 12
 	restoreBackoff  = 4 * time.Second
-	// incompleteAfter is how far a group must be behind a cut's time for the restore to say so.
+	// incompleteAfter is the threshold for a warning. The uploading node may have lacked some committed entries, so a restored state
+	// can be complete only up to an earlier time than its cut. The restore warns if the two times differ by more than this.
 	incompleteAfter = 2 * time.Second
 )
 
@@ -172,7 +173,8 @@ func (r *restorer) accept(s *State, faults []*badObject) (*State, error) {
 	return s, nil
 }
 
-// loadFrom replays a run from a checkpoint. With a *badObject it returns the last cut before that object, or nil if there is none.
+// loadFrom loads a checkpoint, and replays the segments after it. If an object is corrupt or missing, it returns a *badObject
+// together with the last cut before that object. The state is nil if there is no such cut.
 func (r *restorer) loadFrom(ctx context.Context, checkpoint checkpointName) (*State, error) {
 	p, err := newPlan(ctx, &r.location, checkpoint, maxSeq)
 	if err != nil {

@@ -89,9 +89,9 @@ func (s *Shipper) assign(id string) {
 	s.assigned = id
 }
 
-// assignee returns the node that should ship, or "". This node does not ship until it has caught up with its cluster (CaughtUp
-// returns nil), because until then the node's cluster may turn out to be one that must not serve, such as a cluster that a restore
-// has replaced.
+// assignee returns the node that should ship, or "". If that is this node, it returns "" until the node has caught up with its
+// cluster (CaughtUp returns nil). Before then, the node may still learn that its cluster must not serve, for example because a
+// restored cluster has replaced it.
 func (s *Shipper) assignee() string {
 	s.mu.Lock()
 	id := s.assigned
@@ -232,8 +232,9 @@ func (s *Shipper) ask(ctx context.Context, id string, probe bool) (theirs progre
 	return theirs, err
 }
 
-// copyProgress returns another node's progress, and takes it over unless this node ships. If the other node has not read the store
-// yet, only its errors are copied, so that this node keeps what it already knows of the backup.
+// copyProgress asks another node for its progress, and returns it. It also stores that progress as this node's own, unless this node
+// is the one that ships. If the other node has not read the store yet, only its errors are stored, so that this node does not forget
+// what it knows of the backup.
 func (s *Shipper) copyProgress(ctx context.Context, id string) (theirs progress, ok bool) {
 	theirs, err := s.ask(ctx, id, withoutProbe)
 	if err != nil {

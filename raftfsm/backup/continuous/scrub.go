@@ -19,10 +19,12 @@ const (
 // scrubber verifies the checksums of a list of objects that grows. It reads those that were written since its last call, and a few
 // others in turn, to find corruption that does not change an object's modification time.
 type scrubber struct {
-	readUpTo time.Time        // objects with a later modification time count as new
-	left     int              // how many old objects the slow scan has yet to read; it goes backwards, so it ends although the list grows
-	credit   int              // bytes left for rereading old objects; an overdraft carries over to the next call
-	bad      map[string]error // the corrupt or missing objects, by name
+	readUpTo time.Time // objects with a later modification time count as new
+	// left is how many objects the slow scan of old objects has yet to read. The scan goes from the end of the list to its start, so
+	// objects that are appended meanwhile cannot keep it from finishing.
+	left   int
+	credit int              // bytes left for rereading old objects; an overdraft carries over to the next call
+	bad    map[string]error // the corrupt or missing objects, by name
 }
 
 // verify reads some of the objects in all, and reports on the whole list. If an object is known to be corrupt or missing, from

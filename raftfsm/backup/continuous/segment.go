@@ -29,8 +29,9 @@ type segmentHeader struct {
 // position is the last entry of a group in the stream.
 type position struct {
 	Index uint64 `json:"index"`
-	// Command is the index of the last command up to Index, 0 if the run has none. CRC is its checksum, by which a node
-	// recognizes its own history.
+	// Command is the index of the last entry up to Index that holds commands, or 0 if the run has none. CRC is that entry's
+	// checksum. Before a node continues a backup, it compares CRC with its own log, to be sure that the backup was made from the
+	// same log.
 	Command uint64 `json:"command,omitempty"`
 	CRC     uint32 `json:"crc,omitempty"`
 }

@@ -42,7 +42,8 @@ type session struct {
 	uploaded    cursor           // where the store ends
 	checkpoints []checkpointName // those in the store, the oldest first
 	latest      *manifest        // the newest manifest; nil until the run has a checkpoint
-	needsRepair bool             // a checkpoint is due, because the latest one does not lead to the end of the store
+	// needsRepair asks for a new checkpoint, because a restore from the latest one could not reach the newest segment.
+	needsRepair bool
 }
 
 // cursor is the end of a segment, or the beginning of a run.
@@ -104,7 +105,8 @@ type storeEnd struct {
 	segment     segmentName // the last segment of that manifest's run; seq is 0 if there is none
 }
 
-// time returns the last moment that the location may have. It must have a checkpoint.
+// time returns the time of the last segment, or that of the oldest checkpoint if no segment was found. e.checkpoints must not be
+// empty.
 func (e storeEnd) time() time.Time { return cmp.Or(e.segment.at, e.checkpoints[0].at) }
 
 // findEnd lists the checkpoints, and finds the newest intact manifest and the last segment of its run.

@@ -162,8 +162,8 @@ func (s *Shipper) Flush(ctx context.Context) error {
 	}
 }
 
-// Finish waits briefly for the last uploads of a node that is about to stop. It does not wait for another node, or for a store
-// that is failing. s may be nil.
+// Finish waits briefly for the last uploads of a node that is about to stop. It returns at once if another node is the one that
+// uploads, or if the store is failing. s may be nil.
 func (s *Shipper) Finish() {
 	if s == nil {
 		return

@@ -86,8 +86,8 @@ type collector struct {
 func (c *collector) collect(ctx context.Context) error {
 	var mergedUpTo time.Time // when the last sample that was merged was taken
 	for {
-		// A checkpoint that waits for the segment to end sets wantsSegment. It is read before the samples are taken, so that the
-		// checkpoint's time is not before its beginning.
+		// A checkpoint sets wantsSegment when it needs the open segment to end. The segment's time then becomes the checkpoint's
+		// time. Read the flag before taking the samples, so that this time is never earlier than the checkpoint's request.
 		wanted := c.wantsSegment.Load()
 		todo := c.samplesSince(mergedUpTo)
 		if err := c.mergeAll(ctx, todo); err != nil {

@@ -144,8 +144,9 @@ func (b *Batch) Free() {
 // appendResponse appends the result or the error of one command.
 func appendResponse(buf []byte, f *fields.Fields, res *command.Result, err error) []byte {
 	if err == nil && res.Err != nil && outcome.Number(res.Err) == 0 {
-		// A refusal travels as the number of a well-known error. This refusal has no number, so it is sent as a failure instead,
-		// for which Unknown is the only outcome that is not wrong.
+		// The state machine has refused the command. A result can carry only the errors that have a number (outcome.Number), and
+		// this one has none. So send it as an error in place of the result. The command did reach the log, so NotApplied would be
+		// wrong, and the outcome is Unknown.
 		err = &outcome.Error{Outcome: outcome.Unknown, Err: res.Err}
 	}
 	if err != nil {

@@ -47,8 +47,8 @@ func (f *Forwarder) Propose(ctx context.Context, leader string, group int, r *pr
 	return f.ProposeTraced(ctx, leader, group, r, nil)
 }
 
-// ProposeTraced forwards a request as Propose does, and the leader continues the trace of span, unless span is nil. For a span,
-// the leader's release must know CallTracedBatch.
+// ProposeTraced is Propose with tracing: if span is not nil, the leader continues that trace. The caller may pass a span only if the
+// leader's release supports CallTracedBatch.
 func (f *Forwarder) ProposeTraced(ctx context.Context, leader string, group int, r *propose.Request, span *trace.SpanContext) error {
 	err := f.lane(leader, group).propose(ctx, r, span)
 	f.metrics.answered(err)
@@ -101,8 +101,8 @@ func (f *Forwarder) raiseFloor(group int, index uint64) {
 	}
 }
 
-// Redirect makes requests that are pending for other nodes than the group's new leader fail with
-// outcome.ErrNotLeader, because the old leader may be unreachable.
+// Redirect is called when a group has a new leader. Requests may still be queued for an earlier leader, which may be unreachable.
+// Redirect fails them with outcome.ErrNotLeader, so that their callers can try the new leader.
 func (f *Forwarder) Redirect(group int, leader string) {
 	f.lanes.Range(func(key, l any) bool {
 		if k := key.(laneKey); k.group == group && k.node != leader {

@@ -22,8 +22,8 @@ import (
 // has an outcome: NotApplied if the command certainly did not reach the log, and otherwise Unknown.
 
 const (
-	// batchesInFlight is how many batches of a group may be in flight to one node. A few are faster than
-	// many small ones, because each takes all commands that arrived while the earlier ones were in flight.
+	// batchesInFlight is how many batches of a group may be in flight to one node. While that many are in flight, new commands queue
+	// up and then leave together. A low limit thus makes few large batches, which are faster than many small ones.
 	batchesInFlight = 4
 	// maxCallers limits how many requests may wait for one node.
 	maxCallers = 65536

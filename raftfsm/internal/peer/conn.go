@@ -56,8 +56,9 @@ type callConn struct {
 	to    Identity     // the called node
 	out   *frameWriter // the queue of requests to send
 
-	// The goroutine watch closes the connection if heard stays the same for too long while calls are waiting. heard grows with
-	// each received frame, and with a call on an idle connection.
+	// heard is a counter by which the goroutine watch detects a silent peer. If it stays the same for too long while calls are
+	// waiting, watch closes the connection. Each received frame increments it. So does the first call after an idle time, so that
+	// the idle time does not count as silence.
 	heard atomic.Uint64
 
 	mu         sync.Mutex

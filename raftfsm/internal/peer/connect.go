@@ -12,8 +12,8 @@ import (
 // This file opens the connection over which this node calls another. The two nodes first exchange headers, in which each says who
 // it is.
 
-// connect opens a connection for calls to the node with the id node. addr is then that id too, which is resolved when it is
-// dialed. If node is "", addr is a host and port, and any node there is accepted.
+// connect opens a connection for calls. To reach a known node, pass its id as both node and addr: the id is resolved to an address
+// when it is dialed. To reach whichever node listens at a host and port, pass that as addr, and "" as node.
 func (cs *Calls) connect(ctx context.Context, node, addr string) (*callConn, error) {
 	self := cs.mux.identity()
 	dial := cs.mux.dialNode

@@ -53,8 +53,9 @@ func (c *CatchUps) note(id raft.ServerID, has uint64, installing bool) {
 	c.behind.Store(true)
 }
 
-// notePipelined records a follower's progress from entries that are sent without waiting for responses. That is how a follower
-// gets all entries once it has caught up, so this adds no follower.
+// notePipelined records a follower's progress from a pipelined request, one that is sent without waiting for a response. It updates
+// only followers that are tracked already. Raft also uses the pipeline for all followers that are up to date, and those need no
+// tracking.
 func (c *CatchUps) notePipelined(id raft.ServerID, req *raft.AppendEntriesRequest) {
 	if !c.behind.Load() {
 		return

@@ -44,8 +44,9 @@ func (t *Transport) AnnounceCommit(id raft.ServerID) {
 const (
 	// repeatAfter is the longest time for which an idle pipeline sends nothing.
 	repeatAfter = 2 * time.Second
-	// minIdle is less than any CommitTimeout. A request that comes sooner after the previous one is part of a leadership transfer, in
-	// which Raft asks without a break until the peer has caught up. It must be sent, or Raft would spin instead of waiting.
+	// minIdle separates two kinds of repeated request. An idle leader repeats its request after each CommitTimeout, which is always
+	// longer than minIdle, and those repeats can be dropped. During a leadership transfer, Raft repeats it without a pause until the
+	// follower has caught up. Those repeats must be sent, or Raft would spin instead of waiting for the network.
 	minIdle = 2 * time.Millisecond
 )
 

@@ -9,9 +9,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// This file lets replication resume as soon as a peer is back. Raft doubles its backoff after each failed call with entries or a
-// snapshot, up to 10.24 s, and a successful heartbeat does not end that backoff. So a failed call returns only when the peer has
-// responded to a heartbeat. Raft then has counted few failures, and soon sends a new request.
+// This file lets replication resume as soon as a peer is back. After each failed call with entries or a snapshot, Raft doubles its
+// backoff, up to 10.24 s. A successful heartbeat does not end that backoff. So the transport holds a failed call back, and returns
+// its error only when the peer responds to a heartbeat again. Raft thus sees few failures, its backoff stays short, and it soon
+// retries.
 
 const (
 	// promptFailures is how many calls in a row fail without waiting, so that a reset connection is replaced at once. It must be

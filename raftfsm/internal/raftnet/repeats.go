@@ -27,8 +27,9 @@ func (t *Transport) skipApplied(req *raft.AppendEntriesRequest) {
 		return
 	}
 
-	// Leave the request alone if Raft still counts entries that the install of a snapshot has deleted from the log. The leader
-	// then sends more snapshots, by which InstallWatch detects that this replica is stuck.
+	// After the install of a snapshot, Raft's last index can refer to entries that are no longer in the log on disk. The replica is
+	// then stuck, so leave the request alone. The leader will keep sending snapshots, which lets InstallWatch detect and report the
+	// fault.
 	if raftLast := r.LastIndex(); raftLast > applied {
 		if stored, err := t.cfg.Log.LastIndex(); err != nil || stored < raftLast {
 			return

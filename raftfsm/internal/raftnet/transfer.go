@@ -43,8 +43,8 @@ func (t *Transport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, args
 	}
 }
 
-// transferFormat encodes a Position in the Addr of a TimeoutNowRequest. Raft's request has no field for it, and neither
-// Raft nor earlier releases read that one.
+// transferFormat is the text in which a TimeoutNowRequest says where the leader's log ended. The request has no field for that, so
+// the text goes into its Addr field, which neither Raft nor earlier releases read.
 const transferFormat = "term %d, entry %d"
 
 // transferEnd returns where the sender's log ended. A request of an earlier release does not say, and so has no limit.
@@ -55,8 +55,8 @@ func transferEnd(req *raft.TimeoutNowRequest) (end Position) {
 	return end
 }
 
-// AskToStand asks a node to start an election at once, as a transfer of leadership does. No leader may have a lease. The
-// message may get lost.
+// AskToStand asks a node to start an election at once, as a transfer of leadership does. Voters do not withhold their votes in that
+// election, so the caller must be sure that no leader holds a lease. The message may get lost.
 func (t *Transport) AskToStand(node raft.ServerAddress) {
 	req := raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
 	_ = t.unfenced(func() error {

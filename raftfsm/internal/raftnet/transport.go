@@ -86,8 +86,9 @@ func (c *TransportConfig) fill() {
 //   - A follower is told the commit index when it waits for it, and not again while it stays the same. See commit.go.
 //   - Fence cuts the replica off.
 //
-// It embeds the struct and not the interface raft.Transport, which would silently lose pre-vote and Close.
-// Raft calls the sending methods from many goroutines and reads Consumer from its main one.
+// Transport embeds *raft.NetworkTransport, not the interface raft.Transport. That interface lacks the methods for pre-vote and
+// Close, and Raft would silently do without them. Raft calls the sending methods from many goroutines, and reads Consumer from its
+// main one.
 type Transport struct {
 	*raft.NetworkTransport
 	CatchUps CatchUps // the followers for which the leader keeps old entries
