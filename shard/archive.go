@@ -86,8 +86,9 @@ func (s *State) reload(no uint32) *inventory.Event {
 	return e
 }
 
-// archiveVersion is the version of the snapshot format in which an archive's frames are written. An event can be archived only if
-// its sale has an end time and the feed is in use, and a snapshot of such a state needs at least this version anyway.
+// archiveVersion is the version of the snapshot format in which an archive's frames are written. Archiving never forces a snapshot
+// into a newer version. It requires an event whose sale has an end time, and a feed that is in use, and these two already need
+// version 7.
 const archiveVersion = 7
 
 // archivedEvent is what stays in memory of an archived event. It never changes.
@@ -171,8 +172,8 @@ func (s *State) parser(no uint32, from *archivedEvent) func([]byte) (*inventory.
 			f.Fail("it does not begin with an event")
 		}
 
-		// Readers share the parsed event. A command copies data of an older copy-on-write generation before it writes, so the event
-		// gets a generation below that of any state.
+		// Readers share the parsed event, so a command must not change it in place. Commands copy any data whose copy-on-write
+		// generation is older than the state's. Generation 0 is older than every state's, and so forces that copy.
 		const oldestGeneration = 0
 		e, _ := inventory.Read(f, no, oldestGeneration, plan)
 		from.wantDigest(f, e)

@@ -49,7 +49,8 @@ type pastSource struct {
 }
 
 // Prepare reports whether p holds the archived changes for a page of the feed: up to limit changes of these events after seq. If
-// not, it lists the events for Load to parse. All calls must pass the same set of events, to which events may have been added.
+// not, it lists the events for Load to parse. Every call must pass the same set of events, except that the set may grow between
+// calls.
 func (p *PastChanges) Prepare(s *State, events EventSet, seq uint64, limit int) (ready bool) {
 	if page := (pastPage{s.writes, s.archive.changes, seq, limit}); p.page != page {
 		*p = PastChanges{page: page, sources: s.pastSources(events, seq, limit)}

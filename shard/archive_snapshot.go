@@ -39,8 +39,9 @@ func (s *State) IsHistory(no uint32) bool {
 	return saleHasEnd && e.OffsaleAt() <= s.now-historyAge
 }
 
-// inBlocks reports whether the snapshot stores an event as blocks. If the snapshot may contain blocks at all, it does so for an
-// archived event, for which e is nil, and for an event in memory that is history and has no work left.
+// inBlocks reports whether the snapshot stores an event as blocks. That is true of an archived event, for which e is nil. It is also
+// true of an event in memory whose sale ended at least historyAge ago, and which has no work left. It is always false if this
+// snapshot cannot contain blocks (see CopiesHistory).
 func (z *Frozen) inBlocks(e *inventory.Event) bool {
 	if mayHaveBlocks := z.archive != nil; !mayHaveBlocks {
 		return false
@@ -133,8 +134,8 @@ func (s *State) readEvicted(f *frame.Reader, endedBefore int64) frame.Kind {
 		return 0
 	}
 
-	// Register the event. A deleted event must be parsed even if it stays archived, because it is indexed by its secret, which the
-	// summary lacks.
+	// Register the event. A deleted event is parsed even if it stays archived: the index of deleted events needs the event's secret,
+	// which is not in the summary.
 	if !staysArchived || a.Deleted {
 		e, err := s.parse(a)
 		if err != nil {

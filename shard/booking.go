@@ -23,7 +23,8 @@ type Book struct {
 	Currency [3]byte // zero if there is no amount
 	Payment  []byte  // the payment provider's id, ≤ MaxPaymentLen bytes
 	// Parts lists the price of each hold of a bundle, in the bundle's order. The first hold always costs Amount, and a hold without
-	// an element is free. Book ignores surplus elements, whereas Pay, with which the engine sells, rejects them.
+	// an element is free. If there are more elements than holds, Book ignores the rest. The engine itself sells through Pay, which
+	// rejects a list that is too long.
 	Parts []int64
 	Key   inventory.Key
 }

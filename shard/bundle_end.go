@@ -10,8 +10,8 @@ import (
 // Callers act on the first hold, whose Raft group is the bundle's home. The other holds in this group (Part.Group is 0) follow in
 // the same command. Holds in other groups follow when their group is notified; the bundle lists these groups as pending.
 
-// holdIsShown reports whether a caller may use hold n directly. Of a bundle's holds only the first one in the home
-// group may be used, and only once the bundle is complete.
+// holdIsShown reports whether a caller may use hold n directly. Callers see a bundle as a single hold: its first, which is in the
+// home group. Even that hold is hidden until every group has granted its seats and the home group has decided the bundle.
 func (s *State) holdIsShown(e *inventory.Event, n uint32) bool {
 	h, ok := e.Hold(n)
 	if !ok || h.Bundle() == 0 {
@@ -48,8 +48,9 @@ func (s *State) bookingIsShown(e *inventory.Event, n uint32) bool {
 		return true
 	}
 
-	// The parts of a split bundle can be changed independently. Moving the first part to other seats gives its record another hold, so
-	// that record is recognized by its event alone.
+	// A booked bundle is "split" if its parts can change independently. Its first part may then have moved to other seats, which
+	// gives the booking record a new hold, so isFirst fails. A bundle has one record in each event, so comparing the event is
+	// enough.
 	isSplit := r.split.Sold > 0
 	return isSplit && r.parts[0].Event == e.No()
 }

@@ -100,8 +100,8 @@ func (c *CancelSeats) apply(s *State, now int64, out *Result) {
 	}
 }
 
-// cancelSeats cancels a booking, or reduces it to the seats in left if there are any. A booking that has offered seats for resale
-// stays booked even without seats, because the offered seats are refunded only when they are sold.
+// cancelSeats cancels a booking, or reduces it to the seats in left if there are any. One booking stays booked although it loses its
+// last seats: one that has put other seats up for resale. Its buyer is refunded for those seats only when they are sold.
 func (s *State) cancelSeats(now int64, c *CancelSeats, left []uint32) {
 	e := s.own(c.Event)
 
@@ -183,8 +183,8 @@ func (s *State) cancelAndRefund(now int64, e *inventory.Event, n uint32) {
 		return
 	}
 
-	// Record n may be an extra payment: a booking record that only holds the money paid for changing another booking, paidFor. If
-	// that booking stays booked, it is the change that is being undone.
+	// Choose the reason for the refund. Record n may be an extra payment, which only holds the money paid for changing another
+	// booking, paidFor. If paidFor is still booked, the buyer is refunded for a failed change, and not for a cancellation.
 	why := RefundForCancellation
 	if paidFor := s.PaidFor(e.No(), n); paidFor != 0 && e.Booking(paidFor).State == inventory.BookingBooked {
 		why = RefundForMove // the change that it paid for was not made

@@ -37,8 +37,9 @@ type checker struct {
 // skips reports whether this run leaves an event out, which CheckLive does for archived events.
 func (c *checker) skips(event uint32) bool { return c.deferred == nil && c.Archived(event) }
 
-// about runs a check that reads an event. If the event is archived, the check waits until checkEvents has parsed the event. A table
-// mixes the records of many events, so each record would otherwise parse its event again.
+// about runs a check that needs to read an event. If the event is archived, about queues the check instead, and checkEvents runs it
+// when it parses the event. Without the queue, an archived event would be parsed again for each bundle or checkout that refers to
+// it.
 func (c *checker) about(event uint32, check func() error) error {
 	if !c.Archived(event) {
 		return check()

@@ -241,8 +241,8 @@ func (s *State) checkMoney(e *inventory.Event, n uint32, b *inventory.Booking) e
 		return fmt.Errorf("its money is in state %d, its checkout is %d of %d, and %d of %d was refunded", b.Money, b.Checkout, s.checkouts.Last, b.Refunded, b.Amount)
 	}
 
-	// Without a checkout, no capture or refund can be pending. The same goes for the later nights of a split bundle, whose records
-	// do not follow the payment.
+	// Without a checkout, no capture or refund can be pending. The second and later records of a split bundle are checked as if they
+	// had no checkout, because captures and refunds update only the first record.
 	r := s.checkouts.Get(b.Checkout)
 	isLaterNight := r != nil && s.splitOf(b) != nil && !s.bookingIsShown(e, n) // callers see only a bundle's first record
 	if r == nil || isLaterNight {
@@ -269,8 +269,9 @@ func (s *State) checkStates(b *inventory.Booking, r *checkout) error {
 		return fmt.Errorf("its money is in state %d, but its checkout in state %d", b.Money, r.state)
 	}
 
-	// Before TicketsVersion, a cancellation refunded everything. A booking whose money was reserved or captured, with no refund in
-	// progress, therefore could not be cancelled.
+	// Before TicketsVersion, every cancellation returned all the money. So in those versions, a booking must still be booked if its
+	// money is reserved or captured and no refund is in progress. Later versions let the organizer keep money of a cancelled
+	// booking.
 	mayBeBooked := slices.Contains(bookedStates, r.state)
 	mustBeBooked := s.version < TicketsVersion && mayBeBooked && r.state != CheckoutRefunding
 	isBooked := b.State == inventory.BookingBooked

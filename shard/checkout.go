@@ -108,8 +108,9 @@ type checkout struct {
 	payment string // the provider's ID of the payment; empty while unknown
 	reason  string // why the payment was declined, failed or is not wanted
 	seller  string // through whom the seats are sold; the box office stores it with the booking
-	// pending is set while the seats may still be sold; some providers find a payment only by its options. After a decline that left
-	// the hold in place, pending holds only the idempotency key.
+	// pending holds what is needed to sell the seats, and is set while they may still be sold. That includes the payment's options,
+	// because some providers need them to look the payment up. If the payment was declined but the hold stayed, pending holds only
+	// the idempotency key.
 	pending *pendingPayment
 }
 
@@ -215,5 +216,6 @@ func (r *checkout) KeptUntil() int64 {
 	return r.endedAt + inventory.Retention
 }
 
-// KeptDecline begins the reason of a CheckoutFailed whose payment was in fact declined, but whose hold was to stay held.
+// KeptDecline is a prefix of a checkout's reason. It marks a payment that the provider declined, but whose hold was not released,
+// such as a season subscriber's renewal. Such a checkout ends as CheckoutFailed, so only the prefix shows that it was a decline.
 const KeptDecline = "declined: "

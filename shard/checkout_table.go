@@ -44,9 +44,11 @@ func (s *State) newCheckout(r checkout) uint32 {
 	return n
 }
 
-// nextTry returns the attempt number of checkout n: 0 for a hold's first attempt, and otherwise the previous number plus 1. If the
-// previous checkout may have been forgotten, it returns n. The number goes into the provider's idempotency key for the charge, so no
-// two attempts for a hold may share it.
+// nextTry returns the attempt number of checkout n: 0 for a hold's first attempt, and otherwise the previous attempt's number plus
+// 1. The number goes into the provider's idempotency key for the charge, so no two attempts for a hold may share it.
+//
+// The previous checkout of an old hold may have been forgotten, and its attempt number with it. nextTry then returns n, the
+// checkout's own number, which is higher than any earlier attempt number.
 func (s *State) nextTry(r *checkout, n uint32) uint32 {
 	if h, ok := s.at(r.event).Hold(r.hold); !ok || h.HeldAt()+inventory.Retention <= r.began {
 		return n // the hold's newest checkout may have been forgotten, even if an older checkout is still stored

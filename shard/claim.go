@@ -200,8 +200,9 @@ func (s *State) sweepIsDue(now int64, c *Claim) bool {
 // refuseItems reports whether apply is certain to refuse one of the claim's items, and then writes that refusal to out. It checks the
 // items in the order in which apply would, so that the refusal is the same.
 //
-// RefuseItem makes only some of apply's checks. If MayRefuseLater says that one of the remaining checks could fail, that error would
-// come before the tour's limit and before the errors of later items, so only the log can decide.
+// RefuseItem makes only some of apply's checks, and MayRefuseLater reports whether one of the other checks could fail. If so, apply
+// might stop there, before it gets to the tour's limit or to the next item. refuseItems cannot predict the error then, so it returns
+// false and the log decides.
 func (s *State) refuseItems(now int64, c *Claim, out *Result) bool {
 	for i := range c.Items {
 		e := s.at(c.Items[i].Event)
@@ -407,7 +408,8 @@ func (c *Claim) Work() int {
 	return work
 }
 
-// slab allocates the short slices of many results at once. It never reuses memory, so the caller of a command owns its result.
+// slab saves allocations: it allocates one large array, and cuts many short slices for results from it. No part is handed out twice,
+// so the caller of a command may keep its result.
 type slab[T any] []T
 
 func (s *slab[T]) take(n int) []T {

@@ -13,7 +13,7 @@ import (
 //
 // A command is a struct with three methods. Op returns its operation, which has the command's number in the log and the cluster
 // version that introduced it (Since). Fields lists its fields, for both encoding and decoding. apply runs it on every replica. Tick
-// and Checksum are the simplest examples. The directory, which is the Raft group that tracks nodes and events, shares them.
+// and Checksum are the simplest examples. These two are also applied by the directory, the Raft group that tracks nodes and events.
 
 // Command is a command that changes seats, bundles (reservations over several events), checkouts (payments) or the feed (the list of
 // changed bookings that webhooks read). Package opcode says how to write one.
@@ -72,7 +72,8 @@ func (r *Result) Changed() int { return int(r.Count) }
 // GrantedItem returns the index of the item that a Claim with Any was granted.
 func (r *Result) GrantedItem() int { return int(r.Count) }
 
-// PricedAtSettings returns the version of the event's settings under which a claim of one item was granted.
+// PricedAtSettings returns the version that the event's settings had when a claim was granted. The engine compares it with the
+// version of the prices that it has cached. It is valid only for a claim on a single event.
 func (r *Result) PricedAtSettings() uint32 { return r.Count + 1 }
 
 // HolderSeats returns how many seats the holder already has, if the error is inventory.ErrLimitExceeded.

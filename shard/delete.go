@@ -30,7 +30,8 @@ var (
 	ErrHasBundles  = fmt.Errorf("%w: it has holds that include other events. Cancel the event, which releases them", ErrEventInUse)
 )
 
-// incarnation distinguishes a deleted event from earlier and later events with the same id.
+// incarnation is a key in the index of tombstones. Several deleted events may have had the same ID, so the key pairs the ID with a
+// mark that belongs to just one of them.
 type incarnation struct {
 	id   string
 	mark [16]byte // the placement, or the start of the secret: each tombstone is indexed under both

@@ -158,7 +158,8 @@ func (s *State) covered(e *inventory.Event, n uint32) int64 {
 	return s.disputes.Totals(dispute.Payment{Event: e.No(), Booking: n}).Covered
 }
 
-// disputed returns the amount of a booking record's open and lost disputes, less the refunds that are covered or pending.
+// disputed returns how much of a booking record's payment the buyer has charged back, in disputes that are open or lost. It
+// subtracts the refunds that these chargebacks have already replaced, and the refunds that are still pending.
 func (s *State) disputed(e *inventory.Event, n uint32) (amount int64) {
 	for _, d := range s.disputes.Of(dispute.Payment{Event: e.No(), Booking: n}) {
 		if d.Status != dispute.Won {
@@ -168,8 +169,9 @@ func (s *State) disputed(e *inventory.Event, n uint32) (amount int64) {
 	return max(amount-s.Refunding(e.Booking(n)), 0)
 }
 
-// coverRefund applies ReportCovered: lost disputes replace the current refund, up to their Credit, the lost amount that has
-// replaced no refund yet. t holds the report and a working copy of the checkout.
+// coverRefund applies ReportCovered. A refund is due, but the buyer already has money back from a dispute that the organizer lost.
+// So the refund is reduced by the disputes' Credit: the lost amount that has not been offset against an earlier refund. t holds the
+// report and a working copy of the checkout.
 func (s *State) coverRefund(t *transition) {
 	key := t.checkout.disputeKey()
 	r := &t.checkout

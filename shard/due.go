@@ -46,8 +46,9 @@ type block struct {
 	readAt int64  // unix ms
 }
 
-// isValid reports whether the cached times can still be used. They cannot after a write, once a time is imminent, or after the clock
-// has gone back, because whether a waiting room admits buyers also depends on the time.
+// isValid reports whether the cached times can still be used. They are stale if an event of the block was written, or if one of the
+// times is at most 1 ms away. They are also stale if the clock has gone back, because a waiting room's due time depends on the time
+// at which it was read.
 func (b *block) isValid(writes uint64, now int64) bool {
 	return b.writes == writes && b.readAt <= now && now+1 < min(b.Seats, b.Rooms, b.Office)
 }

@@ -75,12 +75,13 @@ func (s *State) endPayment(now int64, c *EndPayment, r checkout) {
 	applyEffect := effects[r.state][report.Word]
 	applyEffect(s, &transition{now: now, number: c.Checkout, checkout: r, settle: &report})
 
-	// Record in the booking's journal that the refund was paid out by hand. A payout covers a range of the payment's total refunds,
-	// from the offset From on. Leave out the range that the journal already shows as paid out.
+	// Record in the booking's journal that the refund was paid out by hand. A payout names the range of refunded money that it pays:
+	// after earlier refunds of 30, a payout of 20 has From 30 and Amount 20. Skip any part of the range that an earlier payout has
+	// paid, so that no money is recorded twice.
 	if r.booking != 0 && report.Word == ReportRefunded {
 		from := r.returned
 		for e := range s.office.Journal(r.event, r.booking) {
-			if e.Kind == JournalPayout { // staff can record one before the checkout has caught up
+			if e.Kind == JournalPayout { // staff may have recorded the payout while the refund was still open
 				from = max(from, e.From+e.Amount)
 			}
 		}

@@ -10,15 +10,19 @@ import (
 
 // An extra payment is what a buyer pays when a booking is moved to more expensive seats. It is stored as a booking record of its
 // own, so that it is captured and refunded like any other payment, under its own ID at the provider. But callers see only the
-// booking that is moved. Only the box office's records say which payments are extra, so a snapshot of the seats does not.
+// booking that is moved. Within this package's state, an extra payment looks like any other booking record. Only the box office
+// records which ones are extra.
 //
 // HoldAndPayIn holds the new seats and begins a checkout, the record of the payment. Package boxoffice follows that checkout. The
 // extra payment keeps the new seats until its money is captured; the box office then calls EndExtraPayment, and gives the seats to
 // the booking.
 
-// HoldAndPayIn grants seats, which may be none, to a holder and begins the checkout that pays for them. The hold ends ttl + c.Grace from now,
-// at the end of its life, or as soon as its payment fails. out.Number is the checkout. The caller has ended expired holds, and
-// checked that the seats are available, on general sale or in the named channel.
+// HoldAndPayIn grants seats to a holder, and begins the checkout that pays for them. The list of seats may be empty. out.Number is
+// the checkout's number.
+//
+// The hold lasts for ttl + c.Grace, but no longer than the event's maximum lifetime of holds. It ends at once if the payment fails.
+//
+// The caller must have ended expired holds, and checked that the seats are available: on general sale, or in the named channel.
 func (s *State) HoldAndPayIn(now int64, c *Pay, seats []uint32, channel string, holder []byte, ttl int64, out *Result) {
 	e := s.own(c.Event)
 	validTTL := inventory.MinTTL <= ttl && ttl <= inventory.MaxTTL
@@ -61,7 +65,8 @@ type extraPayments struct {
 func (s *State) PaidFor(event, booking uint32) uint32 { return s.office.PaidFor(event, booking) }
 
 // ExtraPayments returns the extra payments for the changes that were made to a booking, the oldest first. It leaves out a payment
-// whose change was not made, or not yet: such a payment still has seats of its own, or the box office calls it unspent. Read-only.
+// whose change has failed or is still pending. There are two signs of that: the payment's record still holds the new seats, or, if
+// it never had seats, Office.IsUnspent is true. Read-only.
 func (s *State) ExtraPayments(event, booking uint32) (paid []uint32) {
 	for _, n := range s.office.PaymentsOf(event, booking) {
 		if len(s.at(event).BookingSeats(n)) == 0 && !s.office.IsUnspent(event, booking, n) {

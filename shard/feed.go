@@ -232,8 +232,8 @@ func (s *State) isNewestPosition(p feedPosition) bool {
 	return s.events[p.event].Booking(p.booking).Seq == p.seq
 }
 
-// appendPosition gives a booking the position feed.seq, at the end of the order. If the order is full, it first removes the stale
-// positions, and leaves as much free room as remains in use, so that this happens rarely.
+// appendPosition gives a booking the position feed.seq, at the end of the order. If the slice is full, it first removes the stale
+// positions. It then makes room for at least twice the remaining positions, so that this cleanup is rare.
 func (s *State) appendPosition(e *inventory.Event, booking uint32) {
 	f := &s.feed
 	const minLength = 256 // a shorter order is not worth compacting

@@ -9,8 +9,8 @@ import "github.com/usherhq/usher/shard/frame"
 // FeedEra returns the feed's current era. If it differs from the era that a reader saw before, changes that the reader has seen may
 // be missing.
 //
-// The feed stores an era only once it has begun, which happens at the first command that needs it. Until then the era is a hash of
-// the events' salts, values that each restore replaces, so that the era changes with a restore all the same.
+// The feed begins at the first command that needs it, and has no stored era before that. The era must still change with a restore,
+// so until then it is computed from the events' salts. A salt is a value that every restore replaces.
 func (s *State) FeedEra() uint64 {
 	if s.feed.begun {
 		return s.feed.era

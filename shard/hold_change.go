@@ -101,10 +101,11 @@ func (c *Extend) Repeated(out *Result) {
 
 // expiry returns the new expiry of a hold that expires at current, and can be extended until limit.
 //
-// A long hold, which a buyer cannot ask for, gets what is wanted. Any other extension is cut to the limit, and for a buyer also to
-// BuyerTTL. It fails if the hold has already reached the limit. These limits never shorten a hold, but a caller may ask for an
-// earlier expiry. Such a request is ignored only if a buyer makes it for a hold that lasts beyond the limit, because the buyer could
-// not extend the hold again.
+// An extension is cut to the limit, and fails if the hold already lasts that long. A buyer's extension is also cut to BuyerTTL.
+// Other callers may ask for a long TTL (inventory.IsLong), to which the limit does not apply.
+//
+// The limits never shorten a hold, but a caller may, by asking for an earlier expiry. There is one exception. If the hold already
+// lasts beyond the limit, a buyer's request to shorten it is ignored, because the buyer could not get that time back.
 func (c *Extend) expiry(now, current, limit int64) (int64, error) {
 	wanted := now + c.TTL
 	buyer := c.BuyerTTL != 0
@@ -129,8 +130,8 @@ type Release struct {
 	Event uint32
 	Hold  uint32
 	Token uint64 // the hold's fencing token; 0 skips the check
-	// Declined means that the hold ends because its payment was declined. out.Count is then 1, and it is also
-	// 1 when a later command, even a Book, repeats the key.
+	// Declined means that the hold ends because its payment was declined. Result.Declined is then true. The result is stored under
+	// the idempotency key, so a retry with that key also learns of the decline, even if the retry is a Book.
 	Declined bool
 	Key      inventory.Key
 }

@@ -152,9 +152,11 @@ func (s *State) ApplyRetried(now int64, event uint32, k *inventory.Key, former [
 	}
 }
 
-// KnownKey returns the idempotency key under which the state knows a command. It first replaces k by the key that k is linked to, if
-// there is one. If the state knows nothing under that key, but has the same command under the hash former, KnownKey returns the key
-// with that hash instead. A different command with the hash former does not count. former may be nil. Read-only.
+// KnownKey returns the idempotency key under which an earlier attempt of a command was stored. Read-only.
+//
+// It first tries k, or the key that k is an alias of. If nothing is stored there, it tries the hash former, which may be nil. A
+// match under former counts only if its fingerprint shows that it is the same command. If neither matches, KnownKey returns the key
+// that it tried first.
 func (s *State) KnownKey(now int64, event uint32, k inventory.Key, former *[16]byte) inventory.Key {
 	e := s.Event(event)
 	if e == nil {

@@ -61,7 +61,8 @@ type JournalEntry struct {
 	Night   uint8        // in a split booking, the index of the night whose money it is
 	Amount  int64        // minor units, above 0; 0 for JournalTax
 	At      int64        // unix ms
-	// For JournalPayout and JournalCovered, From is an offset in the payment's total refunds: the entry is about From…From+Amount.
+	// From is set for JournalPayout and JournalCovered, and says which of the payment's refunded money the entry is about. For
+	// example, if 30 had been refunded before and staff now pay out 20 more, From is 30 and Amount is 20.
 	From int64
 	By   string // who paid it out, or corrected it; may be empty
 }

@@ -66,8 +66,9 @@ func (s *State) grantAgain(t *transition) (hold uint32, why string) {
 		e = s.endAllExpired(t.now, e)
 	}
 
-	// From SeasonsVersion on, a hold without seats pays for a change of a booking whose new seats may be held in another event. This
-	// event then refuses the payment only if it has no hold number left.
+	// From SeasonsVersion on, a hold may have no seats, and exist only to pay for a change of a booking. The new seats may be held
+	// in another event, so this event's objections, such as the end of its sale, are ignored. The event must only have a hold number
+	// left for the new hold.
 	paysForChange := len(seats) == 0 && s.version >= SeasonsVersion
 	isExempt := paysForChange && !e.HoldsUsedUp()
 	if err := e.RefuseAgain(t.now, seats, &again); err != nil && !isExempt {

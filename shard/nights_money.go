@@ -37,8 +37,9 @@ func (s *State) balances(b *bundle) []int64 {
 		}
 	}
 
-	// Each later night also has its amount from the sale. The first night has whatever the others leave of the booking's total,
-	// because the journal lacks the refunds that early releases of Usher made.
+	// Add to each night but the first what it cost in the original sale. The first night cannot be computed that way, because early
+	// releases of Usher made refunds without a journal entry. So its balance is the booking's refundable total minus the balances of
+	// the other nights.
 	balances[0] = s.Refundable(first.Event, first.Booking)
 	for night := 1; night < len(balances); night++ {
 		balances[night] += b.parts[night].Amount
@@ -125,15 +126,16 @@ func (s *State) paysFor(event, payment uint32, night uint8) bool {
 
 // divide returns each night's share of a journal entry for everyNight. It must be called before the entry's money moves.
 func (s *State) divide(e *inventory.Event, entry *JournalEntry) []int64 {
-	// The entry's payment is an extra payment for a booking, or else the booking's own sale. There is nothing to divide unless
-	// that booking is split and has made use of the payment.
+	// The entry's payment is an extra payment for a booking, or else the booking's own sale. There is nothing to divide if that
+	// booking is not split, or if the extra payment is for a change that was not made.
 	booking := cmp.Or(s.PaidFor(e.No(), entry.Payment), entry.Payment)
 	b := s.splitOf(e.Booking(booking))
 	if b == nil || !slices.Contains(s.payments(e.No(), booking), entry.Payment) {
 		return []int64{entry.Amount}
 	}
 
-	// No night gives more than is available to it. That is its balance, or, for a refund of kept money, what this payment kept of it.
+	// Find the most that can be taken from each night. Normally that is the night's balance. If the entry refunds money that the
+	// organizer had kept, it is the amount that was kept for that night out of this payment.
 	refundsKept := entry.Reason == RefundOfKept
 	available := s.balances(b)
 	inPayment := s.moneyByNight(e.No(), entry.Payment, len(b.parts), refundsKept)

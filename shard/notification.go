@@ -50,7 +50,7 @@ func (s *State) Notify(now int64, event uint32, kind inventory.ChangeKind, about
 }
 
 // ForgetOffers removes all notifications about an event's waiting list and waiting room from the feed, and keeps those about the
-// event itself. The event must have such a notification of its own.
+// event itself. The feed must contain at least one notification about the event itself.
 func (s *State) ForgetOffers(event uint32) {
 	all := &s.feed.notifications
 	kept := make([]inventory.FeedEntry, 0, len(all.list))

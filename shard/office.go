@@ -19,7 +19,8 @@ type Office interface {
 	PaidFor(event, record uint32) uint32
 	// PaymentsOf returns the extra payments of a booking, the oldest first.
 	PaymentsOf(event, booking uint32) []uint32
-	// IsUnspent reports whether an extra payment without seats of its own is for an exchange that was not made, or not yet.
+	// IsUnspent reports whether an extra payment is for an exchange that has failed or is still pending. It is asked only about
+	// payments whose records hold no seats.
 	IsUnspent(event, booking, extra uint32) bool
 	// RefusePositional returns an error if the box office stores a booking's tickets individually, so that a list of seats and
 	// standing places does not identify them.

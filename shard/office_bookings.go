@@ -13,8 +13,9 @@ import "github.com/usherhq/usher/shard/inventory"
 func (s *State) NoteChange(now int64, event, booking uint32, kind inventory.ChangeKind, change func(*inventory.Booking)) {
 	s.beginFeed()
 
-	// Readers of the feed see only a bundle's first record. So if there is no record to modify, and this group has the first record,
-	// the change is published under that record. Cluster versions before TicketsVersion did not do this.
+	// Readers of the feed see only a bundle's first record. So a change of any of its records is published under the first, provided
+	// that the first is in this group. The exception is a call with a change function, which must run on the record that the caller
+	// named. Cluster versions before TicketsVersion always published the named record.
 	r := s.bundles.Get(s.at(event).Booking(booking).Bundle)
 	firstRecordIsHere := r != nil && r.home == 0
 	if firstRecordIsHere && change == nil && s.Version() >= TicketsVersion {

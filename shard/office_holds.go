@@ -48,8 +48,8 @@ func (s *State) Accept(now int64, event, hold uint32, holder []byte, out *invent
 	return e.Accept(now, hold, &inventory.Terms{Holder: holder, MaxSeats: s.allowed(e, holder)}, out)
 }
 
-// RefuseMore returns inventory.ErrLimitExceeded if more additional places would take a holder beyond the per-holder limit.
-// Read-only.
+// RefuseMore checks whether a holder may have additional places; more is their number. It returns inventory.ErrLimitExceeded if they
+// would exceed the per-holder limit. Read-only.
 func (s *State) RefuseMore(event uint32, holder []byte, more uint32, out *inventory.Outcome) error {
 	e := s.Event(event)
 	return e.RefuseLimit(&inventory.Terms{Holder: holder, MaxSeats: s.allowed(e, holder)}, more, out)

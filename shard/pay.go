@@ -33,9 +33,10 @@ type Pay struct {
 	Key      inventory.Key // remembered by the event once the checkout has sold the seats or was declined
 }
 
-// MaxAmounts is the maximum length of Pay.Parts: one amount for each event, and the fees per booking. Older nodes accept only
-// MaxItems amounts. They never get more, because only a span (consecutive events that are sold together) of MaxItems events reaches
-// this length.
+// MaxAmounts is the maximum length of Pay.Parts: one amount for each event, and one for the fees of the whole booking.
+//
+// Nodes of older releases accept only MaxItems amounts, but are never sent more. The full length occurs only for a span (consecutive
+// events that are sold together) of MaxItems events, and spans need a newer cluster version.
 const MaxAmounts = MaxItems + 1
 
 var (

@@ -114,8 +114,8 @@ func (s *State) finishWithoutRefund(now int64, n uint32) {
 	}
 }
 
-// checkoutFrom rebuilds a captured checkout from its booking: the checkout was forgotten, or the booking is
-// older than checkouts in the log.
+// checkoutFrom rebuilds a captured checkout from its booking. That is needed if the checkout was forgotten, or if the booking never
+// had one because it was made by a release without checkouts.
 func (s *State) checkoutFrom(now int64, e *inventory.Event, n uint32) checkout {
 	b := e.Booking(n)
 	method, payment := splitPayment(string(e.BookingPayment(n)))
@@ -130,8 +130,8 @@ func (s *State) checkoutFrom(now int64, e *inventory.Event, n uint32) checkout {
 func (s *State) reviveCheckout(now int64, e *inventory.Event, n uint32, owed int64) uint32 {
 	r := s.checkoutFrom(now, e, n)
 
-	// Unless a bundle is split into independent nights, each of its records knows only its own share of the refunds. The total is
-	// then whatever is not kept, covered or owed.
+	// A bundle that is not split into independent nights stores no total of its refunds: each record's Refunded is capped at that
+	// record's own amount. So compute the total as the payment minus what is kept, covered or still owed.
 	if b := e.Booking(n); b.Bundle != 0 && s.splitOf(b) == nil {
 		r.returned = max(r.returned, r.amount-s.journaled(e, n, JournalKept)-s.covered(e, n)-owed)
 	}

@@ -59,8 +59,8 @@ func (s *State) Refundable(event, booking uint32) int64 {
 func (s *State) RefundableOf(event, payment uint32) int64 { return s.refundable(s.at(event), payment) }
 
 // Keep records that the organizer keeps up to amount of a night's money, which only RefundKept can refund afterwards. Undisputed
-// money is kept first, from the oldest payment on. Keep is for tickets that the same command then cancels, and needs
-// TicketsVersion.
+// money is kept first, from the oldest payment on. Call Keep only for tickets that the same command goes on to cancel, and only from
+// TicketsVersion on.
 func (s *State) Keep(now int64, event, booking uint32, amount int64) {
 	if amount > 0 {
 		s.keep(now, s.NightOf(event, booking), min(amount, s.RefundableFor(event, booking)))

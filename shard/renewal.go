@@ -24,8 +24,8 @@ func (s *State) GrantRenewal(now, until int64, items []inventory.Item, holder []
 	return parts
 }
 
-// MoveDeadline sets when an active renewal expires. If the renewal is being paid, it lasts at least as long as the payment was
-// promised, and falls back to the new deadline if the payment fails.
+// MoveDeadline sets when an active renewal expires. A payment in progress is not cut short: the hold then lasts until the new
+// deadline or the end of the payment's time, whichever is later. If the payment fails, the new deadline applies.
 func (s *State) MoveDeadline(event, hold uint32, until int64) {
 	e := s.own(event)
 	if h, _ := e.Hold(hold); h.Paying() {

@@ -13,9 +13,10 @@ import (
 // Checksums alone are not enough: they detect corruption, but a bug writes valid checksums. So Restore also verifies the order of
 // the frames and the range of every number, recomputes the digest (the hash of the whole state), and calls CheckLive.
 //
-// The archive stores events on disk, as compressed blocks. Events whose sales ended at least endedFor ms before the state's time go
-// there one by one, so that they are never in memory together. Events that the snapshot already stores as blocks are only copied.
-// All events stay in memory if endedFor is negative or archive is nil; with a nil archive, the snapshot must have no blocks.
+// The archive stores events on disk, as compressed blocks. Restore moves an event there if its sale ended at least endedFor ms
+// before the state's time. It does so right after reading each event, so that the old events are never all in memory at once. Events
+// that the snapshot already stores as blocks are only copied. All events stay in memory if endedFor is negative or archive is nil;
+// with a nil archive, the snapshot must have no blocks.
 func Restore(r io.Reader, archive frame.Archive, endedFor int64) (*State, error) {
 	// f.Read moves to the next frame and returns its kind, and f.Done checks that a frame was read to its end. The reader keeps its
 	// first error in f.Err, so errors need no check after each call.

@@ -27,7 +27,9 @@ const (
 	ReportVoided      Report = 5 // no money is or will be reserved, and none was captured
 	ReportRefunded    Report = 6 // the refund is complete
 	ReportUncollected Report = 7 // the reserved money can no longer be captured
-	ReportCovered     Report = 8 // the refund was not made, and a lost dispute can replace it; Amount is Disputes.Covered until now
+	// ReportCovered means that the refund was not made, and that a lost dispute can replace it. Settle.Amount must be the checkout's
+	// Disputes.Covered from before this report, so that a repeated report is ignored.
+	ReportCovered Report = 8
 
 	ReportRefundRefused  Report = 9  // the provider keeps refusing the refund, or the refund has failed
 	ReportRefundAccepted Report = 10 // a refund that was refused is on its way after all

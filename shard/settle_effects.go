@@ -75,8 +75,8 @@ func (s *State) bookPaid(t *transition, hold uint32) {
 	e.Remember(t.now, &key, &answer) // also if the idempotency table is full: paid seats are never refused
 }
 
-// bookingFees returns the fees for the booking as a whole, or 0. c.Parts lists the price of each hold of a bundle. If there are such
-// fees, they follow as one more element, so the list is then longer than the bundle by one.
+// bookingFees returns the fees for the booking as a whole, or 0. c.Parts lists the price of each hold of a bundle, and the fees, if
+// any, follow as one more element. For example, three nights with fees have four elements.
 func (s *State) bookingFees(e *inventory.Event, c *Book) int64 {
 	if last := len(c.Parts) - 1; last > 1 {
 		h, _ := e.Hold(c.Hold)

@@ -107,8 +107,8 @@ func (s *State) tourIsDue(now int64, event uint32) bool {
 	return slices.ContainsFunc(s.TourOf(event).Nights, func(no uint32) bool { return s.events[no] != nil && s.events[no].Due() <= now })
 }
 
-// tourIsOnSale reports whether any night of an event's tour is still on sale. The event must then stay in memory, because every
-// claim for that night would load it.
+// tourIsOnSale reports whether any night of an event's tour is still on sale. The event must then stay in memory, even if its own
+// sale is over. Every claim for the other night counts the holder's places at this event too, and would have to load it from disk.
 func (s *State) tourIsOnSale(event uint32) bool {
 	return slices.ContainsFunc(s.TourOf(event).Nights, func(no uint32) bool { return s.events[no] != nil && !s.events[no].SaleOver(s.now) })
 }

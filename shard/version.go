@@ -117,8 +117,8 @@ const GuaranteeVersion = 18
 // HistoryVersion is the cluster version in which snapshots store evicted events as compressed blocks.
 const HistoryVersion = 18
 
-// PartialSearchVersion is the cluster version in which the search for a request's offer stops between two nights when the budget of
-// its log entry is spent.
+// PartialSearchVersion is the cluster version in which a waiting room's search for seats to offer a buyer can stop partway. It stops
+// between two nights, once its log entry has used up its budget of work.
 const PartialSearchVersion = 18
 
 // LiveVouchersVersion is the cluster version in which only the live counts decide whether a voucher of a series is used up.
@@ -128,7 +128,8 @@ const LiveVouchersVersion = 18
 // outlasts its session. Mailed links depend on both.
 const EndedLinksVersion = 18
 
-// LocalDatesVersion is the cluster version in which a mail log tells a corrected time zone from a postponement.
+// LocalDatesVersion is the cluster version in which the mail log no longer treats a correction of an event's time zone as a
+// postponement.
 const LocalDatesVersion = 18
 
 // RoundTaxVersion is the cluster version with tax rates that round the tax instead of the net amount.
@@ -137,8 +138,8 @@ const RoundTaxVersion = 18
 // RefusedRefundVersion is the cluster version in which a checkout records that its provider refuses a refund.
 const RefusedRefundVersion = 18
 
-// OriginsVersion is the cluster version in which an exchange records the sale of its tickets, and the cancellation of a whole booking
-// says which nights keep money.
+// OriginsVersion is the cluster version with two additions. An exchange records which sale its tickets came from. And the
+// cancellation of a whole booking says how much the organizer keeps for each night (CancelSeats.KeepByNight).
 const OriginsVersion = 18
 
 // AddedRoomsVersion is the cluster version from which a change of an event can add or change its waiting room.

@@ -30,8 +30,8 @@ type Recovery interface {
 }
 
 // applySkip applies the entry l, which holds skip: it replaces the state by a replay of the log without the skipped command.
-// Normally the replica has halted at that command. But a replica that runs a fixed binary, and had not received l yet, has
-// applied the command, and must rebuild its state too.
+// Normally the replica has halted at that command. The exception is a replica whose binary has the bug fixed: it may have applied
+// the command before l arrived. It must rebuild its state too, so that it stays equal to the others.
 func (f *FSM) applySkip(l *raft.Log, skip *command.Skip) error {
 	// Halt the replica, if it has not halted yet, and drop its state. A permanent halt stays.
 	f.mu.Lock()

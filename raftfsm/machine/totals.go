@@ -100,7 +100,8 @@ func TotalsOfRooms(rooms *waitroom.Rooms, now int64) RoomTotals {
 		info := rooms.Room(room).Info(now)
 		totals.Joined += uint64(info.Joined)
 		totals.Lobby += uint64(info.InLobby)
-		totals.Waiting += uint64(info.Waiting + info.Deferred) // deferred people are held back because their IP network has its share
+		// Deferred people also wait. They are held back because their IP network has used up its share of admissions.
+		totals.Waiting += uint64(info.Waiting + info.Deferred)
 		totals.Unused += uint64(info.Admitted)
 		totals.Shop += uint64(info.InShop)
 		totals.Minute += uint64(info.AdmittedMinute)

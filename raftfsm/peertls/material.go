@@ -146,8 +146,10 @@ const (
 	fromIssuer = 1
 )
 
-// endOf returns when the last of the chains expires. A chain expires when any of its certificates from the position from on does.
-// If the node uses the CA's own certificate, the chain has only that certificate, which then counts for both positions.
+// endOf returns when the longest-lived chain expires. A chain expires with its first certificate to expire, ignoring the
+// certificates before the index from.
+//
+// A node may use the CA's certificate as its own. Its chain then has a single certificate, which serves as both leaf and issuer.
 func endOf(chains [][]*x509.Certificate, from int) time.Time {
 	var last time.Time
 	for _, chain := range chains {

@@ -125,7 +125,7 @@ func inFile(path string, err error) error {
 	return fmt.Errorf("%s: %w", path, err)
 }
 
-// Life is how long the certificate in use is valid: until the earlier of both times.
+// Life holds two expiry times: of the node's certificate, and of its CA. The node's certificate is valid until the earlier one.
 type Life struct {
 	NotAfter   time.Time // of the node's certificate
 	CANotAfter time.Time // of the CA's certificate, or of an intermediate one that expires earlier

@@ -60,8 +60,9 @@ func (p *Proposer) unmarkSeats(e *entry) {
 	e.marks = e.marks[:0]
 }
 
-// claimsKept is the number of bitmaps up to which an empty bitmap is kept for its event's next claim. Allocating a new bitmap for
-// every claim of a busy event would cost more than the memory it saves.
+// claimsKept decides what happens to an event's bitmap once it is empty. If the proposer has at most this many bitmaps, it keeps the
+// empty one for reuse, and otherwise deletes it. Allocating a new bitmap for every claim of a busy event would cost more than the
+// memory it saves.
 const claimsKept = 64
 
 // seatMark names a seat that an entry has marked.

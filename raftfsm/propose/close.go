@@ -22,9 +22,11 @@ func (p *Proposer) Close() {
 // drainWait is how long Close waits for the entries in flight. It expires only without a quorum, or on a stalled disk.
 const drainWait = time.Second
 
-// Wait waits until the proposer's goroutines have ended. It is called once raft is shutting down. raft never completes
-// the future of an entry that was committed but not yet applied at shutdown. The callers of such an entry get an error
-// with outcome.Unknown, and the goroutine of awaitEntries, which waits for that future, ends when Config.Abandon is closed.
+// Wait waits until the proposer's goroutines have ended. It is called once raft is shutting down.
+//
+// An entry may be committed but not yet applied when raft shuts down, and raft never completes that entry's future. Wait then gives
+// up, and fails the entry's callers with outcome.Unknown. The goroutine awaitEntries stays blocked on the future until the
+// proposer's owner closes Config.Abandon.
 func (p *Proposer) Wait() {
 	<-p.runEnded
 	if !p.endsWithin(futuresWait) {

@@ -103,8 +103,8 @@ type earlyChecks struct {
 	earlyRefusals atomic.Uint32 // counts the claims that early checks have decided
 	earlyCredit   atomic.Int64  // the early check is on while this is positive
 
-	// wanted is the bitmap of the seats that callers have marked. Being large, it also separates two cache lines: that of the
-	// fields above, which every caller reads, and that of the queue, which follows in Proposer and which every caller writes.
+	// wanted is the bitmap of the seats that callers have marked. It also serves as padding. Every caller reads the two fields
+	// above, and writes to the queue, which comes next in Proposer. This large field keeps them on different cache lines.
 	wanted wanted
 }
 
@@ -125,8 +125,9 @@ func (c *EarlyCheck) Count() {
 		return
 	}
 
-	// Count the refusals. To spare the shared counter, credit is added in steps: only when the total of all callers' refusals
-	// crosses a multiple of earlyYield, and then for at least that many. The caller also yields the CPU then.
+	// Count the refusals. Writing the shared credit for each refusal would be slow, so only about one refusal in earlyYield does it.
+	// The caller who takes the total past a multiple of earlyYield adds the credit for at least that many refusals, and yields the
+	// CPU.
 	p.observer.Refused(decided)
 	totalBefore := p.earlyRefusals.Add(uint32(decided)) - uint32(decided)
 	crossedMultiple := totalBefore%earlyYield+uint32(decided) >= earlyYield

@@ -34,7 +34,8 @@ type entry struct {
 	proposed time.Duration // the time since the machine's boot, just before raft got the entry
 	future   raft.ApplyFuture
 	causes   *command.VectorClock // gives the entry its vector clock; may be nil
-	overhead int                  // how many bytes followed the commands when this memory was last encoded
+	// overhead is how many bytes the previous call of encode added after the commands. The next call sizes its buffer by it.
+	overhead int
 }
 
 const (

@@ -42,8 +42,8 @@ type latency struct{ at, took time.Duration }
 const notTimed time.Duration = 0
 
 // timed reports whether a claim is a candidate for the sample, given the number of requests in progress. With many callers the
-// choice is random. It cannot be derived from inProgress, which may keep the same few values if callers send their next request as
-// soon as they have a result.
+// choice is random. A test such as inProgress%timedEvery == 0 would not do: under a steady load inProgress hardly changes, so the
+// test might never be true.
 func timed(inProgress int64) bool { return inProgress < timedEvery || rand.Uint32N(timedEvery) == 0 }
 
 // sample chooses at most one claim in each latencyEvery. It returns now if the claim that has just arrived is chosen, and otherwise

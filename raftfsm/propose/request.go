@@ -23,10 +23,12 @@ import (
 
 // Request is a command to be proposed, and then its result. Get one from NewRequest, and call Free when the result has been read.
 type Request struct {
-	state        atomic.Uint32 // one of the states below
-	fetched      uint8         // a dummy that keeps the compiler from removing the reads by which fetch warms the CPU's cache
-	mayBeApplied bool          // an earlier proposal of the request may have been applied; see Again
-	NeedsLog     bool          // the claim goes through the log even if it has lost, so the proposer need not check it
+	state atomic.Uint32 // one of the states below
+	// The method fetch reads the request just to load it into the CPU's cache. It updates fetched from what it has read, so that the
+	// compiler cannot remove these reads. The value means nothing.
+	fetched      uint8
+	mayBeApplied bool // an earlier proposal of the request may have been applied; see Again
+	NeedsLog     bool // the claim goes through the log even if it has lost, so the proposer need not check it
 
 	batch *Batch        // the batch that the caller waits for, or nil if the caller waits for this request alone
 	holds *Holds        // if not nil, this set of claims is proposed instead of the Buffer's command

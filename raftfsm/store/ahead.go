@@ -10,9 +10,9 @@ import (
 // 10.2.1 of Ongaro's thesis "Consensus: Bridging Theory and Practice". A claim therefore waits for two disk writes in
 // parallel instead of in sequence.
 //
-// Raft counts an entry as stored here as soon as StoreLogs returns. So the transport must hold back the other replicas'
-// acknowledgements until the entry is on this disk as well, see Storing. Then nothing is committed that is not on the
-// disks of a majority.
+// Raft counts an entry as stored here as soon as StoreLogs returns. It could then commit an entry that this disk still lacks. To
+// prevent that, the transport calls Storing, and holds back the other replicas' acknowledgements until the write has ended. Then
+// nothing is committed that is not on the disks of a majority.
 //
 // At most one write is in flight. Meanwhile, commands accumulate for the next entry.
 type AheadLog struct {

@@ -77,8 +77,9 @@ func verifyBolt(path string, schema boltSchema) error {
 // verifyBoltMeta returns disk.ErrDamaged if one of the two meta pages of a bbolt file is corrupt.
 func verifyBoltMeta(path string) error { return readBolt(path, func(*boltFile) error { return nil }) }
 
-// onlyCorruption filters the result of verifying a database that is in use. Verifying opens the file again, and a process that is
-// briefly out of file descriptors can still write to its open database.
+// onlyCorruption returns err if it reports corruption, and otherwise nil. It is for verifying a database that is in use. Verifying
+// opens the file a second time, which fails if the process is briefly out of file descriptors. That is no reason to stop writing to
+// the database, which is still open.
 func onlyCorruption(err error) error {
 	if errors.Is(err, disk.ErrDamaged) {
 		return err

@@ -122,8 +122,9 @@ func (l *boltLog) Purge(uint64) error {
 	return old.Close()
 }
 
-// replaceClosed renames the file of next over the log's while both are closed, since Windows renames no open file. It is the
-// second choice: if the log cannot be opened again, it stays closed and appends fail. The caller holds l.mu.
+// replaceClosed renames the file of next over the log's while both are closed, since Windows renames no open file. Purge tries a
+// plain rename first, because this way is riskier: if the log cannot be opened again, it stays closed and appends fail. The caller
+// holds l.mu.
 func (l *boltLog) replaceClosed(next *raftboltdb.BoltStore, path string) error {
 	if err := next.Close(); err != nil {
 		return errors.Join(err, disk.Remove(path))

@@ -84,7 +84,8 @@ func (s *Snapshot) metaPath() string { return filepath.Join(s.dir, snapshotMetaN
 // StatePath returns the path of the file with the state.
 func (s *Snapshot) StatePath() string { return filepath.Join(s.dir, snapshotDataName) }
 
-// checkFields compares the values that are stored twice. Nothing else protects the meta.json of an earlier release.
+// checkFields checks meta.json for consistency. For example, its term and index must match the name of the snapshot's directory.
+// Earlier releases wrote meta.json without a checksum, so these checks are the only way to detect corruption in their files.
 func (s *Snapshot) checkFields() error {
 	term, index, _ := snapshotPosition(s.dir)
 	switch {

@@ -16,7 +16,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// syncEvery is how many bytes of a snapshot are synced at a time. The log shares the disk, and its next fsync waits for them.
+// syncEvery is how many bytes of a snapshot are synced at a time. The Raft log is on the same disk, and its next fsync waits for the
+// snapshot's unsynced bytes. Small steps keep that wait short.
 const syncEvery = 512 << 10
 
 // snapshotSink is a snapshot that is being written. Its directory gets its final name only when everything in it is on the disk, so

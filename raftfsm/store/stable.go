@@ -23,7 +23,8 @@ var crcTable = crc32.MakeTable(crc32.Castagnoli)
 var ErrNotFound = errors.New("not found")
 
 // stableSchema lists the buckets of stable.db, each with a function that verifies its keys and values. The bucket logs must be
-// empty. Every value in conf is verified, because a value with a flipped bit in its key would only seem to be missing.
+// empty. All values in conf are verified, whichever one Raft asks for. Otherwise a flipped bit in a key would go unnoticed: Raft
+// would look up the correct key, find nothing, and conclude that it had never stored a term or vote.
 var stableSchema = boltSchema{"logs": noKeys, "conf": func(key, value []byte) error {
 	_, err := unsealStable(key, value)
 	return err

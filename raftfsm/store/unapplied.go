@@ -15,8 +15,9 @@ import (
 // makes the state machine panic, but only with that proof. A panic during the replay of the log at startup proves nothing:
 // another binary may have applied the entry earlier, and acknowledged it.
 //
-// An entry that arrived after the start of this process was never applied before. If such an entry panics, a file records that
-// for later starts. If the entry is applied after all, the file is removed before anybody can see the entry's effects.
+// If an entry arrived after this process started, no earlier process can have applied it. So when that entry panics, the replica has
+// its proof, and saves it in a file that survives restarts. If the entry is applied after all, the file is removed before anybody
+// can see the entry's effects.
 
 // UnappliedFile is the name of the file in a group's directory.
 const UnappliedFile = "unapplied.json"

@@ -209,8 +209,8 @@ func (m *walMeta) finishRotation(dir string, state types.PersistentState) (types
 	return state, m.CommitState(state)
 }
 
-// CommitState durably replaces the list of segments. In a read-only log it does nothing: raft-wal calls it
-// there only if the log is empty and has nothing to read.
+// CommitState durably replaces the list of segments. It does nothing if the log is read-only. That is harmless, because raft-wal
+// calls it on a read-only log only when that log is empty.
 func (m *walMeta) CommitState(state types.PersistentState) error {
 	if m.readOnly {
 		return nil

@@ -10,8 +10,9 @@ import (
 )
 
 // walFiler creates and deletes the segments of raft-wal, the files that hold a Raft log. It adds three things to the library's
-// Filer. It remembers why a segment could not be created. It can seal a segment, or end it, before it is full, so that erased
-// data can be deleted with it. And it can postpone the removal of files until raft-wal has released the lock that appends need.
+// Filer. It remembers why a segment could not be created. It can seal a segment (close it to appends) before it is full, because
+// only a sealed segment can be deleted, and erased personal data must leave the disk. And it can postpone the removal of files until
+// raft-wal has released the lock that appends need.
 type walFiler struct {
 	*segment.Filer
 	logger    hclog.Logger

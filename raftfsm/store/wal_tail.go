@@ -93,9 +93,9 @@ func failsSeal(encoded []byte) bool {
 	return err != nil || CheckSeal(&l) != nil
 }
 
-// eraseTorn durably overwrites a torn append with zeros. raft-wal (v0.4.0 to v0.4.2) would leave it, and later read its remains
-// as frames. If the append includes the index with which a full segment ends, the library would also take the segment for
-// complete, and lose entries that were acknowledged before.
+// eraseTorn durably overwrites a torn append with zeros. raft-wal (v0.4.0 to v0.4.2) would leave it, and later read its remains as
+// frames. Worse, the torn append may include the index that ends a full segment. The library would then treat the segment as
+// complete, and lose entries that were acknowledged earlier.
 func eraseTorn(path string, start, end int) error {
 	f, err := os.OpenFile(path, os.O_WRONLY, 0)
 	if err != nil {

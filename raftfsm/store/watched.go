@@ -139,8 +139,8 @@ func (w *WatchedLog) oldestOther() (what string, began int64) {
 	return w.others[0].what, w.others[0].began
 }
 
-// WatchStable wraps the store of Raft's term and vote, so that its writes have the same limit. A leader that steps down
-// sends heartbeats until it has stored the new term.
+// WatchStable wraps the store of Raft's term and vote, so that its writes have the same limit. These writes need watching too: a
+// leader that steps down keeps sending heartbeats until it has stored the new term, so a hung write would delay the next election.
 func (w *WatchedLog) WatchStable(inner raft.StableStore) raft.StableStore {
 	return watchedStable{inner, w}
 }

@@ -23,8 +23,9 @@ const (
 // varyingAttrs lists the attributes that may differ between two lines about the same fault.
 var varyingAttrs = []string{"err", "error", "remote", "for", "after", "retry_in"}
 
-// unthrottledAttrs lists the attributes that mark lines about single requests. Each such line differs from all others, so these
-// lines would only displace the faults that are remembered. Their writer limits their rate.
+// unthrottledAttrs lists the attributes that exempt a line from throttling. They mark lines about single requests. No two of these
+// lines are equal, so each would count as a new fault, and they would crowd out the real faults. The code that logs them limits
+// their rate itself.
 var unthrottledAttrs = []string{"request_id", "left_out"}
 
 // Throttle returns a logger over l that logs repeated warnings and errors at level Debug. At its own level, a repeated line

@@ -57,7 +57,8 @@ func (t *Tracer) Propose(ctx context.Context, node string, group int, cmd comman
 // GroupAttribute returns the attribute for a group's number.
 func GroupAttribute(no int) attribute.KeyValue { return attribute.Int("usher.group", no) }
 
-// EndSpan ends a span. err is nil or an error of consensus: the text of any other error may quote a request.
+// EndSpan ends a span, and records the text of err in it. Pass only nil or an error of consensus, such as a lost quorum. Other
+// errors may quote a request, whose content must not leave the cluster.
 func EndSpan(span trace.Span, err error) {
 	if err != nil {
 		span.SetStatus(codes.Error, err.Error())

@@ -45,7 +45,8 @@ func (r *Revoked) Add(key ID) {
 	}
 }
 
-// AddExpiring applies c, and forgets the revocations that have expired by both now and c.At, in case one clock is ahead.
+// AddExpiring applies c, and forgets the revocations that have expired. There are two clocks, the group's time now and the
+// proposer's c.At, and either may be ahead. So a revocation is forgotten only if it has expired on both.
 func (r *Revoked) AddExpiring(now int64, c *RevokeExpiring) {
 	ids := slices.Clone(r.ids)
 	until := make(map[ID]int64, len(r.until)+len(c.Keys))

@@ -93,7 +93,8 @@ func (o *Office) headerOf(event uint32) *header {
 	return h
 }
 
-// Loaders returns the loaders of what is archived of an event, which must exist: its seats, its file, both or nothing. Read-only.
+// Loaders returns functions that load an event's archived data into the archive's cache: one for its seats if they are archived, and
+// one for its file if that is. The event must exist. Read-only.
 func (o *Office) Loaders(event uint32) (list []frame.Loader) {
 	if seats := o.seats.Loader(event); seats != nil {
 		list = append(list, seats)

@@ -48,8 +48,11 @@ func (o *Office) freezeFile(event uint32) func(*frame.Writer) {
 	}
 }
 
-// isHistory reports whether a file in memory is written as blocks, which happens on replicas that keep old events in memory. It is
-// false for the file of an archived event, because summarize might have to parse that event.
+// isHistory reports whether a file that is in memory is old enough to be written to the snapshot as blocks. That happens on replicas
+// that keep old events in memory.
+//
+// If the event itself is archived but its file is not, isHistory returns false. Blocks need a summary, and computing it might load
+// the event from disk.
 func (o *Office) isHistory(f *file) bool {
 	if o.seats.Archived(f.event) || !o.seats.IsHistory(f.event) {
 		return false

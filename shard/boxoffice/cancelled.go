@@ -196,9 +196,11 @@ func (f *file) cancelToo(booking uint32) {
 	}
 }
 
-// callOffSales calls off the nights that were sold after their event's cancellation, even if the cancellation left earlier bookings
-// in place. callOff cancels and refunds one night, and leaves the booking its other nights. All nights of the sales must have been
-// recorded.
+// callOffSales handles sales that were completed after their event had been cancelled, such as a renewal that was paid later. If the
+// booking can keep its other nights, the cancelled night is called off: its tickets are cancelled and refunded. This happens even if
+// the event was cancelled without Refund.
+//
+// The caller must first have recorded all nights of these sales.
 func (o *Office) callOffSales(now int64, sales []shard.Sale) {
 	for _, s := range sales {
 		if KeepsOtherNights(o.read(s.Event).header.cancellation.Series, new(o.seats.BundleOf(s.Event, s.Booking))) {

@@ -62,8 +62,11 @@ func (o *Office) TypesAreGone(event, hold uint32) bool {
 	return o.refuseTypes(0, event, o.read(event).terms.typesOf(hold), nil, ignoreDates, new(inventory.Outcome)) != nil
 }
 
-// availableTypes returns as many of the wanted tickets as are available with their types now. If it would have to drop a type that
-// other types depend on, it returns none, because the state machine cannot check the rules between types.
+// availableTypes cuts the wanted tickets down to what the dates and caps of their types allow now.
+//
+// A ticket rule may sell one type only together with another, such as a child's ticket with an adult's. If too few tickets of the
+// required type are available, availableTypes returns none at all, because the state machine cannot check whether the rest would
+// satisfy the rule.
 func (o *Office) availableTypes(now int64, event uint32, wanted []TicketType) (types []TicketType) {
 	for _, t := range wanted {
 		var out inventory.Outcome
@@ -164,8 +167,10 @@ func (c *issued) recount(e *inventory.Event, booking uint32) {
 }
 
 // ofBooking returns the tickets of a booking that count against the caps. A booking's tickets are stored individually only from
-// their first change on; until then their Revision is 0. Tickets that one of the old commands in positional.go has cancelled count
-// until the booking's next change, because only the engine knows their types.
+// their first change on; until then their Revision is 0.
+//
+// The old commands in positional.go cancel seats without saying which ticket types they had, which only the engine knows. Tickets
+// cancelled that way therefore go on counting until the booking's next change.
 func (c *issued) ofBooking(e *inventory.Event, booking uint32) []TicketType {
 	b := e.Booking(booking)
 	paid := c.file.paid.of(booking)
@@ -241,8 +246,9 @@ func (o *Office) BookingChanged(event, booking uint32) {
 	}
 }
 
-// counting is called after a change to an event. It returns the event's file if the caller must update its counts, and otherwise
-// nil.
+// counting is called after a change to an event, and returns the event's file if the caller must update its ticket counts. It
+// returns nil if the event has no limited types. It also returns nil for an archived file: counting reloads that file, which counts
+// all tickets anew.
 func (o *Office) counting(event uint32) *file {
 	switch s := o.slot(event); {
 	case s.file != nil && s.file.issued != nil:

@@ -43,15 +43,16 @@ type ChangeTickets struct {
 	Action         Action
 	Settings       uint32 // the version of the event's settings that the change was worked out with
 	Hold           uint32 // the hold that the booking had then
-	// From holds the revision of the booking's tickets. With revision 0 it also holds the tickets, because the office cannot compute
-	// prices.
+	// From holds the revision of the booking's tickets that the engine has read. At revision 0 the office has not stored any tickets
+	// yet, and cannot build them because it cannot compute prices. So From then holds the tickets too.
 	From    Tickets
 	Changes []TicketChange // all actions but ActionTakeBack
 	Resales []uint32       // ActionTakeBack: the numbers of the listings, ascending
 	Refund  int64          // minor units
 	Keep    int64          // ActionCancel: how much of the tickets' price is not refunded
 	Payment Payment        // ActionExchange
-	// Override lets the holder exceed its limits and take promised places, and lifts the dates of ticket types. Only the log can check these.
+	// Override skips three checks: the holder's limits, the places that a waiting room has promised to others, and the ticket types'
+	// dates of sale. The flag is in the command because these checks are made when the command is applied, and not by the engine.
 	Override bool
 	Key      inventory.Key
 	// Channel is the name of a channel whose seats and places an exchange may take. FromChannel is how many of the new places the

@@ -36,8 +36,9 @@ type ChangeChart struct {
 	// means that there are more than MaxRenamed; Renamed is then empty, and every seat counts as renamed.
 	Renamed     []uint32
 	RenamedMany bool
-	// RenamedBits is a bitmap of the renamed seats, for when Renamed is too short for them. Renamed then lists only the areas. Bit
-	// n%8 of byte n/8 stands for the seats whose numbers, shifted right by RenamedShift, are n.
+	// RenamedBits is a bitmap of the renamed seats, for when Renamed is too short for them. Renamed then lists only the areas. A
+	// seat's bit is n = seat >> RenamedShift, which is bit n%8 of byte n/8. With a shift above 0, neighboring seats share a bit, and
+	// all of them count as renamed if one is.
 	RenamedBits  []byte
 	RenamedShift uint8
 	// Merged lists the renamed categories that could not keep their numbers. The parties on the event's waiting list follow their

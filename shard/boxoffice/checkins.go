@@ -121,8 +121,9 @@ func (c *CheckIn) resolve(o *Office, now int64, kind ScanKind, out *shard.Result
 	}
 	out.Event = c.Ticket.Event
 
-	// The record names the ticket by its permanent key. An offline scan (At > 0) of an old code is judged as a scan of the current
-	// code, unless a reissue had revoked the old code by then, which CountsScan tells.
+	// The record names the ticket by its permanent key. A door that was offline (At > 0) may have accepted a code that has been
+	// replaced. That scan is treated as a scan of the ticket's current code. The exception is a code that a reissue had revoked
+	// before the scan; CountsScan is false for it.
 	found, _ := o.findTicket(c.Ticket)
 	scan = Checkin{Ticket: c.Ticket, At: now, Door: c.Door, Once: c.Once, Kind: kind}
 	scanned := c.Ticket
