@@ -21,11 +21,14 @@ import (
 // The "page" is the web page for buyers, which only the main listener serves. A gateway is a server without an engine, which relays
 // calls to this server. The pipeline (package dispatch) serves a request once a frontConn or an httpConn has adapted it.
 
-// ServeAPI serves the API on l, over HTTP/1.1, until ctx ends or l fails. All short calls take the fast path that Serve has for
-// writes and for the most frequent reads, even with Config.Callers.
-// Its rules, limits and responses are the same as Handler's, so it needs the same protection. It
-// does not serve the page, websockets, batches, streamed lists or chart uploads; a request for one of these gets a
-// problem document that names the listener of Serve.
+// ServeAPI serves the API on l, over HTTP/1.1, until ctx ends or l fails. Its rules, limits and responses are the same as Handler's,
+// so it needs the same protection.
+//
+// Serve has a fast path that bypasses net/http, but uses it only for writes and the most frequent reads, and never with
+// Config.Callers. ServeAPI uses that fast path for all short calls, also with Config.Callers.
+//
+// ServeAPI does not serve the page, websockets, batches, streamed lists or chart uploads. A request for one of these gets a problem
+// document that names the listener of Serve.
 //
 // When ctx ends, requests in flight get up to Limits.Drain. When ServeAPI returns, the listener and all connections are
 // closed. It returns nil if ctx ended, otherwise the listener's error.

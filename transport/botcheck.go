@@ -16,9 +16,11 @@ import (
 // CheckHeader is the header in which a client sends the solution to a challenge.
 const CheckHeader = botcheck.Header // "Usher-Check"
 
-// PeopleCheck configures bot protection for joining a queue and holding seats. The buyer's browser either does a proof
-// of work, or passes a verification service chosen by the operator. Callers with a shop's key are exempt, and with
-// Config.Callers so are those with full access. It needs the engine of [View].
+// PeopleCheck configures bot protection for joining a queue and holding seats. The buyer's browser either does a proof of work, or
+// passes a verification service chosen by the operator.
+//
+// Callers with a shop's API key are exempt. If the application authenticates callers itself (Config.Callers), callers to whom it gives
+// full access are exempt too. Config.Engine must have been made by [View].
 type PeopleCheck struct {
 	// Join and Hold select the operations that require a challenge.
 	Join, Hold bool

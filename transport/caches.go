@@ -44,8 +44,8 @@ func (s *Server) sharedAcrossOrigins(r *dispatch.Request, cacheControl string) b
 	if r.Header.Values("X-Forwarded-For") == nil {
 		return false
 	}
-	// An immutable response may stay cached until an origin is allowed, even if none is now. judge is asked about no origin in
-	// particular: its first result says whether any other origin may call the API.
+	// The risk exists if pages of some other origin may call the API. judge reports that in its first result, whichever origin it is
+	// asked about. An immutable response is always at risk: it is cached for so long that an origin may be allowed in the meantime.
 	someOriginAllowed, _ := s.origins.judge(noOrigin, noOrigin)
 	return someOriginAllowed || strings.HasSuffix(cacheControl, "immutable")
 }

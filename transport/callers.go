@@ -123,7 +123,8 @@ func (c *callers) of(r *http.Request) (engine.Caller, error) {
 
 // with returns the caller who sends this Authorization header from a page of this origin. Either may be "".
 func (c *callers) with(ctx context.Context, authorization, origin string) (engine.Caller, error) {
-	// A gateway cannot verify a token. It presumes an identity, and uses that only for its own limits.
+	// A gateway cannot verify a token itself, so Presume makes a best guess at the identity. The gateway uses the guess only for its
+	// own limits. The upstream server does the real check.
 	if c.upstream != nil {
 		return engine.Caller{Identity: c.upstream.Presume(ctx, request.BearerToken(authorization))}, nil
 	}
@@ -169,9 +170,9 @@ func (c *callers) with(ctx context.Context, authorization, origin string) (engin
 		return engine.Caller{}, fmt.Errorf("%w: the token is for pages of %s, not of %q", access.ErrUnauthenticated, identity.Origin, origin)
 	}
 
-	// The caller's name keeps its idempotency keys apart from those of other callers. While a shop changes over to keys, a request may
-	// be the retry of a request that was first sent without a key, and must then get the original response. FollowsKeyless reports
-	// whether such retries can still arrive.
+	// Idempotency keys are stored under the caller's name, so that callers cannot collide. A request without an API key has no name.
+	// When a shop starts to use API keys, it may send a request without a key and then retry it with one. MayRepeatKeyless lets that
+	// retry find the original response. FollowsKeyless reports whether such retries can still arrive.
 	followsKeyless, err := c.access.FollowsKeyless()
 	return engine.Caller{
 		Name:             identity.Scope(),

@@ -27,8 +27,8 @@ import (
 
 // Config configures a Server. Only Engine is required.
 type Config struct {
-	// Engine handles the requests. View creates one from an [engine.Engine]. A wrapper around that keeps the engine's API
-	// keys and all routes; see [Engine].
+	// Engine handles the requests. View creates one from an [engine.Engine]. An application may wrap the result in a type of its own,
+	// for example for tracing. API keys and all routes still work then; see [Engine].
 	Engine Engine
 	// Page is served at /. If it is nil, there is only the documentation, at /docs. A custom page takes over that path
 	// too, and can serve it with [apidocs.Handler].
@@ -43,9 +43,13 @@ type Config struct {
 	// Pages of this host always may. Clients that are not browsers send no origin and are always accepted.
 	AllowedOrigins []string
 	// Callers authenticates requests instead of Usher's own keys. An error rejects the request with a 401, or with a 403 if it is an
-	// [engine.ErrForbidden]. Its text goes to Logger, never to the client. Return [engine.BuyerCaller] for a buyer or an anonymous
-	// visitor: an [engine.Caller] with neither an Identity nor a Holder has full access. If an Identity has no Organizer, its list of
-	// Venues serves as one.
+	// [engine.ErrForbidden]. The error's text goes to Logger, never to the client.
+	//
+	// Return [engine.BuyerCaller] for a buyer or an anonymous visitor: an [engine.Caller] with neither an Identity nor a Holder has
+	// full access.
+	//
+	// Each organizer (a tenant) gets its own share of the Limits. If an Identity names no Organizer, all identities with the same
+	// Venues count as one organizer.
 	Callers func(r *http.Request) (engine.Caller, error)
 	// TrustCallers gives callers without a key full access even when keys exist, so that a shop can migrate gradually.
 	// While there are no keys they always have it, unless ClosedWithoutKeys is set.
@@ -102,9 +106,11 @@ type Limits struct {
 	LiveFrames int
 	// CacheBytes is how many bytes of rendered JSON are kept, for seat maps, charts and heat reports.
 	CacheBytes int
-	// RequestBytes is how much memory the calls in flight may take, and ResponseBytes how much the responses that clients
-	// have yet to read. Of these and the next three limits, each organizer and all visitors together get only a share. Small
-	// requests and responses are not counted. The largest body needs a RequestBytes of 96 MiB.
+	// RequestBytes is how much memory the calls in flight may take. The largest body needs 96 MiB. ResponseBytes is how much memory
+	// the responses may take that clients have yet to read. Small requests and responses are not counted.
+	//
+	// No single organizer can use up these two limits, or ChartUploads, Exports and FeedWaits. Each gets only a share, and so do all
+	// anonymous visitors together.
 	RequestBytes, ResponseBytes int
 	// ChartUploads is how many charts and lists of invitations, of up to 32 MiB each, may be parsed at the same time.
 	ChartUploads int

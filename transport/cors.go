@@ -61,9 +61,10 @@ const (
 	corsMethods = "GET, HEAD, POST, PUT, PATCH, DELETE"
 	corsRequest = "Authorization, Content-Type, Idempotency-Key, If-Match, If-None-Match, Admission-Token, Usher-Holder, X-Request-Id, Traceparent, Tracestate, " + botcheck.Header
 	corsMaxAge  = "600" // seconds a browser may remember a preflight
-	// corsVenueMaxAge is for an origin that is allowed only by a venue's settings, and not by Config.AllowedOrigins. The server limits
-	// the calls from such an origin to that venue. Once the venue removes the origin, that limit is gone, and only the preflight stops
-	// the calls. So a browser must soon forget the preflight.
+	// corsVenueMaxAge is for an origin that is allowed only by a venue's settings, and not by Config.AllowedOrigins. While the venue
+	// lists the origin, the server limits its calls to that venue. If the venue removes the origin, the server no longer does so, and
+	// relies on the browser to block the calls after a failed preflight. So the browser must not remember the earlier, successful
+	// preflight for long.
 	corsVenueMaxAge = "5"
 )
 

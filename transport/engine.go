@@ -13,10 +13,11 @@ import (
 // methods of [engine.Engine]. The Server has these routes if its engine has the methods. Engines made by [View] have
 // all.
 //
-// An Engine may wrap another one, as for tracing. [New] finds the [engine.Engine] behind it, in its fields or else by one call
-// of Stale, and uses that engine's API keys. Newer methods are called on the outermost wrapper if it has them, and otherwise
-// directly on that engine. A wrapper that hides its engine from both searches, or that has several, must have the method
-// Access() *access.Access to say whose keys count.
+// An Engine may wrap another one, for example for tracing. [New] then needs the [engine.Engine] behind the wrapper, for its API keys.
+// It searches the wrapper's fields. If that fails, it calls the wrapper's method Stale once, to see which engine the call reaches. If
+// neither finds an engine, or if there are several, the wrapper must have the method Access() *access.Access to say whose keys count.
+//
+// A newer method is called on the outermost wrapper if the wrapper has it, and otherwise directly on the engine behind it.
 type Engine = engineapi.Engine
 
 // View creates an [Engine] from an [engine.Engine].

@@ -90,7 +90,10 @@ func (s *Server) newFrontConn(exchange *listener.Exchange) *frontConn {
 	f.Conn = f
 	f.Method = exchange.Method
 	f.Header = &f.header
-	f.WritesFirst = true // Send writes what it can at once, and itself counts what the client has yet to read
+
+	// The pipeline normally counts a long response against a memory budget before sending it. Here, Send first writes what the socket
+	// takes, and counts the response only if it has to wait for the client.
+	f.WritesFirst = true
 	return f
 }
 
@@ -142,7 +145,8 @@ func (f *frontConn) serve() {
 // Host returns the host that the client has asked for.
 func (f *frontConn) Host() string { return f.host }
 
-// BaseContext returns a context that ends when the client has gone. For a claim on the API-only listener, the context never ends.
+// BaseContext returns a context that ends when the client has gone. The exception is a claim (a request to hold seats) on the API-only
+// listener: its context never ends, so the claim goes on even if its client disconnects.
 func (f *frontConn) BaseContext() context.Context {
 	if f.apiOnly && f.Method == http.MethodPost && f.URL.Path == api.ClaimPath {
 		return context.Background()

@@ -90,8 +90,9 @@ func (c *httpConn) BaseContext() context.Context { return c.r.Context() }
 // Host returns the host that the client has asked for.
 func (c *httpConn) Host() string { return c.r.Host }
 
-// Base returns the base path that the client has used. A gateway reports its client's base path in a header. That header counts
-// only for the API, because no cache may store an API response that contains URLs.
+// Base returns the base path that the client has used. For an API call that a gateway has relayed, the gateway reports it in a header.
+// The header is ignored for pages and files, because a cache could store the result and give it to other clients. API responses that
+// contain URLs are never cached.
 func (c *httpConn) Base() string {
 	if c.r.Header[link.ClientHeader] == nil || outsideAPI(&c.Request) {
 		return proxy.BasePath(c.r)

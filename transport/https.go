@@ -95,8 +95,8 @@ func (s *Server) requireHTTPS(host string, add func(name, value string)) {
 	}
 }
 
-// strictTransport makes browsers use only HTTPS for this host, for 30 days after each visit. That includes its other
-// ports, so it is safe only where the host's usual port for HTTPS is ours.
+// strictTransport makes browsers use only HTTPS for this host, for 30 days after each visit. Browsers apply it to all ports of the
+// host. So it is sent only if the client has reached this server on the default HTTPS port.
 const strictTransport = "max-age=2592000"
 
 // onDefaultPort reports whether a Host header has a domain without a port. Browsers ignore the header for IP addresses.

@@ -21,9 +21,9 @@ type CallerLimits struct {
 	HolderJoins, AddressJoins     int // of a queue; 60 and 20,000 an hour
 	HolderSockets, AddressSockets int // 50 and 5,000 websockets at the same time
 	HolderGuesses, AddressGuesses int // wrong vouchers and channel keys; 60 and 20,000 an hour
-	RecipientMails, AddressMails  int // requests for codes and links, by any caller; 5 of each kind for a mailbox, and 1,000 an hour
-	RecipientCodes                int // codes for one mailbox; 20 a day from an address, and ten times as many from all
-	ChallengeCodes, AddressCodes  int // wrong confirmation codes, by any caller; 5 for a challenge, and 200 an hour
+	RecipientMails, AddressMails  int // mailed codes and links that an address may ask for an hour: 5 of a kind per mailbox, 1,000 in all
+	RecipientCodes                int // codes mailed to one mailbox a day; 20 per address, and ten times as many for all addresses
+	ChallengeCodes, AddressCodes  int // wrong confirmation codes, by any caller; 5 per code that was mailed, and 200 an hour per address
 }
 
 // Set sets the limit that errors and metrics call name, such as "holder-calls".

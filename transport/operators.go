@@ -71,8 +71,9 @@ func (s *Server) logOperation(r *dispatch.Request, pattern string, took time.Dur
 		return
 	}
 
-	// LogRequest never reports a stream as slow, and forOperators has made every response a stream. Only backups and profiles are
-	// expected to take long, so clear the stream of all other responses. A profile is recognized by its pattern, which has no method.
+	// LogRequest never reports a stream as slow, and forOperators has made every response a stream. That suits backups and profiles,
+	// which are expected to take long. For all other routes, clear the stream so that a slow request is logged. The patterns of
+	// profiles are the ones without a method.
 	if hasMethod && route != "/backup" {
 		r.Response.Stream = nil
 	}

@@ -58,8 +58,8 @@ func (o *origins) allow(r *http.Request) bool {
 		return false
 	}
 
-	// Its caller must be confined or anonymous. A caller is neither if the venue has allowed the origin only after the caller was
-	// authenticated.
+	// The caller must be confined to that venue, or be anonymous. Authentication normally sees to that. But the venue may have added
+	// the origin just after this request was authenticated. The caller is then not confined, and is refused.
 	identity := engine.CallerFrom(r.Context()).Identity
 	if identity == nil { // the caller has full access
 		return false

@@ -105,8 +105,9 @@ func canonical(caller engine.Caller) engine.Caller {
 		case identity.Holder == "":
 			identity.Role = access.Nobody
 		case caller.Name == "":
-			// A caller's Name keeps its idempotency keys apart from those of other callers, so the buyer needs one. Release 0.1.0
-			// stores such a buyer's idempotency keys without a name, and MayRepeatKeyless lets a retry still find them.
+			// Idempotency keys are stored under the caller's Name, so that callers cannot collide. The application has given no name,
+			// so use the holder. Keys that release 0.1.0 wrote for this buyer are stored without a name. MayRepeatKeyless makes a
+			// retry look there too.
 			caller.Name = identity.Holder
 			caller.MayRepeatKeyless = true
 		}

@@ -30,9 +30,9 @@ func (s *Server) noteWrite(r *dispatch.Request) {
 		return
 	}
 
-	// A gateway, which only relays calls to a node, cannot verify a token, and so does not know the holder. But the node has accepted
-	// the token, so the subject that the token names is true. SocketHolder derives the holder from that subject and the request's
-	// holder header, as it does for a websocket.
+	// A gateway only relays calls to a node and cannot verify a token, so r.Caller has no holder there. But the response shows that
+	// the node has accepted the token. It is therefore safe to read the buyer from the token without verifying it. SocketHolder
+	// combines that buyer with the request's holder header, so that the result matches the holder of the buyer's websockets.
 	holder := r.Caller.Holder
 	if isGateway := s.mirrors != nil; holder == "" && isGateway {
 		named := subjectOf(request.BearerToken(request.First(r.Header.Values("Authorization"))))

@@ -93,9 +93,10 @@ func (s *Server) newRelay(cfg *Config, b *backend.Backend) *relay.Server {
 		callers.gateway = func(context.Context) error { return errNoGateway }
 	}
 
-	// A gateway that serves further gateways takes the waiting rooms (Lines) from its mirrors. CatchUp must wait until this server
-	// shows all acknowledged writes. So the gateway asks its own upstream to catch up, and Invalidate then makes later reads show what
-	// that upstream has.
+	// Gateways can be chained, so this server may itself be a gateway. It then serves the waiting rooms (Lines) from its mirrors.
+	//
+	// CatchUp must wait until this server's reads show all acknowledged writes. A gateway does that in two steps. It asks its own
+	// upstream to catch up, and then calls Invalidate, so that later reads are as fresh as the upstream.
 	config := relay.Config{Pipeline: s.pipeline, Live: s.live, Callers: callers, Backend: b, Tick: s.limits.Tick, Drain: s.limits.Drain, Log: s.log}
 	if mirrors := s.mirrors; mirrors != nil {
 		config.Lines = mirrors.Lines
@@ -122,7 +123,8 @@ func (s *Server) openLink(w http.ResponseWriter, r *http.Request) error {
 		return err
 	case r.Header["Origin"] != nil || r.Header[dispatch.HolderHeader] != nil: // a page, or a buyer whom a proxy has authenticated
 		return errNoGateway
-	case r.Header["Authorization"] != nil && engine.CallerFrom(ctx).Identity == nil: // its clients would all be trusted
+	case r.Header["Authorization"] != nil && engine.CallerFrom(ctx).Identity == nil:
+		// The gateway has sent a key, so it expects a server that checks keys. This one would give all its clients full access.
 		return &problem.Problem{Kind: problem.Unauthenticated, Detail: "the gateway has a key, but this server does not know it and trusts every caller: is it the right cluster?"}
 	case s.mirrors != nil && !s.mirrors.Upstream.Connected():
 		return fmt.Errorf("%w: this gateway has no upstream itself", engine.ErrNoQuorum)

@@ -34,8 +34,8 @@ type relayedCallers struct{ *callers }
 
 // checkGateway returns an error unless the caller in ctx is still authenticated, and may relay calls.
 func (c relayedCallers) checkGateway(ctx context.Context) error {
-	// Full access is not enough if an application authenticates callers. It must name the gateway's role, because a gateway writes all
-	// the headers that the application's check may rely on.
+	// If an application authenticates callers, it must give a gateway the gateway's role explicitly. Full access is not enough. A
+	// gateway supplies all headers of the calls that it relays, so it could pose as anybody to the application's check.
 	identity := engine.CallerFrom(ctx).Identity
 	if identity == nil && c.ownAuth() {
 		return errNoGateway
@@ -94,7 +94,10 @@ func (c relayedCallers) gatewayOf(r *http.Request) (engine.Caller, error) {
 	asGateway.ContentLength = 0
 	asGateway.Header.Set("Authorization", "Bearer "+r.Header.Get(link.KeyHeader))
 	caller, err := c.of(asGateway)
-	if c.upstream != nil && c.ownAuth() { // nothing can be presumed of an application's keys
+
+	// If this server is a gateway too, c.of has only guessed the caller from the form of the key. That does not work for an
+	// application's own keys, so ask the upstream.
+	if c.upstream != nil && c.ownAuth() {
 		caller, err = c.upstream.Identify(r.Context(), link.Client{Authorization: asGateway.Header.Get("Authorization"), Address: caller.Address})
 	}
 	if err == nil {
@@ -174,7 +177,8 @@ func (c relayedCallers) requestOf(ctx context.Context, client *link.Client, call
 // adoptHeader copies into h, a call's headers, what Config.Callers has changed in the request that it has checked. The route then sees the
 // same headers as on a direct connection. It returns h.
 func adoptHeader(h http.Header, client *link.Client, checked *http.Request) http.Header {
-	// The calls on a websocket inherit only the holder. A call that names another holder then has two, and is rejected.
+	// For a call on a websocket, the checked request is the websocket's opening request, and only its holder header is copied. If the
+	// call itself names a different holder, it ends up with two values, and is rejected.
 	if client.Socket {
 		if holder := checked.Header[dispatch.HolderHeader]; !slices.Equal(holder, h[dispatch.HolderHeader]) {
 			h[dispatch.HolderHeader] = append(h[dispatch.HolderHeader], holder...)

@@ -39,8 +39,9 @@ func (s *Server) addRoutes(page, console http.Handler) {
 		s.pipeline.Add(takeover(link.Path, access.Ask, s.identified(s.openLink)))
 	}
 
-	// A gateway forwards these routes to its upstream. The routes for the console's sessions exist only on a node. A gateway forwards
-	// a batch without reading it, so the node refuses the calls to these routes (NodeOnly) in such a batch.
+	// A gateway forwards all routes collected so far to its upstream. A node serves them itself, and adds the routes for the console's
+	// sessions. Those must not be reachable through a gateway. But a gateway forwards a batch without reading it, so the node has to
+	// refuse them in a relayed batch. NodeOnly lists them for that purpose.
 	if isGateway {
 		routes = s.forwarder().Routes(routes)
 	} else {

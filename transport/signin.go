@@ -67,8 +67,8 @@ func newSessions(cfg *Config, c *callers, limiter *limits.Limiter) *sessions.Ser
 // the application has not set Config.Callers (c.check).
 func (c *callers) hasSessions() bool { return c.access != nil && c.check == nil }
 
-// inSession returns the caller of a request that names a session, without an address. A session is honored even while the server has
-// no keys, and so trusts or rejects everybody else. That way the audit log names the person.
+// inSession returns the caller of a request that names a session. The caller's Address is not set. The session is checked even if the
+// server has no API keys yet, when all other callers are treated alike. That way the audit log names the person.
 func (c *callers) inSession(ctx context.Context, h request.Header, id string) (engine.Caller, error) {
 	secret, err := sessions.Secret(h, id)
 	if err != nil {

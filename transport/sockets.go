@@ -76,9 +76,10 @@ func (c socketCallers) recognizer(r *http.Request) func(context.Context, string)
 		address, _ = proxy.ClientAddr(r, c.proxies)
 	}
 
-	// The opener is the caller who has opened the websocket. An opener with an identity but no key may have been restricted to a buyer
-	// or a visitor by an application's middleware. If a later token results in full access, c.narrowed applies that restriction again.
-	// Unless mayTrust is true, no token has that result, so the opener is not kept, which saves memory.
+	// An application's middleware may have restricted the websocket's opener to a buyer or a visitor. The opener then has an identity,
+	// but no key. A token that is sent later must not lift this restriction, which could happen on a server that gives callers without
+	// a valid key full access (mayTrust). On such a server, remember the opener, so that c.narrowed can apply the restriction again.
+	// On other servers, save the memory.
 	var restricted *engine.Caller
 	mayBeRestricted := opener.Identity != nil && opener.Identity.KeyID == ""
 	if mayBeRestricted && c.mayTrust() {
@@ -168,8 +169,8 @@ func (c socketCallers) May(ctx context.Context, needs access.Right) error {
 	return dispatch.Authorize(ctx, engine.CallerFrom(ctx).Identity, needs)
 }
 
-// resumed is told of each call over a websocket or in a batch. Such calls are not authenticated one by one, so resumed adds a call
-// that is trusted without a key to the metric of keyless calls.
+// resumed is called for each call that arrives over a websocket or in a batch. With Config.TrustCallers, a metric counts the calls
+// without a key. Authentication normally does the counting, but these calls are not authenticated one by one. So resumed counts them.
 func (c socketCallers) resumed(ctx context.Context) {
 	if c.trust && c.check == nil && engine.CallerFrom(ctx).Identity == nil {
 		_, _ = c.with(ctx, noAuthorization, noOrigin) // called only for its side effect of counting the call

@@ -35,8 +35,9 @@ func (l *Lots) Take(hold, area, places uint32, channel string) {
 	}
 }
 
-// Keep reduces a hold's shares in an area to the given number of places, and returns the excess to the lots. So a hold that
-// shrinks gives up its places from the general sale first, and those of a channel last.
+// Keep is called when a hold shrinks to the given number of places in an area. If the hold has taken more than that from lots, Keep
+// returns the excess to them. So a hold gives up its places from the general sale first. For example, a hold with 2 places from a lot
+// and 3 from the general sale shrinks to 2: nothing returns to the lot.
 func (l *Lots) Keep(hold, area, places uint32) {
 	if len(l.shares[hold]) == 0 {
 		return

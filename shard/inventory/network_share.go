@@ -10,18 +10,19 @@ import (
 // one person could otherwise pose as many guests, and hold every seat. A guest's commands carry a mark that identifies the
 // network. A hold keeps that mark, and counts towards the network's share until it is booked or ends.
 
-// RefuseNetwork returns network.ErrPlaces if more seats and places would exceed the share of the network of terms.Mark. The caller
-// has ended expired holds. Read-only.
+// RefuseNetwork returns network.ErrPlaces if a guest's claim would take the guest's network over its share. more is the number of
+// seats and places claimed, and terms.Mark identifies the network. The caller must have ended expired holds first. Read-only.
 func (e *Event) RefuseNetwork(terms *Terms, more uint32) error {
 	held := e.networkSeats[uint64(terms.Mark.Network())]
 
-	// e.buyerSeats counts what each buyer holds. If this buyer holds all that the network holds, only the buyer's own limits apply. So
-	// a share never excludes one large party.
+	// The share does not apply if nobody else in the network holds anything, so that it never excludes one large party. e.buyerSeats
+	// counts what each buyer holds. The buyer's own limits are checked elsewhere.
 	if held == 0 || held <= e.buyerSeats[e.holderID(terms.Holder)] {
 		return nil
 	}
 
-	// For halves the share if the guest is anonymous, which means that the guest has not confirmed an e-mail address.
+	// An anonymous guest, one who has not confirmed an e-mail address, may use only half of the share. The method For applies that
+	// rule.
 	if held+more > e.NetworkShare().For(terms.Mark) {
 		return network.ErrPlaces
 	}

@@ -9,10 +9,12 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
-// This file defines the rules by which a waiting room offers seats. A buyer can make a request for seats while waiting, and finds
-// them held on admission. For an ordinary claim, the engine checks the event's settings before it proposes the command. But a
-// request is served long after it was made, by the state machine, to which these settings are opaque. So the event stores the few
-// that matter as OfferRules.
+// This file defines the rules by which a waiting room offers seats. A buyer can make a request for seats while waiting, and finds them
+// held on admission.
+//
+// For an ordinary claim, the engine checks the event's settings before it writes the command to the log. A request is served much
+// later, by the replicated state machine, which cannot parse those settings. So the event stores a copy of the few settings that
+// matter, as OfferRules.
 
 // OfferRules are the settings of an event that are needed to hold seats for a request. They are replaced, and never modified.
 type OfferRules struct {
@@ -132,8 +134,9 @@ func (r *OfferRules) Affordable(list *OfferList, types []string, price int64) (c
 	return categories
 }
 
-// After returns r extended by the category names that only the earlier rules have, so that a request follows a category that is
-// renamed. merged maps the number of a category that was merged into another to its new number. Both r and earlier may be nil.
+// After returns a copy of r that also lists the old category names of the earlier rules. A waiting buyer's request names its category,
+// and must still find it after a rename. If a category was merged into another, merged maps its old number to the new one. Both r and
+// earlier may be nil.
 func (r *OfferRules) After(earlier *OfferRules, merged map[uint32]uint32) *OfferRules {
 	if r == nil || earlier == nil {
 		return r

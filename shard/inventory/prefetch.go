@@ -14,9 +14,10 @@ type Prefetch struct {
 // prefetchSeats is how many seats of a claim are fetched. Further seats mostly follow them in memory.
 const prefetchSeats = 16
 
-// Add notes the addresses that a claim will look up: its seats, its holder's count, and its idempotency key. former is the hash that
-// the idempotency key had before the caller began to use an API key; a retry is looked up under both hashes. e and former may be nil.
-// Read-only.
+// Add notes the addresses that a claim will look up: its seats, its holder's count, and its idempotency key. e may be nil. Read-only.
+//
+// An idempotency key hashes differently once its caller starts to use an API key, so a retry is looked up under both hashes. former is
+// the older hash, or nil.
 func (f *Prefetch) Add(e *Event, seats []uint32, holder []byte, key *Key, former *[16]byte) {
 	if e == nil {
 		return

@@ -58,8 +58,8 @@ func (e *Event) ReachOf(now int64, key [16]byte, byLine bool) (_ Reach, begun bo
 func (e *Event) reachAt(now int64, channel uint8, byLine bool) (_ Reach, begun bool) {
 	presale := e.presaleOf(channel)
 
-	// During the event's sale, a key adds its channel to the general sale. But the channel's line must not be a way past the general
-	// line, so buyers who were admitted from the channel's line get only the channel's seats.
+	// During the event's sale, a buyer with a key may have the channel's seats and those of the general sale. A buyer who was admitted
+	// from the channel's own line gets only the channel's seats. Otherwise that line would be a shortcut past the general line.
 	if now >= e.onsale {
 		return Reach{Channel: channel, Only: byLine}, now >= presale.From
 	}

@@ -12,8 +12,9 @@ import "github.com/usherhq/usher/shard/seating"
 // places that are kept for channels.
 
 // RefusePromised returns ErrPromised if taking this many places from the general sale would break a promise. out.Count is then how
-// many can be taken. holder may use their own promise, and is nil unless the places go into a hold. The caller has ended expired
-// holds. Read-only.
+// many can be taken. The caller must have ended expired holds first. Read-only.
+//
+// If the places go into a hold, holder is its buyer, who may also take the places promised to them. Otherwise holder is nil.
 func (e *Event) RefusePromised(now int64, holder []byte, places int, out *Outcome) error {
 	if !e.Guarantees(now) {
 		return nil
@@ -71,7 +72,8 @@ func (e *Event) FreePlaces() uint32 {
 	return free
 }
 
-// Shortage returns how many of the promised places are not free. Only an override makes it more than 0. Read-only.
+// Shortage returns how many of the promised places are not free. That is 0 unless staff have overridden ErrPromised and taken promised
+// places. Read-only.
 func (e *Event) Shortage(now int64) uint32 {
 	if !e.Guarantees(now) {
 		return 0
@@ -129,8 +131,8 @@ func (e *Event) GeneralOnReturn(hold uint32, has, dropped []uint32) (places int)
 	return places
 }
 
-// GeneralLostToChannels returns how many free places the general sale would lose by changes that RefuseChannels has allowed. The
-// result is negative if it would gain some. Read-only.
+// GeneralLostToChannels returns how many free places the general sale would lose if the changes were applied. The result is negative
+// if it would gain some. The changes must have passed RefuseChannels. Read-only.
 func (e *Event) GeneralLostToChannels(changes ChannelChanges) (places int) {
 	allotted, lost := e.seatsAllottedBy(changes)
 	for i := range changes {

@@ -2,9 +2,9 @@ package inventory
 
 // This file handles renewals. A renewal is a long hold that keeps a subscriber's seats for the next season.
 //
-// All renewals of a season expire at one moment, and may be half a million holds. Ordinary holds are ended by a sweep that a claim
-// may have to wait for, and no claim can afford to end them all. So Sweep ignores renewals: an expired renewal can no longer be
-// used, but keeps its seats until EndRenewals reaches it.
+// All renewals of a season expire at one moment, and there may be half a million of them. Ordinary holds are ended by Sweep, and a
+// claim may have to wait for that. Ending so many holds would delay the claim too long, so Sweep ignores renewals. An expired renewal
+// can no longer be used, but its seats stay held until EndRenewals reaches it.
 
 // GrantRenewal creates a renewal that lasts until the given time, and returns its hold's number. Standing places come from the
 // named channel first. bundle is the number that ties it to the subscriber's holds for the season's other events. The caller has checked
@@ -26,8 +26,8 @@ func (e *Event) MarkRenewal(n uint32) {
 	e.noteRenewal(e.hold(n))
 }
 
-// EndRenewals ends expired renewals in the order of their numbers. After each, it calls more with the number of the hold's bundle,
-// which is the subscriber's holds for all events of the season. It stops if more returns false.
+// EndRenewals ends expired renewals in the order of their numbers. After each, it calls more with the number of the renewal's bundle,
+// and stops if more returns false. A bundle ties together one subscriber's holds for all events of the season.
 func (e *Event) EndRenewals(now int64, more func(bundle uint32) bool) {
 	// The scan computes the next due time anew, from the renewals that it leaves. Holds are stored in pages: first is the number of a
 	// page's first hold, and page.active counts the page's holds in state HoldHeld.

@@ -205,8 +205,9 @@ func (e *Event) readEras(f *frame.Reader) {
 	}
 }
 
-// readLimits reads the frame of the event's HoldLimits. The limits that later releases have added (newerLimits) follow only if one of
-// them is set, which is what NeedVersion17 reports.
+// readLimits reads the frame of the event's HoldLimits. The frame always has Life and BuyerSeats. The other limits (newerLimits) may
+// follow as one encoded string, and at least one of them must then be set. NeedVersion17 tests that; they need cluster version 17 or
+// later.
 func (e *Event) readLimits(f *frame.Reader) {
 	f.InOrder(0) // fails if the event has a second frame of limits
 	e.limits = HoldLimits{Life: f.U32(), BuyerSeats: f.U32()}
@@ -253,8 +254,9 @@ func (e *Event) finishRestore(f *frame.Reader) {
 	e.due = min(e.due, keys.due())
 }
 
-// finishHolds makes sure that the newest hold has a block of pages. It fails if that hold's page is missing without being full,
-// because only full pages are ever dropped.
+// finishHolds checks the end of the list of holds. Holds are stored in pages, and pages in blocks. A full page is dropped some time
+// after all its holds have ended, so the newest hold's page may be missing, but only if it was full. If its whole block is missing,
+// finishHolds adds an empty one.
 func (e *Event) finishHolds(f *frame.Reader) {
 	if e.lastHold == 0 {
 		return
@@ -276,8 +278,8 @@ func (e *Event) finishHolds(f *frame.Reader) {
 	}
 }
 
-// finishLots checks the lots, the batches of standing places that are off general sale, and recomputes from them how many places
-// each area keeps.
+// finishLots checks the lots, which are batches of standing places that are off general sale. It also adds up their free places for
+// each area, in the area's field kept.
 func (e *Event) finishLots(f *frame.Reader) {
 	if err := e.lots.Check(len(e.areas), nil); err != nil {
 		f.Fail("event %s: %v", e.id, err)

@@ -7,8 +7,10 @@ type Outcome struct {
 	Err error
 	// Event is the event's number in its group. A group is the events that share one Raft log.
 	Event uint32
-	// Number is the number of the hold or booking. If Err is ErrLimitExceeded, Number is instead the limit that was exceeded. It is
-	// not set if that limit is the event's general one, Rules.PerHolder.
+	// Number is the number of the hold or booking.
+	//
+	// If Err is ErrLimitExceeded, Number is instead the limit that was exceeded, such as 4 seats. The exception is the event's general
+	// limit, Rules.PerHolder: Number is then not set.
 	Number uint32
 	// Token is the hold's fencing token, which grows with every grant.
 	Token uint64

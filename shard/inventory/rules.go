@@ -10,8 +10,8 @@ import (
 // This file applies the rules that can refuse a claim although its seats are free. A place is a seat or one unit of a standing
 // area, and orphans are single free seats that a claim would leave behind.
 
-// refuseRules returns why the rules forbid a claim of exactly these seats, which are free, or nil. The caller has ended expired
-// holds if MustSweepFirst asks for that. If scratch is nil, the call is read-only, and does not check for orphans.
+// refuseRules returns an error if a rule forbids a claim of these seats, which are all free. If MustSweepFirst is true for them, the
+// caller must have ended expired holds first. If scratch is nil, the call is read-only, and does not check for orphans.
 func (e *Event) refuseRules(now int64, terms *Terms, seats []uint32, scratch *Scratch, out *Outcome) error {
 	// A table or box may be sold only whole.
 	if err := e.refuseSplitWhole(seats, out); err != nil {
@@ -68,8 +68,8 @@ type Rules struct {
 	Gated     bool            // only holders with an admission get a hold
 }
 
-// CountHolders is a value of Rules.PerHolder that sets no limit, but makes the event count each holder's seats. An event needs
-// that if its claims may have a Terms.MaxSeats.
+// CountHolders is a value of Rules.PerHolder that sets no limit, but makes the event count each holder's seats, which it does not do
+// with 0. The counts are needed to enforce a limit for an individual holder, Terms.MaxSeats.
 const CountHolders = math.MaxUint32
 
 // Valid reports whether all values are in range.
@@ -81,9 +81,9 @@ func (r Rules) needWholeEvent() bool { return r.PerHolder > 0 || r.Orphans != se
 // Rules returns the event's rules.
 func (e *Event) Rules() Rules { return e.rules }
 
-// MustSweepFirst reports whether the result of a claim of these seats depends on the whole event. The caller must then end all
-// expired holds of the event first. That is so under a limit per holder or a policy on orphans. It is also so for standing places:
-// they are only counted, so it is unknown which expired holds have some.
+// MustSweepFirst reports whether the caller must end all expired holds of the event before it checks a claim of these seats. Under a
+// limit per holder or a policy on orphans, an expired hold of other seats could change the result. The same is true for standing
+// places: they have no numbers, so there is no way to look up which expired holds occupy them.
 //
 // The caller must also sweep before any claim with Terms.Buyer, which this method does not see.
 func (e *Event) MustSweepFirst(seats []uint32) bool {

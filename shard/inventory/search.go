@@ -51,8 +51,9 @@ type finder struct {
 	bytes   int // the finder's size after its last search
 }
 
-// history is a token, compared by address, that says whether a finder is still valid. An event gets a new one when its free seats
-// change without a new version: when it is created or restored, and when a seat changes its channel.
+// history tells whether a finder can still catch up with its event. Some changes of the free seats do not raise the event's version,
+// so the ring buffer does not list them: a restore, or a seat that moves to another channel. The event then gets a new history. A
+// finder that points to the old one must load all free seats again. Histories are compared by address.
 type history struct {
 	followed bool // a finder refers to it; otherwise it need not be replaced
 }

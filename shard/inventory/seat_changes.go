@@ -69,7 +69,8 @@ func (e *Event) recordChange(seat uint32) {
 	*e.changeAt(e.version) = seat
 }
 
-// growRing makes room for the newest change, so that a short ring has all changes after ringFrom.
+// growRing creates the ring, or doubles it if it is full. So no change is overwritten until the ring has reached ringSize. e.ringFrom
+// is the event's version just before the first recorded change.
 func (e *Event) growRing() {
 	const smallest = 8
 	switch {

@@ -6,8 +6,11 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file says which seats are free for a claim. That depends on the claim's Reach: a seat on general sale is free if it is
-// Available, and a seat of a channel, which is kept for buyers with a key, is free if it is Blocked.
+// This file says which seats are free for a claim. A claim's Reach says whether it may have seats on general sale, seats of a channel,
+// or both. A channel is a set of seats that are kept for buyers with a key.
+//
+// An unsold seat on general sale has the status Available. An unsold seat of a channel has the status Blocked, so that other buyers
+// cannot have it. For a claim with the channel's key, that seat is free.
 //
 // Searches need the answer as a set with one bit for each seat. Pages store two bits for each seat, so the functions at the end
 // convert them a word at a time.

@@ -47,7 +47,7 @@ const (
 	frameLimits   frame.Kind = 30  // only if the event has HoldLimits
 	frameEnds     frame.Kind = 180 // one for each page of seats in which a block or allotment has an end
 	frameLots     frame.Kind = 181 // only if places of areas are off general sale
-	frameTotals   frame.Kind = 182 // only in a head, see head.go
+	frameTotals   frame.Kind = 182 // only in the summary of an event that was evicted from memory; see head.go
 )
 
 // VersionHasFeed reports whether snapshots of a version contain the feed, which orders the bookings by their last change, and the
@@ -143,8 +143,9 @@ func (e *Event) writeEras(f *frame.Writer) {
 	}
 }
 
-// writeLimits writes a frame with the event's HoldLimits, unless all of them are unset. The limits that later releases have added
-// (newerLimits) follow only if one of them is set, which is what NeedVersion17 reports.
+// writeLimits writes a frame with the event's HoldLimits, unless all of them are unset. The frame always has Life and BuyerSeats. The
+// other limits (newerLimits) follow as one encoded string if any of them is set. NeedVersion17 tests that; they need cluster version
+// 17 or later.
 func (e *Event) writeLimits(f *frame.Writer) {
 	if e.limits != (HoldLimits{}) {
 		f.Begin(frameLimits)

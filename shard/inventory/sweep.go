@@ -6,7 +6,8 @@ package inventory
 // them needs a sweep. A due time may be too early, but never too late. So a sweep visits only what is due, and then computes later
 // due times.
 //
-// "Block" means such a group of pages here, except in endBlocks, which ends the blocking of seats at the time e.nextEnd.
+// The word "block" has two senses here. Mostly it is a group of pages. But endBlocks is about seats that are blocked from sale until a
+// given time, and e.nextEnd is the earliest of those times.
 
 // Sweep ends expired holds, and drops old pages of holds and old idempotency results. It does at most limit of these things, and
 // returns how many it did. It adds the number of holds that it ended to out.Count. Regardless of limit, it also puts blocked and

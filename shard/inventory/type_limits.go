@@ -10,7 +10,7 @@ type TypeLimit struct {
 	Name        string
 	From, Until int64  // the type is on sale from From until before Until, unix ms
 	Tickets     uint32 // how many tickets may have the type at a time
-	Needed      bool   // a ticket rule sells another type only together with this one
+	Needed      bool   // another type is sold only together with this one, as a child's ticket needs an adult's
 }
 
 // OnSale reports whether now, in unix ms, is within the type's dates.

@@ -60,8 +60,9 @@ func (m *Mark) List(f *fields.Fields) { f.U32((*uint32)(m)) }
 // Rules are what the log must know of an event's settings for guests. The zero value has the defaults.
 type Rules struct {
 	Percent uint32 // a network's share, 1…100, or 0 for DefaultPercent. With 100 there is no bound
-	// The next two fields exclude guests who have not confirmed an e-mail address, and all guests. The engine checks them before it
-	// proposes a claim. The log needs them too, because it makes offers long after their guests have joined.
+	// NoAnonymous excludes guests who have not confirmed an e-mail address, and NoGuests excludes all guests. For an ordinary claim,
+	// the engine checks both before it writes the command to the log. But seats are offered to a waiting guest much later, by the
+	// replicated state machine, so it needs these settings too.
 	NoAnonymous bool
 	NoGuests    bool
 }
@@ -114,8 +115,9 @@ type Share uint32
 // Unbounded is the share at an event that sets no bound.
 const Unbounded Share = math.MaxUint32
 
-// For returns how much a network may have after a guest with this mark has taken something. Anonymous guests stop at half the share,
-// so a script without mailboxes leaves the other half to the people in its network.
+// For returns the limit that applies to a guest with this mark: the most that the whole network may have once the guest's command is
+// done. For an anonymous guest, that is half the share. So a script that cannot confirm e-mail addresses leaves the other half to real
+// people in the same network.
 func (s Share) For(m Mark) uint32 {
 	if m.IsAnonymous() && s != Unbounded {
 		return uint32(s) / 2

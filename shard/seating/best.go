@@ -100,7 +100,8 @@ type Buffers struct {
 	takenInAll SeatSet // seats that are taken in all events beside a span
 	takenInOne SeatSet // seats that are taken in some event beside a span
 
-	// plainSearches spreads out the cost of the rankings, which a Finder builds to speed up frequent requests. It counts down the
-	// searches that must do without a new ranking, in any Finder, before the next ranking is built.
+	// A Finder speeds up frequent requests with precomputed rankings, but a ranking is slow to build. plainSearches keeps these builds
+	// apart. It is the number of searches without a ranking that must still run before the next ranking may be built. All Finders that
+	// use these Buffers share the count.
 	plainSearches int
 }

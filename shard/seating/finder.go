@@ -58,8 +58,8 @@ type Finder struct {
 	counted    map[criteria]uint8    // how many plain searches there have been for criteria without a ranking
 	searches   uint64                // counts the uses of rankings, so that the least recently used ranking can be found
 
-	// freed starts at 1, and grows whenever seats become free. A ranking that has no group left stores the value in exhaustedAt,
-	// and so is known to be exhausted for as long as the two are equal.
+	// freed is a counter that starts at 1, and grows whenever seats become free. A ranking that runs out of groups copies the counter
+	// to its field exhaustedAt. While the two are equal, no seat has been freed since, and so the ranking still has no group.
 	freed uint64
 
 	taken    []uint32  // the seats that the current search has chosen
@@ -238,9 +238,13 @@ func (f *Finder) takeGroup(c criteria, buffers *Buffers) bool {
 	r := f.ranking(c, buffers)
 	first, ok := r.best(f.plan, f.free)
 	if !ok {
-		// Mark the ranking as exhausted only if the failure will last until a seat is freed. That is not so if groups exist but would
-		// leave an orphan (a single free seat), because a sale can change that; r.tree[0], the best of all groups, includes such
-		// groups. Nor is it so while earlier pieces of this search count as taken, because their seats are put back.
+		// Mark the ranking as exhausted, which means that it cannot succeed until a seat is freed. Two kinds of failure may end
+		// sooner, and so are not marked:
+		//
+		// Earlier pieces of this search (f.taken) may be in the way. Their seats are put back when the search ends.
+		//
+		// Groups may exist, but each would leave an orphan, a single free seat. Another sale can change that. r.tree[0] is the best
+		// group even if it leaves an orphan, so it is noGroup only if there is no group at all.
 		if len(f.taken) == 0 && r.tree[0] == noGroup {
 			r.exhaustedAt = f.freed
 		}

@@ -6,9 +6,10 @@ package seating
 // FindBestInSpan finds the best seats for a span of consecutive events, such as the nights of a hotel stay. free is the seats that
 // are free in all events of the span. adjacent holds the free seats of the events just before and just after it, if there are any.
 //
-// To keep long gaps whole, so that long stays remain possible, it prefers seats that are taken in all adjacent events, and then
-// seats that are taken in at least one. Distance decides only within these ranks, and the request and the orphan policy apply as
-// usual. A request that names a seat or a point to be near to has no such preference.
+// It prefers a seat that is already taken on both sides of the span, and then a seat that is taken on one side. For example, a stay on
+// Tuesday gets a hotel room that is booked on Monday and Wednesday. That leaves other rooms free for long stays. Among equally
+// preferred seats, the nearest win. The request and the orphan policy apply as usual. If the request names a seat or a point to be
+// near to, there is no preference.
 func (p *Plan) FindBestInSpan(request *Best, free SeatSet, adjacent []SeatSet, orphans Orphans, buffers *Buffers) ([]uint32, bool) {
 	if len(adjacent) == 0 || request.NearSeat != 0 || request.NearPoint {
 		return p.FindBest(request, free, orphans, buffers)
@@ -36,9 +37,9 @@ func (p *Plan) FindBestInSpan(request *Best, free SeatSet, adjacent []SeatSet, o
 	return seats, found
 }
 
-// mostPreferred narrows the candidates of a search. A group is a run of n adjacent free seats, and the set groups holds the first
-// seat of each. The result has the groups that lie entirely within the first preferred set that contains any group. If no set does,
-// it has all groups. The result may use the memory of f.spare.
+// mostPreferred narrows the candidates of a search. A group is a run of n adjacent free seats, and the set groups holds the first seat
+// of each. mostPreferred tries the sets in f.preferred in order. As soon as some groups lie entirely within a set, it returns those
+// groups. If that never happens, it returns all groups. The result may use the memory of f.spare.
 func (f *search) mostPreferred(groups SeatSet, n uint32) SeatSet {
 	for _, seats := range f.preferred {
 		copy(f.spare, seats)

@@ -144,9 +144,9 @@ func Put[R any, P record[R]](t *Table[R, P], n uint32, r R, gen uint64) P {
 
 // droppableAfterPut returns when a page may be dropped, given that only record n has changed since page.Due was computed.
 //
-// The result is the latest KeptUntil of the page's records. The scan begins at record n and wraps around. No other record is kept
-// beyond the old page.Due, so the scan can stop as soon as it reaches that time. Records mostly change in order, so this happens
-// early.
+// The result is the latest KeptUntil of the page's records. Before the change, that was page.Due, so only record n can now be later.
+// The scan therefore begins at record n, wraps around, and stops at the first record that reaches page.Due. Records mostly change in
+// order, so it stops early.
 func droppableAfterPut[R any, P record[R]](page *recordPage[R], n uint32) int64 {
 	if page.used < RecordsInPage {
 		return forever

@@ -31,8 +31,9 @@ var (
 // An attendee is a person other than the buyer whose e-mail address is in a line of the file.
 type attendee struct {
 	entry string // "Name <address>"
-	// uncertainColumn is the metadata key of the address's column, if its header does not say whose address it is. It may be a
-	// seller's, so it counts only if the order's lines differ in that column.
+	// uncertainColumn is empty if the address is certainly an attendee's. Otherwise it is the metadata key of the address's column,
+	// whose header is vague, such as "Contact". That column might hold the seller's address, which would be the same on each line. So
+	// its addresses count as attendees only if they differ between the lines of the order.
 	uncertainColumn string
 }
 

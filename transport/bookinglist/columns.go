@@ -31,7 +31,7 @@ const (
 	colFirstName
 	colLastName
 	colEmail
-	colBuyerName // in Usher's export. Elsewhere such a column stands in for the attendee's name
+	colBuyerName // only in Usher's own export; in other files, a buyer's name is read as a fallback for colName
 	colBookedAt
 	colBookedTime
 	colZone
@@ -53,9 +53,9 @@ const (
 	columns // the number of fields above
 )
 
-// fields describes how each field is recognized. Name and Words are its headers, and a header in Weak counts only if no other column
-// has the field. Fits confirms a header by the column's first cell. EvenEmpty accepts a column without any text, and Money lets a
-// currency follow the header, as in price_usd.
+// fields describes how each field is recognized. Name and Words are the headers that mean the field. A header in Weak means it only if
+// no other column does. Fits, if set, must also accept the column's first cell. EvenEmpty accepts a column without any text. Money
+// allows a currency after the header, as in price_usd.
 //
 // Twice says what happens if several columns have the field. With Agree, the import stops if they differ in a line. With Prefer, the
 // most certain column that has text counts. With Join, all columns count, and with Add they do if the user has mapped them all.
@@ -151,9 +151,13 @@ var isValid = header(`\b(valid|active|paid|confirmed|approved|attending|gultig|b
 // statusBytesLimit is the length from which a cell is too long to be a status.
 const statusBytesLimit = 40
 
-// risks describes unrecognized columns that could change the import. A column is a risk if its header matches Header, Matters returns
-// true for one of its cells, and the file has none of the fields in Unless. The import then stops, and tells the user what the column
-// Could do and which Fields it may be mapped to. The second argument of Matters is the column's first cell with text.
+// risks describes unrecognized columns that could change the import, such as a column "Refund date". The import stops at such a
+// column, and asks the user what it means.
+//
+// A column is a risk if its header matches Header, and Matters returns true for one of its cells. The second argument of Matters is
+// the column's first cell with text. The risk is ignored if the file has one of the fields in Unless.
+//
+// Could and Fields are texts for the question. Could completes "the column could …", and Fields suggests what to map the column to.
 //
 // The word sets valid, ended and doubtful (status.go) hold the statuses of valid tickets, of invalid tickets, and the ambiguous
 // statuses.

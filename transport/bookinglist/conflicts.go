@@ -55,8 +55,9 @@ func (r *reader) noteStatus(row spreadsheet.Row, performance string, invalidated
 	reference := r.Text(row, colOrder)
 	c := &r.conflicts
 
-	// A file that gives an order's status only once does so in the order's first line. If a status column is empty in such a line,
-	// the column is merely optional, and its empty cells are no cause for doubt.
+	// An empty status cell can mean two things. Either the file gives the status only in the first line of each order, or the column
+	// is optional. If the cell is empty even in an order's first line, the column must be optional. checkStillValid then accepts its
+	// empty cells.
 	beginsOrder := reference != c.previous
 	if beginsOrder {
 		c.previous = strings.Clone(reference)

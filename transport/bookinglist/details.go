@@ -53,7 +53,8 @@ func (r *reader) name(row spreadsheet.Row) string {
 		return strings.TrimSpace(first + " " + last) // the full name is the buyer's, and the split name is the attendee's
 	}
 
-	// Next to a column of first names, the column "name" may hold only last names. These cases show that it holds the whole name.
+	// The line has a name, and perhaps a first name. In a file with the columns "First name" and "Name", the second holds last names,
+	// so the default case joins the two. The other cases show that name is already complete.
 	switch {
 	case r.Has(colLastName): // last names have a column of their own
 	case isBuyerColumn(colFirstName): // the first name is another person's

@@ -114,8 +114,9 @@ func (r *reader) matchEvents(names []string) error {
 		return nil
 	}
 
-	// Match the remaining performances with the chosen event. A performance whose date differs from the event's, or cannot be read, is
-	// never matched. Any other is matched if it is the file's only performance, or the only unmatched one at the event's time.
+	// Decide which of the remaining performances mean the chosen event. If a performance has a different date, or a date that cannot
+	// be read, ask the user. Otherwise accept it in two cases: it is the file's only performance, or it alone among the remaining ones
+	// has the event's date and time.
 	chosen, err := r.event(r.o.EventID)
 	if err != nil {
 		return err

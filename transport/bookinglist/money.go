@@ -190,9 +190,13 @@ func (e *evidence) comparePrices(a, b *charge) {
 	}
 }
 
-// decide reports whether a field's amounts are per item. Clear evidence decides. Otherwise, if the column has the header that Usher
-// documents and no line suggests amounts per item, the documented meaning applies: the amounts are for the whole. The user is then
-// warned at row, with rule as the description of that meaning. In all other cases ok is false, and the user must be asked.
+// decide reports whether a field's amounts are per item or for the whole. If the evidence is clear, it decides.
+//
+// Otherwise the header may help. Usher documents the headers "price" and "total" as amounts for the whole. If the column has exactly
+// that header, and no line suggests otherwise, decide assumes this meaning. It then adds a warning at row, in which rule describes the
+// meaning.
+//
+// In all other cases ok is false, and the caller must ask the user.
 func (r *reader) decide(field int, e evidence, row int, rule string) (perItem, ok bool) {
 	if e.isClear() {
 		return e.perItem, true
@@ -236,8 +240,9 @@ func (r *reader) settlePrices() {
 	}
 }
 
-// priceEvidence collects the evidence about the price column, and the lines whose amount depends on how that column is read. It drops
-// the ambiguous price of an order's only line if that line has a total.
+// priceEvidence collects the evidence on whether prices are per ticket or per line. It also returns the lines whose amount depends on
+// the answer. If an order has a single line with several tickets and a total, the total is enough, so priceEvidence sets that line's
+// price to none.
 func (r *reader) priceEvidence() (found evidence, ambiguous []*charge) {
 	seen := map[string]charge{} // the first line that sells each product
 	for _, o := range r.orders {
@@ -469,7 +474,9 @@ func (r *reader) amountByTotal(o *order, b *draft, s lineSums) (int64, error) {
 		return total - refund, nil
 	}
 
-	// The total covers other lines too. The booking's own prices can stand in, but only if something explains the total.
+	// The total also covers lines that are not in this booking. Use the sum of the booking's own prices instead, but only if the
+	// prices agree with the total in one of the ways below. Otherwise the total includes a fee or discount that cannot be assigned to
+	// a booking.
 	ownPrices := sum(o.charges, b)
 	if refund > 0 && total-refund == ownPrices {
 		return ownPrices, nil // the refund accounts for the other lines
@@ -543,8 +550,8 @@ func (r *reader) priceTickets(o *order, b *draft) {
 	}
 }
 
-// takeTotalsFromOtherSheet reads the orders' totals from a sheet with a line for each order, if this one has none. pretix has the
-// fees of an order only in that sheet's total.
+// takeTotalsFromOtherSheet handles a workbook whose sheet of tickets has no column of totals. If another sheet has one, the orders'
+// totals are read from there. pretix exports such workbooks, and an order's fees appear only in that total.
 func (r *reader) takeTotalsFromOtherSheet() {
 	if r.Has(colTotal) {
 		r.totalHeader = r.Columns[r.At(colTotal)].Header

@@ -127,8 +127,9 @@ var (
 	standing = regexp.MustCompile(`^(general admission|ga|standing( room| area| ticket| only)?|stehplatz|stehplatze|debout|de pie)$`)
 )
 
-// areaOf returns the area of a line without a seat, or Extra. If the area is in doubt, the user is asked. But a product that has seats
-// on other lines, or a line that names nothing in a chart without areas, is reported as lacking its seat.
+// areaOf returns the area of a line without a seat, or Extra or Skip. If it finds no area, it usually asks the user. In two cases the
+// line has more likely lost its seat, and areaOf returns that as an error: the same product has seats on other lines, or the line
+// names no area or product and the chart has no areas.
 func (r *reader) areaOf(row spreadsheet.Row, places *placeIndex) (string, error) {
 	product, section := r.Text(row, colProduct), r.Text(row, colSection)
 	name := cmp.Or(r.Text(row, colArea), section, product)

@@ -24,9 +24,11 @@ import (
 // event as the file names it, a charge is what a line says about money, and an Extra is a product that admits nobody, such as a
 // programme.
 
-// Read reads a file. Lines with the same order and event are one booking. An error means that nothing may be imported. If the
-// file is the reason, it is an *UnclearError, and the list has only the sheets and the columns, if the file is a table. Without a
-// header that is understood, the columns are those of the row that looks most like one.
+// Read reads a file. Lines with the same order and event are one booking. An error means that nothing may be imported.
+//
+// If the file's content is the reason, the error is an *UnclearError. If the file could at least be opened as a table, Read also
+// returns a List that describes its sheets and columns, without bookings. If no header was recognized, the columns are taken from the
+// row that looks most like a header.
 func Read(data []byte, o Options) (*List, error) { return ReadContext(context.Background(), data, o) }
 
 // maxProblems is how many lines may be unreadable. A file with more is not a list of bookings.
@@ -164,9 +166,10 @@ type draft struct {
 	hasJSON   bool   // a line has supplied its JSON metadata
 	extra     string // its first product that was taken for an Extra by its name alone, without a mapping
 	attendees []attendee
-	varying   []string // the keys of unknown columns in which its lines have different addresses
-	// quantity is the quantity in line quantityRow, if that differs from the line's number of seats. It must then equal the number
-	// of tickets in the whole booking.
+	varying   []string // the metadata keys of the columns in which its lines have different e-mail addresses
+	// Some files have a line for each seat, but repeat the quantity of the whole booking on it: one seat, quantity 3. If a line's
+	// quantity differs from its number of seats, quantity holds that value and quantityRow the line. The booking is rejected unless it
+	// ends up with exactly that many tickets.
 	quantity, quantityRow int
 }
 

@@ -46,8 +46,8 @@ func indexChart(c *chart.Chart) *placeIndex {
 	}
 	index := indexPlaces(seats, c.Areas)
 
-	// An area is known by its id, its name and, if no seat shares it, its category. Two areas under one name are enough to show that the
-	// name is ambiguous.
+	// Index each area by its id and its name. Index it by its category too, unless seats have that category. At most two areas are
+	// stored for a name, which is enough to show that the name is ambiguous.
 	for _, a := range c.Areas {
 		names := []string{a.AreaID, a.Name}
 		if !categoriesOfSeats[a.Category] {

@@ -191,8 +191,9 @@ func shared(categories []int) any {
 	return categories[0]
 }
 
-// coordinateSteps returns a row's coordinates in hundredths: the first coordinate, then the second's distance from it, then for
-// each further seat how much its distance differs from the one before. It returns nil if a seat has no coordinate.
+// coordinateSteps returns a row's coordinates in hundredths, as differences. The first element is the first coordinate, and the second
+// is the step to the second seat. Each further element is the change of that step. So 100, 130, 160, 190 becomes 100, 30, 0, 0. It
+// returns nil if a seat has no coordinate.
 func coordinateSteps(seats []chart.Seat, coordinate func(*chart.Seat) *float64) []int64 {
 	var list []int64
 	var at, step int64

@@ -57,8 +57,9 @@ func readTable(ctx context.Context, data []byte, o Options, as *ReadAs) (*draft,
 		return nil, &chart.BadChart{Problems: in.problems}
 	}
 
-	// Finish the chart: sort what is out of order, remove inconsistent floors, move the views (pictures of what a seat sees) that all
-	// seats share to their row or section, and add the display names. Then report the warnings that were collected.
+	// Finish the chart: sort what is out of order, remove inconsistent floors, and add the display names. A view is a picture of what
+	// one sees from a seat, and shareViews stores it once for a row or section whose seats all have the same one. Then report the
+	// warnings that were collected.
 	in.order()
 	in.settleFloors()
 	shareViews(in.chart)

@@ -48,8 +48,9 @@ func guessColumns(t *spreadsheet.Sheet) map[string]string {
 type columnGuess struct {
 	*spreadsheet.Sheet
 	mapping map[string]string // as Options.Columns
-	// complete is set if row and seat were recognized without guessing. Then no column is replaced, and a section column is added
-	// only on evidence from its cells, because that changes the ids of seats that may be on sale.
+	// complete is set if the row and the seat were recognized without guessing. Such a file can be imported as it is, and its seats
+	// may already be on sale. A guess could change their ids, so guesses are then cautious: no column is replaced, and a header alone
+	// is not enough to add a section column.
 	complete bool
 }
 
@@ -178,8 +179,9 @@ var usualPairs = [][2]map[string]bool{
 	{spreadsheet.WordSet("seat number, seat no, seat num, seat nr"), spreadsheet.WordSet("seat label, seat name")},
 }
 
-// pairs ignores the second column of each of usualPairs, where the user would otherwise be asked to choose. g.Questions holds such a
-// question under the header of the later column.
+// pairs settles the case that a sheet has both columns of one of the usualPairs: it ignores the pair's second column. It does so only
+// if the user would otherwise be asked to choose between them. That question is in g.Questions, under the header of the column that is
+// further right.
 func (g *columnGuess) pairs() {
 	find := func(words map[string]bool) int {
 		return slices.IndexFunc(g.Columns, func(c spreadsheet.Column) bool {
@@ -214,8 +216,9 @@ func (g *columnGuess) marks() {
 // maxLocations bounds the columns that locations examines, since each takes a walk through the sheet.
 const maxLocations = 6
 
-// locations maps further columns to the section: those that clearly name one, and those without which many seats would occur twice.
-// A few duplicates are more likely typing errors, and must be reported.
+// locations finds further columns that are part of the section's name, such as "Stand" next to "Block". It takes a column if its
+// header clearly says so, or if many seats would be duplicates without it. A few duplicates are not enough: they are more likely
+// typing errors, and must be reported.
 func (g *columnGuess) locations(row, number int) {
 	used := locationColumns(g.Sheet)
 	nouns := map[string]bool{}
@@ -272,7 +275,8 @@ func (g *columnGuess) locations(row, number int) {
 	}
 }
 
-// locationColumns returns the columns that name the section, in the order of the file. Floors displace a column such as "zone".
+// locationColumns returns the section and floor columns, in the order of the file. Together they name the section. If there is a floor
+// column, a section column with a weak header, such as "zone", is left out.
 func locationColumns(t *spreadsheet.Sheet) []int {
 	sections, floors := t.All(colSection), t.All(colFloor)
 	if len(sections) > 0 && len(floors) > 0 && t.Columns[sections[0]].Weak {

@@ -65,8 +65,8 @@ func (in *sheetReader) takeQuestions() {
 	in.table.Questions = nil
 }
 
-// findSections finds the columns that make up the section's name. A floor column is among them. It also gives the chart its floors,
-// but only if there is a section column too.
+// findSections finds the columns that make up the section's name. A floor column counts as one of them, so floor "Balcony" and section
+// "Left" give "Balcony Left". If the sheet has both kinds of column, the floor column also assigns the sections to the chart's floors.
 func (in *sheetReader) findSections() {
 	t := in.table
 	in.sectionAt = locationColumns(t)

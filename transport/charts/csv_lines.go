@@ -83,8 +83,8 @@ func hasContent(cell string) bool {
 func (in *sheetReader) numberOf(row spreadsheet.Row) string {
 	cell := in.cell(row, colNumber)
 
-	// Only a longer text that stands alone in the first column can be a heading, and only if the user has not turned Options.Split
-	// off.
+	// The cell can be a heading only if it has at least four bytes, is in the first column, and is alone in its line. If the user has
+	// set Options.Split to false, any text in this column is a seat's label.
 	if len(cell) < 4 || isFalse(in.options.Split) {
 		return cell
 	}

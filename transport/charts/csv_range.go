@@ -324,8 +324,8 @@ func prefixOfRange(id, first, last string) (string, bool) {
 // checkNumbers notes a problem if the table has only one number for each row, in a column such as "Seats" or beside a
 // count. Such a number says how many seats there are, not which.
 func (in *sheetReader) checkNumbers() {
-	// The suspect is the count column if some single seats have a count above 1. Otherwise it is the number column, but only if its
-	// header is Weak, which means ambiguous.
+	// Find the column that may hold counts. If some lines name one seat but give a count above 1, it is the count column. Otherwise it
+	// is the number column, if its header is ambiguous (Weak), as "Seats" is.
 	at := in.at[colNumber]
 	if in.at[colCount] >= 0 && in.counts > 0 {
 		at = in.at[colCount]

@@ -23,9 +23,13 @@ func (in *sheetReader) expandsRanges() bool {
 	return *in.guesses.ranges
 }
 
-// rangesAreLabels guesses whether cells such as 5-2 name single seats, and returns the first such cell. Read as ranges, at least
-// half of them must overlap within their rows. Real ranges do so too if a section column was not recognized, so other evidence is
-// needed: a cell such as 1-1 or 5-2, cells that count up by one, or a column of ids or positions.
+// rangesAreLabels guesses whether cells such as 5-2 name single seats, and returns the first such cell. Two things must both be true.
+//
+// First, if the cells are read as ranges, at least half of them overlap another range of their row. That alone proves little, because
+// real ranges also seem to overlap if a section column was not recognized.
+//
+// Second, there is another sign: a cell that would be an unusual range (1-1, 5-2), cells that count up by one (5-2, 5-3), or a column
+// of ids or positions.
 func (in *sheetReader) rangesAreLabels() (labels bool, line int, example string) {
 	var (
 		hash    maphash.Hash

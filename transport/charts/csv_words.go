@@ -30,7 +30,8 @@ const (
 	columns  // the number of columns above
 
 	colView = columns
-	// colFloor is a part of the section's name too. That way a table's seats have the same ids with floors and without.
+	// colFloor names the floor, a level of the venue. Its text also becomes part of the section's name, and so of the seats' ids. The
+	// ids are therefore the same whether the column is read as a floor or as a section.
 	colFloor = columns + 1
 	// What buyers see instead of the section's name, and of the category's.
 	colSectionShown  = columns + 2
@@ -71,9 +72,13 @@ var weakWords = [columns]string{
 	colCategory: "price, class, tier name, Preis, Klasse, prix, classe, precio, clase",
 }
 
-// layout is how package spreadsheet reads a chart. Keys and Group tell lines of seats from lines of totals: a line with a category is
-// data, unless it has no seat number, in which case it may still be a total. A Risk is an unrecognized column that must not be ignored
-// silently: it applies if the header matches Header and a cell satisfies Matters, and Could tells the user what the column may mean.
+// layout tells package spreadsheet how to read a chart.
+//
+// Keys and Group separate lines of seats from lines of totals. A line with a category (Keys) is normally data. But if it has no seat
+// number (Group), it may still be a total.
+//
+// Risks describes unrecognized columns that must not be ignored silently. A risk applies if a column's header matches Header, and
+// Matters returns true for one of its cells. Could completes the message "the column could …".
 var layout = &spreadsheet.Layout{
 	Fields: fields(),
 	// A header needs a section, row or category, and a second field other than the view. "no" and "x" also occur as data.

@@ -61,8 +61,8 @@ func (c *canvas) paint(path, css string) paint {
 // shape adds a rect, an ellipse or a polygon with its label, a text drawing that may be empty. The canvasItem embeds the chart.Drawing,
 // and also has its layer and its path in the imported document.
 //
-// A chart always fills such a drawing. A transparent shape is therefore replaced by a closed line along its border or, if it has no
-// border either, is left out.
+// Usher's charts cannot show these shapes without a fill. So a transparent shape is replaced by a closed line along its border. If it
+// has no border either, it is left out.
 func (c *canvas) shape(it canvasItem, fill, stroke paint, label chart.Drawing) {
 	if stroke.alpha > 0 {
 		it.Stroke = stroke.hex

@@ -69,9 +69,11 @@ func readPretixShapes(r *jsonread.Reader) pretixShapes {
 	})}
 }
 
-// Labelled returns the positions of the texts that match, even in areas that cannot be drawn. They become focal points, which the
-// audience faces. f moves the zone's coordinates to those of the chart. Labelled ignores rotation on purpose: moving a focal point would
-// change the hash of a chart that is imported again.
+// Labelled returns the positions of the texts for which match is true, such as "Stage". They become focal points, which the audience
+// faces. Shapes that cannot be drawn count too. f moves the zone's coordinates to those of the chart.
+//
+// Labelled ignores a shape's rotation on purpose. Stored charts have focal points that were computed this way, and importing the same
+// plan again must give a chart with the same hash.
 func (l pretixShapes) Labelled(f drawingFrame, match func(text string) bool) (points []chart.Point) {
 	for _, a := range l.items {
 		p := f.transform(chart.Point{X: a.position.X + a.textAt.X, Y: a.position.Y + a.textAt.Y})

@@ -154,7 +154,8 @@ func (d *draft) present() {
 	if d.canvas != nil {
 		d.warnings = append(d.canvas.Finish(d.chart), d.warnings...) // first: they are few, and the list is cut at maxWarnings
 	}
-	// The seat map treats a lone section of this name as unnamed anyway. The flag would only change the chart's hash.
+	// If the only section is called defaultSection, the seat map hides its name anyway. Clear the flag Unnamed then, because its only
+	// effect would be to give the chart another hash. A chart in Usher's own format is left as it was written.
 	if s := d.chart.Sections; len(s) == 1 && s[0].Name == defaultSection && d.ids != idsOwn {
 		s[0].Unnamed = false
 	}

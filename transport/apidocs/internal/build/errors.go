@@ -103,9 +103,9 @@ func (all problems) respond(write bool, operation *yaml.Node, codes []listed) er
 		}
 	}
 
-	// Group the codes by status: those that the operation lists, and those that every such operation can return. A code appears under
-	// its usual status, the one in errors.yaml, if it is common or is listed without a status. An entry with a status of its own adds
-	// the code under that status too.
+	// Group the operation's codes by status. Its codes are those in its x-errors, and the common ones, which need no listing. A code
+	// normally appears under the status that errors.yaml gives it. An entry such as {internal: 503} puts it under that other status.
+	// If the code is also common, or is listed again without a status, it appears under both.
 	byStatus := map[int][]string{}
 	for _, p := range all {
 		for _, entry := range codes {

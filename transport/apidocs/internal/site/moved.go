@@ -19,7 +19,8 @@ type moves struct {
 type alias struct{ ID, URL string }
 
 // parseMoves reads the format of moved.txt. Each line has an old URL and a new URL, and a line that begins with "# " is a comment. An
-// old URL with an anchor becomes an alias, on the new page if an earlier line has redirected the old page.
+// old URL without an anchor becomes a redirect. An old URL with an anchor becomes an alias on its page. If an earlier line has
+// redirected that page, the alias goes on the new page, where the browser ends up.
 func parseMoves(text string) moves {
 	m := moves{redirects: map[string]string{}, aliases: map[string][]alias{}}
 	for line := range strings.Lines(text) {
