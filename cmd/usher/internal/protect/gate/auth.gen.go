@@ -13,8 +13,9 @@ import (
 // guarded path needs a permit, the signed cookie of a visitor whom the waiting room has admitted. turnAway sends other visitors to the
 // queue.
 
-// Each kind of proxy has its own paths and headers. A proxy overwrites only the headers that it knows, so with one path for all, a
-// visitor could describe another request in the headers of another proxy.
+// A proxy describes the visitor's request to the gate in headers, and each kind of proxy uses different headers. It overwrites its own
+// headers, but passes the others on from the visitor, who could forge them. So each kind of proxy calls its own path, where the gate reads
+// only that proxy's headers.
 const (
 	authPath = Prefix + "auth"
 

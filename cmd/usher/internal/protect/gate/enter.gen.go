@@ -51,8 +51,10 @@ const (
 func (g *Gate) turnAway(w http.ResponseWriter, r *http.Request) {
 	v := visitorOf(r)
 
-	// Only a request for a page (a navigation) can follow a redirect to the queue, so requireAdmission gives any other a 401. A submitted
-	// form is redirected only if the visitor has a cookie already. The form then survives a long pause if the room has space.
+	// Only a request for a page (a navigation) can follow a redirect to the queue. Other requests, such as those of scripts, get a 401.
+	//
+	// A submitted form is redirected only if the visitor already has a cookie. This helps a visitor whose turn ran out while they filled
+	// in the form: if the room has space, they are admitted again at once, and the form still reaches the site.
 	isForm := !isRead(r)
 	formOfNewVisitor := isForm && v == ""
 	if !isNavigation(r) || formOfNewVisitor {

@@ -106,8 +106,8 @@ func (h *health) take() counts {
 	return taken
 }
 
-// capWorstVisitor lets the visitor with the most slow requests count only as much as the next one. An overloaded site is slow for
-// many, and one visitor who keeps calling a broken page must not stop the line. The caller holds mu.
+// capWorstVisitor lowers the count of the visitor with the most slow requests to the count of the runner-up. An overloaded site is slow
+// for many visitors, whereas one visitor who keeps calling a broken page must not stop the line. The caller holds mu.
 func (h *health) capWorstVisitor() {
 	if len(h.slow) == 0 {
 		return

@@ -10,8 +10,10 @@ import (
 	"unicode/utf8"
 )
 
-// paths has the lists of Config, without trailing slashes. The gate cannot know how the site reads a path. So guards match generously,
-// exceptions match strictly, and a path that servers disagree about is always guarded.
+// paths holds Config's lists of paths (Guard, Except, Done and LongPoll), without trailing slashes.
+//
+// The gate cannot know how the site interprets a path, so in doubt it guards the path. The guard /buy also matches /BUY and /buy.json, but
+// an exception matches only its exact spelling and the paths below it. A path that servers interpret differently is always guarded.
 type paths struct {
 	guard                  []string // after foldCase
 	except, done, longPoll []string

@@ -63,7 +63,8 @@ func (all *sessions) start(ctx context.Context, a admission) (*permit, error) {
 	if err != nil || all.doneAt(p.Ticket).IsZero() {
 		return p, err
 	}
-	// The visitor is back before their departure has reached Usher.
+	// The site has ended this visitor's turn, but Usher still accepts the admission, because it has not got the departure yet. Send the
+	// departure now, and refuse the admission.
 	if err := all.usher.leave(ctx, p.Ticket); err != nil {
 		return nil, err
 	}
@@ -141,9 +142,11 @@ func (all *sessions) remove(s *session) {
 	delete(all.due, s)
 }
 
-// admits reports whether the session of a genuine permit continues, and notes that its visitor is active. It calls Usher only if the lease
-// seems to have run out. If that call fails, only a visitor who is new to this gate is let in, since they may have been active at another
-// gate.
+// admits reports whether the session of a genuine permit continues, and notes that its visitor is active. It asks Usher only if the lease
+// seems to have run out.
+//
+// If Usher cannot be reached, the gate decides by itself. It turns away a visitor whom it has seen become idle. It lets in a visitor whom
+// it has never seen, because they may have been active at another gate.
 func (all *sessions) admits(r *http.Request, p *permit, now time.Time) bool {
 	all.mu.Lock()
 	defer all.mu.Unlock()
