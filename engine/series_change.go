@@ -222,7 +222,7 @@ func (e *instance) selectNights(ctx context.Context, ref *catalog.Event, filter 
 	}
 
 	for _, night := range all {
-		if filter.selects(night, named) {
+		if selectsNight(filter, night, named) {
 			selected = append(selected, newNightResult(night, caller.Reaches(night.ID)))
 		}
 	}
@@ -232,8 +232,8 @@ func (e *instance) selectNights(ctx context.Context, ref *catalog.Event, filter 
 	return selected, nil
 }
 
-// selects reports whether a night matches all fields of the filter. named is the set of f.EventIDs.
-func (f *NightFilter) selects(night datedNight, named map[string]bool) bool {
+// selectsNight reports whether a night matches all fields of the filter. named is the set of f.EventIDs.
+func selectsNight(f *NightFilter, night datedNight, named map[string]bool) bool {
 	if len(named) > 0 && !named[night.ID] {
 		return false
 	}
