@@ -10,8 +10,8 @@ import (
 type FailedRefund struct {
 	RefundFailedError
 	PaymentID string
-	Charge    string // the Key of the payment's Charge
-	Call      string // the Key of the refund's Call; empty: unknown
+	Charge    string // the idempotency key with which Usher created the payment
+	Call      string // the idempotency key with which Usher requested the refund, or empty if it is unknown
 	At        time.Time
 }
 

@@ -43,7 +43,9 @@ func (a *API) JoinAll(ctx context.Context, eventID string, all []*Request, respo
 	type pending struct {
 		index     int // in all
 		returnURL string
-		guessed   func(error) // nil unless the join tries a channel key; tells the limit on wrong keys the result
+		// guessed is set if the join presents the key of a presale. It must be called with the join's result, because a caller may
+		// try only a limited number of wrong keys.
+		guessed func(error)
 	}
 	sent := make([]pending, 0, len(all))
 	callers := make([]context.Context, 0, len(all))

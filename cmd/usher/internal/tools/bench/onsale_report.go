@@ -132,7 +132,7 @@ func (r *onsaleReport) Print(t *cli.Term) {
 	for _, row := range onsaleRows {
 		with := r.With.cell(row.format)
 		without := "-"
-		if row.room != roomOnly {
+		if !row.needsRoom {
 			without = r.Without.cell(row.format)
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t\n", row.name, with, without)
@@ -166,9 +166,9 @@ const (
 
 // onsaleRows lists the rows of the printed table.
 var onsaleRows = []struct {
-	name   string
-	room   bool // whether the row is roomOnly
-	format func(*onsaleColumn) string
+	name      string
+	needsRoom bool // the row is roomOnly
+	format    func(*onsaleColumn) string
 }{
 	{"people who came", bothSales, func(c *onsaleColumn) string { return fmt.Sprint(c.People) }},
 	{"peak arrivals/s", bothSales, func(c *onsaleColumn) string { return fmt.Sprint(c.PeakArrivals) }},
