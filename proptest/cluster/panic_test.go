@@ -22,7 +22,7 @@ const (
 	// badDoor is the door at which a check-in panics. It stands for personal data: no report may have it.
 	badDoor = "ada@example.org"
 	// storesCheckin is in CheckIn.apply. A panic after it leaves the state half changed.
-	storesCheckin = "default:\n\t\tout.Number = o.write(r.Ticket.Event).checkins.record(o.gen, now, r)"
+	storesCheckin = "default:\n\t\tout.Number = o.write(scan.Ticket.Event).checkins.record(o.gen, now, scan)"
 )
 
 // panicRun is a cluster with a bug, and the bookings that it has acknowledged.
