@@ -20,10 +20,20 @@ func TestFeedHoldsBackABookingWithoutALeader(t *testing.T) {
 	refs := nightsIn(t, e)
 	several := book(t, e, claim(t, e, engine.HoldRequest{Items: items(eventIDs(refs[:2]), "A-1")})).BookingID
 	single := book(t, e, hold(t, e, refs[2].ID, "A-1")).BookingID
+	// The capture of a payment is another change in the feed, so both must be done before the first read.
+	for _, id := range []string{several, single} {
+		eventually(t, "the payment is captured", func() bool {
+			return must(e.BookingByID(t.Context(), id))(t).PaymentStatus == engine.PaymentCaptured
+		})
+	}
 	awaitApplied(t, nodes)
 
 	noError(t, nodes[1].Close())
 	noError(t, nodes[2].Close())
+	// A leader that has lost its followers still confirms reads until its lease ends.
+	for _, ref := range refs {
+		eventually(t, "the last node steps down", func() bool { return e.Parts().Replicas.Leader(ref.Group) == nil })
+	}
 	got, page := readFeed(t, e, "")
 	if !slices.Equal(got, []string{single}) || !page.Incomplete {
 		t.Errorf("without a leader the feed has %q, want %q; incomplete: %v", got, single, page.Incomplete)
