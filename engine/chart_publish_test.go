@@ -134,6 +134,7 @@ func TestPublishingKeepsSeatsForResale(t *testing.T) {
 	if sold := bookFor(t, e, "bob", id, "A-1"); sold.Amount.Amount != 5000 {
 		t.Errorf("the listed seat is sold for %v", sold.Amount)
 	}
+	enginetest.Drain(t, e) // A listed seat counts as sold once the new buyer's payment is captured.
 	must(e.TakeBack(ctx, engine.ResaleRequest{BookingID: b.BookingID, SeatIDs: []string{"A-2"}}))(t)
 	var got []string
 	for _, it := range must(e.Resale(ctx, b.BookingID))(t).Items {
