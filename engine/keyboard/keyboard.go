@@ -59,7 +59,7 @@ func hasKeysOfHeader(text string) bool {
 	at := 0
 	for _, r := range text {
 		if at == len(header) { // the text has matched the whole header, and goes on
-			return len(distinct) > len(header)/2 // a text such as "aaaa…" fits any pattern, and is no ticket
+			return len(distinct) > len(header)/2 // a text such as "aaaa…" fits any pattern, but is not a ticket
 		}
 		arrived := unicode.ToLower(r)
 		scanned := rune(header[at])
