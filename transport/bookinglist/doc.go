@@ -5,6 +5,7 @@
 // whether an order is valid, and Read does not understand it, the error is an [UnclearError]. The mappings in [Options]
 // answer its questions.
 //
-// columns.go has the headers of other systems. read.go walks the lines, and asks status.go, events.go, places.go and
-// attendees.go about each. money.go then settles the amounts, which takes all lines of an order.
+// columns.go has the headers of other systems. read.go walks the lines, and asks status.go, events.go, places.go,
+// attendees.go and charge.go about each. money.go then settles the amounts, which takes all lines of an order, and
+// ambiguous.go decides what an unclear column of amounts means.
 package bookinglist

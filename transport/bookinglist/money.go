@@ -6,18 +6,14 @@ import (
 	"fmt"
 	"math/bits"
 	"slices"
-	"strconv"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// This file works out what was paid for each booking and ticket in a spreadsheet of bookings. It has two stages. As each line of the
-// file is read, readCharge records the line's amounts. Once all lines are read, settle turns them into the amounts of bookings and
-// tickets, which takes all lines of an order.
-//
-// Headers are often ambiguous: "Price" may be for one ticket or for the line, and "Total" for the line or for the order. The other
-// lines are used as evidence. If they do not decide, the user is asked (r.Ask), and nothing is imported.
+// This file works out what was paid for each booking and ticket in a spreadsheet of bookings. The amounts of each line have already
+// been read into a charge (charge.go). Once all lines are read, settle turns the charges into the amounts of bookings and tickets,
+// which takes all lines of an order. If a column's header is ambiguous, settle first finds out what it means (ambiguous.go).
 //
 // An order is all lines with one order number. It has one booking, a draft, for each of its events. A line is "left out" if it is
 // cancelled or not wanted: it then belongs to no booking, but the order's total may still include it. The col constants are fields,
@@ -27,99 +23,6 @@ const (
 	none      = -1        // in place of an amount that the line does not have
 	maxAmount = 1<<53 - 1 // the largest integer that is exact in JSON
 )
-
-var moneyFields = []int{colUnitPrice, colPrice, colLineTotal, colTotal, colFee, colDiscount, colRefunded, colLineRefunded, colOrderRefunded}
-
-// A charge is what a line says about money, in minor units.
-type charge struct {
-	row int // the line's number in the file
-
-	// These fields say what the line sells.
-	booking *draft // nil if the line is left out
-	first   int    // the index of the line's first ticket in the booking
-	tickets int    // the number of its tickets; 0 for a product that admits nobody, such as a programme
-	count   int    // the line's quantity
-	what    string // the product and area, which identify lines whose prices can be compared
-
-	// These fields hold the line's amounts.
-	currency    string
-	price       int64 // the price as the file gives it, until settlePrices makes it the whole line's; may be none
-	total       int64 // the amount in the column of totals; may be none
-	from        int   // the field that price was read from
-	change      int64 // the fees less the discounts
-	refund      int64 // the refund of this line
-	orderRefund int64 // the refund of the whole order
-	fee         int64 // the fee for the booking, not for a ticket
-}
-
-// readCharge reads the amounts of a line.
-func (r *reader) readCharge(row spreadsheet.Row, c *charge) error {
-	// Add up the cells of each money field. All amounts of a line must be in one currency. known collects the clues to that currency,
-	// from the line, the column's header, the user's choice and the event.
-	var sums [columns]int64
-	var has [columns]bool
-	known := r.currenciesOf(row)
-	for _, field := range moneyFields {
-		for _, at := range r.All(field) {
-			if row.Cell(at) == "" {
-				continue
-			}
-			isAdjustment := field >= colFee // a fee, a discount or a refund
-			if isAdjustment && spreadsheet.IsBlank(row.Cell(at)) {
-				continue
-			}
-			known.Header = r.currencies[at]
-			known.Chosen = cmp.Or(r.currency, c.currency)
-			m, err := r.amounts.Read(row, at, known)
-			if err != nil {
-				return err
-			}
-			c.currency = cmp.Or(c.currency, m.Currency)
-			if c.currency != m.Currency {
-				return fmt.Errorf("it has amounts in %s and %s", c.currency, m.Currency)
-			}
-			sums[field] += m.Amount
-			has[field] = true
-		}
-	}
-
-	// Fill in the charge from the sums.
-	for _, field := range []int{colUnitPrice, colPrice, colLineTotal} { // the last is the most certain
-		if has[field] {
-			c.price = sums[field]
-			c.from = field
-		}
-	}
-	if has[colTotal] {
-		c.total = sums[colTotal]
-	}
-	c.change = sums[colFee] - sums[colDiscount]
-	c.refund = sums[colRefunded] + sums[colLineRefunded]
-	c.orderRefund = sums[colOrderRefunded]
-	return r.readBookingFee(row, c)
-}
-
-// readBookingFee reads the booking fee of Usher's export. It is in the same unit as the column price: minor in CSV, major in a workbook.
-func (r *reader) readBookingFee(row spreadsheet.Row, c *charge) (err error) {
-	at := r.At(colOrderFee)
-	if spreadsheet.IsBlank(row.Cell(at)) || c.price == none {
-		return nil
-	}
-
-	// Find out whether the fee is in minor units. It is if the cell of the column "price" equals c.price, which is in minor units. A
-	// price of 0 is the same in both units, so the kind of file then decides: a file without a sheet name is CSV.
-	minor := r.Sheet.Sheet == ""
-	if c.price > 0 {
-		minor = row.Cell(slices.Index(r.Header.Cells, "price")) == strconv.FormatInt(c.price, 10)
-	}
-	if n, err := strconv.ParseUint(row.Cell(at), 10, 53); minor && err == nil {
-		c.fee = int64(n)
-		return nil
-	}
-	m, err := r.amounts.Read(row, at, spreadsheet.Currencies{Line: c.currency})
-	c.fee = m.Amount
-	return err
-}
 
 // settle gives the bookings and their tickets their amounts.
 func (r *reader) settle() {
@@ -150,73 +53,6 @@ func (r *reader) settle() {
 	}
 }
 
-// checkPaid asks about a column "Paid" that has only 1 and 0, which may be yes and no.
-func (r *reader) checkPaid() {
-	at := r.At(colTotal)
-	if at < 0 || r.Columns[at].Mapped() || spreadsheet.Word(r.Columns[at].Header) != "paid" {
-		return
-	}
-	for row := range r.Lines() {
-		if cell := row.Cell(at); cell != "" && cell != "0" && cell != "1" {
-			return
-		}
-	}
-	header := r.Columns[at].Header
-	r.Ask(r.Header.Number, "column", header, "column %s has only 1 and 0. Choose %s if it says whether an order is paid, or %s if these are amounts",
-		spreadsheet.Quote(header), spreadsheet.Choice("status"), spreadsheet.Choice("total"))
-}
-
-// evidence records whether a column's amounts seem to be per item or for the whole. For a price, that is per ticket or for the line.
-// For a total, it is per line or for the order.
-type evidence struct {
-	perItem, forWhole bool // some lines support this reading
-	neither           bool // some lines fit neither reading, so others may fit one by chance
-}
-
-func (e evidence) isClear() bool { return e.perItem != e.forWhole && !e.neither }
-
-// comparePrices adds the evidence of two lines that sell the same product: does the price stay the same, or grow with the quantity?
-func (e *evidence) comparePrices(a, b *charge) {
-	same := a.price == b.price
-	grows := a.price*int64(b.count) == b.price*int64(a.count)
-	switch {
-	case same && grows: // the quantities are equal, which shows nothing
-	case same:
-		e.perItem = true
-	case grows:
-		e.forWhole = true
-	default:
-		e.neither = true
-	}
-}
-
-// decide reports whether a field's amounts are per item or for the whole. If the evidence is clear, it decides.
-//
-// Otherwise the header may help. Usher documents the headers "price" and "total" as amounts for the whole. If the column has exactly
-// that header, and no line suggests otherwise, decide assumes this meaning. It then adds a warning at row, in which rule describes the
-// meaning.
-//
-// In all other cases ok is false, and the caller must ask the user.
-func (r *reader) decide(field int, e evidence, row int, rule string) (perItem, ok bool) {
-	if e.isClear() {
-		return e.perItem, true
-	}
-	if header := r.Columns[r.At(field)].Header; header == fields[field].Name && !e.perItem {
-		r.Warn(row, "column %s was read as %s", spreadsheet.Quote(header), rule)
-		return false, true
-	}
-	return false, false
-}
-
-// isExplicit reports whether a field's header, or the user's mapping, leaves no doubt about what its amounts are for. It is also true
-// if the file lacks the field.
-func (r *reader) isExplicit(field int) bool {
-	return !r.Has(field) || r.Columns[r.At(field)].Mapped() || explicit[spreadsheet.Word(r.Columns[r.At(field)].Header)]
-}
-
-// explicit lists the headers that say clearly what their amounts are for.
-var explicit = spreadsheet.WordSet("order total, booking total, Bestellsumme, amount, Betrag, montant, importe")
-
 // settlePrices converts each price to that of its whole line, with fees and discounts. "Price" may be that of one ticket.
 func (r *reader) settlePrices() {
 	priceIsPerTicket := !r.isExplicit(colPrice) && r.pricesAreForEach()
@@ -237,132 +73,6 @@ func (r *reader) settlePrices() {
 				}
 			}
 		}
-	}
-}
-
-// priceEvidence collects the evidence on whether prices are per ticket or per line. It also returns the lines whose amount depends on
-// the answer. If an order has a single line with several tickets and a total, the total is enough, so priceEvidence sets that line's
-// price to none.
-func (r *reader) priceEvidence() (found evidence, ambiguous []*charge) {
-	seen := map[string]charge{} // the first line that sells each product
-	for _, o := range r.orders {
-		for i := range o.charges {
-			c := &o.charges[i]
-			if c.price <= 0 || c.from != colPrice || c.booking == nil {
-				continue
-			}
-			if other, ok := seen[c.what]; !ok {
-				seen[c.what] = *c
-			} else if c.what != "" {
-				found.comparePrices(c, &other)
-			}
-
-			// The question matters only for a line of several tickets whose price does not follow from the order's total.
-			switch {
-			case c.count == 1:
-			case len(o.charges) == 1 && c.total != none: // the total is all that is needed
-				found.perItem = found.perItem || c.price*int64(c.count) == c.total
-				found.forWhole = found.forWhole || c.price == c.total
-				c.price = none
-			default:
-				ambiguous = append(ambiguous, c)
-			}
-		}
-	}
-	return found, ambiguous
-}
-
-// pricesAreForEach reports whether the price column gives the price of each ticket, rather than of the whole line.
-func (r *reader) pricesAreForEach() bool {
-	found, ambiguous := r.priceEvidence()
-	if len(ambiguous) == 0 {
-		return false
-	}
-
-	// Tell the user how the column was read, or ask if the evidence does not decide.
-	c := ambiguous[0]
-	header := r.Columns[r.At(colPrice)].Header
-	const ofLine = "the price of the whole line, not of each ticket"
-	perTicket, ok := r.decide(colPrice, found, c.row, ofLine)
-	switch {
-	case perTicket:
-		r.Warn(c.row, "column %s was read as the price of each ticket, as the other lines suggest", spreadsheet.Quote(header))
-	case found.isClear():
-		r.Warn(c.row, "column %s was read as %s, as the other lines suggest", spreadsheet.Quote(header), ofLine)
-	case !ok:
-		r.Ask(c.row, "column", header, "column %s may be the price of each of the %d tickets, or of all together. Choose %s for each, or %s for all",
-			spreadsheet.Quote(header), c.count, spreadsheet.Choice("unit_price"), spreadsheet.Choice("price"))
-	}
-	return perTicket
-}
-
-// totalsAreForLines reports whether the total column gives the total of each line, rather than the order's total repeated on each
-// line.
-func (r *reader) totalsAreForLines() bool {
-	if r.isExplicit(colTotal) {
-		return false
-	}
-	var found evidence
-	ambiguousRow := 0
-	for _, o := range r.orders {
-		if len(o.charges) < 2 {
-			continue
-		}
-
-		total := o.total()
-		totals, differ := o.countTotals()
-		allZero := !differ && total == 0
-		if totals < 2 || allZero {
-			continue // both readings give the same sum
-		}
-
-		// Totals that differ, or that equal the lines' prices, belong to the lines. A repeated sum of the prices belongs to the order.
-		ambiguousRow = cmp.Or(ambiguousRow, o.charges[1].row)
-		equalPrices := !slices.ContainsFunc(o.charges, func(c charge) bool { return c.price != c.total })
-		if differ || equalPrices {
-			found.perItem = true
-		} else if sum(o.charges, nil) == total {
-			found.forWhole = true
-		}
-	}
-	if ambiguousRow == 0 {
-		return false
-	}
-
-	// Decide by the evidence, or else ask the user.
-	header := r.Columns[r.At(colTotal)].Header
-	lines, ok := r.decide(colTotal, found, ambiguousRow, "the total of the whole order, repeated on each of its lines")
-	if !ok {
-		r.Ask(ambiguousRow, "column", header, "column %s may be the amount of each line, or that of the order, repeated on its lines. Choose %s for the line's, or %s for the order's",
-			spreadsheet.Quote(header), spreadsheet.Choice("line_total"), spreadsheet.Choice("total"))
-	}
-	return lines
-}
-
-// checkRefunds asks about refunds that may be those of the lines, or that of their order, repeated as its total is.
-func (r *reader) checkRefunds(totalsAreForLines bool) {
-	if !r.Has(colRefunded) || totalsAreForLines {
-		return
-	}
-	ambiguousRow := 0
-	for _, o := range r.orders {
-		first := int64(0)
-		hasTotal := o.total() != none
-		for _, c := range o.charges {
-			switch {
-			case c.refund == 0:
-			case first == 0:
-				first = c.refund
-			case c.refund != first:
-				return // refunds that differ within an order must be per line
-			case hasTotal && len(o.bookings) > 0:
-				ambiguousRow = cmp.Or(ambiguousRow, c.row)
-			}
-		}
-	}
-	if header := r.Columns[r.At(colRefunded)].Header; ambiguousRow != 0 {
-		r.Ask(ambiguousRow, "column", header, "column %s may be the refund of each line, or that of the order, repeated on its lines. Choose %s for the line's, or %s for the order's",
-			spreadsheet.Quote(header), spreadsheet.Choice("line_paid_back"), spreadsheet.Choice("order_paid_back"))
 	}
 }
 
