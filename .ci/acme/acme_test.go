@@ -43,14 +43,25 @@ type authority struct {
 	roots  *x509.CertPool
 }
 
-// freePort returns a port of loopback that nobody uses.
-func freePort(t *testing.T) int {
+// reservePort returns a port of loopback on which nobody listens. A connection to the port stays open until the test ends, so the
+// kernel gives the port to no program that asks for any free one. A Go program that names the port can still listen on it.
+func reservePort(t *testing.T) int {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer l.Close()
+	client, err := net.Dial("tcp", l.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = client.Close() })
+	server, err := l.Accept()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = server.Close() })
 	return l.Addr().(*net.TCPAddr).Port
 }
 
@@ -59,7 +70,7 @@ func newAuthority(t *testing.T, port int) *authority {
 	t.Helper()
 	t.Setenv("PEBBLE_VA_NOSLEEP", "1")
 	quiet := log.New(io.Discard, "", 0)
-	names := fmt.Sprintf("127.0.0.1:%d", freePort(t))
+	names := fmt.Sprintf("127.0.0.1:%d", reservePort(t))
 	dns, err := challtestsrv.New(challtestsrv.Config{Log: quiet, DNSAddrs: []string{names}})
 	if err != nil {
 		t.Fatal(err)
@@ -71,7 +82,7 @@ func newAuthority(t *testing.T, port int) *authority {
 
 	store := db.NewMemoryStore()
 	issuer := ca.New(quiet, store, "", "ecdsa", 0, 1, map[string]ca.Profile{"default": {ValidityPeriod: life}})
-	checks := va.New(quiet, freePort(t), port, false, names, store)
+	checks := va.New(quiet, reservePort(t), port, false, names, store)
 	front := wfe.New(quiet, store, checks, issuer, []string{"pebble.test"}, false, false, 1, 1)
 	a := &authority{server: httptest.NewTLSServer(front.Handler()), caFile: filepath.Join(t.TempDir(), "ca.pem"), roots: x509.NewCertPool()}
 	t.Cleanup(a.server.Close)
@@ -176,7 +187,7 @@ func browse(t *testing.T, a *authority, port int, domain string) string {
 }
 
 func TestCertificates(t *testing.T) {
-	port := freePort(t)
+	port := reservePort(t)
 	data := filepath.Join(t.TempDir(), "data")
 	a := newAuthority(t, port)
 	n := serve(t, a, port, data, "shop.test", "www.shop.test")
@@ -225,7 +236,7 @@ func TestCertificates(t *testing.T) {
 
 // TestDomainElsewhere checks that operators learn why a domain gets no certificate, and that the node goes on.
 func TestDomainElsewhere(t *testing.T) {
-	port := freePort(t)
+	port := reservePort(t)
 	n := serve(t, newAuthority(t, port), port, filepath.Join(t.TempDir(), "data"), "away.test")
 	if line := n.await(t, "no HTTPS certificate was issued"); !strings.Contains(line, "127.0.0.2") && !strings.Contains(line, "refused") {
 		t.Error(line)
@@ -238,7 +249,7 @@ func TestDomainElsewhere(t *testing.T) {
 func TestGateway(t *testing.T) {
 	n := start(t, "serve", "--data", filepath.Join(t.TempDir(), "data"), "--listen", "127.0.0.1:0", "--admin-listen", "off")
 	upstream := strings.TrimPrefix(n.await(t, "usher: serving"), "usher: serving ")
-	port := freePort(t)
+	port := reservePort(t)
 	cache := t.TempDir()
 	a := newAuthority(t, port)
 	g := start(t, "gateway", "--upstream", upstream, "--listen", fmt.Sprint("127.0.0.1:", port),

@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"io"
 	"log"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
+	"net/netip"
 	"net/url"
 	"os"
 	"os/exec"
@@ -98,7 +98,7 @@ func startSeaweed(t *testing.T, buckets ...string) *seaweed {
 		"-master.volumeSizeLimitMB=256", "-volume.max=64", "-volume.preStopSeconds=0", "-filer.localSocket=filer.sock",
 		"-s3", "-s3.config=s3.json", "-s3.port.iceberg=0", "-s3.localSocket=s3.sock",
 	}
-	ports := freePorts(t, 8)
+	ports := reservePorts(t, 8)
 	for i, server := range []string{"s3", "master", "volume", "filer"} {
 		args = append(args, fmt.Sprintf("-%s.port=%d", server, ports[2*i]), fmt.Sprintf("-%s.port.grpc=%d", server, ports[2*i+1]))
 		// No flag moves these sockets.
@@ -156,11 +156,11 @@ func (s *seaweed) open(t *testing.T, path string) objectstore.Store {
 	return must(storeurl.Open(t.Context(), s.location(path)))
 }
 
-func freePorts(t *testing.T, n int) (ports []int) {
+// reservePorts returns n ports of 127.0.0.1 that no other program is given until the test ends.
+func reservePorts(t *testing.T, n int) (ports []uint16) {
 	for range n {
-		ln := must(net.Listen("tcp", "127.0.0.1:0"))
-		defer testkit.Close(t, ln) // only at the end, so that they differ
-		ports = append(ports, ln.Addr().(*net.TCPAddr).Port)
+		address := netip.MustParseAddrPort(testkit.ReservePort(t))
+		ports = append(ports, address.Port())
 	}
 	return ports
 }
