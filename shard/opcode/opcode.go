@@ -114,7 +114,7 @@ func All() []*Op { return slices.Clone(defined) }
 
 // Newest is the newest cluster version that this release supports. It need not have ops of its own: a version may only
 // change what existing commands do.
-const Newest uint32 = 18
+const Newest uint32 = 19
 
 // New returns an empty command of the op's type.
 func (op *Op) New() Command { return op.empty() }
