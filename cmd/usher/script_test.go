@@ -59,6 +59,7 @@ func (w moreInParallel) Run() int {
 //	kill9 NAME           send SIGKILL and wait
 //	[!] http METHOD URL [BODY]   the response is in stdout; ! wants a status of 400 or more
 //	shop NAME SECRETS    start a receiver of webhooks, $NAME is its address; see startShop
+//	stripe NAME FILE     start a fake of Stripe, $NAME is its address; see startStripe
 //	answers NAME FILE [FIELD…]  compare answers with those of an earlier release; see answersAsBefore
 //	retries NAME FILE    retry the claims that an earlier release has granted; see retriesAsBefore
 //	envfile FILE         set a variable for each line NAME=VALUE
@@ -115,7 +116,7 @@ func runScripts(t *testing.T, scripts []string, vars ...string) {
 			"server": startServer, "interrupt": interrupt, "kill9": kill, "http": call, "flip": flip,
 			"ended": ended, "seats": seats, "truncate": truncate, "shop": startShop, "keep": keep, "answers": answersAsBefore,
 			"retries": retriesAsBefore, "nodowntime": noDowntime, "eventually": eventually, "await": await, "powershell": powershell, "fields": fields,
-			"envfile": envFile,
+			"envfile": envFile, "stripe": startStripe,
 		},
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,

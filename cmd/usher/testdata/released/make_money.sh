@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # make_money.sh USHER NAME: has the binary USHER, of a release, store bookings with long ledgers, and keeps them in NAME/money with
-# their ledgers, reports and tills. It also keeps what that binary makes of the bookings that each release has stored, since the early
-# ones showed no ledgers. money.txtar compares all that. Needs curl and python3.
+# their ledgers, reports and tills. It also keeps what that binary makes of the other stored bookings, unless an earlier release has
+# done that: the early ones showed no ledgers. money.txtar compares all that. Needs curl and python3.
 set -euo pipefail
 usher=$(realpath "$1") released=$(realpath "$(dirname "$0")")
 to=$released/$2/money work=$(mktemp -d)
@@ -143,6 +143,7 @@ for stored in "$released"/*/{data,resale,season/data}.tar.gz; do
     name=${stored#"$released/"}
     name=${name%.tar.gz}
     name=${name//\//-}
+    ! compgen -G "$released/*/money/$name.answers" >/dev/null || continue
     mkdir "$name"
     tar -xzf "$stored" -C "$name"
     start "$name"
