@@ -107,6 +107,9 @@ var script = []call{
 	{method: "PATCH", path: "/v1/events/{gated}/room", body: `{"new_per_minute":30,"reason":"slower"}`},
 	{method: "PATCH", path: "/v1/events/{gated}/room", body: `{"message":"Doors open at eight"}`},
 	{method: "GET", path: "/v1/events/{gated}/room/progress", until: `"message"`},
+	{method: "POST", path: "/v1/events/{gated}/room/health", body: `{"requests":100,"slow":1}`},
+	{method: "GET", path: "/v1/events/{gated}/networks"},
+	{method: "DELETE", path: "/v1/events/{gated}/networks/{network}"},
 	{method: "GET", path: "/v1/events/{gated}/room/draw"},
 	{method: "GET", path: "/v1/events/{gated}/room/entrants"},
 	{method: "DELETE", path: "/v1/queue/{ticket}"},
@@ -204,6 +207,9 @@ var script = []call{
 	{method: "POST", path: "/v1/events/{night}/series/vouchers", body: `{"items":[{"code":"SUMMER","percent":10}]}`},
 	{method: "POST", path: "/v1/events/{night}/series/vouchers/withdraw", body: `{"items":[{"code":"SUMMER"}]}`},
 	{method: "GET", path: "/v1/events/{night}/series"},
+	{method: "GET", path: "/v1/events/{night}/series/availability", query: "?through={second_night}"},
+	{method: "GET", path: "/v1/events/{night}/seats", query: "?through={second_night}"},
+	{method: "POST", path: "/v1/quotes", body: `{"event_id":"{night}","through":"{second_night}","seat_ids":["A-5"]}`},
 	{method: "PUT", path: "/v1/events/{night}/packages/{package}", body: `{"event_ids":["{night}","{second_night}"],"prices":{"stalls":{"amount":8000,"currency":"EUR"}}}`},
 	{method: "GET", path: "/v1/events/{night}/packages"},
 	{method: "GET", path: "/v1/events/{night}/packages/{package}/seats"},
@@ -361,6 +367,7 @@ func (p *pair) calls() error {
 		s.kept["deadline"] = time.Now().AddDate(0, 0, 14).Format(time.DateOnly)
 		s.kept["draw_id"] = strings.Repeat("0", 32)
 		s.kept["chunk"] = "0"
+		s.kept["network"] = "net_1a2b3c4d"
 	}
 	for i := range script {
 		c := &script[i]

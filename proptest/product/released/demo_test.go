@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/proptest/process"
 )
 
-// TestDemoKeepsTheDataOfARelease: the replicas that a release's demo ran in one engine open as the nodes of a cluster, with their sales.
+// TestDemoKeepsTheDataOfARelease: the data directory of a release's demo opens with its sales.
 func TestDemoKeepsTheDataOfARelease(t *testing.T) {
 	t.Parallel()
 	released, _ := newest(t)

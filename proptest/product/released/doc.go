@@ -1,7 +1,7 @@
-// Package released compares this source with the newest release, because what users have built on that release must keep
-// working. Everything that the release has must still be there: commands, flags and environment variables; responses with their
-// fields; websocket frames; metrics; and the exported names of Go packages. This source may have more of each. Messages and
-// help texts are not compared. Nodes, gateways and JavaScript clients of the two must also work together.
+// Package released checks that a program which follows the manual of the newest release keeps working. The release's commands, flags
+// and environment variables, response fields, websocket frames and metrics must all still be there, and the Go code that its manual
+// shows must compile and pass its tests. Messages and help texts are not compared. Nodes, gateways and JavaScript clients of the two
+// must also work together.
 //
 //	go test -tags slow ./proptest/product/released
 package released

@@ -29,13 +29,6 @@ func reportLost(t *testing.T, lost []string, err error) {
 	}
 }
 
-func TestGoAPIStays(t *testing.T) {
-	t.Parallel()
-	_, source := newest(t)
-	lost, err := lostOfGoAPI(source, "../../..")
-	reportLost(t, lost, err)
-}
-
 func TestCommandLineStays(t *testing.T) {
 	t.Parallel()
 	binary, _ := newest(t)
