@@ -88,7 +88,8 @@ func (r *reader) listAttendees(b *draft) {
 		return
 	}
 
-	// Spread the attendees over the fields that are still free. Stop with a warning at the engine's limits.
+	// Spread the attendees over the fields that are still free. An order that exceeds the engine's limits is rejected,
+	// because no erasure could find the attendees who are left over.
 	freeFields := max(1, min(maxAttendeeFields, maxFields-len(b.Metadata)))
 	size := b.sizeOfDetails()
 	fieldNumber := 0
@@ -99,7 +100,7 @@ func (r *reader) listAttendees(b *draft) {
 		text := strings.Join(some, ", ")
 		size += len(key) + len(text)
 		if size > maxDetails || len(text) > maxValue || len(b.Metadata) >= maxFields {
-			r.unlisted.Add(b.row, fmt.Sprintf("order %s has no room for the addresses of all its attendees, so an erasure by such an address will not find their names", b.OrderReference))
+			r.reject(b, b.row, fmt.Errorf("order %s has too many attendees to store their addresses, by which an erasure finds them: split it into smaller orders", b.OrderReference))
 			return
 		}
 		r.addMetadata(b, key, text)

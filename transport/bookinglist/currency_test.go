@@ -114,8 +114,14 @@ func TestAttendeesOfLargeOrders(t *testing.T) {
 			file += fmt.Sprintf("1,pit,Guest %d,guest%d@example.org\n", i, i)
 		}
 		l := read(t, file, Options{EventID: night})
+		if !fits {
+			if len(l.Bookings) != 0 || len(l.Problems) != 1 || !strings.Contains(l.Problems[0].Problem, "too many attendees") {
+				t.Errorf("%d attendees: %d bookings; %v", n, len(l.Bookings), l.Problems)
+			}
+			continue
+		}
 		m := l.Bookings[0].Metadata
-		if listed := strings.Count(fmt.Sprint(m), "@"); len(m) > maxFields || fits != (listed == n-1) || fits != (len(l.Warnings) == 0) {
+		if listed := strings.Count(fmt.Sprint(m), "@"); len(m) > maxFields || listed != n-1 || len(l.Warnings) != 0 {
 			t.Errorf("%d attendees: %d are in %d fields; %v", n, listed, len(m), l.Warnings)
 		}
 	}

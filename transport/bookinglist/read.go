@@ -145,7 +145,6 @@ type reader struct {
 	reduced     spreadsheet.Repeated // orders that cost less than their prices
 	free        spreadsheet.Repeated // lines without a price
 	foreign     spreadsheet.Repeated // orders in another currency than their event's
-	unlisted    spreadsheet.Repeated // orders without room for all attendees' addresses
 	unmailable  spreadsheet.Repeated // invalid e-mail addresses
 	differ      []string             // metadata keys whose values differ within an order
 	firstDiffer int                  // the first line with such a difference
@@ -457,6 +456,9 @@ func (r *reader) result() (bookings []Booking) {
 			r.checkCurrency(b)
 			r.checkEmail(b)
 			r.listAttendees(b)
+			if b.rejected {
+				continue
+			}
 			b.Tickets = slices.Clip(b.Tickets)
 
 			// The list of tickets is needed only if it gives a type, a name or an amount.
@@ -472,7 +474,7 @@ func (r *reader) result() (bookings []Booking) {
 	if r.differ != nil {
 		r.Warn(r.firstDiffer, "the lines of an order differ in %s: the first value is kept", spreadsheet.ListNames(spreadsheet.QuoteAll(r.differ)))
 	}
-	r.Report(r.skipped, r.extras, empty, r.reduced, r.free, r.cut, r.foreign, r.unlisted, r.unmailable)
+	r.Report(r.skipped, r.extras, empty, r.reduced, r.free, r.cut, r.foreign, r.unmailable)
 	r.Report(r.amounts.Notes()...)
 	r.Finish()
 	return bookings
