@@ -111,7 +111,7 @@ func TestWarningsOfDates(t *testing.T) {
 		"begins-late":        {begins("2030-05-02 10:00"), nothing, "onsale_at", ""},
 		"moved-before-sale":  {begins("2030-04-20 10:00"), date("2030-04-10"), "", "onsale_at"},
 		"opens-again":        {both(date("2030-03-01"), ends("2030-03-01 19:30")), both(date("2030-06-01"), func(s *engine.EventSpec) { s.OffsaleAt = nil }), "event_date", "offsale_at"},
-		"room-has-opened":    {queue, begins("2030-04-20 10:00"), "", "waiting_room"},
+		"room-has-opened":    {queue, begins("2030-04-20 10:00"), "", ""},
 		"room-moves-with-it": {both(queue, begins("2030-04-10 10:00")), begins("2030-04-20 10:00"), "", ""},
 	} {
 		spec := inBerlin(venue, "2030-05-01")

@@ -123,7 +123,7 @@ func (r *Room) admitTicket(now int64, lane uint8, slot uint32, withSeats uint64,
 // allowedAdmissions returns how many tickets may be admitted at now. It is the lowest of four limits: the pace, NewPerMinute,
 // MaxActive, and the free places of a room with a guarantee.
 func (r *Room) allowedAdmissions(now int64) uint32 {
-	if r.phase == Before || r.state == Paused || r.state == Closed {
+	if r.phase == Before || r.state == Paused || r.state == Closed || r.postponedUntil(now) > 0 {
 		return 0
 	}
 	lastMinute := r.admissions.count(now)

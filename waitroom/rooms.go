@@ -39,6 +39,7 @@ type Rooms struct {
 	onWrite    func(event uint32)
 	version    func() uint32
 	guestRules func(event uint32) network.Rules
+	saleBegins func(event uint32) int64
 }
 
 // New returns an empty set of rooms, which ask inv about seats.
@@ -52,6 +53,7 @@ func New(inv Inventory) *Rooms {
 		onWrite:    func(uint32) {},
 		version:    func() uint32 { return opcode.Newest },
 		guestRules: func(uint32) network.Rules { return network.Rules{} },
+		saleBegins: func(uint32) int64 { return 0 },
 	}
 }
 

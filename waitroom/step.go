@@ -171,6 +171,9 @@ func (r *Room) nextDue(now int64) int64 {
 	if r.due(now) {
 		return now
 	}
+	if until := r.postponedUntil(now); until > 0 {
+		return min(next, until)
+	}
 
 	// If only the rate limits hold tickets back, any moment may be the next turn.
 	admits := r.phase != Before && r.state != Paused && r.state != Closed

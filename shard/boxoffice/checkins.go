@@ -381,6 +381,27 @@ func (c *UndoCheckIn) apply(o *Office, now int64, out *shard.Result) {
 	}
 }
 
+// UndoScansVersion is the cluster version with ChangeEvent.UndoScansBefore.
+const UndoScansVersion = 19
+
+// undoScansBefore undoes an event's scans from before a time, in unix ms.
+func (o *Office) undoScansBefore(now int64, event uint32, before int64) {
+	if before == 0 {
+		return
+	}
+	var earlier []uint32
+	for n, scan := range o.read(event).checkins.all() {
+		if scan.Undone == 0 && scan.At < before {
+			earlier = append(earlier, n)
+		}
+	}
+	for _, n := range earlier {
+		scans := &o.write(event).checkins
+		scans.undo(o.gen, now, n)
+		o.seats.NoteChange(now, event, scans.get(n).Ticket.Booking, inventory.ChangeCheckedIn, nil)
+	}
+}
+
 // Checkin returns one of an event's check-ins; ok is false if there is none. Read-only.
 func (o *Office) Checkin(event, n uint32) (c Checkin, ok bool) {
 	if r := o.read(event).checkins.get(n); r != nil {

@@ -50,6 +50,9 @@ type ChangeEvent struct {
 	Vouchers      []Voucher   // changes of the voucher list, made after DropOverrides
 	Override      bool        // Channels may take places that a waiting room has promised
 	Room          *RoomChange // if nil, the waiting room stays as it is, and so must Rules.Gated
+	// UndoScansBefore is when the new date of a postponed event begins, in unix ms, or 0. Earlier scans at the door are undone, so that
+	// their tickets admit again.
+	UndoScansBefore int64
 }
 
 var opChangeEvent = opcode.Define[ChangeEvent](opcode.Op{Number: 2, Since: 8, Office: true})
@@ -76,10 +79,14 @@ func (c *ChangeEvent) Fields(f *fields.Fields) {
 	c.Limits.ListNewer(f) // the limits that were added later follow the fields of released logs
 	listRoomChange(f, &c.Room)
 	f.Bool(&c.Override)
+	f.I64(&c.UndoScansBefore)
 }
 
 // MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
 func (c *ChangeEvent) MinVersion() uint32 {
+	if c.UndoScansBefore != 0 {
+		return UndoScansVersion
+	}
 	if c.Override {
 		return shard.GuaranteeVersion
 	}
@@ -125,6 +132,7 @@ func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 				o.write(c.Event).waitlist.distrustSettings(o.gen) // waiting parties may have copies of the old vouchers
 			}
 			o.changeVouchers(c.Event, c.Vouchers)
+			o.undoScansBefore(now, c.Event, c.UndoScansBefore)
 			out.Count = o.noteNewSettings(now, c.Event, history)
 		}
 	})

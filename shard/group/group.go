@@ -41,6 +41,7 @@ func join(seats *shard.State, rooms *waitroom.Rooms, office *boxoffice.Office) G
 	rooms.OnWrite(seats.Writes().Note)
 	rooms.FollowVersion(seats.Version)
 	rooms.FollowGuestRules(view.guestRules)
+	rooms.FollowSales(view.saleBegins)
 
 	// The office asks the rooms who comes before a waiting list, and holds seats for the buyers whom the rooms admit.
 	office.SetQueues(rooms)

@@ -34,6 +34,14 @@ func (v seatsView) Left(event uint32, now int64) bool {
 	return e.HasSeatsLeft() && !tooFewToPromise(e, now)
 }
 
+// saleBegins returns when an event's sale begins, in unix ms.
+func (v seatsView) saleBegins(event uint32) int64 {
+	if e := v.state.Live(event); e != nil {
+		return e.OnsaleAt()
+	}
+	return 0
+}
+
 // Over reports whether an event's sale has ended.
 func (v seatsView) Over(event uint32, now int64) bool {
 	if v.state.Archived(event) {

@@ -92,6 +92,10 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 		return nil, err
 	}
 	cmd.Room = room.cmd
+	cmd.UndoScansBefore, err = scansToUndo(ctx, ref, next)
+	if err != nil {
+		return nil, err
+	}
 
 	// Work out the warnings that depend on the event's state, and encode the settings.
 	warnings, err := m.scheduleWarnings(ctx, ref, next, cmd.OffsaleAt)

@@ -14,7 +14,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/waitroom"
 )
 
 // This file checks an event's date and sale times: it warns about changes, and rejects two events at one venue and time. Unique
@@ -38,8 +37,22 @@ func saleEndAfter(ref *catalog.Event, next *settings.Settings) (int64, error) {
 	return next.DefaultOffsale(time.UnixMilli(ref.Created))
 }
 
-// scheduleWarnings lists what a change to the settings next, with this end of sale in unix ms, does to the event's sale, its holds,
-// its blocks and its waiting room.
+// scansToUndo returns the time before which scans at the door were for an event's former date, in unix ms. It returns 0 if the date
+// stays or nobody has come in. Scans on the new date itself count, because the date may only have been corrected.
+func scansToUndo(ctx context.Context, ref *catalog.Event, next *settings.Settings) (int64, error) {
+	if next.EventDate == ref.Settings.EventDate {
+		return 0, nil
+	}
+	return txn.Get(ctx, ref, func(v txn.View) (int64, error) {
+		if len(v.Office.Doors(v.No)) == 0 {
+			return 0, nil
+		}
+		return next.StartOfDay().UnixMilli(), nil
+	})
+}
+
+// scheduleWarnings lists what a change to the settings next, with this end of sale in unix ms, does to the event's sale, its holds
+// and its blocks.
 func (m *Manager) scheduleWarnings(ctx context.Context, ref *catalog.Event, next *settings.Settings, offsale int64) ([]chart.Problem, error) {
 	was := settings.Schedule{Settings: &ref.Settings, Offsale: ref.Offsale}
 	now := m.Replicas.Reader(ref.Group).Now()
@@ -59,16 +72,6 @@ func (m *Manager) scheduleWarnings(ctx context.Context, ref *catalog.Event, next
 				"holds that outlast the event on %s: %d. If they are not paid, their seats stay empty: shorten or release them", next.When(), n)})
 		}
 	}
-	if next.WaitingRoom != nil && next.Onsale() != was.Onsale() && next.Onsale() > now {
-		opened, err := m.roomHasOpened(ref)
-		if err != nil {
-			return nil, err
-		}
-		if opened {
-			all = append(all, chart.Problem{Where: "waiting_room", Problem: fmt.Sprintf(
-				"has opened already, and goes on admitting people who cannot buy before %s: pause it until then", next.Format(*next.OnsaleAt))})
-		}
-	}
 	return all, nil
 }
 
@@ -83,17 +86,6 @@ func countHolds(ctx context.Context, ref *catalog.Event, matches func(expires in
 		}
 		return count, nil
 	})
-}
-
-// roomHasOpened reports whether the event's waiting room is past the time at which a change could move its opening.
-func (m *Manager) roomHasOpened(ref *catalog.Event) (opened bool, err error) {
-	g := m.Replicas.Reader(ref.Group)
-	err = g.ViewRooms(func(rs *waitroom.Rooms) {
-		if no, found := rs.ForEvent(ref.No); found {
-			opened = rs.Room(no).Info(g.Now()).Config.OpensAt <= g.Now()
-		}
-	})
-	return opened, err
 }
 
 // sameTime reports whether two optional times are the same instant, or are both absent.

@@ -16,15 +16,14 @@ import (
 // in a standing area.
 
 // postponementWarnings lists what stays as it is when an event gets another start time: the expiry times of blocks, channels and
-// vouchers, and check-ins. Expiry times do not move, because only staff know whether one depends on the show, as for house seats, or
+// vouchers. They do not move, because only staff know whether one depends on the show, as for house seats, or
 // on the calendar, as for a presale.
 func postponementWarnings(ctx context.Context, ref *catalog.Event, next *settings.Settings) ([]chart.Problem, error) {
 	var timed blocks
-	var vouchers, checkedIn int
+	var vouchers int
 	var now, firstEnd int64
 	if err := txn.Read(ctx, ref, func(v txn.View) error {
 		timed = timedBlocks(v)
-		checkedIn = v.Office.Inside(v.No)
 		now = v.Now
 		vouchers, firstEnd = timedVouchers(v, next)
 		return nil
@@ -42,10 +41,6 @@ func postponementWarnings(ctx context.Context, ref *catalog.Event, next *setting
 	if vouchers > 0 {
 		all = append(all, chart.Problem{Where: "vouchers", Problem: fmt.Sprintf(
 			"the validity of %s does not move with the event: the earliest end is %s", plural(vouchers, "voucher"), next.Relative(time.UnixMilli(firstEnd)))})
-	}
-	if checkedIn > 0 && next.EventDate != ref.Settings.EventDate {
-		all = append(all, chart.Problem{Where: "checkins", Problem: fmt.Sprintf(
-			"the door will reject %s as already used: undo the check-ins to admit the guests on the new date", plural(checkedIn, "ticket"))})
 	}
 	return all, nil
 }

@@ -119,6 +119,12 @@ func roundSaleTime(field string, at *time.Time) (*time.Time, error) {
 	return &t, nil
 }
 
+// StartOfDay returns the first moment of the event's day in its time zone.
+func (s *Settings) StartOfDay() time.Time {
+	day, _ := time.Parse(time.DateOnly, s.EventDate) // New has checked it
+	return localtime.NextDay(day.AddDate(0, 0, -1), localtime.Zone(s.Timezone))
+}
+
 // EndOfDay returns the end of the event's day in its time zone.
 func (s *Settings) EndOfDay() time.Time {
 	day, _ := time.Parse(time.DateOnly, s.EventDate) // New has checked it
