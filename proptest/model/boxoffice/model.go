@@ -97,6 +97,7 @@ type checkin struct {
 	number uint32
 	boxoffice.TicketRef
 	exit bool
+	at   int64 // unix ms
 }
 
 // priced returns tickets for seats and places at their present prices. Seats cost more the higher their number is.

@@ -35,6 +35,9 @@ func (h *House) change(base int64, over bool) error {
 	if over {
 		c.OffsaleAt = h.now
 	}
+	if h.over && !over { // the sale reopens because the event is postponed
+		c.UndoScansBefore = h.now
+	}
 	var want error
 	switch {
 	case h.cancelled:
@@ -48,6 +51,7 @@ func (h *House) change(base int64, over bool) error {
 	}
 	h.base = base
 	h.over = over
+	h.checkins = slices.DeleteFunc(h.checkins, func(scan checkin) bool { return scan.at < c.UndoScansBefore })
 	if c.DropOverrides {
 		h.rewriteVouchers()
 	}

@@ -221,7 +221,7 @@ func (h *House) checkIn() error {
 	}
 	out, done, err := h.expect(want, c)
 	if done {
-		h.checkins = append(h.checkins, checkin{out.Number, t, exit})
+		h.checkins = append(h.checkins, checkin{out.Number, t, exit, h.now})
 		if came && !exit {
 			h.Seen["came back"]++
 		}
