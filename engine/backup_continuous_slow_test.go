@@ -27,7 +27,7 @@ func restoreLatest(t *testing.T, e *engine.Engine, store *storetest.Memory) *eng
 	t.Helper()
 	noError(t, e.FlushBackup(t.Context()))
 	dir := filepath.Join(t.TempDir(), "restored")
-	if r := must(engine.RestoreFrom(t.Context(), engine.BackupSource{Store: store.Clone()}, dir, engine.RestoreOptions{}))(t); len(r.Warnings) > 0 {
+	if r := must(engine.RestoreFrom(t.Context(), engine.BackupSource{Store: store.Clone()}, dir, engine.RestoreOptions{Live: true}))(t); len(r.Warnings) > 0 {
 		t.Errorf("warnings: %q", r.Warnings)
 	}
 	return start(t, engine.Config{Dir: dir})
@@ -131,7 +131,7 @@ func TestBackupFileGetsLaterErasures(t *testing.T) {
 
 	from := engine.BackupSource{Store: store.Clone(), File: bytes.NewReader(file)}
 	cfg = engine.Config{Dir: filepath.Join(t.TempDir(), "restored")}
-	if r := must(engine.RestoreFrom(ctx, from, cfg.Dir, engine.RestoreOptions{}))(t); r.Erasures != 1 || len(r.Warnings) > 0 {
+	if r := must(engine.RestoreFrom(ctx, from, cfg.Dir, engine.RestoreOptions{Live: true}))(t); r.Erasures != 1 || len(r.Warnings) > 0 {
 		t.Errorf("%+v, want one erasure", r)
 	}
 	restored := reopen(t, start(t, cfg), cfg)

@@ -230,7 +230,7 @@ func (s *incidentSale) restore(from engine.BackupSource) {
 	noError(s.t, s.e.FlushBackup(s.t.Context()))
 	noError(s.t, s.e.Close())
 	dir := filepath.Join(s.t.TempDir(), "restored")
-	if r := must(engine.RestoreFrom(s.t.Context(), from, dir, engine.RestoreOptions{}))(s.t); len(r.Warnings) > 0 {
+	if r := must(engine.RestoreFrom(s.t.Context(), from, dir, engine.RestoreOptions{Live: true}))(s.t); len(r.Warnings) > 0 {
 		s.t.Errorf("warnings: %q", r.Warnings)
 	}
 	s.open(dir)

@@ -15,14 +15,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file keeps an isolated copy from contacting buyers, shops and payment providers. An isolated copy is a cluster that was
-// restored from a backup with RestoreOptions.Isolated, for a rehearsal. The flag is stored in the directory, the Raft group that
-// holds what concerns the whole cluster.
-
 var errIsolated = errors.New("this is an isolated copy, which sends no mail or webhooks and calls no payment provider")
 
-// Isolated reports whether the engine's data was restored with RestoreOptions.Isolated. A node that has just joined a cluster knows
-// that once it is ready.
+// Isolated reports whether the engine's data is a copy that contacts nobody: see RestoreOptions.Replace. A node that has just joined
+// a cluster knows that once it is ready.
 func (eng *Engine) Isolated() bool {
 	e := instanceOf(eng)
 	if !e.isOpen() {
@@ -32,7 +28,7 @@ func (eng *Engine) Isolated() bool {
 	return isolated
 }
 
-// isolation knows whether the cluster is an isolated copy.
+// isolation keeps an isolated copy from contacting buyers, shops and payment providers.
 type isolation struct {
 	replicas *replicas.Set
 	known    atomic.Pointer[bool] // caches whether the cluster is isolated, which only a restore changes; nil until known
@@ -78,7 +74,7 @@ func (i *isolation) announce(ctx context.Context, log *slog.Logger, waitReady fu
 	}
 	if isolated, _, _ := i.read(); isolated {
 		log.Warn("usher: " + errIsolated.Error())
-		i.replicas.Node().SetWarning("isolation", "This is an isolated copy for rehearsals: keep buyers away from it.")
+		i.replicas.Node().SetWarning("isolation", "This is an isolated copy: keep buyers away from it.")
 	}
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/engine/objectstore"
+	"github.com/usherhq/usher/engine/objectstore/storetest"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/signed"
 )
@@ -131,12 +132,75 @@ func (w *outsideWorld) rehearse(e *engine.Engine) []string {
 	return w.take()
 }
 
-func TestPlainCopyContactsEverybody(t *testing.T) {
+var everybody = []string{"/hook", "/venue", "ada@example.org", "bank", "bank's list", "kim@example.org"}
+
+func TestLiveCopyContactsEverybody(t *testing.T) {
+	w := newOutsideWorld(t)
+	e, cfg := restore(t, w.file, engine.RestoreOptions{Live: true})
+	if got := w.rehearse(reopen(t, e, w.connect(cfg))); !slices.Equal(got, everybody) {
+		t.Errorf("contacted %q, want %q", got, everybody)
+	}
+}
+
+func TestPlainCopyContactsNobody(t *testing.T) {
 	w := newOutsideWorld(t)
 	e, cfg := restore(t, w.file, engine.RestoreOptions{})
-	want := []string{"/hook", "/venue", "ada@example.org", "bank", "bank's list", "kim@example.org"}
-	if got := w.rehearse(reopen(t, e, w.connect(cfg))); !slices.Equal(got, want) {
-		t.Errorf("contacted %q, want %q", got, want)
+	hold(t, e, w.event, "A-3")
+	noError(t, enginetest.Snapshot(e))
+	store := new(storetest.Memory)
+	store.SetFault(func(context.Context, storetest.Op, string) error {
+		w.note("the backup store")
+		return nil
+	})
+	cfg.Backup = &engine.ContinuousBackup{Store: store, Interval: 10 * time.Millisecond}
+	e = reopen(t, e, w.connect(cfg))
+	wantIs(t, "a flush", e.FlushBackup(t.Context()), engine.ErrBackupConflict)
+	if got := w.rehearse(e); len(got) > 0 || !e.Isolated() {
+		t.Errorf("contacted %q; isolated: %v", got, e.Isolated())
+	}
+}
+
+func TestEveryWayToCopyIsolates(t *testing.T) {
+	r := newAccessRig(t)
+	ctx := t.Context()
+	r.flush()
+	live := t.TempDir()
+	must(engine.RestoreFrom(ctx, engine.BackupSource{Store: r.store}, live, engine.RestoreOptions{Live: true}))(t)
+	isolated := map[string]bool{
+		"a file":     must(engine.Restore(ctx, bytes.NewReader(backupOf(t, r.e)), t.TempDir(), engine.RestoreOptions{}))(t).Isolated,
+		"a store":    must(engine.RestoreFrom(ctx, engine.BackupSource{Store: r.store}, t.TempDir(), engine.RestoreOptions{}))(t).Isolated,
+		"a recovery": must(engine.Recover(ctx, live, t.TempDir(), engine.RestoreOptions{}))(t).Isolated,
+	}
+	for what, is := range isolated {
+		if !is {
+			t.Errorf("%s is not isolated", what)
+		}
+	}
+	if must(engine.VerifyFrom(ctx, engine.BackupSource{Store: r.store}))(t).Isolated {
+		t.Error("the backup of live data is reported as isolated")
+	}
+}
+
+func TestPlainCopyCanBeMadeLive(t *testing.T) {
+	w := newOutsideWorld(t)
+	ctx := t.Context()
+	e, cfg := restore(t, w.file, engine.RestoreOptions{})
+	held := hold(t, e, w.event, "A-3")
+	file := backupOf(t, e)
+	noError(t, e.Close())
+	for o, want := range map[engine.RestoreOptions]bool{{}: true, {Isolated: true}: true, {Live: true}: false, {Replace: true}: false} {
+		if got := must(engine.Restore(ctx, bytes.NewReader(file), t.TempDir(), o))(t).Isolated; got != want {
+			t.Errorf("its backup with %+v: isolated is %v", o, got)
+		}
+	}
+
+	live := engine.Config{Dir: t.TempDir()}
+	wantInvalid(t, "both options", errOf(engine.Recover(ctx, cfg.Dir, live.Dir, engine.RestoreOptions{Live: true, Isolated: true})), "Live")
+	must(engine.Recover(ctx, cfg.Dir, live.Dir, engine.RestoreOptions{Live: true}))(t)
+	e = start(t, w.connect(live))
+	readHold(t, e, held.HoldID)
+	if got := w.rehearse(e); !slices.Equal(got, everybody) {
+		t.Errorf("contacted %q, want %q", got, everybody)
 	}
 }
 
@@ -177,7 +241,9 @@ func TestBackupsOfAnIsolatedCopyStayIsolated(t *testing.T) {
 	} {
 		to := t.TempDir()
 		wantInvalid(t, what, restoreTo(to, engine.RestoreOptions{Replace: true}), "Replace")
+		wantInvalid(t, what, restoreTo(to, engine.RestoreOptions{Live: true}), "Live")
 		noError(t, restoreTo(to, engine.RestoreOptions{}))
+		wantInvalid(t, "a copy of "+what, errOf(engine.Recover(ctx, to, t.TempDir(), engine.RestoreOptions{Live: true})), "Live")
 		if !start(t, engine.Config{Dir: to}).Isolated() {
 			t.Errorf("%s is not isolated", what)
 		}

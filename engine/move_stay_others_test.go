@@ -160,7 +160,7 @@ func TestStayIsRestoredWhileItsSurchargeIsPending(t *testing.T) {
 	wantIs(t, "the shift", errOf(n.MoveBooking(t.Context(), s.nights(1, 3))), engine.ErrPaymentPending)
 
 	cfg.Dir = filepath.Join(t.TempDir(), "restored")
-	must(engine.Restore(t.Context(), bytes.NewReader(backupOf(t, n.Engine)), cfg.Dir, engine.RestoreOptions{}))(t)
+	must(engine.Restore(t.Context(), bytes.NewReader(backupOf(t, n.Engine)), cfg.Dir, engine.RestoreOptions{Live: true}))(t)
 	n.Engine = start(t, cfg)
 	eventually(t, "the end of the shift", func() bool {
 		n.clock.Advance(10 * time.Minute)

@@ -92,13 +92,17 @@ type RestoreOptions struct {
 	LogStore LogStore
 	// Replace says that the new cluster takes the place of the cluster that the data comes from. It also takes the place of any
 	// cluster that was restored earlier as a replacement for that one. A node of a replaced cluster stops selling permanently when it
-	// meets the new cluster, or a gateway that knows the new cluster: see OtherClusterError. Leave it false for a rehearsal or a
-	// staging copy.
+	// meets the new cluster, or a gateway that knows the new cluster: see OtherClusterError.
+	//
+	// Without Replace and Live, the result is an isolated copy. Whatever its Config, it sends no mail and no webhooks, ignores
+	// Config.Backup, and calls no payment provider but payment.Sandbox and payment.External, which contact nobody. That also holds for
+	// nodes that join it. To make it live later, give its directory to Recover, or its backup to Restore, with Live. At most one of
+	// Replace, Live and Isolated may be set.
 	Replace bool
-	// Isolated makes a copy for rehearsals. Whatever its Config, it sends no mail and no webhooks, and calls no payment provider but
-	// payment.Sandbox and payment.External, which contact nobody. That is permanent, and also holds for nodes that join it and for
-	// restores of its backups. Isolated and Replace cannot both be set. If neither is set, the copy contacts buyers, shops and
-	// providers just as the original does.
+	// Live makes a copy that contacts buyers, shops and providers just as the original does, but never stops the original.
+	Live bool
+	// Isolated makes an isolated copy for rehearsals, which can never be made live, nor can a restore of its backups. It does use
+	// Config.Backup, so that the backup can be rehearsed too.
 	Isolated bool
 }
 
@@ -130,16 +134,19 @@ func Restore(ctx context.Context, backup io.ReadSeeker, dir string, o RestoreOpt
 		report.Unfinished = facts.unfinished
 		report.Isolated = facts.isolated
 	}
-	return report, restoreError(err)
+	return report, o.explain(err)
 }
 
-// restoreError turns the refusal to replace a cluster by an isolated copy into an *InvalidError about the option Replace. It
-// returns any other error unchanged.
-func restoreError(err error) error {
-	if errors.Is(err, backup.ErrIsolatedData) {
-		return input.Invalid("Replace", "%v", backup.ErrIsolatedData)
+// explain turns the refusal to end a permanent isolation into an *InvalidError about the option that has asked for it. It returns any
+// other error unchanged.
+func (o RestoreOptions) explain(err error) error {
+	switch {
+	case !errors.Is(err, backup.ErrIsolatedData):
+		return err
+	case o.Live:
+		return input.Invalid("Live", "%v", backup.ErrIsolatedData)
 	}
-	return err
+	return input.Invalid("Replace", "%v", backup.ErrIsolatedData)
 }
 
 // Recover creates the data directory dir from the directory of one stopped node, for a cluster that has permanently
@@ -188,7 +195,7 @@ func RecoverWith(ctx context.Context, from, dir string, o RestoreOptions, later 
 		Groups: convert(report.Groups, func(g backup.RecoverGroup) RecoverGroup {
 			return RecoverGroup{groupTotals(g.GroupTotals), g.Known, g.Time}
 		}),
-	}, restoreError(ownError(err))
+	}, o.explain(ownError(err))
 }
 
 // restoreFolder validates the options, and describes the data directory to create. It writes nothing yet.
@@ -199,7 +206,10 @@ func restoreFolder(o RestoreOptions, dir string) (folder backup.NewFolder, err e
 	if o.Isolated && o.Replace {
 		return folder, input.Invalid("Isolated", "an isolated copy cannot replace a cluster")
 	}
-	folder = backup.NewFolder{Dir: dir, NodeID: o.NodeID, LogStore: store.Kind(o.LogStore), At: time.Now(), Replace: o.Replace, Isolated: o.Isolated}
+	if o.Live && (o.Isolated || o.Replace) {
+		return folder, input.Invalid("Live", "a live copy is neither isolated nor a replacement")
+	}
+	folder = backup.NewFolder{Dir: dir, NodeID: o.NodeID, LogStore: store.Kind(o.LogStore), At: time.Now(), Replace: o.Replace, Live: o.Live, Isolated: o.Isolated}
 	if folder.NodeID == "" {
 		folder.NodeID = replicas.FreshNodeID()
 	}
@@ -259,7 +269,8 @@ type RestoreReport struct {
 	RevokedKeys []string         `json:"revoked_keys,omitempty"`
 	Unfinished  []UnfinishedSale `json:"unfinished_sales,omitempty"`
 	Access      AccessReport     `json:"access,omitzero"`
-	// Isolated is true if the result is an isolated copy, by RestoreOptions.Isolated or because the backup is that of such a copy.
+	// Isolated is true if the result is an isolated copy, as it is without RestoreOptions.Replace and Live. VerifyFrom sets it if
+	// the backup is that of such a copy.
 	Isolated bool `json:"isolated,omitempty"`
 }
 
@@ -279,7 +290,9 @@ func RestoreFrom(ctx context.Context, from BackupSource, dir string, o RestoreOp
 	if err != nil {
 		return nil, ownError(err)
 	}
-	return from.load(ctx, func(state *continuous.State) error { return folder.Create(ctx, state.Machines, state.Indexes) })
+	return from.load(ctx, func(state *continuous.State) error {
+		return o.explain(folder.Create(ctx, state.Machines, state.Indexes))
+	})
 }
 
 // VerifyFrom rehearses RestoreFrom: it does all that does, except write the data directory. It also parses and verifies every evicted
@@ -292,7 +305,7 @@ func VerifyFrom(ctx context.Context, from BackupSource) (*RestoreReport, error) 
 
 		// A restore begins a new era, with epochs, ids and fencing tokens that differ from the old cluster's. Rehearse that in
 		// memory.
-		return backup.NewFolder{At: time.Now()}.BeginEras(s.Machines)
+		return backup.NewFolder{At: time.Now(), Live: !s.Directory().IsIsolated()}.BeginEras(s.Machines)
 	})
 }
 
@@ -337,7 +350,7 @@ func (from BackupSource) load(ctx context.Context, use func(*continuous.State) e
 		report.Groups = append(report.Groups, GroupTotals{group, state.Indexes[group], Totals(machine.TotalsOf(m))})
 	}
 	if err := use(state); err != nil {
-		return nil, restoreError(ownError(err))
+		return nil, ownError(err)
 	}
 	report.Unfinished = facts.unfinished
 	report.Isolated = state.Directory().IsIsolated()

@@ -127,7 +127,7 @@ func TestRestoreRepeatsDecisionsOfASuccessor(t *testing.T) {
 	r.flush()
 	first := r.store
 	stale := t.TempDir()
-	must(engine.RestoreFrom(t.Context(), engine.BackupSource{Store: first}, stale, engine.RestoreOptions{}))(t)
+	must(engine.RestoreFrom(t.Context(), engine.BackupSource{Store: first}, stale, engine.RestoreOptions{Live: true}))(t)
 	r.restore(engine.BackupSource{Store: first})
 	check := r.decide()
 	second := r.store
@@ -135,7 +135,7 @@ func TestRestoreRepeatsDecisionsOfASuccessor(t *testing.T) {
 	check("a restore")
 
 	dir := t.TempDir()
-	must(engine.RecoverWith(t.Context(), stale, dir, engine.RestoreOptions{}, engine.BackupSource{Store: second}))(t)
+	must(engine.RecoverWith(t.Context(), stale, dir, engine.RestoreOptions{Live: true}, engine.BackupSource{Store: second}))(t)
 	r.open(dir)
 	check("a recovery")
 }

@@ -88,7 +88,7 @@ func TestIntegrationsAreRestored(t *testing.T) {
 	x.sell("a")
 	before := must(x.e.Feed(t.Context(), engine.FeedQuery{Scope: ofVenues("a")}))(t)
 
-	e, _ := restore(t, backupOf(t, x.e), engine.RestoreOptions{})
+	e, _ := restore(t, backupOf(t, x.e), engine.RestoreOptions{Live: true})
 	if got := must(e.Integrations().Origins(t.Context(), "a"))(t); !slices.Equal(got.Origins, want.Origins) {
 		t.Errorf("the origins are %q", got.Origins)
 	}

@@ -228,7 +228,7 @@ func TestFailedMessagesAreKept(t *testing.T) {
 	}
 
 	x.cfg.Dir = filepath.Join(t.TempDir(), "restored")
-	must(engine.Restore(t.Context(), bytes.NewReader(raw), x.cfg.Dir, engine.RestoreOptions{}))(t)
+	must(engine.Restore(t.Context(), bytes.NewReader(raw), x.cfg.Dir, engine.RestoreOptions{Live: true}))(t)
 	x.e = reopen(t, x.e, x.cfg)
 	if all := x.failed(); len(all) != 1 || all[0].BookingID != b.BookingID || all[0].MessageID != was.MessageID {
 		t.Fatalf("after a restore %+v, before %+v", all, was)

@@ -17,7 +17,7 @@ type recoverCmd struct {
 	Into       string `required:"" placeholder:"DIR" help:"Data directory to create. It must be new or empty."`
 	storeFlags        // how to read the continuous backups of --erasures-from
 	cli.JSONFlag
-	newNodeFlags // the new node's id, and whether it replaces the old cluster or is an isolated copy
+	newNodeFlags // the new node's id, and whether it replaces the old cluster or is a copy
 }
 
 // Run recovers the data, and warns about what may be missing.
@@ -48,7 +48,7 @@ func (c *recoverCmd) Run(ctx context.Context, t *cli.Term) error {
 	// what the operator must do next.
 	advice := aftermath{
 		readStores: erasureSource.Store != nil, erasures: rep.Erasures, revokedKeys: rep.RevokedKeys, unfinished: rep.Unfinished, access: rep.Access,
-		replaces: c.Replace, isolated: rep.Isolated,
+		asked: c.options(),
 	}
 	if c.JSON {
 		return advice.printJSON(t, rep)

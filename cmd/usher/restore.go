@@ -78,7 +78,7 @@ func (c *restoreCmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 
 	// Report the result. An aftermath prints which sales were in flight when the backup was made, and what the operator must do next.
-	advice := aftermath{cut: rep.Manifest.MadeAt, unfinished: rep.Unfinished, replaces: c.Replace, isolated: rep.Isolated, verifyOnly: c.Verify}
+	advice := aftermath{cut: rep.Manifest.MadeAt, unfinished: rep.Unfinished, asked: c.options(), verifyOnly: c.Verify}
 	if c.JSON {
 		return advice.printJSON(t, rep)
 	}
@@ -114,11 +114,12 @@ type newNodeFlags struct {
 	NodeID   string `name:"node-id" placeholder:"ID" help:"Id of the one node that will use the new directory. Default: a new id."`
 	LogStore string `enum:",wal,bolt" default:"" placeholder:"wal|bolt" help:"How the node's Raft logs will be stored."`
 	Replace  bool   `env:"-" xor:"purpose" help:"The result replaces the old cluster: its nodes stop selling permanently when they meet the new one, or a gateway that knows it."`
-	Isolated bool   `env:"-" xor:"purpose" help:"The result is a copy for rehearsals. Whatever flags it is started with, it sends no mail or webhooks, and calls no payment provider. This cannot be undone."`
+	Live     bool   `env:"-" xor:"purpose" help:"The result is a copy that mails buyers, posts webhooks and moves money, while the old cluster may do so too. Without this flag or --replace, it contacts nobody, whatever flags it is started with."`
+	Isolated bool   `env:"-" xor:"purpose" help:"The result is a copy for rehearsals, which can never be made live. It contacts nobody but its own --backup-to."`
 }
 
 func (f *newNodeFlags) options() engine.RestoreOptions {
-	return engine.RestoreOptions{NodeID: f.NodeID, LogStore: engine.LogStore(f.LogStore), Replace: f.Replace, Isolated: f.Isolated}
+	return engine.RestoreOptions{NodeID: f.NodeID, LogStore: engine.LogStore(f.LogStore), Replace: f.Replace, Live: f.Live, Isolated: f.Isolated}
 }
 
 // open returns the backup as a file. It copies a backup from a pipe to a scratch file first, because the backup is read

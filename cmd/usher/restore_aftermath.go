@@ -15,14 +15,14 @@ import (
 
 // aftermath holds what an operator must know after a restore or a recovery. docs/operations/backup.md explains the details.
 type aftermath struct {
-	cut                time.Time               // the moment whose state was restored; zero if it is unknown
-	readStores         bool                    // erasures and revocations came from a continuous backup
-	erasures           int                     // erasures of personal data that were repeated
-	revokedKeys        []string                // API keys that were revoked again
-	unfinished         []engine.UnfinishedSale // sales that were in flight at the cut
-	access             engine.AccessReport     // changes of access, such as to staff roles, that were repeated or are unknown
-	replaces, isolated bool                    // the result takes over from the old cluster, or is a copy for rehearsals
-	verifyOnly         bool                    // nothing was written, because of --verify
+	cut         time.Time               // the moment whose state was restored; zero if it is unknown
+	readStores  bool                    // erasures and revocations came from a continuous backup
+	erasures    int                     // erasures of personal data that were repeated
+	revokedKeys []string                // API keys that were revoked again
+	unfinished  []engine.UnfinishedSale // sales that were in flight at the cut
+	access      engine.AccessReport     // changes of access, such as to staff roles, that were repeated or are unknown
+	asked       engine.RestoreOptions   // whether the result takes over from the old cluster, or which kind of copy it is
+	verifyOnly  bool                    // nothing was written, because of --verify
 }
 
 // print lists what the restore has repeated and, unless it only verified the backup, what is left for the operator.
@@ -100,16 +100,18 @@ func (a *aftermath) accessCheck() string {
 // says whether it will contact real buyers, shops and payment providers.
 func (a *aftermath) purpose() string {
 	switch {
-	case a.replaces:
+	case a.asked.Replace:
 		return `This data replaces the old cluster that it comes from, whose nodes stop selling when they meet the new nodes or their gateways.
 Until then, keep buyers away from them.`
-	case a.isolated:
+	case a.asked.Live:
+		return `This is a live copy: it contacts buyers, shops and payment providers. The old cluster is not stopped, and takes precedence if they meet.`
+	case a.asked.Isolated:
 		return `This is an isolated copy: it sends no mail or webhooks and calls no payment provider, whatever flags it is started with.
 It can never take over the old cluster's sales.`
 	}
-	return `This is a copy: the old cluster is not stopped, and takes precedence if they meet. To take over its sales, run this again with --replace before you sell.
-WARNING: this copy will contact real buyers, shops and payment providers, even if nobody calls it. For a rehearsal, run this again
-with --isolated. Otherwise start it with --pause-venue-webhooks, and without --mail, --hook and the live payment key.`
+	return `This is an isolated copy: it sends no mail or webhooks and calls no payment provider, whatever flags it is started with.
+To take over the old cluster's sales, run this again with --replace. To make the copy live later, use usher cluster recover --live,
+unless its data comes from a restore with --isolated.`
 }
 
 // undone is the operator's checklist. Its arguments are the text of accessCheck, and the time from which to reconcile payments.

@@ -56,7 +56,7 @@ func (c *restoreCmd) fromStore(ctx context.Context, t *cli.Term, file io.Reader)
 	// Report the result, and what the operator must do next.
 	advice := aftermath{
 		cut: rep.Cut, readStores: true, erasures: rep.Erasures, revokedKeys: rep.RevokedKeys, unfinished: rep.Unfinished, access: rep.Access,
-		replaces: c.Replace, isolated: rep.Isolated, verifyOnly: c.Verify,
+		asked: c.options(), verifyOnly: c.Verify,
 	}
 	if c.JSON {
 		return advice.printJSON(t, rep)

@@ -104,7 +104,7 @@ func (b *backups) verify() {
 	if err := os.WriteFile(file, b.last, 0o600); err != nil {
 		c.T.Fatal(err)
 	}
-	if out, err := c.Usher("restore", "--file", file, "--data", dir); err != nil {
+	if out, err := c.Usher("restore", "--live", "--file", file, "--data", dir); err != nil {
 		c.T.Fatalf("%v: %s", err, out)
 	}
 	b.serve(dir, func(n *process.Node, clock *enginetest.Clock) {

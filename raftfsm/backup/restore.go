@@ -32,7 +32,9 @@ type NewFolder struct {
 	// Replace says that the new cluster replaces the one whose data it gets. The old cluster's nodes then stop
 	// selling when they learn of it. Otherwise the new cluster is a copy, which never displaces the original.
 	Replace bool
-	// Isolated makes a copy for rehearsals, which contacts nobody.
+	// Live makes a copy that contacts buyers, shops and providers. Without Live and Replace, the result is isolated.
+	Live bool
+	// Isolated makes the isolation permanent. Otherwise a later restore with Live or Replace ends it.
 	Isolated bool
 
 	// Amend may change the states that Recover has read. It may be nil.
@@ -125,9 +127,10 @@ func (f NewFolder) BeginEras(states []machine.Machine) error {
 // beginEra begins a new era of one group's state, and checks that its invariants still hold.
 func (f *NewFolder) beginEra(state machine.Machine) error {
 	if group0, ok := state.(*machine.Directory); ok {
-		if err := f.setOrigin(group0.Dir); err != nil {
+		if err := f.setIsolation(group0.Dir); err != nil {
 			return err
 		}
+		f.setOrigin(group0.Dir)
 	}
 	if err := state.BeginEra(f.Seed, f.At.UnixMilli()); err != nil {
 		return err
@@ -138,23 +141,31 @@ func (f *NewFolder) beginEra(state machine.Machine) error {
 	return nil
 }
 
-// ErrIsolatedData is returned for NewFolder.Replace if the data is that of an isolated copy.
-var ErrIsolatedData = errors.New("the data is that of an isolated copy, which cannot replace a cluster")
+// ErrIsolatedData is returned for NewFolder.Replace and NewFolder.Live if the data is permanently isolated.
+var ErrIsolatedData = errors.New("the data is that of an isolated copy that was made for rehearsals, and can never go live")
+
+// setIsolation records whether the new cluster may contact others.
+func (f *NewFolder) setIsolation(d *directory.Directory) error {
+	permanent := f.Isolated || d.IsIsolated() && !d.IsProvisional()
+	goesLive := f.Replace || f.Live
+	switch {
+	case goesLive && permanent:
+		return ErrIsolatedData
+	case goesLive:
+		d.EndIsolation()
+	default:
+		d.Isolate(directory.Isolate{Provisional: !permanent})
+	}
+	return nil
+}
 
 // setOrigin records whether the new cluster replaces the cluster whose data it gets, or is a copy of it. d is the state of group 0,
 // the cluster's metadata. Its ancestry lists the clusters that the data came from, and its names identify the old cluster. A copy does
 // not keep the secrets among these names, so it can never prove that it replaces the original.
-func (f *NewFolder) setOrigin(d *directory.Directory) error {
-	if f.Isolated {
-		d.Isolate()
-	}
-	if d.IsIsolated() && f.Replace {
-		return ErrIsolatedData
-	}
+func (f *NewFolder) setOrigin(d *directory.Directory) {
 	if f.Replace {
 		d.RestoreAncestry(d.Ancestry().Replacement(d.Names(), f.At.UnixMilli()))
 	} else {
 		d.RestoreAncestry(d.Ancestry().Copy(d.Names()))
 	}
-	return nil
 }

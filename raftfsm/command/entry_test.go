@@ -234,6 +234,7 @@ func everyCommand() []Envelope {
 			Cmd:   &shard.Claim{Items: []inventory.Item{{Event: 1, Best: &seating.Best{Quantity: 1}}}, TTL: 1000, Holder: []byte("b"), Same: true, Adjacent: []uint32{2, 3}},
 			Terms: &boxoffice.Terms{Events: []boxoffice.EventTerms{{Event: 1, HoldTerms: boxoffice.HoldTerms{Package: &boxoffice.PackageShare{First: true, Off: 4, Total: 5}}}}},
 		},
+		{Cmd: &directory.Isolate{Provisional: true}},
 	}
 }
 

@@ -27,8 +27,10 @@ type Era struct {
 	BackupID ID128
 	// Ancestry says which clusters this one replaces, or is a copy of. Snapshots store it as a SetAncestry command.
 	Ancestry Ancestry
-	// Isolated marks a copy for rehearsals, which contacts nobody. Later restores keep it. Snapshots store it as an Isolate command.
+	// Isolated marks a copy that contacts nobody. Snapshots store it, with Provisional, as an Isolate command.
 	Isolated bool
+	// Provisional says that a later restore may end the isolation. Otherwise all later restores keep it.
+	Provisional bool
 }
 
 // SetBackupID sets Era.BackupID, unless that is set already.
@@ -71,21 +73,46 @@ func (d *Directory) Ancestry() Ancestry { return d.era.Ancestry }
 // RestoreAncestry sets Era.Ancestry, for a snapshot or a restore.
 func (d *Directory) RestoreAncestry(a Ancestry) { d.era.Ancestry = a }
 
-// Isolate sets Era.Isolated. An older release would not honor that, and cannot read a snapshot with this op.
-type Isolate struct{}
+// provisionalIsolationVersion is the first cluster version whose snapshots can have Era.Provisional.
+const provisionalIsolationVersion = 19
 
-var opIsolate = opcode.Define[Isolate](opcode.Op{Number: 207, Since: 18, SnapshotOnly: true})
+// Isolate sets Era.Isolated and Era.Provisional. An older release would not honor them, and cannot read a snapshot with these ops.
+type Isolate struct{ Provisional bool }
 
-func (*Isolate) Op() *opcode.Op        { return opIsolate }
-func (*Isolate) Fields(*fields.Fields) {}
+var (
+	opIsolate              = opcode.Define[Isolate](opcode.Op{Number: 207, Since: 18, SnapshotOnly: true})
+	opIsolateProvisionally = opcode.Define[Isolate](opcode.Op{Number: 197, Since: provisionalIsolationVersion, SnapshotOnly: true})
+)
+
+func (c *Isolate) Op() *opcode.Op {
+	if c.Provisional {
+		return opIsolateProvisionally
+	}
+	return opIsolate
+}
+
+// Fields has nothing to encode: the op tells Provisional.
+func (c *Isolate) Fields(f *fields.Fields) {
+	c.Provisional = f.Variant() == opIsolateProvisionally.Number
+}
 
 // IsIsolated returns Era.Isolated.
 func (d *Directory) IsIsolated() bool { return d.era.Isolated }
 
-// Isolate sets Era.Isolated, for a snapshot or a restore. It raises the cluster version to the one that can read the snapshot.
-func (d *Directory) Isolate() {
+// IsProvisional returns Era.Provisional.
+func (d *Directory) IsProvisional() bool { return d.era.Provisional }
+
+// Isolate applies c, for a snapshot or a restore. It raises the cluster version to the one that can read the snapshot.
+func (d *Directory) Isolate(c Isolate) {
 	d.era.Isolated = true
-	d.nodes.Version = max(d.nodes.Version, opIsolate.Since)
+	d.era.Provisional = c.Provisional
+	d.nodes.Version = max(d.nodes.Version, c.Op().Since)
+}
+
+// EndIsolation undoes Isolate, for a restore.
+func (d *Directory) EndIsolation() {
+	d.era.Isolated = false
+	d.era.Provisional = false
 }
 
 // Names returns the values that identify this cluster: its public cluster ID, and secrets that only its own data contains.

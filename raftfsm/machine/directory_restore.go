@@ -174,7 +174,7 @@ func restoreCommand(d *directory.Directory, h command.Head, c command.Command) e
 	case *directory.SetAncestry:
 		d.RestoreAncestry(directory.Ancestry(*c))
 	case *directory.Isolate:
-		d.Isolate()
+		d.Isolate(*c)
 	case *directory.PutKey:
 		if !d.RestoreKey(directory.Key(*c)) {
 			return fmt.Errorf("key %s is invalid or a duplicate", c.ID)

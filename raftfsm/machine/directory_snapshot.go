@@ -114,7 +114,7 @@ func writeHead(frozen *directory.Frozen, out *entryWriter) {
 		out.entry(noTime, (*directory.SetAncestry)(&frozen.Era.Ancestry))
 	}
 	if frozen.Era.Isolated {
-		out.entry(noTime, &directory.Isolate{})
+		out.entry(noTime, &directory.Isolate{Provisional: frozen.Era.Provisional})
 	}
 }
 

@@ -73,7 +73,7 @@ func TestPaymentMismatches(t *testing.T) {
 	noError(t, e.Close())
 
 	cfg := engine.Config{Dir: filepath.Join(t.TempDir(), "restored"), Payments: providers}
-	must(engine.Restore(t.Context(), bytes.NewReader(raw), cfg.Dir, engine.RestoreOptions{}))(t)
+	must(engine.Restore(t.Context(), bytes.NewReader(raw), cfg.Dir, engine.RestoreOptions{Live: true}))(t)
 	e = enginetest.OpenOnDisk(t, enginetest.WithConfig(cfg))
 	pay(e, hold(t, e, event, "A-7")) // it gets the number that a lost hold had
 	type row struct {

@@ -255,11 +255,11 @@ func (w *world) reopen() {
 		return
 	case "recover":
 		check(w.e.Close())
-		must(engine.Recover(staff, w.dir, dir, engine.RestoreOptions{}))
+		must(engine.Recover(staff, w.dir, dir, engine.RestoreOptions{Live: true}))
 	case "restore":
 		var backup bytes.Buffer
 		check(w.e.Backup(staff, &backup))
-		must(engine.Restore(staff, bytes.NewReader(backup.Bytes()), dir, engine.RestoreOptions{}))
+		must(engine.Restore(staff, bytes.NewReader(backup.Bytes()), dir, engine.RestoreOptions{Live: true}))
 	}
 	w.close()
 	w.dir = dir

@@ -90,7 +90,7 @@ func buy(ctx context.Context, e *engine.Engine, holder string, events ...string)
 func restore(t testing.TB, from engine.BackupSource, cfg engine.Config) (*engine.Engine, *engine.RestoreReport) {
 	t.Helper()
 	cfg.Dir = filepath.Join(t.TempDir(), "restored")
-	report := must(engine.RestoreFrom(t.Context(), from, cfg.Dir, engine.RestoreOptions{}))(t)
+	report := must(engine.RestoreFrom(t.Context(), from, cfg.Dir, engine.RestoreOptions{Live: true}))(t)
 	return enginetest.OpenOnDisk(t, enginetest.WithConfig(cfg)), report
 }
 

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/usherhq/usher/raftfsm/directory"
 )
 
 // This file keeps two clusters from writing to the same backup location. A cluster claims a location by writing an empty object,
@@ -65,6 +67,19 @@ func (s *session) claim(ctx context.Context, end storeEnd, hadBackup bool) error
 		err = s.location.delete(ctx, ownerObject)
 	}
 	return errors.Join(s.conflictWith(strings.TrimPrefix(owners[other], ownerDir)), err)
+}
+
+// refuseCopy returns an error that wraps ErrConflict in a provisionally isolated copy. Such a copy is often started with the original's
+// settings, and must not take the location that is meant for the original or its replacement.
+func (s *Shipper) refuseCopy() error {
+	var provisional bool
+	if err := s.cfg.Node.Group(0).ViewDirectory(func(d *directory.Directory) { provisional = d.IsProvisional() }); err != nil {
+		return err
+	}
+	if provisional {
+		return fmt.Errorf("%w, or may: this is a restored copy, which is not backed up until it is made live", ErrConflict)
+	}
+	return nil
 }
 
 // checkVanished looks into a location that has no owner, although the cluster had a backup. It returns an error if another node

@@ -191,7 +191,7 @@ func (s *Shipper) probe(ctx context.Context) access {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	id, err := s.cfg.Node.BackupID(ctx)
-	if err != nil {
+	if err != nil || s.refuseCopy() != nil {
 		return noAccess
 	}
 	const attempts = 1

@@ -55,6 +55,10 @@ type cursor struct {
 // runSession runs one session, and returns why it has ended. gap is the errGap that ended the previous session, or nil.
 // After a gap, the session begins a new run.
 func (s *Shipper) runSession(ctx context.Context, gap error) (err error) {
+	if err := s.refuseCopy(); err != nil {
+		return err
+	}
+
 	// Learn the cluster's backup ID. A cluster that has both an ID and data has had a backup before.
 	var hadBackup bool
 	_ = s.cfg.Node.Group(0).ViewDirectory(func(d *directory.Directory) { // if this fails, so does Node.BackupID below

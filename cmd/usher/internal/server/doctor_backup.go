@@ -25,6 +25,8 @@ const (
 func checkBackup(f *nodeFacts) transport.Finding {
 	const id, do = "backup", "Start every node with --backup-to URL, or run usher backup --out FILE every hour and copy the file off site."
 	switch {
+	case f.Isolated && f.Backup.Conflict:
+		return shouldDo(id, "Nothing is backed up: "+f.Backup.Error, "To rehearse the backup too, restore with --isolated, and give --backup-to an empty location.")
 	case f.Backup.Enabled:
 		return checkContinuousBackup(id, f)
 	case f.Unknown[id] != nil:
@@ -120,5 +122,5 @@ func checkIsolation(f *nodeFacts) transport.Finding {
 	if !f.Isolated {
 		return noFinding
 	}
-	return mustDo("isolated", "This is an isolated copy, which sends no mail or webhooks and calls no payment provider.", "To sell, restore the original's backup with --replace.")
+	return mustDo("isolated", "This is an isolated copy, which sends no mail or webhooks and calls no payment provider.", "To sell, restore the original's backup with --replace. Unless this copy was made with --isolated, usher cluster recover --live also makes it live.")
 }

@@ -18,7 +18,7 @@ var FlagOf = map[string]string{
 	"WebhookNetworks": "--webhook-network", "PauseVenueWebhooks": "--pause-venue-webhooks", "TokenAudience": "--token-audience",
 	"MailLimits": "--mail-per-recipient, --mail-per-network",
 
-	"Replace": "--replace", "Isolated": "--isolated", "ErasuresFrom": "--erasures-from",
+	"Replace": "--replace", "Live": "--live", "Isolated": "--isolated", "ErasuresFrom": "--erasures-from",
 
 	"Backup": "--backup-to", "Backup.Retention": "--backup-retention", "Backup.SnapshotEvery": "--backup-snapshot-interval",
 

@@ -178,7 +178,7 @@ func (n *node) restoreDisk(from engine.BackupSource, o engine.RestoreOptions) (r
 func restore(from engine.BackupSource, check func(context.Context, *engine.Engine) error) *engine.RestoreReport {
 	outages[plan.ProviderDown]++
 	n := &node{server: server{Host: &kernel.Host{Name: restoredName, Disk: kernel.NewDisk(restoredName, script.SyncTime)}}}
-	report := n.restoreDisk(from, engine.RestoreOptions{})
+	report := n.restoreDisk(from, engine.RestoreOptions{Live: true})
 	n.process = n.NewProcess()
 	n.process.Go(func() {
 		c := engine.Config{Dir: n.dataDir(), Clock: n.process, Logger: slog.New(&logHandler{source: n.Name}), Payments: map[string]payment.Provider{"bank": bank}}
