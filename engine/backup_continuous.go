@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/objectstore"
 	"github.com/usherhq/usher/raftfsm/backup/continuous"
@@ -29,6 +31,9 @@ type ContinuousBackup struct {
 	// Encrypt, if not nil, encrypts all data before it goes to the store. Only log indexes, times and random names stay
 	// readable. It is called from several goroutines at once, and must not change or keep plain.
 	Encrypt func(plain []byte) ([]byte, error)
+	// Plaintext allows a backup without Encrypt to a Store that is no [objectstore.Local]. Without it, such a store must already have an
+	// unencrypted backup, or Start returns an *InvalidError. If the store is down then, the engine starts, and checks before it uploads.
+	Plaintext bool
 	// Retention is how far back any moment can be restored; 0 means 7 days.
 	Retention time.Duration
 	// SnapshotEvery is how often all groups are uploaded in full. Data leaves the store at most Retention +
@@ -62,6 +67,27 @@ func (b *ContinuousBackup) filled() (*ContinuousBackup, error) {
 	return &filled, nil
 }
 
+// plaintextCheckTimeout is how long a store that is down may delay a start.
+const plaintextCheckTimeout = 5 * time.Second
+
+// checkPlaintext refuses to begin an unencrypted backup in a remote store. It returns true if the store could not tell whether it
+// already has one, so that the shipper must ask again. b may be nil.
+func (b *ContinuousBackup) checkPlaintext(ctx context.Context, g *guard.Guard) (undecided bool, _ error) {
+	if b == nil || b.Encrypt != nil || b.Plaintext {
+		return false, nil
+	}
+	if _, local := b.Store.(objectstore.Local); local {
+		return false, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, plaintextCheckTimeout)
+	defer cancel()
+	err := g.Run("Config.Backup", "List", func() error { return continuous.CheckPlaintext(ctx, b.Store) })
+	if errors.Is(err, continuous.ErrPlaintext) {
+		return false, input.Invalid("Backup.Encrypt", "is required for a remote location, or whoever can read the store has all bookings and signing keys")
+	}
+	return err != nil, nil
+}
+
 // openShipper creates this node's shipper, which uploads the changes, and registers its metrics. It does nothing without
 // Config.Backup.
 func (e *instance) openShipper() error {
@@ -71,6 +97,8 @@ func (e *instance) openShipper() error {
 	}
 	e.shipper = continuous.New(continuous.Config{
 		Store: b.Store, Encrypt: b.Encrypt, Retention: b.Retention, SnapshotEvery: b.SnapshotEvery, Interval: b.Interval,
+		PlaintextIfPresent: e.plaintextUndecided,
+
 		Node: e.replicas.Node(), Alone: e.replicas.Alone(), Wall: e.cfg.Clock.Wall, Logger: e.cfg.Logger, Records: e.erasures.Records,
 		Guard: func(method string, call func() error) error { return e.guard.Run("Config.Backup", method, call) },
 	})

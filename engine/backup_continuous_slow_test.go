@@ -19,7 +19,7 @@ import (
 // Package proptest/engine/restore has the tests of continuous backups that need nothing from export_test.go.
 
 func shipTo(store *storetest.Memory) *engine.ContinuousBackup {
-	return &engine.ContinuousBackup{Store: store, Interval: 10 * time.Millisecond}
+	return &engine.ContinuousBackup{Store: store, Plaintext: true, Interval: 10 * time.Millisecond}
 }
 
 // restoreLatest waits until the store has all that e has acknowledged, and opens a restored copy.

@@ -56,18 +56,21 @@ type instance struct {
 	watchers *watch.Table      // subscribers to changes of seats
 
 	// The services around a sale.
-	payments       *checkout.Service
-	queues         *queue.Queues
-	doorLists      tickets.Lists
-	profiles       venues.Cache
-	heat           *heat.Heat // counts nothing if Config.HeatOff is set
-	metrics        *metrics.Counts
-	backups        sync.Mutex          // held while a backup is made
-	shipper        *continuous.Shipper // nil without Config.Backup
-	registered     *metrics.Registry   // the collectors that were given to Config.Registerer
-	guard          *guard.Guard        // runs the embedder's code
-	isolation      *isolation          // keeps a copy that was restored for a rehearsal from contacting anybody
-	outbox         *webhooks.Outbox    // delivers webhooks and queued mail
+	payments   *checkout.Service
+	queues     *queue.Queues
+	doorLists  tickets.Lists
+	profiles   venues.Cache
+	heat       *heat.Heat // counts nothing if Config.HeatOff is set
+	metrics    *metrics.Counts
+	backups    sync.Mutex          // held while a backup is made
+	shipper    *continuous.Shipper // nil without Config.Backup
+	registered *metrics.Registry   // the collectors that were given to Config.Registerer
+	guard      *guard.Guard        // runs the embedder's code
+	isolation  *isolation          // keeps a restored copy from contacting anybody
+
+	plaintextUndecided bool // the result of ContinuousBackup.checkPlaintext
+
+	outbox         *webhooks.Outbox // delivers webhooks and queued mail
 	mail           *mailing.Service
 	sandboxLog     atomic.Pointer[slog.Logger] // see WarnOfDefaultSandbox; nil if no warning is due
 	guestAddresses guests.AddressGauge         // tracks whether the IP addresses of buyers without accounts are known

@@ -71,6 +71,10 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	alarms := metrics.NewAlarms()
 	isolation := new(isolation) // keeps a restored rehearsal copy from contacting buyers, shops and providers
 	panicGuard := cfg.guarded(alarms.Inc, isolation)
+	plaintextUndecided, err := cfg.Backup.checkPlaintext(ctx, panicGuard)
+	if err != nil {
+		return nil, err
+	}
 	scheduler := jobs.New(cfg.Clock)
 	if cfg.Clock == nil {
 		cfg.Clock = clock.System()
@@ -84,6 +88,7 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	e.replicas = replicas.New(e, withoutCluster)
 	isolation.replicas = e.replicas
 	e.isolation = isolation
+	e.plaintextUndecided = plaintextUndecided
 	e.replicas.Tracer = telemetry.NewTracer(cfg.TracerProvider)
 
 	// Background work runs until Close. The jobs of leaders also end when an error stops the engine.

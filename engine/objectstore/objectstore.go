@@ -44,6 +44,13 @@ type Scanner interface {
 	Scan(ctx context.Context, dir, after string, visit func(name string, modified time.Time) bool) error
 }
 
+// Local is a Store that keeps its objects in this machine's memory or file system, as the data directory does. A backup to any other
+// Store must be encrypted: see engine.ContinuousBackup.Plaintext.
+type Local interface {
+	// Local only marks the type, and is never called.
+	Local()
+}
+
 // List implements Store.List for a Scanner.
 func List(ctx context.Context, s Scanner, dir string) iter.Seq2[string, error] {
 	return func(yield func(string, error) bool) {

@@ -167,8 +167,10 @@ gateways:
 backup:
   # Such as s3://BUCKET/PREFIX?region=eu-west-1. Each cluster needs its own, also a restored one.
   to: ""
-  # Public keys of age. Without one, whoever can read the store has all data.
+  # Public keys of age. The nodes refuse to begin an s3:// backup without one.
   publicKeys: []
+  # Allows that all the same. Whoever can read the store then has all data.
+  plaintext: false
   # Such as 7d and 6h, which are the defaults.
   retention: ""
   snapshotInterval: ""
@@ -185,7 +187,7 @@ restore:
   at: ""
   # Whether the continuous backup needs an identity file, which you pipe in with kubectl attach.
   encrypted: true
-  # Flags of `usher restore`, such as --allow-partial. Give --replace, or --isolated for a staging copy.
+  # Flags of `usher restore`, such as --allow-partial. Without --replace, the result is an isolated copy.
   extraArgs: []
 
 networkPolicy:

@@ -168,3 +168,6 @@ func call[T any](ctx context.Context, s *Store, name string, do func(file string
 		return none, ctx.Err()
 	}
 }
+
+// Local implements [objectstore.Local].
+func (s *Store) Local() {}

@@ -141,3 +141,6 @@ func (m *Memory) Delete(ctx context.Context, name string) error {
 	delete(m.objects, name)
 	return nil
 }
+
+// Local implements [objectstore.Local].
+func (m *Memory) Local() {}

@@ -42,7 +42,7 @@ func noError(t testing.TB, err error) {
 
 // fast returns a backup that ships as often as it can.
 func fast(store objectstore.Store) *engine.ContinuousBackup {
-	return &engine.ContinuousBackup{Store: store, Interval: 10 * time.Millisecond}
+	return &engine.ContinuousBackup{Store: store, Plaintext: true, Interval: 10 * time.Millisecond}
 }
 
 func flush(t testing.TB, e *engine.Engine) {

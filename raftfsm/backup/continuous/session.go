@@ -58,6 +58,9 @@ func (s *Shipper) runSession(ctx context.Context, gap error) (err error) {
 	if err := s.refuseCopy(); err != nil {
 		return err
 	}
+	if err := s.refusePlaintext(ctx); err != nil {
+		return err
+	}
 
 	// Learn the cluster's backup ID. A cluster that has both an ID and data has had a backup before.
 	var hadBackup bool

@@ -29,6 +29,8 @@ type Config struct {
 	Retention     time.Duration                // how far back a restore can go
 	SnapshotEvery time.Duration                // the interval between checkpoints
 	Interval      time.Duration                // the interval between segments while the logs grow
+	// PlaintextIfPresent lets the Shipper write only to a location that already has an unencrypted backup.
+	PlaintextIfPresent bool
 
 	Node *raftfsm.Node
 	// Alone says that all replicas are in this process, so Node uploads regardless of which replica leads.
@@ -59,6 +61,8 @@ type Shipper struct {
 	metrics      metrics
 	tick         time.Duration // the interval between samples of what is committed
 	flushWaiters atomic.Int32  // callers that wait for the next segment
+
+	foundPlaintext atomic.Bool // see refusePlaintext
 
 	mu       sync.Mutex        // guards the fields below
 	samples  samples           // when the entries that are not uploaded yet were committed
@@ -132,7 +136,7 @@ func (s *Shipper) ship(ctx context.Context) {
 		default:
 			s.update(func(p *progress) { p.Conflict = errors.Is(err, ErrConflict) })
 			s.setProblem("session", err)
-			if errors.Is(err, ErrConflict) {
+			if errors.Is(err, ErrConflict) || errors.Is(err, ErrPlaintext) {
 				backoff = s.checkEvery()
 			}
 		}

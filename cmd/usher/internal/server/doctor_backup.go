@@ -23,7 +23,7 @@ const (
 // checkBackup checks the continuous backup if there is one, and otherwise the age of the last backup file. f.Unknown maps the id of a
 // check to the error that kept its facts from being read.
 func checkBackup(f *nodeFacts) transport.Finding {
-	const id, do = "backup", "Start every node with --backup-to URL, or run usher backup --out FILE every hour and copy the file off site."
+	const id, do = "backup", "Start every node with --backup-to URL, or run usher backup --out FILE every hour and keep an encrypted copy off site."
 	switch {
 	case f.Isolated && f.Backup.Conflict:
 		return shouldDo(id, "Nothing is backed up: "+f.Backup.Error, "To rehearse the backup too, restore with --isolated, and give --backup-to an empty location.")

@@ -18,7 +18,8 @@ import (
 // BackupFlags set up the continuous backup.
 type BackupFlags struct {
 	BackupTo               string      `placeholder:"URL" help:"Back up every change continuously to file:///DIR or s3://BUCKET/PREFIX. Add ?region=NAME for Amazon, or ?endpoint=URL for another service; credentials come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Give the same URL on every node."`
-	BackupPublicKey        []string    `placeholder:"KEY" help:"Encrypt the backup for this public key of age, age1…. Repeatable: any one of the identities can restore it."`
+	BackupPublicKey        []string    `placeholder:"KEY" help:"Encrypt the backup for this public key of age, age1…. Repeatable: any one of the identities can restore it. An s3:// location requires it, unless it already has an unencrypted backup."`
+	BackupPlaintext        bool        `help:"Back up to s3:// without --backup-public-key. Whoever can read the store then has all bookings and signing keys."`
 	BackupRetention        *cli.Period `placeholder:"D" help:"How far back any moment can be restored (7d). Older objects are deleted."`
 	BackupSnapshotInterval *cli.Period `placeholder:"D" help:"How often all data is uploaded in full. A restore replays the changes since then. Default: 6h, or a quarter of the retention if that is less."`
 }
@@ -28,8 +29,8 @@ type BackupFlags struct {
 func (f *BackupFlags) Backup(ctx context.Context, data string) (*engine.ContinuousBackup, error) {
 	keys := strings.Fields(strings.Join(f.BackupPublicKey, " "))
 	if f.BackupTo == "" {
-		if len(keys) > 0 || f.BackupRetention != nil || f.BackupSnapshotInterval != nil {
-			return nil, errors.New("--backup-public-key, --backup-retention and --backup-snapshot-interval need --backup-to")
+		if len(keys) > 0 || f.BackupPlaintext || f.BackupRetention != nil || f.BackupSnapshotInterval != nil {
+			return nil, errors.New("--backup-public-key, --backup-plaintext, --backup-retention and --backup-snapshot-interval need --backup-to")
 		}
 		return nil, nil
 	}
@@ -37,7 +38,7 @@ func (f *BackupFlags) Backup(ctx context.Context, data string) (*engine.Continuo
 	if err != nil {
 		return nil, fmt.Errorf("--backup-to: %w", err)
 	}
-	b := &engine.ContinuousBackup{Store: store}
+	b := &engine.ContinuousBackup{Store: store, Plaintext: f.BackupPlaintext}
 	if len(keys) > 0 {
 		b.Encrypt, err = agecrypt.Encrypter(keys...)
 		if err != nil {

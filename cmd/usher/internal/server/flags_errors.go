@@ -20,7 +20,8 @@ var FlagOf = map[string]string{
 
 	"Replace": "--replace", "Live": "--live", "Isolated": "--isolated", "ErasuresFrom": "--erasures-from",
 
-	"Backup": "--backup-to", "Backup.Retention": "--backup-retention", "Backup.SnapshotEvery": "--backup-snapshot-interval",
+	"Backup": "--backup-to", "Backup.Encrypt": "--backup-public-key", "Backup.Plaintext": "--backup-plaintext",
+	"Backup.Retention": "--backup-retention", "Backup.SnapshotEvery": "--backup-snapshot-interval",
 
 	"Cluster":        "--raft-listen",
 	"Cluster.NodeID": "--node-id", "Cluster.Listen": "--raft-listen", "Cluster.Advertise": "--raft-advertise",

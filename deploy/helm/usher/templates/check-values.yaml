@@ -24,7 +24,7 @@
 
 {{- /* A flag wins over its variable, so a variable for one of these would be ignored without a word. */}}
 {{- $own := dict
-  "nodes" "data listen monitor-listen trust-callers https-by-proxy trusted-proxy tls-cert tls-key node-id raft-listen raft-advertise bootstrap-expect voters join replace-lost peer-ca peer-cert peer-key log-format backup-to backup-public-key backup-retention backup-snapshot-interval"
+  "nodes" "data listen monitor-listen trust-callers https-by-proxy trusted-proxy tls-cert tls-key node-id raft-listen raft-advertise bootstrap-expect voters join replace-lost peer-ca peer-cert peer-key log-format backup-to backup-public-key backup-plaintext backup-retention backup-snapshot-interval"
   "gateways" "upstream upstream-ca key-file listen monitor-listen https-by-proxy trusted-proxy log-format"
   "restore" "data file from at identity-file" }}
 {{- range $part, $flags := $own }}
@@ -61,8 +61,8 @@
   {{- end }}
 {{- end }}
 
-{{- if and (not $backup.to) (or $backup.publicKeys $backup.retention $backup.snapshotInterval) }}
-  {{- fail "backup.publicKeys, backup.retention and backup.snapshotInterval need backup.to" }}
+{{- if and (not $backup.to) (or $backup.publicKeys $backup.plaintext $backup.retention $backup.snapshotInterval) }}
+  {{- fail "backup.publicKeys, backup.plaintext, backup.retention and backup.snapshotInterval need backup.to" }}
 {{- end }}
 {{- range $value, $url := dict "backup.to" $backup.to "restore.from" $restore.from }}
   {{- $mounted := false }}

@@ -93,7 +93,7 @@ spec:
             - --peer-ca=/certs/ca.pem
             - --log-format=json
             {{- with .Values.backup }}
-            {{- range $flag, $value := dict "to" .to "public-key" (join "," .publicKeys) "retention" .retention "snapshot-interval" .snapshotInterval }}
+            {{- range $flag, $value := dict "to" .to "public-key" (join "," .publicKeys) "plaintext" (.plaintext | default "" | toString) "retention" .retention "snapshot-interval" .snapshotInterval }}
             {{- with $value }}
             - {{ printf "--backup-%s=%s" $flag . | quote }}
             {{- end }}

@@ -18,7 +18,9 @@ type backupFlags struct {
 }
 
 func (f *backupFlags) backup(ctx context.Context, data string) (*engine.ContinuousBackup, error) {
-	return (&server.BackupFlags{BackupTo: f.BackupTo, BackupPublicKey: f.BackupPublicKey}).Backup(ctx, data)
+	// A benchmark's data is made up, and so needs no encryption.
+	flags := server.BackupFlags{BackupTo: f.BackupTo, BackupPublicKey: f.BackupPublicKey, BackupPlaintext: f.BackupTo != ""}
+	return flags.Backup(ctx, data)
 }
 
 // whileBackingUp calls measure, and reports how far the backup fell behind. It fails unless the backup works before and catches up
