@@ -189,6 +189,12 @@ func (c *serveCmd) configure(ctx context.Context, log *slog.Logger) (cfg nodeCon
 	if err != nil {
 		return cfg, err
 	}
+	if err := cfg.mail.CheckLinks(server.Exposure{
+		Listen: c.Listen, Public: !isLocal(c.Listen) || !isLocal(c.APIListen), Certificates: cfg.certificates,
+		HTTPSByProxy: c.HTTPSByProxy, Proxies: len(cfg.server.TrustedProxies),
+	}); err != nil {
+		return cfg, err
+	}
 	cfg.server.ReadURL = server.OriginOf(c.ReadURL)
 	cfg.server.TrustCallers, cfg.server.ClosedWithoutKeys = c.TrustCallers, c.public
 	cfg.engine.TracerProvider, cfg.stopTraces, err = c.Traces(ctx, "usher", c.NodeID, log)

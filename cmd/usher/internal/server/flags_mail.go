@@ -21,7 +21,7 @@ type MailFlags struct {
 	MailConnections  int    `placeholder:"N" help:"How many connections this node may open to the mail server (4)."`
 	MailPerRecipient int    `placeholder:"N" help:"How many messages the visitors at one IP address can cause to one mailbox in 24 hours without paying (20)."`
 	MailPerNetwork   int    `placeholder:"N" help:"How many such messages they can cause in all (10000)."`
-	PublicURL        string `name:"public-url" placeholder:"URL" help:"Where buyers reach the page, e.g. https://tickets.example.com. Links in mail lead there. Default: the first --acme-domain, else --console-url, else the node's own address."`
+	PublicURL        string `name:"public-url" placeholder:"URL" help:"Where buyers reach the page, e.g. https://tickets.example.com. Links in mail lead there. Default: the first --acme-domain, else --console-url, else the node's own address. A default that leads to loopback is refused, except in a local trial."`
 }
 
 // Mail is how a node sends mail.
@@ -29,6 +29,7 @@ type Mail struct {
 	Sender *mailer.Mailer // set by Open
 	Limits guest.MailLimits
 	config mailer.Config
+	chosen bool // --public-url was given
 }
 
 // mailFlags maps each field of mailer.Config to the flag that sets it.
@@ -74,7 +75,7 @@ func (f *MailFlags) Mailing(secrets *Secrets, domains []string, consoleURL strin
 	if err := checkMailConfig(c); err != nil {
 		return nil, err
 	}
-	return &Mail{Limits: limits, config: c}, nil
+	return &Mail{Limits: limits, config: c, chosen: strings.TrimSpace(f.PublicURL) != ""}, nil
 }
 
 // checkMailConfig validates a configuration by creating a mailer that is thrown away. Errors name the flags.
@@ -99,9 +100,6 @@ func (m *Mail) Open(ctx context.Context, s *Site) (err error) {
 	if err != nil {
 		s.closeListeners()
 		return errors.Join(fmt.Errorf("--mail: %w", err), s.monitor.close())
-	}
-	if m.Sender.Dir() == "" && isLocalURL(m.config.PublicURL) {
-		s.Log.Warn("usher: links in mail work only on this machine: set --public-url", "public_url", m.config.PublicURL)
 	}
 	return nil
 }
