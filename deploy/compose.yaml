@@ -3,14 +3,14 @@
 #
 #   docker compose -f deploy/compose.yaml up --build
 #
+# Callers need a key. Create one inside a container, where commands need none:
+#
+#   docker compose -f deploy/compose.yaml exec -T usher-1 /usher key create --name ops --role admin --json > ops.key
+#
 # Any node serves the API: http://127.0.0.1:8081, :8082 and :8083; operations on :9091, :9092, :9093. So do the gateways,
 # on :8091 and :8092, with probes and metrics on :9191 and :9192. Kill any of them, and the others keep running:
 #
 #   docker compose -f deploy/compose.yaml kill usher-1
-#
-# Once keys exist, the published operations ports require an admin key. Commands run inside a container do not:
-#
-#   docker compose -f deploy/compose.yaml exec usher-1 /usher key create --name ops --role admin
 #
 # Two one-off services create a CA and the nodes' certificates, keeping any that are still valid. Here all nodes share
 # one key directory. On separate machines, give each node only its own key.
@@ -33,7 +33,8 @@ x-node: &node
     - serve
     - --data=/data
     - --listen=:8080
-    - --trust-callers
+    # There is no TLS, so the ports below are published only on loopback.
+    - --https-by-proxy
     - --admin-listen=:9090
     - --raft-listen=:7000
     - --bootstrap-expect=3
@@ -48,15 +49,19 @@ x-node: &node
   # A node that stops because of corrupt data stays down after a few restarts: check its log.
   restart: "on-failure:5"
 
-# The gateways need no key, because these nodes have --trust-callers. They wait for the nodes by themselves.
+# At the first start, the gateways restart until usher-1 has written their key.
 x-gateway: &gateway
   <<: *base
   command:
     - gateway
     - --upstream=http://usher-1:8080,http://usher-2:8080,http://usher-3:8080
     - --listen=:8080
-    - --trust-callers
+    - --https-by-proxy
+    - --key-file=/keys/gateway.key
     - --monitor-listen=:9091
+  volumes:
+    - keys:/keys:ro
+  depends_on: [usher-1]
   ulimits:
     nofile: 131072
   stop_grace_period: 30s
@@ -88,11 +93,13 @@ services:
       USHER_RAFT_ADVERTISE: usher-1:7000
       USHER_PEER_CERT: /certs/usher-1.pem
       USHER_PEER_KEY: /certs/usher-1-key.pem
+      USHER_GATEWAY_KEY_OUT: /keys/gateway.key
     ports:
       - "127.0.0.1:8081:8080"
       - "127.0.0.1:9091:9090"
     volumes:
       - data-1:/data
+      - keys:/keys
       - certs:/certs:ro
 
   usher-2:
@@ -138,6 +145,7 @@ services:
 volumes:
   ca:
   certs:
+  keys:
   data-1:
   data-2:
   data-3:

@@ -22,7 +22,17 @@ func TestVariablesExist(t *testing.T) {
 	}
 }
 
-// Whoever reaches the operations listener of a node without keys can download a backup.
+// The chart has the flag only for the value nodes.trustCallers. The plain manifests show that it is off by default.
+func TestNoFileTrustsCallers(t *testing.T) {
+	trusts := regexp.MustCompile(`trust-callers|TRUST_CALLERS|trustCallers(: |=)true`)
+	for _, path := range strings.Fields(run(t, "find", "../../deploy", "../../.goreleaser.yaml", "-type", "f", "-not", "-path", "*/templates/*")) {
+		if trusts.Match(must(os.ReadFile(path))) {
+			t.Errorf("%s gives callers without a key full access", path)
+		}
+	}
+}
+
+// The operations listener has no TLS, so an admin's key could be read on its way there.
 func TestOperationsListenerStaysOnLoopback(t *testing.T) {
 	compose := deployFile("compose.yaml")
 	if all, local := regexp.MustCompile(`\d:9090`), regexp.MustCompile(`127\.0\.0\.1:\d+:9090`); all.MatchString(local.ReplaceAllString(compose, "")) {

@@ -52,7 +52,7 @@ func (m *machine) installImage() {
 		for _, dir := range dirs {
 			build += " -v " + dir + ":" + dir
 		}
-		m.run("cd " + repository + "\n" + with(m.t, commented(m.t, "deploy/Containerfile", 2)[0], "podman build", build))
+		m.run("cd " + repository + "\n" + with(m.t, commented(m.t, "deploy/Containerfile", 3)[0], "podman build", build))
 		image.archive = m.run("podman save usher:local 2>/dev/null")
 	})
 	if image.archive == "" {
@@ -74,14 +74,36 @@ func commented(t *testing.T, path string, n int) (commands []string) {
 	return commands
 }
 
+// withKey comes before the address in a command of curl, and sends the key ops.
+const withKey = `-H "Authorization: Bearer $(grep -o 'usk_[^"]*' ops.key)" `
+
+// sell holds a seat and books it.
+func (m *machine) sell(server, holder string) {
+	m.t.Helper()
+	held := decode[struct {
+		ID string `json:"hold_id"`
+	}](m.t, m.run(hold(server, holder)))
+	m.run(`curl -sS `+server+`/v1/bookings -d '{"hold_id":"`+held.ID+`","payment":{"method":"cash"}}'`, `"status":"booked"`)
+}
+
+func (m *machine) refusesStrangers(server string) {
+	m.t.Helper()
+	m.await("curl -s -o /dev/null -w '%{http_code}' "+server+"/v1/feed", "401")
+}
+
 func TestImage(t *testing.T) {
 	net := newNetwork(t)
 	m := net.boot("shop")
 	m.installImage()
-	m.serve(commented(t, "deploy/Containerfile", 2)[1])
-	m.openSale("usher")
-	m.run("usher event create --chart-id hall --venue-id hall --event-date 2030-05-02 --timezone Europe/Berlin")
-	m.run(hold(local, "ann") + "; podman stop --all")
+	steps := commented(t, "deploy/Containerfile", 3)
+	m.serve(steps[1])
+	m.refusesStrangers(local)
+	m.run(steps[2] + "; usher event list")
+	m.openSale("USHER_KEY_FILE=ops.key usher")
+	m.run("usher event create --chart-id hall --venue-id hall --event-date 2030-05-02 --timezone Europe/Berlin --key-file ops.key")
+	m.sell(withKey+local, "ann")
+	m.refusesStrangers(local)
+	m.run("podman rm --force --ignore usher")
 
 	stripe := strings.Replace(net.serveStripe((*httptest.Server).StartTLS).URL, net.visitor(), "stripe.example.com", 1)
 	m.write("stripe.key", "sk_test_yours")
@@ -118,11 +140,16 @@ func TestCompose(t *testing.T) {
 	m.start(with(t, steps[0], "docker compose", "docker-compose", "--build", "--no-build --pull never"))
 
 	m.await("curl -sf 127.0.0.1:9091/readyz 127.0.0.1:9092/readyz 127.0.0.1:9093/readyz --fail-early")
-	m.openSale("USHER_SERVER=http://127.0.0.1:8081 usher")
-	m.run(with(t, steps[2], "docker compose", "docker-compose"), "usk_")
-	m.run(with(t, steps[1], "docker compose", "docker-compose"))
-	m.await(hold("http://127.0.0.1:8082", "ann"), `"status":"held"`)
-	m.await(hold("http://127.0.0.1:8091", "bob"), `"status":"held"`)
-	m.await("curl -s 127.0.0.1:8092/v1/events/"+event, `"held":2`)
+	m.refusesStrangers("127.0.0.1:8081")
 	m.run("curl -s 127.0.0.1:9092/backup", "unauthenticated")
+	m.run(with(t, steps[1], "docker compose", "docker-compose"))
+	m.openSale("USHER_SERVER=http://127.0.0.1:8081 USHER_KEY_FILE=ops.key usher")
+	m.sell(withKey+"http://127.0.0.1:8081", "eve")
+	m.await("curl -sf 127.0.0.1:9191/readyz 127.0.0.1:9192/readyz --fail-early")
+	m.refusesStrangers("127.0.0.1:8091")
+
+	m.run(with(t, steps[2], "docker compose", "docker-compose"))
+	m.await(hold(withKey+"http://127.0.0.1:8082", "ann"), `"status":"held"`)
+	m.await(hold(withKey+"http://127.0.0.1:8091", "bob"), `"status":"held"`)
+	m.await("curl -s "+withKey+"127.0.0.1:8092/v1/events/"+event, `"held":2`)
 }

@@ -61,7 +61,7 @@ func (c cluster) forward(script string) {
 
 // api returns the API's address in a pod, and the header with the key ops, for curl.
 func api(pod string) string {
-	return `-H "Authorization: Bearer $(grep -o 'usk_[^"]*' ops.key)" $(podman inspect --format '{{.NetworkSettings.Networks.pods.IPAddress}}' ` + pod + "):8080"
+	return withKey + `$(podman inspect --format '{{.NetworkSettings.Networks.pods.IPAddress}}' ` + pod + "):8080"
 }
 
 // sells checks that three nodes are ready and how many seats are held, and holds one more.
@@ -108,7 +108,8 @@ func TestKubernetes(t *testing.T) {
 	certificates, _, _ := strings.Cut(install[1], "helm install")
 	c.follow(certificates + plain[1])
 	c.forward(install[2])
-	c.openSale("usher") // without a key
+	c.run("curl -s "+local+"/v1/bookings", "unauthenticated")
+	c.openSale("USHER_KEY_FILE=ops.key usher")
 	c.sells("0", "before-the-backup")
 	c.await("kubectl get poddisruptionbudget usher --output 'jsonpath={.status.disruptionsAllowed}'", "1")
 	c.follow(recipe(t, kubernetesPage, "Take a backup file", 1)[0])

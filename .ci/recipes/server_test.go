@@ -51,16 +51,16 @@ func TestCluster(t *testing.T) {
 		stops = append(stops, stop)
 	}
 	first.await(ready, "3")
-	first.openSale("usher")
-	first.run(hold(local, "ann"))
-	nodes[1].run(steps[1])
+	first.run(steps[1])
+	first.openSale("USHER_KEY_FILE=ops.key usher")
+	first.run(hold(withKey+local, "ann"))
 	for _, stop := range stops {
 		stop()
 	}
 
 	first.await(with(t, recipe(t, clusterPage, "Recover from one node", 1)[0], "OLD", "/var/lib/usher/data", "NEW", "recovered"))
 	first.serve("usher serve --data recovered")
-	first.run("curl -s "+local+"/v1/events/"+event, `"held":1`)
+	first.run("curl -s "+withKey+local+"/v1/events/"+event, `"held":1`)
 }
 
 // serveStripe starts a stand-in for Stripe, on the test's own address in the network.

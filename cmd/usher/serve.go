@@ -28,6 +28,7 @@ type serveCmd struct {
 	ReadURL          string `group:"Listeners" name:"read-url" placeholder:"URL" help:"Where browsers reach --api-listen, e.g. https://reads.example.com, if not directly or at the page's own address. Pages read from there."`
 	AdminListen      string `group:"Listeners" default:"127.0.0.1:9090" placeholder:"ADDR" help:"Address of the operations listener, for operators only: backups, the cluster, payments, probes, metrics, profiles. \"off\" for none. If the default port is taken, another one is chosen."`
 	TrustCallers     bool   `group:"Callers" help:"Give callers without a key full access, even on a --listen or --api-listen address that other machines can reach. Anyone who reaches it can act for any holder. Without this flag, such an address needs HTTPS and refuses all requests until a key exists."`
+	GatewayKeyOut    string `group:"Callers" placeholder:"FILE" help:"At each start, create a key with the role gateway and write it to this file, unless the file has a valid key. Give it to one node, and the file to the gateways' --key-file."`
 	TokenAudience    string `group:"Callers" placeholder:"NAME" help:"Accept only buyer tokens whose aud claim includes this name. Default: aud is ignored."`
 	server.SiteFlags
 	server.LogFlags     `group:"Logs and traces"`
@@ -108,6 +109,9 @@ func (c *serveCmd) serve(ctx context.Context, t *cli.Term, log *slog.Logger) err
 	background.Go(func() { cfg.secrets.Watch(ctx, node.Engine) })
 	inCluster := cluster != nil
 	background.Go(func() { c.announce(ctx, t, node, inCluster) })
+	if c.GatewayKeyOut != "" {
+		background.Go(func() { node.KeepGatewayKey(ctx, c.GatewayKeyOut) })
+	}
 	err = node.Serve(ctx)
 	cancel()
 	background.Wait()

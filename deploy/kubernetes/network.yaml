@@ -25,7 +25,7 @@ spec:
         - port: ops
       from:
         - namespaceSelector: {}
-    # Open to all, because the authenticating proxy may be outside the cluster. If it is inside, name it here, for
+    # Open to all, because your proxy may be outside the cluster. If it is inside, name it here, for
     # example with from:
     #     - namespaceSelector:
     #         matchLabels:

@@ -17,8 +17,7 @@ spec:
       port: 7000
       targetPort: peers
 ---
-# For clients: any ready node. With --trust-callers any caller may act for any holder, so allow only an authenticating
-# proxy to reach it. See network.yaml.
+# For clients: any ready node.
 apiVersion: v1
 kind: Service
 metadata:

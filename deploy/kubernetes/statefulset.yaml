@@ -66,7 +66,7 @@ spec:
             # A subdirectory, because the mount point belongs to root and the node sets its directory to mode 0700.
             - --data=/data/usher
             - --listen=:8080
-            - --trust-callers
+            - --https-by-proxy
             # For probes and Prometheus. Backups and cluster operations are on the pod's 127.0.0.1:9090: kubectl exec
             # usher-0 -- /usher cluster status
             - --monitor-listen=:9091

@@ -12,13 +12,11 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
-	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/cmd/usher/internal/protect/gate"
 	"github.com/usherhq/usher/cmd/usher/internal/server"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/transport"
 )
 
@@ -118,10 +116,10 @@ func (n *node) prepare(ctx context.Context, config *gate.Config) (err error) {
 	if err := n.Engine.WaitReady(ctx); err != nil {
 		return err
 	}
-	if _, err := n.key(ctx, adminKeyFile, access.NewKey{Name: "admin", Role: access.Admin}); err != nil {
+	if _, err := n.KeepKey(ctx, filepath.Join(n.dir, adminKeyFile), access.NewKey{Name: "admin", Role: access.Admin}); err != nil {
 		return err
 	}
-	config.Key, err = n.key(ctx, gateKeyFile, access.NewKey{Name: "gate", Role: access.BoxOffice})
+	config.Key, err = n.KeepKey(ctx, filepath.Join(n.dir, gateKeyFile), access.NewKey{Name: "gate", Role: access.BoxOffice})
 	if err != nil {
 		return err
 	}
@@ -136,26 +134,6 @@ func (n *node) prepare(ctx context.Context, config *gate.Config) (err error) {
 		return err
 	}
 	return n.changeProfile(ctx)
-}
-
-// key returns the secret of the API key that is stored in a file. If the file is missing or its key is no longer valid, it creates
-// a key and saves the secret there.
-func (n *node) key(ctx context.Context, file string, wanted access.NewKey) (string, error) {
-	path := filepath.Join(n.dir, file)
-	secret, err := client.ReadKey(path)
-	if err == nil {
-		_, err = n.Engine.Access().Recognise(ctx, secret)
-	}
-	needsNewKey := errors.Is(err, os.ErrNotExist) || errors.Is(err, access.ErrUnauthenticated)
-	if !needsNewKey {
-		return secret, err
-	}
-	created, err := n.Engine.Access().Create(ctx, wanted)
-	if err != nil {
-		return "", err
-	}
-	const durable = true
-	return created.Secret, disk.ReplaceFile(path, []byte(created.Secret+"\n"), durable)
 }
 
 // createRoom creates the event with the default waiting room, unless it exists.

@@ -30,7 +30,7 @@ spec:
               app.kubernetes.io/name: {{ $name }}-gateway
         {{- end }}
     {{- else }}
-    # Open to all, because the authenticating proxy may be outside the cluster. If it is inside, name it here, for
+    # Open to all, because your proxy may be outside the cluster. If it is inside, name it here, for
     # example with from:
     #     - namespaceSelector:
     #         matchLabels:

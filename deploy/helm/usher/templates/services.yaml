@@ -14,6 +14,5 @@ spec:
       port: 7000
       targetPort: peers
 ---
-# For clients: any ready node. With --trust-callers any caller may act for any holder, so allow only an authenticating
-# proxy to reach it. See network.yaml.
+# For clients: any ready node.
 {{ include "usher.service" (list . (include "usher.nodesFront" . | fromYaml) $name) }}
