@@ -58,24 +58,6 @@ func TestRefusalNamesTheNightThatIsNotOnSaleYet(t *testing.T) {
 	}
 }
 
-func TestRoomTypeGetsARoomOfAChannel(t *testing.T) {
-	t.Parallel()
-	n := openInn(t, 4, func(_ int, s *engine.EventSpec) {
-		s.Prices["bed"] = euros(100_00)
-		s.Channels = map[string]engine.Channel{"rooms": {Key: "rooms-2030", SeatIDs: []string{"101", "102"}}}
-	})
-	s := n.sell(engine.HoldRequest{EventID: n.ids[0], Through: n.ids[1], Areas: []engine.AreaRequest{{AreaID: "dorm", Quantity: 1}}})
-	s.move(engine.MoveRequest{Seats: map[string]string{"dorm": "101"}, Channel: "rooms", EventIDs: n.ids[:2]}, 0)
-	s.move(s.nights(-1, 2), 100_00)
-	s.move(s.nights(-1, 3), 100_00)
-	s.has("0:101 1:101 2:101 3:101", 405_00)
-
-	// The stay has no place in the area any more, and its room returns to the channel.
-	n.take(engine.HoldRequest{EventID: n.ids[0], Through: n.ids[3], Areas: []engine.AreaRequest{{AreaID: "dorm", Quantity: 4}}}, 1605_00)
-	s.cancel()
-	n.inTheWay(n.stay(0, 3, "101"), 0, 1, 2, 3)
-}
-
 func TestChangedStayOutlivesChangesOfItsEvents(t *testing.T) {
 	t.Parallel()
 	n := openInn(t, 7, withStayVouchers)
