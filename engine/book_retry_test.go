@@ -2,6 +2,8 @@ package engine_test
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"slices"
 	"sync"
 	"testing"
@@ -131,15 +133,73 @@ func TestPrepaidMoveRetryWaitsForItsPayment(t *testing.T) {
 	}
 }
 
-// TestMovesWithOneReference: a shop may give its order number to every payment of an order.
-func TestMovesWithOneReference(t *testing.T) {
+func TestOnePaymentBuysOneMove(t *testing.T) {
 	t.Parallel()
 	e, id := open(t, withExternal(t, engine.Config{Groups: 1}))
-	b := book(t, e, hold(t, e, id, "B-1", "B-2"))
-	hold(t, e, id, "A-3")
-	must(e.MoveBooking(t.Context(), surchargeToTheShop(b, "B-1", "A-1", "order-1", "first")))(t)
-	wantIs(t, "a taken seat", errOf(e.MoveBooking(t.Context(), surchargeToTheShop(b, "B-2", "A-3", "order-1", "taken"))), engine.ErrAlreadyBooked)
-	if moved := must(e.MoveBooking(t.Context(), surchargeToTheShop(b, "B-2", "A-2", "order-1", "second")))(t); !slices.Equal(moved.SeatIDs, []string{"A-1", "A-2"}) {
-		t.Errorf("the booking has %v", moved.SeatIDs)
+	b := must(e.Book(t.Context(), paidToTheShop(hold(t, e, id, "B-1", "B-2").HoldID, "sale", "")))(t)
+	move := func(from, to, reference, key string) error {
+		return errOf(e.MoveBooking(t.Context(), surchargeToTheShop(b, from, to, reference, key)))
 	}
+	wantIs(t, "the payment of the sale", move("B-1", "A-1", "sale", ""), engine.ErrAlreadyBooked)
+	noError(t, move("B-1", "A-1", "extra", "first"))
+	for _, key := range []string{"", "second", "second"} {
+		booked, ok := errors.AsType[*engine.AlreadyBookedError](move("B-2", "A-2", "extra", key))
+		if !ok || booked.BookingID != b.BookingID {
+			t.Errorf("a second move with the key %q gets %v", key, booked)
+		}
+	}
+	wantIs(t, "a second move to the same seat", move("B-2", "A-1", "extra", ""), engine.ErrAlreadyBooked)
+	noError(t, move("B-1", "A-1", "extra", "a retry with another key"))
+	if now := must(e.BookingByID(t.Context(), b.BookingID))(t); !slices.Equal(now.SeatIDs, []string{"A-1", "B-2"}) {
+		t.Errorf("the booking has %v", now.SeatIDs)
+	}
+	noError(t, move("B-2", "A-2", "another", ""))
+}
+
+// openPrepaidInn opens an inn that takes the methods external and cash.
+func openPrepaidInn(t *testing.T, nights int) *inn {
+	methods := map[string]payment.Provider{"sandbox": payment.NewSandbox(0), "external": must(payment.NewExternal())(t), "cash": payment.NewCounter("cash")}
+	return openInnWith(t, engine.Config{Groups: 1, Clock: enginetest.NewClock(firstNight), Payments: methods}, nights, nil)
+}
+
+func (s hotelStay) prepay(r engine.MoveRequest, method string, cents int64) error {
+	r.BookingID = s.id
+	r.PaymentMethod = method
+	r.PaymentOptions = fmt.Appendf(nil, `{"method":%q,"reference":"order-1","amount":{"amount":%d,"currency":"EUR"}}`, method, cents)
+	return errOf(s.MoveBooking(s.t.Context(), r))
+}
+
+func TestOnePaymentExtendsAStayOnce(t *testing.T) {
+	t.Parallel()
+	for _, method := range []string{"external", "cash"} {
+		n := openPrepaidInn(t, 5)
+		s := n.sell(n.stay(0, 1, "101"))
+		noError(t, s.prepay(s.nights(-1, 2), method, 100_00))
+		noError(t, s.prepay(s.nights(-1, 2), method, 100_00))
+		wantIs(t, "one more night", s.prepay(s.nights(-1, 3), method, 100_00), engine.ErrAlreadyBooked)
+		s.has("0:101 1:101 2:101", 305_00)
+
+		noError(t, s.prepay(s.nights(-1, 4), method, 200_00)) // another amount is another payment
+		s.has("0:101 1:101 2:101 3:101 4:101", 505_00)
+	}
+}
+
+func TestConcurrentMovesSpendOnePaymentOnce(t *testing.T) {
+	t.Parallel()
+	const nights = 8
+	n := openPrepaidInn(t, nights)
+	s := n.sell(n.stay(0, nights-1, "101"))
+	errs := make([]error, nights)
+	var moves sync.WaitGroup
+	for i := range nights {
+		moves.Go(func() {
+			errs[i] = s.prepay(engine.MoveRequest{Seats: map[string]string{"101": "201"}, EventIDs: n.ids[i : i+1]}, "external", 100_00)
+		})
+	}
+	moves.Wait()
+	refusals := slices.DeleteFunc(errs, func(err error) bool { return err == nil })
+	for _, err := range refusals {
+		wantIs(t, "a later move", err, engine.ErrAlreadyBooked)
+	}
+	n.same("the refusals and the total", []any{len(refusals), s.read().Ledger.Net}, []any{nights - 1, 905_00})
 }

@@ -45,8 +45,9 @@ import (
 // If the tickets then break a ticket rule, Booking.Warnings says so.
 //
 // A surcharge that the caller has taken itself is identified by its method and its reference. If it has already bought this move,
-// MoveBooking returns the booking, whatever the request's idempotency key is. The payment may instead have bought another move, with
-// other tickets or another amount. If the request is rejected then, the error is always an *AlreadyBookedError.
+// MoveBooking returns the booking, whatever the request's idempotency key is. If it has bought another move or the booking itself, the
+// error is an *AlreadyBookedError. The same reference with another amount is another payment, but if that request is rejected, the
+// error is an *AlreadyBookedError too.
 //
 // Errors: *SeatsUnavailableError; *PaymentRequiredError if the new seats cost more and the request has no payment;
 // *PaymentDeclinedError, *PaymentFailedError and *PaymentPendingError as in Book (retry the request with its
@@ -61,6 +62,7 @@ func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, err
 		return Booking{}, err
 	}
 	change.Payment = boxoffice.Payment{Method: []byte(r.PaymentMethod), Options: r.PaymentOptions, Grace: e.cfg.PaymentGrace.Milliseconds()}
+	change.Prepaid = e.payments.Prepaid(identityFrom(ctx), r.PaymentMethod, r.PaymentOptions)
 	if r.PaymentMethod != "" {
 		change.Payment.Seller, err = e.payments.Seller(identityFrom(ctx), "seller", r.Seller)
 		if err != nil {
@@ -71,7 +73,7 @@ func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, err
 	// Plan and commit the move. A rejected request may be the retry of a move that its payment has already bought.
 	op := txn.Op[shard.Result]{
 		Event: ref, Key: idempotencyKey(ctx, "move", r.IdempotencyKey), Fields: r.fields(),
-		Prepaid:  e.payments.Prepaid(identityFrom(ctx), r.PaymentMethod, r.PaymentOptions),
+		Prepaid:  change.Prepaid,
 		ReadBack: func(_ *catalog.Event, res *shard.Result) (shard.Result, error) { return *res, nil },
 	}
 	res, err := retrySearch(r.Best, func() (shard.Result, error) { return changeTickets(ctx, e, change, nil, op) })

@@ -18,9 +18,9 @@ import (
 )
 
 // This file recognizes the retry of a move whose surcharge, the price difference, was prepaid: the caller has taken the money
-// itself, and names it by a method and a reference. Such a payment must not buy two moves. A shop may give several moves of one
-// booking the same reference, such as its order number. So a request counts as a retry only if the booking also has the tickets
-// that it asks for.
+// itself, and names it by a method and a reference. Within a booking, a reference with an amount pays once, and a reference
+// without an amount matches any. A request that names a spent payment is a retry if the booking has the tickets that it asks for,
+// and is rejected otherwise.
 //
 // A move exchanges tickets of a booking for other seats, ticket types or nights; a night is one event of a series. In all
 // functions, ref is this node's copy of the booking's event, and v.No is that event's number in its Raft group.
@@ -31,8 +31,11 @@ var errSurchargeRefunded = fmt.Errorf("%w: the move that this payment was for co
 type surcharges struct {
 	boughtWithAnyAmount bool // some payment has bought a move, whatever its amount
 	boughtWithAmount    bool // a payment with the receipt's amount has bought a move
+	boughtBooking       bool // the payment of the sale itself has the receipt's reference and amount
 	refunded            bool // a payment with the receipt's amount is refunded, because its move was not made
 }
+
+func (s surcharges) isSpent() bool { return s.boughtWithAmount || s.boughtBooking }
 
 // movedBefore decides the response to a move that was rejected. If an earlier request with the same prepaid payment has made the
 // move, it returns the booking. If the payment has bought other tickets, it returns an *AlreadyBookedError. Otherwise it returns
@@ -57,6 +60,9 @@ func (e *instance) movedBefore(ctx context.Context, ref *catalog.Event, change *
 		const noVersion = 0 // this request has committed nothing
 		booking, err = e.afterChange(ctx, ref, change, noVersion)
 		return booking, replicas.Applied(err)
+	case earlier.isSpent() && errors.Is(rejection, ErrAlreadyBooked):
+		booked := &AlreadyBookedError{BookingID: ref.BookingID(change.Booking), remembered: errors.Is(rejection, ErrRemembered)}
+		return Booking{}, fmt.Errorf("%w: the payment %q is spent on this booking. A new payment needs its own payment.reference", booked, paid.Reference)
 	case earlier.boughtWithAnyAmount:
 		booked := &AlreadyBookedError{BookingID: booking.BookingID, remembered: errors.Is(rejection, ErrRemembered)}
 		return Booking{}, fmt.Errorf("%w: the payment %q has already bought a move, and this request was rejected: %v", booked, paid.Reference, rejection)
@@ -64,9 +70,8 @@ func (e *instance) movedBefore(ctx context.Context, ref *catalog.Event, change *
 	return Booking{}, rejection
 }
 
-// refuseReusedPayment rejects a planned move whose prepaid payment is used up. There are two cases. In the first, the payment has
-// already bought this move, but the move could be made again: the request names a standing area, and the booking has further places
-// there. In the second, the payment has bought nothing, and is being refunded.
+// refuseReusedPayment rejects a planned move whose prepaid payment is spent, or has bought nothing and is being refunded. movedBefore
+// then tells whether the request is a retry.
 //
 // It must run after the move has been planned: if an earlier request completes after this check, the plan is then out of date, and the
 // log rejects it.
@@ -75,13 +80,13 @@ func (e *instance) refuseReusedPayment(ctx context.Context, ref *catalog.Event, 
 	if paid.Reference == "" {
 		return nil
 	}
-	earlier, booking, err := readSurcharges(ctx, ref, change.Booking, &paid)
+	earlier, _, err := readSurcharges(ctx, ref, change.Booking, &paid)
 	switch {
 	case err != nil:
 		return err
-	case earlier.boughtWithAmount && takesFromArea(booking.Tickets, change) && hasMoved(&booking, change): // the retry would move another place of the area
+	case earlier.isSpent():
 		return ErrAlreadyBooked
-	case earlier.refunded && !earlier.boughtWithAmount:
+	case earlier.refunded:
 		return errSurchargeRefunded
 	}
 	return nil
@@ -135,6 +140,8 @@ func readSurcharges(ctx context.Context, ref *catalog.Event, n uint32, paid *che
 	}
 
 	// The first payment is the sale's; the others are surcharges.
+	sale := &money.Payments[0]
+	earlier.boughtBooking = paid.Matches(sale.EnteredAs, sale.Entry.PaymentID, *billing.Money(sale.Entry.Amount, sale.Currency))
 	for _, payment := range money.Payments[1:] {
 		sameReference := paid.Names(payment.EnteredAs, payment.Entry.PaymentID)
 		sameReferenceAndAmount := paid.Matches(payment.EnteredAs, payment.Entry.PaymentID, *billing.Money(payment.Entry.Amount, payment.Currency))
@@ -189,7 +196,35 @@ func hasMoved(booking *Booking, change *bookings.Change) bool {
 	for _, from := range change.BestFor { // the new seats are unknown, but the old ones must be gone
 		moved = moved && !present[from]
 	}
-	return moved
+	return moved && !hasUnmovedTicket(booking, change)
+}
+
+// hasUnmovedTicket reports whether a booking still has a ticket that a move would have changed. That tells a second move from a retry
+// if both have the same target, such as an area or a type. A request that names only an area to take from cannot be told apart.
+func hasUnmovedTicket(booking *Booking, change *bookings.Change) bool {
+	if change.Stay != nil { // it changes no ticket of the nights that stay
+		return false
+	}
+	targets := slices.Collect(maps.Values(change.Seats))
+	movesWholeNight := change.To != nil && len(change.Seats)+len(change.Areas)+len(change.BestFor) == 0
+	return slices.ContainsFunc(booking.Tickets, func(t Ticket) bool {
+		if len(change.EventIDs) > 0 && !slices.Contains(change.EventIDs, t.EventID) {
+			return false
+		}
+		leavesNight := change.To != nil && t.EventID != change.To.ID
+		if leavesNight && movesWholeNight {
+			return true
+		}
+		if !leavesNight && slices.Contains(targets, t.SeatID) {
+			return false // as after a swap
+		}
+		return slices.ContainsFunc([]string{t.TicketID, t.SeatID}, func(id string) bool {
+			to, isMoved := change.Seats[id]
+			name, isRetyped := change.Types[id]
+			hasOtherPlace := isMoved && (leavesNight || to != t.SeatID+t.AreaID)
+			return hasOtherPlace || isRetyped && name != t.TicketType
+		})
+	})
 }
 
 // hasNightsOfStay reports whether a booking has the last night that a move asks for, and the first one too if the move names it.
@@ -198,11 +233,4 @@ func hasNightsOfStay(booking *Booking, stay *bookings.Stay) bool {
 		return false
 	}
 	return stay.FirstID == "" || booking.EventID == stay.FirstID
-}
-
-// takesFromArea reports whether a move names the places to give up by their standing area. A seat or a ticket is gone from the
-// booking after the move, but the booking may have further places in the area, so the same request could succeed twice.
-func takesFromArea(tickets []Ticket, change *bookings.Change) bool {
-	named := slices.AppendSeq(slices.Clone(change.BestFor), maps.Keys(change.Seats))
-	return len(change.Areas) > 0 || slices.ContainsFunc(tickets, func(t Ticket) bool { return t.AreaID != "" && slices.Contains(named, t.AreaID) })
 }

@@ -544,7 +544,7 @@ already_booked:
   status: 409
   title: The hold is booked
   group: Holds and bookings
-  cause: 'The hold is booked, so it cannot be released, extended or paid again. Or a move was rejected whose payment `reference` has already bought one. In the response to a payment, `booking_id` names the booking if you may read it.'
+  cause: 'The hold is booked, so it cannot be released, extended or paid again. Or a move was rejected whose payment `reference` has already bought the booking or another move. In the response to a payment, `booking_id` names the booking if you may read it.'
   do: 'To free the seats, [cancel the booking](/docs/api/bookings#cancel-a-booking). The buyer has them, so do not refund a [prepaid request](/docs/api/#prepaid-requests) before you have compared it with the booking.'
   fields: {booking_id: book_9x2m}
 unknown_erasure:

@@ -107,13 +107,14 @@ info:
     every retry, `status` is `booked`, so read the booking to learn whether it was cancelled since.
 
     Likewise, a move whose method and `reference` have already bought it gets the booking, as long as that has the new tickets. If the
-    first attempt was paid but could not be made, the ledger has its refund, and a retry is rejected too. Give each surcharge its own `reference`.
+    first attempt was paid but could not be made, the ledger has its refund, and a retry is rejected too. Within a booking, a `reference` with an
+    `amount` pays once, and one without `amount` matches any: another move with the payment of the sale or of a move gets `already_booked`.
 
     After a rejection it is safe to refund the buyer, except in these cases:
 
     | Rejection | First |
     |---|---|
-    | [`already_booked`](/docs/api/errors#already_booked) | Read the booking in `booking_id`. The hold was paid with another reference or another `amount`, and the buyer has the seats. Or the reference has bought a move, but with another `amount` or to other tickets than the booking has now. Refund only a second payment |
+    | [`already_booked`](/docs/api/errors#already_booked) | Read the booking in `booking_id`. The hold was paid with another reference or another `amount`, and the buyer has the seats. Or the reference has bought the booking. Or it has bought a move, but with another `amount` or to other tickets than the booking has now. Refund only a second payment |
     | [`idempotency_mismatch`](/docs/api/errors#idempotency_mismatch) | Send the request with a new key |
     | Of a booking that got 202 more than 24 hours ago | Search the [holder's bookings](/docs/api/bookings#list-bookings) for your reference, since a late payment books a new hold |
 

@@ -38,6 +38,8 @@ type Change struct {
 	Booking uint32 // the number of the booking's record in the event
 	// IfRevision, if set, is the revision that the booking must still have. The engine checks it, not PlanChange.
 	IfRevision string
+	// Prepaid means that the caller has taken Payment itself. The change is then planned again if any night of the booking changes first.
+	Prepaid bool
 
 	Selection Selection // the tickets, for all actions but an exchange
 	EventIDs  []string  // the nights to change; if empty, the nights of the selected tickets

@@ -63,6 +63,9 @@ func planNights(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 	if r.Action == boxoffice.ActionExchange {
 		r.guardVoucher(v, cmd)
 	}
+	if r.Prepaid && r.Version18 { // a concurrent move on another night must not spend the same payment
+		cmd.Revision = v.Office.RevisionOfNights(v.No, r.Booking)
+	}
 	r.setPayment(plan, cmp.Or(r.Night.Prices.Currency, r.booking.Currency(), v.Prices.Currency))
 	return plan, nil
 }
