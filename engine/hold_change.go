@@ -126,7 +126,10 @@ func (c *claim) changeCommand(ctx context.Context, ref *catalog.Event, r *HoldCh
 // prepareChange completes the command that changes a hold on a single event.
 func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldChange, old *heldNight, cmd *boxoffice.ChangeHold) error {
 	// Work out all that the new hold is to have. A search always adds seats, so it needs the waiting room's admission first.
-	wanted := old.after(r)
+	wanted, err := old.after(r)
+	if err != nil {
+		return err
+	}
 	c.holder = old.Holder
 	if r.Best != nil {
 		if err := c.admitChange(ctx, ref, &wanted, cmd); err != nil {
@@ -213,7 +216,7 @@ func readHeldNight(v txn.View, hold uint32, r *HoldChange) (heldNight, error) {
 }
 
 // after returns a request for everything that the hold is to have after a change. What the change leaves nil stays as it is.
-func (old *heldNight) after(r *HoldChange) HoldRequest {
+func (old *heldNight) after(r *HoldChange) (HoldRequest, error) {
 	oldSeatIDs, oldAreas := placesOf(old.ref, old.Seats)
 	out := HoldRequest{
 		EventID:        old.ref.ID,
@@ -226,31 +229,9 @@ func (old *heldNight) after(r *HoldChange) HoldRequest {
 		AdmissionToken: r.AdmissionToken,
 		AtCounter:      r.AtCounter,
 	}
-
-	// Take the ticket types that the change names. An empty type only takes the seat's old type away.
-	keepsType := make(map[string]bool, len(out.SeatIDs))
-	for _, id := range out.SeatIDs {
-		keepsType[id] = true
-	}
-	for _, t := range r.Tickets {
-		delete(keepsType, t.SeatID)
-		if t.Type != "" {
-			out.Tickets = append(out.Tickets, t)
-		}
-	}
-
-	// The other seats keep their types. Standing places keep theirs only if the change leaves the areas alone.
-	if old.bill == nil {
-		return out
-	}
-	for _, place := range old.bill.Places {
-		inUnchangedArea := place.AreaID != "" && r.Areas == nil
-		keeps := keepsType[place.SeatID] || inUnchangedArea
-		if place.TicketType != "" && keeps {
-			out.Tickets = append(out.Tickets, TicketRequest{Type: place.TicketType, SeatID: place.SeatID, AreaID: place.AreaID})
-		}
-	}
-	return out
+	var err error
+	out.Tickets, err = old.ticketsAfter(r, &out)
+	return out, err
 }
 
 // shrinkFor returns a shrink, which is a change that only gives seats back, from the old hold to the wanted seats. It returns false

@@ -108,7 +108,7 @@ func TestChangeKeepsWhatItDoesNotName(t *testing.T) {
 	if got, want := components(h.Price()), "A-1 4000, A-2 child 2000, A-3 4000, HALF -5000"; got != want {
 		t.Errorf("it costs %s, want %s", got, want)
 	}
-	press := toSeats(h, "A-1", "A-9")
+	press := toSeats(h, "A-1", "A-2", "A-9")
 	press.ChannelKey = "press-2030"
 	wantIs(t, "seats of two channels", errOf(e.ChangeHold(t.Context(), press)), engine.ErrNotChangeable)
 }

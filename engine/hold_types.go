@@ -220,8 +220,9 @@ type HoldChange struct {
 	SeatIDs *[]string      // all seats that the hold is to have
 	Areas   *[]AreaRequest // all places in areas that it is to have
 	Best    *BestRequest   // more seats, besides SeatIDs. They may be some that the change would otherwise drop
-	// Tickets are the ticket types; each names its seat or its area, or is for some of Best. A seat that stays and is not named here
-	// keeps its type, and an empty Type takes it away. Places in Areas have only the types that are named here.
+	// Tickets are the ticket types; each names its seat or its area, or is for some of Best. A seat, an area or Best that is named here
+	// has only these types, and an empty Type names it without giving it one. Other places keep their types, and new ones get those of
+	// the places that the change drops. If it matters which they replace, the error is an *InvalidError.
 	Tickets []TicketRequest
 	Voucher *string // an empty code removes the voucher
 

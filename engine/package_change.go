@@ -145,8 +145,9 @@ func (c *packageChange) read(ctx context.Context, first *heldNight, held []shard
 		c.old[i].channels = first.channels
 	}
 	c.holder = first.Holder
-	c.wanted = c.old[0].after(c.r)
-	return nil
+	var err error
+	c.wanted, err = c.old[0].after(c.r)
+	return err
 }
 
 // shrink completes the commands if the change only gives seats back. Otherwise done is false, and the commands are unchanged.

@@ -186,8 +186,12 @@ func (w *world) replaceHold(old *order, admission string) {
 // allTypesOf is typesOf for a change, in which a seat that is not named keeps its type.
 func allTypesOf(tickets []*ticket) []engine.TicketRequest {
 	types := typesOf(tickets)
-	for _, t := range where(tickets, func(t *ticket) bool { return t.kind == "" && !t.place.isArea() }) {
-		types = append(types, engine.TicketRequest{SeatID: t.night.layout[t.place]})
+	for _, t := range where(tickets, func(t *ticket) bool { return t.kind == "" }) {
+		if id := t.night.layout[t.place]; t.place.isArea() {
+			types = append(types, engine.TicketRequest{AreaID: id})
+		} else {
+			types = append(types, engine.TicketRequest{SeatID: id})
+		}
 	}
 	return types
 }

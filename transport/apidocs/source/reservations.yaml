@@ -364,6 +364,10 @@ paths:
         `held_at` and `expires_at`, so a change gains no time. The old hold is `released`, and its `replaced_by` names the new one. Paying
         for the old hold fails, and releasing it has no effect.
 
+        **Ticket types stay unless you name them,** with `seats` or `ticket_types`. New places get the types of those that the change drops,
+        and further ones the base price. The change gets 400 if it is unclear which types stay, or which category gets them. For the base
+        price in an area or for `best`, send `"ticket_types":{}`.
+
         **Giving seats or places back is not a sale.** If a change does nothing else and has no `reprice`, the remaining tickets keep their
         prices, fees, types and voucher, even if these have since changed or ended. The event need not be on sale, and a rule rejects the
         change only if it causes a new violation. The first four rows below apply to all other changes.
@@ -752,10 +756,10 @@ components:
       description: 'The hold must keep at least one seat or place.'
       additionalProperties: false
       properties:
-        seat_ids: {type: array, items: {type: string}, maxItems: 1000, description: 'All seats that the hold is to have. Those that stay keep their ticket types.'}
+        seat_ids: {type: array, items: {type: string}, maxItems: 1000, description: 'All seats that the hold is to have. Those that stay keep their ticket types, and new ones get the types of those that are dropped.'}
         seats: {type: array, items: {$ref: '#/components/schemas/SeatRequest'}, maxItems: 1000, description: 'Instead of `seat_ids`: all seats, each with the ticket type that it is to have.'}
         best: {$ref: '#/components/schemas/BestRequest', description: 'Adds the best available seats. The search includes the seats that the change drops, so with an empty `seat_ids` it reseats the whole party.'}
-        areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, description: 'All standing places that the hold is to have, with their ticket types.'}
+        areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, description: 'All standing places that the hold is to have. An area without `ticket_types` keeps its types.'}
         voucher: {type: string, maxLength: 128, description: 'The code of a voucher. An empty string removes the hold''s voucher.'}
         reprice: {type: boolean, default: false, description: 'Takes the current prices, even if they have risen since the hold was made.'}
         override: {type: boolean, default: false, description: 'Only at the counter: also takes places that the waiting room has [promised](/docs/reference/room-limits#what-respects-a-promise).'}

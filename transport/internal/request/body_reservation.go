@@ -101,13 +101,13 @@ func HoldChange(body *Fields) (change engine.HoldChange) {
 	if body.Has("areas") {
 		change.Areas = new(objectsOrNone(body, "areas", func(area *Fields) engine.AreaRequest {
 			a := Area(area)
-			change.Tickets = append(change.Tickets, readTicketTypes(area, a.AreaID)...)
+			change.Tickets = append(change.Tickets, readChangedTypes(area, a.AreaID)...)
 			return a
 		}))
 	}
 	if body.Has("best") {
 		best := body.Object("best")
-		change.Tickets = append(change.Tickets, readTicketTypes(best, "")...)
+		change.Tickets = append(change.Tickets, readChangedTypes(best, "")...)
 		change.Best = Best(best)
 	}
 	if body.Has("voucher") {
@@ -117,6 +117,17 @@ func HoldChange(body *Fields) (change engine.HoldChange) {
 	change.ChannelKey = body.OptionalText("channel_key")
 	change.FencingToken = uint64(body.OptionalInteger("fencing_token", 1, MaxExact))
 	return change
+}
+
+// readChangedTypes reads ticket_types in a change of a hold. An object without tickets asks for the base price, which the engine must
+// tell from an omitted field.
+func readChangedTypes(body *Fields, areaID string) []engine.TicketRequest {
+	isNamed := body.Has("ticket_types")
+	tickets := readTicketTypes(body, areaID)
+	if isNamed && len(tickets) == 0 {
+		return []engine.TicketRequest{{AreaID: areaID}}
+	}
+	return tickets
 }
 
 // objectsOrNone reads a list of objects, each with read. Unlike Objects, it accepts an empty list.

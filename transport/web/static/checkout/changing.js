@@ -151,7 +151,8 @@ export class Changing {
 /** Returns all that a draft has, in a fixed order. @param {Choice} draft */
 function changeOf(draft) {
   const seats = /** @type {{seat_id: string}[]} */ (draft.places().filter((p) => p.seat_id));
-  return { seats, areas: draft.standing.request().sort((a, b) => (a.area_id < b.area_id ? -1 : 1)), voucher: draft.voucher };
+  const areas = draft.standing.request().map((area) => ({ ticket_types: {}, ...area })); // an area that omits them keeps its types
+  return { seats, areas: areas.sort((a, b) => (a.area_id < b.area_id ? -1 : 1)), voucher: draft.voucher };
 }
 
 const keyOf = (/** @type {Choice} */ draft) => JSON.stringify(changeOf(draft));
