@@ -119,6 +119,7 @@ func (a *attempt) checkHold(ctx context.Context) error {
 		// Read the stored result, or else the hold.
 		var info inventory.HoldInfo
 		var bundle shard.BundleInfo
+		var spanEvents []uint32
 		err := txn.Local(ctx, a.ref, func(v txn.View) error {
 			a.stored = shard.Result{}
 			a.stored.Replayed = a.keyed && a.replay(v.Seats(), v.Now, &a.stored)
@@ -133,9 +134,14 @@ func (a *attempt) checkHold(ctx context.Context) error {
 				return ErrTokenRequired
 			}
 			bundle, _ = v.Seats().Bundle(info.Bundle)
+			spanEvents = eventsOfSpan(v, a.cmd.Hold)
 			return nil
 		})
 		if err != nil || a.stored.Replayed {
+			return err
+		}
+
+		if err := a.e.catalog.CheckUnbroken(ctx, a.ref.Group, spanEvents); err != nil {
 			return err
 		}
 

@@ -224,7 +224,7 @@ func sortByDate(b *Booking, parts []records.Part) {
 		events[part.Event.ID] = part.Event
 	}
 	if len(events) > 1 {
-		slices.SortFunc(b.Items, func(x, y HoldItem) int { return catalog.ByTime(events[x.EventID], events[y.EventID]) })
-		slices.SortStableFunc(b.Tickets, func(x, y Ticket) int { return catalog.ByTime(events[x.EventID], events[y.EventID]) })
+		slices.SortFunc(b.Items, func(x, y HoldItem) int { return catalog.InOrder(events[x.EventID], events[y.EventID]) })
+		slices.SortStableFunc(b.Tickets, func(x, y Ticket) int { return catalog.InOrder(events[x.EventID], events[y.EventID]) })
 	}
 }

@@ -51,7 +51,8 @@ type EventChange struct {
 // or ShowTime postpones the event: its id stays, and an end of sale other than OffsaleAt moves with it. So does a new Timezone, which keeps
 // the date and show time. Other times stay, such as the ends of blocks, and Event.Warnings names them. The change is atomic. Errors:
 // ErrUnknownEvent, *InvalidError, ErrSettingsChanged, ErrTooManyChanges, ErrEventCancelled, *quota.Error, ErrEventExists if another
-// event has the new date and time, *UnknownSeatError and *SeatsUnavailableError for the seats of channels, idempotency
+// event has the new date and time, *InvalidError if the event would reorder or fall inside a span that is held or booked,
+// *UnknownSeatError and *SeatsUnavailableError for the seats of channels, idempotency
 // errors, and consensus errors.
 func (eng *Engine) ChangeEvent(ctx context.Context, r EventChange) (Event, error) {
 	return instanceOf(eng).changeEvent(ctx, r, nil)

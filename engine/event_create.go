@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"errors"
 
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
@@ -33,6 +34,9 @@ func (eng *Engine) CreateEvent(ctx context.Context, spec EventSpec) (Event, erro
 	// Read the event back. Unless it has been changed or cancelled since, show it as it was created, even to a retry.
 	var ev Event
 	ref, err := e.catalog.Event(ctx, created.EventID())
+	if errors.Is(err, ErrUnknownEvent) {
+		return Event{}, e.events.WhyGone(ctx, created, err)
+	}
 	if err == nil {
 		ev, err = e.describe(ctx, ref, txn.Fresh, addChannelCounts)
 	}

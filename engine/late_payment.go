@@ -74,8 +74,7 @@ func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, checkou
 		case h.Status == HoldHeld && !h.ExpiresAt.After(h.ServerTime): // after a restart, for example
 			return errors.New("usher: the new hold for a late payment has expired, and its seats are not free yet")
 		case h.Status != HoldReleased && h.Status != HoldExpired:
-			settle.Anew = number // the new hold, which the payment books
-			return nil
+			return e.bookLateHold(ctx, ref, number, settle)
 		}
 
 		// This hold has ended. All groups must know that before the next claim.
@@ -83,6 +82,24 @@ func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, checkou
 			return err
 		}
 	}
+}
+
+// bookLateHold makes settle book a new hold. If the hold is of a span whose series has gained an event in between, the payment is
+// refunded instead, and the hold expires after lateTTL.
+func (e *instance) bookLateHold(ctx context.Context, ref *catalog.Event, hold uint32, settle *shard.Settle) error {
+	events, err := txn.Get(ctx, ref, func(v txn.View) ([]uint32, error) { return eventsOfSpan(v, hold), nil })
+	if err == nil {
+		err = e.catalog.CheckUnbroken(ctx, ref.Group, events)
+	}
+	switch {
+	case errors.Is(err, catalog.ErrSpanBroken):
+		settle.Gone = true
+	case err != nil:
+		return err
+	default:
+		settle.Anew = hold
+	}
+	return nil
 }
 
 // rereadLateHold returns the number and the current state of a hold. The claim's own response may be one that was stored earlier.

@@ -92,3 +92,15 @@ func eachPackageNight(ctx context.Context, pkg *catalog.Package, fn func(i int, 
 	}
 	return nil
 }
+
+// eventsOfSpan returns the numbers of the events that a hold has, or nil if it is not the hold of a span.
+func eventsOfSpan(v txn.View, hold uint32) []uint32 {
+	if !v.Office.PriceTerms(v.No, hold).Package.IsSpan() {
+		return nil
+	}
+	return eventsOfParts(v.Seats().HoldParts(v.No, hold))
+}
+
+func eventsOfParts(parts []shard.Part) []uint32 {
+	return convert(parts, func(p shard.Part) uint32 { return p.Event })
+}

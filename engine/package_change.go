@@ -80,22 +80,15 @@ func (c *claim) nightsOfHold(ctx context.Context, first *heldNight, held []shard
 			return nil, err
 		}
 	}
-	p = p.Only(convert(held, func(p shard.Part) uint32 { return p.Event }))
+	p = p.Only(eventsOfParts(held))
 	return p, p.CheckOnSale()
 }
 
 // spanOfParts returns the span with the events of a hold's parts, which are in first's group.
 func spanOfParts(ctx context.Context, first *catalog.Event, parts []shard.Part) (*catalog.Package, error) {
-	nights := make([]*catalog.Event, len(parts))
-	for i, part := range parts {
-		ref, err := first.Catalog.ByNumber(ctx, first.Group, part.Event)
-		if err != nil {
-			return nil, err
-		}
-		nights[i], err = first.Catalog.Local(ctx, ref)
-		if err != nil {
-			return nil, err
-		}
+	nights, err := first.Catalog.InGroup(ctx, first.Group, eventsOfParts(parts))
+	if err != nil {
+		return nil, err
 	}
 	span := catalog.SpanOf(nights)
 	return span, span.CheckScope(ctx)

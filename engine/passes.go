@@ -172,7 +172,7 @@ func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uin
 			continue
 		}
 		if soldAs.IsSpan() { // a stay may have gained earlier nights
-			slices.SortFunc(byPosition[position], func(a, b passTicket) int { return catalog.ByTime(a.event, b.event) })
+			slices.SortFunc(byPosition[position], func(a, b passTicket) int { return catalog.InOrder(a.event, b.event) })
 		}
 		signed := passFor(byPosition[position])
 		signed.PassID = first.Ciphers.Pass(first.Group, first.No, booking, pass.Code())

@@ -248,7 +248,7 @@ func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 	placement.By = slices.Clone(c.By)
 	placement.Avoid = 0
 	var first *Listed
-	first, placement.SeriesNo = d.firstOfSeries(c.Series, venueOf(c.Create.ID), c.By)
+	first, placement.SeriesNo = d.FirstOfSeries(c.Series, venueOf(c.Create.ID), c.By)
 	if first != nil {
 		placement.Group = first.Group
 	}

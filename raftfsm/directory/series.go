@@ -71,10 +71,10 @@ func hasSameOrganizer(series []*Listed, venue string, by Scope) bool {
 	return true
 }
 
-// firstOfSeries returns the oldest event of the series that a new event would join, or nil, and the series' number. Usually the
+// FirstOfSeries returns the oldest event of the series that a new event would join, or nil, and the series' number. Usually the
 // venue already has an event in the oldest series of that name. That case is quick to check, and saves the full search that Series
 // makes.
-func (d *Directory) firstOfSeries(name, venue string, by Scope) (first *Listed, no uint32) {
+func (d *Directory) FirstOfSeries(name, venue string, by Scope) (first *Listed, no uint32) {
 	// Find the venue's first event with this series name. If it is in the oldest series, that series is the result.
 	ids := d.series[name]
 	if at := slices.IndexFunc(ids, func(id string) bool { return venueOf(id) == venue }); at >= 0 {

@@ -307,8 +307,8 @@ settings_changed:
   status: 409
   title: The event's settings have changed
   group: Events and charts
-  cause: 'The event was updated after you read the `settings_version` that you sent as `if_version`. For a reservation, the event''s prices changed twice while the seats were being held.'
-  do: 'Read the event again and check that your update still applies. A reservation can simply be retried.'
+  cause: 'The event was updated after you read the `settings_version` that you sent as `if_version`. For a reservation, the event''s prices changed twice while the seats were being held. For the payment of a [span](/docs/reference/spans#delays-and-new-nights), another event has come between its ends.'
+  do: 'Read the event again and check that your update still applies. A reservation can simply be retried. Release the hold of a span, and reserve again.'
 too_many_changes:
   status: 409
   title: The event's prices were changed too often

@@ -232,7 +232,8 @@ paths:
           a chart for a year.
         - **To postpone** an event, change `event_date` or `show_time`. The `event_id` does not change. An explicit `offsale_at` is
           kept, and any other end of sale moves with the event. If the venue already has an event at the new date and time, the
-          response is 409 `event_exists`. Check the response's [`warnings`](/docs/reference/times-and-names#warnings).
+          response is 409 `event_exists`. A change that would [break a stay or a journey](/docs/reference/spans#delays-and-new-nights) is rejected too.
+          Check the response's [`warnings`](/docs/reference/times-and-names#warnings).
         - **To correct the time zone**, change `timezone`. The date and show time stay, so `starts_at` moves. Buyers are [mailed](/docs/api/mail) a corrected calendar entry.
           Local times in the same request are in the new zone.
         - **Limits** apply to new claims. Holders keep the seats they already have, and those count towards the limit.

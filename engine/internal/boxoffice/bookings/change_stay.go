@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -38,6 +39,9 @@ type Stay struct {
 	caller *access.Identity // whose scope must include the added nights; set by WithNights
 	added  []*catalog.Event // the events of span that the stay gains; set by PlanChange
 }
+
+// directoryGroup is the number of the Raft group that lists all events.
+const directoryGroup = 0
 
 // errFirstNightChanged means that the booking's first night has changed since listSpan listed the span. WithNights then tries again.
 var errFirstNightChanged = fmt.Errorf("%w while its new nights were listed", boxoffice.ErrBookingChanged)
@@ -118,6 +122,11 @@ func (r *Change) listSpan(ctx context.Context, ref *catalog.Event) error {
 	}); err != nil {
 		return err
 	}
+
+	// Unlike a hold, the change is not checked again before it is paid, so it must know of the newest night.
+	if err := ref.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
+		return err
+	}
 	span, err := ref.Catalog.Span(ctx, firstID, r.Stay.LastID)
 	if err != nil {
 		return err
@@ -153,7 +162,7 @@ func (r *Change) openNights(v txn.View) ([]Night, error) {
 	if len(open) == 0 {
 		return nil, boxoffice.ErrBookingCancelled
 	}
-	slices.SortFunc(open, func(a, b Night) int { return catalog.ByTime(a.Event, b.Event) })
+	slices.SortFunc(open, func(a, b Night) int { return catalog.InOrder(a.Event, b.Event) })
 	return open, nil
 }
 
@@ -168,7 +177,7 @@ func (s *Stay) divide(open []Night) (kept, dropped []Night) {
 		}
 	}
 	s.added = slices.DeleteFunc(slices.Clone(s.span), func(ref *catalog.Event) bool {
-		return len(kept) > 0 && catalog.ByTime(ref, kept[0].Event) >= 0 && catalog.ByTime(ref, kept[len(kept)-1].Event) <= 0
+		return len(kept) > 0 && catalog.InOrder(ref, kept[0].Event) >= 0 && catalog.InOrder(ref, kept[len(kept)-1].Event) <= 0
 	})
 	return kept, dropped
 }
@@ -270,7 +279,7 @@ func (r *Change) addNights(v txn.View, change *billing.StayChange, kept, open []
 			to = nights[i]
 		}
 		model := models[len(models)-1]
-		if later := slices.IndexFunc(models, func(n Night) bool { return catalog.ByTime(n.Event, ref) > 0 }); later >= 0 {
+		if later := slices.IndexFunc(models, func(n Night) bool { return catalog.InOrder(n.Event, ref) > 0 }); later >= 0 {
 			model = models[later]
 		}
 		if err := r.addNight(change, model, to, passes); err != nil {

@@ -113,6 +113,11 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 		return nil, settings.ErrChannelsTooLarge
 	}
 
+	// This check comes last, to leave the least time for a new span before the commit.
+	if err := m.Catalog.CheckSpansAllow(ctx, ref.Series(), ref.ID, next, ref); err != nil {
+		return nil, err
+	}
+
 	// Warn only about what the change introduces.
 	if !ref.Settings.Guarantees() {
 		warnings = append(warnings, next.GuaranteeWarnings(ref.Chart.Shown())...)

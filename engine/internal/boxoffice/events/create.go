@@ -252,6 +252,9 @@ func (m *Manager) checkPossible(ctx context.Context, set *settings.Settings, by 
 	if err := cmp.Or(m.awaitSupport(ctx, set), m.checkSeries(ctx, set, by), m.checkRoom(ctx, set, by)); err != nil {
 		return err
 	}
+	if err := m.checkOutsideSpans(ctx, set, by); err != nil {
+		return err
+	}
 	err := checkTimeIsFree(ctx, m.Catalog, set, set.EventID())
 	if errors.Is(err, shard.ErrEventExists) {
 		if placed, placedErr := m.isPlaced(ctx, set.EventID()); placed || placedErr != nil {

@@ -81,6 +81,12 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 		return fmt.Errorf("usher: cannot create event %s in group %d: %w", create.ID, group, err)
 	}
 
+	if !finishedElsewhere {
+		if err := m.withdrawIfInSpan(ctx, p, &set); err != nil {
+			return err
+		}
+	}
+
 	// Open the waiting room, and then activate the event.
 	if set.WaitingRoom != nil && !finishedElsewhere {
 		// While the cluster has nodes without waiting rooms, the room is left for Room to open.

@@ -271,3 +271,19 @@ func (c *Catalog) ChartSum(ctx context.Context, chartID, hexSum string) (sum [32
 	}
 	return c.Charts.Find(ctx, chartID, hexSum)
 }
+
+// InGroup finds events by their numbers in a group, each in its newest version on this node.
+func (c *Catalog) InGroup(ctx context.Context, group int, numbers []uint32) ([]*Event, error) {
+	events := make([]*Event, len(numbers))
+	for i, no := range numbers {
+		ref, err := c.ByNumber(ctx, group, no)
+		if err != nil {
+			return nil, err
+		}
+		events[i], err = c.Local(ctx, ref)
+		if err != nil {
+			return nil, err
+		}
+	}
+	return events, nil
+}

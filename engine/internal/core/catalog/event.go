@@ -65,6 +65,7 @@ type Event struct {
 	Signals           Signals
 	Room              atomic.Pointer[Room] // its waiting room; nil until events.Manager.Room has found it
 
+	rank           rank          // its position in its series
 	hasVoucherList bool          // the event had vouchers outside its settings when this Event was made
 	prunedAt       atomic.Uint64 // 1 + the version of its seat map at the last Catalog.Prune, which detects idle events
 

@@ -38,6 +38,8 @@ type index struct {
 	bySeries *listings  // by series, and then by Key; only events in a series
 	halted   []*Listing // the events of groups that have halted, which are in no tree
 
+	orders *btree.BTreeG[orderCache] // one for each series
+
 	// These caches are filled on demand, and are valid as long as the index.
 	charts      sync.Map // chart id → *chartUsers, the events on each version of the chart
 	currentFrom sync.Map // name of a series → the date before which all its events are over
@@ -194,10 +196,12 @@ func (c *Catalog) nextIndex(old *index, now []stamp) (*index, error) {
 		next.byKey = newListings(noPrefix)
 		next.byVenue = newListings(venueOf)
 		next.bySeries = newListings(seriesOf)
+		next.orders = newOrderCaches()
 	} else {
 		next.byKey = old.byKey.Copy()
 		next.byVenue = old.byVenue.Copy()
 		next.bySeries = old.bySeries.Copy()
+		next.orders = old.orders.Copy()
 		next.halted = slices.DeleteFunc(slices.Clone(old.halted), func(l *Listing) bool {
 			_, changed := slices.BinarySearch(ids, l.ID)
 			return changed
@@ -338,6 +342,7 @@ func (b *indexer) add(x *index, l *Listing) {
 	b.byID.Set(l)
 	x.byKey.Set(l)
 	x.byVenue.Set(l)
+	x.forgetOrder(l)
 	if l.Series != "" {
 		x.bySeries.Set(l)
 	}
@@ -349,6 +354,7 @@ func (b *indexer) remove(x *index, id string) {
 		x.byKey.Delete(l)
 		x.byVenue.Delete(l)
 		x.bySeries.Delete(l)
+		x.forgetOrder(l)
 	}
 }
 

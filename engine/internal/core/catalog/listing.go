@@ -65,11 +65,9 @@ func (l *Listing) hasSettings(epoch [16]byte, version uint32) bool {
 	return l.epoch == epoch && l.version == version
 }
 
-// setKey sets an event's sort key. Date and time come from its id, venue:date[:time][_suffix], unless its settings were changed.
+// setKey sets an event's sort key. Date and time come from its id, unless its settings were changed.
 func (c *Catalog) setKey(l *Listing) error {
-	_, at, _ := strings.Cut(l.ID, ":")
-	at, _, _ = strings.Cut(at, "_")
-	date, showTime, _ := strings.Cut(at, ":")
+	date, showTime := timeInID(l.ID)
 	if l.version > 1 {
 		s, err := c.Summary(l)
 		if err != nil {
@@ -116,6 +114,8 @@ type Summary struct {
 	FoldedName  string // also without accents: see spelling.Fold
 	Unpublished bool
 	Corrupt     bool // the settings cannot be decoded
+	rescheduled bool
+	delay       int32 // seconds from the event's position in its series to StartsAt
 	Packages    map[string]settings.Package
 
 	chart unique.Handle[chartVersion] // many events share one
@@ -124,6 +124,11 @@ type Summary struct {
 type chartVersion struct {
 	id  string
 	sum [32]byte
+}
+
+// rank returns the rank of the event with this summary, which must be in a series.
+func (s *Summary) rank(id string) rank {
+	return rank{id: id, position: s.StartsAt.Unix() - int64(s.delay), start: s.StartsAt.Unix(), rescheduled: s.rescheduled}
 }
 
 // Chart returns the id and the SHA-256 of the event's chart.
@@ -166,6 +171,7 @@ func summarize(l *Listing, meta []byte, chart [32]byte) *Summary {
 	var set struct {
 		EventDate   string                      `json:"event_date"`
 		ShowTime    string                      `json:"show_time"`
+		Timezone    string                      `json:"timezone"`
 		StartsAt    time.Time                   `json:"starts_at"`
 		ChartID     string                      `json:"chart_id"`
 		Name        string                      `json:"name"`
@@ -173,11 +179,17 @@ func summarize(l *Listing, meta []byte, chart [32]byte) *Summary {
 		Packages    map[string]settings.Package `json:"packages"`
 	}
 	err := json.Unmarshal(meta, &set)
-	return &Summary{
+	s := &Summary{
 		EventDate: sharedSubstring(l.ID, set.EventDate), ShowTime: sharedSubstring(l.ID, set.ShowTime), StartsAt: set.StartsAt,
 		LowerName: strings.ToLower(set.Name), FoldedName: spelling.Fold(set.Name), Unpublished: set.Unpublished, Corrupt: err != nil,
 		Packages: set.Packages, chart: unique.Make(chartVersion{set.ChartID, chart}),
 	}
+	if l.Series != "" {
+		r := rankOf(l.ID, set.EventDate, set.ShowTime, set.Timezone, set.StartsAt)
+		s.rescheduled = r.rescheduled
+		s.delay = int32(r.start - r.position)
+	}
+	return s
 }
 
 // sharedSubstring returns piece as a slice of whole if that contains it, so that it needs no memory of its own.

@@ -87,6 +87,7 @@ func (c *Catalog) loadOnce(ctx context.Context, ref *Event) (*Event, error) {
 
 	// Derive what operations need: the ciphers of the event's ids, its chart and its prices.
 	ref.Gated = ref.Settings.Rules().Gated
+	ref.rank = rankOfSettings(ref.ID, &ref.Settings)
 	var err error
 	ref.Ciphers, err = publicid.NewCiphers(secret, eras)
 	if err != nil {

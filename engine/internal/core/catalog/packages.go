@@ -154,7 +154,7 @@ func (s *Season) ToCome(ctx context.Context, ids []string) (nights []*Event, _ e
 // Package is a package or a span as it is sold at one moment. It is shared, and immutable.
 type Package struct {
 	Name     string   // empty for a span
-	Nights   []*Event // by date; for a named package, only the nights to come
+	Nights   []*Event // in the series' order; for a named package, the nights to come, by date
 	Complete bool     // all nights have the newest definition
 	Closed   *Event   // a span's first event that is cancelled or whose sale is over; nil if there is none
 	revision uint64   // of the newest definition

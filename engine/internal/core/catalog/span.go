@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
+	"slices"
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/input"
@@ -23,9 +23,6 @@ import (
 
 // MaxSpan is the maximum number of events in a span.
 const MaxSpan = shard.MaxItems
-
-// usualSpan is the initial capacity of a span's list. Few spans are longer.
-const usualSpan = 16
 
 // These are the values of the parameter caughtUp, which says whether this node's replicas have just caught up with their leaders.
 const (
@@ -63,7 +60,7 @@ func (c *Catalog) Span(ctx context.Context, firstID, lastID string) (*Package, e
 		return nil, err
 	}
 	p, err = c.readSpan(ctx, first, lastID, isCaughtUp)
-	if err == errUnlisted { // one of the two events has been moved or deleted since
+	if err == errUnlisted { // one of the events has been moved or deleted since
 		return nil, boxoffice.ErrSettingsChanged
 	}
 	return p, err
@@ -92,7 +89,10 @@ func (c *Catalog) readSpan(ctx context.Context, first *Event, lastID string, cau
 	var closed *Event
 	now := c.Replicas.Reader(first.Group).Now()
 	for i, l := range listings {
-		ref, err := c.eventOf(ctx, l)
+		ref, err := c.eventOf(ctx, l.Listing)
+		if errors.Is(err, shard.ErrUnknownEvent) { // it has just been deleted, or its creation has failed
+			return nil, errUnlisted
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -142,50 +142,41 @@ func checkEnds(first, last *Event) error {
 		return input.Invalid("through", "needs events of a series, and %s is in none", first.ID)
 	case !first.SameSeries(last):
 		return input.Invalid("through", "%s is not in one series with %s", last.ID, first.ID)
-	case ByTime(last, first) < 0:
+	case InOrder(last, first) < 0:
 		return input.Invalid("through", "%s is before %s", last.ID, first.ID)
 	}
 	return nil
 }
 
-// listSpan returns the listings from first through last, or errUnlisted. An event that is still being created is skipped if the
-// replicas have caught up, and otherwise gives errUnlisted.
-func (c *Catalog) listSpan(first, last *Event, caughtUp bool) (span []*Listing, _ error) {
-	x, err := c.indexOfGroup(first.Group)
+// listSpan returns the events from first through last, or errUnlisted. Callers must not change the list. An event that is still being
+// created gives errUnlisted until the replicas have caught up. From then on it is listed, and loading it completes its creation.
+func (c *Catalog) listSpan(first, last *Event, caughtUp bool) ([]ranked, error) {
+	order, err := c.orderFrom(first.Series(), first.Settings.EventDate)
 	if err != nil {
 		return nil, err
 	}
-	span = make([]*Listing, 0, usualSpan)
-	for l := range x.list(Filter{Series: first.Settings.Series, After: first.timeKey(), To: last.Settings.EventDate}) {
-		switch {
-		case l.SeriesNo != first.SeriesNo:
-			continue // it belongs to another series with the same name
-		case l.Halted:
-			continue // its Raft group cannot be read
-		case len(span) == 0 && l.ID != first.ID:
-			continue // it begins at the same time as first, but sorts before it
-		case !l.Active && !caughtUp:
-			return nil, errUnlisted
-		case !l.Active && l.ID != first.ID && l.ID != last.ID:
-			continue // it is still being created, so no caller can expect it in the span
-		case len(span) == MaxSpan:
-			return nil, input.Invalid("through", "makes a span of more than %d events, which is the limit", MaxSpan)
-		}
-		span = append(span, l)
-		if l.ID == last.ID {
-			return span, nil
+	from, hasFirst := order.search(first.rank)
+	to, hasLast := order.search(last.rank)
+	if !hasFirst || !hasLast {
+		return nil, errUnlisted
+	}
+	span := order.events[from : to+1]
+	if len(span) > MaxSpan {
+		return nil, input.Invalid("through", "makes a span of more than %d events, which is the limit", MaxSpan)
+	}
+	if !caughtUp && slices.ContainsFunc(span, func(e ranked) bool { return !e.Active }) {
+		return nil, errUnlisted
+	}
+
+	// A late leg and a slot that was moved within its day look alike, so a span that either now falls into is not sold.
+	for _, other := range order.overtaking {
+		isOutside := other.rank.compare(first.rank) < 0 || other.rank.compare(last.rank) > 0
+		if isOutside && !other.Cancelled && other.rank.isBetween(first.rank, last.rank) {
+			return nil, input.Invalid("through", "makes a span that lacks %s, which was moved into its time. If the trip is late, change show_time of its later legs too", other.ID)
 		}
 	}
-	return nil, errUnlisted
+	return span, nil
 }
-
-// timeKey returns the beginning of the event's Listing.Key, which sorts before all events at the same time.
-func (ref *Event) timeKey() string {
-	return ref.Settings.EventDate + "!" + ref.Settings.ShowTime + "!"
-}
-
-// ByTime compares two events as a series orders them.
-func ByTime(a, b *Event) int { return strings.Compare(a.timeKey()+a.ID, b.timeKey()+b.ID) }
 
 // SpanOf returns the span with exactly these events of one series. There must be at least one.
 func SpanOf(nights []*Event) *Package { return newPackage("", 0, nights) }
@@ -239,13 +230,14 @@ func (p *Package) adjacent(find func(id string) (*Event, error)) (adjacent []*Ev
 		return nil, nil
 	}
 	first, last := p.Nights[0], p.Nights[len(p.Nights)-1]
-	x, err := first.Catalog.indexOfGroup(first.Group)
+	order, err := first.Catalog.orderFrom(first.Series(), first.Settings.EventDate)
 	if err != nil {
 		return nil, err
 	}
 	now := first.Replicas.Reader(first.Group).Now()
-	const previous, next = true, false
-	for _, l := range [...]*Listing{x.neighbour(first, previous), x.neighbour(last, next)} {
+	previous, _ := order.neighbours(first.rank)
+	_, next := order.neighbours(last.rank)
+	for _, l := range [...]*Listing{previous, next} {
 		if l == nil || !l.sells(now) {
 			continue
 		}
@@ -261,14 +253,4 @@ func (p *Package) adjacent(find func(id string) (*Event, error)) (adjacent []*Ev
 		}
 	}
 	return adjacent, nil
-}
-
-// neighbour returns the next or the previous event of a series, or nil.
-func (x *index) neighbour(ref *Event, previous bool) *Listing {
-	for l := range x.list(Filter{Series: ref.Settings.Series, After: ref.timeKey() + ref.ID, Descending: previous}) {
-		if l.SeriesNo == ref.SeriesNo && !l.Halted && l.Active {
-			return l
-		}
-	}
-	return nil
 }

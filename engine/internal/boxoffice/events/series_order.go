@@ -1,0 +1,83 @@
+package events
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/invalid"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// checkOutsideSpans rejects a new event that would fall inside a stay or a journey. It spares the usual refusal any write, and
+// withdrawIfInSpan catches the spans that it has missed.
+func (m *Manager) checkOutsideSpans(ctx context.Context, set *settings.Settings, by directory.Scope) error {
+	if set.Series == "" {
+		return nil
+	}
+	var first *directory.Listed
+	isPlaced := false
+	if err := m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) {
+		first, _ = d.FirstOfSeries(set.Series, set.VenueID, by)
+		isPlaced = d.Listed(set.EventID()) != nil
+	}); err != nil {
+		return err
+	}
+	if first == nil || isPlaced { // the placement tells a retry from a duplicate
+		return nil
+	}
+	series := catalog.Series{Group: int(first.Group), Name: set.Series, No: first.SeriesNo}
+	return m.Replicas.RetryAfterCatchUp(ctx, series.Group, func() error { return m.Catalog.CheckSpansAllow(ctx, series, set.EventID(), set, nil) })
+}
+
+// withdrawIfInSpan deletes an event that its group has just created, and that is not active yet, if it is inside a stay or a journey.
+// The error is then a shard.ErrEventDeleted.
+func (m *Manager) withdrawIfInSpan(ctx context.Context, p *directory.Placement, set *settings.Settings) error {
+	if set.Series == "" {
+		return nil
+	}
+	series := catalog.Series{Group: int(p.Group), Name: set.Series, No: p.SeriesNo}
+	if err := m.Replicas.AwaitWrites(ctx, series.Group); err != nil {
+		return err
+	}
+	refusal := m.Catalog.CheckSpansAllow(ctx, series, p.Create.ID, set, nil)
+	if _, refused := errors.AsType[*invalid.FieldError](refusal); !refused {
+		return refusal
+	}
+
+	cmd := &boxoffice.DeleteEvent{ID: p.Create.ID, Placement: p.Nonce()}
+	_, err := m.Replicas.Commit(ctx, series.Group, cmd)
+	if errors.Is(err, shard.ErrEventInUse) {
+		return nil // another node has activated the event before the span was held, so that hold cannot be paid
+	}
+	if err != nil {
+		return err
+	}
+	if _, err := m.Replicas.Commit(ctx, directoryGroup, (*directory.RemoveEvent)(cmd)); err != nil {
+		return err
+	}
+	if err := m.forget(ctx, p.Create.ID, series.Group); err != nil {
+		return err
+	}
+	return fmt.Errorf("%w: %v", shard.ErrEventDeleted, refusal)
+}
+
+// WhyGone explains why an event that Create has placed is unknown. gone is the error of the lookup.
+func (m *Manager) WhyGone(ctx context.Context, set *settings.Settings, gone error) error {
+	by, err := m.Scope(ctx)
+	if err == nil {
+		err = m.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable)
+	}
+	if err == nil {
+		err = m.checkOutsideSpans(ctx, set, by)
+	}
+	if replicas.IsRejection(err) {
+		return err
+	}
+	return replicas.Applied(gone)
+}

@@ -1,0 +1,212 @@
+package catalog
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/tidwall/btree"
+
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+)
+
+// The order of a series decides which events a span has, and is defined only here. Events are ordered by the instant at which they
+// start, so legs may be in different time zones. An event whose show time has moved by less than maxDelay keeps the position of the
+// time in its id: a late bus still calls at its stops in the same order. All of this follows from an event's id and settings, so
+// nothing is stored. order_guard.go keeps the order from changing under a span that is held or sold.
+
+// maxDelay is how far a show time must move, on the venue's clock, to give its event another position.
+const maxDelay = 24 * time.Hour
+
+// rank is an event's position in the order of its series.
+type rank struct {
+	id          string
+	position    int64 // unix seconds
+	start       int64 // unix seconds; differs from position if the event is delayed or early
+	rescheduled bool  // its date or show time is not the one in its id
+}
+
+func rankOfSettings(id string, s *settings.Settings) rank {
+	return rankOf(id, s.EventDate, s.ShowTime, s.Timezone, s.StartsAt)
+}
+
+func rankOf(id, date, showTime, timezone string, startsAt time.Time) rank {
+	plannedDate, plannedTime := timeInID(id)
+	r := rank{id: id, position: startsAt.Unix(), start: startsAt.Unix(), rescheduled: date != plannedDate || showTime != plannedTime}
+	if showTime == "" {
+		// Earlier releases stored a wrong start for a day whose midnight daylight saving skips.
+		if day, err := time.Parse(time.DateOnly, date); err == nil {
+			r.position = localtime.NextDay(day.AddDate(0, 0, -1), localtime.Zone(timezone)).Unix()
+		}
+		return r
+	}
+	if !r.rescheduled {
+		return r
+	}
+
+	const layout = time.DateOnly + "15:04"
+	planned, errPlanned := time.Parse(layout, plannedDate+plannedTime)
+	actual, errActual := time.Parse(layout, date+showTime)
+	delay := actual.Sub(planned)
+	if errPlanned != nil || errActual != nil || delay.Abs() >= maxDelay {
+		return r
+	}
+	r.position = startsAt.Add(-delay).Unix()
+	if found := localtime.Occurrences(planned, localtime.Zone(timezone)); len(found) > 0 { // clocks may change during the delay
+		r.position = found[0].Unix()
+	}
+	return r
+}
+
+// timeInID returns the date and the show time, if any, that an event was created with. An id is venue:date[:time][_suffix].
+func timeInID(id string) (date, showTime string) {
+	_, at, _ := strings.Cut(id, ":")
+	at, _, _ = strings.Cut(at, "_")
+	date, showTime, _ = strings.Cut(at, ":")
+	return date, showTime
+}
+
+func (r rank) compare(other rank) int {
+	return cmp.Or(cmp.Compare(r.position, other.position), strings.Compare(r.id, other.id))
+}
+
+// InOrder compares two events as their series orders them.
+func InOrder(a, b *Event) int { return a.rank.compare(b.rank) }
+
+// isBetween reports whether an event takes place during a span with these ends. A span that lacks such an event would leave its seats
+// on sale while they are occupied.
+func (r rank) isBetween(first, last rank) bool {
+	byPosition := first.compare(r) < 0 && r.compare(last) < 0
+	byStart := r.rescheduled && first.start < r.start && r.start < last.start
+	return byPosition || byStart
+}
+
+// ranked is an event in a seriesOrder.
+type ranked struct {
+	*Listing
+	rank rank
+}
+
+// seriesOrder holds the events of a series in their order, also those that are still being created. It is immutable.
+type seriesOrder struct {
+	from   string   // YYYY-MM-DD: it has the events from this date on, and their neighbours
+	events []ranked // sorted
+	// overtaking lists the rescheduled events, unless all events start in their order. Only these can be between two events that they
+	// are not between in the order.
+	overtaking []ranked
+}
+
+// search returns the index that a rank has or would have in o.events.
+func (o *seriesOrder) search(r rank) (index int, found bool) {
+	return slices.BinarySearchFunc(o.events, r, func(e ranked, r rank) int { return e.rank.compare(r) })
+}
+
+// nearest returns the first event from an index on, in the direction step, whose creation is complete and that is not the event
+// except. It returns nil if there is none.
+func (o *seriesOrder) nearest(index, step int, except string) *Listing {
+	for ; index >= 0 && index < len(o.events); index += step {
+		if e := o.events[index]; e.Active && e.ID != except {
+			return e.Listing
+		}
+	}
+	return nil
+}
+
+// neighbours returns the events just before and just after a rank. Either may be nil.
+func (o *seriesOrder) neighbours(r rank) (previous, next *Listing) {
+	index, _ := o.search(r)
+	return o.nearest(index-1, -1, r.id), o.nearest(index, +1, r.id)
+}
+
+// Series identifies a series.
+type Series struct {
+	Group int
+	Name  string
+	No    uint32
+}
+
+// Series returns the series of an event. Its Name is empty if there is none.
+func (ref *Event) Series() Series { return Series{ref.Group, ref.Settings.Series, ref.SeriesNo} }
+
+// orderCache is where an index keeps the order of one series. Indexes share it until an event of that series changes.
+type orderCache struct {
+	name  string
+	no    uint32
+	order *atomic.Pointer[seriesOrder]
+}
+
+func newOrderCaches() *btree.BTreeG[orderCache] {
+	less := func(a, b orderCache) bool {
+		return cmp.Or(strings.Compare(a.name, b.name), cmp.Compare(a.no, b.no)) < 0
+	}
+	return btree.NewBTreeGOptions(less, btree.Options{NoLocks: true})
+}
+
+// forgetOrder gives the series of a changed event an empty cache. The index must not be published yet.
+func (x *index) forgetOrder(l *Listing) {
+	if l.Series != "" {
+		x.orders.Set(orderCache{l.Series, l.SeriesNo, new(atomic.Pointer[seriesOrder])})
+	}
+}
+
+// orderFrom returns the order of a series from a date on, as this node's replicas have it. Earlier events are left out, so that a
+// series does not get slower as it ages.
+func (c *Catalog) orderFrom(s Series, date string) (*seriesOrder, error) {
+	x, err := c.indexOfGroup(s.Group)
+	if err != nil {
+		return nil, err
+	}
+	cache, known := x.orders.Get(orderCache{name: s.Name, no: s.No})
+	if !known {
+		return new(seriesOrder), nil
+	}
+	if order := cache.order.Load(); order != nil && order.from <= date {
+		return order, nil
+	}
+	order, err := c.sortSeries(x, s, date)
+	if err == nil {
+		cache.order.Store(order)
+	}
+	return order, err
+}
+
+// marginDays bounds by how many days the order of two events can contradict their local dates: each may be delayed or early by a day,
+// and time zones differ by up to 26 hours.
+const marginDays = 4
+
+func (c *Catalog) sortSeries(x *index, s Series, from string) (*seriesOrder, error) {
+	// List the events from a little before the date, and the one before those, however early it is.
+	day, _ := time.Parse(time.DateOnly, from)
+	cut := day.AddDate(0, 0, -marginDays).Format(time.DateOnly)
+	belongs := func(l *Listing) bool { return l.SeriesNo == s.No && !l.Halted }
+	var listings []*Listing
+	for l := range x.list(Filter{Series: s.Name, After: cut, Descending: true}) {
+		if belongs(l) && l.Active {
+			listings = append(listings, l)
+			break
+		}
+	}
+	for l := range x.list(Filter{Series: s.Name, From: cut}) {
+		if belongs(l) {
+			listings = append(listings, l)
+		}
+	}
+
+	// Rank and sort them.
+	order := &seriesOrder{from: from, events: make([]ranked, 0, len(listings))}
+	for _, l := range listings {
+		summary, err := c.Summary(l)
+		if err != nil {
+			return nil, err
+		}
+		order.events = append(order.events, ranked{l, summary.rank(l.ID)})
+	}
+	slices.SortFunc(order.events, func(a, b ranked) int { return a.rank.compare(b.rank) })
+	if !slices.IsSortedFunc(order.events, func(a, b ranked) int { return cmp.Compare(a.rank.start, b.rank.start) }) {
+		order.overtaking = slices.DeleteFunc(slices.Clone(order.events), func(e ranked) bool { return !e.rank.rescheduled })
+	}
+	return order, nil
+}

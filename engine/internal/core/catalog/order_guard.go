@@ -1,0 +1,224 @@
+package catalog
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// A span must have every event between its ends for as long as it is held or booked. The log does not know the order of a series, so
+// both sides check, each after its own write:
+//
+//   - A new event is placed in the directory and created in its group. CheckSpansAllow then looks for spans, and the event is deleted
+//     before it sells anything if there is one.
+//   - A span is held. CheckUnbroken then looks for events, before the hold can be paid.
+//
+// Of two concurrent requests, at least one therefore sees the other. A new date or time is checked just before its write, and a
+// change of a stay lists its nights just before its write.
+
+// CheckSpansAllow returns an *invalid.FieldError if giving the event id these settings would put it inside a span that is held or booked, or
+// would reorder a span that has it. was is the event before a change, and nil for a new event. The series' group is read as this node
+// has it, so the caller must have caught up.
+func (c *Catalog) CheckSpansAllow(ctx context.Context, series Series, id string, next *settings.Settings, was *Event) error {
+	if series.Name == "" {
+		return nil
+	}
+	change := orderChange{catalog: c, series: series, to: rankOfSettings(id, next), was: was}
+	if was != nil && was.rank == change.to {
+		return nil
+	}
+
+	// Only a bundle or a pending change spans several events. Without one, a new event needs no index.
+	hasBundles := false
+	var spans []boxoffice.Span
+	group := c.Replicas.Reader(series.Group)
+	if err := group.ViewOffice(func(o *boxoffice.Office) {
+		hasBundles = o.Seats().Bundles() > 0
+		spans = o.PendingSpans()
+	}); err != nil {
+		return err
+	}
+	if was == nil && !hasBundles && len(spans) == 0 {
+		return nil
+	}
+
+	// Find the spans that the change may affect.
+	from := next.EventDate
+	if was != nil {
+		from = min(from, was.Settings.EventDate)
+	}
+	if err := c.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
+		return err
+	}
+	order, err := c.orderFrom(series, from)
+	if err != nil {
+		return err
+	}
+	for _, nearby := range change.nearbyEvents(order) {
+		found, err := c.spansAt(series.Group, nearby)
+		if err != nil {
+			return err
+		}
+		spans = append(spans, found...)
+	}
+
+	// Check each of them.
+	change.passes = change.passesAnother(order)
+	for _, span := range spans {
+		if err := change.check(ctx, span, next); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// orderChange is a new event of a series, or a new date, time or zone of an existing one.
+type orderChange struct {
+	catalog *Catalog
+	series  Series
+	was     *Event // nil for a new event
+	to      rank
+	passes  bool // the event changes sides with another one
+}
+
+// nearbyEvents returns the ids of some events, of which every span that the change affects has at least one.
+func (c *orderChange) nearbyEvents(order *seriesOrder) (ids []string) {
+	add := func(previous, next *Listing) {
+		for _, l := range []*Listing{previous, next} {
+			if l != nil {
+				ids = append(ids, l.ID)
+			}
+		}
+	}
+	add(order.neighbours(c.to))
+	if c.was != nil {
+		ids = append(ids, c.was.ID)
+		add(order.neighbours(c.was.rank))
+
+		byStart := seriesOrder{events: slices.Clone(order.events)}
+		for i := range byStart.events {
+			byStart.events[i].rank.position = byStart.events[i].rank.start
+		}
+		slices.SortFunc(byStart.events, func(a, b ranked) int { return a.rank.compare(b.rank) })
+		add(byStart.neighbours(rank{id: c.to.id, position: c.to.start}))
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
+}
+
+func (c *orderChange) passesAnother(order *seriesOrder) bool {
+	return c.was != nil && slices.ContainsFunc(order.events, func(other ranked) bool {
+		return other.ID != c.was.ID && other.rank.compare(c.was.rank) != other.rank.compare(c.to)
+	})
+}
+
+// spansAt returns the spans that have an event. It loads the event if that was evicted.
+func (c *Catalog) spansAt(group int, id string) (spans []boxoffice.Span, _ error) {
+	replica := c.Replicas.Reader(group)
+	var no uint32
+	found := false
+	if err := replica.View(func(s *shard.State) { no, found = s.Find(id) }); err != nil || !found {
+		return nil, err
+	}
+	unpin := replica.Pin(no)
+	defer unpin()
+	err := replica.ViewOffice(func(o *boxoffice.Office) { spans = o.SpansAt(replica.Now(), no) })
+	return spans, err
+}
+
+// check returns the refusal that one span causes, or nil.
+func (c *orderChange) check(ctx context.Context, span boxoffice.Span, next *settings.Settings) error {
+	nights, err := c.catalog.InGroup(ctx, c.series.Group, span.Nights)
+	if err != nil || nights[0].Series() != c.series {
+		return err
+	}
+	first, last := slices.MinFunc(nights, InOrder), slices.MaxFunc(nights, InOrder)
+	hasEvent := slices.ContainsFunc(nights, func(ref *Event) bool { return ref.ID == c.to.id })
+	wasBetween := c.was != nil && c.was.rank.isBetween(first.rank, last.rank) // as after the span has given up that night
+
+	var problem string
+	switch {
+	case hasEvent && c.passes:
+		problem = "%s would move this event past another of its series, and so reorder %s. Choose another time, or change or end that first"
+	case hasEvent, wasBetween, !c.to.isBetween(first.rank, last.rank):
+		return nil
+	case c.was != nil && c.was.rank.position == c.to.position:
+		problem = "%s is during %s, whose places would be sold again. If the trip is late, change its later legs first"
+	default:
+		problem = "%s is during %s, whose places would be sold again. Choose another time, or change or end that first"
+	}
+	name, err := c.nameOf(ctx, span)
+	if err != nil {
+		return err
+	}
+	return input.Invalid(c.field(next), problem, next.When(), fmt.Sprintf("%s from %s through %s", name, first.ID, last.ID))
+}
+
+// nameOf names a span's hold or booking, with its id if the caller's scope has that.
+func (c *orderChange) nameOf(ctx context.Context, span boxoffice.Span) (string, error) {
+	ref, err := c.catalog.ByNumber(ctx, c.series.Group, span.Event)
+	switch {
+	case err != nil:
+		return "", err
+	case !c.catalog.Identity(ctx).Reaches(ref.ID):
+		return "a stay or a journey", nil
+	case span.Booking != 0:
+		return "the booking " + ref.BookingID(span.Booking), nil
+	}
+	return "the hold " + ref.HoldID(span.Hold), nil
+}
+
+// field returns the setting that has given the event its new rank.
+func (c *orderChange) field(next *settings.Settings) string {
+	switch {
+	case c.was == nil, c.was.Settings.EventDate != next.EventDate:
+		return "event_date"
+	case c.was.Settings.ShowTime != next.ShowTime:
+		return "show_time"
+	}
+	return "timezone"
+}
+
+// ErrSpanBroken means that a hold of a span cannot be paid, because it lacks an event that is now between its ends.
+var ErrSpanBroken = fmt.Errorf("%w: the series has another event during this hold. Release the hold, and reserve again", boxoffice.ErrSettingsChanged)
+
+// CheckUnbroken returns ErrSpanBroken if an event that is not cancelled has come between the events of a span's hold, which are given by
+// their numbers in a group. It catches up with the directory and the group first.
+func (c *Catalog) CheckUnbroken(ctx context.Context, group int, events []uint32) error {
+	if len(events) < 2 {
+		return nil
+	}
+	if err := cmp.Or(c.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable), c.Replicas.CatchUp(ctx, group, replicas.Linearizable)); err != nil {
+		return err
+	}
+	nights, err := c.InGroup(ctx, group, events)
+	if err != nil {
+		return err
+	}
+	first, last := slices.MinFunc(nights, InOrder), slices.MaxFunc(nights, InOrder)
+	order, err := c.orderFrom(first.Series(), first.Settings.EventDate)
+	if err != nil {
+		return err
+	}
+	from, _ := order.search(first.rank)
+	to, _ := order.search(last.rank)
+	for _, other := range slices.Concat(order.events[from:to], order.overtaking) {
+		isHeld := slices.ContainsFunc(nights, func(ref *Event) bool { return ref.ID == other.ID })
+		if isHeld || other.Cancelled || !other.rank.isBetween(first.rank, last.rank) {
+			continue
+		}
+		// If the event is still being created, loading it completes that, and this very hold then makes it fail.
+		if _, err := c.Event(ctx, other.ID); !errors.Is(err, shard.ErrUnknownEvent) {
+			return cmp.Or(err, ErrSpanBroken)
+		}
+	}
+	return nil
+}
