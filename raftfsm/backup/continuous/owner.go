@@ -77,7 +77,7 @@ func (s *Shipper) refuseCopy() error {
 		return err
 	}
 	if provisional {
-		return fmt.Errorf("%w, or may: this is a restored copy, which is not backed up until it is made live", ErrConflict)
+		return fmt.Errorf("%w, as far as an isolated copy can tell: it has no continuous backup until it is made live", ErrConflict)
 	}
 	return nil
 }

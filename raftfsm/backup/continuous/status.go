@@ -161,6 +161,8 @@ func (s *Shipper) warn() {
 	st := s.Status()
 	text := ""
 	switch {
+	case st.Conflict && s.refuseCopy() != nil:
+		text = "There is no continuous backup until this copy is made live."
 	case st.Conflict:
 		text = "There is no continuous backup, because its location belongs to another cluster. Give this cluster an empty location."
 	case st.Lag > warnAfter && !st.Restorable && len(st.Gaps) > 0:

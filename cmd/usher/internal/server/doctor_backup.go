@@ -26,7 +26,7 @@ func checkBackup(f *nodeFacts) transport.Finding {
 	const id, do = "backup", "Start every node with --backup-to URL, or run usher backup --out FILE every hour and keep an encrypted copy off site."
 	switch {
 	case f.Isolated && f.Backup.Conflict:
-		return shouldDo(id, "Nothing is backed up: "+f.Backup.Error, "To rehearse the backup too, restore with --isolated, and give --backup-to an empty location.")
+		return shouldDo(id, "Nothing is backed up: this isolated copy leaves --backup-to alone, because it may be the original's.", "To rehearse the backup too, restore with --isolated, and give --backup-to an empty location.")
 	case f.Backup.Enabled:
 		return checkContinuousBackup(id, f)
 	case f.Unknown[id] != nil:
