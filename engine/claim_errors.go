@@ -119,7 +119,7 @@ func (e *LimitError) Error() string {
 		return fmt.Sprintf("usher: the limit for each holder is %d over all events that share the waiting room of %s, and this holder has %d", e.Limit, e.EventID, e.Has)
 	}
 	if e.AtATime {
-		return fmt.Sprintf("usher: a buyer may hold %d seats of %s at a time, and this one holds %d", e.Limit, e.EventID, e.Has)
+		return fmt.Sprintf("usher: a buyer may hold %d seats of %s at a time, and this one holds %d: the event's limits.per_holder can allow more", e.Limit, e.EventID, e.Has)
 	}
 	return fmt.Sprintf("usher: the limit for each holder of %s is %d, and this holder has %d", e.EventID, e.Limit, e.Has)
 }

@@ -106,28 +106,38 @@ func (c *claim) awaitVersions(ctx context.Context, r *HoldRequest) error {
 	return nil
 }
 
-// upgradeLimits tells the log that an event allows buyers to make large claims. That is needed only if the event's settings were
-// stored before cluster version 16: the log would otherwise apply the default limit.
+// upgradeLimits tells the log that an event allows buyers to make large claims. An older release may have stored the event's settings
+// without that limit, and the log would then apply the default.
 func (c *claim) upgradeLimits(ctx context.Context, ref *catalog.Event) error {
-	if !c.buyer || ref.Settings.HoldLimits().BuyerSeats == 0 { // 0 means the default limit.
+	if !c.buyer {
 		return nil
 	}
-
-	// Usually the log has the limit already.
-	known := false
-	err := txn.Group(c.e.replicas, ref.Group, func(s *shard.State) { known = s.Event(ref.No).HoldLimits().BuyerSeats != 0 })
-	if err != nil || known {
+	lacks, err := lacksBuyerSeats(ref)
+	if err != nil || !lacks {
 		return err
 	}
-
-	// Store the limit before the claim is proposed.
 	if c.isBatched() {
 		return errMustWait // A commit would block the batch, so the claim is run again on its own.
 	}
+	return storeBuyerSeats(ctx, ref)
+}
+
+// lacksBuyerSeats reports whether an event's settings raise the limit of buyers, but the log does not know that. Once the log does, it
+// takes no lock.
+func lacksBuyerSeats(ref *catalog.Event) (lacks bool, err error) {
+	if ref.Settings.HoldLimits().BuyerSeats == 0 || ref.BuyerSeatsStored.Load() {
+		return false, nil
+	}
+	err = txn.Group(ref.Replicas, ref.Group, func(s *shard.State) { lacks = s.Event(ref.No).HoldLimits().BuyerSeats == 0 })
+	ref.BuyerSeatsStored.Store(err == nil && !lacks)
+	return lacks, err
+}
+
+func storeBuyerSeats(ctx context.Context, ref *catalog.Event) error {
 	cmd := &boxoffice.LimitHolds{Event: ref.No, IfVersion: ref.Version, Limits: ref.Settings.LimitsToStore()}
-	_, err = c.e.replicas.Commit(ctx, ref.Group, cmd)
+	_, err := ref.Replicas.Commit(ctx, ref.Group, cmd)
 	if _, hasOutcome := errors.AsType[*outcome.Error](err); hasOutcome {
-		return replicas.NotApplied(err) // Whatever became of the command, the claim was not made.
+		return replicas.NotApplied(err) // Whatever became of the command, the buyer's request was not made.
 	}
 	return err
 }

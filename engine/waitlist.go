@@ -198,6 +198,15 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 		cmd.MaxPrice = new(r.Choices.MaxPrice.Amount)
 	}
 
+	// The party must keep to the limit of buyers, which the event's settings may raise.
+	lacks, err := lacksBuyerSeats(ref)
+	if lacks && cmd.Mark != 0 {
+		err = storeBuyerSeats(ctx, ref)
+	}
+	if err != nil {
+		return WaitlistEntry{}, err
+	}
+
 	// The rules of the event's waiting room apply to the party too.
 	room, err := e.joinThroughRoom(ctx, ref, &r, cmd)
 	if err != nil {

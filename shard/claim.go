@@ -207,7 +207,7 @@ func (s *State) refuseItems(now int64, c *Claim, out *Result) bool {
 	for i := range c.Items {
 		e := s.at(c.Items[i].Event)
 		item := &c.Items[i]
-		terms := c.terms(item)
+		terms := c.terms(s, item)
 		firstConflict := len(out.Conflicts)
 		terms.MaxSeats = s.allowed(e, c.Holder) // the holder's own limit, if a waiting room has set one
 		err := e.RefuseItem(now, item, &terms, &s.scratch, &out.Outcome)
@@ -242,10 +242,10 @@ func (s *State) replayClaim(now int64, c *Claim, out *Result) bool {
 }
 
 // terms returns the conditions under which an event decides one item of the claim.
-func (c *Claim) terms(it *inventory.Item) inventory.Terms {
+func (c *Claim) terms(s *State, it *inventory.Item) inventory.Terms {
 	return inventory.Terms{
 		TTL: c.TTL, Holder: c.Holder, Admitted: c.Admitted, Lease: c.Lease, Buyer: c.Buyer, Mark: c.Mark, ByLine: c.ByLine, Orphans: it.Orphans,
-		Override: c.Override,
+		Override: c.Override, Guest: s.limitsAsGuest(c.Mark),
 	}
 }
 
@@ -303,7 +303,7 @@ func (c *Claim) optionsFit() bool {
 // several, or if the claim belongs to a reservation over several groups (Txn).
 func (s *State) grantAll(now int64, c *Claim, out *Result) {
 	// All holds get the same TTL, within the shortest maximum lifetime among their events.
-	terms := c.terms(&c.Items[0])
+	terms := c.terms(s, &c.Items[0])
 	for i := range s.picks {
 		terms.TTL = s.at(c.Items[s.picks[i].item].Event).HoldLife().Cut(terms.TTL)
 	}

@@ -29,7 +29,7 @@ func (s *State) chooseSeats(now int64, c *Claim, out *Result) {
 		}
 		firstConflict := len(out.Conflicts)
 		item := &c.Items[i]
-		terms := c.terms(item)
+		terms := c.terms(s, item)
 		terms.MaxSeats = s.allowed(s.at(item.Event), c.Holder) // the holder's own limit, if a waiting room has set one
 		seats, err := s.at(item.Event).ChooseItem(now, item, &terms, together, &s.scratch, &out.Outcome)
 
@@ -92,7 +92,7 @@ func (s *State) findSameSeats(now int64, c *Claim, out *Result) ([]uint32, error
 		e := s.at(item.Event)
 		out.Event = e.No()
 		out.Version = e.Version()
-		terms := c.terms(item)
+		terms := c.terms(s, item)
 		if item.Best == nil || e.PlanSum() != first.PlanSum() {
 			return nil, inventory.ErrBadRequest
 		}

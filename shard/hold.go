@@ -95,7 +95,7 @@ func holdVersion(holder []byte, ttl int64, buyer bool) uint32 {
 	return 0
 }
 
-// fillTerms copies the conditions of the claim into t, which must be empty. It takes a pointer for speed: copying a struct that was
+// fillTerms copies the conditions of the claim into t. It takes a pointer for speed: copying a struct that was
 // just written field by field stalls the CPU.
 func (c *Hold) fillTerms(t *inventory.Terms) {
 	t.TTL = c.TTL
@@ -124,7 +124,7 @@ func (c *Hold) apply(s *State, now int64, out *Result) {
 	if c.Buyer || e.MustSweepFirst(c.Seats) {
 		e = s.endAllExpired(now, e)
 	}
-	var t inventory.Terms
+	t := inventory.Terms{Guest: s.limitsAsGuest(c.Mark)}
 	c.fillTerms(&t)
 	t.MaxSeats = s.allowed(e, c.Holder) // the holder's own limit, if a waiting room has set one
 	if out.Err = e.Refuse(now, c.Seats, &t, &c.Key, &s.scratch, &out.Outcome); out.Err != nil {
@@ -173,7 +173,7 @@ func (s *State) RefuseHold(now int64, c *Hold, out *Result) bool {
 
 	// Make the checks of apply. Without scratch memory, Refuse does not look for orphans (single seats that the claim would leave
 	// free). If the event forbids orphans, apply could report that error first, so the tour's limit is not checked.
-	var t inventory.Terms
+	t := inventory.Terms{Guest: s.limitsAsGuest(c.Mark)}
 	c.fillTerms(&t)
 	t.MaxSeats = s.allowed(e, c.Holder)
 	if out.Err = e.Refuse(now, c.Seats, &t, &c.Key, nil, &out.Outcome); out.Err != nil {

@@ -45,7 +45,7 @@ func (s *State) Accept(now int64, event, hold uint32, holder []byte, out *invent
 	if err := s.refuseSeatsInTour(event, holder, h.Seats(), out); err != nil {
 		return err
 	}
-	return e.Accept(now, hold, &inventory.Terms{Holder: holder, MaxSeats: s.allowed(e, holder)}, out)
+	return e.Accept(now, hold, &inventory.Terms{Holder: holder, Guest: s.limitsAsGuest(h.Mark()), MaxSeats: s.allowed(e, holder)}, out)
 }
 
 // RefuseMore checks whether a holder may have additional places; more is their number. It returns inventory.ErrLimitExceeded if they
@@ -60,6 +60,9 @@ func (s *State) RefuseMore(event uint32, holder []byte, more uint32, out *invent
 func (s *State) RefuseReplacement(now int64, hold uint32, item *inventory.Item, terms *inventory.Terms, out *Result) error {
 	e := s.at(item.Event)
 	terms.MaxSeats = s.allowed(e, terms.Holder) // the holder's own limit, if a waiting room has set one
+	if old, known := e.Hold(hold); known {
+		terms.Guest = s.limitsAsGuest(old.Mark())
+	}
 	err := e.RefuseReplacement(now, hold, item, terms, &out.Outcome)
 	s.markUndecided(nil, out) // flags the taken seats that may be free again in a moment
 	return err

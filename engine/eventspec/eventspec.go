@@ -88,7 +88,8 @@ const (
 // Limits restrict how many seats and places of an event one holder may have, and how many one claim may request. Each
 // is 1…1000, or 0 for no limit. They also restrict how long a hold can last. A new event's Limits must set at least one.
 //
-// A buyer's token holds at most 100 seats and places at a time, unless one of the limits or its invitation is higher.
+// A buyer's token holds at most 100 seats and places at a time, and a guest a tenth of the event's capacity, between 20 and 100. If one
+// of the limits or the buyer's invitation is higher, that applies instead.
 type Limits struct {
 	PerHolder   int `json:"per_holder,omitempty"`    // held plus booked
 	MinPerClaim int `json:"min_per_claim,omitempty"` // also applies to a party on the waiting list

@@ -191,6 +191,11 @@ func (c *JoinWaitlist) refuseHolder(o *Office, e *inventory.Event, out *shard.Re
 		return inventory.ErrLimitExceeded
 	}
 
+	// A party that is too large for a guest would wait forever.
+	if err := o.seats.RefuseGuest(c.Event, c.Holder, c.Mark, invitedSeats, c.Wish.Quantity, &out.Outcome); err != nil {
+		return err
+	}
+
 	// The event may also belong to a tour, which is a set of events with one limit per holder.
 	return o.seats.RefuseTour(c.Event, c.Holder, &out.Outcome, shard.Gain{Event: c.Event, Places: int(c.Wish.Quantity)})
 }

@@ -25,6 +25,10 @@ func (o *Office) offer(now int64, f *file, party uint32) error {
 	if !record.mayBeOffered(e) {
 		return inventory.ErrLimitExceeded // the party is skipped, and keeps its position
 	}
+	const noInvitation = 0
+	if o.seats.RefuseGuest(f.event, record.Holder, record.Mark, noInvitation, record.Wish.Quantity, new(inventory.Outcome)) != nil {
+		return inventory.ErrLimitExceeded
+	}
 
 	// Try the claims that would meet the criteria. The zero Reach stands for the seats of general sale.
 	hold, work, err := record.Wish.hold(e, inventory.Reach{}, func(it inventory.Item, out *shard.Result) {

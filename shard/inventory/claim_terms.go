@@ -18,6 +18,8 @@ type Terms struct {
 	// Buyer means that the claim comes from the public, and not from the organizer's staff or backend. A buyer may hold only a
 	// limited number of seats at a time.
 	Buyer bool
+	// Guest means that the buyer has a guest's lower limit on those seats. The cluster version decides that, and not Mark alone.
+	Guest bool
 	// Orphans says whether the claim may leave single free seats. The stricter of this policy and the event's applies.
 	Orphans seating.Orphans
 	// Channel is the number of the channel whose key the claim presents, or 0. A channel is a set of seats that is kept for buyers

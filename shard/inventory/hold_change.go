@@ -47,7 +47,7 @@ func (e *Event) Accept(now int64, n uint32, terms *Terms, out *Outcome) error {
 	if err := e.RefuseLimit(terms, countPeople(hold.Seats), out); err != nil {
 		return err
 	}
-	if err := e.refuseBuyer(terms, countPeople(hold.Seats), out); err != nil {
+	if err := e.RefuseBuyer(terms, countPeople(hold.Seats), out); err != nil {
 		return err
 	}
 

@@ -18,7 +18,7 @@ import (
 // HoldLimits are an event's limits on holds. A zero field means the default.
 type HoldLimits struct {
 	Life       uint32 // seconds from a hold's grant to its latest expiry, for buyers and everybody else
-	BuyerSeats uint32 // seats and places that a buyer may hold at a time, if more than DefaultBuyerSeats
+	BuyerSeats uint32 // seats and places that a buyer may hold at a time, if that is more than the buyer's default
 
 	// The remaining fields are newer. The first three need cluster version 17, and Guests needs version 18.
 	Types    *TypeLimits   // the limits of ticket types; nil, and never empty, if there are none
@@ -33,28 +33,52 @@ const (
 	DefaultBuyerLife  = 2 * 60 * 60 // seconds from a hold's grant
 )
 
+// A guest's default is a part of the event's capacity, between LeastGuestSeats and DefaultBuyerSeats. Anybody can become a guest, so
+// the default of other buyers would let a stranger hold all of a small house.
+const (
+	LeastGuestSeats = 20 // more than the largest request in a waiting room
+	guestsPerHouse  = 10
+)
+
 // HoldLimits returns the event's limits on holds.
 func (e *Event) HoldLimits() HoldLimits { return e.limits }
 
 // SetHoldLimits replaces the event's limits on holds. Existing holds keep their seats and their expiry.
 func (e *Event) SetHoldLimits(l HoldLimits) { e.limits = l }
 
-// refuseBuyer returns ErrHeldLimit if more seats and places, added to what a buyer holds, would exceed the buyer's limit.
-// out.Count is then what the buyer holds, and out.Number the limit. The caller has ended expired holds.
-func (e *Event) refuseBuyer(terms *Terms, more uint32, out *Outcome) error {
+// RefuseBuyer returns ErrHeldLimit if more seats and places, added to what a buyer holds, would exceed the buyer's limit.
+// out.Count is then what the buyer holds, and out.Number the limit. The caller has ended expired holds. Read-only.
+func (e *Event) RefuseBuyer(terms *Terms, more uint32, out *Outcome) error {
+	held := e.buyerSeats[e.holderID(terms.Holder)]
+	if held+more <= LeastGuestSeats { // within every limit, so most claims do not add up the capacity
+		return nil
+	}
+
 	// An event or an invitation that allows a holder more seats than the default also lets a buyer hold them. CountHolders is not a
 	// real limit: it only makes the event count each holder's seats.
-	limit := max(DefaultBuyerSeats, e.limits.BuyerSeats)
+	limit := max(e.defaultSeats(terms), e.limits.BuyerSeats)
 	if perHolder := e.limitOf(terms); perHolder != CountHolders {
 		limit = max(limit, perHolder)
 	}
 
-	if held := e.buyerSeats[e.holderID(terms.Holder)]; held+more > limit {
+	if held+more > limit {
 		out.Count = held
 		out.Number = limit
 		return ErrHeldLimit
 	}
 	return nil
+}
+
+// defaultSeats returns what the buyer of a claim may hold at a time in an event without limits.
+func (e *Event) defaultSeats(terms *Terms) uint32 {
+	if !terms.Guest {
+		return DefaultBuyerSeats
+	}
+	seats := max(LeastGuestSeats, e.totalPlaces()/guestsPerHouse)
+	if e.plan != nil {
+		seats = max(seats, e.plan.LargestWhole()) // no guest could buy that table otherwise
+	}
+	return min(seats, DefaultBuyerSeats)
 }
 
 // holderID identifies a holder in buyerSeats without an allocation. The event's secret keeps callers from choosing

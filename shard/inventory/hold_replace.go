@@ -209,7 +209,7 @@ func (e *Event) refuseGrowth(hold Hold, people uint32, terms *Terms, out *Outcom
 	if hold.page.flags[hold.slot]&HoldBuyer != 0 {
 		people -= had
 	}
-	if err := e.refuseBuyer(terms, people, out); err != nil {
+	if err := e.RefuseBuyer(terms, people, out); err != nil {
 		return err
 	}
 	return e.RefuseNetwork(&Terms{Holder: terms.Holder, Mark: hold.Mark()}, people) // the new hold stays in the old one's network

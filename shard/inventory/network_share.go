@@ -31,11 +31,16 @@ func (e *Event) RefuseNetwork(terms *Terms, more uint32) error {
 
 // NetworkShare returns how many seats and places the guests of one network may hold.
 func (e *Event) NetworkShare() network.Share {
+	return e.limits.Guests.Share(e.totalPlaces(), leastPlaces)
+}
+
+// totalPlaces returns the event's capacity: its seats and standing places, whatever their status.
+func (e *Event) totalPlaces() uint32 {
 	capacity := e.SeatsInChart()
 	for i := range e.areas {
 		capacity += e.areas[i].capacity
 	}
-	return e.limits.Guests.Share(capacity, leastPlaces)
+	return capacity
 }
 
 // leastPlaces is the smallest share. Anonymous guests get half of it, which is enough for the largest request in a waiting room.

@@ -23,7 +23,7 @@ func (e *Event) refuseRules(now int64, terms *Terms, seats []uint32, scratch *Sc
 		return err
 	}
 	if terms.Buyer {
-		if err := e.refuseBuyer(terms, countPeople(seats), out); err != nil {
+		if err := e.RefuseBuyer(terms, countPeople(seats), out); err != nil {
 			return err
 		}
 	}

@@ -28,6 +28,7 @@ type Plan struct {
 	numbers              *numbering // nil if each seat's number is its position
 	whole                []Run      // rows that are sold whole, by the positions of their seats, ascending
 	inWhole              SeatSet    // the seats of these rows; nil if there are none
+	largestWhole         uint32     // the most seats in one of these rows
 
 	// These four slices are indexed by the seats' positions.
 	positions []point // the seats' coordinates
@@ -179,6 +180,9 @@ func (p *Plan) build() *Plan {
 	p.inCategory = newClassSets(p.category)
 	p.inSection = newClassSets(p.section)
 	p.inWhole = p.wholeSeats()
+	for _, row := range p.whole {
+		p.largestWhole = max(p.largestWhole, row.Seats)
+	}
 	return p
 }
 

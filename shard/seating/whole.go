@@ -14,6 +14,9 @@ import (
 // HasWhole reports whether a row of the plan is sold whole.
 func (p *Plan) HasWhole() bool { return len(p.whole) > 0 }
 
+// LargestWhole returns the number of seats in the largest row that is sold whole, or 0 if there is none.
+func (p *Plan) LargestWhole() uint32 { return p.largestWhole }
+
 // RestOfWhole appends to buf the seats that a claim lacks: the other seats of each row that is sold whole and that the claim covers
 // only partly. Both lists are ascending.
 func (p *Plan) RestOfWhole(seats, buf []uint32) []uint32 {

@@ -50,6 +50,8 @@ type ModelEvent struct {
 	Reasons  map[uint32]string // why a seat is off sale, by seat
 	Channels []ModelChannel    // numbered from 1
 	Eras     []ModelEra        // after the first era, oldest first
+
+	LimitsGuests bool // the group has reached shard.GuestSeatsVersion
 }
 
 // ModelEra is the time from one restore of a backup to the next. Each era has higher fencing tokens than the one before.
@@ -129,6 +131,9 @@ func (m *Model) Apply(now int64, op Op) shard.Result {
 		m.chart(c, &out)
 	case *shard.Upgrade:
 		m.Version = max(m.Version, c.Version)
+		for _, e := range m.Events {
+			e.LimitsGuests = m.Version >= shard.GuestSeatsVersion
+		}
 	case *Offer:
 		m.offer(now, c, &out)
 	case *Repeated:

@@ -35,11 +35,11 @@ func (m *Model) offer(now int64, c *Offer, out *shard.Result) {
 }
 
 // refuseBuyer returns ErrHeldLimit if these seats, with the buyer's other claims and offers, exceed what one buyer may hold.
-func (e *ModelEvent) refuseBuyer(holder string, seats []uint32, out *shard.Result) error {
+func (e *ModelEvent) refuseBuyer(asked *terms, seats []uint32, out *shard.Result) error {
 	held := uint32(0)
-	limit := max(100, e.Create.Limits.BuyerSeats, e.Create.Rules.PerHolder)
+	limit := max(e.defaultSeats(asked.guest), e.Create.Limits.BuyerSeats, e.Create.Rules.PerHolder)
 	for _, h := range e.Holds {
-		if h.Buyer && h.Holder == holder && h.State == inventory.HoldHeld {
+		if h.Buyer && h.Holder == asked.holder && h.State == inventory.HoldHeld {
 			held += people(h.Seats)
 		}
 	}
@@ -49,6 +49,20 @@ func (e *ModelEvent) refuseBuyer(holder string, seats []uint32, out *shard.Resul
 	out.Count = held
 	out.Number = limit
 	return inventory.ErrHeldLimit
+}
+
+// defaultSeats returns what a buyer may hold in an event without limits. The model's charts have no tables.
+func (e *ModelEvent) defaultSeats(guest bool) uint32 {
+	if !guest {
+		return 100
+	}
+	house := uint32(len(e.Seats))
+	if e.Plan != nil {
+		for _, area := range e.Plan.Areas {
+			house += area.Capacity
+		}
+	}
+	return min(max(house/10, 20), 100)
 }
 
 const (

@@ -191,6 +191,7 @@ type terms struct {
 	holder         string
 	admitted       bool
 	buyer          bool
+	guest          bool
 	channel        int             // the channel's number, from 1, or 0 for the general sale
 	orphans        seating.Orphans // the claim's own policy
 	orphansChecked bool            // the seats come from a search that has already applied the policy
@@ -198,7 +199,7 @@ type terms struct {
 
 // refuseItem returns the terms of one item, and the error of the first failed check that does not depend on the seats' status.
 func (e *ModelEvent) refuseItem(now int64, c *shard.Claim, it *inventory.Item) (terms, error) {
-	asked := terms{ttl: c.TTL, holder: string(c.Holder), admitted: c.Admitted, buyer: c.Buyer, orphans: it.Orphans}
+	asked := terms{ttl: c.TTL, holder: string(c.Holder), admitted: c.Admitted, buyer: c.Buyer, guest: c.Mark != 0 && e.LimitsGuests, orphans: it.Orphans}
 	var err error
 	if len(it.Seats) > 0 {
 		err = e.checkSeats(it.Seats, seating.MaxSeatsPerHold)

@@ -92,7 +92,7 @@ func (e *ModelEvent) refuseHold(now int64, c *shard.Hold, out *shard.Result) err
 	if err := e.checkSeats(c.Seats, seating.MaxSeatsPerHold); err != nil {
 		return err
 	}
-	asked := terms{ttl: c.TTL, holder: string(c.Holder), admitted: c.Admitted, buyer: c.Buyer}
+	asked := terms{ttl: c.TTL, holder: string(c.Holder), admitted: c.Admitted, buyer: c.Buyer, guest: c.Mark != 0 && e.LimitsGuests}
 	if err := e.refuseTerms(now, &asked); err != nil {
 		return err
 	}
@@ -135,7 +135,7 @@ func (e *ModelEvent) refuseExactly(now int64, seats []uint32, asked *terms, out 
 		return inventory.ErrLimitExceeded
 	}
 	if asked.buyer {
-		if err := e.refuseBuyer(asked.holder, seats, out); err != nil {
+		if err := e.refuseBuyer(asked, seats, out); err != nil {
 			return err
 		}
 	}

@@ -44,5 +44,27 @@ func TestBuyersAgainstModel(t *testing.T) {
 	})
 }
 
+func TestGuestsAgainstModel(t *testing.T) {
+	t.Parallel()
+	const leastLimit, partOfHouse = "refused at the least limit", "refused at a part of the house"
+	property.Seeds(t, 2, 50, property.Tally{leastLimit: 5, partOfHouse: 5}, func(d property.Dice) (property.Tally, error) {
+		x, err := NewGuestRun(d)
+		if err != nil {
+			return nil, err
+		}
+		results := property.Tally{}
+		x.OnResult = func(_ Op, out shard.Result) {
+			switch {
+			case out.Err != inventory.ErrHeldLimit:
+			case out.Number == inventory.LeastGuestSeats:
+				results[leastLimit]++
+			case out.Number < inventory.DefaultBuyerSeats:
+				results[partOfHouse]++
+			}
+		}
+		return results, property.Play(100, property.Stepper(x), x.Thaw)
+	})
+}
+
 // FuzzShard uses the same generators, with a fuzzer that follows code coverage.
 func FuzzShard(f *testing.F) { property.Fuzz(f, NewRun) }

@@ -39,7 +39,7 @@ tags:
 
     | of | a network's share | past the share |
     |---|---|---|
-    | Unpaid seats and places | 5 % of the capacity, at least 30. A party that is alone in its network has only the limits of any buyer | Claims and changes of holds get 429 [`network_limit`](/docs/api/errors#network_limit). An admission holds nothing, and has the `no_hold_reason` `network_limit`. A party on the waiting list is passed over |
+    | Unpaid seats and places | 5 % of the capacity, at least 30. A party that is alone in its network has only [the limit of one guest](/docs/api/reservations#limits-on-holds) | Claims and changes of holds get 429 [`network_limit`](/docs/api/errors#network_limit). An admission holds nothing, and has the `no_hold_reason` `network_limit`. A party on the waiting list is passed over |
     | Places in a line, with its lobby and admissions | 5 % of the people there, at least 14 | The guest is deferred: the place is `waiting`, with the `reason` `network_limit` and no `position` |
     | Waiting list entries | 5 % of the parties that wait, at least 14 | Joining gets `network_limit` |
     | [Idempotency keys](/docs/api/#idempotency) | 5 % of the event's keys | Writes with a new key get `network_limit`. Payments and releases still work |

@@ -152,7 +152,7 @@ tags:
     |---|---|---|
     | longest `ttl_seconds` | the event's `hold_seconds`. A higher value, up to 3,600, is lowered to it | 3,600, or 45 days for a long hold |
     | life of a hold from `held_at`, with extensions and payments | the event's [`limits.max_hold_seconds`](/docs/api/events#limits), or two hours | `max_hold_seconds` if the event sets it, except for a long hold |
-    | seats and standing places held at a time in an event | 100, or more if `per_holder`, `min_per_claim`, `max_per_claim` or the invitation's `seats` is higher | no limit but `per_holder` |
+    | seats and standing places held at a time in an event | 100. For a [guest](/docs/api/guests), a tenth of the capacity or the largest table that is sold whole, between 20 and 100. More if `per_holder`, `min_per_claim`, `max_per_claim` or the invitation's `seats` is higher | no limit but `per_holder` |
     | seats and standing places held at a time by the guests of one network | [the network's share](/docs/api/guests#the-share-of-a-network), and then 429 [`network_limit`](/docs/api/errors#network_limit). A shop's tokens have no such limit | no limit |
     | a [waiting list offer](/docs/api/waiting-list) | cannot be extended | can be extended |
 

@@ -64,6 +64,7 @@ type Event struct {
 	OverridesVouchers bool
 	Signals           Signals
 	Room              atomic.Pointer[Room] // its waiting room; nil until events.Manager.Room has found it
+	BuyerSeatsStored  atomic.Bool          // the log is known to have the BuyerSeats that follow from Settings
 
 	rank           rank          // its position in its series
 	hasVoucherList bool          // the event had vouchers outside its settings when this Event was made

@@ -74,17 +74,17 @@ func (s *Settings) HoldLife() inventory.Life {
 	return inventory.LifeOf(uint32(s.Limits.MaxHoldSeconds))
 }
 
-// HoldLimits returns the event's limits on holds in the log's form. By default a buyer may hold inventory.DefaultBuyerSeats at once. If
-// the event's limits per claim, or its waiting room's limit per holder (tourLimit), are higher, BuyerSeats is raised to match.
+// HoldLimits returns the event's limits on holds in the log's form. BuyerSeats is the highest of the event's limits per claim and its
+// waiting room's limit per holder (tourLimit), if that can exceed the default of some buyer.
 func (s *Settings) HoldLimits() (l inventory.HoldLimits) {
-	if n := s.tourLimit(); n > inventory.DefaultBuyerSeats {
+	if n := s.tourLimit(); n > inventory.LeastGuestSeats {
 		l.BuyerSeats = uint32(n)
 	}
 	if s.Limits == nil {
 		return l
 	}
 	l.Life = uint32(s.Limits.MaxHoldSeconds)
-	if n := max(s.Limits.MinPerClaim, s.Limits.MaxPerClaim); n > inventory.DefaultBuyerSeats {
+	if n := max(s.Limits.MinPerClaim, s.Limits.MaxPerClaim); n > inventory.LeastGuestSeats {
 		l.BuyerSeats = max(l.BuyerSeats, uint32(n))
 	}
 	return l
