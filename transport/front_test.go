@@ -118,12 +118,10 @@ func TestFrontRejectsLikeNetHTTP(t *testing.T) {
 
 func TestFrontOverTLS(t *testing.T) {
 	t.Parallel()
-	var log lines
-	both := serveSecurely(t, seats(600), logTo(&log))
+	both := serveSecurely(t, seats(600))
 	http2, http1 := both[0], both[1]
 	http1.url = http2.url
 	http1.carrier.ForceAttemptHTTP2 = false
-	http1.get(testSeats, "X-Forwarded-For: 203.0.113.9").require(strings.Contains(log.String(), "level=WARN"), "want a warning about the proxy")
 	for _, path := range []string{testSeats, "/v1/caller", testEvent} {
 		a := sameOnBoth(http2, http1, "GET", path, "", "Host: shop.example", "Accept-Encoding: identity")
 		a.is(200).hasHeader("Strict-Transport-Security", strictTransport).require(a.raw.ProtoMajor == 1, "want HTTP/1.1")

@@ -172,12 +172,9 @@ func (f *frontConn) Authenticate() (context.Context, error) {
 	authorization := request.First(f.header.Values("Authorization"))
 	caller, err := s.callers.with(ctx, authorization, origin)
 
-	// Find the client's address, which a trusted proxy may have put in a header. If the address is unknown, noteProxy warns once of an
-	// untrusted proxy.
+	// Find the client's address, which a trusted proxy may have put in a header.
 	if addr, known := proxy.ClientAddrOfPeer(f.exchange.Conn().RemoteAddr(), f.header.Values, s.trusted); known {
 		caller.Address = addr
-	} else {
-		s.noteProxy(addr, known)
 	}
 
 	// A web page whose origin only some venues allow may act only at those venues.

@@ -7,13 +7,11 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"net/netip"
 	"strings"
 
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/listener"
 	"github.com/usherhq/usher/transport/internal/problem"
-	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
 // This file is what the public listeners do about HTTPS: they speak TLS, explain it to clients that do not, and tell browsers to insist on
@@ -79,9 +77,6 @@ func respondToPlainHTTP(r *http.Request) *http.Response {
 // decides itself about TLS and proxies.
 func (s *Server) onMainPort(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !s.proxyNoted.Load() && proxy.Forwarded(r) {
-			s.noteProxy(proxy.ClientAddr(r, s.trusted))
-		}
 		s.unlisted.observe(r, s.trusted)
 		s.requireHTTPS(r.Host, w.Header().Set)
 		h.ServeHTTP(w, r)
@@ -102,16 +97,4 @@ const strictTransport = "max-age=2592000"
 // onDefaultPort reports whether a Host header has a domain without a port. Browsers ignore the header for IP addresses.
 func onDefaultPort(host string) bool {
 	return strings.Contains(host, ".") && !strings.Contains(host, ":")
-}
-
-// noteProxy warns, once, of a proxy that is not trusted. It takes the results of [proxy.ClientAddr]: if the client's address is not known,
-// addr is that of the last proxy.
-func (s *Server) noteProxy(addr netip.Addr, known bool) {
-	if known || !addr.IsValid() || proxy.Within(s.trusted, addr) {
-		return
-	}
-	if alreadyNoted := s.proxyNoted.Swap(true); alreadyNoted {
-		return
-	}
-	s.log.Warn("a request came through an untrusted proxy, or its client claims so: all clients of such a proxy count as one address", "proxy", addr)
 }

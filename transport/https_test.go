@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"net/netip"
 	"strings"
 	"testing"
 )
@@ -79,21 +78,6 @@ func TestCertificatePanics(t *testing.T) {
 	})) {
 		if a, err := port.try("GET", "/v1/events", nil); err == nil {
 			t.Errorf("got %d", a.status)
-		}
-	}
-}
-
-// TestUntrustedProxyIsNoted checks that operators are warned once of a proxy that they forgot to list.
-func TestUntrustedProxyIsNoted(t *testing.T) {
-	t.Parallel()
-	for trusted, want := range map[string]int{"127.0.0.0/8": 0, "10.0.0.0/8": 1} {
-		var log lines
-		main := serveSecurely(t, logTo(&log), config(func(c *Config) { c.TrustedProxies = []netip.Prefix{netip.MustParsePrefix(trusted)} }))[0]
-		for range 3 {
-			main.get("/v1/events", "X-Forwarded-For: 203.0.113.9")
-		}
-		if got := strings.Count(log.String(), "level=WARN"); got != want {
-			t.Errorf("with %s as proxies: %d warnings: %s", trusted, got, &log)
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
-// unlistedProxy detects a proxy in front of the trusted ones that is missing from Config.TrustedProxies. All clients of such a proxy
+// unlistedProxy detects a proxy that is missing from Config.TrustedProxies. All clients of such a proxy
 // seem to have its address, and so share one rate limit. The sign of it is that X-Forwarded-For names a further address before the
 // supposed client. Clients can forge that sign, so the detector only reports, and changes no address or limit.
 type unlistedProxy struct {
@@ -42,10 +42,7 @@ func (u *unlistedProxy) observe(r *http.Request, trusted []netip.Prefix) {
 	if r.Method != http.MethodGet || r.Header["X-Forwarded-For"] == nil {
 		return
 	}
-	addr, known := proxy.ClientAddr(r, trusted)
-	if !known {
-		return
-	}
+	addr, _ := proxy.ClientAddr(r, trusted)
 	u.mu.Lock()
 	defer u.mu.Unlock()
 

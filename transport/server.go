@@ -61,7 +61,6 @@ type Server struct {
 	givenReadURL string // Config.ReadURL
 	tls          *tls.Config
 	trusted      []netip.Prefix // Config.TrustedProxies
-	proxyNoted   atomic.Bool    // an untrusted proxy has been logged
 	unlisted     *unlistedProxy // detects a proxy that is missing from trusted
 
 	authenticate func(*http.Request) (context.Context, error) // callers.authenticate, bound once

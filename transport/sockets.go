@@ -11,7 +11,6 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/limits"
-	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
 // This file authenticates the callers of websockets. Three setups recur. c.upstream is set on a gateway, a server without an engine,
@@ -72,9 +71,6 @@ func (c socketCallers) recognizer(r *http.Request) func(context.Context, string)
 	opener := engine.CallerFrom(r.Context())
 	origin := r.Header.Get("Origin")
 	address := opener.Address
-	if !address.IsValid() {
-		address, _ = proxy.ClientAddr(r, c.proxies)
-	}
 
 	// An application's middleware may have restricted the websocket's opener to a buyer or a visitor. The opener then has an identity,
 	// but no key. A token that is sent later must not lift this restriction, which could happen on a server that gives callers without

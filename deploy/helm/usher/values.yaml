@@ -17,7 +17,7 @@ image:
   # Names of Secrets.
   pullSecrets: []
 
-# Networks of your ingress or load balancer, such as 10.0.0.0/16. Without them, rate limits count all buyers as one address.
+# Networks of your ingress or load balancer, such as 10.0.0.0/16. Without them, guests are refused.
 # Behind a load balancer of Google, add its frontend address: see "Cloud load balancers" in docs/operations/server.md.
 trustedProxies: []
 

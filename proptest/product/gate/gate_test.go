@@ -67,6 +67,12 @@ func TestProxyIsTransparent(t *testing.T) {
 	ada.header.Set("X-Forwarded-For", "203.0.113.7")
 	equal(t, "the visitor", ada.get("/who").text, process.HostOf(g.URL)+" 127.0.0.1")
 
+	// Behind a proxy that is not listed, nobody joins: neither through the gate nor on the queue page.
+	hidden := newBrowser(t, g.URL)
+	hidden.header.Set("X-Forwarded-For", "203.0.113.7")
+	equal(t, "a hidden visitor", hidden.get("/buy").StatusCode, 503)
+	equal(t, "a hidden guest", hidden.send("POST", "/.usher/queue/v1/guests", `{"event_id":"site:2099-01-01"}`).StatusCode, 403)
+
 	stream, err := ada.Get(g.URL + "/stream")
 	check(t, err)
 	defer stream.Body.Close()

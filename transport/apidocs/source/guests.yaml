@@ -45,7 +45,8 @@ tags:
     | [Idempotency keys](/docs/api/#idempotency) | 5 % of the event's keys | Writes with a new key get `network_limit`. Payments and releases still work |
 
     [Mail](/docs/api/mail#mail-that-visitors-cause) has limits of its own. Buyers with a shop's token, and staff, have no share. Neither
-    have guests with a loopback or private IP address, as behind a proxy that `--trusted-proxy` does not name.
+    have guests with a loopback or private IP address. Behind a private proxy that `--trusted-proxy` does not name,
+    [guests get 403](/docs/reference/networks#unknown-addresses).
 
     Staff can [list the networks](#list-the-networks-of-guests) that have the most, and [remove one](#remove-a-network).
 
@@ -60,7 +61,7 @@ tags:
     | `no_sign_in` | Keys are required, the event has no `guest_checkout`, and no valid `shop` key covers its venue | false |
     | `codes_need_mail` | Guests must confirm an address, but the node sends no mail | false, unless a shop can sell |
     | `tickets_not_mailed` | Guests can buy, but the node sends no mail | true |
-    | `unknown_addresses` | Most of the node's latest guests had a loopback or private IP address, so no network's share applies. Before guests have come, the node judges by this request. Name your proxy in `--trusted-proxy` | true |
+    | `unknown_addresses` | Most of the node's latest guests had a loopback or private IP address, so no network's share applies. Before guests have come, the node judges by this request. Behind a proxy that marks its requests, guests are refused instead. Name your proxy in `--trusted-proxy` | true |
     | `anonymous_guests` | The event has `guest_checkout` without `confirm_email`, so a script with many IP addresses can hold the seats or win a draw | true |
     | `presale_prices_unused` | A presale with `all_seats` has not ended, and [sells at the general prices](/docs/reference/blocks#presale-prices) although its channel has prices | true |
 

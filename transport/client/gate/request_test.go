@@ -57,6 +57,31 @@ func TestVisitorAddress(t *testing.T) {
 	})
 }
 
+func TestUnlistedProxyJoinsNobody(t *testing.T) {
+	inWorld(t, Config{FailOpen: true, TrustedProxies: []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}}, func(w *world) {
+		for _, c := range []struct {
+			peer, header, value string
+			status              int
+		}{
+			{"127.0.0.1:1", "X-Forwarded-For", "203.0.113.7", 503},
+			{"192.168.0.2:1", "Via", "1.1 cache", 503},
+			{"10.0.0.1:1", "X-Forwarded-For", "203.0.113.7, 192.168.0.2", 503},
+			{"10.0.0.1:1", "X-Forwarded-For", "unknown", 503},
+			{"10.0.0.1:1", "X-Forwarded-For", "192.168.0.2", 302},
+			{"203.0.113.7:1", "Via", "1.1 cache", 302},
+		} {
+			b := w.browser()
+			b.send(b.request("GET", "/buy", "Accept", "text/html")) // sets the cookie
+			r := b.request("GET", enterPath, "Accept", "text/html", c.header, c.value)
+			r.RemoteAddr = c.peer
+			got := b.send(r)
+			w.equal(c.peer+" with "+c.value, got.Code, c.status)
+			w.equal("the flag is named", strings.Contains(got.Body.String(), "--trusted-proxy"), c.status == 503)
+		}
+		w.equal("tickets", w.state().tickets, 2)
+	})
+}
+
 func TestInvalidConfig(t *testing.T) {
 	for field, config := range map[string]Config{
 		"Guard": {Guard: []string{"/buy/*"}}, "Except": {Except: []string{""}}, "Done": {Done: []string{"thanks"}},

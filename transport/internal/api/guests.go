@@ -49,6 +49,11 @@ func readGuest(c *Request) guest.Request {
 // guestToken issues a guest's token. A mailed code is short enough to be guessed, so a request that presents one (r.Confirms) counts
 // against the caller's limit on guesses, unless it succeeds or is malformed.
 func (a *API) guestToken(ctx context.Context, r guest.Request) (guest.Token, error) {
+	if r.RefreshToken == "" { // a guest who returns may only want to see an order
+		if err := needAddress(ctx); err != nil {
+			return guest.Token{}, err
+		}
+	}
 	if !r.Confirms() {
 		return a.Backend.GuestToken(ctx, r)
 	}
@@ -68,6 +73,16 @@ func (a *API) guestToken(ctx context.Context, r guest.Request) (guest.Token, err
 	return t, err
 }
 
+// needAddress refuses an anonymous visitor or a guest whose address a proxy hides.
+func needAddress(ctx context.Context) error {
+	caller := engine.CallerFrom(ctx)
+	isStranger := caller.Identity != nil && caller.Identity.Role == access.Nobody || caller.Identity.IsGuest()
+	if isStranger && !caller.Address.IsValid() {
+		return dispatch.ErrHiddenAddress
+	}
+	return nil
+}
+
 func readGuestCode(c *Request) guest.CodeRequest {
 	body := c.Body()
 	r := guest.CodeRequest{EventID: body.Text("event_id"), Email: body.Text("email"), Language: body.TextOrEmpty("language")}
@@ -79,6 +94,9 @@ func readGuestCode(c *Request) guest.CodeRequest {
 
 // sendGuestCode mails a confirmation code. The engine calls Permit, which applies the bot check and the limit on mails.
 func (a *API) sendGuestCode(ctx context.Context, r guest.CodeRequest) (guest.Challenge, error) {
+	if err := needAddress(ctx); err != nil {
+		return guest.Challenge{}, err
+	}
 	r.Permit = func() error {
 		// a.People is the bot protection. Its challenge is bound to the recipient's mailbox, so the caller must solve a new challenge for
 		// each address.

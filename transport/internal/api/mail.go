@@ -67,5 +67,8 @@ func readOrderSearch(c *Request) mail.OrderSearch {
 
 // sendOrderLinks mails a buyer the links to their orders at a venue, subject to the rate limit on mailed links.
 func (a *API) sendOrderLinks(ctx context.Context, q mail.OrderSearch) (struct{}, error) {
+	if err := needAddress(ctx); err != nil {
+		return struct{}{}, err
+	}
 	return struct{}{}, a.Limiter.MailLink(engine.CallerFrom(ctx), "orders at "+q.VenueID, q.Email, func() error { return a.Backend.SendOrderLinks(ctx, q) })
 }

@@ -111,6 +111,10 @@ func (p *Pipeline) checkCaller(r *Request, needs access.Right, exempt exemptions
 		return authErr
 	}
 
+	if needs != access.See && r.isHiddenGuest() {
+		return ErrHiddenAddress
+	}
+
 	// Authorize. The caller needs either a link that opens this route, or a role with the permission.
 	if r.isOpenedByLink(exempt) {
 		return nil

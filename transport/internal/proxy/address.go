@@ -10,48 +10,53 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/usherhq/usher/engine/guest"
 )
 
-// ClientAddr returns the address of the client that sent a request, and whether the address is known. Known means that it certainly
-// belongs to this client, and not to a proxy that many clients share.
+// ClientAddr returns the address by which the sender of a request is limited: the peer's or, if the peer is a trusted proxy, the last
+// one in X-Forwarded-For that is not. Forwarded (RFC 7239) counts only if there is no X-Forwarded-For. Where the list cannot be read
+// further, the address is that of the last proxy. A peer without an IP address, as on a Unix socket, counts as 127.0.0.1.
 //
-// If the peer is not a trusted proxy, the address is the peer's. It is known unless the request has headers of a proxy: then many clients
-// may share the address, or the client has made the headers up. Callers should still rate-limit an address that is not known, but with a
-// limit that is high enough for many clients.
-//
-// If the peer is a trusted proxy, the address is the last one in X-Forwarded-For that does not belong to a trusted
-// proxy. Forwarded (RFC 7239) counts only if there is no X-Forwarded-For. Where the list cannot be read further, the
-// address is that of the last proxy, and not known. Without either header the proxy itself has sent the request.
-// The entry that a trusted Google Front End adds for itself is skipped.
-//
-// The address is invalid, and not known, if the peer has none, as on a Unix socket.
+// known is false if the address is private, and the headers say that the request comes from further away: a proxy that is not trusted
+// hides the client. A public address is always known, so no header takes a client out of its network's bounds.
 func ClientAddr(r *http.Request, trusted []netip.Prefix) (addr netip.Addr, known bool) {
-	peer, err := netip.ParseAddrPort(r.RemoteAddr)
-	if err != nil {
-		return netip.Addr{}, false
-	}
-	addr = plain(peer.Addr())
-	if !Within(trusted, addr) {
-		return addr, !Forwarded(r)
-	}
-	return walk(addr, trusted, r.Header["X-Forwarded-For"], r.Header["Forwarded"])
+	return clientAddr(peerAddr(r.RemoteAddr), func(name string) []string { return r.Header[name] }, trusted)
 }
 
 // ClientAddrOfPeer does the same as ClientAddr, for a request that net/http has not read. header returns the values of a header.
 func ClientAddrOfPeer(peer net.Addr, header func(name string) []string, trusted []netip.Prefix) (addr netip.Addr, known bool) {
-	tcp, _ := peer.(*net.TCPAddr)
-	from := tcp.AddrPort()
-	if tcp == nil && peer != nil { // an application's listener may have its own type of address
-		from, _ = netip.ParseAddrPort(peer.String())
+	addr = localhost
+	if tcp, ok := peer.(*net.TCPAddr); ok && tcp != nil {
+		addr = plain(tcp.AddrPort().Addr())
+	} else if peer != nil { // an application's listener may have its own type of address
+		addr = peerAddr(peer.String())
 	}
-	addr = plain(from.Addr())
-	if !addr.IsValid() {
-		return addr, false
+	return clientAddr(addr, header, trusted)
+}
+
+func clientAddr(peer netip.Addr, header func(name string) []string, trusted []netip.Prefix) (addr netip.Addr, known bool) {
+	if Within(trusted, peer) {
+		addr, isOrigin := walk(peer, trusted, header("X-Forwarded-For"), header("Forwarded"))
+		return addr, isOrigin || isPublic(addr)
 	}
-	if Within(trusted, addr) {
-		return walk(addr, trusted, header("X-Forwarded-For"), header("Forwarded"))
+	return peer, isPublic(peer) || !slices.ContainsFunc(proxyHeaders[:], func(name string) bool { return header(name) != nil })
+}
+
+// isPublic reports whether an address has a network whose clients are limited together.
+func isPublic(a netip.Addr) bool { return guest.NetworkOf(a).IsValid() }
+
+var localhost = netip.AddrFrom4([4]byte{127, 0, 0, 1})
+
+// peerAddr reads [http.Request.RemoteAddr], from which a middleware may have removed the port.
+func peerAddr(remote string) netip.Addr {
+	if peer, err := netip.ParseAddrPort(remote); err == nil {
+		return plain(peer.Addr())
 	}
-	return addr, !slices.ContainsFunc(proxyHeaders[:], func(name string) bool { return header(name) != nil })
+	if peer, ok := address(remote); ok {
+		return peer
+	}
+	return localhost
 }
 
 // Forwarded reports whether a request has a header that proxies add. A proxy need not add any.
@@ -117,9 +122,9 @@ func AllegedAddr(r *http.Request) netip.Addr {
 var googleFrontEnds = []netip.Prefix{netip.MustParsePrefix("35.191.0.0/16"), netip.MustParsePrefix("130.211.0.0/22")}
 
 // walk finds the client's address in the headers of a request that came from the trusted proxy at addr. Each proxy appends the
-// address of its own peer, so walk reads the list from its end, and stops at the first address that is not a trusted proxy. It
-// returns false, with the last proxy's address, if it meets an element that it cannot read.
-func walk(addr netip.Addr, trusted []netip.Prefix, forwardedFor, forwarded []string) (netip.Addr, bool) {
+// address of its own peer, so walk reads the list from its end, and stops at the first address that is not a trusted proxy. If
+// it meets an element that it cannot read, it returns the last proxy's address. isOrigin is false if the list goes on before the address.
+func walk(addr netip.Addr, trusted []netip.Prefix, forwardedFor, forwarded []string) (_ netip.Addr, isOrigin bool) {
 	list := backwardList{lines: forwarded}
 	read := forwardedElement
 	usesForwardedFor := len(forwardedFor) > 0
@@ -150,7 +155,7 @@ func walk(addr netip.Addr, trusted []netip.Prefix, forwardedFor, forwarded []str
 			return addr, false
 		}
 		if !Within(trusted, peer) {
-			return peer, true
+			return peer, list.pop() == ""
 		}
 		addr = peer
 	}

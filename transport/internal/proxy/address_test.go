@@ -50,17 +50,24 @@ func TestOf(t *testing.T) {
 		{client, nil, "203.0.113.9", true},
 		{"[::ffff:203.0.113.9]:50000", nil, "203.0.113.9", true},
 		{"[fe80::1%eth0]:50000", nil, "fe80::1", true},
-		{"@", nil, "invalid IP", false},
-		{"", []string{"X-Forwarded-For: 203.0.113.9"}, "invalid IP", false},
+		{"@", nil, "127.0.0.1", true},
+		{"203.0.113.9", nil, "203.0.113.9", true},
+		{"", []string{"X-Forwarded-For: 203.0.113.9"}, "127.0.0.1", false},
 
-		// From a peer that is not trusted nothing is believed, and many clients may be behind it.
-		{client, []string{"X-Forwarded-For: 198.51.100.1"}, "203.0.113.9", false},
-		{client, []string{"Forwarded: for=198.51.100.1"}, "203.0.113.9", false},
-		{client, []string{"X-Real-IP: 198.51.100.1"}, "203.0.113.9", false},
-		{client, []string{"Via: 1.1 cache"}, "203.0.113.9", false},
-		{client, []string{"X-Forwarded-For: "}, "203.0.113.9", false},
+		// From a peer that is not trusted nothing is believed. A public one is its own network, and a private one hides its clients.
+		{client, []string{"X-Forwarded-For: 198.51.100.1"}, "203.0.113.9", true},
+		{client, []string{"Forwarded: for=198.51.100.1"}, "203.0.113.9", true},
+		{client, []string{"X-Real-IP: 198.51.100.1"}, "203.0.113.9", true},
+		{client, []string{"Via: 1.1 cache"}, "203.0.113.9", true},
+		{client, []string{"X-Forwarded-For: "}, "203.0.113.9", true},
+
+		{"192.168.0.2:1", nil, "192.168.0.2", true},
+		{"192.168.0.2:1", []string{"Via: 1.1 cache"}, "192.168.0.2", false},
+		{"127.0.0.1:1", []string{"X-Forwarded-For: 203.0.113.9"}, "127.0.0.1", false},
 
 		{proxy, nil, "10.1.2.3", true},
+		{proxy, []string{"X-Forwarded-For: 192.168.0.2"}, "192.168.0.2", true},
+		{proxy, []string{"X-Forwarded-For: 203.0.113.9, 192.168.0.2"}, "192.168.0.2", false},
 		{proxy, []string{"X-Forwarded-For: 203.0.113.9"}, "203.0.113.9", true},
 		{proxy, []string{"X-Forwarded-For: 127.0.0.1, 203.0.113.9, 10.7.7.7"}, "203.0.113.9", true},
 		{proxy, []string{"X-Forwarded-For: 127.0.0.1,203.0.113.9 ,, ,"}, "203.0.113.9", true},

@@ -55,9 +55,13 @@ func withQueue(next, node http.Handler, g *gate.Gate) http.Handler {
 
 		// The node sees the visitor's own address, and no credential but a guest's token, which identifies an anonymous visitor.
 		r = r.Clone(r.Context())
+		hidden := g.HidesVisitor(r)
 		r.RemoteAddr = netip.AddrPortFrom(g.VisitorAddress(r), 0).String()
 		for _, name := range withheldHeaders {
 			r.Header.Del(name)
+		}
+		if hidden {
+			r.Header.Set("Via", "1.1 unlisted") // makes the node refuse guests, as it would behind that proxy
 		}
 		if !access.IsGuestToken(strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer ")) {
 			r.Header.Del("Authorization")

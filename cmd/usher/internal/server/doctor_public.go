@@ -76,7 +76,7 @@ func checkProxies(f *nodeFacts) transport.Finding {
 	case f.TrustedProxies > 0:
 		return checkPassed(id, "Client addresses are taken from the proxies of --trusted-proxy.")
 	case f.HTTPSByProxy:
-		return shouldDo(id, "All calls seem to come from the proxy. Per-address limits therefore count all buyers as one, and the audit log records the proxy's address.", "Start the node with --trusted-proxy and the proxy's address.")
+		return shouldDo(id, "No proxy is trusted. Behind one with a private address guests are refused, and per-address limits count all other buyers as one.", "Start the node with --trusted-proxy and the proxy's address.")
 	}
 	return noFinding
 }
