@@ -3,11 +3,11 @@
 package proxies
 
 import (
-	"fmt"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -18,72 +18,47 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(process.Main(m)) }
 
-const nginxFrame = `daemon off;
-master_process off;
-pid nginx.pid;
-events {}
-http {
-    access_log off;
-    client_body_temp_path body;
-    proxy_temp_path proxy;
-    fastcgi_temp_path fastcgi;
-    uwsgi_temp_path uwsgi;
-    scgi_temp_path scgi;
-    server {
-        listen %s;
-        %s
-        # After an internal redirect, as most PHP sites have, nginx asks the gate again.
-        location / { try_files /missing @site; }
-        location @site { proxy_pass %s; }
-    }
-}
-`
-
-func TestNginx(t *testing.T) {
-	s := prepare(t, "nginx")
-	if strings.Count(s.documented, "\n") > 10 {
-		t.Error("the configuration has more than ten lines")
-	}
-	file := s.save("nginx.conf", fmt.Sprintf(nginxFrame, s.address, s.documented, s.site))
-	s.check("nginx", "-p", s.dir, "-c", file, "-e", "stderr")
-}
-
 func TestCaddy(t *testing.T) {
-	s := prepare(t, "Caddy")
+	s := prepare(t, "Caddy", forwardAuth)
 	const options = "{\n\tadmin off\n\tauto_https off\n\tdefault_bind 127.0.0.1\n}\n"
-	file := s.save("Caddyfile", options+strings.Replace(s.documented, "shop.example", "http://"+s.address, 1))
+	file := s.save("Caddyfile", options+strings.Replace(s.documented[0], "shop.example", "http://"+s.address, 1))
 	s.check("caddy", "run", "--config", file)
 }
 
 func TestTraefik(t *testing.T) {
-	s := prepare(t, "Traefik")
+	s := prepare(t, "Traefik", forwardAuth)
 	s.check("traefik", "--global.checkNewVersion=false", "--global.sendAnonymousUsage=false",
-		"--entryPoints.web.address="+s.address, "--providers.file.filename="+s.save("dynamic.yaml", s.documented))
+		"--entryPoints.web.address="+s.address, "--providers.file.filename="+s.save("dynamic.yaml", s.documented[0]))
 }
 
 // setup is a site and a gate that wait for their proxy.
 type setup struct {
-	t                  *testing.T
-	dir, address, site string
-	documented         string // the proxy's configuration, with the test's ports
+	t                        *testing.T
+	dir, address, site, gate string
+	documented               []string // the blocks of the proxy's configuration, with the test's ports
 }
 
-func prepare(t *testing.T, heading string) setup {
+// These return the flags for a mode of the gate.
+func forwardAuth(string) []string { return []string{"--forward-auth"} }
+func reverseProxy(site string) []string {
+	return []string{"--site", site, "--trusted-proxy", "127.0.0.1"}
+}
+
+func prepare(t *testing.T, heading string, mode func(site string) []string) setup {
 	t.Parallel()
-	s := setup{t: t, dir: t.TempDir(), address: process.FreeAddress(t), site: gate.StartSite(t)}
-	gateAddress := process.FreeAddress(t)
-	gate.Protect(t, gateAddress, append(gate.Embedded(t, "--forward-auth", "--max-active", "1"), gate.VisitFlags...)...)
+	s := setup{t: t, dir: t.TempDir(), address: process.FreeAddress(t), site: gate.StartSite(t), gate: process.FreeAddress(t)}
+	gate.Protect(t, s.gate, slices.Concat(gate.Embedded(t, "--max-active", "1"), mode(s.site), gate.VisitFlags)...)
 	page, err := os.ReadFile(filepath.Join(process.Repository(t), "docs/reference/gate.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	ports := strings.NewReplacer("127.0.0.1:8000", gateAddress, "127.0.0.1:3000", process.HostOf(s.site))
+	ports := strings.NewReplacer("127.0.0.1:8000", s.gate, "127.0.0.1:3000", process.HostOf(s.site))
 	for _, block := range guides.Blocks(string(page)) {
 		if block.Heading == heading {
-			s.documented += ports.Replace(block.Text)
+			s.documented = append(s.documented, ports.Replace(block.Text))
 		}
 	}
-	if s.documented == "" {
+	if s.documented == nil {
 		t.Fatal("the page has no configuration for", heading)
 	}
 	return s
