@@ -63,6 +63,9 @@ type Config struct {
 	// NoCalls rejects API calls that are wrapped in websocket frames or in batches, and also rejects gateways. Use it behind a proxy
 	// that allows only some API paths, because a proxy cannot see these calls.
 	NoCalls bool
+	// DirectCalls lets the calls in websockets and batches skip the router and the middleware in front of [Server.Handler], and so reach
+	// every route. Without it, claims behind a middleware are decided one by one, which is slower.
+	DirectCalls bool
 	// TLS makes Serve and ServeAPI speak HTTPS. It needs a certificate, or a function that returns one. The operations
 	// listener still uses plain HTTP.
 	TLS *tls.Config

@@ -5,7 +5,8 @@
 //	err = server.Serve(ctx, listener, nil)
 //
 // [View] makes the Engine of a [Config] from an [engine.Engine]. The [Server] that [New] returns has all routes. Either it serves them
-// on listeners of yours with [Server.Serve], or you mount [Server.Handler] in an HTTP server of your own. The routes for operators
+// on listeners of yours with [Server.Serve], or you mount [Server.Handler] in an HTTP server of your own, or only
+// [Server.MapHandler], for public seat maps. The routes for operators
 // belong on a listener that nobody else can reach: give that listener to Serve as its last argument, or mount [Server.OpsHandler].
 // Callers are authenticated by the engine's API keys, or by [Config.Callers]. Without either, whoever reaches the API may do
 // everything.

@@ -157,7 +157,7 @@ func (h *testServer) gateway(n *network, key string, hosts ...string) *testServe
 	}
 	g := *h
 	metrics := prometheus.NewRegistry()
-	g.server = newGateway(Config{Registerer: metrics, Gatherer: metrics, TrustedProxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}}, to)
+	g.server = newGateway(Config{DirectCalls: true, Registerer: metrics, Gatherer: metrics, TrustedProxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}}, to)
 	g.node = g.server // for ops
 	defer h.Cleanup(g.server.Close)
 	g.server.mirrors.Upstream.Presume(h.Context(), "")

@@ -133,6 +133,7 @@ func newServer(t *testing.T, options ...option) *testServer {
 		event: &engine.EventSpec{VenueID: "hall", EventDate: "2030-05-01", ShowTime: "20:00", ChartID: "hall",
 			Prices: map[string]engine.Money{"gold": {Amount: 5000, Currency: "EUR"}}},
 	}
+	s.config.DirectCalls = true // the handler that checks exchanges allows every path
 	if !inBubble() {
 		s.config.Limits.Tick = time.Millisecond
 	}

@@ -21,14 +21,14 @@ func (h *testServer) fromPeer(address string) *testServer {
 	}))
 }
 
-// onNodeAndGateway runs a test against a node, and against a gateway that alone sees the clients.
-func onNodeAndGateway(t *testing.T, test func(t *testing.T, where option)) {
+// withNodeAndGateway runs a test that makes its own server, with the option for a node and with that for a gateway.
+func withNodeAndGateway(t *testing.T, test func(t *testing.T, where option)) {
 	t.Run("node", func(t *testing.T) { test(t, onlyNode) })
 	t.Run("gateway", func(t *testing.T) { test(t, func(s *setup) { s.gateway = true }) })
 }
 
 func TestNoHeaderLiftsANetworksBounds(t *testing.T) {
-	onNodeAndGateway(t, func(t *testing.T, where option) {
+	withNodeAndGateway(t, func(t *testing.T, where option) {
 		h := newGuestServer(t, where, seats(100), config(func(c *Config) { c.Limits.Callers = CallerLimits{AddressSockets: 1, AddressMails: 1} }))
 		h.testServer = h.fromPeer("203.0.113.7")
 		const plain = "Accept: */*"
@@ -46,7 +46,7 @@ func TestNoHeaderLiftsANetworksBounds(t *testing.T) {
 }
 
 func TestGuestsBehindAnUnlistedProxyAreRefused(t *testing.T) {
-	onNodeAndGateway(t, func(t *testing.T, where option) {
+	withNodeAndGateway(t, func(t *testing.T, where option) {
 		h := newGuestServer(t, where)
 		earlier := h.guest(testEventID, "", atHome)
 		eve := earlier.auth()

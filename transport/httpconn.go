@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/usherhq/usher/transport/internal/calls"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/observe"
@@ -23,9 +24,14 @@ import (
 // gateway is a server without an engine, which relays requests and describes their senders in link.ClientHeader. The base path is the
 // prefix under which a proxy or an application has mounted this server.
 
-// serveHTTP serves a request that net/http has read on the main listener, or that an application has given to Handler.
+// serveHTTP serves a request that net/http has read on the main listener.
 func (s *Server) serveHTTP(w http.ResponseWriter, r *http.Request) {
-	c := newHTTPConn(w, r, s.authenticate)
+	s.serveConn(newHTTPConn(w, r, s.authenticate))
+}
+
+// serveConn serves a request for any resource of the main listener.
+func (s *Server) serveConn(c *httpConn) {
+	r := c.r
 	c.server = s
 
 	// Find the resource: a route of the API, the console, or the buyers' page. Any other path gets a 404 from the pipeline.
@@ -37,13 +43,17 @@ func (s *Server) serveHTTP(w http.ResponseWriter, r *http.Request) {
 		c.Resource = s.page
 	}
 	if c.Resource.Pattern == "/v1/events" {
-		s.announceReadURL(w, r)
+		s.announceReadURL(c.w, r)
 	}
+	s.serveMatched(c)
+}
 
+// serveMatched serves a request whose Resource is set.
+func (s *Server) serveMatched(c *httpConn) {
 	// A browser's CORS preflight gets only headers, and does not enter the pipeline.
 	const sameOrigin = "" // the server's own page is on this listener
 	if isPreflight := s.cors(&c.Request, sameOrigin, c.addHeader); isPreflight {
-		w.WriteHeader(http.StatusNoContent)
+		c.w.WriteHeader(http.StatusNoContent)
 		return
 	}
 	c.serve(s.pipeline)
@@ -55,8 +65,10 @@ type httpConn struct {
 	w            http.ResponseWriter
 	r            *http.Request
 	authenticate func(*http.Request) (context.Context, error)
-	server       *Server // nil on the operations listener
-	apiOnly      bool    // the request has come to the API-only listener
+	server       *Server      // nil on the operations listener
+	apiOnly      bool         // the request has come to the API-only listener
+	mapsOnly     bool         // it has come to MapHandler
+	mount        *calls.Mount // the way that its calls must take, if it opens a websocket or is a batch
 
 	// addHeader stores its values here, to save an allocation for each: the request ID, nosniff, and three headers of CORS.
 	values [5]string

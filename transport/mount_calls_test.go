@@ -15,7 +15,7 @@ func TestMountedCalls(t *testing.T) {
 		gateway bool
 	}{"node": {"/tickets", false}, "gateway": {"/tickets", true}, "gateway at the root": {"", true}} {
 		t.Run(name, func(t *testing.T) {
-			h := *newServer(t, onlyNode)
+			h := *newServer(t, onlyNode, routedCalls)
 			if c.gateway {
 				h.server = newGateway(Config{}, upstream.Config{URLs: []string{h.mountedAt("/node").url}})
 				t.Cleanup(h.server.Close)

@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/content"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/live"
 )
 
 // This file puts together what the server serves: the API's routes from package api, batches, websockets, the buyers' page, the console
@@ -34,8 +35,12 @@ func (s *Server) addRoutes(page, console http.Handler) {
 
 	// Unless Config.NoCalls forbids it, calls can also arrive in batches, and over the link that a gateway opens. On a gateway,
 	// s.identified has the upstream verify the caller before a link or a websocket is opened.
+	if s.calls != nil && isGateway {
+		s.pipeline.Add(s.gatewayBatchRoute())
+	} else if s.calls != nil {
+		s.pipeline.Add(s.calls.BatchRoute())
+	}
 	if s.calls != nil {
-		routes = append(slices.Clip(routes), s.calls.BatchRoute())
 		s.pipeline.Add(takeover(link.Path, access.Ask, s.identified(s.openLink)))
 	}
 
@@ -52,9 +57,7 @@ func (s *Server) addRoutes(page, console http.Handler) {
 		}
 	}
 	s.pipeline.Add(routes...)
-	s.pipeline.Add(takeover(livePath, access.Ask, s.identified(func(w http.ResponseWriter, r *http.Request) error {
-		return s.live.Open(w, r, s.origins.allow)
-	})))
+	s.pipeline.Add(s.liveRoute())
 
 	// The page and the console have no patterns in the pipeline. serveHTTP chooses them for paths that match no route.
 	s.onlyDocs = page == nil
@@ -75,6 +78,18 @@ func (s *Server) addRoutes(page, console http.Handler) {
 	for status := http.StatusOK; status < 600; status += 100 {
 		s.pipeline.Series(claim.Resource, http.MethodPost, status)
 	}
+}
+
+// liveRoute returns the route that opens a websocket.
+func (s *Server) liveRoute() dispatch.Route {
+	return dispatch.Public(livePath, access.Ask, func(c *dispatch.Request) (dispatch.Response, error) {
+		var reach live.Reach
+		if conn, ok := c.Conn.(*httpConn); ok {
+			reach = live.Reach{MapsOnly: conn.mapsOnly, Mount: conn.mount}
+		}
+		open := func(w http.ResponseWriter, r *http.Request) error { return s.live.Open(w, r, s.origins.allow, reach) }
+		return dispatch.Response{Stream: s.identified(open)}, nil
+	}).Long()
 }
 
 // documentation lists what [apidocs.Handler] serves. The errors of both listeners link there.

@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"net/netip"
 	"sync"
-	"sync/atomic"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/time/rate"
@@ -59,6 +58,7 @@ type Server struct {
 
 	// These fields say how clients reach the server.
 	givenReadURL string // Config.ReadURL
+	directCalls  bool   // Config.DirectCalls
 	tls          *tls.Config
 	trusted      []netip.Prefix // Config.TrustedProxies
 	unlisted     *unlistedProxy // detects a proxy that is missing from trusted
@@ -102,6 +102,7 @@ func New(cfg Config) (*Server, error) {
 		stopping: make(chan struct{}),
 
 		givenReadURL: cfg.ReadURL,
+		directCalls:  cfg.DirectCalls,
 		tls:          cfg.TLS,
 		trusted:      cfg.TrustedProxies,
 		unlisted:     newUnlistedProxy(cfg.Logger),
@@ -176,7 +177,7 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	// Create the other ways into the pipeline: batches, websockets, and the links of gateways. onSockets.resumed counts the calls
 	// without a key that arrive in a batch or a websocket frame.
 	if !cfg.NoCalls {
-		s.calls = &calls.Server{Pipeline: s.pipeline, API: s.api, Resumed: onSockets.resumed}
+		s.calls = &calls.Server{Pipeline: s.pipeline, API: s.api, Resumed: onSockets.resumed, MountOf: mountOf}
 	}
 
 	// The websockets recover from panics only if an application has wrapped the engine in code of its own.
@@ -219,9 +220,6 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	}
 	return nil
 }
-
-// Handler serves the API and the page. Without a page it serves the documentation at /docs.
-func (s *Server) Handler() http.Handler { return s.public }
 
 // RequestIDHeader is a header that every response has. It identifies the request in the log and in traces. Its value is that of the
 // request, or one that a middleware has set on the response, if that has 1 to 128 letters, digits or characters of "-_.:+/=".

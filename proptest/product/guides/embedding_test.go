@@ -233,6 +233,26 @@ func TestEmbeddingServer(t *testing.T) {
 	}
 }
 
+func TestEmbeddingMaps(t *testing.T) {
+	e := enginetest.Open(t)
+	hall := enginetest.Hall(t, e)
+	api, err := transport.New(transport.Config{Engine: transport.View(e)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer api.Close()
+	mux := http.NewServeMux()
+	mux.Handle("/v1/", api.MapHandler())
+
+	for path, want := range map[string]int{"/v1/events/" + hall + "/seats": 200, "/v1/bookings?event_id=" + hall: 404} {
+		answer := httptest.NewRecorder()
+		mux.ServeHTTP(answer, httptest.NewRequest("GET", path, nil))
+		if answer.Code != want {
+			t.Errorf("%s: %d %s", path, answer.Code, answer.Body)
+		}
+	}
+}
+
 func TestEmbeddingCallers(t *testing.T) {
 	e := enginetest.Open(t)
 	hall := enginetest.Hall(t, e)

@@ -85,7 +85,7 @@ http_only:
   status: 400
   title: This operation needs its own HTTP request
   group: Requests
-  cause: 'Websockets and batches cannot carry uploads, streams or anything other than JSON. This excludes storing a chart, saving or reading a draft, signing in or out, creating a sign-in link, backups, importing a file of bookings, adding or withdrawing lists of vouchers, adding invitations, provider webhooks, the lists of tickets, invitations and entrants, CSV and NDJSON lists, ticket images, and packed seat maps. Batches cannot be nested either.'
+  cause: 'Websockets and batches cannot carry uploads, streams or anything other than JSON. This excludes storing a chart, saving or reading a draft, signing in or out, creating a sign-in link, backups, importing a file of bookings, adding or withdrawing lists of vouchers, adding invitations, provider webhooks, the lists of tickets, invitations and entrants, CSV and NDJSON lists, ticket images, and packed seat maps. Batches cannot be nested either. A Go application that mounts the API can also [keep a call from its path](/docs/reference/go-library#routers-and-middleware).'
   do: 'Send it as a separate HTTP request.'
 upgrade_required:
   status: 426

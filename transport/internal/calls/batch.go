@@ -32,9 +32,12 @@ const (
 	batchTime      = 20 * time.Second // a call must begin within this time, because the whole response may take only a minute
 )
 
+// BatchPath is where clients send batches.
+const BatchPath = "/v1/batch"
+
 // BatchRoute returns POST /v1/batch: many independent calls in one request. Each needs its own permission and scope.
 func (s *Server) BatchRoute() dispatch.Route {
-	return dispatch.Define("POST", "/v1/batch", access.Ask, scope.None, s.readBatch, runBatch, batchReply).Long()
+	return dispatch.Define("POST", BatchPath, access.Ask, scope.None, s.readBatch, runBatch, batchReply).Long()
 }
 
 func (s *Server) readBatch(r *dispatch.Request) *batch {
@@ -61,6 +64,9 @@ type batch struct {
 
 // runBatch makes all calls, and returns their responses.
 func runBatch(ctx context.Context, b *batch) ([]Frame, error) {
+	if b.server.BatchCaller != nil {
+		ctx = b.server.BatchCaller(b.request)
+	}
 	texts := b.texts
 	b.begun = time.Now()
 	b.answers = make([]Frame, len(texts))
@@ -72,11 +78,16 @@ func runBatch(ctx context.Context, b *batch) ([]Frame, error) {
 	otherIndexes := []int(nil)
 	ids := callIDs(b.request.RequestID(), len(texts))
 	base := b.request.BasePath()
+	var mount *Mount
+	if b.server.MountOf != nil {
+		mount = b.server.MountOf(b.request)
+	}
 	for i, text := range texts {
 		var id string
 		id, ids, _ = strings.Cut(ids, " ") // take the next ID
 		calls[i] = readCall(request.ReadObject(text), b.inherited, id)
 		calls[i].Base = base
+		calls[i].Mount = mount
 		if b.server.IsClaim(calls[i]) {
 			claims, claimIndexes = append(claims, calls[i]), append(claimIndexes, i)
 		} else {

@@ -7,6 +7,7 @@
 //	response  the encoded response, which shares a long body with the cache
 //	claims    lets the engine decide claims together, which are nearly all calls during an on-sale
 //	batch     POST /v1/batch
+//	mount     sends calls through the router and middleware of an application that has mounted the API
 //
 // Package live has the websockets. It decides how many calls may be in flight there.
 package calls
@@ -14,6 +15,7 @@ package calls
 import (
 	"cmp"
 	"context"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -37,6 +39,10 @@ type Server struct {
 	// NodeOnly lists the routes that gateways lack. A gateway forwards a batch without reading it, so its calls to these routes are
 	// refused here.
 	NodeOnly []dispatch.Route
+	// MountOf, if not nil, returns the way by which a batch has come through an application's server, or nil.
+	MountOf func(*dispatch.Request) *Mount
+	// BatchCaller, if not nil, returns the context for the calls of a batch. A gateway describes the client there.
+	BatchCaller func(*dispatch.Request) context.Context
 }
 
 // Do serves a call, and takes as long as the same HTTP request.
@@ -60,11 +66,21 @@ func (s *Server) do(ctx context.Context, c *Call, backlog func() <-chan struct{}
 	if !x.SetTarget(strings.Clone(c.target)) || x.URL.Host != "" {
 		return s.Refuse(c, problem.BadField("call", badRoute))
 	}
-	s.Pipeline.Match(&x.Request)
+	matched := s.Pipeline.Match(&x.Request)
 	if c.relayed && slices.ContainsFunc(s.NodeOnly, func(t dispatch.Route) bool { return t.Pattern == x.Resource.Pattern }) {
 		return s.Refuse(c, &problem.Problem{Kind: problem.NotFound, Detail: "no resource at " + x.URL.Path})
 	}
-	s.Pipeline.Serve(&x.Request)
+	if c.Mount == nil || !matched { // the application's own routes are no business of a call
+		s.Pipeline.Serve(&x.Request)
+		return x.frame
+	}
+	err := c.Mount.pass(ctx, x.Method, x.URL.RequestURI(), c.body, func(w http.ResponseWriter) {
+		x.echo = w
+		s.Pipeline.Serve(&x.Request)
+	})
+	if err != nil {
+		return s.Refuse(c, err)
+	}
 	return x.frame
 }
 

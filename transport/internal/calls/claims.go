@@ -24,7 +24,8 @@ import (
 
 // IsClaim reports whether a call can take the fast path of Decide. All other calls must be served by Do.
 func (s *Server) IsClaim(c *Call) bool {
-	return c.err == nil && s.API.Backend.HoldAsync != nil && api.IsQuickClaim(c.Method, c.target, &c.header, c.body)
+	isDirect := c.Mount == nil || c.Mount.directClaims
+	return isDirect && c.err == nil && s.API.Backend.HoldAsync != nil && api.IsQuickClaim(c.Method, c.target, &c.header, c.body)
 }
 
 // claims are claims that came together. The engine decides them at once, and each gets its answer as soon as it is decided.

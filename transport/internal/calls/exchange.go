@@ -31,6 +31,7 @@ type exchange struct {
 	id     ID
 	base   string // the path below which the server is mounted; may be ""
 	frame  Frame
+	echo   http.ResponseWriter // gets the response too, for the middleware of a Mount; may be nil
 }
 
 // begin resets the exchange for a call. The path is preset to that of claims, whose fast path never parses it.
@@ -102,6 +103,11 @@ func (x *exchange) Send() error {
 	}
 	x.frame.Text = to
 	x.Sent = res.Status
+	if x.echo != nil {
+		x.echo.Header().Set("Content-Type", media)
+		x.echo.WriteHeader(res.Status)
+		_, _ = x.echo.Write(body) // the client gets the frame in any case
+	}
 	return nil
 }
 

@@ -27,6 +27,7 @@ type Call struct {
 	ID     ID
 	Method string
 	Base   string // the path below which the server is mounted, as seen by the websocket or batch; may be ""
+	Mount  *Mount // the way that the call must take to the API; may be nil
 
 	requestID string
 	target    string // path and query

@@ -42,6 +42,9 @@ func (p *Pipeline) Match(r *Request) bool {
 	return true
 }
 
+// Unmatch undoes Match, so that Serve responds as if no pattern had matched.
+func (p *Pipeline) Unmatch(r *Request) { r.Resource = &p.unknown }
+
 // node is one segment in the tree of all patterns.
 type node struct {
 	literals map[string]*node // the children for fixed segments

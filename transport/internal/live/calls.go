@@ -26,6 +26,7 @@ func (c *conn) takeCall(body *request.Fields, size int) {
 	// c.opened is the holder header of the request that opened the websocket. It names the buyer for whom the calls act.
 	call := calls.ReadCall(body, c.opened)
 	call.Base = c.base // like its holder, the call inherits its base path from the request that opened the websocket
+	call.Mount = c.reach.Mount
 
 	// Any other kind of call ends the current batch of claims.
 	isClaim := c.server.calls.IsClaim(call)

@@ -40,6 +40,7 @@ type conn struct {
 	cancel func()          // ends life
 	opened []string        // the holder header of the opening HTTP request; API calls act for that buyer
 	base   string          // the path below which that request reached Usher
+	reach  Reach
 
 	// recognise authenticates a token that the client sends.
 	recognise func(ctx context.Context, token string) (engine.Caller, error)

@@ -51,7 +51,7 @@ func overEachLink(t *testing.T, test func(l listening)) {
 		t.Run(k.name, func(t *testing.T) {
 			l := serve(t, enginetest.Open(t), 1<<30)
 			web := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-				if err := l.Open(w, r, func(*http.Request) bool { return true }); err != nil {
+				if err := l.Open(w, r, func(*http.Request) bool { return true }, Reach{}); err != nil {
 					t.Error(err)
 				}
 			}))

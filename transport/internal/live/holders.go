@@ -58,8 +58,9 @@ const (
 // followableHolder returns the canonical id of a holder whom the client may follow: one whose holds and bookings it may list.
 func (c *conn) followableHolder(ctx context.Context, req clientFrame) (string, error) {
 	// API calls over websockets may be turned off so that a proxy in front of the server can decide which lists a client may read. That
-	// proxy cannot see subscriptions. A subscription to a holder would bypass it, and so is refused too.
-	behindProxy := c.server.calls == nil
+	// proxy cannot see subscriptions. A subscription to a holder would bypass it, and so is refused too. The same goes for an
+	// application that does not serve the lists.
+	behindProxy := c.server.calls == nil || !c.reach.hasListsOf(ctx, req.eventID, req.holderID)
 	canWatch := c.server.backend.WatchHolders != nil || c.server.Tunnels != nil
 	if behindProxy || !canWatch {
 		return "", problem.BadField("subscribe.topic", "is not available on this server: list the holder's holds, bookings and entries instead")

@@ -18,7 +18,7 @@ import (
 // frame was an API call, to which the rate limit of requests does not apply.
 func (c *conn) handle(data []byte) (isCall bool) {
 	body := request.ReadObject(data)
-	if body.Has("call") && c.server.calls != nil {
+	if body.Has("call") && c.server.calls != nil && !c.reach.MapsOnly {
 		c.takeCall(body, len(data))
 		return true
 	}
@@ -42,6 +42,10 @@ func (c *conn) handleRequest(body *request.Fields, text []byte) {
 		return
 	}
 	req.text = text
+	if err := c.reach.refuse(&req); err != nil {
+		c.send(errorFrame(id, err))
+		return
+	}
 
 	// If the client's token has expired, the request has only public access.
 	c.refreshCaller()

@@ -22,7 +22,7 @@ import (
 
 // Open upgrades a request to a websocket if allow accepts its origin. The request's context carries the caller. Open returns as
 // soon as the websocket runs, so that net/http can free the request's buffers.
-func (l *Server) Open(w http.ResponseWriter, r *http.Request, allow func(*http.Request) bool) error {
+func (l *Server) Open(w http.ResponseWriter, r *http.Request, allow func(*http.Request) bool, reach Reach) error {
 	// A browser cannot read the response to a failed handshake. It makes a plain request to learn whether the server is full.
 	if !websocket.IsWebSocketUpgrade(r) {
 		if err := l.slots.Check(r.Context()); err != nil {
@@ -44,7 +44,7 @@ func (l *Server) Open(w http.ResponseWriter, r *http.Request, allow func(*http.R
 	if err != nil {
 		return err
 	}
-	return l.upgrade(w, r, protocol)
+	return l.upgrade(w, r, protocol, reach)
 }
 
 // chooseProtocol returns the first subprotocol that the client offers and Usher supports, "" if the client offers none.
@@ -64,7 +64,7 @@ func chooseProtocol(r *http.Request) (string, error) {
 
 // upgrade completes the handshake and starts the websocket. It returns the error for the HTTP response, or nil if there is nobody
 // left to tell.
-func (l *Server) upgrade(w http.ResponseWriter, r *http.Request, protocol string) error {
+func (l *Server) upgrade(w http.ResponseWriter, r *http.Request, protocol string, reach Reach) error {
 	// Count the websocket against its caller's limit and the server's.
 	uncount, err := l.callers.Count(engine.CallerFrom(r.Context()))
 	if err != nil {
@@ -104,6 +104,7 @@ func (l *Server) upgrade(w http.ResponseWriter, r *http.Request, protocol string
 	c.ctx = engine.WithCaller(c.life, engine.CallerFrom(r.Context()))
 	c.opened = calls.Inherited(r.Header)
 	c.base = proxy.BasePath(r)
+	c.reach = reach
 	c.recognise = l.callers.Opened(r)
 	c.uncount = uncount
 	c.slot = slot

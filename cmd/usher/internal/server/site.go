@@ -79,6 +79,7 @@ func (s *Site) serverConfig() transport.Config {
 	if cfg.Page == nil {
 		cfg.Page = web.Handler()
 	}
+	cfg.DirectCalls = true // the demo's load balancer would send a call on to another node
 	cfg.TLS = s.tls()
 	cfg.Logger = s.Log
 	cfg.Registerer, cfg.Gatherer = s.Registry, s.Registry

@@ -1,0 +1,64 @@
+package transport
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/api"
+	"github.com/usherhq/usher/transport/internal/gateway/link"
+	"github.com/usherhq/usher/transport/internal/proxy"
+)
+
+// MapHandler serves only what a public seat map needs, below /v1/: the reads of an event, its chart, its seats and its venue, and the
+// websocket with subscriptions to seats and settings. Every caller is an anonymous visitor, whatever credentials it sends, so the
+// handler needs neither keys nor Config.Callers. All other requests get 404.
+func (s *Server) MapHandler() http.Handler { return http.HandlerFunc(s.serveMaps) }
+
+// mapReads lists the resources that MapHandler serves.
+var mapReads = map[string]bool{
+	livePath:                     true,
+	"/v1/caller":                 true,
+	"/v1/charts/{chart_id}":      true,
+	"/v1/events/{event_id}":      true,
+	api.SeatsPath:                true,
+	"/v1/events/{event_id}/heat": true,
+	"/v1/events/{event_id}/series/availability":   true,
+	"/v1/events/{event_id}/packages/{name}/seats": true,
+	"/v1/venues/{venue_id}":                       true,
+	"/v1/venues/{venue_id}/logo":                  true,
+}
+
+func (s *Server) serveMaps(w http.ResponseWriter, r *http.Request) {
+	// A gateway would forward the credentials to its upstream.
+	r = r.Clone(r.Context())
+	for _, name := range []string{"Authorization", "Cookie", link.ClientHeader} {
+		r.Header.Del(name)
+	}
+
+	c := newHTTPConn(w, r, s.callers.asVisitor)
+	c.server = s
+	c.mapsOnly = true
+	s.pipeline.Match(&c.Request)
+	if onlyReads := isRead(r.Method) || r.Method == http.MethodOptions; !onlyReads || !mapReads[c.Resource.Pattern] {
+		s.pipeline.Unmatch(&c.Request)
+	}
+	s.serveMatched(c)
+}
+
+// asVisitor returns the request's context with an anonymous visitor as its caller.
+func (c *callers) asVisitor(r *http.Request) (context.Context, error) {
+	caller := engine.BuyerCaller("")
+	if addr, known := proxy.ClientAddr(r, c.proxies); known {
+		caller.Address = addr
+	}
+	var err error
+	const sameOrigin = ""
+	switch {
+	case c.isClosed():
+		err = c.refusalBeforeFirstKey(nil)
+	case c.origins.confines(r.Header, r.Host, sameOrigin):
+		caller, err = c.origins.confine(caller, r.Header.Get("Origin"))
+	}
+	return engine.WithCaller(r.Context(), caller), err
+}
