@@ -77,6 +77,7 @@ func (g *Gate) turnAway(w http.ResponseWriter, r *http.Request) {
 func (g *Gate) enter(w http.ResponseWriter, r *http.Request) {
 	target := enteredTarget(r)
 	v := visitorOf(r)
+	g.noteProxy(r)
 	switch {
 	case !isNavigation(r):
 		requireAdmission(w, r)
@@ -87,6 +88,8 @@ func (g *Gate) enter(w http.ResponseWriter, r *http.Request) {
 	case v == "": // the browser has followed a link, and has not been at the site
 		newVisitor().set(w, r)
 		redirect(w, r, originOf(r)+r.URL.EscapedPath()+"?"+cookieSent+"&"+r.URL.RawQuery)
+	case g.HidesVisitor(r):
+		unlistedProxy.write(w, originOf(r)+target)
 	default:
 		g.enterVisitor(w, r, v, target)
 	}

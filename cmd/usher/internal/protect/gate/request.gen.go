@@ -12,34 +12,47 @@ import (
 // VisitorAddress returns the IP address of a request's visitor: that of the peer or, if the peer is one of Config.TrustedProxies, the
 // last address in X-Forwarded-For that is not. A peer on a Unix socket counts as 127.0.0.1.
 func (g *Gate) VisitorAddress(r *http.Request) netip.Addr {
-	address := parseAddress(r.RemoteAddr)
+	address, _ := g.lastSender(r)
+	return address
+}
+
+// HidesVisitor reports whether a request has come through a proxy with a private address that is not one of Config.TrustedProxies. No
+// network's share would bound such visitors, so they cannot join the queue.
+func (g *Gate) HidesVisitor(r *http.Request) bool {
+	address, relayed := g.lastSender(r)
+	return relayed && (address.IsLoopback() || address.IsPrivate() || address.IsLinkLocalUnicast())
+}
+
+// noteProxy warns, once, of a proxy that is not trusted. All visitors of a public one, such as a CDN, have one network's share.
+func (g *Gate) noteProxy(r *http.Request) {
+	if address, relayed := g.lastSender(r); relayed {
+		g.proxyWarning.Do(func() {
+			g.config.Logger.Warn("usher: a request came through an untrusted proxy, or claims so: if it is yours, add it to the trusted proxies", "proxy", address)
+		})
+	}
+}
+
+// lastSender returns the furthest address that trusted proxies vouch for. relayed is true if the headers claim a sender beyond it.
+func (g *Gate) lastSender(r *http.Request) (address netip.Addr, relayed bool) {
+	address = parseAddress(r.RemoteAddr)
 	if !address.IsValid() {
 		address = netip.AddrFrom4([4]byte{127, 0, 0, 1})
 	}
 	forwarded := r.Header["X-Forwarded-For"]
 	if forwarded == nil {
-		return address
-	}
-	if !g.trusts(address) {
-		g.proxyWarning.Do(func() {
-			g.config.Logger.Warn("usher: a request came through an untrusted proxy, or claims so: all its visitors count as one address", "proxy", address)
-		})
-		return address
+		return address, r.Header["Forwarded"] != nil || r.Header["Via"] != nil || r.Header["X-Real-Ip"] != nil
 	}
 
 	// Each proxy has appended the address of its own peer. So go backwards through the list, for as long as the sender is trusted.
 	entries := strings.Split(strings.Join(forwarded, ","), ",")
 	for _, entry := range slices.Backward(entries) {
 		sender := parseAddress(strings.TrimSpace(entry))
-		if !sender.IsValid() {
-			break
+		if !g.trusts(address) || !sender.IsValid() {
+			return address, true
 		}
 		address = sender
-		if !g.trusts(sender) {
-			break
-		}
 	}
-	return address
+	return address, false
 }
 
 func (g *Gate) trusts(address netip.Addr) bool {

@@ -56,6 +56,7 @@ var (
 	tooManyJoins  = notice{http.StatusTooManyRequests, "Too many attempts", "There were too many attempts from you or your network. This page retries in a minute.", 60}
 	roomClosed    = notice{http.StatusServiceUnavailable, "The waiting room is closed", "It takes no new visitors at the moment. This page retries in a minute.", 60}
 	unavailable   = notice{http.StatusServiceUnavailable, "Please wait a moment", "The waiting room is unavailable. This page retries by itself.", 10}
+	unlistedProxy = notice{http.StatusServiceUnavailable, "The waiting room is not set up", "It does not trust the proxy that hides your address. The site's operator must name that proxy in --trusted-proxy.", 60}
 )
 
 // noticeOf returns the notice for a failed call to Usher.
