@@ -31,9 +31,9 @@ type ChartInfo struct {
 
 // PutChart validates a chart and stores it under chartID, replacing any earlier one; existing events keep their chart.
 // Before that it adds a layout if the chart has none, and sorts the seats of each row by position (chart.Arrange); both
-// change c. created is false if chartID already has an identical chart. The error for an invalid chart is a
-// *chart.BadChart with every problem. Other errors: ErrForbidden if chartID belongs to a venue that the caller lacks,
-// ErrChartReplaced (see WithChartCondition), *quota.Error, and consensus errors.
+// change c. created is false if chartID already has an identical chart. The error for an invalid chart, or for one that has
+// a seat twice without c.AllowDuplicateSeats, is a *chart.BadChart. Other errors: ErrForbidden if chartID belongs to a venue that the
+// caller lacks, ErrChartReplaced (see WithChartCondition), *quota.Error, and consensus errors.
 func (eng *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart) (info ChartInfo, created bool, err error) {
 	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
@@ -182,6 +182,9 @@ func arrangeChart(chartID string, c *chart.Chart) error {
 		return input.Invalid("chart", "is nil")
 	}
 	if err := c.Validate(); err != nil {
+		return err
+	}
+	if err := c.CheckDuplicates(chart.Place.String); err != nil {
 		return err
 	}
 	c.Layout()

@@ -22,6 +22,8 @@ type Chart struct {
 	FocalPoints []Point  // what the audience faces, such as the pitch or stage; the best seats are near the first one
 	Views       []string // image URLs: see View
 	Drawings    []Drawing
+	// AllowDuplicateSeats lets the chart be stored although it has a seat twice: see CheckDuplicates. It is not encoded.
+	AllowDuplicateSeats bool
 }
 
 // Category is a price level: the seats that share a price.

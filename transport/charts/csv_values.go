@@ -59,6 +59,9 @@ func (in *sheetReader) markIn(row spreadsheet.Row, m markColumn) (meaning column
 
 	// Otherwise it must say yes to the column's mark.
 	switch {
+	case m.meaning == colKind && neverSold[word] && in.at[colCategory] != m.at:
+		in.noteCell(row.Number, m.at, "seat type %s could %s. Delete the lines that must not be imported, or choose ignore for the column", spreadsheet.Quote(cell), marksUnsold)
+		return 0, false
 	case m.meaning == colKind: // a column of seat types has no mark of its own
 		return 0, false
 	case spreadsheet.Yes[word]:

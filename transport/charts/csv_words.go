@@ -92,28 +92,34 @@ var layout = &spreadsheet.Layout{
 	},
 	Keys:  []int{colCategory},
 	Group: func(s *spreadsheet.Sheet, row spreadsheet.Row) bool { return s.Text(row, colNumber) == "" },
-	Risks: []spreadsheet.Risk{{
-		Header:  regexp.MustCompile(`\b(removed|deleted|killed|not for sale|unsellable|entfernt|geloscht|unverkauflich|supprime|eliminado)\b`),
-		Matters: spreadsheet.Filled, Could: "mark seats that must not be sold",
-	},
-		unsold(`\b(blocked|locked|held|reserved|unavailable|inactive|gesperrt|reserviert|bloquee?|bloqueado)\b`, spreadsheet.Filled),
+	Risks: []spreadsheet.Risk{
+		unsold(`\b(removed|deleted|killed|kill|not for sale|unsellable|entfernt|geloscht|unverkauflich|supprime|eliminado)\b`, spreadsheet.Filled),
+		unsold(`\b(blocked|locked|held|hold|reserved|sold|broken|off sale|house seats?|not available|unavailable|inactive|`+
+			`gesperrt|sperre|sperrung|reserviert|verkauft|bloquee?|reservee?|indisponible|bloquead[oa]|reservad[oa])\b`, spreadsheet.Filled),
 		unsold(`\b(for sale|on sale|sellable|saleable|bookable|available|active|enabled|verkauflich|buchbar|verfugbar|aktiv|disponible)\b`,
 			func(cell, _ string) bool { return spreadsheet.No[spreadsheet.Word(cell)] }),
 		unsold(`status|\b(state|availability|statut|etat|estado|zustand)\b`, func(cell, _ string) bool { return notForSale[spreadsheet.Word(cell)] }),
+		{Matters: func(cell, _ string) bool { return neverSold[spreadsheet.Word(cell)] }, Could: marksUnsold},
 	},
 	FirstSheet: true,
 }
 
-var notForSale = spreadsheet.WordSet("removed, deleted, killed, kill, blocked, locked, held, hold, reserved, sold, broken, closed, inactive, unavailable, not available, not for sale, off sale, " +
-	"entfernt, gelöscht, gesperrt, reserviert, verkauft, unverkäuflich, defekt, supprimé, bloqué, indisponible, eliminado, bloqueado")
+// neverSoldWords take a seat off sale in any column. The further words of notForSale do so only as a status, since "reserved" is
+// also a kind of seating.
+const neverSoldWords = "removed, deleted, killed, kill, blocked, locked, broken, unavailable, not available, not for sale, do not sell, off sale, " +
+	"entfernt, gelöscht, gesperrt, unverkäuflich, defekt, supprimé, bloqué, indisponible, eliminado, bloqueado"
 
-// unsold describes an unrecognized column that may mark seats as not for sale. The user is warned if its header matches, and matters
-// returns true for a cell.
+var (
+	neverSold  = spreadsheet.WordSet(neverSoldWords)
+	notForSale = spreadsheet.WordSet(neverSoldWords + ", held, hold, on hold, house, reserved, sold, closed, inactive, disabled, " +
+		"reserviert, verkauft, réservé, vendu, reservado, vendido")
+)
+
+const marksUnsold = "mark seats that must not be sold"
+
+// unsold describes an unrecognized column that stops the import if its header matches, and matters returns true for a cell.
 func unsold(header string, matters func(cell, first string) bool) spreadsheet.Risk {
-	return spreadsheet.Risk{
-		Header: regexp.MustCompile(header), Matters: matters, Could: "mark seats that must not be sold",
-		Warn: "They are ordinary seats in the chart: delete their lines, or block them in each event",
-	}
+	return spreadsheet.Risk{Header: regexp.MustCompile(header), Matters: matters, Could: marksUnsold}
 }
 
 // fields describes each meaning to package spreadsheet. With Join, several columns may have the meaning, and all of them count.

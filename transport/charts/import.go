@@ -46,6 +46,9 @@ type Options struct {
 	// docs/reference/chart-files.md lists the names.
 	Columns map[string]string
 
+	// AllowDuplicateSeats accepts seats with different ids and the same section, row and number. It is passed on in the chart.
+	AllowDuplicateSeats bool
+
 	// These say how to read a spreadsheet's cells. Each is guessed if it is nil.
 	Ranges   *bool // 1-12 and 1,3,5 are several seats, not the name of one
 	Split    *bool // without a row column, A12 is seat 12 in row A
@@ -90,6 +93,7 @@ func readChart(ctx context.Context, data []byte, o Options, as *ReadAs) (*Readin
 
 	// Turn the draft into a valid chart in which every seat has coordinates. The chart is validated again after the layout, and the last
 	// step sorts each row into physical order. ctx is checked between the steps.
+	d.chart.AllowDuplicateSeats = o.AllowDuplicateSeats
 	read := &Reading{Chart: d.chart, Format: format}
 	for _, step := range []func() error{ // a step that does not take ctx needs about a second for the largest chart
 		func() error { return checkSize(d.chart) },
@@ -100,6 +104,7 @@ func readChart(ctx context.Context, data []byte, o Options, as *ReadAs) (*Readin
 			}
 			return d.check()
 		},
+		d.checkDuplicates,
 		func() error { d.present(); return nil },
 		func() error { read.Warnings = d.allWarnings(); return nil },
 		func() error { d.chart.Layout(); return nil },          // gives coordinates to seats that have none
@@ -131,6 +136,7 @@ type draft struct {
 	name     func(chart.Place) string // returns where in the document a part of the chart came from
 	problems []chart.Problem          // what could not be read
 	warnings []chart.Problem          // likely errors
+	repeats  []chart.Problem          // rows that repeat the seats of another, and were renamed
 	canvas   *canvas                  // the drawings, if they are not in the chart yet
 	ids      idOrigin                 // who wrote the ids
 	lines    bool                     // locations are whole lines, not single fields, so one location may have several problems
@@ -147,6 +153,14 @@ func (d *draft) check() error {
 		return &chart.BadChart{Problems: all}
 	}
 	return nil
+}
+
+// checkDuplicates rejects a document that has a seat twice, also if renaming a row has hidden that in the chart.
+func (d *draft) checkDuplicates() error {
+	if len(d.repeats) > 0 && !d.chart.AllowDuplicateSeats {
+		return &chart.BadChart{Problems: d.repeats}
+	}
+	return d.chart.CheckDuplicates(d.name)
 }
 
 // present adds the drawings to a valid chart, and normalizes the Unnamed flag of a single section.

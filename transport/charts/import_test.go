@@ -187,10 +187,11 @@ func TestCleanedPretix(t *testing.T) {
 		}
 	}
 	clean, _ := json.Marshal(all)
-	c, err := Import(clean, "", "")
+	read, err := ReadWith(t.Context(), clean, withDuplicates)
 	if err != nil {
 		t.Fatal(err)
 	}
+	c := read.Chart
 	x := chart.NewIndex(c)
 	if x.Len() != 738 || len(c.Sections) != 2 {
 		t.Fatalf("%d seats in %d sections", x.Len(), len(c.Sections))

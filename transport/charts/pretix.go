@@ -47,7 +47,7 @@ func readPretix(data []byte) (*draft, error) {
 		return nil, err
 	}
 	return &draft{
-		chart: b.chart, name: b.from.name, canvas: b.areas(&plan),
+		chart: b.chart, name: b.from.name, canvas: b.areas(&plan), repeats: b.rows.repeats(),
 		problems: chart.Problems(r.Problems()), warnings: append(b.left.warnings(), b.rows.warnings()...),
 	}, nil
 }

@@ -2,6 +2,7 @@ package charts
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/usherhq/usher/engine/chart"
@@ -9,12 +10,14 @@ import (
 
 // A rowCollector adds the rows of a third-party plan to a section of the chart. Many plans draw one row as several,
 // left and right of an aisle, all called "A". These become one row again, as on tickets; the positions show where its
-// aisles are. If two of them have a seat number in common, they are different rows with the same name, and the second
-// one becomes "A (2)".
+// aisles are. If two of them have a seat number in common, the second one is noted as a repeat, and becomes
+// "A (2)".
 type rowCollector struct {
 	rows     map[string]*lastRow // the last row of each name
 	used     rowNames
+	seen     map[[2]string]bool // the row name and number of each seat, as in the document
 	warnings []chart.Problem
+	repeats  []chart.Problem
 }
 
 // rowCollectors holds one rowCollector for each section of a chart.
@@ -23,6 +26,13 @@ type rowCollectors []rowCollector
 func (list rowCollectors) warnings() (all []chart.Problem) {
 	for i := range list {
 		all = append(all, list[i].warnings...)
+	}
+	return all
+}
+
+func (list rowCollectors) repeats() (all []chart.Problem) {
+	for i := range list {
+		all = append(all, list[i].repeats...)
 	}
 	return all
 }
@@ -39,7 +49,9 @@ func (c *rowCollector) add(s *chart.Section, o *originSection, row chart.Row, fr
 	if c.rows == nil {
 		c.rows = map[string]*lastRow{}
 		c.used = rowNames{}
+		c.seen = map[[2]string]bool{}
 	}
+	c.noteRepeat(s.Name, &row, from.path)
 
 	// Start a new row, unless the seats can join the last row of this name.
 	last := c.rows[row.Name]
@@ -64,6 +76,18 @@ func (c *rowCollector) add(s *chart.Section, o *originSection, row chart.Row, fr
 		last.numbers[row.Seats[i].Number] = true
 	}
 	return last.at
+}
+
+// noteRepeat records a problem if a row has a seat that an earlier row of its name has too.
+func (c *rowCollector) noteRepeat(section string, row *chart.Row, path string) {
+	repeated := slices.IndexFunc(row.Seats, func(s chart.Seat) bool { return s.Number != "" && c.seen[[2]string{row.Name, s.Number}] })
+	if repeated >= 0 {
+		problem := fmt.Sprintf("is a second row %q in section %q with a seat %q. %s", row.Name, section, row.Seats[repeated].Number, chart.DuplicateAdvice)
+		c.repeats = append(c.repeats, chart.Problem{Where: path, Problem: problem})
+	}
+	for i := range row.Seats {
+		c.seen[[2]string{row.Name, row.Seats[i].Number}] = true
+	}
 }
 
 // canAppend reports whether the seats of piece can be appended to row, the chart's row that l describes. A row that is sold whole is

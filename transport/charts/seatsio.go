@@ -70,6 +70,7 @@ type (
 		accessible, companion, obscured bool
 		entrance                        string
 		hasView                         bool
+		disabledBy                      string   // the field that takes the seat off sale, if one is set
 		marks                           []string // other marks that are set, by their names in the document
 	}
 	sioArea struct {
@@ -145,6 +146,8 @@ var (
 		jsonread.May("companionSeat", func(r *jsonread.Reader, s *sioSeat) { s.companion = r.Bool() }),
 		jsonread.May("restrictedView", func(r *jsonread.Reader, s *sioSeat) { s.obscured = r.Bool() }),
 		jsonread.May("entrance", func(r *jsonread.Reader, s *sioSeat) { s.entrance = readText(r) }),
+		sioDisabling("disabled"),
+		sioDisabling("disabledBySocialDistancingRules"),
 		sioPicture(func(s *sioSeat) *bool { return &s.hasView }),
 	}, sioMarks("semiAmbulatorySeat", "liftUpArmrests", "hearingImpaired", "signLanguageInterpretation", "plusSize")...)
 	sioAreaFields = []jsonread.Field[sioArea]{
@@ -158,6 +161,15 @@ var (
 		sioPicture(func(a *sioArea) *bool { return &a.hasView }),
 	}
 )
+
+// sioDisabling returns the JSON field of a flag with which seats.io does not sell a seat.
+func sioDisabling(name string) jsonread.Field[sioSeat] {
+	return jsonread.May(name, func(r *jsonread.Reader, s *sioSeat) {
+		if r.Bool() {
+			s.disabledBy = name
+		}
+	})
+}
 
 // sioMarks returns the JSON fields for those flags of a seat that Usher has no equivalent for. The names of the flags that are set are
 // collected in sioSeat.marks, for a warning.

@@ -59,7 +59,7 @@ func readSeatsio(data []byte) (*draft, error) {
 	}
 	b.tellSectionsApart()
 	return &draft{
-		chart: b.chart, name: b.from.name, ids: idsMade, canvas: &b.canvas,
+		chart: b.chart, name: b.from.name, ids: idsMade, canvas: &b.canvas, repeats: b.rows.repeats(),
 		problems: append(chart.Problems(r.Problems()), b.problems...), warnings: append(b.left.warnings(), b.rows.warnings()...),
 	}, nil
 }
@@ -222,6 +222,9 @@ func (b *sioBuilder) row(source *sioRow, at sioContext) {
 		}
 		if !b.size.seat(&seats[k]) {
 			return
+		}
+		if flag := seat.disabledBy; flag != "" {
+			b.note(element(source.path+".seats", k)+"."+flag, "seats.io does not sell this seat, but Usher would: delete the seat, or set "+flag+" to false")
 		}
 		for _, mark := range seat.marks {
 			b.left.note(mark, element(source.path+".seats", k), noEquivalent)

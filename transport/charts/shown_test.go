@@ -32,7 +32,12 @@ func seatsOf(c *chart.Chart) (list []string) {
 // problem".
 func checkShown(t *testing.T, data string, seats []string, warnings ...string) *chart.Chart {
 	t.Helper()
-	r, err := Read([]byte(data), "", "")
+	return checkShownWith(t, Options{}, data, seats, warnings...)
+}
+
+func checkShownWith(t *testing.T, o Options, data string, seats []string, warnings ...string) *chart.Chart {
+	t.Helper()
+	r, err := ReadWith(t.Context(), []byte(data), o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -100,7 +105,7 @@ func TestPretixShowsItsLabels(t *testing.T) {
 }
 
 // A row that is drawn in several parts becomes one row, and problems still name each seat's own place in the document.
-// Parts with the same seat numbers become separate rows.
+// Parts with the same seat numbers are refused, or become separate rows.
 func TestRowsDrawnInParts(t *testing.T) {
 	element := func(x, first, second string) string {
 		return `{"row_number":"A","position":{"x":` + x + `,"y":0},"seats":[
@@ -110,7 +115,9 @@ func TestRowsDrawnInParts(t *testing.T) {
 	zones := func(pieces ...string) string {
 		return `{"categories":[{"name":"c"}],"zones":[{"name":"Z","rows":[` + strings.Join(pieces[:1], ",") + `]},{"name":"Z","rows":[` + strings.Join(pieces[1:], ",") + `]}]}`
 	}
-	checkShown(t, zones(element("0", "1", "2"), element("100", "3", "4"), element("500", "1", "2")),
+	repeating := zones(element("0", "1", "2"), element("100", "3", "4"), element("500", "1", "2"))
+	checkRefused(t, repeating, "pretix", `zones[1].rows[1]: is a second row "A" in section "Z" with a seat "1"`)
+	checkShownWith(t, withDuplicates, repeating,
 		[]string{"01|Z|A|1", "02|Z|A|2", "1003|Z|A|3", "1004|Z|A|4", "5001|Z|A (2)|1", "5002|Z|A (2)|2"},
 		`zones[1].rows[1]: is a second row "A" in section "Z"`)
 	checkRefused(t, zones(element("0", "1", "2"), strings.ReplaceAll(element("100", "3", "4"), `"1004"`, `"01"`)), "pretix",

@@ -4,10 +4,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
-	"unicode/utf8"
-
-	"golang.org/x/text/unicode/norm"
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/chart/jsonread"
@@ -123,17 +119,15 @@ func (w *warner) floors(c *chart.Chart) {
 	}
 }
 
-// rows warns of rows and seats that tickets cannot distinguish.
+// rows warns of rows that tickets cannot distinguish, and counts the seats without a number.
 func (w *warner) rows(i int, s *chart.Section) {
 	rows := sameText{}
-	numbers := sameText{}
 	for j := range s.Rows {
 		row := &s.Rows[j]
 		p := chart.Place{Kind: chart.ARow, I: i, J: j, Field: "name"}
 		if other, ok := rows.addText(row.Name, j); ok {
 			w.warn(p, "row %q of section %q differs from %q in white space, letter case or punctuation only", row.Name, s.Name, s.Rows[other].Name)
 		}
-		clear(numbers)
 		for k := range row.Seats {
 			p := chart.Place{Kind: chart.ASeat, I: i, J: j, K: k, Field: "number"}
 			if row.Seats[k].Number == "" {
@@ -141,12 +135,6 @@ func (w *warner) rows(i int, s *chart.Section) {
 				if w.unnumbered == 1 {
 					w.first = p
 				}
-				continue
-			}
-			if other, ok := numbers.addText(row.Seats[k].Number, k); ok {
-				first := p
-				first.K = other
-				w.warn(p, "names the same seat as %s: section %q, row %q, seat %q. Two tickets will look alike", w.name(first), s.Name, row.Name, row.Seats[k].Number)
 			}
 		}
 	}
@@ -252,30 +240,10 @@ type sameText map[string]int
 // addText remembers the index of a text. If an earlier text differs from it only in white space, letter case or punctuation
 // at the end, addText returns that text's index and true.
 func (t sameText) addText(text string, at int) (first int, again bool) {
-	if !isPlain(text) {
-		text = strings.ToLower(strings.Join(strings.Fields(strings.TrimRight(norm.NFKC.String(text), endings)), " "))
-	}
+	text = chart.Look(text)
 	first, again = t[text]
 	if !again {
 		t[text] = at
 	}
 	return first, again
-}
-
-// endings lists the characters that do not count at the end of a text.
-const endings = " \u00a0.,;:"
-
-// isPlain reports whether a text needs no conversion before it is compared, like most seat numbers.
-func isPlain(text string) bool {
-	if text != "" && strings.IndexByte(endings, text[len(text)-1]) >= 0 {
-		return false
-	}
-	for i := range len(text) {
-		c := text[i]
-		upperCase := 'A' <= c && c <= 'Z'
-		if c <= ' ' || c >= utf8.RuneSelf || upperCase {
-			return false
-		}
-	}
-	return true
 }

@@ -1,16 +1,13 @@
 package charts
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
-)
 
-func TestSamePlaceTwice(t *testing.T) {
-	checkShown(t, csvHead+"A-1,Left,A,1,Stalls\nA-2,Left,A,1,Stalls\nA-3,Left,A,12a,Stalls\nA-4,Left,A, 12A,Stalls\n",
-		[]string{"A-1|Left|A|1", "A-2|Left|A|1", "A-3|Left|A|12a", "A-4|Left|A|12A"},
-		`line 3: names the same seat as line 2: section "Left", row "A", seat "1". Two tickets will look alike`, "line 5: names the same seat as line 4")
-}
+	"github.com/usherhq/usher/engine/chart"
+)
 
 func TestAlmostTheSame(t *testing.T) {
 	seat := func(id, number, more string) string {
@@ -18,8 +15,8 @@ func TestAlmostTheSame(t *testing.T) {
 	}
 	checkShown(t, `{"categories":[{"name":"gold"},{"name":"Gold "},{"name":"silver"}],"sections":[
 		{"name":"Left","rows":[{"name":"a","seats":[`+seat("1", "", "")+`,`+seat("2", "", "")+`]},{"name":"A","seats":[`+seat("3", "1", "")+`]}]},
-		{"name":"LEFT","rows":[{"name":"a","seats":[`+seat("4", "1", `,"x":1,"y":1`)+`,`+seat("5", "2", `,"x":1,"y":1`)+`]}]}]}`,
-		[]string{"1|Left|a|", "2|Left|a|", "3|Left|A|1", "4|LEFT|a|1", "5|LEFT|a|2"},
+		{"name":"LEFT","rows":[{"name":"a","seats":[`+seat("4", "3", `,"x":1,"y":1`)+`,`+seat("5", "2", `,"x":1,"y":1`)+`]}]}]}`,
+		[]string{"1|Left|a|", "2|Left|a|", "3|Left|A|1", "4|LEFT|a|3", "5|LEFT|a|2"},
 		`categories[1].name: category "Gold " differs from "gold" in white space, letter case or punctuation only`,
 		`sections[1].name: section "LEFT" differs from "Left"`,
 		`sections[0].rows[1].name: row "A" of section "Left" differs from "a"`,
@@ -32,25 +29,27 @@ func TestSeatFarOffItsRow(t *testing.T) {
 		[]string{"1|S|A|1", "2|S|A|2", "4|S|A|4", "5|S|A|5", "6|S|A|6", "3|S|A|3"}, "line 4: is far from the other seats of its row, at 300, 0")
 }
 
-func TestWarningsAreGrouped(t *testing.T) {
+func TestSimilarProblemsAreGrouped(t *testing.T) {
 	var lines strings.Builder
 	for i := range 1_000 {
 		fmt.Fprintf(&lines, "%d,S,A,%d,c\n", i, i%10)
 	}
-	r, err := Read([]byte(csvHead+lines.String()), "csv", "")
-	if err != nil {
+	_, err := Read([]byte(csvHead+lines.String()), "csv", "")
+	bad, ok := errors.AsType[*chart.BadChart](err)
+	if !ok {
 		t.Fatal(err)
 	}
-	// 990 seats repeat one of ten. The third warning stands for all but the first two of these.
-	if n := len(r.Warnings); n != 3 || !strings.Contains(r.Warnings[0].Problem, "; 98 more like it, in lines 22, 32,") || !strings.Contains(r.Warnings[2].Problem, "; 791 more") {
-		t.Errorf("%d warnings, the last %v", n, r.Warnings[n-1])
+	// 990 seats repeat one of ten. The third problem stands for all but the first two of these.
+	groups := Group(bad.Problems)
+	if n := len(groups); n != 3 || !strings.Contains(groups[0].Problem, "; 98 more like it, in lines 22, 32,") || !strings.Contains(groups[2].Problem, "; 791 more") {
+		t.Errorf("%d problems, the last %v", n, groups[n-1])
 	}
 }
 
 // Half-width and full-width letters look the same, as do accents written as one character or two.
 func TestSameLetters(t *testing.T) {
-	checkShown(t, csvHead+"1,S,A,1,Stalls\n2,S,A,1.,Stalls.\n3,S,A,1.1,Stalls\n", []string{"1|S|A|1", "2|S|A|1.", "3|S|A|1.1"},
-		`line 3: category "Stalls." differs from "Stalls"`, `line 3: names the same seat as line 2: section "S", row "A", seat "1."`)
-	checkShown(t, csvHead+"1,Ｓ１,A,1,x\n2,S1,A,1,x\n3,Re\u0301gie,A,1,x\n4,Régie,A,1,x\n",
-		[]string{"1|Ｓ１|A|1", "2|S1|A|1", "3|Régie|A|1", "4|Régie|A|1"}, `line 3: section "S1" differs from "Ｓ１"`, `line 5: section`)
+	checkShownWith(t, withDuplicates, csvHead+"1,S,A,1,Stalls\n2,S,A,1.,Stalls.\n3,S,A,1.1,Stalls\n", []string{"1|S|A|1", "2|S|A|1.", "3|S|A|1.1"},
+		`line 3: category "Stalls." differs from "Stalls"`)
+	checkShownWith(t, withDuplicates, csvHead+"1,Ｓ１,A,1,x\n2,S1,A,1,x\n3,Re\u0301gie,A,1,x\n4,Régie,A,1,x\n",
+		[]string{"1|Ｓ１|A|1", "2|S1|A|1", "3|Régie|A|1", "4|Régie|A|1"}, `line 3: section "S1" differs from "Ｓ１"`)
 }

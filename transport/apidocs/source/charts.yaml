@@ -70,6 +70,7 @@ paths:
       - {name: split, in: query, description: 'Whether `A12` is seat 12 in row A, in a spreadsheet without a row column. By default, it is detected.', schema: {type: boolean}}
       - {name: headings, in: query, description: 'Whether lines of text between the seats name the sections, in a spreadsheet without a section column. By default, they do.', schema: {type: boolean}}
       - {$ref: '#/components/parameters/IdempotencyKey'}
+      - {name: allow_duplicate_seats, in: query, description: 'Accepts seats with different ids and the same section, row and number. Each of them is sold.', schema: {type: boolean, default: false}}
       - {name: with_chart, in: query, description: 'Adds the imported chart to the response, so that a page can draw the result of a dry run.', schema: {type: boolean, default: false}}
       - name: if_sha256
         in: query

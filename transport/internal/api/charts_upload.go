@@ -42,6 +42,7 @@ var errFormUpload = &problem.Problem{Kind: problem.UnsupportedMedia, Detail: "th
 func readChartUpload(c *Request) chartUpload {
 	// Read the options in the query.
 	options := charts.Options{Format: c.Query().Text("format"), Ranges: flagIfGiven(c, "ranges"), Split: flagIfGiven(c, "split"), Headings: flagIfGiven(c, "headings")}
+	options.AllowDuplicateSeats = c.Query().Flag("allow_duplicate_seats")
 	upload := chartUpload{chartID: c.Path("chart_id"), dryRun: c.Query().Flag("dry_run"), withChart: c.Query().Flag("with_chart")}
 	upload.drawings = flagIfGiven(c, "drawings")
 	upload.ifSHA256 = c.Query().Text("if_sha256")

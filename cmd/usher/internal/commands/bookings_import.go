@@ -192,7 +192,11 @@ func chartOf(ctx context.Context, server *client.API, e *engine.Event) (*chart.C
 	if err != nil {
 		return nil, fmt.Errorf("the chart of %s: %w", e.EventID, err)
 	}
-	return charts.Import(data, "usher", "")
+	stored, err := charts.ReadWith(ctx, data, charts.Options{Format: "usher", AllowDuplicateSeats: true})
+	if err != nil {
+		return nil, err
+	}
+	return stored.Chart, nil
 }
 
 // send imports one batch. It counts the outcomes in counts, and prints each as JSON or adds the refused bookings to rejected.

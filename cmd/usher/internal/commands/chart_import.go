@@ -30,6 +30,8 @@ type chartImportCmd struct {
 	Ranges   *bool    `env:"-" help:"Read 1-12 and 1,3,5 as several seats. With --ranges=false, each names one seat. Default: detected."`
 	Split    *bool    `env:"-" help:"Without a row column, read A12 as seat 12 in row A. With --split=false, the seats have no rows. Default: detected."`
 	Headings *bool    `env:"-" help:"Without a section column, read lines of text between the seats as sections. --headings=false ignores them."`
+
+	AllowDuplicateSeats bool `env:"-" help:"Accept seats with different ids and the same section, row and number. Each of them is sold."`
 	cli.SheetFlags
 	cli.JSONFlag
 	client.ServerChange
@@ -70,6 +72,7 @@ func (c *chartImportCmd) Run(ctx context.Context, t *cli.Term) error {
 	// Upload the file. No media type is sent: the server recognizes the format, and a file's extension may be wrong. query.On appends
 	// the query to the path, and c.On, from SheetFlags, appends --column and --sheet.
 	query := client.Query{"format": c.Format, "dry_run": client.IfSet(c.DryRun), "if_sha256": c.IfSHA256}
+	query["allow_duplicate_seats"] = client.IfSet(c.AllowDuplicateSeats)
 	maps.Copy(query, c.switches())
 	status, raw, err := server.Call(ctx, client.Put(c.On(query.On(client.ChartPath(c.ChartID))), data))
 

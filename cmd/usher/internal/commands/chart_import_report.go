@@ -132,6 +132,7 @@ func countedWithCommas(n int, what string) string {
 // printProblems prints a line for each problem or warning, with its location in the file.
 func (c *chartImportCmd) printProblems(t *cli.Term, all []chart.Problem) {
 	for _, p := range all[:min(len(all), maxProblemsShown)] {
+		p.Problem = strings.Replace(p.Problem, "set allow_duplicate_seats", "add --allow-duplicate-seats", 1)
 		t.Printf("%s\n", c.File.Problem(p))
 	}
 	if more := len(all) - maxProblemsShown; more > 0 {
@@ -163,6 +164,9 @@ func (c *chartImportCmd) importCommand() string {
 	}
 	for _, column := range c.Column {
 		command += " --column " + cli.ShellQuoted(column)
+	}
+	if c.AllowDuplicateSeats {
+		command += " --allow-duplicate-seats"
 	}
 	switches := c.switches()
 	for _, name := range slices.Sorted(maps.Keys(switches)) {

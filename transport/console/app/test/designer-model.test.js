@@ -29,7 +29,7 @@ async function dryRun(design) {
 async function assertReopens(server, id, sha256) {
   const design = JSON.parse(JSON.stringify(fromChart(await server.call('GET', `/v1/charts/${id}`))));
   assert.deepEqual(errorsOf(design).map(describeProblem), [], id);
-  assert.equal((await server.call('PUT', `/v1/charts/${id}?dry_run=true`, toChart(design))).sha256, sha256, id);
+  assert.equal((await server.call('PUT', `/v1/charts/${id}?dry_run=true&allow_duplicate_seats=${Boolean(design.storedDoubles)}`, toChart(design))).sha256, sha256, id);
   return design;
 }
 
@@ -40,8 +40,8 @@ test('the server accepts a design exactly if it has no errors', async (t) => {
       const design = withFlaws(drawn, some);
       const [errors, { accepted, text }] = [errorsOf(design), await dryRun(design)];
       if (errors.length === 0) assert.ok(accepted, text);
-      // The designer is stricter about labels, halves of surrogate pairs, and numbers that JSON writes as null.
-      const shared = errors.filter(({ kind }) => !['doubled-label', 'parts-disagree'].includes(kind));
+      // The designer is stricter about the parts of a row, halves of surrogate pairs, and numbers that JSON writes as null.
+      const shared = errors.filter(({ kind }) => kind !== 'parts-disagree');
       if (shared.length > 0 && !/\\ud[89a-f]|null/.test(JSON.stringify(some))) assert.ok(!accepted, describeProblem(shared[0]));
       for (const problem of findProblems(design)) assert.doesNotMatch(describeProblem(problem), /undefined|\{\w+\}/);
       if (!accepted) for (const { kind } of errors) kinds.add(kind);
@@ -110,7 +110,7 @@ test('every imported chart opens, and is published unchanged', async () => {
     const id = file.pathname.split('/').at(-1);
     // The server rejects this plan for its doubled ids. With new ones, its other flaws remain.
     const body = id === 'stadium-dirty.pretix.json' ? readFileSync(file, 'utf8').replace(/"seat_guid":\s*"[^"]*"/g, (_, at) => `"seat_guid":"s${at}"`) : readFileSync(file);
-    const response = await fetch(`${server.base}/v1/charts/${id}`, { method: 'PUT', body });
+    const response = await fetch(`${server.base}/v1/charts/${id}?allow_duplicate_seats=${id === 'stadium-dirty.pretix.json'}`, { method: 'PUT', body });
     const report = await response.json();
     assert.ok(response.ok, `${id}: ${report.detail}`);
     const design = await assertReopens(server, id, report.sha256);
@@ -129,7 +129,7 @@ test('the venues of the demo open without problems, and are published unchanged'
 test('whatever the server stores opens, and is published unchanged', async () => {
   const seen = { stored: 0, doubled: 0 };
   await fc.assert(fc.asyncProperty(designs, flaws, async (drawn, some) => {
-    const response = await server.request('PUT', '/v1/charts/made', toChart(withFlaws(drawn, some)));
+    const response = await server.request('PUT', '/v1/charts/made?allow_duplicate_seats=true', toChart(withFlaws(drawn, some)));
     const { sha256 } = await response.json();
     if (response.status === 422) return;
     seen.stored++;

@@ -73,22 +73,18 @@ func (s *Sheet) isExempt(column *Column, phrase string) bool {
 	return listedAsHarmless || isSurveyQuestion || repeatsField
 }
 
-// reportRisk tells the user about a cell that confirms a risk. A risk with advice in Warn only causes a warning. Any other risk causes
-// a question, which suggests the fields to which the column could be mapped, if there are any.
+// reportRisk asks about a cell that confirms a risk, and suggests the fields to which the column could be mapped, if there are any.
 func (s *Sheet) reportRisk(risk *Risk, row int, header, cell string) {
 	keepAsIs := Ignore
 	if s.layout.Metadata {
 		keepAsIs = Metadata
 	}
 	found := fmt.Sprintf("column %s has %s, and could %s", Quote(header), Quote(cell), risk.Could)
-	switch {
-	case risk.Warn != "":
-		s.Warn(row, "%s. %s", found, risk.Warn)
-	case risk.Fields == "":
+	if risk.Fields == "" {
 		s.Ask(row, "column", header, "%s. Delete the lines that must not be imported, and choose %s for the column", found, Choice(keepAsIs))
-	default:
-		s.Ask(row, "column", header, "%s. Choose %s: %s; or choose %s if it changes nothing", found, AnyField, risk.Fields, Choice(keepAsIs))
+		return
 	}
+	s.Ask(row, "column", header, "%s. Choose %s: %s; or choose %s if it changes nothing", found, AnyField, risk.Fields, Choice(keepAsIs))
 }
 
 // warnOfExtras adds one warning that lists the extra columns, except those that the user has mapped. A column without a header is listed

@@ -68,8 +68,6 @@ type Risk struct {
 	Unless  []int                         // fields that settle the matter, if the file has one of them
 	Could   string                        // completes "the column could …"
 	Fields  string                        // what the user may want to map it to; empty if no field can take it
-	// Warn, if set, turns the question into a warning with this advice. It is for files that earlier releases accept.
-	Warn string
 }
 
 // Filled is a Risk's Matters for columns that are harmless while they are blank.

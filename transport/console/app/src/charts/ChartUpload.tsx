@@ -50,6 +50,8 @@ export function ChartUpload() {
   }, [round, reading.sheet, [...reading.columns], reading.choices]);
   const { report, problems } = trial.value ?? {};
   const { chart: replaced, draft } = existing.value ?? {};
+  const allowsDuplicates = reading.choices.allow_duplicate_seats ?? false;
+  const hasDuplicates = allowsDuplicates || problems?.some(({ problem }) => problem.includes('allow_duplicate_seats'));
   const checked = report && settledId === chartId && !existing.loading;
 
   function choose(next: File | undefined) {
@@ -76,6 +78,12 @@ export function ChartUpload() {
           )}
           {draft?.edited && <Notice tone="warn">{t('That name has unpublished changes in the designer. They stay in its draft.')}</Notice>}
           {file && <ReadingField key={round} readAs={(report ?? trial.value)?.read_as} rejected={Boolean(problems)} value={reading} onChange={setReading} />}
+          {hasDuplicates && (
+            <CheckField
+              label={t('Allow duplicate seats')} hint={t('Seats with the same section, row and number are each sold.')} value={allowsDuplicates}
+              onChange={(allow_duplicate_seats) => setReading({ ...reading, choices: { ...reading.choices, allow_duplicate_seats } })}
+            />
+          )}
         </Card>
         {file && (
           <Loaded load={trial}>

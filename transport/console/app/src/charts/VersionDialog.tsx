@@ -37,7 +37,7 @@ export function VersionDialog({ chart, version, onRestored, onClose }: Props) {
   async function restore() {
     const stored = await send('GET', '/v1/charts/{chart_id}', { path: { chart_id }, query: { sha256 } });
     const upload = { body: new Uint8Array(await stored.arrayBuffer()), headers: { 'Content-Type': 'application/json' }, timeout: 120_000 };
-    await call('PUT', '/v1/charts/{chart_id}', { ...upload, path: { chart_id }, query: { if_sha256: chart.sha256 } }).catch((error: unknown) => {
+    await call('PUT', '/v1/charts/{chart_id}', { ...upload, path: { chart_id }, query: { if_sha256: chart.sha256, allow_duplicate_seats: true } }).catch((error: unknown) => {
       if (!(error instanceof UsherError && error.code === 'chart_replaced')) throw error;
       onRestored();
       throw new Error(t('Somebody has published another version in the meantime. Check the list of versions before you try again.'));

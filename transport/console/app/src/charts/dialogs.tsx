@@ -18,7 +18,7 @@ interface Props {
 async function copy({ chart_id: source, chart }: Entry, chart_id: string, name: string) {
   if (chart) {
     const body = { ...(await readVersion(source, chart.sha256)), name };
-    return call('PUT', '/v1/charts/{chart_id}', { path: { chart_id }, query: { if_sha256: 'none' }, body, timeout: 120_000 });
+    return call('PUT', '/v1/charts/{chart_id}', { path: { chart_id }, query: { if_sha256: 'none', allow_duplicate_seats: true }, body, timeout: 120_000 });
   }
   const { design, pictures } = await readDraft(source);
   return createDraft(chart_id, { ...design, name }, pictures);

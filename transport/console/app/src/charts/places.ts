@@ -19,4 +19,4 @@ function describePath(path: string): string {
 }
 
 /** Words the places in a message about a chart file: zones[0].rows[6] becomes “Zone #1, Row #7”. */
-export const inWords = ({ where, problem }: Api['Warning']): Api['Warning'] => ({ where: where === 'chart' ? t('The file') : where.replace(PATH, describePath), problem: problem.replace(PATH, describePath) });
+export const inWords = ({ where, problem }: Api['Warning']): Api['Warning'] => ({ where: where === 'chart' ? t('The file') : where.replace(PATH, describePath), problem: problem.replace(PATH, describePath).replace('set allow_duplicate_seats', 'tick “Allow duplicate seats”') });

@@ -56,9 +56,9 @@ test('the parts of a row must agree', () => {
   assert.deepEqual([{ whole: false }, { whole: true }, { kind: 'box' }].map((fields) => found(parts(fields))), [[], ['error parts-disagree 2'], ['error parts-disagree 2']]);
 });
 
-test('missing labels and names that look alike are warnings', () => {
-  assert.deepEqual(found(numbered(hall(), '', '', '3a', '3A ')), ['warning no-number 2', 'warning similar-numbers 1']);
-  assert.deepEqual(found(changeRows(hall(), (_, i) => ({ name: ['', 'B', 'b.'][i] }))), ['warning no-row-name 5', 'warning similar-rows 5']);
+test('missing labels and names that look alike are warnings, unless two tickets would look alike', () => {
+  assert.deepEqual(found(numbered(hall(), '', '', '3a', '3A ')), ['error similar-labels 1', 'warning no-number 2']);
+  assert.deepEqual(found(changeRows(hall(), (_, i) => ({ name: ['', 'B', 'b.'][i] }))), ['error similar-labels 5', 'warning no-row-name 5', 'warning similar-rows 5']);
   assert.deepEqual(found(changeRows(hall({ rows: 1 }), () => ({ name: '' }))), []);
   const categories = [{ name: 'Standard' }, { name: 'ｓtandard' }];
   assert.deepEqual(findProblems({ ...withRows(hall(), [line(1, 99)], { section: ' stalls' }), categories }).map(({ part, other }) => [part, other]), [['category', 'Standard'], ['section', 'Stalls']]);

@@ -4,6 +4,7 @@ import { unitOf } from '../../../../../web/static/event/units.js';
 import type { Api } from '../../api/types';
 import { seatsOf, type Area, type Design, type Drawing, type Key, type Point, type Row, type Section } from './design';
 import { newKey } from './ids';
+import { lookalikeSeats } from './looks';
 import { memo } from './memo';
 import { doublesOf, partsOf } from './names';
 
@@ -68,7 +69,8 @@ export function fromChart(chart: Api['Chart']): Design {
     return { ...scaledDrawing(drawing, scale), key: newKey(), floor: (within ?? byId.get(area_id))?.floor ?? floor, ...withoutEmpty({ owner }) };
   });
   const floors = [...new Set([...sections, ...areas].map(({ floor }) => floor))];
-  const storedDoubles = sections.flatMap(doublesOf).flatMap(({ seats }) => seats.map(({ seat_id }) => seat_id));
+  const doubled = [...sections.flatMap(doublesOf).flatMap(({ seats }) => seats), ...lookalikeSeats(sections).flat().map(({ seat }) => seat)];
+  const storedDoubles = [...new Set(doubled.map(({ seat_id }) => seat_id))];
   return {
     name: chart.name ?? '',
     unit,

@@ -70,7 +70,7 @@ export function whatIs(problem: DesignProblem): string {
     case 'no-number': return plural('{n} seat has no number.', '{n} seats have no number.', n);
     case 'no-row-name': return plural('{n} seat is in a row without a name.', '{n} seats are in a row without a name.', n);
     case 'similar-rows': return t('The rows “{row}” and “{other}” look the same on a ticket.', values);
-    case 'similar-numbers': return t('In row {row}, the seats “{number}” and “{other}” look the same on a ticket.', values);
+    case 'similar-labels': return `${doubled(n, values)} ${t('Letter case, spaces and a final dot do not tell seats apart.')}`;
     case 'overlap': return problem.other === undefined
       ? plural('{n} seat overlaps another.', '{n} seats overlap others.', n)
       : plural('{n} seat overlaps section {other}.', '{n} seats overlap section {other}.', n, values);

@@ -5,7 +5,7 @@ import { drawingProblems } from './drawings';
 import type { DesignProblem } from './finding';
 import { areaProblems, categoryListProblems, chartProblems, doubledIds, floorProblems, sectionListProblems } from './parts';
 import { placeProblems } from './places';
-import { categoryNames, categoryProblems, doubledLabels, labelProblems, rowProblems, valueProblems } from './seats';
+import { categoryNames, categoryProblems, doubledLabels, labelProblems, lookalikeLabels, rowProblems, valueProblems } from './seats';
 
 /** Returns the errors of a design, and then its warnings. The server accepts the chart of a design without errors. */
 export const findProblems = memo((design: Design): readonly DesignProblem[] => {
@@ -24,6 +24,7 @@ export const findProblems = memo((design: Design): readonly DesignProblem[] => {
       ...rowProblems(section),
       ...valueProblems(section, unit),
     ]),
+    ...lookalikeLabels(design),
     ...areaProblems(design, chart),
     ...doubledIds(design),
     ...placeProblems(design, scale),

@@ -6,10 +6,10 @@ import type { LIMITS } from '../model/rules';
 
 export type ErrorKind =
   | 'nothing-to-sell' | `too-many-${keyof typeof LIMITS}` | 'no-name' | 'same-name' | 'bad-text' | 'bad-label' | 'bad-colour' | 'bad-view' | 'bad-id' | 'bad-position' | 'bad-capacity'
-  | 'no-floor' | 'hidden-and-displayed' | 'no-category' | 'doubled-label' | 'parts-disagree' | 'whole-too-long' | 'bad-drawing' | 'bad-image' | 'no-owner';
+  | 'no-floor' | 'hidden-and-displayed' | 'no-category' | 'doubled-label' | 'similar-labels' | 'parts-disagree' | 'whole-too-long' | 'bad-drawing' | 'bad-image' | 'no-owner';
 
 export type WarningKind =
-  | 'stored-double' | 'no-number' | 'no-row-name' | 'no-area-name' | 'similar-name' | 'similar-rows' | 'similar-numbers' | 'overlap' | 'on-stage' | 'in-area'
+  | 'stored-double' | 'no-number' | 'no-row-name' | 'no-area-name' | 'similar-name' | 'similar-rows' | 'overlap' | 'on-stage' | 'in-area'
   | 'empty-floor' | 'floor-order' | 'empty-section' | 'no-focal-point' | 'lone-companion' | 'categories-beyond-map';
 
 /** What has a problem, and where it is. */

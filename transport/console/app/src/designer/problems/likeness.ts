@@ -1,9 +1,5 @@
 // Finds names that a reader could confuse, such as "Stalls" and "stalls.".
-/** Texts with the same result look alike: they differ at most in case, white space, or punctuation at the end. The server has the same rule. */
-function normalized(text: string): string {
-  if (/^[\da-z]*$/.test(text)) return text;
-  return text.normalize('NFKC').replace(/[ .,;:]+$/, '').trim().replace(/\s+/g, ' ').toLowerCase();
-}
+import { lookOf } from '../model/looks';
 
 interface Lookalike<T> {
   item: T;
@@ -20,7 +16,7 @@ export function lookalikes<T>(items: Iterable<T>, nameOf: (item: T) => string): 
   for (const item of items) {
     const name = nameOf(item);
     if (name === '') continue;
-    const [same, seen] = [names.has(name), normalized(name)];
+    const [same, seen] = [names.has(name), lookOf(name)];
     if (looks.has(seen)) found.push({ item, other: same ? name : looks.get(seen)!, same });
     else looks.set(seen, name);
     names.add(name);

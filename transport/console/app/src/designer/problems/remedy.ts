@@ -7,7 +7,7 @@ import type { DesignProblem } from './finding';
 
 type Fixing = Extract<Panel, 'edit' | 'label' | 'paint'>;
 
-const LABELS: DesignProblem['kind'][] = ['doubled-label', 'stored-double', 'bad-label', 'no-number', 'no-row-name', 'similar-rows', 'similar-numbers'];
+const LABELS: DesignProblem['kind'][] = ['doubled-label', 'stored-double', 'bad-label', 'no-number', 'no-row-name', 'similar-rows', 'similar-labels'];
 
 export function panelFor({ kind, part }: DesignProblem): Fixing {
   if (part === 'category' || ['no-category', 'lone-companion', 'no-focal-point', 'categories-beyond-map'].includes(kind)) return 'paint';

@@ -1,6 +1,8 @@
 // Checks of the seats and rows of one section. Each is cached, so an edit costs only as much as the sections that it changes.
 import { publishedSection } from '../model/chart';
-import { seatsOf, type Category, type Key, type Row, type Section } from '../model/design';
+import { seatsOf, type Category, type Design, type Key, type Row, type Section } from '../model/design';
+import { groupBy } from '../model/group';
+import { lookalikeSeats } from '../model/looks';
 import { memo } from '../model/memo';
 import { doublesOf, partsOf } from '../model/names';
 import { isCoordinate, isId, isText, isView, MAX_WHOLE } from '../model/rules';
@@ -17,7 +19,7 @@ export const categoryProblems = memo((section: Section, known: ReadonlySet<strin
   ofSeats(section, allSeats(section).filter(({ category }) => !known.has(category)), (seats) => error('no-category', seats)),
 );
 
-/** The server accepts doubled labels. So they are errors only if the stored chart did not have them. */
+/** Doubled labels are errors, unless the stored chart has them: whoever stored it has accepted those. */
 export const doubledLabels = memo((section: Section, storedDoubles: readonly Key[] | undefined): DesignProblem[] => {
   const doubles = doublesOf(section);
   const stored = new Set(doubles.length > 0 ? storedDoubles : []);
@@ -28,10 +30,18 @@ export const doubledLabels = memo((section: Section, storedDoubles: readonly Key
   });
 });
 
+/** Like `doubledLabels`, for labels that differ only in how they are written. These can be in different sections. */
+export function lookalikeLabels({ sections, storedDoubles }: Design): DesignProblem[] {
+  const stored = new Set(storedDoubles);
+  const added = lookalikeSeats(sections).filter((group) => !group.every(({ seat }) => stored.has(seat.seat_id)));
+  return [...groupBy(added.flatMap((group) => group.slice(1)), ({ section }) => section)].map(([section, found]) =>
+    error('similar-labels', seatsIn(section, found.map(({ seat }) => seat)), { row: found[0].row, number: found[0].seat.number }),
+  );
+}
+
 export const labelProblems = memo((section: Section): DesignProblem[] => {
   const rows = [...partsOf(section)].map(([name, parts]) => ({ name, seats: seatsOfRows(parts) }));
   const similarRows = lookalikes(rows, ({ name }) => name);
-  const similarNumbers = rows.flatMap(({ name, seats }) => lookalikes(seats, ({ number }) => number).filter(({ same }) => !same).map((found) => ({ ...found, row: name })));
   const invalid = rows.flatMap(({ name, seats }) => (isText(name) ? seats.filter(({ number }) => !isText(number)) : seats));
   return [
     ...(invalid.length > 0 || !rows.every(({ name }) => isText(name)) ? [error('bad-label', seatsIn(section, invalid))] : []),
@@ -39,10 +49,6 @@ export const labelProblems = memo((section: Section): DesignProblem[] => {
     // A section's only row often has no name.
     ...ofSeats(section, (rows.length > 1 && rows.find(({ name }) => name === '')?.seats) || [], (seats) => warning('no-row-name', seats)),
     ...ofSeats(section, similarRows.flatMap(({ item }) => item.seats), (seats) => warning('similar-rows', seats, { row: similarRows[0].item.name, other: similarRows[0].other })),
-    ...ofSeats(section, similarNumbers.map(({ item }) => item), (seats) => {
-      const [{ row, item, other }] = similarNumbers;
-      return warning('similar-numbers', seats, { row, number: item.number, other });
-    }),
   ];
 });
 

@@ -41,6 +41,9 @@ export interface Review {
 
 export const UPLOAD = { headers: { 'Content-Type': 'application/json' }, timeout: LONG_TIMEOUT };
 
+/** The designer publishes no new doubles, so it may accept those that the stored chart has. */
+export const keepingDoubles = ({ storedDoubles }: Design) => (storedDoubles ? { allow_duplicate_seats: true } : {});
+
 interface Options {
   /** Whether to list the events that have ended or are cancelled too. */
   past: boolean;
@@ -62,7 +65,7 @@ export async function review(open: OpenChart, design: Design, { past, signal, on
   for (let first = 0; first < events.length || sha256 === undefined; first += EVENTS_AT_ONCE) {
     onProgress(first, events.length);
     const event_id = events.slice(first, first + EVENTS_AT_ONCE).map((event) => event.event_id);
-    const report = await client.call('PUT', '/v1/charts/{chart_id}', { ...UPLOAD, path: { chart_id: chartId }, query: { dry_run: true, event_id }, body: upload, signal });
+    const report = await client.call('PUT', '/v1/charts/{chart_id}', { ...UPLOAD, path: { chart_id: chartId }, query: { ...keepingDoubles(design), dry_run: true, event_id }, body: upload, signal });
     [sha256, warnings] = [sha256 ?? report.sha256, report.warnings];
     trials.push(...(report.moves ?? []));
   }
