@@ -67,7 +67,7 @@ func (h *ticketHall) move(b engine.Booking, to, types map[string]string) engine.
 }
 
 func (h *ticketHall) scan(t engine.Ticket) error {
-	return errOf(h.e.CheckIn(h.Context(), engine.CheckinRequest{Ticket: t.TicketID}))
+	return errOf(h.e.CheckIn(h.Context(), engine.CheckinRequest{Ticket: t.TicketID, EventID: t.EventID}))
 }
 
 type pairs = map[string]string

@@ -44,7 +44,7 @@ func TestStandingTicketsAreIndividuals(t *testing.T) {
 		}
 		h.want("again", errOf(h.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, TicketIDs: []string{b.Tickets[1].TicketID}})), engine.ErrTicketEnded)
 		must(h.e.ChangeBooking(t.Context(), engine.BookingChange{BookingID: b.BookingID, Names: pairs{child.TicketID: "Di"}}))(h)
-		in := must(h.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: child.TicketID}))(h)
+		in := must(h.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: child.TicketID, EventID: child.EventID}))(h)
 		if in.Name != "Di" || in.TicketType != "child" {
 			t.Errorf("%s: the door sees %+v", what, in)
 		}
@@ -78,7 +78,7 @@ func TestEndedTicketsStayEnded(t *testing.T) {
 	h.want("a resold ticket whose seat the booking has again", h.scan(seller.Tickets[0]), engine.ErrTicketEnded)
 
 	now := h.read(b).Tickets
-	first := engine.CheckinRequest{Ticket: now[0].TicketID, IdempotencyKey: "scan"}
+	first := engine.CheckinRequest{Ticket: now[0].TicketID, EventID: now[0].EventID, IdempotencyKey: "scan"}
 	in := must(h.e.CheckIn(t.Context(), first))(h)
 	h.move(b, pairs{"A-1": "A-3"}, nil)
 	moved := h.move(b, pairs{"A-2": "A-1"}, nil)
@@ -110,7 +110,7 @@ func TestOfflineScanCountsForTheSuccessor(t *testing.T) {
 	h := newTicketHall(t)
 	b := h.buy(namedSeats("A-1", "A-2"))
 	moved := h.move(b, pairs{"A-1": "A-3"}, nil)
-	in := must(h.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: b.Tickets[0].TicketID, ScannedAt: time.Now()}))(h)
+	in := must(h.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: b.Tickets[0].TicketID, EventID: b.Tickets[0].EventID, ScannedAt: time.Now()}))(h)
 	if in.SeatID != "A-3" || in.TicketID != moved.Tickets[1].TicketID {
 		t.Errorf("%+v", in)
 	}
@@ -127,7 +127,7 @@ func TestReissue(t *testing.T) {
 		t.Errorf("%+v, and repeated %+v", next.Tickets, again.Tickets)
 	}
 	offline := func(old engine.Ticket, after time.Duration) error {
-		return errOf(h.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: old.TicketID, ScannedAt: time.Now().Add(after)}))
+		return errOf(h.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: old.TicketID, EventID: old.EventID, ScannedAt: time.Now().Add(after)}))
 	}
 	h.want("the old id", h.scan(b.Tickets[0]), engine.ErrTicketEnded)
 	h.want("the finder of the phone, at an offline door", offline(b.Tickets[0], 30*time.Second), engine.ErrTicketEnded)

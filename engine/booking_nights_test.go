@@ -89,7 +89,7 @@ func (h *nightsHouse) want(nights string) {
 }
 
 func (h *nightsHouse) scan(t engine.Ticket) error {
-	return errOf(h.e.CheckIn(h.Context(), engine.CheckinRequest{Ticket: t.TicketID}))
+	return errOf(h.e.CheckIn(h.Context(), engine.CheckinRequest{Ticket: t.TicketID, EventID: t.EventID}))
 }
 
 func TestNightsOfABookingChangeAlone(t *testing.T) {

@@ -75,7 +75,7 @@ func TestGuestsKeepWhatIsTheirsInAMove(t *testing.T) {
 		engine.HoldRequest{SeatIDs: []string{"A-1", "A-2"}, Tickets: []engine.TicketRequest{{Type: "child", SeatID: "A-2"}}},
 		engine.OrderDetails{OrderReference: "R-1", Names: map[string]string{"A-1": "Ann", "A-2": "Tom"}},
 	)
-	in := must(c.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: b.Tickets[1].TicketID}))(t)
+	in := must(c.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: b.Tickets[1].TicketID, EventID: b.Tickets[1].EventID}))(t)
 	if in.Name != "Tom" || in.TicketType != "child" {
 		t.Errorf("the door is told %+v", in)
 	}
@@ -85,7 +85,7 @@ func TestGuestsKeepWhatIsTheirsInAMove(t *testing.T) {
 		ann.TicketType != "" || ann.CheckedInAt != nil || tom.TicketType != "child" || tom.CheckedInAt == nil {
 		t.Errorf("after the move: %+v", b)
 	}
-	wantIs(t, "somebody comes in with the new ticket of who is inside", errOf(c.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: tom.TicketID})), engine.ErrAlreadyCheckedIn)
+	wantIs(t, "somebody comes in with the new ticket of who is inside", errOf(c.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: tom.TicketID, EventID: tom.EventID})), engine.ErrAlreadyCheckedIn)
 	var inside *engine.CheckedInError
 	if _, err := c.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID}); !errors.As(err, &inside) || inside.Checkin.SeatID != "A-3" {
 		t.Errorf("who is inside gives the ticket back: %v", err)
@@ -137,7 +137,7 @@ func TestMoveBetweenSeatsAndPlacesAtOnce(t *testing.T) {
 	b := c.sell(engine.HoldRequest{
 		SeatIDs: []string{"A-1"}, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 2}}, Tickets: []engine.TicketRequest{{Type: "child", SeatID: "A-1"}},
 	}, engine.OrderDetails{})
-	must(c.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: b.Tickets[2].TicketID}))(t)
+	must(c.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: b.Tickets[2].TicketID, EventID: b.Tickets[2].EventID}))(t)
 	b = must(c.move(b, map[string]string{"A-1": "pit", "pit": "B-1"}))(t) // the child for 30.00, the adult who is outside for 60.00
 	if places(b) != "[B-1] pit 2" || kept(b) != 12000 || b.Tickets[0].CheckedInAt != nil || b.Tickets[1].TicketType != "child" || b.Tickets[2].CheckedInAt == nil {
 		t.Errorf("%+v", b)
@@ -195,7 +195,7 @@ func TestCancelledEventCountsEachBookingOnce(t *testing.T) {
 	imported := must(c.e.ImportBookings(t.Context(), engine.ImportRequest{Items: []engine.ImportItem{old}}))(t)[0]
 
 	must(c.e.CancelEvent(t.Context(), engine.EventCancellation{EventID: c.event, Reason: "storm", KeepBookings: true}))(t)
-	_, atDoor := c.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: upgraded.Tickets[0].TicketID})
+	_, atDoor := c.e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: upgraded.Tickets[0].TicketID, EventID: upgraded.Tickets[0].EventID})
 	_, moved := c.move(upgraded, map[string]string{"A-1": "A-2"})
 	_, grown := c.e.ChangeChart(t.Context(), engine.ChartChange{EventID: c.event, ChartID: "hall"})
 	old.SeatIDs = []string{"B-2"}

@@ -60,7 +60,7 @@ func TestBookingByTheIDOfALaterEvent(t *testing.T) {
 				t.Fatal("the last event is in the group of the series")
 			}
 			b := book(t, e, claim(t, e, engine.HoldRequest{Items: items(ids[:nights], "A-1")}))
-			later := must(e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: b.Tickets[1].TicketID}))(t).BookingID
+			later := must(e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: b.Tickets[1].TicketID, EventID: b.Tickets[1].EventID}))(t).BookingID
 			if got := must(e.BookingByID(t.Context(), later))(t); got.BookingID != b.BookingID || len(got.Tickets) != nights {
 				t.Errorf("the booking is %+v", got)
 			}

@@ -416,7 +416,7 @@ func TestFollowerFindsANewCheckin(t *testing.T) {
 	id := newEvent(t, nodes[0], "2027-05-01")
 	ticket := must(nodes[0].SignedTickets(t.Context(), book(t, nodes[0], hold(t, nodes[0], id, "A-1")).BookingID))(t)[0]
 	for i := range 3 * len(nodes) { // each node checks in, so the leader does too
-		in := must(nodes[i%3].CheckIn(t.Context(), engine.CheckinRequest{Ticket: ticket.Signed}))(t)
+		in := must(nodes[i%3].CheckIn(t.Context(), engine.CheckinRequest{Ticket: ticket.Signed, EventID: ticket.EventID}))(t)
 		must(nodes[(i+1)%3].UndoCheckin(t.Context(), in.CheckinID))(t)
 	}
 }

@@ -61,9 +61,8 @@ func (e *CheckedInError) Is(target error) bool { return target == ErrAlreadyChec
 type CheckinRequest struct {
 	Ticket string // SignedTicket.Signed or Ticket.TicketID, or the same of a Pass
 	Door   string // up to 64 characters; may be empty
-	// EventID, if set, is the event that the door admits to. Tickets for other events are rejected. If EventID is empty, the event for
-	// a season pass is inferred. If the caller's scope has a single event, that event is used. Otherwise it is the pass's night on the
-	// day of the scan.
+	// EventID is the event that the door admits to. Tickets for other events are rejected. If it is empty and the caller's scope has a
+	// single event, that event is used. Otherwise a ticket admits only around its event's day, and a pass to its night on that day.
 	EventID string
 	// ScannedAt is the time of an earlier offline scan. The zero time means now. An offline scanner's list may be outdated, so the
 	// ticket may have a newer id than the one that was scanned. The scan then counts for the newer id. It does not count if the ticket
@@ -150,6 +149,12 @@ func (e *instance) checkIn(ctx context.Context, ref *catalog.Event, r *CheckinRe
 				return &boxoffice.CheckOut{CheckIn: *cmd}, nil
 			}
 
+			if r.EventID == "" {
+				if err := tickets.CheckDay(ctx, ref, e.timeOfScan(r), cmd.Once); err != nil {
+					return nil, err
+				}
+			}
+
 			// The booking may also cover events in other logs, through which it may have been cancelled.
 			return cmd, checkOtherEvents(WithConsistency(ctx, Linearizable), ref, cmd.Ticket, cmd.Once)
 		},
@@ -173,6 +178,13 @@ func (e *instance) checkIn(ctx context.Context, ref *catalog.Event, r *CheckinRe
 		},
 	})
 	return in, cmp.Or(err, duplicate)
+}
+
+func (e *instance) timeOfScan(r *CheckinRequest) time.Time {
+	if r.ScannedAt.IsZero() {
+		return e.cfg.Clock.Wall()
+	}
+	return r.ScannedAt
 }
 
 // checkOtherEvents returns ErrTicketEnded for a ticket that its own event still considers valid, although its multi-event booking

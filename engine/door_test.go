@@ -77,7 +77,7 @@ func TestCheckInFromSeveralDoors(t *testing.T) {
 	var refused []*engine.CheckedInError
 	for i := range 12 {
 		wait.Go(func() {
-			c, err := e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: tickets[0].Signed, Door: fmt.Sprint("door ", i%3)})
+			c, err := e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: tickets[0].Signed, EventID: tickets[0].EventID, Door: fmt.Sprint("door ", i%3)})
 			mu.Lock()
 			defer mu.Unlock()
 			var known *engine.CheckedInError
@@ -110,11 +110,11 @@ func TestCheckInFromSeveralDoors(t *testing.T) {
 		t.Fatalf("%+v, %v", undone, err)
 	}
 	typed := " " + strings.ToUpper(tickets[0].TicketID) + "\r\n" // by a person, who also ends it as a scanner does
-	again, err := e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: typed, IdempotencyKey: "scan-1"})
+	again, err := e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: typed, EventID: tickets[0].EventID, IdempotencyKey: "scan-1"})
 	if err != nil || again.SeatID != "A-1" || again.CheckinID == in[0].CheckinID {
 		t.Fatalf("%+v, %v", again, err)
 	}
-	if same, err := e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: tickets[0].Signed, IdempotencyKey: "scan-1"}); err != nil || fmt.Sprint(same) != fmt.Sprint(again) {
+	if same, err := e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: tickets[0].Signed, EventID: tickets[0].EventID, IdempotencyKey: "scan-1"}); err != nil || fmt.Sprint(same) != fmt.Sprint(again) {
 		t.Errorf("the same scan again: %+v, %v", same, err)
 	}
 	if _, err := e.UndoCheckin(t.Context(), in[0].CheckinID); err != nil { // has no effect on the newer one
@@ -145,7 +145,7 @@ func TestTicketsThatAreNotLetIn(t *testing.T) {
 		"a ticket of another Usher": {foreign[0].Signed, "", engine.ErrTicketInvalid},
 		"an id of another Usher":    {foreign[0].TicketID, "", engine.ErrTicketInvalid},
 		"a changed signature":       {string(flipped), "", engine.ErrTicketInvalid},
-		"a cancelled seat":          {tickets[1].Signed, "", engine.ErrTicketEnded},
+		"a cancelled seat":          {tickets[1].Signed, ids[0], engine.ErrTicketEnded},
 		"another event's door":      {tickets[0].Signed, "hall:2030-07-07", engine.ErrTicketForeign},
 	} {
 		_, err := e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: c.ticket, EventID: c.event})
@@ -154,7 +154,7 @@ func TestTicketsThatAreNotLetIn(t *testing.T) {
 		}
 	}
 	var invalid *engine.InvalidError
-	if _, err := e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: tickets[0].Signed, Door: "a\x00b"}); !errors.As(err, &invalid) || invalid.Field != "door" {
+	if _, err := e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: tickets[0].Signed, EventID: tickets[0].EventID, Door: "a\x00b"}); !errors.As(err, &invalid) || invalid.Field != "door" {
 		t.Errorf("a door with a control character: %v", err)
 	}
 	wantIs(t, "a made-up check-in", errOf(e.UndoCheckin(t.Context(), "chk_0")), engine.ErrUnknownCheckin)
@@ -167,7 +167,7 @@ func TestGuests(t *testing.T) {
 	pit := func(n int) []engine.AreaRequest { return []engine.AreaRequest{{AreaID: "pit", Quantity: n}} }
 	b := book(t, e, claim(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-3"}, Areas: pit(2)}))
 	book(t, e, claim(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-1"}, Areas: pit(1)}))
-	must(e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: b.Tickets[0].TicketID, Door: "north"}))(t)
+	must(e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: b.Tickets[0].TicketID, EventID: b.Tickets[0].EventID, Door: "north"}))(t)
 	for limit := range 6 {
 		var got []string
 		q := engine.GuestQuery{EventID: ids[0], Limit: limit}

@@ -90,7 +90,7 @@ func (y *years) playNight(ctx context.Context, i int) (b engine.Booking, err err
 		return nil
 	}})
 	_, moved := y.MoveBooking(ctx, engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-2": "B-2"}})
-	_, checkedIn := y.CheckIn(ctx, engine.CheckinRequest{Ticket: b.Tickets[0].TicketID, Door: "north"})
+	_, checkedIn := y.CheckIn(ctx, engine.CheckinRequest{Ticket: b.Tickets[0].TicketID, EventID: b.Tickets[0].EventID, Door: "north"})
 	return b, errors.Join(changed, moved, checkedIn)
 }
 

@@ -171,7 +171,7 @@ func TestEraseHolder(t *testing.T) {
 	if changes := must(h.Feed(h.ctx, engine.FeedQuery{After: feed.Next}))(t).Items; len(changes) != 2 || changes[0].Type != "booking.changed" {
 		t.Errorf("the feed has %+v", changes)
 	}
-	must(h.CheckIn(h.ctx, engine.CheckinRequest{Ticket: ticket.Signed}))(t)
+	must(h.CheckIn(h.ctx, engine.CheckinRequest{Ticket: ticket.Signed, EventID: ticket.EventID}))(t)
 
 	// The person comes back. Neither a late retry nor the purge touches that.
 	later := h.buy(one, zeb, "zebulon@example.org", "A-5")
@@ -218,7 +218,7 @@ func TestEraseReasonsOfCheckins(t *testing.T) {
 	h := newTheatre(t)
 	one, two := h.event("hall", "18:00"), h.event("hall", "20:00")
 	undo := func(b engine.Booking, reason string) {
-		id := must(h.CheckIn(h.ctx, engine.CheckinRequest{Ticket: b.Tickets[0].TicketID}))(t).CheckinID
+		id := must(h.CheckIn(h.ctx, engine.CheckinRequest{Ticket: b.Tickets[0].TicketID, EventID: b.Tickets[0].EventID}))(t).CheckinID
 		must(h.Access().Begin(h.ctx, access.AuditEntry{Action: "DELETE /v1/checkins/" + id, Reason: reason}))(t)
 		must(h.UndoCheckin(h.ctx, id))(t)
 	}

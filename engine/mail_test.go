@@ -123,7 +123,7 @@ func TestMailFollowsAnOrder(t *testing.T) {
 	if m.Language != "de-AT" || o.Code != b.Code || o.Link == "" || o.Amount.Amount != 21000 || o.Events[0].Tickets[3].Area == "" {
 		t.Errorf("%+v", m)
 	}
-	must(r.e.CheckIn(ctx, engine.CheckinRequest{Ticket: o.Events[0].Tickets[0].QRCode}))(t)
+	must(r.e.CheckIn(ctx, engine.CheckinRequest{Ticket: o.Events[0].Tickets[0].QRCode, EventID: b.EventID}))(t)
 	r.change(r.event, func(s *engine.EventSpec) { s.HoldSeconds = 100 })
 	r.want()
 

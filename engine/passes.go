@@ -233,11 +233,7 @@ func (e *instance) checkInPass(ctx context.Context, r *CheckinRequest, cmd *boxo
 	}
 
 	// Find the night that the scan is for.
-	scannedAt := r.ScannedAt
-	if scannedAt.IsZero() {
-		scannedAt = e.cfg.Clock.Wall()
-	}
-	night, err := tickets.NightAt(ctx, first, pass, r.EventID, scannedAt)
+	night, err := tickets.NightAt(ctx, first, pass, r.EventID, e.timeOfScan(r))
 	if err != nil {
 		return Checkin{}, err
 	}

@@ -136,7 +136,7 @@ func (s *turnstiles) want(pass engine.Pass, want string) {
 			got = "off"
 			reason = offline.Reason
 		case err == nil:
-			wantIs(s.t, "the night's ticket after its pass", errOf(s.CheckIn(s.t.Context(), engine.CheckinRequest{Ticket: in.TicketID})), engine.ErrAlreadyCheckedIn)
+			wantIs(s.t, "the night's ticket after its pass", errOf(s.CheckIn(s.t.Context(), engine.CheckinRequest{Ticket: in.TicketID, EventID: in.EventID})), engine.ErrAlreadyCheckedIn)
 			s.ok(s.UndoCheckin(s.t.Context(), in.CheckinID))
 		}
 		if got != want || offline.TicketID != in.TicketID || offline.Reason != reason {

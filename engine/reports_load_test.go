@@ -116,7 +116,7 @@ func TestCheckinDuringAReportIsInTheNext(t *testing.T) {
 			s.forget()
 			checkedIn()
 		})
-		must(s.CheckIn(ctx, engine.CheckinRequest{Ticket: ticket.Signed}))(t)
+		must(s.CheckIn(ctx, engine.CheckinRequest{Ticket: ticket.Signed, EventID: ticket.EventID}))(t)
 		stop()
 		if checkedIn() != i+1 {
 			t.Fatalf("%d tickets are checked in, and the report has %d", i+1, checkedIn())

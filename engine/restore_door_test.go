@@ -40,13 +40,13 @@ func TestDoorAfterRestores(t *testing.T) {
 		isLost := i < len(lost)
 		admits := id > list.SoldAfter || slices.ContainsFunc(list.Items, func(b engine.DoorBooking) bool { return b.Tickets[0].TicketID == id })
 		inRange := slices.ContainsFunc(list.Lost, func(r engine.TicketRange) bool { return r.From < id && id < r.To })
-		_, err := e.CheckIn(ctx, engine.CheckinRequest{Ticket: ticket.Signed})
+		_, err := e.CheckIn(ctx, engine.CheckinRequest{Ticket: ticket.Signed, EventID: ticket.EventID})
 		if admits == isLost || inRange != isLost || (err == nil) == isLost || isLost && !(errors.Is(err, engine.ErrTicketLost) && errors.Is(err, engine.ErrTicketInvalid)) {
 			t.Errorf("ticket %d, lost: %v; offline it admits: %v, and counts as lost: %v; online: %v", i, isLost, admits, inRange, err)
 		}
 	}
 	for _, text := range []string{lost[0].TicketID, reissued.Signed} {
-		wantIs(t, "a scan of "+text, errOf(e.CheckIn(ctx, engine.CheckinRequest{Ticket: text})), engine.ErrTicketLost)
+		wantIs(t, "a scan of "+text, errOf(e.CheckIn(ctx, engine.CheckinRequest{Ticket: text, EventID: lost[0].EventID})), engine.ErrTicketLost)
 		wantIs(t, "a read of "+text, errOf(e.TicketByText(ctx, text)), engine.ErrTicketLost)
 	}
 	splice := func(a, b string) string { return a[:len(a)-10] + b[len(b)-10:] }

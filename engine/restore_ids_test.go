@@ -31,7 +31,7 @@ func issueIDs(t *testing.T, e *engine.Engine, event, room, holder, seat string) 
 		}
 		return got.HolderID, err
 	}
-	in := must(e.CheckIn(ctx, engine.CheckinRequest{Ticket: b.Tickets[0].TicketID, Door: holder}))(t)
+	in := must(e.CheckIn(ctx, engine.CheckinRequest{Ticket: b.Tickets[0].TicketID, EventID: b.Tickets[0].EventID, Door: holder}))(t)
 	ids[in.CheckinID] = func(e *engine.Engine) (string, error) {
 		in, err := e.CheckinByID(ctx, in.CheckinID)
 		return in.Door, err

@@ -113,7 +113,7 @@ func TestNoTicketOfACancelledBookingAdmits(t *testing.T) {
 		b := book(t, e, claim(t, e, engine.HoldRequest{Items: items(nights, "A-1", "A-2")}))
 		other := nights[1-c.cancelled]
 		tickets := slices.DeleteFunc(b.Tickets, func(x engine.Ticket) bool { return x.EventID != other })
-		early := engine.CheckinRequest{Ticket: tickets[0].TicketID, IdempotencyKey: "k"}
+		early := engine.CheckinRequest{Ticket: tickets[0].TicketID, EventID: tickets[0].EventID, IdempotencyKey: "k"}
 		in := must(e.CheckIn(ctx, early))(t)
 		must(e.CancelEvent(ctx, engine.EventCancellation{EventID: nights[c.cancelled], Reason: "flood", KeepBookings: c.keep}))(t)
 
@@ -128,7 +128,7 @@ func TestNoTicketOfACancelledBookingAdmits(t *testing.T) {
 		if page := must(e.Guests(ctx, engine.GuestQuery{EventID: other}))(t); len(page.Items) != attendees {
 			t.Errorf("%s: %d guests, want %d", what, len(page.Items), attendees)
 		}
-		wantIs(t, what+", a scan", errOf(e.CheckIn(ctx, engine.CheckinRequest{Ticket: tickets[1].TicketID})), want)
+		wantIs(t, what+", a scan", errOf(e.CheckIn(ctx, engine.CheckinRequest{Ticket: tickets[1].TicketID, EventID: tickets[1].EventID})), want)
 		if again := must(e.CheckIn(ctx, early))(t); again.CheckinID != in.CheckinID {
 			t.Errorf("%s: the retry of a scan got %s, want %s", what, again.CheckinID, in.CheckinID)
 		}

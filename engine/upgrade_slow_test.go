@@ -300,7 +300,7 @@ func TestTicketsChangeBesideOldNodes(t *testing.T) {
 		t.Errorf("after the upgrade the tickets are %+v, want %+v", left, b.Tickets[1:])
 	}
 	for _, ticket := range b.Tickets[1:] {
-		must(e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: ticket.TicketID}))(t)
+		must(e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: ticket.TicketID, EventID: ticket.EventID}))(t)
 	}
 }
 
@@ -320,9 +320,9 @@ func TestTakeBackAfterUpgrade(t *testing.T) {
 	must(e.CancelBooking(ctx, engine.CancelRequest{BookingID: id, TicketIDs: []string{printed[3].TicketID}}))(t)
 	must(e.TakeBack(ctx, engine.ResaleRequest{BookingID: id, Areas: pit(1)}))(t)
 	must(e.TakeBack(ctx, engine.ResaleRequest{BookingID: id}))(t)
-	wantRefusal(t, "the cancelled ticket", errOf(e.CheckIn(ctx, engine.CheckinRequest{Ticket: printed[3].TicketID})), engine.ErrTicketEnded)
+	wantRefusal(t, "the cancelled ticket", errOf(e.CheckIn(ctx, engine.CheckinRequest{Ticket: printed[3].TicketID, EventID: printed[3].EventID})), engine.ErrTicketEnded)
 	for _, ticket := range slices.Delete(printed, 3, 4) {
-		must(e.CheckIn(ctx, engine.CheckinRequest{Ticket: ticket.TicketID}))(t)
+		must(e.CheckIn(ctx, engine.CheckinRequest{Ticket: ticket.TicketID, EventID: ticket.EventID}))(t)
 	}
 }
 
@@ -414,7 +414,7 @@ func TestConsoleWaitsForNewNodes(t *testing.T) {
 	e, ids := openHouse(t, m.old(raftfsm.FloorsVersion), engine.EventSpec{},
 		engine.EventSpec{WaitingRoom: &engine.WaitingRoom{MaxActive: 5, NewPerMinute: 5, SessionSeconds: 600}})
 	event, queued := ids[0], ids[1]
-	entry := engine.CheckinRequest{Ticket: book(t, e, hold(t, e, event, "A-1")).Tickets[0].TicketID}
+	entry := engine.CheckinRequest{Ticket: book(t, e, hold(t, e, event, "A-1")).Tickets[0].TicketID, EventID: event}
 	must(e.CheckIn(ctx, entry))(t)
 	must(e.Block(ctx, engine.BlockRequest{EventID: event, SeatIDs: []string{"A-2"}}))(t)
 	must(e.SetRoom(ctx, queued, engine.RoomChange{MaxActive: new(6)}))(t)

@@ -204,7 +204,7 @@ func TestTwoClerksDoNotOverwriteEachOther(t *testing.T) {
 	for i, colleague := range []func() reply{
 		func() reply { return h.patch(b, `{"buyer_name":"Bo"}`) },
 		func() reply {
-			return h.post("/v1/checkins", fmt.Sprintf(`{"ticket":%q}`, h.get(b).str("tickets.0.ticket_id")))
+			return h.post("/v1/checkins", fmt.Sprintf(`{"event_id":"`+testEventID+`","ticket":%q}`, h.get(b).str("tickets.0.ticket_id")))
 		},
 		func() reply { return h.post(b+"/reissue", `{}`) },
 		func() reply { return h.post(b+"/cancel", `{"seat_ids":["s2"]}`) },
@@ -301,12 +301,12 @@ func TestHistorySaysWhatWhoAndWhy(t *testing.T) {
 	do("POST", b+"/payout", `{}`, "desk").is(200)
 	do("POST", b+"/resale", `{"seat_ids":["s3"]}`, "").is(200)
 	do("DELETE", b+"/resale", ``, "").is(200)
-	do("POST", "/v1/checkins", fmt.Sprintf(`{"ticket":%q,"door":"north"}`, h.get(b, ann).str("tickets.0.ticket_id")), "").is(201)
-	do("POST", "/v1/checkins", fmt.Sprintf(`{"ticket":%q,"exit":true}`, h.get(b, ann).str("tickets.0.ticket_id")), "").is(201)
+	do("POST", "/v1/checkins", fmt.Sprintf(`{"event_id":"`+testEventID+`","ticket":%q,"door":"north"}`, h.get(b, ann).str("tickets.0.ticket_id")), "").is(201)
+	do("POST", "/v1/checkins", fmt.Sprintf(`{"event_id":"`+testEventID+`","ticket":%q,"exit":true}`, h.get(b, ann).str("tickets.0.ticket_id")), "").is(201)
 	do("POST", b+"/cancel", `{"refund":false}`, "thrown out").is(200)
 	do("POST", b+"/cancel", `{}`, "twice").is(200)
 
-	do("POST", "/v1/checkins", fmt.Sprintf(`{"ticket":%q}`, h.get(season, ann).str("tickets.1.ticket_id")), "").is(201)
+	do("POST", "/v1/checkins", fmt.Sprintf(`{"event_id":%q,"ticket":%q}`, h.get(season, ann).str("tickets.1.event_id"), h.get(season, ann).str("tickets.1.ticket_id")), "").is(201)
 	do("POST", season+"/disputes", `{"dispute_id":"d","status":"open","reason":"fraud"}`, "")
 	do("POST", season+"/disputes", `{"dispute_id":"d","status":"won"}`, "evidence")
 	imported := "/v1/bookings/" + do("POST", "/v1/bookings/import", `{"items":[{"event_id":"`+other+`","order_reference":"old","seat_ids":["s8"],"booked_at":"2020-01-01T10:00:00Z"}]}`, "").str("items.0.booking_id")

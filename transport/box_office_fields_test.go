@@ -75,7 +75,7 @@ func TestTicketsAreChangedOneByOne(t *testing.T) {
 
 	swapped := strings.NewReplacer("y", "z", "z", "y", "Y", "Z", "Z", "Y", "-", "ß", "_", "?")
 	signed := h.get(path + "/tickets").is(200).str("items.0.ticket")
-	h.post("/v1/checkins", `{"ticket":"`+swapped.Replace(signed)+`"}`).is(201).present("scanner_fault")
+	h.post("/v1/checkins", `{"event_id":"`+testEventID+`","ticket":"`+swapped.Replace(signed)+`"}`).is(201).present("scanner_fault")
 }
 
 func TestVouchersEndAndCoverSomeTickets(t *testing.T) {

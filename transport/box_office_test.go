@@ -61,7 +61,7 @@ func TestPlacesInAreasFromHoldToDoor(t *testing.T) {
 	ticket := h.get(booking + "/tickets").is(200).at("items.0.ticket")
 	at := time.Now().UTC().Add(-time.Second).Truncate(time.Second).Format(time.RFC3339)
 	const place = `"area_id":"bar"`
-	h.post("/v1/checkins", fmt.Sprintf(`{"ticket":%q,"scanned_at":%q}`, ticket, at)).is(201).has(place, at)
+	h.post("/v1/checkins", fmt.Sprintf(`{"event_id":%q,"ticket":%q,"scanned_at":%q}`, first.str("event_id"), ticket, at)).is(201).has(place, at)
 	h.get(booking+"/tickets").has(place, at, `"price":{"amount":1000,"currency":"EUR"}`)
 	h.get(club + "/tickets?sections=bar").has(place)
 
@@ -80,5 +80,5 @@ func TestTheDoorSeesWhoComes(t *testing.T) {
 	tickets := h.get(fmt.Sprintf("/v1/bookings/%v/tickets", booking.at("booking_id"))).is(200)
 	tickets.has(name, kind)
 	h.get(club+"/tickets").has(name, kind, `"order_reference":"W-1"`)
-	h.post("/v1/checkins", fmt.Sprintf(`{"ticket":%q}`, tickets.at("items.0.ticket"))).has(name, kind)
+	h.post("/v1/checkins", fmt.Sprintf(`{"event_id":%q,"ticket":%q}`, booking.at("event_id"), tickets.at("items.0.ticket"))).has(name, kind)
 }

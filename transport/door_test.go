@@ -36,12 +36,14 @@ func TestTheDoor(t *testing.T) {
 	scan := func(ticket any, more string, headers ...string) reply {
 		return h.post("/v1/checkins", fmt.Sprintf(`{"ticket":%q%s}`, ticket, more), headers...)
 	}
-	in := scan(tickets[0]["ticket"], `,"door":"north","event_id":"`+testEventID+`"`, "Idempotency-Key: scan-1").is(201)
+	const named = `,"event_id":"` + testEventID + `"`
+	scan(tickets[0]["ticket"], "").fails(409, "ticket_foreign").has("event_id")
+	in := scan(tickets[0]["ticket"], `,"door":"north"`+named, "Idempotency-Key: scan-1").is(201)
 	path := "/v1/checkins/" + in.str("checkin_id")
 	in.hasHeader("Location", path).field("seat_id", "s0").field("door", "north")
 	scan(tickets[0]["ticket"], `,"door":"north"`, "Idempotency-Key: scan-1").is(201).field("checkin_id", in.at("checkin_id"))
 	scan(tickets[1]["ticket"], "", "Idempotency-Key: scan-1").fails(422, "idempotency_mismatch")
-	scan(tickets[0]["ticket_id"], `,"door":"south"`).fails(409, "already_checked_in").
+	scan(tickets[0]["ticket_id"], `,"door":"south"`+named).fails(409, "already_checked_in").
 		field("door", "north").field("checked_in_at", in.at("checked_in_at"))
 	h.get(testEvent + "/checkins").is(200).equals(`{"event_id":"` + testEventID + `","tickets":2,"checked_in":1,"inside":1,"doors":[{"door":"north","checked_in":1}]}` + "\n")
 	h.get(path).is(200)
@@ -54,14 +56,14 @@ func TestTheDoor(t *testing.T) {
 	scan("s0", "").fails(422, "ticket_invalid")
 	scan(tickets[0]["ticket"], `,"event_id":"hall:2030-05-02"`).fails(409, "ticket_foreign")
 	h.delete(booking).is(200)
-	scan(tickets[0]["ticket"], "").fails(409, "ticket_ended")
+	scan(tickets[0]["ticket"], named).fails(409, "ticket_ended")
 }
 
 func TestExitAndReentry(t *testing.T) {
 	h := newServer(t)
 	_, tickets := h.tickets("ada", "s0", "s1")
 	scan := func(ticket int, more string, headers ...string) reply {
-		return h.post("/v1/checkins", fmt.Sprintf(`{"ticket":%q%s}`, tickets[ticket]["ticket"], more), headers...)
+		return h.post("/v1/checkins", fmt.Sprintf(`{"event_id":%q,"ticket":%q%s}`, testEventID, tickets[ticket]["ticket"], more), headers...)
 	}
 	counts := func(came, inside int) {
 		t.Helper()
@@ -119,7 +121,7 @@ func TestTheDoorListStaysCurrent(t *testing.T) {
 	}
 	changes(1).field("items.0.tickets.0.seat_id", "s2")
 	for _, exit := range []bool{false, true} {
-		h.post("/v1/checkins", fmt.Sprintf(`{"ticket":%q,"door":"north","exit":%t}`, ann.str("tickets.0.ticket_id"), exit)).is(201)
+		h.post("/v1/checkins", fmt.Sprintf(`{"event_id":"`+testEventID+`","ticket":%q,"door":"north","exit":%t}`, ann.str("tickets.0.ticket_id"), exit)).is(201)
 	}
 	changes(1).fields(fields{"items.0.tickets.0.last_scan.door": "north", "items.0.tickets.0.last_scan.exit": true}).present("items.0.tickets.0.checked_in_at")
 	h.delete("/v1/bookings/" + bob.str("booking_id")).is(200)
@@ -157,7 +159,7 @@ func followMultiEventBooking(h *testServer) {
 	code := h.settled(booking).at("code")
 	list := "/v1/events/" + second + "/door-list"
 	page := h.get(list).is(200).count("items", 1).fields(fields{"items.0.buyer_name": "Ann Lée", "items.0.booking_code": code})
-	h.post("/v1/checkins", fmt.Sprintf(`{"ticket":%q,"door":"north"}`, page.str("items.0.tickets.0.ticket_id"))).is(201).field("event_id", second)
+	h.post("/v1/checkins", fmt.Sprintf(`{"event_id":"`+second+`","ticket":%q,"door":"north"}`, page.str("items.0.tickets.0.ticket_id"))).is(201).field("event_id", second)
 	page = h.get(list+"?after="+page.str("next")).is(200).field("items.0.tickets.0.last_scan.door", "north")
 	h.delete(booking).is(200)
 	h.get(list+"?after="+page.str("next")).is(200).count("items", 1).count("items.0.tickets", 0)
@@ -188,7 +190,7 @@ func TestCodesOfTickets(t *testing.T) {
 func TestTheListForTheDoor(t *testing.T) {
 	h := newServer(t)
 	_, tickets := h.tickets("=<b>ada", "s0", "s1")
-	h.post("/v1/checkins", fmt.Sprintf(`{"ticket":%q,"door":"north"}`, tickets[0]["ticket"])).is(201)
+	h.post("/v1/checkins", fmt.Sprintf(`{"event_id":"`+testEventID+`","ticket":%q,"door":"north"}`, tickets[0]["ticket"])).is(201)
 	const list = testEvent + "/tickets"
 	next := h.get(list+"?limit=1").is(200).field("items.0.door", "north").str("next")
 	h.get(list+"?limit=1&after="+next).is(200).field("items.0.seat_id", "s1").field("next", nil)
@@ -232,7 +234,7 @@ func TestLostTicket(t *testing.T) {
 	h = newServer(t, onEngine(enginetest.OpenOnDisk(t, enginetest.WithConfig(restored))))
 	id := sold.str("tickets.0.ticket_id")
 	list := h.get(testEvent + "/door-list").is(200)
-	h.post("/v1/checkins", fmt.Sprintf(`{"ticket":%q}`, id)).fails(422, "ticket_invalid").field("lost", true).occurs("not issued", 0)
+	h.post("/v1/checkins", fmt.Sprintf(`{"event_id":"`+testEventID+`","ticket":%q}`, id)).fails(422, "ticket_invalid").field("lost", true).occurs("not issued", 0)
 	if id < list.str("lost.0.from") || id > list.str("lost.0.to") {
 		t.Errorf("%s is not in %v", id, list.at("lost"))
 	}

@@ -27,7 +27,7 @@ func TestNewStartNamesTheEndsThatStay(t *testing.T) {
 func TestNewDateNamesUsedTickets(t *testing.T) {
 	h := newServer(t)
 	_, signed := h.tickets("ada", "s0", "s1")
-	h.post("/v1/checkins", `{"ticket":"`+signed[0]["ticket_id"].(string)+`"}`).is(201)
+	h.post("/v1/checkins", `{"event_id":"`+testEventID+`","ticket":"`+signed[0]["ticket_id"].(string)+`"}`).is(201)
 	h.patch(testEvent, `{"show_time":"20:30"}`).is(200).warns("warnings")
 	h.patch(testEvent, `{"event_date":"2030-06-01"}`).is(200).warns("warnings", "checkins|1 ticket")
 }
@@ -41,7 +41,7 @@ func TestTimeZoneIsCorrected(t *testing.T) {
 	h.get(studioEvent).fields(fields{"timezone": "Asia/Tokyo", "show_time": "19:30", "starts_at": "2099-05-10T10:30:00Z", "offsale_at": "2099-05-10T15:00:00Z"})
 	h.get("/v1/events?series=run").field("items.0.starts_at", "2099-05-10T10:30:00Z")
 	h.get(studioEvent + "/vouchers").has("2099-05-01T19:00:00+09:00")
-	h.post("/v1/checkins", `{"ticket":"`+booking.str("tickets.0.ticket_id")+`"}`).is(201)
+	h.post("/v1/checkins", `{"event_id":"`+booking.str("event_id")+`","ticket":"`+booking.str("tickets.0.ticket_id")+`"}`).is(201)
 
 	h.patch(studioEvent, `{"timezone":"Europe/London","offsale_at":"2099-05-10 19:00","vouchers":{"EARLY":{"valid_until":"2099-05-01 12:00"}}}`).is(200).
 		field("offsale_at", "2099-05-10T18:00:00Z").warns("warnings")

@@ -77,7 +77,7 @@ func (w *rightsWorld) fill(venue string, size int, event, queued, invited, full 
 		sell(w.create(engine.EventSpec{VenueID: venue, EventDate: date, ChartID: "small", Prices: prices}), holder, []string{"s0"})
 		booking := sell(event, holder, seat())
 		if i%3 == 0 {
-			must(w.e.CheckIn(ctx, engine.CheckinRequest{Ticket: must(w.e.SignedTickets(ctx, booking))[0].Signed}))
+			must(w.e.CheckIn(ctx, engine.CheckinRequest{Ticket: must(w.e.SignedTickets(ctx, booking))[0].Signed, EventID: event}))
 			must(w.e.Block(ctx, engine.BlockRequest{EventID: event, SeatIDs: seat()}))
 		}
 		hold(event, holder, seat())

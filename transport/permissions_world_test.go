@@ -41,11 +41,13 @@ func (w *rightsWorld) ticketCode() asked {
 }
 
 func (w *rightsWorld) scan() asked {
-	return asked{path: "/v1/checkins", body: fmt.Sprintf(`{"ticket":%q}`, w.ticket().Signed)}
+	ticket := w.ticket()
+	return asked{path: "/v1/checkins", body: fmt.Sprintf(`{"ticket":%q,"event_id":%q}`, ticket.Signed, ticket.EventID)}
 }
 
 func (w *rightsWorld) checkin() asked {
-	c := must(w.e.CheckIn(w.Context(), engine.CheckinRequest{Ticket: w.ticket().Signed}))
+	ticket := w.ticket()
+	c := must(w.e.CheckIn(w.Context(), engine.CheckinRequest{Ticket: ticket.Signed, EventID: ticket.EventID}))
 	return asked{path: "/v1/checkins/" + c.CheckinID}
 }
 

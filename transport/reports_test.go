@@ -14,7 +14,7 @@ func TestReportOfAnEvent(t *testing.T) {
 	_, tickets := h.tickets("ada", "s0", "s2")
 	cancelled, _ := h.tickets("bob", "s4")
 	h.delete(cancelled).is(200)
-	h.post("/v1/checkins", fmt.Sprintf(`{"ticket":%q,"door":"=1+1"}`, tickets[0]["ticket"])).is(201)
+	h.post("/v1/checkins", fmt.Sprintf(`{"event_id":"`+testEventID+`","ticket":%q,"door":"=1+1"}`, tickets[0]["ticket"])).is(201)
 
 	h.get(testEvent+"/report?by=category&consistency=linearizable").is(200).count("items", 2).
 		has(`"items":[{"key":"gold","name":"gold","tickets":2,"checked_in":1,"capacity":10,"bookings":1,"paid":{"amount":15000,"currency":"EUR"},"refunded":{"amount":5000,`)

@@ -42,7 +42,7 @@ var retriedWrites = []retriedWrite{
 	{"cancelAll", "DELETE", "/v1/bookings/{paid}", "", "cancelled_at"},
 	{"payOut", "POST", "/v1/bookings/{paid}/payout", `{}`, "version"},
 	{"correctOrder", "PATCH", "{booking}", `{"names":{"s0":"Bo"}}`, "version"},
-	{"checkIn", "POST", "/v1/checkins", `{"ticket":"{ticket}"}`, "checkin_id"},
+	{"checkIn", "POST", "/v1/checkins", `{"event_id":"` + testEventID + `","ticket":"{ticket}"}`, "checkin_id"},
 	{"takeBack", "DELETE", "{booking}/resale?seat_id=s6", "", "booking_id"},
 	{"giveBack", "POST", "{booking}/resale", `{"seat_ids":["s6"]}`, "booking_id"},
 	{"cancel", "POST", "{booking}/cancel", `{"seat_ids":["s2"]}`, "version"},

@@ -43,7 +43,7 @@ func scopedObjects(t *testing.T, e *engine.Engine, venue string) map[string]stri
 	check(err)
 	tickets, err := e.SignedTickets(ctx, booking.BookingID)
 	check(err)
-	checkin, err := e.CheckIn(ctx, engine.CheckinRequest{Ticket: tickets[0].Signed})
+	checkin, err := e.CheckIn(ctx, engine.CheckinRequest{Ticket: tickets[0].Signed, EventID: tickets[0].EventID})
 	check(err)
 	_, err = e.RecordDispute(ctx, ledger.DisputeRequest{BookingID: booking.BookingID, DisputeID: "case-1", Status: "open"})
 	check(err)

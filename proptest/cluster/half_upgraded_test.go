@@ -71,7 +71,7 @@ func TestClusterHalfUpgradedBoxOffice(t *testing.T) {
 	tickets := slices.Concat(c.changeAtBoth(0, old, upgraded), c.changeAtBoth(2, upgraded, old))
 	c.finishUpgrade(released, upgraded)
 	for _, ticket := range tickets {
-		c.must(old, process.Post("/v1/checkins", `{"ticket":"`+ticket+`"}`))
+		c.must(old, process.Post("/v1/checkins", `{"event_id":"`+process.Events[0]+`","ticket":"`+ticket+`"}`))
 	}
 }
 
@@ -232,7 +232,7 @@ func (c *cluster) newCalls(n *process.Node, booking string) []process.Request {
 		process.Post("/v1/bookings", `{"hold_id":"`+hold+`","payment":{"method":"sandbox"},"order_reference":"W-1"}`),
 		process.Post("/v1/bookings/import", `{"items":[{"event_id":"`+process.Events[0]+`","seat_ids":["8-4"],"order_reference":"old-1"}]}`),
 		{Method: http.MethodPatch, Path: booking, Body: `{"email":"ada@example.org"}`},
-		process.Post("/v1/checkins", `{"ticket":"`+tickets.Items[0].Ticket+`"}`),
+		process.Post("/v1/checkins", `{"event_id":"`+process.Events[0]+`","ticket":"`+tickets.Items[0].Ticket+`"}`),
 		process.Post(booking+"/move", `{"seats":{"0-2":"8-5"}}`),
 		process.Post(booking+"/resale", `{"seat_ids":["0-3"]}`),
 		process.Post(c.soldOut(n)+"/waitlist", `{"holder_id":"ada","quantity":2}`),

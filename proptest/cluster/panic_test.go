@@ -73,7 +73,7 @@ func (r *panicRun) scan(api process.API, door string) process.Request {
 	var tickets struct{ Items []struct{ Ticket string } }
 	booking := r.mustBuy(api, process.Events[0])
 	api.Must(r.t, 200, process.Get("/v1/bookings/"+booking+"/tickets"), &tickets)
-	scan := process.Post("/v1/checkins", fmt.Sprintf(`{"ticket":%q,"door":%q}`, tickets.Items[0].Ticket, door))
+	scan := process.Post("/v1/checkins", fmt.Sprintf(`{"event_id":%q,"ticket":%q,"door":%q}`, process.Events[0], tickets.Items[0].Ticket, door))
 	scan.Key = "scan-" + booking
 	return scan
 }

@@ -27,7 +27,7 @@ func (w *world) scanTicket(t *ticket) {
 	if property.OneIn(w, 2) {
 		i = w.Roll(len(t.codes))
 	}
-	r := engine.CheckinRequest{Ticket: t.codes[i].id, Door: w.inTurn("", "north", "south"), IdempotencyKey: w.unique("key")}
+	r := engine.CheckinRequest{Ticket: t.codes[i].id, EventID: t.night.id, Door: w.inTurn("", "north", "south"), IdempotencyKey: w.unique("key")}
 	later := t.codes[i+1:]
 	admits := len(later) == 0
 	if property.OneIn(w, 2) {
@@ -39,7 +39,6 @@ func (w *world) scanTicket(t *ticket) {
 		what = "pass"
 		later = nil
 		r.Ticket = property.Pick(w, t.pass.ids...)
-		r.EventID = t.night.id
 		admits = r.Ticket == t.pass.id() && !t.offPass
 	}
 	var why reasons

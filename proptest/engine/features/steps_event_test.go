@@ -187,7 +187,7 @@ func (w *world) cancelEvent(n *night) {
 	// so with inBubble they always win.
 	for _, o := range where(orders, (*order).isFrozen) {
 		for _, t := range where(o.with(valid), func(t *ticket) bool { return t.night != n }) {
-			_, err := w.e.CheckIn(staff, engine.CheckinRequest{Ticket: t.id()})
+			_, err := w.e.CheckIn(staff, engine.CheckinRequest{Ticket: t.id(), EventID: t.night.id})
 			need(err != nil, "a ticket of the cancelled booking %s admits to %s", o.bookingID, t.night.id)
 		}
 	}

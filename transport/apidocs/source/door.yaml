@@ -10,6 +10,9 @@ tags:
     others get 409 [`already_checked_in`](/docs/api/errors#already_checked_in) with the time and place of the check-in. This applies
     even seconds later at the same door, because two people can carry copies of the same code.
 
+    Send `event_id` to name the event at the door. Without it, a ticket admits only on its event's date, or from 3 hours before the
+    `show_time` to 10 hours after it, unless the key's scope is that one event. Other tickets get `ticket_foreign`, and stay unused.
+
     Give each scan an `Idempotency-Key`, and reuse it if you retry after a lost response. The retry then returns the original
     check-in instead of counting as a second scan.
 
@@ -466,7 +469,7 @@ components:
       properties:
         ticket: {type: string, minLength: 1, description: 'The scanned text, or a manually entered `ticket_id` or `pass_id`.'}
         door: {type: string, maxLength: 64, description: The name of the door.}
-        event_id: {type: string, minLength: 1, description: 'The event that this door admits to. Tickets for other events are rejected. By default, any event is accepted, and a [season pass](#season-passes) is for that day.'}
+        event_id: {type: string, minLength: 1, description: 'The event that this door admits to. Tickets for other events are rejected. Without it, a ticket or a [season pass](#season-passes) admits only around the day of its event.'}
         exit: {type: boolean, default: false, description: 'The holder [leaves](#exit-and-re-entry).'}
         scanned_at: {type: string, description: 'The time of an earlier offline scan, at most 7 days ago. If the ticket has got a new ID since the door''s list was made, the scan counts for that one, unless the ticket was reissued before the scan, or twice since the list was made.'}
     Checkin:

@@ -805,7 +805,7 @@ ticket_foreign:
   status: 409
   title: The ticket is for a different event
   group: At the door
-  cause: 'The ticket is for an event other than `event_id`, or for a venue outside the key''s scope. `detail` names the ticket''s event.'
+  cause: 'The ticket is for an event other than `event_id`, for another day if the scan names no event, or for a venue outside the key''s scope. `detail` names the ticket''s event.'
   do: 'Direct the person to the correct entrance or date.'
 ticket_invalid:
   status: 422

@@ -32,7 +32,7 @@ type CheckinCmd struct {
 }
 
 type checkinScanCmd struct {
-	Event   string `placeholder:"ID" help:"The event at this door. Tickets for other events are refused."`
+	Event   string `placeholder:"ID" help:"The event at this door. Tickets for other events are refused. Default: any event of today."`
 	Door    string `placeholder:"NAME" help:"The name of this door."`
 	Exit    bool   `help:"Scan the people who leave, so that their tickets admit once more."`
 	Offline string `placeholder:"DIR" help:"Work without a server, from the directory that usher tickets download created."`
@@ -54,6 +54,9 @@ func (c *checkinScanCmd) Run(ctx context.Context, t *cli.Term) error {
 		return fmt.Errorf("--offline: %w", err)
 	}
 	defer scanner.Close()
+	if listed := downloadedEvent(c.Offline).EventID; c.Event != "" && listed != "" && listed != c.Event {
+		return fmt.Errorf("--offline %s has the tickets of %s, not of --event %s", c.Offline, listed, c.Event)
+	}
 	return scanInput(ctx, t, func(_ context.Context, text string) (*engine.Checkin, error) {
 		return scanner.CheckIn(text, c.Door, c.Exit)
 	})
@@ -87,7 +90,8 @@ func scanInput(ctx context.Context, t *cli.Term, checkIn checkInFunc) error {
 		case errors.As(err, &refused):
 			t.Line("NO  %s", refused.Why)
 		case errors.As(err, &problem) && refusesOnlyTicket(problem.Status):
-			t.Line("NO  %s", withCheckin(problem.Detail, problem.CheckinID))
+			why := strings.Replace(problem.Detail, "name it as event_id", "name it with --event", 1)
+			t.Line("NO  %s", withCheckin(why, problem.CheckinID))
 		default:
 			return err
 		}
@@ -172,7 +176,8 @@ func (c *checkinSendCmd) Run(ctx context.Context, t *cli.Term) error {
 	local := venueTime(c.Folder)
 	for _, scan := range scans {
 		key := sha256.Sum256([]byte(scan.At.Format(time.RFC3339Nano) + scan.Door + scan.Ticket))
-		accepted, err := postCheckin(ctx, server.Keyed(hex.EncodeToString(key[:])), checkinBody{Ticket: scan.Ticket, Door: scan.Door, Scanned: scan.At, Exit: scan.Exit})
+		body := checkinBody{Ticket: scan.Ticket, Door: scan.Door, Event: scan.Listed.EventID, Scanned: scan.At, Exit: scan.Exit}
+		accepted, err := postCheckin(ctx, server.Keyed(hex.EncodeToString(key[:])), body)
 		if problem, ok := errors.AsType[*client.Problem](err); ok && refusesUploadedScan(problem.Status) {
 			refused++
 			t.Line("%s  %s  %s", cli.Time(local(scan.At)), cmp.Or(placeOf(&scan.Listed), scan.Ticket), problem.Detail)

@@ -189,12 +189,20 @@ func (e *refusedScanError) Error() string { return e.Why }
 // venueTime returns a function that converts times to the time zone of the directory's event. Earlier releases did not download the
 // event. In that case it uses the zone of this machine, which stands at the venue's door.
 func venueTime(folder string) func(time.Time) time.Time {
-	var event engine.Event
-	data, err := os.ReadFile(filepath.Join(folder, eventFile))
-	if err != nil || json.Unmarshal(data, &event) != nil {
+	event := downloadedEvent(folder)
+	if event.EventID == "" {
 		return time.Time.Local
 	}
 	return event.Local
+}
+
+// downloadedEvent returns the directory's event, or the zero value if it has none.
+func downloadedEvent(folder string) (event engine.Event) {
+	data, err := os.ReadFile(filepath.Join(folder, eventFile))
+	if err != nil || json.Unmarshal(data, &event) != nil {
+		return engine.Event{}
+	}
+	return event
 }
 
 // Close closes the file of the scans.

@@ -183,8 +183,8 @@ settled
 post "/v1/bookings/$uli/payout" '{"by":"till-1","with":"cash"}'
 post "/v1/bookings/$uli/reissue" '{}'
 signed=$("$usher" tickets show "$uli" | sed -n '/^eyJ/p' | sed -n 1p)
-post /v1/checkins '{"ticket":"'$signed'","door":"north"}'
-post /v1/checkins '{"ticket":"'$signed'","door":"north","exit":true}'
+post /v1/checkins '{"ticket":"'$signed'","event_id":"'$gala'","door":"north"}'
+post /v1/checkins '{"ticket":"'$signed'","event_id":"'$gala'","door":"north","exit":true}'
 closed=$(curl -sSf "$api/v1/till/report?seller=till-1" | field to)
 post /v1/till/closings '{"seller":"till-1","to":"'$closed'","counts":[{"method":"cash","currency":"EUR","float":10000,"counted":16950}]}'
 

@@ -21,9 +21,7 @@ import (
 // NightAt returns the event for which a pass is scanned at a time. pass is a result of FindPass. The event is the first of these that
 // applies: the one with eventID, the only event in the caller's scope, or the booking's night at the time of the scan.
 func NightAt(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef, eventID string, at time.Time) (*catalog.Event, error) {
-	if caller := first.Catalog.Identity(ctx); eventID == "" && caller.Limited() && len(caller.Events) == 1 {
-		eventID = caller.Events[0]
-	}
+	eventID = cmp.Or(eventID, onlyEventInScope(ctx, first))
 	if eventID == "" {
 		return nightOfDay(ctx, first, pass, at)
 	}
@@ -91,16 +89,4 @@ func passCovers(v txn.View, booking uint32) (included, isGivenUp bool) {
 		return true, false
 	}
 	return true, v.Seats().NightOf(v.No, booking).End != 0 // End is set once the night has left the booking
-}
-
-// isDayOf reports whether a scan at a time belongs to an event: on the event's date, or from 3 hours before its show time to 10 hours
-// after it, which may cross midnight. A night that is sold to late arrivals also lasts until its sale ends.
-func isDayOf(ref *catalog.Event, at time.Time) bool {
-	s := &ref.Settings
-	since := at.Sub(s.StartsAt)
-	saleEnd, _ := s.ChosenOffsale()
-	sellsToLateArrivals := s.OffsaleBeforeSeconds != nil && since >= 0 && at.Before(saleEnd)
-	isSameDate := s.Local(at).Format(time.DateOnly) == s.EventDate
-	isNearShowTime := s.ShowTime != "" && since > -3*time.Hour && since < 10*time.Hour
-	return isSameDate || isNearShowTime || sellsToLateArrivals
 }

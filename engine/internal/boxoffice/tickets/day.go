@@ -1,0 +1,44 @@
+package tickets
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+)
+
+// CheckDay returns ErrForeign if a scan that names no event would use up a ticket for another day. keyHash is that of the scan's
+// idempotency key: the retry of a check-in gets its first response, however late it comes.
+func CheckDay(ctx context.Context, ref *catalog.Event, at time.Time, keyHash [16]byte) error {
+	if isDayOf(ref, at) || onlyEventInScope(ctx, ref) == ref.ID {
+		return nil
+	}
+	return txn.Local(ctx, ref, func(v txn.View) error {
+		if v.Office.HasCheckinWith(v.No, keyHash) {
+			return nil
+		}
+		return fmt.Errorf("%w: %s (%s) is on another day. To admit to it, name it as event_id", ErrForeign, ref.ID, ref.Settings.Title())
+	})
+}
+
+// onlyEventInScope returns the id of the one event to which the caller is limited, or "".
+func onlyEventInScope(ctx context.Context, ref *catalog.Event) string {
+	if caller := ref.Catalog.Identity(ctx); caller.Limited() && len(caller.Events) == 1 {
+		return caller.Events[0]
+	}
+	return ""
+}
+
+// isDayOf reports whether a scan at a time belongs to an event: on the event's date, or from 3 hours before its show time to 10 hours
+// after it, which may cross midnight. A night that is sold to late arrivals also lasts until its sale ends.
+func isDayOf(ref *catalog.Event, at time.Time) bool {
+	s := &ref.Settings
+	since := at.Sub(s.StartsAt)
+	saleEnd, _ := s.ChosenOffsale()
+	sellsToLateArrivals := s.OffsaleBeforeSeconds != nil && since >= 0 && at.Before(saleEnd)
+	isSameDate := s.Local(at).Format(time.DateOnly) == s.EventDate
+	isNearShowTime := s.ShowTime != "" && since > -3*time.Hour && since < 10*time.Hour
+	return isSameDate || isNearShowTime || sellsToLateArrivals
+}
