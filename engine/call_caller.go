@@ -25,8 +25,8 @@ type Caller struct {
 	// Holder is the only holder that the caller may act for. Package transport enforces this, not the engine, and treats a caller
 	// with a Holder and no Identity as a buyer. Prefer [BuyerCaller], which is also safe with an empty id.
 	Holder string
-	// Identity is the authenticated identity, and limits what it may do through package transport. A caller with neither an
-	// Identity nor a Holder is trusted with everything. The engine itself applies the limits of buyers: see Limits.
+	// Identity is the authenticated identity, and limits what it may do through package transport. Its Config.Callers must
+	// return an Identity or a Holder. The engine itself applies the limits of buyers: see Limits.
 	Identity *access.Identity
 	// Address is where the request came from; the zero value if that is unknown. The guests of one network share some limits: see
 	// Limits.NetworkPercent.

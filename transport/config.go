@@ -45,8 +45,8 @@ type Config struct {
 	// Callers authenticates requests instead of Usher's own keys. An error rejects the request with a 401, or with a 403 if it is an
 	// [engine.ErrForbidden]. The error's text goes to Logger, never to the client.
 	//
-	// Return [engine.BuyerCaller] for a buyer or an anonymous visitor: an [engine.Caller] with neither an Identity nor a Holder has
-	// full access.
+	// Return [engine.BuyerCaller] for a buyer or an anonymous visitor: an [engine.Caller] with neither an Identity nor a Holder is
+	// rejected.
 	//
 	// Each organizer (a tenant) gets its own share of the Limits. If an Identity names no Organizer, all identities with the same
 	// Venues count as one organizer.

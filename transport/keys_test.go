@@ -125,7 +125,7 @@ func TestOwnCheckOfCallersEverywhere(t *testing.T) {
 		c.Callers = func(r *http.Request) (engine.Caller, error) {
 			switch {
 			case r.Header.Get("X-User") == "root":
-				return engine.Caller{}, nil
+				return engine.Caller{Identity: &access.Identity{Role: access.Admin}}, nil
 			case r.Header.Get("Authorization") == "Bearer of-the-shop's-own":
 				return engine.Caller{Name: "ann", Holder: "ann", Identity: &access.Identity{Role: access.Buyer, Holder: "ann"}}, nil
 			}
@@ -256,7 +256,7 @@ func TestRoutesSeeHeadersThatTheOwnCheckSets(t *testing.T) {
 			if user := r.Header.Get("X-User"); user != "" {
 				r.Header.Set("Usher-Holder", user)
 			}
-			return engine.Caller{}, nil
+			return engine.Caller{Identity: &access.Identity{Role: access.Admin}}, nil
 		}
 	}))
 	path := h.book("s0")

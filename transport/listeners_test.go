@@ -104,7 +104,7 @@ func TestOwnCheckMayReadTheBody(t *testing.T) {
 			if body, _ := io.ReadAll(r.Body); !strings.Contains(string(body), "ann") {
 				return engine.Caller{}, engine.ErrForbidden
 			}
-			return engine.Caller{}, nil
+			return engine.Caller{Identity: &access.Identity{Role: access.Admin}}, nil
 		}
 	})).apiPort()
 	for i, padding := range []int{0, request.MaxBody / 2} {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/internal/live"
 )
@@ -90,7 +91,7 @@ func TestOnlyTheirOwnHolderIsFollowed(t *testing.T) {
 		c := newServer(t, config(func(c *Config) {
 			c.Callers = func(r *http.Request) (engine.Caller, error) {
 				r.Header.Set("Usher-Holder", "bob")
-				return engine.Caller{}, nil
+				return engine.Caller{Identity: &access.Identity{Role: access.Admin}}, nil
 			}
 		})).dial("")
 		c.subscribeHolder(1, "ann").response(1, "error")

@@ -29,6 +29,9 @@ func ownCheck(check func(*http.Request) (engine.Caller, error), log *slog.Logger
 	rejections := &rejectionLog{log: log}
 	return func(r *http.Request) (engine.Caller, error) {
 		caller, err := check(r)
+		if err == nil && caller.Identity == nil && caller.Holder == "" {
+			err = errNobodyNamed // as for a visitor without a session, who must not count as trusted
+		}
 		if err == nil {
 			caller, err = accepted(caller)
 		}
@@ -60,6 +63,8 @@ func (c *callers) narrowed(caller, fromContext engine.Caller) (engine.Caller, er
 	}
 	return caller, nil
 }
+
+var errNobodyNamed = errors.New("the Caller has neither a Holder nor an Identity: use engine.BuyerCaller for a visitor, and an Identity with a Role for staff")
 
 var errTwoHolders = errors.New("a buyer's Caller.Holder and Identity.Holder differ: use engine.BuyerCaller")
 

@@ -99,6 +99,8 @@ func TestEachFormOfABuyerBuys(t *testing.T) {
 func TestBuyerWithoutOneHolderMayOnlyLook(t *testing.T) {
 	for _, caller := range []engine.Caller{
 		engine.BuyerCaller(""),
+		onlyHolder(""),
+		{Name: "web"},
 		{Identity: &access.Identity{Role: access.Buyer}},
 		{Identity: &access.Identity{Holder: "ann"}},
 		{Holder: "ann", Identity: &access.Identity{Role: access.Buyer, Holder: "bob"}},

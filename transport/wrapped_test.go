@@ -332,7 +332,9 @@ func TestWrapperSeesConditionalUploads(t *testing.T) {
 	put(3, 500, 3)
 
 	// Without Unwrap, this wrapper may be an implementation that knows no conditions.
-	h = serverFor(t, transport.Config{Engine: wrapper, Callers: func(*http.Request) (engine.Caller, error) { return engine.Caller{Name: "ops"}, nil }}).Handler()
+	h = serverFor(t, transport.Config{Engine: wrapper, Callers: func(*http.Request) (engine.Caller, error) {
+		return engine.Caller{Name: "ops", Identity: &access.Identity{Role: access.Admin}}, nil
+	}}).Handler()
 	put(4, 400, 3)
 }
 
@@ -370,7 +372,9 @@ func TestSeveralEnginesFailClosed(t *testing.T) {
 	if got := status(serverFor(t, transport.Config{Engine: withKeysOf{both, second.Access()}})); got != 401 {
 		t.Errorf("with an Access method: %d", got)
 	}
-	everybody := func(*http.Request) (engine.Caller, error) { return engine.Caller{}, nil }
+	everybody := func(*http.Request) (engine.Caller, error) {
+		return engine.Caller{Identity: &access.Identity{Role: access.Admin}}, nil
+	}
 	if got := status(serverFor(t, transport.Config{Engine: both, Callers: everybody})); got != 201 {
 		t.Errorf("with Config.Callers: %d", got)
 	}
@@ -406,7 +410,9 @@ func (u unwrapping) Unwrap() *engine.Engine { return u.core }
 func TestWrapperWithOwnCallersIsNotBypassed(t *testing.T) {
 	e := enginetest.Open(t)
 	guests := "GET /v1/events/" + enginetest.Hall(t, e) + "/tickets"
-	everybody := func(*http.Request) (engine.Caller, error) { return engine.Caller{}, nil }
+	everybody := func(*http.Request) (engine.Caller, error) {
+		return engine.Caller{Identity: &access.Identity{Role: access.Admin}}, nil
+	}
 	for name, c := range map[string]struct {
 		config transport.Config
 		want   int
