@@ -61,7 +61,8 @@ func (r *ChartChange) move() events.Move {
 // that lists them, and nothing has changed. It also lists the areas that would be smaller than what is held and booked
 // there, with how many places are left.
 //
-// Blocks, channels and seat prices stay with their seats. Event.Warnings names those that are lost because the chart lacks the seats.
+// Blocks, channels and seat prices stay with their seats, also if only the ids of these change. Event.Warnings names those that are
+// lost because the chart lacks the seats.
 func (eng *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error) {
 	e := instanceOf(eng)
 	request, err := r.fingerprint()

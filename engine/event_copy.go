@@ -241,6 +241,7 @@ func (c *eventCopier) afterStep(ctx context.Context, where string, err error) er
 // lacks.
 func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error {
 	list, err := c.eng.Blocks(ctx, c.EventID)
+	newIDs := c.source.Chart.Successors(ref.Chart)
 	var missing []string
 	for _, block := range list.Items {
 		if block.Channel != "" && !slices.Contains(c.sameSeats, block.Channel) {
@@ -257,7 +258,7 @@ func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error 
 			}
 		}
 
-		seats, areas, lacking := blockedOnChart(&block, ref)
+		seats, areas, lacking := blockedOnChart(&block, ref, newIDs)
 		missing = append(missing, lacking...)
 		request.Areas = areas
 		if err := c.blockInChunks(ctx, request, seats); err != nil {
@@ -271,8 +272,10 @@ func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error 
 }
 
 // blockedOnChart returns the seats and areas of a block that the chart of the copy ref has, and the ids of those that it lacks.
-func blockedOnChart(block *BlockGroup, ref *catalog.Event) (seats []string, areas []AreaRequest, missing []string) {
+// newIDs maps ids of the source to those of the copy, where they differ.
+func blockedOnChart(block *BlockGroup, ref *catalog.Event, newIDs map[string]string) (seats []string, areas []AreaRequest, missing []string) {
 	for _, id := range block.SeatIDs {
+		id = cmp.Or(newIDs[id], id)
 		if _, has := ref.Chart.Find(id); has {
 			seats = append(seats, id)
 		} else {
@@ -280,6 +283,7 @@ func blockedOnChart(block *BlockGroup, ref *catalog.Event) (seats []string, area
 		}
 	}
 	for _, a := range block.Areas {
+		a.AreaID = cmp.Or(newIDs[a.AreaID], a.AreaID)
 		if _, has := ref.Chart.FindArea(a.AreaID); has {
 			areas = append(areas, AreaRequest{AreaID: a.AreaID, Quantity: a.Quantity})
 		} else {

@@ -45,12 +45,13 @@ func TestChartMoveNamesWhatIsLost(t *testing.T) {
 		want    []string
 		blocked [2]int // seats and places afterwards
 	}{
-		"new ids":       {[]string{"old-", "new-"}, "", []string{"blocks|Camera|: old-1", "channels.press|: old-2", "seat_prices|: old-3"}, [2]int{0, 7}},
-		"renamed seats": {[]string{"old-", "new-"}, `,"renamed":{"old-1":"new-1","old-2":"new-2","old-3":"new-3"}`, nil, [2]int{2, 7}},
+		"new ids":       {[]string{"old-", "new-", `"pit"`, `"yard"`}, "", nil, [2]int{2, 7}},
+		"another row":   {[]string{"old-", "new-", `"A"`, `"B"`}, "", []string{"blocks|Camera|: old-1", "channels.press|: old-2", "seat_prices|: old-3"}, [2]int{0, 7}},
+		"renamed seats": {[]string{"old-", "new-", `"A"`, `"B"`}, `,"renamed":{"old-1":"new-1","old-2":"new-2","old-3":"new-3"}`, nil, [2]int{2, 7}},
 		"id taken over": {[]string{"old-1", "new-1"}, `,"renamed":{"old-1":"old-3"}`, []string{"seat_prices|: old-3"}, [2]int{2, 7}},
 		"enough room":   {[]string{":10", ":7"}, "", nil, [2]int{2, 7}},
 		"smaller area":  {[]string{":10", ":5"}, "", []string{"channels.press|2 standing places|: pit"}, [2]int{2, 5}},
-		"another area":  {[]string{`"pit"`, `"yard"`}, "", []string{"blocks|3 standing places", "channels.press|4 standing places"}, [2]int{2, 0}},
+		"another area":  {[]string{`"pit","name":"Pit"`, `"yard","name":"Yard"`}, "", []string{"blocks|3 standing places", "channels.press|4 standing places"}, [2]int{2, 0}},
 		"new category":  {[]string{"Front", "Gold"}, "", []string{"prices.Gold", "categories.Front|child|press", "categories.Front|1 buyer"}, [2]int{2, 7}},
 		"renamed one":   {[]string{"Front", "Gold"}, `,"renamed_categories":{"Front":"Gold"}`, nil, [2]int{2, 7}},
 		"divided one": {

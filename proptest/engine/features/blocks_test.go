@@ -3,6 +3,7 @@ package features
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -33,6 +34,7 @@ type blockedNight struct {
 func TestFeaturesOfBlocks(t *testing.T) {
 	t.Parallel()
 	cases := property.Once("lost: seat", "lost: area", "lost: channel", "renamed: seat", "renamed: area", "renamed: channel",
+		"recognized: seat", "recognized: area", "recognized: channel",
 		"left behind: seat", "left behind: area", "left behind: channel", "ended: seat", "ended: area", "ended: channel", "restore")
 	property.Seeds(t, 3, 30, cases, inWorld(t, func(w *world) error {
 		w.open()
@@ -96,15 +98,24 @@ func (b *blockedNight) block() {
 	b.blocks = append(b.blocks, one)
 }
 
-// changeIDs gives some places new ids. Those that the request does not list as renamed count as new places.
+// changeIDs gives some places new ids. Their blocks follow whether or not the request lists them as renamed, unless the places are
+// missing from a chart in between.
 func (b *blockedNight) changeIDs() {
 	r := engine.ChartChange{EventID: b.n.id, Renamed: make(map[string]string), IdempotencyKey: b.unique("key")}
 	var lost []*block
+	returning := layout{}
 	for _, p := range pickSome(b, b.n.layout.places()) {
 		id := b.unique(p.name)
-		if p.channel == "" && countPlaces(b.n.tickets)[p] == 0 && property.OneIn(b, 2) {
+		isUnsold := p.channel == "" && countPlaces(b.n.tickets)[p] == 0
+		switch {
+		case isUnsold && property.OneIn(b, 2):
 			lost = append(lost, b.at(p)...)
-		} else {
+			returning[p] = id
+			delete(b.n.layout, p)
+			continue
+		case isUnsold && property.OneIn(b, 2):
+			b.count("recognized", b.at(p))
+		default:
 			r.Renamed[b.n.layout[p]] = id
 			b.count("renamed", b.at(p))
 		}
@@ -116,6 +127,10 @@ func (b *blockedNight) changeIDs() {
 	needWarnings(ev.Warnings, lost)
 	b.count("lost", lost)
 	b.blocks = without(b.blocks, lost)
+	if len(returning) > 0 {
+		maps.Copy(b.n.layout, returning)
+		must(b.e.ChangeChart(staff, engine.ChartChange{EventID: b.n.id, ChartID: b.store(b.n.layout.chart(b.n.names))}))
+	}
 }
 
 // changeStart moves the night to an earlier or a later day. Sometimes it corrects the time zone, and then changes it back, since the

@@ -67,7 +67,7 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 	// if prices change. It is also needed if seats are renamed in a series, because a season pass identifies its seat by the id that
 	// the seat had when it was sold.
 	changesPrices := !ref.Settings.SamePrices(next) || !sameCategories(ref.Chart, newChart)
-	renamesSeatsInSeries := len(to.Renamed) > 0 && ref.Settings.Series != ""
+	renamesSeatsInSeries := move.renames && ref.Settings.Series != ""
 	cmd.Priced = changesPrices || renamesSeatsInSeries
 	cmd.Meta, err = next.Encode()
 	if err != nil {
@@ -99,11 +99,12 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 
 // chartMove is what an event would have after its move to another chart.
 type chartMove struct {
-	sum    [32]byte           // zero for an upload
-	plan   *shard.Chart       // the encoded seating plan
-	index  *chart.Index       // of the new chart, in which existing seats keep their numbers: see chart.Grown
-	next   *settings.Settings // the event's settings on the new chart
-	merged []boxoffice.MergedCategory
+	sum     [32]byte           // zero for an upload
+	plan    *shard.Chart       // the encoded seating plan
+	index   *chart.Index       // of the new chart, in which existing seats keep their numbers: see chart.Grown
+	next    *settings.Settings // the event's settings on the new chart
+	merged  []boxoffice.MergedCategory
+	renames bool // some seat or area gets another id
 }
 
 // checkChart works out a move, and checks all that does not depend on the event's sales. It writes nothing.
@@ -116,6 +117,10 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 		return nil, err
 	}
 	if err := settings.CheckRenamedCategories(to.RenamedCategories, ref.Chart.Shown().Chart(), shown.Chart()); err != nil {
+		return nil, err
+	}
+	to.Renamed, err = renamedWithKept(ctx, ref, shown, to.Renamed)
+	if err != nil {
 		return nil, err
 	}
 
@@ -147,7 +152,7 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 	if err := checkCurrency(ctx, ref, next.Pricing().Currency()); err != nil {
 		return nil, err
 	}
-	return &chartMove{sum: sum, plan: plan, index: grown, next: next, merged: merged}, nil
+	return &chartMove{sum: sum, plan: plan, index: grown, next: next, merged: merged, renames: len(to.Renamed) > 0}, nil
 }
 
 // mergedCategories lists the categories that were renamed to an existing name, and so got its number. Numbers count from 1.

@@ -51,7 +51,7 @@ test('a move names the blocks and prices that it would lose', async (t) => {
   await createEvent(server, { seat_prices: { 'A-2': euros(99) } });
   await server.call('POST', `${PATH}/seats`, { action: 'block', seat_ids: ['A-1'], reason: 'Camera' });
   const rebuilt = structuredClone(PLAYHOUSE);
-  for (const seat of rebuilt.sections[0].rows[0].seats.slice(0, 2)) seat.seat_id = `new-${seat.seat_id}`;
+  for (const seat of rebuilt.sections[0].rows[0].seats.slice(0, 2)) Object.assign(seat, { seat_id: `new-${seat.seat_id}`, number: `10${seat.number}` });
   await server.call('PUT', '/v1/charts/playhouse', rebuilt);
   const lost = 'The block "Camera" loses 1 seat that the new chart lacks: Stalls, row A, seat 1';
   const admin = await Person.arrive(t, server);
