@@ -19,6 +19,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -39,7 +40,8 @@ type EventCopy struct {
 
 // CopyEvent creates an event with the settings, blocks, channels and vouchers of another one, on the current version of its chart.
 // The ends of blocks move with the start, and so does OffsaleAt unless Change alters it. Other times stay, but a new OnsaleAt drops
-// the presales. Channels get unknown keys unless Change gives them one, since only hashes are stored.
+// the presales. Channels get unknown keys unless Change gives them one, since only hashes are stored. A voucher for a single use
+// is copied only if that use counts for both events together, or if Vouchers names it.
 //
 // The copy is unpublished until it is complete, and stays so if it rejects a block or the vouchers. Event.Warnings says what it
 // lacks. A retry with the idempotency key completes it. Errors: ErrUnknownEvent, ErrSettingsChanged, and those of CreateEvent.
@@ -83,6 +85,7 @@ type eventCopier struct {
 	// prepare sets these fields.
 	spec      EventSpec          // the settings of the copy
 	inSpec    map[string]Voucher // the vouchers that the caller's Change was given; copyVouchers copies the source's other vouchers
+	leftOut   int                // how many vouchers for a single use the copy does not get
 	sameSeats []string           // the channels that get the seats and places that they have in the source
 
 	// These fields collect the outcome of the steps.
@@ -124,6 +127,12 @@ func (c *eventCopier) prepare(ctx context.Context) (err error) {
 	// Adapt the vouchers, the limits and the end of the sale to the copy.
 	for code, v := range spec.Vouchers {
 		spec.Vouchers[code] = c.scoped(v)
+		_, isInherited := c.inSpec[code]
+		isNamed := slices.ContainsFunc(c.Vouchers, func(named string) bool { return pricing.Code(named) == code })
+		if isInherited && !isNamed && c.wouldServeTwice(v) {
+			delete(spec.Vouchers, code)
+			c.leftOut++
+		}
 	}
 	if spec.Limits != nil && *spec.Limits == (Limits{}) {
 		spec.Limits = nil
@@ -318,6 +327,13 @@ func (c *eventCopier) scoped(v Voucher) Voucher {
 	return v
 }
 
+// wouldServeTwice reports whether a voucher for a single use could be used in both the source and the copy.
+func (c *eventCopier) wouldServeTwice(v Voucher) bool {
+	original := &c.source.Settings
+	sharesCounts := v.Scope == "series" && c.spec.Series == original.Series && c.spec.VenueID == original.VenueID
+	return v.Uses == 1 && !sharesCounts
+}
+
 // copyVouchers adds the source's remaining vouchers to the copy ref: those that the caller's Change was not given. It warns if vouchers
 // have limits whose use is counted from zero again in the copy.
 func (c *eventCopier) copyVouchers(ctx context.Context, ref *catalog.Event) error {
@@ -330,10 +346,15 @@ func (c *eventCopier) copyVouchers(ctx context.Context, ref *catalog.Event) erro
 			return err
 		}
 		for _, v := range page.Items {
-			if _, decided := c.inSpec[v.Code]; !decided {
-				list = append(list, CodedVoucher{Code: v.Code, Voucher: c.scoped(v.Voucher)})
-			} else {
+			_, decided := c.inSpec[v.Code]
+			switch {
+			case decided:
 				v.Voucher = ref.Settings.Vouchers[v.Code]
+			case c.wouldServeTwice(v.Voucher):
+				c.leftOut++
+				continue
+			default:
+				list = append(list, CodedVoucher{Code: v.Code, Voucher: c.scoped(v.Voucher)})
 			}
 			hasLimits := v.Uses+v.Tickets > 0
 			sharesCounts := v.Scope == "series" && ref.SameSeries(c.source)
@@ -345,6 +366,9 @@ func (c *eventCopier) copyVouchers(ctx context.Context, ref *catalog.Event) erro
 			break
 		}
 		q.After = page.Next
+	}
+	if c.leftOut > 0 {
+		c.warn("vouchers", "those for a single use were not copied (%d): for one use in the whole series, give them the scope series", c.leftOut)
 	}
 	if renewed > 0 {
 		c.warn("vouchers", "the limits of %d count from zero in the copy, even if they are used up in the source", renewed)

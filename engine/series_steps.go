@@ -3,14 +3,18 @@ package engine
 import (
 	"cmp"
 	"context"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/boxoffice/events"
 	"github.com/usherhq/usher/engine/internal/boxoffice/vouchers"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -28,7 +32,9 @@ type seriesStep func(*catalog.Event, *NightResult) error
 func stepOfSeries(ctx context.Context, eng *Engine, ref *catalog.Event, r *SeriesChange, out *SeriesResult) (seriesStep, error) {
 	switch {
 	case r.Settings != nil:
-		return settingsStep(ctx, eng, *r.Settings, out.Items, r.DryRun), nil
+		change := *r.Settings
+		change.Change = sharingNewVouchers(change.Change)
+		return settingsStep(ctx, eng, change, out.Items, r.DryRun), nil
 	case r.Block != nil:
 		return blockStep(ctx, eng, ref, r)
 	case r.WithdrawVouchers != nil:
@@ -37,7 +43,11 @@ func stepOfSeries(ctx context.Context, eng *Engine, ref *catalog.Event, r *Serie
 
 	// What remains is the addition of vouchers. Their codes are generated once, so that all nights get the same.
 	key := r.AddVouchers.IdempotencyKey
-	list, made, err := vouchers.WithCodes(ctx, ref, r.AddVouchers.List, idempotencyKey(ctx, "add vouchers", key))
+	given := slices.Clone(r.AddVouchers.List)
+	for i := range given {
+		given[i].Voucher = sharedByDefault(given[i].Voucher, ref.Settings.Series)
+	}
+	list, made, err := vouchers.WithCodes(ctx, ref, given, idempotencyKey(ctx, "add vouchers", key))
 	if !r.DryRun {
 		out.Made = made
 	}
@@ -52,6 +62,37 @@ func stepOfSeries(ctx context.Context, eng *Engine, ref *catalog.Event, r *Serie
 		}
 		return err
 	}, err
+}
+
+// sharedByDefault makes the limits of a voucher without a Scope count for all nights together. Otherwise a code for a single use
+// could be used once on each night.
+func sharedByDefault(v Voucher, series string) Voucher {
+	hasLimits := v.Uses > 0 || v.Tickets > 0
+	if v.Scope == "" && hasLimits && series != "" {
+		v.Scope = eventspec.ScopeSeries
+	}
+	return v
+}
+
+// sharingNewVouchers applies sharedByDefault to the vouchers that change adds to a night. It returns nil for nil.
+func sharingNewVouchers(change func(*EventSpec) error) func(*EventSpec) error {
+	if change == nil {
+		return nil
+	}
+	return func(s *EventSpec) error {
+		before := maps.Clone(s.Vouchers)
+		if err := change(s); err != nil {
+			return err
+		}
+		after := maps.Clone(s.Vouchers) // change may give every night the same map
+		for code, v := range after {
+			if _, had := before[pricing.Code(code)]; !had {
+				after[code] = sharedByDefault(v, s.Series)
+			}
+		}
+		s.Vouchers = after
+		return nil
+	}
 }
 
 // withdrawalStep returns the step that withdraws vouchers.

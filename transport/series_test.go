@@ -190,7 +190,7 @@ func TestCopyHasBlocksAndVouchers(t *testing.T) {
 	source := runNightPath(29)
 	h.patch(source, `{"offsale_at":"2080-03-29 19:00","vouchers":{"KEPT":{"percent":5},"GONE":{"percent":5}},
 		"channels":{"club":{"key":"open sesame","seat_ids":["s1"],"presale":{"from":"2020-01-01"}}}}`).is(200)
-	h.post(source+"/vouchers", `{"items":[{"code":"LISTED","amount":{"amount":500,"currency":"EUR"},"uses":1},{"code":"DROPPED","percent":5}]}`).is(200)
+	h.post(source+"/vouchers", `{"items":[{"code":"LISTED","amount":{"amount":500,"currency":"EUR"},"uses":2},{"code":"DROPPED","percent":5}]}`).is(200)
 	h.delete(source + "/vouchers/GONE").is(204)
 	h.post(source+"/seats", `{"action":"block","seat_ids":["s0","s19"],"areas":[{"area_id":"pit","quantity":5}],"reason":"House","until":"2080-03-28 12:00"}`).is(200)
 	h.claim(runNight(29), "ann", `"seat_ids":["s1"],"channel_key":"open sesame"`).is(201)

@@ -1234,7 +1234,7 @@ components:
     VoucherScope:
       type: string
       enum: [event, series]
-      description: 'With `series`, `uses` and `tickets` count over all nights of the series that have the code, and a booking of several nights is one use. Defaults to `event`.'
+      description: 'With `series`, `uses` and `tickets` count over all nights of the series that have the code, and a booking of several nights is one use. Defaults to `series` for a new voucher with such a limit in a change of several nights, and otherwise to `event`.'
     CancellationPreview:
       type: object
       description: 'What cancelling an event would do now. Sales and refunds that follow the preview change it.'

@@ -360,4 +360,4 @@ components:
       properties:
         event_date: {type: string, format: date}
         copy_blocks: {type: boolean, default: true, description: 'Copies the blocks, and the seats and places of channels.'}
-        copy_vouchers: {type: boolean, default: true}
+        copy_vouchers: {type: boolean, default: true, description: 'Vouchers for a single use are copied only if that use counts for a series that has both events.'}

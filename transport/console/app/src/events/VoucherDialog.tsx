@@ -83,7 +83,7 @@ export function VoucherDialog({ event, currency, source, onAdded, onClose }: Pro
             <NumberField label={t('Tickets in each order')} name="tickets_per_use" min={1} max={1000} placeholder={t('No limit')} value={terms.tickets_per_use} onChange={(tickets_per_use) => setTerms({ ...terms, tickets_per_use })} />
           </div>
           {event.series && (terms.uses || file) && (
-            <SelectField<'series' | ''> label={t('Orders are counted')} name="scope" value={terms.scope ? 'series' : ''} onChange={(scope) => setTerms({ ...terms, scope: scope || undefined })} options={[['series', t('For the whole series')], ['', t('For each date')]]} />
+            <SelectField<'series' | 'event'> label={t('Orders are counted')} name="scope" value={terms.scope ?? 'event'} onChange={(scope) => setTerms({ ...terms, scope })} options={[['series', t('For the whole series')], ['event', t('For each date')]]} />
           )}
           <TextField label={t('Last day')} name="valid_until" type="date" hint={t('Empty: until the sale ends.')} value={terms.valid_until ?? ''} onChange={(day) => setTerms({ ...terms, valid_until: day || undefined })} />
           {dates.fields}
