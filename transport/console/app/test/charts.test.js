@@ -42,6 +42,19 @@ test('an organiser fixes a file, and sees and deletes only their own charts', as
   await shop.page.waitForURL('**/events/club:2030-05-01');
 });
 
+test('a file with a seat twice is stored only once the person allows that', async (t) => {
+  const server = await Server.start(t);
+  const admin = await Person.arrive(t, server, { role: 'admin' });
+  await admin.open('/charts/new/upload');
+  await admin.upload('File', 'twice.csv', 'seat_id,section,row,seat,category\none,Hall,A,1,Front\ntwo,Hall,A,1,Front\n');
+  await admin.sees(/names the same seat as line 2.*tick “Allow duplicate seats”/);
+  assert.ok(await admin.page.getByRole('button', { name: 'Store chart' }).isDisabled());
+  await admin.page.getByRole('checkbox', { name: 'Allow duplicate seats' }).check();
+  await admin.press('Store chart');
+  await admin.sees('Upload a new version');
+  assert.equal((await server.call('GET', '/v1/charts')).items[0].seats, 2);
+});
+
 test('an upload shows what was detected, and stores what the person makes of it', async (t) => {
   const server = await Server.start(t);
   const admin = await Person.arrive(t, server, { role: 'admin' });

@@ -61,7 +61,9 @@ test('missing labels and names that look alike are warnings, unless two tickets 
   assert.deepEqual(found(changeRows(hall(), (_, i) => ({ name: ['', 'B', 'b.'][i] }))), ['error similar-labels 5', 'warning no-row-name 5', 'warning similar-rows 5']);
   assert.deepEqual(found(changeRows(hall({ rows: 1 }), () => ({ name: '' }))), []);
   const categories = [{ name: 'Standard' }, { name: 'ｓtandard' }];
-  assert.deepEqual(findProblems({ ...withRows(hall(), [line(1, 99)], { section: ' stalls' }), categories }).map(({ part, other }) => [part, other]), [['category', 'Standard'], ['section', 'Stalls']]);
+  assert.deepEqual(findProblems({ ...withRows(hall(), [line(1, 99)], { section: ' stalls' }), categories }).map(({ kind, part, other }) => [kind, part, other]), [
+    ['similar-labels', 'section', undefined], ['similar-name', 'category', 'Standard'], ['similar-name', 'section', 'Stalls'],
+  ]);
 });
 
 test('deleting the seats that overlap leaves those below them', () => {
