@@ -26,10 +26,11 @@ import (
 type Draw struct {
 	Commitment string     `json:"commitment"` // hex; public from the beginning
 	Done       bool       `json:"done"`
-	Seed       string     `json:"seed,omitempty"`   // hex
-	Digest     string     `json:"digest,omitempty"` // hex
-	Entrants   int        `json:"entrants"`         // how many took part
-	At         *time.Time `json:"at,omitempty"`     // when the draw began
+	Seed       string     `json:"seed,omitempty"`    // hex
+	Entropy    string     `json:"entropy,omitempty"` // hex; added when the lobby had closed. Draws from before cluster version 19 have none
+	Digest     string     `json:"digest,omitempty"`  // hex
+	Entrants   int        `json:"entrants"`          // how many took part
+	At         *time.Time `json:"at,omitempty"`      // when the draw began
 }
 
 // DrawOf returns the draw of an event's waiting room. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
@@ -50,6 +51,7 @@ func (eng *Engine) DrawOf(ctx context.Context, eventID string) (Draw, error) {
 	if info.Done {
 		at := unixMilli(info.At)
 		draw.Seed = hex.EncodeToString(info.Seed[:])
+		draw.Entropy = hex.EncodeToString(info.Entropy.Bytes())
 		draw.Digest = hex.EncodeToString(info.Digest[:])
 		draw.Entrants = int(info.Entrants)
 		draw.At = &at

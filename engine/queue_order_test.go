@@ -69,6 +69,9 @@ func checkDraw(t *testing.T, e *engine.Engine, event, commitment string, d engin
 	if sum := sha256.Sum256(seed); err != nil || d.Commitment != commitment || hex.EncodeToString(sum[:]) != commitment || d.Entrants != len(tickets) {
 		t.Fatalf("%+v, %v", d, err)
 	}
+	if len(d.Entropy) != 64 {
+		t.Errorf("the leader has added the entropy %q", d.Entropy)
+	}
 	var list bytes.Buffer
 	noError(t, e.WriteEntrants(t.Context(), event, &list))
 	rows, err := csv.NewReader(&list).ReadAll()

@@ -2,6 +2,7 @@ package raftfsm
 
 import (
 	"context"
+	"crypto/rand"
 	"math"
 	"time"
 
@@ -40,11 +41,8 @@ var timers = []dueTimer{
 		},
 	},
 	{
-		at: func(t shard.DueTimes) int64 { return t.Rooms },
-		step: func(m *machine.Seats) command.Command {
-			// With Shared, the limit applies to all rooms together instead of to each room. Older cluster versions lack that option.
-			return &waitroom.Admit{Limit: stepLimit, Shared: m.State.Version() >= shard.IsolationVersion}
-		},
+		at:   func(t shard.DueTimes) int64 { return t.Rooms },
+		step: roomsStep,
 	},
 	{
 		at: func(t shard.DueTimes) int64 { return t.Office },
@@ -52,6 +50,16 @@ var timers = []dueTimer{
 			return &boxoffice.Step{Limit: stepLimit}
 		},
 	},
+}
+
+// roomsStep returns the step of the waiting rooms, with the options that the cluster version has. Every step carries entropy, because
+// a lobby may close between the proposal and its application.
+func roomsStep(m *machine.Seats) command.Command {
+	step := &waitroom.Admit{Limit: stepLimit, Shared: m.State.Version() >= shard.IsolationVersion}
+	if m.State.Version() >= waitroom.EntropyVersion {
+		_, _ = rand.Read(step.Entropy[:]) // it never fails
+	}
+	return step
 }
 
 // proposeDue is the leader's job that proposes what is due, in entries of limited size. It returns the time until more is due, or 0

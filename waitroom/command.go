@@ -138,14 +138,21 @@ func (c *Enter) apply(rs *Rooms, now int64) (r Result) {
 type Admit struct {
 	Limit  uint32 // the most tickets that one room admits, and the most admissions that it ends
 	Shared bool   // whether the rooms share the limit, so that the work does not grow with their number
+
+	// Entropy goes into the draws that have none yet. It must be fresh in each command, and requires Shared.
+	Entropy Entropy
 }
 
 var (
-	opAdmit       = opcode.Define[Admit](opcode.Op{Number: 26, Since: 3, LeaderOnly: true})
-	opAdmitShared = opcode.Define[Admit](opcode.Op{Number: 120, Since: 10, LeaderOnly: true})
+	opAdmit        = opcode.Define[Admit](opcode.Op{Number: 26, Since: 3, LeaderOnly: true})
+	opAdmitShared  = opcode.Define[Admit](opcode.Op{Number: 120, Since: 10, LeaderOnly: true})
+	opAdmitEntropy = opcode.Define[Admit](opcode.Op{Number: 121, Since: EntropyVersion, LeaderOnly: true})
 )
 
 func (c *Admit) Op() *opcode.Op {
+	if c.Entropy != (Entropy{}) {
+		return opAdmitEntropy
+	}
 	if c.Shared {
 		return opAdmitShared
 	}
@@ -155,7 +162,10 @@ func (c *Admit) Op() *opcode.Op {
 func (c *Admit) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Limit)
 	if f.Reading() {
-		c.Shared = f.Variant() == opAdmitShared.Number
+		c.Shared = f.Variant() != opAdmit.Number
+	}
+	if f.Variant() == opAdmitEntropy.Number {
+		f.Array(c.Entropy[:])
 	}
 }
 
@@ -168,6 +178,8 @@ func (c *Admit) apply(rs *Rooms, now int64) (r Result) {
 	if c.Shared {
 		step = rs.StepShared
 	}
+	rs.entropy = c.Entropy
 	r.Count, r.More = step(now, int(min(c.Limit, maxLimit)))
+	rs.entropy = Entropy{}
 	return r
 }

@@ -1,6 +1,7 @@
 package waitroom
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"hash"
 	"math/bits"
@@ -14,8 +15,7 @@ import (
 // lane, the general queue or a priority queue, and the draw gives it a slot: its fixed index in that lane.
 //
 // Anyone can verify the result. A seed is chosen when the room is made, and only its SHA-256 is public until the draw is done. The
-// shuffle depends on the seed and on the ids of all entrants. So nobody can choose a seed to suit the entrants, and somebody who
-// knows the seed cannot pick a lucky id without knowing all the entrants to come.
+// shuffle depends on the seed, on the ids of all entrants, and on an Entropy that enters the log only once the lobby has closed.
 
 // continueDraw does the next piece of the room's draw, if one is in progress. A draw has two stages: it lists the entrants, and then
 // shuffles the list and gives out the slots. A lobby can hold millions of tickets, and seat claims wait while this runs, so each call
@@ -25,6 +25,7 @@ func (r *Room) continueDraw(concurrentDraws uint32) {
 		return
 	}
 	if r.listed < r.entrants {
+		r.drawEntropy = cmp.Or(r.drawEntropy, r.rooms.entropy)
 		r.listEntrants(max(scanPiece/concurrentDraws, 1))
 	} else {
 		r.drawSlots(max(drawPiece/concurrentDraws, 1))
@@ -110,13 +111,28 @@ func (r *Room) addEntrant(number uint32) {
 
 // seedDraw ends the listing, and creates the shuffle's generator: ChaCha8, as specified by C2SP's chacha8rand.
 func (r *Room) seedDraw() {
-	r.draw.rng = rand.NewChaCha8(drawKey(r.seed, r.drawDigest))
+	r.draw.rng = rand.NewChaCha8(drawKey(r.seed, r.drawDigest, r.drawEntropy))
 	r.draw.hash = nil
 }
 
-// drawKey returns the generator's key, SHA-256("usher draw 1\n" ‖ seed ‖ digest).
-func drawKey(seed, digest [32]byte) [32]byte {
-	return sha256.Sum256(slices.Concat([]byte("usher draw 1\n"), seed[:], digest[:]))
+// drawKey returns the generator's key, SHA-256("usher draw 1\n" ‖ seed ‖ digest ‖ entropy).
+func drawKey(seed, digest [32]byte, entropy Entropy) [32]byte {
+	return sha256.Sum256(slices.Concat([]byte("usher draw 1\n"), seed[:], digest[:], entropy.Bytes()))
+}
+
+// Entropy is the randomness that a draw takes from its first step. Commands of any kind can close a lobby, but only an Admit runs the
+// draw, so no backup of an open lobby has this value. It is zero in the draws from before EntropyVersion.
+type Entropy [32]byte
+
+// EntropyVersion is the first cluster version in which an Admit carries an Entropy.
+const EntropyVersion = 19
+
+// Bytes returns the value as it is hashed and published, which is nil for the zero value.
+func (e Entropy) Bytes() []byte {
+	if e == (Entropy{}) {
+		return nil
+	}
+	return e[:]
 }
 
 // drawSlots is the second stage. It continues the shuffle for up to limit more entrants, and gives each of them a slot.

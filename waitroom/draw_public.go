@@ -6,8 +6,8 @@ import (
 )
 
 // This file publishes a finished draw, the random order of the buyers who came before a room's opening, and lets anyone repeat it. A
-// verifier checks the seed against the commitment, passes the seed and the entrants to Redraw, and compares the ordinals. An ordinal
-// is a ticket's fixed number in its lane (the general queue or a priority queue), counted from 1.
+// verifier checks the seed against the commitment, passes the seed, the entropy and the entrants to Redraw, and compares the ordinals.
+// An ordinal is a ticket's fixed number in its lane (the general queue or a priority queue), counted from 1.
 
 // Draw returns what is public about the room's draw. The seed stays secret until the draw is done.
 func (r *Room) Draw() DrawInfo {
@@ -15,6 +15,7 @@ func (r *Room) Draw() DrawInfo {
 	if r.drawAt != 0 && r.phase == Opened { // drawAt is 0 if the room has had no draw
 		info.Done = true
 		info.Seed = r.seed
+		info.Entropy = r.drawEntropy
 		info.Entrants = r.entrants
 		info.Digest = r.drawDigest
 		info.At = r.drawAt
@@ -27,6 +28,7 @@ type DrawInfo struct {
 	Commitment [32]byte // SHA-256 of the seed, public from the start
 	Done       bool     // whether every entrant has an ordinal; until then the fields below are zero
 	Seed       [32]byte
+	Entropy    Entropy
 	Entrants   uint32   // number of tickets in the draw
 	Digest     [32]byte // SHA-256 of the entrants' ids, in the order of their tickets
 	At         int64    // when the draw began, in unix ms
@@ -76,9 +78,9 @@ func (r *Room) DrawnOrdinals(skip uint32, ordinals []uint32) []uint32 {
 	return ordinals
 }
 
-// Redraw repeats a draw from its seed and its entrants, which must be in ticket order. It sets each entrant's Ordinal, and returns
-// the digest of the list.
-func Redraw(seed [32]byte, list []DrawEntry) (digest [32]byte) {
+// Redraw repeats a draw from its seed, its entropy and its entrants, which must be in ticket order. It sets each entrant's Ordinal,
+// and returns the digest of the list.
+func Redraw(seed [32]byte, entropy Entropy, list []DrawEntry) (digest [32]byte) {
 	// Hash the ids, as the room did while it listed the entrants.
 	hasher := sha256.New()
 	order := make([]uint32, len(list))
@@ -89,7 +91,7 @@ func Redraw(seed [32]byte, list []DrawEntry) (digest [32]byte) {
 	hasher.Sum(digest[:0])
 
 	// Shuffle all entrants together, whatever their lanes.
-	rng := rand.NewChaCha8(drawKey(seed, digest))
+	rng := rand.NewChaCha8(drawKey(seed, digest, entropy))
 	shuffle(rng, order, 0, uint32(len(order)))
 
 	// Number each lane's entrants in the shuffled order.

@@ -20,7 +20,7 @@ func listOf(n int) []DrawEntry {
 
 func TestDrawNeverDrifts(t *testing.T) {
 	list := listOf(10)
-	digest := Redraw([32]byte{5}, list)
+	digest := Redraw([32]byte{5}, Entropy{}, list)
 	var places []uint32
 	for _, e := range list {
 		places = append(places, e.Ordinal)
@@ -40,7 +40,7 @@ func TestDrawIsEven(t *testing.T) {
 	var at [4][4]int
 	for n := range 6000 {
 		list := listOf(4)
-		Redraw([32]byte{byte(n), byte(n >> 8)}, list)
+		Redraw([32]byte{byte(n), byte(n >> 8)}, Entropy{}, list)
 		for i, e := range list {
 			at[i][e.Ordinal-1]++
 		}
@@ -123,7 +123,48 @@ func TestGhostsKeepTheirPlaces(t *testing.T) {
 		from = r.Entrants(from, 3, func(e DrawEntry) { list = append(list, e) })
 	}
 	again := slices.Clone(list)
-	if digest := Redraw([32]byte{5}, again); digest != r.Draw().Digest || len(list) != 20 || !slices.Equal(again, list) {
+	if digest := Redraw([32]byte{5}, Entropy{}, again); digest != r.Draw().Digest || len(list) != 20 || !slices.Equal(again, list) {
 		t.Fatalf("%d entrants are drawn otherwise", len(list))
+	}
+}
+
+// Two copies of one lobby draw differently, whichever command closes it, and each draw can be repeated from what it publishes.
+func TestDrawTakesEntropyAfterTheLobbyHasClosed(t *testing.T) {
+	closers := map[string]func(*Rooms){
+		"the step": func(*Rooms) {},
+		"a join":   func(rs *Rooms) { joinMany(t, rs, opens, 100, 1, 0) },
+		"a leave":  func(rs *Rooms) { rs.Apply(opens, &Leave{Ticket: 3}) },
+		"a visit":  func(rs *Rooms) { rs.Apply(opens, &Visit{TicketRef: TicketRef{Ticket: 3}}) },
+		"a pause":  func(rs *Rooms) { rs.Apply(opens, &Set{Mask: SetState, State: Paused}) },
+		"a change": func(rs *Rooms) { rs.MoveOpening(opens, 0, 2*opens) },
+	}
+	original, _ := newRoomOf(t, newStock(), testConfig())
+	joinMany(t, original, 1, 0, 30, 0)
+	original.Apply(2, &Admit{Limit: 9, Shared: true, Entropy: Entropy{7}}) // too early for the draw
+	backup := freeze(t, original)
+
+	for name, closeLobby := range closers {
+		draw := func(entropy Entropy) (list []DrawEntry) {
+			rs := thaw(t, backup, newStock())
+			closeLobby(rs)
+			rs.Apply(opens, &Admit{Limit: 9, Shared: true, Entropy: entropy})
+			rs = thaw(t, freeze(t, rs), newStock())
+			if got := rs.Room(0).Draw(); got.Done || got.Entropy != (Entropy{}) {
+				t.Fatalf("%s: published during the draw: %+v", name, got)
+			}
+			rs.Apply(opens, &Admit{Limit: 9, Shared: true, Entropy: Entropy{8}})
+
+			published := rs.Room(0).Draw()
+			rs.Room(0).Entrants(1, 100, func(e DrawEntry) { list = append(list, e) })
+			repeated := slices.Clone(list)
+			Redraw(published.Seed, published.Entropy, repeated)
+			if published.Entropy != entropy || len(list) != 30 || !slices.Equal(repeated, list) {
+				t.Errorf("%s: the draw %+v has the places %v, repeated %v", name, published, list, repeated)
+			}
+			return list
+		}
+		if slices.Equal(draw(Entropy{1}), draw(Entropy{31: 1})) {
+			t.Errorf("%s: the backup has told the draw", name)
+		}
 	}
 }

@@ -93,6 +93,7 @@ type extras struct {
 	names         Names         // numbers the categories and ticket types in requests
 	search        partialSearch // a search for requested seats that continues in the next log entry; needs version 18
 	pacing        Pacing        // why an automatic pace is below the maximum; needs version 18
+	drawEntropy   Entropy       // set by the first step of the draw; needs EntropyVersion
 }
 
 // newRoom makes room number no, with the one event of c.

@@ -33,6 +33,7 @@ type Rooms struct {
 
 	entryWork int     // the work that the current log entry has spent on holding seats, out of its budget offerWork
 	sharing   int     // how many rooms share offerWork in the current step; 0 outside a step
+	entropy   Entropy // that of the current Admit; zero outside one
 	moved     []*Room // the rooms whose queues have moved, so that their events' waiting lists may proceed
 
 	// OnWrite, FollowVersion and FollowGuestRules set these functions.

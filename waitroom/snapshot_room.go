@@ -88,7 +88,7 @@ func (h *head) write(f *frame.Writer) {
 
 // hasExtras reports whether snapshots and digests include the headExtras.
 func (h *head) hasExtras() bool {
-	hasOwnExtras := h.channel != "" || h.takesRequests || h.pacing != Pacing{}
+	hasOwnExtras := h.channel != "" || h.takesRequests || h.pacing != Pacing{} || h.drawEntropy != Entropy{}
 	return hasOwnExtras || h.cfg.hasOptions()
 }
 
@@ -110,6 +110,7 @@ func (x headExtras) Fields(f *fields.Fields) {
 	x.search.list(f)
 	x.cfg.listOptions(f)
 	x.pacing.list(f)
+	f.Raw(x.drawEntropy[:])
 }
 
 func (c *Config) write(f *frame.Writer) {

@@ -28,7 +28,8 @@ func madeDraw(t *testing.T, n int) (engine.Draw, string) {
 		copy(list[i].ID[:], id[:])
 		list[i].Lane = uint8(i % 3 / 2)
 	}
-	digest := waitroom.Redraw(seed, list)
+	entropy := sha256.Sum256([]byte("entropy"))
+	digest := waitroom.Redraw(seed, entropy, list)
 	var b strings.Builder
 	b.WriteString("entrant,tier,place\n")
 	for _, e := range list {
@@ -36,7 +37,7 @@ func madeDraw(t *testing.T, n int) (engine.Draw, string) {
 	}
 	return engine.Draw{
 		Done: true, Commitment: hex.EncodeToString(commitment[:]), Seed: hex.EncodeToString(seed[:]),
-		Digest: hex.EncodeToString(digest[:]), Entrants: n,
+		Digest: hex.EncodeToString(digest[:]), Entropy: hex.EncodeToString(entropy[:]), Entrants: n,
 	}, b.String()
 }
 
@@ -62,14 +63,17 @@ func TestVerifyDraw(t *testing.T) {
 		list func(l []string) []string
 		want string
 	}{
-		"seed":       {draw: func(d *engine.Draw) { d.Seed = d.Digest }, want: "seed does not match the commitment"},
-		"commitment": {draw: func(d *engine.Draw) { d.Commitment = d.Seed }, want: "seed does not match the commitment"},
-		"digest":     {draw: func(d *engine.Draw) { d.Digest = d.Seed }, want: "list does not match the draw"},
-		"not hex":    {draw: func(d *engine.Draw) { d.Seed = "x" + d.Seed[1:] }, want: "seed"},
-		"undone":     {draw: func(d *engine.Draw) { d.Done = false }, want: "not taken place"},
-		"one less":   {list: func(l []string) []string { return slices.Delete(l, 9, 10) }, want: "299 entrants, the draw had 300"},
-		"swapped":    {list: func(l []string) []string { l[1], l[2] = l[2], l[1]; return l }, want: "list does not match the draw"},
-		"twice":      {list: func(l []string) []string { l[5] = l[6]; return l }, want: "twice"},
+		"seed":          {draw: func(d *engine.Draw) { d.Seed = d.Digest }, want: "seed does not match the commitment"},
+		"commitment":    {draw: func(d *engine.Draw) { d.Commitment = d.Seed }, want: "seed does not match the commitment"},
+		"digest":        {draw: func(d *engine.Draw) { d.Digest = d.Seed }, want: "list does not match the draw"},
+		"entropy":       {draw: func(d *engine.Draw) { d.Entropy = d.Seed }, want: "the draw gives"},
+		"no entropy":    {draw: func(d *engine.Draw) { d.Entropy = "" }, want: "the draw gives"},
+		"short entropy": {draw: func(d *engine.Draw) { d.Entropy = "00" }, want: "entropy"},
+		"not hex":       {draw: func(d *engine.Draw) { d.Seed = "x" + d.Seed[1:] }, want: "seed"},
+		"undone":        {draw: func(d *engine.Draw) { d.Done = false }, want: "not taken place"},
+		"one less":      {list: func(l []string) []string { return slices.Delete(l, 9, 10) }, want: "299 entrants, the draw had 300"},
+		"swapped":       {list: func(l []string) []string { l[1], l[2] = l[2], l[1]; return l }, want: "list does not match the draw"},
+		"twice":         {list: func(l []string) []string { l[5] = l[6]; return l }, want: "twice"},
 		"a place": {list: func(l []string) []string {
 			l[7] = strings.Replace(l[7], ","+field(7, 2)+"\n", ",1000\n", 1)
 			return l

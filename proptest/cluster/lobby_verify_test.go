@@ -89,7 +89,11 @@ func (l *lobby) redraw(n *process.Node) map[string]int {
 		}
 		ids = append(ids, [16]byte(id))
 	}
-	order, digest := rooms.DrawOrder([32]byte(seed), ids)
+	entropy, err := hex.DecodeString(d.Entropy)
+	if err != nil {
+		l.T.Fatal(err)
+	}
+	order, digest := rooms.DrawOrder([32]byte(seed), entropy, ids)
 	if hex.EncodeToString(digest[:]) != d.Digest || d.Entrants != len(rows) {
 		l.T.Fatalf("%d rows of digest %x, published is %+v", len(rows), digest, d)
 	}

@@ -235,6 +235,7 @@ func everyCommand() []Envelope {
 			Terms: &boxoffice.Terms{Events: []boxoffice.EventTerms{{Event: 1, HoldTerms: boxoffice.HoldTerms{Package: &boxoffice.PackageShare{First: true, Off: 4, Total: 5}}}}},
 		},
 		{Cmd: &directory.Isolate{Provisional: true}},
+		{Cmd: &waitroom.Admit{Limit: 9, Shared: true, Entropy: waitroom.Entropy{1, 31: 2}}},
 	}
 }
 

@@ -2,6 +2,7 @@ package rooms
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
@@ -80,19 +81,25 @@ func (x *Run) stepBy(limit int) error {
 	// Choose between Step and StepShared. A log entry may spend only a limited amount of work on offers, and StepShared divides that budget
 	// among the rooms. A room gets a share if it has work due and one of its waiting buyers has requested seats. x.shares tells the models
 	// how many rooms get a share.
-	step := (*waitroom.Rooms).Step
+	step := &waitroom.Admit{Limit: uint32(limit)}
 	if x.Roll(4) > 0 { // with many rooms StepShared would divide limit too, but a run never has that many
-		step = (*waitroom.Rooms).StepShared
+		step.Shared = true
 		takesNoShare := func(m *Model) bool { return !m.due(x.now) || len(m.requests()) == 0 }
 		x.shares = len(slices.DeleteFunc(slices.Clone(x.models), takesNoShare))
 	}
 
+	// A third of the runs have the steps of a cluster from before waitroom.EntropyVersion. Each other step has an entropy of its own.
+	if x.models[0].Seed[3]%3 > 0 {
+		x.entropies++
+		binary.BigEndian.PutUint64(step.Entropy[:], x.entropies)
+	}
+
 	// Step the rooms and the replica (both returns their results a and b), then each model, and compare the numbers of admissions.
-	a, b := both(x, func(rs *waitroom.Rooms) result { n, more := step(rs, x.now, limit); return result{n, more} })
+	a, b := both(x, func(rs *waitroom.Rooms) result { got := rs.Apply(x.now, step); return result{got.Count, got.More} })
 	want := result{}
 	for i, m := range x.models {
 		drawing := m.Phase == waitroom.Drawing
-		want.admitted += uint32(m.Step(x.now, limit, max(m.Drawn, x.countDrawn(m))))
+		want.admitted += uint32(m.Step(x.now, limit, max(m.Drawn, x.countDrawn(m)), step.Entropy))
 		want.more = want.more || m.due(x.now)
 		if drawing {
 			x.steps[i]++ // the steps that this room's draw has taken

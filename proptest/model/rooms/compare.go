@@ -137,6 +137,7 @@ func (m *Model) compareDraw(r *waitroom.Room, _ int64) error {
 	if m.DrawAt != 0 && m.Phase == waitroom.Opened {
 		want.Done = true
 		want.Seed = m.Seed
+		want.Entropy = m.Entropy
 		want.Entrants = uint32(len(m.Listed))
 		want.Digest = m.Digest
 		want.At = m.DrawAt
@@ -173,7 +174,7 @@ func (m *Model) compareDraw(r *waitroom.Room, _ int64) error {
 	for i := range got {
 		got[i].Ordinal = 0
 	}
-	if digest := waitroom.Redraw(want.Seed, got); digest != want.Digest || !slices.Equal(got, list) {
+	if digest := waitroom.Redraw(want.Seed, want.Entropy, got); digest != want.Digest || !slices.Equal(got, list) {
 		return fmt.Errorf("repeating the draw from its public data gives\n%v\nnot\n%v", got, list)
 	}
 	return nil

@@ -58,6 +58,9 @@ type Model struct {
 	DrawAt int64    // when the draw began, or 0 if there was none
 	Digest [32]byte // the hash of the participants' ids
 
+	Shuffled bool             // the draw has had its first step; until then Order is that of Listed
+	Entropy  waitroom.Entropy // that of the first step
+
 	Credit, CreditAt   int64   // the token bucket that paces admissions, and when it was last refilled
 	Admissions, GaveUp []int64 // times of admissions; times at which a holder left the line
 	GaveUpNear         []int64 // times at which a holder near the front left

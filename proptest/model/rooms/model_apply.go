@@ -276,8 +276,9 @@ func validStateAndReason(c *waitroom.Set) bool {
 }
 
 // Step does what is due. drawn is how many positions of the draw are known after it.
-func (m *Model) Step(now int64, limit, drawn int) int {
+func (m *Model) Step(now int64, limit, drawn int, entropy waitroom.Entropy) int {
 	m.openIfDue(now)
+	m.shuffle(entropy)
 	m.expire(now, limit)
 	m.revealPositions(drawn)
 	return m.admit(now, limit)

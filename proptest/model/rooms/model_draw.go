@@ -16,8 +16,7 @@ import (
 // m.Listed holds the participants' ticket numbers in the order of joining, and m.Order holds them in the order of the draw. The first
 // m.Drawn of m.Order are revealed. Each ticket then waits in the Line of its lane, which is the general one or a priority tier's.
 
-// openIfDue opens the waiting room when its time has come. The model makes the whole draw at once, and reveals
-// it position by position.
+// openIfDue opens the waiting room when its time has come. It reserves the positions of the draw, which shuffle gives out.
 func (m *Model) openIfDue(now int64) {
 	if m.Phase != waitroom.Before || now < m.Cfg.OpensAt {
 		return
@@ -26,35 +25,53 @@ func (m *Model) openIfDue(now int64) {
 		m.Since = now
 	}
 	m.Phase = waitroom.Opened
-	var ids [][16]byte
 	for _, t := range m.Tickets {
 		if t.State == waitroom.InLobby {
 			m.Listed = append(m.Listed, t.No)
-			ids = append(ids, t.ID)
 		}
 	}
-	if len(ids) == 0 {
+	if len(m.Listed) == 0 {
 		return
 	}
 
-	// Shuffle the participants, and queue each in its lane in that order.
 	m.Phase = waitroom.Drawing
 	m.DrawAt = now
-	order, digest := DrawOrder(m.Seed, ids)
-	m.Digest = digest
+	m.Order = m.Listed
 	for i := range m.Lanes {
 		m.beginWaiting(i)
 	}
+	for _, n := range m.Listed {
+		lane := m.Lanes[m.ticket(n).Lane]
+		lane.Line = append(lane.Line, n)
+	}
+}
+
+// shuffle makes the whole draw in the first step after the lobby has closed. revealPositions then reveals it position by position.
+func (m *Model) shuffle(entropy waitroom.Entropy) {
+	if m.Phase != waitroom.Drawing || m.Shuffled {
+		return
+	}
+	m.Shuffled = true
+	m.Entropy = entropy
+	var ids [][16]byte
+	for _, n := range m.Listed {
+		ids = append(ids, m.ticket(n).ID)
+	}
+	order, digest := DrawOrder(m.Seed, entropy.Bytes(), ids)
+	m.Digest = digest
+	m.Order = nil
+	filled := make([]int, len(m.Lanes))
 	for _, i := range order {
 		t := m.ticket(m.Listed[i])
 		m.Order = append(m.Order, t.No)
-		m.Lanes[t.Lane].Line = append(m.Lanes[t.Lane].Line, t.No)
+		m.Lanes[t.Lane].Line[filled[t.Lane]] = t.No
+		filled[t.Lane]++
 	}
 }
 
 // DrawOrder repeats a draw as the documentation describes it for anyone who wants to verify it. It returns
 // the indexes of the ids in the order of the draw, and the digest of the ids.
-func DrawOrder(seed [32]byte, ids [][16]byte) (order []int, digest [32]byte) {
+func DrawOrder(seed [32]byte, entropy []byte, ids [][16]byte) (order []int, digest [32]byte) {
 	var text []byte
 	order = make([]int, len(ids))
 	for i, id := range ids {
@@ -62,7 +79,7 @@ func DrawOrder(seed [32]byte, ids [][16]byte) (order []int, digest [32]byte) {
 		order[i] = i
 	}
 	digest = sha256.Sum256(text)
-	generator := rand.NewChaCha8(sha256.Sum256(slices.Concat([]byte("usher draw 1\n"), seed[:], digest[:])))
+	generator := rand.NewChaCha8(sha256.Sum256(slices.Concat([]byte("usher draw 1\n"), seed[:], digest[:], entropy)))
 	for i := range order {
 		k := i + below(generator.Uint64, len(order)-i)
 		order[i], order[k] = order[k], order[i]

@@ -30,6 +30,8 @@ type Run struct {
 	due   [2]cachedDue // the cached due times of the rooms and of the replica
 	saved *backup      // the last backup, or nil
 	eras  int          // the number of restores from a backup
+
+	entropies uint64 // how many steps have had an entropy
 }
 
 // backup is a snapshot of the waiting rooms, with copies of their models.

@@ -13,12 +13,12 @@ import (
 	"github.com/usherhq/usher/proptest/process"
 )
 
-// TestReleaseVerifiesADrawWithDeferredGuests runs the released verify-draw on a lobby that one network has crowded.
-func TestReleaseVerifiesADrawWithDeferredGuests(t *testing.T) {
+// TestADrawOfTheReleaseIsVerified runs verify-draw on a lobby of the released binary that one network has crowded.
+func TestADrawOfTheReleaseIsVerified(t *testing.T) {
 	t.Parallel()
 	binary, _ := newest(t)
 	const event = "hall:2099-05-01:19:30"
-	c := process.Start(t, process.Config{Alone: true, Shards: 1, Flags: []string{"--trusted-proxy", "127.0.0.0/8"}})
+	c := process.Start(t, process.Config{Binary: binary, Alone: true, Shards: 1, Flags: []string{"--trusted-proxy", "127.0.0.0/8"}})
 	api := c.Nodes[0].Public()
 	const room = `,"guest_checkout":true,"onsale_at":"2099-01-01T10:00:00Z","waiting_room":{"max_active":10,"new_per_minute":600}`
 	for _, r := range append(process.Hall(nil), process.CreateEvent(event, room)) {
@@ -40,7 +40,7 @@ func TestReleaseVerifiesADrawWithDeferredGuests(t *testing.T) {
 		err := api.Read("/v1/events/"+event+"/room/draw", &d)
 		return process.Unless(d.Done, "the draw is not done: %v", err)
 	})
-	out, err := exec.CommandContext(t.Context(), binary, "verify-draw", "--server", c.Nodes[0].API, "--event", event).CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), process.Binary(t), "verify-draw", "--server", c.Nodes[0].API, "--event", event).CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "27") { // 20 people, and 7 of the network's 40
 		t.Errorf("%v\n%s", err, out)
 	}

@@ -974,6 +974,7 @@ components:
         commitment: {type: string, description: 'SHA-256 of the seed, in hexadecimal.'}
         done: {type: boolean, description: 'Stays false if the event has no lobby, for example because it has no `onsale_at`.'}
         seed: {type: string, description: 'In hexadecimal. Secret until the draw is complete.'}
+        entropy: {type: string, description: 'Random bytes that were added once the lobby had closed, in hexadecimal. Absent until the draw is complete, and in draws from before cluster version 19.'}
         digest: {type: string, description: 'SHA-256 over all entrants, in hexadecimal.'}
         entrants: {type: integer, format: int64, description: The number of people in the draw.}
         at: {type: string, format: date-time, description: When the draw began.}

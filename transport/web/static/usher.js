@@ -1041,7 +1041,7 @@ export class Usher {
   }
 
   /**
-   * Returns what is public about the draw: `commitment` from the beginning, `seed` once it is done.
+   * Returns what is public about the draw: `commitment` from the beginning, `seed` and `entropy` once it is done.
    *
    * @param {string} eventId
    * @param {ReadOptions & {line?: string}} [o]  `line`: the `line_id` of a channel's line

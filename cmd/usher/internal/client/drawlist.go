@@ -18,8 +18,8 @@ import (
 )
 
 // This file verifies a waiting room's draw, which is the lottery that orders the people who came before the opening. Before the draw,
-// the server publishes a commitment, which is the hash of a secret seed. Afterwards it publishes the seed and the list of entrants, so
-// that anyone can repeat the draw.
+// the server publishes a commitment, which is the hash of a secret seed. Afterwards it publishes the seed, the entropy and the list of
+// entrants, so that anyone can repeat the draw.
 
 // DrawList is the published list of a draw. Its CSV has a header, and then a line for each entrant with id, tier and position. A tier
 // is a class of priority. The CSV gives a tier's name, while package waitroom needs a number, which it calls a lane.
@@ -97,11 +97,16 @@ func (d *DrawList) Verify(draw *engine.Draw) error {
 	}
 
 	// Decode what the server has published about the draw.
-	var seed, commitment, digest [32]byte
-	for _, f := range []struct {
+	var seed, commitment, digest, entropy [32]byte
+	type field struct {
 		name, text string
 		to         *[32]byte
-	}{{"seed", draw.Seed, &seed}, {"commitment", draw.Commitment, &commitment}, {"digest", draw.Digest, &digest}} {
+	}
+	published := []field{{"seed", draw.Seed, &seed}, {"commitment", draw.Commitment, &commitment}, {"digest", draw.Digest, &digest}}
+	if draw.Entropy != "" { // draws from before waitroom.EntropyVersion have none
+		published = append(published, field{"entropy", draw.Entropy, &entropy})
+	}
+	for _, f := range published {
 		raw, err := hex.DecodeString(f.text)
 		if err != nil || len(raw) != len(f.to) {
 			return fmt.Errorf("%s %q is not %d hex digits", f.name, f.text, 2*len(f.to))
@@ -121,7 +126,7 @@ func (d *DrawList) Verify(draw *engine.Draw) error {
 	}
 
 	// Repeat the draw. Redraw sets each entrant's Ordinal, and returns the digest, a hash that identifies the list.
-	if got := waitroom.Redraw(seed, d.Entrants); got != digest {
+	if got := waitroom.Redraw(seed, entropy, d.Entrants); got != digest {
 		return fmt.Errorf("the list does not match the draw: its digest is %x, the digest of the draw is %x", got, digest)
 	}
 	for i := range d.Entrants {

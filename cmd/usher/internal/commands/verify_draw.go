@@ -21,7 +21,7 @@ import (
 // VerifyDrawCmd is usher verify-draw. The draw is the lottery that orders the people who came to a waiting room before its opening.
 // The command replays it from the published seed and list of entrants, which it reads from files, URLs or a server.
 type VerifyDrawCmd struct {
-	Draw     string `placeholder:"FILE|URL" help:"The response of GET /v1/events/{event_id}/room/draw: commitment, seed, digest."`
+	Draw     string `placeholder:"FILE|URL" help:"The response of GET /v1/events/{event_id}/room/draw: commitment, seed, entropy, digest."`
 	Entrants string `placeholder:"FILE|URL" help:"The response of GET /v1/events/{event_id}/room/entrants: the list, as CSV."`
 	Entrant  string `placeholder:"HEX" help:"Also print the place of this entrant. The page of a queue ticket shows the entrant's id."`
 	Server   string `placeholder:"URL" help:"Read the draw and the list of --event from this server, instead of --draw and --entrants."`
@@ -36,7 +36,7 @@ type VerifyDrawCmd struct {
 
 // Help is shown below the flags.
 func (*VerifyDrawCmd) Help() string {
-	return `Before the opening, the waiting room publishes a commitment: the SHA-256 of a seed. After the draw, it publishes the seed and the list of everybody who was in the lobby, as hashes of their names.
+	return `Before the opening, the waiting room publishes a commitment: the SHA-256 of a seed. After the draw, it publishes the seed, the entropy that it added when the lobby had closed, and the list of everybody who was in the lobby, as hashes of their names.
 
 This command checks that the seed matches the commitment, that the list matches the digest that went into the draw, and that nobody is listed twice. Then it replays the draw and compares every place with the list. It needs nothing but these two files.
 

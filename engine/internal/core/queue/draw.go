@@ -16,13 +16,13 @@ import (
 
 // DrawID returns an id for the result of a room's draw, or "" until the draw is done. The id is the same on all replicas. It is a hash of
 // the epoch, which is new for each room and after each restore from a backup. Two copies of a data directory have the same epoch but make
-// their own draws, so the hash also includes the draw's digest and time.
+// their own draws, so the hash also includes the draw's digest, entropy and time.
 func DrawID(room *waitroom.Room, epoch [16]byte) string {
 	d := room.Draw()
 	if !d.Done {
 		return ""
 	}
-	sum := sha256.Sum256(binary.BigEndian.AppendUint64(slices.Concat(epoch[:], d.Digest[:]), uint64(d.At)))
+	sum := sha256.Sum256(binary.BigEndian.AppendUint64(slices.Concat(epoch[:], d.Digest[:], d.Entropy.Bytes()), uint64(d.At)))
 	return hex.EncodeToString(sum[:16])
 }
 

@@ -174,7 +174,10 @@ func checkDraw() {
 		entrants[i].ID = [16]byte(fromHex(row[0]))
 	}
 	seed := fromHex(draw.Seed)
-	digest := waitroom.Redraw([32]byte(seed), entrants)
+	if draw.Entropy == "" {
+		fail("waiting room", "the draw %+v has no entropy, so a backup has told it", draw)
+	}
+	digest := waitroom.Redraw([32]byte(seed), waitroom.Entropy(fromHex(draw.Entropy)), entrants)
 	seedHash := sha256.Sum256(seed)
 	keepsCommitment := hex.EncodeToString(seedHash[:]) == commitment
 	sameResult := hex.EncodeToString(digest[:]) == draw.Digest

@@ -282,6 +282,7 @@ export class QueueView {
       h('p', {}, words.text(draw.seed ? 'draw.after' : 'draw.before')),
       line('draw.commitment', draw.commitment),
       line('draw.seed', draw.seed),
+      line('draw.entropy', draw.entropy),
       line('draw.entrant', place?.entrant),
       line('draw.place', draw.seed && place?.drawn_place),
       draw.seed && h('p', {}, h('a', { href: this.entrantsUrl + (place?.line_id ? `?line=${encodeURIComponent(place.line_id)}` : ''), download: '' }, words.text('draw.entrants', { count: draw.entrants ?? 0 }))),

@@ -644,10 +644,11 @@ export default {
   'presale.to_own': 'Auch bei Ihrer Gruppe anstellen',
 
   'draw.title': 'So lässt sich die Auslosung prüfen',
-  'draw.before': 'Die Zahl, die die Auslosung entscheidet, steht schon fest und ist noch geheim; dies ist ihr SHA-256. Sie wird nach der Auslosung mit der Liste aller Teilnehmenden veröffentlicht, damit alle nachrechnen können.',
-  'draw.after': 'Die Reihenfolge ergibt sich aus dem Startwert und daraus, wer im Warteraum war. Der Startwert stand fest, bevor jemand kam: Sein SHA-256 ist der Prüfwert.',
+  'draw.before': 'Der Startwert der Auslosung steht schon fest und ist noch geheim; dies ist sein SHA-256. Er wird nach der Auslosung mit der Liste aller Teilnehmenden veröffentlicht, damit alle nachrechnen können.',
+  'draw.after': 'Die Reihenfolge ergibt sich aus dem Startwert, aus einer erst zum Verkaufsstart erzeugten Zufallszahl und daraus, wer im Warteraum war. Der Startwert stand fest, bevor jemand kam: Sein SHA-256 ist der Prüfwert.',
   'draw.commitment': 'Prüfwert: {value}',
   'draw.seed': 'Startwert: {value}',
+  'draw.entropy': 'Zufallszahl: {value}',
   'draw.entrant': 'Ihre Kennung: {value}',
   'draw.place': 'Ihre ausgeloste Position: {value}',
   'draw.entrants': 'Liste der Teilnehmenden ({count})',

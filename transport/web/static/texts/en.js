@@ -672,10 +672,11 @@ export default {
   'presale.to_own': 'Also wait in your group’s queue',
 
   'draw.title': 'How the draw can be checked',
-  'draw.before': 'The number that decides the draw is fixed already and still secret; this is its SHA-256. It is published after the draw, with the list of all who took part, so that anyone can repeat it.',
-  'draw.after': 'The order of the lobby follows from the seed and from who was in it. The seed had been fixed before anybody came: its SHA-256 is the commitment.',
+  'draw.before': 'The seed of the draw is fixed already and still secret; this is its SHA-256. It is published after the draw, with the list of all who took part, so that anyone can repeat it.',
+  'draw.after': 'The order of the lobby follows from the seed, from who was in it, and from the entropy: a random number that is added when the lobby has closed. The seed had been fixed before anybody came: its SHA-256 is the commitment.',
   'draw.commitment': 'Commitment: {value}',
   'draw.seed': 'Seed: {value}',
+  'draw.entropy': 'Entropy: {value}',
   'draw.entrant': 'You are: {value}',
   'draw.place': 'Your place in the draw: {value}',
   'draw.entrants': { one: 'The list with the one person who took part', other: 'The list of all {count} people' },

@@ -644,10 +644,11 @@ export default {
   'presale.to_own': 'Esperar también en la cola de su grupo',
 
   'draw.title': 'Cómo comprobar el sorteo',
-  'draw.before': 'El número que decide el sorteo ya está fijado y aún es secreto; este es su SHA-256. Se publicará tras el sorteo, con la lista de participantes, para que cualquiera pueda repetirlo.',
-  'draw.after': 'El orden resulta de la semilla y de quiénes estaban en la sala de espera. La semilla se fijó antes de que llegara nadie: su SHA-256 es la huella.',
+  'draw.before': 'La semilla del sorteo ya está fijada y aún es secreta; este es su SHA-256. Se publicará tras el sorteo, con la lista de participantes, para que cualquiera pueda repetirlo.',
+  'draw.after': 'El orden resulta de la semilla, de un número aleatorio generado al comenzar la venta y de quiénes estaban en la sala de espera. La semilla se fijó antes de que llegara nadie: su SHA-256 es la huella.',
   'draw.commitment': 'Huella: {value}',
   'draw.seed': 'Semilla: {value}',
+  'draw.entropy': 'Número aleatorio: {value}',
   'draw.entrant': 'Su identificador: {value}',
   'draw.place': 'Su puesto en el sorteo: {value}',
   'draw.entrants': 'Lista de participantes ({count})',

@@ -644,10 +644,11 @@ export default {
   'presale.to_own': 'Attendre aussi dans la file de votre groupe',
 
   'draw.title': 'Comment vérifier le tirage au sort',
-  'draw.before': 'Le nombre qui décide du tirage est déjà fixé et encore secret\u00a0; voici son empreinte SHA-256. Il sera publié après le tirage, avec la liste des participants, pour que chacun puisse le refaire.',
-  'draw.after': 'L’ordre découle de la graine et des personnes présentes dans la salle d’attente. La graine a été fixée avant toute arrivée\u00a0: son SHA-256 est l’empreinte.',
+  'draw.before': 'La graine du tirage est déjà fixée et encore secrète\u00a0; voici son empreinte SHA-256. Elle sera publiée après le tirage, avec la liste des participants, pour que chacun puisse le refaire.',
+  'draw.after': 'L’ordre découle de la graine, d’un nombre aléatoire généré à l’ouverture de la vente et des personnes présentes dans la salle d’attente. La graine a été fixée avant toute arrivée\u00a0: son SHA-256 est l’empreinte.',
   'draw.commitment': 'Empreinte\u00a0: {value}',
   'draw.seed': 'Graine\u00a0: {value}',
+  'draw.entropy': 'Nombre aléatoire\u00a0: {value}',
   'draw.entrant': 'Votre identifiant\u00a0: {value}',
   'draw.place': 'Votre rang au tirage\u00a0: {value}',
   'draw.entrants': 'Liste des participants ({count})',
