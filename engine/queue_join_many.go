@@ -216,6 +216,15 @@ func (m *manyJoins) count(n int, joined []waitroom.Joined, err error) {
 
 // describe fills in the results of one command.
 func (m *manyJoins) describe(joined []waitroom.Joined, out []Joined) error {
+	// Read the states first, because the view also brings the ciphers of the ids up to date.
+	err := m.room.View(func(room *waitroom.Room, _ int64) {
+		for i, got := range joined {
+			if state, _, ok := room.State(got.Ticket); ok {
+				out[i].State, _ = queueState(state)
+			}
+		}
+	})
+
 	// All ids are substrings of one string: a million small strings would cost more than their text.
 	var ids strings.Builder
 	ids.Grow(publicid.Len * len(joined))
@@ -231,15 +240,7 @@ func (m *manyJoins) describe(joined []waitroom.Joined, out []Joined) error {
 			out[i].New = got.New
 		}
 	}
-
-	// Add each ticket's state.
-	return m.room.View(func(room *waitroom.Room, _ int64) {
-		for i, got := range joined {
-			if state, _, ok := room.State(got.Ticket); ok {
-				out[i].State, _ = queueState(state)
-			}
-		}
-	})
+	return err
 }
 
 func (m *manyJoins) failed() bool {

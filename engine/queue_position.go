@@ -34,7 +34,7 @@ const (
 	QueueLobby    QueueState = "lobby"   // waits for the draw
 	QueueWaiting  QueueState = "waiting" // waits in line or, with ReasonNetworkLimit, for a position in it
 	QueueAdmitted QueueState = "admitted"
-	QueueExpired  QueueState = "expired" // Reason: not_used, timed_out, not_eligible
+	QueueExpired  QueueState = "expired" // Reason: not_used, timed_out, not_eligible, forgotten
 	QueueLeft     QueueState = "left"    // Reason: left, booked
 )
 
@@ -259,6 +259,8 @@ func queueState(s waitroom.TicketState) (QueueState, string) {
 		return QueueExpired, "not_used"
 	case waitroom.TimedOut:
 		return QueueExpired, "timed_out"
+	case waitroom.Forgotten:
+		return QueueExpired, "forgotten"
 	case waitroom.Finished:
 		return QueueLeft, "booked"
 	}

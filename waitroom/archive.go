@@ -109,14 +109,17 @@ func (r *Room) keys() roomKeys {
 }
 
 // Left counts the tickets and invitations of an archived room.
-type Left struct{ Joined, Waiting, Invitations uint32 }
+type Left struct {
+	Joined               uint64
+	Waiting, Invitations uint32
+}
 
 // summary returns what stays in memory when the room is archived, without its block.
 func (r *Room) summary() archivedRoom {
 	return archivedRoom{
 		roomKeys: r.keys(),
 		digest:   r.digestOfAll(),
-		left:     Left{Joined: r.tickets, Waiting: r.inState[Waiting], Invitations: r.lastInvitation},
+		left:     Left{Joined: r.Joined(), Waiting: r.inState[Waiting], Invitations: r.lastInvitation},
 		eras:     uint32(len(r.eras)),
 	}
 }
@@ -128,7 +131,7 @@ func (a *archivedRoom) Fields(f *fields.Fields) {
 	f.Bool(&a.ofChannel)
 	f.U32(&a.generalNo)
 	f.U64(&a.digest)
-	f.U32(&a.left.Joined)
+	f.U64(&a.left.Joined)
 	f.U32(&a.left.Waiting)
 	f.U32(&a.left.Invitations)
 	f.U32(&a.eras)

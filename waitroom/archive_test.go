@@ -38,7 +38,7 @@ func TestNobodySeesThatARoomIsArchived(t *testing.T) {
 	}
 	compare := func(when string, wantArchived bool) {
 		t.Helper()
-		if left, archived := swapped.Archived(0); archived != wantArchived || archived && left.Joined != kept.Room(0).tickets {
+		if left, archived := swapped.Archived(0); archived != wantArchived || archived && left.Joined != kept.Room(0).Joined() {
 			t.Errorf("%s: archived %v, with %+v", when, archived, left)
 		}
 		if swapped.Digest() != kept.Digest() || !bytes.Equal(freeze(t, swapped), freeze(t, kept)) || swapped.Check() != nil {

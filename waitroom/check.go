@@ -102,7 +102,7 @@ func (r *Room) check() error {
 
 	// Check each record, and count it.
 	c := recount{sets: map[uint64]uint32{}}
-	for n := uint32(1); n <= r.tickets; n++ {
+	for n := range r.kept() {
 		r.countTicket(&c, n)
 		if err := r.checkTicket(n); err != nil {
 			return fmt.Errorf("ticket %d: %w", n, err)
@@ -123,6 +123,9 @@ func (r *Room) check() error {
 		return err
 	}
 	if err := r.checkNetworks(); err != nil {
+		return err
+	}
+	if err := r.checkPages(&c); err != nil {
 		return err
 	}
 	if err := r.checkPhase(&c); err != nil {
@@ -174,10 +177,11 @@ func (r *Room) checkTicket(n uint32) error {
 		return err
 	}
 
-	// The index must find this ticket or a newer one of its entrant, and only the newest may be live.
+	// The index must find this ticket or a newer one of its entrant, unless that is forgotten. Only the newest may be live.
 	newest := r.index.find(r, &t.id)
-	liveButReplaced := newest > n && state.live()
-	if newest < n || liveButReplaced {
+	liveButReplaced := newest != n && state.live()
+	lost := newest < n && r.forgotten == 0
+	if lost || liveButReplaced {
 		return fmt.Errorf("it is in state %d, but its entrant's newest ticket is %d", state, newest)
 	}
 	if admission := r.active.get(n); state.isInside() != (admission != nil) {
@@ -193,8 +197,8 @@ func (r *Room) checkSlot(n uint32) error {
 	state := t.current()
 	slot := t.slot
 	hasSlot := slot != noSlot
-	if hasSlot && !l.agreesOnSlot(slot, n, state) {
-		return fmt.Errorf("it is in state %d, but place %d belongs to ticket %d (waiting: %v)", state, slot, l.ticket(slot), l.waits(slot))
+	if at := r.slotInLane(t); at != noSlot && !l.agreesOnSlot(at, n, state) {
+		return fmt.Errorf("it is in state %d, but its lane disagrees about place %d", state, slot)
 	}
 	lobbyIsOver := hasSlot || r.phase == Opened
 	if state == InLobby && lobbyIsOver {
@@ -307,7 +311,7 @@ func (r *Room) checkInvitations(c *recount) error {
 	}
 
 	// Every live ticket must belong to one of those entrants.
-	for n := uint32(1); n <= r.tickets; n++ {
+	for n := range r.kept() {
 		if t := r.ticket(n); t.current().live() && !invited[t.id] {
 			return fmt.Errorf("ticket %d has a place without an invitation", n)
 		}
@@ -345,6 +349,42 @@ func (r *Room) checkLanes(c *recount) error {
 		if r.phase == Before && r.lobby[i] != counted.lobby {
 			return fmt.Errorf("lane %d has %d in the lobby, counted %d", i, counted.lobby, r.lobby[i])
 		}
+	}
+	return nil
+}
+
+// checkPages recounts the pins of each page and the spent pages, and adds the pages' laps to the recounted digest.
+func (r *Room) checkPages(c *recount) error {
+	pins := make([]int32, len(r.pages))
+	for n := range r.kept() {
+		pins[pageOf(n)] += r.ownPins(n)
+	}
+	eachInvitation(r.invited.pages, 1, r.lastInvitation, func(_ uint32, record *invitation) bool {
+		if record.holder != "" {
+			pins[pageOf(record.ticket)]++
+		}
+		return true
+	})
+
+	var spent []uint64
+	for no := range uint32(len(r.pages)) {
+		if !r.keepsPage(no) {
+			continue
+		}
+		page := &r.pages[no]
+		arrival := r.arrival(no<<ticketShift + 1)
+		counted := pins[no] + int32(ticketsInPage-r.usedIn(no))
+		if page.pins != counted || arrival > r.newestArrival() {
+			return fmt.Errorf("page %d of lap %d has %d pins, counted %d", no, page.lap, page.pins, counted)
+		}
+		if counted == 0 {
+			spent = append(spent, arrival)
+		}
+		c.sum += lapSum(no, page.lap)
+	}
+	slices.Sort(spent)
+	if !slices.Equal(spent, r.spent) {
+		return fmt.Errorf("%d pages are listed as spent, and differ from the %d that were counted", len(r.spent), len(spent))
 	}
 	return nil
 }

@@ -42,7 +42,7 @@ const (
 	MaxRatio   = 1000          // the largest Tier.General and Tier.Lane
 
 	maxRooms   = 1 << 16                // in one Raft group
-	maxTickets = 1 << 27                // queue tickets that a room can ever give
+	maxTickets = 1 << 27                // queue tickets that a room can have at once, and the highest number
 	maxSpan    = 366 * 24 * 3600 * 1000 // the longest FirstUse and Session, in ms
 )
 

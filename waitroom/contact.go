@@ -98,6 +98,11 @@ func (r *Room) setContact(n uint32, c *Contact) {
 		page, offset := r.pageForWrite(n)
 		page.setContact(offset, c)
 		r.sum += c.sum(n) - old.sum(n)
+		if old == nil {
+			r.pin(n, 1)
+		} else if c == nil {
+			r.pin(n, -1)
+		}
 	}
 }
 
@@ -183,7 +188,7 @@ func (rs *Rooms) EraseContact(now int64, event, subject uint32) {
 func (r *Room) LastContact() uint32 {
 	for pages := len(r.pages); pages > 0; pages-- {
 		if contacts := r.pages[pages-1].contacts; contacts != nil && *contacts != [ticketsInPage]*Contact{} {
-			return min(uint32(pages)<<ticketShift, r.tickets)
+			return min(uint32(pages)<<ticketShift, r.highestNumber())
 		}
 	}
 	return 0

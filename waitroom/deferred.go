@@ -101,7 +101,7 @@ func (r *Room) promoteIfLifted(now int64, limit int) {
 	for _, list := range r.deferred.byMark {
 		oldest = append(oldest, list[0])
 	}
-	slices.Sort(oldest)
+	slices.SortFunc(oldest, r.compareArrivals)
 
 	// After its turn, a mark goes to the back with its next ticket.
 	for ; len(oldest) > 0 && limit > 0; limit-- {
@@ -167,7 +167,7 @@ func (r *Room) promoteTicket(n uint32) {
 	mark := r.mark(n)
 	wanted := r.wanted(n)
 	request := r.request(n)
-	r.deferred.remove(mark, n, wanted)
+	r.deferred.remove(mark, n, wanted, r.compareArrivals)
 
 	// The ticket's old state leaves the counts and the digest, and its new state enters them.
 	t := r.ticketForWrite(n)
@@ -206,9 +206,9 @@ func (d *deferredTickets) add(mark network.Mark, n uint32, wanted Nights) {
 }
 
 // remove removes ticket n, which must be listed.
-func (d *deferredTickets) remove(mark network.Mark, n uint32, wanted Nights) {
+func (d *deferredTickets) remove(mark network.Mark, n uint32, wanted Nights, byArrival func(a, b uint32) int) {
 	list := d.byMark[mark]
-	switch i, _ := slices.BinarySearch(list, n); {
+	switch i, _ := slices.BinarySearchFunc(list, n, byArrival); {
 	case len(list) == 1:
 		delete(d.byMark, mark)
 	case i == 0: // the usual case, which need not move the others

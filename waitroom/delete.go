@@ -83,7 +83,7 @@ func (rs *Rooms) ReuseNight(now int64, c *OpenRoom, deleted func(event uint32) b
 // forgetNight removes a night from the tickets that name it and are live, which means that they have not ended. A ticket that waits for no
 // other night leaves. If such a ticket is admitted it stays, because an admission is for all events of the room.
 func (r *Room) forgetNight(now int64, night int) {
-	for n := uint32(1); n <= r.tickets; n++ {
+	for n := range r.kept() {
 		set := r.wanted(n).Set()
 		state := r.ticket(n).current()
 		if !state.live() || set&(1<<night) == 0 {

@@ -42,6 +42,7 @@ func (h *head) headSum(sched []schedule) uint64 {
 		f.Str([]byte(h.message))
 	}
 	h.writeExtras(f)
+	h.writeForgotten(f, sched)
 	return frame.MixBytes(frame.K2, f.Frame())
 }
 

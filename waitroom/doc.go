@@ -9,6 +9,8 @@
 //   - A night is one of a room's events, identified by its index in the room.
 //   - An entrant is a buyer who joins, identified by a keyed hash of the holder.
 //   - A ticket is a queue ticket. Tickets are numbered by arrival, and take 28 bytes each, or about 43 with all indexes.
+//   - A page of tickets is spent when all have ended, and nothing refers to them any more. The room then forgets it in time.
+//   - A lap is one pass through all ticket numbers. A later lap gives the numbers of forgotten tickets again.
 //   - The lobby holds the tickets that came before the opening, until the draw puts them in random order.
 //   - A lane is a queue within a room: the general lane, or a priority tier.
 //   - A slot is a ticket's fixed index in its lane, from 0. Other packages see it as the ordinal, which counts from 1.
@@ -25,6 +27,7 @@
 //	lane.go, slots.go    the tickets wait, and the lanes take turns
 //	admit.go, pace.go    tickets are admitted, within two limits of rate and one of space
 //	session.go           an admission is used, and ends
+//	forget.go            ended tickets are forgotten; numbers.go gives their numbers again
 //	step.go              the leader drives all that depends on time
 //
 // # Optional features

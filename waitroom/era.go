@@ -43,7 +43,7 @@ func (r *Room) beginEra(seed [32]byte) {
 	// One hash yields both values: its first half is the salt, and its second half the epoch.
 	text := slices.Concat([]byte("usher room era\x00"), seed[:], []byte(r.id), r.epoch[:])
 	sum := sha256.Sum256(text)
-	era := Era{First: r.tickets + 1, Salt: [16]byte(sum[:16])}
+	era := Era{Lap: r.lap, First: r.tickets + 1, Salt: [16]byte(sum[:16])}
 	r.epoch = [16]byte(sum[16:])
 	r.eras = append(slices.Clip(r.eras), era) // copies the list, which a snapshot may share
 	r.version++
@@ -51,7 +51,8 @@ func (r *Room) beginEra(seed [32]byte) {
 
 // Era holds the salt for the public ids of the tickets that were given since one restore. A room's first era is the zero value.
 type Era struct {
-	First uint32 // the number of the era's first ticket
+	Lap   uint32 // the lap in which the era began
+	First uint32 // in that lap, the era has the tickets from this number on
 	Salt  [16]byte
 }
 

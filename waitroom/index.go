@@ -4,7 +4,7 @@ import "encoding/binary"
 
 // This file is the hash table that finds a buyer's newest queue ticket by the buyer's id. It replaces a Go map to save memory: a room
 // can have millions of tickets, and an entry here takes 8 bytes, because the full id is read from the ticket. Ids are keyed hashes,
-// so their bytes are uniform and need no further hashing. Nothing is ever removed.
+// so their bytes are uniform and need no further hashing.
 
 // index consists of 64 open-addressed tables, and the first byte of an id chooses the table. Each table grows by itself, so that no
 // command has to move all entries.
@@ -133,6 +133,31 @@ func (e *entry) set(ticket uint32) {
 	*e.slot = uint64(e.tag)<<32 | uint64(ticket)
 }
 
+// remove removes the entry of an id that has been in the index, unless the entry names another ticket.
+func (ix *index) remove(id *[16]byte, ticket uint32) {
+	t, tag := ix.table(id)
+	size := t.bucketCount() * slotsInBucket
+	at := func(i int) *uint64 { return &t.bucket(i % size / slotsInBucket)[i%slotsInBucket] }
+	hole := t.home(tag) * slotsInBucket
+	for ; uint32(*at(hole)) != ticket; hole++ {
+		if *at(hole) == 0 {
+			return
+		}
+	}
+
+	// A search stops at an empty slot, so each later entry whose search passes the hole moves into it (D. Knuth, The Art of Computer
+	// Programming, vol. 3, Algorithm 6.4R).
+	for i := hole + 1; *at(i) != 0; i++ {
+		home := t.home(uint32(*at(i)>>32)) * slotsInBucket
+		if fromHome := (i + size - home) % size; fromHome >= i-hole {
+			*at(hole) = *at(i)
+			hole = i
+		}
+	}
+	*at(hole) = 0
+	t.used--
+}
+
 // preload prefetches what the searches for up to readAhead entrants will read, and stores their first buckets in ahead. The CPU can
 // overlap these cache misses, which it cannot do for one search after the other.
 func (ix *index) preload(entrants []Entrant) {
@@ -174,10 +199,25 @@ func (ix *index) grow(t *indexTable, no uint8) {
 	if len(t.pages) == spreadPages {
 		more = 1 + more*int(no)/indexTables
 	}
+	ix.resize(t, len(t.pages)+more)
+}
 
+// shrink halves the tables that are less than a quarter full, and frees the spare pages.
+func (ix *index) shrink() {
+	for i := range ix.tables {
+		if t := &ix.tables[i]; len(t.pages) > 1 && t.used < t.limit/4 {
+			ix.resize(t, (len(t.pages)+1)/2)
+		}
+	}
+	ix.spare = nil
+	ix.filled = nil
+}
+
+// resize gives table t a number of pages that can hold its entries.
+func (ix *index) resize(t *indexTable, pages int) {
 	// Give the table empty pages.
 	old := t.pages
-	t.pages = make([]*indexPage, len(old)+more)
+	t.pages = make([]*indexPage, pages)
 	for i := range t.pages {
 		t.pages[i] = ix.newPage()
 	}

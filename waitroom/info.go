@@ -36,7 +36,7 @@ func (r *Room) Info(now int64) RoomInfo {
 		Names:         r.names,
 		Requests:      r.demand.requests,
 
-		Joined:   r.tickets,
+		Joined:   r.Joined(),
 		InLobby:  r.inState[InLobby],
 		Waiting:  r.inState[Waiting],
 		Possible: r.countPossible(withSeats),
@@ -54,7 +54,7 @@ func (r *Room) Info(now int64) RoomInfo {
 		GaveUpNear:     r.gaveUpNear.count(now),
 	}
 	info.Config.Tiers = slices.Clone(r.cfg.Tiers)
-	info.Over = info.Joined - info.InLobby - info.Waiting - info.Deferred - info.Admitted - info.InShop
+	info.Over = info.Joined - uint64(info.InLobby+info.Waiting+info.Deferred+info.Admitted+info.InShop)
 	if r.cfg.Guarantee {
 		info.Covered = r.coveredAdmissions(now)
 		info.HeldByGuarantee = withSeats != 0 && info.Covered == 0
@@ -92,14 +92,14 @@ type RoomInfo struct {
 	Names         Names  // numbers the categories and ticket types in requests; callers must not change it
 	Requests      uint32 // how many tickets in the lobby and in line have a request
 
-	Joined   uint32 // how many queue tickets were ever given; the following fields count them by state
+	Joined   uint64 // how many queue tickets were ever given; the following fields count them by state
 	InLobby  uint32 // waiting for the draw
 	Waiting  uint32
 	Possible uint32 // the Waiting tickets that want an event with seats left
 	Deferred uint32 // kept out of the queue, because their networks have their share of it
 	Admitted uint32 // admitted, but the session has not begun
 	InShop   uint32 // in session
-	Over     uint32 // ended: expired, timed out, left, finished or barred
+	Over     uint64 // ended: expired, timed out, left, finished or barred
 
 	Promised        uint32 // the free places that a guarantee keeps for the admitted buyers
 	Covered         uint32 // with Config.Guarantee: how many more tickets the free places allow inside
@@ -121,12 +121,15 @@ func (r *Room) Version() uint64 { return r.version }
 
 // Bytes returns about how much memory the room's tickets, requests, invitations and indexes take.
 func (r *Room) Bytes() int {
-	const ticketBytes, pageHeaderBytes = 28, 40
-	total := len(r.pages) * (ticketsInPage*ticketBytes + pageHeaderBytes)
+	const ticketBytes, pageHeaderBytes = 28, 56
+	total := len(r.pages)*pageHeaderBytes + 8*cap(r.spent)
 	total += r.index.bytes() + 4*cap(r.draw.list) + r.invited.bytes() + r.byNetwork.bytes()
 
 	// A page has its optional arrays only if one of its tickets needs them.
 	for i := range r.pages {
+		if !r.pages[i].isForgotten() {
+			total += ticketsInPage * ticketBytes
+		}
 		if r.pages[i].highNights != nil {
 			total += ticketsInPage * 8
 		}

@@ -132,7 +132,7 @@ func (rs *Rooms) Withdraw(now int64, c *Withdraw) error {
 	return nil
 }
 
-// leaveFamily ends an entrant's tickets in the general room r, where the entrant must have had one, and in the rooms of its channels.
+// leaveFamily ends an entrant's tickets in the general room r, and in the rooms of its channels.
 // The caller increases the version of r.
 func (r *Room) leaveFamily(now int64, entrant [16]byte) {
 	for _, other := range r.rooms.channelRooms(r.events[0]) {
@@ -141,7 +141,7 @@ func (r *Room) leaveFamily(now int64, entrant [16]byte) {
 			other.version++
 		}
 	}
-	if r.leave(now, r.index.find(r, &entrant)) {
+	if ticket, ok := r.Find(entrant); ok && r.leave(now, ticket) {
 		r.admit(now, admitOnTheWay)
 	}
 }

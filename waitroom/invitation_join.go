@@ -22,7 +22,7 @@ func (rs *Rooms) JoinInvited(now int64, c *JoinInvited) ([]Joined, error) {
 		return nil, ErrBadRequest
 	}
 	r.openIfDue(now)
-	if uint64(r.tickets)+uint64(len(c.Invitees)) > maxTickets {
+	if len(c.Invitees) > r.numbersLeft() {
 		return nil, ErrRoomFull
 	}
 
@@ -83,7 +83,7 @@ func (r *Room) useInvitation(now int64, entrant [16]byte, holder, code string) b
 	if info.Holder != "" {
 		return true
 	}
-	if !known || r.tickets >= maxTickets {
+	if !known || r.numbersLeft() == 0 {
 		return false
 	}
 

@@ -139,6 +139,7 @@ func (a *allowance) add(v *invitation, by int32) {
 func (r *Room) countAllowance(v *invitation, by int32) {
 	if v.holder != "" {
 		r.invited.used += uint32(by)
+		r.pin(v.ticket, by)
 		allowIn(r.invited.byHolder, v.holder, v, by)
 		allowIn(r.invited.byEntrant, r.ticket(v.ticket).id, v, by)
 	}

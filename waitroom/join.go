@@ -21,7 +21,7 @@ func (rs *Rooms) Join(now int64, c *Join) ([]Joined, error) {
 		return nil, ErrInvitationRequired
 	}
 	r.openIfDue(now)
-	if uint64(r.tickets)+uint64(len(c.Entrants)) > maxTickets {
+	if len(c.Entrants) > r.numbersLeft() {
 		return nil, ErrRoomFull
 	}
 
@@ -102,8 +102,10 @@ func (r *Room) enqueue(number uint32, t *ticket, wanted Nights, request *PackedR
 		r.lobby[t.lane]++
 	} else {
 		t.state |= uint8(Waiting)
-		t.slot = r.addToLane(t.lane, number, wanted)
-		r.lanes[t.lane].setQuantity(t.slot, t.quantity())
+		l := &r.lanes[t.lane]
+		slot := r.addToLane(t.lane, number, wanted)
+		t.slot = l.stored(slot)
+		l.setQuantity(slot, t.quantity())
 		r.countSet(wanted.Set(), 1)
 	}
 
@@ -169,8 +171,9 @@ func (r *Room) leaveLobby(now int64, n uint32) {
 // leaveLane ends a ticket that waits at a slot.
 func (r *Room) leaveLane(now int64, n uint32) {
 	t := r.ticket(n)
-	near := r.position(t.lane, t.slot) <= r.countNear() // whether its turn would have come within nearMinutes
-	r.leaveSlot(&r.lanes[t.lane], t.slot)
+	near := r.positionOf(t) <= r.countNear() // whether its turn would have come within nearMinutes
+	l := &r.lanes[t.lane]
+	r.leaveSlot(l, l.slotOf(t))
 	r.countSet(r.wanted(n).Set(), -1)
 	r.endTicket(now, n, GaveUp)
 

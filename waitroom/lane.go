@@ -32,8 +32,9 @@ type lane struct {
 
 // schedule is the only state of a lane that cannot be derived from its tickets.
 type schedule struct {
-	base   uint64 // the clock when tickets began to wait in the lane
-	served uint64 // admissions since base
+	base     uint64 // the clock when tickets began to wait in the lane
+	served   uint64 // admissions since base
+	ordinals uint64 // slotTable.given; set only while a snapshot is written or read
 }
 
 // countPresent returns how many buyers really wait in the lane.
@@ -110,6 +111,18 @@ func (r *Room) advanceClock(lane uint8) {
 	r.clock = max(r.clock, l.due(1))
 	l.served++
 }
+
+// slotInLane returns the slot at which a ticket's lane must have it, or noSlot. In a room that has forgotten tickets, the lanes need
+// have only those that wait.
+func (r *Room) slotInLane(t *ticket) uint32 {
+	if t.slot == noSlot || (r.forgotten > 0 && t.current() != Waiting) {
+		return noSlot
+	}
+	return r.lanes[t.lane].slotOf(t)
+}
+
+// positionOf returns the position of a waiting ticket.
+func (r *Room) positionOf(t *ticket) uint32 { return r.position(t.lane, r.lanes[t.lane].slotOf(t)) }
 
 // position returns when the ticket that waits at a slot will be admitted: 1 if it is next in the whole room. It assumes that nobody
 // joins, leaves or is passed over.

@@ -69,11 +69,14 @@ func (r *Room) CrowdedNetworks() []network.ID { return slices.Collect(maps.Keys(
 // TicketsOfNetwork calls each for the live tickets of a network, whose id must not be 0. It begins at ticket from, which is 1 in the
 // first call, and scans at most limit tickets. It returns the ticket to continue with, or 0 at the end. Read-only.
 func (r *Room) TicketsOfNetwork(id network.ID, from uint32, limit int, each func(n uint32, state TicketState)) (next uint32) {
-	for n := from; n <= r.tickets; n++ {
-		if int(n-from) == limit {
+	for n := from; n <= r.highestNumber(); n++ {
+		if limit == 0 {
 			return n
 		}
-		if r.mark(n).Network() == id {
+		limit--
+		if r.pages[pageOf(n)].marks == nil { // the page has no guests, or is forgotten
+			n = (pageOf(n) + 1) << ticketShift
+		} else if r.mark(n).Network() == id {
 			each(n, r.ticket(n).current())
 		}
 	}
@@ -115,7 +118,7 @@ func (r *Room) unmark(n uint32) {
 		return
 	}
 	if r.ticket(n).current() == Deferred {
-		r.deferred.remove(mark, n, r.wanted(n))
+		r.deferred.remove(mark, n, r.wanted(n), r.compareArrivals)
 	} else {
 		r.byNetwork.remove(mark.Network())
 	}
@@ -137,7 +140,7 @@ func (r *Room) countMark(n uint32, counts *networkCounts, deferred *deferredTick
 func (r *Room) checkNetworks() error {
 	var counts networkCounts
 	var deferred deferredTickets
-	for n := uint32(1); n <= r.tickets; n++ {
+	for n := range r.kept() {
 		t := r.ticket(n)
 		mark := r.mark(n)
 		if mark != 0 && !t.current().live() {

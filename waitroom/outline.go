@@ -23,11 +23,14 @@ func (r *Room) Outline(now int64, last Outline) Outline {
 	for i := range r.lanes {
 		l := &r.lanes[i]
 		cutter := runCutter{room: r, lane: uint8(i)}
+		if l.origin > 0 {
+			cutter.runs = []Run{{Slots: l.origin}}
+		}
 		if l.slots > 0 {
 			cutter.cut(cutPoint{}, cutter.pointAt(l.slots))
 		}
 
-		var lastFronts []uint32
+		var lastFronts []uint64
 		if lastIsEarlier && i < len(last.Lanes) {
 			lastFronts = last.Lanes[i].Fronts
 		}
@@ -39,12 +42,12 @@ func (r *Room) Outline(now int64, last Outline) Outline {
 
 // findFronts returns a lane's front for each of the room's events (nights): the lowest ordinal that still waits for it. No ticket ever
 // gains a night or returns to the queue, so the search continues from the earlier fronts, which may be nil.
-func (r *Room) findFronts(l *lane, earlier []uint32) []uint32 {
-	fronts := make([]uint32, len(r.events))
+func (r *Room) findFronts(l *lane, earlier []uint64) []uint64 {
+	fronts := make([]uint64, len(r.events))
 	copy(fronts, earlier)
 	for night, ordinal := range fronts {
-		fromSlot := max(ordinal, 1) - 1
-		fronts[night] = r.frontSlot(l, fromSlot, 1<<night) + 1
+		fromSlot := uint32(max(ordinal, l.origin+1) - l.origin - 1)
+		fronts[night] = l.origin + uint64(r.frontSlot(l, fromSlot, 1<<night)) + 1
 	}
 	return fronts
 }
@@ -68,12 +71,12 @@ type LaneOutline struct {
 	// Fronts holds, for each night, the lowest ordinal that waits for it, or else the first ordinal not given yet. That ordinal is the
 	// night's front. A buyer who wants the night and has a lower ordinal no longer waits. So a client can tell from the front that its
 	// turn may have come.
-	Fronts []uint32
+	Fronts []uint64
 }
 
 // Run is a stretch of a lane in which the waiting tickets may be taken as evenly spread: ⌊k·Waiting/Slots⌋ of them are at its first
 // k slots.
-type Run struct{ Slots, Waiting uint32 }
+type Run struct{ Slots, Waiting uint64 }
 
 // exactPositions is how many positions an outline gives exactly. Later positions are accurate to within 1 %.
 const exactPositions = 1000
@@ -104,7 +107,7 @@ func (c *runCutter) pointAt(slot uint32) cutPoint {
 
 // cut adds the runs between two points, halving the stretch until each run is accurate enough.
 func (c *runCutter) cut(from, to cutPoint) {
-	run := Run{Slots: to.slot - from.slot, Waiting: to.before - from.before}
+	run := Run{Slots: uint64(to.slot - from.slot), Waiting: uint64(to.before - from.before)}
 	isFull := run.Waiting == run.Slots // a ticket waits at every slot, so the run is exact
 	if !isFull && !c.accurate(from, run, from, to) {
 		middle := c.pointAt((from.slot + to.slot) / 2)
@@ -136,7 +139,7 @@ func (c *runCutter) accurate(start cutPoint, run Run, from, to cutPoint) bool {
 	// position is the true position of a rank in the lane, and estimate is the position that the run implies for a slot.
 	position := func(rank uint32) uint64 { return uint64(c.room.positionOfRank(c.lane, rank)) }
 	estimate := func(slot uint32) uint64 {
-		aheadInRun := uint64(slot-start.slot) * uint64(run.Waiting) / uint64(run.Slots)
+		aheadInRun := uint64(slot-start.slot) * run.Waiting / run.Slots
 		return position(start.before + uint32(aheadInRun) + 1)
 	}
 	first := position(from.before + 1)
@@ -181,10 +184,10 @@ func (r *Room) frontSlot(l *lane, from uint32, wanted uint64) uint32 {
 }
 
 // EachUnusedAdmission calls fn for each admission whose session has not begun, in no order.
-func (r *Room) EachUnusedAdmission(fn func(lane uint8, ordinal uint32, nights Nights)) {
+func (r *Room) EachUnusedAdmission(fn func(lane uint8, ordinal uint64, nights Nights)) {
 	r.EachAdmission(func(n uint32, _ int64, started bool) {
 		if t := r.ticket(n); !started {
-			fn(t.lane, t.slot+1, r.wanted(n))
+			fn(t.lane, r.lanes[t.lane].ordinal(t), r.wanted(n))
 		}
 	})
 }

@@ -1,6 +1,9 @@
 package waitroom
 
-import "slices"
+import (
+	"math"
+	"slices"
+)
 
 // This file applies a waiting room's rules to the waiting lists of its events. A waiting list is a different queue, kept by the box
 // office: its parties get seats that become free, without an admission. So a party must meet the room's conditions for joining, and
@@ -40,21 +43,37 @@ func (rs *Rooms) RefuseParty(event uint32, holder []byte, code string) (seats ui
 	switch {
 	case !r.TakesEntrants():
 		return 0, ErrRoomClosed
-	case r.tickets >= maxTickets:
+	case r.numbersLeft() == 0:
 		return 0, ErrRoomFull
 	}
 	return allowed.limit(), nil
 }
 
-// AddParty uses the code of a party that RefuseParty has accepted. It returns the numbers of the room's newest ticket and of the
-// party's own, which the caller keeps for HoldsUp.
+// AddParty uses the code of a party that RefuseParty has accepted. It returns the low 32 bits of the arrivals of the room's newest
+// ticket and of the party's own, which the caller keeps for HoldsUp.
 func (rs *Rooms) AddParty(now int64, event uint32, entrant [16]byte, holder []byte, code string) (newest, own uint32) {
 	r := rs.roomOfEvent(event)
 	if r == nil {
 		return 0, 0
 	}
 	r.useInvitation(now, entrant, string(holder), code)
-	return r.tickets, r.index.find(r, &entrant)
+	newest = uint32(r.newestArrival())
+
+	// Once tickets are forgotten, replicas agree only on the live ones that they find. An ended ticket holds up nobody anyway.
+	ticket, found := r.Find(entrant)
+	if found && (r.forgotten == 0 || r.ticket(ticket).current().live()) {
+		own = uint32(r.arrival(ticket))
+	}
+	return newest, own
+}
+
+// widen returns the latest arrival that has the low 32 bits of a result of AddParty.
+func (r *Room) widen(low uint32) uint64 {
+	newest := r.newestArrival()
+	if newest <= math.MaxUint32 {
+		return uint64(low)
+	}
+	return newest - uint64(uint32(newest)-low)
 }
 
 // IsInvited reports whether a holder has used an invitation of the event's room that was not withdrawn, or needs none.
@@ -83,29 +102,36 @@ func (rs *Rooms) HoldsUp(event, newest, own uint32) bool {
 	// r.front caches where the last search for each event has stopped.
 	night := slices.Index(r.events, event)
 	oldest := &r.front[night]
-	oldest.first = r.nextLive(max(oldest.first, 1), newest, night)
-	if oldest.first != own {
-		return oldest.first <= newest
+	last := r.widen(newest)
+	oldest.first = r.nextLive(max(oldest.first, 1), last, night)
+	if own == 0 || oldest.first != r.widen(own) {
+		return oldest.first <= last
 	}
-	oldest.second = r.nextLive(max(oldest.second, own+1), newest, night)
-	return oldest.second <= newest
+	oldest.second = r.nextLive(max(oldest.second, oldest.first+1), last, night)
+	return oldest.second <= last
 }
 
 // oldestLive caches where the searches for an event's two oldest live tickets have stopped. A ticket that has ended never comes back,
 // so the searches only move forward.
 type oldestLive struct {
-	first  uint32 // no lower ticket is live
-	second uint32 // at most one lower ticket is live
+	first  uint64 // no ticket with a lower arrival is live
+	second uint64 // at most one such ticket is live
 }
 
-// nextLive returns the first of the tickets from…to that has not ended and wants r.events[night], or else a number above to. It skips
+// nextLive returns the first of the arrivals from…to whose ticket is live and wants r.events[night], or else one above to. It skips
 // tickets that were ever deferred, that is, kept out of the queue because their IP network had too many tickets. Otherwise one network
 // could flood the room, and hold up a waiting list for hours.
-func (r *Room) nextLive(from, to uint32, night int) uint32 {
-	for ; from <= to; from++ {
-		if t := r.ticket(from); t.current().live() && t.state&wasDeferred == 0 && r.wanted(from).within(1<<night) {
+func (r *Room) nextLive(from, to uint64, night int) uint64 {
+	for from <= to {
+		n := numberOf(from)
+		if !r.keepsPage(pageOf(n)) || r.arrival(n) != from { // the page is forgotten, or belongs to another lap
+			from += uint64(ticketsInPage - (n-1)%ticketsInPage)
+			continue
+		}
+		if t := r.ticket(n); t.current().live() && t.state&wasDeferred == 0 && r.wanted(n).within(1<<night) {
 			break
 		}
+		from++
 	}
 	return from
 }

@@ -64,7 +64,8 @@ func (r *Room) changeRequest(n uint32, to *PackedRequest) bool {
 		r.demand.add(r.wanted(n), to, 1)
 	}
 	if t.current() == Waiting {
-		r.lanes[t.lane].setQuantity(t.slot, to.Quantity())
+		l := &r.lanes[t.lane]
+		l.setQuantity(l.slotOf(&t), to.Quantity())
 	}
 	r.noteChange(n)
 	r.version++

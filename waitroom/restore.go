@@ -91,13 +91,14 @@ func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
 	}
 	r.init()
 	for i := range r.lanes {
-		r.lanes[i].schedule = schedule{f.U64(), f.U64()} // base and served
+		r.lanes[i].schedule = schedule{base: f.U64(), served: f.U64()}
 	}
 	if f.More() {
 		if err := readTrimmed(f.Str(maxFrame), headExtras{&r.head}); err != nil || !r.hasExtras() {
 			f.Fail("the optional fields of room %s are empty or corrupt: %v", r.id, err)
 		}
 	}
+	r.readForgotten(f)
 	f.Done()
 	f.Restart(frameRoom)
 
@@ -126,13 +127,38 @@ func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
 		}
 		f.Done()
 	}
-	if f.Err == nil && uint32(len(r.pages)) != (r.tickets+ticketsInPage-1)/ticketsInPage {
+	if f.Err == nil && !r.hasAllPages() {
 		f.Fail("room %s: tickets are missing", r.id)
 	}
 	if f.Err == nil {
+		r.extendPages((r.highestNumber() + ticketsInPage - 1) / ticketsInPage)
 		r.finishRestore(f)
 	}
 	return r, kind
+}
+
+// readForgotten reads what head.writeForgotten writes. It also validates the head, which is complete only now.
+func (r *Room) readForgotten(f *frame.Reader) {
+	if r.forgotten > 0 {
+		for i := range r.lanes {
+			r.lanes[i].ordinals = f.U64()
+		}
+		for i := range r.eras {
+			r.eras[i].Lap = f.U32()
+		}
+	}
+	if f.Err == nil && !r.head.valid() {
+		f.Fail("the fields of room %q are out of range", r.id)
+	}
+}
+
+// hasAllPages reports whether the pages that were read can be all that the room keeps. The newest page is never forgotten.
+func (r *Room) hasAllPages() bool {
+	if r.tickets == 0 {
+		return r.forgotten == 0
+	}
+	newest := pageOf(r.tickets)
+	return r.keepsPage(newest) && r.pages[newest].lap == r.lap
 }
 
 // holdsRecords reports whether a frame of this kind holds tickets, marks, admissions or invitations of the current room. A mark names the
@@ -218,7 +244,7 @@ func (rs *Rooms) failIfDuplicate(f *frame.Reader, keys roomKeys) {
 	}
 }
 
-// read reads the fields of a head in the order in which head.write writes them, and fails if they are invalid.
+// read reads the fields of a head in the order in which head.write writes them, and fails if the settings are invalid.
 func (h *head) read(f *frame.Reader) {
 	h.id = string(f.Str(MaxID))
 	h.events = f.U32s(MaxNights)
@@ -252,8 +278,8 @@ func (h *head) read(f *frame.Reader) {
 	h.admissions.read(f)
 	h.gaveUp.read(f)
 	h.gaveUpNear.read(f)
-	if f.Err == nil && !h.valid() {
-		f.Fail("the fields of room %q are out of range", h.id)
+	if f.Err == nil && !h.cfg.valid() {
+		f.Fail("the settings of room %q are out of range", h.id)
 	}
 }
 
@@ -267,6 +293,10 @@ func (h *head) valid() bool {
 		return false
 	}
 	if h.state > Draining || h.phase > Opened || h.tickets > maxTickets {
+		return false
+	}
+	// Only a room that has opened forgets, and only one that has forgotten begins another lap.
+	if (h.forgotten > 0 && h.phase != Opened) || uint64(h.lap) > h.forgotten {
 		return false
 	}
 	return h.paceIsValid() && h.cfg.valid() && h.drawIsValid()
@@ -287,7 +317,7 @@ func (h *head) drawIsValid() bool {
 	}
 
 	// No stage of the draw can count more than the stage before it.
-	if max(h.entrants, h.scanned) > h.tickets || h.listed > min(h.entrants, h.scanned) || h.drawn > h.listed {
+	if max(h.entrants, h.scanned) > h.highestNumber() || h.listed > min(h.entrants, h.scanned) || h.drawn > h.listed {
 		return false
 	}
 

@@ -13,20 +13,17 @@ import "github.com/usherhq/usher/shard/frame"
 // finishRestore rebuilds the derived state of a room whose records have been read. It verifies only what it needs, and Check does the
 // rest.
 func (r *Room) finishRestore(f *frame.Reader) {
-	// Give each lane its size. The slots that the draw has yet to fill count as waiting.
-	for i, counts := range r.countSlots() {
-		l := &r.lanes[i]
-		l.filled = counts.drawn
-		l.drawSlots = counts.drawn + counts.undrawn
-		l.extend(max(counts.given, l.drawSlots))
-		if counts.undrawn > 0 {
-			l.markAllWaiting(l.filled, l.drawSlots)
-			l.waiting = counts.undrawn
-		}
+	if r.forgotten == 0 {
+		r.sizeWholeLanes()
+	} else {
+		r.sizeTrimmedLanes(f)
 	}
 
 	// Put each ticket into its lane, the counts and the index, and add the tickets and admissions to the digest.
-	for n := uint32(1); n <= r.tickets && f.Err == nil; n++ {
+	for n := range r.kept() {
+		if f.Err != nil {
+			return
+		}
 		r.restoreTicket(f, n)
 	}
 	for _, page := range r.active.pages {
@@ -42,6 +39,40 @@ func (r *Room) finishRestore(f *frame.Reader) {
 	}
 }
 
+// sizeWholeLanes gives each lane all slots that it has ever given. The slots that the draw has yet to fill count as waiting.
+func (r *Room) sizeWholeLanes() {
+	for i, counts := range r.countSlots() {
+		l := &r.lanes[i]
+		l.filled = counts.drawn
+		l.drawSlots = counts.drawn + counts.undrawn
+		l.extend(max(counts.given, l.drawSlots))
+		if counts.undrawn > 0 {
+			l.markAllWaiting(l.filled, l.drawSlots)
+			l.waiting = counts.undrawn
+		}
+	}
+}
+
+// sizeTrimmedLanes gives each lane the slots from its first waiting ticket on.
+func (r *Room) sizeTrimmedLanes(f *frame.Reader) {
+	spans := make([]uint64, len(r.lanes))
+	for n := range r.kept() {
+		if t := r.ticket(n); t.current() == Waiting {
+			later := (uint32(r.lanes[t.lane].ordinals) - 1 - t.slot) & slotMask
+			spans[t.lane] = max(spans[t.lane], uint64(later)+1)
+		}
+	}
+	for i, span := range spans {
+		l := &r.lanes[i]
+		if span > min(l.ordinals, 2*maxLaneSpan) {
+			f.Fail("lane %d of room %s has %d places, but a ticket waits %d before its end", i, r.id, l.ordinals, span)
+			return
+		}
+		l.origin = l.ordinals - span
+		l.extend(uint32(span))
+	}
+}
+
 // slotCounts describes the slots of one lane.
 type slotCounts struct {
 	given   uint32 // the slots up to the last one that has a ticket
@@ -52,7 +83,7 @@ type slotCounts struct {
 // countSlots returns the slotCounts of each lane.
 func (r *Room) countSlots() []slotCounts {
 	list := make([]slotCounts, len(r.lanes))
-	for n := uint32(1); n <= r.tickets; n++ {
+	for n := range r.kept() {
 		t := r.ticket(n)
 		counts := &list[t.lane]
 		switch {
@@ -83,9 +114,12 @@ func (r *Room) restoreTicket(f *frame.Reader, n uint32) {
 	}
 	r.inState[t.current()]++
 	r.countMark(n, &r.byNetwork, &r.deferred)
+	if more := r.ownPins(n) - 1; more != 0 { // the page began with one pin for each number
+		r.pin(n, more)
+	}
 
-	// A ticket keeps its slot in every state. The lane's counts depend on the state.
-	slot := t.slot
+	// The lane's counts depend on the ticket's state.
+	slot := r.slotInLane(t)
 	if slot != noSlot {
 		if l.ticket(slot) != 0 {
 			f.Fail("tickets %d and %d of room %s have one place", l.ticket(slot), n, r.id)

@@ -14,18 +14,21 @@ import (
 // readTickets reads one page of tickets. A ticket waits at a slot of a lane, one of the room's queues, and wants some of the room's
 // events, its nights. Pages are copied on write, and a restored page belongs to the current generation, r.rooms.gen.
 func (r *Room) readTickets(f *frame.Reader) {
-	// Pages come in order, and all but the last are full.
+	// Pages come in order, and all but the newest are full. Only forgotten pages are left out.
 	pageNo := f.U32()
 	used := f.U32()
 	f.InOrder(pageNo)
-	before := pageNo * ticketsInPage
-	isNextPage := int(pageNo) == len(r.pages) && before < r.tickets
-	if f.Err != nil || !isNextPage || used != min(ticketsInPage, r.tickets-before) {
+	follows := int(pageNo) == len(r.pages) || r.forgotten > 0
+	exists := uint64(pageNo)*ticketsInPage < uint64(r.highestNumber())
+	if f.Err != nil || !follows || !exists || used != r.usedIn(pageNo) {
 		f.Fail("%d tickets in page %d of room %s, which has %d", used, pageNo, r.id, r.tickets)
 		return
 	}
 
-	page := ticketPage{gen: r.rooms.gen, tickets: new([ticketsInPage]ticket)}
+	page := ticketPage{gen: r.rooms.gen, pins: ticketsInPage, tickets: new([ticketsInPage]ticket)}
+	if r.lap > 0 {
+		page.lap = f.U32()
+	}
 	list := page.tickets[:used]
 	readTicketFields(f, list)
 
@@ -47,7 +50,9 @@ func (r *Room) readTickets(f *frame.Reader) {
 			return
 		}
 	}
+	r.extendPages(pageNo)
 	r.pages = append(r.pages, page)
+	r.sum += lapSum(pageNo, page.lap)
 	r.readRequests(f, &r.pages[pageNo], used)
 }
 
@@ -74,7 +79,7 @@ func readTicketFields(f *frame.Reader, list []ticket) {
 func (r *Room) ticketIsInRange(t *ticket) bool {
 	stateOK := t.current() < ticketStates
 	laneOK := int(t.lane) < len(r.lanes)
-	slotOK := t.slot == noSlot || t.slot < r.tickets
+	slotOK := t.slot == noSlot || uint64(t.slot) < min(r.newestArrival(), slotMask+1)
 	return stateOK && laneOK && slotOK
 }
 
@@ -121,7 +126,7 @@ func (r *Room) readMarks(f *frame.Reader) {
 		return
 	}
 	page := &r.pages[last]
-	for i := range min(ticketsInPage, r.tickets-uint32(last)*ticketsInPage) {
+	for i := range r.usedIn(uint32(last)) {
 		if mark := network.Mark(f.U32()); mark != 0 {
 			page.setMark(i, mark)
 		}
@@ -242,7 +247,7 @@ func (r *Room) readInvitation(f *frame.Reader) {
 	numberOK := number > list.restored && number <= r.lastInvitation
 	codeOK := public.valid() && list.byCode[key] == 0
 	unused := record.holder == "" && record.ticket == 0
-	used := record.holder != "" && r.hasTicket(record.ticket)
+	used := record.holder != "" && r.hasTicket(record.ticket) && r.keepsPage(pageOf(record.ticket))
 	holderOK := unused || used
 	if !numberOK || !codeOK || !holderOK {
 		f.Fail("invitation %d of room %s", number, r.id)

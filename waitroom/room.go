@@ -11,7 +11,7 @@ package waitroom
 //
 // Invariants:
 //
-//   - The counts in inState add up to the number of tickets.
+//   - The counts in inState add up to the number of tickets that are not forgotten.
 //   - A ticket waits if and only if its lane marks its slot as waiting. Slots that the draw has yet to fill are marked too.
 //   - A ticket is Admitted or InShop if and only if it has a record in active.
 //   - No 60 s have more than NewPerMinute admissions, and after an admission at most MaxActive tickets are inside.
@@ -19,13 +19,14 @@ package waitroom
 type Room struct {
 	head
 	rooms   *Rooms         // the set that the room belongs to
-	pages   []ticketPage   // every ticket ever given
+	pages   []ticketPage   // the tickets, by number
 	active  activeTable    // the admissions that have not ended
 	invited invitationList // the codes of a room for invited buyers
 	sum     uint64         // the digest of the three fields above: the sum of a hash for each record
 
 	// The remaining fields are not in snapshots. They are derived from the fields above, except for the lanes' schedules.
-	index   index // finds an entrant's newest ticket
+	index   index    // finds an entrant's newest ticket
+	spent   []uint64 // the pages without pins, as the arrivals of their first tickets, sorted
 	lanes   []lane
 	inState [ticketStates]uint32 // how many tickets are in each TicketState
 	sets    setCounts            // how many waiting tickets want each set of nights
@@ -71,7 +72,7 @@ type head struct {
 	// These fields record the room's progress.
 	version        uint64 // increases when the room or a ticket changes
 	phase          Phase
-	tickets        uint32 // how many tickets were given, which is also the newest ticket's number
+	tickets        uint32 // the newest ticket's number
 	lastInvitation uint32 // the newest invitation's number; 0 unless cfg.Invited
 	drawProgress
 
@@ -94,6 +95,8 @@ type extras struct {
 	search        partialSearch // a search for requested seats that continues in the next log entry; needs version 18
 	pacing        Pacing        // why an automatic pace is below the maximum; needs version 18
 	drawEntropy   Entropy       // set by the first step of the draw; needs EntropyVersion
+	forgotten     uint64        // how many tickets are forgotten; needs ForgetVersion
+	lap           uint32        // that of the newest ticket
 }
 
 // newRoom makes room number no, with the one event of c.

@@ -2,6 +2,7 @@ package waitroom
 
 import (
 	"math/bits"
+	"slices"
 	"sort"
 )
 
@@ -9,12 +10,13 @@ import (
 // A slot is never given twice, so nothing moves when somebody leaves: one bit says whether the slot's ticket still waits. The number of
 // tickets ahead of a slot is then a count of bits, which a tree over blocks of 512 slots gives in O(log n).
 
-// slotTable holds the slots of a lane, from slot 0 on.
+// slotTable holds the slots of a lane, without those that dropBefore has dropped. Its methods count slots from origin.
 type slotTable struct {
-	slots uint32 // how many slots were given
+	origin uint64 // how many slots were dropped; replicas may differ in it
+	slots  uint32 // how many slots were given since
 
 	// tickets holds the ticket number at each slot, in pages. It is 0 while the slot is reserved for the draw. While the ticket waits,
-	// the bits from quantityShift on hold the number of places that it has requested.
+	// the bits from quantityShift on hold the number of places that it has requested. A page in which nobody waits may be nil.
 	tickets [][]uint32
 
 	waitBits    []uint64 // bit s%64 of word s/64 is set if the ticket at slot s waits
@@ -32,7 +34,49 @@ const (
 	slotsInPage   = 1 << slotPageShift
 
 	quantityShift = 28 // the largest ticket number fits below this bit
+
+	slotMask = 1<<31 - 1 // the bits of a slot that a ticket stores; far more than maxLaneSpan, and never noSlot
 )
+
+// given returns how many slots the lane has ever given.
+func (l *slotTable) given() uint64 { return l.origin + uint64(l.slots) }
+
+// stored returns the value of ticket.slot for a slot.
+func (l *slotTable) stored(slot uint32) uint32 { return (uint32(l.origin) + slot) & slotMask }
+
+// slotOf returns the slot of a ticket that waits.
+func (l *slotTable) slotOf(t *ticket) uint32 { return (t.slot - uint32(l.origin)) & slotMask }
+
+// ordinal returns the ordinal of a ticket that has got a slot. It is the latest one that fits the ticket's bits, unless it was drawn.
+func (l *slotTable) ordinal(t *ticket) uint64 {
+	if t.isInDraw() {
+		return uint64(t.slot) + 1
+	}
+	later := (uint32(l.given()) - 1 - t.slot) & slotMask
+	return l.given() - uint64(later)
+}
+
+// dropBefore drops the whole pages below a slot, where nobody may wait, and returns by how much that lowers all slots. It also frees
+// the later pages in which nobody waits.
+func (l *slotTable) dropBefore(slot uint32) (dropped uint32) {
+	pages := slot >> slotPageShift
+	dropped = pages << slotPageShift
+	if dropped > 0 {
+		l.origin += uint64(dropped)
+		l.slots -= dropped
+		l.tickets = slices.Clone(l.tickets[pages:])
+		l.waitBits = slices.Clone(l.waitBits[dropped/64:])
+		l.blockNights = slices.Clone(l.blockNights[dropped>>blockShift:])
+		l.waitCounts = l.waitCounts.from(dropped >> blockShift)
+		l.requested = l.requested.from(dropped >> blockShift)
+	}
+	for page := range l.slots >> slotPageShift {
+		if l.tickets[page] != nil && l.rank(page<<slotPageShift) == l.rank((page+1)<<slotPageShift) {
+			l.tickets[page] = nil
+		}
+	}
+	return dropped
+}
 
 // rank returns how many tickets wait at slots below slot.
 func (l *slotTable) rank(slot uint32) (ahead uint32) {
@@ -54,7 +98,7 @@ func (l *slotTable) rank(slot uint32) (ahead uint32) {
 func (l *slotTable) extend(n uint32) {
 	l.slots += n
 	for uint32(len(l.tickets))<<slotPageShift < l.slots {
-		l.tickets = append(l.tickets, make([]uint32, slotsInPage))
+		l.tickets = append(l.tickets, nil)
 	}
 	for uint32(len(l.blockNights))<<blockShift < l.slots {
 		l.addBlock()
@@ -68,19 +112,32 @@ func (l *slotTable) addBlock() {
 	l.requested.grow()
 }
 
-// at returns the slot's element of tickets, which holds both the ticket and its quantity.
+// at returns the slot's element of tickets, which holds both the ticket and its quantity, for writing.
 func (l *slotTable) at(slot uint32) *uint32 {
-	return &l.tickets[slot>>slotPageShift][slot&(slotsInPage-1)]
+	page := &l.tickets[slot>>slotPageShift]
+	if *page == nil {
+		*page = make([]uint32, slotsInPage)
+	}
+	return &(*page)[slot&(slotsInPage-1)]
+}
+
+// get returns the slot's element of tickets.
+func (l *slotTable) get(slot uint32) uint32 {
+	page := l.tickets[slot>>slotPageShift]
+	if page == nil {
+		return 0
+	}
+	return page[slot&(slotsInPage-1)]
 }
 
 // put sets the ticket at a slot.
 func (l *slotTable) put(slot, ticket uint32) { *l.at(slot) = ticket }
 
 // ticket returns the number of the ticket at a slot.
-func (l *slotTable) ticket(slot uint32) uint32 { return *l.at(slot) & (1<<quantityShift - 1) }
+func (l *slotTable) ticket(slot uint32) uint32 { return l.get(slot) & (1<<quantityShift - 1) }
 
 // quantity returns how many places the waiting ticket at a slot has requested.
-func (l *slotTable) quantity(slot uint32) uint32 { return *l.at(slot) >> quantityShift }
+func (l *slotTable) quantity(slot uint32) uint32 { return l.get(slot) >> quantityShift }
 
 // setQuantity sets how many places the ticket at a slot waits for. A decrease wraps around, and so subtracts.
 func (l *slotTable) setQuantity(slot, quantity uint32) {
@@ -144,7 +201,11 @@ func (l *slotTable) markAllWaiting(from, to uint32) {
 
 // bytes returns about how much memory the table takes.
 func (l *slotTable) bytes() int {
-	return 4*slotsInPage*len(l.tickets) + 8*cap(l.waitBits) + 4*cap(l.waitCounts) + 4*cap(l.requested) + 8*cap(l.blockNights)
+	total := 8*cap(l.waitBits) + 4*cap(l.waitCounts) + 4*cap(l.requested) + 8*cap(l.blockNights)
+	for _, page := range l.tickets {
+		total += 4 * len(page)
+	}
+	return total
 }
 
 // fenwick holds a number for each block, and both changes a number and sums a prefix in O(log n). Element i, counted from 1, is the
@@ -168,6 +229,15 @@ func (t *fenwick) grow() {
 		sum += (*t)[k]
 	}
 	*t = append(*t, sum)
+}
+
+// from returns a tree of the blocks from first on.
+func (t fenwick) from(first uint32) (rest fenwick) {
+	for block := first; int(block)+1 < len(t); block++ {
+		rest.grow()
+		rest.add(block-first, t.below(block+1)-t.below(block))
+	}
+	return rest
 }
 
 // add adds to the number of a block.

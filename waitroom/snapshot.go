@@ -74,6 +74,7 @@ func (r *Room) schedules() []schedule {
 	list := make([]schedule, len(r.lanes))
 	for i := range r.lanes {
 		list[i] = r.lanes[i].schedule
+		list[i].ordinals = r.lanes[i].given()
 	}
 	return list
 }

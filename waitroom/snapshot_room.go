@@ -27,6 +27,7 @@ func (z *frozenRoom) write(f *frame.Writer) uint64 {
 		f.U64(s.served)
 	}
 	z.writeExtras(f)
+	z.writeForgotten(f, z.sched)
 	f.End()
 	if z.message != "" {
 		f.Begin(frameMessage)
@@ -37,8 +38,12 @@ func (z *frozenRoom) write(f *frame.Writer) uint64 {
 	// The tickets, the admissions and the invitations follow, and each adds its hash to the digest.
 	sum := z.head.headSum(z.sched)
 	for i, page := range z.pages {
-		used := min(ticketsInPage, z.tickets-uint32(i)*ticketsInPage)
-		page.write(f, uint32(i), used, len(z.events) > NarrowNights)
+		if page.isForgotten() {
+			continue
+		}
+		used := z.usedIn(uint32(i))
+		sum += lapSum(uint32(i), page.lap)
+		page.write(f, &z.head, uint32(i))
 		page.writeMarks(f, used)
 		for k := range used {
 			number := uint32(i)*ticketsInPage + k + 1
@@ -88,13 +93,26 @@ func (h *head) write(f *frame.Writer) {
 
 // hasExtras reports whether snapshots and digests include the headExtras.
 func (h *head) hasExtras() bool {
-	hasOwnExtras := h.channel != "" || h.takesRequests || h.pacing != Pacing{} || h.drawEntropy != Entropy{}
+	hasOwnExtras := h.channel != "" || h.takesRequests || h.pacing != Pacing{} || h.drawEntropy != Entropy{} || h.forgotten > 0
 	return hasOwnExtras || h.cfg.hasOptions()
 }
 
 func (h *head) writeExtras(f *frame.Writer) {
 	if h.hasExtras() {
 		f.Str(fields.Append(nil, headExtras{h}))
+	}
+}
+
+// writeForgotten writes what a room needs only once it has forgotten tickets: each lane's number of slots, and each era's lap.
+func (h *head) writeForgotten(f *frame.Writer, sched []schedule) {
+	if h.forgotten == 0 {
+		return
+	}
+	for _, s := range sched {
+		f.U64(s.ordinals)
+	}
+	for _, e := range h.eras {
+		f.U32(e.Lap)
 	}
 }
 
@@ -111,6 +129,8 @@ func (x headExtras) Fields(f *fields.Fields) {
 	x.cfg.listOptions(f)
 	x.pacing.list(f)
 	f.Raw(x.drawEntropy[:])
+	f.U64(&x.forgotten)
+	f.U32(&x.lap)
 }
 
 func (c *Config) write(f *frame.Writer) {
@@ -137,12 +157,16 @@ func (m *minuteCounter) write(f *frame.Writer) {
 	}
 }
 
-// write writes page number no. used is the number of tickets in the page. wide says whether the room has more than NarrowNights events.
-func (p *ticketPage) write(f *frame.Writer, no, used uint32, wide bool) {
+// write writes page number no of a room.
+func (p *ticketPage) write(f *frame.Writer, room *head, no uint32) {
+	used := room.usedIn(no)
 	list := p.tickets[:used]
 	f.Begin(frameTickets)
 	f.U32(no)
 	f.U32(uint32(len(list)))
+	if room.lap > 0 {
+		f.U32(p.lap)
+	}
 
 	// The tickets are written field by field, so that similar bytes are together and compress well.
 	for i := range list {
@@ -161,7 +185,7 @@ func (p *ticketPage) write(f *frame.Writer, no, used uint32, wide bool) {
 		f.U8(list[i].state)
 	}
 
-	if wide {
+	if len(room.events) > NarrowNights {
 		p.writeHighNights(f, used)
 	}
 	p.writeRequests(f, used)

@@ -69,6 +69,7 @@ func (rs *Rooms) step(now int64, limit int, draws uint32) (admitted uint32, more
 		r.promoteToSpare(now, limit)
 
 		admitted += r.admit(now, limit)
+		r.forgetSpent(now, limit)
 		more = more || r.due(now)
 	}
 	return admitted, more
@@ -130,7 +131,7 @@ func (rs *Rooms) EventDue(event uint32, now int64) int64 {
 // due reports whether a step would change the room at now.
 func (r *Room) due(now int64) bool {
 	mustOpen := r.phase == Before && now >= r.cfg.OpensAt
-	if mustOpen || r.phase == Drawing || r.active.dueBy(now) {
+	if mustOpen || r.phase == Drawing || r.active.dueBy(now) || r.pagesToForget(now) > 0 {
 		return true
 	}
 	searchIsInterrupted := r.search.ticket != 0 // the search for a buyer's requested seats ran out of budget

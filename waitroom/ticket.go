@@ -7,7 +7,7 @@ import (
 )
 
 // This file defines a queue ticket, which a buyer (the entrant) gets by joining a room, and the changes of its state. Tickets are
-// numbered from 1 by arrival and never removed. A typical ticket is InLobby until the opening, Waiting in a lane (the general queue
+// numbered from 1 by arrival. A typical ticket is InLobby until the opening, Waiting in a lane (the general queue
 // or a priority queue), Admitted, InShop during its shopping session, and then Finished.
 //
 // Room.sum is a digest by which replicas compare their state. It is the sum of one hash for each ticket, so code that changes a
@@ -20,7 +20,7 @@ import (
 // tickets have is beside it, in the ticketPage.
 type ticket struct {
 	id        [16]byte // the entrant's id, a keyed hash of the buyer
-	slot      uint32   // the ticket's fixed index in its lane, or noSlot
+	slot      uint32   // the ticket's fixed index in its lane, cut to slotMask, or noSlot
 	lowNights uint32   // the low bits of the packed set of events (nights) that the entrant wants
 	lane      uint8    // an index in Room.lanes
 	state     uint8    // a TicketState, combined with the flags inDraw and wasDeferred
@@ -42,7 +42,9 @@ const (
 	Deferred TicketState = 8 // it is kept out of the lobby and the lanes, because its network has too many tickets
 	Barred   TicketState = 9 // at its turn, none of its events sold to this guest any more
 
-	ticketStates = 10 // the number of states
+	ticketStates = 10 // the number of states that are stored
+
+	Forgotten TicketState = 10 // it has ended, and the room knows nothing else of it any more
 )
 
 // live reports whether a ticket in this state has not ended.
@@ -81,12 +83,7 @@ func (t *ticket) sum(n uint32) uint64 {
 // newTicket stores a ticket for an entrant, and returns it with its number. The caller gives the ticket a state, and then adds it to
 // Room.inState and Room.sum.
 func (r *Room) newTicket(entrant *Entrant) (number uint32, t *ticket) {
-	r.tickets++
-	number = r.tickets
-	if (number-1)&(ticketsInPage-1) == 0 {
-		r.pages = append(r.pages, ticketPage{gen: r.rooms.gen, tickets: new([ticketsInPage]ticket)})
-	}
-
+	number = r.nextNumber()
 	page, offset := r.pageForWrite(number)
 	t = &page.tickets[offset]
 	*t = ticket{id: entrant.ID, slot: noSlot, lowNights: entrant.Wanted.Low, lane: entrant.Lane}
@@ -131,6 +128,9 @@ func (r *Room) setTicketState(number uint32, to TicketState) {
 // markInDraw flags a ticket as an entrant of the draw. It is idempotent.
 func (r *Room) markInDraw(number uint32) {
 	t := r.ticketForWrite(number)
+	if !t.isInDraw() {
+		r.pin(number, 1)
+	}
 	r.sum -= t.sum(number)
 	t.state |= inDraw
 	r.sum += t.sum(number)
@@ -150,6 +150,7 @@ func (r *Room) endTicket(now int64, number uint32, final TicketState) {
 	r.unmark(number)
 	r.setTicketState(number, final)
 	r.setContact(number, nil)
+	r.pin(number, -1)
 
 	// The ticket may have held up a waiting list, or a deferred ticket of the same network.
 	r.noteMoved()

@@ -23,13 +23,13 @@ func (r *Room) Ticket(number uint32, now int64) (TicketInfo, bool) {
 		Mark:     r.mark(number),
 	}
 	if t.slot != noSlot {
-		info.Ordinal = t.slot + 1
+		info.Ordinal = r.lanes[t.lane].ordinal(t)
 	}
 
 	// The remaining fields apply only while the ticket waits, or only while it is admitted.
 	switch info.State {
 	case Waiting:
-		info.Position = r.position(t.lane, t.slot)
+		info.Position = r.positionOf(t)
 	case Admitted, InShop:
 		if admission := r.active.get(number); admission != nil {
 			info.Deadline = admission.deadline
@@ -50,7 +50,7 @@ type TicketInfo struct {
 	// Position counts from 1 in the order of admission over all lanes, and falls as the queue moves. It is 0 unless the ticket waits.
 	Position uint32
 	// Ordinal counts from 1 within the lane. The draw or the order of arrival assigns it, and it never changes. It is 0 until then.
-	Ordinal uint32
+	Ordinal uint64
 
 	Deadline int64         // when the admission or session ends, in unix ms; 0 without an admission
 	Possible bool          // whether a wanted event has seats left
@@ -73,12 +73,13 @@ func (r *Room) State(n uint32) (state TicketState, position uint32, ok bool) {
 	t := r.ticket(n)
 	state = t.current()
 	if state == Waiting {
-		position = r.position(t.lane, t.slot)
+		position = r.positionOf(t)
 	}
 	return state, position, true
 }
 
-// Find returns the newest ticket of an entrant, whatever its state. It returns false if the entrant has never joined.
+// Find returns the newest ticket of an entrant, whatever its state. It returns false if the entrant has never joined. If that ticket is
+// forgotten, it returns false or an older one, and replicas may differ.
 func (r *Room) Find(id [16]byte) (ticket uint32, ok bool) {
 	ticket = r.index.find(r, &id)
 	return ticket, ticket != 0

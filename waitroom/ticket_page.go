@@ -18,15 +18,18 @@ type ticketPage struct {
 	contacts   *[ticketsInPage]*Contact     // whom to mail at the admission
 	highNights *[ticketsInPage]uint64       // each ticket's Nights.High
 	marks      *[ticketsInPage]network.Mark // the networks of live tickets of guests
+
+	lap uint32 // the lap in which the page's numbers were given
+
+	// pins counts the reasons to keep the page: one for each number that is not given yet, each live ticket, each entrant of the draw,
+	// each contact and each used invitation. A page without pins is spent. Snapshots leave the count out.
+	pins int32
 }
 
 const (
 	ticketShift   = 10
 	ticketsInPage = 1 << ticketShift
 )
-
-// hasTicket reports whether the room has given out ticket n. Numbers begin at 1.
-func (r *Room) hasTicket(n uint32) bool { return n >= 1 && n <= r.tickets }
 
 // ticket returns ticket n, which must exist, for reading.
 func (r *Room) ticket(n uint32) *ticket {
@@ -50,6 +53,8 @@ func (r *Room) pageForWrite(n uint32) (*ticketPage, uint32) {
 			contacts:   clone(page.contacts),
 			highNights: clone(page.highNights),
 			marks:      clone(page.marks),
+			lap:        page.lap,
+			pins:       page.pins,
 		}
 	}
 	return page, (n - 1) & (ticketsInPage - 1)

@@ -93,12 +93,12 @@ func TotalsOfRooms(rooms *waitroom.Rooms, now int64) RoomTotals {
 	totals := RoomTotals{Rooms: rooms.Len()}
 	for room := range uint32(totals.Rooms) {
 		if summary, archived := rooms.Archived(room); archived {
-			totals.Joined += uint64(summary.Joined)
+			totals.Joined += summary.Joined
 			totals.Waiting += uint64(summary.Waiting)
 			continue
 		}
 		info := rooms.Room(room).Info(now)
-		totals.Joined += uint64(info.Joined)
+		totals.Joined += info.Joined
 		totals.Lobby += uint64(info.InLobby)
 		// Deferred people also wait. They are held back because their IP network has used up its share of admissions.
 		totals.Waiting += uint64(info.Waiting + info.Deferred)

@@ -62,7 +62,7 @@ func (m *Model) addParty(now int64, id [16]byte, holder, code string) (result pa
 	case invitation != nil && invitation.Holder == "":
 		m.useElsewhere(now, invitation, id, holder)
 	}
-	if t := m.newest(id); t != nil {
+	if t := m.newest(id); t != nil && (t.live() || !m.hasForgotten()) {
 		result.own = t.No
 	}
 	result.seats = m.seatsAllowed(holder)

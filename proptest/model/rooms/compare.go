@@ -59,10 +59,10 @@ func (m *Model) compareInfo(r *waitroom.Room, now int64) error {
 	invitations := m.general().Invitations
 	want := waitroom.RoomInfo{
 		No: m.No, ID: m.ID, Events: m.Events, Config: m.Cfg, State: m.State, Reason: m.Reason, Message: m.Message, Phase: m.Phase, Pace: m.Pace,
-		Version: got.Version, KeyNo: m.KeyNo, Epoch: got.Epoch, Secret: [32]byte{7}, Eras: got.Eras, Joined: uint32(len(m.Tickets)),
+		Version: got.Version, KeyNo: m.KeyNo, Epoch: got.Epoch, Secret: [32]byte{7}, Eras: got.Eras, Joined: uint64(len(m.Tickets)),
 		InLobby: uint32(m.count(waitroom.InLobby)), Waiting: uint32(m.count(waitroom.Waiting)), Possible: uint32(m.countPossible()),
 		Admitted: uint32(m.count(waitroom.Admitted)), InShop: uint32(m.count(waitroom.InShop)),
-		Over:           uint32(m.count(waitroom.Lapsed, waitroom.TimedOut, waitroom.GaveUp, waitroom.Finished)),
+		Over:           uint64(m.count(waitroom.Lapsed, waitroom.TimedOut, waitroom.GaveUp, waitroom.Finished, waitroom.Forgotten)),
 		AdmittedMinute: uint32(lastMinute(m.Admissions, now)), GaveUpMinute: uint32(lastMinute(m.GaveUp, now)),
 		Invitations: uint32(len(invitations)), Invited: uint32(len(slices.DeleteFunc(slices.Clone(invitations), func(v *Invitation) bool { return v.Holder == "" }))),
 		Near: uint32(m.near()), GaveUpNear: uint32(lastMinute(m.GaveUpNear, now)), Pacing: m.Pacing,
@@ -98,7 +98,7 @@ func (m *Model) compareTickets(r *waitroom.Room, now int64) error {
 	newest := map[[16]byte]uint32{}
 	for _, t := range m.Tickets {
 		want := waitroom.TicketInfo{
-			State: t.State, Lane: t.Lane, Wanted: t.Nights, Entrant: t.ID, Ordinal: t.Position, Deadline: t.Deadline, Possible: m.isPossible(t), Over: m.over(t.Nights),
+			State: t.State, Lane: t.Lane, Wanted: t.Nights, Entrant: t.ID, Ordinal: uint64(t.Position), Deadline: t.Deadline, Possible: m.isPossible(t), Over: m.over(t.Nights),
 			Request: t.Request.Pack(), Offer: t.Offer, Mailed: t.Mailed,
 		}
 		if t.State == waitroom.Waiting {
@@ -113,8 +113,14 @@ func (m *Model) compareTickets(r *waitroom.Room, now int64) error {
 		}
 		newest[t.ID] = t.No
 	}
+	hasForgotten := m.hasForgotten()
 	for n, id := range holderIDs {
-		if got, ok := r.Find(id); ok != (newest[id] != 0) || got != newest[id] {
+		got, ok := r.Find(id)
+		mayBeLost := hasForgotten && newest[id] != 0 && !m.ticket(newest[id]).live() // a newer ticket may be forgotten
+		if !ok && mayBeLost {
+			continue
+		}
+		if ok != (newest[id] != 0) || got != newest[id] {
 			return fmt.Errorf("holder %d has ticket %d, model %d", n, got, newest[id])
 		}
 	}

@@ -129,7 +129,7 @@ func (m *Model) Enter(now int64, n, event uint32) (int64, error) {
 		return 0, waitroom.ErrNotAdmitted
 	case waitroom.Lapsed:
 		return 0, waitroom.ErrLapsed
-	case waitroom.TimedOut, waitroom.GaveUp, waitroom.Finished:
+	case waitroom.TimedOut, waitroom.GaveUp, waitroom.Finished, waitroom.Forgotten:
 		return 0, waitroom.ErrSessionOver
 	case waitroom.Admitted:
 		t.State = waitroom.InShop
@@ -281,5 +281,7 @@ func (m *Model) Step(now int64, limit, drawn int, entropy waitroom.Entropy) int 
 	m.shuffle(entropy)
 	m.expire(now, limit)
 	m.revealPositions(drawn)
-	return m.admit(now, limit)
+	admitted := m.admit(now, limit)
+	m.forget()
+	return admitted
 }

@@ -130,7 +130,7 @@ func (m *Model) endExpired(t *Ticket) {
 // due reports whether there is something to do now.
 func (m *Model) due(now int64) bool {
 	mustOpen := m.Phase == waitroom.Before && now >= m.Cfg.OpensAt
-	if mustOpen || m.Phase == waitroom.Drawing {
+	if mustOpen || m.Phase == waitroom.Drawing || len(m.overduePages()) > 0 {
 		return true
 	}
 	if slices.ContainsFunc(m.Tickets, func(t *Ticket) bool { return t.inside() && t.Deadline <= now }) {

@@ -66,6 +66,7 @@ func (w *watchedRoom) check(r *waitroom.Room, x *Run) error {
 		switch {
 		case before > waitroom.Waiting && t.State < before:
 			return fmt.Errorf("ticket %d goes from state %d back to %d", i+1, before, t.State)
+		case t.State == waitroom.Forgotten: // it has no place any more
 		case before <= waitroom.Waiting && inside:
 			justAdmitted = append(justAdmitted, i)
 			w.admitted = append(w.admitted, x.now)
@@ -139,7 +140,7 @@ func (w *watchedRoom) checkLimits(now int64) error {
 
 // checkOrder checks that nobody was admitted before an earlier holder in the same lane, unless no seats are left for that holder.
 func (w *watchedRoom) checkOrder(r *waitroom.Room, justAdmitted []int) error {
-	last := map[uint8]uint32{}
+	last := map[uint8]uint64{}
 	for _, i := range justAdmitted {
 		last[w.tickets[i].Lane] = max(last[w.tickets[i].Lane], w.tickets[i].Ordinal)
 	}

@@ -758,7 +758,7 @@ room_full:
   status: 409
   title: The waiting room is full
   group: The waiting room
-  cause: 'The waiting room has issued 2²⁷ tickets.'
+  cause: 'The waiting room has 2²⁷ tickets at once.'
   do: 'Sell the remaining seats through a new event.'
 too_many_lines:
   status: 409

@@ -611,14 +611,14 @@ components:
         | `waiting` | is in line or, with the `reason` `network_limit`, is a [deferred guest](#join-the-queue) | `admitted`. A deferred guest first gets a place in the `lobby` or in line |
         | `admitted` | may buy, using the `admission_token` | `left`, `expired` |
         | `left` | is done. `reason` is `booked`, or `left` if the buyer gave up | can rejoin at the end of the line |
-        | `expired` | ran out of time. `reason` is `not_used` if the session never started, otherwise `timed_out`. With `not_eligible`, the event [no longer sells to this guest](/docs/api/guests#where-a-guest-can-buy) | can rejoin at the end of the line |
+        | `expired` | ran out of time. `reason` is `not_used` if the session never started, otherwise `timed_out`. With `not_eligible`, the event [no longer sells to this guest](/docs/api/guests#where-a-guest-can-buy). With `forgotten`, the ticket [ended long ago](/docs/reference/waiting-room#ended-turns) | can rejoin at the end of the line |
       required: [ticket, event_id, state, rate_per_minute, entrant, phase, server_time]
       properties:
         ticket: {type: string, description: 'The queue ticket, which the buyer must keep secret.'}
         event_id: {$ref: '#/components/schemas/EventID', description: 'The event to buy for: that of `hold_id`, or else the first preferred event that has seats left.'}
         events: {type: array, items: {$ref: '#/components/schemas/EventID'}, description: 'For a series waiting room: all the events that the buyer wants.'}
         state: {type: string, enum: [lobby, waiting, admitted, left, expired]}
-        reason: {type: string, enum: [booked, left, not_used, timed_out, not_eligible, network_limit, guarantee], description: 'Why the state is `left` or `expired`, or why a guest is `waiting` without a position. With `guarantee`, the free places are kept for the buyers inside.'}
+        reason: {type: string, enum: [booked, left, not_used, timed_out, not_eligible, forgotten, network_limit, guarantee], description: 'Why the state is `left` or `expired`, or why a guest is `waiting` without a position. With `guarantee`, the free places are kept for the buyers inside.'}
         tier: {type: string, description: The buyer's lane. Absent for the general lane.}
         channel: {type: string, description: 'The channel in whose line the buyer waits. Absent in the general line.'}
         line_id: {type: string, description: 'With `channel`: pass it as `line` to read this line''s progress and draw. Anyone who has it can see the channel''s prices.'}

@@ -71,11 +71,13 @@ func (r *Room) ReadLocal(event, holder, token string) (Admission, error) {
 	case err != nil:
 	case signed.key > admission.KeyNo || stillWaits:
 		err = errBehind
+	case !r.madeTicket(&signed.ticket): // the number belongs to a ticket of another lap
+		err = errBehind
 	case signed.key+1 < admission.KeyNo: // only the current key and the previous one are valid
 		err = fmt.Errorf("%w: its key %d has been replaced", ErrInvalid, signed.key)
-	case signed.entrant != admission.Entrant:
+	case signed.entrant != admission.Entrant && admission.State != waitroom.Forgotten:
 		err = errForged
-	case holder != "" && r.EntrantID(holder) != admission.Entrant:
+	case holder != "" && r.EntrantID(holder) != signed.entrant:
 		err = fmt.Errorf("%w: it belongs to another holder", waitroom.ErrOtherEvent)
 	case admission.State == waitroom.Lapsed:
 		err = waitroom.ErrLapsed

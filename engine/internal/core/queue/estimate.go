@@ -105,7 +105,7 @@ func inputOf(info *waitroom.RoomInfo) estimateInput {
 		// Admissions show how fast the line moves only if they replace visitors who have left. Otherwise they show how fast visitors
 		// have arrived.
 		hasSpaceForAll := in.Free > in.Waiting
-		isFilling := info.Over < info.AdmittedMinute // fewer tickets have ever ended than were admitted in the last minute
+		isFilling := info.Over < uint64(info.AdmittedMinute) // fewer tickets have ever ended than were admitted in the last minute
 		in.InBursts = in.InBursts || hasSpaceForAll || isFilling
 	}
 	return in

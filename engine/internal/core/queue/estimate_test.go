@@ -132,7 +132,7 @@ func TestETAOfStandaloneRoom(t *testing.T) {
 		info := waitroom.RoomInfo{
 			Config: waitroom.Config{Standalone: true, MaxActive: c.size, Session: time.Hour.Milliseconds()},
 			Phase:  waitroom.Opened, Pace: 600, WindowMS: 60_000,
-			InShop: c.inside, Waiting: c.waiting, Possible: c.waiting, Over: c.over, AdmittedMinute: c.admitted,
+			InShop: c.inside, Waiting: c.waiting, Possible: c.waiting, Over: uint64(c.over), AdmittedMinute: c.admitted,
 		}
 		perMinute := PerMinute(&info)
 		wait := LongestWait(&info)

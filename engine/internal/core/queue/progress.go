@@ -144,7 +144,7 @@ func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Repo
 // night's front has passed their position. A buyer who was admitted for an unlisted night cannot see that, so CheckUpTo tells the
 // buyers up to that position to ask the server. listed holds the indexes of the nights that the document lists.
 func flagHiddenAdmissions(d *progress.Document, room *waitroom.Room, lanes []waitroom.LaneOutline, listed []int) {
-	room.EachUnusedAdmission(func(lane uint8, position uint32, wanted waitroom.Nights) {
+	room.EachUnusedAdmission(func(lane uint8, position uint64, wanted waitroom.Nights) {
 		showsAdmission := func(night int) bool {
 			isWanted := wanted.Set() == 0 || hasNight(wanted.Set(), night) // the empty set means any night
 			return isWanted && position < lanes[lane].Fronts[night]

@@ -95,7 +95,7 @@ func (s *sale) leave(from, to uint32, percent int) {
 		if s.rng.IntN(100) >= percent {
 			continue
 		}
-		if t, _ := s.Ticket(n, s.now); t.Ordinal >= from && t.Ordinal <= to {
+		if t, _ := s.Ticket(n, s.now); t.Ordinal >= uint64(from) && t.Ordinal <= uint64(to) {
 			orPanic(0, s.rooms.Leave(s.now, &waitroom.Leave{Ticket: n}))
 		}
 	}

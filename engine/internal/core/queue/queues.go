@@ -88,21 +88,18 @@ func (q *Queues) RoomOfEvent(ctx context.Context, group int, event uint32) (room
 	if err != nil {
 		return nil, 0, err
 	}
-	room, err = q.cacheRoom(group, &info)
-	return room, slices.Index(info.Events, event), err
+	return q.cacheRoom(group, &info), slices.Index(info.Events, event), nil
 }
 
 // cacheRoom returns the cached Room for a room's state, and makes it if there is none.
-func (q *Queues) cacheRoom(group int, info *waitroom.RoomInfo) (*Room, error) {
+func (q *Queues) cacheRoom(group int, info *waitroom.RoomInfo) *Room {
 	if known := q.cachedRoom(group, info.No); known != nil {
-		return known, nil
+		return known
 	}
-	room, err := newRoom(q, group, info)
-	if err != nil {
-		return nil, err
-	}
+	room := newRoom(q, group, info)
+	_ = room.View(func(*waitroom.Room, int64) {}) // reads the numbering of the tickets; after an error, the next view does
 	actual, _ := q.rooms.LoadOrStore(roomKey{group, info.No}, room)
-	return actual.(*Room), nil
+	return actual.(*Room)
 }
 
 // cachedRoom returns a room that was read before, or nil.
@@ -120,7 +117,7 @@ func (q *Queues) RoomOfTicket(ctx context.Context, ticket string) (*Room, uint32
 		return nil, 0, waitroom.ErrUnknownTicket
 	}
 	room, err := q.RoomByNumber(ctx, id.Group, id.Event)
-	if err == nil && !id.MadeWith(&room.tickets) {
+	if err == nil && !room.ownsTicket(&id) {
 		err = waitroom.ErrUnknownTicket
 	}
 	return room, id.Number, err
@@ -129,7 +126,7 @@ func (q *Queues) RoomOfTicket(ctx context.Context, ticket string) (*Room, uint32
 // Cached returns the room and the number of a valid queue ticket, if its room is in the cache. Otherwise it returns nil.
 func (q *Queues) Cached(ticket string) (*Room, uint32) {
 	if id, ok := publicid.Parse(publicid.QueueTicket, ticket); ok {
-		if room := q.cachedRoom(id.Group, id.Event); room != nil && id.MadeWith(&room.tickets) {
+		if room := q.cachedRoom(id.Group, id.Event); room != nil && room.ownsTicket(&id) {
 			return room, id.Number
 		}
 	}
@@ -159,5 +156,5 @@ func (q *Queues) RoomByNumber(ctx context.Context, group int, no uint32) (*Room,
 	if err != nil {
 		return nil, err
 	}
-	return q.cacheRoom(group, &info)
+	return q.cacheRoom(group, &info), nil
 }

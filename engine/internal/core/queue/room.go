@@ -8,10 +8,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -37,7 +35,7 @@ type Room struct {
 	// These fields make and check tokens and ids.
 	tokenFields string              // the JSON text that all of the room's admission tokens have between the key and the ticket
 	secret      [32]byte            // all the room's keys are derived from it
-	tickets     publicid.Ciphers    // for the ids of queue tickets
+	keys        ticketKeys          // for the ids of queue tickets
 	entrants    waitroom.EntrantKey // for the hashes of holders
 
 	// These fields are this process's own working state, and each has its own lock.
@@ -47,7 +45,7 @@ type Room struct {
 }
 
 // newRoom makes the handle of the room that info describes.
-func newRoom(q *Queues, group int, info *waitroom.RoomInfo) (*Room, error) {
+func newRoom(q *Queues, group int, info *waitroom.RoomInfo) *Room {
 	r := &Room{q: q, ID: info.ID, Group: group, No: info.No, Invited: info.Config.Invited, secret: info.Secret}
 	id, _ := json.Marshal(r.ID) // it cannot fail for a string
 	r.tokenFields = fmt.Sprintf(`,"g":%d,"r":%d,"epoch":"%x","room":%s,"t":"`, group, r.No, info.Epoch, id)
@@ -55,18 +53,9 @@ func newRoom(q *Queues, group int, info *waitroom.RoomInfo) (*Room, error) {
 		r.Tiers = append(r.Tiers, t.Name)
 	}
 
-	// Derive the keys. An era is the time between two restores from a backup. Each era has its own cipher, so that a ticket number
-	// that is given out again after a restore gets a new id. inventory.Era is made for holds, so its field Hold takes the era's
-	// first ticket.
-	eras := make([]inventory.Era, len(info.Eras))
-	for i, era := range info.Eras {
-		eras[i] = inventory.Era{Hold: uint64(era.First), Salt: era.Salt}
-	}
-	var err error
-	r.tickets, err = publicid.NewCiphers(r.derive("ticket ids"), eras)
-	if err != nil {
-		return nil, err
-	}
+	r.keys.eras = info.Eras
+	r.keys.firstLap = r.newCiphers(0)
+	r.keys.numbering.Store(new(waitroom.Numbering))
 	r.entrants = waitroom.NewEntrantKey(r.secret)
 
 	r.Channel = info.Channel
@@ -74,7 +63,7 @@ func newRoom(q *Queues, group int, info *waitroom.RoomInfo) (*Room, error) {
 	if sum := r.derive("line " + r.Channel); r.Channel != "" {
 		r.LineID = hex.EncodeToString(sum[:12])
 	}
-	return r, nil
+	return r
 }
 
 // derive returns a key for one purpose. One key reveals nothing about another.
@@ -89,7 +78,10 @@ func (r *Room) View(fn func(room *waitroom.Room, now int64)) error {
 
 // ViewIn calls fn with the room as the replica g has it, which may be behind.
 func (r *Room) ViewIn(g *raftfsm.Group, fn func(room *waitroom.Room, now int64)) error {
-	return viewRoom(g, r.No, func(room *waitroom.Room) { fn(room, g.Now()) })
+	return viewRoom(g, r.No, func(room *waitroom.Room) {
+		r.keys.follow(room)
+		fn(room, g.Now())
+	})
 }
 
 // viewRoom calls fn with room no of a replica, while that is locked. It returns replicas.ErrNotHere if the replica does not have
@@ -162,26 +154,6 @@ func (r *Room) Tier(lane uint8) string {
 		return ""
 	}
 	return r.Tiers[lane-1]
-}
-
-// TicketID returns the id of the queue ticket with number n.
-func (r *Room) TicketID(n uint32) string {
-	return r.tickets.ID(publicid.QueueTicket, r.Group, r.No, n)
-}
-
-// PutTicketID writes the id of the queue ticket with number n into text, for callers that write
-// many ids into one buffer.
-func (r *Room) PutTicketID(text *[publicid.Len]byte, n uint32) {
-	r.tickets.Put(text, publicid.QueueTicket, r.Group, r.No, n)
-}
-
-// TicketNumber reverses TicketID. ok is false for a forged queue ticket, or one of another room.
-func (r *Room) TicketNumber(ticket string) (n uint32, ok bool) {
-	id, ok := publicid.Parse(publicid.QueueTicket, ticket)
-	if !ok || id.Group != r.Group || id.Event != r.No { // in the id of a queue ticket, Event holds the number of the room
-		return 0, false
-	}
-	return id.Number, id.MadeWith(&r.tickets)
 }
 
 // EntrantID returns the hash by which the room knows a holder.

@@ -47,15 +47,13 @@ func (q *Queues) Sample() {
 				if _, archived := rs.Archived(no); archived {
 					continue
 				}
-				if _, _, joined := rs.Room(no).State(1); joined { // ticket 1 exists once anybody has joined
+				if rs.Room(no).Joined() > 0 {
 					used = append(used, rs.Room(no).Info(now))
 				}
 			}
 		})
 		for i := range used {
-			if room, err := q.cacheRoom(group, &used[i]); err == nil {
-				room.samples.add(sampleOf(&used[i], now))
-			}
+			q.cacheRoom(group, &used[i]).samples.add(sampleOf(&used[i], now))
 		}
 	}
 }

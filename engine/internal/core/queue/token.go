@@ -158,6 +158,5 @@ func (c *codec) signedBy(r *Room, t *token) bool {
 	if !hmac.Equal(c.sign(r, t.key), c.mac) {
 		return false
 	}
-	namesRoom := string(c.room) == r.tokenFields && t.ticket.Group == r.Group && t.ticket.Event == r.No
-	return namesRoom && t.ticket.MadeWith(&r.tickets)
+	return string(c.room) == r.tokenFields && t.ticket.Group == r.Group && t.ticket.Event == r.No
 }

@@ -15,13 +15,10 @@ import (
 // testRoom returns a room that is in no log.
 func testRoom(t testing.TB, no uint32, secret byte) *Room {
 	t.Helper()
-	r, err := newRoom(nil, 3, &waitroom.RoomInfo{
+	r := newRoom(nil, 3, &waitroom.RoomInfo{
 		No: no, ID: "event/hall:2027-05-01", Secret: [32]byte{secret}, Epoch: [16]byte{9}, Eras: []waitroom.Era{{}}, KeyNo: 1,
 		Config: waitroom.Config{Tiers: []waitroom.Tier{{Name: "gold"}, {Name: "platinum"}}},
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
 	return r
 }
 
@@ -36,10 +33,7 @@ func genuine(r *Room, text string) bool {
 // of other releases must accept them.
 func TestTokenFormat(t *testing.T) {
 	for _, id := range []string{"event/hall:2027-05-01", `series/Zoë's "<tour>", 2027`} {
-		r, err := newRoom(nil, 3, &waitroom.RoomInfo{No: 2, ID: id, Secret: [32]byte{1}, Epoch: [16]byte{9}, Eras: []waitroom.Era{{}}})
-		if err != nil {
-			t.Fatal(err)
-		}
+		r := newRoom(nil, 3, &waitroom.RoomInfo{No: 2, ID: id, Secret: [32]byte{1}, Epoch: [16]byte{9}, Eras: []waitroom.Era{{}}})
 		for _, key := range []uint32{1, 65, 1 << 31, 1} { // 1 and 65 share a signer
 			payload, _ := json.Marshal(struct {
 				V       int    `json:"v"`
@@ -108,14 +102,11 @@ func TestTokenForgeries(t *testing.T) {
 
 func TestTicketIDs(t *testing.T) {
 	eras := []waitroom.Era{{}, {First: 100, Salt: [16]byte{1}}}
-	old, restored := testRoom(t, 2, 1), testRoom(t, 2, 1)
-	restored, err := newRoom(nil, 3, &waitroom.RoomInfo{No: 2, Secret: restored.secret, Eras: eras})
-	if err != nil {
-		t.Fatal(err)
-	}
+	old := testRoom(t, 2, 1)
+	restored := newRoom(nil, 3, &waitroom.RoomInfo{No: 2, Secret: old.secret, Eras: eras})
 	check := func(r *Room, id string) bool {
 		raw, ok := publicid.Parse(publicid.QueueTicket, id)
-		return ok && raw.MadeWith(&r.tickets)
+		return ok && r.madeTicket(&raw)
 	}
 	if id := old.TicketID(99); !check(restored, id) || restored.TicketID(99) != id || !strings.HasPrefix(id, "tick_") {
 		t.Errorf("%s of before the backup is unknown", id)

@@ -53,6 +53,9 @@ func audit() {
 	if script.Room {
 		checkDraw()
 	}
+	if hasGate() {
+		eventually("waiting room", checkGate)
+	}
 	if script.Webhooks {
 		eventually("webhooks", webhookShop.check)
 	}

@@ -124,6 +124,7 @@ func startClients(clients *sync.WaitGroup) {
 	}
 	clients.Go(runBuyers)
 	start(script.Room, runFans)
+	start(hasGate(), runGate)
 	start(script.Requests, runAskers)
 	start(script.AddedRoom, runRushes)
 	start(script.Tour, runTour)
