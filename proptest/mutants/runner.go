@@ -34,6 +34,7 @@ var suites = []suite{
 	{"bundles", "model/seats", "GroupsFromSeeds", 160, 10},
 	{"boxoffice", "model/boxoffice", "OfficeFromSeeds", 200, 20},
 	{"rooms", "model/rooms", "RoomsFromSeeds", 100, 5},
+	{"forgetting", "model/rooms", "ForgettingFromSeeds", 10, 1},
 	{"checkout", "model/checkout", "SagasFromSeeds", 10_000, 200},
 	{"venues", "model/boxoffice", "VenuesFromSeeds", 200, 20},
 	{"blocks", "model/boxoffice", "BlocksFromSeeds", 400, 20},

@@ -10,8 +10,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// TestRoomsForget plays in a standalone room before and after a crowd has passed through it.
-func TestRoomsForget(t *testing.T) {
+// TestForgettingFromSeeds plays in a standalone room before and after a crowd has passed through it.
+func TestForgettingFromSeeds(t *testing.T) {
 	t.Parallel()
 	reach := property.Once("page forgotten", "page forgotten behind a live ticket")
 	property.Seeds(t, 1, 10, reach, func(d property.Dice) (property.Tally, error) {
@@ -47,14 +47,26 @@ func (x *Run) passCrowd() error {
 	if err := errors.Join(x.apply(pause, m, func() error { return m.Set(x.now, pause) }), x.Verify()); err != nil {
 		return err
 	}
-	stays := x.Roll(2 * pageTickets)
+	lane := uint8(x.Roll(len(m.Lanes)))
+	stays := property.Pick(x.Dice, pageTickets, 5*pageTickets-1)
+	leave := func(n uint32) error {
+		return x.apply(&waitroom.Leave{Ticket: n}, m, func() error { return m.Leave(x.now, n) })
+	}
+
+	// A lane is trimmed only up to its first waiting ticket, so the crowd gets one to itself.
+	for _, t := range m.Tickets {
+		if t.Lane == lane && t.waits() {
+			if err := leave(t.No); err != nil {
+				return err
+			}
+		}
+	}
 	for i := range 5 * pageTickets {
 		id := sha256.Sum256(fmt.Append(nil, "stranger ", i))
-		join := &waitroom.Join{Entrants: []waitroom.Entrant{{ID: [16]byte(id[:16]), Lane: uint8(i % len(m.Lanes))}}}
+		join := &waitroom.Join{Entrants: []waitroom.Entrant{{ID: [16]byte(id[:16]), Lane: lane}}}
 		err := x.apply(join, m, func() error { _, err := m.Join(x.now, join.Entrants); return err })
 		if err == nil && i != stays {
-			leave := &waitroom.Leave{Ticket: uint32(len(m.Tickets))}
-			err = x.apply(leave, m, func() error { return m.Leave(x.now, leave.Ticket) })
+			err = leave(uint32(len(m.Tickets)))
 		}
 		if err != nil {
 			return err
