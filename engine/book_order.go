@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
@@ -101,12 +102,16 @@ func (a *attempt) setAmount(ctx context.Context, seats []uint32, bundle *shard.B
 		if err == nil {
 			amount, _, a.cmd.Parts, err = billing.OfParts(ctx, parts)
 		}
+		for _, part := range parts {
+			err = cmp.Or(err, billing.RefuseUnpriced(ctx, part.Event, part.Hold, part.Seats))
+		}
 	} else {
 		var sale billing.Sale
 		sale, err = billing.OfHold(ctx, a.ref, a.cmd.Hold, seats)
 		if sale.Bill != nil { // A hold without prices has no bill.
 			amount = sale.Amount
 		}
+		err = cmp.Or(err, billing.RefuseUnpriced(ctx, a.ref, a.cmd.Hold, seats))
 	}
 	a.cmd.Amount = amount.Amount
 	a.cmd.Currency = [3]byte{}

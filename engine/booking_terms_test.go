@@ -525,7 +525,7 @@ func TestPackageKeepsItsSavingWhenItsFirstPlaceLosesItsPrice(t *testing.T) {
 	n := newThreeNights(t, nil)
 	id := n.sell(engine.HoldRequest{Package: "season"}, "A-1")
 	n.move(id, 1, 180_00, n.read(id).Tickets[0].TicketID, "A-2")
-	mustChange(t, n.e, n.ids[0], func(s *engine.EventSpec) { delete(s.Prices, "stalls") })
+	mustChange(t, n.e, n.ids[0], func(s *engine.EventSpec) { s.Prices["stalls"] = euros(0) })
 	n.move(id, 1, 144_00, "A-2", "B-2") // 60.00 of 100.00 is 24.00 of 40.00
 }
 

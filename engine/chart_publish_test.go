@@ -71,7 +71,7 @@ func onSmall(t *testing.T, spec engine.EventSpec) (*engine.Engine, string) {
 	spec.VenueID = "hall"
 	spec.EventDate = "2099-05-01"
 	spec.ChartID = "small"
-	spec.Prices = map[string]engine.Money{"stalls": euros(5000)}
+	spec.Prices = map[string]engine.Money{"stalls": euros(5000), "circle": euros(0)}
 	return e, must(e.CreateEvent(t.Context(), spec))(t).EventID
 }
 

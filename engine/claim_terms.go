@@ -27,6 +27,11 @@ func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRe
 	if err := checkClaimSize(part.ref, int(part.people)); err != nil {
 		return err
 	}
+	if len(part.ref.Prices.Unpriced) > 0 {
+		if err := c.refuseUnpriced(part, in.Best); err != nil {
+			return err
+		}
+	}
 	asksForTerms := len(in.Tickets) > 0 || in.Voucher != "" || len(r.WaiveFees) > 0
 	if !part.ref.Prices.NeedsTerms && !asksForTerms && c.pkg == nil {
 		return nil
@@ -62,6 +67,22 @@ func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRe
 		}
 	}
 	return builder.build(int(part.people))
+}
+
+// refuseUnpriced rejects a part that could get a place without a price. A search for the best seats cannot leave categories out, so it
+// must name one that has a price. Holds that the log makes itself, such as offers, are stopped when they are booked.
+func (c *claim) refuseUnpriced(part *claimPart, best *BestRequest) error {
+	if c.pkg != nil && !c.pkg.IsSpan() {
+		return nil // a package has prices of its own
+	}
+	prices := part.ref.Prices
+	switch {
+	case best != nil && best.Category == "":
+		return input.Invalid("best.category", "is required while the event lacks prices.%s", prices.Unpriced[0])
+	case best != nil && slices.Contains(prices.Unpriced, best.Category):
+		return catalog.NotOnSale(best.Category)
+	}
+	return prices.RefuseUnpriced(part.item.Seats...)
 }
 
 // countOtherNights handles vouchers whose limits apply to a whole series of events. It tells each part with such a voucher how many

@@ -110,7 +110,7 @@ func hallEvent(t *testing.T, e *engine.Engine) engine.Event {
 	t.Helper()
 	putHall(t, e)
 	return must(e.CreateEvent(t.Context(), engine.EventSpec{
-		VenueID: "hall", EventDate: "2099-01-01", ChartID: "hall", Prices: map[string]engine.Money{"stalls": euros(5000)},
+		VenueID: "hall", EventDate: "2099-01-01", ChartID: "hall", Prices: map[string]engine.Money{"stalls": euros(5000), "circle": euros(0)},
 	}))(t)
 }
 

@@ -58,7 +58,7 @@ func TestDeleteEvent(t *testing.T) {
 	id := old.EventID
 	ada := admittedTo(t, e, id, "ada")
 	h := claim(t, e, engine.HoldRequest{EventID: id, SeatIDs: []string{"A-1"}, HolderID: "ada", AdmissionToken: ada.AdmissionToken})
-	must(e.ChangeChart(ctx, engine.ChartChange{EventID: id, ChartID: "large", Prices: map[string]engine.Money{"stalls": euros(100)}}))(t)
+	must(e.ChangeChart(ctx, engine.ChartChange{EventID: id, ChartID: "large", Prices: map[string]engine.Money{"stalls": euros(100), "circle": euros(0)}}))(t)
 	one := must(e.Watch(ctx, id, must(e.SeatVersion(ctx, id))(t)))(t)
 	defer one.Close()
 	all := must(e.WatchAll(ctx, engine.EventFilter{}, nil))(t)
@@ -109,7 +109,7 @@ func TestEventInUseStays(t *testing.T) {
 	var ids []string
 	for day := 1; day <= 4; day++ {
 		spec := eventAt("hall", day)
-		spec.Prices = map[string]engine.Money{"stalls": euros(5000)}
+		spec.Prices = map[string]engine.Money{"stalls": euros(5000), "circle": euros(0)}
 		ids = append(ids, must(e.CreateEvent(ctx, spec))(t).EventID)
 	}
 	b := bookFor(t, e, "ada", ids[0], "A-1")

@@ -145,7 +145,7 @@ type Event struct {
 	PresaleAt        *time.Time            `json:"presale_at,omitempty"` // when the first presale begins; nil: none does before OnsaleAt
 	Presales         map[string]Presale    `json:"presales,omitempty"`   // by channel; a buyer sees only those of its own channels
 	HoldSeconds      int                   `json:"hold_seconds"`         // how long a hold without a TTL lasts
-	Prices           map[string]Money      `json:"prices,omitempty"`     // by category name of the chart; a category without a price is free
+	Prices           map[string]Money      `json:"prices,omitempty"`     // by category name of the chart
 	PriceSettings                          // those that the caller may see; without Vouchers: see Engine.Vouchers
 	HasVouchers      bool                  `json:"has_vouchers,omitempty"`       // so a buyer may have a code to enter
 	KeepAfterDecline bool                  `json:"keep_after_decline,omitempty"` // as in EventSpec
@@ -181,7 +181,7 @@ type Event struct {
 	Refunds      *RefundCounts `json:"refunds,omitempty"`
 	// Channels counts the seats of each channel. Only CreateEvent and ChangeEvent set it, because events are public.
 	Channels map[string]ChannelCount `json:"channels,omitempty"`
-	// Warnings lists likely configuration errors, e.g. categories without a price, or a date in the past. Only CreateEvent,
+	// Warnings lists likely configuration errors, e.g. no prices at all, or a date in the past. Only CreateEvent,
 	// ChangeEvent and ChangeChart set it.
 	Warnings []chart.Problem `json:"warnings,omitempty"`
 	// Audience is a key for caches. It is empty for the public view of the event's settings. Otherwise it names the callers who get

@@ -19,7 +19,7 @@ import (
 func TestChangeLeavesTheEndOfTheSale(t *testing.T) {
 	t.Parallel()
 	clock := enginetest.NewRunningClock()
-	e, ids := openHouse(t, engine.Config{Groups: 1, Clock: clock}, engine.EventSpec{EventDate: inDays(clock, 1)}, engine.EventSpec{EventDate: "2020-01-01"})
+	e, ids := openHouse(t, engine.Config{Groups: 1, Clock: clock}, engine.EventSpec{EventDate: inDays(clock, 1)})
 	clock.Advance(72 * time.Hour)
 	for _, how := range []func(*engine.EventSpec){
 		func(s *engine.EventSpec) { s.Name = "Hamlet" },
@@ -34,9 +34,6 @@ func TestChangeLeavesTheEndOfTheSale(t *testing.T) {
 		t.Errorf("%+v", ev)
 	}
 	hold(t, e, ids[0], "A-1")
-	if ev := mustChange(t, e, ids[1], func(s *engine.EventSpec) { s.Name = "Lear" }); ev.OffsaleAt != nil {
-		t.Errorf("a sale without an end got one: %+v", ev)
-	}
 }
 
 func TestPostponementKeepsTicketsAndHolds(t *testing.T) {
@@ -77,7 +74,7 @@ func TestCurrencyStaysWhileItIsUsed(t *testing.T) {
 	e, ids := openHouse(t, engine.Config{Groups: 1}, engine.EventSpec{})
 	id := ids[0]
 	dollars := func(s *engine.EventSpec) {
-		s.Prices = map[string]engine.Money{"stalls": {Amount: 900, Currency: "USD"}}
+		s.Prices = map[string]engine.Money{"stalls": {Amount: 900, Currency: "USD"}, "circle": {Currency: "USD"}}
 	}
 	h := hold(t, e, id, "A-1")
 	_, err := change(t, e, id, dollars)

@@ -208,7 +208,7 @@ func (c *wakeCounter) Done() <-chan struct{} {
 func TestSalesWakeOnlyTheirOwnReaders(t *testing.T) {
 	t.Parallel()
 	e, neighbor := open(t, engine.Config{Groups: 1})
-	own := must(e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "arena", EventDate: "2099-05-01", ChartID: "small", Prices: map[string]engine.Money{"stalls": euros(5000)}}))(t).EventID
+	own := must(e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "arena", EventDate: "2099-05-01", ChartID: "small", Prices: map[string]engine.Money{"stalls": euros(5000), "circle": euros(0)}}))(t).EventID
 	var readers sync.WaitGroup
 	var wakes []*wakeCounter
 	for _, scope := range []*access.Identity{{Venues: []string{"arena"}}, {Events: []string{own}}, {Venues: []string{"club", "arena"}}} {

@@ -90,7 +90,7 @@ func open(t testing.TB, cfg engine.Config) (*engine.Engine, string) {
 	putChart(t, e, "small", smallChart(3))
 	return e, must(e.CreateEvent(t.Context(), engine.EventSpec{
 		VenueID: "hall", EventDate: "2099-05-01", ShowTime: "19:30", ChartID: "small", Timezone: "Europe/London",
-		Prices: map[string]engine.Money{"stalls": euros(5000)},
+		Prices: map[string]engine.Money{"stalls": euros(5000), "circle": euros(0)},
 	}))(t).EventID
 }
 
@@ -263,7 +263,7 @@ func openHouse(t testing.TB, cfg engine.Config, specs ...engine.EventSpec) (*eng
 			s.EventDate = fmt.Sprintf("2099-06-%02d", i+1)
 		}
 		if s.Prices == nil {
-			s.Prices = map[string]engine.Money{"stalls": {Amount: 1000, Currency: "EUR"}}
+			s.Prices = map[string]engine.Money{"stalls": {Amount: 1000, Currency: "EUR"}, "circle": euros(0)}
 		}
 		ev := must(e.CreateEvent(ctx, s))(t)
 		ids = append(ids, ev.EventID)
@@ -276,7 +276,7 @@ func moreEvents(t testing.TB, e *engine.Engine, n int) []string {
 	t.Helper()
 	var ids []string
 	for i := range n {
-		ids = append(ids, newEvent(t, e, fmt.Sprintf("2027-06-%02d", i+1)))
+		ids = append(ids, newEvent(t, e, fmt.Sprintf("2094-06-%02d", i+1)))
 	}
 	return ids
 }

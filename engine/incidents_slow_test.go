@@ -85,7 +85,7 @@ func openIncidentSale(t *testing.T, seed uint64, seen map[string]int) *incidentS
 	for _, venue := range []string{"hall", "opera"} {
 		spec := eventAt(venue, 1)
 		spec.ChartID = "house"
-		spec.Prices = map[string]engine.Money{"stalls": euros(1000)}
+		spec.Prices = map[string]engine.Money{"stalls": euros(1000), "circle": euros(0)}
 		spec.WaitingRoom = waitingRoom(nil)
 		spec.Limits = &engine.Limits{PerHolder: incidentLimit}
 		s.events[venue] = must(s.e.CreateEvent(t.Context(), spec))(t).EventID

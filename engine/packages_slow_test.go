@@ -44,7 +44,7 @@ func TestPackageAtANodeWhoseDirectoryLags(t *testing.T) {
 	nodes, proxies := openBehindProxies(t)
 	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[0].State == "Follower" })
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
-	prices := categoryPrices{"stalls": euros(100_00)}
+	prices := categoryPrices{"stalls": euros(100_00), "circle": euros(50_00)}
 	createNight := func(date string) string {
 		spec := engine.EventSpec{VenueID: "hall", EventDate: date, ChartID: "small", Series: "league", Prices: prices}
 		return must(other.CreateEvent(t.Context(), spec))(t).EventID

@@ -178,11 +178,10 @@ func TestDoubtfulPrices(t *testing.T) {
 		want   map[string][]string // by the path of each warning: the numbers and names in its message
 	}{
 		{nil, map[string][]string{"prices.stalls": {"10 seats", "20 "}, "prices.circle": {"20 seats"}}},
-		{map[string]engine.Money{"stalls": euro}, map[string][]string{"prices.circle": {"20 seats"}}},
 		{map[string]engine.Money{"stalls": euro, "circle": {Currency: "EUR"}}, nil},
 		{map[string]engine.Money{"stalls": {Currency: "EUE"}, "circle": {Currency: "EUE"}}, map[string][]string{"prices.circle.currency": {"EUE"}}},
 	} {
-		spec := engine.EventSpec{VenueID: "house", EventDate: fmt.Sprint("2027-07-0", i+1), ChartID: "house", Prices: tt.prices, IdempotencyKey: "k"}
+		spec := engine.EventSpec{VenueID: "house", EventDate: fmt.Sprint("2094-07-0", i+1), ChartID: "house", Prices: tt.prices, IdempotencyKey: "k"}
 		for range 2 {
 			warnings := must(e.CreateEvent(t.Context(), spec))(t).Warnings
 			if len(warnings) != len(tt.want) {
@@ -214,7 +213,7 @@ func TestUnknownCategoryIsHelped(t *testing.T) {
 		"Balcony":       `"Balcony" "Front Stalls" "Circle" "stalls"`,
 	} {
 		_, err := e.CreateEvent(t.Context(), engine.EventSpec{
-			VenueID: "v", EventDate: "2027-07-01", ChartID: "named", Prices: map[string]engine.Money{name: {Amount: 100, Currency: "EUR"}},
+			VenueID: "v", EventDate: "2094-07-01", ChartID: "named", Prices: map[string]engine.Money{name: {Amount: 100, Currency: "EUR"}},
 		})
 		wantInvalid(t, name, err, "prices."+name)
 		if quoted := regexp.MustCompile(`"[^"]*"`).FindAllString(fmt.Sprint(err), -1); strings.Join(quoted, " ") != want {

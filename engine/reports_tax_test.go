@@ -94,7 +94,7 @@ func TestReportedTaxOfAVenueIsThatOfItsLedgers(t *testing.T) {
 	ctx := t.Context()
 	shared, plain := s.newEvent("2030-05-02", withSharedBase), s.newEvent("2030-05-03")
 	yen := s.newEvent("2030-05-04", func(s *engine.EventSpec) {
-		s.Prices = map[string]engine.Money{"gold": {Amount: 999, Currency: "JPY"}}
+		s.Prices = map[string]engine.Money{"gold": {Amount: 999, Currency: "JPY"}, "silver": {Currency: "JPY"}}
 		s.Vouchers = map[string]pricing.Voucher{"HALF": {Percent: 5000}}
 	}, withTwoRates)
 	seat := []string{"A-9"}

@@ -33,7 +33,7 @@ func resellSlowly(t *testing.T, groups, events int, fails bool) {
 		}
 		return p.Sandbox.Capture(ctx, c)
 	}
-	priced := engine.EventSpec{Prices: map[string]engine.Money{"stalls": euros(5000)}}
+	priced := engine.EventSpec{Prices: map[string]engine.Money{"stalls": euros(5000), "circle": euros(0)}}
 	e, ids := openHouse(t, engine.Config{Groups: groups, Payments: sandbox(p)}, priced, priced)
 	ids = ids[:events]
 	captures <- struct{}{}

@@ -15,7 +15,7 @@ func voucherHouse(t *testing.T, cfg engine.Config, vouchers map[string]engine.Vo
 	e := start(t, cfg)
 	c := smallChart(26)
 	putChart(t, e, "hall", c)
-	spec := engine.EventSpec{VenueID: "hall", EventDate: "2099-01-01", ChartID: "hall", Prices: map[string]engine.Money{c.Categories[0].Name: euros(4000)}}
+	spec := engine.EventSpec{VenueID: "hall", EventDate: "2099-01-01", ChartID: "hall", Prices: map[string]engine.Money{"stalls": euros(4000), "circle": euros(0)}}
 	spec.Vouchers = vouchers
 	return e, must(e.CreateEvent(t.Context(), spec))(t).EventID
 }

@@ -173,10 +173,14 @@ func TestChartsAsSpreadsheets(t *testing.T) {
 // TestSeatListsOfVenuesCanBeSold takes seat lists as venues send them, and sells seats from them.
 func TestSeatListsOfVenuesCanBeSold(t *testing.T) {
 	h := newServer(t, noEvent)
-	onSale := func(id, chart, category string) string {
+	onSale := func(id, chart string, categories ...string) string {
 		t.Helper()
 		h.put("/v1/charts/"+id, chart, noType).is(201)
-		spec := fmt.Sprintf(`{"venue_id":%q,"event_date":"2030-05-01","chart_id":%[1]q,"prices":{%q:{"amount":2500,"currency":"EUR"}}}`, id, category)
+		var prices []string
+		for _, category := range categories {
+			prices = append(prices, fmt.Sprintf(`%q:{"amount":2500,"currency":"EUR"}`, category))
+		}
+		spec := fmt.Sprintf(`{"venue_id":%q,"event_date":"2030-05-01","chart_id":%[1]q,"prices":{%s}}`, id, strings.Join(prices, ","))
 		return h.post("/v1/events", spec).is(201).str("event_id")
 	}
 
@@ -193,7 +197,7 @@ func TestSeatListsOfVenuesCanBeSold(t *testing.T) {
 
 	// seats.io can mark a whole category as wheelchair places.
 	e = onSale("wheels", `{"categories":{"list":[{"key":1,"label":"Standard"},{"key":2,"label":"Wheelchair","accessible":true}]},"subChart":{"rows":[{"label":"A","sectionLabel":"Left","seats":[
-		{"label":"1","x":10,"y":10,"categoryKey":2},{"label":"2","x":30,"y":10,"categoryKey":1}]}]}}`, "Standard")
+		{"label":"1","x":10,"y":10,"categoryKey":2},{"label":"2","x":30,"y":10,"categoryKey":1}]}]}}`, "Standard", "Wheelchair")
 	h.claim(e, "ann", `"best":{"quantity":2}`).fails(409, "seats_unavailable")
 	h.claim(e, "ann", `"best":{"quantity":1,"accessible":1}`).is(201).field("seat_ids", "[Left-A-1]")
 }

@@ -72,6 +72,11 @@ func TestChartMoveNamesWhatIsLost(t *testing.T) {
 			}
 			h.put("/v1/charts/next", next).is(201)
 			h.post(studioEvent+"/chart", `{"chart_id":"next","dry_run":true`+c.more+"}").is(200).warns("warnings", c.want...)
+			if len(c.want) > 0 && c.want[0] == "prices.Gold" { // only a dry run does without it
+				h.post(studioEvent+"/chart", `{"chart_id":"next"}`).invalid("prices.Gold")
+				c.more = `,"prices":{"Gold":` + tenEuros + `}`
+				c.want = c.want[1:]
+			}
 			moved := h.post(studioEvent+"/chart", `{"chart_id":"next"`+c.more+"}").is(200).warns("warnings", c.want...)
 			moved.field("seats.blocked", c.blocked[0])
 			if c.blocked[1] > 0 {

@@ -16,7 +16,7 @@ import (
 func TestEventLifecycle(t *testing.T) {
 	h := newServer(t)
 	const spec = `{"venue_id":"arena","event_date":"2030-06-01","show_time":"19:30","chart_id":"hall","name":"","timezone":"Europe/Berlin",
-		"prices":{"gold":{"amount":5000,"currency":"EUR"}},"onsale_at":"2029-01-01T01:00:00+01:00","offsale_at":"2030-06-01 18:30"}`
+		"prices":{"gold":{"amount":5000,"currency":"EUR"},"grey":{"amount":0,"currency":"EUR"}},"onsale_at":"2029-01-01T01:00:00+01:00","offsale_at":"2030-06-01 18:30"}`
 	h.post("/v1/events", strings.Replace(spec, "hall", "none", 1)).fails(404, "unknown_chart")
 	created := h.post("/v1/events", spec, "Idempotency-Key: e").is(201).
 		fields(fields{"starts_at": "2030-06-01T17:30:00Z", "onsale_at": "2029-01-01T00:00:00Z", "offsale_at": "2030-06-01T16:30:00Z"})
@@ -141,13 +141,13 @@ func TestRenamedCategoriesKeepTheirPrices(t *testing.T) {
 		s.Category = []string{"front", "grey"}[i%2]
 	}}))
 	h.post(path, `{"chart_id":"hall","renamed_categories":["gold"]}`).invalid("renamed_categories")
-	h.post(path, `{"chart_id":"hall","renamed_categories":{"gold":"front"}}`).is(200).field("prices", "map[front:map[amount:5000 currency:EUR]]")
+	h.post(path, `{"chart_id":"hall","renamed_categories":{"gold":"front"}}`).is(200).field("prices", "map[front:map[amount:5000 currency:EUR] grey:map[amount:0 currency:EUR]]")
 }
 
 func TestEventsCanBeChanged(t *testing.T) {
 	h := newServer(t)
 	h.post("/v1/events", `{"venue_id":"v","event_date":"2030-02-03","show_time":"20:00","timezone":"Europe/Berlin","chart_id":"hall","name":"Hamlet",
-		"prices":{"gold":{"amount":400,"currency":"EUR"}},"limits":{"per_holder":4}}`).is(201)
+		"prices":{"gold":{"amount":400,"currency":"EUR"},"grey":{"amount":0,"currency":"EUR"}},"limits":{"per_holder":4}}`).is(201)
 	const path = "/v1/events/v:2030-02-03:20:00"
 	change := func(body string) reply {
 		t.Helper()
@@ -155,7 +155,7 @@ func TestEventsCanBeChanged(t *testing.T) {
 	}
 
 	a := change(`{"prices":{"gold":{"amount":4000,"currency":"EUR"}},"if_version":1}`)
-	a.fields(fields{"prices": "map[gold:map[amount:4000 currency:EUR]]", "name": "Hamlet", "settings_version": "2", "version": "0"})
+	a.fields(fields{"prices": "map[gold:map[amount:4000 currency:EUR] grey:map[amount:0 currency:EUR]]", "name": "Hamlet", "settings_version": "2", "version": "0"})
 	h.patch(path, `{"name":"Macbeth","if_version":1}`).fails(409, "settings_changed")
 
 	// Postponed by a week: the id stays, and so does the end of the day as the end of the sale.

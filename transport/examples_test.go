@@ -19,7 +19,7 @@ func newShop(t *testing.T) *testServer {
 	h.put("/v1/charts/club", `{"categories":[{"name":"Standing"}],"areas":[{"area_id":"pit","name":"Pit","category":"Standing","capacity":200}]}`).is(201)
 	h.put("/v1/charts/inn", "seat_id,section,row,number\n204,Rooms,2,204\n", "Content-Type: text/csv").is(201)
 	for _, event := range [][2]string{
-		{"metalist", `"2030-05-01","show_time":"19:30","prices":{"premium":{"amount":12000,"currency":"EUR"}}`},
+		{"metalist", `"2030-05-01","show_time":"19:30","prices":{"premium":{"amount":12000,"currency":"EUR"},"side":{"amount":6500,"currency":"EUR"},"end":{"amount":3000,"currency":"EUR"}}`},
 		{"metalist", `"2030-05-03","show_time":"19:30"`}, {"club", `"2030-05-01","show_time":"21:00"`}, {"inn", `"2030-05-01"`}, {"inn", `"2030-05-02"`},
 	} {
 		h.post("/v1/events", fmt.Sprintf(`{"chart_id":%q,"venue_id":%[1]q,"event_date":%s}`, event[0], event[1])).is(201)

@@ -121,7 +121,7 @@ func withAreas(s *setup) {
 	}
 }
 
-// newServer serves an engine with the chart "hall" of 20 seats and the event testEventID, whose gold seats cost 50.00 EUR.
+// newServer serves an engine with the chart "hall" of 20 seats and the event testEventID, whose gold seats cost 50.00 EUR, and grey ones nothing.
 // Every exchange is checked against the API's description.
 //
 // A test that waits for timers calls it inside synctest.Test. The server then listens on pipes and keeps its default timing.
@@ -131,7 +131,7 @@ func newServer(t *testing.T, options ...option) *testServer {
 		seats:  20,
 		engine: engine.Config{Groups: 1, Payments: map[string]payment.Provider{"sandbox": payment.NewSandbox(0)}},
 		event: &engine.EventSpec{VenueID: "hall", EventDate: "2030-05-01", ShowTime: "20:00", ChartID: "hall",
-			Prices: map[string]engine.Money{"gold": {Amount: 5000, Currency: "EUR"}}},
+			Prices: map[string]engine.Money{"gold": {Amount: 5000, Currency: "EUR"}, "grey": {Currency: "EUR"}}},
 	}
 	s.config.DirectCalls = true // the handler that checks exchanges allows every path
 	if !inBubble() {
@@ -146,6 +146,9 @@ func newServer(t *testing.T, options ...option) *testServer {
 	}
 	if s.event != nil {
 		h.putChart("hall", hallChart(s.seats, s.areas...))
+		if s.seats < 2 && len(s.areas) == 0 { // the chart has nothing grey
+			delete(s.event.Prices, "grey")
+		}
 		must(h.engine.CreateEvent(t.Context(), *s.event))
 	}
 	s.config.Engine = View(h.engine)

@@ -73,7 +73,7 @@ func (w *rightsWorld) fill(venue string, size int, event, queued, invited, full 
 	for i := range growthSales / 2 * size {
 		holder := fmt.Sprint("guest", i)
 		date := time.Date(2050, 1, 1+i, 0, 0, 0, 0, time.UTC).Format(time.DateOnly)
-		prices := map[string]engine.Money{"gold": {Amount: 5000, Currency: "EUR"}}
+		prices := map[string]engine.Money{"gold": {Amount: 5000, Currency: "EUR"}, "grey": {Currency: "EUR"}}
 		sell(w.create(engine.EventSpec{VenueID: venue, EventDate: date, ChartID: "small", Prices: prices}), holder, []string{"s0"})
 		booking := sell(event, holder, seat())
 		if i%3 == 0 {
@@ -128,7 +128,7 @@ func (w *rightsWorld) fillSeries(size int) {
 		must(w.e.PutPackage(w.Context(), engine.PackageChange{EventID: ids[0], Name: "all", PackageSpec: engine.PackageSpec{EventIDs: ids, Prices: prices}}))
 	}
 
-	discounted := engine.EventSpec{Prices: map[string]engine.Money{"gold": {Amount: 5000, Currency: "EUR"}}}
+	discounted := engine.EventSpec{Prices: map[string]engine.Money{"gold": {Amount: 5000, Currency: "EUR"}, "grey": {Currency: "EUR"}}}
 	discounted.Vouchers = map[string]engine.Voucher{"FRIENDS": {Percent: 10_00, Uses: growthSales * size, Scope: "series"}}
 	ids := nights(2062, 2, discounted)
 	for i := range growthSales * size {

@@ -51,7 +51,7 @@ func TestHaltedGroup(t *testing.T) {
 	var events []engine.Event
 	for _, date := range []string{"2030-05-01", "2030-05-02"} {
 		events = append(events, must(e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "hall", EventDate: date, ShowTime: "20:00", ChartID: "hall",
-			Prices: map[string]engine.Money{"gold": {Amount: 5000, Currency: "EUR"}}})))
+			Prices: map[string]engine.Money{"gold": {Amount: 5000, Currency: "EUR"}, "grey": {Currency: "EUR"}}})))
 	}
 	const group = 2             // events are spread over the groups in turn
 	halted := events[1].EventID // the first is testEventID

@@ -177,7 +177,7 @@ func TestOnlyClaimsTakeGuessableSecrets(t *testing.T) {
 
 func TestVoucherLists(t *testing.T) {
 	h := newClaimServer(t, 40)
-	e := h.event("2030-05-01", `,"prices":{"gold":{"amount":4000,"currency":"EUR"}},"vouchers":{"SUMMER":{"percent":10}}`)
+	e := h.event("2030-05-01", `,"prices":{"gold":{"amount":4000,"currency":"EUR"},"grey":{"amount":0,"currency":"EUR"}},"vouchers":{"SUMMER":{"percent":10}}`)
 	event := "/v1/events/" + e
 	path := event + "/vouchers"
 	csv := "Content-Type: text/csv"

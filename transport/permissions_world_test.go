@@ -114,10 +114,10 @@ func newRightsWorldOf(t *testing.T, seats int) *rightsWorld {
 	w.event = w.create(engine.EventSpec{VenueID: "hall", Series: "run", GuestCheckout: true, PriceSettings: engine.PriceSettings{
 		TicketTypes: map[string]map[string]engine.Money{"crew": {}}, ReservedTypes: map[string]engine.ReservedType{"crew": {}},
 	}})
-	w.priced = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "19:00", ChartID: "small", Prices: map[string]engine.Money{"gold": price}})
+	w.priced = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "19:00", ChartID: "small", Prices: map[string]engine.Money{"gold": price, "grey": {Currency: "EUR"}}})
 	w.arena = w.create(engine.EventSpec{VenueID: "arena"})
 	for _, at := range []string{"10:00", "11:00"} {
-		w.season = append(w.season, w.create(engine.EventSpec{VenueID: "hall", ShowTime: at, ChartID: "small", Series: "league", Prices: map[string]engine.Money{"gold": price}}))
+		w.season = append(w.season, w.create(engine.EventSpec{VenueID: "hall", ShowTime: at, ChartID: "small", Series: "league", Prices: map[string]engine.Money{"gold": price, "grey": {Currency: "EUR"}}}))
 	}
 	w.queued = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "21:00", WaitingRoom: &room, Channels: map[string]engine.Channel{"club": {Key: "club-key", SeatIDs: []string{"s9"}}}})
 	w.drawn = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "22:00", ChartID: "small", OnsaleAt: new(w.clock.Now().Add(time.Minute)), WaitingRoom: &room})

@@ -59,7 +59,7 @@ func TestReadableOrderOverTwoEvents(t *testing.T) {
 	h := newServer(t, inTokyo)
 	h.patch(testEvent, twoFees).is(200)
 	other := must(h.engine.CreateEvent(t.Context(), engine.EventSpec{
-		VenueID: "hall", EventDate: "2030-06-01", ChartID: "hall", Prices: map[string]engine.Money{"gold": {Amount: 700, Currency: "EUR"}},
+		VenueID: "hall", EventDate: "2030-06-01", Timezone: "UTC", ChartID: "hall", Prices: map[string]engine.Money{"gold": {Amount: 700, Currency: "EUR"}, "grey": {Currency: "EUR"}},
 	})).EventID
 	h.pay(h.post("/v1/reservations", fmt.Sprintf(`{"holder_id":"ada","items":[{"event_id":%q,"seat_ids":["s0"]},{"event_id":%q,"seat_ids":["s0"]}]}`, testEventID, other)).is(201).str("hold_id")).is(201)
 	const second = ",7.00,EUR,7.00,0.00,0.00,0.00,0.00,7.00,0.00,0.00,,Test payment,,2030-03-31 16:30,,,UTC,"

@@ -42,7 +42,7 @@ func TestReportOfAVenue(t *testing.T) {
 	h := newServer(t)
 	h.tickets("ada", "s0", "s2")
 	for _, spec := range []engine.EventSpec{
-		{VenueID: "hall", EventDate: "2030-06-01", Name: "Tour", Unpublished: true, Prices: map[string]engine.Money{"gold": {Amount: 700, Currency: "USD"}}},
+		{VenueID: "hall", EventDate: "2030-06-01", Name: "Tour", Unpublished: true, Prices: map[string]engine.Money{"gold": {Amount: 700, Currency: "USD"}, "grey": {Currency: "USD"}}},
 		{VenueID: "club", EventDate: "2030-06-01"},
 	} {
 		spec.ChartID = "hall"

@@ -73,7 +73,7 @@ func TestSeriesPreviewAgreesWithTheChange(t *testing.T) {
 		{"/seats", `{"action":"block","seat_ids":["s2"]}`, "unchanged would_change:1 unchanged", "", "applied applied:1 applied"},
 		{"/seats", `{"action":"block","seat_ids":["s2"],"reason":"Press"}`, "would_change would_change would_change", "", "applied applied applied"},
 		{"/seats", `{"action":"unblock","seat_ids":["s2"],` + fmt.Sprintf(pit, 9) + `}`, "would_change:6 would_change:1 would_change:6", "", "applied:6 applied:1 applied:6"},
-		{"", `{"prices":{"gold":{"amount":3000,"currency":"USD"},"grey":null}}`, "would_change:2 bad_request would_change:2", "holds or bookings", "applied bad_request applied"},
+		{"", `{"prices":{"gold":{"amount":3000,"currency":"USD"},"grey":{"amount":0,"currency":"USD"}}}`, "would_change:2 bad_request would_change:2", "holds or bookings", "applied bad_request applied"},
 		{"/vouchers", `{"items":[{"code":"A","percent":5},{"code":"FIVE","amount":{"amount":500,"currency":"EUR"}}]}`, "bad_request would_change:1 bad_request", "", "bad_request applied:2 bad_request"},
 		{"/vouchers/withdraw", `{"items":[{"code":"a"},{"code":"A"},{"code":"five"}]}`, "would_change:1 would_change:2 would_change:1", "", "applied:1 applied:2 applied:1"},
 	} {
@@ -91,9 +91,9 @@ func TestSeriesPreviewAgreesWithTheChange(t *testing.T) {
 
 func TestSeriesChangeSelectsNights(t *testing.T) {
 	h := newRun(t, withClock)
-	h.event(h.clock.Now().AddDate(0, 0, 1).UTC().Format(time.DateOnly), `,"series":"run"`)
+	h.event(h.clock.Now().AddDate(0, 0, 1).UTC().Format(time.DateOnly), `,"series":"run","timezone":"UTC"`)
 	h.clock.Advance(49 * time.Hour)
-	h.event("2080-03-30", `,"show_time":"14:30","series":"run"`)
+	h.event("2080-03-30", `,"show_time":"14:30","series":"run","timezone":"UTC"`)
 	h.post(runNightPath(31)+"/cancel", `{"reason":"flood"}`).is(202)
 	for query, want := range map[string]string{
 		"":                              "applied applied applied cancelled",
@@ -209,7 +209,7 @@ func TestCopyHasBlocksAndVouchers(t *testing.T) {
 	h.putChart("small", hallChart(2))
 	h.post(source+"/copy", `{"event_date":"2080-04-07","chart_id":"small"}`).is(201).field("seats.blocked", 2).has("s19, pit")
 
-	const inDollars = `{"event_date":"2080-04-08","prices":{"gold":{"amount":3000,"currency":"USD"},"grey":null}}`
+	const inDollars = `{"event_date":"2080-04-08","prices":{"gold":{"amount":3000,"currency":"USD"},"grey":{"amount":0,"currency":"USD"}}}`
 	h.post(source+"/copy", inDollars, "Idempotency-Key: k").is(201).field("unpublished", true)
 	h.delete(source + "/vouchers/LISTED").is(204)
 	h.post(source+"/copy", inDollars, "Idempotency-Key: k").is(201).field("unpublished", nil).field("areas.0.blocked", 5)

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	goldWithVAT = `,"prices":{"gold":{"amount":2500,"currency":"EUR"}},"taxes":{"VAT":{"percent":7,"included":true}}`
+	goldWithVAT = `,"prices":{"gold":{"amount":2500,"currency":"EUR"},"grey":{"amount":0,"currency":"EUR"}},"taxes":{"VAT":{"percent":7,"included":true}}`
 	feesWithVAT = `,"fees":{
 		"service":{"per":"ticket","amount":{"amount":150,"currency":"EUR"},"taxes":{"VAT":{"percent":19,"included":true}}},
 		"order":{"per":"booking","amount":{"amount":200,"currency":"EUR"},"taxes":{"VAT":{"percent":19,"included":true}}}}`
@@ -54,7 +54,7 @@ func TestTaxOfQuotesAndHolds(t *testing.T) {
 		{goldWithVAT, "7008 + 492 = 7500, VAT 7% of 7008: 492", fields{"amount.amount": 7500, "price.places.0.tax_amount": 164, "price.tax.rates.0.included": true}},
 		{goldWithVAT + feesWithVAT, taxOfSale, fields{"amount.amount": 8150, "price.fees.0.tax_amount": 32, "price.fees.1.tax_amount": 72}},
 		{
-			`,"prices":{"gold":{"amount":4950,"currency":"USD"}},"taxes":{"<City> & \"State\"":{"percent":8.875}}`,
+			`,"prices":{"gold":{"amount":4950,"currency":"USD"},"grey":{"amount":0,"currency":"USD"}},"taxes":{"<City> & \"State\"":{"percent":8.875}}`,
 			`14850 + 1317 = 16167, <City> & "State" 8.875% of 14850: 1317`,
 			fields{"amount.amount": 16167, "price.places.0.price.amount": 4950, "price.tax.rates.0.included": false},
 		},
@@ -78,7 +78,7 @@ func TestEarlierSalesKeepTheirRounding(t *testing.T) {
 	t.Parallel()
 	const netRounded, taxRounded = "2083 + 416 = 2499, VAT 20% of 2083: 416", "2082 + 417 = 2499, VAT 20% of 2082: 417"
 	h := newServer(t)
-	event := h.event("2030-06-01", `,"prices":{"gold":{"amount":2499,"currency":"GBP"}},"taxes":{"VAT":{"percent":20,"included":true}}`)
+	event := h.event("2030-06-01", `,"prices":{"gold":{"amount":2499,"currency":"GBP"},"grey":{"amount":0,"currency":"GBP"}},"taxes":{"VAT":{"percent":20,"included":true}}`)
 	hold := func(seat string) string {
 		return h.claim(event, "ann", `"seat_ids":["`+seat+`"]`).is(201).str("hold_id")
 	}

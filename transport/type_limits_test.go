@@ -92,9 +92,9 @@ func TestDatesOfATicketType(t *testing.T) {
 
 func TestOfferDropsATypeThatHasEnded(t *testing.T) {
 	t.Parallel()
-	h := newServer(t, seats(1))
+	h := newServer(t, seats(2))
 	event := h.event("2030-06-01", earlyBird(`"until":"2020-01-01"`))
-	hold := h.claim(event, "bob", `"seat_ids":["s0"]`).is(201).location()
+	hold := h.claim(event, "bob", `"seat_ids":["s0","s1"]`).is(201).location()
 	entry := h.post("/v1/events/"+event+"/waitlist", `{"holder_id":"ann","quantity":1,"ticket_types":{"early":1}}`).is(201).field("pricing.types_dropped", nil).location()
 	h.delete(hold).is(204)
 	h.eventually("the party has an offer", func() bool { return h.settled(entry).at("hold_id") != nil })

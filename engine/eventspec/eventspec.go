@@ -43,7 +43,8 @@ type Spec struct {
 	OffsaleBeforeSeconds *int `json:"offsale_before_seconds,omitempty"`
 	// HoldSeconds is how long a hold without a TTL lasts, 1…3600; 0 means 480. It is also the longest TTL that a buyer's token gets.
 	HoldSeconds int `json:"hold_seconds,omitempty"`
-	// Prices are by category name of the chart; a category without a price is free.
+	// Prices are by category name of the chart. An event without any prices is free. Any other needs one, which may be 0, for each
+	// category that has a place without a price in SeatPrices.
 	Prices map[string]payment.Money `json:"prices,omitempty"`
 	PriceSettings
 	// KeepAfterDecline leaves the seats with the buyer until the hold expires after a payment was declined. Otherwise a decline

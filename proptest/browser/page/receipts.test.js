@@ -35,7 +35,7 @@ async function openRefunded(t, link, id, euros) {
 
 test('an order’s page has the surcharge in cash that a cancelled night owes', async (t) => {
   const [first] = await run('owed', 1, { taxes: VAT });
-  const [dear] = await run('owed', 1, { taxes: VAT, prices: { Stalls: eur(45) } });
+  const [dear] = await run('owed', 1, { taxes: VAT, prices: { ...HALL.prices, Stalls: eur(45) } });
   const id = await sell('ann', first, { seat_ids: ['A-1', 'A-2'] });
   const link = await mail.link('ann@example.org');
   await venue.call('POST', `/v1/bookings/${id}/move`, { event_id: dear.id, seats: { 'A-1': 'A-1' }, payment: { method: 'cash' } });

@@ -38,7 +38,7 @@ const chart = `{"name":"Hall","categories":[{"name":"stalls"},{"name":"pit"}],"s
 
 // onSale is an event with all that a real on-sale uses.
 const onSale = `{"venue_id":"hall","chart_id":"hall","event_date":"2099-05-04","orphans":"avoid","limits":{"per_holder":6},
-"prices":{"stalls":{"amount":5000,"currency":"EUR"}},"ticket_types":{"child":{"stalls":{"amount":2500,"currency":"EUR"}}},
+"prices":{"stalls":{"amount":5000,"currency":"EUR"},"pit":{"amount":0,"currency":"EUR"}},"ticket_types":{"child":{"stalls":{"amount":2500,"currency":"EUR"}}},
 "fees":{"service":{"per":"ticket","amount":{"amount":250,"currency":"EUR"}}},"vouchers":{"FRIEND":{"percent":10,"uses":1}},
 "waiting_room":{"max_active":10,"new_per_minute":60}}`
 
@@ -54,7 +54,7 @@ const atCounter = `{"venue_id":"hall","chart_id":"hall","event_date":"2099-05-06
 
 // inSeason is the first night of a series with tax, at which guests can buy.
 const inSeason = `{"venue_id":"hall","chart_id":"hall","event_date":"2099-06-01","series":"summer","guest_checkout":true,
-"prices":{"stalls":{"amount":5000,"currency":"EUR"}},"taxes":{"VAT":{"percent":7,"included":true}}}`
+"prices":{"stalls":{"amount":5000,"currency":"EUR"},"pit":{"amount":0,"currency":"EUR"}},"taxes":{"VAT":{"percent":7,"included":true}}}`
 
 // withPresale is an event whose presale is open, and whose general sale is not.
 const withPresale = `{"venue_id":"hall","chart_id":"hall","event_date":"2099-08-01","onsale_at":"2099-01-01T10:00:00Z",
@@ -72,7 +72,7 @@ var admitted = map[string]string{"Admission-Token": "{admission}"}
 var script = []call{
 	{method: "PUT", path: "/v1/charts/{chart_id}", body: chart},
 	{method: "GET", path: "/v1/charts/{chart_id}"},
-	{method: "POST", path: "/v1/events", body: `{"venue_id":"hall","chart_id":"hall","event_date":"2099-05-01","name":"First night","prices":{"stalls":{"amount":5000,"currency":"EUR"}}}`, keep: map[string]string{"event_id": "event_id"}},
+	{method: "POST", path: "/v1/events", body: `{"venue_id":"hall","chart_id":"hall","event_date":"2099-05-01","name":"First night","prices":{"stalls":{"amount":5000,"currency":"EUR"},"pit":{"amount":0,"currency":"EUR"}}}`, keep: map[string]string{"event_id": "event_id"}},
 	{method: "POST", path: "/v1/events", body: `{"venue_id":"hall","chart_id":"hall","event_date":"2099-05-02","waiting_room":{"max_active":10,"new_per_minute":60,"tiers":{"gold":"3:1"}}}`, keep: map[string]string{"event_id": "gated"}},
 	{method: "GET", path: "/v1/events"},
 	{method: "GET", path: "/v1/events/{event_id}"},

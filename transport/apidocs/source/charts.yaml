@@ -263,7 +263,7 @@ paths:
           there, gets no offer until a chart has that name again.
         - Blocks, channels and seat prices stay with their seats. `warnings` names
           [what is lost](/docs/reference/blocks#moving-to-another-chart), also in a dry run.
-        - A new category is free until `prices` gives it a price. Check `warnings`.
+        - If the event has prices, `prices` must give each new category one. A dry run lists the missing ones in `warnings`.
         - The event gets a new `epoch`, because its seats are renumbered. [Live](/docs/api/live) subscribers receive a full
           snapshot, and then fetch the event's new chart.
       parameters:

@@ -74,7 +74,7 @@ paths:
               waiting_room: {max_active: 500, new_per_minute: 3000}
       responses:
         '201':
-          description: The new event. `warnings` lists categories that have no price and are therefore free, voucher codes that are easy to guess, `guest_checkout` without `confirm_email`, [channel prices that a presale does not use](/docs/reference/blocks#presale-prices), and [doubtful dates](/docs/reference/times-and-names#warnings).
+          description: The new event. `warnings` lists what is free in an event without any prices, voucher codes that are easy to guess, `guest_checkout` without `confirm_email`, [channel prices that a presale does not use](/docs/reference/blocks#presale-prices), and [doubtful dates](/docs/reference/times-and-names#warnings).
           headers:
             Location: {$ref: '#/components/headers/Location'}
           content:
@@ -779,7 +779,7 @@ components:
         hold_seconds: {type: integer, format: int64, minimum: 1, maximum: 3600, default: 480, description: 'The default duration of a hold, and the longest that a buyer''s token gets from one reservation or extension.'}
         prices:
           type: object
-          description: 'Prices by chart category: `{"Stalls":{"amount":2500,"currency":"EUR"}}` is 25.00 EUR. An event has a single currency. A category without a price is free and produces a warning; set its price to 0 to avoid the warning. A price below the minimum charge of every payment method is rejected.'
+          description: 'Prices by chart category: `{"Stalls":{"amount":2500,"currency":"EUR"}}` is 25.00 EUR. An event has a single currency. An event without any prices is free. Any other [needs one for each category](/docs/reference/prices#every-place-needs-a-price), which can be 0. A price below the minimum charge of every payment method is rejected.'
           additionalProperties: {$ref: '#/components/schemas/Money'}
         ticket_types:
           type: object

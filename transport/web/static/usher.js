@@ -276,7 +276,8 @@ export class Usher {
    *
    *     await usher.createEvent({
    *       venue_id: 'metalist', event_date: '2030-05-01', show_time: '19:30', timezone: 'Europe/Kyiv',
-   *       chart_id: 'metalist', prices: { premium: { amount: 12000, currency: 'EUR' } },
+   *       chart_id: 'metalist',
+   *       prices: { premium: { amount: 12000, currency: 'EUR' }, side: { amount: 6500, currency: 'EUR' }, end: { amount: 3000, currency: 'EUR' } },
    *     });
    *
    * @param {EventRequest} event

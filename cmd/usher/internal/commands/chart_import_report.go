@@ -140,7 +140,7 @@ func (c *chartImportCmd) printProblems(t *cli.Term, all []chart.Problem) {
 	}
 }
 
-// printNext prints the command that puts an event on sale. It lists every category, because one without a price is free.
+// printNext prints the command that puts an event on sale. It lists every category, because each needs a price.
 // c.Arg returns the flag --server for that command, or "" for the default server.
 func (c *chartImportCmd) printNext(t *cli.Term, result *transport.ChartReport) {
 	t.Printf("\nNext, put an event on sale. Replace YYYY-MM-DD by its date, and each PRICE by an amount such as 25.00EUR:\n\n")

@@ -24,7 +24,7 @@ type settingFlags struct {
 	OffsaleBefore  *cli.Period `env:"-" placeholder:"DURATION" help:"End sales so long before the start, also if that moves: 15m, 2h or 1d. 0 is the start itself."`
 	OffsaleAfter   *cli.Period `env:"-" placeholder:"DURATION" help:"End sales so long after the start. A night without a show time starts at midnight, so 28h is 04:00 the next morning."`
 	HoldSeconds    int         `placeholder:"N" help:"How long a hold lasts, 1 to 3600. A new event without it has 480."`
-	Price          []string    `sep:"none" placeholder:"CATEGORY=AMOUNT" help:"Price of a category, e.g. 'Stalls=25.00 EUR'. A whole number is in minor units: 2500EUR. Repeatable. A category that never got a price is free."`
+	Price          []string    `sep:"none" placeholder:"CATEGORY=AMOUNT" help:"Price of a category, e.g. 'Stalls=25.00 EUR'. A whole number is in minor units: 2500EUR. Repeatable. Each category needs one, unless the whole event is free."`
 	Orphans        string      `placeholder:"POLICY" help:"Whether a claim may leave a single free seat between others: allow, avoid or forbid. A new event without it allows that."`
 	PerHolder      int         `placeholder:"N" help:"How many seats and standing places one holder may have, 1 to 1000."`
 	MaxHoldSeconds int         `placeholder:"N" help:"How long a hold can last in all, with extensions and payments. Without it: two hours for buyers' tokens, and no limit for keys."`

@@ -111,6 +111,24 @@ func OfHold(ctx context.Context, event *catalog.Event, hold uint32, seats []uint
 	return s, err
 }
 
+// RefuseUnpriced returns an *invalid.FieldError if a hold has a place that had no price when it was held.
+func RefuseUnpriced(ctx context.Context, event *catalog.Event, hold uint32, seats []uint32) error {
+	list, err := event.PricesAt(hold)
+	if err != nil || len(list.Unpriced) == 0 {
+		return err
+	}
+	return txn.Local(ctx, event, func(v txn.View) error {
+		if terms := v.Office.PriceTerms(v.No, hold); terms.Package.IsNamed() {
+			return nil // a package has prices of its own
+		}
+		list, err := v.PricesAt(hold) // event may be older than the hold's chart
+		if err != nil {
+			return err
+		}
+		return list.RefuseUnpriced(seats...)
+	})
+}
+
 // OfParts returns the price of a multi-event hold, and the amount of each part. A package's fees per booking follow as one more
 // amount. The error is ErrUnknownHold if a part ended so long ago that its seats are unknown.
 func OfParts(ctx context.Context, parts []records.Part) (total payment.Money, price *pricing.Price, amounts []int64, err error) {

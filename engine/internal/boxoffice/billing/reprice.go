@@ -39,6 +39,11 @@ func PriceMove(v txn.View, b *account.Booking, night int, cmd *boxoffice.ChangeT
 				return 0, err
 			}
 		}
+		if change.Seat != t.Seat {
+			if err := p.Prices.RefuseUnpriced(change.Seat); err != nil {
+				return 0, err
+			}
+		}
 		t.Seat = change.Seat
 		t.Type = change.Type
 	}

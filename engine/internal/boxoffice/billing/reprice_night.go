@@ -61,7 +61,7 @@ func PriceExchange(to txn.View, b *account.Booking, exchange Exchange) error {
 	arrived := make([]account.Ticket, len(changes))
 	var journeys []journey
 	for i, change := range changes {
-		if err := target.checkNewType(change.Type); err != nil {
+		if err := cmp.Or(target.checkNewType(change.Type), to.Prices.RefuseUnpriced(change.Seat)); err != nil {
 			return err
 		}
 		index := int(exchange.Leave.Changes[i].Index)

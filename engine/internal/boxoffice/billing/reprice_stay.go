@@ -107,7 +107,7 @@ func (s *stayPricer) priceAdded(index int, to txn.View) error {
 	voucherNights := s.voucherNights(index, to)
 	tickets := make([]account.Ticket, len(arrival.Night.Changes))
 	for i, change := range arrival.Night.Changes {
-		if err := target.checkNewType(change.Type); err != nil {
+		if err := cmp.Or(target.checkNewType(change.Type), to.Prices.RefuseUnpriced(change.Seat)); err != nil {
 			return err
 		}
 		ticket := &tickets[i]

@@ -199,7 +199,7 @@ func (m *Manager) checkChange(ctx context.Context, ref *catalog.Event, next *set
 		if err := checkCurrency(ctx, ref, next.Pricing().Currency()); err != nil {
 			return err
 		}
-		if err := m.checkCharges(next.Pricing()); err != nil {
+		if err := cmp.Or(m.checkCharges(next.Pricing()), settings.RequirePrices(newlyUnpriced(ref, next))); err != nil {
 			return err
 		}
 	}
@@ -209,6 +209,12 @@ func (m *Manager) checkChange(ctx context.Context, ref *catalog.Event, next *set
 		return nil
 	}
 	return checkTimeIsFree(ctx, m.Catalog, next, ref.ID)
+}
+
+// newlyUnpriced returns the categories that lack a price only with the settings next. An event of an earlier release may lack some
+// already, which must not prevent other changes: they are not on sale.
+func newlyUnpriced(ref *catalog.Event, next *settings.Settings) []string {
+	return slices.DeleteFunc(next.Unpriced(ref.Chart), func(category string) bool { return slices.Contains(ref.Prices.Unpriced, category) })
 }
 
 // checkCurrency rejects a currency other than that of the event's holds and bookings, because moves and resale subtract the price

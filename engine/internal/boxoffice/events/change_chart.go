@@ -56,6 +56,9 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 	if err != nil {
 		return nil, nil, err
 	}
+	if err := settings.RequirePrices(move.unpriced); err != nil {
+		return nil, nil, err
+	}
 
 	// Build the command.
 	plan := move.plan
@@ -105,6 +108,8 @@ type chartMove struct {
 	next    *settings.Settings // the event's settings on the new chart
 	merged  []boxoffice.MergedCategory
 	renames bool // some seat or area gets another id
+	// unpriced lists the categories that still need a price. A preview only reports them, since it is how a caller learns of them.
+	unpriced []string
 }
 
 // checkChart works out a move, and checks all that does not depend on the event's sales. It writes nothing.
@@ -152,7 +157,11 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 	if err := checkCurrency(ctx, ref, next.Pricing().Currency()); err != nil {
 		return nil, err
 	}
-	return &chartMove{sum: sum, plan: plan, index: grown, next: next, merged: merged, renames: len(to.Renamed) > 0}, nil
+	move := &chartMove{sum: sum, plan: plan, index: grown, next: next, merged: merged, renames: len(to.Renamed) > 0}
+	if ref.Settings.HasPrices() || next.HasPrices() { // a chart with only new categories leaves next without any prices
+		move.unpriced = next.WithoutPrice(grown)
+	}
+	return move, nil
 }
 
 // mergedCategories lists the categories that were renamed to an existing name, and so got its number. Numbers count from 1.

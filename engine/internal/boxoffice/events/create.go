@@ -137,6 +137,9 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *even
 	if err := cmp.Or(set.CheckPrices(index), set.CheckGuarantee(index), set.SetInitialChannels(spec.Channels, index), m.setRounding(ctx, set)); err != nil {
 		return nil, nil, err
 	}
+	if err := settings.RequirePrices(set.Unpriced(index)); err != nil {
+		return nil, nil, err
+	}
 
 	// Build the placement, which is the directory's record of the new event, and commit it.
 	assignment, err := newPlacement(set, sum, key)

@@ -195,6 +195,9 @@ func (m *Manager) planPackage(ctx context.Context, ref *catalog.Event, name stri
 			return nil, input.Invalid("prices", "are in %s, but those of %s are in %s", currency, ref.ID, own)
 		}
 		next.Packages[name] = pkg
+		if unpriced := newlyUnpriced(ref, &next); len(unpriced) > 0 {
+			return nil, input.Invalid("event_ids", "%s has no prices, so its single tickets would be free: set its prices.%s first", ref.ID, unpriced[0])
+		}
 		if len(next.Packages) > settings.MaxPackages {
 			return nil, input.Invalid("event_ids", "%s is already in %d packages, which is the maximum", ref.ID, settings.MaxPackages)
 		}

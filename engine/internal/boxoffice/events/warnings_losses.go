@@ -68,7 +68,18 @@ func moveWarnings(ctx context.Context, ref *catalog.Event, move *chartMove, rena
 		all = append(all, chart.Problem{Where: "seat_prices", Problem: "individual prices are lost for " + plural(len(priced), "seat") + " that the new chart lacks" + seatList(ref.Chart, priced)})
 	}
 	ofCategories, err := categoryLosses(ctx, ref, move.index, renamed)
-	return slices.Concat(move.next.PriceWarnings(move.index.Shown().Chart()), all, ofCategories), err
+	return slices.Concat(move.priceWarnings(), all, ofCategories), err
+}
+
+// priceWarnings lists the prices that the move still needs, or else the doubtful ones that it has.
+func (move *chartMove) priceWarnings() (all []chart.Problem) {
+	if len(move.unpriced) == 0 {
+		return move.next.PriceWarnings(move.index.Shown().Chart())
+	}
+	for _, category := range move.unpriced {
+		all = append(all, chart.Problem{Where: "prices." + category, Problem: "is missing: the event cannot move to this chart without it"})
+	}
+	return all
 }
 
 // lostPlaces returns, by area, the blocked and channel places that no longer fit on the next chart. A lot is one block's or

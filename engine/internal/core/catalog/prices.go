@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard"
@@ -30,6 +31,8 @@ type PriceList struct {
 	NeedsTerms bool
 	Seats      []int64              // prices by seat, in minor units, of claims without terms; nil if nothing costs anything, or with NeedsTerms
 	TypeLimits inventory.TypeLimits // the limits on ticket types, in the form that the log checks
+	// Unpriced lists the categories that lack a price although the event has prices. Only earlier releases accepted such settings.
+	Unpriced []string
 
 	// These functions compute their results on first use, and cache them.
 	firstNight, laterNight func() *pricing.List // the price lists for the first and the later nights of a span; see ForSpan
@@ -38,7 +41,7 @@ type PriceList struct {
 }
 
 func newPriceList(s *settings.Settings, c *chart.Index) *PriceList {
-	p := &PriceList{List: s.Pricing().List(), ForBuyers: s.TypesFor(nil), Chart: c, TypeLimits: s.TypeLimits()}
+	p := &PriceList{List: s.Pricing().List(), ForBuyers: s.TypesFor(nil), Chart: c, TypeLimits: s.TypeLimits(), Unpriced: s.Unpriced(c)}
 	p.ByCategory = sync.OnceValue(func() *settings.CategoryPrices { return s.CategoryPrices(c) })
 	p.OfferRules = sync.OnceValue(func() *inventory.OfferRules { return s.OfferRules(c) })
 	p.firstNight = sync.OnceValue(func() *pricing.List { return p.InSpan(pricing.SpanShare{First: true}) })
@@ -60,6 +63,30 @@ func newPriceList(s *settings.Settings, c *chart.Index) *PriceList {
 		}
 	}
 	return p
+}
+
+// RefuseUnpriced returns an *invalid.FieldError if one of the seats or areas with these codes has no price, and so is not on sale.
+func (p *PriceList) RefuseUnpriced(codes ...uint32) error {
+	if len(p.Unpriced) == 0 {
+		return nil
+	}
+	for _, code := range codes {
+		var category string
+		if area, _, isArea := inventory.SplitCode(code); isArea {
+			category = p.Chart.Areas()[area].Category
+		} else if _, hasOwnPrice := p.SeatPrices[p.Chart.ID(code)]; !hasOwnPrice {
+			category = p.Chart.Category(code)
+		}
+		if slices.Contains(p.Unpriced, category) {
+			return NotOnSale(category)
+		}
+	}
+	return nil
+}
+
+// NotOnSale returns the error for a sale in a category of PriceList.Unpriced.
+func NotOnSale(category string) error {
+	return input.Invalid("prices."+category, "is missing from the event, so this category is not on sale")
 }
 
 // For returns the list with the fees that apply to a hold. A sale at the box office's counter has its own fees, of which staff may

@@ -68,8 +68,7 @@ func (s *Settings) CheckPrices(c *chart.Index) error {
 	return err
 }
 
-// PriceWarnings returns warnings about probable errors: an unknown currency, and categories without a
-// price. An explicit price of 0 gives no warning.
+// PriceWarnings warns of an unknown currency. For an event without any prices, it lists what is free.
 func (s *Settings) PriceWarnings(c *chart.Chart) (warnings []chart.Problem) {
 	for _, category := range input.SortedKeys(s.Prices) {
 		if code := s.Prices[category].Currency; !payment.IsCurrency(code) {
@@ -77,8 +76,11 @@ func (s *Settings) PriceWarnings(c *chart.Chart) (warnings []chart.Problem) {
 			break // all prices of an event have the same currency
 		}
 	}
+	if s.HasPrices() {
+		return warnings
+	}
 	for _, cat := range c.Contents().Categories {
-		if _, priced := s.Prices[cat.Name]; priced || cat.Seats+cat.Standing == 0 {
+		if cat.Seats+cat.Standing == 0 {
 			continue
 		}
 		var free []string

@@ -74,7 +74,8 @@ test("a venue's report follows the dates, and keeps currencies apart", async (t)
   const promoter = await Person.arrive(t, server, { role: 'viewer', venues: ['playhouse'] });
   await sell(server, { event_id: (await createEvent(server, { venue_id: 'arena', name: 'Of another organiser' })).event_id, seat_ids: ['A-1'] });
   await sellSome(server, await createEvent(server, { name: MARKUP, ...VOUCHERS }));
-  const tour = await createEvent(server, { name: 'Tour', event_date: '2030-07-01', prices: { Stalls: { amount: 5000, currency: 'JPY' } } });
+  const yen = { amount: 5000, currency: 'JPY' };
+  const tour = await createEvent(server, { name: 'Tour', event_date: '2030-07-01', prices: { Stalls: yen, Balcony: yen, Standing: yen } });
   await sell(server, { event_id: tour.event_id, seat_ids: ['A-1'] });
   await createEvent(server, { name: 'Faust', event_date: '2030-06-01' });
 

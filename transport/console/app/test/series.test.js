@@ -278,8 +278,8 @@ test('a package is set up and sold, and its dates change one by one', async (t) 
 test('tickets are exchanged for other dates, and the difference is paid or refunded', async (t) => {
   const server = await Server.start(t);
   await createRun(server, [MAY[0]]);
-  const [dear] = await createRun(server, [MAY[1]], { prices: { Stalls: euros(50) } });
-  const [cheap] = await createRun(server, [MAY[2]], { prices: { Stalls: euros(30) } });
+  const [dear] = await createRun(server, [MAY[1]], { prices: { Stalls: euros(50), Balcony: euros(25), Standing: euros(15) } });
+  const [cheap] = await createRun(server, [MAY[2]], { prices: { Stalls: euros(30), Balcony: euros(25), Standing: euros(15) } });
   await sell(server, { event_id: dear, seat_ids: ['A-2'] });
   const { booking_id } = await sell(server, { event_id: HAMLET, seat_ids: ['A-1', 'A-2'] }, { buyer_name: MARKUP });
   const clerk = await Person.arrive(t, server, { role: 'box-office' });

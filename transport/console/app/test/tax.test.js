@@ -83,7 +83,7 @@ test('a counter sale has its fees and tax on the bill, the tickets, the order, t
 test('the counter starts with the early bird while there are any, and says why a type cannot be sold', async (t) => {
   const stalls = (price) => ({ Stalls: euros(price) });
   const { server, person, page, row } = await arrive(t, {
-    prices: stalls(60), taxes: { [MARKUP]: { percent: 8.875 } }, ticket_types: { early: stalls(49.5), late: stalls(10), crew: stalls(5) }, reserved_types: { crew: {} },
+    prices: { ...stalls(60), Balcony: euros(25), Standing: euros(15) }, taxes: { [MARKUP]: { percent: 8.875 } }, ticket_types: { early: stalls(49.5), late: stalls(10), crew: stalls(5) }, reserved_types: { crew: {} },
     ticket_type_info: { early: { display_name: 'Early bird', tickets: 3, preselect: true }, late: { from: '2030-05-01', preselect: true }, crew: { preselect: true } },
   });
   const focused = (label) => page.locator(`[aria-label="${label}"]:focus`).waitFor();

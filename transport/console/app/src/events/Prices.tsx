@@ -76,7 +76,7 @@ function Matrix({ value, set, chart, channels, fallback, onCurrency }: Props) {
     const inherited = priceIn(value, type, name) ?? priceIn(list, '', name) ?? priceIn(value, '', name); // as the server falls back
     return (
       <MoneyField
-        label={`${label || name}, ${typeName(value, type)}`} hideLabel currency={currency} placeholder={inherited ? amountText(inherited.amount, currency) : t('Free')}
+        label={`${label || name}, ${typeName(value, type)}`} hideLabel currency={currency} placeholder={inherited ? amountText(inherited.amount, currency) : isEmpty(value.prices) ? t('Free') : undefined}
         name={`${channel && `channel_prices.${channel}.`}${type ? `ticket_types.${type}` : 'prices'}.${name}`} value={priceIn(list, type, name)} onChange={(price) => setPrice(type, name, price)}
       />
     );

@@ -1,4 +1,4 @@
-// The prices that an event needs on another chart. The server sells the seats of a category without one for nothing.
+// The prices that an event needs on another chart. The server rejects a move that leaves a category without one.
 import type { Api } from '../../api/types';
 import { entry } from '../../events/patch';
 import { placesOf } from './places';
