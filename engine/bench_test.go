@@ -35,7 +35,7 @@ func benchHold(b *testing.B, replicas, callers int) {
 	putChart(b, e, "bench", c)
 	var events []string
 	for i := 0; i*perEvent < b.N; i++ {
-		ev := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: fmt.Sprint("v", i), EventDate: "2027-01-01", ChartID: "bench"}))(b)
+		ev := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: fmt.Sprint("v", i), EventDate: "2094-01-01", ChartID: "bench"}))(b)
 		events = append(events, ev.EventID)
 	}
 	var next atomic.Int64
@@ -137,7 +137,7 @@ func onSale(b testing.TB, e *engine.Engine, rows, each, n int) (events []string)
 	putChart(b, e, "bench", enginetest.Chart(enginetest.Layout{Seats: rows * each, PerRow: each}))
 	for i := range n {
 		ev := must(e.CreateEvent(ctx, engine.EventSpec{
-			VenueID: fmt.Sprint("v", i), EventDate: "2027-01-01", ChartID: "bench",
+			VenueID: fmt.Sprint("v", i), EventDate: "2094-01-01", ChartID: "bench",
 			Prices: map[string]engine.Money{"seated": {Amount: 2500, Currency: "EUR"}},
 		}))(b)
 		events = append(events, ev.EventID)
@@ -215,7 +215,7 @@ func BenchmarkAlternatives(b *testing.B) {
 	ctx := b.Context()
 	c := must(charts.Import(sample.Metalist, "csv", ""))(b)
 	putChart(b, e, "metalist", c)
-	ev := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "metalist", EventDate: "2027-05-02", ChartID: "metalist"}))(b)
+	ev := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "metalist", EventDate: "2094-05-02", ChartID: "metalist"}))(b)
 	b.ReportAllocs()
 	for b.Loop() {
 		if got, err := e.Alternatives(ctx, ev.EventID, []string{"west-1-33-8", "west-1-33-9"}, 3); err != nil || len(got) != 3 {

@@ -162,7 +162,7 @@ func TestSameSeatsOnTwoPlans(t *testing.T) {
 	putChart(t, e, "house", houseChart())
 	end := must(e.SpoilPlan(ctx, "house"))(t)
 	r := engine.HoldRequest{SameSeats: true}
-	for _, date := range []string{"2027-06-01", "2027-06-02"} {
+	for _, date := range []string{"2094-06-01", "2094-06-02"} {
 		ev := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "house", ChartID: "house", EventDate: date, Series: "run"}))(t)
 		end()
 		r.Items = append(r.Items, engine.ItemRequest{EventID: ev.EventID, Best: &engine.BestRequest{Quantity: 2, Near: "A-1"}})

@@ -30,7 +30,7 @@ func TestProviderPanics(t *testing.T) {
 	})[0]
 	putHall(t, e)
 	ev := must(e.CreateEvent(t.Context(), engine.EventSpec{
-		VenueID: "hall", EventDate: "2027-05-01", ChartID: "hall", Prices: map[string]engine.Money{"stalls": {Amount: 2500, Currency: "EUR"}, "circle": {Amount: 2500, Currency: "EUR"}},
+		VenueID: "hall", EventDate: "2094-05-01", ChartID: "hall", Prices: map[string]engine.Money{"stalls": {Amount: 2500, Currency: "EUR"}, "circle": {Amount: 2500, Currency: "EUR"}},
 	}))(t)
 	seats := seatIDs(8, 10)
 	next := func() engine.Hold {

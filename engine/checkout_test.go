@@ -38,7 +38,7 @@ func TestACheckoutIsFiveSteps(t *testing.T) {
 func TestFreeSeats(t *testing.T) {
 	t.Parallel()
 	e, _ := open(t, engine.Config{Groups: 1})
-	ev, err := e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "free", EventDate: "2027-05-01", ChartID: "small"})
+	ev, err := e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "free", EventDate: "2094-05-01", ChartID: "small"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -56,7 +56,7 @@ func TestNewestReads(t *testing.T) {
 	t.Parallel()
 	nodes := openCluster(t, 2)
 	ctx := t.Context()
-	id := newEvent(t, nodes[0], "2027-05-01")
+	id := newEvent(t, nodes[0], "2094-05-01")
 	for i, seat := range seatIDs(3, 3) {
 		hold(t, nodes[i%3], id, seat)
 		for _, level := range []engine.Consistency{engine.Leader, engine.Linearizable} {
@@ -81,7 +81,7 @@ func TestNightsAtAllNodes(t *testing.T) {
 	ctx := t.Context()
 	var ids []string
 	for i := range 3 {
-		ids = append(ids, newEvent(t, nodes[i], fmt.Sprintf("2027-05-%02d", i+1)))
+		ids = append(ids, newEvent(t, nodes[i], fmt.Sprintf("2094-05-%02d", i+1)))
 	}
 	for i, seat := range seatIDs(3, 3) {
 		h, err := nodes[i%3].Hold(ctx, keyed(engine.HoldRequest{Items: items(ids, seat), HolderID: "ada"}))
@@ -116,7 +116,7 @@ func TestHoldManyAtAllNodes(t *testing.T) {
 	t.Parallel()
 	nodes := openCluster(t, 2)
 	ctx := t.Context()
-	ids := []string{newEvent(t, nodes[0], "2027-05-01"), newEvent(t, nodes[0], "2027-05-02")}
+	ids := []string{newEvent(t, nodes[0], "2094-05-01"), newEvent(t, nodes[0], "2094-05-02")}
 	seats := seatIDs(3, 10)
 	var mu sync.Mutex
 	granted := map[string]int{}
@@ -173,7 +173,7 @@ func TestWaitingRoomOfACluster(t *testing.T) {
 	all := openCluster(t, 2)
 	ctx := t.Context()
 	putHall(t, all[0])
-	spec := engine.EventSpec{VenueID: "hall", EventDate: "2027-01-01", ChartID: "hall", WaitingRoom: waitingRoom(func(w *engine.WaitingRoom) { w.MaxActive = 1 })}
+	spec := engine.EventSpec{VenueID: "hall", EventDate: "2094-01-01", ChartID: "hall", WaitingRoom: waitingRoom(func(w *engine.WaitingRoom) { w.MaxActive = 1 })}
 	// Nodes that have just met do not know each other's versions yet. CreateEvent waits for that.
 	ev := must(all[1].CreateEvent(ctx, spec))(t)
 	event := ev.EventID
@@ -261,7 +261,7 @@ func TestPeopleEndPaymentsAnywhere(t *testing.T) {
 	all := openCluster(t, 2, func(c *engine.Config) { c.Payments = sandbox(refusing()) })
 	putHall(t, all[0])
 	ev := must(all[1].CreateEvent(t.Context(), engine.EventSpec{
-		VenueID: "hall", EventDate: "2027-01-01", ChartID: "hall", Prices: map[string]engine.Money{"stalls": {Amount: 5000, Currency: "EUR"}},
+		VenueID: "hall", EventDate: "2094-01-01", ChartID: "hall", Prices: map[string]engine.Money{"stalls": {Amount: 5000, Currency: "EUR"}, "circle": euros(0)},
 	}))(t)
 	for i, e := range all {
 		b := book(t, e, hold(t, e, ev.EventID, fmt.Sprintf("A-%d", i+1)))

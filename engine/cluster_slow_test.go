@@ -32,7 +32,7 @@ func TestThreeEnginesAreOneCluster(t *testing.T) {
 	all := m.open(m.config("a", 3, "a", "b", "c"), m.config("b", 3, "c", "b", "a"), m.config("c", 3, "a", "b", "c"))
 	ctx := t.Context()
 	putHall(t, all[0])
-	ev := must(all[1].CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2027-01-01", ChartID: "hall"}))(t)
+	ev := must(all[1].CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2094-01-01", ChartID: "hall"}))(t)
 	hold := func(e *engine.Engine, seat, key string) (engine.Hold, error) {
 		return e.Hold(ctx, keyed(engine.HoldRequest{EventID: ev.EventID, SeatIDs: []string{seat}, HolderID: "ada", IdempotencyKey: key}))
 	}
@@ -110,7 +110,7 @@ func TestAllAddressesChange(t *testing.T) {
 		m.port(id) // so that no node gets its old address
 	}
 	all = m.open(m.three()...)
-	must(all[1].CreateEvent(t.Context(), engine.EventSpec{VenueID: "hall", EventDate: "2027-01-01", ChartID: "hall"}))(t)
+	must(all[1].CreateEvent(t.Context(), engine.EventSpec{VenueID: "hall", EventDate: "2094-01-01", ChartID: "hall"}))(t)
 	eventually(t, "the directory has the new addresses", func() bool {
 		for _, n := range clusterOf(t, all[2]).Nodes {
 			if n.Addr != m.port(n.NodeID) {
@@ -237,7 +237,7 @@ func TestWithoutQuorum(t *testing.T) {
 	all := m.open(m.three()...)
 	ctx := t.Context()
 	putHall(t, all[0])
-	ev := must(all[0].CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2027-01-01", ChartID: "hall"}))(t)
+	ev := must(all[0].CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2094-01-01", ChartID: "hall"}))(t)
 	last := all[0]
 	hold(t, last, ev.EventID, "A-1")
 	stale := func() bool {
@@ -284,7 +284,7 @@ func TestLoneFolderTakesANameWhereverItIsStopped(t *testing.T) {
 		}
 		putHall(t, e)
 		for step := range groups + 3 {
-			spec := engine.EventSpec{VenueID: "hall", EventDate: fmt.Sprintf("2027-01-%02d", step+1), ChartID: "hall"}
+			spec := engine.EventSpec{VenueID: "hall", EventDate: fmt.Sprintf("2094-01-%02d", step+1), ChartID: "hall"}
 			if _, err := e.CreateEvent(t.Context(), spec); err != nil {
 				t.Fatalf("after %d steps: %v", step, err)
 			}
@@ -353,7 +353,7 @@ func TestAnyNodeAnswers(t *testing.T) {
 	next := func() *engine.Engine { step++; return nodes[step%3] }
 	for i := range 12 {
 		step = i // so that each node gets each kind of step
-		id := newEvent(t, next(), fmt.Sprintf("2027-05-%02d", i+1))
+		id := newEvent(t, next(), fmt.Sprintf("2094-05-%02d", i+1))
 		h, err := next().Hold(ctx, engine.HoldRequest{EventID: id, SeatIDs: []string{"A-1", "B-2"}, HolderID: "ada", IdempotencyKey: "k"})
 		if err != nil {
 			t.Fatalf("hold %d: %v", i, err)
@@ -400,7 +400,7 @@ func TestAnyNodeAnswers(t *testing.T) {
 func TestRejectionDoesNotWaitForALaggingReplica(t *testing.T) {
 	t.Parallel()
 	nodes := openCluster(t, 1)
-	id := newEvent(t, nodes[0], "2027-05-01")
+	id := newEvent(t, nodes[0], "2094-05-01")
 	follower := nodes[slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[1].State == "Follower" })]
 	h := hold(t, follower, id, "A-1")
 	must(follower.HoldByID(t.Context(), h.HoldID))(t)
@@ -413,7 +413,7 @@ func TestRejectionDoesNotWaitForALaggingReplica(t *testing.T) {
 func TestFollowerFindsANewCheckin(t *testing.T) {
 	t.Parallel()
 	nodes := openCluster(t, 1)
-	id := newEvent(t, nodes[0], "2027-05-01")
+	id := newEvent(t, nodes[0], "2094-05-01")
 	ticket := must(nodes[0].SignedTickets(t.Context(), book(t, nodes[0], hold(t, nodes[0], id, "A-1")).BookingID))(t)[0]
 	for i := range 3 * len(nodes) { // each node checks in, so the leader does too
 		in := must(nodes[i%3].CheckIn(t.Context(), engine.CheckinRequest{Ticket: ticket.Signed, EventID: ticket.EventID}))(t)
@@ -465,7 +465,7 @@ func TestReadReplica(t *testing.T) {
 func TestRevokedKeyDoesNotWriteThroughALaggingNode(t *testing.T) {
 	t.Parallel()
 	nodes := openCluster(t, 1)
-	id := newEvent(t, nodes[0], "2027-05-01")
+	id := newEvent(t, nodes[0], "2094-05-01")
 	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[0].State == "Follower" })
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
 	key := must(other.Access().Create(t.Context(), access.NewKey{Name: "web-shop", Role: access.Shop}))(t)
@@ -500,7 +500,7 @@ func TestCrowdAtAllNodes(t *testing.T) {
 	t.Parallel()
 	nodes := openCluster(t, 1)
 	ctx := t.Context()
-	id := newEvent(t, nodes[0], "2027-05-01")
+	id := newEvent(t, nodes[0], "2094-05-01")
 	seats := seatIDs(3, 3)
 	var owners [9]atomic.Int32
 	var wg sync.WaitGroup

@@ -18,7 +18,7 @@
 // The shortest sale is this:
 //
 //	e, err := engine.Open(ctx, engine.Config{Dir: dir}) // one durable node, no open port
-//	event, err := e.CreateEvent(ctx, engine.EventSpec{VenueID: "scala", EventDate: "2027-06-01", ChartID: "scala"})
+//	event, err := e.CreateEvent(ctx, engine.EventSpec{VenueID: "scala", EventDate: "2094-06-01", ChartID: "scala"})
 //	hold, err := e.Hold(ctx, engine.HoldRequest{EventID: event.EventID, SeatIDs: []string{"A-1"}, HolderID: "ada"})
 //	booking, err := e.Book(ctx, engine.BookRequest{HoldID: hold.HoldID, PaymentMethod: "sandbox"})
 //

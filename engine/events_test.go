@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/internal/boxoffice/events"
+	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
@@ -72,15 +73,13 @@ func TestOffsaleAt(t *testing.T) {
 	for what, c := range map[string]struct {
 		spec engine.EventSpec
 		want *time.Time
-		ends bool
 	}{
-		"asked for":                         {engine.EventSpec{EventDate: inDays(clock, 9), OffsaleAt: at(time.Hour)}, at(time.Hour), true},
-		"asked for, beyond the day":         {engine.EventSpec{EventDate: inDays(clock, 9), OffsaleAt: at(999 * time.Hour)}, at(999 * time.Hour), true},
-		"long past":                         {engine.EventSpec{EventDate: inDays(clock, -9)}, nil, false},
-		"long past, and so is its end":      {engine.EventSpec{EventDate: inDays(clock, -9), OffsaleAt: at(-time.Hour)}, at(-time.Hour), true},
-		"on sale only after its day":        {engine.EventSpec{EventDate: inDays(clock, 9), OnsaleAt: at(999 * time.Hour)}, nil, false},
-		"on sale before, by its day's end":  {engine.EventSpec{EventDate: inDays(clock, 9), OnsaleAt: at(time.Hour)}, nil, true},
-		"with a waiting room before a sale": {engine.EventSpec{EventDate: inDays(clock, 9), WaitingRoom: waitingRoom(nil), OnsaleAt: at(time.Hour), OffsaleAt: at(2 * time.Hour)}, at(2 * time.Hour), true},
+		"asked for":                         {engine.EventSpec{EventDate: inDays(clock, 9), OffsaleAt: at(time.Hour)}, at(time.Hour)},
+		"asked for, beyond the day":         {engine.EventSpec{EventDate: inDays(clock, 9), OffsaleAt: at(999 * time.Hour)}, at(999 * time.Hour)},
+		"long past":                         {engine.EventSpec{EventDate: inDays(clock, -9)}, nil},
+		"long past, and so is its end":      {engine.EventSpec{EventDate: inDays(clock, -9), OffsaleAt: at(-time.Hour)}, at(-time.Hour)},
+		"on sale before, by its day's end":  {engine.EventSpec{EventDate: inDays(clock, 9), OnsaleAt: at(time.Hour)}, nil},
+		"with a waiting room before a sale": {engine.EventSpec{EventDate: inDays(clock, 9), WaitingRoom: waitingRoom(nil), OnsaleAt: at(time.Hour), OffsaleAt: at(2 * time.Hour)}, at(2 * time.Hour)},
 	} {
 		c.spec.VenueID = venueOf(what)
 		c.spec.ChartID = "house"
@@ -90,7 +89,7 @@ func TestOffsaleAt(t *testing.T) {
 			t.Errorf("%s: %v", what, err)
 			continue
 		}
-		if (ev.OffsaleAt != nil) != c.ends || c.want != nil && ev.OffsaleAt.Sub(*c.want).Abs() > time.Minute {
+		if ev.OffsaleAt == nil || c.want != nil && ev.OffsaleAt.Sub(*c.want).Abs() > time.Minute {
 			t.Errorf("%s: ends at %v, want %v", what, ev.OffsaleAt, c.want)
 		}
 	}
@@ -272,7 +271,7 @@ func TestOnsale(t *testing.T) {
 	e, _ := open(t, engine.Config{Groups: 1, Clock: clock})
 	ctx := t.Context()
 	at := clock.Wall().Add(time.Hour)
-	ev, err := e.CreateEvent(ctx, engine.EventSpec{VenueID: "v", EventDate: "2026-03-01", ChartID: "small", OnsaleAt: &at})
+	ev, err := e.CreateEvent(ctx, engine.EventSpec{VenueID: "v", EventDate: "2099-03-01", ChartID: "small", OnsaleAt: &at})
 	if err != nil || ev.OnsaleAt == nil || !ev.OnsaleAt.Equal(at.Truncate(time.Millisecond)) {
 		t.Fatalf("%+v, %v", ev, err)
 	}
@@ -294,7 +293,7 @@ func TestEventTimes(t *testing.T) {
 	e, _ := open(t, engine.Config{Groups: 1})
 	for _, c := range []struct{ date, show, zone, want string }{
 		{"2026-08-16", "19:30", "Europe/London", "2026-08-16T18:30:00Z"},
-		{"2026-08-16", "", "", "2026-08-16T00:00:00Z"},
+		{"2026-08-16", "", "", "2026-08-15T23:00:00Z"},
 		{"2024-02-29", "23:59", "America/New_York", "2024-03-01T04:59:00Z"},
 	} {
 		ev, err := e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "v", EventDate: c.date, ShowTime: c.show, Timezone: c.zone, ChartID: "small"})
@@ -320,14 +319,15 @@ func TestSelling(t *testing.T) {
 	putChart(t, e, "one", smallChart(1))
 	begins, ends := time.Date(2099, 5, 1, 10, 0, 0, 0, time.UTC), time.Date(2099, 6, 1, 19, 0, 0, 0, time.UTC)
 	ev := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2099-06-01", ShowTime: "20:00", ChartID: "one", OnsaleAt: &begins, OffsaleAt: &ends}))(t)
-	past := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2020-06-01", ShowTime: "20:00", ChartID: "one"}))(t)
+	endless := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2099-07-01", ShowTime: "20:00", ChartID: "one"}))(t)
+	storeAsBefore(t, e, endless.EventID, func(_ *settings.Settings, offsale *int64) { *offsale = 0 })
 	for _, c := range []struct {
 		event string
 		at    time.Time
 		want  bool
 	}{
 		{ev.EventID, begins.Add(-time.Second), false}, {ev.EventID, begins, true}, {ev.EventID, ends.Add(-time.Second), true}, {ev.EventID, ends, false},
-		{past.EventID, past.StartsAt.Add(-time.Second), true}, {past.EventID, past.StartsAt, false},
+		{endless.EventID, endless.StartsAt.Add(-time.Second), true}, {endless.EventID, endless.StartsAt, false},
 	} {
 		if got, err := (&events.Sales{Catalog: e.Parts().Catalog}).Groups(c.at); err != nil || got[refOf(t, e, c.event).Group] != c.want {
 			t.Errorf("%s at %s: selling is %v, %v", c.event, c.at, got, err)

@@ -47,7 +47,7 @@ func ExampleEngine_ChangeEvent() {
 	fmt.Println("ada pays", orExit(e.HoldByID(ctx, early.HoldID)).Amount)
 	fmt.Println("bob pays", family.Amount)
 	// Output:
-	// scala:2027-06-01:20:00 is on 2030-07-01
+	// scala:2094-06-01:20:00 is on 2030-07-01
 	// ada pays 45.00 GBP
 	// bob pays 68.00 GBP
 }

@@ -31,7 +31,7 @@ func openExample(cfg engine.Config) (e *engine.Engine, eventID string, done func
 		log.Fatal(err)
 	}
 	ev, err := e.CreateEvent(ctx, engine.EventSpec{
-		VenueID: "scala", EventDate: "2027-06-01", ShowTime: "20:00", Timezone: "Europe/London", ChartID: "scala",
+		VenueID: "scala", EventDate: "2094-06-01", ShowTime: "20:00", Timezone: "Europe/London", ChartID: "scala",
 		Prices: map[string]engine.Money{"stalls": {Amount: 4500, Currency: "GBP"}},
 	})
 	if err != nil {
@@ -70,7 +70,7 @@ func Example() {
 	if _, _, err := e.PutChart(ctx, "scala", &hall); err != nil {
 		log.Fatal(err)
 	}
-	event, err := e.CreateEvent(ctx, engine.EventSpec{VenueID: "scala", EventDate: "2027-06-01", ChartID: "scala"})
+	event, err := e.CreateEvent(ctx, engine.EventSpec{VenueID: "scala", EventDate: "2094-06-01", ChartID: "scala"})
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -138,9 +138,9 @@ func ExampleEngine_CreateEvent() {
 	e, _, done := openExample(engine.Config{})
 	defer done()
 
-	opens := time.Date(2027, 2, 1, 10, 0, 0, 0, time.UTC)
+	opens := time.Date(2094, 2, 1, 10, 0, 0, 0, time.UTC)
 	ev, err := e.CreateEvent(context.Background(), engine.EventSpec{
-		VenueID: "scala", EventDate: "2027-06-02", ShowTime: "20:00", Timezone: "Europe/London", ChartID: "scala",
+		VenueID: "scala", EventDate: "2094-06-02", ShowTime: "20:00", Timezone: "Europe/London", ChartID: "scala",
 		OnsaleAt: &opens,
 		Prices:   map[string]engine.Money{"stalls": {Amount: 4500, Currency: "GBP"}},
 		Limits:   &engine.Limits{PerHolder: 6},
@@ -149,7 +149,7 @@ func ExampleEngine_CreateEvent() {
 		log.Fatal(err)
 	}
 	fmt.Println(ev.EventID, "starts at", ev.StartsAt.Format("15:04 MST"), "with", ev.Seats.Available, "seats for", ev.Prices["stalls"])
-	// Output: scala:2027-06-02:20:00 starts at 19:00 UTC with 10 seats for 45.00 GBP
+	// Output: scala:2094-06-02:20:00 starts at 19:00 UTC with 10 seats for 45.00 GBP
 }
 
 // A claim gets all of its seats or none. A refused one gets an error that lists the unavailable seats.
@@ -268,8 +268,8 @@ func ExampleEngine_WatchAll() {
 	}
 	from[d.EventID] = d.Cursor // to go on from here later
 	// Output:
-	// scala:2027-06-01:20:00 A-1 held
-	// scala:2027-06-01:20:00 A-3 held
+	// scala:2094-06-01:20:00 A-1 held
+	// scala:2094-06-01:20:00 A-3 held
 }
 
 // HoldMany takes many independent claims in one call. Each has its own result.
@@ -322,7 +322,7 @@ func ExampleEngine_Join() {
 	ctx := context.Background()
 
 	ev, err := e.CreateEvent(ctx, engine.EventSpec{
-		VenueID: "scala", EventDate: "2027-06-02", ChartID: "scala",
+		VenueID: "scala", EventDate: "2094-06-02", ChartID: "scala",
 		WaitingRoom: &engine.WaitingRoom{MaxActive: 100, NewPerMinute: 60_000},
 	})
 	if err != nil {

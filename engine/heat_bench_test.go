@@ -90,7 +90,7 @@ func newHeatHouse(b *testing.B) *heatHouse {
 // open creates an event with free seats.
 func (h *heatHouse) open() {
 	h.events++
-	ev := must(h.e.CreateEvent(context.Background(), engine.EventSpec{VenueID: fmt.Sprint("v", h.events), EventDate: "2027-01-01", ChartID: "bench"}))(h.b)
+	ev := must(h.e.CreateEvent(context.Background(), engine.EventSpec{VenueID: fmt.Sprint("v", h.events), EventDate: "2094-01-01", ChartID: "bench"}))(h.b)
 	h.fresh = ev.EventID
 }
 

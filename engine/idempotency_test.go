@@ -33,7 +33,7 @@ func TestReplay(t *testing.T) {
 	}
 	create := func(name string) func() (any, error) {
 		return func() (any, error) {
-			return e.CreateEvent(ctx, engine.EventSpec{VenueID: "v", EventDate: "2026-03-01", ChartID: "small", Name: name, IdempotencyKey: "k"})
+			return e.CreateEvent(ctx, engine.EventSpec{VenueID: "v", EventDate: "2099-03-01", ChartID: "small", Name: name, IdempotencyKey: "k"})
 		}
 	}
 	claim := func(seats ...string) func() (any, error) {
@@ -96,7 +96,7 @@ func TestReplay(t *testing.T) {
 	}
 	// Make other changes.
 	book(t, e, hold(t, e, id, "C-2", "C-3"))
-	hold(t, e, "v:2026-03-01", "A-1")
+	hold(t, e, "v:2099-03-01", "A-1")
 	for _, when := range []string{"at once", "after a restart"} {
 		for i, c := range calls {
 			if again := answer(c.do()); again != first[i] {
@@ -184,7 +184,7 @@ func TestIDsCannotBeMade(t *testing.T) {
 	t.Parallel()
 	e, id := open(t, engine.Config{Groups: 1})
 	ctx := t.Context()
-	other := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "other", EventDate: "2026-03-01", ChartID: "small"}))(t)
+	other := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "other", EventDate: "2099-03-01", ChartID: "small"}))(t)
 	h, foreign := hold(t, e, id, "A-1"), hold(t, e, other.EventID, "A-1")
 	b := book(t, e, hold(t, e, id, "A-2"))
 	bad := map[string]string{
@@ -227,13 +227,13 @@ func TestIDsCannotBeMade(t *testing.T) {
 func TestReplayOfACreationShowsNoSales(t *testing.T) {
 	t.Parallel()
 	e, _ := openHouse(t, engine.Config{Groups: 1})
-	spec := engine.EventSpec{VenueID: "v", EventDate: "2027-03-01", ChartID: "house", IdempotencyKey: "k"}
+	spec := engine.EventSpec{VenueID: "v", EventDate: "2099-03-01", ChartID: "house", IdempotencyKey: "k"}
 	create := func() string {
 		ev := must(e.CreateEvent(t.Context(), spec))(t)
 		return fmt.Sprintf("%+v", ev)
 	}
 	first := create()
-	claim(t, e, engine.HoldRequest{EventID: "v:2027-03-01", SeatIDs: []string{"A-1"}, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 3}}})
+	claim(t, e, engine.HoldRequest{EventID: "v:2099-03-01", SeatIDs: []string{"A-1"}, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 3}}})
 	if again := create(); again != first {
 		t.Errorf("first %s\nagain %s", first, again)
 	}

@@ -19,11 +19,11 @@ func TestAnyArguments(t *testing.T) {
 	h := hold(t, e, id, "A-1")
 	sold := book(t, e, hold(t, e, id, "A-2"))
 	w := randomArgs{
-		names: []string{"", id, "hall", "A-1", "stalls", h.HoldID, sold.BookingID, "sandbox", "EUR", "ada", "2027-05-01", "direct", "\xff\x00", "ü", "null", "{}"},
+		names: []string{"", id, "hall", "A-1", "stalls", h.HoldID, sold.BookingID, "sandbox", "EUR", "ada", "2094-05-01", "direct", "\xff\x00", "ü", "null", "{}"},
 		fitting: map[string][]string{
-			"VenueID": {"club"}, "EventDate": {"2027-05-01", "2028-02-29"}, "ShowTime": {"", "19:30"}, "ChartID": {"hall"}, "HolderID": {"ada", "bob"},
+			"VenueID": {"club"}, "EventDate": {"2094-05-01", "2096-02-29"}, "ShowTime": {"", "19:30"}, "ChartID": {"hall"}, "HolderID": {"ada", "bob"},
 			"SeatIDs": {"A-1", "A-3", "A-4", "A-5", "A-6"}, "PaymentMethod": {"sandbox"}, "Currency": {"EUR"}, "IdempotencyKey": {"", "1", "2"}, "Channel": {"", "vip"},
-			"EventID": {id, "club:2027-05-01"}, "HoldID": {h.HoldID}, "BookingID": {sold.BookingID},
+			"EventID": {id, "club:2094-05-01"}, "HoldID": {h.HoldID}, "BookingID": {sold.BookingID},
 		},
 	}
 	v := reflect.ValueOf(e)

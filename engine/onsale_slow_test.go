@@ -14,7 +14,7 @@ import (
 func TestOnSaleAtAnyNode(t *testing.T) {
 	t.Parallel()
 	nodes := openCluster(t, 1)
-	event := newEvent(t, nodes[0], "2027-05-01")
+	event := newEvent(t, nodes[0], "2094-05-01")
 	ctx := engine.WithConsistency(t.Context(), engine.Leader)
 	hold := func(seat string) engine.Hold {
 		return must(nodes[0].Hold(ctx, engine.HoldRequest{EventID: event, SeatIDs: []string{seat}, HolderID: "ada"}))(t)

@@ -145,7 +145,7 @@ func TestNoticeIsOvertaken(t *testing.T) {
 	}
 	e, _ := open(t, engine.Config{Groups: 1, Payments: sandbox(p), Logger: logger})
 	putHall(t, e)
-	ev := must(e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "hall", EventDate: "2027-06-01", ChartID: "hall"}))(t)
+	ev := must(e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "hall", EventDate: "2094-06-01", ChartID: "hall"}))(t)
 	h := hold(t, e, ev.EventID, "A-1")
 	sold := make(chan engine.Booking, 1)
 	go func() {

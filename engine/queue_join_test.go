@@ -78,7 +78,7 @@ func TestJoinRefusals(t *testing.T) {
 	}
 	_, err := e.Join(ctx, engine.JoinRequest{EventID: ids[1], HolderID: "ada"})
 	wantRefusal(t, "no waiting room", err, engine.ErrNoWaitingRoom)
-	_, err = e.Join(ctx, engine.JoinRequest{EventID: "nowhere:2027-01-01", HolderID: "ada"})
+	_, err = e.Join(ctx, engine.JoinRequest{EventID: "nowhere:2094-01-01", HolderID: "ada"})
 	wantRefusal(t, "no event", err, engine.ErrUnknownEvent)
 	gold := joinWith(t, e, engine.JoinRequest{EventID: ids[0], HolderID: "ada", Tier: "gold"})
 	if gold.Tier != "gold" {

@@ -158,11 +158,11 @@ func TestSeriesHasOneRoom(t *testing.T) {
 		e, _ := open(t, cfg)
 		ctx := t.Context()
 		var ids []string
-		for _, date := range []string{"2027-08-01", "2027-08-02", "2027-08-03"} {
+		for _, date := range []string{"2094-08-01", "2094-08-02", "2094-08-03"} {
 			ev := must(e.CreateEvent(ctx, night(date, func(w *engine.WaitingRoom) { w.MaxActive = 1 })))(t)
 			ids = append(ids, ev.EventID)
 		}
-		alone := must(e.CreateEvent(ctx, night("2027-08-04", func(w *engine.WaitingRoom) { w.Scope = engine.ScopeEvent })))(t)
+		alone := must(e.CreateEvent(ctx, night("2094-08-04", func(w *engine.WaitingRoom) { w.Scope = engine.ScopeEvent })))(t)
 		ada := joinWith(t, e, engine.JoinRequest{EventID: ids[0], HolderID: "ada", Nights: []string{ids[2], ids[0]}})
 		if ada.EventID != ids[2] || !slices.Equal(ada.Events, []string{ids[2], ids[0]}) {
 			t.Errorf("ada: %+v", ada)
@@ -213,7 +213,7 @@ func TestSoldOutIsPassedOver(t *testing.T) {
 	e, _ := open(t, engine.Config{Groups: 1})
 	ctx := t.Context()
 	var ids []string
-	for _, date := range []string{"2027-08-01", "2027-08-02"} {
+	for _, date := range []string{"2094-08-01", "2094-08-02"} {
 		ev := must(e.CreateEvent(ctx, night(date, func(w *engine.WaitingRoom) { w.MaxActive = 1 })))(t)
 		ids = append(ids, ev.EventID)
 	}
@@ -238,22 +238,22 @@ func TestSeriesRoomsAreEqual(t *testing.T) {
 	t.Parallel()
 	e, _ := open(t, engine.Config{Groups: 1})
 	ctx := t.Context()
-	must(e.CreateEvent(ctx, night("2027-08-01", nil)))(t)
+	must(e.CreateEvent(ctx, night("2094-08-01", nil)))(t)
 	for what, change := range map[string]func(*engine.WaitingRoom){
 		"more people": func(w *engine.WaitingRoom) { w.MaxActive++ },
 		"a tier":      func(w *engine.WaitingRoom) { w.Tiers = map[string]string{"gold": "1:1"} },
 		"an address":  func(w *engine.WaitingRoom) { w.ReturnURLs = []string{"https://shop.example/"} },
 	} {
-		_, err := e.CreateEvent(ctx, night("2027-08-02", change))
+		_, err := e.CreateEvent(ctx, night("2094-08-02", change))
 		wantInvalid(t, what, err, "waiting_room")
-		if _, err := e.Event(ctx, "hall:2027-08-02"); err == nil {
+		if _, err := e.Event(ctx, "hall:2094-08-02"); err == nil {
 			t.Errorf("%s: the event was placed", what)
 		}
 	}
-	plain := night("2027-08-03", nil)
+	plain := night("2094-08-03", nil)
 	plain.WaitingRoom = nil
 	wantIs(t, "without a waiting room", errOf(e.CreateEvent(ctx, plain)), nil)
-	filled := night("2027-08-04", func(w *engine.WaitingRoom) {
+	filled := night("2094-08-04", func(w *engine.WaitingRoom) {
 		yes := true
 		w.SessionSeconds = 600
 		w.FirstUseSeconds = 120

@@ -193,7 +193,7 @@ func TestWaitingRoomSpec(t *testing.T) {
 	room := func(change func(*engine.WaitingRoom)) engine.EventSpec {
 		w := &engine.WaitingRoom{MaxActive: 10, NewPerMinute: 60}
 		change(w)
-		return engine.EventSpec{VenueID: "hall", EventDate: "2027-06-01", ChartID: "small", WaitingRoom: w}
+		return engine.EventSpec{VenueID: "hall", EventDate: "2094-06-01", ChartID: "small", WaitingRoom: w}
 	}
 	many := make([]string, 17)
 	for i := range many {
@@ -371,7 +371,7 @@ func TestRoomOfOldEvent(t *testing.T) {
 	ctx := t.Context()
 	e := start(t, engine.Config{Groups: 1})
 	putChart(t, e, "one", smallChart(1))
-	spec := engine.EventSpec{VenueID: "hall", EventDate: "2027-05-01", ChartID: "one", Series: "run", WaitingRoom: &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60}}
+	spec := engine.EventSpec{VenueID: "hall", EventDate: "2094-05-01", ChartID: "one", Series: "run", WaitingRoom: &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60}}
 	set := must(settings.New(&spec))(t)
 	set.WaitingRoom.Scope = "" // this field did not exist then
 	sum := must(e.Parts().Catalog.ChartSum(ctx, "one", ""))(t)

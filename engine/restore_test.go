@@ -54,9 +54,9 @@ func restoreOf(t *testing.T, cfg engine.Config) {
 	ctx := t.Context()
 	e, id := open(t, cfg)
 	nights := []string{id}
-	for _, day := range []string{"2027-06-01", "2027-06-02", "2027-06-03"} {
+	for _, day := range []string{"2094-06-01", "2094-06-02", "2094-06-03"} {
 		series := ""
-		if day > "2027-06-01" {
+		if day > "2094-06-01" {
 			series = "run"
 		}
 		ev := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: day, ChartID: "small", Series: series, IdempotencyKey: day}))(t)
@@ -79,7 +79,7 @@ func restoreOf(t *testing.T, cfg engine.Config) {
 	// These changes after the backup are lost.
 	lost := hold(t, e, id, "A-4")
 	lostBooking := book(t, e, loose)
-	later := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2027-07-01", ChartID: "small", IdempotencyKey: "later"}))(t)
+	later := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2094-07-01", ChartID: "small", IdempotencyKey: "later"}))(t)
 	lostLater := hold(t, e, later.EventID, "A-1")
 
 	r, cfg := restore(t, raw, engine.RestoreOptions{})
@@ -108,7 +108,7 @@ func restoreOf(t *testing.T, cfg engine.Config) {
 	if again, err := r.Hold(ctx, once); err != nil || again.HoldID != first.HoldID || again.FencingToken != first.FencingToken {
 		t.Errorf("an old key: %+v, %v, was %+v", again, err, first)
 	}
-	if ev, err := r.CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2027-06-01", ChartID: "small", IdempotencyKey: "2027-06-01"}); err != nil || ev.EventID != nights[1] {
+	if ev, err := r.CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2094-06-01", ChartID: "small", IdempotencyKey: "2094-06-01"}); err != nil || ev.EventID != nights[1] {
 		t.Errorf("an event is made again: %+v, %v", ev, err)
 	}
 
@@ -125,7 +125,7 @@ func restoreOf(t *testing.T, cfg engine.Config) {
 		t.Error("two bookings have one id")
 	}
 	wantIs(t, "an event that is lost", errOf(r.Event(ctx, later.EventID)), engine.ErrUnknownEvent)
-	anew, err := r.CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2027-07-01", ChartID: "small", IdempotencyKey: "later"})
+	anew, err := r.CreateEvent(ctx, engine.EventSpec{VenueID: "hall", EventDate: "2094-07-01", ChartID: "small", IdempotencyKey: "later"})
 	if err != nil || anew.Epoch == later.Epoch {
 		t.Errorf("made again it has epoch %s, had %s: %v", anew.Epoch, later.Epoch, err)
 	}

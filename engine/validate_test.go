@@ -16,7 +16,7 @@ func TestCreateEventRefusesWhatIsNotPossible(t *testing.T) {
 	t.Parallel()
 	e, _ := open(t, engine.Config{Groups: 1})
 	ctx := t.Context()
-	good := engine.EventSpec{VenueID: "v", EventDate: "2026-03-01", ChartID: "small"}
+	good := engine.EventSpec{VenueID: "v", EventDate: "2099-03-01", ChartID: "small"}
 	for field, changes := range map[string][]func(*engine.EventSpec){
 		"venue_id": {
 			func(s *engine.EventSpec) { s.VenueID = "" },
@@ -86,7 +86,7 @@ func TestCreateEventRefusesWhatIsNotPossible(t *testing.T) {
 			wantInvalid(t, fmt.Sprintf("%s, %d", field, i), err, field)
 		}
 	}
-	_, err := e.CreateEvent(ctx, engine.EventSpec{VenueID: "v", EventDate: "2026-03-01", ChartID: "none"})
+	_, err := e.CreateEvent(ctx, engine.EventSpec{VenueID: "v", EventDate: "2099-03-01", ChartID: "none"})
 	wantRefusal(t, "unknown chart", err, engine.ErrUnknownChart)
 	if page, err := e.Events(ctx, engine.EventFilter{VenueID: "v"}); err != nil || len(page.Items) != 0 {
 		t.Errorf("refused events are there: %+v, %v", page, err)
@@ -150,7 +150,7 @@ func TestLargeRequests(t *testing.T) {
 	c := enginetest.Chart(enginetest.Layout{Seats: 21_000, PerRow: 100})
 	ids := idsOf(c)
 	putChart(t, e, "large", c)
-	ev := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "v", EventDate: "2026-03-01", ChartID: "large"}))(t)
+	ev := must(e.CreateEvent(ctx, engine.EventSpec{VenueID: "v", EventDate: "2099-03-01", ChartID: "large"}))(t)
 	b, err := e.Block(ctx, engine.BlockRequest{EventID: ev.EventID, SeatIDs: ids[:20_000], Reason: strings.Repeat("r", 255)})
 	if err != nil || b.Changed != 20_000 || b.Version != 20_000 {
 		t.Fatalf("block: %+v, %v", b, err)
@@ -181,7 +181,7 @@ func TestAreasOnly(t *testing.T) {
 	if info, _, err := e.PutChart(ctx, "field", c); err != nil || info != checked {
 		t.Fatalf("checked %+v, stored %+v, %v", checked, info, err)
 	}
-	ev, err := e.CreateEvent(ctx, engine.EventSpec{VenueID: "field", EventDate: "2026-03-01", ChartID: "field", Prices: map[string]engine.Money{"standing": {Amount: 1, Currency: "EUR"}}})
+	ev, err := e.CreateEvent(ctx, engine.EventSpec{VenueID: "field", EventDate: "2099-03-01", ChartID: "field", Prices: map[string]engine.Money{"standing": {Amount: 1, Currency: "EUR"}}})
 	if err != nil || ev.Seats.Total != 0 {
 		t.Fatalf("%+v, %v", ev, err)
 	}

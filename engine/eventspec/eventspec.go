@@ -35,7 +35,7 @@ type Spec struct {
 	// OnsaleAt is when the sale begins; nil or a past time means immediately.
 	OnsaleAt *time.Time `json:"onsale_at,omitempty"`
 	// OffsaleAt is when the sale ends; seats held by then can still be paid. Nil means the end of EventDate
-	// in Timezone, or no end if that has already passed, unless OffsaleBeforeSeconds is set.
+	// in Timezone, even if that has passed, unless OffsaleBeforeSeconds is set.
 	OffsaleAt *time.Time `json:"offsale_at,omitempty"`
 	// OffsaleBeforeSeconds ends the sale this many seconds before the start, and moves with it. 0 is the start itself, and a negative value is
 	// after it. Without a ShowTime it counts from midnight on the venue's clock: -28 hours is always 04:00 the next morning.

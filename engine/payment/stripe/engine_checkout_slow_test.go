@@ -21,7 +21,7 @@ func TestProvidersAreNotAskedTooMuch(t *testing.T) {
 	e, _, fake := openEngine(t, stripe.Config{APIKey: "sk_live_1"}, fakestripe.Config{Limits: fakestripe.Limits{PerSecond: 160, PerEndpoint: 40}})
 	_, _, err := e.PutChart(t.Context(), "rows", enginetest.Chart(enginetest.Layout{Seats: 60}))
 	noError(t, err)
-	ev := must(e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "rush", EventDate: "2027-05-01", ChartID: "rows", Prices: map[string]engine.Money{"seated": euros(4500)}}))(t)
+	ev := must(e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "rush", EventDate: "2094-05-01", ChartID: "rows", Prices: map[string]engine.Money{"seated": euros(4500)}}))(t)
 	var buyers sync.WaitGroup
 	for _, row := range "ABCDEF" {
 		for n := 1; n <= 10; n++ {

@@ -23,9 +23,9 @@ paths:
           in `offsale_at`. See [the end of a sale](/docs/reference/runs#the-end-of-each-sale).
         - Without either, the sale ends at the end of `event_date` in `timezone`. A show that begins at 23:30 is therefore on
           sale until midnight.
-        - If that day has already passed when the event is created, or if the sale begins after it, the sale never ends.
+        - If that day has passed, the event is created with its sale over. You can still import bookings into it.
         - These are rejected with `bad_request`: a local time that daylight saving skips or makes ambiguous, an `offsale_at` that is
-          not after `onsale_at`, and an `offsale_at` in the past when the event's day is not over.
+          not after `onsale_at`, an `onsale_at` after the event's day without a later end, and an `offsale_at` in the past when the event's day is not over.
 
         **Ticket prices.** The most specific matching price applies:
 

@@ -289,12 +289,12 @@ func keyEpoch(caller, eventID, key string) [16]byte {
 }
 
 // saleEnd returns when a new event's sale ends, in unix ms, or 0 for never. If the settings name no end, it is the end of the event's
-// day, unless that has passed or the sale begins only after it.
+// day, so a past event is created with its sale over.
 func (m *Manager) saleEnd(ctx context.Context, set *settings.Settings) (int64, error) {
 	now := time.UnixMilli(m.Replicas.Reader(directoryGroup).Now())
 	chosenEnd, chosen := set.ChosenOffsale()
 	if !chosen {
-		end, err := set.DefaultOffsale(now)
+		end, err := set.DefaultOffsale()
 		if err != nil || end == 0 {
 			return 0, err
 		}

@@ -30,8 +30,10 @@ const notifyWithin = 7 * 24 * time.Hour
 func (m *Manager) Watch(term *jobs.Runner, group int) {
 	ctx := term.Context()
 	starts := make(map[uint32]cachedStart)
+	lastDays := make(map[uint32]lastDay)
 	term.Poll(PollInterval, func() time.Duration {
 		if version, err := m.Replicas.Version(ctx, raftfsm.BoxOfficeVersion); err == nil && version >= raftfsm.BoxOfficeVersion {
+			m.endOverdueSales(ctx, group, lastDays)
 			m.endEvents(ctx, group, starts)
 			m.cancelElsewhere(ctx, group)
 		}

@@ -23,7 +23,7 @@ import (
 // it begins an event's id. ref is this node's copy of the event before a change, and next is its settings afterwards.
 
 // saleEndAfter returns when the event's sale ends once it has the settings next, in unix ms, or 0 for never. If the settings name no
-// end, it is the end that the event would have had if it had been created with them.
+// end, it is the end of the event's day.
 func saleEndAfter(ref *catalog.Event, next *settings.Settings) (int64, error) {
 	if end, chosen := next.ChosenOffsale(); chosen {
 		return max(end.UnixMilli(), 1), nil // at least 1, because 0 would mean never
@@ -32,9 +32,9 @@ func saleEndAfter(ref *catalog.Event, next *settings.Settings) (int64, error) {
 	_, wasChosen := was.ChosenOffsale()
 	hasSameDates := was.EventDate == next.EventDate && was.Timezone == next.Timezone && sameTime(was.OnsaleAt, next.OnsaleAt)
 	if !wasChosen && hasSameDates {
-		return ref.Offsale, nil // events of earlier releases have no end, and an unrelated change gives them none
+		return ref.Offsale, nil // an event of an earlier release may have no end until endOverdueSales gives it one
 	}
-	return next.DefaultOffsale(time.UnixMilli(ref.Created))
+	return next.DefaultOffsale()
 }
 
 // scansToUndo returns the time before which scans at the door were for an event's former date, in unix ms. It returns 0 if the date

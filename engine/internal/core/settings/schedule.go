@@ -131,9 +131,9 @@ func (s *Settings) EndOfDay() time.Time {
 	return localtime.NextDay(day, localtime.Zone(s.Timezone))
 }
 
-// DefaultOffsale returns the end of the sale for an event that sets none, in unix ms: the end of the event's day. It returns 0,
-// for never, if that day is over when the event is created or when its sale begins.
-func (s *Settings) DefaultOffsale(created time.Time) (int64, error) {
+// DefaultOffsale returns the end of the sale for an event that sets none, in unix ms: the end of the event's day, even if that has
+// passed. It rejects a sale that would begin only after it.
+func (s *Settings) DefaultOffsale() (int64, error) {
 	if s.IsStandalone() { // the event is only a waiting room, and its date means nothing
 		return 0, nil
 	}
@@ -141,12 +141,10 @@ func (s *Settings) DefaultOffsale(created time.Time) (int64, error) {
 	if !localtime.InRange(end) {
 		return 0, input.Invalid("event_date", "the sale would end with %s, which is after the year 9999 in UTC: use an earlier date, or set offsale_at", s.EventDate)
 	}
-	createdTooLate := !created.Before(end)
-	beginsTooLate := s.OnsaleAt != nil && !s.OnsaleAt.Before(end)
-	if createdTooLate || beginsTooLate {
-		return 0, nil
+	if s.OnsaleAt != nil && !s.OnsaleAt.Before(end) {
+		return 0, input.Invalid("onsale_at", "%s is after the day of the event, %s, with which the sale ends: use an earlier time, or set offsale_at", s.Format(*s.OnsaleAt), s.EventDate)
 	}
-	return end.UnixMilli(), nil
+	return max(end.UnixMilli(), 1), nil // 0 would mean never
 }
 
 // missedAt returns the time from which a seat is of no use any more: the show time, or else the end of the event's day. If

@@ -66,10 +66,8 @@ func (s Schedule) Warnings(old Schedule, now time.Time) (all []chart.Problem) {
 // dateWarning warns of an event that has passed.
 func (s Schedule) dateWarning(now time.Time) string {
 	switch {
-	case now.Before(s.missedAt()):
+	case now.Before(s.missedAt()), s.Offsale == 0: // the leader is about to end a past event that has no end
 		return ""
-	case s.Offsale == 0:
-		return s.When() + " has passed, and the sale has no end: seats can still be sold"
 	case s.saleOver(now):
 		return s.When() + " has passed, and the sale is over"
 	}
@@ -102,11 +100,7 @@ func (s Schedule) onsaleWarning(old Schedule, now time.Time) string {
 	}
 
 	// The sale begins only when seats are of no use any more.
-	problem := fmt.Sprintf("the sale begins %s, which is too late for the event on %s", s.Format(*s.OnsaleAt), s.When())
-	if s.Offsale == 0 {
-		problem += ", and it has no end"
-	}
-	return problem
+	return fmt.Sprintf("the sale begins %s, which is too late for the event on %s", s.Format(*s.OnsaleAt), s.When())
 }
 
 // offsaleWarning warns of a sale that opens again, has ended early, or ends far from the event.
