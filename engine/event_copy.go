@@ -32,7 +32,7 @@ import (
 
 // EventCopy creates an event from another one.
 type EventCopy struct {
-	// EventChange names the source. Its Change gives the copy a date, and may change any other setting.
+	// EventChange names the source. Its Change gives the copy a date, and may change any other setting. It may be called twice.
 	EventChange
 	WithoutBlocks   bool // leaves out blocks, and the seats and places of channels
 	WithoutVouchers bool // leaves out the source's vouchers
@@ -42,6 +42,9 @@ type EventCopy struct {
 // The ends of blocks move with the start, and so does OffsaleAt unless Change alters it. Other times stay, but a new OnsaleAt drops
 // the presales. Channels get unknown keys unless Change gives them one, since only hashes are stored. A voucher for a single use
 // is copied only if that use counts for both events together, or if Vouchers names it.
+//
+// A copy at another venue has the time zone of that venue's events. The copy of a night without a waiting room joins that of its
+// series, as any new event does.
 //
 // The copy is unpublished until it is complete, and stays so if it rejects a block or the vouchers. Event.Warnings says what it
 // lacks. A retry with the idempotency key completes it. Errors: ErrUnknownEvent, ErrSettingsChanged, and those of CreateEvent.
@@ -108,20 +111,21 @@ func (c *eventCopier) warn(where, format string, args ...any) {
 func (c *eventCopier) prepare(ctx context.Context) (err error) {
 	original := &c.source.Settings
 	spec := &c.spec
-	*spec, err = events.SpecOf(c.source)
-	if err == nil && !c.WithoutVouchers {
+	if !c.WithoutVouchers {
 		_, c.inSpec, err = vouchers.Begin(ctx, c.source, c.Vouchers)
+		if err != nil {
+			return err
+		}
 	}
+	channels, err := c.applyChange(original.Timezone)
 	if err != nil {
 		return err
 	}
-
-	// Let the caller change the source's settings.
-	channels := input.SortedKeys(spec.Channels)
-	spec.IDSuffix = 0
-	spec.Vouchers = maps.Clone(c.inSpec)
-	if err := c.Change(spec); err != nil {
+	if err := c.adaptZone(ctx); err != nil {
 		return err
+	}
+	if original.WaitingRoom != nil && spec.WaitingRoom == nil { // the caller has removed the room, so the series must not bring it back
+		spec.WithoutWaitingRoom = true
 	}
 
 	// Adapt the vouchers, the limits and the end of the sale to the copy.
@@ -144,6 +148,46 @@ func (c *eventCopier) prepare(ctx context.Context) (err error) {
 	}
 	c.adaptChannels(channels)
 	return nil
+}
+
+// applyChange sets c.spec to what the caller's Change makes of the source's settings in a time zone. It returns the source's channels.
+func (c *eventCopier) applyChange(zone string) (channels []string, err error) {
+	c.spec, err = events.SpecOf(c.source)
+	if err != nil {
+		return nil, err
+	}
+	channels = input.SortedKeys(c.spec.Channels)
+	c.spec.IDSuffix = 0
+	c.spec.Timezone = zone
+	c.spec.Vouchers = maps.Clone(c.inSpec)
+	if err := c.Change(&c.spec); err != nil {
+		return nil, err
+	}
+	c.spec.Timezone = cmp.Or(c.spec.Timezone, zone)
+	return channels, nil
+}
+
+// adaptZone gives a copy at another venue the time zone of that venue's events, unless the caller names one. Change is applied again,
+// because it may convert local times, and because only a second result shows whether it names the source's zone or merely keeps it.
+func (c *eventCopier) adaptZone(ctx context.Context) error {
+	original := &c.source.Settings
+	if c.spec.VenueID == original.VenueID || c.spec.Timezone != original.Timezone {
+		return nil
+	}
+	const directoryGroup = 0
+	e := instanceOf(c.eng)
+	if err := e.replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
+		return err
+	}
+	zones, err := e.events.ZonesOf(c.spec.VenueID)
+	other := slices.IndexFunc(zones, func(zone string) bool { return zone != original.Timezone })
+	if err != nil || other < 0 {
+		return err
+	}
+	if _, err := c.applyChange(zones[other]); err != nil || c.spec.Timezone == original.Timezone {
+		return err
+	}
+	return events.RequireOneZone(zones)
 }
 
 // adaptChannels adapts the keys, the seats and the presales of those of the source's channels that the caller has kept.

@@ -129,7 +129,10 @@ func TestTourLimitsChangesOfBookings(t *testing.T) {
 	must(s.MoveBooking(ctx, engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-1": "B-1"}}))(t)
 	must(s.MoveBooking(ctx, engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-2": "A-2"}, EventID: nights[1]}))(t)
 
-	matinee := enginetest.Hall(t, s.Engine, func(e *engine.EventSpec) { e.Series = "tour" })
+	matinee := enginetest.Hall(t, s.Engine, func(e *engine.EventSpec) {
+		e.Series = "tour"
+		e.WithoutWaitingRoom = true
+	})
 	outside := s.sell(counterClaim(matinee, "ada", "C-1"))
 	wantTourLimit(t, "an exchange into the tour", errOf(s.MoveBooking(ctx, engine.MoveRequest{BookingID: outside.BookingID, Seats: map[string]string{"C-1": "C-1"}, EventID: nights[2]})), 4)
 
@@ -194,6 +197,7 @@ func TestTourChecksAPaidExchangeAgain(t *testing.T) {
 
 func cheaperNight(e *engine.EventSpec) {
 	e.Series = "tour"
+	e.WithoutWaitingRoom = true
 	e.ShowTime = "15:00"
 	e.Prices["seated"] = euros(1000)
 }

@@ -26,8 +26,9 @@ func TestEventsAndChartsOfOthersCostNothing(t *testing.T) {
 		day = day.AddDate(0, 0, 1)
 		h.post("/v1/events", fmt.Sprintf(`{"venue_id":"a","event_date":%q,"chart_id":%q}`, day.Format(time.DateOnly), chartID), key).is(201)
 	}
-	create("a")
-	create("a")
+	for range 20 { // a new event reads the time zones of so many
+		create("a")
+	}
 	calls := map[string]func(){"an event on its own chart": func() { create("a") }, "an event on a shared chart": func() { create("hall") }}
 	for _, path := range []string{
 		"venues", "venues/a/usage", "charts", "charts/a", "charts/a/versions", "events?venue_id=a&limit=1", "events?q=none", "events?chart_sha256=" + strings.Repeat("0", 64),

@@ -20,7 +20,7 @@ type Spec struct {
 	VenueID   string `json:"venue_id"`
 	EventDate string `json:"event_date"`          // YYYY-MM-DD, a real date
 	ShowTime  string `json:"show_time,omitempty"` // HH:MM, 24 hours; empty for a hotel night
-	Timezone  string `json:"timezone,omitempty"`  // IANA name; empty means UTC
+	Timezone  string `json:"timezone,omitempty"`  // IANA name; empty means that of the venue's other events, or UTC for its first
 	ChartID   string `json:"chart_id"`
 	Name      string `json:"name,omitempty"`
 	// IDSuffix, 2…99, is appended to the event's id after an underscore; 0 means none. A postponed or cancelled event keeps its id, so
@@ -37,6 +37,9 @@ type Spec struct {
 	// OffsaleAt is when the sale ends; seats held by then can still be paid. Nil means the end of EventDate
 	// in Timezone, even if that has passed, unless OffsaleBeforeSeconds is set.
 	OffsaleAt *time.Time `json:"offsale_at,omitempty"`
+	// OnsaleLocal and OffsaleLocal are for a caller that leaves Timezone empty, and so cannot convert local times. They have a form of
+	// engine.ParseTime, such as 2097-05-01 10:00, and stand in for an OnsaleAt and an OffsaleAt that are nil.
+	OnsaleLocal, OffsaleLocal string `json:"-"`
 	// OffsaleBeforeSeconds ends the sale this many seconds before the start, and moves with it. 0 is the start itself, and a negative value is
 	// after it. Without a ShowTime it counts from midnight on the venue's clock: -28 hours is always 04:00 the next morning.
 	// OffsaleAt must then be nil.
@@ -75,6 +78,9 @@ type Spec struct {
 	Channels map[string]Channel `json:"channels,omitempty"`
 	// WaitingRoom, if not nil, sells the event only to holders that it has admitted.
 	WaitingRoom *WaitingRoom `json:"waiting_room,omitempty"`
+	// WithoutWaitingRoom keeps a new event out of the waiting room of its series, which it joins otherwise if WaitingRoom is nil. It is not
+	// stored, so it does not keep out a room that is added later.
+	WithoutWaitingRoom bool `json:"-"`
 	// IdempotencyKey is 1–128 printable ASCII characters, or empty. A retry with the same idempotency key returns the event that the
 	// first request created. With another idempotency key the error is ErrEventExists.
 	IdempotencyKey string `json:"-"`

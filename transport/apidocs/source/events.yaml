@@ -767,7 +767,7 @@ components:
         venue_id: {type: string, description: 'Your own id for the venue: 1 to 64 characters from `A-Z a-z 0-9 . _ -`.'}
         event_date: {type: string, format: date, description: 'For example, `2030-05-01`.'}
         show_time: {type: string, description: 'The start time, such as `19:30`. It is part of the id, so a venue can have several events per day. Omit it for a hotel night.'}
-        timezone: {type: string, default: UTC, description: 'The time zone of `event_date` and `show_time`, such as `Europe/Berlin`. See [when clocks change](/docs/reference/times-and-names#when-clocks-change).'}
+        timezone: {type: string, description: 'The time zone of `event_date` and `show_time`, such as `Europe/Berlin`. Defaults to that of the venue''s other events, and is required if they differ. A venue''s first event defaults to UTC. See [when clocks change](/docs/reference/times-and-names#when-clocks-change).'}
         id_suffix: {type: integer, format: int64, minimum: 2, maximum: 99, description: 'Is appended to the id, as in `hall:2030-05-01:19:30_2`. A postponed or cancelled event keeps its id, so another event at its old date and time needs a suffix.'}
         chart_id: {type: string, description: 'The seat map. Required, except with `waiting_room.standalone`.'}
         name: {type: string, description: 'The display name, at most 200 bytes.'}
@@ -840,7 +840,8 @@ components:
           type: object
           description: 'Up to 255 sets of seats reserved for buyers who know a key, keyed by name: `{"fanclub":{"key":"open sesame","sections":["west-1"]}}`. A name is 1 to 64 characters from `A-Z a-z 0-9 . _ -`. Channels are in place before the event goes on sale.'
           additionalProperties: {$ref: '#/components/schemas/Channel'}
-        waiting_room: {$ref: '#/components/schemas/WaitingRoom', description: 'Admits buyers a few at a time. Without a waiting room, everyone can buy at once.'}
+        waiting_room: {$ref: '#/components/schemas/WaitingRoom', description: 'Admits buyers a few at a time. Defaults to the room of the event''s series, if it has one. Without a waiting room, everyone can buy at once.'}
+        without_waiting_room: {type: boolean, default: false, description: 'Keeps the new event out of the [waiting room of its series](/docs/reference/waiting-room#series). It is not stored.'}
     EventChange:
       type: object
       additionalProperties: false

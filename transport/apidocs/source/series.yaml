@@ -361,3 +361,4 @@ components:
         event_date: {type: string, format: date}
         copy_blocks: {type: boolean, default: true, description: 'Copies the blocks, and the seats and places of channels.'}
         copy_vouchers: {type: boolean, default: true, description: 'Vouchers for a single use are copied only if that use counts for a series that has both events.'}
+        without_waiting_room: {type: boolean, default: false, description: 'Gives the copy no waiting room, neither the source''s nor that of its series.'}

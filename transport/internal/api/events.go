@@ -47,6 +47,7 @@ func readSpec(c *Request) engine.EventSpec {
 	if spec.Limits != nil && *spec.Limits == (engine.Limits{}) {
 		c.Body().Refuse("limits.per_holder", "is missing, and so are min_per_claim, max_per_claim, max_hold_seconds and network_percent: one of them is required")
 	}
+	spec.WithoutWaitingRoom = c.Body().Flag("without_waiting_room", false)
 	spec.IdempotencyKey = c.IdempotencyKey()
 	return spec
 }

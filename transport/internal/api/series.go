@@ -134,10 +134,16 @@ func readEventCopy(c *Request) engine.EventCopy {
 	if patch["event_date"] == nil {
 		body.Refuse("event_date", "is missing")
 	}
+	withoutRoom := body.Flag("without_waiting_room", false)
+	if withoutRoom && patch["waiting_room"] == nil {
+		patch["waiting_room"] = nil // removes the source's
+		change.Fingerprint = string(patch.Text())
+	}
 	change.Change = func(spec *engine.EventSpec) error {
 		if err := patch.Apply(spec); err != nil {
 			return err
 		}
+		spec.WithoutWaitingRoom = withoutRoom
 		return scope.CheckVenues(caller, spec.VenueID)
 	}
 	return engine.EventCopy{EventChange: change, WithoutBlocks: !body.Flag("copy_blocks", true), WithoutVouchers: !body.Flag("copy_vouchers", true)}

@@ -1,6 +1,8 @@
 package request
 
 import (
+	"time"
+
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/payment"
 )
@@ -33,8 +35,8 @@ func EventSpec(body *Fields) engine.EventSpec {
 		Strategy:    Choice(body, "strategy", modes...),
 		Orphans:     Choice(body, "orphans", orphanPolicies...),
 	}
-	spec.OnsaleAt = body.TimeIn("onsale_at", spec.Timezone)
-	spec.OffsaleAt = body.TimeIn("offsale_at", spec.Timezone)
+	spec.OnsaleAt, spec.OnsaleLocal = readSaleTime(body, "onsale_at", spec.Timezone)
+	spec.OffsaleAt, spec.OffsaleLocal = readSaleTime(body, "offsale_at", spec.Timezone)
 	if body.Has("offsale_before_seconds") {
 		spec.OffsaleBeforeSeconds = new(int(body.Integer("offsale_before_seconds", engine.MinOffsaleBeforeSeconds, engine.MaxOffsaleBeforeSeconds)))
 	}
@@ -62,6 +64,23 @@ func EventSpec(body *Fields) engine.EventSpec {
 		spec.WaitingRoom = readRoom(body.Object("waiting_room"))
 	}
 	return spec
+}
+
+// readSaleTime reads when a sale begins or ends. If the time has no offset and the request no zone, it returns the text instead, since
+// only the engine knows the venue's zone.
+func readSaleTime(body *Fields, name, timezone string) (at *time.Time, local string) {
+	if timezone != "" {
+		return body.TimeIn(name, timezone), ""
+	}
+	text := body.OptionalText(name)
+	if _, err := time.Parse(time.RFC3339, text); err != nil {
+		return nil, text
+	}
+	t, err := engine.ParseTime(text, "")
+	if err != nil {
+		body.Refuse(name, err.Error())
+	}
+	return &t, ""
 }
 
 // readChartID reads chart_id, which is required unless the event has a waiting room. A standalone waiting room needs no chart, so in

@@ -40,6 +40,9 @@ func (d EventDocument) Apply(spec *engine.EventSpec) error {
 	if err := d.checkChannels(); err != nil {
 		return err
 	}
+	if setsToNull(d, "timezone") {
+		return problem.BadField("timezone", "cannot be removed: name a zone, such as Europe/Berlin or UTC")
+	}
 	settings, err := eventDocumentOf(spec)
 	if err != nil {
 		return err

@@ -28,9 +28,10 @@ type eventCopyCmd struct {
 	Series      string   `env:"-" placeholder:"ID" help:"Put the copies into another series."`
 	WholeSeries bool     `env:"-" help:"Copy all events of the series, such as the legs of a trip, into a new series for each date and time. Its id is that of the series, or --series, with the date."`
 	settingFlags
-	Unpublished bool `env:"-" help:"Hide the copies from everybody without a key for them."`
-	NoBlocks    bool `env:"-" help:"Leave out the blocks, and the seats of channels."`
-	NoVouchers  bool `env:"-" help:"Leave out the vouchers."`
+	Unpublished        bool `env:"-" help:"Hide the copies from everybody without a key for them."`
+	NoBlocks           bool `env:"-" help:"Leave out the blocks, and the seats of channels."`
+	NoVouchers         bool `env:"-" help:"Leave out the vouchers."`
+	WithoutWaitingRoom bool `env:"-" help:"Give the copies no waiting room, not even that of their series."`
 	client.WriteFlags
 }
 
@@ -110,7 +111,7 @@ func (c *eventCopyCmd) body(ctx context.Context) (object, error) {
 	c.Price = client.InCurrencyOf(ctx, c, client.EventPath(c.Event)).Prices(c.Price)
 	body["copy_blocks"] = !c.NoBlocks
 	body["copy_vouchers"] = !c.NoVouchers
-	addGiven(body, object{"series": c.Series, "unpublished": c.Unpublished})
+	addGiven(body, object{"series": c.Series, "unpublished": c.Unpublished, "without_waiting_room": c.WithoutWaitingRoom})
 	const noDate = "" // send sets the date of each copy
 	return body, c.addSettings(body, noDate)
 }

@@ -62,7 +62,7 @@ type Manager struct {
 // when the catalog first looks the event up. Create returns the settings as they are stored, and warnings about prices,
 // vouchers and guests.
 func (m *Manager) Create(ctx context.Context, spec *eventspec.Spec, key txn.Key) (*settings.Settings, []chart.Problem, error) {
-	set, err := settings.New(spec)
+	set, err := m.newSettings(ctx, *spec, key)
 	if err != nil {
 		return nil, nil, err
 	}

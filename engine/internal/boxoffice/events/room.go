@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
@@ -105,48 +106,87 @@ func (m *Manager) checkRoom(ctx context.Context, set *settings.Settings, by dire
 	if set.WaitingRoom.Scope != eventspec.ScopeSeries {
 		return nil
 	}
-	if err := m.Replicas.AwaitWrites(ctx, directoryGroup); err != nil {
-		return err
-	}
-	var series []*directory.Listed
-	if err := m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { series, _ = d.Series(set.Series, set.VenueID, by) }); err != nil {
-		return err
-	}
-	if len(series) == 0 {
-		return nil
-	}
-	// An event whose creation was interrupted is not in the room yet. Looking it up completes it.
-	for _, p := range series {
-		if !p.Active && p.ID != set.EventID() {
-			if _, err := m.Catalog.Event(ctx, p.ID); err != nil && !errors.Is(err, shard.ErrUnknownEvent) {
-				return err
-			}
-		}
-	}
-
-	// Compare the new event with the events that are in the room.
-	group := int(series[0].Group)
-	if err := m.Replicas.CatchUp(ctx, group, replicas.Linearizable); err != nil {
-		return err
-	}
-	sharing, err := m.eventsOfRoom(ctx, group, seriesRoomID(set.Series, series[0].SeriesNo), set.EventID())
+	series, sharing, err := m.seriesAndRoom(ctx, set, by)
 	if err != nil {
 		return err
 	}
+	if len(sharing) == 0 {
+		return m.checkNoneLeftOut(ctx, set, series)
+	}
 	return m.checkSharing(ctx, set, sharing)
+}
+
+// seriesAndRoom returns the events of the series that a new event would join, and those of them that share its waiting room.
+func (m *Manager) seriesAndRoom(ctx context.Context, set *settings.Settings, by directory.Scope) (series []*directory.Listed, sharing []*catalog.Event, err error) {
+	if err := m.Replicas.AwaitWrites(ctx, directoryGroup); err != nil {
+		return nil, nil, err
+	}
+	err = m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { series, _ = d.Series(set.Series, set.VenueID, by) })
+	if err != nil || len(series) == 0 {
+		return nil, nil, err
+	}
+	for _, l := range series {
+		if !l.Active && l.ID != set.EventID() {
+			if err := m.finishIfInRoom(ctx, l); err != nil {
+				return nil, nil, err
+			}
+		}
+	}
+	group := int(series[0].Group)
+	if err := m.Replicas.CatchUp(ctx, group, replicas.Linearizable); err != nil {
+		return nil, nil, err
+	}
+	sharing, err = m.eventsOfRoom(ctx, group, seriesRoomID(set.Series, series[0].SeriesNo), set.EventID())
+	return series, sharing, err
+}
+
+// finishIfInRoom completes the creation of an event that has a waiting room, since it is not in the room until then.
+func (m *Manager) finishIfInRoom(ctx context.Context, l *directory.Listed) error {
+	other, err := m.peek(l)
+	if err != nil || other == nil || other.WaitingRoom == nil {
+		return err
+	}
+	if _, err := m.Catalog.Event(ctx, l.ID); !errors.Is(err, shard.ErrUnknownEvent) {
+		return err
+	}
+	return nil
+}
+
+// checkNoneLeftOut rejects a new event that would open the waiting room of its series while other nights are on sale without a room.
+// Only a change can give them the room, in the same log entry that opens it.
+func (m *Manager) checkNoneLeftOut(ctx context.Context, set *settings.Settings, series []*directory.Listed) error {
+	now := m.Replicas.Reader(directoryGroup).Now()
+	for _, l := range slices.Backward(series) {
+		other, err := m.peek(l)
+		if err != nil {
+			return err
+		}
+		if other == nil || l.ID == set.EventID() || other.WaitingRoom != nil || other.cancelled {
+			continue
+		}
+		if other.offsale == 0 || other.offsale > now {
+			return input.Invalid("waiting_room.scope", "is series, but %s of series %s is on sale without a waiting room: add the room to that event first, or use the scope event",
+				m.nameFor(ctx, l.ID), set.Series)
+		}
+	}
+	return nil
+}
+
+// nameFor returns an event's id for an error message, unless the event is outside the caller's scope.
+func (m *Manager) nameFor(ctx context.Context, eventID string) string {
+	if !m.Catalog.Identity(ctx).Reaches(eventID) {
+		return "another event"
+	}
+	return eventID
 }
 
 // checkSharing returns an error if an event with the settings set cannot join the waiting room of the events in sharing.
 func (m *Manager) checkSharing(ctx context.Context, set *settings.Settings, sharing []*catalog.Event) error {
 	switch {
 	case len(sharing) > 0 && !settings.SameRoom(sharing[0].Settings.WaitingRoom, set.WaitingRoom):
-		name := "another event"
-		if m.Catalog.Identity(ctx).Reaches(sharing[0].ID) {
-			name = sharing[0].ID
-		}
-		return input.Invalid("waiting_room", "differs from that of %s: the events of series %s share one", name, set.Series)
+		return input.Invalid("waiting_room", "differs from that of %s: the events of series %s share one", m.nameFor(ctx, sharing[0].ID), set.Series)
 	case len(sharing) >= waitroom.MaxNights:
-		return input.Invalid("waiting_room.scope", "series %s already has %d events that share a waiting room, which is the maximum: leave the room out, or use the scope event", set.Series, len(sharing))
+		return input.Invalid("waiting_room.scope", "series %s already has %d events that share a waiting room, which is the maximum: use the scope event, or another series", set.Series, len(sharing))
 	case len(sharing) >= waitroom.NarrowNights:
 		return m.Replicas.AwaitVersion(ctx, shard.SeasonsVersion, "waiting rooms with more than 16 events")
 	}

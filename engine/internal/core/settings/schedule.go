@@ -92,11 +92,11 @@ func (s *Settings) correctStart() {
 // checkSale checks when the sale begins and ends, and rounds these times to milliseconds.
 func (s *Settings) checkSale() error {
 	var err error
-	s.OnsaleAt, err = roundSaleTime("onsale_at", s.OnsaleAt)
+	s.OnsaleAt, err = s.saleTime("onsale_at", s.OnsaleAt, s.OnsaleLocal)
 	if err != nil {
 		return err
 	}
-	s.OffsaleAt, err = roundSaleTime("offsale_at", s.OffsaleAt)
+	s.OffsaleAt, err = s.saleTime("offsale_at", s.OffsaleAt, s.OffsaleLocal)
 	if err != nil {
 		return err
 	}
@@ -106,9 +106,16 @@ func (s *Settings) checkSale() error {
 	return s.checkRelativeOffsale()
 }
 
-// roundSaleTime converts an optional time to whole milliseconds in UTC, and checks its year. It returns a new pointer, because the
-// caller's spec shares the old one.
-func roundSaleTime(field string, at *time.Time) (*time.Time, error) {
+// saleTime converts an optional time, or else the text local, to whole milliseconds in UTC, and checks its year. It returns a new
+// pointer, because the caller's spec shares the old one.
+func (s *Settings) saleTime(field string, at *time.Time, local string) (*time.Time, error) {
+	if at == nil && local != "" {
+		parsed, err := localtime.Parse(local, s.Timezone)
+		if err != nil {
+			return nil, input.Invalid(field, "%v", err)
+		}
+		at = &parsed
+	}
 	if at == nil {
 		return nil, nil
 	}

@@ -56,6 +56,7 @@ func fromSpec(spec *eventspec.Spec, old *Settings) (*Settings, error) {
 	s.Channels = nil
 	if old != nil {
 		s.Packages = old.Packages
+		s.Timezone = cmp.Or(s.Timezone, old.Timezone)
 	}
 	s.Timezone = cmp.Or(s.Timezone, "UTC")
 	s.HoldSeconds = cmp.Or(s.HoldSeconds, defaultHoldSeconds)

@@ -24,7 +24,7 @@ import { copyOf, newPlan, specOf, type Plan } from './plan';
 import { BasicFields, CopyFields, editingOf, PriceFields, RoomFields, SaleFields, SeriesField, TypeDateFields } from './PlanFields';
 import { isStandalone } from './room';
 import { useTaxFields } from './taxFields';
-import { labelOf, VenueField, venueOfChart } from './VenueField';
+import { labelOf, VenueField, venueOfChart, zoneOfVenue } from './VenueField';
 import { warningText } from './Warnings';
 
 /** `?copy=` names an event to copy, and `?chart=` the chart to begin with. */
@@ -69,20 +69,24 @@ async function startOf(copy: string | null, chartId: string | null, signal: Abor
 }
 
 function PlanForm({ first, venues, firstVenue }: Start) {
-  const [plan, setPlan] = useState(first);
+  const [edited, setEdited] = useState(first);
+  const [chosenZone, setChosenZone] = useState<string>();
   const taxes = useTaxFields(first.settings.taxes, { startBlank: false });
   const [typedVenue, setTypedVenue] = useState<string>();
-  const chartId = plan.chart?.chart_id;
+  const chartId = edited.chart?.chart_id;
   const keepsVenue = Boolean(first.source) || chartId === first.chart?.chart_id;
   const suggested = useLoad(async (signal) => (keepsVenue ? '' : venueOfChart(chartId, venues, signal)), [chartId]);
   const venue = typedVenue ?? (keepsVenue ? firstVenue : (suggested.value ?? ''));
   const meant = meantBy(venue, venues);
   const venueId = meant.length === 1 ? meant[0] : undefined;
+  const usualZone = async (id?: string, signal?: AbortSignal) => (id && id !== first.source?.venue_id && await zoneOfVenue(id, signal)) || first.timezone;
+  const venueZone = useLoad((signal) => usualZone(venueId, signal), [venueId]);
+  const plan = { ...edited, timezone: chosenZone ?? venueZone.value ?? first.timezone };
   const [dates, setDates] = useState(newDates(first.source?.show_time));
   const [, navigate] = useLocation();
   const chart = useChart(plan.chart && { chart_id: plan.chart.chart_id, chart_sha256: plan.chart.sha256 });
   const { create, resultOf } = useCreation(venueId ?? venue);
-  const change = (more: Partial<Plan>) => setPlan({ ...plan, ...more });
+  const change = (more: Partial<Plan>) => setEdited({ ...edited, ...more });
   const slots = slotsOf(dates);
   const left = slots.filter((slot) => !resultOf(slot)?.event).length;
   const many = dates.mode !== 'one';
@@ -94,8 +98,9 @@ function PlanForm({ first, venues, firstVenue }: Start) {
     if (slots.length > MAX_SLOTS) throw new InputError('', t('Create at most {n} events at once.', { n: MAX_SLOTS }));
     if (!chart.value) throw new InputError('chart_id', t('The chart is still loading.'));
     const categories = chart.value.chart.categories.map((category) => category.name);
-    const taxed = { ...plan, settings: { ...plan.settings, taxes: taxes.read() } };
+    const settings = { ...plan.settings, taxes: taxes.read() };
     const id = venueId ?? await findOrCreateVenue(venue);
+    const taxed = { ...plan, settings, timezone: chosenZone ?? await usualZone(id) }; // venueZone may still be loading
     // Not a random name, so that filling in the form again after an interruption continues the same series.
     const series = { same: first.source?.series, new: created?.series ?? `${idFromName(plan.settings.name ?? '', [], 'series')}-${slots[0].day}`, none: undefined }[joins];
     await create(plan, slots, (slot) => specOf(taxed, id, categories, slot, series));
@@ -117,7 +122,7 @@ function PlanForm({ first, venues, firstVenue }: Start) {
           </Card>
           <Card title={t('When')}>
             <DatesField value={dates} onChange={setDates} />
-            <TimeZoneField value={plan.timezone} onChange={(timezone) => change({ timezone })} />
+            <TimeZoneField value={plan.timezone} onChange={setChosenZone} />
             <SeriesField {...{ plan, change }} value={joins} />
           </Card>
         </div>

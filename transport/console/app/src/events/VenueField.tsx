@@ -18,6 +18,13 @@ export async function venueOfChart(chartId: string | undefined, venues: Named[],
   return id && !another ? labelOf(id, venues) : '';
 }
 
+/** Returns the time zone of a venue's latest event, if it has one. The browser's zone is wrong for staff who work from elsewhere. */
+export async function zoneOfVenue(venue_id: string, signal?: AbortSignal): Promise<string | undefined> {
+  const { items } = await call('GET', '/v1/events', { query: { venue_id, descending: true, limit: 20 }, signal });
+  const shows = items.filter((event) => !event.waiting_room?.standalone);
+  return (shows.find((event) => event.status !== 'cancelled') ?? shows.at(0))?.timezone;
+}
+
 export function VenueField({ venues, value, onChange }: { venues: Named[]; value: string; onChange: (text: string) => void }) {
   const list = useId();
   const labels = labelled(venues).map(([, label]) => label);

@@ -56,6 +56,8 @@ export function specOf(plan: Plan, venue: string, categories: string[], slot: Sl
   const known = { ...onlyCategories(settings, categories), ticket_type_info: typeInfoOf(plan, slot) };
   if (chart?.chart_id !== source?.chart_id) known.seat_prices = {};
   const given = Object.entries(diff({}, known)).filter(([, value]) => typeof value !== 'object' || !isEmpty(value ?? undefined)); // the API rejects empty limits
+  // A copy stays in its series' room, unless the person has edited the room, or has set a start of sale, which needs a lobby of its own.
+  const staysInRoom = room === source?.waiting_room && series === source?.series && !settings.onsale_at;
   return {
     ...Object.fromEntries(given),
     venue_id: venue,
@@ -67,7 +69,7 @@ export function specOf(plan: Plan, venue: string, categories: string[], slot: Sl
     offsale_before_seconds: { day: undefined, before: Math.round(minutes * 60), after: -Math.round(minutes * 60), fixed: undefined }[saleEnd],
     series,
     strategy: source?.strategy === 'queue' && !room ? undefined : source?.strategy,
-    waiting_room: room && ({ ...room, scope: 'event' } as Api['WaitingRoom']), // a copy must not join a queue that has opened
+    waiting_room: room && ({ ...room, scope: staysInRoom ? room.scope : 'event' } as Api['WaitingRoom']),
   } as Api['EventSpec'];
 }
 
