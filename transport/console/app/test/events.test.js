@@ -35,6 +35,17 @@ test('an event is created unpublished, published and postponed', async (t) => {
   await shop.sees('No events yet');
 });
 
+test('a new event has the time zone of its venue, and not that of the browser', async (t) => {
+  const server = await Server.start(t);
+  await createEvent(server, { timezone: 'America/Los_Angeles' });
+  const admin = await Person.arrive(t, server);
+  await admin.open('/events/new');
+  await admin.fill({ Name: 'Lear', Date: '2099-05-02', Time: '19:30', Stalls: '40', Balcony: '25', Standing: '0' });
+  await admin.press('Create event');
+  await admin.sees('The event is created.');
+  assert.equal((await server.call('GET', '/v1/events/playhouse:2099-05-02:19:30')).timezone, 'America/Los_Angeles');
+});
+
 test('copies for many dates skip those that exist, and can be retried', async (t) => {
   const server = await Server.start(t);
   const extras = { ticket_types: { child: { Stalls: euros(10) } }, fees: { service: { per: 'ticket', percent: 2.5 } }, checkout: { email: 'required' }, seat_prices: { 'A-1': euros(99) } };
