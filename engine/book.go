@@ -154,7 +154,10 @@ func (a *attempt) checkHold(ctx context.Context) error {
 		if err := a.checkOrder(ctx, info.Seats, &bundle); err != nil {
 			return err
 		}
-		return a.setAmount(ctx, info.Seats, &bundle)
+		if err := a.setAmount(ctx, info.Seats, &bundle); err != nil {
+			return err
+		}
+		return a.e.checkCharge(ctx, string(a.cmd.Method), a.cmd.Amount)
 	})
 }
 

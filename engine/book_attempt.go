@@ -32,7 +32,7 @@ func (e *instance) newAttempt(ctx context.Context, r *BookRequest) (*attempt, er
 	}}
 
 	// Check the payment method and the seller.
-	a.invalid = e.payments.Check(identityFrom(ctx), r.PaymentMethod, r.PaymentOptions)
+	a.invalid = e.checkPayment(ctx, r.PaymentMethod, r.PaymentOptions)
 	if a.invalid != nil && !a.keyed {
 		return nil, a.invalid
 	}

@@ -131,7 +131,10 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, change *b
 	}
 
 	// The caller must be allowed to use the payment method, and the payment must not have been used before.
-	if err := e.payments.Check(identityFrom(ctx), string(change.Payment.Method), change.Payment.Options); err != nil {
+	if err := e.checkPayment(ctx, string(change.Payment.Method), change.Payment.Options); err != nil {
+		return nil, err
+	}
+	if err := e.checkCharge(ctx, string(change.Payment.Method), plan.Payment.Amount); err != nil {
 		return nil, err
 	}
 	return plan.Command, e.refuseReusedPayment(ctx, ref, change)

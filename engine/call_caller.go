@@ -34,6 +34,26 @@ type Caller struct {
 	// MayRepeatKeyless means that the request may be the retry of one that came without an API key. It then gets the
 	// original response.
 	MayRepeatKeyless bool
+	// Locality says whether the request came directly from this machine. Package transport sets it, also on the callers that an
+	// application has authenticated. Only a local caller may pay with the default sandbox.
+	Locality Locality
+}
+
+// Locality is where a caller is, seen from the server. The zero value means that nobody has determined it. The caller then counts as
+// local only if it is the application itself: it has no Identity, Holder or Address.
+type Locality uint8
+
+// The localities of a caller that has come over the network.
+const (
+	LocalCaller  Locality = iota + 1 // a process on this machine, without a proxy in between
+	RemoteCaller                     // anybody else
+)
+
+func (c Caller) isLocal() bool {
+	if c.Locality != 0 {
+		return c.Locality == LocalCaller
+	}
+	return c.Identity == nil && c.Holder == "" && !c.Address.IsValid()
 }
 
 // BuyerCaller returns the caller for a buyer whom the application has authenticated. Through package transport it may do what a

@@ -62,10 +62,12 @@ type Config struct {
 	TracerProvider trace.TracerProvider
 	// Clock replaces the system's clock; nil means the system's.
 	Clock Clock
-	// Payments are the payment providers by method name, at least one; nil means only the sandbox, which charges nothing. If Payments
-	// is nil, package transport warns about the sandbox when it serves the engine, even without a Logger. List the sandbox here
-	// explicitly to avoid the warning.
+	// Payments are the payment providers by method name, at least one. nil means only the method "sandbox", which charges nothing, with
+	// LocalSandbox set.
 	Payments map[string]payment.Provider
+	// LocalSandbox keeps the method "sandbox" for trials: only a caller whose [Locality] is local may pay with it. Others get
+	// ErrForbidden, unless nothing is due.
+	LocalSandbox bool
 	// PaymentGrace is how long a hold outlives its ExpiresAt while its checkout is in flight. 0 means 30 s,
 	// at most 1 h; negative means not at all.
 	PaymentGrace time.Duration
@@ -198,7 +200,8 @@ const (
 
 func (c *Config) fillPayments() error {
 	if c.Payments == nil {
-		c.Payments = map[string]payment.Provider{"sandbox": payment.NewSandbox(0)}
+		c.Payments = map[string]payment.Provider{sandboxMethod: payment.NewSandbox(0)}
+		c.LocalSandbox = true
 	}
 	if len(c.Payments) == 0 {
 		return input.Invalid("Payments", "is empty, so that nothing could be booked; nil means the sandbox")

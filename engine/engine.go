@@ -69,7 +69,7 @@
 //   - Vouchers: [Engine.PreviewVouchers], [Engine.AddVouchers], [Engine.Vouchers], [Engine.ListVouchers],
 //     [Engine.WithdrawVouchers].
 //   - Payments: [Config.Payments] lists the providers, whose webhooks you hand to [Engine.PaymentNotice]. See also
-//     [Engine.CancelPayment], [Engine.TrustsCaller] and [Engine.WarnOfDefaultSandbox].
+//     [Engine.CancelPayment], [Engine.TrustsCaller] and [Engine.SandboxIsLocal].
 //   - Payments that need an operator: [Engine.OpenPayments], [Engine.PaymentMismatches], [Engine.EndPayment],
 //     [Engine.EndedPayments].
 //   - Read bookings: [Engine.Bookings], [Engine.BookingOfHold], [Engine.BookingHistory].

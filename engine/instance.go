@@ -3,7 +3,6 @@ package engine
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"sync"
 	"sync/atomic"
 
@@ -72,8 +71,7 @@ type instance struct {
 
 	outbox         *webhooks.Outbox // delivers webhooks and queued mail
 	mail           *mailing.Service
-	sandboxLog     atomic.Pointer[slog.Logger] // see WarnOfDefaultSandbox; nil if no warning is due
-	guestAddresses guests.AddressGauge         // tracks whether the IP addresses of buyers without accounts are known
+	guestAddresses guests.AddressGauge // tracks whether the IP addresses of buyers without accounts are known
 	integrations   *integration.Service
 	reports        *report.Service
 	lock           *disk.DirLock // on the data directory, if the nodes have directories of their own

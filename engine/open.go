@@ -62,7 +62,6 @@ func Open(ctx context.Context, cfg Config) (*Engine, error) {
 // methods may return ErrStarting. Only a new node of a cluster waits here, until it has joined or ctx ends.
 func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	ctx = orBackground(ctx)
-	sandboxLog := cfg.sandboxLogger()
 	if err := cfg.fill(); err != nil {
 		return nil, err
 	}
@@ -83,7 +82,6 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	// Create the instance with its set of replicas, which is still empty.
 	e := &instance{cfg: cfg, watchers: watch.NewTable(), registered: metrics.NewRegistry(cfg.Registerer, panicGuard), guard: panicGuard, opened: make(chan struct{}), done: make(chan struct{})}
 	e.impl = e // lets instanceOf find the instance from its embedded Engine
-	e.sandboxLog.Store(sandboxLog)
 	withoutCluster := cfg.Cluster == nil
 	e.replicas = replicas.New(e, withoutCluster)
 	isolation.replicas = e.replicas

@@ -1,41 +1,49 @@
 package engine
 
 import (
-	"cmp"
-	"log/slog"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
 
-	"github.com/usherhq/usher/engine/guard"
+	"github.com/usherhq/usher/engine/internal/core/input"
 )
 
-// This file warns about an engine that serves buyers with the default payment provider, the sandbox, which charges nothing.
+// sandboxMethod is the payment method that Config.LocalSandbox restricts.
+const sandboxMethod = "sandbox"
 
-const sandboxWarning = "buyers get seats for free, because engine.Config.Payments is nil and the default sandbox charges nothing: " +
-	"set a payment provider, or list payment.NewSandbox there if this is intended"
-
-// WarnOfDefaultSandbox tells the engine that buyers can choose their payment method. Package transport calls it. If Config.Payments
-// was nil, buyers pay with the sandbox, so the first call adds a warning to Warnings and logs it. The logger is the first that is not
-// nil of log, Config.Logger and [slog.Default].
-func (eng *Engine) WarnOfDefaultSandbox(log *slog.Logger) {
+// SandboxIsLocal reports whether the payment method "sandbox" is withheld from remote callers: see [Config.LocalSandbox].
+func (eng *Engine) SandboxIsLocal() bool {
 	e := instanceOf(eng)
-	if !e.wasOpened() {
-		return
-	}
-
-	// sandboxLog is not nil only while the warning is due. Taking it makes sure that the warning is given once.
-	fallback := e.sandboxLog.Swap(nil)
-	if fallback != nil {
-		e.SetWarning("default sandbox", sandboxWarning)
-		guard.Logger(cmp.Or(log, fallback)).Warn(sandboxWarning)
-	}
+	return e.wasOpened() && e.cfg.LocalSandbox
 }
 
-// sandboxLogger returns the logger for the warning, nil if there is no reason for one. Call it before Config.fill.
-func (c *Config) sandboxLogger() *slog.Logger {
-	switch {
-	case c.Payments != nil:
-		return nil
-	case c.inMemory: // a test's output stays clean
-		return cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
+// withholdsSandbox reports whether the caller in ctx must not pay with the sandbox.
+func (e *instance) withholdsSandbox(ctx context.Context) bool {
+	return e.cfg.LocalSandbox && !CallerFrom(ctx).isLocal()
+}
+
+// checkPayment rejects a method that is unknown or needs a permission that the caller lacks, and options that its provider does not
+// understand. The error for an unknown method lists only those that are offered to the caller.
+func (e *instance) checkPayment(ctx context.Context, method string, options json.RawMessage) error {
+	if _, known := e.cfg.Payments[method]; known || !e.withholdsSandbox(ctx) {
+		return e.payments.Check(identityFrom(ctx), method, options)
 	}
-	return cmp.Or(c.Logger, slog.Default())
+	offered := slices.DeleteFunc(input.SortedKeys(e.cfg.Payments), func(m string) bool { return m == sandboxMethod })
+	return input.Invalid("payment.method", "%q is not one of this server's methods, [%s]: %s", method, strings.Join(offered, ", "), namePayments)
+}
+
+const namePayments = "list the methods that buyers pay with in --payments (in Go, engine.Config.Payments)"
+
+var errLocalSandbox = fmt.Errorf("%w: the default payment method %q charges nothing, so it serves only direct callers on the server's machine: %s",
+	ErrForbidden, sandboxMethod, namePayments)
+
+// checkCharge returns an error if the caller may not pay this amount with the method. A free booking has to name a method too, but no
+// provider is called for it, so anybody may name the sandbox.
+func (e *instance) checkCharge(ctx context.Context, method string, amount int64) error {
+	if amount != 0 && method == sandboxMethod && e.withholdsSandbox(ctx) {
+		return errLocalSandbox
+	}
+	return nil
 }

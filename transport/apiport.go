@@ -114,7 +114,7 @@ func (s *Server) authenticateOnAPIPort(r *http.Request) (context.Context, error)
 		r.Body = io.NopCloser(io.TeeReader(io.LimitReader(body, request.MaxList), peeked))
 		defer func() { r.Body = io.NopCloser(io.MultiReader(peeked, body)) }()
 	}
-	return s.callers.authenticateDirect(r, s.addresses.mainFor(r.Host))
+	return s.callers.authenticateDirect(r, localityOf(r), s.addresses.mainFor(r.Host))
 }
 
 // notOnAPIPort returns the error for a request that only the main listener serves. The error names that listener if its address can

@@ -40,13 +40,13 @@ func sameOnBoth(main, port *testServer, method, path, body string, headers ...st
 func TestAPIPortRejectsWhatItCannotRead(t *testing.T) {
 	h := newServer(t)
 	port := h.apiPort()
-	post := "POST /v1/reservations HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\n"
+	post := "POST /v1/reservations HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
 	for text, status := range map[string]int{
 		"nonsense\r\n\r\n": 400,
-		"GET /v1/events HTTP/1.1\r\nHost: x\r\nCookie: " + strings.Repeat("x", 2*maxHeaderBytes) + "\r\n\r\n": 431,
-		post + "Content-Length: 7\r\nContent-Length: 8\r\n\r\n":                                               400,
-		post + "Content-Length: 3000000\r\n\r\n":                                                              413,
-		post + "Transfer-Encoding: chunked\r\n\r\n300000\r\n" + strings.Repeat(" ", request.MaxBody+1):        413,
+		"GET /v1/events HTTP/1.1\r\nHost: localhost\r\nCookie: " + strings.Repeat("x", 2*maxHeaderBytes) + "\r\n\r\n": 431,
+		post + "Content-Length: 7\r\nContent-Length: 8\r\n\r\n":                                                       400,
+		post + "Content-Length: 3000000\r\n\r\n":                                                                      413,
+		post + "Transfer-Encoding: chunked\r\n\r\n300000\r\n" + strings.Repeat(" ", request.MaxBody+1):                413,
 	} {
 		c := port.connect()
 		go fmt.Fprint(c, text)

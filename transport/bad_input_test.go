@@ -296,7 +296,7 @@ func TestABodyWithoutALengthIsBounded(t *testing.T) {
 func TestBodyTimesOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newServer(t).connect()
-		fmt.Fprint(c, "POST /v1/reservations HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\n{")
+		fmt.Fprint(c, "POST /v1/reservations HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\n{")
 		readResponse(t, c).fails(408, "body_timeout")
 	})
 }

@@ -71,7 +71,7 @@ func TestBothListenersTimeOutAlike(t *testing.T) {
 	h := newServer(t)
 	var all sync.WaitGroup
 	for _, l := range []*testServer{h.mainPort(), h.apiPort()} {
-		for _, sent := range []string{"", "GET /v1/events HTTP/1.1\r\nHost: x\r\n"} {
+		for _, sent := range []string{"", "GET /v1/events HTTP/1.1\r\nHost: localhost\r\n"} {
 			all.Go(func() {
 				c := l.connect()
 				must(fmt.Fprint(c, sent))

@@ -125,7 +125,7 @@ func TestCachesKeepSeatFormatsApart(t *testing.T) {
 
 func TestCachesServeEveryOrigin(t *testing.T) {
 	const shop, allowed = "https://shop.example", "Access-Control-Allow-Origin"
-	h := newServer(t, allowOrigins(shop))
+	h := newServer(t, allowOrigins(shop), config(func(c *Config) { c.TrustCallers = true }))
 	chart := "/v1/charts/hall?sha256=" + h.get(testEvent).str("chart_sha256")
 	for _, first := range [][]string{nil, {"Origin: " + shop}} {
 		for _, c := range h.behindEach(cloudflare) {

@@ -17,11 +17,12 @@ import (
 	"github.com/usherhq/usher/transport/internal/proxy"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/sessions"
+	"github.com/usherhq/usher/transport/internal/sockuser"
 )
 
 // This file finds out who makes a request: its caller. Normally an API key or a buyer's token in the Authorization header gives the caller
 // an Identity with a role. Two callers are special: the role Nobody is an anonymous visitor, and a caller without an Identity is trusted
-// with everything, as every caller is until the first key exists. An application can replace all this with its own Config.Callers.
+// with everything, as local callers are until the first key exists. An application can replace all this with its own Config.Callers.
 //
 // A node is a server with an engine. A gateway is a server without one, which relays its clients' calls to an upstream server.
 
@@ -35,6 +36,9 @@ type callers struct {
 	closed  bool               // Config.ClosedWithoutKeys: nobody is accepted until a key exists
 	proxies []netip.Prefix     // whose forwarded addresses count
 	keyless prometheus.Counter // of the calls without a key that were trusted although there are keys
+
+	localSandbox bool                                      // engine.Config.LocalSandbox; not set on a gateway
+	checkUser    func(client, server netip.AddrPort) error // sockuser.Check, except in tests without real sockets
 
 	upstream *upstream.Upstream // a gateway's connection to the cluster; nil on a node
 	// gateway returns an error unless the context's caller may relay calls. Tests of servers that get their keys later replace it.
@@ -53,6 +57,8 @@ func newCallers(cfg *Config, b *backend.Backend, o *origins) *callers {
 		trust:   cfg.TrustCallers,
 		closed:  cfg.ClosedWithoutKeys,
 		proxies: cfg.TrustedProxies,
+
+		checkUser: sockuser.Check,
 		keyless: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "usher_keyless_calls_total",
 			Help: "Calls without a key that were trusted although there are keys.",
@@ -63,19 +69,20 @@ func newCallers(cfg *Config, b *backend.Backend, o *origins) *callers {
 // authenticate returns the request's context with its caller.
 func (c *callers) authenticate(r *http.Request) (context.Context, error) {
 	if fromGateway := r.Header[link.ClientHeader] != nil; fromGateway {
-		return relayedCallers{c}.ofRequest(r)
+		return relayedCallers{callers: c}.ofRequest(r)
 	}
 	const sameOrigin = "" // the server's own page is on this listener
-	return c.authenticateDirect(r, sameOrigin)
+	return c.authenticateDirect(r, localityOf(r), sameOrigin)
 }
 
 // authenticateDirect authenticates a request that no gateway has relayed. pageOrigin is the origin of the server's own page if that
 // differs from the request's host, and otherwise "".
-func (c *callers) authenticateDirect(r *http.Request, pageOrigin string) (context.Context, error) {
+func (c *callers) authenticateDirect(r *http.Request, from engine.Locality, pageOrigin string) (context.Context, error) {
 	// Staff who have signed in to the console name their session. Named returns the session's ID, and is told whether the request
 	// opens a websocket (livePath). inSession verifies the session, and returns its caller.
 	if id := sessions.Named(r, r.Pattern == livePath); id != "" && c.hasSessions() {
 		caller, err := c.inSession(r.Context(), r.Header, id)
+		caller.Locality = from
 		if addr, known := proxy.ClientAddr(r, c.proxies); known {
 			caller.Address = addr
 		}
@@ -83,7 +90,7 @@ func (c *callers) authenticateDirect(r *http.Request, pageOrigin string) (contex
 	}
 
 	// Everybody else is known by the request's credentials. A web page whose origin only some venues allow may act only at those venues.
-	caller, err := c.of(r)
+	caller, err := c.of(r, from)
 	if err == nil && c.origins.confines(r.Header, r.Host, pageOrigin) {
 		caller, err = c.origins.confine(caller, r.Header.Get("Origin"))
 	}
@@ -101,16 +108,17 @@ func (c *callers) describe(r *http.Request, matched *dispatch.Request) {
 }
 
 // of returns the caller of a request, with its address, from Config.Callers or else from the Authorization header. After an error,
-// only the address is set.
-func (c *callers) of(r *http.Request) (engine.Caller, error) {
+// only the address and the locality are set.
+func (c *callers) of(r *http.Request, from engine.Locality) (engine.Caller, error) {
 	if c.check != nil {
 		caller, err := c.check(r)
+		caller.Locality = from
 		if addr, known := proxy.ClientAddr(r, c.proxies); known && !caller.Address.IsValid() {
 			caller.Address = addr
 		}
 		return caller, err
 	}
-	caller, err := c.with(r.Context(), r.Header.Get("Authorization"), r.Header.Get("Origin"))
+	caller, err := c.with(r.Context(), r.Header.Get("Authorization"), r.Header.Get("Origin"), from)
 	if err == nil {
 		// An application's middleware may have put a more restricted caller into the context.
 		caller, err = c.narrowed(caller, engine.CallerFrom(r.Context()))
@@ -122,19 +130,25 @@ func (c *callers) of(r *http.Request) (engine.Caller, error) {
 }
 
 // with returns the caller who sends this Authorization header from a page of this origin. Either may be "".
-func (c *callers) with(ctx context.Context, authorization, origin string) (engine.Caller, error) {
+func (c *callers) with(ctx context.Context, authorization, origin string, from engine.Locality) (engine.Caller, error) {
+	caller, err := c.identify(ctx, authorization, origin, from)
+	caller.Locality = from
+	return caller, err
+}
+
+func (c *callers) identify(ctx context.Context, authorization, origin string, from engine.Locality) (engine.Caller, error) {
 	// A gateway cannot verify a token itself, so Presume makes a best guess at the identity. The gateway uses the guess only for its
 	// own limits. The upstream server does the real check.
 	if c.upstream != nil {
-		return engine.Caller{Identity: c.upstream.Presume(ctx, request.BearerToken(authorization))}, nil
+		return engine.Caller{Identity: c.upstream.Presume(ctx, request.BearerToken(authorization), from)}, nil
 	}
 
-	// An engine without support for keys trusts everybody.
+	// An engine without support for keys never gets its first one.
 	if c.access == nil {
 		if err := c.backend.CheckKeys(); err != nil {
 			return engine.Caller{}, fmt.Errorf("%w: %w", access.ErrUnauthenticated, err)
 		}
-		return engine.Caller{}, nil
+		return c.beforeFirstKey(from), nil
 	}
 
 	// KnowsKeys returns an error while the engine is starting, and may still find keys in its log.
@@ -150,7 +164,10 @@ func (c *callers) with(ctx context.Context, authorization, origin string) (engin
 	if !hasKeys {
 		verifiesGuest := !c.closed && access.IsGuestToken(token)
 		if !verifiesGuest {
-			return engine.Caller{}, c.refusalBeforeFirstKey(keysUnknownErr)
+			if err := c.refusalBeforeFirstKey(keysUnknownErr); err != nil {
+				return engine.Caller{}, err
+			}
+			return c.beforeFirstKey(from), nil
 		}
 	}
 
@@ -182,7 +199,15 @@ func (c *callers) with(ctx context.Context, authorization, origin string) (engin
 	}, err
 }
 
-// refusalBeforeFirstKey returns nil if a server that has no key trusts every caller, and otherwise the error for the client.
+// beforeFirstKey returns the caller of a server that has no key: a trusted one if it is local, and otherwise an anonymous visitor.
+func (c *callers) beforeFirstKey(from engine.Locality) engine.Caller {
+	if from == engine.LocalCaller || c.trust {
+		return engine.Caller{}
+	}
+	return engine.Caller{Identity: dispatch.Stranger}
+}
+
+// refusalBeforeFirstKey returns nil if a server that has no key accepts callers, and otherwise the error for the client.
 // keysUnknownErr is set while the engine is starting, and may still find keys in its log.
 func (c *callers) refusalBeforeFirstKey(keysUnknownErr error) error {
 	switch {

@@ -22,11 +22,11 @@ func BenchmarkClaim(b *testing.B) {
 	header := http.Header{"Content-Type": {"application/json"}, "User-Agent": {"bench"}}
 	b.ReportAllocs()
 	for b.Loop() {
-		r := (&http.Request{Method: "POST", URL: u, Host: "x", Header: header, Body: io.NopCloser(strings.NewReader(body)), ContentLength: int64(len(body))}).WithContext(b.Context())
+		r := (&http.Request{Method: "POST", URL: u, Host: "127.0.0.1:8080", RemoteAddr: "127.0.0.1:50000", Header: header, Body: io.NopCloser(strings.NewReader(body)), ContentLength: int64(len(body))}).WithContext(b.Context())
 		s.Handler().ServeHTTP(&discard{http.Header{}}, r)
 	}
 	w := httptest.NewRecorder()
-	s.Handler().ServeHTTP(w, httptest.NewRequest("POST", "/v1/reservations", strings.NewReader(body)))
+	s.Handler().ServeHTTP(w, localRequest("POST", "/v1/reservations", strings.NewReader(body)))
 	if w.Code != 201 {
 		b.Fatalf("%d %s", w.Code, w.Body)
 	}

@@ -51,10 +51,10 @@ type Config struct {
 	// Each organizer (a tenant) gets its own share of the Limits. If an Identity names no Organizer, all identities with the same
 	// Venues count as one organizer.
 	Callers func(r *http.Request) (engine.Caller, error)
-	// TrustCallers gives callers without a key full access even when keys exist, so that a shop can migrate gradually.
-	// While there are no keys they always have it, unless ClosedWithoutKeys is set.
+	// TrustCallers gives callers without a key full access wherever they are, and even when keys exist, so that a shop can migrate
+	// gradually. Otherwise only local callers have it (see [IsLocal]), while there are no keys and ClosedWithoutKeys is not set.
 	TrustCallers bool
-	// ClosedWithoutKeys rejects all requests until a key exists. Use it for a publicly reachable server.
+	// ClosedWithoutKeys rejects all requests until a key exists, including local ones and reads of public data.
 	ClosedWithoutKeys bool
 	// ReadURL is the origin at which browsers reach the listener of ServeAPI, such as "https://reads.example.com". The page then reads
 	// from there, so its own origin must be one of AllowedOrigins. If ReadURL is "", the page reads from that listener only if the

@@ -8,8 +8,8 @@
 // on listeners of yours with [Server.Serve], or you mount [Server.Handler] in an HTTP server of your own, or only
 // [Server.MapHandler], for public seat maps. The routes for operators
 // belong on a listener that nobody else can reach: give that listener to Serve as its last argument, or mount [Server.OpsHandler].
-// Callers are authenticated by the engine's API keys, or by [Config.Callers]. Without either, whoever reaches the API may do
-// everything.
+// Callers are authenticated by the engine's API keys, or by [Config.Callers]. Without either, local callers may do
+// everything, and others only what anonymous visitors may: see [IsLocal].
 //
 // Usher registers nothing on [net/http.DefaultServeMux]. But Prometheus's client imports package expvar, which serves the command
 // line and memory statistics there, at /debug/vars. Give a public listener a mux of its own.

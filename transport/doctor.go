@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 
+	"github.com/usherhq/usher/transport/internal/ops"
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
@@ -45,13 +46,11 @@ func untyped(examine func(context.Context) Checkup) func(context.Context) any {
 	return func(ctx context.Context) any { return examine(ctx) }
 }
 
-// withCheckup serves GET /doctor with the findings of examine, if it is set, and passes all other requests to next.
-func withCheckup(examine func(context.Context) Checkup, next http.Handler) http.Handler {
+// withCheckup adds GET /doctor, with the findings of examine, to mux. It does nothing if examine is nil.
+func withCheckup(examine func(context.Context) Checkup, mux *ops.Mux) *ops.Mux {
 	if examine == nil {
-		return next
+		return mux
 	}
-	mux := http.NewServeMux()
-	mux.Handle("/", next)
 	mux.HandleFunc("GET /doctor", func(w http.ResponseWriter, r *http.Request) {
 		_ = response.JSON(w, http.StatusOK, examine(r.Context())) // strings cannot fail
 	})

@@ -51,7 +51,7 @@ const noKey = "X-None: 1"
 
 // head returns the beginning of an HTTP request.
 func head(method, path string, headers ...string) string {
-	return fmt.Sprintf("%s %s HTTP/1.1\r\nHost: x\r\n%s\r\n\r\n", method, path, strings.Join(headers, "\r\n"))
+	return fmt.Sprintf("%s %s HTTP/1.1\r\nHost: localhost\r\n%s\r\n\r\n", method, path, strings.Join(headers, "\r\n"))
 }
 
 // announce sends only the head of a request whose body has this length, and returns the first response. That is 100 Continue if

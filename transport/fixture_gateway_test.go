@@ -71,7 +71,7 @@ func (h *testServer) startBehindGateway(c Config) {
 	c.Checkup = nil
 	h.server = newGateway(c, upstream.Config{URLs: []string{node.url}, Dial: node.carrier.DialContext})
 	h.settles = true
-	h.server.mirrors.Upstream.Presume(h.Context(), "") // waits for the link
+	h.server.mirrors.Upstream.Presume(h.Context(), "", engine.LocalCaller) // waits for the link
 }
 
 // settle makes the gateway of newServer show what the test has changed directly in the engine. By itself, it would within a second.
@@ -113,7 +113,10 @@ func (n *network) plug(host string, h *testServer) *network {
 	defer n.mu.Unlock()
 	n.hosts[host] = nil
 	if h != nil {
-		n.hosts[host] = h.unchecked() // the description is for clients
+		n.hosts[host] = h.serve(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { // the description is for clients
+			r.Host = "localhost" // which is what the network's names stand for
+			h.server.Handler().ServeHTTP(w, r)
+		}))
 	}
 	return n
 }
@@ -160,8 +163,8 @@ func (h *testServer) gateway(n *network, key string, hosts ...string) *testServe
 	g.server = newGateway(Config{DirectCalls: true, Registerer: metrics, Gatherer: metrics, TrustedProxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}}, to)
 	g.node = g.server // for ops
 	defer h.Cleanup(g.server.Close)
-	g.server.mirrors.Upstream.Presume(h.Context(), "")
-	return g.opsFrom("127.0.0.1", asDescribed(h.T, g.server.Handler()))
+	g.server.mirrors.Upstream.Presume(h.Context(), "", engine.LocalCaller)
+	return g.serve(asDescribed(h.T, g.server.Handler()))
 }
 
 // callsUpstream returns how many calls of a gateway its upstream has answered.

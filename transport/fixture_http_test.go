@@ -6,6 +6,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"slices"
 	"strings"
@@ -79,6 +80,14 @@ func (h *testServer) try(method, path string, body io.Reader, headers ...string)
 		}
 	}
 	return a, err
+}
+
+// localRequest is like httptest.NewRequest, but the request comes directly from this machine.
+func localRequest(method, target string, body io.Reader) *http.Request {
+	r := httptest.NewRequest(method, target, body)
+	r.RemoteAddr = "127.0.0.1:50000"
+	r.Host = "127.0.0.1:8080"
+	return r
 }
 
 func headerOf(lines []string) http.Header {

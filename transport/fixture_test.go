@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/netip"
 	"sync"
 	"testing"
 	"time"
@@ -248,7 +249,10 @@ func (h *testServer) apiPort() *testServer {
 
 // ops returns a client for the operations listener, on the server's own machine.
 func (h *testServer) ops() *testServer {
-	return h.opsFrom("127.0.0.1", asDescribed(h.T, h.node.OpsHandler()))
+	if inBubble() { // the system does not know the user of a pipe
+		h.node.callers.checkUser = func(_, _ netip.AddrPort) error { return nil }
+	}
+	return h.serve(asDescribed(h.T, h.node.OpsHandler()))
 }
 
 // remoteOps is like ops, but the server takes the client for one on another machine. Its exchanges are not checked.
@@ -337,9 +341,15 @@ func (p *pipeListener) Accept() (net.Conn, error) {
 func (p *pipeListener) dial(context.Context, string, string) (net.Conn, error) {
 	ours, theirs := net.Pipe()
 	select {
-	case p.conns <- theirs:
+	case p.conns <- loopbackPipe{theirs}:
 		return ours, nil
 	case <-p.done:
 		return nil, net.ErrClosed
 	}
 }
+
+// loopbackPipe is the server's end of a pipe, with the addresses of a local caller.
+type loopbackPipe struct{ net.Conn }
+
+func (loopbackPipe) LocalAddr() net.Addr  { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1} }
+func (loopbackPipe) RemoteAddr() net.Addr { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 2} }

@@ -36,7 +36,8 @@ func (s *Server) serveFront(exchange *listener.Exchange) {
 	// livePath is the path of the websocket. An upgrade for any other target is left to net/http.
 	if exchange.IsUpgrade() {
 		if exchange.Target == livePath && f.SetTarget(exchange.Target) && f.readHeader() {
-			exchange.Upgrade(f.httpRequest())
+			r := f.httpRequest()
+			exchange.Upgrade(r.WithContext(context.WithValue(r.Context(), http.LocalAddrContextKey, exchange.Conn().LocalAddr()))) // as net/http does
 		}
 		return
 	}
@@ -158,19 +159,21 @@ func (f *frontConn) BaseContext() context.Context {
 func (f *frontConn) Authenticate() (context.Context, error) {
 	ctx := f.BaseContext()
 	s := f.server
+	conn := f.exchange.Conn()
+	from := localIf(proxy.ArrivalOn(conn.RemoteAddr(), conn.LocalAddr(), f.host).IsLocal(f.header.Values))
 
 	// An application's own authentication, Config.Callers, needs a real http.Request.
 	if s.callers.check != nil {
 		r := f.httpRequest()
 		s.callers.describe(r, &f.Request)
 		f.Header = r.Header // the route sees the headers that the application changes, as it does with net/http
-		return s.callers.authenticateDirect(r, f.pageOrigin)
+		return s.callers.authenticateDirect(r, from, f.pageOrigin)
 	}
 
 	// Verify the key or token.
 	origin := request.First(f.header.Values("Origin"))
 	authorization := request.First(f.header.Values("Authorization"))
-	caller, err := s.callers.with(ctx, authorization, origin)
+	caller, err := s.callers.with(ctx, authorization, origin, from)
 
 	// Find the client's address, which a trusted proxy may have put in a header.
 	if addr, known := proxy.ClientAddrOfPeer(f.exchange.Conn().RemoteAddr(), f.header.Values, s.trusted); known {

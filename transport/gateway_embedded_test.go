@@ -54,7 +54,7 @@ func TestEmbeddedGateway(t *testing.T) {
 	defer g.Close()
 	for path, want := range map[string]string{"/": "<html", "/v1/caller": `"trusted":true`, "/v1/events/none/room/entrants": "unknown_event"} {
 		w := httptest.NewRecorder()
-		g.Handler().ServeHTTP(w, httptest.NewRequest("GET", path, nil))
+		g.Handler().ServeHTTP(w, localRequest("GET", path, nil))
 		if !strings.Contains(w.Body.String(), want) {
 			t.Errorf("GET %s: %d %.200s", path, w.Code, w.Body)
 		}

@@ -52,7 +52,7 @@ func TestRestoredClusterWins(t *testing.T) {
 		return func() bool {
 			w := httptest.NewRecorder()
 			claim := `{"event_id":"` + event + `","seat_ids":["` + seat + `"],"holder_id":"ada"}`
-			at.Config.Handler.ServeHTTP(w, httptest.NewRequest("POST", "/v1/reservations", strings.NewReader(claim)))
+			at.Config.Handler.ServeHTTP(w, localRequest("POST", "/v1/reservations", strings.NewReader(claim)))
 			return w.Code == http.StatusCreated
 		}
 	}

@@ -91,7 +91,7 @@ func TestMountedRedirects(t *testing.T) {
 		{strings.Repeat("/a", 65), strings.Repeat("/a", 65) + "/console", "/console/"},
 	} {
 		w := httptest.NewRecorder()
-		http.StripPrefix(c.stripped, h.server.Handler()).ServeHTTP(w, httptest.NewRequest("GET", c.target, nil))
+		http.StripPrefix(c.stripped, h.server.Handler()).ServeHTTP(w, localRequest("GET", c.target, nil))
 		if got := w.Header().Get("Location"); got != c.want {
 			t.Errorf("%s: %d to %q, want %s", c.target, w.Code, got, c.want)
 		}

@@ -121,7 +121,7 @@ func TestEveryResponseHasARequestID(t *testing.T) {
 	api, ops := Starting(func() string { return "waiting" })
 	for _, handler := range []http.Handler{api, ops} {
 		w := httptest.NewRecorder()
-		handler.ServeHTTP(w, httptest.NewRequest("GET", "/v1/events", nil))
+		handler.ServeHTTP(w, localRequest("GET", "/v1/events", nil))
 		if w.Header().Get(RequestIDHeader) == "" {
 			t.Errorf("no id while starting: %v", w.Header())
 		}

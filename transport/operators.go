@@ -3,6 +3,8 @@ package transport
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 	"time"
@@ -20,8 +22,8 @@ import (
 // The operations listener is a separate port for operators: probes, metrics, backups, profiles and the management of keys. This file
 // decides who may use it.
 //
-// A request from this machine counts as an admin's. A request from elsewhere needs the permission access.Govern. A gateway, which is a
-// server without an engine, cannot verify keys, and so accepts operators only from its own machine.
+// A local request by this process's user or by root counts as an admin's: both could read the data directory anyway. Any other request
+// needs the permission access.Govern. A gateway, which is a server without an engine, cannot verify keys, and so accepts no others.
 
 // forOperators wraps the handler of the operations listener. Operators may use all of h. Everybody else gets only the probes and the
 // metrics, without the names of nodes.
@@ -45,6 +47,12 @@ func (s *Server) forOperators(h http.Handler) http.Handler {
 
 // serveOperation authorizes a request, and serves it with h. It returns the pattern of the [http.ServeMux] route that has matched.
 func (s *Server) serveOperation(h http.Handler, w http.ResponseWriter, r *http.Request) (pattern string, _ error) {
+	isProbe := r.URL.Path == "/livez" || r.URL.Path == "/readyz" || r.URL.Path == "/metrics"
+	if isProbe && r.URL.RawQuery == "" { // the same for everybody, so the costly search for the caller's user is saved
+		h.ServeHTTP(w, r)
+		return r.Pattern, nil
+	}
+
 	caller, err := s.callers.operator(r)
 	ctx := engine.WithCaller(r.Context(), caller)
 	if err == nil {
@@ -53,7 +61,7 @@ func (s *Server) serveOperation(h http.Handler, w http.ResponseWriter, r *http.R
 	switch {
 	case err == nil:
 		r = r.WithContext(ctx)
-	case r.URL.Path == "/livez", r.URL.Path == "/readyz", r.URL.Path == "/metrics":
+	case isProbe:
 		r = withoutQuery(r)
 	default:
 		return "", err
@@ -88,29 +96,46 @@ func withoutQuery(r *http.Request) *http.Request {
 	return plain
 }
 
-// operator returns who makes a request on the operations listener. A process on this machine is an admin. If the process has sent an
-// API key, the caller gets that key's name. Config.TrustCallers, which trusts callers without a key, applies only to the API.
+// operator returns who makes a request on the operations listener. Config.TrustCallers applies only to the API.
 func (c *callers) operator(r *http.Request) (engine.Caller, error) {
-	if proxy.IsLocal(r) {
+	distrust := c.checkOwner(r)
+	if distrust == nil {
 		return c.admin(r), nil
 	}
 	if c.upstream != nil { // an admin's key must never be sent to a gateway
-		return engine.Caller{}, &problem.Problem{Kind: problem.Forbidden, Detail: "to other machines, a gateway serves only /livez, /readyz and /metrics here"}
+		detail := fmt.Sprintf("%v: to all but its own user and root, a gateway serves only /livez, /readyz and /metrics here", distrust)
+		return engine.Caller{}, &problem.Problem{Kind: problem.Forbidden, Detail: detail}
 	}
 	if err := c.knowsKeys(); err != nil {
 		return engine.Caller{}, err
 	}
 
-	// Authenticate as on the API, but without Config.TrustCallers.
+	// Authenticate as the API does a remote caller, but without Config.TrustCallers.
 	strict := *c
 	strict.trust = false
-	return strict.of(r)
+	caller, err := strict.of(r, engine.RemoteCaller)
+	if err == nil && caller.Identity != nil && caller.Identity.Role == access.Nobody {
+		err = fmt.Errorf("%w: %v, so it needs an admin key (--key-file). The node's user or root can make one on its machine, with usher key create",
+			access.ErrUnauthenticated, distrust)
+	}
+	return caller, err
 }
 
-// admin returns the caller of a request from this machine.
+var errNotLocal = errors.New("the request does not come directly from this machine")
+
+// checkOwner returns nil if a request is local, and comes from this process's user or from root. Otherwise it says why not.
+func (c *callers) checkOwner(r *http.Request) error {
+	if !proxy.IsLocal(r) {
+		return errNotLocal
+	}
+	arrival := proxy.ArrivalOf(r)
+	return c.checkUser(arrival.Peer, arrival.Own)
+}
+
+// admin returns the caller of a request that has passed checkOwner. If it has an API key, the caller gets that key's name.
 func (c *callers) admin(r *http.Request) engine.Caller {
 	addr, _ := proxy.ClientAddr(r, nil)
-	caller := engine.Caller{Address: addr}
+	caller := engine.Caller{Address: addr, Locality: engine.LocalCaller}
 	if token := request.BearerToken(r.Header.Get("Authorization")); token != "" && c.access != nil {
 		if key, err := c.access.Recognise(r.Context(), token); err == nil {
 			caller.Identity = &access.Identity{Role: access.Admin, KeyID: key.KeyID, Name: key.Name}

@@ -214,7 +214,8 @@ func TestDoctor(t *testing.T) {
 	h := newServer(t, config(func(c *Config) { c.Checkup = func(context.Context) Checkup { return want } }))
 	h.ops().get("/doctor").is(200).equals(string(must(json.Marshal(want))) + "\n")
 	h.unchecked().get("/doctor").fails(404, "not_found")
-	must(newServer(t).remoteOps().try("GET", "/doctor", nil)).is(404)
+	without := newServer(t)
+	must(without.serve(without.node.OpsHandler()).try("GET", "/doctor", nil)).is(404)
 }
 
 func TestOperatorsSeeTheNodesState(t *testing.T) {
@@ -249,14 +250,15 @@ func (h *testServer) awaitMetrics(lines ...string) (a reply) {
 	return a
 }
 
-func TestOperatorsNeedKeysOnceThereAreSome(t *testing.T) {
+func TestRemoteOperatorsNeedKeys(t *testing.T) {
 	h := newServer(t, withMetrics, config(func(c *Config) { c.TrustCallers = true }))
 	local := h.ops()
 	remote := h.remoteOps()
-	for _, path := range []string{"/cluster", "/readyz?verbose", "/debug/pprof/cmdline"} {
-		remote.get(path).is(200) // there are no keys yet
-	}
 	const newKey = `{"name":"ops","role":"admin"}`
+	for _, path := range []string{"/cluster", "/backup", "/debug/pprof/cmdline"} {
+		remote.get(path).fails(401, "unauthenticated") // even before the first key
+	}
+	remote.post("/v1/keys", newKey, asOperator).fails(401, "unauthenticated")
 	local.post("/v1/keys", newKey).lacksOperator()
 	local.post("/v1/keys", newKey, asOperator).is(201).has(`"secret":"usk_`)
 	_, admin, _ := h.key(newKey)

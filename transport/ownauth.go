@@ -13,6 +13,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
@@ -44,10 +45,11 @@ func ownCheck(check func(*http.Request) (engine.Caller, error), log *slog.Logger
 }
 
 // narrowed lets an application's middleware restrict a request. caller is what Usher's own authentication has found, and fromContext is
-// what the middleware may have put in the request's context. fromContext is used only if it replaces a trusted caller with a buyer or an
-// anonymous visitor. So a context can take permissions away, but never grants any.
+// what the middleware may have put in the request's context. fromContext is used only if it is a buyer or an anonymous visitor, and no key
+// decides instead: the caller is trusted, or the server has no keys. So a context never grants more than a buyer's permissions.
 func (c *callers) narrowed(caller, fromContext engine.Caller) (engine.Caller, error) {
-	if caller.Identity != nil || c.upstream != nil { // on a gateway, the decision is left to the node
+	keysDecide := caller.Identity != nil && caller.Identity != dispatch.Stranger
+	if keysDecide || c.upstream != nil { // on a gateway, the decision is left to the node
 		return caller, nil
 	}
 	fromContext, err := accepted(fromContext)
@@ -59,6 +61,7 @@ func (c *callers) narrowed(caller, fromContext engine.Caller) (engine.Caller, er
 		return caller, nil
 	}
 	if identity.Role == access.Buyer || identity.Role == access.Nobody {
+		fromContext.Locality = caller.Locality
 		return fromContext, nil
 	}
 	return caller, nil

@@ -15,11 +15,18 @@ import (
 
 // servePage returns the handler for the page and its files.
 func (s *Server) servePage(page http.Handler) handler {
-	// Both abilities are optional, so either variable may be nil.
+	// All abilities are optional, so each of these assertions may give nil.
 	asEager, _ := page.(eagerPage)
-	asReading, _ := page.(readingPage)
+	forStrangers := page
+	if asTrial, ok := page.(trialPage); ok {
+		forStrangers = asTrial.WithoutSandbox()
+	}
 	return func(w http.ResponseWriter, r *http.Request) error {
 		serve := page
+		if s.callers.withholdsSandbox(engine.CallerFrom(r.Context())) {
+			serve = forStrangers
+		}
+		asReading, _ := serve.(readingPage)
 		readOrigin := ""
 		if asReading != nil {
 			readOrigin = s.readURL(r)
@@ -63,6 +70,23 @@ type eagerPage interface {
 type readingPage interface {
 	// ReadingFrom returns a version of the page whose headers allow its scripts to connect to origin.
 	ReadingFrom(origin string) http.Handler
+}
+
+// trialPage is a page on which buyers may pay with the sandbox.
+type trialPage interface {
+	// WithoutSandbox returns a version of the page that does not offer it.
+	WithoutSandbox() http.Handler
+}
+
+// withholdsSandbox reports whether the engine would refuse this caller's payments with the sandbox.
+func (c *callers) withholdsSandbox(caller engine.Caller) bool {
+	if caller.Locality == engine.LocalCaller {
+		return false
+	}
+	if c.upstream != nil {
+		return c.upstream.Policy().LocalSandbox
+	}
+	return c.localSandbox
 }
 
 // eventList is the first call of the page. It always goes to the main listener, whose response says where to make the other calls.

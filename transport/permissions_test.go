@@ -439,7 +439,7 @@ func TestWhoMaySend(t *testing.T) {
 func TestWhoMayOperate(t *testing.T) {
 	w := newRightsWorld(t)
 	h := newServer(t, onEngine(w.e), withMetrics)
-	local := h.opsFrom("127.0.0.1", h.node.OpsHandler())
+	local := h.serve(h.node.OpsHandler())
 	remote := h.remoteOps()
 	for _, call := range described().Calls() {
 		if _, path, _ := strings.Cut(call, " "); !strings.HasPrefix(path, "/v1/") && operatorRights[call] == "" {

@@ -45,7 +45,7 @@ func describedQueries() map[string][]string {
 func TestEveryDescribedParameterIsAccepted(t *testing.T) {
 	w := newRightsWorld(t)
 	h := newServer(t, onEngine(w.e))
-	ops := h.opsFrom("127.0.0.1", h.node.OpsHandler())
+	ops := h.serve(h.node.OpsHandler())
 	for call, unread := range describedQueries() {
 		if !isServed(call) {
 			continue

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"net/netip"
 	"slices"
 
 	"github.com/usherhq/usher/engine"
@@ -38,17 +37,17 @@ func (s *Server) forwarder() *upstream.Forwarder {
 		Seats:   routes[seatsRoute],
 		Client: func(r *dispatch.Request) link.Client {
 			host := r.Conn.(interface{ Host() string }).Host()
-			return s.callers.clientOf(r.Header, host, r.Caller.Address)
+			return s.callers.clientOf(r.Header, host, r.Caller)
 		},
 	}
 }
 
 // clientOf describes the sender of a request that this gateway has received. If an application authenticates callers itself, it may
 // need any header, so all are included.
-func (c *callers) clientOf(h request.Header, host string, address netip.Addr) link.Client {
+func (c *callers) clientOf(h request.Header, host string, sender engine.Caller) link.Client {
 	client := link.Client{
 		Authorization: request.First(h.Values("Authorization")), Origin: request.First(h.Values("Origin")),
-		Address: address, Foreign: !c.origins.trusts(h, host),
+		Address: sender.Address, Local: sender.Locality == engine.LocalCaller, Foreign: !c.origins.trusts(h, host),
 	}
 	if c.ownAuth() {
 		client.Host = host
@@ -66,7 +65,7 @@ func (s *Server) identified(h handler) handler {
 	return func(w http.ResponseWriter, r *http.Request) (err error) {
 		source := s.mirrors.Upstream
 		caller := engine.CallerFrom(r.Context())
-		client := s.callers.clientOf(r.Header, r.Host, caller.Address)
+		client := s.callers.clientOf(r.Header, r.Host, caller)
 
 		// A client without credentials needs no verification, unless an application on the upstream authenticates callers itself
 		// (OwnAuth).
@@ -79,6 +78,7 @@ func (s *Server) identified(h handler) handler {
 
 		// Store the encoded link.Client in the caller's Name, where the calls that are later forwarded from this websocket find it.
 		client.Socket = true
+		caller.Locality = localIf(client.Local)
 		caller.Name = client.Encode()
 		return h(w, r.WithContext(engine.WithCaller(r.Context(), caller)))
 	}
@@ -87,7 +87,7 @@ func (s *Server) identified(h handler) handler {
 // newRelay returns the component that serves the gateways in front of this server.
 func (s *Server) newRelay(cfg *Config, b *backend.Backend) *relay.Server {
 	// Decide who may act as a gateway. With Config.NoCalls, nobody may.
-	callers := relayedCallers{s.callers}
+	callers := relayedCallers{callers: s.callers}
 	callers.gateway = callers.checkGateway
 	if cfg.NoCalls {
 		callers.gateway = func(context.Context) error { return errNoGateway }
@@ -97,7 +97,7 @@ func (s *Server) newRelay(cfg *Config, b *backend.Backend) *relay.Server {
 	//
 	// CatchUp must wait until this server's reads show all acknowledged writes. A gateway does that in two steps. It asks its own
 	// upstream to catch up, and then calls Invalidate, so that later reads are as fresh as the upstream.
-	config := relay.Config{Pipeline: s.pipeline, Live: s.live, Callers: callers, Backend: b, Tick: s.limits.Tick, Drain: s.limits.Drain, Log: s.log}
+	config := relay.Config{Pipeline: s.pipeline, Live: s.live, Backend: b, Tick: s.limits.Tick, Drain: s.limits.Drain, Log: s.log}
 	if mirrors := s.mirrors; mirrors != nil {
 		config.Lines = mirrors.Lines
 		config.CatchUp = func(ctx context.Context) error {
@@ -114,20 +114,26 @@ func (s *Server) newRelay(cfg *Config, b *backend.Backend) *relay.Server {
 
 var errNoGateway = &problem.Problem{Kind: problem.Forbidden, Detail: "only a gateway may relay calls: give it a key from usher key create --role gateway"}
 
+// errUnknownGatewayKey refuses a gateway that expects a server that checks keys. This one may have been started on the wrong directory.
+var errUnknownGatewayKey = &problem.Problem{Kind: problem.Unauthenticated, Detail: "the gateway has a key, but this server does not know it and needs none: is it the right cluster?"}
+
 // openLink serves a gateway's request for a link. The gateway's permission is checked now, and can be checked again while the link is
 // open, so the check's context does not end with the request.
 func (s *Server) openLink(w http.ResponseWriter, r *http.Request) error {
 	ctx := engine.WithCaller(context.Background(), engine.CallerFrom(r.Context()))
+	identity := engine.CallerFrom(ctx).Identity
 	switch err := s.callers.gateway(ctx); {
+	case r.Header["Authorization"] != nil && identity == dispatch.Stranger:
+		return errUnknownGatewayKey
 	case err != nil:
 		return err
 	case r.Header["Origin"] != nil || r.Header[dispatch.HolderHeader] != nil: // a page, or a buyer whom a proxy has authenticated
 		return errNoGateway
-	case r.Header["Authorization"] != nil && engine.CallerFrom(ctx).Identity == nil:
-		// The gateway has sent a key, so it expects a server that checks keys. This one would give all its clients full access.
-		return &problem.Problem{Kind: problem.Unauthenticated, Detail: "the gateway has a key, but this server does not know it and trusts every caller: is it the right cluster?"}
+	case r.Header["Authorization"] != nil && identity == nil:
+		return errUnknownGatewayKey
 	case s.mirrors != nil && !s.mirrors.Upstream.Connected():
 		return fmt.Errorf("%w: this gateway has no upstream itself", engine.ErrNoQuorum)
 	}
-	return s.relay.Open(w, r, func() error { return s.callers.gateway(ctx) })
+	clients := relayedCallers{callers: s.callers, gatewayIsLocal: engine.CallerFrom(ctx).Locality == engine.LocalCaller}
+	return s.relay.Open(w, r, clients, func() error { return s.callers.gateway(ctx) })
 }

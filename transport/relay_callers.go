@@ -18,6 +18,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/gateway/relay"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/proxy"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -30,7 +31,17 @@ import (
 // A link is the long-lived connection over which a gateway sends most calls. A caller without an Identity has full access.
 
 // relayedCallers authenticates gateways and their clients. It implements [relay.Callers].
-type relayedCallers struct{ *callers }
+type relayedCallers struct {
+	*callers
+	gatewayIsLocal bool
+}
+
+// decodeClient reads a gateway's description of a client. The client is local only if every hop from it to this server is.
+func (c relayedCallers) decodeClient(encoded string) (link.Client, error) {
+	client, err := link.DecodeClient(encoded)
+	client.Local = client.Local && c.gatewayIsLocal
+	return client, err
+}
 
 // checkGateway returns an error unless the caller in ctx is still authenticated, and may relay calls.
 func (c relayedCallers) checkGateway(ctx context.Context) error {
@@ -64,8 +75,9 @@ func (c relayedCallers) ofRequest(r *http.Request) (context.Context, error) {
 	}
 
 	// Decode the description of the client.
+	c.gatewayIsLocal = proxy.IsLocal(r)
 	encoded, base64Err := base64.StdEncoding.DecodeString(r.Header.Get(link.ClientHeader))
-	client, clientErr := link.DecodeClient(string(encoded))
+	client, clientErr := c.decodeClient(string(encoded))
 	if base64Err != nil || clientErr != nil {
 		return refuse(problem.BadField(link.ClientHeader, "is malformed"))
 	}
@@ -93,7 +105,7 @@ func (c relayedCallers) gatewayOf(r *http.Request) (engine.Caller, error) {
 	asGateway.Body = http.NoBody
 	asGateway.ContentLength = 0
 	asGateway.Header.Set("Authorization", "Bearer "+r.Header.Get(link.KeyHeader))
-	caller, err := c.of(asGateway)
+	caller, err := c.of(asGateway, localityOf(r))
 
 	// If this server is a gateway too, c.of has only guessed the caller from the form of the key. That does not work for an
 	// application's own keys, so ask the upstream.
@@ -109,7 +121,7 @@ func (c relayedCallers) gatewayOf(r *http.Request) (engine.Caller, error) {
 // OfCall authenticates the client of a call that has come over a link. expired reports that the call is from a websocket whose
 // credentials are no longer valid.
 func (c relayedCallers) OfCall(ctx context.Context, encoded string, r *dispatch.Request) (_ engine.Caller, expired bool, _ error) {
-	client, err := link.DecodeClient(encoded)
+	client, err := c.decodeClient(encoded)
 	if err != nil {
 		return engine.Caller{}, false, err
 	}
@@ -127,7 +139,7 @@ func (c relayedCallers) OfCall(ctx context.Context, encoded string, r *dispatch.
 
 // OfSocket authenticates the client of a websocket that is open on a gateway.
 func (c relayedCallers) OfSocket(ctx context.Context, encoded string) (engine.Caller, error) {
-	client, err := link.DecodeClient(encoded)
+	client, err := c.decodeClient(encoded)
 	if err != nil {
 		return engine.Caller{}, err
 	}
@@ -197,10 +209,11 @@ func adoptHeader(h http.Header, client *link.Client, checked *http.Request) http
 
 // ofClient authenticates a client. asSent is the client's request for Config.Callers, or nil if Usher's own keys apply.
 func (c relayedCallers) ofClient(ctx context.Context, client *link.Client, asSent *http.Request) (caller engine.Caller, err error) {
+	from := localIf(client.Local)
 	if asSent != nil {
-		caller, err = c.of(asSent)
+		caller, err = c.of(asSent, from)
 	} else {
-		caller, err = c.with(ctx, client.Authorization, client.Origin)
+		caller, err = c.with(ctx, client.Authorization, client.Origin, from)
 	}
 	caller.Address = client.Address
 
@@ -243,6 +256,8 @@ func (c relayedCallers) Policy(ctx context.Context, r link.PolicyRequest) (link.
 		return link.Policy{}, err
 	}
 	policy := link.Policy{Lineage: &lineage, OwnAuth: c.ownAuth(), Trusting: !c.ownAuth(), NotReady: relay.NotReady(c.backend), InvalidKeys: map[string]string{}}
+	policy.OnlyLocal = policy.Trusting && !c.trust
+	policy.LocalSandbox = c.localSandbox
 	if venues := c.backend.Integrations; venues != nil {
 		policy.Origins = venues.AllOrigins()
 	}
@@ -258,5 +273,6 @@ func (c relayedCallers) Policy(ctx context.Context, r link.PolicyRequest) (link.
 	}
 	hasKeys, err := c.access.HasKeys()
 	policy.Trusting = !hasKeys || c.trust
+	policy.OnlyLocal = !hasKeys && !c.trust
 	return policy, err
 }

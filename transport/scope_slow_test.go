@@ -53,7 +53,7 @@ func TestEveryRouteHidesOtherVenues(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				r := httptest.NewRequest(route.Method, target, strings.NewReader(body))
+				r := localRequest(route.Method, target, strings.NewReader(body))
 				w := httptest.NewRecorder()
 				r.Header.Set("Authorization", "Bearer "+key.Secret)
 				if route.Needs == access.ReadOwn {

@@ -82,7 +82,7 @@ func (s *sharedServer) key(venue string) string {
 // send returns the whole response to a request, and those for all further pages.
 func (s *sharedServer) send(key, method, target, body string) (text string) {
 	for {
-		r := httptest.NewRequest(method, target, strings.NewReader(body))
+		r := localRequest(method, target, strings.NewReader(body))
 		w := httptest.NewRecorder()
 		r.Header.Set("Authorization", "Bearer "+key)
 		r.Header.Set(RequestIDHeader, "same")

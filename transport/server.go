@@ -8,11 +8,13 @@ import (
 	"log/slog"
 	"net/http"
 	"net/netip"
+	"slices"
 	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/time/rate"
 
+	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/backend"
@@ -79,18 +81,8 @@ func New(cfg Config) (*Server, error) {
 		return nil, err
 	}
 
-	// Warn of setups that are unsafe in production.
-	if resolved != nil {
-		for _, e := range resolved.Engines() {
-			e.WarnOfDefaultSandbox(cfg.Logger)
-		}
-	}
 	cfg = cfg.withDefaults()
 	cfg.Logger = guard.Logger(cfg.Logger)
-	cannotHaveKeys := resolved != nil && resolved.Keys == nil && resolved.Core == nil
-	if cannotHaveKeys && cfg.Callers == nil {
-		cfg.Logger.Warn("Config.Engine has no API keys and Config.Callers is not set: every caller may do everything")
-	}
 
 	// Create the server with its settings and its limits on connections.
 	panicGuard := guard.New(cfg.Logger, func() {})
@@ -141,6 +133,7 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	// Create what guards the API: authentication, rate limits, bot protection, and the budget of memory and CPU that callers share.
 	s.origins = newOrigins(cfg.AllowedOrigins, b.Integrations)
 	s.callers = newCallers(cfg, b, s.origins)
+	s.callers.localSandbox = cfg.Upstream == nil && slices.ContainsFunc(b.Engines(), (*engine.Engine).SandboxIsLocal)
 	limiter, err := limits.NewLimiter(s.limits.Callers.values(), s.log, cfg.Registerer)
 	if err != nil {
 		return err
@@ -231,8 +224,8 @@ const RequestIDHeader = observe.IDHeader // "X-Request-Id"
 const OperatorHeader = ops.OperatorHeader // "Usher-Operator"
 
 // OpsHandler serves /livez, /readyz, /backup, /metrics, /debug/pprof/, the documentation at /docs, and the routes by which
-// operators manage nodes, payments, webhooks and keys. Requests from this machine count as an admin's. Once there are keys,
-// others need an admin's key, except for /livez, /readyz and /metrics. Until then, only operators may reach it.
+// operators manage nodes, payments, webhooks and keys. A local request (see [IsLocal]) by this process's user or by root counts as an
+// admin's, if the server is on TCP. All others need an admin's key, except for /livez, /readyz and /metrics.
 func (s *Server) OpsHandler() http.Handler { return s.ops }
 
 // MonitorHandler serves only /livez, /readyz and /metrics. It is for a listener that probes and monitoring can reach,

@@ -67,7 +67,8 @@ func TestOwnEngineIsServed(t *testing.T) {
 	h.inBatch("POST", "/v1/reservations", reservation("s1")).is(201).field("hold_id", "hold_own")
 	h.apiPort().reserve("s1").is(201).field("hold_id", "hold_own")
 	h.remoteOps().get("/readyz").is(200)
-	h.remoteOps().get("/debug/pprof/cmdline").is(200) // there are no keys to ask for
+	h.remoteOps().get("/debug/pprof/cmdline").fails(401, "unauthenticated")
+	h.get("/v1/caller", "Host: shop.example").field("trusted", false) // although no key can ever exist
 	h = h.unchecked()
 	for _, a := range []reply{
 		h.get(testEvent + "/checkins"), h.get(testEvent + "/waitlist"), h.get(testInvitations),
@@ -151,7 +152,7 @@ func TestHeadersAreBounded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		port := newServer(t).mainPort()
 		long := port.connect()
-		go fmt.Fprint(long, "GET /v1/events HTTP/1.1\r\nHost: x\r\nX: "+strings.Repeat("a", 24<<10)+"\r\n\r\n")
+		go fmt.Fprint(long, "GET /v1/events HTTP/1.1\r\nHost: localhost\r\nX: "+strings.Repeat("a", 24<<10)+"\r\n\r\n")
 		readResponse(t, long).is(431)
 
 		slow := port.connect()

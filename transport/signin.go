@@ -68,7 +68,7 @@ func newSessions(cfg *Config, c *callers, limiter *limits.Limiter) *sessions.Ser
 func (c *callers) hasSessions() bool { return c.access != nil && c.check == nil }
 
 // inSession returns the caller of a request that names a session. The caller's Address is not set. The session is checked even if the
-// server has no API keys yet, when all other callers are treated alike. That way the audit log names the person.
+// server has no API keys yet, when a local caller would be trusted anyway. That way the audit log names the person.
 func (c *callers) inSession(ctx context.Context, h request.Header, id string) (engine.Caller, error) {
 	secret, err := sessions.Secret(h, id)
 	if err != nil {
@@ -81,13 +81,17 @@ func (c *callers) inSession(ctx context.Context, h request.Header, id string) (e
 	return engine.Caller{Name: staff.Scope(), Identity: staff}, nil
 }
 
-// keylessMay returns what callers without a key may do, for [sessions.Service.Keyless].
-func (c *callers) keylessMay() (string, error) {
+// keylessMay returns what the caller in ctx may do without a key, for [sessions.Service.Keyless].
+func (c *callers) keylessMay(ctx context.Context) (string, error) {
+	beforeFirstKey := sessions.OnlyPublic
+	if c.beforeFirstKey(engine.CallerFrom(ctx).Locality).Identity == nil {
+		beforeFirstKey = sessions.Everything
+	}
 	switch {
 	case c.check != nil:
 		return sessions.OnlyPublic, nil // as far as Usher knows
 	case c.access == nil:
-		return sessions.Everything, nil
+		return beforeFirstKey, nil
 	}
 
 	// The result depends on whether a key exists. knowsKeys returns an error while that is unknown, because the engine is starting.
@@ -99,8 +103,8 @@ func (c *callers) keylessMay() (string, error) {
 	switch {
 	case !hasKeys && c.closed: // Config.ClosedWithoutKeys
 		return sessions.Nothing, nil
-	case !hasKeys: // everybody is trusted until the first key is created
-		return sessions.Everything, nil
+	case !hasKeys:
+		return beforeFirstKey, nil
 	case c.trust: // Config.TrustCallers
 		return sessions.Everything, nil
 	}

@@ -53,6 +53,9 @@ func (c socketCallers) Opened(r *http.Request) func(context.Context, string) (en
 
 // recognizer returns a function that authenticates a token as if it had been sent with r, the websocket's opening request.
 func (c socketCallers) recognizer(r *http.Request) func(context.Context, string) (engine.Caller, error) {
+	opener := engine.CallerFrom(r.Context())
+	from := opener.Locality
+
 	// An application's own check gets a copy of the opening request, with the new token.
 	if c.check != nil {
 		opening := r.Clone(context.WithoutCancel(r.Context())) // the check may need what a middleware has put there
@@ -63,12 +66,11 @@ func (c socketCallers) recognizer(r *http.Request) func(context.Context, string)
 			defer context.AfterFunc(ctx, cancel)()
 			again := opening.Clone(withValues)
 			again.Header.Set("Authorization", "Bearer "+token)
-			return c.of(again)
+			return c.of(again, from)
 		}
 	}
 
 	// Usher's own check needs only a few values of the request.
-	opener := engine.CallerFrom(r.Context())
 	origin := r.Header.Get("Origin")
 	address := opener.Address
 
@@ -77,12 +79,12 @@ func (c socketCallers) recognizer(r *http.Request) func(context.Context, string)
 	// a valid key full access (mayTrust). On such a server, remember the opener, so that c.narrowed can apply the restriction again.
 	// On other servers, save the memory.
 	var restricted *engine.Caller
-	mayBeRestricted := opener.Identity != nil && opener.Identity.KeyID == ""
+	mayBeRestricted := opener.Identity != nil && opener.Identity.KeyID == "" && opener.Identity != dispatch.Stranger
 	if mayBeRestricted && c.mayTrust() {
 		restricted = new(opener)
 	}
 	return func(ctx context.Context, token string) (engine.Caller, error) {
-		caller, err := c.with(ctx, "Bearer "+token, origin)
+		caller, err := c.with(ctx, "Bearer "+token, origin, from)
 		if err == nil && restricted != nil {
 			caller, err = c.narrowed(caller, *restricted)
 		}
@@ -152,7 +154,7 @@ func (c socketCallers) checkStillTrusted(ctx context.Context) error {
 	if c.ownAuth() || c.trust {
 		return nil
 	}
-	now, err := c.with(ctx, noAuthorization, noOrigin)
+	now, err := c.with(ctx, noAuthorization, noOrigin, engine.LocalCaller) // only a local caller can have been trusted
 	if err == nil && now.Identity != nil {
 		err = fmt.Errorf("%w: API keys now exist: send one, or a buyer's token", access.ErrUnauthenticated)
 	}
@@ -169,6 +171,6 @@ func (c socketCallers) May(ctx context.Context, needs access.Right) error {
 // without a key. Authentication normally does the counting, but these calls are not authenticated one by one. So resumed counts them.
 func (c socketCallers) resumed(ctx context.Context) {
 	if c.trust && c.check == nil && engine.CallerFrom(ctx).Identity == nil {
-		_, _ = c.with(ctx, noAuthorization, noOrigin) // called only for its side effect of counting the call
+		_, _ = c.with(ctx, noAuthorization, noOrigin, engine.RemoteCaller) // called only for its side effect of counting the call
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"maps"
 	"net/http"
 	"net/http/httptest"
@@ -115,7 +116,7 @@ func adminKey(t *testing.T, e *engine.Engine) string {
 // sendTo makes a call such as "GET /v1/events". key may be "".
 func sendTo(h http.Handler, call, body, key string) *httptest.ResponseRecorder {
 	method, target, _ := strings.Cut(call, " ")
-	r := httptest.NewRequest(method, target, strings.NewReader(body))
+	r := localRequest(method, target, strings.NewReader(body))
 	w := httptest.NewRecorder()
 	if key != "" {
 		r.Header.Set("Authorization", "Bearer "+key)
@@ -166,13 +167,14 @@ func TestWrappedEngineKeepsEveryRoute(t *testing.T) {
 		t.Fatal(err)
 	}
 	e := enginetest.Open(t)
+	admin := adminKey(t, e)
 	parameter := regexp.MustCompile(`\{\w+\}`)
 	served := func(wrapped transport.Engine) map[string]string {
 		s := serverFor(t, transport.Config{Engine: wrapped})
 		allowed := map[string]string{}
 		for path := range documented.Paths {
 			call := "TRACE " + parameter.ReplaceAllString(path, "x")
-			allowed[path] = sendTo(s.Handler(), call, "", "").Header().Get("Allow") + sendTo(s.OpsHandler(), call, "", "").Header().Get("Allow")
+			allowed[path] = sendTo(s.Handler(), call, "", "").Header().Get("Allow") + sendTo(s.OpsHandler(), call, "", admin).Header().Get("Allow")
 		}
 		return allowed
 	}
@@ -446,4 +448,12 @@ func TestErrorThatPanicsIsAnInternalError(t *testing.T) {
 	if got := sendTo(h, "GET /v1/bookings/x", "", "").Code; got != 500 {
 		t.Errorf("status %d", got)
 	}
+}
+
+// localRequest is like httptest.NewRequest, but the request comes directly from this machine.
+func localRequest(method, target string, body io.Reader) *http.Request {
+	r := httptest.NewRequest(method, target, body)
+	r.RemoteAddr = "127.0.0.1:50000"
+	r.Host = "127.0.0.1:8080"
+	return r
 }

@@ -16,7 +16,7 @@ func TestSingleNode(t *testing.T) {
 	m := newNetwork(t).boot("shop")
 	stop := m.serve(recipe(t, serverPage, "Run a server", 1)[0])
 	m.openSale("usher")
-	m.run("! "+recipe(t, serverPage, "Check the configuration", 1)[0], "The payment method sandbox is on", "The audit log records no backup")
+	m.run("! "+recipe(t, serverPage, "Check the configuration", 1)[0], "No payment method is named", "The audit log records no backup")
 	stop()
 
 	steps := recipe(t, serverPage, "Use a configuration file", 3)

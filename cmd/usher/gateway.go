@@ -26,7 +26,7 @@ type gatewayCmd struct {
 	UpstreamCA   string   `group:"Upstreams" name:"upstream-ca" placeholder:"FILE" help:"The CA of the upstreams' HTTPS certificates, if the system does not trust it."`
 	KeyFile      string   `group:"Upstreams" placeholder:"FILE" help:"File with the secret of a key with the role gateway. Required once the cluster has keys. It is read only at startup."`
 	Listen       string   `group:"Listeners" required:"" placeholder:"ADDR" help:"Address of the API and the page; port 0 chooses one."`
-	AdminListen  string   `group:"Listeners" placeholder:"ADDR" help:"Address of the operations listener: probes, metrics, and profiles for callers on this machine. Default: none."`
+	AdminListen  string   `group:"Listeners" placeholder:"ADDR" help:"Address of the operations listener: probes, metrics, and profiles for the gateway's user and root. Default: none."`
 	TrustCallers bool     `group:"Callers" help:"Start without HTTPS or --key-file on a --listen address that other machines can reach. Whether callers need a key is still up to the nodes."`
 	server.SiteFlags
 	ACMECache            string `group:"HTTPS and proxies" name:"acme-cache" placeholder:"DIR" help:"Directory that keeps the certificates of --acme-domain across restarts. Only for a domain that leads to this one gateway."`
@@ -84,7 +84,7 @@ type gatewayConfig struct {
 
 // configure checks the flags, and reads the files that they name. It writes nothing, and makes no network calls.
 func (c *gatewayCmd) configure(ctx context.Context, log *slog.Logger) (g gatewayConfig, err error) {
-	if err := c.checkTrust(log); err != nil {
+	if err := c.checkTrust(); err != nil {
 		return g, err
 	}
 	g.gateway, err = c.link(log)
@@ -120,19 +120,16 @@ func announceGateway(ctx context.Context, t *cli.Term, g server.Gateway) {
 }
 
 // checkTrust refuses an address that other machines can reach without HTTPS or without a key, unless --trust-callers is set.
-// A node on loopback that has no keys trusts every caller, and a gateway must not open it to the world by accident.
-func (c *gatewayCmd) checkTrust(log *slog.Logger) error {
+// Without a key, the gateway could serve other machines only if the nodes trusted everybody.
+func (c *gatewayCmd) checkTrust() error {
 	local, err := server.IsLoopback(c.Listen)
 	switch {
 	case err != nil:
 		return fmt.Errorf("--listen: %w", err)
-	case local:
-		return nil
-	case c.TrustCallers:
-		log.Warn("unless the nodes require keys, whoever reaches this gateway can act for any holder", "listen", c.Listen)
+	case local, c.TrustCallers:
 		return nil
 	case c.KeyFile == "":
-		return fmt.Errorf("--listen %s can be reached from other machines, and a cluster without keys gives them full access: run usher key create --name gateways --role gateway --out gateway.key on a node's machine, and use --key-file. On a private network, --trust-callers starts without a key", c.Listen)
+		return fmt.Errorf("--listen %s can be reached from other machines, so the gateway needs a key: run usher key create --name gateways --role gateway --out gateway.key on a node's machine, and use --key-file. On a private network, --trust-callers starts without a key", c.Listen)
 	}
 
 	// The gateway has an API key. CheckPublic, from the embedded SiteFlags, fails unless the listener also has HTTPS.

@@ -27,7 +27,7 @@ type serveCmd struct {
 	APIListen        string `group:"Listeners" name:"api-listen" placeholder:"ADDR" help:"Address of an API-only listener. It does not serve the page, websockets, batches, streams or chart uploads."`
 	ReadURL          string `group:"Listeners" name:"read-url" placeholder:"URL" help:"Where browsers reach --api-listen, e.g. https://reads.example.com, if not directly or at the page's own address. Pages read from there."`
 	AdminListen      string `group:"Listeners" default:"127.0.0.1:9090" placeholder:"ADDR" help:"Address of the operations listener, for operators only: backups, the cluster, payments, probes, metrics, profiles. \"off\" for none. If the default port is taken, another one is chosen."`
-	TrustCallers     bool   `group:"Callers" help:"Give callers without a key full access, even on a --listen or --api-listen address that other machines can reach. Anyone who reaches it can act for any holder. Without this flag, such an address needs HTTPS and refuses all requests until a key exists."`
+	TrustCallers     bool   `group:"Callers" help:"Give callers without a key full access, even through a proxy, or on a --listen or --api-listen address that other machines can reach. Anyone who reaches it can act for any holder. Without this flag, such an address needs HTTPS and refuses all requests until a key exists."`
 	GatewayKeyOut    string `group:"Callers" placeholder:"FILE" help:"At each start, create a key with the role gateway and write it to this file, unless the file has a valid key. Give it to one node, and the file to the gateways' --key-file."`
 	TokenAudience    string `group:"Callers" placeholder:"NAME" help:"Accept only buyer tokens whose aud claim includes this name. Default: aud is ignored."`
 	server.SiteFlags
@@ -244,7 +244,7 @@ func (c *serveCmd) checkAPIAddress(log *slog.Logger, flag, logKey, addr string) 
 	return nil
 }
 
-// checkTrust checks who can reach the API and the operations listener.
+// checkTrust checks who can reach the API, and that the operations listener's address is valid.
 func (c *serveCmd) checkTrust(log *slog.Logger) error {
 	if err := c.checkAPIAddress(log, "--listen", "listen", c.Listen); err != nil {
 		return err
@@ -254,17 +254,11 @@ func (c *serveCmd) checkTrust(log *slog.Logger) error {
 			return err
 		}
 	}
-
-	// The operations listener may be public, but that deserves a warning.
 	if c.AdminListen == "" || c.AdminListen == "off" {
 		return nil
 	}
-	local, err := server.IsLoopback(c.AdminListen)
-	if err != nil {
+	if _, err := server.IsLoopback(c.AdminListen); err != nil {
 		return fmt.Errorf("--admin-listen: %w", err)
-	}
-	if !local {
-		log.Warn("the operations listener can be reached from other machines: while there are no keys, whoever reaches it can download all data with its secrets (/backup), change the cluster, end payments, and read profiles. Leave it on loopback, and give --monitor-listen for probes and metrics", "admin_listen", c.AdminListen)
 	}
 	return nil
 }

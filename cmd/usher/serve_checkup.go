@@ -28,6 +28,7 @@ func (c *serveCmd) checkup(node *server.Node, cfg *engine.Config, mail *server.M
 
 		// The payment providers, the data, and its backup.
 		Payments:        slices.Sorted(maps.Keys(cfg.Payments)),
+		LocalSandbox:    cfg.LocalSandbox,
 		DataDir:         c.Data,
 		BackupDir:       c.BackupDir(),
 		BackupEncrypted: cfg.Backup != nil && cfg.Backup.Encrypt != nil,

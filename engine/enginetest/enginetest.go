@@ -24,6 +24,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/testhook"
+	"github.com/usherhq/usher/engine/payment"
 )
 
 // Option changes the engine that Open opens.
@@ -66,6 +67,9 @@ func OpenOnDisk(t testing.TB, options ...Option) *engine.Engine {
 func configure(options []Option) (cfg engine.Config) {
 	for _, set := range options {
 		set(&cfg)
+	}
+	if cfg.Payments == nil { // listed, so that the buyers of a test may pay with it
+		cfg.Payments = map[string]payment.Provider{"sandbox": payment.NewSandbox(0)}
 	}
 	return cfg
 }

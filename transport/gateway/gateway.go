@@ -23,7 +23,7 @@ type Config struct {
 	// Upstreams are the base URLs of nodes or other gateways, such as "https://node1:8080". The gateway uses one at a time, and
 	// moves to another when that fails. Each URL must lead to one process, or callers may not read their own writes.
 	Upstreams []string
-	// Key is the secret of a key with the role gateway. It may be empty while the cluster has no keys.
+	// Key is the secret of a key with the role gateway. It may be empty while the upstreams trust the gateway without one.
 	Key string
 	// UpstreamTLS is for upstreams with HTTPS. If it is nil, the system's roots are trusted.
 	UpstreamTLS *tls.Config

@@ -80,11 +80,23 @@ func HandlerWithStripeMethods(key string, methods []string) (http.Handler, error
 	if len(methods) > 0 {
 		attributes += ` stripe-methods="` + template.HTMLEscapeString(strings.Join(methods, ",")) + `"`
 	}
-	all := maps.Clone(pageFiles())
+	return page{files: payingBy(pageFiles(), attributes), policy: stripePolicy, opener: content.AllowPopups}, nil // wallets such as Google Pay open a window
+}
+
+// WithoutSandbox returns the page for visitors who may not pay with the sandbox. They can book only what is free. A page that pays
+// through Stripe stays the same.
+func (p page) WithoutSandbox() http.Handler {
+	p.files = payingBy(p.files, `payment="none"`)
+	return p
+}
+
+// payingBy returns a copy of the files in which the checkout has these attributes in place of the sandbox.
+func payingBy(files map[string]*content.File, attributes string) map[string]*content.File {
+	all := maps.Clone(files)
 	index := bytes.Replace(all["/"].Plain, []byte(`payment="sandbox"`), []byte(attributes), 1)
 	all["/index.html"] = content.NewFile("index.html", index)
 	all["/"] = all["/index.html"]
-	return page{files: all, policy: stripePolicy, opener: content.AllowPopups}, nil // wallets such as Google Pay open a window
+	return all
 }
 
 // First returns the URLs that the page requests first when it opens an event. They must be spelled exactly as in app.js

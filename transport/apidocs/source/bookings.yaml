@@ -11,7 +11,8 @@ tags:
 
     ### Sandbox
 
-    `sandbox` charges nothing. Use `outcome` to simulate each way in which a payment can fail.
+    `sandbox` charges nothing. Unless `--payments` names it, only [local callers](/docs/operations/security#local-callers) can pay with
+    it, and others get 403 `forbidden`. Use `outcome` to simulate each way in which a payment can fail.
 
     ```http
     POST /v1/bookings

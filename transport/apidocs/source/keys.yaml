@@ -1,9 +1,9 @@
 tags:
 - name: Keys
   description: |
-    API keys authenticate requests. Until the first key is created, anyone who can reach the server has full access.
+    API keys authenticate requests. Until the first key is created, direct callers on the server's machine have full access.
     [Security](/docs/operations/security) covers permissions and how to take a shop live. The key and audit operations are also
-    available on [the operations listener](/docs/api/operations), where local clients need no key. Use that listener to create the
+    available on [the operations listener](/docs/api/operations), where the node's user and root need no key. Use that listener to create the
     first key.
 
     ## Send a key

@@ -33,7 +33,7 @@ info:
     yen has none, and the dinar has a thousand.
 
     **Authentication** uses [an API key, or a token](/docs/api/keys) that a shop signs for its buyer. The console uses
-    [sessions](/docs/api/sessions). Until the first key is created, anyone who can reach the server is trusted.
+    [sessions](/docs/api/sessions). Until the first key is created, direct callers on the server's machine are trusted.
     A proxy that authenticates its callers can pass the holder in the
     `Usher-Holder` header; the request can then read and cancel only that holder's [bookings](/docs/api/bookings#booking-ownership).
     Operators can give the reason for a change in the `Usher-Reason` header, which is recorded in

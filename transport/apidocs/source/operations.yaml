@@ -5,8 +5,8 @@ tags:
     `usher cluster`, `usher doctor`, `usher payments`, `usher hooks` and `usher backup` wrap these operations and are easier to use.
     The listener also manages [keys](/docs/api/keys) and [sessions](/docs/api/sessions), and serves the audit log.
 
-    Clients on the same machine have full access. Once keys exist, remote clients need [an admin key](/docs/api/keys), except for
-    `/livez`, `/readyz` and `/metrics`. Until then, anyone who can reach the listener can read all bookings.
+    [Local clients](/docs/operations/security#local-callers) of the node's user or of root have full access. All others need
+    [an admin key](/docs/api/keys), except for `/livez`, `/readyz` and `/metrics`.
 
     Requests that change state require the `Usher-Operator` header, with any value, to prevent cross-site requests from your
     browser. [The audit log](/docs/api/keys#read-the-audit-log) records these requests, as well as backups and reads of a
@@ -89,7 +89,7 @@ paths:
               example:
                 fit: false
                 findings:
-                - {check: sandbox, state: open, required: true, text: 'The payment method sandbox is on: buyers who name it get seats for nothing.', do: 'Start the node with --payments stripe, or --payments external, without sandbox.'}
+                - {check: sandbox, state: open, required: true, text: 'No payment method is named, so buyers cannot pay online.', do: 'Start the node with --payments stripe, or --payments external, without sandbox.'}
                 - {check: operations_listener, state: done, text: Only this machine reaches the operations listener.}
       x-errors: none
   /backup:

@@ -3,7 +3,7 @@ tags:
   description: |
     A session authenticates a person's browser, as in [the console](/docs/console/signing-in). It has a name, a role and venues like
     a [key](/docs/api/keys), and ends after 12 hours by default. Only nodes serve these operations, not gateways. Listing, revoking and
-    creating links are also available on [the operations listener](/docs/api/operations), where local clients need no key.
+    creating links are also available on [the operations listener](/docs/api/operations), where the node's user and root need no key.
 
     ## Use a session
 
@@ -198,7 +198,7 @@ components:
       required: [sessions, keyless]
       properties:
         sessions: {type: boolean, description: 'False if an application that embeds Usher authenticates the callers itself.'}
-        keyless: {type: string, enum: [everything, public, nothing], description: 'What callers without a key or a session may do. `everything`: the server has no keys, or has `--trust-callers`. `nothing`: it is closed until it has a key.'}
+        keyless: {type: string, enum: [everything, public, nothing], description: 'What this caller may do without a key or a session. `everything`: the caller is local and the server has no keys, or the server has `--trust-callers`. `nothing`: it is closed until it has a key.'}
         provider: {type: string, description: The identity provider's name. Absent if there is none.}
         mail: {type: boolean, description: 'True if staff can [ask for a link by mail](#ask-for-a-link-by-mail). Otherwise absent.'}
     SignInMailRequest:

@@ -21,8 +21,8 @@ import (
 //  3. Authorization: does the caller's role have the permission that the route needs? A route is one method at one path.
 //
 // Two callers are special. The role access.Nobody is an anonymous visitor, who has only the public permissions. A nil identity is
-// a trusted caller, who has full access. Unless the server is configured otherwise, callers without credentials are trusted until
-// the first API key is created.
+// a trusted caller, who has full access. Unless the server is configured otherwise, local callers without credentials are trusted
+// until the first API key is created.
 
 // Serve serves one request and sends its response. [Pipeline.Match] must have looked up the request's path.
 func (p *Pipeline) Serve(r *Request) {
@@ -169,6 +169,9 @@ func Authorize(ctx context.Context, identity *access.Identity, needs access.Righ
 	if identity.Booking != "" {
 		return &problem.Problem{Kind: problem.Forbidden, Detail: "the token of a link reaches only its own booking or renewal"}
 	}
+	if identity == Stranger {
+		return errStranger
+	}
 	if identity.Role == access.Nobody {
 		return fmt.Errorf("%w: send a key or a buyer's token, as Authorization: Bearer …", access.ErrUnauthenticated)
 	}
@@ -176,6 +179,13 @@ func Authorize(ctx context.Context, identity *access.Identity, needs access.Righ
 	detail := fmt.Sprintf("a caller with the role %s may not do this; it needs one of %s", identity.Role, allowedRoles)
 	return &problem.Problem{Kind: problem.Forbidden, Detail: detail}
 }
+
+// Stranger is the identity of a caller who is not local, on a server without keys. It is an anonymous visitor, whose refusals say why
+// it is not trusted. It must not be modified.
+var Stranger = &access.Identity{Role: access.Nobody}
+
+var errStranger = fmt.Errorf("%w: this server has no keys yet, and trusts only direct callers on its own machine, not those with a proxy or "+
+	"another host name: run usher key create there, and send the key", access.ErrUnauthenticated)
 
 // Expired returns a context in which the caller of ctx has become an anonymous visitor. It is for a websocket that stays open after
 // its token has expired. Public calls still work, and Authorize rejects all others with reason.
@@ -185,6 +195,7 @@ func Expired(ctx context.Context, reason error) context.Context {
 		Name:     former.Name, // a gateway needs the name to forward the visitor's calls
 		Identity: &access.Identity{Role: access.Nobody},
 		Address:  former.Address,
+		Locality: former.Locality,
 	}
 	return context.WithValue(engine.WithCaller(ctx, visitor), expiredKey{}, reason)
 }

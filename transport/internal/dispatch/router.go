@@ -102,6 +102,26 @@ func (p *Pipeline) add(route Route) {
 	resource.routes = append(resource.routes, route)
 }
 
+// Routes returns the routes that have been added, ordered by their patterns.
+func (p *Pipeline) Routes() []Route {
+	routes := p.root.appendRoutes(nil)
+	slices.SortStableFunc(routes, func(a, b Route) int { return strings.Compare(a.Pattern, b.Pattern) })
+	return routes
+}
+
+func (n *node) appendRoutes(routes []Route) []Route {
+	if n == nil {
+		return routes
+	}
+	if n.resource != nil {
+		routes = append(routes, n.resource.routes...)
+	}
+	for _, child := range n.literals {
+		routes = child.appendRoutes(routes)
+	}
+	return n.wildcard.appendRoutes(routes)
+}
+
 // child returns the node for a pattern's next segment, and adds it if necessary.
 func (n *node) child(segment string) *node {
 	if strings.HasPrefix(segment, "{") {

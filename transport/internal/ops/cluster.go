@@ -18,7 +18,7 @@ import (
 // clusterWait is how long a request may wait for a node's groups to move. It ends earlier if the caller hangs up.
 const clusterWait = 4 * time.Minute
 
-func (o *Ops) clusterRoutes(mux *http.ServeMux) {
+func (o *Ops) clusterRoutes(mux *Mux) {
 	b := o.backend
 	mux.HandleFunc("GET /cluster", read(statusTimeout, func(ctx context.Context, _ *http.Request) (any, error) { return b.Engine.ClusterStatus(ctx) }))
 	mux.HandleFunc("POST /cluster/nodes/{node_id}/add", o.changeNode(b.Engine.AddNode))

@@ -10,7 +10,7 @@ import (
 
 // hookRoutes adds the operator's routes for dead letters: webhook messages that could not be delivered. They can be listed, retried
 // or dropped. An application's own engine may not support that.
-func (o *Ops) hookRoutes(mux *http.ServeMux) {
+func (o *Ops) hookRoutes(mux *Mux) {
 	b := o.backend
 	if b.FailedMessages == nil || b.RetryMessages == nil || b.DropMessages == nil {
 		return

@@ -31,7 +31,7 @@ func New(b *backend.Backend, log *slog.Logger, stopping <-chan struct{}) *Ops {
 }
 
 // Handler serves everything on the operations listener. /metrics shows gatherer; it does not exist if gatherer is nil.
-func (o *Ops) Handler(gatherer prometheus.Gatherer) http.Handler {
+func (o *Ops) Handler(gatherer prometheus.Gatherer) *Mux {
 	mux := o.OfProcess(gatherer)
 	mux.HandleFunc("GET /backup", o.backup)
 	o.clusterRoutes(mux)
@@ -42,12 +42,12 @@ func (o *Ops) Handler(gatherer prometheus.Gatherer) http.Handler {
 }
 
 // OfProcess serves the part of Handler that a gateway has too: probes, metrics and profiles.
-func (o *Ops) OfProcess(gatherer prometheus.Gatherer) *http.ServeMux {
-	mux := http.NewServeMux()
+func (o *Ops) OfProcess(gatherer prometheus.Gatherer) *Mux {
+	mux := new(Mux)
 	mux.HandleFunc("GET /livez", o.livez)
 	mux.HandleFunc("GET /readyz", o.readyz)
 	if gatherer != nil {
-		mux.Handle("GET /metrics", promhttp.HandlerFor(gatherer, promhttp.HandlerOpts{MaxRequestsInFlight: 4}))
+		mux.HandleFunc("GET /metrics", promhttp.HandlerFor(gatherer, promhttp.HandlerOpts{MaxRequestsInFlight: 4}).ServeHTTP)
 	}
 	profileRoutes(mux)
 	return mux

@@ -12,7 +12,7 @@ import (
 
 // paymentRoutes adds the operator's routes for payments: those that are still open, those that were ended by hand, ending one by
 // hand, and mismatches between Usher's records and the payment provider's.
-func (o *Ops) paymentRoutes(mux *http.ServeMux) {
+func (o *Ops) paymentRoutes(mux *Mux) {
 	mux.HandleFunc("GET /payments/open", list(o.backend.Engine.OpenPayments))
 	mux.HandleFunc("GET /payments/ended", list(o.backend.Engine.EndedPayments))
 	mux.HandleFunc("POST /payments/end", o.write(writeTimeout, o.endPayment))

@@ -20,7 +20,7 @@ import (
 
 // profileRoutes adds the routes of net/http/pprof, with its parameters. Importing that package would also publish them on the
 // http.DefaultServeMux of every application that embeds Usher.
-func profileRoutes(mux *http.ServeMux) {
+func profileRoutes(mux *Mux) {
 	for name, h := range map[string]http.HandlerFunc{
 		"": namedProfile, "cmdline": commandLine, "symbol": symbols,
 		"profile": recording("profile", 30, pprof.StartCPUProfile, pprof.StopCPUProfile),

@@ -6,10 +6,8 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
-	"os"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/usherhq/usher/engine/guest"
 )
@@ -70,44 +68,6 @@ func Forwarded(r *http.Request) bool {
 }
 
 var proxyHeaders = [...]string{"X-Forwarded-For", "Forwarded", "Via", "X-Real-Ip", "X-Forwarded-Proto", "X-Forwarded-Host"}
-
-// IsLocal reports whether a process on this machine sent the request to it directly. It is false for requests that a
-// proxy on this machine has marked as forwarded, and for a browser's page whose host name was pointed at this machine (DNS
-// rebinding).
-func IsLocal(r *http.Request) bool {
-	peer, err := netip.ParseAddrPort(r.RemoteAddr)
-	if err != nil || Forwarded(r) || !namesMachine(r.Host) {
-		return false
-	}
-	addr := plain(peer.Addr())
-	if addr.IsLoopback() {
-		return true
-	}
-	own, ok := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
-	return ok && plain(own.AddrPort().Addr()) == addr
-}
-
-// hostname is this machine's name, or "".
-var hostname = sync.OnceValue(func() string {
-	name, _ := os.Hostname() // without it, people use an address
-	return name
-})
-
-// namesMachine reports whether a Host header has an address, localhost or this machine's name. DNS rebinding needs a domain that the
-// attacker controls, so it cannot produce any of these.
-func namesMachine(host string) bool {
-	if name, _, err := net.SplitHostPort(host); err == nil {
-		host = name
-	}
-	if strings.EqualFold(host, "localhost") {
-		return true
-	}
-	if host != "" && strings.EqualFold(host, hostname()) {
-		return true
-	}
-	_, err := netip.ParseAddr(strings.Trim(host, "[]"))
-	return err == nil
-}
 
 // AllegedAddr returns the first address in X-Forwarded-For, which anybody can forge. It is invalid if there is none.
 func AllegedAddr(r *http.Request) netip.Addr {

@@ -123,6 +123,8 @@ func TestLocal(t *testing.T) {
 		{"192.0.2.8:5000", hostname() + ":9090", nil, false},
 		{"127.0.0.1:5000", "127.0.0.1:9090", []string{"X-Forwarded-For: 127.0.0.1"}, false},
 		{"@", "127.0.0.1:9090", nil, false},
+		{"127.0.0.1:0", "127.0.0.1:9090", nil, false}, // as usher protect passes on a visitor
+		{"127.0.0.1:5000", "localhost.example", nil, false},
 	} {
 		r := request(c.peer, c.headers...)
 		r.Host = c.host

@@ -44,8 +44,8 @@ type Service struct {
 	RequireURL bool              // if URL is empty, the address is not guessed from the request
 	TLS        bool              // the main listener speaks HTTPS
 	Limiter    *limits.Limiter   // limits the requests for sign-in links by mail
-	// Keyless says what callers without a key may do: one of the constants below.
-	Keyless func() (string, error)
+	// Keyless says what the context's caller may do without a key: one of the constants below.
+	Keyless func(context.Context) (string, error)
 }
 
 // What callers without a key may do.

@@ -50,13 +50,13 @@ type options struct {
 	Mail     bool   `json:"mail,omitempty"`
 }
 
-func (s *Service) options(context.Context, dispatch.None) (o options, err error) {
+func (s *Service) options(ctx context.Context, _ dispatch.None) (o options, err error) {
 	o.Sessions = s.Access != nil
 	if o.Sessions && s.Provider != nil {
 		o.Provider = s.Provider.Name()
 	}
 	o.Mail = o.Sessions && s.Access.MailsLinks()
-	o.Keyless, err = s.Keyless()
+	o.Keyless, err = s.Keyless(ctx)
 	return o, err
 }
 

@@ -204,8 +204,8 @@ export interface UsherQueue extends UsherElement {}
  * @csspart toggle - The button that opens the bottom sheet.
  */
 export interface UsherCheckout extends UsherElement {
-  /** Default: `sandbox`. Ignored while `pay` is set. */
-  payment: 'sandbox' | 'stripe' | '';
+  /** Default: `sandbox`. With `none`, only free holds can be booked. Ignored while `pay` is set. */
+  payment: 'sandbox' | 'stripe' | 'none' | '';
   /** Stripe's publishable key, `pk_…`. */
   stripeKey: string;
   /** Stripe's methods to offer besides cards, as in the server's `--stripe-method`: `ideal,klarna`. */

@@ -16,7 +16,6 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/server"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/transport"
 )
 
@@ -53,7 +52,7 @@ type nodeFlags struct {
 }
 
 // node is the embedded node. It demands an API key from its callers even before the first key exists. It has no operations listener,
-// the port for backups and administration, because that listener would trust every caller on the protected website's machine.
+// the port for backups and administration, because the protected website may run as the same user.
 type node struct {
 	*server.Node
 	flags  *nodeFlags
@@ -88,10 +87,7 @@ func (f *nodeFlags) startNode(ctx context.Context, dir string, log *slog.Logger,
 	// free for admitted visitors.
 	site.Config.Limits.Connections = server.HandlerConnections(log) / 2
 
-	// The node sells nothing, but an engine needs a payment method. Left to itself, it would choose the sandbox and warn that seats
-	// are free. Naming the sandbox here avoids that warning.
-	payments := map[string]payment.Provider{"sandbox": payment.NewSandbox(0)}
-	config := engine.Config{Dir: filepath.Join(dir, "node"), Groups: 1, Logger: log, Payments: payments}
+	config := engine.Config{Dir: filepath.Join(dir, "node"), Groups: 1, Logger: log}
 	if err := n.Open(ctx, config); err != nil {
 		return nil, server.InFlags(err)
 	}

@@ -53,7 +53,8 @@ func withQueue(next, node http.Handler, g *gate.Gate) http.Handler {
 			return
 		}
 
-		// The node sees the visitor's own address, and no credential but a guest's token, which identifies an anonymous visitor.
+		// The node sees the visitor's own address, and no credential but a guest's token, which identifies an anonymous visitor. Port 0
+		// tells the node that the address is not that of a connection, so no visitor counts as a local caller.
 		r = r.Clone(r.Context())
 		hidden := g.HidesVisitor(r)
 		r.RemoteAddr = netip.AddrPortFrom(g.VisitorAddress(r), 0).String()

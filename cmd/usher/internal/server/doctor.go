@@ -26,6 +26,7 @@ type DoctorSettings struct {
 	TrustedProxies int  // how many networks --trusted-proxy names
 
 	Payments      []string // names of the methods
+	LocalSandbox  bool     // only local callers may pay with the sandbox
 	StripeTestKey bool
 	Unsigned      []string // methods whose provider webhooks have no signing secret
 

@@ -19,7 +19,7 @@ import (
 const endsSoon = 14 * 24 * time.Hour
 
 // checkSomeKey checks that an active API key exists. Without any key, a node that other machines can reach refuses all API calls,
-// unless --trust-callers is on. Any other node without a key trusts every caller.
+// unless --trust-callers is on. Any other node without a key trusts its local callers.
 func checkSomeKey(f *nodeFacts) transport.Finding {
 	const id = "keys"
 	makeOne := f.makeAdmin()
@@ -28,6 +28,8 @@ func checkSomeKey(f *nodeFacts) transport.Finding {
 		return cannotTell(id, fmt.Sprintf("The keys could not be read: %v", f.Unknown[id]), "")
 	case len(f.Keys) == 0 && f.Public && !f.TrustCallers:
 		return mustDo(id, "There is no key yet, so the node serves only health checks.", makeOne)
+	case len(f.Keys) == 0 && !f.TrustCallers:
+		return mustDo(id, "There is no key, so every caller on this machine may do everything.", makeOne)
 	case len(f.Keys) == 0:
 		return mustDo(id, "There is no key, so every caller may do everything.", makeOne)
 	case len(f.active()) == 0:

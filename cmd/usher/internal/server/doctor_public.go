@@ -104,11 +104,8 @@ func checkPeople(f *nodeFacts) transport.Finding {
 // checkOperationsListener checks who can reach the operations listener, the plain HTTP port for backups and cluster administration.
 func checkOperationsListener(f *nodeFacts) transport.Finding {
 	const id, advice = "operations_listener", "Start the node without --admin-listen, which keeps the listener on this machine. Give --monitor-listen for probes and metrics."
-	switch {
-	case !f.OpenOperations:
+	if !f.OpenOperations {
 		return checkPassed(id, "Only this machine reaches the operations listener.")
-	case len(f.Keys) == 0:
-		return mustDo(id, "Other machines can reach the operations listener, and there are no keys: anyone can download all data and change the cluster.", advice)
 	}
 	return shouldDo(id, "Other machines can reach the operations listener. They need an admin key, but send it over HTTP, where it can be read in transit.", advice)
 }
@@ -119,6 +116,9 @@ func checkPayments(f *nodeFacts) transport.Finding {
 		advice := "Start the node with --payments stripe, or --payments external, without sandbox."
 		if slices.Contains(f.Payments, "cash") || slices.Contains(f.Payments, "card") {
 			advice += " To keep selling at a counter, list cash and card too: --payments stripe,cash,card."
+		}
+		if f.LocalSandbox {
+			return mustDo(id, "No payment method is named, so buyers cannot pay online.", advice)
 		}
 		return mustDo(id, "The payment method sandbox is on: buyers who choose it get seats for free.", advice)
 	}

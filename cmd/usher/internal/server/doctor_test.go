@@ -100,7 +100,7 @@ func TestWhatIsOpen(t *testing.T) {
 		"open without keys": {func(f *nodeFacts) {
 			f.Keys = nil
 			f.Public = false
-		}, "keys", mustNot, "every caller may do everything"},
+		}, "keys", mustNot, "on this machine may do everything"},
 		"all keys ended": {func(f *nodeFacts) { f.Keys[0].Status, f.Keys[1].Status = access.Expired, access.Revoked }, "keys", mustNot, "expired or revoked"},
 		"keys cannot be read": {func(f *nodeFacts) {
 			f.Keys = nil
@@ -114,13 +114,17 @@ func TestWhatIsOpen(t *testing.T) {
 			f.TrustCallers = true
 			f.Keyless = 17
 		}, "trust_callers", mustNot, "17 calls without a key came"},
-		"no more without a key":   {func(f *nodeFacts) { f.TrustCallers = true }, "trust_callers", mustNot, "None came to this node since 2030-04-21 12:00 UTC"},
-		"a key ends":              {func(f *nodeFacts) { f.Keys[0].ExpiresAt = now.Add(13 * day) }, "ending_keys", open, "web (shop)"},
-		"a key never ends":        {func(f *nodeFacts) { f.Keys[0].ExpiresAt = time.Time{} }, "endless_keys", open, "web (shop)"},
-		"a key is not used":       {func(f *nodeFacts) { f.Keys[0].LastUsedAt = time.Time{} }, "unused_keys", unknown, "may have been on others"},
-		"a node that just began":  {func(f *nodeFacts) { f.Started = now.Add(-time.Hour) }, "unused_keys", unknown, "has run for a week"},
-		"the sandbox":             {func(f *nodeFacts) { f.Payments = []string{"stripe", "sandbox"} }, "sandbox", mustNot, "for free"},
-		"the default payments":    {func(f *nodeFacts) { f.Payments = []string{"card", "cash", "sandbox"} }, "sandbox", mustNot, "stripe,cash,card"},
+		"no more without a key":  {func(f *nodeFacts) { f.TrustCallers = true }, "trust_callers", mustNot, "None came to this node since 2030-04-21 12:00 UTC"},
+		"a key ends":             {func(f *nodeFacts) { f.Keys[0].ExpiresAt = now.Add(13 * day) }, "ending_keys", open, "web (shop)"},
+		"a key never ends":       {func(f *nodeFacts) { f.Keys[0].ExpiresAt = time.Time{} }, "endless_keys", open, "web (shop)"},
+		"a key is not used":      {func(f *nodeFacts) { f.Keys[0].LastUsedAt = time.Time{} }, "unused_keys", unknown, "may have been on others"},
+		"a node that just began": {func(f *nodeFacts) { f.Started = now.Add(-time.Hour) }, "unused_keys", unknown, "has run for a week"},
+		"the sandbox":            {func(f *nodeFacts) { f.Payments = []string{"stripe", "sandbox"} }, "sandbox", mustNot, "for free"},
+		"the default payments":   {func(f *nodeFacts) { f.Payments = []string{"card", "cash", "sandbox"} }, "sandbox", mustNot, "stripe,cash,card"},
+		"a local sandbox": {func(f *nodeFacts) {
+			f.Payments = []string{"sandbox"}
+			f.LocalSandbox = true
+		}, "sandbox", mustNot, "cannot pay"},
 		"the mail server is down": {func(f *nodeFacts) { f.Mail.Err = broken }, "mail", mustNot, "broken"},
 		"mail goes into files":    {func(f *nodeFacts) { f.Mail.Dir = "outgoing" }, "mail", mustNot, "outgoing"},
 		"links to loopback":       {func(f *nodeFacts) { f.Mail.PublicURL = "https://[::1]:8443" }, "mail_links", mustNot, "--public-url"},
@@ -234,7 +238,7 @@ func TestOrder(t *testing.T) {
 			got = append(got, found.Check)
 		}
 	}
-	if want := []string{"keys", "sandbox", "operations_listener", "backup", "cluster"}; !slices.Equal(got, want) {
+	if want := []string{"keys", "sandbox", "backup", "operations_listener", "cluster"}; !slices.Equal(got, want) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

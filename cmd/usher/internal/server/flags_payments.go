@@ -38,7 +38,7 @@ const (
 // PaymentFlags set the payment methods and the webhooks. Secrets come only from files, because
 // every user of the machine can see command lines.
 type PaymentFlags struct {
-	Payments                  []string      `placeholder:"NAME" help:"Payment methods, separated by commas: sandbox (charges nothing), external (the shop collects the payment), cash and card (at a counter), stripe. Default: sandbox,cash,card. If you name any, the others are off."`
+	Payments                  []string      `placeholder:"NAME" help:"Payment methods, separated by commas: sandbox (charges nothing), external (the shop collects the payment), cash and card (at a counter), stripe. Default: cash, card, and sandbox for direct callers on this machine. If you name any, the others are off."`
 	PaymentGrace              time.Duration `default:"30s" placeholder:"D" help:"How long a hold is kept after it expires while its payment is in progress (30s), at most 1h; 0: not at all."`
 	StripeKeyFile             string        `placeholder:"FILE" help:"File with Stripe's secret key, sk_… or rk_…. It is read again when it changes, like all secret files."`
 	StripePublishableKey      string        `placeholder:"KEY" help:"Stripe's publishable key, pk_…. With it, buyers pay by card on Usher's own page; without, in the sandbox."`
@@ -72,6 +72,7 @@ func (f *PaymentFlags) Fill(cfg *engine.Config, secrets *Secrets) (err error) {
 	if err != nil {
 		return err
 	}
+	cfg.LocalSandbox = len(f.Payments) == 0
 	cfg.WebhookNetworks, err = networks("--webhook-network", f.WebhookNetwork, "that lets every organizer send requests to every private address")
 	if err != nil {
 		return err

@@ -21,7 +21,7 @@ test('an admin sees the checks, the nodes with their gateways, and the backups',
   await createEvent(server);
   const admin = await Person.arrive(t, server);
   await admin.inspectLoadingAndFailed('operations-checks', '/operations', /admin\/doctor/);
-  await admin.sees(/The payment method sandbox is on/);
+  await admin.sees(/No payment method is named/);
   await admin.sees(/^Hamlet/); // nobody can buy it
   await admin.inspect('operations-checks');
   await until('the first snapshots', async () => (await server.call('GET', '/v1/admin/backup/status')).restorable);

@@ -26,6 +26,8 @@ type Client struct {
 	Foreign bool
 	// Socket says that the credentials are those of a websocket, which can outlive them.
 	Socket bool
+	// Local says that the caller has reached the gateway directly from the gateway's machine. It counts only if the gateway is local too.
+	Local bool
 	// Host and Header are those of the caller's request. They are sent only if an application authenticates callers itself, and so
 	// may need any header ([Policy.OwnAuth]).
 	Host   string
@@ -35,7 +37,7 @@ type Client struct {
 // Encode returns the form in which a client is sent: its flags, its length-prefixed fields, and then its headers.
 func (c *Client) Encode() string {
 	var buffer [512]byte
-	to := append(buffer[:0], flags(c.Foreign, c.Socket))
+	to := append(buffer[:0], flags(c.Foreign, c.Socket, c.Local))
 	to = appendText(to, c.Authorization)
 	to = appendText(to, c.Origin)
 	to = appendText(to, c.Address.AsSlice())
@@ -47,7 +49,7 @@ func (c *Client) Encode() string {
 // DecodeClient reads the result of Encode.
 func DecodeClient(encoded string) (c Client, _ error) {
 	r := reader[string]{rest: encoded}
-	r.flags(&c.Foreign, &c.Socket)
+	r.flags(&c.Foreign, &c.Socket, &c.Local)
 	c.Authorization, c.Origin = r.text(), r.text()
 	c.Address, _ = netip.AddrFromSlice([]byte(r.text()))
 	c.Host = r.text()

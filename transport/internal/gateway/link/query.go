@@ -42,6 +42,9 @@ type Policy struct {
 	Trusting bool // callers without a key may do everything
 	OwnAuth  bool // an application authenticates callers, by any of their headers
 
+	OnlyLocal    bool `json:",omitempty"` // Trusting holds only for local callers
+	LocalSandbox bool `json:",omitempty"` // only local callers may pay with the sandbox
+
 	Origins     map[string][]string // the venues that allow each origin
 	InvalidKeys map[string]string   // for each of PolicyRequest.KeyIDs that is no longer valid, the reason
 

@@ -20,15 +20,15 @@ import (
 type query func(context.Context, []byte) ([]byte, error)
 
 // queries returns all that a gateway may ask with its own key, by name.
-func (s *Server) queries(seats mirror.SeatSource) map[string]query {
+func (s *Server) queries(seats mirror.SeatSource, callers Callers) map[string]query {
 	all := map[string]query{}
 	define(all, link.GetPolicy, func(ctx context.Context, r link.PolicyRequest) (link.Policy, error) {
-		p, err := s.Callers.Policy(ctx, r)
+		p, err := callers.Policy(ctx, r)
 		p.Packed = true
 		return p, err
 	})
 	define(all, link.Identify, func(ctx context.Context, client []byte) (engine.Caller, error) {
-		caller, err := s.Callers.OfSocket(ctx, string(client))
+		caller, err := callers.OfSocket(ctx, string(client))
 		caller.Name = "" // the gateway replaces it
 		return caller, err
 	})

@@ -47,9 +47,8 @@ type Callers interface {
 type Config struct {
 	Pipeline *dispatch.Pipeline
 	Live     *live.Server // serves the subscriptions that gateways send through tunnels
-	Callers  Callers
 	// Batches serves the calls of one message together. If it is nil, each call is served on its own. It is nil if the engine does not
-	// support batches, or if Callers may block even with a cancelled context: no call in a batch may block.
+	// support batches, or if a link's Callers may block even with a cancelled context: no call in a batch may block.
 	Batches *api.API
 	Backend *backend.Backend
 	// Lines serves the waiting rooms, and CatchUp waits until this server shows all acknowledged writes. Only a gateway sets them. On
@@ -85,8 +84,9 @@ func New(c Config) *Server {
 	return s
 }
 
-// Open upgrades a gateway's request to a link. allowed is called for each message, and the link ends when it returns an error.
-func (s *Server) Open(w http.ResponseWriter, r *http.Request, allowed func() error) error {
+// Open upgrades a gateway's request to a link, whose clients callers authenticates. allowed is called for each message, and the link
+// ends when it returns an error.
+func (s *Server) Open(w http.ResponseWriter, r *http.Request, callers Callers, allowed func() error) error {
 	if !websocket.IsWebSocketUpgrade(r) || !slices.Contains(websocket.Subprotocols(r), link.Protocol) {
 		w.Header().Set("Upgrade", "websocket")
 		w.Header().Set("Connection", "Upgrade")
@@ -123,7 +123,7 @@ func (s *Server) Open(w http.ResponseWriter, r *http.Request, allowed func() err
 		const stillConnected = false
 		defer s.list(gateway, stillConnected)
 		address := ws.RemoteAddr()
-		why := s.serve(link.New(ws), allowed)
+		why := s.serve(link.New(ws), callers, allowed)
 		s.Log.Debug("the link of a gateway has ended", "address", address, "error", why)
 	})
 	return nil

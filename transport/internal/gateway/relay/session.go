@@ -29,6 +29,7 @@ var errFull = &problem.Problem{Kind: problem.Overloaded, Detail: fmt.Sprintf("th
 // supplies the configuration, such as Batches and Drain, and the context stopping.
 type session struct {
 	*Server
+	Callers Callers
 	conn    *link.Conn
 	ctx     context.Context  // ends with the link
 	queries map[string]query // by name
@@ -42,10 +43,10 @@ type session struct {
 }
 
 // serve serves one link until it ends, and returns why it has ended. allowed is called for each message, and an error ends the link.
-func (s *Server) serve(conn *link.Conn, allowed func() error) error {
+func (s *Server) serve(conn *link.Conn, callers Callers, allowed func() error) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	seats := mirror.NewSeatSource(s.Backend, s.Tick) // serves the gateway's copy of the seats
-	l := &session{Server: s, conn: conn, ctx: ctx, queries: s.queries(seats), cancels: map[uint64]context.CancelFunc{}, tunnels: map[uint64]*tunnel{}}
+	l := &session{Server: s, Callers: callers, conn: conn, ctx: ctx, queries: s.queries(seats, callers), cancels: map[uint64]context.CancelFunc{}, tunnels: map[uint64]*tunnel{}}
 	defer seats.Close()
 	defer l.working.Wait()
 	defer cancel()

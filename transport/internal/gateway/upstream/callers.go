@@ -124,13 +124,15 @@ var visitor = &access.Identity{Role: access.Nobody}
 
 // Presume returns the identity by which the gateway rate-limits a bearer token, without asking a node for each call. For the secret
 // of an API key, that is the key's identity. For a trusted caller it is nil, and for anybody else a visitor. token may be "".
-func (u *Upstream) Presume(ctx context.Context, token string) *access.Identity {
+func (u *Upstream) Presume(ctx context.Context, token string, from engine.Locality) *access.Identity {
 	if !u.reached.Load() {
 		_, _ = u.current(ctx) // for the first policy
 	}
+	policy := u.Policy()
+	isTrusted := policy.Trusting && (from == engine.LocalCaller || !policy.OnlyLocal)
 	switch {
-	// The cluster trusts callers without an API key, and the token does not have the form of one of Usher's credentials.
-	case u.Policy().Trusting && !access.IsOurs(token):
+	// The cluster trusts this caller without an API key, and the token does not have the form of one of Usher's credentials.
+	case isTrusted && !access.IsOurs(token):
 		return nil
 	case !access.IsSecret(token):
 		return visitor

@@ -140,10 +140,12 @@ func (f *Forwarder) shared(r *dispatch.Request) (dispatch.Response, error) {
 	return entry.responseTo(r), nil
 }
 
-// maySeeMore reports whether a caller's credentials may show it more of an event than a visitor sees.
+// maySeeMore reports whether a caller may see more of an event than a visitor sees.
 func (f *Forwarder) maySeeMore(r *dispatch.Request) bool {
 	client, _ := f.clientOf(r)
-	return f.Mirrors.Upstream.Policy().OwnAuth || !access.SeesOnlyPublic(request.BearerToken(client.Authorization))
+	policy := f.Mirrors.Upstream.Policy()
+	isTrustedAsLocal := policy.OnlyLocal && client.Local
+	return policy.OwnAuth || isTrustedAsLocal || !access.SeesOnlyPublic(request.BearerToken(client.Authorization))
 }
 
 // changePolicy forwards a change of keys or origins. It then refreshes the policy, the gateway's knowledge of both, so that the

@@ -39,6 +39,7 @@ export function payForm(element, words) {
   if (element.pay) return ownForm(element, words);
   const method = methodOf(element);
   if (method === 'sandbox') return sandboxForm(words);
+  if (method === 'none') return freeForm(words);
   if (method === 'stripe' && hasStripeKey(element)) return new StripeForm(element, words);
   return brokenForm(words, method === 'stripe' ? 'payment="stripe" needs stripe-key with the publishable key, pk_…' : `payment="${element.payment}" is neither sandbox nor stripe. For a custom payment method, set the pay property`);
 }
@@ -59,6 +60,17 @@ function sandboxForm(words) {
   return {
     element: h('div.pay', {}, h('label', { for: 'payment' }, words.text('sandbox.label')), select, h('small', {}, words.text('sandbox.hint'))),
     collect: () => /** @type {Payment} */ ({ method: 'sandbox', ...(select.value !== 'succeed' && { outcome: select.value }), ...(select.value === 'late' && { delay_ms: SLOW_CARD }) }),
+  };
+}
+
+/** Books only what is free, for which Usher accepts the sandbox from anybody. @returns {PayForm} */
+function freeForm(words) {
+  return {
+    element: h('div'),
+    collect(hold) {
+      if (hold.amount?.amount > 0) throw new Error(words.text('payment.unavailable'));
+      return { method: 'sandbox' };
+    },
   };
 }
 

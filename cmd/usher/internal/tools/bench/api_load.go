@@ -215,7 +215,7 @@ func (h httpCaller) call(l *apiLoad, c net.Conn, w worker) error {
 // appendPost appends an HTTP/1.1 POST request with a JSON body.
 func appendPost(to []byte, path, headers string, body []byte) []byte {
 	to = append(append(to, "POST "...), path...)
-	to = append(append(to, " HTTP/1.1\r\nHost: usher\r\n"...), headers...)
+	to = append(append(to, " HTTP/1.1\r\nHost: localhost\r\n"...), headers...)
 	to = append(to, "Content-Type: application/json\r\nContent-Length: "...)
 	to = strconv.AppendInt(to, int64(len(body)), 10)
 	return append(append(to, "\r\n\r\n"...), body...)
@@ -370,7 +370,7 @@ func (s socketCaller) call(l *apiLoad, c net.Conn, w worker) error {
 
 // openWebsocket upgrades the connection to a websocket.
 func (l *apiLoad) openWebsocket(c net.Conn, in *bufio.Reader) error {
-	request := "GET /v1/live HTTP/1.1\r\nHost: usher\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n" + l.headers +
+	request := "GET /v1/live HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n" + l.headers +
 		"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n"
 	if _, err := io.WriteString(c, request); err != nil {
 		return err

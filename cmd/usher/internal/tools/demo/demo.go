@@ -163,7 +163,7 @@ func (d *demo) openCluster(dir string, t *cli.Term) (err error) {
 		Log: slog.New(slog.NewTextHandler(t.Err, &slog.HandlerOptions{Level: slog.LevelError})),
 		// The engines get no logger: the reason why one halts is returned as its error, and Raft's
 		// messages about elections do not help those who watch a demo.
-		Engine: engine.Config{Mail: sent, Payments: map[string]payment.Provider{demoMethod: payment.NewSandbox(sandboxPayments)}},
+		Engine: engine.Config{Mail: sent, LocalSandbox: true, Payments: map[string]payment.Provider{demoMethod: payment.NewSandbox(sandboxPayments)}},
 		Configure: func(n *server.Node, nodeDir string) {
 			n.NoConsole = true // in favor of the one with a link back to the demo
 			n.Config = transport.Config{
@@ -180,7 +180,7 @@ func (d *demo) openCluster(dir string, t *cli.Term) (err error) {
 // checkup returns the checks of usher doctor, which the console shows under Operations.
 func (d *demo) checkup(n *server.Node, dir string) func(context.Context) transport.Checkup {
 	started := time.Now()
-	settings := server.DoctorSettings{Payments: []string{demoMethod}, PeersInsecure: true, DataDir: dir}
+	settings := server.DoctorSettings{Payments: []string{demoMethod}, LocalSandbox: true, PeersInsecure: true, DataDir: dir}
 	if d.operators != nil {
 		local, _ := server.IsLoopback(d.operators.Addr().String()) // the address of a listener is valid
 		settings.OpenOperations = !local
@@ -199,7 +199,7 @@ func (d *demo) run(interrupted context.Context) error {
 	mux := http.NewServeMux()
 	mux.Handle("/", d.cluster.Handler())
 	mux.Handle(panelPath, d.panelHandler())
-	running.Go(func() error { return d.cluster.Serve(serving, d.public, mux) })
+	running.Go(func() error { return d.cluster.Serve(serving, d.public, onlyLocal(mux)) })
 	if d.operators != nil {
 		running.Go(func() error { return d.cluster.Serve(serving, d.operators, d.cluster.OpsHandler()) })
 	}

@@ -7,13 +7,12 @@ import (
 	"errors"
 	"io/fs"
 	"math"
-	"net"
 	"net/http"
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/server"
+	"github.com/usherhq/usher/transport"
 )
 
 // This file serves the engine panel of usher demo, on which a visitor starts a simulated on-sale (a rush), breaks nodes and audits
@@ -72,28 +71,25 @@ func startVisitorsRush(ctx context.Context, c *controls, r *http.Request) error 
 	return nil
 }
 
-// onlyOwnPages refuses requests from other websites that the visitor has open, so that they cannot press the panel's buttons. That
-// includes a website whose domain name resolves to this machine (DNS rebinding).
+// onlyOwnPages refuses requests from other websites that the visitor has open, so that they cannot press the panel's buttons.
 func onlyOwnPages(h http.Handler) http.Handler {
 	sameOrigin := http.NewCrossOriginProtection().Handler(h)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "no-store")
 		w.Header().Set("X-Content-Type-Options", "nosniff")
-		if r.Method == http.MethodPost && !namesLoopback(r.Host) {
-			writeMessage(w, http.StatusForbidden, errors.New("the controls work only at a loopback address, such as 127.0.0.1"))
-			return
-		}
 		sameOrigin.ServeHTTP(w, r)
 	})
 }
 
-// namesLoopback reports whether a Host header has a loopback address or localhost.
-func namesLoopback(host string) bool {
-	if _, _, err := net.SplitHostPort(host); err != nil {
-		host += ":80"
-	}
-	local, err := server.IsLoopback(host)
-	return err == nil && local
+// onlyLocal keeps strangers from the whole demo, because no key guards its panel or the mail in its inbox.
+func onlyLocal(h http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !transport.IsLocal(r) {
+			writeMessage(w, http.StatusForbidden, errors.New("the demo serves only direct callers on its own machine: open it at 127.0.0.1, without a proxy"))
+			return
+		}
+		h.ServeHTTP(w, r)
+	})
 }
 
 func (d *demo) serveState(w http.ResponseWriter, r *http.Request) {

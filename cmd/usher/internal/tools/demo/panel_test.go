@@ -19,9 +19,10 @@ func TestControlsAreForTheDemosOwnPage(t *testing.T) {
 		{"rebound.example:8080", "same-origin", http.StatusForbidden},
 	} {
 		r := httptest.NewRequest(http.MethodPost, "http://"+c.host+"/demo/nodes/leader/stop", nil)
+		r.RemoteAddr = "127.0.0.1:50000"
 		r.Header.Set("Sec-Fetch-Site", c.site)
 		w := httptest.NewRecorder()
-		new(demo).panelHandler().ServeHTTP(w, r)
+		onlyLocal(new(demo).panelHandler()).ServeHTTP(w, r)
 		if w.Code != c.want {
 			t.Errorf("%+v: got %d", c, w.Code)
 		}
