@@ -41,7 +41,7 @@ func TestEverySettingHasItsFlag(t *testing.T) {
 	}
 	flags := regexp.MustCompile(`--[a-z-]+`).FindAllString(help.String(), -1)
 	byProgram := []string{ // what usher serve sets itself, or leaves at its default
-		"Replicas", "Assembling", "Logger", "Registerer", "TracerProvider", "Clock", "Admission", "MaxInFlight", "Router", "HeatOff",
+		"Replicas", "Assembling", "Logger", "Registerer", "TracerProvider", "Clock", "Admission", "MaxInFlight", "Router", "HeatOff", "LocalSandbox",
 		"Cluster.Listener", "Cluster.API",
 	}
 	check := func(of reflect.Type, prefix string) {

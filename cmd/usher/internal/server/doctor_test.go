@@ -238,7 +238,7 @@ func TestOrder(t *testing.T) {
 			got = append(got, found.Check)
 		}
 	}
-	if want := []string{"keys", "sandbox", "backup", "operations_listener", "cluster"}; !slices.Equal(got, want) {
+	if want := []string{"keys", "sandbox", "operations_listener", "backup", "cluster"}; !slices.Equal(got, want) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
