@@ -25,7 +25,7 @@ func ClientAddr(r *http.Request, trusted []netip.Prefix) (addr netip.Addr, known
 // ClientAddrOfPeer does the same as ClientAddr, for a request that net/http has not read. header returns the values of a header.
 func ClientAddrOfPeer(peer net.Addr, header func(name string) []string, trusted []netip.Prefix) (addr netip.Addr, known bool) {
 	addr = localhost
-	if tcp, ok := peer.(*net.TCPAddr); ok && tcp != nil {
+	if tcp, ok := peer.(*net.TCPAddr); ok && tcp != nil && tcp.IP != nil {
 		addr = plain(tcp.AddrPort().Addr())
 	} else if peer != nil { // an application's listener may have its own type of address
 		addr = peerAddr(peer.String())

@@ -97,7 +97,7 @@ func TestOf(t *testing.T) {
 		if got, known := ClientAddr(r, proxies); got.String() != c.want || known != c.known {
 			t.Errorf("%s %q: %v %v, want %v %v", c.peer, c.headers, got, known, c.want, c.known)
 		}
-		for _, peer := range []net.Addr{tcpPeer(r), peerName(c.peer)} {
+		for _, peer := range []net.Addr{peerOf(c.peer), peerName(c.peer)} {
 			if got, known := ClientAddrOfPeer(peer, r.Header.Values, proxies); got.String() != c.want || known != c.known {
 				t.Errorf("%T %s %q: %v %v, want %v %v", peer, c.peer, c.headers, got, known, c.want, c.known)
 			}
