@@ -30,7 +30,7 @@ type suite struct {
 }
 
 var suites = []suite{
-	{"seats", "model/seats", "ShardFromSeeds|BuyersAgainstModel|SearchesOfRandomCharts|Replicas", 200, 1},
+	{"seats", "model/seats", "ShardFromSeeds|BuyersAgainstModel|GuestsAgainstModel|SearchesOfRandomCharts|Replicas", 200, 1},
 	{"bundles", "model/seats", "GroupsFromSeeds", 160, 10},
 	{"boxoffice", "model/boxoffice", "OfficeFromSeeds", 200, 20},
 	{"rooms", "model/rooms", "RoomsFromSeeds", 100, 5},
