@@ -133,6 +133,7 @@ func TestMapHandlerServesOnlyMaps(t *testing.T) {
 			for _, path := range []string{"/v1/bookings?event_id=" + testEventID, hold.location(), "/v1/relay", "/docs/"} {
 				maps.get(path, headers...).fails(404, "not_found")
 			}
+			maps.get("/v1/events/"+hidden, headers...).fails(404, "unknown_event")
 			maps.patch(testEvent, `{"name":"a"}`, headers...).fails(404, "not_found")
 			maps.post("/v1/batch", `{"calls":[`+frameOf(1, "GET", testEvent, "")+`]}`, headers...).fails(404, "not_found")
 
@@ -149,9 +150,7 @@ func TestMapHandlerServesOnlyMaps(t *testing.T) {
 			socket.response(6, "snapshot")
 		}
 		checkMaps()
-		admin := h.keyOf(access.Admin)
-		checkMaps(admin)
-		maps.get("/v1/events/"+hidden, admin).fails(404, "unknown_event")
+		checkMaps(h.keyOf(access.Admin))
 	})
 }
 
