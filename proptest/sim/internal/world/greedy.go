@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/guest"
 )
 
@@ -59,11 +61,46 @@ func runGreedyNetwork() {
 			inLobby += entries
 		})
 	}
+	guests.Go(runHoarder)
 	guests.Wait()
 	if held > greedyPlaces || inLobby != greedyEntries {
 		fail("network share", "one network holds %d places, and has %d entries in the lobby", held, inLobby)
 	}
 	count("network share kept")
+}
+
+// runHoarder lets one guest claim all of a small club, bit by bit and at random nodes. The guest must get exactly a tenth.
+func runHoarder() {
+	const capacity, claims = 300, 6
+	club := enginetest.Chart(enginetest.Layout{Areas: []chart.Area{{AreaID: "lawn", Name: "Lawn", Category: "standing", Capacity: capacity}}})
+	mustCall("put the club's chart", func(ctx context.Context, e *engine.Engine) (engine.ChartInfo, error) {
+		info, _, err := e.PutChart(ctx, "club", club)
+		return info, err
+	})
+	event := createUnaudited(engine.EventSpec{
+		VenueID: "hoarded", EventDate: "2099-12-30", ChartID: "club", IdempotencyKey: "hoarded-club", GuestCheckout: true, HoldSeconds: 3600,
+	})
+	token, _ := mustCall("the hoarder gets a token", func(ctx context.Context, e *engine.Engine) (guest.Token, error) {
+		return e.GuestToken(ctx, guest.Request{EventID: event})
+	})
+
+	held := 0
+	for i := range claims {
+		time.Sleep(rand.N(script.Length / claims))
+		r := engine.HoldRequest{
+			EventID: event, HolderID: token.HolderID, IdempotencyKey: fmt.Sprint("claim-", i), Areas: []engine.AreaRequest{{AreaID: "lawn", Quantity: greedyParty}},
+		}
+		_, _, err := call("the hoarder claims", fromGreedyAddress(token, func(ctx context.Context, e *engine.Engine) (engine.Hold, error) {
+			return e.Hold(ctx, r)
+		}))
+		expect("the hoarder claims", err, engine.ErrLimitExceeded)
+		if err == nil {
+			held += greedyParty
+		}
+	}
+	if held != capacity/10 {
+		fail("guest limit", "one guest holds %d of %d places", held, capacity)
+	}
 }
 
 // claimGreedily returns how many places the guest was granted.
