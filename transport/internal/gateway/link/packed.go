@@ -18,7 +18,7 @@ const (
 	KindCaller   Kind = 31 // its result; see AppendCaller
 )
 
-// AppendCaller appends a caller without its Name, which a gateway replaces.
+// AppendCaller appends a caller without its Name and its Locality, which a gateway determines itself.
 func AppendCaller(to []byte, caller engine.Caller) []byte {
 	packer := Packer{Data: to}
 	callerFields(&packer, &caller)

@@ -11,6 +11,7 @@ import (
 func TestPackedCallersHaveEveryField(t *testing.T) {
 	for _, want := range []engine.Caller{testutil.Filled[engine.Caller](), engine.BuyerCaller("ann"), engine.BuyerCaller(""), {}} {
 		want.Name = ""
+		want.Locality = 0
 		payload := AppendCaller(nil, want)
 		if got, err := DecodeCaller(append(payload, "a later release's field"...)); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("got %+v %+v, %v\nwant %+v %+v", got, got.Identity, err, want, want.Identity)
