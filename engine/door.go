@@ -130,6 +130,9 @@ func (e *instance) checkIn(ctx context.Context, ref *catalog.Event, r *CheckinRe
 		if age := e.cfg.Clock.Wall().Sub(r.ScannedAt); age > maxScanAge || age < -maxScanLead {
 			return Checkin{}, input.Invalid("scanned_at", "must be within the last %d days: %s", maxScanAge/(24*time.Hour), ref.Settings.Format(r.ScannedAt))
 		}
+		if err := tickets.CheckPostponed(ref, r.ScannedAt); err != nil {
+			return Checkin{}, err
+		}
 		cmd.At = r.ScannedAt.UnixMilli()
 	}
 

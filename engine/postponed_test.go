@@ -71,3 +71,15 @@ func TestNewDateUndoesEarlierCheckins(t *testing.T) {
 		})
 	}
 }
+
+func TestLateOfflineScanKeepsAPostponedTicket(t *testing.T) {
+	t.Parallel()
+	e, clock := inApril(t)
+	id := must(e.CreateEvent(t.Context(), inBerlin("v", "2030-04-01")))(t).EventID
+	scan := engine.CheckinRequest{Ticket: book(t, e, hold(t, e, id, "A-1")).Tickets[0].TicketID, EventID: id, ScannedAt: clock.Wall()}
+	mustChange(t, e, id, func(s *engine.EventSpec) { s.EventDate = "2030-04-02" })
+	wantIs(t, "the scan of the former date", errOf(e.CheckIn(t.Context(), scan)), engine.ErrTicketForeign)
+	clock.Advance(24 * time.Hour)
+	scan.ScannedAt = clock.Wall()
+	must(e.CheckIn(t.Context(), scan))(t)
+}

@@ -3,6 +3,7 @@ package tickets
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
@@ -21,6 +22,17 @@ func CheckDay(ctx context.Context, ref *catalog.Event, at time.Time, keyHash [16
 		}
 		return fmt.Errorf("%w: %s (%s) is on another day. To admit to it, name it as event_id", ErrForeign, ref.ID, ref.Settings.Title())
 	})
+}
+
+// CheckPostponed returns ErrForeign if an offline scan was for the former date of an event that has been postponed since. The
+// postponement has undone the scans that it knew of, and a late one must not use the ticket up either.
+func CheckPostponed(ref *catalog.Event, at time.Time) error {
+	s := &ref.Settings
+	hasFirstDate := strings.HasPrefix(ref.ID, s.VenueID+":"+s.EventDate)
+	if hasFirstDate || isDayOf(ref, at) || !at.Before(s.StartOfDay()) {
+		return nil
+	}
+	return fmt.Errorf("%w: the scan is from before %s was postponed to %s", ErrForeign, ref.ID, s.When())
 }
 
 // onlyEventInScope returns the id of the one event to which the caller is limited, or "".
