@@ -24,12 +24,15 @@ func TestNewStartNamesTheEndsThatStay(t *testing.T) {
 	}
 }
 
-func TestNewDateNamesUsedTickets(t *testing.T) {
+func TestNewDateAdmitsUsedTicketsAgain(t *testing.T) {
 	h := newServer(t)
 	_, signed := h.tickets("ada", "s0", "s1")
-	h.post("/v1/checkins", `{"event_id":"`+testEventID+`","ticket":"`+signed[0]["ticket_id"].(string)+`"}`).is(201)
+	scan := `{"event_id":"` + testEventID + `","ticket":"` + signed[0]["ticket_id"].(string) + `"}`
+	h.post("/v1/checkins", scan).is(201)
 	h.patch(testEvent, `{"show_time":"20:30"}`).is(200).warns("warnings")
-	h.patch(testEvent, `{"event_date":"2030-06-01"}`).is(200).warns("warnings", "checkins|1 ticket")
+	h.post("/v1/checkins", scan).fails(409, "already_checked_in")
+	h.patch(testEvent, `{"event_date":"2030-06-01"}`).is(200).warns("warnings")
+	h.post("/v1/checkins", scan).is(201)
 }
 
 func TestTimeZoneIsCorrected(t *testing.T) {
