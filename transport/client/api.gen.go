@@ -711,6 +711,7 @@ const (
 // Defines values for PlaceReason.
 const (
 	PlaceReasonBooked       PlaceReason = "booked"
+	PlaceReasonForgotten    PlaceReason = "forgotten"
 	PlaceReasonGuarantee    PlaceReason = "guarantee"
 	PlaceReasonLeft         PlaceReason = "left"
 	PlaceReasonNetworkLimit PlaceReason = "network_limit"
@@ -2439,7 +2440,7 @@ type CheckinRequest struct {
 	// Door The name of the door.
 	Door string `json:"door,omitzero"`
 
-	// EventID The event that this door admits to. Tickets for other events are rejected. By default, any event is accepted, and a season pass is for that day.
+	// EventID The event that this door admits to. Tickets for other events are rejected. Without it, a ticket or a season pass admits only around the day of its event.
 	EventID string `json:"event_id,omitzero"`
 
 	// Exit The holder leaves.
@@ -2511,7 +2512,7 @@ type CodedVoucher struct {
 	Code    string   `json:"code,omitzero"`
 	Percent *float64 `json:"percent,omitempty"`
 
-	// Scope With `series`, `uses` and `tickets` count over all nights of the series that have the code, and a booking of several nights is one use. Defaults to `event`.
+	// Scope With `series`, `uses` and `tickets` count over all nights of the series that have the code, and a booking of several nights is one use. Defaults to `series` for a new voucher with such a limit in a change of several nights, and otherwise to `event`.
 	Scope         VoucherScope `json:"scope,omitzero"`
 	Tickets       int64        `json:"tickets,omitzero"`
 	TicketsPerUse int64        `json:"tickets_per_use,omitzero"`
@@ -2858,6 +2859,9 @@ type Draw struct {
 
 	// Entrants The number of people in the draw.
 	Entrants int64 `json:"entrants"`
+
+	// Entropy Random bytes that were added once the lobby had closed, in hexadecimal. Absent until the draw is complete, and in draws from before cluster version 19.
+	Entropy string `json:"entropy,omitzero"`
 
 	// Seed In hexadecimal. Secret until the draw is complete.
 	Seed string `json:"seed,omitzero"`
@@ -3219,9 +3223,14 @@ type EventChangeResale string
 // EventCopy All other fields are a merge patch on the source's settings. It can have any setting of a new event.
 type EventCopy struct {
 	// CopyBlocks Copies the blocks, and the seats and places of channels.
-	CopyBlocks           *bool          `json:"copy_blocks,omitempty"`
-	CopyVouchers         *bool          `json:"copy_vouchers,omitempty"`
-	EventDate            string         `json:"event_date"`
+	CopyBlocks *bool `json:"copy_blocks,omitempty"`
+
+	// CopyVouchers Vouchers for a single use are copied only if that use counts for a series that has both events.
+	CopyVouchers *bool  `json:"copy_vouchers,omitempty"`
+	EventDate    string `json:"event_date"`
+
+	// WithoutWaitingRoom Gives the copy no waiting room, neither the source's nor that of its series.
+	WithoutWaitingRoom   bool           `json:"without_waiting_room,omitzero"`
 	AdditionalProperties map[string]any `json:"-"`
 }
 
@@ -3348,7 +3357,7 @@ type EventSpec struct {
 	// PairCompanions Sells a companion seat only together with an accessible seat. Other claims get 409 `companion_needs_accessible`, except at the counter.
 	PairCompanions bool `json:"pair_companions,omitzero"`
 
-	// Prices Prices by chart category: `{"Stalls":{"amount":2500,"currency":"EUR"}}` is 25.00 EUR. An event has a single currency. A category without a price is free and produces a warning; set its price to 0 to avoid the warning. A price below the minimum charge of every payment method is rejected.
+	// Prices Prices by chart category: `{"Stalls":{"amount":2500,"currency":"EUR"}}` is 25.00 EUR. An event has a single currency. An event without any prices is free. Any other needs one for each category, which can be 0. A price below the minimum charge of every payment method is rejected.
 	Prices map[string]Money `json:"prices,omitzero"`
 
 	// Resale When buyers can list their tickets for resale.
@@ -3381,7 +3390,7 @@ type EventSpec struct {
 	// TicketTypes Prices by ticket type, then by category: `{"child":{"Stalls":{"amount":1200,"currency":"EUR"}}}`. Categories not listed fall back to `prices`, so `{"member":{}}` defines a type with the standard prices.
 	TicketTypes map[string]Prices `json:"ticket_types,omitzero"`
 
-	// Timezone The time zone of `event_date` and `show_time`, such as `Europe/Berlin`. See when clocks change.
+	// Timezone The time zone of `event_date` and `show_time`, such as `Europe/Berlin`. Defaults to that of the venue's other events, and is required if they differ. A venue's first event defaults to UTC. See when clocks change.
 	Timezone string `json:"timezone,omitzero"`
 
 	// Unpublished Hides the event from everybody without a key for it.
@@ -3393,8 +3402,11 @@ type EventSpec struct {
 	// Vouchers Discount codes: `{"SUMMER":{"percent":10,"uses":100}}`. Case and surrounding spaces are ignored. An event is returned without its codes: see the voucher list.
 	Vouchers map[string]Voucher `json:"vouchers,omitzero"`
 
-	// WaitingRoom Admits buyers a few at a time. Without a waiting room, everyone can buy at once.
+	// WaitingRoom Admits buyers a few at a time. Defaults to the room of the event's series, if it has one. Without a waiting room, everyone can buy at once.
 	WaitingRoom *WaitingRoom `json:"waiting_room,omitempty"`
+
+	// WithoutWaitingRoom Keeps the new event out of the waiting room of its series. It is not stored.
+	WithoutWaitingRoom bool `json:"without_waiting_room,omitzero"`
 }
 
 // EventSpecCancelOnDispute Cancels a booking as soon as a chargeback of it is `open`, or only once it is `lost`, unless one of the booking's events has begun. By default, its tickets stay valid.
@@ -3973,7 +3985,7 @@ type HoldStatus string
 
 // HoldChange The hold must keep at least one seat or place.
 type HoldChange struct {
-	// Areas All standing places that the hold is to have, with their ticket types.
+	// Areas All standing places that the hold is to have. An area without `ticket_types` keeps its types.
 	Areas []AreaRequest `json:"areas,omitzero"`
 
 	// Best Adds the best available seats. The search includes the seats that the change drops, so with an empty `seat_ids` it reseats the whole party.
@@ -3991,7 +4003,7 @@ type HoldChange struct {
 	// Reprice Takes the current prices, even if they have risen since the hold was made.
 	Reprice bool `json:"reprice,omitzero"`
 
-	// SeatIDs All seats that the hold is to have. Those that stay keep their ticket types.
+	// SeatIDs All seats that the hold is to have. Those that stay keep their ticket types, and new ones get the types of those that are dropped.
 	SeatIDs []string `json:"seat_ids,omitzero"`
 
 	// Seats Instead of `seat_ids`: all seats, each with the ticket type that it is to have.
@@ -4810,7 +4822,7 @@ type NewVouchers struct {
 	Items   []CodedVoucher `json:"items,omitzero"`
 	Percent *float64       `json:"percent,omitempty"`
 
-	// Scope With `series`, `uses` and `tickets` count over all nights of the series that have the code, and a booking of several nights is one use. Defaults to `event`.
+	// Scope With `series`, `uses` and `tickets` count over all nights of the series that have the code, and a booking of several nights is one use. Defaults to `series` for a new voucher with such a limit in a change of several nights, and otherwise to `event`.
 	Scope         VoucherScope `json:"scope,omitzero"`
 	Tickets       int64        `json:"tickets,omitzero"`
 	TicketsPerUse int64        `json:"tickets_per_use,omitzero"`
@@ -5330,7 +5342,7 @@ type PayoutRequestWith string
 // | `waiting` | is in line or, with the `reason` `network_limit`, is a deferred guest | `admitted`. A deferred guest first gets a place in the `lobby` or in line |
 // | `admitted` | may buy, using the `admission_token` | `left`, `expired` |
 // | `left` | is done. `reason` is `booked`, or `left` if the buyer gave up | can rejoin at the end of the line |
-// | `expired` | ran out of time. `reason` is `not_used` if the session never started, otherwise `timed_out`. With `not_eligible`, the event no longer sells to this guest | can rejoin at the end of the line |
+// | `expired` | ran out of time. `reason` is `not_used` if the session never started, otherwise `timed_out`. With `not_eligible`, the event no longer sells to this guest. With `forgotten`, the ticket ended long ago | can rejoin at the end of the line |
 type Place struct {
 	// AdmissionToken The token to send in the `Admission-Token` header. Only while `admitted`.
 	AdmissionToken string `json:"admission_token,omitzero"`
@@ -6872,7 +6884,7 @@ type SignInMailRequest struct {
 
 // SignInOptions defines model for SignInOptions.
 type SignInOptions struct {
-	// Keyless What callers without a key or a session may do. `everything`: the server has no keys, or has `--trust-callers`. `nothing`: it is closed until it has a key.
+	// Keyless What this caller may do without a key or a session. `everything`: the caller is local and the server has no keys, or the server has `--trust-callers`. `nothing`: it is closed until it has a key.
 	Keyless SignInOptionsKeyless `json:"keyless"`
 
 	// Mail True if staff can ask for a link by mail. Otherwise absent.
@@ -6885,7 +6897,7 @@ type SignInOptions struct {
 	Sessions bool `json:"sessions"`
 }
 
-// SignInOptionsKeyless What callers without a key or a session may do. `everything`: the server has no keys, or has `--trust-callers`. `nothing`: it is closed until it has a key.
+// SignInOptionsKeyless What this caller may do without a key or a session. `everything`: the caller is local and the server has no keys, or the server has `--trust-callers`. `nothing`: it is closed until it has a key.
 type SignInOptionsKeyless string
 
 // SignInRequest Has `link`, or `key`, or `code` and `state`.
@@ -7499,7 +7511,7 @@ type Voucher struct {
 	Amount  *Money   `json:"amount,omitempty"`
 	Percent *float64 `json:"percent,omitempty"`
 
-	// Scope With `series`, `uses` and `tickets` count over all nights of the series that have the code, and a booking of several nights is one use. Defaults to `event`.
+	// Scope With `series`, `uses` and `tickets` count over all nights of the series that have the code, and a booking of several nights is one use. Defaults to `series` for a new voucher with such a limit in a change of several nights, and otherwise to `event`.
 	Scope VoucherScope `json:"scope,omitzero"`
 
 	// Tickets How many tickets may have the voucher at once. A ticket is freed when its hold ends, or when it is cancelled or resold. A voucher discounts all tickets of a hold, so a claim for more than are left gets 409 `voucher_too_small`. Unlimited by default.
@@ -7515,7 +7527,7 @@ type Voucher struct {
 	ValidUntil string `json:"valid_until,omitzero"`
 }
 
-// VoucherScope With `series`, `uses` and `tickets` count over all nights of the series that have the code, and a booking of several nights is one use. Defaults to `event`.
+// VoucherScope With `series`, `uses` and `tickets` count over all nights of the series that have the code, and a booking of several nights is one use. Defaults to `series` for a new voucher with such a limit in a change of several nights, and otherwise to `event`.
 type VoucherScope string
 
 // VouchersResult defines model for VouchersResult.
@@ -7534,7 +7546,7 @@ type VouchersResultItems struct {
 	Code    string   `json:"code"`
 	Percent *float64 `json:"percent,omitempty"`
 
-	// Scope With `series`, `uses` and `tickets` count over all nights of the series that have the code, and a booking of several nights is one use. Defaults to `event`.
+	// Scope With `series`, `uses` and `tickets` count over all nights of the series that have the code, and a booking of several nights is one use. Defaults to `series` for a new voucher with such a limit in a change of several nights, and otherwise to `event`.
 	Scope VoucherScope `json:"scope,omitzero"`
 
 	// Tickets How many tickets may have the voucher. Absent if unlimited.
@@ -8032,6 +8044,9 @@ type PutChartParams struct {
 
 	// Headings Whether lines of text between the seats name the sections, in a spreadsheet without a section column. By default, they do.
 	Headings bool `form:"headings" json:"headings,omitzero"`
+
+	// AllowDuplicateSeats Accepts seats with different ids and the same section, row and number. Each of them is sold.
+	AllowDuplicateSeats bool `form:"allow_duplicate_seats" json:"allow_duplicate_seats,omitzero"`
 
 	// WithChart Adds the imported chart to the response, so that a page can draw the result of a dry run.
 	WithChart bool `form:"with_chart" json:"with_chart,omitzero"`
@@ -8947,6 +8962,14 @@ func (a *EventCopy) UnmarshalJSON(b []byte) error {
 		delete(object, "event_date")
 	}
 
+	if raw, found := object["without_waiting_room"]; found {
+		err = json.Unmarshal(raw, &a.WithoutWaitingRoom)
+		if err != nil {
+			return fmt.Errorf("error reading 'without_waiting_room': %w", err)
+		}
+		delete(object, "without_waiting_room")
+	}
+
 	if len(object) != 0 {
 		a.AdditionalProperties = make(map[string]any)
 		for fieldName, fieldBuf := range object {
@@ -8983,6 +9006,11 @@ func (a EventCopy) MarshalJSON() ([]byte, error) {
 	object["event_date"], err = json.Marshal(a.EventDate)
 	if err != nil {
 		return nil, fmt.Errorf("error marshaling 'event_date': %w", err)
+	}
+
+	object["without_waiting_room"], err = json.Marshal(a.WithoutWaitingRoom)
+	if err != nil {
+		return nil, fmt.Errorf("error marshaling 'without_waiting_room': %w", err)
 	}
 
 	for fieldName, field := range a.AdditionalProperties {

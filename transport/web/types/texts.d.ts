@@ -616,6 +616,7 @@ export type TextKey =
   | 'draw.after'
   | 'draw.commitment'
   | 'draw.seed'
+  | 'draw.entropy'
   | 'draw.entrant'
   | 'draw.place'
   | 'draw.entrants'

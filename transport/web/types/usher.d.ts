@@ -734,10 +734,7 @@ export interface components {
 			event_date: string;
 			/** The start time, such as `19:30`. It is part of the id, so a venue can have several events per day. Omit it for a hotel night. */
 			show_time?: string;
-			/**
-			 * The time zone of `event_date` and `show_time`, such as `Europe/Berlin`. See when clocks change.
-			 * @default UTC
-			 */
+			/** The time zone of `event_date` and `show_time`, such as `Europe/Berlin`. Defaults to that of the venue's other events, and is required if they differ. A venue's first event defaults to UTC. See when clocks change. */
 			timezone?: string;
 			/** Is appended to the id, as in `hall:2030-05-01:19:30_2`. A postponed or cancelled event keeps its id, so another event at its old date and time needs a suffix. */
 			id_suffix?: number;
@@ -763,7 +760,7 @@ export interface components {
 			 * @default 480
 			 */
 			hold_seconds?: number;
-			/** Prices by chart category: `{"Stalls":{"amount":2500,"currency":"EUR"}}` is 25.00 EUR. An event has a single currency. A category without a price is free and produces a warning; set its price to 0 to avoid the warning. A price below the minimum charge of every payment method is rejected. */
+			/** Prices by chart category: `{"Stalls":{"amount":2500,"currency":"EUR"}}` is 25.00 EUR. An event has a single currency. An event without any prices is free. Any other needs one for each category, which can be 0. A price below the minimum charge of every payment method is rejected. */
 			prices?: {
 				[key: string]: components["schemas"]["Money"];
 			};
@@ -854,8 +851,13 @@ export interface components {
 			channels?: {
 				[key: string]: components["schemas"]["Channel"];
 			};
-			/** Admits buyers a few at a time. Without a waiting room, everyone can buy at once. */
+			/** Admits buyers a few at a time. Defaults to the room of the event's series, if it has one. Without a waiting room, everyone can buy at once. */
 			waiting_room?: components["schemas"]["WaitingRoom"];
+			/**
+			 * Keeps the new event out of the waiting room of its series. It is not stored.
+			 * @default false
+			 */
+			without_waiting_room?: boolean;
 		};
 		/** The same settings as for a new event. `null` removes a setting. */
 		EventChange: {
@@ -1357,7 +1359,7 @@ export interface components {
 			chart_move?: components["schemas"]["ChartMovePreview"];
 		};
 		/**
-		 * With `series`, `uses` and `tickets` count over all nights of the series that have the code, and a booking of several nights is one use. Defaults to `event`.
+		 * With `series`, `uses` and `tickets` count over all nights of the series that have the code, and a booking of several nights is one use. Defaults to `series` for a new voucher with such a limit in a change of several nights, and otherwise to `event`.
 		 */
 		VoucherScope: "event" | "series";
 		/** What cancelling an event would do now. Sales and refunds that follow the preview change it. */
@@ -1620,8 +1622,16 @@ export interface components {
 			 * @default true
 			 */
 			copy_blocks?: boolean;
-			/** @default true */
+			/**
+			 * Vouchers for a single use are copied only if that use counts for a series that has both events.
+			 * @default true
+			 */
 			copy_vouchers?: boolean;
+			/**
+			 * Gives the copy no waiting room, neither the source's nor that of its series.
+			 * @default false
+			 */
+			without_waiting_room?: boolean;
 		} & {
 			[key: string]: unknown;
 		};
@@ -1853,13 +1863,13 @@ export interface components {
 		};
 		/** The hold must keep at least one seat or place. */
 		HoldChange: {
-			/** All seats that the hold is to have. Those that stay keep their ticket types. */
+			/** All seats that the hold is to have. Those that stay keep their ticket types, and new ones get the types of those that are dropped. */
 			seat_ids?: string[];
 			/** Instead of `seat_ids`: all seats, each with the ticket type that it is to have. */
 			seats?: components["schemas"]["SeatRequest"][];
 			/** Adds the best available seats. The search includes the seats that the change drops, so with an empty `seat_ids` it reseats the whole party. */
 			best?: components["schemas"]["BestRequest"];
-			/** All standing places that the hold is to have, with their ticket types. */
+			/** All standing places that the hold is to have. An area without `ticket_types` keeps its types. */
 			areas?: components["schemas"]["AreaRequest"][];
 			/** The code of a voucher. An empty string removes the hold's voucher. */
 			voucher?: string;
@@ -3041,7 +3051,7 @@ export interface components {
 			ticket: string;
 			/** The name of the door. */
 			door?: string;
-			/** The event that this door admits to. Tickets for other events are rejected. By default, any event is accepted, and a season pass is for that day. */
+			/** The event that this door admits to. Tickets for other events are rejected. Without it, a ticket or a season pass admits only around the day of its event. */
 			event_id?: string;
 			/**
 			 * The holder leaves.
@@ -3374,7 +3384,7 @@ export interface components {
 		 * | `waiting` | is in line or, with the `reason` `network_limit`, is a deferred guest | `admitted`. A deferred guest first gets a place in the `lobby` or in line |
 		 * | `admitted` | may buy, using the `admission_token` | `left`, `expired` |
 		 * | `left` | is done. `reason` is `booked`, or `left` if the buyer gave up | can rejoin at the end of the line |
-		 * | `expired` | ran out of time. `reason` is `not_used` if the session never started, otherwise `timed_out`. With `not_eligible`, the event no longer sells to this guest | can rejoin at the end of the line |
+		 * | `expired` | ran out of time. `reason` is `not_used` if the session never started, otherwise `timed_out`. With `not_eligible`, the event no longer sells to this guest. With `forgotten`, the ticket ended long ago | can rejoin at the end of the line |
 		 */
 		Place: {
 			/** The queue ticket, which the buyer must keep secret. */
@@ -3387,7 +3397,7 @@ export interface components {
 			/**
 			 * Why the state is `left` or `expired`, or why a guest is `waiting` without a position. With `guarantee`, the free places are kept for the buyers inside.
 			 */
-			reason?: "booked" | "left" | "not_used" | "timed_out" | "not_eligible" | "network_limit" | "guarantee";
+			reason?: "booked" | "left" | "not_used" | "timed_out" | "not_eligible" | "forgotten" | "network_limit" | "guarantee";
 			/** The buyer's lane. Absent for the general lane. */
 			tier?: string;
 			/** The channel in whose line the buyer waits. Absent in the general line. */
@@ -3866,6 +3876,8 @@ export interface components {
 			done: boolean;
 			/** In hexadecimal. Secret until the draw is complete. */
 			seed?: string;
+			/** Random bytes that were added once the lobby had closed, in hexadecimal. Absent until the draw is complete, and in draws from before cluster version 19. */
+			entropy?: string;
 			/** SHA-256 over all entrants, in hexadecimal. */
 			digest?: string;
 			/** The number of people in the draw. */
@@ -4294,7 +4306,7 @@ export interface components {
 			/** False if an application that embeds Usher authenticates the callers itself. */
 			sessions: boolean;
 			/**
-			 * What callers without a key or a session may do. `everything`: the server has no keys, or has `--trust-callers`. `nothing`: it is closed until it has a key.
+			 * What this caller may do without a key or a session. `everything`: the caller is local and the server has no keys, or the server has `--trust-callers`. `nothing`: it is closed until it has a key.
 			 */
 			keyless: "everything" | "public" | "nothing";
 			/** The identity provider's name. Absent if there is none. */
@@ -5123,6 +5135,8 @@ export interface operations {
 				split?: boolean;
 				/** Whether lines of text between the seats name the sections, in a spreadsheet without a section column. By default, they do. */
 				headings?: boolean;
+				/** Accepts seats with different ids and the same section, row and number. Each of them is sold. */
+				allow_duplicate_seats?: boolean;
 				/** Adds the imported chart to the response, so that a page can draw the result of a dry run. */
 				with_chart?: boolean;
 				/**
@@ -9457,7 +9471,8 @@ export declare class Usher {
 	 *
 	 *     await usher.createEvent({
 	 *       venue_id: 'metalist', event_date: '2030-05-01', show_time: '19:30', timezone: 'Europe/Kyiv',
-	 *       chart_id: 'metalist', prices: { premium: { amount: 12000, currency: 'EUR' } },
+	 *       chart_id: 'metalist',
+	 *       prices: { premium: { amount: 12000, currency: 'EUR' }, side: { amount: 6500, currency: 'EUR' }, end: { amount: 3000, currency: 'EUR' } },
 	 *     });
 	 *
 	 * @param {EventRequest} event
@@ -10054,7 +10069,7 @@ export declare class Usher {
 		line?: string;
 	}): Promise<Room>;
 	/**
-	 * Returns what is public about the draw: `commitment` from the beginning, `seed` once it is done.
+	 * Returns what is public about the draw: `commitment` from the beginning, `seed` and `entropy` once it is done.
 	 *
 	 * @param {string} eventId
 	 * @param {ReadOptions & {line?: string}} [o]  `line`: the `line_id` of a channel's line
