@@ -3,6 +3,8 @@ package engine
 import (
 	"context"
 	"encoding/json"
+	"errors"
+	"strings"
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/boxoffice/events"
@@ -71,7 +73,7 @@ func (eng *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error
 		return Event{}, err
 	}
 	var warnings []chart.Problem
-	return commit(ctx, txn.Op[Event]{
+	ev, err := commit(ctx, txn.Op[Event]{
 		Event: ref, Key: idempotencyKey(ctx, "chart", r.IdempotencyKey), Fields: []string{request},
 		Optimistic: true, IfVersion: r.IfVersion,
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
@@ -89,6 +91,15 @@ func (eng *Engine) ChangeChart(ctx context.Context, r ChartChange) (Event, error
 			return ev, err
 		},
 	})
+
+	// A missing price stops the move before the log can look at the seats. Sold seats that the chart lacks come first, since they may
+	// rule the chart out.
+	if bad, ok := errors.AsType[*InvalidError](err); ok && strings.HasPrefix(bad.Field, "prices.") {
+		if _, previewErr := e.previewMove(ctx, r.EventID, r.IfVersion, r.move()); errors.Is(previewErr, ErrSeatsUnavailable) {
+			return Event{}, previewErr
+		}
+	}
+	return ev, err
 }
 
 // PreviewChartChange returns what ChangeChart would do now, or its error, and changes nothing. It does not check quotas.
