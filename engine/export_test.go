@@ -324,3 +324,18 @@ func (eng *Engine) HasBuilt(ctx context.Context, chartID string) bool {
 func (eng *Engine) HasLoaded(eventID string) bool {
 	return instanceOf(eng).catalog.Cached(eventID) != nil
 }
+
+// PlanMove plans a move as MoveBooking does, and returns the function that sends its command through the log, once.
+func (eng *Engine) PlanMove(ctx context.Context, r MoveRequest) (send func() error, _ error) {
+	e := instanceOf(eng)
+	ref, change, err := e.findMove(ctx, &r)
+	if err != nil {
+		return nil, err
+	}
+	change.Payment = boxoffice.Payment{Method: []byte(r.PaymentMethod), Grace: e.cfg.PaymentGrace.Milliseconds()}
+	cmd, err := e.planChange(ctx, ref, change, inventory.Key{})
+	return func() error {
+		_, err := e.replicas.Commit(ctx, ref.Group, cmd)
+		return err
+	}, err
+}

@@ -41,6 +41,8 @@ type ChangeNights struct {
 	// still return this value. The field needs shard.SpansVersion.
 	Revision uint32
 	Stay     *Stay // set if a span is extended, shortened or shifted
+
+	Order *OrderSeen // set if Stay adds nights: the span that they were listed from
 }
 
 var opChangeNights = opcode.Define[ChangeNights](opcode.Op{Number: 228, Since: shard.SeasonsVersion, Office: true})
@@ -52,6 +54,9 @@ func (c *ChangeNights) RequestKey() (uint32, *inventory.Key) { return c.Event, &
 
 // MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
 func (c *ChangeNights) MinVersion() uint32 {
+	if c.Order != nil {
+		return SeriesOrderVersion
+	}
 	if c.Revision != 0 || c.Stay != nil {
 		return shard.SpansVersion
 	}
@@ -74,24 +79,11 @@ func (c *ChangeNights) Fields(f *fields.Fields) {
 	f.I64(&c.Keep)
 	c.Payment.list(f)
 	key(f, &c.Key)
-	exchange := c.To != nil
-	f.Bool(&exchange)
-	if exchange {
-		if f.Reading() {
-			c.To = new(Arrival)
-		}
-		c.To.list(f)
-	}
+	listOptional(f, &c.To, (*Arrival).list)
 	f.U32s(&c.Revisions, shard.MaxItems)
 	f.U32(&c.Revision)
-	changesStay := c.Stay != nil
-	f.Bool(&changesStay)
-	if changesStay {
-		if f.Reading() {
-			c.Stay = new(Stay)
-		}
-		c.Stay.list(f)
-	}
+	listOptional(f, &c.Stay, (*Stay).list)
+	listOptional(f, &c.Order, (*OrderSeen).list)
 }
 
 // listNight encodes or decodes a change, preceded by its length so that it can get further fields.
@@ -131,6 +123,10 @@ func (c *ChangeNights) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		if o.seats.Version() < shard.SeasonsVersion {
 			out.Err = inventory.ErrBadRequest
+			return
+		}
+		if c.Order.isOutdated(o) {
+			out.Err = ErrSettingsChanged
 			return
 		}
 

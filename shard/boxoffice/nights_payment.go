@@ -19,6 +19,7 @@ func (c *ChangeNights) beginPayment(o *Office, now int64, out *shard.Result) {
 	// The stored change needs neither the idempotency key nor the details of the payment method.
 	move := moveRecord{Event: c.Event, Booking: c.Booking, Nights: c.clone(), Holds: make([]uint32, len(c.all()))}
 	move.Nights.Key = inventory.Key{}
+	move.Nights.Order = nil // from now on PendingSpans keeps events out of the new nights
 	move.Nights.Payment = Payment{Amount: c.Payment.Amount, Currency: c.Payment.Currency}
 	const noChannel = ""
 	var noSeats []uint32

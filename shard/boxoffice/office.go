@@ -37,6 +37,8 @@ type Office struct {
 	mailed   mailCounts   // the mail that visitors have caused in the last day
 	series   seriesCounts // the uses of vouchers that count over a series; derived from the slots
 
+	rescheduled ledger[rescheduleRecord] // the events that have moved within their series in the last day
+
 	// These fields tell the engine which events are new or have changed.
 	changed []uint32               // events whose settings changed since TakeChanged
 	taken   *table.Changes[uint32] // the changes of settings that TakeChanged has returned
@@ -63,6 +65,7 @@ func New(seats *shard.State) *Office {
 	o.moves.init(seats)
 	o.renewals.init()
 	o.mailed.init()
+	o.rescheduled = newReschedules()
 	seats.SetOffice(o)
 	seats.WatchBookings(o.recountBookingsUse)
 	return o
@@ -240,7 +243,9 @@ func (o *Office) EventDue(event uint32) int64 {
 }
 
 // GroupDue returns a time, in unix ms, before which Step has nothing to do for the records that belong to no event.
-func (o *Office) GroupDue() int64 { return min(o.unpaid.due(), o.moves.due(), o.mailed.due()) }
+func (o *Office) GroupDue() int64 {
+	return min(o.unpaid.due(), o.moves.due(), o.mailed.due(), o.rescheduled.due())
+}
 
 // Step does work that is due. The group's leader proposes it when NextDue has passed.
 type Step struct {
@@ -263,6 +268,7 @@ func (c *Step) apply(o *Office, now int64, out *shard.Result) {
 	left -= o.unpaid.forget(now, left)
 	left -= o.moves.forget(now, left)
 	left -= o.mailed.forget(now, left)
+	left -= o.rescheduled.forget(now, left)
 
 	// In each file that is due, continue a cancellation, which has a budget of its own, and forget old records.
 	toEnd := min(int(c.Limit), cancelledAtOnce)

@@ -53,6 +53,7 @@ type ChangeEvent struct {
 	// UndoScansBefore is when the new date of a postponed event begins, in unix ms, or 0. Earlier scans at the door are undone, so that
 	// their tickets admit again.
 	UndoScansBefore int64
+	Reschedule      *Reschedule // set if the event moves within its series
 }
 
 var opChangeEvent = opcode.Define[ChangeEvent](opcode.Op{Number: 2, Since: 8, Office: true})
@@ -80,10 +81,14 @@ func (c *ChangeEvent) Fields(f *fields.Fields) {
 	listRoomChange(f, &c.Room)
 	f.Bool(&c.Override)
 	f.I64(&c.UndoScansBefore)
+	listOptional(f, &c.Reschedule, (*Reschedule).list)
 }
 
 // MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
 func (c *ChangeEvent) MinVersion() uint32 {
+	if c.Reschedule != nil {
+		return SeriesOrderVersion
+	}
 	if c.UndoScansBefore != 0 {
 		return UndoScansVersion
 	}
@@ -103,7 +108,7 @@ func (c *ChangeEvent) MinVersion() uint32 {
 }
 
 // apply changes the settings. out.Count is their new version. The error is ErrSettingsChanged if they are not at
-// IfVersion; out.Count is then their version. Settings of a cancelled event stay as they are.
+// IfVersion, or if Reschedule is outdated; out.Count is then their version. Settings of a cancelled event stay as they are.
 func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		history := o.read(c.Event).header.settings
@@ -117,7 +122,7 @@ func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 			out.Err = ErrEventCancelled
 		case !c.Rules.Valid() || c.Rules.Gated != mustBeGated || c.OffsaleAt < 0:
 			out.Err = inventory.ErrBadRequest
-		case c.IfVersion != 0 && c.IfVersion != history.version():
+		case c.IfVersion != 0 && c.IfVersion != history.version(), c.Reschedule.isOutdated(o, now, c.Event):
 			out.Err = ErrSettingsChanged
 		case o.refusesChannels(now, c, out): // it has set out.Err
 		// If prices change, keep saves the present settings in history, and fails if there is no room.
@@ -133,6 +138,7 @@ func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 			}
 			o.changeVouchers(c.Event, c.Vouchers)
 			o.undoScansBefore(now, c.Event, c.UndoScansBefore)
+			o.noteReschedule(now, c.Event, c.Reschedule)
 			out.Count = o.noteNewSettings(now, c.Event, history)
 		}
 	})

@@ -26,6 +26,7 @@ const (
 	frameCampaigns    frame.Kind = 58
 	frameRenewals     frame.Kind = 59
 	frameMailCounts   frame.Kind = 70
+	frameReschedules  frame.Kind = 71
 	frameFile         frame.Kind = 4  // for each event with a file; its ledgers follow
 	frameEvicted      frame.Kind = 60 // in place of a file's frames: its summary, which its blocks follow
 	frameTerms        frame.Kind = 5
@@ -55,7 +56,7 @@ var ErrBadSnapshot = errors.New("usher: corrupt box office snapshot")
 
 // ofGroup returns the ledgers (tables of records) that belong to the whole group. The others are in the file of their event.
 func (o *Office) ofGroup() []anyLedger {
-	return []anyLedger{o.unpaid.ledger, o.moves.ledger, o.renewals.campaigns, o.renewals.ledger, o.mailed.ledger}
+	return []anyLedger{o.unpaid.ledger, o.moves.ledger, o.renewals.campaigns, o.renewals.ledger, o.mailed.ledger, o.rescheduled}
 }
 
 // Digest returns a hash that is equal for equal offices; 0 for an empty one.

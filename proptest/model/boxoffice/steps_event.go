@@ -37,6 +37,7 @@ func (h *House) change(base int64, over bool) error {
 	}
 	if h.over && !over { // the sale reopens because the event is postponed
 		c.UndoScansBefore = h.now
+		c.Reschedule = &boxoffice.Reschedule{Position: h.now / 1000, Start: h.now / 1000} // the house has no span to forbid it
 	}
 	var want error
 	switch {

@@ -35,9 +35,10 @@ type Stay struct {
 	FirstID string // empty: the first night stays the first
 	LastID  string
 
-	span   []*catalog.Event // the events from the new first night through the new last night; set by WithNights
-	caller *access.Identity // whose scope must include the added nights; set by WithNights
-	added  []*catalog.Event // the events of span that the stay gains; set by PlanChange
+	span   []*catalog.Event     // the events from the new first night through the new last night; set by WithNights
+	order  *boxoffice.OrderSeen // what span was listed from; set by WithNights
+	caller *access.Identity     // whose scope must include the added nights; set by WithNights
+	added  []*catalog.Event     // the events of span that the stay gains; set by PlanChange
 }
 
 // directoryGroup is the number of the Raft group that lists all events.
@@ -66,6 +67,9 @@ func planStay(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error) 
 	// Build the command from the dropped, the remaining and the added nights, and price it.
 	cmd := &boxoffice.ChangeNights{Event: v.No, Booking: r.Booking, Key: key, Stay: new(boxoffice.Stay)}
 	cmd.Revision = v.Office.RevisionOfNights(v.No, r.Booking)
+	if len(r.Stay.added) > 0 {
+		cmd.Order = r.Stay.order
+	}
 	change := billing.StayChange{Command: cmd}
 	for _, night := range dropped {
 		if err := r.dropNight(cmd, night); err != nil {
@@ -123,7 +127,12 @@ func (r *Change) listSpan(ctx context.Context, ref *catalog.Event) error {
 		return err
 	}
 
-	// Unlike a hold, the change is not checked again before it is paid, so it must know of the newest night.
+	// Unlike a hold, the change is not checked again before it is paid, so it must know of the newest night. The log rejects it if one
+	// comes later.
+	order, err := ref.Catalog.BeforeOrder(ref.Series())
+	if err != nil {
+		return err
+	}
 	if err := ref.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
 		return err
 	}
@@ -134,6 +143,8 @@ func (r *Change) listSpan(ctx context.Context, ref *catalog.Event) error {
 	if !ref.SameSeries(span.Nights[0]) {
 		return input.Invalid("event_id", "%s is not in one series with %s. Cancel the booking and book again", firstID, ref.ID)
 	}
+	catalog.RelyOn(order, span.Nights)
+	r.Stay.order = order
 	r.Stay.span = span.Nights
 	r.Stay.caller = ref.Catalog.Identity(ctx)
 	return nil

@@ -109,13 +109,12 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 	if err := voucherEdit.Finish(ctx, next, cmd); err != nil {
 		return nil, err
 	}
+	cmd.Reschedule, err = m.Catalog.PlanReschedule(ctx, ref, next)
+	if err != nil {
+		return nil, err
+	}
 	if len(fields.Append(nil, cmd)) > boxoffice.MaxCommand {
 		return nil, settings.ErrChannelsTooLarge
-	}
-
-	// This check comes last, to leave the least time for a new span before the commit.
-	if err := m.Catalog.CheckSpansAllow(ctx, ref.Series(), ref.ID, next, ref); err != nil {
-		return nil, err
 	}
 
 	// Warn only about what the change introduces.

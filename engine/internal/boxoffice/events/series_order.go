@@ -32,7 +32,7 @@ func (m *Manager) checkOutsideSpans(ctx context.Context, set *settings.Settings,
 		return nil
 	}
 	series := catalog.Series{Group: int(first.Group), Name: set.Series, No: first.SeriesNo}
-	return m.Replicas.RetryAfterCatchUp(ctx, series.Group, func() error { return m.Catalog.CheckSpansAllow(ctx, series, set.EventID(), set, nil) })
+	return m.Replicas.RetryAfterCatchUp(ctx, series.Group, func() error { return m.Catalog.CheckSpansAllow(ctx, series, set.EventID(), set) })
 }
 
 // withdrawIfInSpan deletes an event that its group has just created, and that is not active yet, if it is inside a stay or a journey.
@@ -45,7 +45,7 @@ func (m *Manager) withdrawIfInSpan(ctx context.Context, p *directory.Placement, 
 	if err := m.Replicas.AwaitWrites(ctx, series.Group); err != nil {
 		return err
 	}
-	refusal := m.Catalog.CheckSpansAllow(ctx, series, p.Create.ID, set, nil)
+	refusal := m.Catalog.CheckSpansAllow(ctx, series, p.Create.ID, set)
 	if _, refused := errors.AsType[*invalid.FieldError](refusal); !refused {
 		return refusal
 	}

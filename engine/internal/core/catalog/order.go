@@ -73,6 +73,12 @@ func (r rank) compare(other rank) int {
 	return cmp.Or(cmp.Compare(r.position, other.position), strings.Compare(r.id, other.id))
 }
 
+// atStart returns the rank that an event has in seriesOrder.byStart.
+func (r rank) atStart() rank {
+	r.position = r.start
+	return r
+}
+
 // InOrder compares two events as their series orders them.
 func InOrder(a, b *Event) int { return a.rank.compare(b.rank) }
 
@@ -119,6 +125,19 @@ func (o *seriesOrder) nearest(index, step int, except string) *Listing {
 func (o *seriesOrder) neighbours(r rank) (previous, next *Listing) {
 	index, _ := o.search(r)
 	return o.nearest(index-1, -1, r.id), o.nearest(index, +1, r.id)
+}
+
+// byStart returns the order that the events would have if none kept its position when it is late or early.
+func (o *seriesOrder) byStart() *seriesOrder {
+	if !slices.ContainsFunc(o.events, func(e ranked) bool { return e.rank.start != e.rank.position }) {
+		return o
+	}
+	events := slices.Clone(o.events)
+	for i := range events {
+		events[i].rank = events[i].rank.atStart()
+	}
+	slices.SortFunc(events, func(a, b ranked) int { return a.rank.compare(b.rank) })
+	return &seriesOrder{from: o.from, events: events}
 }
 
 // Series identifies a series.

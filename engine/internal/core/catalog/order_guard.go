@@ -21,63 +21,60 @@ import (
 //     before it sells anything if there is one.
 //   - A span is held. CheckUnbroken then looks for events, before the hold can be paid.
 //
-// Of two concurrent requests, at least one therefore sees the other. A new date or time is checked just before its write, and a
-// change of a stay lists its nights just before its write.
+// Of two concurrent requests, at least one therefore sees the other. A reschedule and a change of a stay cannot be taken back after
+// their write, so their commands say what they have relied on, and the log has them planned again if that has changed (order_seen.go).
 
-// CheckSpansAllow returns an *invalid.FieldError if giving the event id these settings would put it inside a span that is held or booked, or
-// would reorder a span that has it. was is the event before a change, and nil for a new event. The series' group is read as this node
-// has it, so the caller must have caught up.
-func (c *Catalog) CheckSpansAllow(ctx context.Context, series Series, id string, next *settings.Settings, was *Event) error {
-	if series.Name == "" {
-		return nil
-	}
-	change := orderChange{catalog: c, series: series, to: rankOfSettings(id, next), was: was}
-	if was != nil && was.rank == change.to {
-		return nil
-	}
-
+// CheckSpansAllow returns an *invalid.FieldError if a new event with this id and these settings would be inside a span that is held or
+// booked. The series' group is read as this node has it, so the caller must have caught up.
+func (c *Catalog) CheckSpansAllow(ctx context.Context, series Series, id string, set *settings.Settings) error {
 	// Only a bundle or a pending change spans several events. Without one, a new event needs no index.
-	hasBundles := false
-	var spans []boxoffice.Span
-	group := c.Replicas.Reader(series.Group)
-	if err := group.ViewOffice(func(o *boxoffice.Office) {
-		hasBundles = o.Seats().Bundles() > 0
-		spans = o.PendingSpans()
-	}); err != nil {
+	mayHaveSpans := false
+	if err := c.Replicas.Reader(series.Group).ViewOffice(func(o *boxoffice.Office) {
+		mayHaveSpans = o.Seats().Bundles() > 0 || len(o.PendingSpans()) > 0
+	}); err != nil || !mayHaveSpans {
 		return err
 	}
-	if was == nil && !hasBundles && len(spans) == 0 {
-		return nil
+	change := orderChange{catalog: c, series: series, to: rankOfSettings(id, set)}
+	_, _, err := change.checkSpans(ctx, set)
+	return err
+}
+
+// checkSpans returns the refusal that a span causes, or else the order and the spans that it has checked.
+func (c *orderChange) checkSpans(ctx context.Context, next *settings.Settings) (order *seriesOrder, spans []boxoffice.Span, err error) {
+	// Pending changes are read first, so that one that completes meanwhile is found as a booking.
+	if err := c.catalog.Replicas.Reader(c.series.Group).ViewOffice(func(o *boxoffice.Office) { spans = o.PendingSpans() }); err != nil {
+		return nil, nil, err
 	}
 
-	// Find the spans that the change may affect.
+	// Find the other spans that the change may affect.
 	from := next.EventDate
-	if was != nil {
-		from = min(from, was.Settings.EventDate)
+	if c.was != nil {
+		from = min(from, c.was.Settings.EventDate)
 	}
-	if err := c.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
-		return err
+	if err := c.catalog.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
+		return nil, nil, err
 	}
-	order, err := c.orderFrom(series, from)
+	order, err = c.catalog.orderFrom(c.series, from)
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
-	for _, nearby := range change.nearbyEvents(order) {
-		found, err := c.spansAt(series.Group, nearby)
+	c.nearby = c.nearbyEvents(order)
+	for _, id := range c.nearby {
+		found, err := c.catalog.spansAt(c.series.Group, id)
 		if err != nil {
-			return err
+			return nil, nil, err
 		}
 		spans = append(spans, found...)
 	}
 
 	// Check each of them.
-	change.passes = change.passesAnother(order)
+	c.passes = c.passesAnother(order)
 	for _, span := range spans {
-		if err := change.check(ctx, span, next); err != nil {
-			return err
+		if err := c.check(ctx, span, next); err != nil {
+			return nil, nil, err
 		}
 	}
-	return nil
+	return order, spans, nil
 }
 
 // orderChange is a new event of a series, or a new date, time or zone of an existing one.
@@ -86,7 +83,8 @@ type orderChange struct {
 	series  Series
 	was     *Event // nil for a new event
 	to      rank
-	passes  bool // the event changes sides with another one
+	nearby  []string // the result of nearbyEvents
+	passes  bool     // the event changes sides with another one
 }
 
 // nearbyEvents returns the ids of some events, of which every span that the change affects has at least one.
@@ -102,13 +100,12 @@ func (c *orderChange) nearbyEvents(order *seriesOrder) (ids []string) {
 	if c.was != nil {
 		ids = append(ids, c.was.ID)
 		add(order.neighbours(c.was.rank))
-
-		byStart := seriesOrder{events: slices.Clone(order.events)}
-		for i := range byStart.events {
-			byStart.events[i].rank.position = byStart.events[i].rank.start
+		add(order.byStart().neighbours(c.to.atStart()))
+		for _, e := range order.events {
+			if !e.Active { // it may be a neighbour by the time that the change is applied
+				ids = append(ids, e.ID)
+			}
 		}
-		slices.SortFunc(byStart.events, func(a, b ranked) int { return a.rank.compare(b.rank) })
-		add(byStart.neighbours(rank{id: c.to.id, position: c.to.start}))
 	}
 	slices.Sort(ids)
 	return slices.Compact(ids)
