@@ -34,7 +34,8 @@ func leaveAfter(minutes int) func(*engine.EventSpec) {
 }
 
 func innNight(night int) engine.EventSpec {
-	return engine.EventSpec{VenueID: "inn", ChartID: "inn", Series: "inn", EventDate: dateOf(night), Prices: categoryPrices{"double": euros(100_00)}}
+	prices := categoryPrices{"double": euros(100_00), "suite": euros(200_00), "bed": euros(30_00)}
+	return engine.EventSpec{VenueID: "inn", ChartID: "inn", Series: "inn", EventDate: dateOf(night), Prices: prices}
 }
 
 func (n *inn) addNight(night int) error { return errOf(n.CreateEvent(n.t.Context(), innNight(night))) }
