@@ -114,6 +114,15 @@ func TestStalledRescheduleNoticesNewNights(t *testing.T) {
 	wantIs(t, "a stay's last night, past a new night", reschedule(), engine.ErrSettingsChanged)
 }
 
+func TestStalledRescheduleDoesNotEnterAStayWithAGap(t *testing.T) {
+	t.Parallel()
+	n := openInn(t, 4, func(i int, s *engine.EventSpec) { s.EventDate = dateOf(10 * i) })
+	reschedule := n.stalledChange(3, toNight(17))
+	n.sell(n.stay(0, 2, "101")).cancel(1)
+	wantIs(t, "beside the night that it has given up", reschedule(), engine.ErrSettingsChanged)
+	wantInvalid(t, "the next attempt", n.postpone(3, 17), "event_date")
+}
+
 func TestStalledDelayDoesNotEnterAJourney(t *testing.T) {
 	t.Parallel()
 	n := openInn(t, 4, asTrip)

@@ -134,7 +134,7 @@ func (r *Reschedule) isOutdated(o *Office, now int64, event uint32) bool {
 	return r.Affected(event, spans) != r.Allowed
 }
 
-// Affected returns a hash of the spans that the event would reorder, or come into. Their order and repetitions do not change it.
+// Affected returns a hash of the spans that the event may reorder, or come into. Their order and repetitions do not change it.
 func (r *Reschedule) Affected(event uint32, spans []Span) (hash uint64) {
 	var hashes []uint64
 	for _, span := range spans {
@@ -153,8 +153,11 @@ func (r *Reschedule) Affected(event uint32, spans []Span) (hash uint64) {
 	return hash
 }
 
+// areJoinedBy also counts the nights that a span has given up, because its remaining ones may be beyond the lists.
 func (s *Sides) areJoinedBy(span Span) bool {
-	has := func(event uint32) bool { return slices.Contains(span.Nights, event) }
+	has := func(event uint32) bool {
+		return slices.Contains(span.Nights, event) || slices.Contains(span.GivenUp, event)
+	}
 	return slices.ContainsFunc(s.Before, has) && slices.ContainsFunc(s.After, has)
 }
 

@@ -11,6 +11,7 @@ import (
 type Span struct {
 	Event, Hold, Booking uint32
 	Nights               []uint32 // the events that it has not given up, in no particular order; at least one
+	GivenUp              []uint32 // the other events that a booking has had
 }
 
 // SpansAt returns the spans that are held or booked on an event at now. It visits all of the event's bookings and active holds. A
@@ -33,7 +34,7 @@ func (o *Office) SpansAt(now int64, event uint32) (spans []Span) {
 		}
 		first := o.seats.NightOf(event, n)
 		if nights := o.openNights(event, n); len(nights) > 0 {
-			spans = append(spans, Span{Event: first.Event, Booking: first.Booking, Nights: nights})
+			spans = append(spans, Span{Event: first.Event, Booking: first.Booking, Nights: nights, GivenUp: o.endedNights(event, n)})
 		}
 	}
 	return spans
@@ -66,6 +67,15 @@ func (o *Office) openNights(event, booking uint32) []uint32 {
 		return openEvents(parts)
 	}
 	return []uint32{event}
+}
+
+func (o *Office) endedNights(event, booking uint32) (events []uint32) {
+	for _, part := range o.seats.BundleOf(event, booking).Parts {
+		if part.End != 0 {
+			events = append(events, part.Event)
+		}
+	}
+	return events
 }
 
 func openEvents(parts []shard.Part) (events []uint32) {

@@ -90,7 +90,7 @@ func (o *seriesOrder) positionOf(l *Listing, ifNil int64) int64 {
 	return ifNil
 }
 
-// sides returns as many other events on each side of a rank as a span can have.
+// sides returns the nearest other events on each side of a rank, at most as many as a span can have.
 func (o *seriesOrder) sides(s *shard.State, at rank) boxoffice.Sides {
 	numbers := func(events []ranked) []uint32 {
 		var ids []string
