@@ -14,7 +14,8 @@ import (
 // stalledChange plans a change of an event, and returns the function that sends its command through the log, once.
 func (n *inn) stalledChange(event int, change func(*engine.EventSpec)) (send func() error) {
 	n.t.Helper()
-	ctx, parts := n.t.Context(), n.Parts()
+	ctx := n.t.Context()
+	parts := n.Parts()
 	ref := must(parts.Catalog.Event(ctx, n.ids[event]))(n.t)
 	ref = must(parts.Catalog.Current(ctx, ref))(n.t)
 	cmd, _, err := parts.Events.PlanChange(ctx, ref, events.Change{Apply: func(s *engine.EventSpec) error { change(s); return nil }})
@@ -42,7 +43,8 @@ func TestStalledChangeOfAStayDoesNotSkipANight(t *testing.T) {
 			n := openInn(t, 5, everyOtherNight)
 			shifted := n.sell(n.stay(0, 1, "101"))
 			extended := n.sell(n.stay(2, 2, "102"))
-			free, paid := shifted.stalledMove(2, 3), extended.stalledMove(-1, 3)
+			free := shifted.stalledMove(2, 3)
+			paid := extended.stalledMove(-1, 3)
 			noError(t, meanwhile(n))
 			wantIs(t, "the shift", free(), engine.ErrSettingsChanged)
 			wantIs(t, "the extension", paid(), engine.ErrSettingsChanged)

@@ -137,7 +137,8 @@ func (c *orderChange) check(ctx context.Context, span boxoffice.Span, next *sett
 	if err != nil || nights[0].Series() != c.series {
 		return err
 	}
-	first, last := slices.MinFunc(nights, InOrder), slices.MaxFunc(nights, InOrder)
+	first := slices.MinFunc(nights, InOrder)
+	last := slices.MaxFunc(nights, InOrder)
 	hasEvent := slices.ContainsFunc(nights, func(ref *Event) bool { return ref.ID == c.to.id })
 	wasBetween := c.was != nil && c.was.rank.isBetween(first.rank, last.rank) // as after the span has given up that night
 
@@ -200,7 +201,8 @@ func (c *Catalog) CheckUnbroken(ctx context.Context, group int, events []uint32)
 	if err != nil {
 		return err
 	}
-	first, last := slices.MinFunc(nights, InOrder), slices.MaxFunc(nights, InOrder)
+	first := slices.MinFunc(nights, InOrder)
+	last := slices.MaxFunc(nights, InOrder)
 	order, err := c.orderFrom(first.Series(), first.Settings.EventDate)
 	if err != nil {
 		return err
