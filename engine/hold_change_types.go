@@ -181,7 +181,7 @@ func (t *typeTransfer) handOver() error {
 
 // isAmbiguous reports whether it matters which dropped place each new place replaces.
 func (t *typeTransfer) isAmbiguous() bool {
-	dropped, added := 0, 0
+	var dropped, added int
 	for _, count := range t.spare {
 		dropped += count
 	}

@@ -42,7 +42,9 @@ func TestStrangersGetNothingByDefault(t *testing.T) {
 	}
 	site := newDefaultSite(t)
 	node := site.start("serve", "--data", filepath.Join(site.dir, "data"), "--listen", "127.0.0.1:0", "--api-listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0")
-	main, apiOnly, operations := node[0], node[1], node[2]
+	main := node[0]
+	apiOnly := node[1]
+	operations := node[2]
 	site.sell(main)
 
 	// Before the first key, the API trusts all local users, as a trial needs.

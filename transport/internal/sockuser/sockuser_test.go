@@ -27,7 +27,8 @@ func TestOwnConnectionPassesUntilItIsClosed(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer accepted.Close()
-		from, to := accepted.RemoteAddr().(*net.TCPAddr).AddrPort(), accepted.LocalAddr().(*net.TCPAddr).AddrPort()
+		from := accepted.RemoteAddr().(*net.TCPAddr).AddrPort()
+		to := accepted.LocalAddr().(*net.TCPAddr).AddrPort()
 		if err := Check(from, to); err != nil {
 			t.Errorf("%s: %v", address, err)
 		}
