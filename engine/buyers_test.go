@@ -331,15 +331,15 @@ func TestShareBoundsWhatABuyerLeavesBehind(t *testing.T) {
 // TestUpgradedEventKeepsItsLargeClaims: the log has no limits for an event from before cluster version 16.
 func TestUpgradedEventKeepsItsLargeClaims(t *testing.T) {
 	t.Parallel()
-	a := openArena(t, engine.EventSpec{Limits: &engine.Limits{MaxPerClaim: 300}})
-	ref := must(a.Parts().Catalog.Event(t.Context(), a.events[0]))(t)
-	asBefore := func() {
+	large := engine.EventSpec{Limits: &engine.Limits{MaxPerClaim: 300}}
+	a := openArena(t, large, large)
+	for _, id := range a.events {
+		ref := must(a.Parts().Catalog.Event(t.Context(), id))(t)
 		must(a.Parts().Replicas.Commit(t.Context(), ref.Group, &boxoffice.LimitHolds{Event: ref.No, IfVersion: ref.Version}))(t)
 	}
-	asBefore()
 	must(a.stand(asBuyer(t, "eve"), 300, 0))(t)
 	wantHeldLimit(t, "beyond max_per_claim", errOf(a.stand(asBuyer(t, "eve"), 1, 0)), 300, 300)
-	asBefore()
+	ref := must(a.Parts().Catalog.Event(t.Context(), a.events[1]))(t)
 	noError(t, a.HoldMany(asBuyer(t, "bob"), []engine.HoldRequest{{EventID: ref.ID, Areas: pit(300), HolderID: "bob"}})[0].Err)
 	if v := must(a.Event(t.Context(), ref.ID))(t).SettingsVersion; v != 1 {
 		t.Errorf("the settings have version %d", v)

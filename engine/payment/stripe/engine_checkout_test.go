@@ -65,7 +65,7 @@ func TestPricesThatNobodyCanCharge(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			e, _ := openHall(t, tt.methods)
-			_, err := e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "v", EventDate: "2094-03-01", ChartID: "hall", Prices: map[string]engine.Money{"seated": tt.price}})
+			_, err := e.CreateEvent(t.Context(), engine.EventSpec{VenueID: "v", EventDate: "2094-03-01", ChartID: "hall", Prices: map[string]engine.Money{"seated": tt.price, "standing": {Currency: tt.price.Currency}}})
 			var invalid *engine.InvalidError
 			if (err != nil) != (tt.wants != nil) || err != nil && !errors.As(err, &invalid) {
 				t.Fatal(err)
