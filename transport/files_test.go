@@ -119,6 +119,6 @@ func TestImportedAttendeesAreErased(t *testing.T) {
 func TestDuplicateSeatsNeedTheirParameter(t *testing.T) {
 	h := newServer(t)
 	const file = "seat_id,row,number,category\ns1,A,1,x\ns2,A,1,x\n"
-	h.put("/v1/charts/twice", file, asFile).is(400).has("allow_duplicate_seats")
+	h.put("/v1/charts/twice", file, asFile).fails(422, "bad_chart").has("allow_duplicate_seats")
 	h.put("/v1/charts/twice?allow_duplicate_seats=true", file, asFile).is(201)
 }
