@@ -91,10 +91,10 @@ var encodings = []struct {
 	{&ChangeNights{To: &Arrival{
 		Night: ChangeTickets{Action: ActionExchange}, Origins: []Origin{{Night: 1, Voucher: "v", Channel: "c", Fees: "{}", Tickets: []Descent{{Index: 2, Sold: 3}}}},
 	}}, strings.Repeat("00", 61) + "0103000000000002000000010101760163027b7d00010203"},
-	{&ChangeNights{Order: &OrderSeen{Events: 1, Reschedules: 2, Series: []byte("s"), From: 3, To: 4, Near: []uint32{5}}}, strings.Repeat("00", 65) + "01" + "0102017306080105"},
+	{&ChangeNights{Order: &OrderSeen{Events: 1, Reschedules: 2, Series: []byte("s"), From: 3, To: 4, Near: []uint32{5}, FirstDate: "a", LastDate: "b"}}, strings.Repeat("00", 65) + "01" + "0102017306080105" + "01610162"},
 	{&ChangeEvent{Reschedule: &Reschedule{
 		Seen: OrderSeen{Events: 1}, Position: 2, Start: 3, Passes: true, ByPosition: Sides{[]uint32{4}, []uint32{5}}, ByStart: Sides{[]uint32{6}, []uint32{7}}, Allowed: 8,
-	}}, strings.Repeat("00", 71) + "01" + "010000000000" + "040601" + "0104010501060107" + "08"},
+	}}, strings.Repeat("00", 71) + "01" + "0100000000000000" + "040601" + "0104010501060107" + "08"},
 	{&ChangeNights{Revisions: []uint32{0, 7}}, strings.Repeat("00", 62) + "020007"},
 	{&ChangeNights{Revision: 1, Stay: &Stay{
 		Added:     []AddedNight{{Arrival: Arrival{Night: ChangeTickets{Action: ActionExchange}}, Model: 2, Copies: []Model{{Key: 3, Pass: 4}}}},

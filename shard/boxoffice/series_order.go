@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
@@ -24,6 +23,8 @@ type OrderSeen struct {
 	Series              []byte   // text that the Meta of every event of the series contains
 	From, To            int64    // the positions and starts that matter, inclusive
 	Near                []uint32 // the events that the plan takes to be where they were
+	// FirstDate and LastDate, as YYYY-MM-DD, are the local dates that the time from From to To can have in any zone.
+	FirstDate, LastDate string
 }
 
 // OrderSeen begins an OrderSeen. It must be called before the order is read. Read-only.
@@ -39,6 +40,8 @@ func (s *OrderSeen) list(f *fields.Fields) {
 	f.I64(&s.From)
 	f.I64(&s.To)
 	f.U32s(&s.Near, MaxSeries)
+	f.Text(&s.FirstDate, dateLength)
+	f.Text(&s.LastDate, dateLength)
 }
 
 // isOutdated reports whether an event has entered or left this part of the order. s may be nil.
@@ -75,15 +78,13 @@ func (s *OrderSeen) arrivals(o *Office) (events []uint32) {
 	})
 }
 
-// mayCoverDateOf reports whether the local date in an event's id, venue:date…, overlaps the time from From to To in any time zone.
+const dateLength = len("YYYY-MM-DD")
+
+// mayCoverDateOf reports whether the local date in an event's id, venue:date…, is from FirstDate to LastDate.
 func (s *OrderSeen) mayCoverDateOf(id string) bool {
 	_, at, _ := strings.Cut(id, ":")
-	date, err := time.Parse(time.DateOnly, at[:min(len(at), len(time.DateOnly))])
-	if err != nil {
-		return true
-	}
-	const maxZoneOffset = 14 * time.Hour
-	return date.Add(-maxZoneOffset).Unix() <= s.To && s.From <= date.Add(24*time.Hour+maxZoneOffset).Unix()
+	date := at[:min(len(at), dateLength)]
+	return s.FirstDate <= date && date <= s.LastDate
 }
 
 // Reschedule holds the details of a ChangeEvent that gives an event of a series another position or start.

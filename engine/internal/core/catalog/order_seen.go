@@ -4,7 +4,9 @@ import (
 	"context"
 	"math"
 	"slices"
+	"time"
 
+	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -35,6 +37,7 @@ func (c *Catalog) PlanReschedule(ctx context.Context, was *Event, next *settings
 	r := &boxoffice.Reschedule{Seen: *seen, Position: change.to.position, Start: change.to.start, Passes: change.passes}
 	byStart := order.byStart()
 	r.Seen.From, r.Seen.To = change.timeThatMatters(order, byStart)
+	setDates(&r.Seen)
 	err = c.Replicas.Reader(series.Group).View(func(s *shard.State) {
 		r.Seen.Near = numbersOf(s, change.nearby)
 		r.ByPosition = order.sides(s, change.to)
@@ -69,6 +72,20 @@ func RelyOn(seen *boxoffice.OrderSeen, span []*Event) {
 		seen.To = max(seen.To, ref.rank.position, ref.rank.start)
 		seen.Near = append(seen.Near, ref.No)
 	}
+	setDates(seen)
+}
+
+// setDates derives FirstDate and LastDate from From and To, which may be unbounded. The state machine knows no calendar.
+func setDates(seen *boxoffice.OrderSeen) {
+	const maxZoneOffset = 14 * 60 * 60 // seconds
+	const earliest = -62135596800      // 0001-01-01, in unix seconds
+	const latest = localtime.LastMilli / 1000
+	dateOf := func(at, offset int64) string {
+		at = min(max(at, earliest+maxZoneOffset), latest-maxZoneOffset)
+		return time.Unix(at+offset, 0).UTC().Format(time.DateOnly)
+	}
+	seen.FirstDate = dateOf(seen.From, -maxZoneOffset)
+	seen.LastDate = dateOf(seen.To, maxZoneOffset)
 }
 
 // timeThatMatters returns the time from the event's old place to its new neighbours. It has no end on a side without a neighbour.
