@@ -22,7 +22,7 @@ async function callAll(venue, calls) {
 test('a buyer has no websocket until the turn is near, then loses its gateway, and buys', async (t) => {
   const ada = await ProbingBuyer.start(t, { ...phone(390, 844), ignoreHTTPSErrors: true });
   const { page } = ada;
-  const venue = await Venue.start(t, { keys: true });
+  const venue = await Venue.start(t, { keys: true, flags: ['--payments', 'sandbox'] });
   const waiting_room = { max_active: 1, new_per_minute: 600, first_use_seconds: 40 }; // the page polls four times in this time
   const night = await venue.night(HALL, { waiting_room, onsale_at: new Date(Date.now() + 9 * 60_000) });
   const rivals = await callAll(venue, upTo(CROWD).map((n) => ({ call: `POST ${night.path}/queue`, body: { holder_id: `rival-${n}` } })));

@@ -15,7 +15,7 @@ const GUESTS = { name: 'Hamlet', guest_checkout: true };
 const SHARE = { seats: 15, entries: 7 };
 
 const mail = new Mailbox();
-const venue = await Venue.start({ after }, { keys: true, flags: [...mail.flags, '--trusted-proxy', '127.0.0.1/32'] });
+const venue = await Venue.start({ after }, { keys: true, flags: [...mail.flags, '--trusted-proxy', '127.0.0.1/32', '--payments', 'sandbox'] });
 
 /** Makes a request as a new anonymous guest of the campus. @param {Night} night @param {string} path @param {object} [body] */
 async function asNeighbour(night, path, body = {}) {

@@ -4,7 +4,7 @@ import { createEvent, HAMLET, Mailpit, Person, PHONE, Server, until } from './su
 
 /** Addresses for documentation. They appear only in a header, which the server believes. */
 const [SCRIPT, HOME] = ['203.0.113.7', '198.51.100.1'];
-const BEHIND_PROXY = ['--trusted-proxy', '127.0.0.1/32'];
+const BEHIND_PROXY = ['--trusted-proxy', '127.0.0.1/32', '--payments', 'sandbox'];
 const SCREEN = `/events/${HAMLET}/onsale`;
 
 /** Returns a function that calls the API as a new anonymous guest. @param {Server} server @param {string} address */
