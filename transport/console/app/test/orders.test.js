@@ -118,7 +118,7 @@ test('a clerk corrects, moves, reissues and refunds a cash sale, and pays out', 
   await clerk.sees('lost');
   assert.deepEqual((await read(sold)).tickets.map((ticket, i) => ticket.ticket_id === now.tickets[i].ticket_id), [true, true, false]);
 
-  await server.call('POST', '/v1/checkins', { ticket: now.tickets[1].ticket_id, door: 'North' });
+  await server.call('POST', '/v1/checkins', { event_id, ticket: now.tickets[1].ticket_id, door: 'North' });
   await clerk.page.reload();
   await clerk.openDialog('Refund');
   await clerk.sees('Cancels 3 tickets and refunds 77.50 EUR.');

@@ -19,7 +19,7 @@ async function sellSome(server, { event_id }) {
   const atCounter = await sell(server, { event_id, seat_ids: ['B-1'], areas: [{ area_id: 'pit', quantity: 2 }], voucher: 'FIVE' }, { payment: { method: 'cash' }, seller: FORMULA });
   await server.call('POST', `/v1/bookings/${online.booking_id}/cancel`, { seat_ids: ['A-2'] });
   for (const [ticket, door] of [[online.tickets[0], MARKUP], [atCounter.tickets[0], MARKUP], [atCounter.tickets[1], 'North']]) {
-    await server.call('POST', '/v1/checkins', { ticket: ticket.ticket_id, door });
+    await server.call('POST', '/v1/checkins', { event_id, ticket: ticket.ticket_id, door });
   }
 }
 
@@ -117,7 +117,7 @@ test('sales by day are those of the days in the event’s zone, also on a phone'
   await desk.inspect('reports-days');
 
   const phone = await Person.arrive(t, server, { role: 'viewer', device: PHONE });
-  await sell(server, { event_id: event.event_id, seat_ids: ['F-1'] }).then(({ tickets }) => server.call('POST', '/v1/checkins', { ticket: tickets[0].ticket_id }));
+  await sell(server, { event_id: event.event_id, seat_ids: ['F-1'] }).then(({ tickets }) => server.call('POST', '/v1/checkins', { event_id: event.event_id, ticket: tickets[0].ticket_id }));
   await phone.open(reportOf(event));
   await phone.sees('1 of 61 tickets');
   await phone.inspect('reports-event-phone');
