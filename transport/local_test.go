@@ -64,6 +64,7 @@ func TestConsoleAsksStrangersToSignIn(t *testing.T) {
 	h := newServer(t, onlyNode)
 	h.get("/v1/sign-in").field("keyless", "everything")
 	h.get("/v1/sign-in", strangers[1]).field("keyless", "public")
+	h.get("/v1/sign-in", "Usher-Session: ses_ended").field("keyless", "everything")
 }
 
 func TestMiddlewareNamesRemoteBuyersWithoutKeys(t *testing.T) {

@@ -90,7 +90,7 @@ func (p *Pipeline) checkCaller(r *Request, needs access.Right, exempt exemptions
 	r.Caller = engine.CallerFrom(ctx)
 	if authErr != nil {
 		// The error is not returned yet. The caller continues as an anonymous visitor, so that guessing tokens is rate-limited.
-		r.Caller = engine.Caller{Identity: &access.Identity{Role: access.Nobody}, Address: r.Caller.Address}
+		r.Caller = engine.Caller{Identity: &access.Identity{Role: access.Nobody}, Address: r.Caller.Address, Locality: r.Caller.Locality}
 		r.callerChanged = true // The caller in ctx is outdated now.
 	}
 

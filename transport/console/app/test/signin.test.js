@@ -185,11 +185,11 @@ test('a server without keys needs no sign-in and says so, and an idle screen not
   const server = await Server.start(t, { keys: false });
   const anyone = await Person.arrive(t, server);
   await anyone.open('/nowhere');
-  await anyone.sees('Anyone who can reach this server can do everything');
+  await anyone.sees('Anyone who connects as you do can do everything');
   await anyone.inspect('signin-without-keys');
 
   await anyone.signInWithLink(server.usher('console', '--session-length', '4s').trim());
   await anyone.sees('Your session has ended.');
   await anyone.press('Continue without signing in');
-  await anyone.sees('Anyone who can reach this server can do everything');
+  await anyone.sees('Anyone who connects as you do can do everything');
 });

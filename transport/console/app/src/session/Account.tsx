@@ -32,7 +32,7 @@ export function ServerNotice() {
   return (
     <div class="session-notice no-print">
       <Notice tone="warn" action={toKeys}>
-        {keyless === 'everything' ? t('Anyone who can reach this server can do everything, without signing in.') : t('This server is closed to buyers until it has its first key.')}
+        {keyless === 'everything' ? t('Anyone who connects as you do can do everything here, without signing in.') : t('This server is closed to buyers until it has its first key.')}
       </Notice>
     </div>
   );
