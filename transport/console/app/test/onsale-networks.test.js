@@ -62,7 +62,7 @@ test('staff remove the baskets of a network, except one that is being paid for, 
 });
 
 test('guests who are deferred lead to their network, which the box office can remove from a phone and a viewer cannot', async (t) => {
-  const server = await Server.start(t, { flags: [...BEHIND_PROXY, ...(await Mailpit.start(t)).flags] });
+  const server = await Server.start(t, { flags: [...BEHIND_PROXY, '--public-url', 'https://tickets.example.org', ...(await Mailpit.start(t)).flags] });
   await createEvent(server, { guest_checkout: true, onsale_at: new Date(Date.now() + 3_600_000).toISOString(), waiting_room: { max_active: 10, new_per_minute: 60 } });
   for (const address of [...Array(12).fill(SCRIPT), ...Array(5).fill(HOME)]) await (await guestAt(server, address))('POST', `/v1/events/${HAMLET}/queue`, {});
 
