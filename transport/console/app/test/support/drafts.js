@@ -20,7 +20,7 @@ after(() => shared?.kill());
 export async function openDesigner(t, chart, device) {
   shared ??= await Server.start({ after() {} });
   const id = `hall-${++charts}`;
-  if (chart) await putChart(shared, id, chart);
+  if (chart) await putChart(shared, `${id}?allow_duplicate_seats=true`, chart); // some charts are flawed on purpose
   return arriveAtDesigner(t, shared, { role: 'admin', device }, id);
 }
 
