@@ -87,6 +87,7 @@ func TestAddedNightAtALaggingNode(t *testing.T) {
 	second := enginetest.Hall(t, nodes[0], func(s *engine.EventSpec) {
 		s.Series = "tour"
 		s.ShowTime = "15:00"
+		s.WithoutWaitingRoom = true
 	})
 	invite(t, nodes[0], first, engine.Invitation{Code: "code-of-ada"}, engine.Invitation{Code: "code-of-bob"}, engine.Invitation{Code: "code-of-cyd"})
 	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[1].State == "Follower" })

@@ -43,10 +43,11 @@ func realCharts(t *testing.T) map[string]*chart.Chart {
 	})
 	all := map[string]*chart.Chart{}
 	for name, data := range documents {
-		c, err := charts.Import(data, "", "")
+		read, err := charts.ReadWith(t.Context(), data, charts.Options{AllowDuplicateSeats: true})
 		if err != nil {
 			t.Fatalf("%s: %.300v", name, err)
 		}
+		c := read.Chart
 		for every := c.Seats()/10_000 + 1; every > 1; every = 1 { // of the largest charts only some sections, which is enough
 			n := 0
 			c.Sections = slices.DeleteFunc(c.Sections, func(chart.Section) bool { n++; return n%every != 0 })

@@ -71,6 +71,12 @@ func hasSameOrganizer(series []*Listed, venue string, by Scope) bool {
 	return true
 }
 
+// NewestNamed returns the ids of the last n events that were placed in any series with a name. Callers must not change the list.
+func (d *Directory) NewestNamed(name string, n int) []string {
+	ids := d.series[name]
+	return ids[max(len(ids)-n, 0):]
+}
+
 // FirstOfSeries returns the oldest event of the series that a new event would join, or nil, and the series' number. Usually the
 // venue already has an event in the oldest series of that name. That case is quick to check, and saves the full search that Series
 // makes.

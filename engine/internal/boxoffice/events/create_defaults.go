@@ -131,7 +131,7 @@ func (m *Manager) inRoomOfSeries(ctx context.Context, spec eventspec.Spec, set *
 	if err := m.checkSeries(ctx, set, by); err != nil {
 		return nil, err
 	}
-	_, sharing, err := m.seriesAndRoom(ctx, set, by)
+	sharing, err := m.inRoomWith(ctx, set, by)
 	if err != nil || len(sharing) == 0 {
 		return set, err
 	}

@@ -106,38 +106,49 @@ func (m *Manager) checkRoom(ctx context.Context, set *settings.Settings, by dire
 	if set.WaitingRoom.Scope != eventspec.ScopeSeries {
 		return nil
 	}
-	series, sharing, err := m.seriesAndRoom(ctx, set, by)
+	sharing, err := m.inRoomWith(ctx, set, by)
 	if err != nil {
 		return err
 	}
 	if len(sharing) == 0 {
-		return m.checkNoneLeftOut(ctx, set, series)
+		return m.checkNoneLeftOut(ctx, set, by)
 	}
 	return m.checkSharing(ctx, set, sharing)
 }
 
-// seriesAndRoom returns the events of the series that a new event would join, and those of them that share its waiting room.
-func (m *Manager) seriesAndRoom(ctx context.Context, set *settings.Settings, by directory.Scope) (series []*directory.Listed, sharing []*catalog.Event, err error) {
+// recentCreations is how far back in a series inRoomWith looks for an interrupted creation. Each later creation completes it, so only
+// concurrent ones can have come since. The bound keeps a new night's cost from growing with its series.
+const recentCreations = 256
+
+// inRoomWith returns the events that share the waiting room of the series that a new event would join.
+func (m *Manager) inRoomWith(ctx context.Context, set *settings.Settings, by directory.Scope) ([]*catalog.Event, error) {
 	if err := m.Replicas.AwaitWrites(ctx, directoryGroup); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	err = m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { series, _ = d.Series(set.Series, set.VenueID, by) })
-	if err != nil || len(series) == 0 {
-		return nil, nil, err
-	}
-	for _, l := range series {
-		if !l.Active && l.ID != set.EventID() {
-			if err := m.finishIfInRoom(ctx, l); err != nil {
-				return nil, nil, err
+	var first *directory.Listed
+	var unfinished []*directory.Listed
+	err := m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) {
+		var no uint32
+		first, no = d.FirstOfSeries(set.Series, set.VenueID, by)
+		for _, id := range d.NewestNamed(set.Series, recentCreations) {
+			if l := d.Listed(id); l.SeriesNo == no && !l.Active && id != set.EventID() {
+				unfinished = append(unfinished, l)
 			}
 		}
+	})
+	if err != nil || first == nil {
+		return nil, err
 	}
-	group := int(series[0].Group)
+	for _, l := range unfinished {
+		if err := m.finishIfInRoom(ctx, l); err != nil {
+			return nil, err
+		}
+	}
+	group := int(first.Group)
 	if err := m.Replicas.CatchUp(ctx, group, replicas.Linearizable); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	sharing, err = m.eventsOfRoom(ctx, group, seriesRoomID(set.Series, series[0].SeriesNo), set.EventID())
-	return series, sharing, err
+	return m.eventsOfRoom(ctx, group, seriesRoomID(set.Series, first.SeriesNo), set.EventID())
 }
 
 // finishIfInRoom completes the creation of an event that has a waiting room, since it is not in the room until then.
@@ -154,7 +165,11 @@ func (m *Manager) finishIfInRoom(ctx context.Context, l *directory.Listed) error
 
 // checkNoneLeftOut rejects a new event that would open the waiting room of its series while other nights are on sale without a room.
 // Only a change can give them the room, in the same log entry that opens it.
-func (m *Manager) checkNoneLeftOut(ctx context.Context, set *settings.Settings, series []*directory.Listed) error {
+func (m *Manager) checkNoneLeftOut(ctx context.Context, set *settings.Settings, by directory.Scope) error {
+	var series []*directory.Listed
+	if err := m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { series, _ = d.Series(set.Series, set.VenueID, by) }); err != nil {
+		return err
+	}
 	now := m.Replicas.Reader(directoryGroup).Now()
 	for _, l := range slices.Backward(series) {
 		other, err := m.peek(l)

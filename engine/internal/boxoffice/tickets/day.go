@@ -3,7 +3,6 @@ package tickets
 import (
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
@@ -28,8 +27,8 @@ func CheckDay(ctx context.Context, ref *catalog.Event, at time.Time, keyHash [16
 // postponement has undone the scans that it knew of, and a late one must not use the ticket up either.
 func CheckPostponed(ref *catalog.Event, at time.Time) error {
 	s := &ref.Settings
-	hasFirstDate := strings.HasPrefix(ref.ID, s.VenueID+":"+s.EventDate)
-	if hasFirstDate || isDayOf(ref, at) || !at.Before(s.StartOfDay()) {
+	beforeFirstDate := s.Local(at).Format(time.DateOnly) < ref.FirstDate()
+	if beforeFirstDate || isDayOf(ref, at) || !at.Before(s.StartOfDay()) {
 		return nil
 	}
 	return fmt.Errorf("%w: the scan is from before %s was postponed to %s", ErrForeign, ref.ID, s.When())

@@ -69,6 +69,12 @@ func timeInID(id string) (date, showTime string) {
 	return date, showTime
 }
 
+// FirstDate returns the date that the event was created with, as YYYY-MM-DD.
+func (ref *Event) FirstDate() string {
+	date, _ := timeInID(ref.ID)
+	return date
+}
+
 func (r rank) compare(other rank) int {
 	return cmp.Or(cmp.Compare(r.position, other.position), strings.Compare(r.id, other.id))
 }

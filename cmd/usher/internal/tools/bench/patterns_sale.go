@@ -95,7 +95,7 @@ func newStadium(ctx context.Context, e *engine.Engine) (*rankedStadium, error) {
 func (h *rankedStadium) open(ctx context.Context, c *PatternsCmd, k saleKind, gate *admissions) (*flashSale, error) {
 	h.Spec.WaitingRoom = nil
 	if k.mode == engine.ModeQueue {
-		h.Spec.WaitingRoom = &engine.WaitingRoom{MaxActive: c.Inside, NewPerMinute: 1_000_000}
+		h.Spec.WaitingRoom = &engine.WaitingRoom{Scope: "event", MaxActive: c.Inside, NewPerMinute: 1_000_000}
 	}
 	if err := h.Open(ctx, 1); err != nil {
 		return nil, err
