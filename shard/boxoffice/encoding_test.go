@@ -92,6 +92,7 @@ var encodings = []struct {
 		Night: ChangeTickets{Action: ActionExchange}, Origins: []Origin{{Night: 1, Voucher: "v", Channel: "c", Fees: "{}", Tickets: []Descent{{Index: 2, Sold: 3}}}},
 	}}, strings.Repeat("00", 61) + "0103000000000002000000010101760163027b7d00010203"},
 	{&ChangeNights{Order: &OrderSeen{Events: 1, Reschedules: 2, Series: []byte("s"), From: 3, To: 4, Near: []uint32{5}, FirstDate: "a", LastDate: "b"}}, strings.Repeat("00", 65) + "01" + "0102017306080105" + "01610162"},
+	{&ChangeEvent{UndoScansBefore: 1}, strings.Repeat("00", 70) + "02"},
 	{&ChangeEvent{Reschedule: &Reschedule{
 		Seen: OrderSeen{Events: 1}, Position: 2, Start: 3, Passes: true, ByPosition: Sides{[]uint32{4}, []uint32{5}}, ByStart: Sides{[]uint32{6}, []uint32{7}}, Allowed: 8,
 	}}, strings.Repeat("00", 71) + "01" + "0100000000000000" + "040601" + "0104010501060107" + "08"},
