@@ -27,7 +27,7 @@ type sheet [][]string
 // export returns the rows of one booking. query has further parameters.
 func (o *office) export(s *sale, query string) sheet {
 	if o.server == nil {
-		o.server = must(transport.New(transport.Config{Engine: transport.View(o.e)}))
+		o.server = must(transport.New(transport.Config{Engine: transport.View(o.e), TrustCallers: true}))
 	}
 	response := httptest.NewRecorder()
 	o.server.Handler().ServeHTTP(response, httptest.NewRequest(http.MethodGet, "http://localhost/v1/bookings?format=csv&holder_id="+s.now.HolderID+query, nil))
