@@ -48,6 +48,9 @@ func TestEveryRouteHidesOtherVenues(t *testing.T) {
 			s := serve(e)
 			ids := scopedObjects(t, e, "hall")
 			target, body := documented.Paths[route.Pattern][strings.ToLower(route.Method)].example(t, route.Pattern, ids)
+			if route.Pattern == "/v1/checkins" { // the event is not today's, so the scan must name it
+				body = strings.Replace(body, "{", `{"event_id":"`+ids["event_id"]+`",`, 1)
+			}
 			call := func(venue string) (status int, code, text string) {
 				key, err := e.Access().Create(t.Context(), access.NewKey{Name: venue, Role: access.Shop, Venues: []string{venue}})
 				if err != nil {
