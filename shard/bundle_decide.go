@@ -132,8 +132,6 @@ func (c *Decide) Fields(f *fields.Fields) {
 	}
 }
 
-func (c *Decide) MinVersion() uint32 { return holdVersion(nil, c.TTL, notBuyer) }
-
 func partFields(f *fields.Fields, p *Part) {
 	fields.Fixed16(f, &p.Group)
 	fields.Fixed32(f, &p.Event)

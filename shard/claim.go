@@ -96,16 +96,6 @@ func (c *Claim) Fields(f *fields.Fields) {
 	f.Limit(listed <= seating.MaxSeatsPerHold)
 }
 
-func (c *Claim) MinVersion() uint32 {
-	if c.Mark != 0 {
-		return network.Since
-	}
-	if c.ByLine {
-		return RequestsVersion
-	}
-	return holdVersion(c.Holder, c.TTL, c.Buyer)
-}
-
 // RequestKey returns no key for a claim without items, which has no home event.
 func (c *Claim) RequestKey() (uint32, *inventory.Key) {
 	if len(c.Items) == 0 {

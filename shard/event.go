@@ -60,9 +60,6 @@ func (c *CreateEvent) Fields(f *fields.Fields) {
 	}
 }
 
-// MinVersion implements [opcode.Versioned].
-func (c *CreateEvent) MinVersion() uint32 { return c.Limits.MinVersion() }
-
 // HasRules reports whether the event has a plan or rules.
 func (c *CreateEvent) HasRules() bool { return c.Plan != [32]byte{} || c.Rules != inventory.Rules{} }
 

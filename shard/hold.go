@@ -66,34 +66,8 @@ func markField(f *fields.Fields, marked, buyer bool, m *network.Mark) {
 	}
 }
 
-func (c *Hold) MinVersion() uint32 {
-	if c.Mark != 0 {
-		return network.Since
-	}
-	return holdVersion(c.Holder, c.TTL, c.Buyer)
-}
-
 // notBuyer is passed for a parameter named buyer where the stricter limits for buyers do not apply.
 const notBuyer = false
-
-// The cluster versions that introduced long holds, and long names of holders.
-const (
-	longHoldsVersion   = 8
-	longHoldersVersion = 5
-)
-
-// holdVersion returns the cluster version that a hold with this holder and TTL needs, for a buyer or not.
-func holdVersion(holder []byte, ttl int64, buyer bool) uint32 {
-	switch {
-	case buyer:
-		return IsolationVersion
-	case ttl > inventory.MaxTTL:
-		return longHoldsVersion
-	case len(holder) > inventory.ShortHolderLen:
-		return longHoldersVersion
-	}
-	return 0
-}
 
 // fillTerms copies the conditions of the claim into t. It takes a pointer for speed: copying a struct that was
 // just written field by field stalls the CPU.

@@ -55,8 +55,6 @@ func (c *Extend) Fields(f *fields.Fields) {
 	keyField(f, &c.Key)
 }
 
-func (c *Extend) MinVersion() uint32 { return holdVersion(nil, c.TTL, notBuyer) }
-
 // apply moves the hold's expiry, unless the hold is being paid. If the hold has ended, the error says how;
 // it is ErrStaleFencingToken if one of the seats has been granted again. With ErrNotExtendable, out.Expires is when the hold
 // expires, and out.Count its maximum lifetime in seconds.

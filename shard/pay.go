@@ -34,9 +34,6 @@ type Pay struct {
 }
 
 // MaxAmounts is the maximum length of Pay.Parts: one amount for each event, and one for the fees of the whole booking.
-//
-// Nodes of older releases accept only MaxItems amounts, but are never sent more. The full length occurs only for a span (consecutive
-// events that are sold together) of MaxItems events, and spans need a newer cluster version.
 const MaxAmounts = MaxItems + 1
 
 var (

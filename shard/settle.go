@@ -61,17 +61,6 @@ var opSettle = opcode.Define[Settle](opcode.Op{Number: 29, Since: 4})
 func (*Settle) Op() *opcode.Op { return opSettle }
 func (c *Settle) Reset()       { *c = Settle{} }
 
-// MinVersion implements [opcode.Versioned].
-func (c *Settle) MinVersion() uint32 {
-	switch c.Word {
-	case ReportCovered:
-		return TicketsVersion
-	case ReportRefundRefused, ReportRefundAccepted:
-		return RefusedRefundVersion
-	}
-	return opSettle.Since
-}
-
 func (c *Settle) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Checkout)
 	fields.Fixed8(f, &c.Word)

@@ -82,14 +82,6 @@ func (c *OpenRoom) Fields(f *fields.Fields) {
 	}
 }
 
-// MinVersion returns the cluster version that the command needs beyond that of its op, or 0.
-func (c *OpenRoom) MinVersion() uint32 {
-	if c.Config.Invited {
-		return opInvite.Since
-	}
-	return 0
-}
-
 func (c *OpenRoom) apply(rs *Rooms, now int64) (r Result) {
 	r.Room, r.Err = rs.Open(now, c)
 	return r

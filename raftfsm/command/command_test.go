@@ -16,7 +16,6 @@ import (
 	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
-	"github.com/usherhq/usher/waitroom"
 )
 
 // TestOpsAreComplete checks that each op has an example, and so a golden file, and that a state machine applies it unless it
@@ -61,38 +60,15 @@ func TestOpsGolden(t *testing.T) {
 	}
 }
 
-func TestSinceFollowsFieldsAndPrefixes(t *testing.T) {
-	short := make([]byte, inventory.ShortHolderLen)
-	long := make([]byte, inventory.ShortHolderLen+1)
-	capped := inventory.HoldLimits{Types: &inventory.TypeLimits{{Name: "early", Tickets: 1}}}
-	counter := boxoffice.Terms{Events: []boxoffice.EventTerms{{}, {HoldTerms: boxoffice.HoldTerms{Counter: &boxoffice.CounterSale{}}}}}
+func TestSinceFollowsFields(t *testing.T) {
 	for i, c := range []struct {
 		Envelope
 		since uint32
 	}{
-		{Envelope{Cmd: &shard.Hold{Holder: short, TTL: inventory.MaxTTL}}, 1},
-		{Envelope{Cmd: &shard.Hold{Holder: long}}, 5},
-		{Envelope{Cmd: &shard.Claim{Holder: long}}, 5},
-		{Envelope{Cmd: &shard.Claim{Holder: long, TTL: inventory.MaxTTL + 1}}, 8},
-		{Envelope{Cmd: &shard.Extend{TTL: inventory.MaxTTL + 1}}, 8},
-		{Envelope{Cmd: &shard.Decide{TTL: inventory.MaxTTL + 1}}, 8},
-		{Envelope{Cmd: &shard.Hold{Admitted: true}, Admission: waitroom.TicketRef{Ticket: 1}}, 3},
-		{Envelope{Cmd: &shard.Pay{}, FormerKey: &[16]byte{1}}, 7},
-		{Envelope{Cmd: &shard.Hold{}, FormerKey: &[16]byte{1}, Terms: reduced}, 8},
-		{Envelope{Cmd: &shard.CreateEvent{OffsaleAt: 1}}, 6},
-		{Envelope{Cmd: &waitroom.OpenRoom{}}, 3},
-		{Envelope{Cmd: &waitroom.OpenRoom{Config: waitroom.Config{Invited: true}}}, 7},
-		{Envelope{Cmd: &shard.CreateEvent{Limits: capped}}, 17},
-		{Envelope{Cmd: &boxoffice.ChangeEvent{Limits: capped}}, 17},
-		{Envelope{Cmd: &boxoffice.LimitHolds{Limits: capped}}, 17},
-		{Envelope{Cmd: &boxoffice.ChangeTickets{Tax: "[]"}}, 17},
-		{Envelope{Cmd: &shard.Hold{}, Terms: &counter}, 17},
-		{Envelope{Cmd: &shard.Hold{Buyer: true, Mark: marked.Mark}}, 18},
-		{Envelope{Cmd: &shard.Claim{Buyer: true, Mark: marked.Mark}}, 18},
-		{Envelope{Cmd: &boxoffice.JoinWaitlist{Mark: marked.Mark}}, 18},
-		{Envelope{Cmd: &boxoffice.ChangeHold{Terms: counter.Events[1]}}, 17},
-		{Envelope{Cmd: &boxoffice.JoinWaitlist{Terms: counter}}, 17},
-		{Envelope{Cmd: &boxoffice.SetPartyTerms{Terms: counter}}, 17},
+		{Envelope{Cmd: &shard.Hold{}}, 1},
+		{Envelope{Cmd: &shard.Upgrade{Version: opcode.Newest}}, opcode.Newest},
+		{Envelope{Cmd: &boxoffice.ChangeEvent{}}, 8},
+		{Envelope{Cmd: &boxoffice.ChangeEvent{UndoScansBefore: 1}}, boxoffice.UndoScansVersion},
 	} {
 		if got := c.Since(); got != c.since {
 			t.Errorf("case %d, a %T, needs version %d, want %d", i, c.Cmd, got, c.since)

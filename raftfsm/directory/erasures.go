@@ -89,14 +89,6 @@ func (c *PutErasure) Fields(f *fields.Fields) {
 	f.Require(OfHolder <= c.Kind && c.Kind <= OfEvent, "the kind of erasure is unknown")
 }
 
-// MinVersion returns the cluster version that the command needs beyond that of its op, or 0. It implements [opcode.Versioned].
-func (c *PutErasure) MinVersion() uint32 {
-	if c.Guest != [32]byte{} {
-		return shard.GuestVersion
-	}
-	return 0
-}
-
 // PurgeAt returns when nodes begin to purge their files, in unix ms. That is halfway to the deadline, which leaves time for retries.
 func (c *ErasureSpec) PurgeAt() int64 { return c.At + (c.Deadline-c.At)/2 }
 

@@ -70,14 +70,6 @@ func (c *CancelEvent) Fields(f *fields.Fields) {
 	f.U32s(&c.Series, MaxSeries)
 }
 
-// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
-func (c *CancelEvent) MinVersion() uint32 {
-	if len(c.Series) > 0 {
-		return shard.SeasonsVersion
-	}
-	return 0
-}
-
 // apply cancels the event. A retry is not an error: the first reason stays, and Refund may be added.
 func (c *CancelEvent) apply(o *Office, now int64, out *shard.Result) {
 	e := o.find(c.Event, out) // nil, with the error in out, if there is no such event

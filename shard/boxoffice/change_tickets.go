@@ -91,14 +91,6 @@ func (c *ChangeTickets) Fields(f *fields.Fields) {
 	f.Text(&c.Tax, maxTaxNote)
 }
 
-// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
-func (c *ChangeTickets) MinVersion() uint32 {
-	if c.Channel != "" || c.FromChannel != 0 || c.Tax != "" {
-		return shard.LineageVersion
-	}
-	return 0
-}
-
 // apply changes the tickets or, if there is something to pay, begins the payment. An exchange that waits for its payment is a
 // "move". out.Number is the booking, and out.Count is the number of the move, or 0. The errors are those of RefuseChange, and
 // ErrOffering.

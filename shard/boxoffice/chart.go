@@ -125,26 +125,6 @@ func (c *ChangeChart) Fields(f *fields.Fields) {
 	f.Bool(&c.Override)
 }
 
-// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
-func (c *ChangeChart) MinVersion() uint32 {
-	if c.Override {
-		return shard.GuaranteeVersion
-	}
-	if c.Offers != nil {
-		return shard.RequestsVersion
-	}
-	if len(c.Merged) > 0 {
-		return shard.MergedCategoriesVersion
-	}
-	if len(c.RenamedBits) > 0 || c.RenamedShift > 0 {
-		return shard.DesignerVersion
-	}
-	if len(c.Renamed) > 0 || c.RenamedMany {
-		return shard.TicketsVersion
-	}
-	return 0
-}
-
 // apply changes the chart. out.Count is the new version of the settings, as for ChangeEvent. The error is ErrChartChanged if
 // the event has another plan than From, and inventory.ErrSeatsUnavailable with the conflicts if a seat cannot be taken out.
 func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
@@ -190,8 +170,9 @@ func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 
 // noteRenamed moves the bookings of renamed seats to the end of the feed.
 func (c *ChangeChart) noteRenamed(o *Office, now int64, e *inventory.Event) {
-	if c.MinVersion() == 0 {
-		return // every field that renames something needs a newer cluster version
+	hasRenamed := len(c.Renamed) > 0 || c.RenamedMany || len(c.RenamedBits) > 0 || c.RenamedShift > 0
+	if !hasRenamed && len(c.Merged) == 0 && c.Offers == nil && !c.Override {
+		return // spares the scan of all bookings
 	}
 	for booking := uint32(1); booking <= e.Bookings(); booking++ {
 		if !slices.ContainsFunc(e.BookingSeats(booking), c.renames) {

@@ -82,17 +82,6 @@ func (c *ChangeHold) Fields(f *fields.Fields) {
 	f.Bool(&c.Override)
 }
 
-// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
-func (c *ChangeHold) MinVersion() uint32 {
-	if c.Override {
-		return shard.GuaranteeVersion
-	}
-	if c.Shrink || c.AllowOrphans || c.ByLine {
-		return max(shard.LineageVersion, c.Terms.minVersion())
-	}
-	return c.Terms.minVersion()
-}
-
 // apply describes the new hold in out. The errors are those of a claim and of an extension, and ErrNotChangeable.
 func (c *ChangeHold) apply(o *Office, now int64, out *shard.Result) {
 	event := c.Terms.Event

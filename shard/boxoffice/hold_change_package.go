@@ -36,14 +36,6 @@ func (c *ChangePackageHold) Fields(f *fields.Fields) {
 	})
 }
 
-// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
-func (c *ChangePackageHold) MinVersion() (version uint32) {
-	for i := range c.Nights {
-		version = max(version, c.Nights[i].MinVersion())
-	}
-	return version
-}
-
 // Work estimates the cost of applying the command. It implements [opcode.Costly].
 func (c *ChangePackageHold) Work() int { return 1 + 2*len(c.Nights) }
 

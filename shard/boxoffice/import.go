@@ -63,23 +63,6 @@ func (c *ImportBookings) Fields(f *fields.Fields) {
 	}
 }
 
-// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
-func (c *ImportBookings) MinVersion() uint32 {
-	if slices.ContainsFunc(c.Items, func(b ImportedBooking) bool { return b.Override }) {
-		return shard.GuaranteeVersion
-	}
-	if slices.ContainsFunc(c.Items, func(b ImportedBooking) bool { return b.Order.Language != "" }) {
-		return shard.GuestVersion
-	}
-	if slices.ContainsFunc(c.Items, func(b ImportedBooking) bool { return b.Order.MinVersion() >= shard.CheckoutVersion }) {
-		return shard.CheckoutVersion
-	}
-	if slices.ContainsFunc(c.Items, func(b ImportedBooking) bool { return len(b.Places) > 0 }) {
-		return shard.TicketsVersion
-	}
-	return 0
-}
-
 // apply imports the items, and reports on each in one element of out.Granted. That type was made for claims, so its fields have
 // other meanings here. Hold is the booking's number, or 0 if the item was not imported. Token is ImportNew, ImportKnown, ImportOther
 // or ImportPromised. The seats that were already taken are in out.Conflicts.

@@ -128,14 +128,6 @@ func (c *NoteMail) Fields(f *fields.Fields) {
 	f.U64(&c.LocalDates)
 }
 
-// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
-func (c *NoteMail) MinVersion() uint32 {
-	if c.LocalDates != 0 {
-		return shard.LocalDatesVersion
-	}
-	return opNoteMail.Since
-}
-
 // apply adds the message to the log. It stores nothing if the last accepted message had the same content, or if the order has no
 // address: the address may have been erased while the message was on its way.
 func (c *NoteMail) apply(o *Office, now int64, out *shard.Result) {

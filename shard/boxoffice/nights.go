@@ -57,13 +57,6 @@ func (c *ChangeNights) MinVersion() uint32 {
 	if c.Order != nil {
 		return SeriesOrderVersion
 	}
-	if c.Revision != 0 || c.Stay != nil {
-		return shard.SpansVersion
-	}
-	hasOrigins := c.To != nil && len(c.To.Origins) > 0
-	if len(c.Revisions) > 0 || hasOrigins {
-		return shard.OriginsVersion
-	}
 	return 0
 }
 

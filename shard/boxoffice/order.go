@@ -91,22 +91,6 @@ func (r *Order) listLater(f *fields.Fields) {
 	f.I64(&r.TermsAt)
 }
 
-// MinVersion returns the cluster version that the order needs. The oldest releases know only names on seats.
-func (r *Order) MinVersion() uint32 {
-	if r.Language != "" {
-		return shard.GuestVersion
-	}
-	if r.BuyerName != "" || len(r.Terms) > 0 {
-		return shard.CheckoutVersion
-	}
-
-	// A ticket's key beyond the seat numbers belongs to a standing place, or to a ticket that a change has issued.
-	if slices.ContainsFunc(r.Names, func(n SeatName) bool { return n.Seat >= seating.MaxSeats }) {
-		return shard.TicketsVersion
-	}
-	return 0
-}
-
 // NameOn returns the name on the ticket with this key in this part of the booking, or "" if there is none.
 func (r *Order) NameOn(part int, key uint32) string {
 	if i, ok := slices.BinarySearchFunc(r.Names, SeatName{Part: uint32(part), Seat: key}, CompareSeats); ok {

@@ -52,14 +52,6 @@ func (c *PayOrder) Fields(f *fields.Fields) {
 	f.Text(&c.CopiedFrom, inventory.MaxHolderLen)
 }
 
-// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
-func (c *PayOrder) MinVersion() uint32 {
-	if c.CopiedFrom != "" {
-		return shard.OriginsVersion
-	}
-	return max(c.Pay.Op().Since, c.Order.MinVersion())
-}
-
 // orderBytesPerKey is how many bytes of an order count as one of a buyer's idempotency keys, see inventory.Event.Charge. This
 // bounds what a buyer can store: an order is kept for a month even if it is never paid.
 const orderBytesPerKey = 1 << 10
@@ -102,14 +94,6 @@ type ChangeOrder struct {
 var opChangeOrder = opcode.Define[ChangeOrder](opcode.Op{Number: 21, Since: 8, Office: true})
 
 func (*ChangeOrder) Op() *opcode.Op { return opChangeOrder }
-
-// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
-func (c *ChangeOrder) MinVersion() uint32 {
-	if c.Change.SetBuyerName {
-		return shard.CheckoutVersion
-	}
-	return c.Change.Order.MinVersion()
-}
 
 // Fields encodes the command for the log, or decodes it.
 func (c *ChangeOrder) Fields(f *fields.Fields) {

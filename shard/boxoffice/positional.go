@@ -14,8 +14,7 @@ import (
 
 // Before shard.TicketsVersion a ticket was only a position: a seat, or the nth place of a booking in a standing area. The commands
 // in this file cancel such tickets, give them back for resale, and take them back; positional_move.go exchanges them. The commands
-// are in old logs, and the engine sends them while a cluster has older nodes, so what they do never changes. They reject a booking
-// whose tickets the newer ChangeTickets has stored individually.
+// are in old logs, so what they do never changes. They reject a booking whose tickets ChangeTickets has stored individually.
 //
 // Lists of seats hold seat numbers, and one code for each standing area, which packs the area and a quantity. A Place is one place
 // with its price; in an area its code has an ordinal instead of the quantity. A "listing" is the record of one place that is up for

@@ -91,9 +91,6 @@ func (c *MoveBooking) Fields(f *fields.Fields) {
 	c.Payment.list(f)
 }
 
-// MinVersion implements [opcode.Versioned]. Only naming a seller needs a newer version: the same as in a shard.Pay.
-func (c *MoveBooking) MinVersion() uint32 { return (&shard.Pay{Seller: c.Payment.Seller}).Op().Since }
-
 // apply moves the booking or, if there is something to pay, begins the payment. out.Number is the booking; out.Count is
 // the number of the move if it has to be paid, else 0.
 //

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
@@ -24,12 +23,12 @@ func TestManyRenamedSeatsFitInACommand(t *testing.T) {
 		c := new(ChangeChart)
 		sent.SetRenamed(codes)
 		data := fields.Append(nil, sent)
-		if err := fields.Read(data, c); err != nil || len(data) > MaxCommand || c.MinVersion() != shard.DesignerVersion {
-			t.Fatalf("%d seats take %d bytes, and need version %d: %v", seats, len(data), c.MinVersion(), err)
+		if err := fields.Read(data, c); err != nil || len(data) > MaxCommand {
+			t.Fatalf("%d seats take %d bytes: %v", seats, len(data), err)
 		}
 		sent.Merged = slices.Repeat([]MergedCategory{{seating.MaxPlanGroups, seating.MaxPlanGroups}}, MaxMerged)
-		if size := len(fields.Append(nil, sent)); size > MaxCommand || sent.MinVersion() != shard.MergedCategoriesVersion {
-			t.Fatalf("with merged categories, %d seats take %d bytes, and need version %d", seats, size, sent.MinVersion())
+		if size := len(fields.Append(nil, sent)); size > MaxCommand {
+			t.Fatalf("with merged categories, %d seats take %d bytes", seats, size)
 		}
 		for seat := range seats {
 			if want := seat%16 < perBit; c.renames(seat) != want {

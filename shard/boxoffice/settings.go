@@ -92,18 +92,6 @@ func (c *ChangeEvent) MinVersion() uint32 {
 	if c.UndoScansBefore != 0 {
 		return UndoScansVersion
 	}
-	if c.Override {
-		return shard.GuaranteeVersion
-	}
-	if c.Room != nil {
-		return shard.AddedRoomsVersion
-	}
-	if c.Limits.NeedVersion17() {
-		return c.Limits.MinVersion()
-	}
-	if c.Limits != (inventory.HoldLimits{}) || c.DropOverrides || len(c.Vouchers) > 0 {
-		return max(shard.IsolationVersion, versionOf(c.Vouchers))
-	}
 	return 0
 }
 
@@ -162,9 +150,6 @@ func (c *LimitHolds) Fields(f *fields.Fields) {
 	f.U32(&c.IfVersion)
 	c.Limits.Fields(f)
 }
-
-// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
-func (c *LimitHolds) MinVersion() uint32 { return (&ChangeEvent{Limits: c.Limits}).MinVersion() }
 
 // apply is idempotent. The error is ErrSettingsChanged if the settings are not at IfVersion.
 func (c *LimitHolds) apply(o *Office, now int64, out *shard.Result) {

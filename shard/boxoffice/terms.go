@@ -171,7 +171,7 @@ func (t *EventTerms) listRare(f *fields.Fields) {
 	listRare(f, &t.Counter, &t.Package, &t.Limits.Series, &t.OtherNights)
 }
 
-// hasRare reports whether the terms need cluster version 17.
+// hasRare reports whether any of the fields that few holds have is set.
 func (t *EventTerms) hasRare() bool {
 	return t.Counter != nil || t.Package != nil || t.Limits.Series != 0
 }
@@ -210,24 +210,6 @@ func (t *Terms) Fields(f *fields.Fields) {
 	for i := range t.Events {
 		t.Events[i].listRare(f)
 	}
-}
-
-// MinVersion returns the cluster version that the terms need, or 0 if they need nothing newer than their command does.
-func (t *Terms) MinVersion() (version uint32) {
-	for i := range t.Events {
-		version = max(version, t.Events[i].minVersion())
-	}
-	return version
-}
-
-func (t *EventTerms) minVersion() uint32 {
-	switch {
-	case t.Package.IsSpan():
-		return shard.SpansVersion
-	case t.hasRare():
-		return shard.TaxVersion
-	}
-	return 0
 }
 
 func (t *HoldTerms) list(f *fields.Fields) {

@@ -67,17 +67,6 @@ func (l *VoucherLimits) list(f *fields.Fields) {
 	f.U32(&l.PerUse)
 }
 
-// versionOf returns the cluster version that changes of vouchers need, or 0 if they need nothing newer than their command does.
-func versionOf(list []Voucher) uint32 {
-	if slices.ContainsFunc(list, func(v Voucher) bool { return v.Limits.Series != 0 }) {
-		return shard.SeasonsVersion
-	}
-	if slices.ContainsFunc(list, func(v Voucher) bool { return v.Limits != VoucherLimits{} }) {
-		return shard.TicketsVersion
-	}
-	return 0
-}
-
 // keptUntil lets a page of records be dropped as soon as all are empty.
 func (v *Voucher) keptUntil() int64 {
 	if v.Code == "" {
@@ -230,9 +219,6 @@ func (c *ChangeVouchers) Fields(f *fields.Fields) {
 	listVouchers(f, &c.List)
 	key(f, &c.Key)
 }
-
-// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
-func (c *ChangeVouchers) MinVersion() uint32 { return versionOf(c.List) }
 
 // Work estimates the cost of applying the command. It implements [opcode.Costly].
 func (c *ChangeVouchers) Work() int { return 1 + len(c.List) }

@@ -76,23 +76,6 @@ func (c *JoinWaitlist) Fields(f *fields.Fields) {
 	c.Mark.List(f)
 }
 
-// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
-func (c *JoinWaitlist) MinVersion() uint32 {
-	if c.Mark != 0 {
-		return network.Since
-	}
-	if c.Contact != (Contact{}) || c.Wish.hasChoices() || c.MaxPrice != nil {
-		return shard.GuestVersion
-	}
-	if len(c.Terms.Events) > 0 {
-		return max(shard.TicketsVersion, c.Terms.MinVersion())
-	}
-	if c.Entrant != [16]byte{} || c.Invitation != "" {
-		return shard.IsolationVersion
-	}
-	return 0
-}
-
 // Work estimates the cost of the command, which is that of searching for seats that suit the party.
 func (c *JoinWaitlist) Work() int {
 	return len(c.Wish.choices()) * (&shard.Claim{Items: []inventory.Item{{Best: c.Wish.best()}}}).Work()

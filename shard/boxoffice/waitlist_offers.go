@@ -159,9 +159,6 @@ func (c *SetPartyTerms) Fields(f *fields.Fields) {
 	c.Terms.Fields(f)
 }
 
-// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
-func (c *SetPartyTerms) MinVersion() uint32 { return c.Terms.MinVersion() }
-
 // apply sets out.Number to the party's number. With ErrVoucherTooSmall out is as for a claim.
 func (c *SetPartyTerms) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {

@@ -45,8 +45,6 @@ func (w *Wish) listChoices(f *fields.Fields) {
 	f.U64(&w.Among)
 }
 
-func (w *Wish) hasChoices() bool { return w.Fallbacks != [3]uint32{} || w.Among != 0 }
-
 // SetCategories sets the acceptable categories, the preferred one first. There are at most four.
 func (w *Wish) SetCategories(ranked []uint32) {
 	if len(ranked) > 0 {

@@ -13,7 +13,7 @@ import (
 // This file defines what goes into Group.Apply and what comes out: the Envelope around a command, and the Result.
 //
 // A claim is a request for seats, and has two forms. A shard.Hold names seats of one event, and a shard.Claim has a list of items,
-// each for one event. A cluster version is the level of features that all nodes support.
+// each for one event.
 
 // Envelope is a command together with the optional prefixes that precede it in the log.
 type Envelope struct {
@@ -46,30 +46,8 @@ func Applies(c opcode.Command) bool {
 	return false
 }
 
-// The cluster versions that introduced the prefixes.
-const (
-	admissionSince = 3
-	formerKeySince = 7
-	termsSince     = 8
-)
-
 // Since returns the cluster version that all nodes must have before the command is proposed.
-func (e *Envelope) Since() uint32 {
-	since := opcode.Since(e.Cmd)
-	if e.HasAdmission() {
-		since = max(since, admissionSince)
-	}
-	if e.FormerKey != nil {
-		since = max(since, formerKeySince)
-	}
-	if e.Terms != nil {
-		since = max(since, termsSince, e.Terms.MinVersion())
-	}
-	if e.APIKey != 0 {
-		since = max(since, apikey.Since)
-	}
-	return since
-}
+func (e *Envelope) Since() uint32 { return opcode.Since(e.Cmd) }
 
 // HasAdmission reports whether the command presents an admission.
 func (e *Envelope) HasAdmission() bool { return e.Admission != waitroom.TicketRef{} }

@@ -1,8 +1,6 @@
 package group
 
 import (
-	"slices"
-
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
@@ -128,14 +126,6 @@ func (c *Erase) Fields(f *fields.Fields) {
 		f.Array(it.Holder[:])
 		f.Require(EraseHold <= it.Kind && it.Kind <= EraseContact, "the kind of record to erase is unknown")
 	})
-}
-
-// MinVersion returns the cluster version that the kinds of the items need, or 0 if they need none beyond the command's own.
-func (c *Erase) MinVersion() uint32 {
-	if slices.ContainsFunc(c.Items, func(it EraseItem) bool { return it.Kind == EraseContact }) {
-		return shard.RequestsVersion
-	}
-	return 0
 }
 
 // Work returns the cost of applying the command, in units of one simple claim. It implements [opcode.Costly].

@@ -190,17 +190,6 @@ func (l *HoldLimits) NeedVersion17() bool {
 	return l.Types != nil || l.Presales != nil || l.Offers != nil || l.Guests != network.Rules{}
 }
 
-// MinVersion returns the cluster version that the newer fields need, or 0 if none of them is set.
-func (l *HoldLimits) MinVersion() uint32 {
-	switch {
-	case l.Guests != network.Rules{}:
-		return network.Since
-	case l.NeedVersion17():
-		return 17
-	}
-	return 0
-}
-
 // newerLimits wraps HoldLimits for package fields, so that only the newer fields are encoded.
 type newerLimits HoldLimits
 

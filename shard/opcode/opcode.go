@@ -31,7 +31,7 @@ type Command interface {
 	fields.Value
 }
 
-// Versioned is implemented by a command whose values may need a newer cluster version than its op does.
+// Versioned is implemented by a command with values that nodes of the latest release cannot apply, although they know its op.
 type Versioned interface {
 	// MinVersion returns the cluster version that the values need, or 0 if the op's version is enough.
 	MinVersion() uint32
