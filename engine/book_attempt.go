@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard"
@@ -36,7 +37,7 @@ func (e *instance) newAttempt(ctx context.Context, r *BookRequest) (*attempt, er
 	if a.invalid != nil && !a.keyed {
 		return nil, a.invalid
 	}
-	a.cmd.Seller, err = e.payments.Seller(identityFrom(ctx), "seller", r.Seller)
+	a.cmd.Seller, err = checkout.Seller(identityFrom(ctx), "seller", r.Seller)
 	if err != nil {
 		return nil, err
 	}
@@ -45,7 +46,7 @@ func (e *instance) newAttempt(ctx context.Context, r *BookRequest) (*attempt, er
 	// rejection, so the log must then remember the rejection under the key.
 	key := idempotencyKey(ctx, "book", r.IdempotencyKey)
 	prepaid := a.invalid == nil && e.TrustsCaller(r.PaymentMethod)
-	a.request, err = key.Request(ctx, ref, prepaid)
+	a.request, err = key.Request(ref, prepaid)
 	if err != nil {
 		return nil, err
 	}

@@ -7,7 +7,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -57,18 +56,6 @@ func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking,
 		return Booking{}, err
 	}
 	booking := change.Booking
-	keepsMoney := r.Keep != nil || r.KeepAll
-
-	// Money that is kept, such as a fee, is recorded in the booking's list of payments and refunds. That needs cluster version 16:
-	// wait until all nodes support it, and raise the event's Raft group to it.
-	if keepsMoney {
-		if err := e.replicas.AwaitVersion(ctx, raftfsm.Version16, "cancellations that keep money"); err != nil {
-			return Booking{}, err
-		}
-		if err := e.replicas.Upgrade(ctx, ref.Group); err != nil {
-			return Booking{}, err
-		}
-	}
 
 	// After the commit, the booking's other events are told, and the result is read back.
 	op := txn.Op[Booking]{Event: ref, Key: idempotencyKey(ctx, "cancel", r.IdempotencyKey)}
@@ -86,19 +73,18 @@ func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking,
 	// Otherwise the whole booking is cancelled, which is safe to repeat. If money is kept, this node computes the refund, so the
 	// command is optimistic: it must be built again if the booking changes first.
 	op.Idempotent = true
-	op.Optimistic = keepsMoney
+	op.Optimistic = r.Keep != nil || r.KeepAll
 	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-		return e.cancelWhole(ctx, ref, change, key)
+		return cancelWhole(ctx, ref, change, key)
 	}
 	return commit(ctx, ifRevision(ctx, op, booking, r.IfRevision))
 }
 
 // cancelWhole returns the command that cancels a whole booking.
-func (e *instance) cancelWhole(ctx context.Context, ref *catalog.Event, change *bookings.Change, key inventory.Key) (command.Command, error) {
+func cancelWhole(ctx context.Context, ref *catalog.Event, change *bookings.Change, key inventory.Key) (command.Command, error) {
 	if change.Keep == nil && !change.KeepAll { // the log refunds all that is left, so the booking need not be read
 		return &shard.CancelSeats{Event: ref.No, Booking: change.Booking, Key: key}, nil
 	}
-	change.Version18 = e.replicas.Supports(shard.OriginsVersion) // All nodes support cluster version 18.
 	plan, err := bookings.PlanCancellation(ctx, ref, txn.AsIs, change, key)
 	if err != nil {
 		return nil, err
@@ -133,7 +119,6 @@ func (eng *Engine) PreviewCancel(ctx context.Context, r CancelRequest) (ledger.P
 	}
 
 	// Preview the cancellation of the whole booking.
-	change.Version18 = e.replicas.Supports(shard.OriginsVersion) // All nodes support cluster version 18.
 	plan, err := bookings.PlanCancellation(ctx, ref, txn.Fresh, change, inventory.Key{})
 	if err == nil {
 		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return checkRevision(ctx, ref, change.Booking, r.IfRevision) })

@@ -15,7 +15,6 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/pricing"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
@@ -27,8 +26,7 @@ import (
 // the plan.
 //
 // A night is one event of a booking that covers several events of a series, and a stay is a booking of consecutive nights. ref is
-// this node's copy of the booking's first event. The cluster version says which features all nodes support, and so which commands
-// a plan may use.
+// this node's copy of the booking's first event.
 
 // changeTickets plans and commits a change of a booking's tickets. The caller sets the event, the key, the key's fields and the
 // read-back of op. prepare, which may be nil, runs before each attempt is planned. A retry gets its first response even if prepare
@@ -82,9 +80,6 @@ func withFallbackToIDs(
 
 // planChange returns the command for a change, once it is known that its payment can be made.
 func (e *instance) planChange(ctx context.Context, ref *catalog.Event, change *bookings.Change, key inventory.Key) (command.Command, error) {
-	change.Mixed = !e.replicas.Supports(raftfsm.Version16)       // the cluster has nodes of an earlier release
-	change.Version18 = e.replicas.Supports(shard.OriginsVersion) // All nodes support cluster version 18.
-
 	// Plan the change. If a payment is missing, also let plan.Refuse predict whether the log would reject the change anyway.
 	var plan *bookings.PlannedChange
 	var predicted shard.Result
@@ -101,20 +96,10 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, change *b
 		return nil
 	})
 	if err == bookings.ErrWholeBooking { // The change cancels every ticket.
-		return e.cancelWhole(ctx, ref, change, key)
+		return cancelWhole(ctx, ref, change, key)
 	}
 	if err != nil {
 		return nil, err
-	}
-
-	// A change of single nights needs a cluster version that knows it.
-	if plan.Nights != nil {
-		if err := e.replicas.AwaitVersion(ctx, shard.SeasonsVersion, "changes of single nights"); err != nil {
-			return nil, err
-		}
-		if err := e.replicas.Upgrade(ctx, ref.Group); err != nil {
-			return nil, err
-		}
 	}
 
 	// Deal with a change that costs nothing, and with one whose payment is missing.
@@ -156,7 +141,6 @@ func (e *instance) refuseNeedlessPayment(ctx context.Context, change *bookings.C
 // the change, it returns that error.
 func previewChange(ctx context.Context, e *instance, ref *catalog.Event, change *bookings.Change) (p ledger.Preview, err error) {
 	change.Buyer = buyerOf(identityFrom(ctx)) != ""
-	change.Version18 = e.replicas.Supports(shard.OriginsVersion) // All nodes support cluster version 18.
 	if err := e.replicas.AwaitFreshness(ctx, ref.Group); err != nil {
 		return p, err
 	}

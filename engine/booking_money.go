@@ -50,7 +50,7 @@ func (eng *Engine) PayOut(ctx context.Context, r PayoutRequest) (Booking, error)
 	if r.With != "" {
 		fields = append(fields, "with "+r.With)
 	}
-	by, err := e.payments.Seller(identityFrom(ctx), "by", r.By)
+	by, err := checkout.Seller(identityFrom(ctx), "by", r.By)
 	if err != nil {
 		return Booking{}, err
 	}
@@ -76,7 +76,7 @@ func (eng *Engine) CorrectTender(ctx context.Context, r ledger.TenderCorrection)
 	if err != nil {
 		return Booking{}, err
 	}
-	by, err := e.payments.Seller(identityFrom(ctx), "by", "")
+	by, err := checkout.Seller(identityFrom(ctx), "by", "")
 	if err != nil {
 		return Booking{}, err
 	}

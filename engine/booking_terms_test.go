@@ -538,7 +538,7 @@ func TestConcurrentMovesGrantAVoucherOnce(t *testing.T) {
 	n.move(id, 1, 0, "B-2", "B-2")
 
 	first := refOf(t, n.e, n.ids[0])
-	move := &bookings.Change{Action: boxoffice.ActionExchange, Booking: 1, Seats: map[string]string{"B-1": "A-1"}, Version18: true}
+	move := &bookings.Change{Action: boxoffice.ActionExchange, Booking: 1, Seats: map[string]string{"B-1": "A-1"}}
 	var plan *bookings.PlannedChange
 	noError(t, txn.WithNights(t.Context(), first, 1, nil, func(v txn.View) (err error) {
 		plan, err = bookings.PlanChange(v, move, inventory.Key{})

@@ -11,7 +11,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard/apikey"
 	"github.com/usherhq/usher/shard/network"
 )
@@ -128,11 +127,8 @@ func buyerOf(i *access.Identity) string {
 	return i.Holder
 }
 
-// limitsCaller reports whether the stricter limits on the size and duration of buyers' holds apply to the caller. They apply only to a
-// buyer, and only once all nodes support cluster version 16.
-func limitsCaller(ctx context.Context, set *replicas.Set) bool {
-	return buyerOf(CallerFrom(ctx).Identity) != "" && set.Supports(raftfsm.Version16)
-}
+// limitsCaller reports whether the caller is a buyer, to whose holds stricter limits on size and duration apply.
+func limitsCaller(ctx context.Context) bool { return buyerOf(CallerFrom(ctx).Identity) != "" }
 
 // markOf returns the mark of a guest, a buyer without an account: a number that stands for the guest's IP network. The guest's
 // commands carry it, so that the log can limit what one network takes. It is 0 for all other callers.

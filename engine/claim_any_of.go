@@ -27,26 +27,18 @@ import (
 func (c *claim) claimFirstPossible(ctx context.Context, h *Hold) error {
 	// A request without an idempotency key has no other attempts, so it needs one round, and closes no tries.
 	if c.key.IsZero() {
-		const round, closing = 0, false
-		return c.tryRound(ctx, round, closing, h)
+		const round = 0
+		return c.tryRound(ctx, round, h)
 	}
 
 	// Look for the hold of an earlier attempt.
-	version, err := c.e.replicas.Version(ctx, shard.AcrossGroupsVersion)
-	if err != nil {
-		return err
-	}
-	if err := c.catchUpWithUnclosedTries(ctx); err != nil {
-		return err
-	}
 	if found, err := c.replayAnyItem(ctx, h); found {
 		return err
 	}
 
 	// Skip the rounds that earlier attempts have closed, and run the next one.
-	closing := version >= shard.AcrossGroupsVersion // Older nodes would fail at a closed try.
 	for round := range anyOfRounds {
-		if err := c.tryRound(ctx, round, closing, h); err != errRoundOver {
+		if err := c.tryRound(ctx, round, h); err != errRoundOver {
 			return err
 		}
 	}
@@ -61,8 +53,8 @@ const anyOfRounds = 16
 var errRoundOver = errors.New("usher: the claim needs another round")
 
 // tryRound tries each item once, until one is granted. If none is, it returns the first item's refusal, or errRoundOver if another
-// attempt had closed that try. closing says whether refused tries are closed.
-func (c *claim) tryRound(ctx context.Context, round int, closing bool, h *Hold) error {
+// attempt had closed that try.
+func (c *claim) tryRound(ctx context.Context, round int, h *Hold) error {
 	refusal := errRoundOver
 	for i := range c.parts {
 		err := c.onlyItem(round, i).runInGroup(ctx, h)
@@ -78,7 +70,7 @@ func (c *claim) tryRound(ctx context.Context, round int, closing bool, h *Hold) 
 		if i == 0 {
 			refusal = err
 		}
-		if !closing {
+		if c.key.IsZero() {
 			continue
 		}
 
@@ -93,24 +85,6 @@ func (c *claim) tryRound(ctx context.Context, round int, closing bool, h *Hold) 
 		}
 	}
 	return refusal
-}
-
-// catchUpWithUnclosedTries makes sure that this node has the holds that were granted before shard.AcrossGroupsVersion, when tries
-// were not closed. A replica that has reached that version has them all.
-func (c *claim) catchUpWithUnclosedTries(ctx context.Context) error {
-	for _, p := range c.parts[1:] {
-		older := false
-		if err := txn.Group(c.e.replicas, p.ref.Group, func(s *shard.State) { older = s.Version() < shard.AcrossGroupsVersion }); err != nil {
-			return err
-		}
-		if !older {
-			continue
-		}
-		if err := c.e.replicas.CatchUpToReject(ctx, p.ref.Group); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // replayAnyItem writes to h the hold that this node's replicas have for one of the claim's tries. It checks all rounds, because

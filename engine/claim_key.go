@@ -21,7 +21,7 @@ func (c *claim) makeKey(ctx context.Context, r *HoldRequest, items []ItemRequest
 	// Hash the key together with the caller's name. formerHash is the hash that the key would have had without an API key, if an
 	// earlier attempt may have been sent that way.
 	key := idempotencyKey(ctx, "hold", r.IdempotencyKey)
-	hash, formerHash, err := key.Hash(ctx, c.parts[0].ref)
+	hash, formerHash, err := key.Hash(c.parts[0].ref)
 	if err != nil {
 		return err
 	}

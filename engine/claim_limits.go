@@ -1,10 +1,8 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/usherhq/usher/engine/access"
@@ -12,26 +10,17 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file has the limits of a claim: how long its hold may last (its TTL), and what a cluster needs before it can accept an
-// unusually long or large claim. The cluster version says which features all nodes support; it rises after an upgrade.
-//
-// A claim is a request for seats, with one part for each event, and ref is this node's copy of an event. c.buyer is set if the
-// caller has a buyer's token, to which stricter limits apply.
-
 const (
 	// defaultLease is the TTL of a lease whose request names none. A lease is a hold that its holder keeps renewing.
 	defaultLease = 30 * time.Second
 	// longestHold is the longest TTL that needs no special permission.
 	longestHold = time.Hour
-	// maxShortHolder is the longest holder id, in bytes, that clusters below raftfsm.LongHoldersVersion accept.
-	maxShortHolder = 128
 )
 
 // chooseTTL sets how long the claim's hold will last.
@@ -89,21 +78,6 @@ func lifeOf(parts ...claimPart) (life inventory.Life) {
 		life = life.And(parts[i].ref.Settings.HoldLife())
 	}
 	return life
-}
-
-// awaitVersions checks a long holder id or TTL, and waits until all nodes accept it. Other commands wait for the cluster version in
-// replicas.Set.Propose. Claims bypass that method, since few of them need the wait.
-func (c *claim) awaitVersions(ctx context.Context, r *HoldRequest) error {
-	if err := cmp.Or(input.CheckHolder(c.holder), checkLongHold(ctx, r.TTL)); err != nil {
-		return err
-	}
-	switch {
-	case r.TTL > longestHold:
-		return c.e.replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "holds of more than an hour")
-	case len(c.holder) > maxShortHolder:
-		return c.e.replicas.AwaitVersion(ctx, raftfsm.LongHoldersVersion, fmt.Sprintf("holder_ids of more than %d bytes (this one has %d)", maxShortHolder, len(c.holder)))
-	}
-	return nil
 }
 
 // upgradeLimits tells the log that an event allows buyers to make large claims. An older release may have stored the event's settings

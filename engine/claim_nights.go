@@ -9,7 +9,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
-	"github.com/usherhq/usher/shard"
 )
 
 // This file has the steps of a claim, a request for seats, that differ when it is for the same seats on several nights. A package is
@@ -270,7 +269,7 @@ func (c *claim) planBestByName(ctx context.Context, r *HoldRequest) error {
 // need this replica's seats.
 func (c *claim) prepareBatchedSpan(ctx context.Context, r *HoldRequest) (err error) {
 	// Find the nights, which must be cached.
-	if r.checkNights() != nil || !c.e.replicas.Supports(shard.SpansVersion) {
+	if r.checkNights() != nil {
 		return errMustWait
 	}
 	span := c.e.catalog.CachedSpan(c.parts[0].ref, r.Through)

@@ -90,6 +90,6 @@ func nightsKey(ctx context.Context, e *instance, r *HoldRequest) (inventory.Key,
 
 	// Hash the key for the event id in the request. The id is the same in every attempt, so a stand-in for the event is enough.
 	k := idempotencyKey(ctx, "hold", r.IdempotencyKey)
-	key, _, err := k.For(ctx, &catalog.Event{ID: r.EventID, Replicas: e.replicas}, append(fields, r.WaiveFees...)...)
+	key, _, err := k.For(&catalog.Event{ID: r.EventID, Replicas: e.replicas}, append(fields, r.WaiveFees...)...)
 	return key, err
 }

@@ -24,14 +24,13 @@ func (c *claim) prepareCommon(ctx context.Context, r *HoldRequest) error {
 	c.sameSeats = r.SameSeats
 	c.holder = input.NFC(r.HolderID)
 
-	// A few requests may have to wait. Nodes of older releases do not accept a long holder id or TTL. The caller's channels, which
-	// are sets of seats that only some buyers may get, as in a presale, must be read from an up-to-date replica.
-	needsNewerNodes := len(c.holder) > maxShortHolder || r.TTL > longestHold
-	if needsNewerNodes || len(r.Channels) > 0 {
+	// A few requests may have to wait. A long TTL needs a permission, which is checked only on the unbatched path. The caller's channels
+	// must be read from an up-to-date replica.
+	if r.TTL > longestHold || len(r.Channels) > 0 {
 		if c.isBatched() {
 			return errMustWait
 		}
-		if err := c.awaitVersions(ctx, r); err != nil {
+		if err := checkLongHold(ctx, r.TTL); err != nil {
 			return err
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/pricing"
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
@@ -160,15 +159,13 @@ func (c *claim) setCounterFees(ctx context.Context, part *claimPart, r *HoldRequ
 		}
 	}
 
-	// If the fees are those of an online sale, the terms need not say that the sale was at the counter. Leaving that out lets nodes
-	// before shard.TaxVersion read them. The terms of a span, such as a hotel stay, always say it: the stay may be extended later by a
-	// night whose fees differ at the counter.
+	// If the fees are those of an online sale, the terms need not say that the sale was at the counter. The terms of a span always say
+	// it: the stay may be extended later by a night whose fees differ at the counter.
 	isSpan := c.pkg != nil && c.pkg.IsSpan()
-	if !differs && !isSpan {
-		return nil
+	if differs || isSpan {
+		part.terms.Counter = sale
 	}
-	part.terms.Counter = sale
-	return c.e.replicas.AwaitVersion(ctx, shard.TaxVersion, "waived fees")
+	return nil
 }
 
 // termsOrUsual returns a copy of the part's terms. For a part without terms, the result names only the event and its settings.

@@ -71,7 +71,7 @@ type CheckinRequest struct {
 	// IdempotencyKey makes it safe to retry the request. Without one, a retry is rejected because the ticket is already
 	// checked in.
 	IdempotencyKey string
-	// Exit means that the holder leaves, so that the ticket admits once more. It needs cluster version 16.
+	// Exit means that the holder leaves, so that the ticket admits once more.
 	Exit bool
 }
 

@@ -61,7 +61,7 @@ func (c *claim) hold(ctx context.Context, e *instance, r *HoldRequest, h *Hold) 
 		c.reset(e)
 		c.approved = approved
 		c.caughtUp = caughtUp
-		c.buyer = limitsCaller(ctx, e.replicas)
+		c.buyer = limitsCaller(ctx)
 
 		// Find the events. An unpublished event must look unknown, so that error takes precedence over all others.
 		err := c.findEvents(ctx, r)

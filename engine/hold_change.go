@@ -54,12 +54,12 @@ func (eng *Engine) ChangeHold(ctx context.Context, r HoldChange) (Hold, error) {
 
 	// The options for staff are ignored for other callers.
 	r.AtCounter = r.AtCounter && identityFrom(ctx).May(access.Run)
-	r.Override = r.Override && r.AtCounter && e.replicas.Supports(shard.GuaranteeVersion) // Older nodes cannot override a guarantee.
+	r.Override = r.Override && r.AtCounter
 
 	// commit calls op.Command, and calls it again if the event's settings change before the command is committed. retrySearch repeats
 	// the whole commit if another buyer takes the seats that a search has found. c is never sent to the log, and only provides the
 	// checks of a claim.
-	c := &claim{e: e, claimOptions: claimOptions{buyer: limitsCaller(ctx, e.replicas)}}
+	c := &claim{e: e, claimOptions: claimOptions{buyer: limitsCaller(ctx)}}
 	op := txn.Op[Hold]{
 		Event: ref, Key: idempotencyKey(ctx, "change hold", r.IdempotencyKey), Optimistic: true,
 		Fields: []string{r.HoldID, strconv.FormatUint(r.FencingToken, 10), asked},
@@ -235,16 +235,13 @@ func (old *heldNight) after(r *HoldChange) (HoldRequest, error) {
 }
 
 // shrinkFor returns a shrink, which is a change that only gives seats back, from the old hold to the wanted seats. It returns false
-// if the change does anything else, or if some nodes do not support shrinks yet.
+// if the change does anything else.
 func (old *heldNight) shrinkFor(r *HoldChange, wanted *HoldRequest, seats []uint32) (shrink, bool) {
 	dropped, added := inventory.Difference(old.Seats, seats)
 	onlyDrops := len(added) == 0 && len(dropped) > 0
 	sameTerms := pricing.Code(wanted.Voucher) == old.terms.Voucher && slices.Equal(wanted.WaiveFees, old.waived)
 	keepsPrices := sameTerms && !r.Reprice
 	if !onlyDrops || !keepsPrices {
-		return shrink{}, false
-	}
-	if !old.ref.Replicas.Supports(shard.LineageVersion) { // Nodes before this cluster version cannot apply a shrink.
 		return shrink{}, false
 	}
 	return shrinkTo(old.ref, wanted, old.Seats, old.bill)

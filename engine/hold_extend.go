@@ -38,7 +38,7 @@ func (eng *Engine) Extend(ctx context.Context, r ExtendRequest) (Hold, error) {
 	cmd := &shard.Extend{Event: ref.No, Hold: n, Token: token, TTL: r.TTL.Milliseconds()}
 
 	// A buyer's extension is limited. The command carries that limit, because the hold's events may be in several Raft groups.
-	if limitsCaller(ctx, e.replicas) {
+	if limitsCaller(ctx) {
 		cmd.BuyerTTL, err = buyerTTLOfHold(ctx, ref, n)
 		if err != nil {
 			return Hold{}, err

@@ -39,6 +39,6 @@ func (call *holdCall) resolveCallers() {
 		c := &call.callers[i]
 		c.Context = call.ctx
 		c.key = call.e.replicas.APIKey(c)
-		c.buyer = limitsCaller(c, call.e.replicas)
+		c.buyer = limitsCaller(c)
 	}
 }

@@ -48,7 +48,7 @@ func (e *instance) releaseRequest(ctx context.Context, r *ReleaseRequest) (ref *
 	var former *[16]byte
 	if r.IdempotencyKey != "" {
 		key := idempotencyKey(ctx, "release", r.IdempotencyKey)
-		cmd.Key, former, err = key.For(ctx, ref, r.HoldID, strconv.FormatUint(cmd.Token, 10))
+		cmd.Key, former, err = key.For(ref, r.HoldID, strconv.FormatUint(cmd.Token, 10))
 		if err != nil {
 			return nil, cmd, nil, err
 		}

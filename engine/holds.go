@@ -48,7 +48,7 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 	var bundle shard.BundleInfo
 	var replacement shard.Part // the hold that ChangeHold has put in this one's place
 	isSpan := false            // the hold is for consecutive nights, such as a hotel stay
-	buyer := limitsCaller(ctx, ref.Replicas)
+	buyer := limitsCaller(ctx)
 	err = txn.Read(ctx, ref, func(v txn.View) error {
 		state := v.Seats()
 		event := v.Inventory()

@@ -15,7 +15,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/pricing"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/fields"
@@ -109,10 +108,6 @@ func (eng *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]Impor
 	}
 	if len(r.Items) == 0 || len(r.Items) > MaxImport {
 		return nil, input.Invalid("items", "%d bookings, 1 to %d are allowed", len(r.Items), MaxImport)
-	}
-	// A dry run proposes nothing, but must fail where the import would.
-	if err := e.replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "imports"); err != nil {
-		return nil, err
 	}
 
 	// Check and convert each item, and put it into a batch. An error that is not the item's fault ends the call.

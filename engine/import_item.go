@@ -13,7 +13,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
@@ -66,7 +65,7 @@ func (m *importer) prepare(ctx context.Context, i int, item *ImportItem) (*catal
 		return nil, nil, err
 	}
 	booking.Holder = []byte(holder)
-	return ref, booking, cmp.Or(m.setPayment(ref, item, booking), m.checkNotSold(ctx, ref.ID, item))
+	return ref, booking, cmp.Or(setImportedPayment(ref, item, booking), m.checkNotSold(ctx, ref.ID, item))
 }
 
 // hasInvalidEmail reports whether the address of an item is one that a booking would be refused for, such as "N/A".
@@ -116,8 +115,8 @@ func (m *importer) checkNotSold(ctx context.Context, eventID string, it *ImportI
 	return nil
 }
 
-// setPayment validates what an item says about money, and writes its tickets' prices, its total and its payment id to b.
-func (m *importer) setPayment(ref *catalog.Event, it *ImportItem, b *boxoffice.ImportedBooking) error {
+// setImportedPayment validates what an item says about money, and writes its tickets' prices, its total and its payment id to b.
+func setImportedPayment(ref *catalog.Event, it *ImportItem, b *boxoffice.ImportedBooking) error {
 	if a := it.Amount; a != nil {
 		if a.Amount < 0 || !payment.IsCurrency(a.Currency) {
 			return input.Invalid("amount", "%d %s is not an amount in minor units with a currency such as EUR", a.Amount, a.Currency)
@@ -135,9 +134,6 @@ func (m *importer) setPayment(ref *catalog.Event, it *ImportItem, b *boxoffice.I
 	if total != nil {
 		b.Sale.Amount = total.Amount
 		copy(b.Sale.Currency[:], total.Currency)
-	}
-	if len(it.Tickets) == 0 && !m.e.replicas.Supports(raftfsm.Version16) {
-		b.Places = nil // Older nodes cannot store a price for each place, and the item gave none.
 	}
 
 	// The log stores the payment as METHOD:ID.

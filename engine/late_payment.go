@@ -50,7 +50,7 @@ func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, checkou
 	// if that hold has ended.
 	for try := 0; ; try++ {
 		key := txn.Key{Operation: "late money", Value: strconv.Itoa(int(checkout.Number)) + "." + strconv.Itoa(try)} // wording:keep. The same for every caller
-		again.key, _, err = key.For(ctx, ref, "")
+		again.key, _, err = key.For(ref, "")
 		if err != nil {
 			return err
 		}

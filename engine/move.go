@@ -10,6 +10,7 @@ import (
 	"strconv"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
+	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
@@ -64,7 +65,7 @@ func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, err
 	change.Payment = boxoffice.Payment{Method: []byte(r.PaymentMethod), Options: r.PaymentOptions, Grace: e.cfg.PaymentGrace.Milliseconds()}
 	change.Prepaid = e.payments.Prepaid(identityFrom(ctx), r.PaymentMethod, r.PaymentOptions)
 	if r.PaymentMethod != "" {
-		change.Payment.Seller, err = e.payments.Seller(identityFrom(ctx), "seller", r.Seller)
+		change.Payment.Seller, err = checkout.Seller(identityFrom(ctx), "seller", r.Seller)
 		if err != nil {
 			return Booking{}, err
 		}
@@ -158,7 +159,7 @@ func (e *instance) findMove(ctx context.Context, r *MoveRequest) (*catalog.Event
 	change := &bookings.Change{
 		Action: boxoffice.ActionExchange, Booking: n, IfRevision: r.IfRevision, Seats: r.Seats, Types: r.TicketTypes, Override: r.Override,
 		Areas:   convert(r.Areas, func(a AreaMove) bookings.AreaMove { return bookings.AreaMove(a) }),
-		Channel: r.Channel, OwnChannels: e.replicas.Supports(shard.LineageVersion), BestFor: r.BestFor, EventIDs: r.EventIDs,
+		Channel: r.Channel, BestFor: r.BestFor, EventIDs: r.EventIDs,
 	}
 	if r.Best != nil {
 		change.Resolve = func(ref *catalog.Event) (err error) {
@@ -171,7 +172,7 @@ func (e *instance) findMove(ctx context.Context, r *MoveRequest) (*catalog.Event
 	// A change of a stay names its new first and last night.
 	if r.Through != "" {
 		change.Stay = &bookings.Stay{FirstID: r.EventID, LastID: r.Through}
-		return ref, change, e.checkStayRequest(ctx, r)
+		return ref, change, checkStayRequest(ctx, r)
 	}
 
 	// An exchange names another night, which must be in the same series.

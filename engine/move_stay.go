@@ -10,7 +10,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -20,7 +19,7 @@ import (
 // A place is a seat, or room for one person in a standing area. A span is a range of consecutive nights.
 
 // checkStayRequest rejects a request with Through that no booking could accept.
-func (e *instance) checkStayRequest(ctx context.Context, r *MoveRequest) error {
+func checkStayRequest(ctx context.Context, r *MoveRequest) error {
 	switch {
 	case buyerOf(identityFrom(ctx)) != "": // a buyer would get past waiting rooms and the refund policy
 		return fmt.Errorf("%w: only staff can change the nights of a stay", ErrForbidden)
@@ -29,7 +28,7 @@ func (e *instance) checkStayRequest(ctx context.Context, r *MoveRequest) error {
 	case r.Best != nil || len(r.BestFor) > 0:
 		return input.Invalid("best", "cannot be combined with through. Get a quote for the new nights, and name its seats")
 	}
-	return e.replicas.AwaitVersion(ctx, shard.SpansVersion, "changes of stays")
+	return nil
 }
 
 // nameAddedNightsInTheWay turns the refusal of a stay's new places into a *SpanUnavailableError, which lists all the added nights

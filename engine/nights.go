@@ -31,10 +31,7 @@ func (e *instance) nightsToSell(ctx context.Context, eventID, name, lastID strin
 	if err := pkg.CheckScope(ctx); err != nil {
 		return nil, err
 	}
-	if pkg.IsSpan() {
-		err = e.replicas.AwaitVersion(ctx, shard.SpansVersion, "spans")
-	}
-	return pkg, err
+	return pkg, nil
 }
 
 // checkSpanIsOpen returns a *SaleOverError or an *EventCancelledError if a night of a span sells no more; pkg.Closed is the first

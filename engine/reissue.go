@@ -47,7 +47,7 @@ func (eng *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Bookin
 		return Booking{}, err
 	}
 
-	atOnce, err := e.canReissueAtOnce(ctx, ref, n)
+	atOnce, err := canReissueAtOnce(ctx, ref, n)
 	if err != nil {
 		return Booking{}, err
 	}
@@ -74,7 +74,7 @@ func (eng *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Bookin
 }
 
 // canReissueAtOnce reports whether one command can reissue all nights of a booking. first is the booking's first event.
-func (e *instance) canReissueAtOnce(ctx context.Context, first *catalog.Event, booking uint32) (atOnce bool, _ error) {
+func canReissueAtOnce(ctx context.Context, first *catalog.Event, booking uint32) (atOnce bool, _ error) {
 	soldAs, err := tickets.PackageOf(ctx, first, booking)
 	switch {
 	case err != nil:
@@ -82,8 +82,6 @@ func (e *instance) canReissueAtOnce(ctx context.Context, first *catalog.Event, b
 	case soldAs != nil: // the nights of a package are always in one series
 		return true, nil
 	case first.Settings.Series == "":
-		return false, nil
-	case !e.replicas.Supports(shard.SeasonsVersion): // older nodes do not know the command for several nights
 		return false, nil
 	}
 
@@ -139,14 +137,7 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 // announceReissue puts a booking into the feed after other groups have reissued tickets of it. Shops would otherwise keep the ended
 // tickets, because the feed lists a booking only in the group of its first event.
 func announceReissue(ctx context.Context, first *catalog.Event, booking uint32, key string) error {
-	version, err := first.Replicas.Version(ctx, shard.AcrossGroupsVersion)
-	if err != nil {
-		return err
-	}
-	if version < shard.AcrossGroupsVersion { // older nodes do not know the announcement
-		return nil
-	}
-	_, err = commit(ctx, txn.Op[struct{}]{
+	_, err := commit(ctx, txn.Op[struct{}]{
 		Event: first, Key: idempotencyKey(ctx, "announce reissue", key), Fields: []string{first.BookingID(booking)}, Idempotent: true,
 		Command: func(_ *catalog.Event, key inventory.Key) (command.Command, error) {
 			return &boxoffice.AnnounceBooking{Event: first.No, Booking: booking, Key: key}, nil

@@ -164,12 +164,11 @@ func (e *instance) addRenewalHold(ctx context.Context, item *renewal.Item, group
 // details from last season's booking. It reads that booking from a current replica, because a lagging replica may still have
 // personal data that was erased.
 //
-// The data may still be erased between that read and the payment. Only a cluster of version 18 or later detects that, so older
-// clusters copy nothing.
+// The data may still be erased between that read and the payment. The log detects that, since the command names the subscriber.
 func (a *attempt) addSubscriber(ctx context.Context, holder string) error {
 	ref := a.ref
 	hold := a.cmd.Hold
-	if group.IsPseudonym(holder) || !a.e.replicas.Supports(shard.OriginsVersion) {
+	if group.IsPseudonym(holder) {
 		return nil
 	}
 

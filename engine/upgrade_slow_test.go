@@ -4,11 +4,7 @@ package engine_test
 
 import (
 	"errors"
-	"fmt"
 	"net/http"
-	"reflect"
-	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -114,24 +110,6 @@ func TestNewSettingsWaitForNewNodes(t *testing.T) {
 	all.Wait()
 }
 
-// TestLongHoldersWaitForNewNodes: older nodes cannot read names of more than 128 bytes, so these are
-// refused until all nodes are new. Shorter names work at once.
-func TestLongHoldersWaitForNewNodes(t *testing.T) {
-	t.Parallel()
-	m := newMembers(t, "a")
-	e, id := open(t, m.old(4))
-	short, long := strings.Repeat("龍", 42), strings.Repeat("龍", 43)
-	hold := func(seat, holder string) error {
-		_, err := e.Hold(t.Context(), engine.HoldRequest{EventID: id, SeatIDs: []string{seat}, HolderID: holder})
-		return err
-	}
-	wantIs(t, "128 bytes", hold("A-1", short), nil)
-	wantRefusal(t, "more, beside old nodes", hold("A-2", long), engine.ErrStarting)
-	noError(t, e.Close())
-	e = start(t, m.old(0))
-	wantIs(t, "more, once all are new", hold("A-2", long), nil)
-}
-
 // TestSaleEndsWaitForNewNodes: older nodes cannot read ends of sales. Until all nodes are new, an event
 // without offsale_at is created without an end.
 func TestSaleEndsWaitForNewNodes(t *testing.T) {
@@ -194,32 +172,6 @@ func (m *members) old(version uint32) engine.Config {
 	return cfg
 }
 
-// TestBuyersAreLimitedOnceAllNodesAreNew: beside older nodes buyers keep the old rules, and a retry spans the upgrade.
-func TestBuyersAreLimitedOnceAllNodesAreNew(t *testing.T) {
-	t.Parallel()
-	m := newMembers(t, "a")
-	e, _ := open(t, m.old(raftfsm.FloorsVersion))
-	putChart(t, e, "large", enginetest.Chart(enginetest.Layout{Seats: 750, PerRow: 250}))
-	spec := engine.EventSpec{VenueID: "large", EventDate: "2099-01-01", ChartID: "large", Limits: &engine.Limits{MaxHoldSeconds: 60}}
-	wantRefusal(t, "max_hold_seconds", errOf(e.CreateEvent(t.Context(), spec)), engine.ErrStarting)
-	spec.Limits = &engine.Limits{MaxPerClaim: 200}
-	event := must(e.CreateEvent(t.Context(), spec))(t).EventID
-	eve := asBuyer(t, "eve")
-	r := engine.HoldRequest{EventID: event, Best: &engine.BestRequest{Quantity: 150}, HolderID: "eve", IdempotencyKey: "one"}
-	first := must(e.Hold(eve, r))(t)
-
-	e = reopen(t, e, m.old(0))
-	eventually(t, "the cluster's version rises", func() bool { return e.Parts().Replicas.Supports(raftfsm.Version16) })
-	if again := must(e.Hold(eve, r))(t); again.HoldID != first.HoldID {
-		t.Errorf("the retry got %s, want %s", again.HoldID, first.HoldID)
-	}
-	r.IdempotencyKey = "two"
-	must(e.Hold(eve, r))(t) // the event allows claims above the default limit, and the hold from before the upgrade does not count
-	r.IdempotencyKey = "three"
-	r.Best = &engine.BestRequest{Quantity: 51}
-	wantHeldLimit(t, "one seat too many", errOf(e.Hold(eve, r)), 200, 150)
-}
-
 // TestTaxesAndCapsWaitForAllNodes: older nodes would ignore them. The counter keeps selling meanwhile, and a later cap counts its sales.
 func TestTaxesAndCapsWaitForAllNodes(t *testing.T) {
 	t.Parallel()
@@ -254,121 +206,6 @@ func TestTaxesAndCapsWaitForAllNodes(t *testing.T) {
 	if b.Tax != nil || b.Amount.Amount != 2200 {
 		t.Errorf("the earlier sale costs %v with %+v", b.Amount, b.Tax)
 	}
-}
-
-// TestRetriesSpanTheUpgradeToTwoFingerprints: beside older nodes a key has one fingerprint and no rejection is logged.
-func TestRetriesSpanTheUpgradeToTwoFingerprints(t *testing.T) {
-	t.Parallel()
-	m := newMembers(t, "a")
-	e, id := open(t, withExternal(t, m.old(raftfsm.FloorsVersion)))
-	b := book(t, e, hold(t, e, id, "B-1", "B-2"))
-	hold(t, e, id, "A-1")
-	cancel := engine.CancelRequest{BookingID: b.BookingID, SeatIDs: []string{"B-2"}, IdempotencyKey: "k"}
-	move := engine.MoveRequest{
-		BookingID: b.BookingID, Seats: map[string]string{"B-1": "A-1"}, PaymentMethod: "external", PaymentOptions: paidAtTheShop, IdempotencyKey: "k",
-	}
-	first := must(e.CancelBooking(t.Context(), cancel))(t)
-	if _, err := e.MoveBooking(t.Context(), move); !errors.Is(err, engine.ErrSeatsUnavailable) || errors.Is(err, engine.ErrRemembered) {
-		t.Errorf("a prepaid move beside older nodes: %v", err)
-	}
-
-	e = reopen(t, e, withExternal(t, m.old(0)))
-	eventually(t, "the cluster's version rises", func() bool { return e.Parts().Replicas.Supports(raftfsm.Version16) })
-	if again := must(e.CancelBooking(t.Context(), cancel))(t); again.Version != first.Version {
-		t.Errorf("the retry got version %d, want %d", again.Version, first.Version)
-	}
-	wantRefusal(t, "a prepaid move", errOf(e.MoveBooking(t.Context(), move)), engine.ErrRemembered)
-}
-
-// TestTicketsChangeBesideOldNodes: the commands that older nodes know have the same results as those that replace them, and the
-// tickets that they leave are valid after the upgrade.
-func TestTicketsChangeBesideOldNodes(t *testing.T) {
-	t.Parallel()
-	m := newMembers(t, "a")
-	mixed, upgraded := start(t, m.old(raftfsm.FloorsVersion)), start(t, engine.Config{Groups: 1})
-	got, b := changeInEveryWay(t, mixed)
-	if want, _ := changeInEveryWay(t, upgraded); !slices.Equal(got, want) {
-		t.Errorf("beside older nodes:\n%s\nwant:\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
-	}
-	reissue := engine.ReissueRequest{BookingID: b.BookingID}
-	wantRefusal(t, "a reissue beside older nodes", errOf(mixed.ReissueTickets(t.Context(), reissue)), engine.ErrStarting)
-
-	e := reopen(t, mixed, m.old(0))
-	eventually(t, "the cluster's version rises", func() bool { return e.Parts().Replicas.Supports(raftfsm.Version16) })
-	must(e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID, TicketIDs: []string{b.Tickets[0].TicketID}}))(t)
-	if left := must(e.BookingByID(t.Context(), b.BookingID))(t).Tickets; !reflect.DeepEqual(left, b.Tickets[1:]) {
-		t.Errorf("after the upgrade the tickets are %+v, want %+v", left, b.Tickets[1:])
-	}
-	for _, ticket := range b.Tickets[1:] {
-		must(e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: ticket.TicketID, EventID: ticket.EventID}))(t)
-	}
-}
-
-// TestTakeBackAfterUpgrade: printed tickets that were listed for resale before the upgrade admit once they are taken back.
-func TestTakeBackAfterUpgrade(t *testing.T) {
-	t.Parallel()
-	ctx := t.Context()
-	m := newMembers(t, "a")
-	pit := func(n int) []engine.AreaRequest { return []engine.AreaRequest{{AreaID: "pit", Quantity: n}} }
-	e := start(t, m.old(raftfsm.FloorsVersion))
-	id := book(t, e, claim(t, e, engine.HoldRequest{EventID: enginetest.Hall(t, e), SeatIDs: []string{"A-1", "A-2"}, Areas: pit(4)})).BookingID
-	printed := must(e.BookingByID(ctx, id))(t).Tickets
-	must(e.GiveBack(ctx, engine.ResaleRequest{BookingID: id, SeatIDs: []string{"A-1"}, Areas: pit(2)}))(t)
-
-	e = reopen(t, e, m.old(0))
-	eventually(t, "the cluster's version rises", func() bool { return e.Parts().Replicas.Supports(raftfsm.Version16) })
-	must(e.CancelBooking(ctx, engine.CancelRequest{BookingID: id, TicketIDs: []string{printed[3].TicketID}}))(t)
-	must(e.TakeBack(ctx, engine.ResaleRequest{BookingID: id, Areas: pit(1)}))(t)
-	must(e.TakeBack(ctx, engine.ResaleRequest{BookingID: id}))(t)
-	wantRefusal(t, "the cancelled ticket", errOf(e.CheckIn(ctx, engine.CheckinRequest{Ticket: printed[3].TicketID, EventID: printed[3].EventID})), engine.ErrTicketEnded)
-	for _, ticket := range slices.Delete(printed, 3, 4) {
-		must(e.CheckIn(ctx, engine.CheckinRequest{Ticket: ticket.TicketID, EventID: ticket.EventID}))(t)
-	}
-}
-
-// changeInEveryWay sells tickets with types, a fee and a voucher, and changes them. It returns the tickets and the money after each
-// step, and the booking at the end.
-func changeInEveryWay(t *testing.T, e *engine.Engine) (steps []string, b engine.Booking) {
-	ctx := t.Context()
-	pit := func(n int) []engine.AreaRequest { return []engine.AreaRequest{{AreaID: "pit", Quantity: n}} }
-	event := enginetest.Hall(t, e, func(s *engine.EventSpec) {
-		s.TicketTypes = map[string]map[string]engine.Money{"child": {"seated": euros(2000), "standing": euros(500)}}
-		s.Fees = map[string]engine.Fee{"service": {Per: engine.PerTicket, Percent: 5_00}}
-		s.Vouchers = map[string]engine.Voucher{"TEN": {Percent: 10_00}}
-	})
-	id := book(t, e, claim(t, e, engine.HoldRequest{
-		EventID: event, SeatIDs: []string{"A-1", "A-2", "A-3"}, Areas: pit(4), Voucher: "TEN",
-		Tickets: []engine.TicketRequest{{SeatID: "A-2", Type: "child"}, {AreaID: "pit", Type: "child"}},
-	})).BookingID
-	after := func(step string, err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatalf("%s: %v", step, err)
-		}
-		enginetest.Drain(t, e)
-		b = must(e.BookingByID(ctx, id))(t)
-		var tickets []string
-		for _, ticket := range b.Tickets {
-			tickets = append(tickets, fmt.Sprint(ticket.SeatID+ticket.AreaID, " ", ticket.TicketType, " ", ticket.Price.Amount))
-		}
-		slices.Sort(tickets)
-		steps = append(steps, fmt.Sprintf("%s: %q, paid %d, refunded %d", step, tickets, b.Ledger.Paid, b.Ledger.Refunded))
-	}
-	move := func(from, to string) error {
-		return errOf(e.MoveBooking(ctx, engine.MoveRequest{BookingID: id, Seats: map[string]string{from: to}, PaymentMethod: "sandbox"}))
-	}
-	after("the sale", nil)
-	after("a place is cancelled", errOf(e.CancelBooking(ctx, engine.CancelRequest{BookingID: id, Areas: pit(1)})))
-	after("a move at the same price", move("A-1", "A-5"))
-	after("a move to a more expensive seat", move("pit", "A-6"))
-	after("resale", errOf(e.GiveBack(ctx, engine.ResaleRequest{BookingID: id, SeatIDs: []string{"A-3", "A-5"}, Areas: pit(1)})))
-	bookFor(t, e, "bob", event, "A-3")
-	after("a seat is resold", nil)
-	after("a seat is taken back", errOf(e.TakeBack(ctx, engine.ResaleRequest{BookingID: id, SeatIDs: []string{"A-5"}})))
-	after("the rest is taken back", errOf(e.TakeBack(ctx, engine.ResaleRequest{BookingID: id})))
-	after("a child moves to a cheaper place", move("A-2", "pit"))
-	after("a seat is cancelled", errOf(e.CancelBooking(ctx, engine.CancelRequest{BookingID: id, SeatIDs: []string{"A-6"}})))
-	return steps, b
 }
 
 // TestCheckoutWaitsForNewNodes: an older node would not ask buyers, and could not read the new order details.

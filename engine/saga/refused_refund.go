@@ -46,9 +46,6 @@ func (j *judge) countRefusal(v Verdict) Verdict {
 // RefundReport keeps the flag RefundRefused in the checkout's record up to date. It returns a report that sets the flag once the refund
 // has failed or keeps being refused, or one that clears it once the provider has accepted the refund. due is false if the flag needs no
 // change.
-//
-// This report is not part of a Verdict, because the checkout must be able to continue without it: a cluster below
-// shard.RefusedRefundVersion cannot store it.
 func RefundReport(c *shard.CheckoutInfo, m *Memory) (report shard.Settle, due bool) {
 	report = shard.Settle{Checkout: c.Number, Step: c.Returned} // the amount refunded before identifies the refund
 	switch {

@@ -31,9 +31,6 @@ type Exchange struct {
 	Leave    *boxoffice.ChangeTickets // ends the old tickets
 	Arrival  *boxoffice.Arrival       // holds the new places and types, in the order of the old tickets
 	Channels []string                 // for each new ticket, the channel that it takes its place from
-	// WithOrigins means that all nodes can record the sale that a new ticket comes from. If it is false, the new tickets pay the fees
-	// of the new night. Their discount from a fixed-amount voucher also cannot grow.
-	WithOrigins bool
 }
 
 // PriceExchange completes the two commands of an exchange. It prices the new tickets, and divides the old tickets' money into a
@@ -69,11 +66,9 @@ func PriceExchange(to txn.View, b *account.Booking, exchange Exchange) error {
 		ticket := &arrived[i]
 		old[i] = b.Nights[source.night].Tickets[index]
 		*ticket = account.Ticket{Ticket: boxoffice.Ticket{Seat: change.Seat, Type: change.Type}, Charges: target.charges}
-		if exchange.WithOrigins {
-			newIndex := uint32(len(target.tickets) + i)
-			if err := source.forwardTerms(index, ticket, target, newIndex, exchange.Arrival); err != nil {
-				return err
-			}
+		newIndex := uint32(len(target.tickets) + i)
+		if err := source.forwardTerms(index, ticket, target, newIndex, exchange.Arrival); err != nil {
+			return err
 		}
 		switch today := target.priceOf(ticket, exchange.Channels[i]); {
 		case b.Imported():
@@ -83,7 +78,7 @@ func PriceExchange(to txn.View, b *account.Booking, exchange Exchange) error {
 		case source.costsAsMuch(index, today):
 			ticket.SetPrice(was.FullPrice(), was.Discount())
 		default:
-			journeys = append(journeys, journey{index: index, to: ticket, today: today, unrecorded: !exchange.WithOrigins})
+			journeys = append(journeys, journey{index: index, to: ticket, today: today})
 		}
 	}
 	if err := source.priceJourneys(journeys); err != nil {
@@ -247,8 +242,6 @@ type journey struct {
 	index int             // of the old ticket, in the pricer's night
 	to    *account.Ticket // the new ticket, with its place, type and charges
 	today int64           // the price of its new place
-	// unrecorded means that the new ticket gets no origin, so no later change could tell how much of a voucher it has taken.
-	unrecorded bool
 
 	full         int64 // its new price before the discount
 	discountSold int64 // the discount that it was sold with
@@ -278,7 +271,7 @@ func (p *pricer) priceJourneys(journeys []journey) error {
 		voucher := VoucherOf(sale.charges.Settings, &sale.terms.HoldTerms).Voucher
 		isSamePercentage := isEqualPlace && voucher.Amount == nil
 		switch {
-		case isSamePercentage || !sale.canReapply(&voucher, sold, j.unrecorded):
+		case isSamePercentage || !sale.canReapply(&voucher, sold):
 			j.to.SetPrice(j.full, min(j.discountSold, j.full))
 		case voucher.Amount == nil: // a percentage applies to each ticket alone
 			discounted := []int64{j.full}
@@ -300,8 +293,8 @@ func (p *pricer) priceJourneys(journeys []journey) error {
 }
 
 // canReapply reports whether the voucher of p's sale can be applied again to the successor of a sold ticket. If not, the successor
-// keeps the discount of that ticket. unrecorded means that the successor gets no origin.
-func (p *pricer) canReapply(voucher *pricing.Voucher, sold *account.Ticket, unrecorded bool) bool {
+// keeps the discount of that ticket.
+func (p *pricer) canReapply(voucher *pricing.Voucher, sold *account.Ticket) bool {
 	lacksOrigin := sold.SoldAs < 0
 	switch {
 	case sold.Voucher == "" || p.foreign: // no voucher is known
@@ -310,8 +303,6 @@ func (p *pricer) canReapply(voucher *pricing.Voucher, sold *account.Ticket, unre
 		return false
 	case voucher.Amount == nil: // a percentage does not depend on the other tickets
 		return true
-	case unrecorded: // no later change could tell how much of the fixed amount the successor has taken
-		return false
 	}
 
 	// It takes an origin to find the tickets that share a fixed amount, except in a stay, where all tickets share it.

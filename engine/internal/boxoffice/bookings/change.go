@@ -62,19 +62,12 @@ type Change struct {
 	Best    *seating.Best     // the new seats of the tickets in BestFor
 	BestFor []string          // the tickets that move to the best available seats
 	Stay    *Stay             // the new ends of a booking of consecutive nights; Seats, Areas and Types are then for added nights
-	// Channel names a channel, which is a set of seats reserved for some buyers, as in a presale. The tickets may take its seats. With
-	// OwnChannels they may also take the seats of the channels that they are in.
-	Channel     string
-	OwnChannels bool
+	// Channel names a channel, which is a set of seats reserved for some buyers, as in a presale. The tickets may take its seats.
+	// Without it, staff may move them to the seats of the channels that they are in.
+	Channel string
 
 	Buyer    bool // the caller is a buyer
 	Override bool // the caller accepts that the change breaks the event's rules; buyers cannot
-	// Mixed means that the cluster may have older nodes, which know only "positional" commands. Such a command identifies a
-	// ticket by its seat or by its position in an area, and PlanChange translates to it where possible.
-	Mixed bool
-	// Version18 means that the cluster has shard.OriginsVersion: an exchange can record the sale of its tickets, and the cancellation
-	// of a whole booking can say which nights keep money.
-	Version18 bool
 
 	booking *account.Booking // the booking's tickets and payments; load sets it for all actions but a reissue
 	granted billing.Granted  // the voucher discounts given so far, which the plans of all nights share
@@ -122,8 +115,7 @@ func PlanChange(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 		return nil, err
 	}
 
-	// Build the command, and translate it if older nodes must understand it.
-	p.positional = r.Mixed && p.tickets.Revision == 0 && r.isPositional() // revision 0: no ticket list is stored yet
+	// Build the command.
 	planned := &PlannedChange{ChangeTickets: cmd, booking: r.booking, currency: v.Prices.Currency}
 	planned.Key = key
 	planned.Command = &planned.ChangeTickets
@@ -134,9 +126,6 @@ func PlanChange(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 		if err := r.refundTickets(planned); err != nil {
 			return nil, err
 		}
-	}
-	if p.positional && planned.Tax == "" {
-		planned.Command = p.asPositional(&planned.ChangeTickets)
 	}
 	return planned, nil
 }
@@ -161,7 +150,7 @@ type PlannedChange struct {
 	// payment.
 	Nights *boxoffice.ChangeNights
 
-	// Command is what to commit: ChangeTickets, Nights, an equivalent command for older nodes, or the cancellation of a whole booking.
+	// Command is what to commit: ChangeTickets, Nights, or the cancellation of a whole booking.
 	Command command.Command
 
 	booking  *account.Booking
@@ -169,7 +158,7 @@ type PlannedChange struct {
 	fees     int64  // the fees of a cancellation, which Preview reports
 }
 
-// Preview returns what a planned cancellation or exchange would add to the booking's ledger. The plan must not be for a Mixed cluster.
+// Preview returns what a planned cancellation or exchange would add to the booking's ledger.
 func (c *PlannedChange) Preview() ledger.Preview {
 	p := c.booking.Preview(c.Command)
 	p.Currency = cmp.Or(p.Currency, c.currency)
@@ -192,9 +181,8 @@ func (c *PlannedChange) Refuse(v txn.View) (res shard.Result) {
 type planner struct {
 	txn.View
 	*Change
-	tickets    boxoffice.Tickets // the record's tickets before the change
-	positional bool              // the result must be a positional command
-	to         txn.View          // of the night that has the new seats
+	tickets boxoffice.Tickets // the record's tickets before the change
+	to      txn.View          // of the night that has the new seats
 }
 
 // load reads the booking's money, if the change needs it.

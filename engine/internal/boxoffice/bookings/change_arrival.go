@@ -88,7 +88,7 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, from selected, nights 
 	_, neededPlaces := boxoffice.TicketDifference(target.tickets.List, after)
 	channels := source.channelsOfArrivals(&arrive, oldTickets.Seats(), neededPlaces)
 	cmd.To = &boxoffice.Arrival{Night: arrive}
-	err = billing.PriceExchange(to.View, r.booking, billing.Exchange{Leave: &leave, Arrival: cmd.To, Channels: channels, WithOrigins: r.Version18})
+	err = billing.PriceExchange(to.View, r.booking, billing.Exchange{Leave: &leave, Arrival: cmd.To, Channels: channels})
 	cmd.Nights = append(cmd.Nights, leave)
 	cmd.Payment.Amount = cmd.To.Night.Payment.Amount
 	return err

@@ -40,13 +40,13 @@ func (p *planner) checkChannel() error {
 	return nil
 }
 
-// channelsFor returns the channels from which an exchange may take seats: the channel that the request names or, with OwnChannels, the
+// channelsFor returns the channels from which an exchange may take seats: the channel that the request names or, for staff, the
 // channels that the tickets are in. vacated lists the places that the tickets leave.
 func (p *planner) channelsFor(vacated []uint32) []string {
 	switch ev := p.Inventory(); {
 	case p.Channel != "":
 		return []string{p.Channel}
-	case p.OwnChannels && !p.Buyer:
+	case !p.Buyer:
 		return p.withChannelsOfSales(ev.ChannelsOf(ev.Booking(p.Booking).Hold, vacated), vacated)
 	}
 	return nil

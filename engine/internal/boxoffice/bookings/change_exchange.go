@@ -64,12 +64,10 @@ func (c *candidates) exchange() (changes []boxoffice.TicketChange, err error) {
 
 	// Reject an exchange that changes nothing, or that gives two tickets one seat.
 	after := c.tickets.List.Exchange(changes, plannedIssueStep)
-	_, take := boxoffice.TicketDifference(c.tickets.List, after)
-	isImpossibleSwap := c.positional && len(take) == 0 // the commands of older nodes cannot swap seats within a booking
 	switch same := slices.Equal(after, c.tickets.List); {
 	case same && len(c.Types) > 0:
 		return nil, input.Invalid("ticket_types", "would leave the tickets with the types that they have")
-	case same || isImpossibleSwap:
+	case same:
 		return nil, input.Invalid("seats", "would leave the booking with the seats that it has")
 	}
 	return changes, c.checkDistinct(after)

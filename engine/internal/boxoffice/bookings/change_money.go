@@ -130,7 +130,7 @@ func (r *Change) refundNights(plan *PlannedChange) error {
 }
 
 // PlanCancellation works out the cancellation of a whole booking, whose nights may be in several groups. It uses only r.Booking,
-// r.Keep, r.KeepAll and r.Version18. The errors are ErrUnknownBooking, *engine.InvalidError, and those of a read.
+// r.Keep and r.KeepAll. The errors are ErrUnknownBooking, *engine.InvalidError, and those of a read.
 func PlanCancellation(ctx context.Context, ref *catalog.Event, reader txn.Reader, r *Change, key inventory.Key) (*PlannedChange, error) {
 	whole, err := billing.Read(ctx, ref, r.Booking, reader, nil)
 	if err != nil {
@@ -145,11 +145,11 @@ func PlanCancellation(ctx context.Context, ref *catalog.Event, reader txn.Reader
 		return nil, err
 	}
 
-	// The command states what the organizer keeps and, if all nodes understand that, how the sum is divided among the nights.
+	// The command states what the organizer keeps, and how the sum is divided among the nights.
 	cmd := &shard.CancelSeats{Event: ref.No, Booking: r.Booking, Key: key}
 	kept, byNight := refund.KeptOfRest()
 	cmd.Keep = kept
-	if kept > 0 && len(byNight) > 1 && r.Version18 {
+	if kept > 0 && len(byNight) > 1 {
 		cmd.KeepByNight = byNight
 	}
 	return &PlannedChange{Command: cmd, booking: r.booking, currency: ref.Prices.Currency, fees: refund.Fees()}, nil

@@ -63,7 +63,7 @@ func planNights(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 	if r.Action == boxoffice.ActionExchange {
 		r.guardVoucher(v, cmd)
 	}
-	if r.Prepaid && r.Version18 { // a concurrent move on another night must not spend the same payment
+	if r.Prepaid { // a concurrent move on another night must not spend the same payment
 		cmd.Revision = v.Office.RevisionOfNights(v.No, r.Booking)
 	}
 	r.setPayment(plan, cmp.Or(r.Night.Prices.Currency, r.booking.Currency(), v.Prices.Currency))
@@ -73,9 +73,7 @@ func planNights(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 // guardVoucher makes an exchange state the revisions of the ticket lists that it was priced with, so that two concurrent exchanges
 // cannot both spend the rest of a voucher.
 func (r *Change) guardVoucher(v txn.View, cmd *boxoffice.ChangeNights) {
-	if r.Version18 { // older nodes do not understand Revisions
-		cmd.Revisions = r.revisionsOfVoucherNights(v)
-	}
+	cmd.Revisions = r.revisionsOfVoucherNights(v)
 
 	// In a stay, which is a booking of consecutive nights, all nights may share the voucher's amount. One revision covers them all.
 	if r.booking.IsStay() && r.booking.Sale().Voucher != "" {

@@ -134,9 +134,8 @@ func typeText(name string) string {
 // take picks n more tickets for a seat or an area, and reports whether it found that many. If ofType is not nil, they must have that
 // type. It prefers tickets that are not checked in, and among those the last in the list.
 func (c *candidates) take(place uint32, n int, ofType *string) (taken []*candidate, ok bool) {
-	// The first round skips tickets that are checked in, and the second takes any ticket. If the command is for older nodes
-	// (positional), both rounds take any ticket, because those nodes always take the last tickets of an area.
-	for _, evenIfUsed := range []bool{c.positional, true} {
+	// The first round skips tickets that are checked in, and the second takes any ticket.
+	for _, evenIfUsed := range []bool{false, true} {
 		for i := len(c.list) - 1; i >= 0 && len(taken) < n; i-- {
 			t := &c.list[i]
 			isSkipped := t.used && !evenIfUsed

@@ -18,7 +18,7 @@ type leaderRequest struct {
 	Checkout  uint32 `json:"checkout"`
 	Look      bool   `json:"look,omitempty"`       // the provider has sent a webhook, so look the payment up now
 	PaymentID string `json:"payment_id,omitempty"` // with Look: the payment that the webhook names
-	// Cancel means that the buyer has abandoned the payment. Nodes older than cluster version 17 ignore this field.
+	// Cancel means that the buyer has abandoned the payment.
 	Cancel bool `json:"cancel,omitempty"`
 	// Refunds, in place of Checkout, asks about all refunds of the event with number Event.
 	Refunds bool   `json:"refunds,omitempty"`
@@ -32,7 +32,7 @@ type leaderResponse struct {
 	Driven bool            `json:"driven"`           // false if that node does not drive the checkout
 	Buyer  json.RawMessage `json:"buyer,omitempty"`  // what the provider wants the buyer to do, if anything
 	Failed int             `json:"failed,omitempty"` // how many refunds have raised an alarm, and are not in flight
-	// Latency is the result of raftfsm.Group.ClaimLatency. A node before cluster version 16 leaves it 0.
+	// Latency is the result of raftfsm.Group.ClaimLatency.
 	Latency time.Duration `json:"latency,omitempty"`
 }
 

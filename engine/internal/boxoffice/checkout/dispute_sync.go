@@ -13,7 +13,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/turns"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/dispute"
@@ -57,10 +56,6 @@ func (s *Service) syncDisputes(ctx context.Context, method, paymentID, charge st
 	all, err := s.askForDisputes(ctx, method, paymentID)
 	if err != nil || len(all) == 0 {
 		return false, err
-	}
-	if !s.Replicas.Supports(raftfsm.Version16) {
-		s.Logger.Warn("usher: checkout: there are disputes, which are recorded once all nodes are upgraded", "method", method, "payment", all[0].PaymentID)
-		return false, nil
 	}
 	for i := range all {
 		all[i].Charge = cmp.Or(all[i].Charge, charge)

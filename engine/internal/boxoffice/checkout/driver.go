@@ -259,7 +259,7 @@ func (d *driver) judge(info *shard.CheckoutInfo, step saga.Step, answer saga.Ans
 
 	// The response does not change the checkout's state. However, the log also records whether the provider is refusing a refund, and
 	// that flag may need an update.
-	if report, due := saga.RefundReport(info, &d.mem); due && d.w.s.Replicas.Supports(shard.RefusedRefundVersion) {
+	if report, due := saga.RefundReport(info, &d.mem); due {
 		d.report.settle = report
 		d.report.due = true
 	}

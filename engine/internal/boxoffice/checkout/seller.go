@@ -7,7 +7,6 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -17,7 +16,7 @@ import (
 // Seller returns the name to record for the person who takes a payment or pays out a refund. It is the name that the request has
 // stated, which only staff may do, or else the name of the caller's API key. For a buyer, that is the key that signed the buyer's
 // token. field names the request's field in errors.
-func (s *Service) Seller(caller *access.Identity, field, stated string) (string, error) {
+func Seller(caller *access.Identity, field, stated string) (string, error) {
 	stated = input.NFC(strings.TrimSpace(stated))
 	switch {
 	case stated != "" && !caller.May(access.Run):
@@ -28,8 +27,6 @@ func (s *Service) Seller(caller *access.Identity, field, stated string) (string,
 		return stated, nil
 	case caller == nil || caller.Name == "":
 		return "", nil // the caller is anonymous
-	case !s.Replicas.Supports(raftfsm.Version16):
-		return "", nil // some node runs a release that cannot record a seller
 	case len(caller.Name) > shard.MaxJournalName:
 		return strings.ToValidUTF8(caller.Name[:shard.MaxJournalName], ""), nil
 	}

@@ -97,15 +97,6 @@ func (s *Set) Supports(want uint32) bool {
 	return true
 }
 
-// KnowFormerKeys reports whether all nodes understand the field FormerKey of a command. A client may send a request without an API key,
-// and retry it with one. The idempotency key then has two different hashes, and FormerKey carries the first.
-//
-// KnowFormerKeys does not wait for an upgrade. A cluster that is too old for FormerKey has no API keys either, so the case cannot arise.
-func (s *Set) KnowFormerKeys(ctx context.Context) (bool, error) {
-	version, err := s.Version(ctx, raftfsm.KeysVersion)
-	return err == nil && version >= raftfsm.KeysVersion, err
-}
-
 // Upgrade switches a group (a set of events with one Raft log) to the newest rules that all nodes support. Each group records in its own
 // log which version's rules it applies, so that all replicas switch at the same entry.
 //

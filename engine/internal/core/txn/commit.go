@@ -30,7 +30,7 @@ func Commit[T any](ctx context.Context, op Op[T], explain func(*catalog.Event, *
 	var none T
 
 	// Hash the caller's idempotency key, or make up a key if the caller sent none.
-	request, err := op.newRequest(ctx)
+	request, err := op.newRequest()
 	if err != nil {
 		return none, err
 	}

@@ -1,7 +1,6 @@
 package txn
 
 import (
-	"context"
 	"crypto/rand"
 	"encoding/binary"
 	"net/netip"
@@ -9,7 +8,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/input"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -38,21 +36,14 @@ type Key struct {
 // Hash returns the hash under which the log stores the key. The key must not be empty.
 //
 // A client may send its first attempt without an API key, and a retry with one. The two hashes then differ, because they cover the
-// caller's name. So if MayRetryAnonymous is set, former is the hash that the anonymous attempt would have had. Otherwise, and while
-// the cluster does not support former keys, former is nil.
-func (k *Key) Hash(ctx context.Context, event *catalog.Event) (hash [16]byte, former *[16]byte, err error) {
+// caller's name. So if MayRetryAnonymous is set, former is the hash that the anonymous attempt would have had. Otherwise it is nil.
+func (k *Key) Hash(event *catalog.Event) (hash [16]byte, former *[16]byte, err error) {
 	if err := input.CheckOptionalText("Idempotency-Key", k.Value); err != nil {
 		return hash, nil, err
 	}
 	if k.MayRetryAnonymous && k.Caller != "" {
-		supported, err := event.Replicas.KnowFormerKeys(ctx)
-		if err != nil {
-			return hash, nil, err
-		}
-		if supported {
-			const anonymous = ""
-			former = new(input.HalfFingerprint(anonymous, k.Operation, event.ID, k.Value))
-		}
+		const anonymous = ""
+		former = new(input.HalfFingerprint(anonymous, k.Operation, event.ID, k.Value))
 	}
 	return input.HalfFingerprint(k.Caller, k.Operation, event.ID, k.Value), former, nil
 }
@@ -77,23 +68,23 @@ func (k Key) OrRandom(subject string) (hash [16]byte) {
 }
 
 // For returns the key as commands carry it, with the fingerprint of the request's fields. An empty key gives the zero Key.
-func (k *Key) For(ctx context.Context, event *catalog.Event, fields ...string) (key inventory.Key, former *[16]byte, err error) {
+func (k *Key) For(event *catalog.Event, fields ...string) (key inventory.Key, former *[16]byte, err error) {
 	if k.Value == "" {
 		return key, nil, nil
 	}
 	key.Print = input.Fingerprint(fields...)
 	k.NameBuyer(event, &key)
-	key.Hash, former, err = k.Hash(ctx, event)
+	key.Hash, former, err = k.Hash(event)
 	return key, former, err
 }
 
 // Request returns a request with the key's hash. The caller must then add the fingerprint, with SetFields or SetNumberedFields. An empty
 // key gives the zero inventory.Key, and ignores prepaid, which otherwise says that the caller has already taken money for the request.
-func (k *Key) Request(ctx context.Context, event *catalog.Event, prepaid bool) (r Request, err error) {
+func (k *Key) Request(event *catalog.Event, prepaid bool) (r Request, err error) {
 	r.Event = event
 	if k.Value != "" {
 		r.Prepaid = prepaid
-		r.Key.Hash, r.Former, err = k.Hash(ctx, event)
+		r.Key.Hash, r.Former, err = k.Hash(event)
 	}
 	return r, err
 }
@@ -116,17 +107,14 @@ func (k *Key) SetNumberedFields(r *Request, asSent, numbered []string, resolved 
 		numbered = asSent
 	}
 	k.SetFields(r, numbered...)
-
-	// Only clusters from version 16 on can store the second fingerprint.
-	if k.Value != "" && r.Event.Replicas.Supports(raftfsm.Version16) {
+	if k.Value != "" {
 		r.Key.AddPrint(input.Fingerprint(asSent...))
 	}
 }
 
-// NameBuyer writes the buyer, if there is one, into a key whose fingerprint is set. It leaves the key as it is while the cluster
-// has nodes that do not limit each buyer's share of the idempotency table.
+// NameBuyer writes the buyer, if there is one, into a key whose fingerprint is set.
 func (k *Key) NameBuyer(event *catalog.Event, key *inventory.Key) {
-	if k.Buyer == "" || !event.Replicas.Supports(raftfsm.Version16) {
+	if k.Buyer == "" {
 		return
 	}
 	hash := input.HalfFingerprint(k.Buyer)

@@ -60,8 +60,8 @@ type Op[T any] struct {
 }
 
 // newRequest returns the request, with the hash of the caller's idempotency key.
-func (op *Op[T]) newRequest(ctx context.Context) (Request, error) {
-	request, err := op.Key.Request(ctx, op.Event, op.Prepaid)
+func (op *Op[T]) newRequest() (Request, error) {
+	request, err := op.Key.Request(op.Event, op.Prepaid)
 	if err != nil {
 		return request, err
 	}

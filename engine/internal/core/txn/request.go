@@ -6,7 +6,6 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
@@ -80,14 +79,7 @@ func (r *Request) AgreeOnResult(ctx context.Context, cause error) (result shard.
 		// No money depends on the rejection, so it need not be stored.
 		return result, cause
 	default:
-		// Store the rejection in the log, if the cluster supports that. Another attempt may still get there first.
-		version, versionErr := r.Event.Replicas.Version(ctx, raftfsm.Version16)
-		if versionErr != nil {
-			return result, versionErr
-		}
-		if version < raftfsm.Version16 {
-			return result, cause // older nodes cannot store a rejection
-		}
+		// Store the rejection in the log. Another attempt may still get there first.
 		const retryable = true
 		reason := encodeRejection(cause)
 		result, err = r.Propose(ctx, &shard.Reject{Event: r.Event.No, Key: r.Key, Reason: reason}, retryable)
