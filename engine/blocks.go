@@ -156,9 +156,9 @@ func restriction(r *BlockRequest, ref *catalog.Event) (_ *shard.Restrict, err er
 	return cmd, nil
 }
 
-// blockCommand returns a Block or an Allot if that suffices, because clusters of an earlier version do not know Restrict. Only
-// Restrict can carry an override, standing places, an end, or a channel without its channel key. The parameter key is the hashed
-// idempotency key.
+// blockCommand returns a Block or an Allot if that suffices: they end only the expired holds on their seats, whereas Restrict ends all
+// of the event's. Only Restrict can carry an override, standing places, an end, or a channel without its channel key. The parameter key
+// is the hashed idempotency key.
 func blockCommand(r *BlockRequest, ref *catalog.Event, key inventory.Key) (command.Command, error) {
 	restrict, err := restriction(r, ref)
 	if err != nil {

@@ -231,7 +231,7 @@ func (a *claimAdmission) mayBeginSession() bool { return a.room != nil && !a.beg
 
 // beginSession makes sure that the holder's session has begun. The first use of a token begins the session, even if that claim gets no
 // seats or is a retry. Usually the log begins the session when it decides the claim. It does not if a rejected voucher or a known
-// idempotency key ends the claim earlier, or if a leader of an earlier release rejects the claim without logging it.
+// idempotency key ends the claim earlier.
 func (c *claim) beginSession(ctx context.Context) error {
 	a := &c.admission
 	if !a.mayBeginSession() {

@@ -707,7 +707,7 @@ paths:
         Gives tickets [new IDs](#changing-tickets) and ends the old ones, for example because a phone was lost or a ticket has a new
         owner. Seats, names and check-ins stay. Scanners that work offline accept the old codes until they download a new list.
 
-        From cluster version 18, each reissue also ends the booking's [mailed links](/docs/api/guests#open-a-mailed-link). A token from
+        Each reissue also ends the booking's [mailed links](/docs/api/guests#open-a-mailed-link). A token from
         such a link lasts up to 15 minutes longer. The message with the new tickets has a new link.
 
         Without `ticket_ids` and `event_ids`, the booking's [season passes](/docs/api/door#season-passes) are replaced too. With either,

@@ -453,7 +453,7 @@ components:
         event_id: {$ref: '#/components/schemas/EventID'}
         tickets: {type: integer, description: The number of currently valid tickets.}
         checked_in: {type: integer, description: 'The number of tickets that have come in, including those that have left or were later cancelled.'}
-        inside: {type: integer, description: 'How many of these have not [left](#exit-and-re-entry). Earlier releases omit it.'}
+        inside: {type: integer, description: 'How many of these have not [left](#exit-and-re-entry).'}
         doors:
           type: array
           items:

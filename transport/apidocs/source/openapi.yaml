@@ -119,7 +119,7 @@ info:
     | Of a booking that got 202 more than 24 hours ago | Search the [holder's bookings](/docs/api/bookings#list-bookings) for your reference, since a late payment books a new hold |
 
     A malformed payment or order, and a booking's wrong `amount`, are rejected at every attempt. They are not logged, so you can correct them
-    under the same key. A move's price can change, so correcting its `amount` needs a new key. Rejections are logged from cluster version 16.
+    under the same key. A move's price can change, so correcting its `amount` needs a new key.
 
     ## Conditional writes
 

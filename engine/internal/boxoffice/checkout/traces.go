@@ -58,10 +58,6 @@ func (s *Service) NoteCause(group int, cmd command.Command, span trace.SpanConte
 		about.event, about.booking = c.Event, c.Booking
 	case *shard.CancelSeats:
 		about.event, about.booking = c.Event, c.Booking
-	case *boxoffice.CancelPlaces:
-		about.event, about.booking = c.Cancel.Event, c.Cancel.Booking
-	case *boxoffice.MoveBooking:
-		about.event, about.booking = c.Event, c.Booking
 	case *boxoffice.ChangeTickets:
 		about.event, about.booking = c.Event, c.Booking
 	case *boxoffice.ChangeNights:
