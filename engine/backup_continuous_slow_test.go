@@ -5,6 +5,7 @@ package engine_test
 import (
 	"bytes"
 	"log/slog"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -12,7 +13,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/objectstore/storetest"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/testkit"
 )
 
@@ -70,27 +70,6 @@ func TestContinuousBackupOfAHaltedGroup(t *testing.T) {
 	wantHolds()
 }
 
-func TestContinuousBackupBeginsAfterTheUpgrade(t *testing.T) {
-	t.Parallel()
-	m := newMembers(t, "a")
-	store := new(storetest.Memory)
-	cfg := m.old(raftfsm.FloorsVersion)
-	cfg.Backup = shipTo(store)
-	e, event := open(t, cfg)
-	before := book(t, e, hold(t, e, event, "A-1"))
-	eventually(t, "a status that asks for the upgrade", func() bool { return strings.Contains(e.BackupStatus().Error, "cluster version 16") })
-	if names := store.Names(""); len(names) > 0 {
-		t.Errorf("the store has %q", names)
-	}
-	cfg.Cluster.Reads(0)
-	e = reopen(t, e, cfg)
-	after := book(t, e, hold(t, e, event, "A-2"))
-	restored := restoreLatest(t, e, store)
-	for _, b := range []engine.Booking{before, after} {
-		must(restored.BookingByID(t.Context(), b.BookingID))(t)
-	}
-}
-
 // A node that starts with an erasure outstanding cuts its log at once, with entries in it that it has yet to ship.
 func TestContinuousBackupOutlastsAPurge(t *testing.T) {
 	t.Parallel()
@@ -116,17 +95,17 @@ func TestContinuousBackupOutlastsAPurge(t *testing.T) {
 func TestBackupFileGetsLaterErasures(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	m := newMembers(t, "a")
+	const event = "hall:2099-05-01:20:00"
+	file := must(os.ReadFile(filepath.Join(releases, releaseOfVersion9, "backup")))(t)
 	store := new(storetest.Memory)
-	cfg := m.old(raftfsm.FloorsVersion)
-	cfg.Backup = shipTo(store)
-	e, event := open(t, cfg)
-	erased, kept := bookFor(t, e, "zebulon", event, "A-1"), bookFor(t, e, "ada", event, "A-2")
-	file := backupOf(t, e)
-	cfg.Cluster.Reads(0)
-	e = reopen(t, e, cfg)
-	later := bookFor(t, e, "ada", event, "A-3")
-	must(e.Erase(ctx, engine.EraseRequest{HolderID: "zebulon"}))(t)
+	cfg := engine.Config{Dir: unpackRelease(t, releaseOfVersion9), Backup: shipTo(store)}
+	e := start(t, cfg)
+	bookingOf := func(holder string) engine.Booking {
+		return must(e.Bookings(ctx, engine.BookingQuery{EventID: event, HolderID: holder}))(t).Items[0]
+	}
+	erased, kept := bookingOf("ann"), bookingOf("cyd")
+	later := bookFor(t, e, "ada", event, "A-10")
+	must(e.Erase(ctx, engine.EraseRequest{HolderID: "ann"}))(t)
 	noError(t, e.FlushBackup(ctx))
 
 	from := engine.BackupSource{Store: store.Clone(), File: bytes.NewReader(file)}
@@ -138,7 +117,7 @@ func TestBackupFileGetsLaterErasures(t *testing.T) {
 	if got := must(restored.BookingByID(ctx, erased.BookingID))(t); !strings.HasPrefix(got.HolderID, "erased-") {
 		t.Errorf("the erased booking has the holder %q", got.HolderID)
 	}
-	if got := must(restored.BookingByID(ctx, kept.BookingID))(t); got.HolderID != "ada" {
+	if got := must(restored.BookingByID(ctx, kept.BookingID))(t); got.HolderID != "cyd" {
 		t.Errorf("the other booking has the holder %q", got.HolderID)
 	}
 	wantIs(t, "a booking after the file", errOf(restored.BookingByID(ctx, later.BookingID)), engine.ErrUnknownBooking)

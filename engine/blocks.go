@@ -56,8 +56,6 @@ type BlockResult struct {
 
 // Block takes seats and standing places off sale, reserves them for a channel, or puts them back on sale, atomically. If one of
 // the seats is held or booked, or an area has too few free places, nothing changes and the error is a *SeatsUnavailableError.
-//
-// Areas, Until, and a Channel without a key need cluster version 16.
 func (eng *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, error) {
 	e := instanceOf(eng)
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))

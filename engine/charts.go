@@ -9,7 +9,6 @@ import (
 	"github.com/usherhq/usher/engine/draft"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
@@ -43,7 +42,7 @@ func (eng *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart)
 	// The caller may have used WithChartCondition to name the version that the upload is to replace. Copy that checksum to the
 	// command. For NoChart, the checksum stays all zeros.
 	ifSHA256 := takeChartCondition(ctx)
-	cmd := &directory.NameChart{ChartID: chartID, Conditional: ifSHA256 != ""}
+	cmd := &directory.NameChart{ChartID: chartID, By: e.events.Venues(ctx), Dated: true, Conditional: ifSHA256 != ""}
 	if ifSHA256 != NoChart {
 		if err := input.CheckOptionalSum("if_sha256", ifSHA256); err != nil {
 			return info, false, err
@@ -55,45 +54,15 @@ func (eng *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart)
 	if err != nil {
 		return info, false, err
 	}
-	if err := e.awaitChartFeatures(ctx, c, cmd.Conditional); err != nil {
-		return info, false, err
-	}
 
 	// Check that the caller may store the chart, and store it. CheckPage rejects a call from a web page unless the caller's venues own
 	// the chart id. The log rejects the id of another venue's chart, and ForeignChart converts that error to ErrForbidden.
 	if err := e.catalog.CheckPage(ctx, chartID); err != nil {
 		return info, false, err
 	}
-	cmd.By, err = e.events.Scope(ctx) // the caller's venues
-	if err != nil {
-		return info, false, err
-	}
 	cmd.Sum = sum
-	cmd.Dated = e.replicas.Supports(raftfsm.Version16) // Older nodes cannot record when a version was stored.
 	created, err = e.charts.Put(ctx, cmd, uint32(c.Seats()), canonical)
 	return chartInfo(chartID, c, sum), created, catalog.ForeignChart(err)
-}
-
-// awaitChartFeatures waits until all nodes support what an upload uses. An older node rejects fields that it does not know, and could
-// not sell the chart.
-func (e *instance) awaitChartFeatures(ctx context.Context, c *chart.Chart, conditional bool) error {
-	for _, feature := range []struct {
-		used    bool
-		version uint32
-		name    string
-	}{
-		{conditional, raftfsm.Version16, "conditional uploads of charts"},
-		{c.HasWhole(), raftfsm.BoxOfficeVersion, "charts with tables that are sold whole"},
-		{len(c.Views) > 0 || len(c.Floors()) > 0, raftfsm.FloorsVersion, "charts with floors or views"},
-		{c.HasPresentation(), raftfsm.Version16, "charts with drawings or display names"},
-	} {
-		if feature.used {
-			if err := e.replicas.AwaitVersion(ctx, feature.version, feature.name); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
 }
 
 // NoChart is the condition for an id that must not have a chart yet.

@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/quota"
-	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/shard/boxoffice"
 )
 
 // heapInUse returns how many bytes of the heap are reachable.
@@ -87,19 +87,27 @@ func TestDeletionOnThreeNodes(t *testing.T) {
 	}
 }
 
-// TestOrganizersBesideOldNodes: what worked goes on by the old rules. After the upgrade, the directory learns what has changed.
-func TestOrganizersBesideOldNodes(t *testing.T) {
+// Cluster version 9 told the directory neither whose a series is, nor that an event has moved to another chart.
+func TestDirectoryLearnsWhatOldEventsUse(t *testing.T) {
 	t.Parallel()
-	m := newMembers(t, "a")
-	e, _ := open(t, m.old(raftfsm.FloorsVersion))
+	ctx := t.Context()
+	e, _ := open(t, engine.Config{Groups: 1})
 	a, b := organizer(t, "arena"), organizer(t, "club")
-	noError(t, storeRows(a, e, "arena", 5))
-	id := must(e.CreateEvent(a, tourAt("arena", 1, "summer")))(t).EventID
-	must(e.ChangeChart(a, engine.ChartChange{EventID: id, ChartID: "arena"}))(t)
-	wantRefusal(t, "the series of another", errOf(e.CreateEvent(b, tourAt("club", 1, "summer"))), engine.ErrForbidden)
-	noError(t, e.Close())
+	noError(t, storeRows(ctx, e, "arena", 5))
+	id := must(e.CreateEvent(ctx, tourAt("arena", 1, "summer")))(t).EventID
 
-	e = start(t, m.old(0))
+	// Move the event without reserving its new chart.
+	p := e.Parts()
+	ref := must(p.Catalog.Event(ctx, id))(t)
+	sum := must(p.Catalog.ChartForEvent(ctx, "arena", ""))(t)
+	plan, grown, err := p.Charts.Grow(ref.Group, ref.ChartSum, ref.PlanSum, must(p.Charts.Index(sum))(t), nil, nil)
+	noError(t, err)
+	noError(t, p.Charts.Copy(ctx, ref.Group, sum))
+	noError(t, p.Charts.Send(ctx, ref.Group, plan))
+	meta := must(ref.Settings.OnChart("arena", grown, nil, nil, nil).Encode())(t)
+	move := &boxoffice.ChangeChart{Event: ref.No, IfVersion: ref.Version, From: ref.PlanSum, Chart: sum, Plan: plan.Sum, Meta: meta}
+	must(p.Replicas.Commit(ctx, ref.Group, move))(t)
+
 	wantRefusal(t, "the chart that the event has moved to", e.DeleteChart(a, engine.ChartDeletion{ChartID: "arena"}), engine.ErrChartInUse)
 	if used := usedBy(t, e, "arena", quota.Seats); used != 50 {
 		t.Errorf("%d seats", used)

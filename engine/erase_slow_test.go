@@ -3,32 +3,42 @@
 package engine_test
 
 import (
+	"crypto/hmac"
+	"crypto/sha256"
 	"testing"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/engine/internal/boxoffice/erasures"
+	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// Beside old nodes, the first organizer gets the id that those derive, and the second one an id of its own.
-func TestErasuresAreRetriedAcrossAnUpgrade(t *testing.T) {
+// Cluster version 16 derived an erasure's id without the organizer.
+func TestErasureWithAnUnscopedIDIsRetried(t *testing.T) {
 	t.Parallel()
-	m := newMembers(t, "a")
-	e, _ := open(t, m.old(shard.LineageVersion-1))
-	erase := func(venue, holder string) (engine.Erasure, error) {
-		return e.Erase(organizer(t, venue), engine.EraseRequest{HolderID: holder, IdempotencyKey: "request-1"})
-	}
-	ids := map[string]string{}
-	for _, venue := range []string{"arena", "club"} {
-		ids[venue] = must(erase(venue, "42"))(t).ErasureID
-	}
-	noError(t, e.Close())
+	e, _ := open(t, engine.Config{Groups: 1})
+	arena := organizer(t, "arena")
+	event := must(e.CreateEvent(arena, eventAt("arena", 1)))(t).EventID
+	must(e.Erase(arena, engine.EraseRequest{HolderID: "42"}))(t) // creates the erasure key
 
-	e = start(t, m.old(0))
-	for venue, id := range ids {
-		if got := must(erase(venue, "42"))(t).ErasureID; got != id {
-			t.Errorf("the retry of %s is %s, want %s", venue, got, id)
-		}
-		wantIs(t, "another holder", errOf(erase(venue, "43")), engine.ErrIdempotencyMismatch)
+	// Store an erasure of the event as that version did.
+	var key [32]byte
+	old := &directory.PutErasure{Kind: directory.OfEvent, EventID: event, Venues: []string{"arena"}}
+	noError(t, e.Parts().Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+		key = d.ErasureKey()
+		first := d.Erasures()[0]
+		old.KeyID = first.KeyID
+		old.Until = first.Until
+	}))
+	id := hmac.New(sha256.New, key[:])
+	id.Write([]byte("erasure\x00" + engine.CallerFrom(arena).Name + "\x00request-1"))
+	old.ID = [16]byte(id.Sum(nil))
+	must(e.Parts().Replicas.Commit(t.Context(), 0, old))(t)
+
+	retry := must(e.Erase(arena, engine.EraseRequest{EventID: event, IdempotencyKey: "request-1"}))(t)
+	if want := erasures.PublicID(old.ID); retry.ErasureID != want {
+		t.Errorf("the retry is %s, want %s", retry.ErasureID, want)
 	}
-	must(erase("opera", "43"))(t)
+	other := engine.EraseRequest{HolderID: "43", IdempotencyKey: "request-1"}
+	wantIs(t, "another request", errOf(e.Erase(arena, other)), engine.ErrIdempotencyMismatch)
+	wantIs(t, "another organizer", errOf(e.Erase(organizer(t, "club"), other)), nil)
 }

@@ -120,11 +120,7 @@ func (eng *Engine) CancelEvent(ctx context.Context, r EventCancellation) (Event,
 		return Event{}, err
 	}
 
-	// The command for a night of a series also describes the series. Raise the event's Raft group to the cluster's version first.
 	series, err := events.SeriesOf(ctx, ref)
-	if err == nil && series != nil {
-		err = e.replicas.Upgrade(ctx, ref.Group)
-	}
 	if err != nil {
 		return Event{}, err
 	}

@@ -20,7 +20,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/raftfsm/directory"
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -275,10 +274,6 @@ func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint3
 	// newest, and still stores their address.
 	opensHolds := newest && target.email != ""
 	switch {
-	case !e.replicas.Supports(shard.EndedLinksVersion):
-		// Before shard.EndedLinksVersion, a queue ticket loses its address when it ends. Use the address in the link instead.
-		target.email = email
-		opensHolds = true
 	case state == waitroom.Finished:
 		// The admission has ended with a booking. Accept the address in the link, which checkOwnOrders compares with the order's.
 		target.email = email

@@ -66,22 +66,9 @@ func (eng *Engine) GuestToken(ctx context.Context, r guest.Request) (token guest
 	}
 	e.guestAddresses.Note(CallerFrom(ctx).Address) // Track whether the IP addresses of guests are known, for CheckSale.
 	token.Confirmed = guests.IsConfirmed(token.HolderID)
-	token.RefreshToken = guests.RefreshToken(secret, now, venue, token.HolderID)
-
-	// Attach the e-mail address to the refresh token, unless nodes of an older release would reject such a token. That can happen only
-	// to a guest who has just confirmed the address. A returning guest's address comes from a token that all nodes accept.
-	oldNodesWouldReject := r.Confirms() && !e.acceptsAddresses(ctx)
-	if !oldNodesWouldReject {
-		token.RefreshToken = guests.WithAddress(token.RefreshToken, address)
-	}
+	token.RefreshToken = guests.WithAddress(guests.RefreshToken(secret, now, venue, token.HolderID), address)
 	token.Token, token.ExpiresAt, err = e.signBuyerToken(secret, token.HolderID, guestTokenLife, guests.Claims{Venues: []string{venue}, Email: address})
 	return token, err
-}
-
-// acceptsAddresses reports whether all nodes are known to accept a refresh token with an address.
-func (e *instance) acceptsAddresses(ctx context.Context) bool {
-	version, err := e.replicas.Version(ctx, guests.AddressVersion)
-	return err == nil && version >= guests.AddressVersion
 }
 
 // confirmedGuest verifies a mailed code, and returns the holder id that belongs to the address at this venue.

@@ -5,7 +5,6 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/pace"
-	"github.com/usherhq/usher/waitroom"
 )
 
 // This file takes a shop's reports about its own health. A waiting room with an automatic pace uses them to decide how many buyers
@@ -32,7 +31,7 @@ type HealthReport struct {
 const MaxReportedRequests = 1_000_000_000
 
 // ReportHealth tells an event's waiting room how its shop is doing. Each of the shop's servers can report, at a steady interval of 1 to
-// 10 s. A report applies to all lines of the room, and a room with a fixed pace ignores it. It needs cluster version 18.
+// 10 s. A report applies to all lines of the room, and a room with a fixed pace ignores it.
 //
 // Errors: *InvalidError, ErrUnknownEvent, ErrNoWaitingRoom, ErrNoQuorum. Drop a report that has failed.
 func (p *Pacing) ReportHealth(ctx context.Context, r HealthReport) error {
@@ -45,9 +44,6 @@ func (p *Pacing) ReportHealth(ctx context.Context, r HealthReport) error {
 		return err
 	}
 	if err := input.InRange("slow", r.Slow, 0, r.Requests); err != nil {
-		return err
-	}
-	if err := e.replicas.AwaitVersion(ctx, waitroom.OptionsVersion, "a health report"); err != nil {
 		return err
 	}
 	return room.ReportHealth(ctx, pace.Counts{Requests: int64(r.Requests), Slow: int64(r.Slow)})

@@ -220,12 +220,9 @@ func (e *instance) readyCodec(ctx context.Context, room *queue.Room) (*requestCo
 		return c, err
 	}
 
-	// A standalone room sells no seats, and an older cluster does not know requests.
+	// A standalone room sells no seats.
 	if i := slices.IndexFunc(c.nights, func(ref *catalog.Event) bool { return ref != nil && ref.Settings.IsStandalone() }); i >= 0 {
 		return nil, c.nights[i].Settings.NeedSeats("quantity")
-	}
-	if err := e.replicas.AwaitVersion(ctx, shard.RequestsVersion, "requests in waiting rooms"); err != nil {
-		return nil, err
 	}
 
 	// Take the line's lock, unless the caller gives up first.

@@ -87,7 +87,7 @@ type RoomChange struct {
 	Reason       string  // shown to waiting holders; only with State
 	RotateKey    bool    // sign new tokens with a new key; tokens signed with the previous key stay valid
 	// Message is shown to everybody in the lobby and in line, also to those who join later, until it is replaced. "" withdraws it. It is
-	// one line of at most MaxRoomMessage bytes, and needs cluster version 16.
+	// one line of at most MaxRoomMessage bytes.
 	Message *string
 }
 

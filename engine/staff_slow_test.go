@@ -8,8 +8,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/engine/venue"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
@@ -32,7 +30,7 @@ func TestFormerStaffDoNotWriteThroughALaggingNode(t *testing.T) {
 	claimAs := func(name, seat string) error {
 		return errOf(lagging.Hold(engine.WithCaller(ctx, callers[name]), engine.HoldRequest{EventID: event, HolderID: name, SeatIDs: []string{seat}}))
 	}
-	noError(t, claimAs("removed", "A-2")) // caches the event and the cluster version, which a stalled replica cannot read
+	noError(t, claimAs("removed", "A-2")) // caches the event, which a stalled replica cannot read
 	defer lagging.StallReplica(0)()
 
 	must(other.Parts().Replicas.Commit(ctx, 0, &directory.RemoveStaff{ID: ids["retried"]}))(t) // a removal that has failed halfway
@@ -45,13 +43,4 @@ func TestFormerStaffDoNotWriteThroughALaggingNode(t *testing.T) {
 		wantRefusal(t, name, claimAs(name, "A-1"), access.ErrUnauthenticated)
 	}
 	noError(t, claimAs("renamed", "A-1"))
-}
-
-func TestStaffAndProfilesWaitForTheUpgrade(t *testing.T) {
-	t.Parallel()
-	ctx := t.Context()
-	e := start(t, newMembers(t, "a").old(raftfsm.Version16))
-	must(e.VenueProfile(ctx, "hall"))(t)
-	wantIs(t, "a profile", errOf(e.SetVenueProfile(ctx, venue.Profile{VenueID: "hall", Name: "Hall"})), engine.ErrOldNodes)
-	wantIs(t, "staff", errOf(e.Access().AddStaff(ctx, access.NewStaff{Email: "ada@example.org", Name: "Ada", Role: access.Door})), engine.ErrOldNodes)
 }

@@ -42,7 +42,7 @@ func (e *instance) awaitProfile(ctx context.Context, venueID string) error {
 }
 
 // SetVenueProfile replaces all of a profile but its logo, and ignores LogoSHA256. It is idempotent. Errors: *InvalidError,
-// ErrOldNodes, consensus errors.
+// consensus errors.
 func (eng *Engine) SetVenueProfile(ctx context.Context, p venue.Profile) (venue.Profile, error) {
 	e := instanceOf(eng)
 	if err := e.checkReady(ctx, input.CheckID("venue_id", p.VenueID)); err != nil {

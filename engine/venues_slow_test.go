@@ -8,7 +8,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/integration"
-	"github.com/usherhq/usher/raftfsm"
 )
 
 func openLoopback(c *engine.Config) { c.WebhookNetworks = testLoopback }
@@ -43,40 +42,6 @@ func TestIntegrationsInACluster(t *testing.T) {
 		transferLead(t, e, 1)
 		transferLead(t, e, 2)
 	}
-}
-
-// Until all nodes are upgraded, lists are scoped with cursors and ids that older nodes have too. These stay valid afterwards.
-func TestScopedFeedOverAnUpgrade(t *testing.T) {
-	t.Parallel()
-	m := newMembers(t, "a")
-	cfg := m.old(raftfsm.FloorsVersion)
-	openLoopback(&cfg)
-	x := &venueRig{T: t, e: start(t, cfg), events: map[string]string{}}
-	x.addEvents()
-	x.sell("b")
-	first := x.sell("a")
-	read := func(after string) engine.FeedPage {
-		return must(x.e.Feed(t.Context(), engine.FeedQuery{Scope: ofVenues("a"), After: after}))(t)
-	}
-	before := read("")
-	_, err := x.e.Integrations().SetOrigins(t.Context(), integration.Origins{VenueID: "a"})
-	wantRefusal(t, "origins", err, engine.ErrStarting)
-
-	cfg.Cluster.Reads(0)
-	x.e = reopen(t, x.e, cfg)
-	a := x.subscribe(newInbox(t), "a")
-	eventually(t, "the first message", func() bool { return a.has(first) })
-	if id := before.Items[0].ID; len(before.Items) != 1 || id[4] != '0' || a.header.Get("Webhook-Id") != id {
-		t.Errorf("the feed had %+v, and the message has the id %s", before.Items, a.header.Get("Webhook-Id"))
-	}
-	eventually(t, "a change with a new id", func() bool {
-		x.sell("a")
-		page := read(before.Next)
-		if page.Items[0].Booking.BookingID == first {
-			t.Fatal("the cursor has gone back")
-		}
-		return page.Items[len(page.Items)-1].ID[4] != '0'
-	})
 }
 
 func TestIntegrationsAreRestored(t *testing.T) {

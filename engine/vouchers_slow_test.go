@@ -6,12 +6,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/raftfsm"
 )
 
 func TestEventTakesAllItsVouchers(t *testing.T) {
@@ -49,36 +47,6 @@ func TestOfferHoldsAtOnceOnEveryNode(t *testing.T) {
 		noError(t, b.Release(buyer, engine.ReleaseRequest{HoldID: must(b.Hold(buyer, withVoucher(event, code)))(t).HoldID}))
 		must(a.WithdrawVouchers(t.Context(), engine.VoucherWithdrawal{EventID: event, Codes: []string{code}}))(t)
 		wantIs(t, "a withdrawn voucher", errOf(b.Hold(buyer, withVoucher(event, code))), engine.ErrUnknownVoucher)
-	}
-}
-
-// TestOfferWaitsForNewNodes: an older node would show an unpublished event, and halt at a voucher list. Vouchers in the settings
-// work beside it.
-func TestOfferWaitsForNewNodes(t *testing.T) {
-	t.Parallel()
-	m := newMembers(t, "a")
-	e, event := voucherHouse(t, m.old(raftfsm.FloorsVersion), map[string]engine.Voucher{"SUMMER": {Percent: 10_00}})
-	var all sync.WaitGroup
-	for name, call := range map[string]func() error{
-		"unpublished": func() error { return changeSpec(t, e, event, func(s *engine.EventSpec) { s.Unpublished = true }) },
-		"reserved_types": func() error {
-			return changeSpec(t, e, event, func(s *engine.EventSpec) {
-				s.TicketTypes = map[string]map[string]engine.Money{"crew": {}}
-				s.ReservedTypes = map[string]engine.ReservedType{"crew": {}}
-			})
-		},
-		"a voucher list": func() error {
-			return errOf(e.AddVouchers(t.Context(), engine.VoucherAddition{EventID: event, List: []engine.CodedVoucher{{Voucher: engine.Voucher{Percent: 5_00}}}}))
-		},
-	} {
-		all.Go(func() { wantRefusal(t, name, call(), engine.ErrStarting) })
-	}
-	all.Wait()
-	h := claim(t, e, withVoucher(event, "summer"))
-	noError(t, changeSpec(t, e, event, func(s *engine.EventSpec) { s.Vouchers = nil }))
-	refused(t, e, withVoucher(event, "summer"), engine.ErrUnknownVoucher)
-	if got := readHold(t, e, h.HoldID).Amount; got != h.Amount {
-		t.Errorf("a hold that cost %v now costs %v", h.Amount, got)
 	}
 }
 

@@ -13,7 +13,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -354,7 +353,7 @@ func withoutBest(err error) error {
 }
 
 // joinThroughRoom adds to cmd what the event's waiting room must know of the party, and returns the room. It returns nil if there
-// is no room, or if some node of the cluster is too old to apply a room's rules to waiting lists.
+// is no room.
 func (e *instance) joinThroughRoom(ctx context.Context, ref *catalog.Event, r *WaitRequest, cmd *boxoffice.JoinWaitlist) (*catalog.Room, error) {
 	if ref.Settings.WaitingRoom == nil { // a room may have been added that this replica does not know yet
 		current, err := e.catalog.Current(ctx, ref)
@@ -363,14 +362,10 @@ func (e *instance) joinThroughRoom(ctx context.Context, ref *catalog.Event, r *W
 		}
 		ref = current
 	}
-	if ref.Settings.WaitingRoom == nil || !e.replicas.Supports(raftfsm.Version16) {
+	if ref.Settings.WaitingRoom == nil {
 		return nil, nil
 	}
 
-	// All nodes know the newer rules, but the event's log may not have switched to them yet. Upgrade makes it switch.
-	if err := e.replicas.Upgrade(ctx, ref.Group); err != nil {
-		return nil, err
-	}
 	room, err := e.events.Room(ctx, ref)
 	if err != nil {
 		return nil, err

@@ -198,15 +198,26 @@ func TestHookWaitsAsTold(t *testing.T) {
 	}
 }
 
+const (
+	releases          = "../cmd/usher/testdata/released"
+	releaseOfVersion9 = "9def9081"
+)
+
+// unpackRelease returns a copy of the data directory that a released binary has written.
+func unpackRelease(t *testing.T, release string) (dir string) {
+	t.Helper()
+	dir = t.TempDir()
+	if out, err := exec.Command("tar", "-xzf", releases+"/"+release+"/data.tar.gz", "-C", dir).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	return dir
+}
+
 // TestReleasedWebhooksGoOn: a receiver gets no changes again that a released binary has already sent. make.sh beside the
 // test data has the receiver's URL.
 func TestReleasedWebhooksGoOn(t *testing.T) {
 	t.Parallel()
-	dir := t.TempDir()
-	if out, err := exec.Command("tar", "-xzf", "../cmd/usher/testdata/released/b147a3a/data.tar.gz", "-C", dir).CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-	e := start(t, engine.Config{Dir: dir})
+	e := start(t, engine.Config{Dir: unpackRelease(t, "b147a3a")})
 	hook := engine.Hook{URL: "http://127.0.0.1:18473/usher"}
 	changes := uint64(0)
 	for group := 1; group <= 2; group++ {

@@ -1,9 +1,7 @@
 package transport
 
 import (
-	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -12,8 +10,6 @@ import (
 
 	"golang.org/x/text/encoding/charmap"
 
-	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
@@ -86,25 +82,6 @@ func TestReimportKeepsAChartWithoutDrawings(t *testing.T) {
 	native := string(h.get(path).count("drawings", 3).body) // whoever writes drawings into Usher's own format wants them
 	h.put(path+"?drawings=false", native).is(201).field("sha256", released)
 	h.put(path, native).is(201).field("sha256", drawn)
-}
-
-// withOldNodes is an engine whose cluster cannot store drawings.
-type withOldNodes struct{ Engine }
-
-func (e withOldNodes) PutChart(ctx context.Context, id string, c *chart.Chart) (engine.ChartInfo, bool, error) {
-	if c.HasPresentation() {
-		return engine.ChartInfo{}, false, errors.Join(engine.ErrStarting, engine.ErrOldNodes)
-	}
-	return e.Engine.PutChart(ctx, id, c)
-}
-
-func TestImportDuringAnUpgrade(t *testing.T) {
-	h := newServer(t, noEvent, onlyNode, wrapped(func(e Engine) Engine { return withOldNodes{e} }))
-	const path = "/v1/charts/hall"
-	file := readFile("charts/testdata/seatsio-sampleChart.json")
-	h.put(path+"?drawings=true", file).fails(503, "starting")
-	h.put(path, readFile("web/test/testdata/drawn.json")).fails(503, "starting")
-	h.put(path, file).is(201).field("seats", 32).count("warnings", 1).has("not upgraded")
 }
 
 // TestChartReportIsTheResponse checks that ChartReport, which users decode, has exactly the fields that the API writes.

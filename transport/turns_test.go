@@ -100,8 +100,6 @@ func TestOnlyLargeDraftsWaitForUploads(t *testing.T) {
 		padded := func(kib int) string { return draftWith(strings.Repeat(" ", kib<<10)) }
 		h.put(hallDraft, padded(200), key).is(200)
 		h.put("/v1/charts/hall.gala/draft", padded(300), key).fails(503, "overloaded").has("uploads")
-		// The call that waits for the cluster version also checks the id, so this shows that it comes before the slot.
-		h.put("/v1/charts/hall.a!b/draft", padded(300), key).fails(400, "bad_request").field("field", "chart_id")
 	})
 }
 

@@ -8,16 +8,11 @@ import (
 	"unicode/utf8"
 
 	"github.com/usherhq/usher/engine/internal/core/replicas"
-	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
 // This file is the audit log of operators' actions. Each action is recorded twice: Begin stores it before it runs, and End or Reject
 // adds its result. The records are JSON texts in the directory, the Raft group (number 0) that holds the cluster's shared data.
-//
-// The cluster version is the newest format that all nodes understand. Before version 16, an action and its result were stored as two
-// entries.
 
 // AuditEntry records an operator's action. It is stored before the action runs, so no action can go unrecorded.
 type AuditEntry struct {
@@ -51,15 +46,10 @@ type record directory.AuditRecord
 // maxText is how long a text in an entry may be, in bytes. Longer ones are cut.
 const maxText = 1024
 
-// Begin records an action that an operator is about to take, and returns its number for End or Reject. While a cluster is being
-// upgraded from a version without an audit log, it stores nothing and returns 0. It can return consensus errors, in
-// which case the action must not be taken.
+// Begin records an action that an operator is about to take, and returns its number for End or Reject. It can return consensus errors,
+// in which case the action must not be taken.
 func (acc *Access) Begin(ctx context.Context, entry AuditEntry) (number uint32, err error) {
 	a := serviceOf(acc)
-	version, err := a.replicas.Version(ctx, raftfsm.Version16)
-	if err != nil || version < raftfsm.KeysVersion {
-		return 0, err
-	}
 
 	// Build the record. For a call in a session, KeyID holds the session's id, and the key behind the session is looked up.
 	action := record{KeyID: entry.KeyID, Name: entry.Name, Address: entry.Address, Action: entry.Action, Reason: entry.Reason, Holder: entry.HolderID, Privilege: entry.Privilege, Note: entry.Note}
@@ -79,12 +69,6 @@ func (acc *Access) Begin(ctx context.Context, entry AuditEntry) (number uint32, 
 	if err != nil {
 		return 0, err
 	}
-
-	// Store it, with the command that every node of the cluster understands.
-	var cmd command.Command = &directory.BeginAudit{Share: share, Routine: entry.Privilege != "", Action: string(text)}
-	if version < raftfsm.Version16 {
-		cmd = &directory.Audit{Record: text}
-	}
 	if err := ctx.Err(); err != nil {
 		return 0, replicas.NotApplied(err)
 	}
@@ -93,7 +77,7 @@ func (acc *Access) Begin(ctx context.Context, entry AuditEntry) (number uint32, 
 	// entry without a result would be retained as if its action had changed something.
 	detached, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTimeout)
 	defer cancel()
-	res, err := a.propose(detached, cmd)
+	res, err := a.propose(detached, &directory.BeginAudit{Share: share, Routine: entry.Privilege != "", Action: string(text)})
 	if err == nil && ctx.Err() != nil {
 		a.Reject(res.Number, statusCallerGone)
 		return 0, replicas.NotApplied(ctx.Err())
@@ -159,16 +143,8 @@ func (acc *Access) Reject(number uint32, status int) {
 func (a *service) end(number uint32, rejected bool, result record) {
 	ctx, cancel := context.WithTimeout(a.life, recordTimeout)
 	defer cancel()
-	separate := !a.replicas.Supports(raftfsm.Version16) // older clusters store the result as an entry of its own
-	if separate {
-		result.Of = number
-	}
 	text, _ := result.text() // a number and a string can always be encoded
-	var cmd command.Command = &directory.EndAudit{Number: number, Rejected: rejected, Result: string(text)}
-	if separate {
-		cmd = &directory.Audit{Record: text}
-	}
-	_, _ = a.propose(ctx, cmd)
+	_, _ = a.propose(ctx, &directory.EndAudit{Number: number, Rejected: rejected, Result: string(text)})
 }
 
 // AwaitEnds waits up to a second for pending End records to be stored. The engine calls it before it closes.

@@ -34,11 +34,7 @@ func (acc *Access) NoteKeyless() {
 	go func() {
 		ctx, cancel := context.WithTimeout(a.life, 10*time.Second)
 		defer cancel()
-		err := a.awaitVersion(ctx)
-		if err == nil {
-			_, err = a.propose(ctx, &directory.NoteKeyless{At: now})
-		}
-		if err != nil {
+		if _, err := a.propose(ctx, &directory.NoteKeyless{At: now}); err != nil {
 			a.noted.CompareAndSwap(now, last) // the next call tries again
 		}
 	}()

@@ -75,14 +75,11 @@ func serviceOf(acc *Access) (s *service) {
 type cluster interface {
 	Alone() bool
 	Reader(group int) *raftfsm.Group
-	Version(ctx context.Context, want uint32) (uint32, error)
-	AwaitVersion(ctx context.Context, want uint32, what string) error
 	AwaitFreshness(ctx context.Context, group int) error
 	CatchUp(ctx context.Context, group int, l replicas.Level) error
 	Commit(ctx context.Context, group int, cmd command.Command) (shard.Result, error)
 	RevokeInGroups(ctx context.Context, key apikey.ID) error
 	CommitInGroups(ctx context.Context, revocation command.Command) error
-	Supports(version uint32) bool
 }
 
 // New returns the Access of an engine. Only package engine calls it.
@@ -102,9 +99,6 @@ func (acc *Access) Create(ctx context.Context, request NewKey) (Created, error) 
 	if err != nil {
 		return Created{}, err
 	}
-	if err := a.awaitVersion(ctx); err != nil {
-		return Created{}, err
-	}
 	if _, err := a.propose(ctx, (*directory.PutKey)(key)); err != nil {
 		return Created{}, err
 	}
@@ -118,8 +112,8 @@ func (acc *Access) Create(ctx context.Context, request NewKey) (Created, error) 
 }
 
 // Revoke permanently invalidates a key. Once it has returned without an error, no later call with the key, a token that
-// it signed or a session that was made from it changes anything, whichever node it reaches. That needs a quorum in every group,
-// and cluster version 16. Revoke is idempotent, so retry it after an error. Errors: [ErrUnknownKey], consensus errors.
+// it signed or a session that was made from it changes anything, whichever node it reaches. That needs a quorum in every group.
+// Revoke is idempotent, so retry it after an error. Errors: [ErrUnknownKey], consensus errors.
 func (acc *Access) Revoke(ctx context.Context, keyID string) (Key, error) {
 	a := serviceOf(acc)
 	if err := a.ready(ctx); err != nil {
@@ -127,9 +121,6 @@ func (acc *Access) Revoke(ctx context.Context, keyID string) (Key, error) {
 	}
 	if len(keyID) > directory.MaxKeyText {
 		return Key{}, ErrUnknownKey
-	}
-	if err := a.awaitVersion(ctx); err != nil {
-		return Key{}, err
 	}
 
 	// Revoke the key in the directory, which also ends its sessions. Then tell every other group to reject the commands of both.
@@ -183,11 +174,6 @@ func (a *service) viewFresh(ctx context.Context, read func(*directory.Directory)
 		return err
 	}
 	return a.view(read)
-}
-
-// awaitVersion waits until all nodes run a release that supports keys.
-func (a *service) awaitVersion(ctx context.Context) error {
-	return a.replicas.AwaitVersion(ctx, raftfsm.KeysVersion, "keys")
 }
 
 // propose runs a command of the directory that is safe to retry.

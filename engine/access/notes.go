@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
@@ -19,14 +18,11 @@ import (
 // maxNote is the size of a note as a JSON string, in bytes. It leaves room for the entry's other texts.
 const maxNote = 2048
 
-// BeginNote records an action with its Note, and returns the entry's number as [Access.Begin] does. It waits for cluster version 16,
-// since an erasure on an older node would drop the notes. Errors: *[FieldError] if the note is too long, consensus errors.
+// BeginNote records an action with its Note, and returns the entry's number as [Access.Begin] does.
+// Errors: *[FieldError] if the note is too long, consensus errors.
 func (acc *Access) BeginNote(ctx context.Context, e AuditEntry) (number uint32, err error) {
 	if quoted, _ := json.Marshal(e.Note); len(quoted) > maxNote {
 		return 0, &FieldError{"body", fmt.Sprintf("needs %d bytes in the audit log with the key's venues, at most %d are allowed", len(quoted), maxNote)}
-	}
-	if err := serviceOf(acc).replicas.AwaitVersion(ctx, raftfsm.Version16, "closings of tills"); err != nil {
-		return 0, err
 	}
 	return acc.Begin(ctx, e)
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/core/replicas"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard/apikey"
 )
@@ -115,7 +114,7 @@ func (a *service) keyBehind(i *Identity) (string, error) {
 
 // putSession stores a session. It expires after the duration life, or with its key if that is earlier.
 func (a *service) putSession(ctx context.Context, s *directory.Session, life time.Duration) error {
-	if err := a.awaitSessions(ctx); err != nil {
+	if err := a.ready(ctx); err != nil {
 		return err
 	}
 	s.Expires = s.Created + life.Milliseconds()
@@ -124,14 +123,6 @@ func (a *service) putSession(ctx context.Context, s *directory.Session, life tim
 	}
 	_, err := a.propose(ctx, (*directory.PutSession)(s))
 	return err
-}
-
-// awaitSessions checks that the engine is open, and waits until all nodes run a release that supports sessions.
-func (a *service) awaitSessions(ctx context.Context) error {
-	if err := a.ready(ctx); err != nil {
-		return err
-	}
-	return a.replicas.AwaitVersion(ctx, raftfsm.Version16, "sessions")
 }
 
 // SignIn starts a session for a person whom the caller has authenticated. A length of 0 means [DefaultSessionLength].
@@ -213,7 +204,7 @@ func (acc *Access) RevokeSession(ctx context.Context, sessionID string) error {
 	if !IsSessionID(sessionID) {
 		return ErrUnknownSession
 	}
-	if err := a.awaitSessions(ctx); err != nil {
+	if err := a.ready(ctx); err != nil {
 		return err
 	}
 	// Anyone with the cookie of an ended session can repeat this call forever, so skip the write if the session is already

@@ -13,7 +13,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm/directory"
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -166,7 +165,7 @@ func (acc *Access) AddStaff(ctx context.Context, request NewStaff) (Staff, error
 	switch {
 	case err != nil: // returned below
 	case earlier == nil:
-		err = a.putNewStaff(ctx, person)
+		_, err = a.propose(ctx, &directory.PutStaff{Staff: *person})
 	case earlier.ID == person.ID: // this is a retry
 		person = earlier
 	default: // the idempotency key was used for a different request
@@ -181,15 +180,6 @@ func (acc *Access) AddStaff(ctx context.Context, request NewStaff) (Staff, error
 		a.sendFirstLink(ctx, person, request.SessionLength)
 	}
 	return describeStaff(person), nil
-}
-
-// putNewStaff stores a new person, once all nodes run a release that supports staff lists.
-func (a *service) putNewStaff(ctx context.Context, person *directory.Staff) error {
-	if err := a.replicas.AwaitVersion(ctx, shard.GuestVersion, "staff lists"); err != nil {
-		return err
-	}
-	_, err := a.propose(ctx, &directory.PutStaff{Staff: *person})
-	return err
 }
 
 // ChangeStaff changes a person. A new address, role or list of venues ends their sessions as [Access.RemoveStaff] does. It is

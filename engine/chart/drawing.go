@@ -78,7 +78,7 @@ var Icons = []string{
 	"food", "bar", "cafe", "cloakroom", "first-aid", "info", "warning",
 }
 
-// HasPresentation reports whether the chart has anything that Plain removes. Such a chart needs cluster version 16.
+// HasPresentation reports whether the chart has anything that Plain removes.
 func (c *Chart) HasPresentation() bool {
 	hasDisplayName := func(k Category) bool { return k.DisplayName != "" }
 	return len(c.Drawings) > 0 || slices.ContainsFunc(c.Categories, hasDisplayName) || slices.ContainsFunc(c.Sections, Section.hasPresentation)

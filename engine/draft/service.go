@@ -13,7 +13,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
 )
@@ -108,12 +107,6 @@ func (svc *Service) Delete(ctx context.Context, r Deletion) error {
 	return catalog.ForeignChart(err)
 }
 
-// AwaitWritable waits as Save does until all nodes support drafts, and returns the errors of Save that do not depend on the draft. It
-// is for a server that should not hold a scarce resource during that wait.
-func (svc *Service) AwaitWritable(ctx context.Context, chartID string) error {
-	return serviceOf(svc).beginWrite(ctx, chartID, input.CheckID("chart_id", chartID))
-}
-
 // beginWrite returns an error if a write may not be proposed. invalid holds the results of the caller's input checks.
 //
 // It checks that the caller owns the chart, although the state machine does so too. The state machine knows only the venues that
@@ -122,10 +115,7 @@ func (s *service) beginWrite(ctx context.Context, chartID string, invalid ...err
 	if err := s.ready(ctx, invalid...); err != nil {
 		return err
 	}
-	if err := s.catalog.CheckChartOwner(ctx, chartID); err != nil {
-		return err
-	}
-	return s.catalog.Replicas.AwaitVersion(ctx, raftfsm.Version16, "drafts")
+	return s.catalog.CheckChartOwner(ctx, chartID)
 }
 
 // newRevision returns a random revision. It is never 0, which stands for no revision.

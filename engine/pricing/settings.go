@@ -123,18 +123,6 @@ func (s *Settings) HasTaxes() bool {
 	return false
 }
 
-// RoundsTax reports whether any tax rate has RoundTax.
-func (s *Settings) RoundsTax() bool {
-	for rates := range s.allTaxes() {
-		for _, rate := range rates {
-			if rate.RoundTax {
-				return true
-			}
-		}
-	}
-	return false
-}
-
 // Currency returns the event's currency, or "" if nothing has a price.
 func (s *Settings) Currency() string {
 	for _, m := range s.Prices { // an event has one currency, so any price will do and no sorting is needed

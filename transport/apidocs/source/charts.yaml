@@ -62,7 +62,7 @@ paths:
         in: query
         description: |
           Whether to keep [drawings and display names](/docs/reference/chart-files#drawings). By default they are kept, unless the
-          file is not in Usher's own format and this id already has the same chart without them, or the cluster cannot store them yet.
+          file is not in Usher's own format and this id already has the same chart without them.
         schema: {type: string, enum: ['true', 'false']}
       - {$ref: '#/components/parameters/Column'}
       - {$ref: '#/components/parameters/Sheet'}

@@ -94,7 +94,7 @@ paths:
         directories are purged even then, because their logs also have rejected claims.
 
         A retry with the same idempotency key returns the first erasure, and does not erase what the person has created since.
-        Keys with different venues have separate idempotency keys. Erasures need [cluster version](/docs/operations/upgrade) 12.
+        Keys with different venues have separate idempotency keys.
 
         At most 1,000 erasures can be in progress before their purge, and organizers are served in rotation. A key that is limited
         to some venues can take half of the slots that the others leave free. The last 100 are only for organizers without an

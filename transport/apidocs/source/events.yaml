@@ -452,8 +452,6 @@ paths:
         With `until`, the seats and places go on general sale by themselves, and are offered to the waiting list. What a channel's buyers
         hold or have booked then stays theirs, and goes on general sale if it comes back. A later request for a seat replaces its reason
         and its end.
-
-        `areas`, `until`, and `allot` without a key need cluster version 16.
       parameters:
       - {$ref: '#/components/parameters/EventID'}
       - {$ref: '#/components/parameters/IdempotencyKey'}

@@ -754,7 +754,7 @@ components:
           enum: [open, paused, closed, draining]
           description: '`paused`: people can join, but nobody is admitted. `draining`: nobody can join, but those waiting are still admitted. `closed`: nobody can join or is admitted. Active sessions continue in every state.'
         reason: {type: string, maxLength: 200, description: 'The message to show to buyers. Only with `paused` and `closed`.'}
-        message: {type: string, maxLength: 500, description: 'A [message to everybody who waits](/docs/reference/waiting-room#messages-to-those-who-wait): one line of plain text, at most 500 bytes. It replaces the previous one, and `""` withdraws it. Needs cluster version 16.'}
+        message: {type: string, maxLength: 500, description: 'A [message to everybody who waits](/docs/reference/waiting-room#messages-to-those-who-wait): one line of plain text, at most 500 bytes. It replaces the previous one, and `""` withdraws it.'}
         rotate_key: {type: boolean, default: false, description: 'Rotates the token signing key. Tokens signed with the previous key stay valid until the next rotation. This is not idempotent: a retry rotates the key again.'}
     OnSale:
       type: object

@@ -155,8 +155,8 @@ func (a *API) putChart(ctx context.Context, upload chartUpload) (_ *chartReport,
 // storeChart stores an upload, and reports whether that has created a chart.
 //
 // A plain chart is one without drawings and display names. Earlier releases imported only plain charts, and an upload that worked with
-// them must still give the same result. So if the request does not say whether to keep drawings, storeChart drops them in two cases: the
-// ID already holds exactly this chart in its plain form, or the cluster cannot store drawings yet. The caller then gets a warning.
+// them must still give the same result. So if the request does not say whether to keep drawings, and the ID already holds exactly this
+// chart in its plain form, storeChart drops them. The caller then gets a warning.
 func (a *API) storeChart(ctx context.Context, upload chartUpload) (engine.ChartInfo, bool, error) {
 	put := func(c *chart.Chart) (engine.ChartInfo, bool, error) {
 		return a.putChartIf(ctx, upload.chartID, c, upload.ifSHA256)
@@ -181,20 +181,14 @@ func (a *API) storeChart(ctx context.Context, upload chartUpload) (engine.ChartI
 	if err != nil && !errors.Is(err, engine.ErrUnknownChart) {
 		return stored, false, err
 	}
-
-	// If it is not, try to store it with its drawings.
-	why := "is already stored without its drawings and display names, and keeps its sha256. To add them,"
 	if stored.SHA256 != plainInfo.SHA256 {
-		info, created, err := put(upload.Chart)
-		if !errors.Is(err, engine.ErrOldNodes) || upload.ifSHA256 != "" {
-			return info, created, err
-		}
-		why = "was stored without its drawings and display names, because some nodes are not upgraded. Once they are,"
+		return put(upload.Chart)
 	}
 
-	// Store the plain form, and tell the caller why.
+	// Keep the plain form, and tell the caller why.
+	const why = "is already stored without its drawings and display names, and keeps its sha256. To add them, import it again and ask for its drawings"
 	upload.Chart = plain
-	upload.Warnings = slices.Insert(upload.Warnings, 0, chart.Problem{Where: "chart", Problem: why + " import it again and ask for its drawings"})
+	upload.Warnings = slices.Insert(upload.Warnings, 0, chart.Problem{Where: "chart", Problem: why})
 	return put(plain)
 }
 

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"context"
 	"encoding/json"
 	"time"
 
@@ -27,10 +26,9 @@ func (a *API) draftRoutes() []Route {
 	}
 	const path = "/v1/charts/{chart_id}/draft"
 	drafts := a.Backend.Drafts()
-	read := func(c *Request) draft.Save { return readDraftSave(c, drafts) }
 	return []Route{
 		dispatch.Define("GET", "/v1/drafts", access.Make, scope.None, readDraftFilter, drafts.List, dispatch.OK).Costly(),
-		dispatch.Define("PUT", path, access.Make, scope.Chart, read, drafts.Save, dispatch.OK).Long(),
+		dispatch.Define("PUT", path, access.Make, scope.Chart, readDraftSave, drafts.Save, dispatch.OK).Long(),
 		dispatch.Define("GET", path, access.Make, scope.Chart, readDraftID, drafts.Get, wholeDraft).Long().Costly(),
 		dispatch.Define("DELETE", path, access.Make, scope.Chart, readDraftDeletion, dispatch.WithoutResult(drafts.Delete), dispatch.NoContent),
 	}
@@ -60,14 +58,12 @@ func readDraftDeletion(c *Request) draft.Deletion {
 }
 
 // readDraftSave decodes a draft to save. The body can be large, so the caller's scope is checked before it is read.
-func readDraftSave(c *Request, drafts *draft.Service) draft.Save {
+func readDraftSave(c *Request) draft.Save {
 	save := draft.Save{ChartID: c.Path("chart_id"), IdempotencyKey: c.IdempotencyKey()}
 	c.Deny(scope.Chart(c, save))
 	c.Reject(request.CheckContentType(c.Header, "application/json"))
 
-	// Only a few large uploads are parsed at once. For such a body, UploadJSON first calls the function, so that the request does not
-	// occupy one of those slots while it waits until drafts can be written.
-	text, ok := c.UploadJSON(maxDraft, draftTimeout, func(ctx context.Context) error { return drafts.AwaitWritable(ctx, save.ChartID) })
+	text, ok := c.UploadJSON(maxDraft, draftTimeout)
 	if !ok {
 		return save
 	}

@@ -1,7 +1,6 @@
 package dispatch
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -135,9 +134,8 @@ func (r *Request) Upload(limit int64, timeout time.Duration) (body []byte, ok bo
 }
 
 // UploadJSON reads an upload of JSON that is sent often, and is mostly small. Up to largeBody bytes, the body costs the same memory
-// as other JSON, and needs no upload slot. For a larger body, UploadJSON calls ready before it takes a slot, so that the request
-// holds neither a slot nor a CPU turn while ready waits. It returns false if the request is rejected.
-func (r *Request) UploadJSON(limit int64, timeout time.Duration, ready func(context.Context) error) (body []byte, ok bool) {
+// as other JSON, and needs no upload slot. It returns false if the request is rejected.
+func (r *Request) UploadJSON(limit int64, timeout time.Duration) (body []byte, ok bool) {
 	r.upload = true
 	body, ok = r.RawBody(limit, timeout)
 	if !ok || len(body) <= limits.SmallBody {
@@ -147,10 +145,7 @@ func (r *Request) UploadJSON(limit int64, timeout time.Duration, ready func(cont
 		r.input.err = r.reserve((bodyFactor - 1) * len(body)) // RawBody has reserved each byte once
 		return body, r.input.err == nil
 	}
-	r.input.err = ready(r.Context())
-	if r.input.err == nil {
-		r.input.err = r.takeUploadSlot()
-	}
+	r.input.err = r.takeUploadSlot()
 	return body, r.input.err == nil
 }
 

@@ -108,8 +108,7 @@ func (f *findings) visitMentions(o *boxoffice.Office, booking uint32) {
 // attendsByNoteOnly handles an erasure that is repeated after a restore. The restored order may not contain the person's address, but
 // the original erasure has noted that they attend. It reports whether the booking has such a note, and this run has not erased it yet.
 func (f *findings) attendsByNoteOnly(o *boxoffice.Office, booking uint32) bool {
-	isRestore := !f.canNote() // a restore takes no notes of its own
-	return isRestore && !f.erased[f.at.bookingRecord(booking)] && f.isNoted(o, ofAttendee, booking)
+	return f.isRestore() && !f.erased[f.at.bookingRecord(booking)] && f.isNoted(o, ofAttendee, booking)
 }
 
 // personInOrder is what an order's metadata says about the person.

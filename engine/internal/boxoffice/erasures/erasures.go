@@ -22,10 +22,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/mail"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/directory"
-	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/inventory"
 )
 
 // This file is the API of erasures: it records a request in the directory, which is Raft group 0, and reports its progress. An erasure
@@ -79,11 +76,6 @@ func (s *Service) Begin(ctx context.Context, r Request) (Progress, error) {
 		r.Key = rand.Text()
 	}
 	id, err := s.add(ctx, k, &r)
-	if errors.Is(err, inventory.ErrIdempotencyMismatch) { // another organizer may have just taken the same id: see idOf
-		if err = s.catchUp(ctx, directoryGroup); err == nil {
-			id, err = s.add(ctx, k, &r)
-		}
-	}
 	if err != nil {
 		return Progress{}, err
 	}
@@ -92,28 +84,15 @@ func (s *Service) Begin(ctx context.Context, r Request) (Progress, error) {
 }
 
 // idOf returns the id of a request's erasure, and whether that erasure exists. The id is derived from the idempotency key and the
-// organizer. Nodes below shard.LineageVersion derive an "unscoped" id without the organizer. While a retry may reach such a node, the
-// unscoped id is used, unless another organizer has taken it.
-func (s *Service) idOf(ctx context.Context, k key, r *Request) (id [16]byte, exists bool, err error) {
-	version, err := s.Replicas.Version(ctx, shard.LineageVersion)
-	if err != nil {
-		return id, false, err
-	}
+// organizer. Before cluster version 17 it was "unscoped", derived without the organizer, and a retry must find such an erasure too.
+func (s *Service) idOf(k key, r *Request) (id [16]byte, exists bool, err error) {
 	scoped, unscoped := k.sum("scoped erasure", strings.Join(r.Organizer, ","), r.Caller, r.Key), k.sum("erasure", r.Caller, r.Key)
+	id = [16]byte(scoped[:])
 	err = s.viewDirectory(func(d *directory.Directory) {
-		scopedID, unscopedID := [16]byte(scoped[:]), [16]byte(unscoped[:])
-		withUnscopedID := d.Erasure(unscopedID)
-		switch {
-		case d.Erasure(scopedID) != nil: // a retry with the scoped id
-			id = scopedID
+		exists = d.Erasure(id) != nil
+		if old := d.Erasure([16]byte(unscoped[:])); !exists && old != nil && slices.Equal(old.Venues, r.Venues) {
+			id = old.ID
 			exists = true
-		case withUnscopedID != nil && slices.Equal(withUnscopedID.Venues, r.Venues): // a retry with the unscoped id
-			id = withUnscopedID.ID
-			exists = true
-		case withUnscopedID == nil && version < shard.LineageVersion: // a new erasure, whose retry may reach an older node
-			id = unscopedID
-		default:
-			id = scopedID
 		}
 	})
 	return id, exists, err
@@ -127,7 +106,7 @@ func (s *Service) add(ctx context.Context, k key, r *Request) (id [16]byte, err 
 		return id, err
 	}
 	defer unlock()
-	id, exists, err := s.idOf(ctx, k, r)
+	id, exists, err := s.idOf(k, r)
 	if err == nil && !exists {
 		_, open := s.open()
 		err = checkShare(r.Organizer, open)
@@ -196,9 +175,6 @@ func (s *Service) await(ctx context.Context, id [16]byte) (p Progress, err error
 
 // key returns the cluster's secret key for erasures. The first erasure creates and stores it.
 func (s *Service) key(ctx context.Context) (k key, err error) {
-	if err := s.Replicas.AwaitVersion(ctx, raftfsm.Version16, "erasures"); err != nil {
-		return k, err
-	}
 	var events []*directory.Listed
 	read := func(d *directory.Directory) {
 		k = d.ErasureKey()

@@ -6,7 +6,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/waitroom"
 )
@@ -27,8 +26,7 @@ func (s *Service) viewRooms(group int, f func(*waitroom.Rooms)) error {
 	return s.Replicas.Reader(group).ViewRooms(f)
 }
 
-// canNote reports whether all nodes understand the command with which an erasure lists the records that it has found.
-func (s *Service) canNote() bool { return s.Replicas.Supports(shard.LineageVersion) }
+func (*Service) isRestore() bool { return false }
 
 func (s *Service) catchUp(ctx context.Context, group int) error {
 	return s.Replicas.CatchUp(ctx, group, replicas.Linearizable)

@@ -68,8 +68,9 @@ func (f *findings) isNoted(o *boxoffice.Office, kind group.EraseKind, n uint32) 
 	return f.noted[r] != nil && slices.Contains(f.noted[r], tagOf(o, r))
 }
 
-// takesNotes reports whether this attempt stores notes. Only an erasure by address does, and not during a restore or an upgrade.
-func (r *run) takesNotes() bool { return r.Kind == directory.OfEmail && r.canNote() }
+// takesNotes reports whether this attempt stores notes. Only an erasure by address does, and not during a restore, because
+// only the original run saw the person's latest addresses.
+func (r *run) takesNotes() bool { return r.Kind == directory.OfEmail && !r.isRestore() }
 
 // note stores the findings in the directory. It includes each booking's holds, since a restored state may be from before the
 // payment.

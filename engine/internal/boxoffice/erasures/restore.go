@@ -214,8 +214,7 @@ func (r *restored) viewRooms(group int, f func(*waitroom.Rooms)) error {
 func (*restored) pin(eventRef) func()        { return func() {} }
 func (*restored) pinRoom(int, uint32) func() { return func() {} }
 
-// canNote is false: a restore adds no notes (see notes.go), because only the original run saw the person's latest addresses.
-func (*restored) canNote() bool { return false }
+func (*restored) isRestore() bool { return true }
 
 func (*restored) catchUp(context.Context, int) error { return nil }
 

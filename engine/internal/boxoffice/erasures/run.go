@@ -35,8 +35,7 @@ type cluster interface {
 	catchUp(ctx context.Context, group int) error
 	// commit applies a command, and waits until the views show it. Calls may be concurrent.
 	commit(ctx context.Context, group int, c command.Command) error
-	// canNote reports whether directory.NoteErased may be committed.
-	canNote() bool
+	isRestore() bool
 }
 
 // eventRef identifies an event by its group and its number there.

@@ -85,8 +85,8 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 	cmd.OnsaleAt = next.Onsale()
 	cmd.Rules = next.Rules()
 	cmd.Priced = !ref.Settings.SamePrices(next)
-	cmd.Limits = m.holdLimits(next)
-	cmd.Limits.Offers = m.offerRules(next, ref.Chart)
+	cmd.Limits = holdLimits(next)
+	cmd.Limits.Offers = offerRules(next, ref.Chart)
 	room, err := m.planRoom(ctx, ref, next, change.Nights)
 	if err != nil {
 		return nil, err
@@ -170,9 +170,10 @@ func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*
 	if err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(ref.Settings.CheckImmutable(next), next.CheckPrices(ref.Chart.Shown()), next.CheckGuarantee(ref.Chart.Shown()), m.setRounding(ctx, next)); err != nil {
+	if err := cmp.Or(ref.Settings.CheckImmutable(next), next.CheckPrices(ref.Chart.Shown()), next.CheckGuarantee(ref.Chart.Shown())); err != nil {
 		return nil, err
 	}
+	setRounding(next)
 	*channels, err = settings.ChannelChanges(ref.ID, ref.Chart, existingChannels, spec.Channels)
 	if err != nil {
 		return nil, err
@@ -184,7 +185,7 @@ func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*
 // is not rejected because of a price that the current payment methods do not accept.
 func (m *Manager) checkChange(ctx context.Context, ref *catalog.Event, next *settings.Settings) error {
 	was := &ref.Settings
-	if err := m.awaitSupport(ctx, next); err != nil {
+	if err := m.ensureGuestSecret(ctx, next); err != nil {
 		return err
 	}
 	// An "orphan" is a single free seat that a claim would leave between taken seats. Preventing orphans needs the seating plan, which

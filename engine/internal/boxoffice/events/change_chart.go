@@ -13,7 +13,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -41,10 +40,6 @@ type Move struct {
 // PlanChart writes a chart and its seating plan to an event's group. It returns the command that moves the event to that
 // chart, and warnings about prices and what is lost. The caller sets the command's key.
 func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_ *boxoffice.ChangeChart, warnings []chart.Problem, err error) {
-	// Older nodes cannot read the plan either, and it is written before the command.
-	if err := m.Replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "chart changes"); err != nil {
-		return nil, nil, err
-	}
 	cmd := &boxoffice.ChangeChart{Event: ref.No, IfVersion: ref.Version, From: ref.PlanSum, Override: to.Override && ref.Settings.Guarantees()}
 	rand.Read(cmd.Epoch[:])
 	done, err := m.lockPlanning(ctx)
@@ -77,11 +72,9 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 		return nil, nil, err
 	}
 	cmd.Plan = plan.Sum
-	cmd.Offers = m.offerRules(next, newChart)
-	if m.Replicas.Supports(raftfsm.Version16) {
-		cmd.SetRenamed(renamedPlaces(ref.Chart, newChart))
-		cmd.Merged = move.merged
-	}
+	cmd.Offers = offerRules(next, newChart)
+	cmd.SetRenamed(renamedPlaces(ref.Chart, newChart))
+	cmd.Merged = move.merged
 
 	// Reserve the quota, and copy the chart and its plan to the event's group.
 	use := directory.ChartUse{ChartID: to.ChartID, Sum: cmd.Chart, Plan: cmd.Plan, Changed: true}
@@ -148,9 +141,10 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 
 	// Check the event's prices on the new chart.
 	next := ref.Settings.OnChart(to.ChartID, grown, to.Renamed, to.RenamedCategories, to.Prices)
-	if err := cmp.Or(next.CheckPrices(grown.Shown()), next.CheckGuarantee(grown.Shown()), m.setRounding(ctx, next)); err != nil {
+	if err := cmp.Or(next.CheckPrices(grown.Shown()), next.CheckGuarantee(grown.Shown())); err != nil {
 		return nil, err
 	}
+	setRounding(next)
 	if err := m.checkCharges(next.Pricing()); err != nil {
 		return nil, err
 	}

@@ -1,7 +1,6 @@
 package events
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -11,18 +10,13 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/pricing"
-	"github.com/usherhq/usher/shard"
 )
 
 // This file checks that the payment providers can charge an event's prices.
 
-// setRounding turns on rounding to amounts that a card can be charged, if the currency needs it and all nodes support it.
-func (m *Manager) setRounding(ctx context.Context, s *settings.Settings) (err error) {
+// setRounding turns on rounding to amounts that a card can be charged, if the currency needs it.
+func setRounding(s *settings.Settings) {
 	s.Rounded = payment.Step(s.Pricing().Currency()) > 1
-	if s.Rounded {
-		s.Rounded, err = m.clusterSupports(ctx, shard.LineageVersion)
-	}
-	return err
 }
 
 // checkCharges rejects a price that no payment method accepts, since a buyer can buy a single seat.

@@ -15,19 +15,18 @@ import (
 	"sync"
 	"time"
 
-	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/boxoffice/vouchers"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/claims"
+	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/queue"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
@@ -104,7 +103,7 @@ func (m *Manager) createdBefore(ctx context.Context, set *settings.Settings, key
 	if err != nil {
 		return nil, err
 	}
-	set.Rounded = first.Rounded        // the cluster may have been upgraded since
+	set.Rounded = first.Rounded        // an earlier release may have created the event without rounding
 	if sum != placement.Create.Chart { // the seats of channels are stored by their numbers in the chart
 		set.FirstChannels = first.FirstChannels
 	}
@@ -134,9 +133,10 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *even
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := cmp.Or(set.CheckPrices(index), set.CheckGuarantee(index), set.SetInitialChannels(spec.Channels, index), m.setRounding(ctx, set)); err != nil {
+	if err := cmp.Or(set.CheckPrices(index), set.CheckGuarantee(index), set.SetInitialChannels(spec.Channels, index)); err != nil {
 		return nil, nil, err
 	}
+	setRounding(set)
 	if err := settings.RequirePrices(set.Unpriced(index)); err != nil {
 		return nil, nil, err
 	}
@@ -146,10 +146,7 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *even
 	if err != nil {
 		return nil, nil, err
 	}
-	assignment.By, err = m.Scope(ctx)
-	if err != nil {
-		return nil, nil, err
-	}
+	assignment.By = m.Venues(ctx)
 	if err := m.checkPossible(ctx, set, assignment.By); err != nil {
 		return nil, nil, err
 	}
@@ -188,9 +185,7 @@ func (m *Manager) chartOf(ctx context.Context, set *settings.Settings) (catalog.
 func (m *Manager) assignGroup(ctx context.Context, assignment *directory.PlaceEvent, key txn.Key) error {
 	id := assignment.Create.ID
 	// Keep the new event out of the groups whose replicas have stopped.
-	if halted := m.Replicas.HaltedGroups(); halted != 0 && m.Replicas.Supports(raftfsm.Version16) {
-		assignment.Avoid = halted
-	}
+	assignment.Avoid = m.Replicas.HaltedGroups()
 	commit := func() error { return catalog.ExplainQuota(m.Replicas.Commit(ctx, directoryGroup, assignment)) }
 	err := commit()
 
@@ -242,17 +237,12 @@ func newPlacement(set *settings.Settings, sum [32]byte, key txn.Key) (*directory
 	return p, nil
 }
 
-// checkPossible rejects a new event that conflicts with the payment methods, the cluster's version or other events.
+// checkPossible rejects a new event that conflicts with the payment methods or other events.
 func (m *Manager) checkPossible(ctx context.Context, set *settings.Settings, by directory.Scope) error {
 	if err := m.checkCharges(set.Pricing()); err != nil {
 		return err
 	}
-	if what := set.NeedsBoxOffice(); what != "" {
-		if err := m.Replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, what); err != nil {
-			return err
-		}
-	}
-	if err := cmp.Or(m.awaitSupport(ctx, set), m.checkSeries(ctx, set, by), m.checkRoom(ctx, set, by)); err != nil {
+	if err := cmp.Or(m.ensureGuestSecret(ctx, set), m.checkRoom(ctx, set, by)); err != nil {
 		return err
 	}
 	if err := m.checkOutsideSpans(ctx, set, by); err != nil {
@@ -267,18 +257,12 @@ func (m *Manager) checkPossible(ctx context.Context, set *settings.Settings, by 
 	return err
 }
 
-// checkSeries rejects a series that has events of other venues. Normally the directory keeps the series of different organizers apart,
-// using the caller's venues in by. During an upgrade, older nodes cannot decode those venues, so by is empty and this check is made
-// instead.
-func (m *Manager) checkSeries(ctx context.Context, set *settings.Settings, by directory.Scope) error {
-	venues := m.Venues(ctx)
-	if set.Series == "" || len(venues) == 0 || len(by) > 0 {
+// ensureGuestSecret creates the secret that signs guests' tokens if the settings need it, so that no buyer waits for that in a sale.
+func (m *Manager) ensureGuestSecret(ctx context.Context, set *settings.Settings) error {
+	if !set.GuestCheckout && !set.ConfirmEmail && set.MailTo == "" {
 		return nil
 	}
-	all, err := m.Catalog.All()
-	if slices.ContainsFunc(all, func(l *directory.Listed) bool { return l.Series == set.Series && !slices.Contains(venues, l.Venue()) }) {
-		return fmt.Errorf("%w: the series %q has events of other venues", access.ErrForbidden, set.Series)
-	}
+	_, err := guests.EnsureSecret(ctx, m.Replicas, m.Wall())
 	return err
 }
 
@@ -294,14 +278,7 @@ func (m *Manager) saleEnd(ctx context.Context, set *settings.Settings) (int64, e
 	now := time.UnixMilli(m.Replicas.Reader(directoryGroup).Now())
 	chosenEnd, chosen := set.ChosenOffsale()
 	if !chosen {
-		end, err := set.DefaultOffsale()
-		if err != nil || end == 0 {
-			return 0, err
-		}
-		if ok, err := m.clusterSupports(ctx, raftfsm.SaleEndsVersion); err != nil || !ok {
-			return 0, err
-		}
-		return end, nil
+		return set.DefaultOffsale()
 	}
 	// Reject an explicit offsale_at that has passed while the event's day has not. An end that is relative to the event's start is
 	// accepted even if it has passed, so that a whole day's time slots can be created at noon.
@@ -315,7 +292,7 @@ func (m *Manager) saleEnd(ctx context.Context, set *settings.Settings) (int64, e
 			return 0, err
 		}
 	}
-	return max(chosenEnd.UnixMilli(), 1), m.Replicas.AwaitVersion(ctx, raftfsm.SaleEndsVersion, "events with offsale_at")
+	return max(chosenEnd.UnixMilli(), 1), nil
 }
 
 // isPlaced reports whether the directory has the event.

@@ -124,14 +124,7 @@ func (m *Manager) ZonesOf(venue string) (zones []string, _ error) {
 
 // inRoomOfSeries returns the settings of spec with the waiting room of its series, or set if the series has none.
 func (m *Manager) inRoomOfSeries(ctx context.Context, spec eventspec.Spec, set *settings.Settings) (*settings.Settings, error) {
-	by, err := m.Scope(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if err := m.checkSeries(ctx, set, by); err != nil {
-		return nil, err
-	}
-	sharing, err := m.inRoomWith(ctx, set, by)
+	sharing, err := m.inRoomWith(ctx, set, m.Venues(ctx))
 	if err != nil || len(sharing) == 0 {
 		return set, err
 	}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/shard"
@@ -38,7 +37,7 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 
 	// Complete the command that creates the event. Limits.Offers holds the rules by which a waiting room holds seats for the "requests"
 	// that buyers make while they wait. A guest is a buyer without an account.
-	create.Limits = m.holdLimits(&set)
+	create.Limits = holdLimits(&set)
 	if set.WaitingRoom == nil {
 		// Without a waiting room, no guest can be waiting for the event, so this rule is not needed yet. Clearing it leaves the limits
 		// of most events empty, and empty limits are not stored.
@@ -48,7 +47,7 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 		if err != nil {
 			return err
 		}
-		create.Limits.Offers = m.offerRules(&set, x)
+		create.Limits.Offers = offerRules(&set, x)
 		if len(create.Meta)+len(set.FirstChannels)+len(fields.Append(nil, &create.Limits)) > boxoffice.MaxCommand {
 			create.Limits.Offers = nil // the first request stores them with a command of their own
 		}
@@ -56,11 +55,8 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 	// A deleted event's id can be used again, so the id alone is ambiguous. The activation therefore includes the placement's nonce, a
 	// value that is unique to this placement. The event also gets a unique epoch, by which clients tell its seat versions from those of
 	// an earlier event with the same id.
-	activate := &directory.ActivateEvent{EventID: create.ID}
-	if m.Replicas.Supports(raftfsm.Version16) { // older clusters cannot delete events
-		create.Epoch = directory.UniqueEpoch(&create)
-		activate.Placement = p.Nonce()
-	}
+	activate := &directory.ActivateEvent{EventID: create.ID, Placement: p.Nonce()}
+	create.Epoch = directory.UniqueEpoch(&create)
 	create.Channels, err = set.InitialChannels()
 	if err != nil {
 		return fmt.Errorf("%w: channels of event %s: %w", disk.ErrDamaged, create.ID, err)
@@ -89,8 +85,7 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 
 	// Open the waiting room, and then activate the event.
 	if set.WaitingRoom != nil && !finishedElsewhere {
-		// While the cluster has nodes without waiting rooms, the room is left for Room to open.
-		if err := m.openRoom(ctx, group, res.Event, create.ID, p.SeriesNo, &set); err != nil && !errors.Is(err, ErrNoWaitingRoom) {
+		if err := m.openRoom(ctx, group, res.Event, create.ID, p.SeriesNo, &set); err != nil {
 			return err
 		}
 	}

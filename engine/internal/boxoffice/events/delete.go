@@ -9,7 +9,6 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -25,9 +24,6 @@ import (
 // directory (group 0) removes the event. If the second step fails, it is completed by a retry, by the creation of an event with
 // the same id, or by Reconcile.
 func (m *Manager) Delete(ctx context.Context, id string, key txn.Key) error {
-	if err := m.Replicas.AwaitVersion(ctx, raftfsm.Version16, "deletions"); err != nil {
-		return err
-	}
 	if err := m.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
 		return err
 	}
@@ -65,9 +61,6 @@ func (m *Manager) Delete(ctx context.Context, id string, key txn.Key) error {
 
 // DeleteChart deletes a chart, or its old versions.
 func (m *Manager) DeleteChart(ctx context.Context, chartID string, oldVersions bool, key txn.Key) error {
-	if err := m.Replicas.AwaitVersion(ctx, raftfsm.Version16, "deletions"); err != nil {
-		return err
-	}
 	// The directory must know which charts the events are on, even for events that changed charts before the cluster was upgraded.
 	// Reconcile reports that from each group.
 	if err := m.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -32,11 +31,9 @@ func (m *Manager) Watch(term *jobs.Runner, group int) {
 	starts := make(map[uint32]cachedStart)
 	lastDays := make(map[uint32]lastDay)
 	term.Poll(PollInterval, func() time.Duration {
-		if version, err := m.Replicas.Version(ctx, raftfsm.BoxOfficeVersion); err == nil && version >= raftfsm.BoxOfficeVersion {
-			m.endOverdueSales(ctx, group, lastDays)
-			m.endEvents(ctx, group, starts)
-			m.cancelElsewhere(ctx, group)
-		}
+		m.endOverdueSales(ctx, group, lastDays)
+		m.endEvents(ctx, group, starts)
+		m.cancelElsewhere(ctx, group)
 		return jobs.Never
 	})
 }

@@ -41,9 +41,6 @@ func (m *Manager) PutPackage(ctx context.Context, season *catalog.Season, name s
 	if err := m.checkPackage(ctx, season, &spec); err != nil {
 		return err
 	}
-	if err := m.Replicas.AwaitVersion(ctx, shard.SeasonsVersion, "packages"); err != nil {
-		return err
-	}
 	text, err := json.Marshal(spec)
 	if err != nil {
 		return err
@@ -210,14 +207,15 @@ func (m *Manager) planPackage(ctx context.Context, ref *catalog.Event, name stri
 	if hasNewer || isUpToDate {
 		return nil, errUnchanged
 	}
-	if err := cmp.Or(checkCurrency(ctx, ref, next.Pricing().Currency()), m.setRounding(ctx, &next)); err != nil {
+	if err := checkCurrency(ctx, ref, next.Pricing().Currency()); err != nil {
 		return nil, err
 	}
+	setRounding(&next)
 	cmd := &boxoffice.ChangeEvent{
 		Event: ref.No, IfVersion: ref.Version, OnsaleAt: next.Onsale(), OffsaleAt: ref.Offsale, Rules: next.Rules(),
-		Priced: !ref.Settings.SamePrices(&next), Limits: m.holdLimits(&next),
+		Priced: !ref.Settings.SamePrices(&next), Limits: holdLimits(&next),
 	}
-	cmd.Limits.Offers = m.offerRules(&next, ref.Chart)
+	cmd.Limits.Offers = offerRules(&next, ref.Chart)
 	cmd.Meta, err = next.Encode()
 	if err != nil {
 		return nil, err

@@ -11,7 +11,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/jobs"
@@ -27,25 +26,10 @@ import (
 // keeps its "past settings" for the sales that were made at earlier prices. A chart and its seating plan are identified by their
 // SHA-256 "sums". An "archived" event has been evicted from memory.
 
-// Scope returns the venues of a request's caller, for use in a command. It returns none while older nodes could not decode them.
-func (m *Manager) Scope(ctx context.Context) (directory.Scope, error) {
-	venues := m.Venues(ctx)
-	if len(venues) == 0 {
-		return nil, nil
-	}
-	if ok, err := m.clusterSupports(ctx, raftfsm.Version16); err != nil || !ok {
-		return nil, err
-	}
-	return venues, nil
-}
-
 // reserve reserves the quota that an event needs after a change: the footprint want, plus its new encoded settings, meta. If the
 // change alters prices (priced), the present settings count too, because existing holds keep them.
 func (m *Manager) reserve(ctx context.Context, ref *catalog.Event, meta []byte, priced bool, want directory.Footprint) error {
-	by, err := m.Scope(ctx)
-	if err != nil {
-		return err
-	}
+	by := m.Venues(ctx)
 
 	// Add up the bytes of settings.
 	want.Version = ref.Version
@@ -70,10 +54,7 @@ func (m *Manager) reserve(ctx context.Context, ref *catalog.Event, meta []byte, 
 	}); err != nil || !needed {
 		return err
 	}
-	if ok, err := m.clusterSupports(ctx, raftfsm.Version16); err != nil || !ok {
-		return err
-	}
-	err = catalog.ExplainQuota(m.Replicas.Commit(ctx, directoryGroup, &directory.Reserve{EventFootprint: directory.EventFootprint{ID: ref.ID, Placement: ref.Nonce, Footprint: want}, By: by}))
+	err := catalog.ExplainQuota(m.Replicas.Commit(ctx, directoryGroup, &directory.Reserve{EventFootprint: directory.EventFootprint{ID: ref.ID, Placement: ref.Nonce, Footprint: want}, By: by}))
 	if errors.Is(err, directory.ErrConflict) {
 		return fmt.Errorf("%w: too many changes of the event's chart have failed in the last minute", outcome.ErrOverload)
 	}
@@ -104,9 +85,6 @@ func extraBytes(o *boxoffice.Office, event uint32) uint32 {
 
 // LeaveChart frees an event's previous chart after a move. was is the event before the move. KeepReconciled retries what fails.
 func (m *Manager) LeaveChart(ctx context.Context, was *catalog.Event) {
-	if !m.Replicas.Supports(raftfsm.Version16) {
-		return
-	}
 	ctx = replicas.WithoutCaller(context.WithoutCancel(ctx)) // each step has a timeout of its own
 	_, err := m.Replicas.Commit(ctx, was.Group, &boxoffice.DropCharts{Sums: shard.Sums{was.ChartSum, was.PlanSum}})
 	if err = cmp.Or(err, m.Replicas.AwaitWrites(ctx, directoryGroup), m.Reconcile(ctx, was.Group)); err != nil {
@@ -121,9 +99,6 @@ func (m *Manager) KeepReconciled(term *jobs.Runner, group int) {
 	ctx := term.Context()
 	var inGroup, inDirectory leftovers
 	term.Every(PollInterval, func() {
-		if !m.Replicas.Supports(raftfsm.Version16) {
-			return
-		}
 		var drop boxoffice.DropCharts
 		err := cmp.Or(m.Reconcile(ctx, group), m.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
 			drop.Sums = inGroup.idle(o.UnusedCharts(), o.Seats().Charts.Get)

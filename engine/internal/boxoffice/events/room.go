@@ -12,7 +12,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/waitroom"
@@ -56,13 +55,6 @@ func (m *Manager) Room(ctx context.Context, ref *catalog.Event) (*catalog.Room, 
 // openRoom creates the event's waiting room, or adds the event to its series' room. It is safe to retry: the
 // random values of later calls have no effect.
 func (m *Manager) openRoom(ctx context.Context, group int, event uint32, id string, seriesNo uint32, s *settings.Settings) error {
-	version, err := m.Replicas.Version(ctx, raftfsm.RoomsVersion)
-	if err != nil {
-		return err
-	}
-	if version < raftfsm.RoomsVersion {
-		return fmt.Errorf("%w: the cluster's version is %d, waiting rooms need %d: some nodes run an older version of usher", ErrNoWaitingRoom, version, raftfsm.RoomsVersion)
-	}
 	room := newRoom(event, id, seriesNo, s)
 	if _, err := m.Replicas.Commit(ctx, group, room); err != nil {
 		return fmt.Errorf("usher: cannot open waiting room %s in group %d: %w", room.ID, group, err)
@@ -92,18 +84,7 @@ func seriesRoomID(series string, no uint32) string {
 // checkRoom rejects a new event whose waiting room differs from that of its series, because the events of a
 // series share one room. If two events are created at the same moment, the settings of the first one count.
 func (m *Manager) checkRoom(ctx context.Context, set *settings.Settings, by directory.Scope) error {
-	if set.WaitingRoom == nil {
-		return nil
-	}
-	if err := m.Replicas.AwaitVersion(ctx, raftfsm.RoomsVersion, "waiting rooms"); err != nil {
-		return err
-	}
-	if set.WaitingRoom.InvitedOnly {
-		if err := m.Replicas.AwaitVersion(ctx, raftfsm.InvitationsVersion, "invitation-only waiting rooms"); err != nil {
-			return err
-		}
-	}
-	if set.WaitingRoom.Scope != eventspec.ScopeSeries {
+	if set.WaitingRoom == nil || set.WaitingRoom.Scope != eventspec.ScopeSeries {
 		return nil
 	}
 	sharing, err := m.inRoomWith(ctx, set, by)
@@ -202,8 +183,6 @@ func (m *Manager) checkSharing(ctx context.Context, set *settings.Settings, shar
 		return input.Invalid("waiting_room", "differs from that of %s: the events of series %s share one", m.nameFor(ctx, sharing[0].ID), set.Series)
 	case len(sharing) >= waitroom.MaxNights:
 		return input.Invalid("waiting_room.scope", "series %s already has %d events that share a waiting room, which is the maximum: use the scope event, or another series", set.Series, len(sharing))
-	case len(sharing) >= waitroom.NarrowNights:
-		return m.Replicas.AwaitVersion(ctx, shard.SeasonsVersion, "waiting rooms with more than 16 events")
 	}
 	return nil
 }

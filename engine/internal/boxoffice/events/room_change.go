@@ -39,9 +39,6 @@ func (m *Manager) planRoom(ctx context.Context, ref *catalog.Event, next *settin
 	if settings.SameRoom(ref.Settings.WaitingRoom, room) {
 		return p, nil
 	}
-	if err := m.Replicas.AwaitVersion(ctx, shard.AddedRoomsVersion, "waiting rooms that are added or changed"); err != nil {
-		return p, err
-	}
 	open := newRoom(ref.No, ref.ID, ref.SeriesNo, next)
 	p.cmd = &boxoffice.RoomChange{Open: open.Pack(), Text: settings.RoomText(room)}
 
@@ -116,7 +113,7 @@ func (m *Manager) reserveRoom(ctx context.Context, p *plannedRoom) error {
 // If the room's command then fails, no harm is done: without a room the rules have no effect.
 func (m *Manager) storeRoomRules(ctx context.Context, p *plannedRoom) error {
 	for _, ref := range p.joining {
-		cmd := &boxoffice.LimitHolds{Event: ref.No, IfVersion: ref.Version, Limits: m.holdLimits(&ref.Settings)}
+		cmd := &boxoffice.LimitHolds{Event: ref.No, IfVersion: ref.Version, Limits: holdLimits(&ref.Settings)}
 		cmd.Limits.Offers = ref.Prices.OfferRules()
 
 		// If the event has changed meanwhile, the log rejects the room's command too, and it is planned again.

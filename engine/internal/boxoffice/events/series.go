@@ -14,13 +14,10 @@ import (
 // of the series, such as a season ticket, keeps its other nights.
 
 // SeriesOf returns the numbers of the events in ref's series, for the command that cancels ref. They tell the state machine which
-// bookings lose only one night. The result is empty until all nodes can cancel single nights.
+// bookings lose only one night.
 func SeriesOf(ctx context.Context, ref *catalog.Event) (events []uint32, _ error) {
 	if ref.Settings.Series == "" {
 		return nil, nil
-	}
-	if version, err := ref.Replicas.Version(ctx, shard.SeasonsVersion); err != nil || version < shard.SeasonsVersion {
-		return nil, err
 	}
 	// A night that is missing here would make a whole season ticket end.
 	for _, group := range [...]int{directoryGroup, ref.Group} {

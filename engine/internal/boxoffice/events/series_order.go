@@ -69,12 +69,9 @@ func (m *Manager) withdrawIfInSpan(ctx context.Context, p *directory.Placement, 
 
 // WhyGone explains why an event that Create has placed is unknown. gone is the error of the lookup.
 func (m *Manager) WhyGone(ctx context.Context, set *settings.Settings, gone error) error {
-	by, err := m.Scope(ctx)
+	err := m.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable)
 	if err == nil {
-		err = m.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable)
-	}
-	if err == nil {
-		err = m.checkOutsideSpans(ctx, set, by)
+		err = m.checkOutsideSpans(ctx, set, m.Venues(ctx))
 	}
 	if replicas.IsRejection(err) {
 		return err

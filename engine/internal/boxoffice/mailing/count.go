@@ -22,12 +22,10 @@ import (
 // CountRequest counts a code or a link that a visitor at an IP address asks for. The error is guest.ErrNetworkLimit, or the error of
 // ctx.
 func (s *Service) CountRequest(ctx context.Context, from netip.Addr, to string) error {
-	set := s.Catalog.Replicas
-	// Nothing is counted if the address is unknown, or while some node runs a release that cannot count by network.
-	if !guest.NetworkOf(from).IsValid() || !set.Supports(network.Since) {
+	if !guest.NetworkOf(from).IsValid() {
 		return nil
 	}
-	secret, err := guests.EnsureSecret(ctx, set, s.Wall())
+	secret, err := guests.EnsureSecret(ctx, s.Catalog.Replicas, s.Wall())
 	if err != nil {
 		return ctx.Err() // the message goes uncounted, unless the caller has given up
 	}

@@ -189,9 +189,7 @@ const accepted = 0
 // missing from the log would be sent again. So note retries until ctx ends, and makes one attempt even if ctx has already ended.
 func (s *Service) note(ctx context.Context, b *booking, kind mail.Kind, reply int) error {
 	cmd := &boxoffice.NoteMail{Event: b.Event.No, Booking: b.Number, Nights: b.nights, Mail: boxoffice.Mail{Kind: kindNumber(kind), Content: b.content, Reply: uint32(reply)}}
-	if s.Catalog.Replicas.Supports(shard.LocalDatesVersion) { // nodes of earlier releases do not know this field
-		cmd.LocalDates = localDatesOf(&b.order)
-	}
+	cmd.LocalDates = localDatesOf(&b.order)
 	for {
 		attempt, cancel := context.WithTimeout(context.WithoutCancel(ctx), noteTimeout)
 		_, err := s.Catalog.Replicas.Commit(attempt, b.Event.Group, cmd)

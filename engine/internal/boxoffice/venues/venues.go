@@ -13,7 +13,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/picture"
 	"github.com/usherhq/usher/engine/venue"
 	"github.com/usherhq/usher/raftfsm/directory"
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -63,12 +62,8 @@ func SetLogo(ctx context.Context, set *replicas.Set, venueID string, file []byte
 	return store(ctx, set, &directory.SetProfile{Profile: directory.Profile{Venue: venueID, Logo: string(file)}, SetLogo: true})
 }
 
-// store commits a change of a profile, once all nodes run a release that knows profiles. The directory rejects a new profile with
-// ErrBadRequest when it is full.
+// store commits a change of a profile. The directory rejects a new profile with ErrBadRequest when it is full.
 func store(ctx context.Context, set *replicas.Set, c *directory.SetProfile) error {
-	if err := set.AwaitVersion(ctx, shard.GuestVersion, "venue profiles"); err != nil {
-		return err
-	}
 	_, err := set.Commit(ctx, directoryGroup, c)
 	if errors.Is(err, inventory.ErrBadRequest) {
 		return input.Invalid("venue_id", "cannot get a profile, because %d venues already have one", directory.MaxProfiles)

@@ -13,16 +13,13 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
-	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/pricing"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/opcode"
 )
 
 // This file adds vouchers to an event's voucher list, and withdraws them. The list is stored in the log, apart from the few vouchers
@@ -108,12 +105,6 @@ func planAddition(ctx context.Context, ref *catalog.Event, list []pricing.CodedV
 		}
 		seen[voucher.Code] = true
 		plan.entries[i] = entryOf(ref, voucher.Code, voucher.Voucher)
-	}
-
-	// Some kinds of voucher need a newer release on all nodes. Wait for that before the first command, so that the list is not added
-	// only in part.
-	if since := opcode.Since(&boxoffice.ChangeVouchers{List: plan.entries}); since > raftfsm.FloorsVersion {
-		return plan, ref.Replicas.AwaitVersion(ctx, since, settings.LimitedVouchers)
 	}
 	return plan, nil
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/pricing"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/fields"
 )
@@ -101,25 +100,23 @@ func (e *Edit) Finish(ctx context.Context, next *settings.Settings, cmd *boxoffi
 }
 
 // rewrites reports whether stored changes or drops a voucher that is now in the settings. Finish then sets DropOverrides, because a party
-// on the waiting list may have asked for the old voucher. Earlier releases do not use the flag for this purpose, so rewrites returns
-// false until all nodes support raftfsm.Version16.
+// on the waiting list may have asked for the old voucher.
 func (e *Edit) rewrites(stored map[string]pricing.Voucher) bool {
 	for code, old := range e.ref.Settings.Vouchers {
 		if changed, exists := stored[code]; !exists || entryOf(e.ref, code, changed) != entryOf(e.ref, code, old) {
-			return e.ref.Replicas.Supports(raftfsm.Version16)
+			return true
 		}
 	}
 	return false
 }
 
-// canCarry reports whether cmd can be proposed with its changes to the voucher list: they must fit, and all nodes must support them.
+// canCarry reports whether cmd has room for its changes to the voucher list.
 func (e *Edit) canCarry(cmd *boxoffice.ChangeEvent) bool {
 	n := len(cmd.Vouchers)
 	if n == 0 {
 		return true
 	}
-	fits := n <= boxoffice.MaxVoucherChanges && len(fields.Append(nil, cmd)) <= boxoffice.MaxCommand-maxKey
-	return fits && e.ref.Replicas.Supports(raftfsm.Version16)
+	return n <= boxoffice.MaxVoucherChanges && len(fields.Append(nil, cmd)) <= boxoffice.MaxCommand-maxKey
 }
 
 // maxKey is the size in bytes of the idempotency key that the command gets later.

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/core/replicas"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -20,7 +19,7 @@ import (
 
 // deadLetter dead-letters a change in the log, and moves the receiver's position past it. It returns false if that fails.
 func (d *delivery) deadLetter(ctx context.Context, item *Message, out *outgoing, attempt *sendResult) bool {
-	if !d.canDeadLetter(ctx, out.again) {
+	if !d.canDeadLetter(out.again) {
 		return false
 	}
 
@@ -70,15 +69,9 @@ func (d *delivery) deadLetter(ctx context.Context, item *Message, out *outgoing,
 	return true
 }
 
-// canDeadLetter reports whether the log can dead-letter a change that the receiver refuses. All nodes must run a release that knows dead
-// letters, and the list must have room. again means that the change is a dead letter that was sent again. It is still in the list, so it
-// needs no room. Mail is not checked for room either, because deadLetter makes room for it.
-func (d *delivery) canDeadLetter(ctx context.Context, again bool) bool {
-	ctx, cancel := context.WithTimeout(ctx, logTimeout)
-	defer cancel()
-	if version, err := d.outbox.Replicas.Version(ctx, raftfsm.AsideVersion); err != nil || version < raftfsm.AsideVersion {
-		return false
-	}
+// canDeadLetter reports whether the list of dead letters has room for a change that the receiver refuses. again means that the change
+// is a dead letter that was sent again. It is still in the list, so it needs no room. Nor does mail, because deadLetter makes room for it.
+func (d *delivery) canDeadLetter(again bool) bool {
 	if again || d.to.isMail() {
 		return true
 	}

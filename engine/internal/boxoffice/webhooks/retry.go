@@ -96,7 +96,7 @@ func (out *outgoing) fail(ctx context.Context, item *Message, acceptedAtThisTry 
 	out.failed++
 	out.acceptedAtLastTry = acceptedAtThisTry
 
-	if out.needsProbe(ctx, res) {
+	if out.needsProbe(res) {
 		out.d.probe(ctx, out.feed, out.change)
 	}
 
@@ -117,7 +117,7 @@ func (out *outgoing) fail(ctx context.Context, item *Message, acceptedAtThisTry 
 }
 
 // needsProbe reports whether to send a later change out of turn, to learn whether this change or the receiver is at fault.
-func (out *outgoing) needsProbe(ctx context.Context, res *sendResult) bool {
+func (out *outgoing) needsProbe(res *sendResult) bool {
 	if !res.suspect { // the message cannot have caused the failure
 		return false
 	}
@@ -125,7 +125,7 @@ func (out *outgoing) needsProbe(ctx context.Context, res *sendResult) bool {
 		return false
 	}
 	// A dead letter that is sent again blocks nothing. And the evidence is of use only if the log can take another dead letter.
-	return out.blocksTooLong() && !out.again && out.d.canDeadLetter(ctx, out.again)
+	return out.blocksTooLong() && !out.again && out.d.canDeadLetter(out.again)
 }
 
 // mustDeadLetter reports whether to dead-letter the change. Nothing is dead-lettered while the receiver is down.

@@ -10,9 +10,6 @@ import (
 // not store the address that a guest has confirmed, so the token carries it. The address needs no signature of its own: the holder
 // id is its keyed hash.
 
-// AddressVersion is the first cluster version whose nodes all accept a refresh token with an address.
-const AddressVersion = 18
-
 const addressSeparator = "~"
 
 // WithAddress adds an address, unless it is empty, to a result of RefreshToken.

@@ -17,9 +17,9 @@ import (
 // whether the guest has confirmed an e-mail address.
 
 // Mark returns the mark for the commands of a buyer who calls from an address. It returns 0, which means no mark, if the buyer is not
-// a guest, or if some node runs a release that does not know marks.
+// a guest.
 func Mark(set *replicas.Set, holder string, from netip.Addr) network.Mark {
-	if !IsHolder(holder) || !set.Supports(network.Since) {
+	if !IsHolder(holder) {
 		return 0
 	}
 	secret, _ := localSecret(set) // a halted replica fails the command

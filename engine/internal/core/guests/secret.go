@@ -10,7 +10,6 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm/directory"
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -44,9 +43,6 @@ func EnsureSecret(ctx context.Context, set *replicas.Set, now time.Time) (*direc
 	}
 
 	// Neither this replica nor the leader has a secret. If another node creates one at the same moment, the first one counts.
-	if err := set.AwaitVersion(ctx, shard.GuestVersion, "guests and mail"); err != nil {
-		return nil, err
-	}
 	first := directory.GuestSecret{Created: now.UnixMilli(), Revision: 1}
 	rand.Read(first.Identity[:])
 	rand.Read(first.Signing[:])

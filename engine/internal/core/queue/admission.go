@@ -169,9 +169,6 @@ func (r *Room) Visit(ctx context.Context, a *Admission, event uint32, session st
 	}
 
 	// Otherwise the log decides. Once this replica has applied the command, read lastEnd again.
-	if err := r.q.Replicas.AwaitVersion(ctx, waitroom.OptionsVersion, "admissions with session or idle_seconds"); err != nil {
-		return 0, 0, err
-	}
 	res, err := r.q.Replicas.Commit(ctx, r.Group, cmd)
 	if err != nil {
 		return 0, 0, AdmissionError(err)

@@ -121,20 +121,14 @@ func (p *pacer) lineOf(s *lineState, now time.Time) *pacedLine {
 
 // write commits a line's decision, if it changes anything.
 func (p *pacer) write(ctx context.Context, s *lineState, line *pacedLine) {
-	// A decision consists of the pace and of Pacing, which explains it. A cluster with older nodes can store only the pace.
-	adjust := &waitroom.AdjustPace{Room: s.No, From: s.Pace, To: line.decided.Pace, Pacing: line.decided.Pacing}
-	var command waitroom.Command = adjust
-	if !p.q.Replicas.Supports(waitroom.OptionsVersion) {
-		command = adjust.AsSet()
-		line.decided.Pacing = s.Pacing
-	}
 	if line.decided == line.read {
 		return
 	}
 
+	adjust := &waitroom.AdjustPace{Room: s.No, From: s.Pace, To: line.decided.Pace, Pacing: line.decided.Pacing}
 	ctx, cancel := context.WithTimeout(ctx, paceWait)
 	defer cancel()
-	if _, err := p.q.Replicas.Commit(ctx, p.g.No(), command); err != nil {
+	if _, err := p.q.Replicas.Commit(ctx, p.g.No(), adjust); err != nil {
 		p.q.Logger.Debug("usher: the pace of a waiting room could not be set", "room", s.ID, "pace", adjust.To, "err", err)
 		return
 	}

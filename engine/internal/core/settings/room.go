@@ -25,7 +25,7 @@ const (
 	defaultFirstUseSeconds = 120
 	maxFirstUseSeconds     = 7 * 24 * 3600
 	// The setting first_use_seconds is how long an admitted buyer has to begin shopping. With at most maxLiveFirstUse seconds, buyers
-	// must keep the queue's page open, or they miss their turn. Cluster versions before 17 allow no higher value.
+	// must keep the queue's page open, or they miss their turn.
 	maxLiveFirstUse = 300
 )
 

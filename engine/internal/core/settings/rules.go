@@ -140,9 +140,6 @@ func AllowsClaim(l *eventspec.Limits, people int) bool {
 	return people >= l.MinPerClaim && withinMax
 }
 
-// limitsClaims reports whether there is a smallest or largest claim. l may be nil.
-func limitsClaims(l *eventspec.Limits) bool { return l != nil && l.MinPerClaim+l.MaxPerClaim > 0 }
-
 // checkLimits rejects limits that are out of range, or that no claim could satisfy. l may be nil.
 func checkLimits(l *eventspec.Limits) error {
 	if l == nil {

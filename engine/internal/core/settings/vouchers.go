@@ -104,6 +104,3 @@ func (s *Settings) normalizeVouchers() error {
 	s.Vouchers = vouchers
 	return nil
 }
-
-// LimitedVouchers names the vouchers that need raftfsm.Version16, for errors.
-const LimitedVouchers = "vouchers with an end or a limit of tickets"
