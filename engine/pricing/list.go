@@ -156,18 +156,6 @@ func (s *List) Gross(charges ...Line) (gross int64) {
 	return gross
 }
 
-// FeesOn returns the fees on a discounted price, without added tax. Use perTicket if price is that of one ticket, and perBooking
-// if it is the total of a booking.
-func (s *List) FeesOn(price int64) (perTicket, perBooking int64) {
-	for _, charge := range s.feeCharges(nil, price, false) {
-		perTicket += charge.price
-	}
-	for _, charge := range s.BookingLines(nil, price) {
-		perBooking += charge.price
-	}
-	return perTicket, perBooking
-}
-
 // FirstPrice returns what an order of only this place costs with all fees, which is the price to show before anything is chosen.
 // plusTax reports whether a tax is added to it.
 func (s *List) FirstPrice(p Place) (amount int64, plusTax bool) {
