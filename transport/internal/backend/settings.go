@@ -17,7 +17,7 @@ import (
 // maxSettings bounds Settings.Event, in bytes, because it is sent to every websocket. Only prices by seat make an event longer.
 const maxSettings = 16 << 10
 
-// Settings is an event at one revision. The zero value means that the upstream of a gateway is too old to report them.
+// Settings is an event at one revision.
 type Settings struct {
 	Revision engine.EventRevision `json:"revision"`
 	// Event is the event as the API shows it to visitors. It is nil if it is unpublished or too long.

@@ -33,8 +33,8 @@ func (req *clientFrame) readPriority(body *request.Fields) {
 // setPriority asks the event's hub to change the priority of the client's subscription to seats, if there is one. The
 // connection's reader calls it, and holds c.following.
 //
-// If a gateway has forwarded the subscription to a node, the request is acknowledged but has no effect. It is not passed on, because a node
-// of an older release would not understand it. Little is lost, since only staff have forwarded subscriptions to seats.
+// If a gateway has forwarded the subscription to a node, the request is acknowledged but has no effect. Only staff have forwarded
+// subscriptions to seats.
 func (c *conn) setPriority(req clientFrame) {
 	if s, ok := c.subs[req.key()].(*seatSub); ok {
 		s.hub.post(op{verb: prioritize, sub: s, priority: *req.priority})

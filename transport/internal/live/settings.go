@@ -11,7 +11,6 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/backend"
-	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
@@ -69,15 +68,12 @@ const (
 )
 
 // mirroredSettings returns the settings with which a gateway responds to a subscription at once. It is nil on a node, whose hub reads
-// them once for all newcomers. If it returns an error, the subscription is refused, and the client polls the settings instead.
+// them once for all newcomers.
 func (l *Server) mirroredSettings(ctx context.Context, eventID string) (*backend.Settings, error) {
 	if l.Tunnels == nil {
 		return nil, nil
 	}
 	settings, err := l.backend.Settings(engine.WithConsistency(ctx, engine.Local), eventID, engine.EventRevision{})
-	if err == nil && settings.Revision.Epoch == "" {
-		err = problem.BadField("subscribe.topic", "is not available until the gateway's upstream has been upgraded")
-	}
 	return &settings, err
 }
 

@@ -98,7 +98,7 @@ type Call struct {
 	// Counted exempts a read from the rate limit. Either the gateway repeats a read that was already counted, or it reads for its cache,
 	// which serves many callers.
 	Counted bool
-	// RequestID and Traceparent replace the client's headers, unless they are "". They are sent as headers, which older nodes ignore.
+	// RequestID and Traceparent replace the client's headers, unless they are "". They are sent as headers.
 	RequestID, Traceparent string
 	// Base is the path prefix under which the client has reached the gateway. It is sent only with a call over HTTP: the gateway passes
 	// that response on without reading it, so the node must know the prefix.

@@ -1,20 +1,15 @@
 package link
 
 import (
-	"encoding/json"
 	"net/netip"
 
 	"github.com/usherhq/usher/engine"
 )
 
-// This file encodes two kinds of records between a gateway and its upstream (a node, or another gateway): the authenticated caller
-// of a client's websocket, and the traffic of a tunnel, which is a client's subscription that the upstream serves. "Packed" is their
-// compact binary form, and older peers use JSON. Each fields function serves for both encoding and decoding, because a Packer either
-// writes or fills the fields that it is given.
-
-// The records that only peers with [Policy.Packed] exchange.
+// The records that authenticate the client of a websocket. Each fields function below serves for both encoding and decoding, because
+// a Packer either writes or fills the fields that it is given.
 const (
-	KindIdentify Kind = 15 // an encoded Client; replaces the query Identify
+	KindIdentify Kind = 15 // an encoded Client
 	KindCaller   Kind = 31 // its result; see AppendCaller
 )
 
@@ -61,20 +56,17 @@ func callerFields(p *Packer, caller *engine.Caller) {
 
 // TunnelRequest is what a gateway sends into a tunnel. The first one has all fields.
 type TunnelRequest struct {
-	Client []byte `json:",omitempty"` // encoded; replaces the tunnel's caller
-	Frame  []byte `json:",omitempty"` // the client's frame
-	Binary bool   `json:",omitempty"` // the client's subprotocol has binary frames
+	Client []byte // encoded; replaces the tunnel's caller
+	Frame  []byte // the client's frame
+	Binary bool   // the client's subprotocol has binary frames
 }
 
-// TunnelFrame is what comes out of a tunnel. It is packed if the tunnel's first request was.
+// TunnelFrame is what comes out of a tunnel.
 type TunnelFrame struct {
 	Label   string
 	Payload []byte
-	Binary  bool `json:",omitempty"`
+	Binary  bool
 }
-
-// IsPacked reports whether a tunnel's record is packed. A JSON record begins with a brace, and a packed record with its flags.
-func IsPacked(payload []byte) bool { return len(payload) > 0 && payload[0] != '{' }
 
 // TunnelRecord is a *TunnelRequest or a *TunnelFrame.
 type TunnelRecord interface{ fields(*Packer) }
@@ -91,12 +83,8 @@ func (f *TunnelFrame) fields(p *Packer) {
 	p.Bytes(&f.Payload)
 }
 
-// EncodeTunnel returns a record's payload, in JSON unless packed.
-func EncodeTunnel(r TunnelRecord, packed bool) []byte {
-	if !packed {
-		payload, _ := json.Marshal(r) // strings and bytes cannot fail
-		return payload
-	}
+// EncodeTunnel returns a record's payload.
+func EncodeTunnel(r TunnelRecord) []byte {
 	var packer Packer
 	r.fields(&packer)
 	return packer.Data
@@ -104,9 +92,6 @@ func EncodeTunnel(r TunnelRecord, packed bool) []byte {
 
 // DecodeTunnel reads the result of EncodeTunnel. The record may share the payload's memory.
 func DecodeTunnel(payload []byte, r TunnelRecord) error {
-	if !IsPacked(payload) {
-		return json.Unmarshal(payload, r)
-	}
 	packer := Unpacker(payload)
 	r.fields(packer)
 	return packer.Err

@@ -25,13 +25,11 @@ func TestPackedCallersHaveEveryField(t *testing.T) {
 }
 
 func TestTunnelFormats(t *testing.T) {
-	request := &TunnelRequest{[]byte("c"), []byte("f"), true}
-	frame := &TunnelFrame{"ok", []byte("p"), false}
 	for payload, want := range map[string]TunnelRecord{
-		"\x01\x01c\x01f": request, `{"Client":"Yw==","Frame":"Zg==","Binary":true}`: request,
-		"\x00\x02ok\x01p": frame, `{"Label":"ok","Payload":"cA=="}`: frame,
+		"\x01\x01c\x01f":  &TunnelRequest{[]byte("c"), []byte("f"), true},
+		"\x00\x02ok\x01p": &TunnelFrame{"ok", []byte("p"), false},
 	} {
-		if got := EncodeTunnel(want, IsPacked([]byte(payload))); string(got) != payload {
+		if got := EncodeTunnel(want); string(got) != payload {
 			t.Errorf("got %q, want %q", got, payload)
 		}
 		got := reflect.New(reflect.TypeOf(want).Elem()).Interface().(TunnelRecord)

@@ -18,8 +18,6 @@ type Query[Request, Result any] string
 const (
 	// GetPolicy is sent first, and then twice a second.
 	GetPolicy Query[PolicyRequest, Policy] = "policy"
-	// Identify authenticates an encoded Client, between peers without Policy.Packed.
-	Identify Query[[]byte, engine.Caller] = "identify"
 	// CatchUp returns when the upstream shows every write that any node has acknowledged.
 	CatchUp Query[struct{}, struct{}] = "catch-up"
 )
@@ -51,10 +49,11 @@ type Policy struct {
 	NotReady string   // why another upstream would be better; "" if this one is healthy
 	Path     []string // the ids of the gateways between here and the node, to detect loops
 
-	Lineage  *engine.Lineage `json:",omitempty"` // identifies the cluster and those that it replaces; nil from older releases
+	Lineage  *engine.Lineage `json:",omitempty"` // identifies the cluster and those that it replaces; nil from a gateway that has not reached a node yet
 	Replaced bool            `json:",omitempty"` // the node knows that its cluster was replaced
 
-	Packed bool `json:",omitempty"` // the upstream takes KindIdentify, and packed records in tunnels
+	// Packed is always set. Without it, a gateway of cluster version 18 would send callers and tunnels as JSON, which nothing reads.
+	Packed bool
 }
 
 // remoteError is the JSON form of an error on the link.

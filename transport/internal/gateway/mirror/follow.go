@@ -139,7 +139,7 @@ func (f *follower) update(ctx context.Context, wait bool, writes uint64) error {
 	// Tell the upstream what the mirror already has.
 	old := f.state.Load()
 	sent := time.Now()
-	req := SeatsRequest{EventID: f.id, Wait: wait, Stale: !old.staleSince.IsZero(), Settings: &old.settings.Revision, Limited: old.settings.Limited}
+	req := SeatsRequest{EventID: f.id, Wait: wait, Stale: !old.staleSince.IsZero(), Settings: old.settings.Revision, Limited: old.settings.Limited}
 	if old.table != nil {
 		req.Version = old.table.version.Load()
 		req.Epoch = old.table.epoch

@@ -26,10 +26,9 @@ type SeatsRequest struct {
 	Epoch   string `json:"epoch,omitempty"` // empty if the mirror has nothing yet
 	Version uint64 `json:"version,omitempty"`
 	Stale   bool   `json:"stale,omitempty"` // the mirror's copy is marked as possibly outdated
-	// Settings is the revision of the mirror's settings. It is nil from an older gateway, which wants none.
-	Settings *engine.EventRevision `json:"settings,omitempty"`
-	// Limited is the state of the limited ticket types, as the mirror last received it. A long poll ends when that state changes. If the
-	// field is empty, it is not compared, because an older gateway never sends it.
+	// Settings is the revision of the mirror's settings.
+	Settings engine.EventRevision `json:"settings"`
+	// Limited is the state of the limited ticket types, as the mirror last received it. A long poll ends when that state changes.
 	Limited backend.LimitedTypes `json:"limited,omitempty"`
 	// Wait makes the request a long poll, which ends when the mirror's copy is outdated, or after pollTimeout.
 	Wait bool `json:"wait,omitempty"`
@@ -46,8 +45,7 @@ type SeatsResponse struct {
 	Tick    time.Duration `json:"tick,omitempty"`    // how long to wait before the next poll, so that changes share a response
 
 	Settings *backend.Settings `json:"settings,omitempty"` // only if they are newer than the request's
-	// Limited is sent in every response, even if it has not changed, and the mirror always replaces its copy. An upstream of an older
-	// release never sends it. After a switch to that upstream, the mirror's copy thus becomes empty instead of outdated.
+	// Limited is sent in every response, even if it has not changed, and the mirror always replaces its copy.
 	Limited backend.LimitedTypes `json:"limited,omitempty"`
 
 	Snapshot *Snapshot `json:"snapshot,omitempty"`

@@ -92,7 +92,7 @@ func (m *Rooms) fetch(ctx context.Context, tickets []string) (PositionsResponse,
 	return m.ask(ctx, PositionsRequest{Tickets: tickets})
 }
 
-// ask sends one request for positions. It asks for the compact binary response, and decodes it.
+// ask sends one request for positions, and decodes the response.
 func (m *Rooms) ask(ctx context.Context, req PositionsRequest) (PositionsResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()

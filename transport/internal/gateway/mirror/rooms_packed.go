@@ -27,7 +27,7 @@ func (r *PositionsResponse) pack(tickets []string) {
 	r.Packed = list.Data
 }
 
-// unpack reverses pack, if the upstream has used it.
+// unpack reverses pack.
 func (r *PositionsResponse) unpack(tickets []string) error {
 	list := link.Unpacker(r.Packed)
 	item := link.Unpacker(nil)

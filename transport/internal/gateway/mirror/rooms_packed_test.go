@@ -1,7 +1,6 @@
 package mirror
 
 import (
-	"context"
 	"reflect"
 	"testing"
 
@@ -23,18 +22,4 @@ func TestPackedPlacesHaveEveryField(t *testing.T) {
 			t.Errorf("the first %d bytes were accepted", n)
 		}
 	}
-}
-
-// older is an upstream that knows neither Local nor Packed.
-type older struct{ RoomSource }
-
-func (s older) Positions(ctx context.Context, req PositionsRequest) (PositionsResponse, error) {
-	return s.RoomSource.Positions(ctx, PositionsRequest{Tickets: req.Tickets})
-}
-
-func TestPlacesOfAnOlderUpstream(t *testing.T) {
-	withRoomWorld(t, func(w *roomWorld) {
-		w.use(older{sourceOf(w.engine)})
-		w.same(w.follow(w.queueUp(3)...)...)
-	})
 }

@@ -44,16 +44,16 @@ type RoomSource interface {
 // PositionsRequest names at most 1,024 queue tickets.
 type PositionsRequest struct {
 	Tickets []string `json:"tickets"`
-	// Local forbids waiting for the leader, so a ticket that is reported as unknown may exist nevertheless. Packed asks for the
-	// compact binary form, PositionsResponse.Packed. Older releases ignore both fields.
-	Local  bool `json:"local,omitempty"`
-	Packed bool `json:"packed,omitempty"`
+	// Local forbids waiting for the leader, so a ticket that is reported as unknown may exist nevertheless.
+	Local bool `json:"local,omitempty"`
+	// Packed is always set. Without it, a node of cluster version 18 would respond with positions in JSON, which nothing reads.
+	Packed bool `json:"packed"`
 }
 
 // PositionsResponse holds one element for each ticket of the request: nil for one that is unknown or has failed.
 type PositionsResponse struct {
-	Positions []*FoundPosition `json:"places"`
-	Packed    []byte           `json:"packed,omitempty"` // in place of Positions
+	Positions []*FoundPosition `json:"-"`
+	Packed    []byte           `json:"packed,omitempty"` // Positions, as they are sent
 	// Failed lists the tickets that could not be read and may well exist, by their index.
 	Failed map[int]PositionFailure `json:"failed,omitempty"`
 }
@@ -74,12 +74,12 @@ func (r PositionsResponse) at(i int) (*FoundPosition, error) {
 
 // FoundPosition is a ticket's position, with the state that its waiting room had just before the position was read.
 type FoundPosition struct {
-	Position engine.Place `json:"place"`
-	Number   uint32       `json:"number"`  // of the ticket in its waiting room
-	Line     string       `json:"line"`    // identifies the waiting room
-	Epoch    string       `json:"epoch"`   // a restore begins a new epoch
-	Basis    string       `json:"basis"`   // changes when positions may have changed in a way that updates do not show
-	Version  uint64       `json:"version"` // the room's version within the epoch
+	Position engine.Place
+	Number   uint32 // of the ticket in its waiting room
+	Line     string // identifies the waiting room
+	Epoch    string // a restore begins a new epoch
+	Basis    string // changes when positions may have changed in a way that updates do not show
+	Version  uint64 // the room's version within the epoch
 }
 
 // ProgressRequest asks about the waiting room of a queue ticket.
@@ -123,9 +123,7 @@ func (s nodeRooms) Positions(ctx context.Context, req PositionsRequest) (Positio
 		}
 		res.Failed[i] = PositionFailure{p.Kind, p.Detail}
 	}
-	if req.Packed {
-		res.pack(req.Tickets)
-	}
+	res.pack(req.Tickets)
 	return res, nil
 }
 

@@ -228,7 +228,7 @@ func TestBadRequests(t *testing.T) {
 				w.Errorf("%q: %v, %v", bad, err, err2)
 			}
 		}
-		if got := must(w.mirror.Positions(w.Context(), PositionsRequest{Tickets: []string{"x", ticket}})).Positions; got[0] != nil || got[1] == nil {
+		if got := must(w.mirror.fetch(w.Context(), []string{"x", ticket})).Positions; got[0] != nil || got[1] == nil {
 			w.Errorf("an unknown ticket and a known one: %v", got)
 		}
 		if _, err := w.mirror.Positions(w.Context(), PositionsRequest{Tickets: make([]string, maxBatch+1)}); err == nil {

@@ -157,8 +157,7 @@ func (s *BackendSource) detailsOutdated(ctx context.Context, req SeatsRequest, a
 		return true, nil
 	}
 	newer, limited, err := s.settings(ctx, req, at)
-	limitedChanged := len(req.Limited) > 0 && !maps.Equal(limited, req.Limited) // an older gateway never sends Limited
-	return newer != nil || limitedChanged, err
+	return newer != nil || !maps.Equal(limited, req.Limited), err
 }
 
 // read returns what the mirror lacks of an event that was at this cursor a moment ago.
@@ -187,20 +186,17 @@ func (s *BackendSource) read(ctx context.Context, req SeatsRequest, at engine.Cu
 	return res, nil
 }
 
-// settings returns the event's settings if the mirror wants them and has an older revision, and otherwise nil.
+// settings returns the event's settings if the mirror has an older revision, and otherwise nil.
 //
 // It also returns the state of the ticket types that have a limit. This server can be behind the mirror, as after a failover. It then
 // returns the mirror's own state, req.Limited, so that the mirror does not go back to an older one.
 func (s *BackendSource) settings(ctx context.Context, req SeatsRequest, at engine.Cursor) (*backend.Settings, backend.LimitedTypes, error) {
-	if req.Settings == nil || s.b.Settings == nil {
-		return nil, nil, nil
-	}
-	switch now, err := s.b.Settings(ctx, req.EventID, *req.Settings); {
+	switch now, err := s.b.Settings(ctx, req.EventID, req.Settings); {
 	case err != nil:
 		return nil, nil, err
-	case now.Newer(*req.Settings):
+	case now.Newer(req.Settings):
 		return &now, now.Limited, nil
-	case now.Revision != *req.Settings || at.Version < req.Version: // this server is behind the mirror
+	case now.Revision != req.Settings || at.Version < req.Version: // this server is behind the mirror
 		return nil, req.Limited, nil
 	default:
 		return nil, now.Limited, nil

@@ -27,14 +27,13 @@ func TestWhenLimitedTypesEndALongPoll(t *testing.T) {
 		}{
 			"outdated":       {has: onSale, gets: soldOut},
 			"current":        {has: soldOut, gets: soldOut, waits: pollTimeout},
-			"older gateway":  {gets: soldOut, waits: pollTimeout},
 			"newer seats":    {has: onSale, gets: onSale, seatsAhead: 1, waits: pollTimeout},
 			"newer settings": {has: onSale, gets: onSale, settingsAhead: 1, waits: pollTimeout},
 		} {
 			known := revision
 			start := time.Now()
 			known.SettingsVersion += c.settingsAhead
-			res := must(NewSeatSource(n.b, tick).Seats(bg, SeatsRequest{EventID: show, Epoch: at.Epoch, Version: at.Version + c.seatsAhead, Settings: &known, Limited: c.has, Wait: true}))
+			res := must(NewSeatSource(n.b, tick).Seats(bg, SeatsRequest{EventID: show, Epoch: at.Epoch, Version: at.Version + c.seatsAhead, Settings: known, Limited: c.has, Wait: true}))
 			equal(t, name, res.Limited, c.gets)
 			equal(t, name, time.Since(start), c.waits)
 		}

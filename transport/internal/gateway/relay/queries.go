@@ -27,11 +27,6 @@ func (s *Server) queries(seats mirror.SeatSource, callers Callers) map[string]qu
 		p.Packed = true
 		return p, err
 	})
-	define(all, link.Identify, func(ctx context.Context, client []byte) (engine.Caller, error) {
-		caller, err := callers.OfSocket(ctx, string(client))
-		caller.Name = "" // the gateway replaces it
-		return caller, err
-	})
 	define(all, link.CatchUp, func(ctx context.Context, none struct{}) (struct{}, error) { return none, s.CatchUp(ctx) })
 	define(all, mirror.SeatsQuery, seats.Seats)
 	define(all, mirror.ChartQuery, seats.Chart)
@@ -77,7 +72,7 @@ func (l *session) answer(r link.Record) {
 	})
 }
 
-// identify starts to authenticate a client who has a websocket to the gateway. It is the binary form of the query link.Identify.
+// identify starts to authenticate a client who has a websocket to the gateway.
 func (l *session) identify(r link.Record) {
 	id := r.ID
 	client := string(r.Payload)

@@ -26,7 +26,6 @@ var errAbandoned = errors.New("the gateway has closed the tunnel")
 type tunnel struct {
 	*session // the gateway's link
 	id       uint64
-	packed   bool            // the tunnel's records are binary, and not JSON
 	ctx      context.Context // its cause is why the tunnel has ended
 	end      context.CancelCauseFunc
 
@@ -47,7 +46,7 @@ func (l *session) openTunnel(r link.Record) {
 		l.fail(r.ID, errFull)
 		return
 	}
-	t := &tunnel{session: l, id: r.ID, packed: link.IsPacked(r.Payload)}
+	t := &tunnel{session: l, id: r.ID}
 	t.ctx, t.end = context.WithCancelCause(l.ctx)
 	l.tunnels[r.ID] = t
 	l.cancels[r.ID] = func() { t.end(errAbandoned) }
@@ -151,7 +150,7 @@ func (t *tunnel) serve(request []byte) error {
 
 // send sends a frame of the websocket server to the gateway.
 func (t *tunnel) send(f live.TunnelFrame) {
-	t.conn.Send(link.KindFrame, t.id, link.EncodeTunnel(new(link.TunnelFrame(f)), t.packed))
+	t.conn.Send(link.KindFrame, t.id, link.EncodeTunnel(new(link.TunnelFrame(f))))
 }
 
 // close frees a tunnel that has ended. It tells the gateway why, unless the gateway has closed the tunnel itself or the link is

@@ -98,11 +98,8 @@ func (u *Upstream) Identify(ctx context.Context, client link.Client) (engine.Cal
 	return caller, nil
 }
 
-// identify authenticates an encoded client over one link, in the binary form if the upstream supports that.
+// identify authenticates an encoded client over one link.
 func (s *session) identify(ctx context.Context, client []byte) (engine.Caller, error) {
-	if !s.firstPolicy.Packed {
-		return askOn(ctx, s, link.Identify, client)
-	}
 	result, err := s.exchange(ctx, link.KindIdentify, client)
 	if err != nil {
 		return engine.Caller{}, err

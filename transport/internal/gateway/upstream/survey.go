@@ -97,10 +97,8 @@ func (u *Upstream) accepts(base string, p *link.Policy) bool {
 	c := &u.clusters
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	// An old release sends no lineage. No node of a restored cluster is that old, so once a restore is known, such a node is rejected. An
-	// old gateway, which a nonempty Path reveals, is accepted, because it may lead to the restored cluster.
-	if p.Lineage == nil {
-		return len(c.restored) == 0 || len(p.Path) > 0
+	if p.Lineage == nil { // a gateway that has no link yet, and may come to lead to any cluster
+		return true
 	}
 	lineage := *p.Lineage
 	if p.Replaced || anyReplaces(c.restored, lineage) {

@@ -18,15 +18,13 @@ func TestWhichClustersAreUsed(t *testing.T) {
 		policy             link.Policy
 		accepted, stranger bool
 	}{
-		{"an older release", link.Policy{}, true, false},
 		{"the live cluster", link.Policy{Lineage: live}, true, false},
 		{"its copy", link.Policy{Lineage: staging}, true, true},
 		{"a node that has heard of a restore", link.Policy{Lineage: live, Replaced: true}, false, false},
 		{"the restored cluster", link.Policy{Lineage: restored}, true, false},
 		{"a later restore of the copy", link.Policy{Lineage: &engine.Lineage{Replaced: staging.Names, At: 2, CopyOf: live.Names}}, true, true},
 		{"the old cluster", link.Policy{Lineage: live}, false, false},
-		{"the old cluster with an older release", link.Policy{}, false, false},
-		{"a gateway with an older release", link.Policy{Path: []string{"g"}}, true, false},
+		{"a gateway without a link", link.Policy{Path: []string{"g"}}, true, false},
 	} {
 		if accepted, stranger := u.accepts(step.name, &step.policy), u.isOtherCluster(&session{firstPolicy: step.policy}); accepted != step.accepted || stranger != step.stranger {
 			t.Errorf("%s is accepted: %v; a stranger: %v", step.name, accepted, stranger)

@@ -98,7 +98,7 @@ func (u *Upstream) OpenTunnel(ctx context.Context, frame []byte, binary, toHolde
 	const repeatable = false
 	err = u.attempt(ctx, repeatable, func(s *session) (err error) {
 		t.session = s
-		t.id, err = s.begin(link.KindTunnel, link.EncodeTunnel(&first, s.firstPolicy.Packed), func(r link.Record) {
+		t.id, err = s.begin(link.KindTunnel, link.EncodeTunnel(&first), func(r link.Record) {
 			// Anything but a valid frame ends the tunnel. If the link breaks, this function gets an empty record.
 			switch f := (link.TunnelFrame{}); {
 			case r.Kind == link.KindFrame && link.DecodeTunnel(r.Payload, &f) == nil:
@@ -137,5 +137,5 @@ func (t tunnel) Close() {
 }
 
 func (t tunnel) send(r link.TunnelRequest) {
-	t.session.conn.Send(link.KindMore, t.id, link.EncodeTunnel(&r, t.session.firstPolicy.Packed))
+	t.session.conn.Send(link.KindMore, t.id, link.EncodeTunnel(&r))
 }
