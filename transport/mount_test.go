@@ -79,7 +79,6 @@ func TestMountedRedirects(t *testing.T) {
 		{"/tickets", "/tickets/console", "/tickets/console/"},
 		{"/tickets", "http://shop.example/tickets/console?a=/console", "/tickets/console/"},
 		{"/tickets", "/tickets/v1//events/a%3Ab?q=1", "/tickets/v1/events/a%3Ab?q=1"},
-		{"/tickets", "/tickets/docs/ARCHITECTURE", "/tickets/docs/internals/architecture"},
 		// An application may strip whatever a client has sent.
 		{"//evil.example", "//evil.example/console", "/console/"},
 		{`/\evil.example`, `/\evil.example/console`, "/console/"},

@@ -1,5 +1,5 @@
 // Package site renders the Markdown files in docs as web pages. Start reading at New. markdown.go renders a page's body,
-// example.go the forms that send example requests, and moved.go keeps old addresses working.
+// and example.go the forms that send example requests.
 package site
 
 import (
@@ -30,7 +30,6 @@ var layout = template.Must(template.ParseFS(layouts, "*.html"))
 type Site struct {
 	files   map[string]*content.File // by path
 	missing []byte                   // the 404 page
-	moves   moves
 }
 
 // page is a rendered Markdown file.
@@ -69,7 +68,7 @@ type group struct {
 // New renders each Markdown file. described maps paths to the API descriptions, which are readable from other origins.
 // New panics on an error, since all its input is embedded at build time.
 func New(markdown fs.FS, described map[string][]byte) *Site {
-	s := &Site{files: map[string]*content.File{"/docs/icon.svg": content.NewFile("icon.svg", content.Icon)}, moves: parseMoves(movedText)}
+	s := &Site{files: map[string]*content.File{"/docs/icon.svg": content.NewFile("icon.svg", content.Icon)}}
 	s.add(must(fs.Sub(static, "static")), nil)
 
 	// Render the body of each Markdown file.
@@ -90,7 +89,7 @@ func New(markdown fs.FS, described map[string][]byte) *Site {
 	// Lay out each page, with links to its neighbors.
 	made := map[string]*content.File{}
 	for _, p := range pages {
-		v := view{Page: p, Groups: groups, Aliases: s.moves.aliases[p.URL]}
+		v := view{Page: p, Groups: groups}
 		if i := slices.Index(order, p); i > 0 {
 			v.Before = order[i-1]
 		}
@@ -145,7 +144,6 @@ type view struct {
 	Page          *page
 	Groups        []*group
 	Before, After *page
-	Aliases       []alias
 }
 
 // Expands reports whether the navigation starts with the group open. That is the page's own group, or the first one for a
@@ -164,7 +162,7 @@ func (s *Site) html(v view) []byte {
 	return content.Versioned(out.Bytes(), s.files)
 }
 
-// ServeHTTP serves a page or a file, redirects an old address, or responds with a 404 page that has the navigation.
+// ServeHTTP serves a page or a file, or responds with a 404 page that has the navigation.
 func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	content.Secure(w.Header(), content.SecurityPolicy, content.NoPopups)
 
@@ -173,10 +171,6 @@ func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	base := proxy.BasePath(r)
 	if f, ok := s.files[r.URL.Path]; ok {
 		f.Below(base).ServeHTTP(w, r)
-		return
-	}
-	if to, ok := s.moves.redirects[r.URL.Path]; ok {
-		http.Redirect(w, r, base+to, http.StatusMovedPermanently)
 		return
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")

@@ -2,8 +2,6 @@ import { addCopyButton, colour } from './code.js';
 import { enable } from './request.js';
 import { enableSearch } from './search.js';
 
-followAlias();
-addEventListener('hashchange', followAlias);
 for (const block of document.querySelectorAll('pre > code')) {
   const code = /** @type {HTMLElement} */ (block);
   const language = code.className.replace('language-', '');
@@ -15,12 +13,6 @@ enableSearch(nav);
 nav.querySelector('[aria-current]')?.closest('li').scrollIntoView({ block: 'nearest' });
 followHeadings();
 enable([...document.querySelectorAll('form')].filter((form) => form.matches('.request')));
-
-/** Goes on to the new address if the URL names a heading that was renamed or moved. */
-function followAlias() {
-  const alias = document.getElementById(location.hash.slice(1));
-  if (alias instanceof HTMLAnchorElement && alias.matches('.moved')) location.replace(alias.href);
-}
 
 /** Marks the heading in the navigation whose section is being read. */
 function followHeadings() {
