@@ -35,9 +35,7 @@ func (c *chartImportCmd) report(t *cli.Term, status int, raw json.RawMessage) er
 	}
 
 	// Print what the chart contains, how the file was read, and the warnings.
-	if result.Format != "" { // older servers do not describe the chart
-		c.printContents(t, &result)
-	}
+	c.printContents(t, &result)
 	printReadAs(t, result.ReadAs)
 	c.printProblems(t, result.Warnings)
 

@@ -232,18 +232,12 @@ func (c *checkinCountCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(client.EventPath(c.Event)+"/checkins"), printCheckinCounts)
 }
 
-// checkinCounts makes Inside a pointer, to distinguish a server that does not send it from a count of 0.
-type checkinCounts struct {
-	engine.CheckinCounts
-	Inside *int `json:"inside,omitempty"`
-}
-
-func printCheckinCounts(t *cli.Term, counts *checkinCounts) {
+func printCheckinCounts(t *cli.Term, counts *engine.CheckinCounts) {
 	t.Printf("%d checked in, %d tickets are valid\n", counts.CheckedIn, counts.Tickets)
 	for _, d := range counts.Doors {
 		t.Line("%7d  %s", d.CheckedIn, cmp.Or(d.Door, "(no door named)"))
 	}
-	if inside := counts.Inside; inside != nil && *inside < counts.CheckedIn {
-		t.Printf("%d inside, %d have left\n", *inside, counts.CheckedIn-*inside)
+	if counts.Inside < counts.CheckedIn {
+		t.Printf("%d inside, %d have left\n", counts.Inside, counts.CheckedIn-counts.Inside)
 	}
 }

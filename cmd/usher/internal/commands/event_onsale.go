@@ -49,7 +49,7 @@ func (c *eventOnsaleCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil || c.WantsJSON() {
 		return err
 	}
-	// A busy server may refuse this costly read, and an earlier release lacks it.
+	// A busy server may refuse this costly read.
 	if err := client.Show(ctx, t, c, client.Get(path+"/summary"), printSummary); err != nil {
 		t.Notef("warning: revenue and demand could not be read: %v", err)
 	}
@@ -73,7 +73,7 @@ func (c *eventOnsaleCmd) showLine(ctx context.Context, t *cli.Term) error {
 }
 
 // showRequests prints the requests of a waiting room, in which waiting buyers say what seats they want. Several events, or nights, can
-// share a room, and the requests are then split by night. An error is only a warning, because an earlier release lacks the route.
+// share a room, and the requests are then split by night. An error is only a warning, because the figures before it are still of use.
 func (c *eventOnsaleCmd) showRequests(ctx context.Context, t *cli.Term, r *engine.Room) {
 	path := client.Query{"line": r.LineID}.On(client.EventPath(c.Event) + "/room/demand")
 	isShared := len(r.Events) > 1

@@ -150,7 +150,7 @@ func (c *ticketsDownloadCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 	if err := saveTicketFile(ctx, server, client.EventPath(c.Event)+"/door-list?limit=1", "application/json", filepath.Join(c.Folder, lostFile)); err != nil {
-		t.Notef("tickets that a restore has lost will be rejected without that reason: %v", err) // older servers lack the route
+		return err
 	}
 	t.Printf("%s is ready: usher checkin scan --offline %s\n", c.Folder, cli.ShellQuoted(c.Folder))
 	return nil

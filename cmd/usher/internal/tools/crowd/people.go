@@ -50,7 +50,7 @@ func (*PeopleCmd) Run(ctx context.Context, t *cli.Term) error {
 type share struct {
 	crowdPlan                 // the whole crowd, and which process this is
 	recorder                  // collects the tally for the current order
-	protocol                  // which subscriptions the people's websockets make
+	pages     atomic.Bool     // websockets also follow the event's settings and their holder, as those of the page do
 	ctx       context.Context // ends when the people leave
 	leave     context.CancelFunc
 	running   sync.WaitGroup // the goroutines of browsers and pollers

@@ -203,9 +203,6 @@ func (b *browser) onReply(frame []byte) error {
 // resume runs once the server has accepted the buyer token on a new connection. It resends the call that was in flight when the last
 // connection ended, if any.
 func (b *browser) resume() {
-	if !b.share.noBatch.Load() { // the token and all subscriptions went out in one frame
-		b.share.record(func(t *tally) { t.OneStepOpens++ })
-	}
 	if b.pending != nil {
 		b.share.record(func(t *tally) { t.Retries++ })
 		send(b.ws, b.pending.frame(callID))

@@ -85,8 +85,7 @@ type personRecord struct {
 // Counts says what people have done.
 type Counts struct {
 	Joins           int64 `json:"joins"`
-	Connections     int64 `json:"connections"`    // opened by individual people, including reconnections
-	OneStepOpens    int64 `json:"one_step_opens"` // websockets whose first frame had all requests
+	Connections     int64 `json:"connections"` // opened by individual people, including reconnections
 	Drops           int64 `json:"dropped_connections"`
 	PositionFetches int64 `json:"place_fetches"` // over HTTP
 	ChunkFetches    int64 `json:"chunk_fetches"` // position fetches that read a chunk of the published draw
@@ -136,7 +135,6 @@ func (t *tally) Add(o tally) {
 	t.PositionFetches += o.PositionFetches
 	t.ChunkFetches += o.ChunkFetches
 	t.TopicFrames += o.TopicFrames
-	t.OneStepOpens += o.OneStepOpens
 	t.Polls += o.Polls
 	t.QueueFrames += o.QueueFrames
 	t.Snapshots += o.Snapshots

@@ -62,16 +62,8 @@ func TestLostPlacesAreNoticed(t *testing.T) {
 	}
 }
 
-func TestOnlyNewerRequestsMayBeRejected(t *testing.T) {
+func TestARejectedSubscriptionFailsTheRun(t *testing.T) {
 	s, browsers := offline(t, 1)
-	for _, id := range []int{batchID, priorityID} {
-		if err := browsers[0].onRefusal(id, "bad_request", nil); err != nil || s.tally.Error != "" {
-			t.Fatalf("request %d: %v", id, err)
-		}
-	}
-	if !s.noBatch.Load() || !s.noPriority.Load() {
-		t.Error("other browsers would ask again")
-	}
 	if browsers[0].onRefusal(holderID, "bad_request", nil) == nil || s.tally.Error == "" {
 		t.Error("a run passes without the holders' subscriptions")
 	}

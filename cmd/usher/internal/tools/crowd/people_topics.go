@@ -5,7 +5,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 )
 
@@ -14,15 +13,6 @@ import (
 //
 // Each kind of request has a fixed id, such as authID or seatsID, which the server repeats in its reply. A share is the set of
 // simulated people in this process.
-
-// protocol says how a process's browsers subscribe. The benchmark can run against an older server, which rejects batched requests or
-// priorities. After the first rejection, all browsers stop using that feature. That is realistic, because the page that an older
-// server delivers does not use it either.
-type protocol struct {
-	pages      atomic.Bool // websockets also follow the event's settings and their holder, as those of the page do
-	noBatch    atomic.Bool // a server has rejected several requests in one frame
-	noPriority atomic.Bool // a server has rejected a priority for seat updates
-}
 
 func (p *person) authRequest() string {
 	return fmt.Sprintf(`{"id":%d,"auth":{"token":"%s"}}`, authID, p.token)
@@ -52,20 +42,18 @@ func (b *browser) greet() {
 	b.prioritize()
 }
 
-// request sends requests in one frame if the servers take that.
+// request sends requests in one frame.
 func (b *browser) request(requests ...string) {
-	if len(requests) > 1 && !b.share.noBatch.Load() {
-		send(b.ws, fmt.Appendf(nil, `{"id":%d,"batch":[%s]}`, batchID, strings.Join(requests, ",")))
+	if len(requests) == 1 {
+		send(b.ws, []byte(requests[0]))
 		return
 	}
-	for _, r := range requests {
-		send(b.ws, []byte(r))
-	}
+	send(b.ws, fmt.Appendf(nil, `{"id":%d,"batch":[%s]}`, batchID, strings.Join(requests, ",")))
 }
 
 // prioritize asks for seat updates at normal priority while the buyer is choosing seats, and at low priority otherwise.
 func (b *browser) prioritize() {
-	if !b.followsSeats() || b.share.noPriority.Load() {
+	if !b.followsSeats() {
 		return
 	}
 	low := b.admission == "" || b.holdID != "" // the person still waits, or already has seats
@@ -82,13 +70,8 @@ func (b *browser) prioritize() {
 
 // onRefusal handles a rejected request. An error ends the connection.
 func (b *browser) onRefusal(id int, code string, frame []byte) error {
-	switch invalid := code == "bad_request"; {
-	case invalid && id == batchID: // an older server: subscribe again, one request at a time
-		b.share.noBatch.Store(true)
-		b.greet()
-	case invalid && id == priorityID: // an older server: do without priorities
-		b.share.noPriority.Store(true)
-	case invalid, code == "unknown_ticket": // a retry cannot help, so the benchmark fails
+	switch {
+	case code == "bad_request", code == "unknown_ticket": // a retry cannot help, so the benchmark fails
 		err := fmt.Errorf("%s was rejected: %s", b.holder(), frame)
 		b.share.fail(err)
 		return err
