@@ -185,32 +185,3 @@ test('a second organiser sees no draft of the first, and can only make a copy of
   await person.sees('Your work is saved as the draft of playhouse.hall.');
   assert.deepEqual([missingIn((await server.call('GET', `/v1/charts/${STUDIO}/draft`)).design), missingIn((await server.call('GET', '/v1/charts/playhouse.hall/draft')).design)], [['A-1'], ['B-1']]);
 });
-
-test('while a cluster has old nodes, work stays in the browser and is not published', async (t) => {
-  const server = await startWithChart(t);
-  const person = await Person.arrive(t, server, { role: 'shop' });
-  const WAITS = 'Saving and publishing have to wait until all nodes are upgraded.';
-  const rejection = (status, code, detail) => ({ status, json: { status, code, detail, retryable: status === 503, outcome: 'not_applied' } });
-  person.expected.push(/status of (400|404|503)/);
-  await person.page.route(/\/v1\/.*\/draft$/, (route) => route.fulfill(rejection(404, 'not_found', 'there is no such route')));
-  await person.page.route(/\/v1\/events\?.*chart_id=/, (route) => route.fulfill(rejection(400, 'bad_request', 'chart_id: is not a known parameter')), { times: 1 });
-  await person.page.route(/if_sha256=/, (route) => route.fulfill(rejection(503, 'starting', 'the cluster has 14: some nodes are not upgraded')));
-  await deleteSeats(await Designer.open(person, 'playhouse'), 'A-1');
-  await person.sees(`${WAITS} Your changes are kept in this browser.`);
-  const dialog = person.page.getByRole('dialog');
-  await person.press('Publish…');
-  await dialog.getByText(WAITS).waitFor();
-  await person.press('Try again');
-  await person.sees('Removed: 1 seat');
-  await person.press('Publish');
-  await dialog.getByText(WAITS).waitFor();
-  assert.deepEqual([missingIn(await server.call('GET', '/v1/charts/playhouse')), await localCopies(person)], [[], 1]);
-
-  await person.page.unroute(/\/v1\/.*\/draft$/);
-  await person.page.unroute(/if_sha256=/);
-  await person.press('Publish');
-  await person.press('Done');
-  await saveStatus(person, 'Published');
-  assert.deepEqual(missingIn(await server.call('GET', '/v1/charts/playhouse')), ['A-1']);
-  await until('the local copy to be removed', async () => (await localCopies(person)) === 0);
-});

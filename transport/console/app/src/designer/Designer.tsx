@@ -93,7 +93,7 @@ function Title({ chart }: { chart: OpenChart }) {
 }
 
 function Actions({ chart, onDialog }: { chart: OpenChart; onDialog: (name: DialogName) => void }) {
-  const forbidden = chart.limit === 'forbidden';
+  const { forbidden } = chart;
   const items = [
     { label: t('Download as JSON'), icon: Download, run: () => downloadJson(toChart(chart.editor.design.peek()), `${chart.chartId}.json`) },
     { label: t('Save as a copy…'), icon: Copy, run: () => onDialog('copy') },

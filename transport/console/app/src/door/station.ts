@@ -77,7 +77,7 @@ export class Station {
 
   /** The server's counts, with this phone's scans that they lack. */
   counts(): { inside: number; came: number; tickets: number } {
-    const { checked_in = 0, inside = checked_in, tickets = 0 } = this.kit.value.counts ?? {};
+    const { checked_in = 0, inside = 0, tickets = 0 } = this.kit.value.counts ?? {};
     const total = { inside, came: checked_in, tickets };
     for (const scan of scans.value.filter(({ eventId, conflict }) => eventId === this.eventId && !conflict)) {
       const isCounted = Boolean(scan.sentAt) && scan.sentAt! <= (this.kit.value.countedAt ?? 0);

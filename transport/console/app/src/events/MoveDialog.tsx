@@ -4,7 +4,6 @@ import { call, client } from '../api/client';
 import { useLoad, useSettled } from '../api/load';
 import type { Api } from '../api/types';
 import { ChartPicker } from '../charts/ChartPicker';
-import { shownMoveError } from '../designer/drafts/upgrade';
 import { Versions } from '../designer/drafts/versions';
 import { Changes } from '../designer/publish/Changes';
 import { lostIds, withLabels } from '../designer/publish/losses';
@@ -56,7 +55,7 @@ export function MoveDialog({ event: latest, onChange, onClose }: EventTabProps &
       return { move, trial: { conflicts: [], areas: [], relabeled: move?.relabeled ?? [], warnings } };
     } catch (error) {
       const trial = trialOf(error);
-      if (!trial) throw shownMoveError(error);
+      if (!trial) throw error;
       noteMissing(trial.conflicts.map((seat) => seat.seat_id));
       return { trial };
     }
@@ -81,7 +80,7 @@ export function MoveDialog({ event: latest, onChange, onClose }: EventTabProps &
     const if_version = event.settings_version;
     const body = { ...version!, renamed, renamed_categories: renamedCategories(event, categories), prices: pricesFor(needs, entered), if_version };
     const request = { ...attempt, idempotencyKey: `${attempt.idempotencyKey}-${if_version}`, path, body };
-    const moved = await call('POST', '/v1/events/{event_id}/chart', request).catch((error: unknown) => (isChanged(error) ? reviewAgain() : Promise.reject(shownMoveError(error))));
+    const moved = await call('POST', '/v1/events/{event_id}/chart', request).catch((error: unknown) => (isChanged(error) ? reviewAgain() : Promise.reject(error)));
     onChange(moved);
     toast(t('The event has its new chart.'));
     for (const warning of withLabels(moved.warnings ?? [], both!.from)) toast(warningText(warning), 'warn');

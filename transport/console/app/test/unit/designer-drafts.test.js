@@ -162,7 +162,7 @@ test('while the server is away the work is kept locally, and retries back off al
 
 test('a rejection that will not pass is tried again only with the next edit', async (t) => {
   const { remote, saver, pass, state } = start(t);
-  remote.before = throwing(rejected(503, 'starting', { retryable: true, detail: 'some nodes are not upgraded' }));
+  remote.before = throwing(rejected(413, 'too_large'));
   saver.change(edited('a'));
   await pass(4 * BACKOFF.cap);
   assert.deepEqual([remote.sent.length, state().is, state().retrying], [1, 'failed', false]);

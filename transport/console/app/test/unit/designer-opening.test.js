@@ -3,7 +3,6 @@ import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { UsherError } from '../../src/api/client';
 import { openChart } from '../../src/designer/drafts/open';
-import { needsUpgrade } from '../../src/designer/drafts/upgrade';
 import { withTracingsOf } from '../../src/designer/drafts/work';
 import { addFloor } from '../../src/designer/edits/floors';
 import { fromChart, publishedUnit, toChart } from '../../src/designer/model/chart';
@@ -111,17 +110,4 @@ test('a tracing keeps its size when a unit is too coarse to publish', async (t) 
   assert.ok(Math.abs(width - TRACING.width) < 1, `${width} wide`);
   // A colleague's version that still has the coarse unit.
   assert.deepEqual(withTracingsOf({ ...design, tracings: [] }, design).tracings, [TRACING]);
-});
-
-test('publishing waits for the upgrade, whichever node rejects it', async (t) => {
-  const client = new FakeClient();
-  const chart = await open(t, client);
-  const call = client.call.bind(client);
-  const oldNode = (detail) => rejected(400, 'bad_request', { detail });
-  for (const error of [rejected(503, 'starting', { detail: 'some nodes are not upgraded' }), oldNode('if_sha256: is not a known parameter')]) {
-    client.call = (method, pattern, /** @type {any} */ options) => (options.query?.if_sha256 ? Promise.reject(error) : call(method, pattern, options));
-    await assert.rejects(publishAll(chart), needsUpgrade);
-    assert.equal(client.charts.size, 0);
-  }
-  assert.deepEqual(['chart_sha256: is not a known field', 'name: is too long'].map((detail) => needsUpgrade(oldNode(detail))), [true, false]);
 });

@@ -13,7 +13,6 @@ import type { OpenChart } from './open';
 import type { Conflict } from './saver';
 import { reasonOf } from './SaveStatus';
 import { unreadableText } from './UnreadableDraft';
-import { needsUpgrade, upgradeText } from './upgrade';
 
 interface Props {
   chart: OpenChart;
@@ -21,17 +20,15 @@ interface Props {
 }
 
 export function Notices({ chart, onCopy }: Props) {
-  const { saver, limit } = chart;
+  const { saver, forbidden } = chart;
   const state = saver.state.value;
   const conflict = state.is === 'conflict';
-  const upgrade = limit === 'upgrade' || (state.is === 'failed' && needsUpgrade(state.error));
   const kept = saver.kept.value ? t('Your changes are kept in this browser.') : t('Your changes are lost if you leave this page.');
   return (
     <>
       {conflict && <ConflictNotice chart={chart} conflict={state} onCopy={onCopy} />}
-      {limit === 'forbidden' && <Notice tone="warn" action={<Button onClick={onCopy}>{t('Save as a copy…')}</Button>}>{t('You are not allowed to change this chart. Nothing that you do here is saved.')}</Notice>}
-      {upgrade && <Closable tone="warn">{upgradeText()} {state.is === 'failed' && kept}</Closable>}
-      {state.is === 'failed' && !upgrade && !limit && (
+      {forbidden && <Notice tone="warn" action={<Button onClick={onCopy}>{t('Save as a copy…')}</Button>}>{t('You are not allowed to change this chart. Nothing that you do here is saved.')}</Notice>}
+      {state.is === 'failed' && !forbidden && (
         <Notice tone={state.retrying && saver.kept.value ? 'warn' : 'bad'} action={<Button onClick={() => saver.flush()}>{t('Try again now')}</Button>}>
           <strong>{t('Not saved.')}</strong> {reasonOf(state.error)} {kept}
         </Notice>

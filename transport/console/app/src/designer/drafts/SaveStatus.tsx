@@ -3,11 +3,9 @@ import { UsherError } from '../../api/connect';
 import { t } from '../../text/t';
 import { explain } from '../../ui/Problem';
 import type { OpenChart } from './open';
-import { needsUpgrade, upgradeText } from './upgrade';
 
 /** Returns why a save has failed. */
 export function reasonOf(error: unknown): string {
-  if (needsUpgrade(error)) return upgradeText();
   if (!(error instanceof UsherError)) return explain(error);
   if (error.status === 401) return t('You are no longer signed in.');
   return error.status === 0 || error.outcome === 'unknown' ? t('The server cannot be reached.') : explain(error);

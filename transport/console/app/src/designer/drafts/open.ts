@@ -12,7 +12,6 @@ import { LocalCopies } from './local';
 import { chooseOutset, contentOf, workIn, type Content } from './opening';
 import { RemoteDraft } from './remote';
 import { precedes, Saver, type Outset } from './saver';
-import { needsUpgrade } from './upgrade';
 import { Versions } from './versions';
 import { fitsChart, workOf, type Origin, type Work } from './work';
 
@@ -31,23 +30,20 @@ export interface Unreadable {
   newer: boolean;
 }
 
-/** Why the server keeps no draft for this person. */
-export type Limit = 'upgrade' | 'forbidden';
-
 export async function openChart({ client, server, chartId, start, replace }: Source, abort: AbortSignal): Promise<OpenChart | Unreadable> {
   const [versions, remote, local] = [new Versions(client, chartId), new RemoteDraft(client, chartId), new LocalCopies(server, chartId)];
-  let limit: Limit | undefined;
+  let forbidden = false;
   const draft = await remote.read(abort).catch((error: unknown) => {
-    limit = needsUpgrade(error) ? 'upgrade' : error instanceof UsherError && error.status === 403 ? 'forbidden' : undefined;
-    return limit ? undefined : Promise.reject(error);
+    forbidden = error instanceof UsherError && error.status === 403;
+    return forbidden ? undefined : Promise.reject(error);
   });
   const version = await versions.current(abort); // read second: publishing stores the version before it deletes the draft
-  const copy = limit === 'forbidden' ? undefined : await local.recover((stamp) => precedes(stamp, draft?.stamp));
+  const copy = forbidden ? undefined : await local.recover((stamp) => precedes(stamp, draft?.stamp));
   const replaced = !copy && draft !== undefined && draft.revision === replace;
   try {
     const { content, outset } = await chooseOutset(replaced ? { version, unread: replace } : { version, draft, copy }, start);
     abort.throwIfAborted();
-    return new OpenChart({ versions, remote, local, content, outset, current: version?.sha256, limit });
+    return new OpenChart({ versions, remote, local, content, outset, current: version?.sha256, forbidden });
   } catch (error) {
     if (error instanceof UnreadableDesign) return { draft: draft!, newer: error.newer };
     throw error;
@@ -61,14 +57,15 @@ interface Parts {
   content: Content;
   outset: Outset;
   current?: string;
-  limit?: Limit;
+  forbidden: boolean;
 }
 
 export class OpenChart {
   readonly editor;
   readonly saver;
   readonly versions: Versions;
-  readonly limit: Limit | undefined;
+  /** Whether the person may not change the chart, so that nothing is saved. */
+  readonly forbidden: boolean;
   /** Whether the work is from a local copy. */
   readonly recovered;
   /** The sha256 of the current version, as last seen. */
@@ -84,8 +81,8 @@ export class OpenChart {
   /** The writer id for `saveCopy`. It changes after each success, so a retry can overwrite its own attempt, but no finished copy. */
   #copier = newKey();
 
-  constructor({ versions, remote, local, content, outset, current, limit }: Parts) {
-    [this.versions, this.#remote, this.#origin, this.limit] = [versions, remote, content.origin, limit];
+  constructor({ versions, remote, local, content, outset, current, forbidden }: Parts) {
+    [this.versions, this.#remote, this.#origin, this.forbidden] = [versions, remote, content.origin, forbidden];
     this.recovered = outset.continues !== undefined;
     this.current = signal(current);
     this.work = signal<Work>(outset.work);
@@ -93,7 +90,7 @@ export class OpenChart {
     this.editor.pictures.value = content.pictures;
     // Work that the person may not save must not be offered to the next one who uses this browser.
     const nowhere = { keep: () => Promise.reject(new Error('no local copy is kept')), drop: () => Promise.resolve() };
-    this.saver = new Saver(remote, limit === 'forbidden' ? nowhere : local, outset);
+    this.saver = new Saver(remote, forbidden ? nowhere : local, outset);
     effect(() => this.#follow());
   }
 
@@ -116,7 +113,7 @@ export class OpenChart {
 
   /** Checks whether others have saved or published. Errors are ignored, since the next save or publication checks again. */
   async check(): Promise<void> {
-    await Promise.allSettled([this.limit ? undefined : this.saver.check(), this.readCurrent()]);
+    await Promise.allSettled([this.forbidden ? undefined : this.saver.check(), this.readCurrent()]);
   }
 
   async readCurrent(abort?: AbortSignal) {

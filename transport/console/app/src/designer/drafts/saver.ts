@@ -4,7 +4,6 @@ import { jitter, newKey } from '../../../../../web/static/client/backoff.js';
 import { UsherError } from '../../api/connect';
 import type { Api } from '../../api/types';
 import { prepareDesign, type Stamp } from './format';
-import { needsUpgrade } from './upgrade';
 import { needsDraft, samePictures, sameWork, type Work } from './work';
 
 /** Work is saved once it has not changed for QUIET, but at least every LONGEST. All times are milliseconds. */
@@ -49,7 +48,7 @@ export interface Outset {
 }
 
 /** A token may be renewed, so 401 is worth a retry. */
-const isTransient = (error: unknown) => error instanceof UsherError && !needsUpgrade(error) && (error.retryable || error.outcome === 'unknown' || error.status === 401 || error.status >= 500);
+const isTransient = (error: unknown) => error instanceof UsherError && (error.retryable || error.outcome === 'unknown' || error.status === 401 || error.status >= 500);
 
 export class Saver {
   readonly state = signal<SaveState>({ is: 'saved' });

@@ -4,7 +4,6 @@ import { plural, t } from '../../text/t';
 import { Button } from '../../ui/Button';
 import { Badge, Notice } from '../../ui/display';
 import { Problem } from '../../ui/Problem';
-import { shownMoveError } from '../drafts/upgrade';
 import { eventText, RemedyButtons, type Remedies } from './EventChoice';
 import { withLabels } from './losses';
 import { Obstacles } from './Obstacles';
@@ -48,7 +47,7 @@ export function Results({ published: { review, moves }, onReview, onClose, ...re
                 {outcome.is === 'moved' && <Warnings warnings={withLabels(outcome.warnings, from.chart)} />}
                 {outcome.is === 'changed' && <p>{t('A colleague has changed this event since it was checked.')}</p>}
                 {trial && <Obstacles {...{ event, trial }} from={from.chart} to={review.chart} actions={!running && <RemedyButtons version={from} trial={trial} {...remedies} />} />}
-                {outcome.is === 'failed' && !trial && <Problem error={shownMoveError(outcome.error)} />}
+                {outcome.is === 'failed' && !trial && <Problem error={outcome.error} />}
               </li>
             );
           })}

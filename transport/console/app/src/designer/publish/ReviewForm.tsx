@@ -7,7 +7,6 @@ import { CheckField } from '../../ui/fields';
 import { Form } from '../../ui/Form';
 import { Problem } from '../../ui/Problem';
 import type { OpenChart } from '../drafts/open';
-import { shownError } from '../drafts/upgrade';
 import type { Design } from '../model/design';
 import type { DesignProblem } from '../problems/problem';
 import { Changes, type Show } from './Changes';
@@ -49,7 +48,7 @@ export function ReviewForm({ chart, design, warnings, entries, onEntries, onStor
   const staying = (found?.groups.flatMap(({ candidates }) => candidates).filter(({ event }) => event.status === 'open').length ?? 0) - chosen.filter(({ event }) => event.status === 'open').length;
 
   async function submit() {
-    const sha256 = found!.unchanged ? found!.current!.sha256 : await publish(chart, found!).catch((error: unknown) => Promise.reject(shownError(error)));
+    const sha256 = found!.unchanged ? found!.current!.sha256 : await publish(chart, found!);
     if (sha256) onStored(found!, sha256, chosen.map(({ needs, ...move }) => ({ ...move, prices: pricesFor(needs, entries.prices) })));
     else setOvertaken(overtaken + 1);
   }
@@ -80,7 +79,7 @@ export function ReviewForm({ chart, design, warnings, entries, onEntries, onStor
 }
 
 function Failure({ error, onRetry }: { error: unknown; onRetry: () => void }) {
-  if (!(error instanceof UsherError) || !error.problems?.length) return <Problem error={shownError(error)} onRetry={onRetry} />;
+  if (!(error instanceof UsherError) || !error.problems?.length) return <Problem error={error} onRetry={onRetry} />;
   return <Notice tone="bad">{t('The server does not accept this chart.')}<Remarks remarks={error.problems} /></Notice>;
 }
 

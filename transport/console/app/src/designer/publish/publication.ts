@@ -11,8 +11,7 @@ import { keepingDoubles, UPLOAD, type Review } from './review';
 
 /** Stores the chart and returns its sha256. It resolves to undefined if the current version is no longer the one that was reviewed. */
 export async function publish(open: OpenChart, { design, upload, current }: Review): Promise<string | undefined> {
-  // One attempt, because a cluster with old nodes takes seconds to reject each.
-  const request = { ...UPLOAD, path: { chart_id: open.chartId }, query: { ...keepingDoubles(design), if_sha256: current?.sha256 ?? 'none' }, body: upload, attempts: 1 };
+  const request = { ...UPLOAD, path: { chart_id: open.chartId }, query: { ...keepingDoubles(design), if_sha256: current?.sha256 ?? 'none' }, body: upload };
   const report = await open.client.call('PUT', '/v1/charts/{chart_id}', request).catch(unless('chart_replaced'));
   if (report) open.published(design, report.sha256);
   return report?.sha256;
