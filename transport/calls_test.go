@@ -260,7 +260,7 @@ func TestCallsAreMeasured(t *testing.T) {
 	)
 }
 
-// TestNoCalls checks that a server without calls responds as one of a release that had none, so that clients use HTTP.
+// TestNoCalls checks that a server without calls rejects their frames as malformed, so that clients use HTTP.
 func TestNoCalls(t *testing.T) {
 	h := newServer(t, config(func(c *Config) { c.NoCalls = true }))
 	c := h.dial("")

@@ -25,7 +25,7 @@ import (
 
 //go:generate go run -C bundle .
 
-//go:embed static/index.html static/altcha/LICENSE.txt dist/*.js dist/*.css dist/client dist/texts types/usher.d.ts
+//go:embed static/index.html static/altcha/LICENSE.txt dist/*.js dist/*.css dist/client/chart.js dist/texts types/usher.d.ts
 var tree embed.FS
 
 var pageFiles = sync.OnceValue(func() map[string]*content.File { return load(tree) })
@@ -51,7 +51,7 @@ type page struct {
 	banner func(*http.Request) template.HTML // returns markup for the top of the page; may be nil
 }
 
-// Handler serves the page at /, the client at /usher.js with its modules under /client/ and its types at /usher.d.ts, the
+// Handler serves the page at /, the client at /usher.js with its types at /usher.d.ts, expandChart at /client/chart.js, the
 // web components at /elements.js with their languages under /texts/, the page's other files, and the documentation as
 // [apidocs.Handler] does. Unknown paths get a 404, methods other than GET and HEAD a 405. Buyers pay in the sandbox.
 func Handler() http.Handler {
@@ -67,11 +67,8 @@ func HandlerWithBanner(banner func(*http.Request) template.HTML) http.Handler {
 
 var publishableKey = regexp.MustCompile(`^pk_\w+$`)
 
-// HandlerWithStripe is like [Handler], but buyers pay by card through Stripe. The key is public, so anything other than
-// a publishable key is an error.
-func HandlerWithStripe(key string) (http.Handler, error) { return HandlerWithStripeMethods(key, nil) }
-
-// HandlerWithStripeMethods is like [HandlerWithStripe], but also offers the methods of the provider's stripe.Config.Methods.
+// HandlerWithStripeMethods is like [Handler], but buyers pay through Stripe: by card, and with methods, which are those of the
+// provider's stripe.Config.Methods. The key is public, so anything other than a publishable key is an error.
 func HandlerWithStripeMethods(key string, methods []string) (http.Handler, error) {
 	if !publishableKey.MatchString(key) {
 		return nil, errors.New(`the key is not a Stripe publishable key, which begins with "pk_"`)
@@ -134,7 +131,7 @@ func (p page) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // shared matches the files that pages of other origins may load.
-var shared = regexp.MustCompile(`^/(usher\.js|usher\.d\.ts|elements\.js|onsale\.js|season\.js|client/.+|texts/.+)$`)
+var shared = regexp.MustCompile(`^/(usher\.js|usher\.d\.ts|elements\.js|onsale\.js|season\.js|client/chart\.js|texts/.+)$`)
 
 // load reads the files. It can fail only if the build is broken. It then panics, because a binary without its page must
 // not start serving.

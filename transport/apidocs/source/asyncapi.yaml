@@ -47,7 +47,7 @@ info:
 
     The response is always a snapshot, even with `since`. Another follows when an event's settings change, or when the list of events
     does, which can take two seconds. An `error` with the subscription's `id` ends it if an event of a span is cancelled, goes off sale
-    or is unpublished, or if a package is deleted or has no nights left. There is no heat. Older releases respond with `bad_request`.
+    or is unpublished, or if a package is deleted or has no nights left. There is no heat.
 
     Each map counts as one subscription of its websocket. One that nobody follows yet also needs room in your share of a
     [budget](/docs/reference/limits#live-maps), or the response is `overloaded`.
@@ -112,7 +112,7 @@ info:
     | of an entry | with its status, ticket types and voucher, and with `ahead`: at each step up to 8, and beyond that at the latest when it has fallen by a fifth |
 
     You may subscribe to a holder whose holds you may [list](/docs/api/reservations#list-a-holders-holds). A server that lacks a topic
-    responds with `bad_request`, and you should poll instead. Older releases lack both topics. A server with `--no-calls` lacks `holder`.
+    responds with `bad_request`, and you should poll instead. A server with `--no-calls` lacks `holder`.
 
     ## Keys and tokens
 
@@ -141,8 +141,8 @@ info:
     ← {"id":2,"queue":{"state":"waiting","position":812,…}}
     ```
 
-    Older releases respond with `bad_request` and the batch's `id`. Send the requests one by one then, and make no calls before
-    `auth` has its response. If `auth` fails with `overloaded` or `no_quorum`, retry it and the rejected subscriptions after a random delay.
+    Make no calls before `auth` has its response.
+    If `auth` fails with `overloaded` or `no_quorum`, retry it and the rejected subscriptions after a random delay.
 
     ## Binary frames
 
@@ -316,8 +316,7 @@ operations:
         [`--no-calls`](/docs/operations/server#flags).
       - **On shutdown**, a node rejects new calls with 503 `closing`, completes those in flight within 15 s, and closes with code
         4000. A call that got no response may have taken effect, so retry it with the same idempotency key.
-      - **Nodes without call support**, because they run an older release or use `--no-calls`, respond to the first call with the
-        error `bad_request`. Fall back to HTTP.
+      - **Nodes with `--no-calls`** respond to the first call with the error `bad_request`. Fall back to HTTP.
       - **Metrics** count calls as HTTP requests.
 
       To send many calls at once over HTTP, use [`POST /v1/batch`](/docs/api/batch).
@@ -479,7 +478,7 @@ components:
       description: |
         Send `low` while the buyer waits or pays, or the page is hidden. A [crowded server](#update-rate) then updates the map up to five
         times less often, in favor of buyers who are choosing seats. Each subscription to seats begins as `normal`. Without one, the
-        frame has no effect. Older releases respond with `bad_request`; send them no more of these frames.
+        frame has no effect.
       payload:
         type: object
         additionalProperties: false

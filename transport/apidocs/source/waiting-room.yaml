@@ -935,7 +935,7 @@ components:
         stock: {$ref: '#/components/schemas/ProgressStock'}
     ProgressStock:
       type: object
-      description: 'What an event has for the people in this line. It changes without a new `version`. Absent after the sale, and behind a gateway of an earlier release.'
+      description: 'What an event has for the people in this line. It changes without a new `version`. Absent after the sale.'
       required: [left, categories]
       properties:
         left: {type: integer, format: int64, description: 'Free seats and places. Held ones may come back.'}

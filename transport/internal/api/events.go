@@ -100,8 +100,7 @@ func readChange(c *Request) engine.EventChange {
 
 func eventChanged(e engine.Event) Response { return dispatch.OK(response.Event(e)) }
 
-// dryRunnable is a request that may be only a dry run. The flag dry_run is a field of the body, because earlier releases reject
-// unknown fields, and so never mistake a dry run for a real change.
+// dryRunnable is a request that may be only a dry run. The flag dry_run is a field of the body.
 type dryRunnable[T any] struct {
 	request T
 	dryRun  bool

@@ -37,8 +37,7 @@ type seatsRequest struct {
 // wantSeats decodes a request for a seat map, which is what browsers ask for most often, and describes its response to the cache.
 //
 // At the default consistency (engine.Stale), shared caches may keep the response for a second. The exception is a request that chooses
-// between JSON and bytes only by its Accept header. A CDN that ignores Vary could then give JSON to a page that expects bytes, and the
-// pages of earlier releases would draw it without noticing.
+// between JSON and bytes only by its Accept header. A CDN that ignores Vary could then give JSON to a page that expects bytes.
 func (a *API) wantSeats(c *Request) *response.Wanted {
 	req := readSeatsRequest(c)
 	if req.through != "" {

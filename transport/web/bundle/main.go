@@ -9,8 +9,8 @@
 //	onsale.js    waiting rooms and presales, loaded on demand
 //	season.js    a run's calendar, and the sale and tickets of packages, loaded on demand
 //	usher.js     the client with everything that it imports
-//	client/*.js  the client's modules at the URLs that they had before there were bundles. They re-export what
-//	             usher.js has, so that a class is the same one whichever address it was imported from
+//	client/*.js  the client's modules, which package/*.js import. They re-export what usher.js has, so that a class
+//	             is the same one whichever file it was imported from
 //	style.css
 //	tickets-worker.js  the page's service worker
 //	sources.sum  the sources' checksum, by which a test checks that dist is up to date

@@ -201,13 +201,8 @@ export class Usher {
   async chart(chartId, o = {}) {
     check('chart(chartId, o)', [chartId, CHART_ID], [o, OPTIONS]);
     const { sha256, ...rest } = o;
-    const ask = (/** @type {string|undefined} */ format) => this.#http.json('GET', `/v1/charts/${segment(chartId)}`, { ...rest, overHttp: true, query: { sha256, format }, shared: true, immutable: Boolean(sha256) });
-    try {
-      return expandChart(await ask('compact'));
-    } catch (/** @type {any} */ error) {
-      if (error.status !== 400) throw error;
-      return ask(undefined); // an older server, which does not know the compact format
-    }
+    const query = { sha256, format: 'compact' };
+    return expandChart(await this.#http.json('GET', `/v1/charts/${segment(chartId)}`, { ...rest, overHttp: true, query, shared: true, immutable: Boolean(sha256) }));
   }
 
   /**
@@ -331,11 +326,8 @@ export class Usher {
     /** @type {Record<string, string>} */
     const headers = { Accept: PACKED };
     if (etag) headers['If-None-Match'] = etag;
-    const ask = (/** @type {{format?: string}} */ query) => this.#http.send('GET', `/v1/events/${segment(eventId)}/seats`, { ...rest, overHttp: true, headers, query: { min_version: minVersion, ...query }, shared: !minVersion });
-    const response = await ask({ format }).catch((error) => {
-      if (error.status !== 400) throw error;
-      return ask({}); // an older server, which does not know the parameter
-    });
+    const query = { min_version: minVersion, format };
+    const response = await this.#http.send('GET', `/v1/events/${segment(eventId)}/seats`, { ...rest, overHttp: true, headers, query, shared: !minVersion });
     return seatsIn(response);
   }
 
@@ -576,12 +568,7 @@ export class Usher {
   async acceptHold(holdId, o = {}) {
     check('acceptHold(holdId, o)', [holdId, HOLD_ID], [o, OPTIONS]);
     const { holderId = this.#options.holderId, ...rest } = o;
-    return this.#http.json('POST', `/v1/reservations/${segment(holdId)}/accept`, { ...rest, body: { holder_id: holderId } }).catch(async (error) => {
-      // An older gateway lacks the route, but a read with the buyer's token accepts the hold too.
-      const hold = error.code === 'not_found' && (await this.reservation(holdId, rest));
-      if (!hold || hold.status !== 'held' || hold.holder_id?.startsWith('usher-queue-')) throw error;
-      return hold;
-    });
+    return this.#http.json('POST', `/v1/reservations/${segment(holdId)}/accept`, { ...rest, body: { holder_id: holderId } });
   }
 
   /**

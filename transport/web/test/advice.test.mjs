@@ -59,7 +59,7 @@ test('a capped price comes with its number and the price after it', () => {
   assert.equal(priceOf(capped), 'early: €40.00 for the first 2, then €50.00');
   assert.equal(priceOf({ ...capped, type_left: 1, later_max_price: 6000 }), 'early: €40.00 for one ticket, then €50.00 – €60.00');
   assert.equal(priceOf(capped, capped), '€40.00 – €50.00, early, only 10 in total');
-  assert.equal(priceOf({ ...capped, type_left: undefined }), '€40.00, early, only 10 in total'); // as through an older gateway
+  assert.equal(priceOf({ ...capped, type_left: undefined }), '€40.00, early, only 10 in total');
 });
 
 test('the page links only to an address that the room allows', (t) => {

@@ -11,9 +11,8 @@ test('the bundle exports what its source does', () => {
   assert.equal(bundle.UsherError.name, 'UsherError');
 });
 
-test('a module under its old address exports the same things as the bundle', async () => {
+test('the modules that the package’s components import export the same things as the bundle', async () => {
   const modules = readdirSync(new URL('../static/client/', import.meta.url));
-  for (const name of ['backoff.js', 'errors.js', 'frames.js', 'heat.js', 'http.js', 'live.js', 'packed.js', 'queue.js', 'topic.js']) assert.ok(modules.includes(name), `${name} was released`);
   for (const name of modules) {
     const [was, now] = await Promise.all([import(`../static/client/${name}`), import(`../dist/client/${name}`)]);
     assert.deepEqual(Object.keys(now), Object.keys(was), name);

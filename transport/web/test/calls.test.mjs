@@ -91,7 +91,7 @@ test('a call that is not answered in time is repeated over HTTP with its key', a
   assert.equal(fetched[0].headers['Idempotency-Key'], socket.sent[0].idempotency_key);
 });
 
-test('an older server gets one call, and then HTTP', async () => {
+test('a server with --no-calls gets one call, and then HTTP', async () => {
   const { usher, socket, fetched } = connected();
   const calls = [usher.reserve(ORDER), usher.reserve(ORDER)];
   await sent(socket);
@@ -116,13 +116,6 @@ test('after a new connection, which may lead to another server, the websocket is
   await sent(next);
   next.say({ id: next.sent[0].id, status: 201, body: HELD });
   assert.deepEqual(await again, HELD);
-});
-
-test('a first call that an older server would close the websocket for goes over HTTP', async () => {
-  const { usher, socket, fetched } = connected();
-  const seat_ids = Array.from({ length: 50 }, (_, i) => `seat-${i}-${'x'.repeat(40)}`);
-  await usher.reserve({ ...ORDER, seat_ids });
-  assert.deepEqual([socket.sent.length, fetched.length], [0, 1]);
 });
 
 test('what caches may have, and calls with headers for a proxy, go over HTTP', async () => {

@@ -15,14 +15,12 @@ test('a compact chart says all that the full one does', () => {
   assert.deepEqual(expandChart({ name: 'Pit', categories: [], sections: [], areas: [] }), { name: 'Pit', categories: [], sections: [], areas: [] });
 });
 
-test('charts are asked for in the compact form, and of older servers in the one they have', async () => {
+test('charts are asked for in the compact form', async () => {
   const asked = [];
-  const client = (known) => new Usher({ base: 'http://x', fetch: async (url) => {
-    asked.push(url.slice('http://x/v1/charts/'.length));
-    if (url.includes('format') && !known) return new Response('{"code":"bad_request","field":"format"}', { status: 400 });
-    return new Response(JSON.stringify(url.includes('format') ? compact : full));
+  const usher = new Usher({ base: 'http://x', fetch: async (url) => {
+    asked.push(url);
+    return new Response(JSON.stringify(compact));
   } });
-  assert.deepEqual(await client(true).chart('hall', { sha256: 'ab' }), full);
-  assert.deepEqual(await client(false).chart('hall'), full);
-  assert.deepEqual(asked, ['hall?sha256=ab&format=compact', 'hall?format=compact', 'hall']);
+  assert.deepEqual(await usher.chart('hall', { sha256: 'ab' }), full);
+  assert.deepEqual(asked, ['http://x/v1/charts/hall?sha256=ab&format=compact']);
 });

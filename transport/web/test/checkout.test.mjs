@@ -26,7 +26,7 @@ test('choose, hold, extend, book', async () => {
 
 test('a hold at the end of its life gets no more time, and can still be booked', async () => {
   const end = '2099-01-01T10:00:00Z';
-  const refusal = () => { throw new UsherError({ code: 'not_extendable', status: 409, outcome: 'not_applied', extra: { expires_at: end } }); };
+  const refusal = () => { throw new UsherError({ code: 'not_extendable', status: 409, outcome: 'not_applied', expires_at: end }); };
   for (const extend of [() => ({ ...hold({ seat_ids: ['s0'] }), expires_at: end, extendable_until: end }), refusal]) {
     const expires_at = extend === refusal ? end : '2099-01-01T09:59:00Z';
     const { c } = newBuyer({ reserve: (body) => ({ ...hold(body), expires_at, extendable_until: '2099-01-01T11:00:00Z' }), extend });

@@ -42,7 +42,7 @@ test('a copy outlasts a failing server and an unpublished event, but not its lin
   server[`/v1/events/${ID}`] = { http: 404, code: 'unknown_event' };
   await order.refresh();
   assert.deepEqual([order.nights[0].savedAt, copies.list()[0].event.name], [0, 'Hamlet']);
-  server['/v1/guests/links'] = { http: 404, code: 'not_found' }; // an older node
+  server['/v1/guests/links'] = { http: 404, code: 'not_found' };
   await order.refresh();
   assert.deepEqual([order.nights[0].savedAt > 0, copies.list().length], [true, 1]);
   server['/v1/guests/links'] = { http: 403, code: 'link_invalid' };

@@ -67,7 +67,7 @@ test('a buyer who is drawn near the front connects with the ticket', async (t) =
 });
 
 const chunks = {
-  'is unknown to an older gateway': () => json({ code: 'not_found' }, 404),
+  'is not found': () => json({ code: 'not_found' }, 404),
   'is refused': () => overloaded(600),
   'never ends': () => bytes(new ReadableStream()),
   'is too short': () => bytes(new Uint8Array(8)),

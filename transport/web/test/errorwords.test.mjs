@@ -14,7 +14,7 @@ test('buyers read sentences, whatever the developers are told', () => {
   for (const code of [...apiCodes(), 'network', 'timeout', 'bad_answer', 'brand_new', 'http_404', 'http_429', 'http_502']) {
     for (const status of [0, 400, 409, 429, 500, 503]) {
       for (const outcome of [null, 'applied', 'not_applied', 'unknown']) {
-        const text = words.explain(new UsherError({ code, status, outcome, detail, extra: { field: 'return_url' } }), outcome === null);
+        const text = words.explain(new UsherError({ code, status, outcome, detail, field: 'return_url' }), outcome === null);
         assert.match(text, /^[A-Z][^_{}]*\.$/, `${code} ${status} ${outcome}`);
         assert.doesNotMatch(text, /is none that|undefined|null/);
       }
@@ -35,7 +35,7 @@ test('words say what is known and no more', () => {
   assert.match(words.explain(new UsherError({ code: 'no_quorum', outcome: 'not_applied' }), true), /Nothing has changed/);
   assert.match(words.explain(new UsherError({ code: 'new', status: 500, outcome: 'not_applied' }), true), /not been charged/);
   assert.doesNotMatch(words.explain(new UsherError({ code: 'new', status: 500, outcome: 'applied' }), true), /not been charged|Nothing/);
-  assert.match(words.explain(new UsherError({ code: 'limit_exceeded', extra: { limit: 4, has: 3 } }), false), /may have 4 .* have 3 already/);
+  assert.match(words.explain(new UsherError({ code: 'limit_exceeded', limit: 4, has: 3 }), false), /may have 4 .* have 3 already/);
 });
 
 test('an answer that another server made cannot replace the text of an error', () => {

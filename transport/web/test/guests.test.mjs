@@ -146,9 +146,9 @@ test('a token function can get its token from its own client', async () => {
 
 test('mail applies only where the event has opted in, and the server sends it', async () => {
   const on = { mailStatus: async () => ({ enabled: true }) };
-  const old = { mailStatus: () => Promise.reject(new UsherError({ code: 'not_found' })) };
+  const failing = { mailStatus: () => Promise.reject(new UsherError({ code: 'not_found' })) };
   for (const [usher, event, isGuest, enabled, toBuyer] of [
-    [null, {}, false, false, false], [null, { ...EVENT, mail_to: 'nobody' }, true, false, false], [old, EVENT, true, false, false],
+    [null, {}, false, false, false], [null, { ...EVENT, mail_to: 'nobody' }, true, false, false], [failing, EVENT, true, false, false],
     [on, EVENT, true, true, true], [on, EVENT, false, true, false], [on, { mail_to: 'everyone' }, false, true, true],
   ]) assert.deepEqual(await mailAt(usher, event, isGuest), { enabled, toBuyer });
 });

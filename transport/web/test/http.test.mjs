@@ -123,12 +123,6 @@ test('the packed map, and nothing when nothing has changed', async () => {
   assert.deepEqual([calls[0].headers.Accept, calls[1].headers['If-None-Match']], ['application/vnd.usher.seats', '"x"']);
 });
 
-test('the packed map of a server that does not know format', async () => {
-  const { calls, usher } = scripted(problem(400, { code: 'bad_request' }), new Response('a', { headers: { 'Content-Type': 'application/vnd.usher.seats' } }));
-  assert.equal((await usher.seats('e')).packed.length, 1);
-  assert.equal(calls[1].url, 'http://x/v1/events/e/seats');
-});
-
 test('JSON from a cache is never taken for a packed map', async () => {
   const { calls, usher } = scripted(json(200, { seats: [] }, { 'Content-Type': 'application/json' }));
   await assert.rejects(usher.seats('e'), { code: 'bad_answer' });

@@ -114,13 +114,6 @@ test('the crowd makes no request and opens no websocket, unless asked', async (t
   assert.deepEqual([mine.paused, mine.bookings.length, reads.length], [false, 1, 3]);
 });
 
-test('tickets that an earlier release stored are deleted, and read from the server even in a crowd', async (t) => {
-  const store = new Store([[`usher.tickets.${EVENT.event_id}.then`, '[{"seats":["s1"]}]']]);
-  const { mine, pass } = page(t, { crowd: true, store });
-  await pass(3);
-  assert.deepEqual([mine.known, mine.bookings, store.size], [true, [], 0]);
-});
-
 test('the checkout shows an offer, and pays for it', async () => {
   const offered = hold({ seat_ids: ['s3'] });
   const { c, calls } = newBuyer({ reservation: () => offered, book: () => booking('book_1', { seat_ids: ['s3'] }) });

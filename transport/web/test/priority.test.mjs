@@ -11,14 +11,13 @@ function watching(t, options = {}) {
   live.watchEvent('e', {});
   const [socket] = Socket.all;
   const frames = () => socket.sent.filter((frame) => frame.priority);
-  return { usher, live, socket, levels: () => frames().map((frame) => frame.priority.level), respond: (body) => socket.say({ id: frames()[0].id, ...body }) };
+  return { usher, live, socket, levels: () => frames().map((frame) => frame.priority.level) };
 }
 
 test('a priority is sent when it changes, and a low one after each subscription', (t) => {
-  const { live, socket, levels, respond } = watching(t);
+  const { live, socket, levels } = watching(t);
   live.setPriority('e', 'low');
   socket.open();
-  respond({ ok: true });
   live.setPriority('e', 'low');
   live.watchEvent('e', { heat: true, onHeat() {} });
   live.setPriority('e', 'normal');
@@ -26,28 +25,15 @@ test('a priority is sent when it changes, and a low one after each subscription'
   assert.throws(() => live.setPriority('e', 'high'), TypeError);
 });
 
-for (const [response, want] of [[{ ok: true }, ['low', 'normal', 'low']], [{ error: { code: 'bad_request' } }, ['low']]]) {
-  test(`further priorities depend on the first response: ${Object.keys(response)}`, (t) => {
-    const { live, socket, levels, respond } = watching(t);
-    socket.open();
-    live.setPriority('e', 'low');
-    live.setPriority('e', 'normal');
-    respond(response);
-    live.setPriority('e', 'low');
-    assert.deepEqual(levels(), want);
-  });
-}
-
 test('a hidden tab has a low priority', (t) => {
   const document = Object.assign(new EventTarget(), { visibilityState: 'visible' });
   Object.assign(globalThis, { document, window: Object.assign(new EventTarget(), { document }) });
   t.after(() => delete globalThis.document && delete globalThis.window);
-  const { socket, levels, respond } = watching(t);
+  const { socket, levels } = watching(t);
   socket.open();
   for (const state of ['hidden', 'visible']) {
     document.visibilityState = state;
     document.dispatchEvent(new Event('visibilitychange'));
-    respond({ ok: true });
   }
   assert.deepEqual(levels(), ['low', 'normal']);
 });

@@ -18,9 +18,8 @@ test('a receipt has a line for each state of the money', () => {
   assert.deepEqual(lines(booking({ refunded: 10_000, refunds: { succeeded: 10_000 }, charged_back: 2000, net: -2000 })).at(-1), 'Total -€20.00');
 });
 
-test('a receipt needs neither a ledger, nor a price, nor a server that divides refunds', () => {
+test('a receipt needs neither a ledger nor a price', () => {
   assert.deepEqual([lines({ amount: { amount: 500, currency: 'EUR' } }), lines({}), lines(undefined)], [['Paid €5.00'], [], []]);
-  assert.deepEqual(lines(booking({ refunded: 300, owed: 100, net: 9700 })), ['Paid €100.00', 'Refunded €2.00', 'Still owed to you €1.00', 'Total €97.00']);
 });
 
 test('a refund is called made or on its way only when it is', () => {

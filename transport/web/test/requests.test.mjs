@@ -30,7 +30,7 @@ for (const [name, setup, seconds, ahead] of [
     Object.assign(sale.fields, stocked(0));
     await sale.pass(seconds);
     assert.deepEqual([queue.stock.left, sale.sent('progress').length, sale.sent('place').length], [0, 2, 0]);
-    delete sale.fields.nights; // as from an older gateway
+    delete sale.fields.nights;
     await sale.pass(30);
     assert.equal(queue.stock.left, 0);
     await sale.pass(95);

@@ -37,7 +37,7 @@ test('what is sold out is over too, in the end; an event without an end never is
 
 test('buyers are told which it is: too early or too late', () => {
   assert.equal(words.explain(new UsherError({ code: 'not_on_sale', status: 409 }), false), 'This event is not on sale yet.');
-  assert.equal(words.explain(new UsherError({ code: 'not_on_sale', status: 409, extra: { sale_over: true } }), false), 'Sales for this event have ended.');
+  assert.equal(words.explain(new UsherError({ code: 'not_on_sale', status: 409, sale_over: true }), false), 'Sales for this event have ended.');
 });
 
 test('who waits when sales end is told that nobody else will be let in', () => {

@@ -70,7 +70,7 @@ test('a version without its event is read at a random time, and again if a cache
   assert.deepEqual([event.settings_version, server.reads], [2, 2]);
 });
 
-test('an older server is polled, and not asked for the topic again', async (t) => {
+test('a server that rejects the topic is polled, and not asked for the topic again', async (t) => {
   const { event, server, socket, say, pass } = following(t);
   say({});
   socket.say({ id: socket.sent[0].id, error: { code: 'bad_request', message: 'topic: unknown field' } });

@@ -115,12 +115,6 @@ test('each connection opens with one frame', async (t) => {
   assert.deepEqual(Socket.all[1].sent.map((f) => subjects(f.batch)), [EVERYTHING]);
 });
 
-test('an older server gets the requests one by one', async (t) => {
-  const { live, s } = await openWithToken(t);
-  s.say({ id: s.sent[0].id, error: { code: 'bad_request', message: '' } });
-  assert.deepEqual([subjects(s.sent.slice(1)), live.calls.open], [EVERYTHING, true]);
-});
-
 test('a token that a busy gateway could not check is sent again', async (t) => {
   const { live, s } = await openWithToken(t);
   const [auth, hold] = s.sent[0].batch;

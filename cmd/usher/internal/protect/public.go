@@ -18,7 +18,7 @@ const queuePath = gate.Prefix + "queue"
 
 // publicRoutes are what the queue page needs, as patterns of [http.ServeMux] below queuePath.
 var publicRoutes = []string{
-	"GET /{$}", "GET /{file}", "GET /client/{file}", "GET /texts/{file}",
+	"GET /{$}", "GET /{file}", "GET /texts/{file}",
 	"GET /v1/live",
 	"GET /v1/caller",
 	"GET /v1/events",

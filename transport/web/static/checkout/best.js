@@ -123,7 +123,7 @@ export class Best {
         ids = (await c.usher.quote({ ...c.claimant, best: this.#criteria() }, { admissionToken: c.admission?.token() })).seat_ids;
       } catch (error) {
         this.failed = error.code === 'seats_unavailable';
-        // The server is too old to quote a search, or the application admits only claims. The seats are then held at once.
+        // An application's own engine has no quotes, or the application admits only claims. The seats are then held at once.
         unsupported = error.code === 'not_found' || error.code === 'admission_required';
         if (!unsupported) throw error;
       }

@@ -2,7 +2,7 @@
  * Calls of the API over the websocket of a Live, many at a time. The frames are described in docs/api/live.md.
  *
  * The result is a Response, as from fetch. There is none if the websocket cannot carry the call, if the call was interrupted, or if the
- * server is too old to support calls. The same call then goes over HTTP, with the same Idempotency-Key.
+ * server runs with --no-calls. The same call then goes over HTTP, with the same Idempotency-Key.
  */
 export class Calls {
   /**
@@ -51,7 +51,7 @@ export class Calls {
     if (this.known === null && this.waiting.size > 0) return null; // send only one call until support is known
     const id = this.newId();
     const frame = { id, call: `${method} ${target}`, body: request.json, ...splitKey(request.headers) };
-    if (sizeOf(frame) > (this.known ? MAX_FRAME : MAX_FIRST_FRAME)) return null;
+    if (sizeOf(frame) > MAX_FRAME) return null;
     return new Promise((resolve, reject) => {
       const doubt = setTimeout(this.test, PROBE_AFTER_MS);
       const abort = () => {
@@ -75,7 +75,7 @@ export class Calls {
     const call = this.waiting.get(id);
     if (!call) return false;
     if (error) {
-      // An older server treats the call as a malformed subscription. It closes the websocket after some of them.
+      // A server with --no-calls treats the call as a malformed subscription. It closes the websocket after some of them.
       this.known = false;
       this.#giveUp();
       return true;
@@ -93,9 +93,6 @@ const PROBE_AFTER_MS = 3000;
 
 /** The most characters of a frame. A server closes the websocket for one over 2 MiB, and a character is up to 3 bytes. */
 const MAX_FRAME = 600_000;
-
-/** The most characters of a frame until the server is known to support calls. An older one closes the websocket above 4 KiB. */
-const MAX_FIRST_FRAME = 1300;
 
 const sizeOf = (/** @type {object} */ frame) => JSON.stringify(frame).length;
 

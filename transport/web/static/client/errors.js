@@ -35,7 +35,7 @@ export class UsherError extends ApiError {
   constructor(p) {
     const message = p.detail || p.title || p.code;
     super(message, { cause: p.cause });
-    Object.assign(this, p, /** @type {any} */ (p).extra, { message }); // extra: an older way to give further fields of the response
+    Object.assign(this, p, { message });
     this.name = 'UsherError';
     /**
      * A machine-readable code: either an API code such as `seats_unavailable`, or one of the client's own: `network`, `timeout`,

@@ -182,8 +182,6 @@ export class Live {
   #lastRank = '';
   /** The requests of a connection's first frame, while they are gathered. @type {object[]|null} */
   #batch = null;
-  /** The id of that frame until the server has responded, otherwise 0. */
-  #batchId = 0;
 
   /**
    * Subscribes to an event's seats: `onSnapshot` receives the whole map, and `onDelta` each change.
@@ -278,7 +276,7 @@ export class Live {
    *
    * @param {string} eventId
    * @param {(settings: SettingsNews) => void} onSettings  called immediately, after each reconnect, and at each change
-   * @param {(error: Refusal) => void} [onError]  called if the event does not exist, or with `bad_request` by an older server
+   * @param {(error: Refusal) => void} [onError]  called if the event does not exist
    * @returns {Watch}
    */
   watchSettings(eventId, onSettings, onError) {
@@ -293,7 +291,7 @@ export class Live {
    * @param {string} eventId
    * @param {string} holderId  with a buyer's token, the holder whom it names
    * @param {(holder: HolderNews) => void} onHolder  called immediately, after each reconnect, and at each change
-   * @param {(error: Refusal) => void} [onError]  called if the holder is not the caller's, or with `bad_request` by an older server
+   * @param {(error: Refusal) => void} [onError]  called if the holder is not the caller's, or with `bad_request` by a server with `--no-calls`
    * @returns {Watch}
    */
   watchHolder(eventId, holderId, onHolder, onError) {
@@ -519,31 +517,22 @@ export class Live {
   }
 
   #opened() {
-    this.#priorities.opened();
     clearTimeout(this.timers.answer);
     this.timers.good = setTimeout(() => (this.failures = 0), STABLE_MS);
     this.#setState('live');
-    this.#batchId = this.token?.value ? this.nextId++ : 0;
-    const batch = (this.#batch = this.#batchId ? [] : null);
+    const batch = (this.#batch = this.token?.value ? [] : null);
     this.#requestAll();
     this.#batch = null;
-    if (batch) for (const frame of [{ id: this.#batchId, batch: batch.splice(0, MAX_BATCH) }, ...batch]) this.#send(frame);
+    if (batch) for (const frame of [{ id: this.nextId++, batch: batch.splice(0, MAX_BATCH) }, ...batch]) this.#send(frame);
     this.#resetIdleTimer();
-  }
-
-  /** Takes a connection's first response. An older server rejects a batch, so calls have used HTTP until now. @param {boolean} rejected */
-  #batchAnswered(rejected) {
-    this.#batchId = 0;
-    if (rejected) this.#requestAll();
-    else this.calls.opened();
   }
 
   /** Tells a new connection who the client is, and what it watches. */
   #requestAll() {
-    const proven = this.#authenticate();
+    this.#authenticate();
     for (const topic of this.topics.values()) if (topic.public || !this.token) this.#subscribe(topic); // the others follow the token
     for (const [eventId, { body }] of [...this.foci]) this.focus(eventId, body);
-    if (proven && !this.#batchId) this.calls.opened();
+    if (!this.token) this.calls.opened();
   }
 
   // ---- authentication
@@ -554,26 +543,25 @@ export class Live {
     token.onFresh = (fresh) => this.#sendToken(fresh);
   }
 
-  /** Authenticates a new connection. @returns {boolean} false if the token must be fetched first: requests that need it are sent afterwards */
+  /** Authenticates a new connection. If the token must be fetched first, the requests that need it are sent afterwards. */
   #authenticate() {
     const { token } = this;
     this.proof = { id: 0, token: '' };
-    if (!token) return true;
-    if (token.value) this.#sendToken(token.value);
+    if (!token) return;
+    if (token.value) this.#sendToken(token.value, true);
     else token.get().then((value) => value && this.proof.token !== value && this.#sendToken(value));
-    return Boolean(token.value);
   }
 
-  /** Sends the token. Subscriptions that were rejected without it, or with an older one, are retried. @param {string} token @param {boolean} [again]  the server could not check it before, so calls wait until it has */
-  #sendToken(token, again = false) {
+  /** Sends the token. Subscriptions that were rejected without it, or with an older one, are retried. @param {string} token @param {boolean} [callsWait]  calls use HTTP until the server has accepted the token */
+  #sendToken(token, callsWait = false) {
     if (this.socket?.readyState !== 1) return;
     this.proof = { id: this.nextId++, token };
     this.#send({ id: this.proof.id, auth: { token } });
     for (const topic of this.topics.values()) if (topic.awaiting && !topic.public) this.#subscribe(topic);
-    if (!this.calls.open && !this.#batchId && !again) this.calls.opened();
+    if (!this.calls.open && !callsWait) this.calls.opened();
   }
 
-  /** Handles an error in response to the token. An older server does not know tokens, and needs none. @param {Refusal} error */
+  /** Handles an error in response to the token. @param {Refusal} error */
   #tokenRejected(error) {
     if (error.code === 'unauthenticated') return void this.#renew(error);
     if (!TRANSIENT_ERRORS.has(error.code)) return;
@@ -717,9 +705,8 @@ export class Live {
 
   /** @param {any} message */
   #text(message) {
-    if (this.#priorities.take(message) || this.calls.take(message)) return;
+    if (this.calls.take(message)) return;
     const { id, snapshot, recovered, delta, areas, heat, hold, waitlist, settings, holder, queue, announcement, stale, fresh, error, ok, auth } = message;
-    if (this.#batchId && (id === this.#batchId || id === this.proof.id)) this.#batchAnswered(id === this.#batchId);
     if (snapshot) this.#event(id, snapshot)?.resetFrom(snapshot);
     else if (recovered) this.#event(id, recovered)?.resume(recovered);
     else if (delta) this.#delta(this.#event(id, delta), delta);
@@ -746,7 +733,7 @@ export class Live {
     // The token has expired, or a new one is being fetched. The subscription is retried with the fresh one.
     if (error.code === 'unauthenticated' && this.token) return void (topic.awaiting = true);
     // An event or hold that was served before exists. A node that has just restarted may not know it yet, but soon will.
-    // An older node does not know some topics, and closes a websocket that keeps asking for them.
+    // But bad_request is final: a server closes a websocket that keeps repeating such a request.
     if (!TRANSIENT_ERRORS.has(error.code) && !(topic.served && topic.lasts && error.code !== 'bad_request')) return topic.refused(error);
     const { socket } = this;
     setTimeout(() => {

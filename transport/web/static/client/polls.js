@@ -25,7 +25,7 @@ export class Polls {
   }
 
   /**
-   * Returns the progress document of a place's line. An older gateway, or a cache that ignores the query, may send that of another.
+   * Returns the progress document of a place's line. A cache that ignores the query may send that of another.
    *
    * @param {{event_id: string, line_id?: string}} place
    * @returns {Promise<{doc: import('./progress.js').Progress, age: number}>} `age`: the milliseconds that caches and the server report.

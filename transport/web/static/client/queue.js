@@ -249,7 +249,6 @@ export class Queue {
     const own = same ? Object.fromEntries(Object.entries(place).filter(([name]) => TICKET_FIELDS.includes(name) || (!news.ticket && CHANGING_FIELDS.includes(name)))) : {};
     const now = /** @type {Place} */ ({ ...own, ...news });
     this.place = now;
-    if (now.request) this.#requestedFor = now.ticket;
     if (this.error === this.#askError) this.error = null;
     if (news.milestone) this.milestone = news.milestone;
     if (this.state !== 'waiting') this.milestone = '';
@@ -258,16 +257,6 @@ export class Queue {
     if (this.waits || this.state === 'admitted') this.#follow(now.ticket);
     else this.#stopFollowing();
     this.onChange();
-  }
-
-  /** @param {string} ticket @param {import('./live.js').PlaceNews} news */
-  async #applyWatched(ticket, news) {
-    // An older gateway omits the request and its hold from frames, but not from responses.
-    if (news.state === 'admitted' && !news.request && this.#requestedFor === ticket) {
-      await this.ask(ticket);
-      if (!this.waits) return;
-    }
-    if (this.#followed === ticket) this.#apply(news);
   }
 
   /** Takes the response to a write, and makes the other tabs read the place: far back, nothing else tells them. @param {Place} place */
@@ -283,7 +272,7 @@ export class Queue {
     if (this.#followed === ticket) return;
     this.#stopFollowing();
     this.#followed = ticket;
-    this.watch = this.live.watchTicket(ticket, (q) => this.#applyWatched(ticket, q), () => this.ask(ticket), (stock) => {
+    this.watch = this.live.watchTicket(ticket, (news) => this.#followed === ticket && this.#apply(news), () => this.ask(ticket), (stock) => {
       this.#stock = stock;
       this.onChange();
     });
@@ -298,9 +287,6 @@ export class Queue {
 
   /** @type {import('./progress.js').Stock|null} */
   #stock = null;
-
-  /** The last ticket that has had a request. */
-  #requestedFor = '';
 
   /** When a tab of this browser last changed the place. @type {string|undefined} */
   #changedAt;

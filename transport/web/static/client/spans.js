@@ -84,7 +84,7 @@ export class Spans {
 
   /**
    * Like `Live.watchEvent`, for the map of a span or a package, and without heat. The handlers get the map's name as `event_id`.
-   * `onError` is called when the sale ends, and with `bad_request` by an older server.
+   * `onError` is called when the sale ends.
    *
    * @param {Span|NamedPackage} nights
    * @param {import('./live.js').EventHandlers} handlers

@@ -35,7 +35,7 @@ export class Standby {
   #place = null;
   /** @type {import('./progress.js').Progress|null} */
   #doc = null;
-  /** The newest document with a stock. An older gateway sends none. @type {import('./progress.js').Progress|null} */
+  /** The newest document with a stock. @type {import('./progress.js').Progress|null} */
   #stocked = null;
   #polledAt = 0;
   /** The server's clock minus this device's. The monotonic clock would stop while a phone sleeps, and old documents would look recent. */
@@ -100,7 +100,7 @@ export class Standby {
   note(news) {
     const at = Date.parse(news.server_time);
     if (this.#place && waits(news) && at < Date.parse(this.#place.server_time)) return;
-    this.#place = news.ticket ? { line_id: this.#place?.line_id, ...news } : { ...this.#place, ...news }; // an older gateway omits the line
+    this.#place = news.ticket ? news : { ...this.#place, ...news };
     this.#offset = at - Date.now();
     this.#checkedAt = at;
     this.#rereadAt = Infinity;
@@ -225,7 +225,7 @@ export class Standby {
       if (response) this.#accept(response);
     } catch (/** @type {any} */ error) {
       if (this.#doc) return;
-      // An older server, or a proxy that wants credentials. To a page of another origin, either may look like a network error.
+      // A proxy may want credentials. To a page of another origin, that can look like a network error.
       this.#unsupported = !error.retryable;
       this.#optimistic &&= error.status > 0;
     }

@@ -189,7 +189,7 @@ export class Visit extends Topics {
     this.settings.follow(this.live, () => this.#isLookedAt());
   }
 
-  /** Loads `venue`. Everything works without it, and an older server has none. */
+  /** Loads `venue`. Everything works without it. */
   openVenue() {
     if (this.#askedForVenue) return;
     this.#askedForVenue = true;

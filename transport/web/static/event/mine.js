@@ -77,9 +77,6 @@ export class Mine {
   /** Begins to follow the server. @param {() => boolean} mayRead  false once the token has ended */
   follow(mayRead) {
     const { live, event, holderId, store, signal, onChange } = this.o;
-    const released = `usher.tickets.${event.event_id}.${event.created_at}`; // earlier releases stored the tickets
-    if (store.getItem(released)) this.#remember(true);
-    store.removeItem(released);
     const inCrowd = () => live.state === 'idle';
     const poll = () => {
       if (this.#lastMessage || !mayRead() || globalThis.document?.visibilityState === 'hidden') return;
@@ -224,7 +221,7 @@ export class Mine {
   }
 }
 
-/** Turns a 404 into null: the item was erased or forgotten, or an older server lacks the list. @param {UsherError} error */
+/** Turns a 404 into null: the item was erased or forgotten, or an application's own engine lacks the list. @param {UsherError} error */
 function nullIfUnknown(error) {
   if (error.status === 404) return null;
   throw error;

@@ -27,7 +27,7 @@ export class Settings {
   /** Subscribes, and polls for what no subscription reports. @param {import('../client/live.js').Live} live @param {() => boolean} wanted  whether anyone needs a poll now */
   follow(live, wanted) {
     const { event, signal } = this.o;
-    // Messages leave out reserved types, and those of an older gateway all types.
+    // Messages leave out reserved types.
     const unreported = (name) => !this.#lastMessage.limited_types?.[name];
     const poll = () => (!this.#lastMessage || Object.keys(event.ticket_type_states ?? {}).some(unreported)) && wanted() && this.ask();
     const pollLater = () => later(async () => {

@@ -51,7 +51,6 @@ export class Visitor {
   async learn(usher, eventId, hadToken = () => true) {
     const caller = await usher.caller().catch((error) => {
       if (error.code === 'unauthenticated') return null; // end() was called
-      if (error.status === 404) return /** @type {import('../usher.js').Caller} */ ({ trusted: true }); // an older server, which has no keys
       throw error;
     });
     if (!caller && !hadToken()) {

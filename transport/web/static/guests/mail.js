@@ -7,7 +7,7 @@
 /** @type {Mail} */
 export const NO_MAIL = { enabled: false, toBuyer: false };
 
-/** Reports whether the server sends mail. An older one lacks the route. @param {import('../usher.js').Usher} usher */
+/** Reports whether the server sends mail. @param {import('../usher.js').Usher} usher */
 export const sendsMail = (usher) => usher.mailStatus().then(({ enabled }) => enabled, () => false);
 
 /** Finds out who gets mail. It makes no request for an event that has not opted in. @param {import('../usher.js').Usher} usher @param {import('../usher.js').EventInfo} event @param {boolean} isGuest @returns {Promise<Mail>} */

@@ -43,7 +43,7 @@ export class Crowd {
       this.#crowded &&= Boolean(error.retryable) && error.code !== 'network'; // only an overloaded server suggests a crowd
     }
     this.update();
-    if (failure && !failure.retryable) return; // an older server
+    if (failure && !failure.retryable) return;
     const again = () => later(() => (queue?.waits ? again() : this.#check()), pollDelay(CHECK_EVERY, failure), signal);
     again();
   }

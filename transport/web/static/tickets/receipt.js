@@ -17,8 +17,8 @@ const sentence = (words, { ledger: { currency } }, name, amount) => name && amou
 
 /** Returns the amounts that have gone back to the buyer or are due to them, each with its name. @param {Booking} booking @returns {[string, number][]} */
 function returned(booking) {
-  const { refunded, owed, charged_back } = booking.ledger;
-  const { succeeded, pending, refused } = booking.ledger.refunds ?? { succeeded: refunded - owed }; // an older server does not divide them
+  const { owed, charged_back } = booking.ledger;
+  const { succeeded, pending, refused } = booking.ledger.refunds ?? {};
   return Object.entries({ refunded: succeeded, [pendingName(booking)]: pending, refused, owed, charged_back }).filter(([, amount]) => amount > 0);
 }
 
