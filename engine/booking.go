@@ -121,7 +121,10 @@ type OrderDetails struct {
 // order details, and moves or cancellations of tickets for which nothing was paid or refunded. Those are only in the audit log.
 // Errors: ErrUnknownBooking, ErrForbidden for a buyer, read errors.
 func (eng *Engine) BookingHistory(ctx context.Context, bookingID string) (history.History, error) {
-	if buyerOf(identityFrom(orBackground(ctx))) != "" {
+	if err := instanceOf(eng).check(ctx); err != nil {
+		return history.History{}, err
+	}
+	if buyerOf(identityFrom(ctx)) != "" {
 		return history.History{}, fmt.Errorf("%w: a history names staff", ErrForbidden)
 	}
 	ref, n, err := instanceOf(eng).find(ctx, catalog.BookingID(bookingID))

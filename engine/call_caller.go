@@ -75,7 +75,7 @@ func BuyerCaller(holderID string) Caller {
 // It does not authorize: direct calls of the engine stay trusted. With Bob as the caller, Book and CancelBooking still act on
 // Ada's order. Check ownership with [InScope] first, or let buyers call through package transport.
 func WithCaller(ctx context.Context, c Caller) context.Context {
-	v := &callerValue{Context: orBackground(ctx), Caller: c}
+	v := &callerValue{Context: ctx, Caller: c}
 	if c.Identity != nil {
 		v.key = apikey.Of(c.Identity.KeyID)
 	}
@@ -156,7 +156,10 @@ func callerVenues(ctx context.Context) []string {
 
 // needWholeVenues rejects a caller that is limited to some events. action is for the message, e.g. "list charts".
 func needWholeVenues(ctx context.Context, action string) error {
-	if i := identityFrom(orBackground(ctx)); i != nil && len(i.Events) > 0 { // checkReady reports a nil context
+	if ctx == nil {
+		return errNoContext
+	}
+	if i := identityFrom(ctx); i != nil && len(i.Events) > 0 {
 		return fmt.Errorf("%w: a caller that is limited to some events cannot %s", ErrForbidden, action)
 	}
 	return nil

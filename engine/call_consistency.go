@@ -55,7 +55,9 @@ func ConsistencyFrom(ctx context.Context) Consistency {
 // its data may be. 0 means that there is a leader. It needs no quorum. Error: ErrUnknownEvent.
 func (eng *Engine) Stale(ctx context.Context, eventID string) (time.Duration, error) {
 	e := instanceOf(eng)
-	ctx = orBackground(ctx)
+	if ctx == nil {
+		return 0, errNoContext
+	}
 
 	// This method has a second use. An application may give package transport a wrapper around the engine, and transport needs the
 	// engine itself to enforce its API keys. So transport calls Stale with a callback in the context, under the key (*Engine)(nil).

@@ -14,7 +14,6 @@ import (
 // ClusterStatus asks all nodes for their state. Without a cluster it describes this process.
 func (eng *Engine) ClusterStatus(ctx context.Context) (*ClusterView, error) {
 	e := instanceOf(eng)
-	ctx = orBackground(ctx)
 	if err := e.check(ctx); err != nil {
 		return nil, err
 	}
@@ -55,7 +54,7 @@ type ClusterNode struct {
 	// Warnings are those of Engine.Warnings on that node. They and Disk are nil when it does not respond.
 	Warnings []string   `json:"warnings,omitempty"`
 	Disk     *DiskSpace `json:"disk,omitempty"`
-	// Gateways are connected to the node directly. They are unknown when it does not respond, or runs an earlier release.
+	// Gateways are connected to the node directly. They are unknown when it does not respond.
 	Gateways []Gateway `json:"gateways,omitempty"`
 }
 

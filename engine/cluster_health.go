@@ -126,7 +126,7 @@ type SeenNode struct {
 	Answers bool      `json:"answers"`
 	Since   time.Time `json:"since"`             // when it last became reachable or unreachable; no earlier than this process's start
 	Problem string    `json:"problem,omitempty"` // why it does not respond
-	// Certificate is what the node last reported about its own certificate; nil if it has none or runs an earlier release.
+	// Certificate is what the node last reported about its own certificate; nil if it has none.
 	Certificate *Certificate `json:"certificate,omitempty"`
 }
 

@@ -66,7 +66,7 @@
 //
 //   - Prices: [Engine.Quote], [Engine.LimitedTypes], [Engine.HasReservedType]. Package pricing defines ticket types, fees and
 //     vouchers. Package tax defines tax rates, and [EventSpec] has an example with tax.
-//   - Vouchers: [Engine.PreviewVouchers], [Engine.AddVouchers], [Engine.Vouchers], [Engine.ListVouchers],
+//   - Vouchers: [Engine.PreviewVouchers], [Engine.AddVouchers], [Engine.ListVouchers],
 //     [Engine.WithdrawVouchers].
 //   - Payments: [Config.Payments] lists the providers, whose webhooks you hand to [Engine.PaymentNotice]. See also
 //     [Engine.CancelPayment], [Engine.TrustsCaller] and [Engine.SandboxIsLocal].
@@ -268,7 +268,6 @@ func (eng *Engine) Voting() error {
 // WaitReady waits until Ready returns nil, the engine ends, a restored cluster replaces it, or ctx ends.
 func (eng *Engine) WaitReady(ctx context.Context) error {
 	e := instanceOf(eng)
-	ctx = orBackground(ctx)
 	if err := e.check(ctx); err != nil {
 		return err
 	}

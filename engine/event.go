@@ -146,7 +146,7 @@ type Event struct {
 	Presales         map[string]Presale    `json:"presales,omitempty"`   // by channel; a buyer sees only those of its own channels
 	HoldSeconds      int                   `json:"hold_seconds"`         // how long a hold without a TTL lasts
 	Prices           map[string]Money      `json:"prices,omitempty"`     // by category name of the chart
-	PriceSettings                          // those that the caller may see; without Vouchers: see Engine.Vouchers
+	PriceSettings                          // those that the caller may see; without Vouchers: see Engine.ListVouchers
 	HasVouchers      bool                  `json:"has_vouchers,omitempty"`       // so a buyer may have a code to enter
 	KeepAfterDecline bool                  `json:"keep_after_decline,omitempty"` // as in EventSpec
 	CancelOnDispute  payment.DisputeStatus `json:"cancel_on_dispute,omitempty"`  // as in EventSpec

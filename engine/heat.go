@@ -74,7 +74,6 @@ type heatViewer struct {
 // HeatViewer creates a viewer of an event, with no focus yet.
 func (eng *Engine) HeatViewer(ctx context.Context, eventID string) (*HeatViewer, error) {
 	e := instanceOf(eng)
-	ctx = orBackground(ctx)
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return nil, err
@@ -181,7 +180,6 @@ type heatFrames struct {
 // HeatFrames returns a source of frames whose Classes are the event's current heat.
 func (eng *Engine) HeatFrames(ctx context.Context, eventID string) (*HeatFrames, error) {
 	e := instanceOf(eng)
-	ctx = orBackground(ctx)
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return nil, err
@@ -246,7 +244,6 @@ type (
 // every seat: call it about once a second and share the result.
 func (eng *Engine) Heat(ctx context.Context, eventID string, seats int) (HeatReport, error) {
 	e := instanceOf(eng)
-	ctx = orBackground(ctx)
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err = cmp.Or(err, input.InRange("seats", seats, 0, MaxHeatSeats)); err != nil {
 		return HeatReport{}, err

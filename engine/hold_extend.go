@@ -24,9 +24,12 @@ import (
 // ErrPaymentOpen while the hold is being paid; ErrAlreadyBooked; ErrUnknownHold.
 func (eng *Engine) Extend(ctx context.Context, r ExtendRequest) (Hold, error) {
 	e := instanceOf(eng)
+	if err := e.check(ctx); err != nil {
+		return Hold{}, err
+	}
 	hasToken := r.FencingToken != 0 || len(r.FencingTokens) > 0
 	ref, n, _, err := e.findHold(ctx, r.HoldID,
-		input.Required("fencing_token", hasToken), checkTTL("ttl_seconds", r.TTL), checkLongHold(orBackground(ctx), r.TTL))
+		input.Required("fencing_token", hasToken), checkTTL("ttl_seconds", r.TTL), checkLongHold(ctx, r.TTL))
 	if err != nil {
 		return Hold{}, err
 	}

@@ -287,10 +287,6 @@ func (h *Hold) Price() *Price {
 	return p
 }
 
-// HasUsualPrice reports whether each seat of the hold costs what the event's price list says, so that the price of a single one is
-// the hold's Amount.
-func (h *Hold) HasUsualPrice() bool { return h.price.usual != nil }
-
 // HoldPaymentStatus is the state of a hold's checkout.
 type HoldPaymentStatus string
 

@@ -132,14 +132,6 @@ func (e *instance) check(ctx context.Context) error {
 	return nil
 }
 
-// orBackground replaces a nil context, for methods that accepted nil in earlier versions.
-func orBackground(ctx context.Context) context.Context {
-	if ctx == nil {
-		return context.Background()
-	}
-	return ctx
-}
-
 // wasOpened reports whether Open or Start has made the engine. It stays true after Close.
 func (e *instance) wasOpened() bool { return e.done != nil }
 

@@ -12,7 +12,6 @@ import (
 	"reflect"
 	"runtime"
 	"runtime/debug"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -121,20 +120,11 @@ func TestOddMethods(t *testing.T) {
 	book(t, e, h)
 }
 
-// withoutContext are the methods that accept a nil context.
-var withoutContext = []string{"ClusterStatus", "Heat", "HeatFrames", "HeatViewer", "Line", "LineOf", "Stale", "WaitReady", "Watch"}
-
-// TestWithoutContext: methods that accepted a nil context in earlier versions still do.
-func TestWithoutContext(t *testing.T) {
+func TestOpenWithoutContext(t *testing.T) {
 	t.Parallel()
 	var none context.Context
-	e := must(engine.Open(none, engine.Config{Dir: t.TempDir(), Groups: 1}))(t)
-	defer e.Close()
-	for _, c := range callAll(t, "nil context", e, none, "Close") {
-		if slices.Contains(withoutContext, c.name) && c.err != nil && strings.Contains(c.err.Error(), "ctx") {
-			t.Errorf("%s: %v", c.name, c.err)
-		}
-	}
+	wantInvalid(t, "Open", errOf(engine.Open(none, engine.Config{Dir: t.TempDir()})), "ctx")
+	wantInvalid(t, "Start", errOf(engine.Start(none, engine.Config{Dir: t.TempDir()})), "ctx")
 }
 
 // TestEveryMethod: every exported method of an engine returns an error, and never panics, if it is called
@@ -163,7 +153,7 @@ func TestEveryMethod(t *testing.T) {
 		}
 	}
 	for _, c := range callAll(t, "nil context", e, nil, "Close") {
-		if c.takesCtx && c.fails && !slices.Contains(withoutContext, c.name) {
+		if c.takesCtx && c.fails {
 			wantInvalid(t, c.name+" without a context", c.err, "ctx")
 		}
 	}

@@ -25,7 +25,7 @@ func (n *inn) deal(first, last int, rooms ...string) engine.HoldRequest {
 // dealIsUsed compares the uses and the tickets of the voucher, as a night lists them.
 func (n *inn) dealIsUsed(night, uses, tickets int) {
 	n.t.Helper()
-	v := must(n.Vouchers(n.t.Context(), n.ids[night]))(n.t)[0]
+	v := must(n.ListVouchers(n.t.Context(), engine.VoucherQuery{EventID: n.ids[night]}))(n.t).Items[0]
 	n.same("the voucher on "+n.ids[night], []int{v.Used, v.TicketsUsed}, []int{uses, tickets})
 }
 

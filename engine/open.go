@@ -45,7 +45,10 @@ import (
 // Open starts an engine and waits until it is ready. If ctx ends first, it closes the engine and returns an error.
 // Other errors: *InvalidError for an invalid cfg, *DirInUseError, ErrDamaged, ErrNodeWiped, ErrNodeRemoved.
 func Open(ctx context.Context, cfg Config) (*Engine, error) {
-	if err := orBackground(ctx).Err(); err != nil { // WaitReady does not look at ctx if the engine is ready by then
+	if ctx == nil {
+		return nil, errNoContext
+	}
+	if err := ctx.Err(); err != nil { // WaitReady does not look at ctx if the engine is ready by then
 		return nil, fmt.Errorf("%w: %w", ErrStarting, err)
 	}
 	e, err := Start(ctx, cfg)
@@ -61,7 +64,9 @@ func Open(ctx context.Context, cfg Config) (*Engine, error) {
 // Start opens the data directory and starts the engine without waiting until it is ready; until then
 // methods may return ErrStarting. Only a new node of a cluster waits here, until it has joined or ctx ends.
 func Start(ctx context.Context, cfg Config) (*Engine, error) {
-	ctx = orBackground(ctx)
+	if ctx == nil {
+		return nil, errNoContext
+	}
 	if err := cfg.fill(); err != nil {
 		return nil, err
 	}

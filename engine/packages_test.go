@@ -425,8 +425,8 @@ func TestVoucherOfASeries(t *testing.T) {
 	refused(t, r.Engine, with("TWICE", "all", 1, 1), engine.ErrVoucherUsedUp)
 	noError(t, enginetest.Snapshot(r.Engine))
 	r.Engine = reopen(t, r.Engine, engine.Config{Dir: dir, Clock: r.clock})
-	list := must(r.Vouchers(t.Context(), r.ids[2]))(t)
-	r.same("the list", []any{list[0].Scope, list[0].Used, list[1].Used, list[1].TicketsUsed}, "[series 0 2 4]")
+	list := must(r.ListVouchers(t.Context(), engine.VoucherQuery{EventID: r.ids[2]}))(t).Items
+	r.same("the list", []any{list[1].Scope, list[1].Used, list[0].Used, list[0].TicketsUsed}, "[series 0 2 4]")
 	must(r.CancelBooking(t.Context(), engine.CancelRequest{BookingID: single.BookingID}))(t)
 	r.take(with("TWICE", "", 1, 1), 180_00)
 }

@@ -42,12 +42,12 @@ type lineKey struct{}
 // WithLine returns a context in which Room, SetRoom, RoomDemand, Progress, LineOf, DrawOf and WriteEntrants are about the line of a
 // channel. lineID is from a Place or a ChannelLine; empty means the general line. For an unknown id they return ErrNoWaitingRoom.
 func WithLine(ctx context.Context, lineID string) context.Context {
-	return context.WithValue(orBackground(ctx), lineKey{}, lineID)
+	return context.WithValue(ctx, lineKey{}, lineID)
 }
 
 // LineFrom returns the id that WithLine has set, or "".
 func LineFrom(ctx context.Context) string {
-	id, _ := orBackground(ctx).Value(lineKey{}).(string)
+	id, _ := ctx.Value(lineKey{}).(string)
 	return id
 }
 
@@ -55,10 +55,10 @@ func LineFrom(ctx context.Context) string {
 // used.
 func (e *instance) eventLine(ctx context.Context, eventID string) (*catalog.Event, *catalog.Room, error) {
 	ref, room, err := e.eventRoom(ctx, eventID)
-	id := LineFrom(ctx)
-	if err != nil || id == "" {
+	if err != nil || LineFrom(ctx) == "" {
 		return ref, room, err
 	}
+	id := LineFrom(ctx)
 	err = e.replicas.RetryAfterCatchUp(ctx, ref.Group, func() error {
 		lines, err := room.ChannelRooms(ctx, ref.No)
 		if i := slices.IndexFunc(lines, func(r *queue.Room) bool { return r.LineID == id }); i >= 0 {

@@ -33,7 +33,6 @@ type roomLine struct {
 // Line returns the line of a queue ticket, and the ticket's number in it. Errors: ErrUnknownTicket, and read errors.
 func (eng *Engine) Line(ctx context.Context, ticket string) (*Line, uint32, error) {
 	e := instanceOf(eng)
-	ctx = orBackground(ctx)
 	room, n, err := e.findTicket(ctx, ticket)
 	if err != nil {
 		return nil, 0, err
@@ -71,7 +70,6 @@ func (line *Line) Place(ctx context.Context, n uint32) (Place, error) {
 // LineOf returns the line of an event's waiting room. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
 func (eng *Engine) LineOf(ctx context.Context, eventID string) (*Line, error) {
 	e := instanceOf(eng)
-	ctx = orBackground(ctx)
 	_, room, err := e.eventLine(ctx, eventID)
 	if err != nil {
 		return nil, err

@@ -36,7 +36,7 @@ const updateMaxAge = 450 * time.Millisecond
 // Update returns what has happened in the line since it had a version.
 func (line *Line) Update(ctx context.Context, since uint64) (LineUpdate, error) {
 	l := line.impl.(*roomLine)
-	report, err := l.report(orBackground(ctx), updateMaxAge)
+	report, err := l.report(ctx, updateMaxAge)
 	if err != nil {
 		return LineUpdate{}, err
 	}

@@ -43,7 +43,7 @@ func payInSandbox(t *testing.T, e *engine.Engine, holdID string) engine.Booking 
 
 func TestVoucherEndsAtTheVenuesMidnight(t *testing.T) {
 	limitedVouchers(t, engine.Voucher{Percent: 50_00, ValidUntil: "2098-06-30"}, func(t *testing.T, e *engine.Engine, clock *enginetest.Clock, event string) {
-		if got := must(e.Vouchers(t.Context(), event))(t)[0].ValidUntil; got != "2098-07-01T00:00:00+02:00" {
+		if got := must(e.ListVouchers(t.Context(), engine.VoucherQuery{EventID: event}))(t).Items[0].ValidUntil; got != "2098-07-01T00:00:00+02:00" {
 			t.Errorf("the voucher ends at %s", got)
 		}
 		inTime := ticketsWithVoucher(event, 1)
@@ -98,7 +98,7 @@ func TestVoucherCountsTickets(t *testing.T) {
 		enginetest.Drain(t, e) // the ticket is resold with the capture
 		covers(3, 2)
 		noError(t, e.Release(ctx, engine.ReleaseRequest{HoldID: h.HoldID}))
-		if v := must(e.Vouchers(ctx, event))(t)[0]; v.Used != 1 || v.TicketsUsed != 1 {
+		if v := must(e.ListVouchers(ctx, engine.VoucherQuery{EventID: event}))(t).Items[0]; v.Used != 1 || v.TicketsUsed != 1 {
 			t.Errorf("the voucher is used %d times for %d tickets, want once for one", v.Used, v.TicketsUsed)
 		}
 

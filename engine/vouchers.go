@@ -3,8 +3,6 @@ package engine
 import (
 	"cmp"
 	"context"
-	"slices"
-	"strings"
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/boxoffice/vouchers"
@@ -32,24 +30,6 @@ const MaxVouchers = vouchers.Max // 200,000
 
 // ErrTooManyVouchers means that an event would have more than MaxVouchers.
 var ErrTooManyVouchers = boxoffice.ErrTooManyVouchers
-
-// Vouchers returns all vouchers of an event, ordered by code. Errors: ErrUnknownEvent, read errors.
-func (eng *Engine) Vouchers(ctx context.Context, eventID string) (list []VoucherUse, _ error) {
-	q := VoucherQuery{EventID: eventID}
-	for {
-		page, err := eng.ListVouchers(ctx, q)
-		if err != nil {
-			return nil, err
-		}
-		list = append(list, page.Items...)
-		if page.Next == "" {
-			break
-		}
-		q.After = page.Next
-	}
-	slices.SortFunc(list, func(a, b VoucherUse) int { return strings.Compare(a.Code, b.Code) })
-	return list, nil
-}
 
 // VoucherQuery selects a page of an event's vouchers.
 type VoucherQuery struct {

@@ -26,7 +26,7 @@ func TestEventTakesAllItsVouchers(t *testing.T) {
 	if h := claim(t, e, withVoucher(event, made[len(made)-1].Code)); h.Amount.Amount != 2000 {
 		t.Errorf("a seat costs %v", h.Amount)
 	}
-	if n := len(must(e.Vouchers(t.Context(), event))(t)); n != engine.MaxVouchers {
+	if n := len(allVouchers(t, e, event)); n != engine.MaxVouchers {
 		t.Errorf("the event has %d vouchers", n)
 	}
 }
@@ -73,7 +73,20 @@ func TestVouchersUseUpNoPriceChanges(t *testing.T) {
 	claim(t, e, withVoucher(event, got.Made[1999].Code))
 	refused(t, e, withVoucher(event, got.Made[1999].Code), engine.ErrVoucherUsedUp)
 	refused(t, e, withVoucher(event, "summer"), engine.ErrUnknownVoucher)
-	if all := must(e.Vouchers(t.Context(), event))(t); len(all) != 2001 || got.Added != 2000 {
+	if all := allVouchers(t, e, event); len(all) != 2001 || got.Added != 2000 {
 		t.Errorf("%d vouchers were added, and the event has %d", got.Added, len(all))
+	}
+}
+
+// allVouchers reads every page of an event's vouchers.
+func allVouchers(t *testing.T, e *engine.Engine, event string) (all []engine.VoucherUse) {
+	q := engine.VoucherQuery{EventID: event}
+	for {
+		page := must(e.ListVouchers(t.Context(), q))(t)
+		all = append(all, page.Items...)
+		if page.Next == "" {
+			return all
+		}
+		q.After = page.Next
 	}
 }

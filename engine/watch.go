@@ -38,7 +38,6 @@ type eventWatcher struct {
 // watcher.
 func (eng *Engine) Watch(ctx context.Context, eventID string, from Cursor) (*Watcher, error) {
 	e := instanceOf(eng)
-	ctx = orBackground(ctx)
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return nil, err

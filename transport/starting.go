@@ -30,8 +30,3 @@ func withRequestID(h http.Handler) http.Handler {
 		h.ServeHTTP(w, r)
 	})
 }
-
-// Lobby is the old name of Starting.
-//
-// Deprecated: use [Starting].
-func Lobby(why func() string) (api, ops http.Handler) { return Starting(why) }

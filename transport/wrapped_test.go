@@ -202,9 +202,9 @@ func (c *counted) Hold(ctx context.Context, r engine.HoldRequest) (engine.Hold, 
 	return c.Engine.Hold(ctx, r)
 }
 
-func (c *counted) Vouchers(context.Context, string) ([]engine.VoucherUse, error) {
+func (c *counted) ListVouchers(context.Context, engine.VoucherQuery) (engine.VoucherPage, error) {
 	c.vouchers.Add(1)
-	return nil, nil
+	return engine.VoucherPage{}, nil
 }
 
 func TestWrapperSeesCallsOfEveryTransport(t *testing.T) {
@@ -385,7 +385,9 @@ func TestSeveralEnginesFailClosed(t *testing.T) {
 // ownEngine is an application's own implementation, with one of the newer methods.
 type ownEngine struct{ unimplemented }
 
-func (ownEngine) Vouchers(context.Context, string) ([]engine.VoucherUse, error) { return nil, nil }
+func (ownEngine) ListVouchers(context.Context, engine.VoucherQuery) (engine.VoucherPage, error) {
+	return engine.VoucherPage{Items: []engine.VoucherUse{}}, nil
+}
 
 func TestOwnEngine(t *testing.T) {
 	h := serverFor(t, transport.Config{Engine: ownEngine{}}).Handler()

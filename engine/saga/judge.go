@@ -557,10 +557,3 @@ func reason(text string) []byte {
 	}
 	return []byte(text)
 }
-
-// Heard is the old name of JudgeAnswer.
-//
-// Deprecated: Use JudgeAnswer.
-func Heard(c *shard.CheckoutInfo, m *Memory, s Step, a Answer, now Times) Verdict {
-	return JudgeAnswer(c, m, s, a, now)
-}

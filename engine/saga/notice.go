@@ -60,8 +60,3 @@ func cannotBook(st shard.CheckoutState) bool {
 	}
 	return false
 }
-
-// Told is the old name of JudgePayment.
-//
-// Deprecated: Use JudgePayment.
-func Told(c *shard.CheckoutInfo, p payment.Payment) Verdict { return JudgePayment(c, p) }

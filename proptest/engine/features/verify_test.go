@@ -50,7 +50,7 @@ func (w *world) verify() {
 		w.verifyDebts(n)
 		w.verifyWaitlist(n)
 		w.verifyTypes(n)
-		for _, v := range must(w.e.Vouchers(staff, n.id)) {
+		for _, v := range must(w.e.ListVouchers(staff, engine.VoucherQuery{EventID: n.id})).Items {
 			i := slices.IndexFunc(vouchers, func(known *voucher) bool { return known.code == v.Code })
 			uses, tickets := w.usage(n, vouchers[i])
 			same([2]int{v.Used, v.TicketsUsed}, [2]int{uses, tickets}, "the uses and tickets of", v.Code, "for", n.id)

@@ -310,7 +310,7 @@ func (o *office) compareKeptFees(s *sale, before *engine.Booking) {
 // voucherUses describes how much of a sale's voucher is used on some nights.
 func (o *office) voucherUses(s *sale, nights []*night) (text string) {
 	for _, n := range nights {
-		for _, v := range where(must(o.e.Vouchers(staff, n.id)), func(v engine.VoucherUse) bool { return v.Code == s.voucherCode() }) {
+		for _, v := range where(must(o.e.ListVouchers(staff, engine.VoucherQuery{EventID: n.id})).Items, func(v engine.VoucherUse) bool { return v.Code == s.voucherCode() }) {
 			text += fmt.Sprintf("%s: %d uses, %d tickets; ", day(n.id), v.Used, v.TicketsUsed)
 		}
 	}

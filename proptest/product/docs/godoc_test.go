@@ -76,9 +76,6 @@ func explained(t *testing.T, dir string, names []string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if f.Doc != nil && strings.Contains(f.Doc.Text(), "\nDeprecated: ") {
-			return
-		}
 		hidden := hiddenImports(f)
 		if slices.Contains(onlyForEngine, filepath.ToSlash(strings.TrimPrefix(dir, repository+string(filepath.Separator)))) {
 			hidden = nil

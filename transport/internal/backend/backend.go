@@ -9,7 +9,6 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/integration"
-	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // Backend is what a server serves from: a node's resolved engine, or a gateway's mirrors. It is safe for concurrent use.
@@ -106,13 +105,6 @@ func (b *Backend) bindMethods(e Engine) {
 		b.bind(b.Core)
 	}
 	b.bind(e)
-
-	// If the wrapper overrides only the older method Vouchers, Core's ListVouchers would bypass the wrapper.
-	var ofWrapper Optional
-	ofWrapper.bind(e)
-	if ofWrapper.Vouchers != nil && ofWrapper.ListVouchers == nil {
-		b.ListVouchers = b.vouchersAsOnePage
-	}
 	if own, ok := e.(batcher); ok {
 		b.HoldAsync = own.HoldAsync
 	}
@@ -122,12 +114,6 @@ func (b *Backend) bindMethods(e Engine) {
 	if own, ok := e.(voter); ok {
 		b.Voting = own.Voting
 	}
-}
-
-// vouchersAsOnePage implements ListVouchers with the older method Vouchers, which has no pages.
-func (b *Backend) vouchersAsOnePage(ctx context.Context, q engine.VoucherQuery) (engine.VoucherPage, error) {
-	list, err := b.Vouchers(ctx, q.EventID)
-	return engine.VoucherPage{Items: response.NeverNull(list)}, err
 }
 
 // findByReading is the fallback for FindChart. It reads the whole chart.

@@ -130,7 +130,6 @@ type Optional struct {
 	PreviewVouchers  func(context.Context, engine.VoucherAddition) ([]chart.Problem, error)
 	AddVouchers      func(context.Context, engine.VoucherAddition) (engine.AddedVouchers, error)
 	ListVouchers     func(context.Context, engine.VoucherQuery) (engine.VoucherPage, error)
-	Vouchers         func(ctx context.Context, eventID string) ([]engine.VoucherUse, error)
 	WithdrawVouchers func(context.Context, engine.VoucherWithdrawal) (int, error)
 
 	// Waiting lists and resale

@@ -411,11 +411,6 @@ func (o *Optional) bind(from any) {
 		o.ListVouchers = has.ListVouchers
 	}
 	if has, ok := from.(interface {
-		Vouchers(ctx context.Context, eventID string) ([]engine.VoucherUse, error)
-	}); ok {
-		o.Vouchers = has.Vouchers
-	}
-	if has, ok := from.(interface {
 		WithdrawVouchers(context.Context, engine.VoucherWithdrawal) (int, error)
 	}); ok {
 		o.WithdrawVouchers = has.WithdrawVouchers

@@ -113,7 +113,7 @@ func (ev *event) checkVoucher(ctx context.Context, e *engine.Engine) error {
 	if !script.Vouchers {
 		return nil
 	}
-	got, err := e.Vouchers(ctx, ev.id)
+	page, err := e.ListVouchers(ctx, engine.VoucherQuery{EventID: ev.id})
 	if err != nil {
 		return err
 	}
@@ -123,13 +123,13 @@ func (ev *event) checkVoucher(ctx context.Context, e *engine.Engine) error {
 		uses += b.vouchersIn(ev)
 		tickets += b.vouchersIn(ev) * len(placeNames(b.parts))
 	}
-	if got[0].Used != uses {
-		return fmt.Errorf("%d buyers use the voucher, but it counts %d", uses, got[0].Used)
+	if page.Items[0].Used != uses {
+		return fmt.Errorf("%d buyers use the voucher, but it counts %d", uses, page.Items[0].Used)
 	}
 	// The voucher counts a ticket at the night for which it was first sold, even after an exchange to another night. It also counts
 	// tickets that are listed for resale. Those are missing from the buyers' parts, so skip the comparison if the plan has resale.
-	if slices.Contains(series, ev) && !script.Resale && got[0].TicketsUsed != tickets {
-		return fmt.Errorf("%d tickets have the voucher, but it counts %d", tickets, got[0].TicketsUsed)
+	if slices.Contains(series, ev) && !script.Resale && page.Items[0].TicketsUsed != tickets {
+		return fmt.Errorf("%d tickets have the voucher, but it counts %d", tickets, page.Items[0].TicketsUsed)
 	}
 	return nil
 }
