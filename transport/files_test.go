@@ -122,3 +122,25 @@ func TestDuplicateSeatsNeedTheirParameter(t *testing.T) {
 	h.put("/v1/charts/twice", file, asFile).fails(422, "bad_chart").has("allow_duplicate_seats")
 	h.put("/v1/charts/twice?allow_duplicate_seats=true", file, asFile).is(201)
 }
+
+func TestFilesInALegacyEncoding(t *testing.T) {
+	n := newKeyedNode(t)
+	for name, h := range map[string]*testServer{"node": n.testServer, "gateway": n.gateway(n.net, n.relay, "a")} {
+		t.Log("through the", name)
+		const polish = "Content-Type: text/csv; charset=windows-1250"
+		const chartPath, chart = "/v1/charts/teatr?dry_run=true", "section;row;seat\nLo\xbfa;A;1\n"
+		h.put(chartPath, chart, asFile, n.admin).fails(422, "bad_chart").field("problems.0.where", "line 2").field("questions.0.option", "charset")
+		h.put(chartPath, chart, "Content-Type: text/csv; charset=polish", n.admin).fails(422, "bad_chart").has("is unknown")
+		for _, contentType := range []string{polish, "Content-Type: application/octet-stream; charset=cp1250", "Content-Type: application/vnd.ms-excel; charset=windows-1250"} {
+			h.put(chartPath, chart, contentType, n.admin).is(200).field("contents.sections.0.name", "Loża")
+		}
+
+		for path, list := range map[string]string{
+			"/v1/bookings/import-file?dry_run=true&event_id=" + testEventID: "Order;Seat ID;Name\n1;s1;Lo\xbfa\n",
+			testEvent + "/vouchers?dry_run=true":                            "code;percent;remark\nGIFT-K7Q4-XM2P;10;Lo\xbfa\n",
+		} {
+			h.post(path, list, asFile, n.admin).invalid("body").field("questions.0.where", "line 2").field("questions.0.option", "charset").has("charset=NAME")
+			h.post(path, list, polish, n.admin).is(200).field("columns.2.example", "Loża")
+		}
+	}
+}

@@ -12,11 +12,11 @@ import (
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/server"
-	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/objectstore"
 	"github.com/usherhq/usher/engine/objectstore/agecrypt"
 	"github.com/usherhq/usher/engine/objectstore/storeurl"
+	"github.com/usherhq/usher/transport/charset"
 )
 
 // This file is the half of usher restore that reads continuous backups from object stores. A continuous backup is restored to a
@@ -118,8 +118,7 @@ func (c *storeFlags) readIdentity(source *engine.BackupSource, stdin io.Reader) 
 		defer f.Close()
 		identity = f
 	}
-	// system.Decoded converts a file that Windows has written as UTF-16.
-	source.Decrypt, err = agecrypt.Decrypter(system.Decoded(identity))
+	source.Decrypt, err = agecrypt.Decrypter(charset.NewReader(identity))
 	return err
 }
 

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
+	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
@@ -69,6 +70,7 @@ func (w moreInParallel) Run() int {
 //	fields REGEXP…       want each of these in stdout, in any order
 //	keep NAME REGEXP     set $NAME to the first match in stdout
 //	powershell FILE TEXT write a line as Windows PowerShell does: UTF-16 with a byte order mark and CRLF
+//	windows1250 FILE…    save files again in Windows-1250
 //	seats FILE N         write a chart of N seats, as CSV
 //	truncate FILE N      cut a file off after N bytes
 //	flip FILE            flip a bit in the middle of the text "somebody" in it
@@ -116,7 +118,8 @@ func runScripts(t *testing.T, scripts []string, vars ...string) {
 			"server": startServer, "interrupt": interrupt, "kill9": kill, "http": call, "flip": flip,
 			"ended": ended, "seats": seats, "truncate": truncate, "shop": startShop, "keep": keep, "answers": answersAsBefore,
 			"retries": retriesAsBefore, "nodowntime": noDowntime, "eventually": eventually, "await": await, "powershell": powershell, "fields": fields,
-			"envfile": envFile, "stripe": startStripe,
+			"windows1250": windows1250,
+			"envfile":     envFile, "stripe": startStripe,
 		},
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
@@ -290,6 +293,14 @@ func powershell(ts *testscript.TestScript, neg bool, args []string) {
 	text, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(args[1] + "\r\n")
 	ts.Check(err)
 	ts.Check(os.WriteFile(ts.MkAbs(args[0]), []byte(text), 0o600))
+}
+
+func windows1250(ts *testscript.TestScript, neg bool, args []string) {
+	for _, file := range args {
+		text, err := charmap.Windows1250.NewEncoder().String(ts.ReadFile(file))
+		ts.Check(err)
+		ts.Check(os.WriteFile(ts.MkAbs(file), []byte(text), 0o600))
+	}
 }
 
 func truncate(ts *testscript.TestScript, neg bool, args []string) {

@@ -31,7 +31,7 @@ type Options struct {
 	// or returns no seats, a seat's id is these three joined by hyphens. An error aborts the read.
 	Seats func(eventID string) ([]Seat, error)
 
-	Charset string // the encoding of text that is not Unicode; empty: detected
+	Charset string // of text without a byte order mark, such as "windows-1250"; empty: UTF-8
 	Sheet   string // the sheet of a workbook; empty: the one that lists tickets
 	AreaID  string // for lines that have no seat and name no area
 
@@ -69,8 +69,8 @@ type (
 	// UnclearError is the error for a file that cannot be imported as it is. Its field Questions lists the reasons.
 	UnclearError = unclear.Error
 	// A Question has the place and the problem (Where, Problem). If a mapping answers it, Option is "column", "status", "product"
-	// or "performance", and Key is the key that it needs. Option may also be "event", "area", "sheet" or "timezone", and in
-	// List.Grouped "currency", "decimal" or "dates".
+	// or "performance", and Key is the key that it needs. Option may also be "event", "area", "sheet", "charset" or "timezone", and
+	// in List.Grouped "currency", "decimal" or "dates".
 	Question = unclear.Question
 )
 

@@ -36,7 +36,11 @@ const maxProblems = 100_000
 
 // ReadContext is like Read, but stops when ctx ends, and returns its error.
 func ReadContext(ctx context.Context, data []byte, o Options) (*List, error) {
-	s, err := spreadsheet.Open(ctx, data, layout, spreadsheet.Options{Charset: o.Charset, Sheet: o.Sheet, Columns: o.Columns})
+	data, err := spreadsheet.Decode(data, o.Charset)
+	if err != nil {
+		return nil, err
+	}
+	s, err := spreadsheet.Open(ctx, data, layout, spreadsheet.Options{Sheet: o.Sheet, Columns: o.Columns})
 	if err != nil {
 		return nil, spreadsheet.Explain(err)
 	}

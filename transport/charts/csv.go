@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"mime"
 	"slices"
 	"strings"
 
@@ -33,8 +32,7 @@ const defaultCategory = "Standard"
 // has sorted as text are put in order (csv_order.go). Categories are in the order of their first seats, and get their
 // colours from the palette. readTable records in *as how the file was interpreted, even if it has problems.
 func readTable(ctx context.Context, data []byte, o Options, as *ReadAs) (*draft, error) {
-	_, params, _ := mime.ParseMediaType(o.ContentType)
-	table, err := openSheet(ctx, data, spreadsheet.Options{Charset: params["charset"], Sheet: o.Sheet, Columns: o.Columns})
+	table, err := openSheet(ctx, data, spreadsheet.Options{Sheet: o.Sheet, Columns: o.Columns})
 	if err != nil {
 		return nil, err
 	}

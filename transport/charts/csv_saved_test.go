@@ -25,14 +25,19 @@ var hall = [][]string{
 	{"R-1-1", "Ränge", "1", "1", "Café", "-3", "99.75", ""},
 }
 
-var encodings = map[string]encoding.Encoding{
-	"UTF-8":                encoding.Nop,
-	"UTF-8 with BOM":       unicode.UTF8BOM,
-	"UTF-16LE with BOM":    unicode.UTF16(unicode.LittleEndian, unicode.UseBOM),
-	"UTF-16BE with BOM":    unicode.UTF16(unicode.BigEndian, unicode.UseBOM),
-	"UTF-16LE without BOM": unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM),
-	"UTF-16BE without BOM": unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM),
-	"Windows-1252":         charmap.Windows1252,
+// encodings has the ways to save text, with the charset that the sender must name.
+var encodings = map[string]struct {
+	encoding.Encoding
+	charset string
+}{
+	"UTF-8":                {encoding.Nop, ""},
+	"UTF-8 with BOM":       {unicode.UTF8BOM, ""},
+	"UTF-16LE with BOM":    {unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), ""},
+	"UTF-16BE with BOM":    {unicode.UTF16(unicode.BigEndian, unicode.UseBOM), ""},
+	"UTF-16LE without BOM": {unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), "utf-16le"},
+	"UTF-16BE without BOM": {unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), "utf-16be"},
+	"Windows-1252":         {charmap.Windows1252, "windows-1252"},
+	"Mac OS Roman":         {charmap.Macintosh, "macintosh"},
 }
 
 // layouts has the changes that people make to a table before they save it.
@@ -69,8 +74,8 @@ func TestTablesAsTheyAreSaved(t *testing.T) {
 		for name, encoding := range encodings {
 			for _, separator := range ",;\t|" {
 				for _, end := range []string{"\n", "\r\n", "\r"} {
-					if strings.Contains(name, "1252") && (end == "\r" || layout == "spaces in cells") {
-						continue // old Macs have their own encoding, and Windows-1252 has no thin spaces
+					if _, is8Bit := encoding.Encoding.(*charmap.Charmap); is8Bit && layout == "spaces in cells" {
+						continue // these encodings have no thin spaces
 					}
 					text := separatedBy(change(hall), separator, end)
 					data, _, err := transform.Bytes(encoding.NewEncoder(), []byte(text))
@@ -78,15 +83,12 @@ func TestTablesAsTheyAreSaved(t *testing.T) {
 						t.Fatal(err)
 					}
 					where := fmt.Sprintf("%s, %s, separator %q, line ends %q", layout, name, separator, end)
-					r, err := Read(data, "", "text/csv")
+					r, err := Read(data, "", fmt.Sprintf("text/csv; charset=%q", encoding.charset))
 					if err != nil {
 						t.Fatalf("%s: %v\n%s", where, err, text)
 					}
 					if !bytes.Equal(r.Chart.Encode(), want.Chart.Encode()) {
 						t.Fatalf("%s: another chart\n%s\n%s", where, text, r.Chart.Encode())
-					}
-					if doubt := strings.Contains(fmt.Sprint(r.Warnings), "Windows-1252"); doubt != (name == "Windows-1252") {
-						t.Fatalf("%s: warnings %v", where, r.Warnings)
 					}
 				}
 			}
@@ -123,28 +125,16 @@ func TestLinesInOneCell(t *testing.T) {
 	}
 }
 
-func TestCharsetOfTheContentType(t *testing.T) {
-	text := "section,row,seat,category\nПартер,А,1,Стандарт\n"
-	data, err := charmap.Windows1251.NewEncoder().String(text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for sent, charset := range map[string]string{data: "windows-1251", text: "iso-8859-1"} { // the second charset is wrong, which the bytes show
-		r, err := Read([]byte(sent), "", "text/csv; charset="+charset)
-		if err != nil || r.Chart.Sections[0].Name != "Партер" || len(r.Warnings) > 0 {
-			t.Errorf("%s: %+v, %v", charset, r, err)
+func TestLegacyEncodingMustBeNamed(t *testing.T) {
+	for _, doc := range []string{
+		"section;row;seat;category\r\nLo\xbfa;A;1;c\r\n",
+		`{"categories": [{"name": "c"}],` + "\n" + `"sections": [{"name": "Lo` + "\xbf" + `a", "rows": [{"name": "A", "seats": [{"seat_id": "a", "number": "1", "category": "c"}]}]}]}`,
+	} {
+		checkRefused(t, doc, "", "line 2: not UTF-8")
+		r, err := Read([]byte(doc), "", "text/plain; charset=windows-1250")
+		if err != nil || r.Chart.Sections[0].Name != "Loża" || len(r.Warnings) > 0 {
+			t.Errorf("%q: %+v, %v", doc, r, err)
 		}
-	}
-}
-
-func TestMacintoshSpelling(t *testing.T) {
-	data, err := charmap.Macintosh.NewEncoder().String("section;row;seat;category\rRänge;A;1;Café\r")
-	if err != nil {
-		t.Fatal(err)
-	}
-	r := mustRead(t, []byte(data))
-	if r.Chart.Sections[0].Name != "Ränge" || len(r.Warnings) != 1 || !strings.Contains(r.Warnings[0].Problem, `Mac OS Roman, "Ränge"`) {
-		t.Errorf("%s, %v", r.Chart.Encode(), r.Warnings)
 	}
 }
 

@@ -53,7 +53,7 @@ func TestBadCSV(t *testing.T) {
 		"open quote":        {csvHead + "a,S,1,1,c\nb,\"S\"x,1,2,c\na,S,1,4,c\n", []string{"line 3: quote (\") opens or closes", `line 4: "a" is already`}},
 		"several on a line": {"seat_id,section,row,number,category,x,y\n,S,1,1,,left,2\nb,S,1,2,c,1,2\n", []string{"line 2: category is empty", "line 2: left", "line 2: is not a valid id"}},
 		"control character": {csvHead + "a,S,1,\x07,c\n", []string{"line 2: number contains the control character U+0007"}},
-		"unknown encoding":  {csvHead + "a,\xcf\xe0\xf0\xf2\xe5\xf0,1,1,c\n", []string{"line 2: neither UTF-8 nor in a Western encoding"}},
+		"unknown encoding":  {csvHead + "a,\xcf\xe0\xf0\xf2\xe5\xf0,1,1,c\n", []string{"line 2: not UTF-8"}},
 		"long category":     {csvHead + "a,S,1,1,c\nb,S,1,2," + strings.Repeat("é", 129) + "\n", []string{"line 3: name has 129 characters"}},
 	} {
 		t.Run(name, func(t *testing.T) { checkRefused(t, in.data, "csv", in.want...) })

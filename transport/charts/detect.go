@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"mime"
 	"slices"
 
 	"github.com/usherhq/usher/engine/chart"
@@ -130,10 +131,25 @@ func oneProblem(problem string) *chart.BadChart {
 	return &chart.BadChart{Problems: []chart.Problem{{Where: "chart", Problem: problem}}}
 }
 
-// utf8Text converts UTF-16 to UTF-8 and removes a byte order mark. It returns other bytes unchanged.
-func utf8Text(data []byte) []byte {
-	if text, ok := spreadsheet.FromUTF16(data); ok {
-		return text
+// decode returns a workbook as it is, and any other file as UTF-8.
+func decode(file []byte, contentType string) ([]byte, error) {
+	_, params, _ := mime.ParseMediaType(contentType)
+	data, err := spreadsheet.Decode(file, params["charset"])
+	unclear, isUnclear := errors.AsType[*spreadsheet.UnclearError](err)
+	if !isUnclear {
+		return data, err
 	}
-	return bytes.TrimPrefix(data, []byte("\ufeff"))
+	if other := otherFile(file); other != "" { // such as an image, which no charset would help
+		return nil, noChart("is " + other)
+	}
+	q := unclear.Questions[0]
+	return nil, undecodable{&chart.BadChart{Problems: []chart.Problem{{Where: q.Where, Problem: q.Problem}}}, unclear}
 }
+
+// An undecodable is the error for text in an unknown encoding. It is a *chart.BadChart, and wraps the question for the charset too.
+type undecodable struct {
+	*chart.BadChart
+	question *spreadsheet.UnclearError
+}
+
+func (e undecodable) Unwrap() []error { return []error{e.BadChart, e.question} }

@@ -23,7 +23,8 @@ type Reading struct {
 }
 
 // Read reads a seat map in the given format, one of Formats. If format is empty, Read detects it from the content.
-// contentType may be empty; only its charset is used, for text that is not Unicode.
+// contentType may be empty. Only its charset is used, as in "text/csv; charset=windows-1250": text without one must be UTF-8, or
+// begin with a byte order mark.
 //
 // If format is not one of Formats, the error wraps [ErrUnknownFormat]. Every other error is a *chart.BadChart that
 // lists all problems with their locations in the document ("line 17", "zones[0].rows[3].seats[2].seat_guid"). It also
@@ -73,8 +74,11 @@ func readChart(ctx context.Context, data []byte, o Options, as *ReadAs) (*Readin
 	if format != "" && !slices.Contains(Formats, format) {
 		return nil, fmt.Errorf("%w %q: it is one of %s", ErrUnknownFormat, format, strings.Join(Formats, ", "))
 	}
-	data = utf8Text(data)
-	format, err := detect(data, format)
+	data, err := decode(data, o.ContentType)
+	if err != nil {
+		return nil, err
+	}
+	format, err = detect(data, format)
 	if err != nil {
 		return nil, err
 	}

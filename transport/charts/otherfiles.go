@@ -73,8 +73,6 @@ func otherFile(data []byte) string {
 		return "an AutoCAD drawing (DXF)" + listSeats
 	case wrappedJSON.Match(text[:min(len(text), 4096)]):
 		return "JSON with other text around it: keep only what is between the first { and the last }. " + forms
-	case binary:
-		return "neither text nor a known file type. " + forms
 	}
 	return ""
 }

@@ -84,7 +84,7 @@ paths:
         schema: {type: array, maxItems: 20, items: {type: string}}
       requestBody:
         required: true
-        description: 'At most 32 MiB, with a JSON, CSV or spreadsheet `Content-Type`, or none. Send the raw file, as with `curl -T`. Multipart form uploads (`curl -F`) are rejected.'
+        description: 'At most 32 MiB, with a JSON, CSV or spreadsheet `Content-Type`, or none. Send the raw file, as with `curl -T`. Multipart form uploads (`curl -F`) are rejected. Text is UTF-8, unless a byte order mark or the [`charset`](/docs/reference/spreadsheets#encodings) of a `text/csv` body says otherwise.'
         content:
           application/json:
             schema:

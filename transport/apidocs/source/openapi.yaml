@@ -386,14 +386,14 @@ components:
               problem: {type: string}
         questions:
           type: array
-          description: 'For a [spreadsheet](/docs/reference/spreadsheets#questions): what must be settled before it can be imported, at most 100.'
+          description: 'For a [spreadsheet](/docs/reference/spreadsheets#questions): what must be settled before it can be imported, at most 100. With `bad_chart`, the only question is for the charset.'
           items:
             type: object
             required: [where, problem]
             properties:
               where: {type: string, description: 'A line, or a sheet and a row.'}
               problem: {type: string}
-              option: {type: string, description: 'The parameter that answers it, such as `column` or `status`. Absent if the file must be changed.'}
+              option: {type: string, description: 'The parameter that answers it, such as `column` or `status`. `charset` is a parameter of the `Content-Type`, and the others are in the query. Absent if the file must be changed.'}
               key: {type: string, description: 'The header or value that this parameter must map.'}
               choices: {type: string, description: 'What `key` can be mapped to, separated by vertical bars. `FIELD`, `AREA` and `EVENT` stand for any of their kind.'}
         columns: {type: array, items: {$ref: '#/components/schemas/FileColumn'}, description: 'With `questions`: how the file''s columns were read.'}

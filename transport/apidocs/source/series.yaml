@@ -155,6 +155,7 @@ paths:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
+        description: 'Text is UTF-8, unless a byte order mark or the [`charset`](/docs/reference/spreadsheets#encodings) of a `text/csv` body says otherwise.'
         content:
           application/json:
             schema: {$ref: '#/components/schemas/NewVouchers'}
@@ -193,6 +194,7 @@ paths:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       requestBody:
         required: true
+        description: 'Text is UTF-8, unless a byte order mark or the [`charset`](/docs/reference/spreadsheets#encodings) of a `text/csv` body says otherwise.'
         content:
           application/json:
             schema:

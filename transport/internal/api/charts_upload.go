@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/charts"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -106,6 +107,9 @@ func chartError(err error, data []byte, contentType string, readAs charts.ReadAs
 	}
 	if len(readAs.Columns)+len(readAs.Sheets) > 0 {
 		p.Extra["read_as"] = readAs
+	}
+	if file, ok := errors.AsType[*spreadsheet.UnclearError](err); ok {
+		addQuestions(p, file.Questions)
 	}
 	return p
 }

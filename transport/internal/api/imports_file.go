@@ -60,7 +60,7 @@ func (a *API) readBookingFile(c *Request) bookingFile {
 	if !ok {
 		return file
 	}
-	options.Charset = about.Charset
+	options.Charset = charsetOf(c)
 	options.Sheet = about.Sheet
 	options.Columns = about.Columns
 	lookUp := bookinglist.EventsOf(c.Context(), a.Backend)

@@ -31,11 +31,15 @@ var fileTypes = []string{
 func readUpload(c *Request) (data []byte, options spreadsheet.Options, ok bool) {
 	options.Sheet = c.Query().Text("sheet")
 	options.Columns = readMapping(c, "column")
-	_, params, _ := mime.ParseMediaType(request.First(c.Header.Values("Content-Type")))
-	options.Charset = params["charset"] // without one, the encoding is detected
 	c.Reject(request.CheckContentType(c.Header, fileTypes...))
 	data, ok = c.Upload(maxFile, fileTimeout)
 	return data, options, ok
+}
+
+// charsetOf returns the charset of the request's content type, or "".
+func charsetOf(c *Request) string {
+	_, params, _ := mime.ParseMediaType(request.First(c.Header.Values("Content-Type")))
+	return params["charset"]
 }
 
 // readMapping reads a query parameter that is given once for each KEY=VALUE.
@@ -69,7 +73,7 @@ func unclearFile(err error, r codelist.Reading) *problem.Problem {
 		return nil
 	}
 	p := problem.BadField("body", file.Error())
-	p.Extra["questions"] = file.Questions
+	addQuestions(p, file.Questions)
 	if r.Columns != nil {
 		p.Extra["columns"] = r.Columns
 	}
@@ -77,6 +81,14 @@ func unclearFile(err error, r codelist.Reading) *problem.Problem {
 		p.Extra["sheet"], p.Extra["sheets"] = r.Sheet, r.Sheets
 	}
 	return p
+}
+
+// addQuestions adds a file's questions to a problem. Query parameters answer all but one, so the detail says where the charset goes.
+func addQuestions(p *problem.Problem, questions []spreadsheet.Question) {
+	p.Extra["questions"] = questions
+	if questions[0].Option == "charset" {
+		p.Detail += ". Use Content-Type: text/csv; charset=NAME"
+	}
 }
 
 // codeListUpload is a request with a list of invitations or vouchers as its body. Key is the request's idempotency key.
@@ -90,7 +102,7 @@ func readCodeList[T any](c *Request, kind codelist.Kind[T]) codeListUpload[T] {
 	r := codeListUpload[T]{EventID: c.Path("event_id"), Key: c.IdempotencyKey()}
 	if data, o, ok := readUpload(c); ok {
 		var err error
-		r.List, err = kind.Read(c.Context(), data, o)
+		r.List, err = kind.Read(c.Context(), data, charsetOf(c), o)
 		if p := unclearFile(err, r.Reading); p != nil {
 			err = p
 		}

@@ -57,13 +57,13 @@ func CheckContentType(h Header, allowed ...string) error {
 	return nil
 }
 
-// isCharsetAllowed reports whether a body of a media type may have a charset. Text may have any, and all else must be UTF-8.
+// isCharsetAllowed reports whether a body of a media type may have a charset. JSON must be UTF-8, and a file may have any.
 func isCharsetAllowed(media, charset string) bool {
 	switch strings.ToLower(charset) {
 	case "", "utf-8", "us-ascii":
 		return true
 	}
-	return strings.HasPrefix(media, "text/")
+	return !slices.Contains(JSONTypes, media)
 }
 
 // ReadBody reads a body of at most limit bytes, which must arrive within the given time.

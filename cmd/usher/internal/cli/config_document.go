@@ -12,11 +12,10 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
-	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
-	encodings "golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
+
+	"github.com/usherhq/usher/transport/charset"
 )
 
 // This file reads the YAML file of --config into pairs of key and value. Most of it turns syntax errors into advice, because the
@@ -88,17 +87,13 @@ func readConfigFile(file string) (raw []byte, dir string, err error) {
 // parseYAML returns the keys of a file with their values. With an error, it returns the line of the problem, or 0 if that is
 // unknown.
 func parseYAML(raw []byte) (pairs []yamlPair, line int, err error) {
-	// Editors and shells on Windows write a byte order mark, and some write UTF-16.
-	text, _, err := transform.Bytes(encodings.BOMOverride(transform.Nop), raw)
-	if err != nil || bytes.IndexByte(text, 0) >= 0 {
-		return nil, 0, errors.New("the file is not text, or is UTF-16 without a byte order mark: save it as UTF-8")
+	text, err := charset.Decode(raw, "")
+	if bad, ok := errors.AsType[*charset.Error](err); ok {
+		return nil, bad.Line, fmt.Errorf("%w: save the file as UTF-8", err)
 	}
 	lines := strings.Split(string(text), "\n")
 	for i, l := range lines {
-		switch {
-		case !utf8.ValidString(l):
-			return nil, i + 1, errors.New("the line is not UTF-8: save the file with that encoding")
-		case strings.ContainsFunc(l, isForbiddenControl):
+		if strings.ContainsFunc(l, isForbiddenControl) {
 			return nil, i + 1, errors.New("the line has a control character")
 		}
 	}

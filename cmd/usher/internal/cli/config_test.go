@@ -165,7 +165,7 @@ func TestErrorsNameLineAndCause(t *testing.T) {
 		"- groups: 1":                             `:1: want lines such as`,
 		"password: 'hunter2":                      `:1: invalid YAML`,
 		"{\n\t\"groups\": 1\n\t\"data\": \"x\"}":  `invalid YAML`,
-		"groups: 1\nnode-id: z\xfcrich":           `:2: the line is not UTF-8`,
+		"groups: 1\nnode-id: z\xfcrich":           `:2: the text is not UTF-8`,
 		"groups: 1\nnode-id: \x1b[0m":             `:2: the line has a control character`,
 		utf16Text(binary.LittleEndian, "data: x"): `UTF-16 without a byte order mark`,
 		strings.Repeat("#", maxConfigFile+1):      `more than 1 MiB`,

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"mime"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -21,6 +22,19 @@ import (
 
 // File is the path of an input file, such as a seat map, or - for standard input.
 type File string
+
+// CharsetFlag is the flag of every command that reads a chart or a list from a File.
+type CharsetFlag struct {
+	Charset string `json:"-" env:"-" placeholder:"NAME" help:"The encoding of a text file without a byte order mark, such as windows-1252, windows-1250 or utf-16le. Default: UTF-8."`
+}
+
+// ContentType returns the content type that names the charset, or "" without one. Readers take the format from the file's content.
+func (f CharsetFlag) ContentType() string {
+	if f.Charset == "" {
+		return ""
+	}
+	return mime.FormatMediaType("text/csv", map[string]string{"charset": f.Charset})
+}
 
 // ChartID returns a chart id made from the file's name.
 func (f File) ChartID() string {
@@ -65,6 +79,9 @@ func (f File) Explain(t *Term, questions []unclear.Question, err error) error {
 	case 0:
 		return fmt.Errorf("%s: %w", f.Name(), err)
 	case 1:
+		if questions[0].Option == "charset" { // a server's error would advise a header too
+			return errors.New(f.Question(questions[0]))
+		}
 		return fmt.Errorf("%s: %w%s", f.Name(), err, sheetHint(questions[0]))
 	}
 	for _, q := range questions {
@@ -98,12 +115,15 @@ func (f File) Read(t *Term) ([]byte, error) {
 }
 
 // Chart reads the file as a chart, in any format. If the chart has several problems, the error names the first.
-func (f File) Chart(t *Term) (*chart.Chart, error) {
+func (f File) Chart(t *Term, charset CharsetFlag) (*chart.Chart, error) {
 	data, err := f.Read(t)
 	if err != nil {
 		return nil, err
 	}
-	c, err := charts.Import(data, "", "") // detects the format
+	c, err := charts.Import(data, "", charset.ContentType()) // detects the format
+	if e, ok := errors.AsType[*unclear.Error](err); ok {
+		return nil, f.Explain(t, e.Questions, err)
+	}
 	var bad *chart.BadChart
 	if errors.As(err, &bad) {
 		first := f.Problem(bad.Problems[0])

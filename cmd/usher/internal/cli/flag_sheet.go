@@ -17,6 +17,7 @@ import (
 type SheetFlags struct {
 	Column []string `env:"-" sep:"none" placeholder:"HEADER=FIELD" help:"Say what a column of the spreadsheet is, or HEADER=ignore. Repeat it for each column."`
 	Sheet  string   `env:"-" placeholder:"NAME" help:"The sheet of a workbook. Default: the one with such a list."`
+	CharsetFlag
 }
 
 // On returns the URL path with the flags added as query parameters. The path may already have a query.
@@ -53,6 +54,7 @@ type AmountFlags struct {
 // placeholders maps each flag that is not of the form KEY=VALUE to the value to show in a hint.
 var placeholders = map[string]string{
 	"currency": "CODE", "decimal": "point|comma", "dates": "day|month", "timezone": "ZONE", "event": "ID", "area": "ID", "sheet": "NAME",
+	"charset": "NAME",
 }
 
 // sheetHint returns a sentence to append to a question, which names the flags that answer it, or "" if no flag does. q.Option is

@@ -165,6 +165,8 @@ func (a *API) request(ctx context.Context, r Request) (req *http.Request, err er
 	maps.Copy(req.Header, a.header)
 	if isJSON {
 		req.Header.Set("Content-Type", "application/json")
+	} else if r.ContentType != "" {
+		req.Header.Set("Content-Type", r.ContentType)
 	}
 	return req, nil
 }

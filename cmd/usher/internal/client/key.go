@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/charset"
 )
 
 // This file reads a command's API key from a file, and explains a server's refusal of the key. usher key create prints two values:
@@ -56,7 +56,7 @@ func ReadKey(path string) (string, error) {
 	if info, err := file.Stat(); err == nil && info.IsDir() {
 		return "", fmt.Errorf("%s is a directory", path)
 	}
-	raw, err := io.ReadAll(io.LimitReader(system.Decoded(file), maxKeyFile))
+	raw, err := io.ReadAll(io.LimitReader(charset.NewReader(file), maxKeyFile))
 	if err != nil {
 		return "", err
 	}

@@ -15,17 +15,31 @@ import (
 
 // This file is what most commands use to call a server: they build a Request, and hand it to Show, Send, Remove or Download.
 
-// Request is a call of a server. Its Body is sent as JSON, except that a []byte is sent as it is, without a media type.
+// Request is a call of a server. Its Body is sent as JSON, except that a []byte is sent as it is, with ContentType if that is set.
 type Request struct {
 	Method, Path string
 	Body         any
+	ContentType  string
 }
 
-func Get(path string) Request             { return Request{http.MethodGet, path, nil} }
-func Post(path string, body any) Request  { return Request{http.MethodPost, path, body} }
-func Put(path string, body any) Request   { return Request{http.MethodPut, path, body} }
-func Patch(path string, body any) Request { return Request{http.MethodPatch, path, body} }
-func Delete(path string) Request          { return Request{http.MethodDelete, path, nil} }
+func Get(path string) Request { return Request{Method: http.MethodGet, Path: path} }
+func Post(path string, body any) Request {
+	return Request{Method: http.MethodPost, Path: path, Body: body}
+}
+func Put(path string, body any) Request {
+	return Request{Method: http.MethodPut, Path: path, Body: body}
+}
+func Patch(path string, body any) Request {
+	return Request{Method: http.MethodPatch, Path: path, Body: body}
+}
+func Delete(path string) Request { return Request{Method: http.MethodDelete, Path: path} }
+
+// WithSheet returns the request with the flags that say how to read the file in its body.
+func (r Request) WithSheet(f cli.SheetFlags) Request {
+	r.Path = f.On(r.Path)
+	r.ContentType = f.ContentType()
+	return r
+}
 
 func EventPath(id string) string   { return "/v1/events/" + url.PathEscape(id) }
 func ChartPath(id string) string   { return "/v1/charts/" + url.PathEscape(id) }

@@ -150,7 +150,7 @@ func batchSize(remaining []bookinglist.Booking) int {
 
 // options translates the flags into the options of the spreadsheet reader.
 func (c *bookingsImportCmd) options() (o bookinglist.Options, err error) {
-	o = bookinglist.Options{EventID: c.Event, Currency: c.Currency, Decimal: c.Decimal, Dates: c.Dates, Sheet: c.Sheet, AreaID: c.Area}
+	o = bookinglist.Options{EventID: c.Event, Currency: c.Currency, Decimal: c.Decimal, Dates: c.Dates, Charset: c.Charset, Sheet: c.Sheet, AreaID: c.Area}
 	if c.Timezone != "" {
 		o.Zone, err = time.LoadLocation(c.Timezone)
 		if err != nil {

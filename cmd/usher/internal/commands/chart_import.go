@@ -69,12 +69,11 @@ func (c *chartImportCmd) Run(ctx context.Context, t *cli.Term) error {
 		c.ChartID = c.File.ChartID()
 	}
 
-	// Upload the file. No media type is sent: the server recognizes the format, and a file's extension may be wrong. query.On appends
-	// the query to the path, and c.On, from SheetFlags, appends --column and --sheet.
+	// Upload the file. The server recognizes the format, since a file's extension may be wrong.
 	query := client.Query{"format": c.Format, "dry_run": client.IfSet(c.DryRun), "if_sha256": c.IfSHA256}
 	query["allow_duplicate_seats"] = client.IfSet(c.AllowDuplicateSeats)
 	maps.Copy(query, c.switches())
-	status, raw, err := server.Call(ctx, client.Put(c.On(query.On(client.ChartPath(c.ChartID))), data))
+	status, raw, err := server.Call(ctx, client.Put(query.On(client.ChartPath(c.ChartID)), data).WithSheet(c.SheetFlags))
 
 	// A response that lists problems means that the server has rejected the content of the file.
 	var rejection *client.Problem
@@ -111,6 +110,8 @@ func (c *chartImportCmd) refused(t *cli.Term, raw json.RawMessage, rejection *cl
 		if err := t.RawJSON(raw); err != nil {
 			return err
 		}
+	} else if len(rejection.Questions) > 0 {
+		return c.File.Explain(t, rejection.Questions, rejection)
 	} else {
 		printReadAs(t, details.ReadAs)
 		c.printProblems(t, rejection.Problems)

@@ -16,8 +16,8 @@ import (
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
-	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/charset"
 )
 
 // This file implements usher checkin, for the doors of a venue. A door either checks each ticket with the server, or works offline
@@ -67,8 +67,7 @@ type checkInFunc func(ctx context.Context, text string) (*engine.Checkin, error)
 
 // scanInput calls checkIn for each line of the input, and prints the verdict.
 func scanInput(ctx context.Context, t *cli.Term, checkIn checkInFunc) error {
-	// Decoded converts input that Windows has encoded as UTF-16.
-	lines := bufio.NewScanner(system.Decoded(t.In))
+	lines := bufio.NewScanner(charset.NewReader(t.In))
 	for lines.Scan() && ctx.Err() == nil {
 		text := strings.TrimSpace(lines.Text())
 		if text == "" {

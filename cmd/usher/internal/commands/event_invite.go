@@ -89,9 +89,7 @@ func (c *eventInviteCmd) send(ctx context.Context, server *client.API, body []by
 	if c.Seats != 0 {
 		path += "?seats=" + strconv.Itoa(c.Seats)
 	}
-	// No media type is sent: the server recognizes the format.
-	// c.On, from SheetFlags, adds --column and --sheet to the query.
-	_, err = server.Do(ctx, client.Post(c.On(path), body), &got)
+	_, err = server.Do(ctx, client.Post(path, body).WithSheet(c.SheetFlags), &got)
 	return got, err
 }
 

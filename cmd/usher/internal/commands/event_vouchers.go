@@ -205,9 +205,8 @@ func (c *addVouchersCmd) request(t *cli.Term) (r client.Request, err error) {
 		return client.Post(vouchersPath(c.Event), body), nil
 	}
 
-	// query.On appends the query to the path, and c.On, from SheetFlags, appends --column and --sheet.
 	data, err := c.File.Read(t)
-	return client.Post(c.On(query.On(vouchersPath(c.Event))), data), err
+	return client.Post(query.On(vouchersPath(c.Event)), data).WithSheet(c.SheetFlags), err
 }
 
 // withdrawVouchersCmd withdraws vouchers with POST /v1/events/{event_id}/vouchers/withdraw.
@@ -247,7 +246,7 @@ func (c *withdrawVouchersCmd) Run(ctx context.Context, t *cli.Term) (err error) 
 		Withdrawn, Unknown int
 		Warnings           []chart.Problem
 	}
-	err = showChange(ctx, t, c, c.seriesFlags, c.Event, client.Post(c.On(vouchersPath(c.Event)+"/withdraw"), body), func(t *cli.Term, got *withdrawn) {
+	err = showChange(ctx, t, c, c.seriesFlags, c.Event, client.Post(vouchersPath(c.Event)+"/withdraw", body).WithSheet(c.SheetFlags), func(t *cli.Term, got *withdrawn) {
 		t.Printf("%s withdrawn, %d unknown\n", cli.Counted(got.Withdrawn, "voucher"), got.Unknown)
 		printFileWarnings(t, got.Warnings)
 	})

@@ -14,8 +14,8 @@ import (
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
-	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/charset"
 )
 
 // VerifyDrawCmd is usher verify-draw. The draw is the lottery that orders the people who came to a waiting room before its opening.
@@ -160,8 +160,7 @@ func (c *VerifyDrawCmd) read(ctx context.Context) (*engine.Draw, *client.DrawLis
 	return draw, list, err
 }
 
-// readFrom calls read with the content of a file or a URL, or of a path of --server. Errors name the file, URL or path. system.Decoded
-// converts the UTF-16 that Windows PowerShell writes when it saves a response.
+// readFrom calls read with the content of a file or a URL, or of a path of --server. Errors name the file, URL or path.
 func (c *VerifyDrawCmd) readFrom(ctx context.Context, from string, read func(io.Reader) error) error {
 	var body io.ReadCloser
 	var err error
@@ -171,7 +170,7 @@ func (c *VerifyDrawCmd) readFrom(ctx context.Context, from string, read func(io.
 		body, err = openFrom(ctx, from)
 	}
 	if err == nil {
-		err = errors.Join(read(system.Decoded(body)), body.Close())
+		err = errors.Join(read(charset.NewReader(body)), body.Close())
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", client.WithoutUser(from), err)

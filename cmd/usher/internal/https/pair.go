@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/usherhq/usher/cmd/usher/internal/system"
+	"github.com/usherhq/usher/transport/charset"
 )
 
 // This file parses a pair: an HTTPS certificate with its chain, and its private key. Unlike tls.X509KeyPair, it accepts a chain
@@ -55,7 +55,7 @@ func readFile(flag, path string) ([]byte, error) {
 		return nil, fmt.Errorf("%s: %w", flag, err)
 	}
 	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(system.Decoded(f), maxFile+1))
+	text, err := io.ReadAll(io.LimitReader(charset.NewReader(f), maxFile+1))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", flag, err)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/charset"
 )
 
 const maxSecretFile = 4 << 10
@@ -54,7 +55,7 @@ func (f *flagFile) lines() ([]string, fs.FileMode, error) {
 	case system.AnybodyWrites(mode):
 		return nil, 0, fmt.Errorf("%s: everybody can write to %s (mode %04o)", f.flag, f.path, mode.Perm())
 	}
-	raw, err := io.ReadAll(io.LimitReader(system.Decoded(file), maxSecretFile+1))
+	raw, err := io.ReadAll(io.LimitReader(charset.NewReader(file), maxSecretFile+1))
 	if err != nil {
 		return nil, 0, fmt.Errorf("%s: %w", f.flag, err)
 	}

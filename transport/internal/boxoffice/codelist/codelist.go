@@ -75,9 +75,14 @@ type List[T any] struct {
 	location func(i int) string // returns the line of item i, for messages; nil for JSON
 }
 
-// Read reads a list, and detects from its content whether it is JSON or a spreadsheet. It stops when ctx ends.
-func (k Kind[T]) Read(ctx context.Context, data []byte, o spreadsheet.Options) (l List[T], err error) {
-	text := bytes.TrimLeft(bytes.TrimPrefix(data, []byte("\ufeff")), " \t\r\n")
+// Read reads a list, and detects from its content whether it is JSON or a spreadsheet. charset may be empty. Read stops when
+// ctx ends.
+func (k Kind[T]) Read(ctx context.Context, file []byte, charset string, o spreadsheet.Options) (l List[T], _ error) {
+	data, err := spreadsheet.Decode(file, charset)
+	if err != nil {
+		return l, err
+	}
+	text := bytes.TrimLeft(data, " \t\r\n")
 	if !bytes.HasPrefix(text, []byte("{")) && !bytes.HasPrefix(text, []byte("[")) {
 		return k.readSheet(ctx, data, o)
 	}

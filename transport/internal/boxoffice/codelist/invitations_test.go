@@ -32,14 +32,14 @@ func TestListsAsPeopleSaveThem(t *testing.T) {
 		"JSON":          `[{"code":"AB-12 cd","seats":2},{"code":"season/7"}]`,
 		"JSON, BOM":     "\ufeff\n" + `[{"seats":2,"code":"AB-12 cd"}, {"code":"season/7"}]`,
 	} {
-		if got, err := Invitations.Read(t.Context(), []byte(text), spreadsheet.Options{}); err != nil || !slices.Equal(got.Items, want) {
+		if got, err := Invitations.Read(t.Context(), []byte(text), "", spreadsheet.Options{}); err != nil || !slices.Equal(got.Items, want) {
 			t.Errorf("%s: %+v, %v", name, got.Items, err)
 		}
 	}
-	if got, err := Invitations.Read(t.Context(), []byte("code\nabcd\nefgh\n"), spreadsheet.Options{}); err != nil || len(got.Items) != 2 {
+	if got, err := Invitations.Read(t.Context(), []byte("code\nabcd\nefgh\n"), "", spreadsheet.Options{}); err != nil || len(got.Items) != 2 {
 		t.Errorf("one column: %+v, %v", got.Items, err)
 	}
-	if got, err := Invitations.Read(t.Context(), []byte(`{"count":3,"seats":4}`), spreadsheet.Options{}); err != nil || !slices.Equal(got.Items, []engine.Invitation{{Seats: 4}, {Seats: 4}, {Seats: 4}}) {
+	if got, err := Invitations.Read(t.Context(), []byte(`{"count":3,"seats":4}`), "", spreadsheet.Options{}); err != nil || !slices.Equal(got.Items, []engine.Invitation{{Seats: 4}, {Seats: 4}, {Seats: 4}}) {
 		t.Errorf("a count: %+v, %v", got.Items, err)
 	}
 }
@@ -67,11 +67,11 @@ func TestListsThatCannotBe(t *testing.T) {
 		`{"count":1,"codes":["a"]}`:       "codes",
 		`[{"code":"abcd"}`:                "body",
 	} {
-		if _, err := Invitations.Read(t.Context(), []byte(text), spreadsheet.Options{}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Invitations.Read(t.Context(), []byte(text), "", spreadsheet.Options{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)
 		}
 	}
-	list, err := Invitations.Read(t.Context(), []byte("code\nabcd\n\nefgh"), spreadsheet.Options{})
+	list, err := Invitations.Read(t.Context(), []byte("code\nabcd\n\nefgh"), "", spreadsheet.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

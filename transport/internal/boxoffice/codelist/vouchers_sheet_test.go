@@ -26,7 +26,7 @@ func TestNothingIsGuessed(t *testing.T) {
 		"code,percent,until\nA,10,15.04.2030 23:59 CEST\n":    "A 1 2030-04-15 23:59:00 CEST",
 		export + "A,10,,,5,2,,,,3\n":                          "A 5",
 	} {
-		l, err := Vouchers(VoucherDefaults{Uses: "1"}, func() string { return "EUR" }).Read(t.Context(), []byte(file), spreadsheet.Options{})
+		l, err := Vouchers(VoucherDefaults{Uses: "1"}, func() string { return "EUR" }).Read(t.Context(), []byte(file), "", spreadsheet.Options{})
 		var got []string
 		if unclear, ok := err.(*spreadsheet.UnclearError); ok {
 			for _, q := range unclear.Questions {

@@ -22,7 +22,6 @@ import (
 
 // Options is what the user says about a file.
 type Options struct {
-	Charset string            // the text's encoding; may be empty
 	Sheet   string            // the sheet of a workbook; may be empty
 	Columns map[string]string // by header: a field's name, Ignore or Metadata
 }
@@ -46,7 +45,8 @@ type Sheet struct {
 	refused         unclear.Groups // the errors of rows, with similar errors grouped
 }
 
-// Open reads a file's header. The error is a *chart.BadChart or that of ctx. When ctx ends, so do the sheet's rows.
+// Open reads the header of a file that [Decode] has returned. The error is a *chart.BadChart or that of ctx. When ctx ends, so do
+// the sheet's rows.
 func Open(ctx context.Context, data []byte, l *Layout, o Options) (*Sheet, error) {
 	for _, header := range slices.Sorted(maps.Keys(o.Columns)) {
 		if name := o.Columns[header]; l.target(name) == unknownField {
@@ -56,7 +56,7 @@ func Open(ctx context.Context, data []byte, l *Layout, o Options) (*Sheet, error
 	}
 	mapped := Keyed(o.Columns)
 	t, err := readTable(ctx, data, tableOptions{
-		Charset: o.Charset, Sheet: o.Sheet, Compare: !l.FirstSheet, Header: func(cells []string) int { return l.countNamed(cells, mapped) },
+		Sheet: o.Sheet, Compare: !l.FirstSheet, Header: func(cells []string) int { return l.countNamed(cells, mapped) },
 	})
 	if err != nil {
 		return nil, err

@@ -10,8 +10,8 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// The table*.go files turn a spreadsheet's bytes into rows of cells. They read CSV and TSV in the encodings that spreadsheets
-// save, .xlsx and .ods. They do not interpret columns: the caller's function says which row is the header.
+// The table*.go files turn a spreadsheet's bytes into rows of cells. They read CSV, TSV, .xlsx and .ods.
+// They do not interpret columns: the caller's function says which row is the header.
 
 // maxColumns is how many columns are read. Further ones are left out, with a warning.
 const maxColumns = 256
@@ -21,9 +21,8 @@ const headerRows = 100
 
 // tableOptions is what is known about a table besides its bytes.
 type tableOptions struct {
-	Charset string                   // the text's encoding as the sender names it; may be empty
-	Header  func(cells []string) int // returns how many columns a row names, 0 if it is not a header
-	Sheet   string                   // the sheet of a workbook to read; if empty, the first with a header
+	Header func(cells []string) int // returns how many columns a row names, 0 if it is not a header
+	Sheet  string                   // the sheet of a workbook to read; if empty, the first with a header
 	// Compare makes readTable read all visible sheets, unless Sheet is set, and return the sheet whose header names the most
 	// columns.
 	Compare bool

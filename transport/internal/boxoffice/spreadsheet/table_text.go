@@ -23,11 +23,7 @@ const (
 var longRow = fmt.Sprintf("the row has more than %d KiB or %d separators: if a quote (\") opens a cell here, it is not closed", maxLine>>10, maxSeparators)
 
 // readText reads a table of lines with separators. Quotes are as in RFC 4180. Lines may end in LF, CR LF or CR.
-func readText(ctx context.Context, data []byte, o tableOptions) (*Table, error) {
-	text, warnings, err := toUTF8(data, o.Charset)
-	if err != nil {
-		return nil, err
-	}
+func readText(ctx context.Context, text []byte, o tableOptions) (*Table, error) {
 	if !bytes.ContainsRune(text, '\n') {
 		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
 	}
@@ -39,7 +35,7 @@ func readText(ctx context.Context, data []byte, o tableOptions) (*Table, error) 
 	}
 
 	// Use the separator that the file declares, or else guess it.
-	t := &Table{Warnings: warnings, ctx: ctx}
+	t := &Table{ctx: ctx}
 	if separator, rest, found := excelSeparator(text); found {
 		t.rows = separated(rest, separator, 1)
 		t.findHeader(o.Header)

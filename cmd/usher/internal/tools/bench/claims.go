@@ -28,6 +28,7 @@ type ClaimsCmd struct {
 	Hot      int           `json:"hot,omitempty" placeholder:"N" help:"Let all clients claim the same N seats, and winners release them at once. Default: each claim asks for a free seat."`
 	Duration time.Duration `json:"-" default:"10s" placeholder:"D" help:"How long to measure, up to 10m. It ends earlier if all seats are sold."`
 	NoHeat   bool          `json:"no_heat,omitempty" name:"no-heat" help:"Do not count contention for the heat map, to measure what counting costs."`
+	cli.CharsetFlag
 }
 
 // Help is the long description in the command's help.
@@ -107,7 +108,7 @@ func (c *ClaimsCmd) realChart(t *cli.Term) (venue *chart.Chart, err error) {
 	case c.Chart == "":
 		venue = Stadium(c.Seats &^ 1) // with an odd number, the last pair would leave an orphan
 	default:
-		venue, err = c.Chart.Chart(t)
+		venue, err = c.Chart.Chart(t, c.CharsetFlag)
 		if err != nil {
 			return nil, err
 		}

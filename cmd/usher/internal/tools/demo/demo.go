@@ -52,6 +52,7 @@ type Cmd struct {
 	Failover        bool          `help:"With --rush: kill the leader when a third of the seats is sold, and restart it at two thirds."`
 	NoWaitingRoom   bool          `help:"With --rush: let the whole crowd claim seats at once."`
 	JSON            bool          `name:"json" help:"Report at the end as one line of JSON on standard output. Everything else goes to standard error."`
+	cli.CharsetFlag
 }
 
 // Run shows the demo until ctx ends, its time is up, or the rush of --rush is sold out.

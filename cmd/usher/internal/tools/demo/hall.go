@@ -42,7 +42,7 @@ func (c *Cmd) halls(t *cli.Term) ([]*demoHall, error) {
 		stadium, err := sampleStadium()
 		return []*demoHall{stadium, sampleTheatre()}, err
 	}
-	own, err := c.Chart.Chart(t)
+	own, err := c.Chart.Chart(t, c.CharsetFlag)
 	if err != nil {
 		return nil, err
 	}
