@@ -32,6 +32,7 @@ test('a file is mapped, previewed and imported, and can be imported again', asyn
   await clerk.sees('This is not a table of orders.');
   async function map() {
     await choose(clerk, 'tilaukset.csv', Buffer.from(FILE, 'latin1'));
+    await clerk.fill({ Charset: 'Western European (Windows-1252)' });
     await clerk.sees('Say which column has the order number');
     await clerk.sees('Åsa Öberg · Päivi · Eero');
     await clerk.fill({ 'Read Tilaus as': 'Order number', 'Read Paikka as': 'Seat id', 'Read Nimi as': 'Name', 'Read Hinta as': 'Price of each ticket' });

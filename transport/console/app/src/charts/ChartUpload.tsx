@@ -6,6 +6,7 @@ import { call, saveAs, UsherError } from '../api/client';
 import { useLoad, useSettled } from '../api/load';
 import type { Api, Query } from '../api/types';
 import { Warnings } from '../events/Warnings';
+import { CharsetField, fileHeaders, needsCharset } from '../orders/CharsetField';
 import { pairsOf } from '../orders/ColumnMapping';
 import { chartPath, designPath } from '../shell/paths';
 import { plural, t } from '../text/t';
@@ -18,12 +19,12 @@ import { idFor, isChartId, ShortNameField } from './ShortName';
 
 const EXAMPLE = 'Section,Row,Seat,Category,Capacity\r\nStalls,A,1-14,Front,\r\nStalls,B,1-16,Front,\r\nStalls,C,1-18,Rear,\r\nBalcony,A,1-12,Rear,\r\nPit,,,Standing,50\r\n';
 
-async function put(chartId: string, file: File, { sheet, columns, choices }: Reading, query: Query<'PUT', '/v1/charts/{chart_id}'>, options: Partial<Attempt> & { signal?: AbortSignal }) {
+async function put(chartId: string, file: File, { charset, sheet, columns, choices }: Reading, query: Query<'PUT', '/v1/charts/{chart_id}'>, options: Partial<Attempt> & { signal?: AbortSignal }) {
   const body = new Uint8Array(await file.arrayBuffer());
-  return call('PUT', '/v1/charts/{chart_id}', { ...options, path: { chart_id: chartId }, query: { ...query, ...choices, sheet, column: pairsOf(columns) }, body, headers: { 'Content-Type': 'application/octet-stream' }, timeout: 120_000 });
+  return call('PUT', '/v1/charts/{chart_id}', { ...options, path: { chart_id: chartId }, query: { ...query, ...choices, sheet, column: pairsOf(columns) }, body, headers: fileHeaders(charset), timeout: 120_000 });
 }
 
-type Trial = { report?: Api['ChartReport'] } & Pick<Api['Problem'], 'problems' | 'read_as'>;
+type Trial = { report?: Api['ChartReport'] } & Pick<Api['Problem'], 'problems' | 'questions' | 'read_as'>;
 
 const formats = (): Record<Api['ChartReport']['format'], string> => ({
   csv: t('Read as a spreadsheet in CSV.'), tsv: t('Read as a spreadsheet in CSV.'), xlsx: t('Read as an Excel workbook.'), ods: t('Read as an OpenDocument workbook.'),
@@ -47,8 +48,8 @@ export function ChartUpload() {
       if (error instanceof UsherError && error.code === 'bad_chart') return error as Trial;
       throw error;
     });
-  }, [round, reading.sheet, [...reading.columns], reading.choices]);
-  const { report, problems } = trial.value ?? {};
+  }, [round, reading.charset, reading.sheet, [...reading.columns], reading.choices]);
+  const { report, problems, questions } = trial.value ?? {};
   const { chart: replaced, draft } = existing.value ?? {};
   const allowsDuplicates = reading.choices.allow_duplicate_seats ?? false;
   const hasDuplicates = allowsDuplicates || problems?.some(({ problem }) => problem.includes('allow_duplicate_seats'));
@@ -70,6 +71,7 @@ export function ChartUpload() {
           <div class="fields">
             <FileField label={t('File')} hint={report ? formats()[report.format] : t('A spreadsheet with a line for each row or seat, or a plan from seats.io, pretix or Usher.')} accept=".csv,.tsv,.txt,.xlsx,.ods,.json" onChange={choose} />
             <ShortNameField value={chartId} onChange={setTypedId} />
+            {needsCharset(reading.charset, questions) && <CharsetField value={reading.charset} onChange={(charset) => setReading({ ...NO_READING, charset })} />}
           </div>
           {replaced && (
             <Notice tone="warn">
@@ -77,7 +79,7 @@ export function ChartUpload() {
             </Notice>
           )}
           {draft?.edited && <Notice tone="warn">{t('That name has unpublished changes in the designer. They stay in its draft.')}</Notice>}
-          {file && <ReadingField key={round} readAs={(report ?? trial.value)?.read_as} rejected={Boolean(problems)} value={reading} onChange={setReading} />}
+          {file && <ReadingField key={`${round} ${reading.charset}`} readAs={(report ?? trial.value)?.read_as} rejected={Boolean(problems)} value={reading} onChange={setReading} />}
           {hasDuplicates && (
             <CheckField
               label={t('Allow duplicate seats')} hint={t('Seats with the same section, row and number are each sold.')} value={allowsDuplicates}

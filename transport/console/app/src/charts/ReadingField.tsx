@@ -6,13 +6,15 @@ import { SelectField } from '../ui';
 
 /** The user's overrides of how a spreadsheet is parsed. The server detects whatever is empty or missing. */
 export interface Reading {
+  /** Empty for UTF-8. */
+  charset: string;
   sheet: string;
   columns: Map<string, string>;
   /** By query parameter. */
   choices: Record<string, boolean>;
 }
 
-export const NO_READING: Reading = { sheet: '', columns: new Map(), choices: {} };
+export const NO_READING: Reading = { charset: '', sheet: '', columns: new Map(), choices: {} };
 
 const fields = (): [string, string][] => [
   ['section', t('Section')], ['row', t('Row')], ['number', t('Seat number')], ['category', t('Category')],

@@ -3,6 +3,7 @@ import { useRef } from 'preact/hooks';
 import { call, UsherError } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api, Result } from '../api/types';
+import { CharsetField, fileHeaders, needsCharset } from '../orders/CharsetField';
 import { ColumnMapping, pairsOf } from '../orders/ColumnMapping';
 import { FormatFields, type Format } from '../orders/ImportFormat';
 import { withLabels } from '../orders/importWords';
@@ -14,14 +15,15 @@ import { Warnings } from './Warnings';
 /** A file, with the user's choices of how to parse it. */
 export interface Chosen extends Format {
   file: File;
+  charset: string;
   column: Map<string, string>;
   sheet: string;
 }
 
-export const choose = (file: File): Chosen => ({ file, column: new Map(), sheet: '', currency: '', decimal: '', dates: '' });
+export const choose = (file: File): Chosen => ({ file, charset: '', column: new Map(), sheet: '', currency: '', decimal: '', dates: '' });
 
-export async function requestOf<Q extends object>({ file, column, ...said }: Chosen, query: Q) {
-  return { query: { ...said, column: pairsOf(column), ...query }, body: new Uint8Array(await file.arrayBuffer()), headers: { 'Content-Type': 'application/octet-stream' } };
+export async function requestOf<Q extends object>({ file, charset, column, ...said }: Chosen, query: Q) {
+  return { query: { ...said, column: pairsOf(column), ...query }, body: new Uint8Array(await file.arrayBuffer()), headers: fileHeaders(charset) };
 }
 
 type Preview = Partial<Result<'POST', '/v1/events/{event_id}/vouchers'>> & Pick<Api['Problem'], 'questions' | 'sheets'>;
@@ -61,6 +63,7 @@ export function VoucherFile({ load, value, onChange }: { load: ReturnType<typeof
   const examples = preview.slice(0, 3).map((voucher) => (voucher.amount || voucher.percent ? `${voucher.code} (${shareText(voucher)})` : voucher.code)).join(', ');
   return (
     <>
+      {needsCharset(value.charset, questions) && <CharsetField value={value.charset} onChange={(charset) => onChange({ ...choose(value.file), charset })} />}
       {columns.length > 0 && (
         <ColumnMapping
           columns={columns} fields={fields()} value={value.column} onChange={(column) => onChange({ ...value, column })}

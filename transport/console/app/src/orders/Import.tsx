@@ -6,6 +6,7 @@ import { eventPath } from '../shell/paths';
 import { formatMoney } from '../text/format';
 import { plural, t } from '../text/t';
 import { Button, Card, Confirm, FileField, LinkButton, Loading, Notice, Problem, useEdits } from '../ui';
+import { CharsetField, needsCharset } from './CharsetField';
 import { ColumnMapping } from './ColumnMapping';
 import { MAX_FILE, noAnswers, previewFile, queryOf, sendFile, totalOf, type Answers, type Preview } from './importing';
 import { ImportOptions, Questions } from './ImportOptions';
@@ -37,13 +38,14 @@ export function Import({ event }: { event?: Api['Event'] }) {
 
 function FileImport({ file, event }: { file: File; event: Api['Event'] | undefined }) {
   const [answers, setAnswers] = useState(noAnswers);
+  const [charset, setCharset] = useState('');
   const [confirming, setConfirming] = useState(false);
   const [result, setResult] = useState<Api['ImportedFile']>();
   useEdits(!result);
   // Read once, so that what is imported is what was previewed.
   const [bytes] = useState(() => file.arrayBuffer().then((buffer) => new Uint8Array(buffer)));
   const query = queryOf(answers, event);
-  const load = useLoad(async (signal) => previewFile(await bytes, query, signal), [query]);
+  const load = useLoad(async (signal) => previewFile(await bytes, charset, query, signal), [charset, query]);
   // The last preview stays while the next one loads, so that the fields keep the focus.
   const last = useRef<Preview>();
   const preview = (last.current = load.value ?? last.current);
@@ -60,11 +62,16 @@ function FileImport({ file, event }: { file: File; event: Api['Event'] | undefin
     );
   }
   const answer = (change: Partial<Answers>) => setAnswers({ ...answers, ...change });
+  function chooseCharset(chosen: string) {
+    setCharset(chosen);
+    setAnswers(noAnswers()); // they quote headers and cells as the previous charset has read them
+  }
   const aboutColumn = (key = '') => preview.columns.some(({ header }) => header === key);
   const ofColumns = preview.questions.filter(({ option, key }) => option === 'column' && aboutColumn(key));
   const { orders, tickets, amounts } = totalOf(preview, 'valid');
   return (
     <div class="orders-import">
+      {needsCharset(charset, preview.questions) && <div class="fields orders-charset"><CharsetField value={charset} onChange={chooseCharset} /></div>}
       {preview.columns.length > 0 && (
         <Card title={t('Columns')}>
           <ColumnMapping
@@ -83,7 +90,7 @@ function FileImport({ file, event }: { file: File; event: Api['Event'] | undefin
         </div>
       </Card>
       {confirming && (
-        <Confirm title={t('Import orders')} confirm={t('Import')} onClose={() => setConfirming(false)} onConfirm={async ({ reason }) => setResult(await sendFile(await bytes, query, { reason }))}>
+        <Confirm title={t('Import orders')} confirm={t('Import')} onClose={() => setConfirming(false)} onConfirm={async ({ reason }) => setResult(await sendFile(await bytes, charset, query, { reason }))}>
           <Notice>
             <p><strong>{plural('Imports {n} ticket', 'Imports {n} tickets', tickets)} {plural('in {n} order.', 'in {n} orders.', orders)}</strong> {amounts.length > 0 && t('They were sold for {amount}.', { amount: amounts.map(formatMoney).join(' + ') })}</p>
             <p>{t('Nobody is charged. The other system’s barcodes do not admit, so the buyers need new tickets.')}</p>

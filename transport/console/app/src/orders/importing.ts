@@ -1,6 +1,7 @@
 // The calls of an import. The server reads the file: the browser only passes its bytes on.
 import { call, UsherError } from '../api/client';
 import type { Api } from '../api/types';
+import { fileHeaders } from './CharsetField';
 import { pairsOf } from './ColumnMapping';
 
 /** What the person has said about a file. The names are those of the route's parameters. */
@@ -30,8 +31,8 @@ export function queryOf({ column, status, product, performance, ...rest }: Answe
 
 type Query = ReturnType<typeof queryOf> & { dry_run?: boolean };
 
-export function sendFile(bytes: Uint8Array, query: Query, options: { signal?: AbortSignal; reason?: string }): Promise<Api['ImportedFile']> {
-  return call('POST', '/v1/bookings/import-file', { query, body: bytes, headers: { 'Content-Type': 'application/octet-stream' }, timeout: TIMEOUT, ...options });
+export function sendFile(bytes: Uint8Array, charset: string, query: Query, options: { signal?: AbortSignal; reason?: string }): Promise<Api['ImportedFile']> {
+  return call('POST', '/v1/bookings/import-file', { query, body: bytes, headers: fileHeaders(charset), timeout: TIMEOUT, ...options });
 }
 
 export type Question = NonNullable<Api['Problem']['questions']>[number];
@@ -39,9 +40,9 @@ export type Question = NonNullable<Api['Problem']['questions']>[number];
 /** How a file is read. It has orders only if it has no questions. */
 export type Preview = Api['ImportedFile'] & { questions: Question[] };
 
-export async function previewFile(bytes: Uint8Array, query: Query, signal: AbortSignal): Promise<Preview> {
+export async function previewFile(bytes: Uint8Array, charset: string, query: Query, signal: AbortSignal): Promise<Preview> {
   try {
-    return { ...await sendFile(bytes, { ...query, dry_run: true }, { signal }), questions: [] };
+    return { ...await sendFile(bytes, charset, { ...query, dry_run: true }, { signal }), questions: [] };
   } catch (error) {
     if (!(error instanceof UsherError && error.questions)) throw error;
     const { questions, columns = [], sheet, sheets } = error as Partial<Api['Problem']> & { questions: Question[] };
