@@ -325,7 +325,7 @@ func (v *CodedVoucher) Check(currency string) error {
 
 func (v *CodedVoucher) checkCode(field string) error {
 	if Code(v.Code) != v.Code || !isName(v.Code, boxoffice.MaxVoucher) {
-		return bad(field, "a code must have 1–%d bytes, no lower-case letters, and no leading or trailing spaces", boxoffice.MaxVoucher)
+		return bad(field, "a code must have 1–%d bytes, no lower-case letters or control characters, and no leading or trailing spaces", boxoffice.MaxVoucher)
 	}
 	return nil
 }

@@ -164,7 +164,7 @@ func readLine[T any](s *spreadsheet.Sheet, row spreadsheet.Row, read Line[T]) (i
 func parseCount(name, cell string, limit int) (int, error) {
 	n, ok := spreadsheet.Count(cell, limit)
 	if !ok && cell != "" {
-		return 0, fmt.Errorf("%s is %s, and must be a number from 1 to %d, or empty for no limit", name, spreadsheet.Quote(cell), limit)
+		return 0, fmt.Errorf("%s is %s, and must be a whole number from 1 to %d without separators, or empty for no limit", name, spreadsheet.Quote(cell), limit)
 	}
 	return n, nil
 }

@@ -47,7 +47,9 @@ func TestListsAsPeopleSaveThem(t *testing.T) {
 func TestListsThatCannotBe(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		"":                                `has no column "code"`,
+		"":                                "file: is empty",
+		"\ufeff\r\n":                      "file: is empty",
+		"code,seats\nabcd,1.000":          "without separators",
 		"abcd\nefgh\n":                    `has no column "code"`,
 		"code,seats\n":                    "has no codes",
 		"code,limit\nabcd,2":              `line 2: column "limit" has "2"`,

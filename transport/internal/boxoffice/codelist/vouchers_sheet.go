@@ -204,7 +204,8 @@ func (r *voucherReader) discount(row spreadsheet.Row, v *engine.Voucher) (err er
 }
 
 func parsePercent(text string) (pricing.Percent, error) {
-	number, hasPercentSign := strings.CutSuffix(strings.Replace(text, ",", ".", 1), "%")
+	plain, _ := spreadsheet.PlainNumber(strings.Replace(text, ",", ".", 1))
+	number, hasPercentSign := strings.CutSuffix(plain, "%")
 	p, err := pricing.ParsePercent(strings.TrimSpace(number))
 	if err != nil {
 		return 0, fmt.Errorf("percent: %w", err)

@@ -42,3 +42,12 @@ func TestNothingIsGuessed(t *testing.T) {
 		}
 	}
 }
+
+func TestPercentHasTheNotationsOfAmounts(t *testing.T) {
+	t.Parallel()
+	for _, cell := range []string{"12.5", "12,5 %", "1.25E+01", "1,25E+01", "１２．５％", "١٢٫٥"} {
+		if got, err := parsePercent(cell); err != nil || got != 12_50 {
+			t.Errorf("%s: %v, %v", cell, got, err)
+		}
+	}
+}

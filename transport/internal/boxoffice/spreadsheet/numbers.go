@@ -32,12 +32,8 @@ type amountText struct {
 
 // splitAmount splits an amount such as "1.234,50 €".
 func splitAmount(text string) (amount amountText, ok bool) {
-	amount = amountText{text: text, exact: strings.Contains(text, "٫")}                                  // the Arabic decimal separator is never ambiguous
-	if n, err := strconv.ParseFloat(text, 64); err == nil && n >= 0 && strings.ContainsAny(text, "Ee") { // a cell in scientific notation
-		text = strconv.FormatFloat(n, 'f', -1, 64)
-		amount.exact = true
-	}
-	text = strings.TrimSpace(strings.Map(latin, norm.NFKC.String(text)))
+	amount = amountText{text: text}
+	text, amount.exact = PlainNumber(text)
 
 	// Turn ".50" into "0.50".
 	if i := strings.IndexAny(text, "0123456789"); i > 0 && text[i-1] == '.' {
@@ -51,6 +47,16 @@ func splitAmount(text string) (amount amountText, ok bool) {
 	amount.number = groups[2]
 	amount.after = groups[3]
 	return amount, true
+}
+
+// PlainNumber rewrites scientific notation, and the digits and separators of other scripts, in ASCII digits. exact reports whether a
+// point in the result is certainly a decimal point.
+func PlainNumber(cell string) (text string, exact bool) {
+	if n, err := strconv.ParseFloat(cell, 64); err == nil && n >= 0 && strings.ContainsAny(cell, "Ee") {
+		return strconv.FormatFloat(n, 'f', -1, 64), true
+	}
+	text = strings.TrimSpace(strings.Map(latin, norm.NFKC.String(cell)))
+	return text, strings.Contains(cell, "٫") // the Arabic decimal separator is never ambiguous
 }
 
 // latin maps the digits and separators of other scripts, and drops marks of direction.

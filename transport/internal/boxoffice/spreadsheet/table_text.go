@@ -24,6 +24,9 @@ var longRow = fmt.Sprintf("the row has more than %d KiB or %d separators: if a q
 
 // readText reads a table of lines with separators. Quotes are as in RFC 4180. Lines may end in LF, CR LF or CR.
 func readText(ctx context.Context, text []byte, o tableOptions) (*Table, error) {
+	if len(bytes.TrimSpace(text)) == 0 {
+		return nil, fileError("file", "is empty")
+	}
 	if !bytes.ContainsRune(text, '\n') {
 		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
 	}
