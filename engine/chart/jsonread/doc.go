@@ -2,6 +2,6 @@
 // location.
 //
 // encoding/json stops at the first wrong type, accepts a key twice or in another letter case, and cannot say which of 90,000 seats is wrong. A Reader
-// reads text that encoding/json has found well formed. It fills structs from tables of fields, notes what does not fit, and continues, up to its limits. It reads the text
-// once and allocates only what the structs keep.
+// fills structs from tables of fields, notes what does not fit, and continues, up to its limits. It allocates only what the structs
+// keep. The syntax is left to jsontext, through a Decoder, which also reads payment options.
 package jsonread

@@ -3,11 +3,9 @@ package jsonread
 import (
 	"fmt"
 	"slices"
-)
 
-// This file reads JSON objects and lists. New has already checked the syntax, so only the structure can be wrong. r.next returns the
-// next byte that is not white space, without consuming it. r.Note records a problem at the current path, which push and pop
-// maintain. r.Skip steps past the next value without reading it.
+	"github.com/go-json-experiment/json/jsontext"
+)
 
 // Field describes one field of an object that fills a T: its name, whether it is required, and how to read its value.
 type Field[T any] struct {
@@ -36,9 +34,8 @@ func Object[T any](r *Reader, fields []Field[T], into *T) {
 	// Read the members. Bit i stands for fields[i].
 	var seen uint32    // the key has occurred
 	var present uint32 // it had a value other than null
-	for r.more('}') {
-		key := r.borrowed() // reads a string without copying it
-		r.colon()
+	for r.more() {
+		key := Unquote(r.in.Value())
 		i := find(fields, key)
 		if i < 0 && r.lenient {
 			r.Skip()
@@ -52,7 +49,7 @@ func Object[T any](r *Reader, fields []Field[T], into *T) {
 		case seen&(1<<i) != 0:
 			r.Note("is given twice")
 			r.Skip()
-		case r.next() == 'n': // null counts as absent
+		case r.in.Peek() == 'n': // null counts as absent
 			seen |= 1 << i
 			r.Skip()
 		default:
@@ -86,7 +83,7 @@ func List[T any](r *Reader, readElement func(*Reader, *T)) []T {
 		return nil
 	}
 	var list []T
-	for i := 0; r.more(']'); i++ {
+	for i := 0; r.more(); i++ {
 		r.elements++
 		if r.elements > MaxElements {
 			r.Stop(fmt.Sprintf("has more elements than a chart can have: %d in all lists", MaxElements))
@@ -124,34 +121,13 @@ func (r *Reader) missing(name string, null bool) {
 }
 
 // opens steps into an object or list. If the next value is anything else, it notes and skips the value and returns false.
-func (r *Reader) opens(bracket byte, want string) bool {
-	if r.next() != bracket {
+func (r *Reader) opens(bracket jsontext.Kind, want string) bool {
+	if r.in.Peek() != bracket {
 		r.wrong(want)
 		return false
 	}
-	r.at++
+	r.in.Step()
 	return true
 }
 
-// more reports whether another member follows. It steps past the comma before that member, or past the closing bracket.
-func (r *Reader) more(closing byte) bool {
-	if r.stopped {
-		return false
-	}
-	c := r.next()
-	if c == ',' {
-		r.at++
-		c = r.next()
-	}
-	if c == closing {
-		r.at++
-		return false
-	}
-	return true
-}
-
-// colon steps past the colon after a key.
-func (r *Reader) colon() {
-	r.next()
-	r.at++
-}
+func (r *Reader) more() bool { return !r.stopped && r.in.More() }

@@ -1,13 +1,10 @@
 package jsonread
 
 import (
-	"bytes"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"strconv"
 	"strings"
-	"unicode/utf8"
+	"unsafe"
 )
 
 // Limits on what one document can make its reader hold. Without them, a body of 32 MiB could become gigabytes of empty objects or of problems.
@@ -24,8 +21,7 @@ type Problem struct{ Where, Problem string }
 // Reader reads one chart document, value by value. It does not fail at the first error, but notes each problem with its path and goes
 // on. It is not safe for concurrent use.
 type Reader struct {
-	data     []byte
-	at       int               // the offset of the next byte to read
+	in       *Decoder
 	path     []step            // leads to the value being read
 	elements int               // how many elements of lists have been read, for MaxElements
 	problems []Problem         // noted so far
@@ -49,10 +45,19 @@ const notInList = -1
 // New returns a Reader at the start of data, which must not change while it is read. It returns a Problem instead if data is not exactly one
 // well-formed JSON value in UTF-8. A lenient Reader skips unknown fields and accepts numbers in quotes; a strict one notes both.
 func New(data []byte, lenient bool) (*Reader, *Problem) {
-	if p := wellFormed(data); p != nil {
-		return nil, p
+	text := unsafe.String(unsafe.SliceData(data), len(data)) // megabytes that need no copy, since the Reader clones what it returns
+	in := new(Decoder)
+	in.Reset(text)
+	in.Value()
+	if bad := in.End(); bad != nil {
+		where := lineAndColumn(text, bad.Offset)
+		if bad.Syntax == "" {
+			return nil, &Problem{where, "is not valid UTF-8"}
+		}
+		return nil, &Problem{where, "is not valid JSON: " + bad.Syntax + remedy(bad.Syntax)}
 	}
-	return &Reader{data: data, lenient: lenient}, nil
+	in.Reset(text)
+	return &Reader{in: in, lenient: lenient}, nil
 }
 
 // Problems returns the errors noted so far, in document order.
@@ -122,6 +127,7 @@ func (r *Reader) Where() string {
 // counters of Count keep what read has added.
 func (r *Reader) Aside(read func()) []Problem {
 	was := *r
+	r.in = r.in.lookAhead()
 	r.problems = nil
 	read()
 	noted := r.problems
@@ -144,49 +150,24 @@ func (r *Reader) Keys() (keys []string) {
 
 // eachKey calls visit with each key of the next value until visit returns false. It does not move the Reader.
 func (r *Reader) eachKey(visit func(key string) bool) {
-	was := *r
-	defer func() { *r = was }()
-	if r.next() != '{' { // next peeks at the first byte of the value
+	if r.in.Peek() != '{' {
 		return
 	}
-	r.at++ // past the opening brace
-
-	// r.more steps to the object's next member, and returns false at the closing brace.
-	for r.more('}') {
-		key := r.quoted()
-		if !visit(key) {
-			return
-		}
-		r.colon()
-		r.Skip() // the member's value
+	ahead := r.in.lookAhead()
+	ahead.Step()
+	for ahead.More() && visit(strings.Clone(Unquote(ahead.Value()))) {
+		ahead.Value()
 	}
 }
 
-// wellFormed returns nil if data is valid JSON in UTF-8, and otherwise the first error with its line and column.
-func wellFormed(data []byte) *Problem {
-	if !utf8.Valid(data) {
-		return &Problem{lineAndColumn(data, firstBadRune(data)), "is not valid UTF-8"}
-	}
-	if json.Valid(data) {
-		return nil
-	}
-	var all json.RawMessage
-	err := json.Unmarshal(data, &all)
-	where := len(data)
-	if syntax := (*json.SyntaxError)(nil); errors.As(err, &syntax) {
-		where = int(syntax.Offset) - 1
-	}
-	return &Problem{lineAndColumn(data, where), fmt.Sprintf("is not valid JSON: %v%s", err, remedy(err.Error()))}
-}
-
-// remedy returns advice for common errors in hand-written JSON, chosen by the text of encoding/json's error.
+// remedy returns advice for common errors in hand-written JSON, chosen by the text of jsontext's error.
 func remedy(err string) string {
 	switch {
-	case strings.Contains(err, "'}' looking for beginning of object key"), strings.Contains(err, "']' looking for beginning of value"):
+	case strings.Contains(err, "'}' at start of string"), strings.Contains(err, "']' at start of value"):
 		return ": remove the comma before it"
-	case strings.Contains(err, "after object key:value pair"), strings.Contains(err, "after array element"):
+	case strings.Contains(err, "after object value"), strings.Contains(err, "after array element"):
 		return ": is a comma missing before it?"
-	case strings.Contains(err, `'\'' looking for`):
+	case strings.Contains(err, `'\'' at start of`):
 		return ": put text in double quotes"
 	case strings.Contains(err, "unexpected end"):
 		return ": the file is truncated, or a closing bracket is missing"
@@ -194,21 +175,10 @@ func remedy(err string) string {
 	return ""
 }
 
-func firstBadRune(data []byte) int {
-	for i := 0; i < len(data); {
-		r, size := utf8.DecodeRune(data[i:])
-		if r == utf8.RuneError && size == 1 {
-			return i
-		}
-		i += size
-	}
-	return len(data)
-}
-
 // lineAndColumn returns the position of a byte. Lines and columns count from 1, columns in bytes.
-func lineAndColumn(data []byte, offset int) string {
-	offset = max(0, min(offset, len(data)))
-	line := 1 + bytes.Count(data[:offset], []byte("\n"))
-	column := offset - bytes.LastIndexByte(data[:offset], '\n')
+func lineAndColumn(text string, offset int) string {
+	before := text[:max(0, offset)]
+	line := 1 + strings.Count(before, "\n")
+	column := len(before) - strings.LastIndexByte(before, '\n')
 	return fmt.Sprintf("line %d, column %d", line, column)
 }

@@ -3,17 +3,14 @@ package jsonread
 import (
 	"strconv"
 	"strings"
-
-	"github.com/usherhq/usher/engine/chart/jsonread/scan"
 )
 
-// This file reads single values: strings, numbers and booleans. A value of the wrong type is noted as a problem and skipped, and the
-// method returns a zero value, so that reading can continue. r.data is the document, which is known to be well-formed JSON, and r.at is
-// the offset of the next byte to read. r.next skips white space and returns that byte without consuming it.
+// Skip steps past the next value, whatever its type.
+func (r *Reader) Skip() { r.in.Value() }
 
-// Text reads a string.
+// Text reads a string. Like the other methods that read a value, it notes and skips one of the wrong type, and returns a zero value.
 func (r *Reader) Text() string {
-	if r.next() != '"' {
+	if r.in.Peek() != '"' {
 		r.wrong("a string")
 		return ""
 	}
@@ -23,21 +20,13 @@ func (r *Reader) Text() string {
 // Shared reads a string that often repeats the previous one, such as the category of neighbouring seats. Equal values in succession
 // share their memory.
 func (r *Reader) Shared() string {
-	if r.next() != '"' {
+	if r.in.Peek() != '"' {
 		r.wrong("a string")
 		return ""
 	}
-
-	// Compare the document's bytes with the previous string. A backslash in the document starts an escape, so if the previous string
-	// contains a backslash, equal bytes do not mean equal text.
-	start := r.at + 1 // after the opening quote
-	end := start + len(r.lastText)
-	sameBytes := end < len(r.data) && r.data[end] == '"' && string(r.data[start:end]) == r.lastText
-	if sameBytes && !strings.Contains(r.lastText, `\`) {
-		r.at = end + 1
-		return r.lastText
+	if text := Unquote(r.in.Value()); text != r.lastText {
+		r.lastText = strings.Clone(text)
 	}
-	r.lastText = r.quoted()
 	return r.lastText
 }
 
@@ -59,7 +48,7 @@ func (r *Reader) Texts() []string { return r.texts }
 
 // Label reads a string, or a number as it is written. Equal strings in succession share their memory.
 func (r *Reader) Label() string {
-	if r.next() == '"' {
+	if r.in.Peek() == '"' {
 		return r.Shared()
 	}
 	return r.Name()
@@ -67,25 +56,22 @@ func (r *Reader) Label() string {
 
 // Name reads a string, or a number as it is written. People who number seats, rows and blocks often leave out the quotes.
 func (r *Reader) Name() string {
-	if r.next() == '"' {
+	if r.in.Peek() == '"' {
 		return r.quoted()
 	}
 	literal, _ := r.literal("a string or a number")
-	return literal
+	return strings.Clone(literal)
 }
 
 // Bool reads true or false.
 func (r *Reader) Bool() bool {
-	switch r.next() {
-	case 't':
-		r.at += len("true")
-		return true
-	case 'f':
-		r.at += len("false")
+	kind := r.in.Peek()
+	if kind != 't' && kind != 'f' {
+		r.wrong("true or false")
 		return false
 	}
-	r.wrong("true or false")
-	return false
+	r.Skip()
+	return kind == 't'
 }
 
 // Number reads a number. It returns nil if there is none, or if it does not fit in a float64.
@@ -118,24 +104,22 @@ func (r *Reader) Whole() int {
 
 // literal returns a number as it is written. A lenient Reader also accepts a number in quotes, and drops the ".0" that
 // some applications append to whole numbers. For any other value, literal notes that it must be want, and returns false.
+// The result shares the document's memory.
 func (r *Reader) literal(want string) (string, bool) {
-	c := r.next()
-	if r.lenient && c == '"' {
-		before := r.at
-		text := strings.TrimSpace(r.quoted())
-		if _, err := strconv.ParseFloat(text, 64); err == nil {
-			return strings.TrimSuffix(text, ".0"), true
-		}
-		r.at = before // the string is not a number, so go back and report it below
-	}
-	isDigit := '0' <= c && c <= '9'
-	if c != '-' && !isDigit {
+	kind := r.in.Peek()
+	inQuotes := r.lenient && kind == '"'
+	if kind != '0' && !inQuotes {
 		r.wrong(want)
 		return "", false
 	}
-	start := r.at
-	r.Skip()
-	literal := string(r.data[start:r.at])
+	literal := r.in.Value()
+	if inQuotes {
+		literal = strings.TrimSpace(Unquote(literal))
+		if _, err := strconv.ParseFloat(literal, 64); err != nil {
+			r.Note("must be " + want + ", not a string")
+			return "", false
+		}
+	}
 	if r.lenient {
 		literal = strings.TrimSuffix(literal, ".0")
 	}
@@ -143,19 +127,11 @@ func (r *Reader) literal(want string) (string, bool) {
 }
 
 // quoted reads the next string and resolves its escapes.
-func (r *Reader) quoted() string { return strings.Clone(r.borrowed()) }
-
-// borrowed reads the next string without copying it. The result may share the document's memory, and must not be kept.
-func (r *Reader) borrowed() string {
-	r.next()
-	start := r.at
-	r.at = scan.String(r.text(), start)
-	return scan.Unquote(r.text()[start:r.at])
-}
+func (r *Reader) quoted() string { return strings.Clone(Unquote(r.in.Value())) }
 
 // wrong notes that the next value does not have the wanted type, and skips it.
 func (r *Reader) wrong(want string) {
-	r.Note("must be " + want + ", not " + Kind(r.next()))
+	r.Note("must be " + want + ", not " + Kind(byte(r.in.Peek())))
 	r.Skip()
 }
 

@@ -13,8 +13,8 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart/jsonread"
-	"github.com/usherhq/usher/engine/chart/jsonread/scan"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/request/scan"
 )
 
 // This file is a strict and fast reader of JSON request bodies. ReadObject splits an object into its members without decoding their
@@ -160,13 +160,13 @@ func (f *Fields) split(text string, at int) int {
 		if end == scan.Malformed {
 			// If the value can be scanned with a higher limit on depth, its only fault is its nesting.
 			if scan.Value(text, valueStart, scan.MaxDepth) != scan.Malformed {
-				f.Refuse(scan.Unquote(text[at:nameEnd]), fmt.Sprintf("is nested too deeply: a body may have %d levels", MaxDepth))
+				f.Refuse(jsonread.Unquote(text[at:nameEnd]), fmt.Sprintf("is nested too deeply: a body may have %d levels", MaxDepth))
 			}
 			return scan.Malformed
 		}
 
 		// Record the member. Duplicates are found here while the object is small, and otherwise after the loop.
-		name := scan.Unquote(text[at:nameEnd])
+		name := jsonread.Unquote(text[at:nameEnd])
 		if len(f.members) < fewMembers && f.Has(name) {
 			f.Refuse(name, "is given twice")
 		}
@@ -335,7 +335,7 @@ func (f *Fields) string(name string, index int, raw string, allowEmpty bool) str
 	case raw == `""` && !allowEmpty:
 		f.Refuse(name, "must not be empty")
 	default:
-		return f.keep(scan.Unquote(raw))
+		return f.keep(jsonread.Unquote(raw))
 	}
 	return ""
 }

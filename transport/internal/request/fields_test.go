@@ -7,8 +7,8 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/usherhq/usher/engine/chart/jsonread/scan"
 	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/request/scan"
 )
 
 // FuzzBody compares the decoder with encoding/json. What the decoder accepts is an object that encoding/json reads the
@@ -21,6 +21,7 @@ func FuzzBody(f *testing.F) {
 		`{"event_id":"e","seat_ids":[],"Holder_id":"h","ttl_seconds":1e2}`,
 		`{"best":{"quantity":2,"near":{"x":1,"y":-2.5}},"areas":[{"area_id":"pit","quantity":2}]}`,
 		`{"holder_id":"h","items":[{"event_id":"e","seat_ids":["a"],"expected":[{"seat_id":"a","version":3}],"if_version":9}]}`,
+		`{"event_id":"\ud800\u0041\ud83d\ude00\ud800","seat_ids":["\udc00"],"holder_id":"h"}`,
 		`{"a":{"b":[{"c":"\ud800\""}]},"holder_id":"x"}`,
 	} {
 		f.Add([]byte(body))

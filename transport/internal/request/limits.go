@@ -3,7 +3,7 @@ package request
 import (
 	"fmt"
 
-	"github.com/usherhq/usher/engine/chart/jsonread/scan"
+	"github.com/usherhq/usher/transport/internal/request/scan"
 )
 
 // This file bounds the work and memory that a JSON request body can cost. A Fields is one object of the body, whose members are

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine/chart/jsonread"
-	"github.com/usherhq/usher/engine/chart/jsonread/scan"
+	"github.com/usherhq/usher/transport/internal/request/scan"
 )
 
 // This file holds the getters of Fields for lists, flags, numbers and untyped values. A Fields is a JSON object whose fields are
@@ -190,7 +190,7 @@ func (f *Fields) Scalar(name string) any {
 	case 0, 'n': // absent, or null
 		return nil
 	case '"':
-		return f.keep(scan.Unquote(raw))
+		return f.keep(jsonread.Unquote(raw))
 	case 't', 'f':
 		return raw[0] == 't'
 	case '{', '[':

@@ -8,45 +8,32 @@ import (
 	"fmt"
 	"strconv"
 
-	"github.com/usherhq/usher/engine/chart/jsonread/scan"
+	"github.com/usherhq/usher/engine/chart/jsonread"
 )
-
-var errSyntax = errors.New("not valid JSON")
 
 // Members splits a JSON object into its members. Decoding into a struct would accept duplicate
 // fields, and names in another case.
 func Members(raw json.RawMessage) (map[string]json.RawMessage, error) {
-	// Each function of package scan takes an offset in text, and returns a later one. After a syntax error it returns
-	// scan.Malformed, which the following calls hand on, so that one check is enough.
-	text := string(raw)
-	at := scan.Space(text, 0)
-	if scan.ByteAt(text, at) != '{' {
+	var in jsonread.Decoder
+	in.Reset(string(raw))
+	if in.Peek() != '{' {
 		return nil, errors.New("not a JSON object")
 	}
+	in.Value()
+	if in.End() != nil {
+		return nil, errors.New("not valid JSON")
+	}
 	members := map[string]json.RawMessage{}
-	at, more := scan.First(text, at, '}')
-	for more {
-		nameEnd := scan.String(text, at)
-		value := scan.Colon(text, nameEnd)
-		end := scan.Value(text, value, scan.MaxDepth)
-		if end == scan.Malformed {
-			return nil, errSyntax
-		}
-		name := scan.Unquote(text[at:nameEnd])
+	in.Reset(string(raw))
+	for in.Step(); in.More(); {
+		name := jsonread.Unquote(in.Value())
 		if name == "" { // callers could not say which field they reject
 			return nil, errors.New("a field has an empty name")
 		}
 		if _, twice := members[name]; twice {
 			return nil, fmt.Errorf("%s is given twice", name)
 		}
-		members[name] = json.RawMessage(text[value:end])
-		at, more = scan.Next(text, end, '}')
-	}
-	if at == scan.Malformed {
-		return nil, errSyntax
-	}
-	if scan.Space(text, at) != len(text) {
-		return nil, errors.New("there is more text after the object")
+		members[name] = json.RawMessage(in.Value())
 	}
 	return members, nil
 }

@@ -1,6 +1,6 @@
-// Package scan is plumbing, not for applications: it is Usher's JSON tokenizer, for charts, request bodies and payment
-// options. It steps through a text and checks its syntax, several times faster than encoding/json, and does not allocate. It
-// does not check UTF-8.
+// Package scan is the JSON tokenizer for request bodies. It steps through a text and checks its syntax, and does not allocate. It
+// does not check UTF-8. Charts are read with jsontext, but here that doubles the time to read a claim, which makes claims in batches
+// and over websockets about a tenth more costly.
 //
 // Most functions take a position and return the position after what they have skipped, or Malformed. They accept Malformed as
 // a position, so a sequence of calls needs only one check. FuzzSyntax in transport/internal/request compares them with
@@ -8,7 +8,6 @@
 package scan
 
 import (
-	"encoding/json"
 	"math/bits"
 	"strings"
 )
@@ -214,14 +213,4 @@ func skipDigits(text string, at int) int {
 		return Malformed
 	}
 	return end
-}
-
-// Unquote returns the text of a string that String has accepted. Without escapes it shares the memory of literal.
-func Unquote(literal string) string {
-	if body := literal[1 : len(literal)-1]; strings.IndexByte(body, '\\') < 0 {
-		return body
-	}
-	var s string
-	_ = json.Unmarshal([]byte(literal), &s) // cannot fail: literal is well formed
-	return s
 }

@@ -1,0 +1,117 @@
+package jsonread
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"unicode/utf8"
+	"unsafe"
+
+	"github.com/go-json-experiment/json/jsontext"
+)
+
+// Decoder is a jsontext.Decoder over a string. The values that it returns are substrings, so reading allocates nothing. It keeps
+// the first syntax error for End; after that, objects and lists seem empty and values are "".
+//
+// It accepts a name twice, because callers report that with its path.
+type Decoder struct {
+	tokens jsontext.Decoder
+	source bytes.Buffer
+	text   string
+	err    error
+	ahead  *Decoder // reused by lookAhead
+}
+
+// Reset starts to read text.
+func (d *Decoder) Reset(text string) {
+	d.text = text
+	d.err = nil
+
+	// jsontext reads a bytes.Buffer in place, and does not write to it. Its check of UTF-8 would also refuse the escape of half a
+	// surrogate pair, which JavaScript writes for a truncated string, so End checks UTF-8 instead.
+	d.source = *bytes.NewBuffer(unsafe.Slice(unsafe.StringData(text), len(text)))
+	d.tokens.Reset(&d.source, jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+}
+
+// Peek returns the kind of the next token.
+func (d *Decoder) Peek() jsontext.Kind { return d.tokens.PeekKind() }
+
+// Step reads one token, such as the bracket that opens an object or a list.
+func (d *Decoder) Step() {
+	if d.err == nil {
+		_, d.err = d.tokens.ReadToken()
+	}
+}
+
+// More reports whether the open object or list goes on. If not, it reads the closing bracket.
+func (d *Decoder) More() bool {
+	if kind := d.Peek(); kind == '}' || kind == ']' {
+		d.Step()
+		return false
+	}
+	return d.err == nil
+}
+
+// Value reads a value or a member's name, and returns its JSON text. It recurses, for up to 10,000 levels.
+func (d *Decoder) Value() string {
+	if d.err != nil {
+		return ""
+	}
+	var value jsontext.Value
+	value, d.err = d.tokens.ReadValue()
+	return unsafe.String(unsafe.SliceData(value), len(value))
+}
+
+// lookAhead returns a Decoder for the next value, which does not move d. It is valid until the next call.
+func (d *Decoder) lookAhead() *Decoder {
+	if d.ahead == nil {
+		d.ahead = new(Decoder)
+	}
+	d.ahead.Reset(strings.TrimLeft(d.text[d.tokens.InputOffset():], ",: \t\r\n"))
+	return d.ahead
+}
+
+// Malformed says where a text stops being JSON in UTF-8.
+type Malformed struct {
+	Offset int    // of the wrong byte, from 0; of the last byte if the text is truncated
+	Syntax string // what is wrong with the JSON; "" if the byte is not UTF-8
+}
+
+// End returns nil if the text was one well-formed value in UTF-8. Call it once that value has been read.
+func (d *Decoder) End() *Malformed {
+	if !utf8.ValidString(d.text) {
+		return &Malformed{Offset: firstBadRune(d.text)}
+	}
+	if d.err == nil {
+		rest := strings.TrimLeft(d.text[d.tokens.InputOffset():], " \t\r\n")
+		if rest == "" {
+			return nil
+		}
+		first, _ := utf8.DecodeRuneInString(rest)
+		return &Malformed{len(d.text) - len(rest), fmt.Sprintf("invalid character %q after top-level value", first)}
+	}
+	if syntax, ok := errors.AsType[*jsontext.SyntacticError](d.err); ok && syntax.Err != io.ErrUnexpectedEOF {
+		return &Malformed{int(syntax.ByteOffset), syntax.Err.Error()}
+	}
+	return &Malformed{len(d.text) - 1, "unexpected end of JSON input"}
+}
+
+func firstBadRune(text string) int {
+	for i, r := range text {
+		if r == utf8.RuneError && !strings.HasPrefix(text[i:], "\ufffd") {
+			return i
+		}
+	}
+	return len(text)
+}
+
+// Unquote returns the text of a well-formed JSON string. Without escapes, it shares the memory of literal.
+func Unquote(literal string) string {
+	if len(literal) >= 2 && strings.IndexByte(literal, '\\') < 0 {
+		return literal[1 : len(literal)-1]
+	}
+	text, _ := jsontext.AppendUnquote(nil, literal) // half a surrogate pair becomes U+FFFD
+	return string(text)
+}
