@@ -5,13 +5,12 @@ import (
 	"strings"
 
 	"github.com/dustin/go-humanize"
-	"github.com/mattn/go-runewidth"
+	"github.com/jedib0t/go-pretty/v6/text"
 )
 
 const (
 	pageWidth    = 100 // the width of most terminals, in characters
 	maxNameWidth = 40  // a longer name is truncated
-	columnGap    = "  "
 	blockGap     = "     "
 	fewLines     = 12 // a longer grid is split into blocks
 )
@@ -29,7 +28,7 @@ func NewGrid(head ...string) *Grid { return &Grid{head: head} }
 
 // Add appends a row, with a number for each column. The name may be untrusted text.
 func (g *Grid) Add(name string, numbers ...int) {
-	g.Names = append(g.Names, runewidth.Truncate(OnScreen(name), maxNameWidth, "…"))
+	g.Names = append(g.Names, text.Snip(OnScreen(name), maxNameWidth, "…"))
 	g.cells = append(g.cells, numbers)
 }
 
@@ -55,32 +54,13 @@ func (g *Grid) Lines() []string {
 	return inBlocks(Align(rows))
 }
 
-// Align pads cells to the width of their column and joins them. Names are aligned left, numbers right.
-func Align(rows [][]string) []string {
-	widths := make([]int, len(rows[0]))
-	for _, row := range rows {
-		for i, cell := range row {
-			widths[i] = max(widths[i], runewidth.StringWidth(cell))
-		}
-	}
-	out := make([]string, len(rows))
-	for k, row := range rows {
-		padded := []string{runewidth.FillRight(row[0], widths[0])}
-		for i, cell := range row[1:] {
-			padded = append(padded, runewidth.FillLeft(cell, widths[i+1]))
-		}
-		out[k] = strings.Join(padded, columnGap)
-	}
-	return out
-}
-
 // inBlocks arranges lines of equal width in as many blocks as fit side by side. The first line is the head of each block.
 func inBlocks(lines []string) []string {
 	head, rest := lines[0], lines[1:]
 	blocks := 1
 	if len(rest) > fewLines {
 		// There is one gap fewer than there are blocks, so add a gap to the page before dividing.
-		blocks = max(1, (pageWidth+len(blockGap))/(runewidth.StringWidth(head)+len(blockGap)))
+		blocks = max(1, (pageWidth+len(blockGap))/(text.StringWidth(head)+len(blockGap)))
 	}
 
 	// Fill the blocks from left to right, each with the head and up to height lines.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/mattn/go-runewidth"
+	"github.com/jedib0t/go-pretty/v6/text"
 )
 
 // A stadium's sections fit on a screen, in any script, and none is left out.
@@ -18,14 +18,14 @@ func TestGridOfAStadium(t *testing.T) {
 	if len(lines) > 21 || strings.Contains(lines[0], "COMPANION") {
 		t.Errorf("%d lines:\n%s", len(lines), strings.Join(lines, "\n"))
 	}
-	text := strings.Join(lines, "\n") + " "
+	all := strings.Join(lines, "\n") + " "
 	for i := range 58 {
-		if !strings.Contains(text, fmt.Sprintf("二楼-%d ", i)) || !strings.Contains(text, fmt.Sprintf("1,%03d", i)) {
+		if !strings.Contains(all, fmt.Sprintf("二楼-%d ", i)) || !strings.Contains(all, fmt.Sprintf("1,%03d", i)) {
 			t.Errorf("section %d is missing", i)
 		}
 	}
 	for _, line := range lines {
-		if n := runewidth.StringWidth(line); n > pageWidth || n != runewidth.StringWidth(lines[0]) && n != runewidth.StringWidth(lines[len(lines)-1]) {
+		if n := text.StringWidth(line); n > pageWidth || n != text.StringWidth(lines[0]) && n != text.StringWidth(lines[len(lines)-1]) {
 			t.Errorf("%d columns: %q", n, line)
 		}
 	}

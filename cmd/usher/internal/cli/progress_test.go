@@ -15,24 +15,38 @@ func TestProgress(t *testing.T) {
 		bar := term.Progress("objects")
 		for done := 1; done <= 10; done++ {
 			bar.Set(done, 10)
-			time.Sleep(time.Second)
+			time.Sleep(900 * time.Millisecond)
 		}
+		time.Sleep(time.Minute)
 		bar.End()
-		const want = `[###                           ]  10 %  1 of 10 objects
-[##################            ]  60 %  6 of 10 objects
+		const want = `[##################            ]  60 %  6 of 10 objects
 [##############################] 100 %  10 of 10 objects
 `
 		if log.String() != want {
-			t.Errorf("a log got\n%s", log.String())
+			t.Errorf("a log got\n%q", log.String())
 		}
 
 		log.Reset()
-		bar = &Progress{out: term.Err, units: "objects", live: true}
+		term.Err.terminal = true
+		bar = term.Progress("objects")
 		bar.Set(100, 1000)
+		time.Sleep(300 * time.Millisecond)
 		bar.Set(1, 2)
 		bar.End()
-		if got := strings.Split(log.String(), "\r"); len(got) != 3 || len(got[2]) != len(got[1])+1 || !strings.HasSuffix(got[2], " \n") {
-			t.Errorf("a terminal got %q, want the second bar to cover the first", got)
+		const eraseLineAbove = "\x1b[A\x1b[K"
+		first, second, _ := strings.Cut(log.String(), eraseLineAbove)
+		if !strings.HasSuffix(first, "100 of 1000 objects\n") || !strings.HasSuffix(second, "1 of 2 objects\n") {
+			t.Errorf("a terminal got %q, want the second bar to replace the first", log.String())
 		}
 	})
+}
+
+func TestProgressThatEndsAtOnce(t *testing.T) {
+	var log strings.Builder
+	bar := NewTerm(nil, nil, &log).Progress("objects")
+	bar.Set(1, 3)
+	bar.End()
+	if want := "[##########                    ]  33 %  1 of 3 objects\n"; log.String() != want {
+		t.Errorf("got %q", log.String())
+	}
 }

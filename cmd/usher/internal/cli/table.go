@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
-	"text/tabwriter"
 	"time"
+
+	"github.com/jedib0t/go-pretty/v6/table"
+	"github.com/jedib0t/go-pretty/v6/text"
 )
 
 // Table is a list with aligned columns.
@@ -16,7 +18,7 @@ type Table struct {
 	Indent string
 	// Incomplete means that the server has left out the data of a Raft group that has halted.
 	Incomplete bool
-	rows       []string
+	rows       [][]string
 }
 
 // Add appends a row. Cells may have untrusted text. An empty cell and the zero time are shown as "-".
@@ -26,9 +28,9 @@ func (tb *Table) Add(cells ...any) {
 		if at, ok := cell.(time.Time); ok {
 			cell = Time(at)
 		}
-		texts[i] = cmp.Or(OnScreen(fmt.Sprint(cell)), "-")
+		texts[i] = cmp.Or(fmt.Sprint(cell), "-")
 	}
-	tb.rows = append(tb.rows, strings.Join(texts, "\t"))
+	tb.rows = append(tb.rows, texts)
 }
 
 // Print writes the table to t.Out, and the cursor to t.Err.
@@ -43,9 +45,32 @@ func (tb *Table) Print(t *Term) {
 		t.Line("%s", tb.Empty)
 		return
 	}
-	w := tabwriter.NewWriter(t.Out, 0, 0, 2, ' ', 0)
-	for _, line := range append([]string{tb.Header}, tb.rows...) {
-		fmt.Fprintln(w, tb.Indent+line)
+	rows := append([][]string{strings.Split(tb.Header, "\t")}, tb.rows...)
+	for _, line := range Columns(rows, text.AlignLeft, text.AlignLeft) {
+		fmt.Fprintln(t.Out, tb.Indent+line)
 	}
-	_ = w.Flush() // t.Out remembers the error
+}
+
+// Align returns a line for each row of a name, aligned left, and its numbers, aligned right. Cells may have untrusted text.
+func Align(rows [][]string) []string { return Columns(rows, text.AlignLeft, text.AlignRight) }
+
+// Columns returns a line for each row, with two spaces between the columns and none at the end. The first row has a cell in every
+// column. Cells may have untrusted text.
+func Columns(rows [][]string, first, others text.Align) []string {
+	w := table.NewWriter()
+	w.SetStyle(table.Style{Box: table.BoxStyle{MiddleVertical: "  "}, Options: table.Options{SeparateColumns: true}})
+	w.SuppressTrailingSpaces()
+	columns := []table.ColumnConfig{{Number: 1, Align: first}}
+	for number := 2; number <= len(rows[0]); number++ {
+		columns = append(columns, table.ColumnConfig{Number: number, Align: others})
+	}
+	w.SetColumnConfigs(columns)
+	for _, row := range rows {
+		cells := make(table.Row, len(row))
+		for i, cell := range row {
+			cells[i] = OnScreen(cell)
+		}
+		w.AppendRow(cells)
+	}
+	return strings.Split(w.Render(), "\n")
 }

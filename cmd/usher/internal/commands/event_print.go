@@ -85,7 +85,7 @@ func printPrices(t *cli.Term, prices map[string]engine.Money) {
 	}
 	rows := make([][]string, 0, len(prices))
 	for _, category := range slices.Sorted(maps.Keys(prices)) {
-		rows = append(rows, []string{cli.OnScreen(category), prices[category].String()})
+		rows = append(rows, []string{category, prices[category].String()})
 	}
 	for _, line := range cli.Align(rows) {
 		t.Printf("  %s\n", line)

@@ -5,7 +5,8 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"text/tabwriter"
+
+	"github.com/jedib0t/go-pretty/v6/text"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
@@ -127,18 +128,17 @@ func (r *onsaleReport) Print(t *cli.Term) {
 	t.Printf("%s at scale %g, seed %d: %d nights, %d seats in all; %g times real time, %s\n",
 		r.Scenario, r.Scale, r.Seed, onsaleNights, r.Seats, r.Speed, r.Setup())
 	t.Printf("The waiting room admits %d people a minute, and %d may be inside at once. %.4g %% have a request.\n\n", r.NewPerMinute, r.MaxActive, 100*r.Requests)
-	w := tabwriter.NewWriter(t.Out, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprintln(w, "\twith the room\twithout\t")
+	rows := [][]string{{"", "with the room", "without"}}
 	for _, row := range onsaleRows {
 		with := r.With.cell(row.format)
 		without := "-"
 		if !row.needsRoom {
 			without = r.Without.cell(row.format)
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t\n", row.name, with, without)
+		rows = append(rows, []string{row.name, with, without})
 	}
-	if err := w.Flush(); err != nil {
-		return // t.Out remembers the error
+	for _, line := range cli.Columns(rows, text.AlignRight, text.AlignRight) {
+		t.Line("  %s", line)
 	}
 	r.With.printEnd(t, "With")
 	r.Without.printEnd(t, "Without")
