@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"sort"
 	"strings"
 	"time"
 
@@ -80,7 +79,7 @@ func replicaDirs(dir string) ([]string, error) {
 			return nil, fmt.Errorf("--data %q: %w", dir, err)
 		}
 		if len(dirs) > 0 {
-			sort.Strings(dirs)
+			slices.Sort(dirs)
 			return dirs, nil
 		}
 	}

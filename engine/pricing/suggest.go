@@ -3,6 +3,8 @@ package pricing
 import (
 	"fmt"
 	"strings"
+
+	"github.com/agnivade/levenshtein"
 )
 
 // This file finds what a user probably meant by a name that does not exist.
@@ -33,7 +35,7 @@ func suggest(name string, known []string, prefix, ifNone string) string {
 		if normalized(other) == normalized(name) {
 			return fmt.Sprintf("%s %q: did you mean %q?", prefix, name, other)
 		}
-		if d := editDistance(normalized(other), normalized(name)); minDistance < 0 || d < minDistance {
+		if d := levenshtein.ComputeDistance(normalized(other), normalized(name)); minDistance < 0 || d < minDistance {
 			nearest = other
 			minDistance = d
 		}
@@ -54,31 +56,4 @@ func suggest(name string, known []string, prefix, ifNone string) string {
 // normalized removes letter case and white space from a name, for comparisons.
 func normalized(name string) string {
 	return strings.ToLower(strings.Join(strings.Fields(name), ""))
-}
-
-// editDistance returns the Levenshtein distance: how many letters must be inserted, deleted or replaced to
-// turn a into b.
-func editDistance(a, b string) int {
-	from, to := []rune(a), []rune(b)
-
-	// row[j] is the distance between the letters of from that have been read and the first j letters of to.
-	row := make([]int, len(to)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i, r := range from {
-		diagonal := row[0] // the value of row[j] before r was read
-		row[0] = i + 1
-		for j, s := range to {
-			byReplacing := diagonal
-			if r != s {
-				byReplacing++
-			}
-			byInserting := row[j] + 1
-			byDeleting := row[j+1] + 1
-			diagonal = row[j+1]
-			row[j+1] = min(byReplacing, byInserting, byDeleting)
-		}
-	}
-	return row[len(to)]
 }

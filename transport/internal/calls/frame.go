@@ -6,6 +6,8 @@ import (
 	"strings"
 	"unicode"
 
+	"golang.org/x/net/http/httpguts"
+
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/observe"
 	"github.com/usherhq/usher/transport/internal/problem"
@@ -105,7 +107,8 @@ func (c *Call) readRoute(f *request.Fields) {
 		return
 	}
 	isPath := strings.HasPrefix(target, "/") && request.Printable(target)
-	if !ok || !isToken(method) || !isPath {
+	isMethod := httpguts.ValidHeaderFieldName(method) // both are tokens of RFC 9110
+	if !ok || !isMethod || !isPath {
 		f.Refuse("call", badRoute)
 		return
 	}
@@ -119,26 +122,11 @@ func (c *Call) readHeaders(f *request.Fields) {
 		value := f.TextOrEmpty(name)
 		hasControl := !request.Printable(value) && strings.ContainsFunc(value, unicode.IsControl) // Printable is only a fast path
 		switch {
-		case !isToken(name) || hasControl:
+		case !httpguts.ValidHeaderFieldName(name) || hasControl:
 			f.Refuse(name, "is not a header")
 		case !strings.EqualFold(name, "Accept-Encoding"):
 			c.header.Add(http.CanonicalHeaderKey(name), strings.TrimSpace(value))
 		}
 	}
 	_ = f.Done() // the call's Done returns this error too
-}
-
-// isToken reports whether HTTP allows s as a method or as a header's name.
-func isToken(s string) bool {
-	for i := range len(s) {
-		switch c := s[i]; {
-		case 'a' <= c && c <= 'z':
-		case 'A' <= c && c <= 'Z':
-		case '0' <= c && c <= '9':
-		case strings.ContainsRune("!#$%&'*+-.^_`|~", rune(c)):
-		default:
-			return false
-		}
-	}
-	return s != ""
 }

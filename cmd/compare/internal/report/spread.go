@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/dustin/go-humanize"
 )
 
 // Spread holds the median, the lowest and the highest value of a number over several rounds of measurement. All are 0 if there were
@@ -43,16 +45,8 @@ func Number(x float64) string {
 	digits := 2 - int(math.Floor(math.Log10(math.Abs(x))))
 	if digits <= 0 {
 		unit := math.Pow10(-digits)
-		return thousands(int64(math.Round(x/unit) * unit))
+		return humanize.Comma(int64(math.Round(x/unit) * unit))
 	}
 	text := strconv.FormatFloat(x, 'f', digits, 64)
 	return cmp.Or(strings.TrimRight(strings.TrimRight(text, "0"), "."), "0")
-}
-
-func thousands(n int64) string {
-	text := strconv.FormatInt(n, 10)
-	for i := len(text) - 3; i > 0 && text[i-1] != '-'; i -= 3 {
-		text = text[:i] + "," + text[i:]
-	}
-	return text
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/agnivade/levenshtein"
 	"github.com/alecthomas/kong"
 	"go.yaml.in/yaml/v3"
 )
@@ -110,7 +111,7 @@ func suggestKeys(flags []*kong.Flag, key string) (meant []string) {
 	for _, f := range flags {
 		name := letters(f.Name)
 		nameContainsKey := len(key) >= 3 && strings.Contains(name, key) // a shorter key would match too many names
-		switch d := editDistance(name, key); {
+		switch d := levenshtein.ComputeDistance(name, key); {
 		case d < least:
 			meant = []string{f.Name}
 			least = d
@@ -124,28 +125,4 @@ func suggestKeys(flags []*kong.Flag, key string) (meant []string) {
 		meant = related
 	}
 	return meant[:min(len(meant), maxSuggestions)]
-}
-
-// editDistance returns the Levenshtein distance of two texts, in bytes.
-func editDistance(a, b string) int {
-	// row[j] is the distance between the prefix of a that has been read and b[:j]. It is updated in place for each byte of a.
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			substitution := diagonal
-			if a[i] != b[j] {
-				substitution++
-			}
-			insertion := row[j] + 1
-			deletion := row[j+1] + 1
-			diagonal = row[j+1]
-			row[j+1] = min(substitution, insertion, deletion)
-		}
-	}
-	return row[len(b)]
 }

@@ -5,18 +5,12 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/dustin/go-humanize/english"
 )
 
-// Counted returns "1 problem" or "2 problems", and "2 addresses" for a noun that ends in s.
-func Counted(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	if strings.HasSuffix(what, "s") {
-		return fmt.Sprintf("%d %ses", n, what)
-	}
-	return fmt.Sprintf("%d %ss", n, what)
-}
+// Counted returns "1 problem" or "2000 addresses".
+func Counted(n int, what string) string { return fmt.Sprint(n, " ", english.PluralWord(n, what, "")) }
 
 // OnScreen makes untrusted text safe to print. It replaces control characters, and characters that change the direction of text.
 func OnScreen(s string) string {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/engine/chart"
@@ -77,17 +78,17 @@ func (c *chartImportCmd) printContents(t *cli.Term, result *transport.ChartRepor
 	contents := &result.Contents
 	var pieces []string
 	if result.Seats > 0 {
-		pieces = append(pieces, fmt.Sprintf("%s in %s, %s", countedWithCommas(result.Seats, "seat"), countedWithCommas(result.Rows, "row"), countedWithCommas(result.Sections, "section")))
+		pieces = append(pieces, fmt.Sprintf("%s in %s, %s", english.Plural(result.Seats, "seat", ""), english.Plural(result.Rows, "row", ""), english.Plural(result.Sections, "section", "")))
 	}
 	standing := 0
 	for _, area := range contents.Areas {
 		standing += area.Capacity
 	}
 	if standing > 0 {
-		pieces = append(pieces, fmt.Sprintf("%s in %s", countedWithCommas(standing, "standing place"), countedWithCommas(result.ChartInfo.Areas, "area")))
+		pieces = append(pieces, fmt.Sprintf("%s in %s", english.Plural(standing, "standing place", ""), english.Plural(result.ChartInfo.Areas, "area", "")))
 	}
 	if contents.Drawings > 0 {
-		pieces = append(pieces, countedWithCommas(contents.Drawings, "drawing"))
+		pieces = append(pieces, english.Plural(contents.Drawings, "drawing", ""))
 	}
 	t.Printf("%s, read as %s: %s\n\n", c.File.Name(), result.Format, strings.Join(pieces, "; "))
 
@@ -120,11 +121,6 @@ func printGrid(t *cli.Term, grid *cli.Grid, total int, plural string) {
 		t.Printf("… and %s more %s; --json lists them\n", humanize.Comma(int64(more)), plural)
 	}
 	t.Printf("\n")
-}
-
-// countedWithCommas returns a number with its noun, such as "1 seat" or "39,616 seats".
-func countedWithCommas(n int, what string) string {
-	return strings.Replace(cli.Counted(n, what), fmt.Sprint(n), humanize.Comma(int64(n)), 1)
 }
 
 // printProblems prints a line for each problem or warning, with its location in the file.
