@@ -12,20 +12,20 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// Decoder is a jsontext.Decoder over a string. The values that it returns are substrings, so reading allocates nothing. It keeps
+// decoder is a jsontext.Decoder over a string. The values that it returns are substrings, so reading allocates nothing. It keeps
 // the first syntax error for End; after that, objects and lists seem empty and values are "".
 //
 // It accepts a name twice, because callers report that with its path.
-type Decoder struct {
+type decoder struct {
 	tokens jsontext.Decoder
 	source bytes.Buffer
 	text   string
 	err    error
-	ahead  *Decoder // reused by lookAhead
+	ahead  *decoder // reused by lookAhead
 }
 
 // Reset starts to read text.
-func (d *Decoder) Reset(text string) {
+func (d *decoder) Reset(text string) {
 	d.text = text
 	d.err = nil
 
@@ -36,17 +36,17 @@ func (d *Decoder) Reset(text string) {
 }
 
 // Peek returns the kind of the next token.
-func (d *Decoder) Peek() jsontext.Kind { return d.tokens.PeekKind() }
+func (d *decoder) Peek() jsontext.Kind { return d.tokens.PeekKind() }
 
 // Step reads one token, such as the bracket that opens an object or a list.
-func (d *Decoder) Step() {
+func (d *decoder) Step() {
 	if d.err == nil {
 		_, d.err = d.tokens.ReadToken()
 	}
 }
 
 // More reports whether the open object or list goes on. If not, it reads the closing bracket.
-func (d *Decoder) More() bool {
+func (d *decoder) More() bool {
 	if kind := d.Peek(); kind == '}' || kind == ']' {
 		d.Step()
 		return false
@@ -55,7 +55,7 @@ func (d *Decoder) More() bool {
 }
 
 // Value reads a value or a member's name, and returns its JSON text. It recurses, for up to 10,000 levels.
-func (d *Decoder) Value() string {
+func (d *decoder) Value() string {
 	if d.err != nil {
 		return ""
 	}
@@ -64,25 +64,25 @@ func (d *Decoder) Value() string {
 	return unsafe.String(unsafe.SliceData(value), len(value))
 }
 
-// lookAhead returns a Decoder for the next value, which does not move d. It is valid until the next call.
-func (d *Decoder) lookAhead() *Decoder {
+// lookAhead returns a decoder for the next value, which does not move d. It is valid until the next call.
+func (d *decoder) lookAhead() *decoder {
 	if d.ahead == nil {
-		d.ahead = new(Decoder)
+		d.ahead = new(decoder)
 	}
 	d.ahead.Reset(strings.TrimLeft(d.text[d.tokens.InputOffset():], ",: \t\r\n"))
 	return d.ahead
 }
 
-// Malformed says where a text stops being JSON in UTF-8.
-type Malformed struct {
+// malformed says where a text stops being JSON in UTF-8.
+type malformed struct {
 	Offset int    // of the wrong byte, from 0; of the last byte if the text is truncated
 	Syntax string // what is wrong with the JSON; "" if the byte is not UTF-8
 }
 
 // End returns nil if the text was one well-formed value in UTF-8. Call it once that value has been read.
-func (d *Decoder) End() *Malformed {
+func (d *decoder) End() *malformed {
 	if !utf8.ValidString(d.text) {
-		return &Malformed{Offset: firstBadRune(d.text)}
+		return &malformed{Offset: firstBadRune(d.text)}
 	}
 	if d.err == nil {
 		rest := strings.TrimLeft(d.text[d.tokens.InputOffset():], " \t\r\n")
@@ -90,12 +90,12 @@ func (d *Decoder) End() *Malformed {
 			return nil
 		}
 		first, _ := utf8.DecodeRuneInString(rest)
-		return &Malformed{len(d.text) - len(rest), fmt.Sprintf("invalid character %q after top-level value", first)}
+		return &malformed{len(d.text) - len(rest), fmt.Sprintf("invalid character %q after top-level value", first)}
 	}
 	if syntax, ok := errors.AsType[*jsontext.SyntacticError](d.err); ok && syntax.Err != io.ErrUnexpectedEOF {
-		return &Malformed{int(syntax.ByteOffset), syntax.Err.Error()}
+		return &malformed{int(syntax.ByteOffset), syntax.Err.Error()}
 	}
-	return &Malformed{len(d.text) - 1, "unexpected end of JSON input"}
+	return &malformed{len(d.text) - 1, "unexpected end of JSON input"}
 }
 
 func firstBadRune(text string) int {

@@ -3,5 +3,5 @@
 //
 // encoding/json stops at the first wrong type, accepts a key twice or in another letter case, and cannot say which of 90,000 seats is wrong. A Reader
 // fills structs from tables of fields, notes what does not fit, and continues, up to its limits. It allocates only what the structs
-// keep. The syntax is left to jsontext, through a Decoder, which also reads payment options.
+// keep. The syntax is left to jsontext.
 package jsonread

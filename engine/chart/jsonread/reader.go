@@ -21,7 +21,7 @@ type Problem struct{ Where, Problem string }
 // Reader reads one chart document, value by value. It does not fail at the first error, but notes each problem with its path and goes
 // on. It is not safe for concurrent use.
 type Reader struct {
-	in       *Decoder
+	in       *decoder
 	path     []step            // leads to the value being read
 	elements int               // how many elements of lists have been read, for MaxElements
 	problems []Problem         // noted so far
@@ -46,7 +46,7 @@ const notInList = -1
 // well-formed JSON value in UTF-8. A lenient Reader skips unknown fields and accepts numbers in quotes; a strict one notes both.
 func New(data []byte, lenient bool) (*Reader, *Problem) {
 	text := unsafe.String(unsafe.SliceData(data), len(data)) // megabytes that need no copy, since the Reader clones what it returns
-	in := new(Decoder)
+	in := new(decoder)
 	in.Reset(text)
 	in.Value()
 	if bad := in.End(); bad != nil {

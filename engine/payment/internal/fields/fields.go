@@ -3,37 +3,50 @@
 package fields
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"strconv"
 
-	"github.com/usherhq/usher/engine/chart/jsonread"
+	"github.com/go-json-experiment/json/jsontext"
 )
+
+var errSyntax = errors.New("not valid JSON")
 
 // Members splits a JSON object into its members. Decoding into a struct would accept duplicate
 // fields, and names in another case.
 func Members(raw json.RawMessage) (map[string]json.RawMessage, error) {
-	var in jsonread.Decoder
-	in.Reset(string(raw))
-	if in.Peek() != '{' {
+	// The loop finds duplicates itself, to name them. Callers check the text of the values that they use.
+	in := jsontext.NewDecoder(bytes.NewBuffer(raw), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	if first, err := in.ReadToken(); err != nil || first.Kind() != '{' {
 		return nil, errors.New("not a JSON object")
 	}
-	in.Value()
-	if in.End() != nil {
-		return nil, errors.New("not valid JSON")
-	}
 	members := map[string]json.RawMessage{}
-	in.Reset(string(raw))
-	for in.Step(); in.More(); {
-		name := jsonread.Unquote(in.Value())
+	for {
+		token, err := in.ReadToken()
+		if err != nil {
+			return nil, errSyntax
+		}
+		if token.Kind() == '}' {
+			break
+		}
+		name := token.String()
+		value, err := in.ReadValue()
+		if err != nil {
+			return nil, errSyntax
+		}
 		if name == "" { // callers could not say which field they reject
 			return nil, errors.New("a field has an empty name")
 		}
 		if _, twice := members[name]; twice {
 			return nil, fmt.Errorf("%s is given twice", name)
 		}
-		members[name] = json.RawMessage(in.Value())
+		members[name] = bytes.Clone(value)
+	}
+	if _, err := in.ReadToken(); err != io.EOF {
+		return nil, errors.New("there is more text after the object")
 	}
 	return members, nil
 }
