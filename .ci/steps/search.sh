@@ -22,7 +22,7 @@ new_seed() { shuf -n 1 -i 1000000-2000000000; }
 speed() {
 	local release
 	need_usher
-	release=$(.ci/released/build newest)
+	release=$(.ci/released/build)
 	go -C cmd/compare run . --usher "$WORK/usher" --against "$release" --rounds 9
 }
 

@@ -83,7 +83,7 @@ const clusterRows = 4
 
 // hold claims seats, now and then several times in one request.
 func (c *clusterClient) hold() *clusterCall {
-	if c.load.sockets != nil && c.rng.IntN(4) == 0 {
+	if c.rng.IntN(4) == 0 {
 		return c.holdMany()
 	}
 	call, w := c.anyClaim()

@@ -13,8 +13,7 @@
 // Then every node is asked for every hold and booking, and all nodes have to show the same seats. `usher check` verifies each data
 // directory, and the data directories are compared at a log entry that all of them have.
 //
-// In the first four tests below, and in the upgrade from a release that has the box office, one event is a real on-sale
-// (onsale_test.go).
+// In the first four tests below, and in the rolling upgrade, one event is a real on-sale (onsale_test.go).
 // Its claims show an admission, have ticket types, a fee and a voucher, and name seats or ask for the best ones. Each hold must
 // have the right price, and no holder's limit and no voucher's uses may be exceeded at any time.
 //

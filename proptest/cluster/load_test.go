@@ -25,7 +25,7 @@ var clusterKeys atomic.Int64
 // load has the clients that use a cluster, and what they were told.
 type load struct {
 	t       testing.TB
-	sockets *process.Sockets // for every other client; nil: nodes may be too old for these and for batches
+	sockets *process.Sockets // for every other client
 	events  []string         // the first is the hot one
 	sale    *onSale          // the last of the events; nil: there is none
 	history *history

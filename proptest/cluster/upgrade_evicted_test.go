@@ -50,7 +50,7 @@ func (c *cluster) purge(email string) {
 // able to read them until the last node is upgraded. Afterwards a new node gets the evicted events as blocks.
 func TestRollingUpgradeWithEvictedEvents(t *testing.T) {
 	t.Parallel()
-	released := process.NewestRelease(t)
+	released := process.Released(t)
 	flags := []string{"--archive-after", "1h", "--erase-within", "4s"}
 	c := newCluster(t, process.Config{Binary: released, Flags: flags})
 	api := c.Nodes[0].Public()

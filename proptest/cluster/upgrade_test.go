@@ -3,65 +3,55 @@
 package cluster
 
 import (
-	"path/filepath"
+	"os/exec"
+	"regexp"
 	"slices"
 	"testing"
 
 	"github.com/usherhq/usher/proptest/process"
 )
 
-// release returns the commit that a released binary was built from.
-func release(program string) string { return filepath.Base(filepath.Dir(program)) }
-
-// beforeBoxOffice are the releases that cannot run an on-sale with fees, ticket types and vouchers.
-var beforeBoxOffice = []string{"b147a3a", "ee687e90"}
-
-// TestClusterRollingUpgrade bootstraps a cluster with a released binary, and replaces that by this source's binary,
-// node by node, under load. Clients notice nothing, and everything that was sold stays sold. Since the box office, old
-// and new nodes also sell a real on-sale side by side, and both binaries must get the same digests from each node's log.
+// TestClusterRollingUpgrade bootstraps a cluster and its gateways with the released binary, and replaces that by this source's, one
+// process after the other, during a real on-sale. Clients notice nothing, and everything that was sold stays sold. Both binaries must
+// get the same digests from each node's log.
+//
+// The load leaves a group without events, which the release has never upgraded.
 func TestClusterRollingUpgrade(t *testing.T) {
-	t.Parallel()
-	for _, released := range process.Released(t) {
-		t.Run(release(released), func(t *testing.T) { upgradeFrom(t, released) })
-	}
-}
-
-func upgradeFrom(t *testing.T, released string) {
-	t.Parallel()
-	c := newCluster(t, process.Config{Binary: released})
-	var l *load
-	if slices.Contains(beforeBoxOffice, release(released)) {
-		l = c.newLoad()
-		l.sockets = nil
-	} else {
-		l = c.newRealLoad()
-	}
+	released := process.Released(t)
+	c := newFronted(t, process.Config{Binary: released, Shards: 4})
+	l := c.newRealLoad()
+	everywhere := slices.Concat(c.Nodes, c.Gateways)
+	l.use(everywhere...)
 	l.start()
-	l.hotGroup(c)
+	l.hotGroup(c.cluster)
 	for _, n := range c.Nodes {
-		c.sellAtAllNodes(l)
+		c.sellAt(l, everywhere)
 		n.Stop(t)
 		n.Binary = process.Binary(t)
-		if l.sale != nil {
-			c.compareDigests(released, n) // now, since the released binary cannot read what follows the last node's upgrade
-		}
-		l.bringBack(c, n)
+		c.compareDigests(released, n) // now, since the released binary cannot read what follows the last node's upgrade
+		l.bringBack(c.cluster, n)
 	}
-	c.sellAtAllNodes(l)
+	l.checkAllAnswered() // not later, since both tries of a call can meet the outage of the inner gateway
+
+	for _, g := range c.Gateways {
+		c.sellAt(l, everywhere)
+		g.Stop(t)
+		g.Binary = process.Binary(t)
+		g.Start(t)
+		c.WaitConnected(g, true)
+	}
+	c.sellAt(l, everywhere)
 	c.spread()
 	l.stop()
-	l.checkAllAnswered()
 	c.verify(l)
 }
 
-// sellAtAllNodes waits until each node has sold with its current binary.
-func (c *cluster) sellAtAllNodes(l *load) {
+// sellAt waits until each node or gateway has sold with its current binary.
+func (c *cluster) sellAt(l *load, nodes []*process.Node) {
 	at := l.history.now()
-	for _, n := range c.Nodes {
+	for _, n := range nodes {
 		l.waitAccepted(c, n.ID, at)
-		if l.sale != nil {
-			c.Eventually(func() error { return l.soldBothWays(n.ID, at) })
-		}
+		c.Eventually(func() error { return l.soldBothWays(n.ID, at) })
 	}
 }
 
@@ -70,4 +60,14 @@ func (c *cluster) compareDigests(released string, n *process.Node) {
 	if before, now := digests(c.T, released, n.Dir), digests(c.T, n.Binary, n.Dir); len(now) != c.Shards+1 || !slices.Equal(before, now) {
 		c.T.Errorf("the logs of node %s have the digests %v in the released binary, and %v in this one", n.ID, before, now)
 	}
+}
+
+// digests returns the digests that a binary computes from the logs in a data directory.
+func digests(t testing.TB, program, dir string) []string {
+	t.Helper()
+	out, err := exec.Command(program, "check", "--data", dir, "--json").CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s check: %v: %s", program, err, out)
+	}
+	return regexp.MustCompile(`"digest":"\w+"`).FindAllString(string(out), -1)
 }

@@ -67,12 +67,18 @@ func Binary(t testing.TB) string {
 // Patched builds a binary in which old is replaced by new in one source file. file is relative to the test's directory.
 func Patched(t testing.TB, file, old, new string) string {
 	t.Helper()
+	return buildPatched(t, ".", file, old, new, buildFlags...)
+}
+
+// buildPatched is Patched for the source in the directory dir.
+func buildPatched(t testing.TB, dir, file, old, new string, flags ...string) string {
+	t.Helper()
 	needLinux(t)
-	dir := t.TempDir()
-	binary := filepath.Join(dir, "usher")
-	patched := filepath.Join(dir, "patched.go")
-	overlay := filepath.Join(dir, "overlay.json")
-	source, err := os.ReadFile(file)
+	out := t.TempDir()
+	binary := filepath.Join(out, "usher")
+	patched := filepath.Join(out, "patched.go")
+	overlay := filepath.Join(out, "overlay.json")
+	source, err := os.ReadFile(filepath.Join(dir, file))
 	if err != nil || strings.Count(string(source), old) != 1 {
 		t.Fatalf("%s must have %q once: %v", file, old, err)
 	}
@@ -82,28 +88,35 @@ func Patched(t testing.TB, file, old, new string) string {
 	); err != nil {
 		t.Fatal(err)
 	}
-	args := append([]string{"build", "-overlay", overlay, "-o", binary}, buildFlags...)
-	if out, err := exec.Command("go", append(args, "github.com/usherhq/usher/cmd/usher")...).CombinedOutput(); err != nil {
-		t.Fatalf("go build: %v\n%s", err, out)
+	args := append([]string{"build", "-C", dir, "-overlay", overlay, "-o", binary}, flags...)
+	if text, err := exec.Command("go", append(args, "github.com/usherhq/usher/cmd/usher")...).CombinedOutput(); err != nil {
+		t.Fatalf("go build: %v\n%s", err, text)
 	}
 	return binary
 }
 
-// Released returns the paths of the released binaries, the newest last. It builds those that are not cached.
-func Released(t testing.TB) []string { return released(t) }
-
-// NewestRelease returns the path of the newest released binary. It builds that unless it is cached.
-func NewestRelease(t testing.TB) string { return released(t, "newest")[0] }
-
-func released(t testing.TB, args ...string) []string {
+// Released returns the path of the latest release's binary. It builds that unless it is cached.
+func Released(t testing.TB) string {
 	needLinux(t)
-	build := exec.Command(filepath.Join(Repository(t), ".ci/released/build"), args...)
+	build := exec.Command(filepath.Join(Repository(t), ".ci/released/build"))
 	build.Stderr = t.Output()
 	out, err := build.Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	return strings.Split(strings.TrimSpace(string(out)), "\n")
+	return strings.TrimSpace(string(out))
+}
+
+// buildingTooOld makes parallel tests wait for one compilation, whose packages the others then find in the build cache.
+var buildingTooOld sync.Mutex
+
+// TooOld builds a binary from which no rolling upgrade is possible: the latest release, held at the cluster version before its own.
+func TooOld(t testing.TB) string {
+	t.Helper()
+	buildingTooOld.Lock()
+	defer buildingTooOld.Unlock()
+	const version = "var ClusterVersion = opcode.Newest"
+	return buildPatched(t, filepath.Dir(Released(t)), "raftfsm/membership.go", version, version+" - 1", "-buildvcs=false", "-trimpath")
 }
 
 // Repository returns the absolute path of the repository's root.

@@ -15,7 +15,7 @@ func TestMain(m *testing.M) { os.Exit(process.Main(m)) }
 
 // newest returns the binary of the newest release, which has all that the earlier ones had, and the directory of its source.
 func newest(t *testing.T) (binary, source string) {
-	binary = process.NewestRelease(t)
+	binary = process.Released(t)
 	return binary, filepath.Dir(binary)
 }
 
