@@ -95,7 +95,7 @@ func (n *Node) PreloadAtLeader(ctx context.Context, group int, event uint32) {
 	})
 	select {
 	case <-loaded:
-		// An error is ignored: earlier releases do not know the call. The leader then parses the event under its lock.
+		// After an error, the leader parses the event under its lock.
 	case <-ctx.Done():
 	}
 }

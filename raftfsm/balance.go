@@ -70,8 +70,7 @@ type uptime struct {
 }
 
 // mayBalance reports whether all nodes that could lead have been up long enough to spread leadership evenly. It does
-// not wait for a node that has been away so long that its votes go to others. It returns false while any node runs an
-// older release: those nodes move leadership by themselves, in another way.
+// not wait for a node that has been away so long that its votes go to others.
 func (p *planner) mayBalance(v *view, now time.Time) bool {
 	allStable := true
 	for _, member := range v.members {
@@ -82,11 +81,9 @@ func (p *planner) mayBalance(v *view, now time.Time) bool {
 		status := v.statuses[member.NodeID]
 		up := p.updateUptime(member.NodeID, status, now)
 
-		runsOlderRelease := status != nil && status.Started == 0 // older releases report no start time
 		isUpOnlyBriefly := now.Sub(up.since) < p.cfg.spreadAfter
 		mayComeBack := now.Sub(up.ready) <= p.replaceAfter()
-		isWorthWaitingFor := isUpOnlyBriefly && mayComeBack
-		if runsOlderRelease || isWorthWaitingFor {
+		if isUpOnlyBriefly && mayComeBack {
 			allStable = false // the loop goes on, because every node's uptime must be updated
 		}
 	}

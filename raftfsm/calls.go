@@ -83,7 +83,7 @@ type Topic uint8
 // The topics.
 const (
 	TopicCheckouts  Topic = 24
-	TopicShopHealth Topic = 42 // since cluster version 18
+	TopicShopHealth Topic = 42
 )
 
 // leaderCall is the body of AskLeader: a request for state that only a group's leader has, because it is not replicated.
@@ -107,7 +107,7 @@ func (n *Node) AnswerAsLeader(topic Topic, h func(ctx context.Context, group int
 }
 
 // AskLeader asks the leader of a group, which must be another node, for something that only the leader knows. It
-// returns ErrNotLeader if no leader is known or this node leads. Nodes of earlier versions return an error.
+// returns ErrNotLeader if no leader is known or this node leads.
 func (n *Node) AskLeader(ctx context.Context, topic Topic, group int, request, response any) error {
 	leader := n.Group(group).Leader()
 	if leader == "" || leader == n.cfg.NodeID {

@@ -21,8 +21,6 @@ import (
 
 const (
 	checksumEvery = time.Minute
-	// checksumVersion is the first cluster version that has shard.Checksum.
-	checksumVersion = 2
 	// A replica that does not respond, or has not applied the entry yet, is asked for its digest up to digestRounds times, with
 	// digestBackoff between the attempts.
 	digestRounds  = 8
@@ -80,16 +78,8 @@ func (g *Group) shouldCompare(compared uint64) bool {
 		return false // nothing has changed since the last comparison
 	case g.Halted():
 		return false // this replica applies no entry, so it would note no digest
-	case !g.node.allSupport(checksumVersion):
-		return false // some node could not read the Checksum command
 	}
 	return len(g.servers().all()) > 1
-}
-
-// allSupport reports whether all nodes can read what cluster version v introduced. Without a cluster that is always so:
-// all replicas are in one process and run the same binary.
-func (n *Node) allSupport(v uint32) bool {
-	return n.cfg.Cluster == nil || n.Group(directoryGroup).clusterVersion() >= v
 }
 
 // compare compares all replicas at a new log entry and halts those that have diverged. It returns the entry's

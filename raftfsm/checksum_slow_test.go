@@ -75,7 +75,7 @@ func newMemberCluster(t *testing.T) *testCluster {
 		}
 		for _, n := range c.nodes {
 			s := n.Group(1).servers()
-			if len(s.voters) != 3 || !slices.Equal(s.others, []string{"n3"}) || !n.allSupport(checksumVersion) || n.Ready() != nil {
+			if len(s.voters) != 3 || !slices.Equal(s.others, []string{"n3"}) || n.Ready() != nil {
 				return false
 			}
 		}

@@ -37,8 +37,7 @@ type NodeView struct {
 	Leads       int       // how many groups it leads
 	Votes       int       // how many groups it votes in
 	Since       time.Time // when it joined
-	// Certificate is the one that the node shows to other nodes. It is absent when the node is unreachable, has none, or
-	// runs an older release.
+	// Certificate is the one that the node shows to other nodes. It is absent when the node is unreachable or has none.
 	Certificate *Certificate
 	// Copied from NodeStatus; absent when the node is unreachable.
 	Warnings []string

@@ -195,9 +195,6 @@ func (c *Config) fillCollaborators() {
 	if c.Causes == nil {
 		c.Causes = new(command.VectorClock)
 	}
-	if c.Cluster == nil { // all nodes can read vector clocks; a cluster enables them once its version allows
-		c.Causes.Enable()
-	}
 	if c.Jobs == nil {
 		c.Jobs = jobs.New(nil)
 	}

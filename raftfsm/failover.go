@@ -30,7 +30,6 @@ func (g *Group) newWatcher() *failover.Watcher {
 	n := g.node
 	return &failover.Watcher{
 		Node: n.cfg.NodeID, Group: g.no, Raft: g.raft, Transport: g.trans, VoteHold: n.cfg.measuredVoteHold(), Timeout: n.cfg.Heartbeat,
-		Enabled: n.leasesAreShort,
 		Ask: func(ctx context.Context, node string) (r failover.Report, err error) {
 			err = n.ask(ctx, node, callFailover, g.no, &r)
 			return r, err
@@ -46,8 +45,3 @@ func (g *Group) newWatcher() *failover.Watcher {
 		},
 	}
 }
-
-// leasesAreShort reports whether every node keeps its leader lease within Config.voteHold. The lease is the time in which a leader
-// answers from memory, trusting that no other leader can be elected. Earlier releases trust that for raft's whole timeout, so a faster
-// election is unsafe while one of them runs.
-func (n *Node) leasesAreShort() bool { return n.Group(directoryGroup).clusterVersion() >= Version16 }

@@ -10,7 +10,6 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/usherhq/usher/raftfsm/command"
-	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/internal/forward"
 	"github.com/usherhq/usher/raftfsm/internal/peer"
 	"github.com/usherhq/usher/raftfsm/outcome"
@@ -38,10 +37,8 @@ func (n *Node) Propose(ctx context.Context, group int, r *propose.Request) error
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: p}
 	}
 	leader := g.Leader()
-	switch {
-	case leader == "" || leader == n.cfg.NodeID, // no other leader is known
-		!command.Forwardable(r.Cmd, group), // only a leader may propose this command
-		!n.mayForward():                    // this node is too new to know which format commands must have
+	noOtherLeader := leader == "" || leader == n.cfg.NodeID
+	if noOtherLeader || !command.Forwardable(r.Cmd, group) {
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrNotLeader}
 	}
 	if isWellFormed := r.Prepare(); !isWellFormed {
@@ -60,16 +57,10 @@ func (n *Node) Propose(ctx context.Context, group int, r *propose.Request) error
 	return n.forwards.Propose(ctx, leader, group, r)
 }
 
-// forwardTraced forwards the command of a sampled call. While the cluster has older nodes, the trace ends here.
+// forwardTraced forwards the command of a sampled call.
 func (n *Node) forwardTraced(ctx context.Context, leader string, group int, r *propose.Request) error {
 	_, span := n.cfg.Tracer.Start(ctx, "forward", trace.WithSpanKind(trace.SpanKindClient), trace.WithAttributes(attribute.String("usher.leader", leader)))
-	var parent *trace.SpanContext
-	_ = n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) { // a halted replica knows no version
-		if d.ClusterVersion() >= Version16 {
-			parent = new(span.SpanContext())
-		}
-	})
-	err := n.forwards.ProposeTraced(ctx, leader, group, r, parent)
+	err := n.forwards.ProposeTraced(ctx, leader, group, r, new(span.SpanContext()))
 	telemetry.EndSpan(span, err)
 	return err
 }
@@ -87,7 +78,7 @@ func (n *Node) ProposeMany(ctx context.Context, group int, b *propose.Batch) {
 		return
 	}
 	leader := g.Leader()
-	if leader == "" || leader == n.cfg.NodeID || !n.mayForward() {
+	if leader == "" || leader == n.cfg.NodeID {
 		b.Refuse(b.Requests, outcome.ErrNotLeader)
 		return
 	}

@@ -89,10 +89,11 @@ type Group struct {
 	abandon  chan struct{}      // closed by stop, to end every wait for a future of raft
 
 	// These fields describe the replica's progress and role.
-	ready     atomic.Bool   // it has applied everything that was committed when it started
-	inherited uint32        // the number of the last checkout (payment for a hold) begun before ready was set
-	settled   atomic.Bool   // this replica leads, and the group's voters match the directory's plan
-	lag       atomic.Uint64 // committed entries that are not applied yet
+	ready       atomic.Bool   // it has applied everything that was committed when it started, and passBarrier has succeeded
+	pastBarrier atomic.Bool   // caches the success of CheckBarrier
+	inherited   uint32        // the number of the last checkout (payment for a hold) begun before ready was set
+	settled     atomic.Bool   // this replica leads, and the group's voters match the directory's plan
+	lag         atomic.Uint64 // committed entries that are not applied yet
 
 	// These fields belong to the housekeeping goroutine, maintain.
 	leadership    jobs.Leadership // starts and cancels the jobs that only a leader runs
@@ -159,7 +160,7 @@ func (g *Group) open(dir string) error {
 	}
 
 	// Both callbacks for faults stop the node: g.fail does only that, and g.fence first cuts off a replica whose data is corrupt.
-	g.sealedLog = store.NewSealedLog(log, g.checkEntry, g.fence)
+	g.sealedLog = store.NewSealedLog(log, command.CheckEntry, g.fence)
 	g.watchedLog = store.NewWatchedLog(g.sealedLog, cfg.HangLimit, g.fail, store.OnFail(g.fail), store.OnStored(g.metrics.stored))
 	var running atomic.Pointer[raft.Raft] // nil until raft has started; for the callbacks that are created before it
 	g.aheadLog = store.NewAheadLog(g.watchedLog, func() bool { return raftnet.LeadsOthers(running.Load()) })
@@ -190,7 +191,7 @@ func (g *Group) open(dir string) error {
 	// Create the transport that carries raft's messages to the other replicas.
 	installs := raftnet.NewInstallWatch(func() uint64 { return raftnet.AppliedIndex(running.Load()) }, g.failInstalls)
 	g.trans = raftnet.NewTransport(g.node.mux.Layer(uint16(g.no), raftnet.Address(cfg.NodeID)), raftnet.TransportConfig{
-		Heartbeat: cmp.Or(cfg.votesHeld, cfg.Heartbeat), VoteHold: cfg.measuredVoteHold(), MaxEntryBytes: 2 * command.MaxEntry, Check: g.checkEntry,
+		Heartbeat: cmp.Or(cfg.votesHeld, cfg.Heartbeat), VoteHold: cfg.measuredVoteHold(), MaxEntryBytes: 2 * command.MaxEntry, Check: command.CheckEntry,
 		TransferTimeout: cfg.Heartbeat, LastEntry: func() raftnet.Position { return raftnet.LastEntry(running.Load()) },
 		Raft: running.Load, Log: g.sealedLog, Storing: g.aheadLog.Storing, Logger: g.raftLogger(".transport"),
 		Installing: func(req *raft.InstallSnapshotRequest, body io.Reader, needed bool) io.Reader {
@@ -217,11 +218,7 @@ func (g *Group) open(dir string) error {
 	g.sealedLog.Started()
 
 	// Connect the replica to the process's vector clock (Config.Causes), by which a backup orders the entries of different groups.
-	// Entries may carry that clock only once the cluster version says that all nodes can read it. An entry that has a clock would prove
-	// this too, but a purge of erased personal data may have deleted all such entries. So enableCauses reads the version from the
-	// restored snapshot.
 	g.followCauses()
-	g.enableCauses()
 
 	// Start saving the group's time, and start accepting commands.
 	if !cfg.InMemory {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/directory"
-	"github.com/usherhq/usher/raftfsm/internal/peer"
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
@@ -99,8 +98,8 @@ func (n *Node) askHealth(ctx context.Context) map[string]healthResponse {
 			if !slices.Contains(members, id) {
 				return
 			}
-			if errors.Is(response.Err, peer.ErrUnknownCall) || errors.Is(response.Err, outcome.ErrOverload) {
-				response.Err = nil // the node is reachable, but busy or an older release
+			if errors.Is(response.Err, outcome.ErrOverload) {
+				response.Err = nil // the node is reachable, but busy
 			}
 			mu.Lock()
 			defer mu.Unlock()

@@ -26,14 +26,14 @@ type NodeHealth struct {
 	Answers bool      `json:"answers"`           // whether the node is reachable
 	Since   time.Time `json:"since"`             // when it last became reachable or unreachable; no earlier than this process's start
 	Problem string    `json:"problem,omitempty"` // why it is unreachable
-	// Certificate is what the node last reported about its own certificate; nil if it has none or runs an older release.
+	// Certificate is what the node last reported about its own certificate; nil if it has none.
 	Certificate *Certificate `json:"certificate,omitempty"`
 }
 
 // healthReport is a node's response to a health check.
 type healthReport struct {
 	Certificate *Certificate `json:"certificate,omitempty"`
-	Leads       []int        `json:"leads,omitempty"` // the groups that the node leads; earlier releases report none
+	Leads       []int        `json:"leads,omitempty"` // the groups that the node leads
 }
 
 // healthResponse is the result of a health check.

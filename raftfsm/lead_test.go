@@ -150,7 +150,6 @@ func TestRestartsAreNotDisturbed(t *testing.T) {
 		{75, up(1, 2, 3), false}, {91, up(1, 2, 3), true},
 		{100, up(1, 2, -1), false}, {600, up(1, 2, -1), false}, {692, up(1, 2, -1), true},
 		{700, up(1, 2, 4), false}, {731, up(1, 2, 4), true},
-		{732, up(1, 2, 0), false}, {800, up(1, 2, 0), false}, // n2 runs an older program
 	} {
 		if got := p.mayBalance(step.view, begin.Add(time.Duration(step.second)*time.Second)); got != step.want {
 			t.Errorf("after %d s: %v", step.second, got)

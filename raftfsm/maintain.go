@@ -45,7 +45,6 @@ func (g *Group) maintain() {
 		// React to what may have changed.
 		g.followLeader()
 		g.followInstall() // a snapshot from the leader may have been installed
-		g.enableCauses()  // the cluster's version may now allow vector clocks in log entries
 
 		g.catchUpIfNeeded(&work)
 		g.snapshotIfNeeded(&work)
@@ -106,8 +105,16 @@ func (g *Group) catchUpIfNeeded(work *slowWork) {
 	case g.ready.Load(): // the replica has caught up
 	case work.catchUpDone != nil: // an attempt is running
 	case g.Leader() != "":
-		work.catchUpDone = g.inBackground(g.awaitCommitted)
+		work.catchUpDone = g.inBackground(g.catchUp)
 	}
+}
+
+// catchUp takes the steps after which the replica is ready.
+func (g *Group) catchUp() error {
+	if err := g.awaitCommitted(); err != nil {
+		return err
+	}
+	return g.passBarrier()
 }
 
 // snapshotIfNeeded begins a snapshot if the log has grown by more than snapshotBytes.

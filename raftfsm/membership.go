@@ -13,34 +13,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/propose"
-	"github.com/usherhq/usher/shard/opcode"
-)
-
-// This file keeps the node's entry in the directory up to date, admits other nodes, and lists the cluster versions. The directory
-// is group 0, whose state lists the cluster's members. The cluster version says which formats every node can read, so that a new
-// feature is used only after all nodes have been upgraded.
-
-// ClusterVersion is the newest cluster version whose log entries and snapshots this release can read. The directory's
-// leader raises the cluster's own version by a log entry once all nodes can read the next one. Until then no node
-// writes what that version introduces.
-var ClusterVersion = opcode.Newest
-
-// The cluster versions that introduced something that earlier releases cannot read. Version 1 has everything up to
-// holds over several groups, version 2 membership and checksums.
-const (
-	RoomsVersion       = 3 // waiting rooms
-	AsideVersion       = 5 // dead letters: changes of bookings that a subscriber has refused are kept separately
-	ReplacementVersion = 5 // a node's replacement, such as usher-0.2, may use the certificate of usher-0
-	LongHoldersVersion = 5 // holder ids of more than 128 bytes
-	SaleEndsVersion    = 6 // events whose sale has an end
-	KeysVersion        = 7 // API keys, and the audit log of operators' actions
-	InvitationsVersion = 7 // invitation-only waiting rooms
-	BoxOfficeVersion   = 8 // what package boxoffice does, and events with channels
-	FloorsVersion      = 9 // charts with floors or views
-
-	// Version16 gates all that came after version 9, such as quotas, individual tickets, ledgers, erasures, sessions and drafts.
-	// No release had the versions 10 to 15, so a cluster goes from 9 straight to 16.
-	Version16 = 16
 )
 
 // ClusterConfig configures a node of a cluster whose nodes may change.
@@ -78,6 +50,7 @@ func (n *Node) startMembership() {
 	// and adjust the groups' voters. The directory's leader also plans those voters.
 	n.wg.Go(n.watchNodes)
 	n.wg.Go(n.register)
+	n.wg.Go(n.warnAtBarrier)
 	n.wg.Go(n.probe)
 	n.wg.Go(n.reconcileGroups)
 	n.jobs.WhileLeading(n.Group(directoryGroup).Leadership(), func(term *jobs.Runner) { term.Go(func() { n.plan(term) }) })
@@ -99,12 +72,6 @@ func (n *Node) MemberIDs() (ids []string) {
 		}
 	})
 	return ids
-}
-
-// clusterVersion returns the cluster version in this replica of the directory; 0 if the replica has halted.
-func (g *Group) clusterVersion() (version uint32) {
-	_ = g.ViewDirectory(func(d *directory.Directory) { version = d.ClusterVersion() })
-	return version
 }
 
 // catchUpDirectory waits until this replica of the directory has everything that was committed before the call.
@@ -145,10 +112,15 @@ func (n *Node) putMember(ctx context.Context, m directory.Member) error {
 // ProposeDirectory runs a command about nodes in group 0, on whichever node leads it. It retries during elections until
 // ctx ends. The command may be applied more than once, so it must be idempotent, as all commands about nodes are.
 func (n *Node) ProposeDirectory(ctx context.Context, c command.Command) error {
+	return n.proposeIdempotent(ctx, directoryGroup, c)
+}
+
+// proposeIdempotent is ProposeDirectory for any group.
+func (n *Node) proposeIdempotent(ctx context.Context, group int, c command.Command) error {
 	for {
 		r := propose.NewRequest()
 		r.Cmd = c
-		err := n.Propose(ctx, directoryGroup, r)
+		err := n.Propose(ctx, group, r)
 		if err == nil {
 			err = r.Result.Err
 			r.Free()
@@ -185,17 +157,16 @@ func (n *Node) register() {
 	}
 }
 
-// registerInterval returns the interval before the next check; it is short until the node is in the directory.
+// registerInterval returns the interval before the next check. It is short until the node is in the directory and past the barrier.
 func (n *Node) registerInterval() time.Duration {
-	var known bool
-	err := n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) { known = d.Member(n.cfg.NodeID) != nil })
-	if err != nil || known {
-		return registerEvery
+	if n.member(n.cfg.NodeID) == nil || n.Group(directoryGroup).CheckBarrier() != nil {
+		return barrierPoll
 	}
-	return registerEvery / 20
+	return registerEvery
 }
 
-// registerOnce compares this node with its entry in the directory, and proposes the entry if it is missing or out of date.
+// registerOnce compares this node with its entry in the directory, and proposes the entry if it is missing or out of date. Once the
+// entry is right, it raises the cluster's version if all members allow that.
 func (n *Node) registerOnce(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
@@ -237,10 +208,10 @@ func (n *Node) registerOnce(ctx context.Context) error {
 	registered.State = self.State
 	registered.Urgent = self.Urgent
 	registered.Since = self.Since
-	if registered == self {
-		return nil
+	if registered != self {
+		return n.putMember(ctx, self)
 	}
-	return n.putMember(ctx, self)
+	return n.raiseVersion(ctx)
 }
 
 // resolve returns the address of a node. It prefers the address at which the node last responded, then the address in the

@@ -42,6 +42,8 @@ type Node struct {
 	origin  uint64    // a random number that marks the log entries that this node proposes
 	started time.Time // when the node was opened
 
+	groupsOpen chan struct{} // closed once groups is complete
+
 	// These fields guard the data directory.
 	lock        *disk.DirLock
 	disk        *disk.Space                                 // watches the free space
@@ -86,7 +88,7 @@ type Node struct {
 // OpenNode opens the data directory, or creates it, and starts all groups. It returns before they are ready: see Ready. An error
 // names the group and, for corrupt data, the location.
 func OpenNode(cfg Config) (*Node, error) {
-	n := &Node{cfg: cfg, lock: cfg.Lock, started: time.Now(), done: make(chan struct{})}
+	n := &Node{cfg: cfg, lock: cfg.Lock, started: time.Now(), groupsOpen: make(chan struct{}), done: make(chan struct{})}
 	n.life, n.endLife = context.WithCancel(context.Background())
 	n.faulted, n.setFault = context.WithCancelCause(context.Background())
 	if err := n.prepare(); err != nil {
@@ -109,6 +111,7 @@ func OpenNode(cfg Config) (*Node, error) {
 	}
 
 	// All groups are open, so the node can serve its peers.
+	close(n.groupsOpen)
 	n.purger.start(n)
 	n.handleForwards()
 	n.handleChecksums()
@@ -249,8 +252,8 @@ func (n *Node) Group(no int) *Group { return n.groups[no] }
 func (n *Node) Groups() int { return len(n.groups) }
 
 // Ready returns nil when the node may serve requests. That takes three things: every group has applied what was committed at the
-// node's start, or has halted at a panic; no other cluster for the same seats takes precedence over this one; and personal data
-// that was erased before the start has been purged from the node's files.
+// node's start and passed the barrier of version.go, or has halted at a panic; no other cluster for the same seats takes precedence
+// over this one; and personal data that was erased before the start has been purged from the node's files.
 func (n *Node) Ready() error {
 	if err := n.CaughtUp(); err != nil {
 		return err
@@ -278,6 +281,9 @@ func (n *Node) groupsReady() error {
 				return fmt.Errorf("%w: group %d has no leader yet", outcome.ErrStarting, g.no)
 			}
 			return fmt.Errorf("%w: group %d is at entry %d", outcome.ErrStarting, g.no, g.raft.AppliedIndex())
+		}
+		if err := g.CheckBarrier(); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -241,9 +241,9 @@ type PanicStatus struct {
 	Objection string `json:"objection,omitempty"`
 }
 
-// panicStatus returns nil unless the replica has halted because of a panic. A skip needs a command to name (Position counts from 1), a
-// cluster version that has skips, and the certainty that the entry was never applied. Doubt checks the last condition against the
-// record on disk, which also covers earlier runs of the node and the survivors that it has seen.
+// panicStatus returns nil unless the replica has halted because of a panic. A skip needs a command to name (Position counts from 1), and
+// the certainty that the entry was never applied. Doubt checks the latter against the record on disk, which also covers earlier runs
+// of the node and the survivors that it has seen.
 func (g *Group) panicStatus() *PanicStatus {
 	p := g.Panic()
 	if p == nil {
@@ -253,8 +253,6 @@ func (g *Group) panicStatus() *PanicStatus {
 	switch {
 	case p.Position == 0:
 		s.Objection = "has not panicked in a command"
-	case p.Version < Version16:
-		s.Objection = fmt.Sprintf("panicked before the group had cluster version %d", Version16)
 	case p.Index <= g.Applied():
 		s.Objection = "has applied the entry"
 	default:

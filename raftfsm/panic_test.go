@@ -32,7 +32,6 @@ type panicking struct {
 func newPanicking(t *testing.T, nodes int, change ...func(*Config)) *panicking {
 	c := &panicking{newTestCluster(t, nodes, 2, change...), faulty.NewBug()}
 	for group := 1; group <= 2; group++ {
-		noError(t, c.do(group, command.Envelope{Cmd: &shard.Upgrade{Version: Version16}}).Err)
 		noError(t, c.do(group, holdOf(c.event(group, "a:2026-01-01", 10), 0)).Err)
 	}
 	return c
@@ -261,12 +260,6 @@ func TestAcknowledgedCommandIsNeverSkipped(t *testing.T) {
 	c.wantRefused(skip, "cannot tell whether it applied")
 	c.close(0)
 	wantIs(t, "Recover", errOf(newFolder(t, "").Recover(t.Context(), dir)), disk.ErrDamaged)
-}
-
-func TestSkipNeedsItsClusterVersion(t *testing.T) {
-	t.Parallel()
-	c := &panicking{newTestCluster(t, 1, 1), faulty.NewBug()}
-	c.wantRefused(c.awaitHalt(c.log(c.faulty(1)), 1), "cluster version")
 }
 
 func TestSkipOfAnotherTermIsVoid(t *testing.T) {

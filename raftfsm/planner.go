@@ -52,7 +52,6 @@ type view struct {
 	voters         [][]string // the planned voters, by group
 	groups         int        // the number of groups, including the directory
 	votersPerGroup int
-	version        uint32                 // the cluster version, which says which formats all nodes can read
 	events         int                    // the number of events; with none, moving leadership disturbs no sale
 	statuses       map[string]*NodeStatus // by id, of the nodes that responded
 }
@@ -64,7 +63,6 @@ func (n *Node) viewCluster(ctx context.Context) (*view, error) {
 		v.members = d.Members()
 		v.voters = d.Membership().Voters
 		v.votersPerGroup = d.VotersWanted()
-		v.version = d.ClusterVersion()
 		v.events = d.Len()
 	})
 	if err != nil {
@@ -121,12 +119,9 @@ func (p *planner) planOnce(ctx context.Context) error {
 	}
 	allNodesStable := p.mayBalance(v, now)
 
-	// First move leadership away from nodes that should not lead, and raise the cluster version if all nodes allow it.
+	// First move leadership away from nodes that should not lead.
 	if moved := p.spread(ctx, v, onlyNecessaryMoves); moved {
 		return nil // v is out of date now
-	}
-	if err := p.raiseVersion(ctx, v); err != nil {
-		return err
 	}
 
 	// Once the last change of voters has been carried out, look for the next one.
@@ -169,21 +164,6 @@ func (n *Node) endUrgency(ctx context.Context, v *view) error {
 		}
 	}
 	return nil
-}
-
-// raiseVersion raises the cluster's version to the newest one that all nodes can read.
-func (n *Node) raiseVersion(ctx context.Context, v *view) error {
-	lowest := uint32(ClusterVersion)
-	for _, m := range v.members {
-		if m.State != directory.MemberRemoved {
-			lowest = min(lowest, m.Version)
-		}
-	}
-	if lowest <= v.version {
-		return nil
-	}
-	n.cfg.Logger.Info("usher: the cluster's version is raised, because all nodes can read the new one", "from", v.version, "to", lowest)
-	return n.ProposeDirectory(ctx, &directory.RaiseVersion{Version: lowest})
 }
 
 // settled reports whether every group has a leader that has carried out all that the directory wants. A node that

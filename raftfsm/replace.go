@@ -9,7 +9,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/bootstrap"
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/directory"
-	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
 // A node whose data was lost must not come back under its old id. It may have acknowledged entries that it no longer
@@ -34,18 +33,11 @@ func (n *Node) replaceLost(ctx context.Context, m directory.Member) (string, err
 	}
 	var lost []string
 	var newID string
-	var version uint32
 	if err := n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) {
-		version = d.ClusterVersion()
 		lost = d.JoinedAs(m.NodeID)
 		newID = d.Replacement(&m)
 	}); err != nil {
 		return "", err
-	}
-
-	// Check that the cluster can accept the new id.
-	if version < ReplacementVersion {
-		return "", fmt.Errorf("%w: the cluster's version is %d, but %d is needed to replace node %q: upgrade all nodes first", outcome.ErrStarting, version, ReplacementVersion, m.NodeID)
 	}
 	if len(newID) > directory.MaxNodeName {
 		return "", fmt.Errorf("usher: the new id %s is longer than %d characters", newID, directory.MaxNodeName)

@@ -1,13 +1,10 @@
 package raftfsm
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"io"
-	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -56,43 +53,6 @@ func (g *Group) followInstall() {
 	}
 }
 
-// enableCauses starts writing vector clocks once the cluster version in the directory (group 0) shows that all nodes can read
-// them. It does nothing in other groups.
-func (g *Group) enableCauses() {
-	causes := g.node.cfg.Causes
-	if g.no != directoryGroup || causes.Enabled() {
-		return
-	}
-	_ = g.ViewDirectory(func(d *directory.Directory) { // an error: the node stops
-		if d.ClusterVersion() >= Version16 {
-			causes.Enable()
-		}
-	})
-}
-
-// mayForward reports whether the node may forward commands to a leader. It may once it knows whether commands must carry a vector
-// clock. A new node hears from a leader before it has the directory, which holds that fact, and a command without a vector clock
-// would leave a gap in the backup.
-func (n *Node) mayForward() bool {
-	if n.cfg.Causes.Enabled() {
-		return true
-	}
-	knowsVersion := n.Group(directoryGroup).ready.Load()
-	n.Group(directoryGroup).enableCauses()
-	return knowsVersion || n.cfg.Causes.Enabled()
-}
-
-// checkEntry verifies an entry from the log's files or from a leader. An entry with a vector clock proves that all nodes can read
-// vector clocks, so checkEntry enables them. After a restart, enableCauses may have to wait until the directory has a leader, and
-// each entry that is written without a vector clock meanwhile would be a gap in the backup.
-func (g *Group) checkEntry(data []byte) error {
-	err := command.CheckEntry(data)
-	if causes := g.node.cfg.Causes; err == nil && !causes.Enabled() && command.HasCauses(data) {
-		causes.Enable()
-	}
-	return err
-}
-
 // CommitIndex returns the last entry that this replica knows to be committed.
 func (g *Group) CommitIndex() uint64 { return g.raft.CommitIndex() }
 
@@ -125,15 +85,12 @@ func (g *Group) OpenSnapshot(atLeast uint64) (index uint64, in io.ReadCloser, er
 	return meta.Index, in, nil
 }
 
-// ErrOldCluster is the error of BackupID until all nodes can read vector clocks.
-var ErrOldCluster = fmt.Errorf("a continuous backup needs cluster version %d: upgrade all nodes", Version16)
-
 // backupIDPoll is how often BackupID checks the directory while it waits.
 const backupIDPoll = 5 * time.Millisecond
 
 // BackupID returns the random ID under which the cluster owns its backup location. It creates one if the directory has none.
 func (n *Node) BackupID(ctx context.Context) (id directory.ID128, err error) {
-	if err := n.awaitVectorClocks(ctx); err != nil {
+	if err := n.Group(directoryGroup).CheckBarrier(); err != nil {
 		return id, err
 	}
 	readID := func() error {
@@ -158,29 +115,10 @@ func (n *Node) BackupID(ctx context.Context) (id directory.ID128, err error) {
 	}
 }
 
-// awaitVectorClocks waits until vector clocks are enabled, because a new cluster takes a moment to raise its version. It returns
-// ErrOldCluster if a member cannot read them.
-func (n *Node) awaitVectorClocks(ctx context.Context) error {
-	isOld := func(m *directory.Member) bool {
-		return m.State != directory.MemberRemoved && m.Version < Version16
-	}
-	for !n.Causes().Enabled() {
-		hasOldNode := false
-		err := n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) { hasOldNode = slices.ContainsFunc(d.Members(), isOld) })
-		if err != nil || hasOldNode {
-			return cmp.Or(err, ErrOldCluster)
-		}
-		if !clock.Sleep(ctx, backupIDPoll) {
-			return ctx.Err()
-		}
-	}
-	return nil
-}
-
 // BeforePurge sets the function that waits until the backup has all committed entries. A purge calls it before it cuts the logs.
 func (n *Node) BeforePurge(flush func(context.Context) error) { n.flushBackup.Store(&flush) }
 
-// backupCall is the body of callBackup. Older releases ignore it.
+// backupCall is the body of callBackup.
 type backupCall struct{ Probe bool }
 
 // AnswerBackupProgress sets the handler for AskBackupProgress calls of other nodes. Call it once.

@@ -31,12 +31,12 @@ type NodeStatus struct {
 	Groups  []Status `json:"groups"`
 	// Warnings are problems that an operator should solve, although the node works.
 	Warnings []string          `json:"warnings,omitempty"`
-	Disk     *disk.SpaceStatus `json:"disk,omitempty"` // absent from older releases
-	// Certificate is the one that the node shows to other nodes; absent without TLS, and from older releases.
+	Disk     *disk.SpaceStatus `json:"disk,omitempty"`
+	// Certificate is the one that the node shows to other nodes; absent without TLS.
 	Certificate *Certificate `json:"certificate,omitempty"`
-	// Started is when the node was opened, in unix milliseconds by its own clock; 0 from older releases.
+	// Started is when the node was opened, in unix milliseconds by its own clock.
 	Started int64 `json:"started_ms,omitempty"`
-	// Gateways is the list from SetGateways; absent from older releases.
+	// Gateways is the list from SetGateways.
 	Gateways []Gateway `json:"gateways,omitempty"`
 }
 

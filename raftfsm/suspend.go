@@ -87,7 +87,7 @@ func (l *otherClusters) err() error {
 // belongs to, or that it belongs to none.
 func (l *otherClusters) answered(seen []bootstrap.Answer) bool {
 	was := l.suspension.Load()
-	return was != nil && slices.ContainsFunc(seen, func(s bootstrap.Answer) bool { return s.Addr == was.Addr && s.Known() })
+	return was != nil && slices.ContainsFunc(seen, func(s bootstrap.Answer) bool { return s.Addr == was.Addr })
 }
 
 // problem returns a text about other clusters for operators, or "".
@@ -212,6 +212,7 @@ func (n *Node) YieldTo(l directory.Lineage) {
 // meet suspends the node permanently if another node's description of itself shows that this cluster has been replaced. That needs
 // no proof, because the other node's certificate authenticates it.
 func (n *Node) meet(other bootstrap.Answer) {
+	n.stopBesideOlder(other)
 	theirs := &other.Standing
 	own := n.Lineage()
 

@@ -74,16 +74,14 @@ func mixVersion(h uint64, version uint32, removals uint64) uint64 {
 	return frame.Mix(h, uint64(version))
 }
 
-// Cluster versions, named for the rules and encodings that they introduce. No release had a version below 16, but these versions are
-// part of the log's format. Code that proposes commands checks only raftfsm.Version16.
+// Cluster versions, named for the rules and encodings that they introduce. They are part of the log's format.
 const (
-	IsolationVersion        = 10 // bounds on what one caller can take from the others; the first that a group records
-	TicketsVersion          = 11 // individual tickets, and a ledger for each booking
-	RecoveryVersion         = 12 // skipped commands and erasures
-	CheckoutVersion         = 13 // changes to holds, and more order details
-	ConsoleVersion          = 14 // sessions, timed blocks, blocked standing places, exits
-	DesignerVersion         = 15 // drafts, and conditional uploads of charts
-	MergedCategoriesVersion = 16 // waiting parties follow a category that is merged into another
+	IsolationVersion = 10 // bounds on what one caller can take from the others; the first that a group records
+	TicketsVersion   = 11 // individual tickets, and a ledger for each booking
+	RecoveryVersion  = 12 // skipped commands and erasures
+	CheckoutVersion  = 13 // changes to holds, and more order details
+	ConsoleVersion   = 14 // sessions, timed blocks, blocked standing places, exits
+	DesignerVersion  = 15 // drafts, and conditional uploads of charts
 )
 
 // LineageVersion is the cluster version from which a restored cluster records its origin, and an erasure records what it has found.
@@ -128,22 +126,9 @@ const LiveVouchersVersion = 18
 // outlasts its session. Mailed links depend on both.
 const EndedLinksVersion = 18
 
-// LocalDatesVersion is the cluster version in which the mail log no longer treats a correction of an event's time zone as a
-// postponement.
-const LocalDatesVersion = 18
-
-// RoundTaxVersion is the cluster version with tax rates that round the tax instead of the net amount.
-const RoundTaxVersion = 18
-
-// RefusedRefundVersion is the cluster version in which a checkout records that its provider refuses a refund.
-const RefusedRefundVersion = 18
-
 // OriginsVersion is the cluster version with two additions. An exchange records which sale its tickets came from. And the
 // cancellation of a whole booking says how much the organizer keeps for each night (CancelSeats.KeepByNight).
 const OriginsVersion = 18
-
-// AddedRoomsVersion is the cluster version from which a change of an event can add or change its waiting room.
-const AddedRoomsVersion = 18
 
 // SpansVersion is the cluster version with spans: consecutive events of a series that are sold together, such as a stay.
 const SpansVersion = 18

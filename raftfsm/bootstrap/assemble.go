@@ -42,9 +42,7 @@ const askEvery = 500 * time.Millisecond
 // rules prevent a split into two clusters, regardless of the order in which nodes start, stop or fail:
 //
 //   - All bootstrap nodes must respond, and each must report that it is looking for a cluster (Hello.Assembling). A
-//     node with data never does: it names its cluster from its first response, and the others join that. Neither does a
-//     node of an older release. It may have data and still be starting, so new nodes wait until it names its cluster.
-//     If older nodes bootstrap a cluster, they list the new nodes among its initial members, and those accept that.
+//     node with data never does: it names its cluster from its first response, and the others join that.
 //   - Each bootstrap node computes the same cluster independently: the cluster id is a hash of the initial members and
 //     of everything that determines the first log entries.
 //   - A bootstrap node that stops before it has stored the cluster is still the same node after a restart. The others
@@ -114,11 +112,9 @@ func (p *Port) assembleOnce(ctx context.Context, cfg *Config) (j *Joined, why st
 		return nil, "", fmt.Errorf("usher: %d nodes should bootstrap the cluster, but the number of distinct addresses in the list is %d", cfg.Expect, len(addrs))
 	}
 
-	// There is none. Bootstrap a cluster, but only if every node that responded is looking for one too.
-	for _, answer := range seen {
-		if !answer.Assembling {
-			return nil, fmt.Sprintf("waiting for %s to report its cluster: it may still be starting, or it runs an older release that you can upgrade", answer), nil
-		}
+	// There is none, so bootstrap one.
+	if err := checkVersions(seen); err != nil {
+		return nil, "", err
 	}
 	return p.bootstrap(addrs[:cfg.Expect], hellos, errs)
 }
@@ -164,6 +160,9 @@ func chooseCluster(seen []Answer) (best *Rival, why string) {
 // joinCluster makes this node a member of an existing cluster: as an initial member if the cluster's nodes list it as one, and
 // otherwise by asking to join. If it returns neither a cluster nor an error, why says what the node waits for.
 func (p *Port) joinCluster(ctx context.Context, cluster *Rival, seen []Answer, replaceLost bool) (j *Joined, why string, err error) {
+	if err := checkVersions(cluster.Nodes); err != nil {
+		return nil, "", err
+	}
 	self := p.Self()
 
 	// If a node lists this one as an initial member, accept that, unless another initial member contradicts it.
@@ -198,7 +197,7 @@ func (p *Port) askToJoin(ctx context.Context, cluster *Rival, request joinReques
 			return nil, "", err
 		case strings.Contains(err.Error(), StillAnswers): // the member to be replaced still responds, so no node will replace it
 			return nil, "", err
-		default: // perhaps an older release, which cannot replace a node; another node may be able to
+		default: // another node may be able to replace the member
 			refusedErr = err
 		}
 	}

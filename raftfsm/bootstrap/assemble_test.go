@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/testkit"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // testPort is the port of a node that is in no cluster.
@@ -23,7 +24,7 @@ type testPort struct {
 
 func openTestPort(t *testing.T, id string, incarnation byte, change ...func(*PortConfig)) testPort {
 	t.Helper()
-	cfg := PortConfig{Joined: Joined{Groups: 2, Voters: 3}, Self: directory.Member{NodeID: id, Incarnation: directory.ID128{incarnation}, Version: 1}}
+	cfg := PortConfig{Joined: Joined{Groups: 2, Voters: 3}, Self: directory.Member{NodeID: id, Incarnation: directory.ID128{incarnation}, Version: opcode.Newest}}
 	for _, c := range change {
 		c(&cfg)
 	}

@@ -19,7 +19,7 @@ const StillAnswers = "still answers"
 // replaceTimeout replaces joinTimeout when the cluster first has to remove a lost member.
 const replaceTimeout = 30 * time.Second
 
-// joinRequest is the body of a request to join. Older releases read only the Member.
+// joinRequest is the body of a request to join.
 type joinRequest struct {
 	directory.Member
 	// ReplaceLost asks the cluster to treat an existing member with this node's id as lost, and to remove it.

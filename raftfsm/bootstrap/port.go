@@ -73,11 +73,11 @@ type PortConfig struct {
 	Joined
 }
 
-// Hello is what a node reports about itself. Older releases send only Self and Joined.
+// Hello is what a node reports about itself.
 type Hello struct {
 	Self directory.Member
 	// Joined is the node's cluster. It is known from the first response on, even while the node still opens its logs.
-	// Cluster is zero if the node is in no cluster, or runs an older release that is still starting.
+	// Cluster is zero if the node is in no cluster.
 	Joined
 	// Assembling is true while the node is looking for a cluster and can take part in bootstrapping one.
 	Assembling bool `json:",omitempty"`
@@ -202,7 +202,7 @@ func (p *Port) meet(a Answer) {
 }
 
 // serveHello responds to CallWho with this node's Hello. The call carries the caller's Hello too, since this node may not have the
-// caller's address. Older releases send none.
+// caller's address.
 func (p *Port) serveHello(_ context.Context, _ string, body []byte) ([]byte, error) {
 	if h := (Hello{}); json.Unmarshal(body, &h) == nil {
 		p.meet(Answer{h.Self.Addr, h})

@@ -23,7 +23,7 @@ import (
 //  4. The cluster that already serves requests.
 //  5. The older cluster.
 
-// Standing is what a node knows of its cluster, as far as the rule needs it. Older releases send none of it.
+// Standing is what a node knows of its cluster, as far as the rule needs it.
 type Standing struct {
 	Data    Data    `json:",omitempty"`
 	Serving Serving `json:",omitempty"`
@@ -152,7 +152,3 @@ func (r *Rival) compareAge(o *Rival) int {
 	}
 	return cmp.Compare(o.since, r.since) // the earlier time wins
 }
-
-// Known reports whether the response says to which cluster the node belongs, or that it is in none. A node that is
-// starting with an older release says neither, and may belong to the cluster that takes precedence.
-func (s *Answer) Known() bool { return !s.Cluster.IsZero() || s.Assembling }

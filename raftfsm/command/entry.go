@@ -60,7 +60,7 @@ func End(buf []byte, h Head) []byte { return EndAfter(buf, h, nil) }
 func EndAfter(buf []byte, h Head, causes *VectorClock) []byte {
 	buf[0] = entryVersion
 	buf[1] = 0
-	if causes.Complete() {
+	if causes != nil {
 		buf[1] = flagCauses
 		buf = causes.AppendTo(buf)
 	}
@@ -71,15 +71,15 @@ func EndAfter(buf []byte, h Head, causes *VectorClock) []byte {
 	return binary.LittleEndian.AppendUint32(buf, crc32.Checksum(buf, castagnoli))
 }
 
-// HasCauses reports whether an entry has a vector clock. The entry must have passed CheckEntry.
-func HasCauses(data []byte) bool { return data[1]&flagCauses != 0 }
+// hasCauses reports whether an entry has a vector clock. The entry must have passed CheckEntry.
+func hasCauses(data []byte) bool { return data[1]&flagCauses != 0 }
 
 // Causes decodes an entry's vector clock, and reuses the memory of into. The entry must have passed CheckEntry.
 //
 // If the entry has no vector clock, its causes are unknown and known is false. The exception is an entry that no proposer has built
 // (Head.Origin is 0). It concerns only its own group, so it is known to have no causes.
 func Causes(data []byte, into Vector) (causes Vector, known bool) {
-	if !HasCauses(data) {
+	if !hasCauses(data) {
 		return into[:0], binary.LittleEndian.Uint64(data[originAt:]) == 0 // Head.Origin 0: no proposer
 	}
 	_, vector, err := SplitVector(data[entryHeader : len(data)-EntryTrailer])

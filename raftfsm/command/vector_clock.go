@@ -3,18 +3,13 @@ package command
 import (
 	"slices"
 	"sync"
-	"sync/atomic"
 )
 
 // VectorClock records, for each Raft group, the last committed entry that a process knows of. The process writes this vector into
 // the entries that it proposes, so that a backup can tell which entries of other groups they may depend on.
 //
 // Replicas in one process share a clock, because a caller may read from one and write to another. It is safe for concurrent use.
-// The zero value is disabled: it learns, but encodes nothing.
 type VectorClock struct {
-	enabled atomic.Bool
-	blind   atomic.Int32 // calls of Blind that have not ended
-
 	mu       sync.Mutex
 	known    Vector
 	replicas []replica
@@ -25,12 +20,6 @@ type replica struct {
 	group   int
 	applied func() Position
 }
-
-// Enable makes the clock encode vectors. Call it once all nodes can read them.
-func (c *VectorClock) Enable() { c.enabled.Store(true) }
-
-// Enabled reports whether the clock encodes vectors. It is false for a nil clock.
-func (c *VectorClock) Enabled() bool { return c != nil && c.enabled.Load() }
 
 // Follow adds a replica of a group. applied returns the last entry that its state shows, and must not block. The clock
 // asks when it is read, so applying an entry costs nothing.
@@ -47,15 +36,12 @@ func (c *VectorClock) Learn(group int, p Position) {
 	c.raise(group, p)
 }
 
-// Merge records the vector of another process. That process sends one only if all nodes can read it, so Merge also calls Enable.
+// Merge records the vector of another process.
 func (c *VectorClock) Merge(v Vector) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for group, p := range v {
 		c.raise(group, p)
-	}
-	if !c.Enabled() {
-		c.Enable()
 	}
 }
 
@@ -93,14 +79,3 @@ func (c *VectorClock) AppendTo(message []byte) []byte {
 	c.refresh()
 	return c.known.appendTo(message)
 }
-
-// Blind makes Complete return false until end is called. A node that has not yet learned of the cluster's upgrade forwards commands
-// without a vector, so nobody knows what they depend on. The leader calls Blind while it proposes those commands.
-func (c *VectorClock) Blind() (end func()) {
-	c.blind.Add(1)
-	return func() { c.blind.Add(-1) }
-}
-
-// Complete reports whether the present vector covers all entries that the commands being proposed may depend on. If not, their
-// entry must have no vector, which says that its dependencies are unknown.
-func (c *VectorClock) Complete() bool { return c.Enabled() && c.blind.Load() == 0 }

@@ -10,12 +10,9 @@ func TestClockKeepsTheLatest(t *testing.T) {
 	applied := Position{5, 1}
 	c.Follow(1, func() Position { return applied })
 	c.Learn(1, Position{7, 2})
-	if c.Enabled() {
-		t.Error("the clock is enabled before anybody has sent a vector")
-	}
 	c.Merge(Vector{{3, 1}, {6, 2}, {}, {1 << 40, 9}})
-	if got, want := c.Now(), (Vector{{3, 1}, {7, 2}, {}, {1 << 40, 9}}); !slices.Equal(got, want) || !c.Complete() {
-		t.Errorf("the clock has %v, want %v; complete: %v", got, want, c.Complete())
+	if got, want := c.Now(), (Vector{{3, 1}, {7, 2}, {}, {1 << 40, 9}}); !slices.Equal(got, want) {
+		t.Errorf("the clock has %v, want %v", got, want)
 	}
 	applied = Position{8, 2}
 	before, raw, err := SplitVector(c.AppendTo([]byte("body")))
@@ -24,14 +21,6 @@ func TestClockKeepsTheLatest(t *testing.T) {
 	}
 	if got, err := DecodeVector(raw, nil); err != nil || !slices.Equal(got, Vector{{3, 1}, {8, 2}, {}, {1 << 40, 9}}) {
 		t.Errorf("decoded %v, %v", got, err)
-	}
-	end := c.Blind()
-	if c.Complete() {
-		t.Error("a blind clock is complete")
-	}
-	end()
-	if !c.Complete() {
-		t.Error("the clock stays blind")
 	}
 }
 

@@ -28,7 +28,6 @@ type cluster struct {
 	replicas map[string]*replica
 	ids      []string
 
-	disabled  atomic.Bool  // the cluster has older nodes
 	fake      atomic.Bool  // a firewall makes every leader's node seem to refuse connections
 	resetting atomic.Bool  // new connections between dropped nodes are reset
 	fsync     atomic.Int64 // how long a write of Raft's term or vote takes, in ns
@@ -100,7 +99,6 @@ func (c *cluster) start(id string, servers raft.Configuration) *replica {
 	}
 	return &replica{Watcher: &Watcher{
 		Node: id, Raft: r, Transport: trans, VoteHold: voteHold, Timeout: timeout,
-		Enabled:    func() bool { return !c.disabled.Load() },
 		Ask:        func(ctx context.Context, node string) (Report, error) { return c.ask(ctx, id, node) },
 		OnStand:    func(string, Cause) { c.stands.Add(1) },
 		OnReplaced: func(_ string, cause Cause) { c.replaced.Store(id, cause) },

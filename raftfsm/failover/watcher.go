@@ -42,9 +42,6 @@ type Watcher struct {
 	// VoteHold is how long a replica withholds its vote after a message from the leader. Timeout is Raft's HeartbeatTimeout, which
 	// must be longer.
 	VoteHold, Timeout time.Duration
-	// Enabled reports whether it is safe to replace a leader early. It is safe once every node's leader lease, the time in which
-	// a leader serves without asking the others, is shorter than VoteHold.
-	Enabled func() bool
 	// Ask returns the Report of another node's replica. Its errors are those of peer.Calls.Call.
 	Ask func(ctx context.Context, node string) (Report, error)
 	// OnStand is called before this replica stands for election.
@@ -71,9 +68,6 @@ func (w *Watcher) check(ctx context.Context) (next time.Duration) {
 	}
 	if last.Term != w.Raft.CurrentTerm() {
 		return w.VoteHold // that leader's term is over, and this replica may be its successor
-	}
-	if !w.Enabled() {
-		return w.VoteHold
 	}
 
 	// Ask the leader's node, and replace the leader if it is gone.

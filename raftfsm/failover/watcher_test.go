@@ -98,19 +98,6 @@ func TestMostAdvancedLogStands(t *testing.T) {
 	}
 }
 
-func TestOlderNodesKeepRaftsTimeout(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c := newCluster(t, 3)
-		c.disabled.Store(true)
-		old := c.leader()
-		commit(t, old)
-		old.stop()
-		if _, took := c.awaitLeader(old.Node); took < timeout {
-			t.Errorf("the failover took %v, while a lease may last nearly %v", took, timeout)
-		}
-	})
-}
-
 // An election on a slow disk outlasts the vote hold several times. It must not be overtaken by another.
 func TestSlowElectionIsLeftAlone(t *testing.T) {
 	for name, end := range map[string]func(*replica){

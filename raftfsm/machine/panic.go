@@ -30,7 +30,6 @@ type Panic struct {
 	Position uint32 `json:"position"`
 	Commands uint32 `json:"commands"`
 	Command  string `json:"command"` // its Go type, e.g. "boxoffice.CheckIn"
-	Version  uint32 `json:"version"` // the cluster version that the shard group had recorded by then
 	Cause    string `json:"cause"`   // the runtime's error or the type of the panic's value, and the function that panicked
 	Stack    string `json:"-"`       // functions and lines, without the values of arguments
 }
@@ -104,9 +103,6 @@ func (f *FSM) recoverEntry(l *raft.Log, err *error) {
 		return
 	}
 	p := &Panic{Index: l.Index, Term: l.Term, Position: f.position, Commands: f.reader.Head.Count, Command: commandAt(l.Data, f.position)}
-	if seats, ok := f.machine.(*Seats); ok {
-		p.Version = seats.State.Version()
-	}
 	*err = f.haltForPanic(p, value)
 	if f.Panic() != nil {
 		f.discard()

@@ -36,7 +36,7 @@ func (e *Event) Digest() uint64 {
 	if e.limits != (HoldLimits{}) {
 		h = frame.Mix(h^frame.K2, uint64(e.limits.Life)<<32|uint64(e.limits.BuyerSeats))
 	}
-	if e.limits.NeedVersion17() {
+	if e.limits.hasNewerLimits() {
 		h = frame.MixBytes(h, fields.Append(nil, (*newerLimits)(&e.limits)))
 	}
 	if e.planSum == [32]byte{} && e.rules == (Rules{}) {

@@ -185,8 +185,8 @@ func (l *HoldLimits) ListNewer(f *fields.Fields) {
 	l.Guests.Fields(f)
 }
 
-// NeedVersion17 reports whether any field is set that needs cluster version 17 or later.
-func (l *HoldLimits) NeedVersion17() bool {
+// hasNewerLimits reports whether any field is set that needs cluster version 17 or later.
+func (l *HoldLimits) hasNewerLimits() bool {
 	return l.Types != nil || l.Presales != nil || l.Offers != nil || l.Guests != network.Rules{}
 }
 

@@ -6,7 +6,6 @@ import "math"
 const (
 	MaxBlockSeats  = 20_000    // seats in one command that blocks, unblocks or allots
 	MaxHolderLen   = 512       // bytes
-	ShortHolderLen = 128       // MaxHolderLen before cluster version 5
 	MaxPaymentLen  = 255       // bytes
 	MaxReasonLen   = 255       // bytes
 	MaxEventIDLen  = 160       // bytes

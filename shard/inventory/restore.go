@@ -206,13 +206,13 @@ func (e *Event) readEras(f *frame.Reader) {
 }
 
 // readLimits reads the frame of the event's HoldLimits. The frame always has Life and BuyerSeats. The other limits (newerLimits) may
-// follow as one encoded string, and at least one of them must then be set. NeedVersion17 tests that; they need cluster version 17 or
+// follow as one encoded string, and at least one of them must then be set. hasNewerLimits tests that; they need cluster version 17 or
 // later.
 func (e *Event) readLimits(f *frame.Reader) {
 	f.InOrder(0) // fails if the event has a second frame of limits
 	e.limits = HoldLimits{Life: f.U32(), BuyerSeats: f.U32()}
 	if f.More() {
-		if err := fields.Read(f.Str(MaxMetaLen), (*newerLimits)(&e.limits)); err != nil || !e.limits.NeedVersion17() {
+		if err := fields.Read(f.Str(MaxMetaLen), (*newerLimits)(&e.limits)); err != nil || !e.limits.hasNewerLimits() {
 			f.Fail("the limits of ticket types, presales and offers are empty or corrupt: %v", err)
 		}
 	}

@@ -144,14 +144,14 @@ func (e *Event) writeEras(f *frame.Writer) {
 }
 
 // writeLimits writes a frame with the event's HoldLimits, unless all of them are unset. The frame always has Life and BuyerSeats. The
-// other limits (newerLimits) follow as one encoded string if any of them is set. NeedVersion17 tests that; they need cluster version
+// other limits (newerLimits) follow as one encoded string if any of them is set. hasNewerLimits tests that; they need cluster version
 // 17 or later.
 func (e *Event) writeLimits(f *frame.Writer) {
 	if e.limits != (HoldLimits{}) {
 		f.Begin(frameLimits)
 		f.U32(e.limits.Life)
 		f.U32(e.limits.BuyerSeats)
-		if e.limits.NeedVersion17() {
+		if e.limits.hasNewerLimits() {
 			f.Str(fields.Append(nil, (*newerLimits)(&e.limits)))
 		}
 		f.End()

@@ -130,9 +130,6 @@ func (s *Shipper) ship(ctx context.Context) {
 			backoff = s.tick
 		case errors.Is(err, errSuperseded): // another node has written to the store
 			backoff = s.cfg.Interval
-		case errors.Is(err, raftfsm.ErrOldCluster): // the cluster has not been upgraded yet
-			s.setProblem("session", err)
-			backoff = s.cfg.Interval
 		default:
 			s.update(func(p *progress) { p.Conflict = errors.Is(err, ErrConflict) })
 			s.setProblem("session", err)

@@ -38,14 +38,12 @@ type progress struct {
 	LastSnapshot time.Time `json:"last_snapshot"`
 	Conflict     bool      `json:"conflict"`
 	Error        string    `json:"error"`
-
-	// Older releases send none of the fields below.
-	Segment string    `json:"segment,omitempty"` // the name of the newest uploaded segment of the log
-	Gaps    gaps      `json:"gaps,omitempty"`
-	Broken  time.Time `json:"broken,omitzero"` // the beginning of an open gap, which the next snapshots will close; zero if none is open
-	Shipper string    `json:"shipper,omitempty"`
-	Failing bool      `json:"failing,omitempty"` // the shipper does not reach its backup, or is not reachable itself
-	Access  access    `json:"access,omitempty"`  // only in the response to a probe
+	Segment      string    `json:"segment,omitempty"` // the name of the newest uploaded segment of the log
+	Gaps         gaps      `json:"gaps,omitempty"`
+	Broken       time.Time `json:"broken,omitzero"` // the beginning of an open gap, which the next snapshots will close; zero if none is open
+	Shipper      string    `json:"shipper,omitempty"`
+	Failing      bool      `json:"failing,omitempty"` // the shipper does not reach its backup, or is not reachable itself
+	Access       access    `json:"access,omitempty"`  // only in the response to a probe
 }
 
 // has reports whether a restore would have the entries of v.

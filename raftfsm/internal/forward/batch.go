@@ -25,9 +25,9 @@ import (
 // Layout of the response: the leader's applied index, which is not before the entries of these commands (8), number of
 // commands (4), and for each command, in order, 0 and its result, or 1 and its error.
 //
-// From cluster version 16 on, the bit withCauses is set in the group's number. The batch then ends with the sender's vector
-// clock, and the response with the leader's term (8). The vector clock is the newest entry of each group that the sender knows
-// of. A backup uses it to tell which entries the commands may depend on.
+// With the bit withCauses in the group's number, the batch ends with the sender's vector clock, and the response with the leader's
+// term (8). The vector clock is the newest entry of each group that the sender knows of. A backup uses it to tell which entries the
+// commands may depend on. A node of cluster version 18 sends none while it bootstraps a cluster.
 
 const (
 	withCauses = 1 << 15 // a flag in the group's number

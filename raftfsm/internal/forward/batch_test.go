@@ -231,11 +231,7 @@ func TestBatchCarriesVectorClock(t *testing.T) {
 	vectorClock.Learn(2, command.Position{Index: 300, Term: 4})
 	l := &lane{laneKey: laneKey{group: 1}, forwarder: New(nil, 3, vectorClock, nil)}
 	out := &outBatch{budgets: []time.Duration{time.Second}, commands: command.AppendCommand(nil, &command.Envelope{Cmd: &shard.Release{Event: 1, Hold: 2}})}
-	if b, err := ReadBatch(l.encode(out)); err != nil || b.Group != 1 || b.causes != nil {
-		t.Fatalf("before the upgrade: %+v, %v", b, err)
-	}
-	vectorClock.Enable()
 	if b, err := ReadBatch(l.encode(out)); err != nil || b.Group != 1 || len(b.requests) != 1 || !slices.Equal(b.causes, vectorClock.Now()) {
-		t.Fatalf("after the upgrade: %+v, %v", b, err)
+		t.Fatalf("%+v, %v", b, err)
 	}
 }

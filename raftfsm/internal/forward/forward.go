@@ -47,8 +47,7 @@ func (f *Forwarder) Propose(ctx context.Context, leader string, group int, r *pr
 	return f.ProposeTraced(ctx, leader, group, r, nil)
 }
 
-// ProposeTraced is Propose with tracing: if span is not nil, the leader continues that trace. The caller may pass a span only if the
-// leader's release supports CallTracedBatch.
+// ProposeTraced is Propose with tracing: if span is not nil, the leader continues that trace.
 func (f *Forwarder) ProposeTraced(ctx context.Context, leader string, group int, r *propose.Request, span *trace.SpanContext) error {
 	err := f.lane(leader, group).propose(ctx, r, span)
 	f.metrics.answered(err)
@@ -70,7 +69,7 @@ func (f *Forwarder) ReadIndex(ctx context.Context, leader string, group int, lin
 }
 
 // AskForCommit makes the leader of a group tell this node's replica the commit index at once. It sends a read-index request,
-// which has that side effect, and does not wait for the response. A leader of an earlier release only responds.
+// which has that side effect, and does not wait for the response.
 func (f *Forwarder) AskForCommit(leader string, group int) {
 	_, _ = f.indexes.join(indexKey{node: leader, group: group}) // it fails only after Close
 }

@@ -135,12 +135,11 @@ func (l *lane) failPending(err error) {
 
 // outBatch is a batch of requests on its way to the leader. A carrier reuses it for its next batch.
 type outBatch struct {
-	requests  []*propose.Request
-	budgets   []time.Duration // how long the caller of each request still waits
-	commands  []byte          // the encoded commands
-	traces    []traced        // the commands whose traces the leader continues
-	longest   time.Duration   // the largest budget
-	hasCauses bool            // the batch was sent with this node's vector clock, so the response ends with the leader's term
+	requests []*propose.Request
+	budgets  []time.Duration // how long the caller of each request still waits
+	commands []byte          // the encoded commands
+	traces   []traced        // the commands whose traces the leader continues
+	longest  time.Duration   // the largest budget
 }
 
 // more reports whether anything is pending. If nothing is, it removes the calling carrier from the count, and that carrier must
@@ -216,12 +215,7 @@ func (l *lane) encode(b *outBatch) []byte {
 		body = appendTraces(body, b.traces)
 	}
 
-	// The vector clock lists the newest entry of each group that this node knows of. It is sent once it is enabled.
-	b.hasCauses = l.forwarder.vectorClock.Enabled()
-	if !b.hasCauses {
-		body = appendBatch(body, l.group, b.budgets)
-		return append(body, b.commands...)
-	}
+	// The vector clock lists the newest entry of each group that this node knows of.
 	body = appendBatch(body, l.group|withCauses, b.budgets)
 	body = append(body, b.commands...)
 	return l.forwarder.vectorClock.AppendTo(body)
@@ -254,7 +248,7 @@ func (l *lane) deliver(b *outBatch, reply []byte) (answered int, err error) {
 	var term uint64
 
 	// Split the leader's term off the end of the response, and read its head.
-	if end := len(reply) - termSize; b.hasCauses && end >= 0 {
+	if end := len(reply) - termSize; end >= 0 {
 		term = binary.LittleEndian.Uint64(reply[end:])
 		reply = reply[:end]
 	}
@@ -272,12 +266,6 @@ func (l *lane) deliver(b *outBatch, reply []byte) (answered int, err error) {
 		callErr, decodeErr := responses.next(&r.Result)
 		if decodeErr != nil {
 			return i, decodeErr
-		}
-
-		// Well-known errors have a number. A failed leader of an earlier release sends the raw error of its disk instead, which
-		// is converted to what a current leader would send.
-		if callErr != nil && outcome.Number(callErr) == 0 {
-			callErr = RemoteError(&outcome.Error{Outcome: outcome.Of(callErr), Err: &outcome.Fault{Cause: callErr}})
 		}
 		r.Finish(callErr)
 	}

@@ -25,10 +25,6 @@ import (
 func (b *Batch) Answer(ctx context.Context, arrivedAt time.Time, p *propose.Proposer, vectorClock *command.VectorClock, applied func() command.Position) []byte {
 	if b.causes != nil {
 		vectorClock.Merge(b.causes) // the commands may depend on every entry that their sender knew of
-	} else {
-		// The sender is too old to send a clock. The leader's clock may thus be incomplete, so entries get none during this call.
-		endBlind := vectorClock.Blind()
-		defer endBlind()
 	}
 
 	// Propose all commands, and wait for each until its caller's deadline.

@@ -44,10 +44,10 @@ func (t *Transport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, args
 }
 
 // transferFormat is the text in which a TimeoutNowRequest says where the leader's log ended. The request has no field for that, so
-// the text goes into its Addr field, which neither Raft nor earlier releases read.
+// the text goes into its Addr field, which Raft does not read.
 const transferFormat = "term %d, entry %d"
 
-// transferEnd returns where the sender's log ended. A request of an earlier release does not say, and so has no limit.
+// transferEnd returns where the sender's log ended. A request from AskToStand does not say, and so has no limit.
 func transferEnd(req *raft.TimeoutNowRequest) (end Position) {
 	if _, err := fmt.Sscanf(string(req.Addr), transferFormat, &end.Term, &end.Index); err != nil {
 		return Position{math.MaxUint64, math.MaxUint64}

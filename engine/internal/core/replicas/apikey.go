@@ -5,7 +5,6 @@ import (
 	"context"
 	"sync"
 
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard/apikey"
 )
@@ -23,17 +22,13 @@ type Caller interface {
 }
 
 // APIKey returns the key that commands must carry if they are proposed with ctx, so that the log can reject them if it is revoked.
-// It returns 0 for a caller without a key. It also returns 0 while the cluster has nodes before version 16, which cannot read
-// commands with keys.
+// It returns 0 for a caller without a key.
 func (s *Set) APIKey(ctx context.Context) apikey.ID {
 	caller, ok := ctx.Value(CallerKey{}).(Caller)
 	if !ok {
 		return 0
 	}
-	if key := caller.APIKey(); key != 0 && s.Supports(raftfsm.Version16) {
-		return key
-	}
-	return 0
+	return caller.APIKey()
 }
 
 // WithAPIKey returns a context whose commands carry this key. It replaces any caller in ctx.
@@ -50,11 +45,8 @@ type onlyKey apikey.ID
 
 func (k onlyKey) APIKey() apikey.ID { return apikey.ID(k) }
 
-// RevokeInGroups logs a key's revocation in every group of events. It does nothing while the cluster has nodes that cannot read that.
+// RevokeInGroups logs a key's revocation in every group of events.
 func (s *Set) RevokeInGroups(ctx context.Context, key apikey.ID) error {
-	if version, err := s.Version(ctx, raftfsm.Version16); err != nil || version < raftfsm.Version16 {
-		return err
-	}
 	return s.CommitInGroups(ctx, &apikey.Revoke{Key: key})
 }
 

@@ -41,6 +41,8 @@ type Identity struct {
 	RenameTo string `json:"rename_to,omitempty"`
 	// Member is set for a node of a cluster, and nil for a single node.
 	Member *Membership `json:"member,omitempty"`
+
+	lacksChecksum bool // an earlier release wrote the file
 }
 
 // DirSettings is what the engine's configuration asks of the data directory. A zero field accepts what the directory has.
@@ -128,19 +130,20 @@ func readIdentityFile(dir string) (*Identity, error) {
 		return nil, fmt.Errorf("%w: %s cannot be used: %w", disk.ErrDamaged, path, err)
 	}
 
-	// Finish an interrupted rename, or upgrade the file of an earlier release.
-	if id.RenameTo != "" {
+	if id.RenameTo != "" { // a rename was interrupted
 		return &id, id.rename(dir, id.RenameTo)
 	}
-	if !hasChecksum {
-		return &id, id.addChecksum(dir)
-	}
+	id.lacksChecksum = !hasChecksum
 	return &id, nil
 }
 
-// addChecksum rewrites the identity file of an earlier release, which has no checksum. The number of groups in such a file could be
-// corrupt, so addChecksum first checks that the directory has no log of a further group.
+// addChecksum rewrites the identity file if it has no checksum. The number of groups in such a file could be corrupt, so addChecksum
+// first checks that the directory has no log of a further group.
 func (id *Identity) addChecksum(dir string) error {
+	if !id.lacksChecksum {
+		return nil
+	}
+
 	// A single node keeps its logs in dir itself, and several replicas keep theirs in subdirectories.
 	for _, replica := range []string{dir, filepath.Join(dir, replicaID(0))} {
 		if surplus, _ := store.HasState(store.GroupDir(replica, id.Groups+1)); surplus {

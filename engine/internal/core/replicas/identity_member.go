@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/raftfsm"
@@ -89,6 +90,17 @@ func (id *Identity) isInUse(dir string) bool { return hasData(dir) || id.hasClus
 
 // hasCluster reports whether the node has joined or bootstrapped a cluster.
 func (id *Identity) hasCluster() bool { return id.Member != nil && !id.Member.Cluster.IsZero() }
+
+// peerAddresses returns join and the addresses at which the other nodes that bootstrapped the cluster were then.
+func (id *Identity) peerAddresses(join []string) []string {
+	addrs := slices.Clone(join)
+	for _, m := range id.Member.Founders {
+		if m.NodeID != id.NodeIDs[0] && m.Addr != "" && !slices.Contains(addrs, m.Addr) {
+			addrs = append(addrs, m.Addr)
+		}
+	}
+	return addrs
+}
 
 // logIgnored logs the settings that are ignored because the directory has other values.
 func (want *DirSettings) logIgnored(id *Identity) {

@@ -78,7 +78,11 @@ func (o *opener) open(ctx context.Context) (err error) {
 		return err
 	case id.Member != nil:
 		return input.Invalid("Cluster", "%s belongs to node %q of a cluster: it cannot be opened alone", o.Node.Dir, id.NodeIDs[0])
-	case len(id.NodeIDs) > 1:
+	}
+	if err := id.addChecksum(o.Node.Dir); err != nil {
+		return err
+	}
+	if len(id.NodeIDs) > 1 {
 		return o.openSeveral(id)
 	}
 

@@ -51,16 +51,11 @@ func (o *opener) openMember(ctx context.Context) error {
 		return err
 	}
 
-	// Join or bootstrap a cluster. On the first start, markUsed then creates a directory for each group. If one of these directories is
-	// missing at a later start, the node knows that it has lost data.
 	port, err := o.openPort(c, id)
 	if err != nil {
 		return err
 	}
-	if err := o.assemble(ctx, port, id); err != nil {
-		return errors.Join(err, port.Close())
-	}
-	if err := id.markUsed(o.Node.Dir); err != nil {
+	if err := o.enterCluster(ctx, port, id); err != nil {
 		return errors.Join(err, port.Close())
 	}
 
@@ -76,6 +71,23 @@ func (o *opener) openMember(ctx context.Context) error {
 		c.BeforeLogs()
 	}
 	return o.add(cfg)
+}
+
+// enterCluster joins or bootstraps a cluster, or checks that this release can run beside the nodes of the one that the node is in.
+// Only then does it prepare the data directory.
+func (o *opener) enterCluster(ctx context.Context, port *bootstrap.Port, id *Identity) (err error) {
+	if id.hasCluster() {
+		err = port.CheckPeers(ctx, id.peerAddresses(o.Cluster.Join))
+	} else {
+		err = o.assemble(ctx, port, id)
+	}
+	if err != nil {
+		return err
+	}
+	if err := id.addChecksum(o.Node.Dir); err != nil {
+		return err
+	}
+	return id.markUsed(o.Node.Dir)
 }
 
 // openPort opens the port on which other nodes connect. After an error the listener is closed.
@@ -129,10 +141,6 @@ func (o *opener) loadSecurity(ln net.Listener, nodeID string) (*peertls.Security
 
 // assemble waits until the node belongs to a cluster, and writes that cluster's id to the data directory.
 func (o *opener) assemble(ctx context.Context, port *bootstrap.Port, id *Identity) error {
-	if !id.Member.Cluster.IsZero() {
-		return nil
-	}
-
 	c := o.Cluster
 	report := func(why string) { o.Node.Logger.Info("usher: no cluster yet", "why", why) }
 	if o.Assembling != nil {

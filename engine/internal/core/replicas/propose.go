@@ -8,13 +8,16 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/timing"
+	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/apikey"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // This file sends one command to the leader of a group (a set of events with one Raft log), and retries it through elections. Every error
@@ -42,10 +45,9 @@ func (s *Set) Commit(ctx context.Context, group int, cmd command.Command) (shard
 // ProposeFull runs a command in a group, with the retries of Propose, and returns the whole result. For some commands, such as the
 // joins of a waiting room, that is more than a shard.Result.
 func (s *Set) ProposeFull(ctx context.Context, group int, r *propose.Request, retryable bool) (command.Result, error) {
-	// A node halts at a command that it does not know. So a command that is newer than the first cluster version waits until all
-	// nodes support it.
-	if minVersion := r.Since(); minVersion > 1 {
-		if err := s.AwaitVersion(ctx, minVersion, "requests of this kind"); err != nil {
+	// A node halts at a command that it does not know, so a new command waits until all nodes support it.
+	if minVersion := r.Since(); minVersion > opcode.Oldest {
+		if err := s.awaitVersion(ctx, minVersion); err != nil {
 			return command.Result{}, err
 		}
 	}
@@ -118,6 +120,9 @@ var errOffering = NotApplied(fmt.Errorf("%w: %w", outcome.ErrOverload, boxoffice
 // proposeOnce sends the command to this process's replica if it leads the group, and otherwise to
 // the node that does.
 func (s *Set) proposeOnce(ctx context.Context, group int, r *propose.Request) (err error) {
+	if err := s.Reader(group).CheckBarrier(); err != nil && !isAudit(r.Cmd) {
+		return NotApplied(err)
+	}
 	if g := s.Leader(group); g != nil {
 		err = g.Propose(ctx, r)
 	} else {
@@ -142,14 +147,24 @@ func (s *Set) proposeOnce(ctx context.Context, group int, r *propose.Request) (e
 	return err
 }
 
+// isAudit reports whether a command writes to the audit log. Such commands pass the barrier, because an operator may have to remove a
+// member there, and no operator's action goes unrecorded.
+func isAudit(c command.Command) bool {
+	switch c.(type) {
+	case *directory.BeginAudit, *directory.EndAudit:
+		return true
+	}
+	return false
+}
+
 // mayRetry reports whether a command that failed with err may be proposed again. A missing leader or quorum is temporary, so the command
 // is retried if it was certainly not applied, or if retryable says that applying it twice is safe. A command that the log has deferred
-// with errOffering had no effect, and is always retried.
+// with errOffering, or that has not passed the barrier, had no effect, and is always retried.
 func mayRetry(err error, retryable bool) bool {
 	if errors.Is(err, outcome.ErrNotLeader) || errors.Is(err, outcome.ErrNoQuorum) {
 		return retryable || outcome.Of(err) == outcome.NotApplied
 	}
-	return err == errOffering
+	return err == errOffering || errors.Is(err, raftfsm.ErrAtBarrier)
 }
 
 // asNoQuorum replaces ErrNotLeader by ErrNoQuorum, because callers need not know about routing.
