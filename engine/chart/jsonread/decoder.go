@@ -13,7 +13,7 @@ import (
 )
 
 // decoder is a jsontext.Decoder over a string. The values that it returns are substrings, so reading allocates nothing. It keeps
-// the first syntax error for End; after that, objects and lists seem empty and values are "".
+// the first syntax error; after that, objects and lists seem empty and values are "".
 //
 // It accepts a name twice, because callers report that with its path.
 type decoder struct {
@@ -30,7 +30,7 @@ func (d *decoder) Reset(text string) {
 	d.err = nil
 
 	// jsontext reads a bytes.Buffer in place, and does not write to it. Its check of UTF-8 would also refuse the escape of half a
-	// surrogate pair, which JavaScript writes for a truncated string, so End checks UTF-8 instead.
+	// surrogate pair, which JavaScript writes for a truncated string, so Check checks UTF-8 instead.
 	d.source = *bytes.NewBuffer(unsafe.Slice(unsafe.StringData(text), len(text)))
 	d.tokens.Reset(&d.source, jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 }
@@ -73,16 +73,22 @@ func (d *decoder) lookAhead() *decoder {
 	return d.ahead
 }
 
-// malformed says where a text stops being JSON in UTF-8.
-type malformed struct {
+// Malformed says where a text stops being JSON in UTF-8.
+type Malformed struct {
 	Offset int    // of the wrong byte, from 0; of the last byte if the text is truncated
 	Syntax string // what is wrong with the JSON; "" if the byte is not UTF-8
 }
 
-// End returns nil if the text was one well-formed value in UTF-8. Call it once that value has been read.
-func (d *decoder) End() *malformed {
+// Checker checks the syntax of JSON texts, and reuses its memory. The zero value is ready to use.
+type Checker struct{ in decoder }
+
+// Check returns nil if text is one well-formed value in UTF-8. It recurses for each level of the value.
+func (c *Checker) Check(text string) *Malformed {
+	d := &c.in
+	d.Reset(text)
+	d.Value()
 	if !utf8.ValidString(d.text) {
-		return &malformed{Offset: firstBadRune(d.text)}
+		return &Malformed{Offset: firstBadRune(d.text)}
 	}
 	if d.err == nil {
 		rest := strings.TrimLeft(d.text[d.tokens.InputOffset():], " \t\r\n")
@@ -90,12 +96,12 @@ func (d *decoder) End() *malformed {
 			return nil
 		}
 		first, _ := utf8.DecodeRuneInString(rest)
-		return &malformed{len(d.text) - len(rest), fmt.Sprintf("invalid character %q after top-level value", first)}
+		return &Malformed{len(d.text) - len(rest), fmt.Sprintf("invalid character %q after top-level value", first)}
 	}
 	if syntax, ok := errors.AsType[*jsontext.SyntacticError](d.err); ok && syntax.Err != io.ErrUnexpectedEOF {
-		return &malformed{int(syntax.ByteOffset), syntax.Err.Error()}
+		return &Malformed{int(syntax.ByteOffset), syntax.Err.Error()}
 	}
-	return &malformed{len(d.text) - 1, "unexpected end of JSON input"}
+	return &Malformed{len(d.text) - 1, "unexpected end of JSON input"}
 }
 
 func firstBadRune(text string) int {

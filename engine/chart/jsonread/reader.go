@@ -46,16 +46,14 @@ const notInList = -1
 // well-formed JSON value in UTF-8. A lenient Reader skips unknown fields and accepts numbers in quotes; a strict one notes both.
 func New(data []byte, lenient bool) (*Reader, *Problem) {
 	text := unsafe.String(unsafe.SliceData(data), len(data)) // megabytes that need no copy, since the Reader clones what it returns
-	in := new(decoder)
-	in.Reset(text)
-	in.Value()
-	if bad := in.End(); bad != nil {
+	if bad := new(Checker).Check(text); bad != nil {
 		where := lineAndColumn(text, bad.Offset)
 		if bad.Syntax == "" {
 			return nil, &Problem{where, "is not valid UTF-8"}
 		}
 		return nil, &Problem{where, "is not valid JSON: " + bad.Syntax + remedy(bad.Syntax)}
 	}
+	in := new(decoder)
 	in.Reset(text)
 	return &Reader{in: in, lenient: lenient}, nil
 }

@@ -85,7 +85,7 @@ func runBatch(ctx context.Context, b *batch) ([]Frame, error) {
 	for i, text := range texts {
 		var id string
 		id, ids, _ = strings.Cut(ids, " ") // take the next ID
-		calls[i] = readCall(request.ReadObject(text), b.inherited, id)
+		calls[i] = readCall(request.ReadPart(text), b.inherited, id)
 		calls[i].Base = base
 		calls[i].Mount = mount
 		if b.server.IsClaim(calls[i]) {

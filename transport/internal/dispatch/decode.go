@@ -106,6 +106,9 @@ func parse[Text string | []byte](r *Request, text Text) (*request.Fields, error)
 			return nil, err
 		}
 	}
+	if r.WellFormed {
+		return request.ReadPart(string(text)), nil
+	}
 	return request.ReadObject(text), nil
 }
 

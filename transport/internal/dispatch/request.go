@@ -29,6 +29,8 @@ type Request struct {
 	Header request.Header
 	Text   string // the body, if the adapter already has it as a string: that saves copying it
 	Nested bool   // the call is in a batch or a websocket frame
+	// WellFormed says that Text was read from an enclosing JSON text, whose syntax has been checked.
+	WellFormed bool
 	// Multiplexed says that the request is one of many on its connection, as with HTTP/2. Conn.Send must then return only when
 	// everything is written.
 	Multiplexed bool

@@ -2,24 +2,16 @@ package request
 
 import (
 	"cmp"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"strconv"
 	"strings"
 	"sync"
 	"time"
-	"unicode/utf8"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart/jsonread"
 	"github.com/usherhq/usher/transport/internal/problem"
-	"github.com/usherhq/usher/transport/internal/request/scan"
 )
-
-// This file is a strict and fast reader of JSON request bodies. ReadObject splits an object into its members without decoding their
-// values. Each getter, such as Text or Integer, then decodes one member and marks it as read. The scan functions take a position in
-// the text, and return the position after what they have skipped, or scan.Malformed.
 
 // Fields reads a JSON object, each field by name and once. Done returns the first error, which names the field by its
 // path ("seat_ids[3]"). A field that nothing has read is an error too. After an error every read returns a zero value,
@@ -52,10 +44,11 @@ type member struct {
 }
 
 // nameBit returns the bit of a name in a 64-bit Bloom filter, from the name's length and first byte.
-func nameBit(name string) uint64 { return 1 << ((uint(len(name))*5 + uint(scan.ByteAt(name, 0))) % 64) }
+func nameBit(name string) uint64 { return 1 << ((uint(len(name))*5 + uint(byteAt(name, 0))) % 64) }
 
 // document is what the objects of one body share.
 type document struct {
+	syntax *jsonread.Checker
 	err    error // the first error in any of the objects
 	size   int   // the length of the body, in bytes
 	shared bool  // the strings that are read may point into the body's text; Share sets it
@@ -69,24 +62,37 @@ type document struct {
 	untypedFields, untypedElements int
 }
 
-var documents = sync.Pool{New: func() any { return new(document) }}
+var documents = sync.Pool{New: func() any { return &document{syntax: new(jsonread.Checker)} }}
 
 // ReadObject reads text as one JSON object. If text is not one, Done says why.
 func ReadObject[T string | []byte](text T) *Fields {
 	s := string(text)
-	d := documents.Get().(*document)
-	d.size = len(s)
-	f := d.object(nil, "body", noIndex)
-	end := f.split(s, scan.Space(s, 0))
-
-	// If the scan has not reached the end of valid text, let encoding/json say what is wrong with it.
-	if scan.Space(s, end) != len(s) || !utf8.ValidString(s) {
-		if err := wellFormed([]byte(s)); err != nil {
-			d.err = err
-			f.members = nil
+	f, withinLimits := readObject(s)
+	if !withinLimits {
+		return f // the check of the syntax would recurse as deeply as the sender likes
+	}
+	if bad := f.doc.syntax.Check(s); bad != nil {
+		what := "is not valid UTF-8"
+		if bad.Syntax != "" {
+			what = fmt.Sprintf("is not valid JSON at byte %d: %s", bad.Offset+1, bad.Syntax)
 		}
+		f.doc.err = problem.BadField("body", what)
+		f.members = nil
 	}
 	return f
+}
+
+// ReadPart is ReadObject for a value that was read from another body, and so is well formed.
+func ReadPart(text string) *Fields {
+	f, _ := readObject(text)
+	return f
+}
+
+func readObject(text string) (_ *Fields, withinLimits bool) {
+	d := documents.Get().(*document)
+	d.size = len(text)
+	f := d.object(nil, "body", noIndex)
+	return f, f.split(text, skipSpace(text, 0))
 }
 
 // object adds an empty object to the document. parent, name and index say where the object is, for error messages.
@@ -111,7 +117,7 @@ func (f *Fields) Free() {
 	if d := f.doc; d.size <= maxShared {
 		clear(d.objects)
 		clear(d.members)
-		*d = document{objects: d.objects[:0], members: d.members[:0], ends: d.ends[:0]}
+		*d = document{syntax: d.syntax, objects: d.objects[:0], members: d.members[:0], ends: d.ends[:0]}
 		documents.Put(d)
 	}
 }
@@ -124,49 +130,29 @@ func (f *Fields) keep(piece string) string {
 	return strings.Clone(piece)
 }
 
-// wellFormed returns an error for the client unless text is valid UTF-8 and valid JSON.
-func wellFormed(text []byte) error {
-	if !utf8.Valid(text) {
-		return problem.BadField("body", "is not valid UTF-8")
-	}
-	if json.Valid(text) {
-		return nil
-	}
-	var v json.RawMessage
-	err := json.Unmarshal(text, &v)
-	var syntax *json.SyntaxError
-	if errors.As(err, &syntax) {
-		return problem.BadField("body", fmt.Sprintf("is not valid JSON at byte %d: %v", syntax.Offset, err))
-	}
-	return problem.BadField("body", "is not valid JSON")
-}
-
-// split finds the members of the object that begins at text[at]. It returns the position after the object, or scan.Malformed if an
-// error has stopped it before the object's end.
-func (f *Fields) split(text string, at int) int {
-	if c := scan.ByteAt(text, at); c != '{' {
+// split finds the members of the object that begins at text[at]. It returns false if it has stopped at a limit.
+func (f *Fields) split(text string, at int) bool {
+	if c := byteAt(text, at); c != '{' {
 		f.fail(f.path(), "must be an object, not "+jsonread.Kind(c))
-		return scan.Malformed
+		_, levels := skipValue(text, at)
+		return levels <= MaxDepth
 	}
 	doc := f.doc
 	first := len(f.doc.members)
-	at, more := scan.First(text, at, '}')
-	for more {
+	at, more := skipOpening(text, at)
+	for more && byteAt(text, at) == '"' {
 		// Find the member's name and the extent of its value.
-		nameEnd := scan.String(text, at)
-		valueStart := scan.Colon(text, nameEnd)
+		nameEnd := skipString(text, at)
+		name := jsonread.Unquote(text[at:nameEnd])
+		valueStart := skipColon(text, nameEnd)
 		firstEnd := len(doc.ends)
-		end := doc.skipValue(text, valueStart)
-		if end == scan.Malformed {
-			// If the value can be scanned with a higher limit on depth, its only fault is its nesting.
-			if scan.Value(text, valueStart, scan.MaxDepth) != scan.Malformed {
-				f.Refuse(jsonread.Unquote(text[at:nameEnd]), fmt.Sprintf("is nested too deeply: a body may have %d levels", MaxDepth))
-			}
-			return scan.Malformed
+		end, levels := doc.skipMember(text, valueStart)
+		if levels >= MaxDepth {
+			f.Refuse(name, fmt.Sprintf("is nested too deeply: a body may have %d levels", MaxDepth))
+			return false
 		}
 
 		// Record the member. Duplicates are found here while the object is small, and otherwise after the loop.
-		name := jsonread.Unquote(text[at:nameEnd])
 		if len(f.members) < fewMembers && f.Has(name) {
 			f.Refuse(name, "is given twice")
 		}
@@ -175,34 +161,34 @@ func (f *Fields) split(text string, at int) int {
 		f.members = doc.members[first:]
 		if len(f.members) > maxMembers {
 			f.fail(f.path(), fmt.Sprintf("has more than %d fields", maxMembers))
-			return scan.Malformed
+			return false
 		}
-		at, more = scan.Next(text, end, '}')
+		at, more = skipSeparator(text, end)
 	}
 	if len(f.members) > fewMembers {
 		f.refuseTwice()
 	}
-	return at
+	return true
 }
 
 // maxEnds bounds document.ends. It is enough for the longest list that is common, the API calls in one batch request.
 const maxEnds = 1024
 
-// skipValue returns the position after the value of a member. If the value is a list, it records in d.ends where the elements end.
-// The enclosing object, and then the list, each use up one level of MaxDepth.
-func (d *document) skipValue(text string, start int) int {
-	if scan.ByteAt(text, start) != '[' {
-		return scan.Value(text, start, MaxDepth-1)
+// skipMember is skipValue for the value of a member. If that is a list, it records in d.ends where the elements end.
+func (d *document) skipMember(text string, start int) (_, levels int) {
+	if byteAt(text, start) != '[' {
+		return skipValue(text, start)
 	}
-	at, more := scan.First(text, start, ']')
+	at, more := skipOpening(text, start)
 	for more {
-		at = scan.Value(text, at, MaxDepth-2)
+		end, ofElement := skipValue(text, at)
+		levels = max(levels, ofElement)
 		if len(d.ends) < maxEnds {
-			d.ends = append(d.ends, at-start)
+			d.ends = append(d.ends, end-start)
 		}
-		at, more = scan.Next(text, at, ']')
+		at, more = skipSeparator(text, end)
 	}
-	return at
+	return at, levels + 1
 }
 
 // skipElement returns the position after element i of a list, which begins at list.raw[at].
@@ -210,7 +196,8 @@ func (d *document) skipElement(list *member, i, at int) int {
 	if i < int(list.ends) {
 		return d.ends[int(list.firstEnd)+i]
 	}
-	return scan.Value(list.raw, at, MaxDepth)
+	end, _ := skipValue(list.raw, at)
+	return end
 }
 
 // fewMembers is the size up to which an object is checked for duplicates by comparing each member with all before it. That is

@@ -8,7 +8,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/usherhq/usher/transport/internal/problem"
-	"github.com/usherhq/usher/transport/internal/request/scan"
 )
 
 // FuzzBody compares the decoder with encoding/json. What the decoder accepts is an object that encoding/json reads the
@@ -59,13 +58,13 @@ func FuzzBody(f *testing.F) {
 	})
 }
 
-// FuzzSyntax checks that the scanner and encoding/json agree on what is well formed, and on the members of an object.
+// FuzzSyntax checks that ReadObject and encoding/json agree on what is well formed, and on the members of an object.
 func FuzzSyntax(f *testing.F) {
 	for _, value := range []string{
 		`0`, `-0.5e+7`, `01`, `-`, `1.`, `1e`, `.5`, `+1`, `true`, `tru`, `nulll`, `""`, `"\u00e9\/"`, `"\u00g9"`, `"\u12"`, `"\x"`, "\"\t\"", `"\`,
 		`"a long text with ü, \" and \\ in it"`, "\"eight by\x1f\"", "\"\xa2\xdc\x9f\x80 eight\"", `[]`, `[ ]`, `[1,]`, `[,1]`, `[1 2]`, `[}`, `{]`, "1\x00",
 		`{ "b" : [ { } , { "c" : null } ] }`, `{"b"}`, `{"b":}`, `{"b":1,}`, `{b:1}`, `1,"a":2`, `1} {"b":2`,
-		nested(MaxDepth - 1), nested(MaxDepth), nested(scan.MaxDepth),
+		nested(MaxDepth - 1), nested(MaxDepth), nested(10_000),
 	} {
 		f.Add(`{"a":` + value + `}`)
 	}

@@ -2,8 +2,6 @@ package request
 
 import (
 	"fmt"
-
-	"github.com/usherhq/usher/transport/internal/request/scan"
 )
 
 // This file bounds the work and memory that a JSON request body can cost. A Fields is one object of the body, whose members are
@@ -29,8 +27,8 @@ func (f *Fields) Len(name string) (n int) {
 	if m == nil || m.raw[0] != '[' || f.doc.err != nil {
 		return 0
 	}
-	for at, more := scan.First(m.raw, 0, ']'); more; n++ {
-		at, more = scan.Next(m.raw, f.doc.skipElement(m, n, at), ']')
+	for at, more := skipOpening(m.raw, 0); more; n++ {
+		at, more = skipSeparator(m.raw, f.doc.skipElement(m, n, at))
 	}
 	return n
 }
@@ -52,7 +50,7 @@ func (f *Fields) admitUntyped(name, raw string) bool {
 	for at := 0; at < len(raw); at++ {
 		switch raw[at] {
 		case '"':
-			at = scan.String(raw, at) - 1 // skip the string, whose punctuation does not count
+			at = skipString(raw, at) - 1 // skip the string, whose punctuation does not count
 		case '{', '[', ':':
 			d.untypedFields++
 		case ',':

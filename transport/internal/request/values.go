@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine/chart/jsonread"
-	"github.com/usherhq/usher/transport/internal/request/scan"
 )
 
 // This file holds the getters of Fields for lists, flags, numbers and untyped values. A Fields is a JSON object whose fields are
@@ -45,13 +44,13 @@ func (f *Fields) list(name, of string) iter.Seq2[int, string] {
 			f.Refuse(name, "must be a list of "+of+", not "+jsonread.Kind(raw[0]))
 			return
 		}
-		at, more := scan.First(raw, 0, ']')
+		at, more := skipOpening(raw, 0)
 		for i := 0; more && f.doc.err == nil; i++ {
 			end := f.doc.skipElement(&list, i, at)
 			if !yield(i, raw[at:end]) {
 				return
 			}
-			at, more = scan.Next(raw, end, ']')
+			at, more = skipSeparator(raw, end)
 		}
 	}
 }
@@ -85,7 +84,7 @@ func (f *Fields) TakeEmptyList(name string) bool {
 	if m == nil || m.raw[0] != '[' {
 		return false
 	}
-	_, more := scan.First(m.raw, 0, ']')
+	_, more := skipOpening(m.raw, 0)
 	return !more && f.take(name, fieldRequired) != ""
 }
 
@@ -186,7 +185,7 @@ func (f *Fields) AnyText(name string) string { return f.keep(f.take(name, fieldO
 // Scalar returns a string, a boolean, a json.Number or nil. An object or a list is not decoded: it is a json.RawMessage.
 func (f *Fields) Scalar(name string) any {
 	raw := f.take(name, fieldOptional)
-	switch scan.ByteAt(raw, 0) {
+	switch byteAt(raw, 0) {
 	case 0, 'n': // absent, or null
 		return nil
 	case '"':
