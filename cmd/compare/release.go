@@ -37,18 +37,12 @@ func (f *flags) runAgainst(ctx context.Context, out, progress io.Writer) error {
 		return fmt.Errorf("--only %s: with --against there are only %s", strings.Join(f.Only, ","), benchmarkIDs(benchmarks(normal)))
 	}
 
-	// --against may name several older binaries. Every benchmark runs with the first of them and with this binary. The other older
-	// binaries run only the benchmarks that make plain claims.
 	var loads []timedLoad
 	for _, b := range chosen {
 		if f.Quick {
 			b.time /= 4
 		}
-		binaries := []string{f.Against[0], thisBinary}
-		if b.plain {
-			binaries = append(binaries, f.Against[1:]...)
-		}
-		for _, binary := range binaries {
+		for _, binary := range append(slices.Clone(f.Against), thisBinary) {
 			loads = append(loads, timedLoad{b.load(b.name(binary), binary), b.time})
 		}
 	}
@@ -72,7 +66,6 @@ type benchmark struct {
 	load    func(name, binary string) *load.Load
 	time    time.Duration // how long one measurement runs
 	metrics []metric
-	plain   bool // it makes plain claims, which every release can run
 	extra   bool // it runs only if --only names it
 }
 
@@ -113,7 +106,7 @@ func benchmarks(size size) []benchmark {
 // claimsBenchmark returns a benchmark that reports the CPU time of a claim, which is judged, and the rate of claims.
 func claimsBenchmark(id, work string, bench load.UsherBench) benchmark {
 	return benchmark{
-		id: id, time: 2 * time.Second, plain: !slices.Contains(bench.Args, "--real"),
+		id: id, time: 2 * time.Second,
 		metrics: []metric{
 			{name: work + ": CPU", unit: " µs", of: cost(load.CPU), judged: true},
 			{name: work + ": rate", unit: " /s", of: perSecond},
