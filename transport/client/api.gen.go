@@ -2419,7 +2419,7 @@ type CheckinCounts struct {
 	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
 	EventID EventID `json:"event_id"`
 
-	// Inside How many of these have not left. Earlier releases omit it.
+	// Inside How many of these have not left.
 	Inside *int `json:"inside,omitempty"`
 
 	// Tickets The number of currently valid tickets.
@@ -5658,7 +5658,7 @@ type Problem struct {
 	// Quantity With `claim_size`: how many seats and places were requested.
 	Quantity *int64 `json:"quantity,omitempty"`
 
-	// Questions For a spreadsheet: what must be settled before it can be imported, at most 100.
+	// Questions For a spreadsheet: what must be settled before it can be imported, at most 100. With `bad_chart`, the only question is for the charset.
 	Questions []ProblemQuestions `json:"questions,omitzero"`
 
 	// Quota With `quota_exceeded`: the name of the quota.
@@ -5751,7 +5751,7 @@ type ProblemQuestions struct {
 	// Key The header or value that this parameter must map.
 	Key string `json:"key,omitzero"`
 
-	// Option The parameter that answers it, such as `column` or `status`. Absent if the file must be changed.
+	// Option The parameter that answers it, such as `column` or `status`. `charset` is a parameter of the `Content-Type`, and the others are in the query. Absent if the file must be changed.
 	Option  string `json:"option,omitzero"`
 	Problem string `json:"problem"`
 
@@ -5907,7 +5907,7 @@ type ProgressNight struct {
 	// SaleOver The sale has ended.
 	SaleOver bool `json:"sale_over,omitzero"`
 
-	// Stock What an event has for the people in this line. It changes without a new `version`. Absent after the sale, and behind a gateway of an earlier release.
+	// Stock What an event has for the people in this line. It changes without a new `version`. Absent after the sale.
 	Stock *ProgressStock `json:"stock,omitempty"`
 }
 
@@ -5932,7 +5932,7 @@ type ProgressPace struct {
 	Steady bool `json:"steady,omitzero"`
 }
 
-// ProgressStock What an event has for the people in this line. It changes without a new `version`. Absent after the sale, and behind a gateway of an earlier release.
+// ProgressStock What an event has for the people in this line. It changes without a new `version`. Absent after the sale.
 type ProgressStock struct {
 	Categories []ProgressCategory `json:"categories"`
 
@@ -6541,7 +6541,7 @@ type RoomChange struct {
 	// MaxActive This field and the next are the same as in the event.
 	MaxActive int64 `json:"max_active,omitzero"`
 
-	// Message A message to everybody who waits: one line of plain text, at most 500 bytes. It replaces the previous one, and `""` withdraws it. Needs cluster version 16.
+	// Message A message to everybody who waits: one line of plain text, at most 500 bytes. It replaces the previous one, and `""` withdraws it.
 	Message      string `json:"message,omitzero"`
 	NewPerMinute int64  `json:"new_per_minute,omitzero"`
 
@@ -8027,7 +8027,7 @@ type PutChartParams struct {
 	DryRun bool `form:"dry_run" json:"dry_run,omitzero"`
 
 	// Drawings Whether to keep drawings and display names. By default they are kept, unless the
-	// file is not in Usher's own format and this id already has the same chart without them, or the cluster cannot store them yet.
+	// file is not in Usher's own format and this id already has the same chart without them.
 	Drawings PutChartParamsDrawings `form:"drawings" json:"drawings,omitzero"`
 
 	// Column Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column.

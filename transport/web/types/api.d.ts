@@ -2658,12 +2658,12 @@ export interface components {
                 where: string;
                 problem: string;
             }[];
-            /** For a spreadsheet: what must be settled before it can be imported, at most 100. */
+            /** For a spreadsheet: what must be settled before it can be imported, at most 100. With `bad_chart`, the only question is for the charset. */
             questions?: {
                 /** A line, or a sheet and a row. */
                 where: string;
                 problem: string;
-                /** The parameter that answers it, such as `column` or `status`. Absent if the file must be changed. */
+                /** The parameter that answers it, such as `column` or `status`. `charset` is a parameter of the `Content-Type`, and the others are in the query. Absent if the file must be changed. */
                 option?: string;
                 /** The header or value that this parameter must map. */
                 key?: string;
@@ -5457,7 +5457,7 @@ export interface components {
             tickets: number;
             /** The number of tickets that have come in, including those that have left or were later cancelled. */
             checked_in: number;
-            /** How many of these have not left. Earlier releases omit it. */
+            /** How many of these have not left. */
             inside?: number;
             doors: {
                 /** Empty for check-ins that did not name a door. */
@@ -6023,7 +6023,7 @@ export interface components {
             state?: "open" | "paused" | "closed" | "draining";
             /** The message to show to buyers. Only with `paused` and `closed`. */
             reason?: string;
-            /** A message to everybody who waits: one line of plain text, at most 500 bytes. It replaces the previous one, and `""` withdraws it. Needs cluster version 16. */
+            /** A message to everybody who waits: one line of plain text, at most 500 bytes. It replaces the previous one, and `""` withdraws it. */
             message?: string;
             /**
              * Rotates the token signing key. Tokens signed with the previous key stay valid until the next rotation. This is not idempotent: a retry rotates the key again.
@@ -6243,7 +6243,7 @@ export interface components {
             sale_over?: boolean;
             stock?: components["schemas"]["ProgressStock"];
         };
-        /** What an event has for the people in this line. It changes without a new `version`. Absent after the sale, and behind a gateway of an earlier release. */
+        /** What an event has for the people in this line. It changes without a new `version`. Absent after the sale. */
         ProgressStock: {
             /** Free seats and places. Held ones may come back. */
             left: number;
@@ -7543,7 +7543,7 @@ export interface operations {
                 dry_run?: boolean;
                 /**
                  * Whether to keep drawings and display names. By default they are kept, unless the
-                 * file is not in Usher's own format and this id already has the same chart without them, or the cluster cannot store them yet.
+                 * file is not in Usher's own format and this id already has the same chart without them.
                  */
                 drawings?: "true" | "false";
                 /** Says what a column of a spreadsheet is, as `HEADER=FIELD` or `HEADER=ignore`. Repeat it for each column. */
