@@ -5,10 +5,13 @@ package engine_test
 import (
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/shard/boxoffice"
 )
 
 // Cluster version 9 stored an action's result as an entry of its own.
@@ -69,4 +72,36 @@ func TestCapCountsReleasedSales(t *testing.T) {
 	}
 	claim(t, e, forChild("A-7"))
 	refused(t, e, forChild("A-8"), engine.ErrTicketTypeSoldOut)
+}
+
+func TestVenueWebhookGetsReleasedChangesWithTheirIDs(t *testing.T) {
+	t.Parallel()
+	x := &venueRig{T: t, e: start(t, engine.Config{Dir: unpackRelease(t, releaseOfVersion9), WebhookNetworks: testLoopback})}
+	in := x.subscribe(newInbox(t), "hall")
+	enginetest.Drain(t, x.e)
+	items := must(x.e.Feed(t.Context(), engine.FeedQuery{Scope: ofVenues("hall")}))(t).Items
+	id := in.header.Get("Webhook-Id")
+	if !strings.HasPrefix(id, "msg_0") || !slices.ContainsFunc(items, func(item engine.FeedItem) bool { return item.ID == id }) {
+		t.Errorf("the last message has the id %q, which is no old id of the feed", id)
+	}
+}
+
+// Cluster version 9 withdrew a voucher by rewriting the settings, as a change of prices.
+func TestVoucherThatVersion9WithdrewStaysWithdrawn(t *testing.T) {
+	t.Parallel()
+	e, event := voucherHouse(t, engine.Config{}, map[string]engine.Voucher{"SUMMER": {Percent: 10_00}})
+	held := claim(t, e, withVoucher(event, "summer"))
+	ref := refOf(t, e, event)
+	without := ref.Settings
+	without.Vouchers = nil
+	withdraw := &boxoffice.ChangeEvent{
+		Event: ref.No, IfVersion: ref.Version, Meta: must(without.Encode())(t), OffsaleAt: ref.Offsale, Rules: without.Rules(), Priced: true,
+	}
+	must(e.Parts().Replicas.Commit(t.Context(), ref.Group, withdraw))(t)
+
+	noError(t, changeSpec(t, e, event, func(s *engine.EventSpec) { s.Name = "Gala" }))
+	refused(t, e, withVoucher(event, "summer"), engine.ErrUnknownVoucher)
+	if paid := book(t, e, held).Amount; *paid != held.Amount {
+		t.Errorf("a hold of %v was sold for %v", held.Amount, paid)
+	}
 }

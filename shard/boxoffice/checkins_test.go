@@ -6,6 +6,7 @@ import (
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // sell books seats and returns the booking's number.
@@ -184,5 +185,20 @@ func TestATicketKeepsItsArrivalAndItsNewestScans(t *testing.T) {
 	}
 	if scans := w.o.ScansOf(ticket); len(scans) != MaxScans || scans[0].Number != 1 || scans.Inside() {
 		t.Errorf("%d scans, from %+v", len(scans), scans[0])
+	}
+}
+
+func TestATicketScannedBeforeExitsExistedReenters(t *testing.T) {
+	w := newWorld(t)
+	ticket := TicketRef{Booking: w.sell(3), Code: 3}
+	w.checkIn(ticket.Booking, 3, "north", 1)
+	w.onSeats(&shard.Upgrade{Version: opcode.Oldest})
+	if early := w.checkIn(ticket.Booking, 3, "south", 2); !errors.Is(early.Err, ErrAlreadyCheckedIn) {
+		t.Errorf("before the exit: %+v", early)
+	}
+	exit := w.do(&CheckOut{CheckIn{Ticket: ticket, Once: [16]byte{3}}})
+	again := w.checkIn(ticket.Booking, 3, "south", 4)
+	if arrival, _ := w.o.CheckinOf(ticket); exit.Err != nil || again.Err != nil || arrival.Door != "north" || w.o.Inside(0) != 1 {
+		t.Errorf("exit: %v, re-entry: %v, arrival: %+v, %d inside", exit.Err, again.Err, arrival, w.o.Inside(0))
 	}
 }
