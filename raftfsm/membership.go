@@ -28,6 +28,10 @@ type ClusterConfig struct {
 	// Selling reports whether an event of a group is on sale now: such groups are not moved. It is called about
 	// every second.
 	Selling func(group int) bool
+	// PassedBarrier says that the cluster has reached opcode.Oldest in an earlier run of this node. RecordBarrier, if not nil, stores
+	// that for the next run, which cannot read it from the log before it has a leader.
+	PassedBarrier bool
+	RecordBarrier func() error
 }
 
 const (
@@ -51,6 +55,7 @@ func (n *Node) startMembership() {
 	n.wg.Go(n.watchNodes)
 	n.wg.Go(n.register)
 	n.wg.Go(n.warnAtBarrier)
+	n.wg.Go(n.recordBarrier)
 	n.wg.Go(n.probe)
 	n.wg.Go(n.reconcileGroups)
 	n.jobs.WhileLeading(n.Group(directoryGroup).Leadership(), func(term *jobs.Runner) { term.Go(func() { n.plan(term) }) })

@@ -99,6 +99,22 @@ func (n *Node) warnAtBarrier() {
 	}
 }
 
+// recordBarrier calls ClusterConfig.RecordBarrier once the directory has passed the barrier.
+func (n *Node) recordBarrier() {
+	cluster := n.cfg.Cluster
+	if cluster.PassedBarrier || cluster.RecordBarrier == nil {
+		return
+	}
+	for n.supportedVersion() < opcode.Oldest {
+		if !clock.Sleep(n.life, barrierPoll) {
+			return
+		}
+	}
+	if err := cluster.RecordBarrier(); err != nil {
+		n.cfg.Logger.Warn("usher: the cluster's version could not be recorded in the data directory; the next start retries", "err", err)
+	}
+}
+
 // passBarrier upgrades a group that has caught up, if it is older than opcode.Oldest. Every replica does so, because a leader of the
 // previous release leaves an empty group as it is. The directory of a cluster does not wait here, since its members can only register
 // once it is ready.
@@ -110,7 +126,7 @@ func (g *Group) passBarrier() error {
 		return g.ctx.Err()
 	}
 	switch {
-	case g.CheckBarrier() == nil:
+	case g.Version() >= opcode.Oldest: // not CheckBarrier: a halted replica that resumes must come here again
 		return nil
 	case g.no != directoryGroup:
 		return g.upgradeShard()
@@ -184,6 +200,9 @@ func (n *Node) raiseVersion(ctx context.Context) error {
 // win an election, and lead a group without running its jobs. Port.CheckPeers has made the same check before the logs were opened, but
 // knew only the nodes that were up at the configured addresses.
 func (n *Node) stopBesideOlder(other bootstrap.Answer) {
+	if n.cfg.Cluster.PassedBarrier { // an older node is no member, even if this replica has not yet replayed its removal
+		return
+	}
 	member := n.member(other.Self.NodeID)
 	wasRemoved := member != nil && member.State == directory.MemberRemoved
 	if other.Cluster != n.clusterID() || wasRemoved || n.Group(directoryGroup).CheckBarrier() == nil {

@@ -112,7 +112,7 @@ func TestNodeBeforeOlderOnesExits(t *testing.T) {
 	c.startWith(process.Binary(t), n)
 	c.awaitNotReady(n, "has no leader yet")
 	c.startWith(c.Binary, c.Nodes[1:]...)
-	wantText(t, "the node", n.AwaitRefusal(t, logged), "has cluster version 17", "stop all nodes")
+	wantText(t, "the node", n.AwaitRefusal(t, logged), "has cluster version 17", "stop all nodes", "only if this release has not yet run on a majority")
 	c.sellsAt(c.Nodes[1])
 	c.startWith(c.Binary, n)
 	c.sellsAt(n)
@@ -155,6 +155,25 @@ func TestLostMemberIsNamedAndRemoved(t *testing.T) {
 	c.AwaitApplied(left)
 	c.stop(left...)
 	c.Inspect(left)
+}
+
+// TestRemovedOlderNodeStopsNobody: it does not know of its removal, and is the first to come back after an outage.
+func TestRemovedOlderNodeStopsNobody(t *testing.T) {
+	c := newOlderCluster(t)
+	left, removed := c.Nodes[:2], c.Nodes[2]
+	removed.Kill(t)
+	must(c.Usher("cluster", "remove", "n3", "--force", "--admin", left[0].Ops))
+	c.stop(left...)
+	c.startWith(process.Binary(t), left...)
+	for _, n := range left {
+		c.sellsAt(n)
+	}
+
+	c.stop(left...)
+	removed.Start(t)
+	c.awaitNotReady(removed, "has no leader yet")
+	c.startWith(process.Binary(t), left...)
+	c.sellsAt(left[0])
 }
 
 // TestNodeExitsFromAnUnfinishedUpgrade: the release sells on while a lost member keeps its cluster at an older version. A node of this

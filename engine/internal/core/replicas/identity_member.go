@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/peertls"
+	"github.com/usherhq/usher/shard/opcode"
 )
 
 // This file keeps the cluster's share of a data directory's identity, the file that names its node and its fixed settings. It
@@ -26,6 +27,8 @@ type Membership struct {
 	Founders    []directory.Member `json:"founders,omitempty"` // the nodes that bootstrapped the cluster
 	// Used means that the groups have been opened. A group that is missing later was lost.
 	Used bool `json:"used"`
+	// Barrier is the newest opcode.Oldest that the cluster is known to have reached.
+	Barrier uint32 `json:"barrier,omitempty"`
 }
 
 // Joined returns what the identity says about the cluster.
@@ -90,6 +93,15 @@ func (id *Identity) isInUse(dir string) bool { return hasData(dir) || id.hasClus
 
 // hasCluster reports whether the node has joined or bootstrapped a cluster.
 func (id *Identity) hasCluster() bool { return id.Member != nil && !id.Member.Cluster.IsZero() }
+
+// passedBarrier reports whether the node's cluster is known to have no members that are too old for this release.
+func (id *Identity) passedBarrier() bool { return id.Member.Barrier >= opcode.Oldest }
+
+// recordBarrier makes passedBarrier true, also after a restart.
+func (id *Identity) recordBarrier(dir string) error {
+	id.Member.Barrier = opcode.Oldest
+	return id.Save(dir)
+}
 
 // peerAddresses returns join and the addresses at which the other nodes that bootstrapped the cluster were then.
 func (id *Identity) peerAddresses(join []string) []string {

@@ -66,6 +66,7 @@ func (o *opener) openMember(ctx context.Context) error {
 	o.lock = nil
 	cfg.Cluster = &raftfsm.ClusterConfig{
 		Port: port, Join: c.Join, ReplaceAfter: c.ReplaceAfter, Selling: c.Selling, Joined: id.Joined(),
+		PassedBarrier: id.passedBarrier(), RecordBarrier: func() error { return id.recordBarrier(o.Node.Dir) },
 	}
 	if c.BeforeLogs != nil {
 		c.BeforeLogs()
@@ -76,10 +77,11 @@ func (o *opener) openMember(ctx context.Context) error {
 // enterCluster joins or bootstraps a cluster, or checks that this release can run beside the nodes of the one that the node is in.
 // Only then does it prepare the data directory.
 func (o *opener) enterCluster(ctx context.Context, port *bootstrap.Port, id *Identity) (err error) {
-	if id.hasCluster() {
-		err = port.CheckPeers(ctx, id.peerAddresses(o.Cluster.Join))
-	} else {
+	switch {
+	case !id.hasCluster():
 		err = o.assemble(ctx, port, id)
+	case !id.passedBarrier():
+		err = port.CheckPeers(ctx, id.peerAddresses(o.Cluster.Join))
 	}
 	if err != nil {
 		return err
