@@ -18,7 +18,7 @@ import (
 // The load leaves a group without events, which the release has never upgraded.
 func TestClusterRollingUpgrade(t *testing.T) {
 	released := process.Released(t)
-	c := newFronted(t, process.Config{Binary: released, Shards: 4})
+	c := newFronted(t, process.Config{Binary: released, Shards: 4, Flags: []string{"--payments", "sandbox"}})
 	l := c.newRealLoad()
 	everywhere := slices.Concat(c.Nodes, c.Gateways)
 	l.use(everywhere...)
