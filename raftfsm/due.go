@@ -52,10 +52,10 @@ var timers = []dueTimer{
 	},
 }
 
-// roomsStep returns the step of the waiting rooms, with the options that the cluster version has. Every step carries entropy, because
-// a lobby may close between the proposal and its application.
+// roomsStep returns the step of the waiting rooms. Every step carries entropy, because a lobby may close between the proposal and its
+// application.
 func roomsStep(m *machine.Seats) command.Command {
-	step := &waitroom.Admit{Limit: stepLimit, Shared: m.State.Version() >= shard.IsolationVersion}
+	step := &waitroom.Admit{Limit: stepLimit, Shared: true}
 	if m.State.Version() >= waitroom.EntropyVersion {
 		_, _ = rand.Read(step.Entropy[:]) // it never fails
 	}

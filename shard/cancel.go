@@ -137,7 +137,7 @@ func (s *State) seatsKept(e *inventory.Event, c *CancelSeats) ([]uint32, error) 
 	if c.Keep < 0 {
 		return nil, inventory.ErrBadRequest
 	}
-	if c.Keep > 0 && s.version < TicketsVersion { // the nodes of an older release cannot record money that is kept
+	if c.Keep > 0 && s.version < TicketsVersion { // those versions have no record of money that is kept
 		return nil, inventory.ErrBadRequest
 	}
 	if len(c.Seats) == 0 {

@@ -19,8 +19,8 @@ import (
 // whose subscribers may have dead letters (changes that they rejected). An archived event has been evicted to disk as compressed
 // blocks, which a snapshot can copy as they are.
 
-// snapshotVersion is the newest version. A state is written in the oldest version that can hold it, so that older
-// releases can read as many snapshots as possible; versionFor chooses. What each version can hold:
+// snapshotVersion is the newest version. A state is written in the oldest version that can hold it; versionFor chooses.
+// What each version can hold:
 //
 //	2  charts, events and bundles
 //	3  also events that were restored from a backup

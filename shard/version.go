@@ -43,8 +43,7 @@ func (c *Upgrade) apply(s *State, now int64, out *Result) {
 // Version returns the cluster version whose rules the group follows; 0 stands for all before IsolationVersion.
 func (s *State) Version() uint32 { return s.version }
 
-// writeVersion writes the group's version to a snapshot. It writes nothing for a group that was never upgraded, so that older
-// releases can read its snapshots.
+// writeVersion writes the group's version to a snapshot. It writes nothing for a group that was never upgraded.
 func writeVersion(f *frame.Writer, version uint32) {
 	if version > 0 {
 		f.Begin(frameVersion)

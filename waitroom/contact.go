@@ -129,7 +129,7 @@ func (r *Room) lastingContact(n uint32) *Contact {
 		return nil
 	}
 	if r.rooms.version() < endedLinksSince {
-		return nil // older nodes remove the contact, and all replicas must agree
+		return nil // old logs must apply as they did
 	}
 	isActive := func(h holdRef) bool { return r.rooms.inv.Held(h.event, h.hold) }
 	if !slices.ContainsFunc(r.active.get(n).holds, isActive) {

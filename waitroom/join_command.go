@@ -7,7 +7,7 @@ import (
 )
 
 // This file defines and encodes the log command by which a batch of buyers joins a waiting room. Later releases gave an entrant more
-// fields. Each addition has its own op number, so a command that does not use the new fields stays small, and older nodes can read it.
+// fields. Each addition has its own op number, so a command that does not use the new fields stays small.
 // A Fields method both encodes and decodes, depending on its argument.
 //
 // A night is one of the room's events. Wanted.Low can name the first NarrowNights of them, and Wanted.High the others. Fields.Limit

@@ -100,7 +100,7 @@ func (rs *Rooms) addEvent(no, event uint32) error {
 		return ErrTooManyNights
 	}
 
-	// Nodes from before cluster version seasonsSince can encode only NarrowNights events in a ticket.
+	// Before cluster version seasonsSince, a ticket could name only NarrowNights events.
 	if nights >= NarrowNights && rs.version() < seasonsSince {
 		return ErrTooManyNights
 	}

@@ -25,7 +25,7 @@ func (rs *Rooms) NoteHold(ref TicketRef, event, hold uint32) {
 	}
 
 	r.sum += r.active.change(rs.gen, ref.Ticket, func(a *admissionRecord) {
-		// Nodes from before cluster version seasonsSince keep ended holds in the list, and all replicas must have the same list.
+		// Before cluster version seasonsSince, ended holds stayed in the list, and old logs must apply as they did.
 		if len(a.holds) == maxHolds && rs.version() >= seasonsSince {
 			r.forgetEndedHolds(a)
 		}

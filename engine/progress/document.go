@@ -55,7 +55,7 @@ type Night struct {
 	EventID     string `json:"event_id"`
 	NothingLeft bool   `json:"nothing_left,omitempty"` // nobody is admitted for it at the moment
 	SaleOver    bool   `json:"sale_over,omitempty"`
-	Stock       *Stock `json:"stock,omitempty"` // nil: the sale is over, or the document is from an older node or gateway
+	Stock       *Stock `json:"stock,omitempty"` // nil: the sale is over
 }
 
 // Lane is one of the queues within a line: the general one, or that of a tier. Admissions alternate between the lanes.

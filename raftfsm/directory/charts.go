@@ -193,7 +193,7 @@ var (
 	opNameChartIf = opcode.Define[NameChart](opcode.Op{Number: 203, Since: shard.DesignerVersion}) // also with Dated, Conditional and If
 )
 
-// Op returns the oldest op that can carry the fields that are set, so that older releases can read the command.
+// Op returns the oldest op that can carry the fields that are set.
 func (c *NameChart) Op() *opcode.Op {
 	switch {
 	case c.Dated || c.Conditional:
@@ -272,7 +272,7 @@ func (d *Directory) RefuseChart(c *NameChart, bytes int64) (venue string, err er
 	return venue, d.refuseGrowth(venue, c.By, growth{chart: &ChartVersion{ChartID: c.ChartID, Sum: c.Sum}, chartBytes: bytes})
 }
 
-// Command returns the command that stands for a version in a snapshot. Older releases can read it, unless the version has a time.
+// Command returns the command that stands for a version in a snapshot.
 func (v *ChartVersion) Command() opcode.Command {
 	if v.StoredAt != 0 {
 		return v

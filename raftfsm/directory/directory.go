@@ -20,7 +20,7 @@ import (
 // group has created the event, ActivateEvent marks it as active.
 //
 // An op is the number that identifies a type of command in the log. A command that has gained fields over time has several ops. It
-// uses the oldest op that can carry the fields that are set, so that older releases can read it.
+// uses the oldest op that can carry the fields that are set.
 //
 // A venue is the text of an event's id before the first colon. For each event the directory keeps a summary, a *Listed, which
 // always stays in memory. The full Placement may be evicted to disk, and mustPlacement then reads it back.

@@ -76,7 +76,7 @@ func (d *Directory) RestoreAncestry(a Ancestry) { d.era.Ancestry = a }
 // provisionalIsolationVersion is the first cluster version whose snapshots can have Era.Provisional.
 const provisionalIsolationVersion = 19
 
-// Isolate sets Era.Isolated and Era.Provisional. An older release would not honor them, and cannot read a snapshot with these ops.
+// Isolate sets Era.Isolated and Era.Provisional.
 type Isolate struct{ Provisional bool }
 
 var (

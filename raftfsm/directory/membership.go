@@ -21,7 +21,7 @@ type Membership struct {
 	Cluster ID128
 	PerVote int // how many voters a group should have
 	Members []*Member
-	Voters  [][]string // by group: the ids of the nodes that should vote; older releases make the first one the leader
+	Voters  [][]string // by group: the ids of the nodes that should vote
 	Version uint32     // the cluster version
 }
 

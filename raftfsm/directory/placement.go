@@ -49,7 +49,7 @@ type PlacedNode struct {
 
 // GroupVoters describes a group's present voters.
 type GroupVoters struct {
-	// Voters are node ids. Their order no longer matters, but older releases have the first one lead.
+	// Voters are node ids. Their order does not matter.
 	Voters []string
 	// Selling is true if an event of the group is on sale.
 	Selling bool
@@ -248,12 +248,7 @@ func (p *voterPlan) movable(g int, to string) bool {
 	return !p.groups[g].Selling || p.byID[to].Urgent
 }
 
-// swapped returns the group's voters with the one at position at replaced by to. A new node never comes first, because
-// older releases would have it lead at once.
+// swapped returns the group's voters with the one at position at replaced by to.
 func (p *voterPlan) swapped(g, at int, to string) []string {
-	v := slices.Delete(slices.Clone(p.groups[g].Voters), at, at+1)
-	if at == 0 {
-		return append(v, to)
-	}
-	return slices.Insert(v, at, to)
+	return slices.Replace(slices.Clone(p.groups[g].Voters), at, at+1, to)
 }

@@ -30,7 +30,7 @@ func (o *Office) freezeFile(event uint32) func(*frame.Writer) {
 	// The file is archived, and its blocks are copied as they are.
 	case f == nil && withBlocks:
 		return func(w *frame.Writer) { s.archived.writeBlocks(w, event, id) }
-	// The file is archived, but older releases must be able to read the snapshot, so the file is decompressed.
+	// The file is archived, but the group's cluster version has no blocks in snapshots, so the file is decompressed.
 	case f == nil:
 		return func(w *frame.Writer) { frame.CopyFrames(w, s.archived.stored, id) }
 	// The file is in memory, and is written uncompressed.

@@ -30,15 +30,13 @@ const (
 	twoMark   = "\x00prints\x01"
 )
 
-// SetBuyer makes k a key of the buyer with this ID, which must not be 0. It must be called before AddPrint. Replicas before
-// cluster version 10 would ignore the buyer.
+// SetBuyer makes k a key of the buyer with this ID, which must not be 0. It must be called before AddPrint.
 func (k *Key) SetBuyer(id uint64) {
 	copy(k.Print[markerAt:buyerAt], buyerMark)
 	binary.LittleEndian.PutUint64(k.Print[buyerAt:], id)
 }
 
-// SetGuest makes k a key of the guest with this ID and mark. The mark must not be 0. Replicas before cluster version network.Since
-// would take the guest for an ordinary buyer.
+// SetGuest makes k a key of the guest with this ID and mark. The mark must not be 0.
 func (k *Key) SetGuest(id uint64, mark network.Mark) {
 	evenID := uint32(id) &^ 1
 	k.SetBuyer(uint64(mark)<<32 | uint64(evenID))
@@ -63,8 +61,7 @@ func (k *Key) Mark() network.Mark {
 // AddPrint gives k a second fingerprint, so that a retry is recognized if either one matches. Each fingerprint keeps 64 bits.
 //
 // Some first fingerprints cover seat numbers. If the chart changes before a retry, the same seat IDs may have other numbers, or
-// none, and the first fingerprint no longer matches. Replicas before cluster version 11 do not know this layout, and would mistake a
-// retry for a different request.
+// none, and the first fingerprint no longer matches.
 func (k *Key) AddPrint(second [32]byte) {
 	buyer := k.Buyer()
 	copy(k.Print[secondPrintAt:markerAt], second[:])

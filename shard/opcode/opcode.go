@@ -25,7 +25,7 @@ const MaxBytes = 100 << 10
 // Command is a change that all replicas of one Raft log apply.
 type Command interface {
 	// Op returns how the log stores the command. If the type has several ops, it returns the oldest op that can hold the fields that
-	// are set, so that older releases can read as many logs as possible.
+	// are set, so that a new op is needed only where its fields are used.
 	Op() *Op
 	// Fields lists the command's fields, with their limits.
 	fields.Value

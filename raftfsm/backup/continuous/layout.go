@@ -30,7 +30,7 @@ const (
 	logDir        = "log/"
 	gapDir        = "gaps/"
 	ErasureDir    = "erasures/"
-	RecordDir     = "records/" // separate from ErasureDir, because a restore of cluster version 16 rejects anything else in ErasureDir
+	RecordDir     = "records/"
 
 	timeLayout = "20060102T150405.000Z"
 	// maxSeq bounds the segments of a run. Names count down from it, so that a list begins with the newest.

@@ -65,7 +65,7 @@ type Batch struct {
 const (
 	CallBatch       = 1
 	CallReadIndex   = 2
-	CallTracedBatch = 3 // since cluster version 16
+	CallTracedBatch = 3
 )
 
 // appendBatch appends the head of a batch. The caller appends the commands.
