@@ -143,7 +143,7 @@ func (c *claim) setCounterFees(ctx context.Context, part *claimPart, r *HoldRequ
 		if slices.ContainsFunc(c.parts, func(p claimPart) bool { return hasFee(p.ref, name) }) {
 			continue
 		}
-		if problem, ok := errors.AsType[*pricing.Problem](part.ref.Prices.CheckFee("", name)); ok { // CheckFee words the error.
+		if problem, ok := errors.AsType[*pricing.Problem](part.ref.Prices.CheckFee(name)); ok { // CheckFee words the error.
 			return input.Invalid("waive_fees", "%s", problem.What)
 		}
 	}

@@ -155,21 +155,10 @@ func certificate(c *raftfsm.Certificate) *Certificate {
 	return &Certificate{c.NotAfter, c.CANotAfter, CertificateState(c.State)}
 }
 
-func (c *Certificate) internal() *raftfsm.Certificate {
-	if c == nil {
-		return nil
-	}
-	return &raftfsm.Certificate{NotAfter: c.NotAfter, CANotAfter: c.CANotAfter, State: raftfsm.CertificateState(c.State)}
-}
-
 // End returns the earlier of the two expiry times.
-func (c *Certificate) End() time.Time { return c.internal().End() }
-
-// AsOf returns a copy with the State at now; nil for nil.
-func (c *Certificate) AsOf(now time.Time) *Certificate { return certificate(c.internal().AsOf(now)) }
-
-// Problem says what an operator has to do. It is empty if there is nothing to do, and for nil.
-func (c *Certificate) Problem() string { return c.internal().Problem() }
+func (c *Certificate) End() time.Time {
+	return (&raftfsm.Certificate{NotAfter: c.NotAfter, CANotAfter: c.CANotAfter}).End()
+}
 
 // Seen returns this node's view of all nodes of its cluster, itself included. It sends no requests. It
 // returns nil without a cluster and after Close.

@@ -20,7 +20,7 @@ func (c *Config) guarded(alarm func(), isolation *isolation) *guard.Guard {
 	// rehearsal.
 	providers := make(map[string]payment.Provider, len(c.Payments))
 	for method, p := range c.Payments {
-		providers[method] = g.GatedProvider(method, p, isolation.gateFor(p))
+		providers[method] = g.Provider(method, p, isolation.gateFor(p))
 	}
 	c.Payments = providers
 	if c.Clock != nil {

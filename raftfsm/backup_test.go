@@ -49,7 +49,7 @@ func TestRestoredTimeGoesOn(t *testing.T) {
 	for after, want := range map[time.Duration]time.Duration{-time.Hour: 0, time.Hour: time.Hour, 90 * time.Hour: 23 * time.Hour} {
 		wall := testkit.NewClock()
 		wall.Now = time.UnixMilli(rep.Manifest.Groups[1].Time).Add(after)
-		at := clock.Load(filepath.Join(f.Dir, "groups", "01", clock.FileName), wall, 0)
+		at := clock.Load(filepath.Join(f.Dir, "groups", "01", clock.FileName), wall)
 		if got := time.Duration(at-rep.Manifest.Groups[1].Time) * time.Millisecond; got != want {
 			t.Errorf("opened %v after the backup its time is %v on", after, got)
 		}

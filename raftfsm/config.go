@@ -97,8 +97,6 @@ type Config struct {
 	// votesHeld is how long the node gives no vote after its start; 0 means Heartbeat. A shorter time is safe only
 	// if no leader elected earlier can still be leading: in tests, and with SameProcess.
 	votesHeld time.Duration
-	// HangLimit is how long a write to the log, or of a term or vote, may take before the node stops; 0 means 10 s.
-	HangLimit time.Duration
 	// ChecksumEvery is how often the leader of a group compares its replicas, if anything was applied since. 0
 	// means 1 min; negative means never.
 	ChecksumEvery time.Duration

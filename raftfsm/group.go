@@ -161,7 +161,7 @@ func (g *Group) open(dir string) error {
 
 	// Both callbacks for faults stop the node: g.fail does only that, and g.fence first cuts off a replica whose data is corrupt.
 	g.sealedLog = store.NewSealedLog(log, command.CheckEntry, g.fence)
-	g.watchedLog = store.NewWatchedLog(g.sealedLog, cfg.HangLimit, g.fail, store.OnFail(g.fail), store.OnStored(g.metrics.stored))
+	g.watchedLog = store.NewWatchedLog(g.sealedLog, g.fail, store.OnFail(g.fail), store.OnStored(g.metrics.stored))
 	var running atomic.Pointer[raft.Raft] // nil until raft has started; for the callbacks that are created before it
 	g.aheadLog = store.NewAheadLog(g.watchedLog, func() bool { return raftnet.LeadsOthers(running.Load()) })
 
@@ -176,7 +176,7 @@ func (g *Group) open(dir string) error {
 		if err := g.sealedLog.VerifyAll(context.Background()); err != nil {
 			return fmt.Errorf("%s: %w", g.stores.LogPath, asDamaged(err))
 		}
-		g.clock = clock.NewLogical(cfg.Clock, clock.Load(timePath, cfg.Clock, 0))
+		g.clock = clock.NewLogical(cfg.Clock, clock.Load(timePath, cfg.Clock))
 	}
 
 	// Create the state machine. It hands the results of this node's commands to the proposer, through results.

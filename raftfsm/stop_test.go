@@ -113,7 +113,7 @@ func TestHungWriteEndsLeadership(t *testing.T) {
 		})
 		eventually(t, "the entry is proposed", func() bool { return g.proposer.Progress().InFlight > int64(entry) })
 	}
-	g.fail(errors.New("the disk is stalled")) // as store.WatchedLog does after HangLimit
+	g.fail(errors.New("the disk is stalled")) // as store.WatchedLog does after 10 s
 	awaitSilence(t, g.node)
 	callers.Wait()
 }

@@ -140,7 +140,7 @@ func (s *State) NoteSeats(now int64, event, booking uint32, kind inventory.Chang
 	if isSplit && s.NightOf(event, booking).Index > 0 {
 		s.noteChange(now, s.own(event), booking, kind, nil)
 	}
-	s.NoteChange(now, event, booking, kind, nil)
+	s.NoteChange(now, event, booking, kind)
 }
 
 // BundleOf returns the bundle of a booking record, or the zero value if the record has none. Read-only.

@@ -9,19 +9,18 @@ import "github.com/usherhq/usher/shard/inventory"
 // A bundle is a booking over several events, with one record, or "part", in each. Its home is the Raft group that decides it, where
 // 0 means this group. An extra payment is a booking record that only holds the money paid for changing another booking.
 
-// NoteChange moves a booking to the end of the feed. change may be nil; otherwise it also changes the booking's record.
-func (s *State) NoteChange(now int64, event, booking uint32, kind inventory.ChangeKind, change func(*inventory.Booking)) {
+// NoteChange moves a booking to the end of the feed.
+func (s *State) NoteChange(now int64, event, booking uint32, kind inventory.ChangeKind) {
 	s.beginFeed()
 
 	// Readers of the feed see only a bundle's first record. So a change of any of its records is published under the first, provided
-	// that the first is in this group. The exception is a call with a change function, which must run on the record that the caller
-	// named. Cluster versions before TicketsVersion always published the named record.
+	// that the first is in this group. Cluster versions before TicketsVersion always published the named record.
 	r := s.bundles.Get(s.at(event).Booking(booking).Bundle)
 	firstRecordIsHere := r != nil && r.home == 0
-	if firstRecordIsHere && change == nil && s.Version() >= TicketsVersion {
+	if firstRecordIsHere && s.Version() >= TicketsVersion {
 		event, booking = r.parts[0].Event, r.parts[0].Booking
 	}
-	s.noteChange(now, s.own(event), booking, kind, change)
+	s.noteChange(now, s.own(event), booking, kind, nil)
 }
 
 // Trim cancels seats of a booking without validating the command. The caller has checked the seats and the refund.

@@ -29,14 +29,10 @@ func (acc *Access) BeginNote(ctx context.Context, e AuditEntry) (number uint32, 
 
 // Notes returns the entries of an action that have a note and were not rejected, the oldest first. They have only Number, At, Name,
 // Reason, Status and Note. It does not check the caller's permission. Errors: read errors.
-func (acc *Access) Notes(ctx context.Context, action string) ([]AuditEntry, error) {
-	return acc.NotesOf(ctx, action, "", nil)
-}
-
-// NotesOf returns what [Access.Notes] does, filtered by the notes, which must be JSON objects. If seller is not empty, a note's
-// "seller" must equal it. If venues are given, notes whose "venues" lists only other venues are left out. The notes that are not
-// selected cost nothing.
-func (acc *Access) NotesOf(ctx context.Context, action, seller string, venues []string) ([]AuditEntry, error) {
+//
+// The notes must be JSON objects. If seller is not empty, a note's "seller" must equal it. If venues are given, notes whose "venues"
+// lists only other venues are left out. The notes that are not selected cost nothing.
+func (acc *Access) Notes(ctx context.Context, action, seller string, venues []string) ([]AuditEntry, error) {
 	a := serviceOf(acc)
 	var noted []*directory.AuditEntry
 	if err := a.viewFresh(ctx, func(d *directory.Directory) { noted = d.AuditNotes(seller, venues) }); err != nil {

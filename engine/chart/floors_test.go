@@ -31,7 +31,7 @@ func TestFloorsAndViewsAreKept(t *testing.T) {
 	if got := c.Floors(); !slices.Equal(got, []string{"Ground", "Balcony", "Cellar"}) || len(c.Views) != 3 {
 		t.Errorf("floors %q, views %q", got, c.Views)
 	}
-	grown, err := NewGrown(NewIndex(makeChart(3, numbered))).Grow(NewIndex(c), nil)
+	grown, err := NewGrown(NewIndex(makeChart(3, numbered))).Grow(NewIndex(c), nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -84,13 +84,10 @@ var (
 
 // Grow returns the new chart, keeping the numbers of the seats and areas that remain. They are matched by id, after
 // mapping former ids through renamed. A seat that was removed and is added back gets its former number.
-func (g *Grown) Grow(x *Index, renamed map[string]string) (*Grown, error) {
-	return g.GrowRenaming(x, renamed, nil)
-}
-
-// GrowRenaming is like Grow, but also renames categories. categories maps former names to distinct new ones. A renamed category
-// keeps its number. If another category already has the new name and keeps it, the two merge, and use that other category's number.
-func (g *Grown) GrowRenaming(x *Index, renamed, categories map[string]string) (*Grown, error) {
+//
+// categories maps former names to distinct new ones. A renamed category keeps its number. If another category already has the new name
+// and keeps it, the two merge, and use that other category's number.
+func (g *Grown) Grow(x *Index, renamed, categories map[string]string) (*Grown, error) {
 	old := g.Index()
 	byPosition := NewGrown(x)
 	next := &Grown{shown: x, memory: memory{

@@ -25,7 +25,7 @@ func rowsOf(rows ...string) *Chart {
 
 func grow(t *testing.T, g *Grown, to *Chart, renamed map[string]string) *Grown {
 	t.Helper()
-	next, err := g.Grow(NewIndex(to), renamed)
+	next, err := g.Grow(NewIndex(to), renamed, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,7 +68,7 @@ func TestBadRenames(t *testing.T) {
 	next.Areas = []Area{{AreaID: "pit"}}
 	g := NewGrown(NewIndex(old))
 	for _, renamed := range []map[string]string{{"z": "x"}, {"c": "z"}, {"c": "x", "b": "x"}, {"c": "pit"}, {"floor": "x"}, {"": "x"}} {
-		if _, err := g.Grow(NewIndex(next), renamed); !errors.Is(err, ErrBadRename) {
+		if _, err := g.Grow(NewIndex(next), renamed, nil); !errors.Is(err, ErrBadRename) {
 			t.Errorf("%v: %v", renamed, err)
 		}
 	}
@@ -114,7 +114,7 @@ func TestGrownChart(t *testing.T) {
 				is := rapid.SampledFrom(strings.Split("abcdefghij", "")).Draw(t, "to")
 				renamed[was] = is
 			}
-			next, err := g.Grow(x, renamed)
+			next, err := g.Grow(x, renamed, nil)
 			if bad := badRename(before, x, renamed); (err != nil) != bad {
 				t.Fatalf("%v: %v, want an error: %v", renamed, err, bad)
 			}

@@ -227,7 +227,7 @@ func (notifying) ReadNotice(http.Header, []byte, time.Time) (payment.Notice, err
 func TestProvider(t *testing.T) {
 	t.Parallel()
 	g := guard.New(slog.New(slog.DiscardHandler), func() {})
-	n, ok := g.Provider("x", notifying{}).(payment.Notifier)
+	n, ok := g.Provider("x", notifying{}, nil).(payment.Notifier)
 	if !ok {
 		t.Fatal("it sends notices no more")
 	}
@@ -235,7 +235,7 @@ func TestProvider(t *testing.T) {
 		t.Error("a panic is no error")
 	}
 	type silent struct{ payment.Provider }
-	if _, ok := g.Provider("x", silent{}).(payment.Notifier); ok {
+	if _, ok := g.Provider("x", silent{}, nil).(payment.Notifier); ok {
 		t.Error("it sends notices now")
 	}
 }
@@ -259,7 +259,7 @@ func TestAbilities(t *testing.T) {
 	t.Parallel()
 	g := guard.New(slog.New(slog.DiscardHandler), func() {})
 	for name, p := range map[string]payment.Provider{"able": able{}, "plain": struct{ payment.Provider }{}} {
-		guarded := g.Provider(name, p)
+		guarded := g.Provider(name, p, nil)
 		panics := name == "able"
 		if err := guarded.(payment.PriceChecker).CheckPrice(payment.Money{}); (err != nil) != panics {
 			t.Errorf("%s: %v", name, err)
@@ -290,7 +290,7 @@ func TestBeliever(t *testing.T) {
 	for name, p := range map[string]payment.Provider{
 		"external": external, "only believes": struct{ payment.Believer }{external}, "sandbox": payment.NewSandbox(0), "plain": struct{ payment.Provider }{external},
 	} {
-		guarded := g.Provider("x", p)
+		guarded := g.Provider("x", p, nil)
 		_, believes := p.(payment.Believer)
 		_, notifies := p.(payment.Notifier)
 		if _, is := guarded.(payment.Believer); is != believes {

@@ -15,13 +15,10 @@ import (
 
 // Provider guards a payment provider. Checkout treats a *Panic like a broken connection: the outcome is unknown, and
 // the provider is queried again later. The result implements payment.Notifier or payment.Believer if p does.
-func (g *Guard) Provider(method string, p payment.Provider) payment.Provider {
-	return g.GatedProvider(method, p, nil)
-}
-
-// GatedProvider guards a payment provider as Provider does, and consults gate before each call that begins a payment or may reach the
-// provider's servers. If gate returns an error, that error is returned and the call is not made. gate may be nil.
-func (g *Guard) GatedProvider(method string, p payment.Provider, gate func(context.Context) error) payment.Provider {
+//
+// gate, which may be nil, is consulted before each call that begins a payment or may reach the provider's servers. If it returns an
+// error, that error is returned and the call is not made.
+func (g *Guard) Provider(method string, p payment.Provider, gate func(context.Context) error) payment.Provider {
 	guarded := provider{g, fmt.Sprintf("Config.Payments[%q]", method), p, gate}
 	_, believes := p.(payment.Believer)
 	n, notifies := p.(payment.Notifier)

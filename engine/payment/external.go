@@ -183,15 +183,9 @@ func ifKnown(ctx context.Context, p Payment) (Payment, error) {
 // hold_id is the hold's id for its first checkout, followed by ".1" for the second, and so on. The
 // error wraps ErrBadNotice.
 func (x *External) ReadNotice(h http.Header, body []byte, now time.Time) (Notice, error) {
-	id, members, err := verifyNotice(x.notices.present(), h, body, now)
+	n, members, err := readNotice(x.notices.present(), h, body, now, (*Notice).externalField)
 	if err != nil {
 		return Notice{}, err
-	}
-	n := Notice{ID: id}
-	for name, value := range members {
-		if err := n.externalField(name, value); err != nil {
-			return Notice{}, err
-		}
 	}
 	for _, name := range []string{"type", "hold_id", "reference", "amount"} {
 		if _, ok := members[name]; !ok {

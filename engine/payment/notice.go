@@ -58,21 +58,28 @@ func checkSecrets(secrets []signed.Secret) error {
 	return nil
 }
 
-// verifyNotice verifies a signed webhook. It returns the message's id and the fields of the body. The error wraps
+// readNotice verifies a signed webhook, and calls readField for each field of its body. It also returns those fields. The error wraps
 // ErrBadNotice.
-func verifyNotice(secrets []signed.Secret, h http.Header, body []byte, now time.Time) (id string, members map[string]json.RawMessage, err error) {
+func readNotice(secrets []signed.Secret, h http.Header, body []byte, now time.Time,
+	readField func(n *Notice, name string, value json.RawMessage) error,
+) (n Notice, members map[string]json.RawMessage, err error) {
 	if len(body) > maxNotice {
-		return "", nil, fmt.Errorf("%w: the body has %d bytes; at most %d are allowed", ErrBadNotice, len(body), maxNotice)
+		return Notice{}, nil, fmt.Errorf("%w: the body has %d bytes; at most %d are allowed", ErrBadNotice, len(body), maxNotice)
 	}
-	id, err = signed.Verify(secrets, h, body, now)
+	n.ID, err = signed.Verify(secrets, h, body, now)
 	if err != nil {
-		return "", nil, fmt.Errorf("%w: %w", ErrBadNotice, err)
+		return Notice{}, nil, fmt.Errorf("%w: %w", ErrBadNotice, err)
 	}
 	members, err = fields.Members(body)
 	if err != nil {
-		return "", nil, fmt.Errorf("%w: %w", ErrBadNotice, err)
+		return Notice{}, nil, fmt.Errorf("%w: %w", ErrBadNotice, err)
 	}
-	return id, members, nil
+	for name, value := range members {
+		if err := readField(&n, name, value); err != nil {
+			return Notice{}, nil, err
+		}
+	}
+	return n, members, nil
 }
 
 // noticeText reads a string field of a webhook: 1 to max printable ASCII characters.

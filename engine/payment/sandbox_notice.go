@@ -50,15 +50,9 @@ func SandboxNotice(charge string, p Payment) []byte {
 
 // ReadNotice verifies and parses a webhook that is signed as package signed describes. The error wraps ErrBadNotice.
 func (s *Sandbox) ReadNotice(h http.Header, body []byte, now time.Time) (Notice, error) {
-	id, members, err := verifyNotice(s.notices.present(), h, body, now)
+	n, _, err := readNotice(s.notices.present(), h, body, now, (*Notice).sandboxField)
 	if err != nil {
 		return Notice{}, err
-	}
-	n := Notice{ID: id}
-	for name, value := range members {
-		if err := n.sandboxField(name, value); err != nil {
-			return Notice{}, err
-		}
 	}
 	if n.Charge == "" || n.Payment.Status == "" || n.Payment.ID != sandboxID(n.Charge) {
 		return Notice{}, badNotice("notice", "needs type, charge, and the charge's payment_id")

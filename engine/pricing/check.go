@@ -271,12 +271,12 @@ func (s *Settings) checkTaxes(*Venue) error {
 	return nil
 }
 
-// CheckFee returns a problem of the field if the event has no such fee.
-func (s *Settings) CheckFee(field, name string) error {
+// CheckFee returns a *Problem without a field if the event has no such fee.
+func (s *Settings) CheckFee(name string) error {
 	if _, ok := s.Fees[name]; ok {
 		return nil
 	}
-	return &Problem{field, suggest(name, sorted(s.Fees), "the event has no fee", "the event has no fees")}
+	return &Problem{"", suggest(name, sorted(s.Fees), "the event has no fee", "the event has no fees")}
 }
 
 // checkEither rejects a fee or voucher unless it has exactly one of an amount and a percentage.

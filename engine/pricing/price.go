@@ -196,10 +196,6 @@ func (s *Settings) of(p *Place) int64 {
 	return s.Prices[p.Category].Amount
 }
 
-// Apply deducts the voucher's discount from the prices of places that are bought together, in a currency in which any amount can be
-// charged.
-func (v *Voucher) Apply(prices []int64) { new(List).Deduct(v, prices) }
-
 // Deduct deducts a voucher's discount from the prices of places that are bought together, as PriceWith does.
 func (s *List) Deduct(v *Voucher, prices []int64) {
 	sum := int64(0)

@@ -290,7 +290,7 @@ func (s *Service) closingsOf(ctx context.Context, seller string) ([]record, erro
 
 // recordsOf returns the attempts to close a till that concern these venues and were not rejected, the oldest first.
 func (s *Service) recordsOf(ctx context.Context, seller string, venues []string) ([]record, error) {
-	entries, err := s.audit.NotesOf(ctx, action, seller, venues)
+	entries, err := s.audit.Notes(ctx, action, seller, venues)
 	all := make([]record, 0, len(entries))
 	for _, e := range entries {
 		r := record{number: e.Number, confirmed: e.Status == http.StatusCreated}

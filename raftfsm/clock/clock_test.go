@@ -23,7 +23,7 @@ func wantTime(t *testing.T, what string, got, want int64) {
 
 func TestClockFirstStartIsWall(t *testing.T) {
 	c := testkit.NewClock()
-	start := Load(filepath.Join(t.TempDir(), FileName), c, 0)
+	start := Load(filepath.Join(t.TempDir(), FileName), c)
 	l := NewLogical(c, start)
 	wantTime(t, "now", l.Now(), c.Wall().UnixMilli())
 	c.Elapse(90 * time.Second)
@@ -228,9 +228,8 @@ func TestClockRestart(t *testing.T) {
 			l := NewLogical(clock, 1_000_000_000_000) // far from the wall clock's time
 			path := keepOnce(t, clock, l, 17)
 			c.down(clock)
-			got := Load(path, clock, 5)
+			got := Load(path, clock)
 			wantTime(t, "restart", got, 1_000_000_000_000+c.want)
-			wantTime(t, "restart behind the log", Load(path, clock, got+9), got+9)
 			if f, err := ReadFile(path); err != nil || f.Index != 17 {
 				t.Errorf("index %d, %v", f.Index, err)
 			}
@@ -255,8 +254,7 @@ func TestClockDamagedFile(t *testing.T) {
 		if _, err := ReadFile(path); !errors.Is(err, disk.ErrDamaged) {
 			t.Errorf("%s: %v", name, err)
 		}
-		wantTime(t, name, Load(path, c, 4321), 4321)
-		wantTime(t, name+", no log", Load(path, c, 0), c.Wall().UnixMilli())
+		wantTime(t, name, Load(path, c), c.Wall().UnixMilli())
 	}
 }
 
@@ -273,7 +271,7 @@ func TestTornFileStillLimitsTheWallClock(t *testing.T) {
 		}
 		c.ID = "b2"
 		c.Jump(9999 * time.Hour)
-		wantTime(t, "after a power loss", Load(path, c, 0), l.Now()+maxDowntime.Milliseconds())
+		wantTime(t, "after a power loss", Load(path, c), l.Now()+maxDowntime.Milliseconds())
 	})
 }
 

@@ -79,23 +79,18 @@ func ReadFile(path string) (File, error) {
 	return f, nil
 }
 
-// Load returns the unix milliseconds at which to start a group's clock. lastApplied is the time of the last
-// known entry or snapshot, 0 for none; the result is never before it. The time that the node was down is
-// added: by the boot clock if the machine has not been booted since, else by the wall clock, and then at most
-// maxDowntime. Without a usable file or spare copy the result is lastApplied, or the wall clock's time if there is no log.
-func Load(path string, c Clock, lastApplied int64) int64 {
+// Load returns the unix milliseconds at which to start a group's clock. The time that the node was down is added: by the boot clock
+// if the machine has not been booted since, else by the wall clock, and then at most maxDowntime. Without a usable file or spare copy
+// the result is the wall clock's time.
+func Load(path string, c Clock) int64 {
 	f, err := ReadFile(path)
 	if errors.Is(err, disk.ErrDamaged) {
 		f, err = ReadFile(path + SpareSuffix)
 	}
-	switch {
-	case err == nil:
-		return max(lastApplied, f.Logical+f.downtime(c).Milliseconds())
-	case lastApplied == 0:
+	if err != nil {
 		return c.Wall().UnixMilli()
-	default:
-		return lastApplied
 	}
+	return f.Logical + f.downtime(c).Milliseconds()
 }
 
 // downtime returns how much time has passed since the file was written, as far as the clocks can tell.

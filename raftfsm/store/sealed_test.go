@@ -172,7 +172,7 @@ func TestWrappersForwardMonotonic(t *testing.T) {
 		if want {
 			inner = monotonicStore{inner}
 		}
-		w := NewWatchedLog(NewSealedLog(inner, nil, nil), 0, nil)
+		w := NewWatchedLog(NewSealedLog(inner, nil, nil), nil)
 		defer testkit.Close(t, w)
 		if got := isMonotonic(w); got != want {
 			t.Errorf("monotonic %v, want %v", got, want)

@@ -10,8 +10,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// defaultHangLimit is how long one write to the log may take before the disk counts as hung.
-const defaultHangLimit = 10 * time.Second
+// hangLimit is how long one write to the log may take before the disk counts as hung.
+const hangLimit = 10 * time.Second
 
 // WatchedLog times the writes to a log store. A leader whose disk hangs keeps sending heartbeats and never steps down
 // (hashicorp/raft #503). A follower whose disk hangs stalls the pipeline (#612). Raft can detect neither, because its
@@ -23,7 +23,6 @@ const defaultHangLimit = 10 * time.Second
 // Raft calls it from its main goroutine; DeleteRange from the snapshot goroutine too.
 type WatchedLog struct {
 	raft.LogStore
-	limit   time.Duration // how long a write may take
 	onHang  func(error)
 	onFail  func(error)                               // set by OnFail; may be nil
 	observe func(d time.Duration, entries, bytes int) // set by OnStored; may be nil
@@ -60,14 +59,11 @@ func OnStored(f func(d time.Duration, entries, bytes int)) WatchOption {
 	return func(w *WatchedLog) { w.observe = f }
 }
 
-// NewWatchedLog wraps inner and starts the goroutine that watches it; Close ends it. If a write takes longer than limit
-// (0 means 10 s), that goroutine calls onHang while the write is still in flight, and only once.
-func NewWatchedLog(inner raft.LogStore, limit time.Duration, onHang func(error), opts ...WatchOption) *WatchedLog {
-	if limit <= 0 {
-		limit = defaultHangLimit
-	}
+// NewWatchedLog wraps inner and starts the goroutine that watches it; Close ends it. If a write takes longer than 10 s,
+// that goroutine calls onHang while the write is still in flight, and only once.
+func NewWatchedLog(inner raft.LogStore, onHang func(error), opts ...WatchOption) *WatchedLog {
 	w := &WatchedLog{
-		LogStore: inner, limit: limit, onHang: onHang,
+		LogStore: inner, onHang: onHang,
 		epoch: time.Now().Add(-1), // so that no write starts at 0
 		stop:  make(chan struct{}), done: make(chan struct{}),
 	}
@@ -184,7 +180,7 @@ func (w *WatchedLog) fail(err error) error {
 // watch is the goroutine that checks the writes in flight, ten times within each limit.
 func (w *WatchedLog) watch() {
 	defer close(w.done)
-	tick := time.NewTicker(max(w.limit/10, time.Millisecond))
+	tick := time.NewTicker(hangLimit / 10)
 	defer tick.Stop()
 	for {
 		select {
@@ -201,12 +197,12 @@ func (w *WatchedLog) watch() {
 // there is none.
 func (w *WatchedLog) checkHang(what string, started int64) {
 	took := time.Since(w.epoch) - time.Duration(started)
-	if started == 0 || took <= w.limit {
+	if started == 0 || took <= hangLimit {
 		return
 	}
 	w.hung.Do(func() {
 		w.onHang(fmt.Errorf("a write to the Raft log (%s) has been in progress for %v, over the limit of %v: the disk is stalled",
-			what, took.Round(time.Millisecond), w.limit))
+			what, took.Round(time.Millisecond), hangLimit))
 	})
 }
 

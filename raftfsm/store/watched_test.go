@@ -45,7 +45,7 @@ func TestWatchedLogHang(t *testing.T) {
 				begin := time.Now()
 				var told []error
 				var after time.Duration
-				w := NewWatchedLog(c.inner, 0, func(err error) {
+				w := NewWatchedLog(c.inner, func(err error) {
 					told = append(told, err)
 					after = time.Since(begin)
 				})
@@ -96,7 +96,7 @@ func TestWatchedLogHangBesideAnother(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		inner := &endless{stop: make(chan struct{})}
 		var told atomic.Int32
-		w := NewWatchedLog(inner, 0, func(error) { told.Add(1) })
+		w := NewWatchedLog(inner, func(error) { told.Add(1) })
 		var both sync.WaitGroup
 		for first := range uint64(2) {
 			both.Go(func() {
@@ -123,7 +123,7 @@ func (slowStable) SetUint64([]byte, uint64) error { time.Sleep(time.Minute); ret
 func TestWatchedLogHangOfAVote(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var told atomic.Bool
-		w := NewWatchedLog(&slowLog{}, 0, func(error) { told.Store(true) })
+		w := NewWatchedLog(&slowLog{}, func(error) { told.Store(true) })
 		defer testkit.Close(t, w)
 		if err := w.WatchStable(slowStable{}).SetUint64([]byte(voteTermKey), 2); err != nil || !told.Load() {
 			t.Errorf("%v; told of the hang: %v", err, told.Load())
@@ -135,7 +135,7 @@ func TestWatchedLogFailureIsFinal(t *testing.T) {
 	defer goleak.VerifyNone(t)
 	inner := &slowLog{err: errors.New("no space left on device")}
 	var told atomic.Int32
-	w := NewWatchedLog(inner, 0, nil, OnFail(func(error) { told.Add(1) }))
+	w := NewWatchedLog(inner, nil, OnFail(func(error) { told.Add(1) }))
 	defer testkit.Close(t, w)
 	first := w.StoreLog(&raft.Log{Index: 1})
 	if !errors.Is(first, inner.err) {
@@ -157,7 +157,7 @@ func TestFailedTruncationIsFinal(t *testing.T) {
 	full := errors.New("no space left on device")
 	inner := &slowLog{err: full}
 	var told error
-	w := NewWatchedLog(inner, 0, nil, OnFail(func(err error) { told = err }))
+	w := NewWatchedLog(inner, nil, OnFail(func(err error) { told = err }))
 	defer testkit.Close(t, w)
 	first := w.DeleteRange(2, 3)
 	inner.err = nil
@@ -171,7 +171,7 @@ func TestFailedTruncationIsFinal(t *testing.T) {
 func TestWatchedLogObserve(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var got []int
-		w := NewWatchedLog(&slowLog{store: 3 * time.Millisecond}, 0, nil, OnStored(func(d time.Duration, n, bytes int) {
+		w := NewWatchedLog(&slowLog{store: 3 * time.Millisecond}, nil, OnStored(func(d time.Duration, n, bytes int) {
 			got = append(got, int(d.Milliseconds()), n, bytes)
 		}))
 		defer testkit.Close(t, w)

@@ -32,7 +32,7 @@ func (c *AnnounceBooking) apply(o *Office, now int64, out *shard.Result) {
 		if !o.seats.BookingIsShown(c.Event, c.Booking) {
 			out.Err = inventory.ErrUnknownBooking
 		} else if o.isBooked(c.Event, c.Booking) {
-			o.seats.NoteChange(now, c.Event, c.Booking, inventory.ChangeDetails, nil)
+			o.seats.NoteChange(now, c.Event, c.Booking, inventory.ChangeDetails)
 		}
 	})
 }

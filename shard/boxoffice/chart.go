@@ -121,7 +121,7 @@ func (c *ChangeChart) Fields(f *fields.Fields) {
 		f.U32(&m.From)
 		f.U32(&m.Into)
 	})
-	inventory.ListOfferRules(f, &c.Offers)
+	fields.Optional(f, &c.Offers, (*inventory.OfferRules).Fields)
 	f.Bool(&c.Override)
 }
 
@@ -187,7 +187,7 @@ func (c *ChangeChart) noteRenamed(o *Office, now int64, e *inventory.Event) {
 			event, shown = bundle.Parts[0].Event, bundle.Parts[0].Booking
 		}
 		if o.seats.BookingIsShown(event, shown) {
-			o.seats.NoteChange(now, event, shown, inventory.ChangeDetails, nil)
+			o.seats.NoteChange(now, event, shown, inventory.ChangeDetails)
 		}
 	}
 }

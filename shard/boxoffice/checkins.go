@@ -104,7 +104,7 @@ func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
 	default:
 		out.Number = o.write(scan.Ticket.Event).checkins.record(o.gen, now, scan)
 	}
-	o.seats.NoteChange(now, scan.Ticket.Event, scan.Ticket.Booking, inventory.ChangeCheckedIn, nil)
+	o.seats.NoteChange(now, scan.Ticket.Event, scan.Ticket.Booking, inventory.ChangeCheckedIn)
 }
 
 // refusal says why a code does not admit, regardless of the ticket's scans.
@@ -347,7 +347,7 @@ func (c *CheckOut) apply(o *Office, now int64, out *shard.Result) {
 		}
 	}
 	out.Number = o.write(scan.Ticket.Event).checkins.record(o.gen, now, scan)
-	o.seats.NoteChange(now, scan.Ticket.Event, scan.Ticket.Booking, inventory.ChangeCheckedIn, nil)
+	o.seats.NoteChange(now, scan.Ticket.Event, scan.Ticket.Booking, inventory.ChangeCheckedIn)
 }
 
 // UndoCheckIn takes an entry or an exit back. It is idempotent.
@@ -377,7 +377,7 @@ func (c *UndoCheckIn) apply(o *Office, now int64, out *shard.Result) {
 	out.Event, out.Number = c.Event, c.Checkin
 	if r.Undone == 0 {
 		o.write(c.Event).checkins.undo(o.gen, now, c.Checkin)
-		o.seats.NoteChange(now, c.Event, c.Booking, inventory.ChangeCheckedIn, nil)
+		o.seats.NoteChange(now, c.Event, c.Booking, inventory.ChangeCheckedIn)
 	}
 }
 
@@ -398,7 +398,7 @@ func (o *Office) undoScansBefore(now int64, event uint32, before int64) {
 	for _, n := range earlier {
 		scans := &o.write(event).checkins
 		scans.undo(o.gen, now, n)
-		o.seats.NoteChange(now, event, scans.get(n).Ticket.Booking, inventory.ChangeCheckedIn, nil)
+		o.seats.NoteChange(now, event, scans.get(n).Ticket.Booking, inventory.ChangeCheckedIn)
 	}
 }
 

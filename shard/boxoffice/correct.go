@@ -51,7 +51,7 @@ func (c *CorrectLedger) apply(o *Office, now int64, out *shard.Result) {
 		}
 		out.Number = c.Booking
 		if len(c.Entries) > 0 {
-			o.seats.NoteChange(now, c.Event, c.Booking, inventory.ChangeDetails, nil)
+			o.seats.NoteChange(now, c.Event, c.Booking, inventory.ChangeDetails)
 		}
 	})
 }

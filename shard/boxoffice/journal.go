@@ -60,7 +60,7 @@ func (c *PayOut) apply(o *Office, now int64, out *shard.Result) {
 		}
 		out.Number = c.Booking
 		if len(c.Payouts) > 0 {
-			o.seats.NoteChange(now, c.Event, c.Booking, inventory.ChangeDetails, nil)
+			o.seats.NoteChange(now, c.Event, c.Booking, inventory.ChangeDetails)
 		}
 	})
 }

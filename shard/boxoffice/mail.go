@@ -201,7 +201,7 @@ func (c *QueueMail) apply(o *Office, now int64, out *shard.Result) {
 			} else if e.Booking(booking).State == inventory.BookingCancelled {
 				continue
 			}
-			o.seats.NoteChange(now, c.Event, booking, inventory.ChangeDetails, nil)
+			o.seats.NoteChange(now, c.Event, booking, inventory.ChangeDetails)
 		}
 	})
 }

@@ -72,11 +72,11 @@ func (c *ChangeNights) Fields(f *fields.Fields) {
 	f.I64(&c.Keep)
 	c.Payment.list(f)
 	key(f, &c.Key)
-	listOptional(f, &c.To, (*Arrival).list)
+	fields.Optional(f, &c.To, (*Arrival).list)
 	f.U32s(&c.Revisions, shard.MaxItems)
 	f.U32(&c.Revision)
-	listOptional(f, &c.Stay, (*Stay).list)
-	listOptional(f, &c.Order, (*OrderSeen).list)
+	fields.Optional(f, &c.Stay, (*Stay).list)
+	fields.Optional(f, &c.Order, (*OrderSeen).list)
 }
 
 // listNight encodes or decodes a change, preceded by its length so that it can get further fields.

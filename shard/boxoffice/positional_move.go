@@ -190,7 +190,7 @@ func (o *Office) rebook(now int64, event, booking uint32, x *Exchange) {
 	f.paid.setPlaces(o.gen, booking, x.Places)
 	f.orders.moveNames(o.gen, booking, x.Pairs)
 	f.checkins.move(o.gen, now, event, booking, x.Pairs)
-	o.seats.NoteChange(now, event, booking, inventory.ChangeMoved, nil)
+	o.seats.NoteChange(now, event, booking, inventory.ChangeMoved)
 }
 
 // LastOf returns the index of a seat, or of the last place in the same area, or -1 if there is none. Of the places in an area, a

@@ -198,16 +198,3 @@ func newReschedules() ledger[rescheduleRecord] {
 	noIndex := func(uint32, *rescheduleRecord) {}
 	return newLedger(frameReschedules, noIndex, nil)
 }
-
-// listOptional encodes or decodes a struct that may be absent. A boolean in front says whether it is present.
-func listOptional[T any](f *fields.Fields, v **T, list func(*T, *fields.Fields)) {
-	present := *v != nil
-	f.Bool(&present)
-	if !present {
-		return
-	}
-	if f.Reading() {
-		*v = new(T)
-	}
-	list(*v, f)
-}

@@ -78,10 +78,10 @@ func (c *ChangeEvent) Fields(f *fields.Fields) {
 	f.Bool(&c.DropOverrides)
 	listVouchers(f, &c.Vouchers)
 	c.Limits.ListNewer(f) // the limits that were added later follow the fields of released logs
-	listRoomChange(f, &c.Room)
+	fields.Optional(f, &c.Room, (*RoomChange).list)
 	f.Bool(&c.Override)
 	f.I64(&c.UndoScansBefore)
-	listOptional(f, &c.Reschedule, (*Reschedule).list)
+	fields.Optional(f, &c.Reschedule, (*Reschedule).list)
 }
 
 // MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].

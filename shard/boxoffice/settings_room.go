@@ -27,17 +27,7 @@ type RoomEvent struct {
 	PerHolder uint32 // the event's new limit on places per holder
 }
 
-// listRoomChange encodes or decodes an optional RoomChange. A boolean in front says whether it is present.
-func listRoomChange(f *fields.Fields, change **RoomChange) {
-	present := *change != nil
-	f.Bool(&present)
-	if !present {
-		return
-	}
-	if f.Reading() {
-		*change = new(RoomChange)
-	}
-	c := *change
+func (c *RoomChange) list(f *fields.Fields) {
 	f.Bytes(&c.Open, MaxCommand)
 	fields.List(f, &c.Others, shard.MaxItems-1, func(f *fields.Fields, e *RoomEvent) {
 		f.U32(&e.Event)

@@ -309,14 +309,7 @@ func (r *partyRecord) Fields(f *fields.Fields) {
 }
 
 func listMaxPrice(f *fields.Fields, price **int64) {
-	present := *price != nil
-	f.Bool(&present)
-	if present && f.Reading() {
-		*price = new(int64)
-	}
-	if present {
-		f.I64(*price)
-	}
+	fields.Optional(f, price, func(v *int64, f *fields.Fields) { f.I64(v) })
 }
 
 func (r *partyRecord) keptUntil() int64 {

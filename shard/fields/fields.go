@@ -232,5 +232,18 @@ func List[T any](f *Fields, list *[]T, limit int, each func(f *Fields, v *T)) {
 	}
 }
 
+// Optional writes or reads a value that may be nil, calling list for its fields. A boolean in front says whether it is present.
+func Optional[T any](f *Fields, v **T, list func(v *T, f *Fields)) {
+	present := *v != nil
+	f.Bool(&present)
+	if !present {
+		return
+	}
+	if f.read {
+		*v = new(T)
+	}
+	list(*v, f)
+}
+
 // U32s writes or reads a list of up to limit numbers.
 func (f *Fields) U32s(list *[]uint32, limit int) { List(f, list, limit, (*Fields).U32) }

@@ -109,7 +109,7 @@ func (g *Group) eraseBooking(now int64, event, booking uint32, pseudonym []byte,
 	// Put the booking into the feed of changes, so that shops can erase their copies.
 	changed := holderChanged || orderChanged
 	if changed && g.State.BookingIsShown(event, booking) {
-		g.State.NoteChange(now, event, booking, inventory.ChangeDetails, nil)
+		g.State.NoteChange(now, event, booking, inventory.ChangeDetails)
 	}
 }
 

@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"maps"
 
 	"github.com/usherhq/usher/shard/seating"
@@ -131,9 +132,7 @@ func New(spec *Spec, no, seats uint32, plan *seating.Plan, now int64, gen uint64
 	}
 	e.areas = newAreas(plan)
 	e.holders = e.countHolders()
-	if e.maxKeys == 0 {
-		e.maxKeys = DefaultMaxKeys
-	}
+	e.maxKeys = cmp.Or(e.maxKeys, DefaultMaxKeys)
 	e.counts.Available = seats
 	e.seatPages = newSeatPages(gen, seats)
 	return e

@@ -181,7 +181,7 @@ func (l *HoldLimits) ListNewer(f *fields.Fields) {
 	if f.Reading() && len(*presales) > 0 {
 		l.Presales = presales
 	}
-	ListOfferRules(f, &l.Offers)
+	fields.Optional(f, &l.Offers, (*OfferRules).Fields)
 	l.Guests.Fields(f)
 }
 

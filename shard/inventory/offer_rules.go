@@ -151,18 +151,8 @@ func (r *OfferRules) After(earlier *OfferRules, merged map[uint32]uint32) *Offer
 	return &next
 }
 
-// ListOfferRules encodes rules, which may be nil, for the log. If f is reading, it decodes them.
-func ListOfferRules(f *fields.Fields, rules **OfferRules) {
-	present := *rules != nil
-	f.Bool(&present)
-	if !present {
-		return
-	}
-	if f.Reading() {
-		*rules = new(OfferRules)
-	}
-
-	r := *rules
+// Fields encodes or decodes the rules for the log.
+func (r *OfferRules) Fields(f *fields.Fields) {
 	f.U32(&r.HoldSeconds)
 	f.U32(&r.Min)
 	f.U32(&r.Max)

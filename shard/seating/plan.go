@@ -121,14 +121,8 @@ func (p *Plan) Areas() []PlanArea { return p.areas }
 // Focal returns the point that the best seats are near to.
 func (p *Plan) Focal() (x, y int32) { return p.focal.x, p.focal.y }
 
-// Category returns a seat's category, from 0. Like all methods that take a single seat, it takes the seat's position in the chart,
-// and panics unless seat < Seats().
-func (p *Plan) Category(seat uint32) uint16 { return p.category[seat] }
-
-// Section returns a seat's section, from 0.
-func (p *Plan) Section(seat uint32) uint16 { return p.section[seat] }
-
-// Seat returns the seat's description, as in the PlanSpec.
+// Seat returns the seat's description, as in the PlanSpec. Like all methods that take a single seat, it takes the seat's position in
+// the chart, and panics unless seat < Seats().
 func (p *Plan) Seat(seat uint32) PlanSeat {
 	t := p.traits[seat]
 	row, whole := p.wholeWith(seat)

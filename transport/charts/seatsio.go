@@ -33,7 +33,6 @@ type (
 	}
 	// sioSub is the content of a floor or section. Its coordinates are relative to the section's top left corner.
 	sioSub struct {
-		path                 string
 		name, shown          string // of a floor
 		height               float64
 		rows, tables, booths []sioRow // each booth is a row of one seat
@@ -235,7 +234,6 @@ func readInner[T any](r *jsonread.Reader, one func(*jsonread.Reader, *T)) (list 
 // would refer to itself in its initialiser.
 func readSioSub(r *jsonread.Reader, s *sioSub) {
 	r.Count("floors and sections", maxSections)
-	s.path = r.Where()
 	jsonread.Object(r, append([]jsonread.Field[sioSub]{
 		jsonread.May("floorName", func(r *jsonread.Reader, s *sioSub) { s.name = readText(r) }),
 		jsonread.May("floorDisplayName", func(r *jsonread.Reader, s *sioSub) { s.shown = readText(r) }),

@@ -1,6 +1,7 @@
 package stripe
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -50,9 +51,7 @@ func (p *Provider) ReadNotice(h http.Header, body []byte, now time.Time) (paymen
 	if err != nil {
 		return payment.Notice{}, fmt.Errorf("%w: event %s: %w", payment.ErrBadNotice, e.ID, err)
 	}
-	if n.ID == "" {
-		n.ID = e.ID
-	}
+	n.ID = cmp.Or(n.ID, e.ID)
 	return n, nil
 }
 

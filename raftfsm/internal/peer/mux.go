@@ -84,8 +84,7 @@ func NewMux(ln net.Listener, opts ...Option) *Mux {
 		o(m)
 	}
 	if ln != nil {
-		m.wg.Add(1)
-		go m.accept()
+		m.wg.Go(m.accept)
 	}
 	return m
 }
@@ -118,7 +117,6 @@ func (m *Mux) Close() error {
 
 // accept is the goroutine that accepts connections, until Close.
 func (m *Mux) accept() {
-	defer m.wg.Done()
 	var delay time.Duration
 	for {
 		c, err := m.ln.Accept()
@@ -157,14 +155,12 @@ func (m *Mux) admit(c net.Conn) {
 		return
 	}
 	m.conns[c] = struct{}{}
-	m.wg.Add(1)
-	go func() {
-		defer m.wg.Done()
+	m.wg.Go(func() {
 		defer func() { <-m.slots }()
 		if node, err := m.handleConn(c); err != nil {
 			m.refuse(c, node, err)
 		}
-	}()
+	})
 }
 
 // refuse closes a connection and logs why. node is the id that the caller gave, or "" if it gave none yet.

@@ -125,7 +125,7 @@ func startNode(t *testing.T, dir, addr string, kind store.Kind, changes ...func(
 	var trans *Transport
 	disk := &stallingLog{LogStore: s.Log}
 	verified := store.NewSealedLog(disk, testkit.CheckSum, func(err error) { trans.Fence(err) })
-	watched := store.NewWatchedLog(verified, 0, func(err error) { t.Error(err) })
+	watched := store.NewWatchedLog(verified, func(err error) { t.Error(err) })
 	ahead := store.NewAheadLog(watched, func() bool { return LeadsOthers(running.Load()) })
 	trans = NewTransport(m.Layer(3, nil), TransportConfig{Heartbeat: 1, Check: testkit.CheckSum, Storing: ahead.Storing, Raft: running.Load, Log: verified})
 	snaps, err := raft.NewFileSnapshotStore(dir, 2, io.Discard)

@@ -340,12 +340,10 @@ func (t *Transport) respond(rpc raft.RPC, response any, err error) {
 		rpc.Respond(response, err)
 		return
 	}
-	t.drain.Add(1)
-	go func() {
-		defer t.drain.Done()
+	t.drain.Go(func() {
 		if _, cerr := io.Copy(io.Discard, rpc.Reader); cerr != nil {
 			err = errors.Join(err, cerr) // the connection is gone, nobody reads this
 		}
 		rpc.Respond(response, err)
-	}()
+	})
 }

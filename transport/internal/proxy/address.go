@@ -57,16 +57,6 @@ func peerAddr(remote string) netip.Addr {
 	return localhost
 }
 
-// Forwarded reports whether a request has a header that proxies add. A proxy need not add any.
-func Forwarded(r *http.Request) bool {
-	for _, name := range proxyHeaders {
-		if _, has := r.Header[name]; has {
-			return true
-		}
-	}
-	return false
-}
-
 var proxyHeaders = [...]string{"X-Forwarded-For", "Forwarded", "Via", "X-Real-Ip", "X-Forwarded-Proto", "X-Forwarded-Host"}
 
 // AllegedAddr returns the first address in X-Forwarded-For, which anybody can forge. It is invalid if there is none.

@@ -2,6 +2,7 @@ package billing
 
 import (
 	"bytes"
+	"slices"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/account"
 	"github.com/usherhq/usher/engine/internal/core/txn"
@@ -63,10 +64,5 @@ func Owes(v txn.View, n uint32) bool {
 	if err != nil {
 		return true
 	}
-	for _, debt := range b.Statement().Debts {
-		if debt.Payout.Payment == n {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(b.Statement().Debts, func(debt account.Debt) bool { return debt.Payout.Payment == n })
 }

@@ -122,7 +122,7 @@ func (c *paymentChange) findCheckout(ctx context.Context) (done bool, err error)
 		c.s.Logger.Debug("usher: ignored a webhook about a payment that this shop does not have", "method", c.method, "notice", c.notice.ID, "charge", c.notice.Charge)
 		return true, nil
 	}
-	seen, err := c.s.isHandled(ctx, c.ref, c.key)
+	seen, err := c.s.isHandled(c.ref, c.key)
 	c.result = WebhookResult{Known: true, Repeated: seen}
 	return err != nil || seen, err
 }
@@ -301,7 +301,7 @@ func (s *Service) checkoutOf(ctx context.Context, method, charge string) (*catal
 }
 
 // isHandled reports whether the log already has a webhook.
-func (s *Service) isHandled(ctx context.Context, ref *catalog.Event, key inventory.Key) (seen bool, err error) {
+func (s *Service) isHandled(ref *catalog.Event, key inventory.Key) (seen bool, err error) {
 	g := s.Replicas.Reader(ref.Group)
 	err = g.View(func(st *shard.State) {
 		var res shard.Result

@@ -84,14 +84,14 @@ func (s *ChartStore) numbersOf(group int, plan ChartSum) (*seating.Numbers, erro
 }
 
 // Grow prepares the move of an event from the chart from, with the plan fromPlan, to the chart next. renamed and categories map old
-// ids and category names to new ones; [chart.Grown.GrowRenaming] has their rules and errors. Grow returns the plan that the event's
+// ids and category names to new ones; [chart.Grown.Grow] has their rules and errors. Grow returns the plan that the event's
 // group needs beside the chart, and the new chart indexed by seat number. Both are nil if the chart is too large to have a plan.
 func (s *ChartStore) Grow(group int, from, fromPlan ChartSum, next *chart.Index, renamed, categories map[string]string) (plan *shard.Chart, x *chart.Index, err error) {
 	old, err := s.grown(group, from, fromPlan)
 	if err != nil {
 		return nil, nil, err
 	}
-	g, err := old.GrowRenaming(next, renamed, categories)
+	g, err := old.Grow(next, renamed, categories)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -18,7 +18,6 @@ const (
 	refundPending   = "pending"
 	refundSucceeded = "succeeded"
 	refundFailed    = "failed"
-	refundCanceled  = "canceled"
 )
 
 // refund is a Refund. Server.mu guards the fields.

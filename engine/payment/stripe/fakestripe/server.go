@@ -1,6 +1,7 @@
 package fakestripe
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
@@ -155,9 +156,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	// Execute the request, or replay the response that is stored under its idempotency key. A fault may then replace the response.
 	a, replayed := s.respondOnce(c, r)
 	if s.cfg.After != nil {
-		if c.Intent == "" {
-			c.Intent = a.intent
-		}
+		c.Intent = cmp.Or(c.Intent, a.intent)
 		if s.applyFault(w, r, c, s.cfg.After(c)) {
 			return
 		}

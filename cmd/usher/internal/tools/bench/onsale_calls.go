@@ -53,14 +53,13 @@ const (
 
 // onsaleCallers make up to maxCalls calls of the engine at once.
 type onsaleCallers struct {
-	sale *onsale
 	todo chan *engineCall
 	done chan *engineCall
 	wg   sync.WaitGroup
 }
 
 func newOnsaleCallers(ctx context.Context, s *onsale) *onsaleCallers {
-	r := &onsaleCallers{sale: s, todo: make(chan *engineCall, maxCalls), done: make(chan *engineCall, 4*maxCalls)}
+	r := &onsaleCallers{todo: make(chan *engineCall, maxCalls), done: make(chan *engineCall, 4*maxCalls)}
 	for range maxCalls {
 		r.wg.Go(func() {
 			for call := range r.todo {

@@ -150,7 +150,6 @@ func (s *onsale) joined(call *engineCall, now int64) {
 // placed schedules what a person does after learning their position in the line.
 func (s *onsale) placed(who uint32, person *fan, now int64) {
 	person.state = fanWaits
-	person.placedAt = int32(now)
 	s.schedule.add(now+minute, who, toAskETA)
 	s.schedule.add(now+s.rng.Int64N(s.reconsiderInterval()), who, toReconsider)
 }

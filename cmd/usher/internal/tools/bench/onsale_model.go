@@ -92,7 +92,6 @@ const (
 type fan struct {
 	buyer.Buyer
 	arrives     int32  // when the person comes
-	placedAt    int32  // when the person learned their position
 	estimatedAt int32  // when the person read the estimated wait
 	estimate    int32  // estimated wait at estimatedAt; 0: none
 	ticket      uint32 // the number of the person's queue ticket; 0 before joining

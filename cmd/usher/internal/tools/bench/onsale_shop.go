@@ -35,7 +35,7 @@ func (s *onsale) returned(call *engineCall) {
 	case claimCall:
 		s.claimed(call, who, person, now)
 	case bookCall:
-		s.bought(call, who, person)
+		s.bought(call, person)
 	case releaseCall, leaveCall:
 		if call.err != nil && !isHoldEnded(call.err) && !isAdmissionEnded(call.err) {
 			s.failed(call.err)
@@ -211,7 +211,7 @@ func (s *onsale) decide(who uint32, person *fan) {
 }
 
 // bought handles the response to a payment.
-func (s *onsale) bought(call *engineCall, who uint32, person *fan) {
+func (s *onsale) bought(call *engineCall, person *fan) {
 	person.state = fanBooked
 	switch {
 	case call.err == nil:
