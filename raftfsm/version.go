@@ -28,7 +28,13 @@ import (
 var ClusterVersion = opcode.Newest
 
 // ErrAtBarrier is the ErrStarting of a group that has not passed the barrier.
-var ErrAtBarrier = fmt.Errorf("%w", outcome.ErrStarting)
+var ErrAtBarrier error = barrierError{}
+
+// barrierError has a text of its own, because that of ErrStarting speaks of replaying the log.
+type barrierError struct{}
+
+func (barrierError) Error() string { return "usher: the node is starting" }
+func (barrierError) Unwrap() error { return outcome.ErrStarting }
 
 const (
 	// barrierPoll is how often a starting node checks whether it can take the next step towards the barrier.
