@@ -24,7 +24,7 @@ func (h *Heat) Counter(event Key, shape *Shape) *Counter {
 // Attempt counts a claim, see [Heat.Attempt].
 func (c *Counter) Attempt(seats []uint32, won bool) {
 	if m := c.open(); m != nil {
-		m.Attempt(seats, won)
+		c.heat.noteMissed(m.attempt(seats, won))
 	}
 }
 
@@ -47,15 +47,16 @@ const countTogether = 32
 // less than an Attempt for each.
 func (c *Counter) Attempts(claims int, seats []uint32, won bool) {
 	if m := c.open(); m != nil {
-		m.attempts(claims, seats, won)
+		c.heat.noteMissed(m.attempts(claims, seats, won))
 	}
 }
 
-// attempts counts a batch of claims. Under load only a sample is counted, and weight makes up for the rest.
-func (m *Map) attempts(claims int, seats []uint32, won bool) {
+// attempts counts a batch of claims. Under load only a sample is counted, and weight makes up for the rest. It does not know which
+// seats belong to one claim, so each seat without a page counts as a missed claim, up to the size of the batch.
+func (m *Map) attempts(claims int, seats []uint32, won bool) (missed uint32) {
 	weight := m.weight()
 	if weight == 0 {
-		return
+		return 0
 	}
 	first := uint32(0)
 	if len(seats) > 0 { // claims for standing areas name no seats
@@ -79,8 +80,11 @@ func (m *Map) attempts(claims int, seats []uint32, won bool) {
 		for i, s := range seats[:n] {
 			if pages[i] != nil {
 				pages[i].add(s%pageSeats, won, weight)
+			} else if int64(s) < int64(m.shape.seats) {
+				missed++
 			}
 		}
 		seats = seats[n:]
 	}
+	return weight * min(missed, uint32(claims))
 }

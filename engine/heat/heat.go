@@ -78,9 +78,13 @@ func (h *Heat) Tick(elapsed time.Duration) {
 // event's first attempt, which creates its map, may wait for a tick to end.
 func (h *Heat) Attempt(event Key, shape *Shape, seats []uint32, won bool) {
 	if m := h.open(event, shape); m != nil {
-		if missed := m.attempt(seats, won); missed > 0 {
-			h.missed.Add(uint64(missed))
-		}
+		h.noteMissed(m.attempt(seats, won))
+	}
+}
+
+func (h *Heat) noteMissed(attempts uint32) {
+	if attempts > 0 { // all cores would share the counter's cache line
+		h.missed.Add(uint64(attempts))
 	}
 }
 

@@ -264,3 +264,16 @@ func TestAttemptAllocatesNothing(t *testing.T) {
 		t.Errorf("%v allocations an attempt", n)
 	}
 }
+
+func TestCounterReportsWhatItMisses(t *testing.T) {
+	h := newHeat(t, Config{MaxBytes: 16 * pageBytes})
+	c := h.Counter(Key{Group: 1, Event: 1}, stadium(t, 90_000))
+	for page := range uint32(16) {
+		c.Attempt([]uint32{page * pageSeats}, true)
+	}
+	c.Attempt([]uint32{80_000, 80_001}, true)
+	c.Attempts(3, []uint32{0, 81_000, 82_000}, true)
+	if s := h.Stats(); s.Missed != 1+2 {
+		t.Errorf("%+v", s)
+	}
+}
