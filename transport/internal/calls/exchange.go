@@ -36,7 +36,7 @@ type exchange struct {
 
 // begin resets the exchange for a call. The path is preset to that of claims, whose fast path never parses it.
 func (x *exchange) begin(c *Call) {
-	x.Request = dispatch.Request{Conn: x, Method: c.Method, Header: &c.header, Text: c.body, WellFormed: true, Nested: true, ID: c.requestID}
+	x.Request = dispatch.Request{Conn: x, Method: c.Method, Header: &c.header, Text: c.body, WellFormed: c.body != "", Nested: true, ID: c.requestID}
 	x.URL.Path = api.ClaimPath // Do sets the URL of other calls
 	x.id = c.ID
 	x.base = c.Base

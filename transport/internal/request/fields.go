@@ -102,7 +102,11 @@ func (d *document) object(parent *Fields, name string, index int) *Fields {
 }
 
 // Unreadable returns the Fields of a body that could not be read. Done returns err.
-func Unreadable(err error) *Fields { return &Fields{doc: &document{err: err}} }
+func Unreadable(err error) *Fields {
+	d := documents.Get().(*document)
+	d.err = err
+	return d.object(nil, "body", noIndex)
+}
 
 // maxShared is the size up to which a body's strings may share its memory, and its own memory is reused.
 const maxShared = 4 << 10
