@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"unsafe"
 
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/htmlindex"
@@ -22,7 +23,8 @@ type Error struct {
 func (e *Error) Error() string { return e.Cause }
 
 // Decode returns data as UTF-8 without a byte order mark. The encoding is that of the byte order mark, or else the named one, or
-// else UTF-8. name is a label of https://encoding.spec.whatwg.org, or empty. The error is an *Error.
+// else UTF-8. name is a label of https://encoding.spec.whatwg.org, or empty. The result may share the memory of
+// data. The error is an *Error.
 func Decode(data []byte, name string) ([]byte, error) {
 	from := encoding.UTF8Validator
 	if name != "" {
@@ -34,7 +36,10 @@ func Decode(data []byte, name string) ([]byte, error) {
 	}
 
 	// BOMOverride does not validate what follows a UTF-8 byte order mark. After an error, text is what precedes the invalid byte.
-	text, _, err := transform.Bytes(transform.Chain(unicode.BOMOverride(from), encoding.UTF8Validator), data)
+	// Unlike transform.Bytes, transform.String does not copy megabytes that it leaves unchanged.
+	decoder := transform.Chain(unicode.BOMOverride(from), encoding.UTF8Validator)
+	decoded, _, err := transform.String(decoder, unsafe.String(unsafe.SliceData(data), len(data)))
+	text := unsafe.Slice(unsafe.StringData(decoded), len(decoded))
 
 	// UTF-16 without a byte order mark can be valid in the other encodings, but has NULs. Decoders never fail: they write U+FFFD for
 	// undefined bytes and broken UTF-16. If they have changed nothing, that character is the file's own.
