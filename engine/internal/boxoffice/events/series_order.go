@@ -20,16 +20,20 @@ func (m *Manager) checkOutsideSpans(ctx context.Context, set *settings.Settings,
 	if set.Series == "" {
 		return nil
 	}
-	var first *directory.Listed
 	isPlaced := false
-	if err := m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) {
-		first, _ = d.FirstOfSeries(set.Series, set.VenueID, by)
-		isPlaced = d.Listed(set.EventID()) != nil
-	}); err != nil {
+	err := m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { isPlaced = d.Listed(set.EventID()) != nil })
+	if err != nil || isPlaced { // the placement tells a retry from a duplicate
 		return err
 	}
-	if first == nil || isPlaced { // the placement tells a retry from a duplicate
-		return nil
+	return m.refuseIfInSpan(ctx, set, by)
+}
+
+// refuseIfInSpan is checkOutsideSpans for an event that may be placed.
+func (m *Manager) refuseIfInSpan(ctx context.Context, set *settings.Settings, by directory.Scope) error {
+	var first *directory.Listed
+	err := m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { first, _ = d.FirstOfSeries(set.Series, set.VenueID, by) })
+	if err != nil || first == nil {
+		return err
 	}
 	series := catalog.Series{Group: int(first.Group), Name: set.Series, No: first.SeriesNo}
 	return m.Replicas.RetryAfterCatchUp(ctx, series.Group, func() error { return m.Catalog.CheckSpansAllow(ctx, series, set.EventID(), set) })
@@ -70,8 +74,8 @@ func (m *Manager) withdrawIfInSpan(ctx context.Context, p *directory.Placement, 
 // WhyGone explains why an event that Create has placed is unknown. gone is the error of the lookup.
 func (m *Manager) WhyGone(ctx context.Context, set *settings.Settings, gone error) error {
 	err := m.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable)
-	if err == nil {
-		err = m.checkOutsideSpans(ctx, set, m.Venues(ctx))
+	if err == nil && set.Series != "" { // the call that withdraws the event may not have removed its placement yet
+		err = m.refuseIfInSpan(ctx, set, m.Venues(ctx))
 	}
 	if replicas.IsRejection(err) {
 		return err

@@ -55,6 +55,8 @@ type Catalog struct {
 
 	listed  atomic.Pointer[index] // the sorted index from which events are listed; nil until the first list
 	indexer indexer               // makes the next index
+
+	finishing sync.Map // by event id: a channel that is closed when finishInTurn returns
 }
 
 // Key identifies an event by its group and its number there.

@@ -34,8 +34,7 @@ func (c *Catalog) loadPlaced(ctx context.Context, id string) (*Event, error) {
 		return nil, unknownEvent(id)
 	}
 	if !placement.Active {
-		// Complete the interrupted creation. It must succeed even if the caller's API key is revoked meanwhile, hence WithoutCaller.
-		if err := c.Finish(replicas.WithoutCaller(ctx), placement); errors.Is(err, shard.ErrEventDeleted) {
+		if err := c.finishInTurn(ctx, placement); errors.Is(err, shard.ErrEventDeleted) {
 			return nil, unknownEvent(id)
 		} else if err != nil {
 			return nil, err
