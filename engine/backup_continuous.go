@@ -9,9 +9,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/objectstore"
+	"github.com/usherhq/usher/internal/guard"
 	"github.com/usherhq/usher/raftfsm/backup/continuous"
 )
 

@@ -10,13 +10,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"go.opentelemetry.io/otel/trace"
 
-	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/router"
+	"github.com/usherhq/usher/internal/guard"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/store"
 )

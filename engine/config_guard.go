@@ -3,8 +3,8 @@ package engine
 import (
 	"context"
 
-	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/internal/guard"
 )
 
 // This file protects the engine from panics in the embedder's code, which is what the application supplies in Config: its logger,

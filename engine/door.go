@@ -17,7 +17,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/engine/keyboard"
+	"github.com/usherhq/usher/internal/keyboard"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -87,7 +87,7 @@ type Checkin struct {
 	Reentry     bool       `json:"reentry,omitempty"`    // the ticket had come in before
 	NotInside   bool       `json:"not_inside,omitempty"` // of an exit: as far as is known, the ticket was not inside
 	// ScannerFault tells staff what to correct if the ticket was typed with the wrong keyboard layout. Only CheckIn sets it.
-	ScannerFault keyboard.Fault `json:"scanner_fault,omitempty"`
+	ScannerFault string `json:"scanner_fault,omitempty"`
 }
 
 const maxDoorName = 64 // characters
@@ -176,7 +176,8 @@ func (e *instance) checkIn(ctx context.Context, ref *catalog.Event, r *CheckinRe
 				return Checkin{}, err
 			}
 			c, err := localCheckin(ctx, ref, res.Number)
-			_, c.ScannerFault = keyboard.Recover(strings.TrimSpace(r.Ticket))
+			_, fault := keyboard.Recover(strings.TrimSpace(r.Ticket))
+			c.ScannerFault = string(fault)
 			return c, err
 		},
 	})

@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/internal/saga"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )

@@ -7,7 +7,6 @@ import (
 	"sync/atomic"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/engine/heat"
 	"github.com/usherhq/usher/engine/integration"
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
@@ -26,6 +25,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/watch"
 	"github.com/usherhq/usher/engine/report"
+	"github.com/usherhq/usher/internal/guard"
 	"github.com/usherhq/usher/raftfsm/backup/continuous"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/jobs"

@@ -6,7 +6,6 @@ import (
 	"errors"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
@@ -16,6 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/internal/guard"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"

@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/internal/saga"
 	"github.com/usherhq/usher/shard"
 )
 

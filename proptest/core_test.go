@@ -14,7 +14,7 @@ var (
 	}
 	boxOffice = []string{
 		"engine/internal/boxoffice", "engine/draft", "engine/integration", "engine/ledger", "engine/payment/stripe", "engine/report",
-		"engine/saga", "engine/till", "engine/turns", "transport/internal/boxoffice", "transport/bookinglist", "transport/charts",
+		"internal/saga", "engine/till", "transport/internal/boxoffice", "transport/bookinglist", "transport/charts",
 	}
 	userInterfaces = []string{"transport/web", "transport/console"}
 

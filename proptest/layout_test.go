@@ -23,6 +23,13 @@ var layers = map[string]int{
 	"docs": 0, "shard": 0, "waitroom": 0, "raftfsm": 1, "engine": 2, "transport": 3, "cmd": 4, "proptest": 5,
 }
 
+// helpers gives each package of the root internal/ the top directory whose rules it follows: it may import what that directory may, and
+// be imported from there and above.
+var helpers = map[string]string{
+	"charset": "transport", "fakestripe": "engine", "guard": "engine", "jsonread": "engine", "keyboard": "engine", "saga": "engine",
+	"storeurl": "engine", "timing": "engine",
+}
+
 // forbiddenImports are the packages that a deterministic state machine must not import.
 var forbiddenImports = []string{"context", "crypto/rand", "log", "math/rand", "net", "os", "runtime", "sync", "syscall", "time", "unsafe"}
 
@@ -58,7 +65,7 @@ func TestImportsPointDown(t *testing.T) {
 	for _, p := range listPackages(t) {
 		from, ok := folder(p.ImportPath)
 		if !ok {
-			t.Errorf("%s is in an unknown folder: add it to layers", p.ImportPath)
+			t.Errorf("%s is in an unknown folder: add it to layers or helpers", p.ImportPath)
 			continue
 		}
 		seen[from] = true
@@ -139,7 +146,7 @@ func TestGeneratorsAreKeyed(t *testing.T) {
 // goroutines: the state machines, the readers of charts and bookings, and all packages below them.
 func TestNoGoroutines(t *testing.T) {
 	files := 0
-	for _, dir := range []string{"shard", "waitroom", "engine/chart", "transport/charts", "transport/bookinglist"} {
+	for _, dir := range []string{"shard", "waitroom", "engine/chart", "internal/jsonread", "transport/charts", "transport/bookinglist"} {
 		err := filepath.WalkDir(filepath.Join("..", dir), func(file string, _ fs.DirEntry, err error) error {
 			if err != nil || !strings.HasSuffix(file, ".go") || strings.HasSuffix(file, "_test.go") {
 				return err
@@ -167,10 +174,13 @@ func TestNoGoroutines(t *testing.T) {
 	}
 }
 
-// folder returns the top directory of a package of this module.
+// folder returns the top directory of a package of this module, or the one whose rules it follows.
 func folder(path string) (string, bool) {
 	rest, ok := strings.CutPrefix(path, module+"/")
-	top, _, _ := strings.Cut(rest, "/")
+	top, below, _ := strings.Cut(rest, "/")
+	if top == "internal" {
+		top = helpers[below]
+	}
 	_, known := layers[top]
 	return top, ok && known
 }

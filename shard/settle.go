@@ -39,7 +39,7 @@ const (
 
 // Settle is the command that applies a provider's report to a checkout. Reports may arrive twice, late or out of order.
 //
-// The fields Word, Anew and Gone cannot be renamed, because users of engine/saga see them in Verdict.Settle.
+// The fields Word, Anew and Gone cannot be renamed, because users of internal/saga see them in Verdict.Settle.
 type Settle struct {
 	Checkout uint32
 	Word     Report  // what the provider reports

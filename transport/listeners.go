@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/usherhq/usher/engine/guard"
+	"github.com/usherhq/usher/internal/guard"
 	"github.com/usherhq/usher/raftfsm/syserr"
 	"github.com/usherhq/usher/transport/internal/listener"
 )

@@ -16,7 +16,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/stripe"
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 	"github.com/usherhq/usher/transport/internal/live"
 	"github.com/usherhq/usher/transport/internal/request"
 )

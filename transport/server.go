@@ -15,7 +15,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/guard"
+	"github.com/usherhq/usher/internal/guard"
 	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/calls"

@@ -11,7 +11,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/identity"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -34,7 +33,7 @@ type SignIn struct {
 	// RequireURL turns that guess off, for a server without the console. Unless URL is set, a request for a link must say where it leads.
 	RequireURL bool
 	// Provider lets people sign in with their organization's accounts. Package oidc has one. If it is nil, they need a link or a key.
-	Provider identity.Provider
+	Provider access.IdentityProvider
 }
 
 func (c SignIn) validate() error {

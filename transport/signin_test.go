@@ -14,7 +14,6 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/enginetest"
-	"github.com/usherhq/usher/transport/identity"
 	"github.com/usherhq/usher/transport/internal/live"
 )
 
@@ -283,14 +282,14 @@ type echoingProvider struct{ down bool }
 
 func (*echoingProvider) Name() string { return "Example" }
 
-func (p *echoingProvider) URL(_ context.Context, a identity.Attempt) (string, error) {
+func (p *echoingProvider) URL(_ context.Context, a access.SignInAttempt) (string, error) {
 	if p.down {
 		return "", errors.New("it is down")
 	}
 	return "https://login.example/?" + url.Values{"state": {a.State}, "code": {a.Verifier}, "back": {a.RedirectURL}}.Encode(), nil
 }
 
-func (*echoingProvider) Identify(_ context.Context, a identity.Attempt, code string) (access.Person, error) {
+func (*echoingProvider) Identify(_ context.Context, a access.SignInAttempt, code string) (access.Person, error) {
 	if code != a.Verifier {
 		return access.Person{}, access.ErrForbidden
 	}

@@ -11,7 +11,7 @@ import (
 // windowsPackages have code of their own for Windows, or rename and remove files. enginetest is what developers run there.
 var windowsPackages = []string{
 	"./raftfsm/clock", "./raftfsm/disk", "./raftfsm/store", "./raftfsm/peertls", "./raftfsm/syserr", "./raftfsm/testkit",
-	"./engine/objectstore/filestore", "./engine/objectstore/storeurl", "./engine/internal/core/localtime", "./engine/enginetest",
+	"./engine/objectstore/filestore", "./internal/storeurl", "./engine/internal/core/localtime", "./engine/enginetest",
 }
 
 // beyondWine are the tests that Wine 8 cannot pass. It lacks FileDispositionInformationEx, so os.RemoveAll fails on every directory

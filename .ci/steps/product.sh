@@ -70,7 +70,7 @@ proxies() {
 middleware() { cd transport/client && go_test "$RAN" ./gate; }
 
 # stripemock checks the requests to Stripe against Stripe's description of its API.
-stripemock() { cd engine/payment/stripe/mocktest && go_test "$RAN" ./...; }
+stripemock() { cd internal/stripemock && go_test "$RAN" ./...; }
 
 # acme has a node get certificates from Pebble, the test server of Let's Encrypt, on loopback.
 acme() {

@@ -10,7 +10,7 @@ MODELS="^$MODULE/proptest/(model/|internal/|mutants |engine/features |engine/hig
 PACKAGING="^$MODULE/(\.ci/(recipes|proxies|platforms|release)|deploylint|crossvet|deploy/package/licenses|cmd/compare)[/ ]"
 
 # Packages without goroutines. They cannot race, and are the slowest with the detector. TestNoGoroutines checks that they have none.
-SEQUENTIAL="^$MODULE/(shard|waitroom|engine/chart|transport/(charts|bookinglist))(/| |\$)"
+SEQUENTIAL="^$MODULE/(shard|waitroom|engine/chart|internal/jsonread|transport/(charts|bookinglist))(/| |\$)"
 
 export RAPID_SEED=1 # only the tier search tries other seeds
 

@@ -64,7 +64,7 @@ func TestOnlyTheCLINamesFlags(t *testing.T) {
 	// These tell an operator how to set up a server or a gateway.
 	forOperators := []string{"engine/sandbox.go", "transport/operators.go", "transport/relay.go", "transport/internal/gateway/upstream/session.go", "transport/internal/sessions/sessions.go", "engine/internal/boxoffice/webhooks/dead_letter.go",
 		"transport/internal/dispatch/hidden.go", "transport/client/gate/responses.go"}
-	for _, dir := range []string{"transport", "engine", "shard", "waitroom"} {
+	for _, dir := range []string{"transport", "engine", "internal", "shard", "waitroom"} {
 		eachFlagNamed(t, "../../"+dir, func(path, _, text, flag string) {
 			if flag != "x-s3" && !slices.Contains(forOperators, strings.TrimPrefix(path, "../../")) { // --x-s3 ends the name of a bucket
 				t.Errorf("%s names a flag: %s", path, text)

@@ -15,8 +15,8 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/objectstore"
 	"github.com/usherhq/usher/engine/objectstore/agecrypt"
-	"github.com/usherhq/usher/engine/objectstore/storeurl"
-	"github.com/usherhq/usher/transport/charset"
+	"github.com/usherhq/usher/internal/charset"
+	"github.com/usherhq/usher/internal/storeurl"
 )
 
 // This file is the half of usher restore that reads continuous backups from object stores. A continuous backup is restored to a

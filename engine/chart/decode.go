@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/usherhq/usher/engine/chart/jsonread"
+	"github.com/usherhq/usher/internal/jsonread"
 )
 
 // This file parses Usher's own JSON format for charts; Decode is the entry point. Each kind of object has a table of its fields, in

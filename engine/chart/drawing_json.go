@@ -1,6 +1,6 @@
 package chart
 
-import "github.com/usherhq/usher/engine/chart/jsonread"
+import "github.com/usherhq/usher/internal/jsonread"
 
 // This file reads and writes a chart's drawings, such as a stage or a wall, in Usher's JSON format.
 

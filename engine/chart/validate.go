@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/usherhq/usher/engine/chart/jsonread"
+	"github.com/usherhq/usher/internal/jsonread"
 )
 
 // This file validates a chart. A checker visits every element and collects all problems, instead of stopping at the first. A Place is

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/chart/jsonread"
+	"github.com/usherhq/usher/internal/jsonread"
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/chart/jsonread"
+	"github.com/usherhq/usher/internal/jsonread"
 )
 
 // The drawing_*.go files convert what seats.io and pretix draw besides seats to a chart's drawings. An importer reads shapes, puts

@@ -5,7 +5,7 @@ import (
 	"math"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/chart/jsonread"
+	"github.com/usherhq/usher/internal/jsonread"
 )
 
 // This file converts the shapes of a pretix seating plan into a chart's drawings, and recognizes stages and tables among them. pretix

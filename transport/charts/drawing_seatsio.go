@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/chart/jsonread"
+	"github.com/usherhq/usher/internal/jsonread"
 )
 
 // This file converts everything that a seats.io chart draws, apart from its seats, into a chart's drawings. The tables of fields read

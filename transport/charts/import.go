@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/chart/jsonread"
+	"github.com/usherhq/usher/internal/jsonread"
 )
 
 // This file is the entry to the package. Every exported function leads to readChart, which detects the format, lets that format's

@@ -8,7 +8,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/chart/jsonread"
+	"github.com/usherhq/usher/internal/jsonread"
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 

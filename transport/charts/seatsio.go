@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/chart/jsonread"
+	"github.com/usherhq/usher/internal/jsonread"
 )
 
 // This file parses the JSON of a seats.io chart ("sio") into plain structs, from which seatsio_chart.go builds Usher's chart. Each

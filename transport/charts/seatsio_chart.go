@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/chart/jsonread"
+	"github.com/usherhq/usher/internal/jsonread"
 )
 
 // This file builds a chart from a seats.io document, which seatsio.go has parsed into the sio types. In those types, label is

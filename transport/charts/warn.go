@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/chart/jsonread"
+	"github.com/usherhq/usher/internal/jsonread"
 	"github.com/usherhq/usher/transport/unclear"
 )
 

@@ -20,7 +20,6 @@ import (
 	"golang.org/x/oauth2"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/identity"
 )
 
 // Config describes the provider, and Usher as its client. Register the server's URL followed by /console/sign-in as the
@@ -49,13 +48,13 @@ type Config struct {
 	Logger *slog.Logger
 }
 
-// Provider is a [identity.Provider].
+// Provider is an [access.IdentityProvider].
 type Provider struct {
 	cfg        Config
 	discovered atomic.Pointer[gooidc.Provider]
 }
 
-var _ identity.Provider = (*Provider)(nil)
+var _ access.IdentityProvider = (*Provider)(nil)
 
 // New checks the configuration. It does not call the provider, so a server starts and sells while that is down.
 func New(c Config) (*Provider, error) {
@@ -100,7 +99,7 @@ func isLoopback(host string) bool {
 func (p *Provider) Name() string { return p.cfg.Name }
 
 // URL returns the provider's page on which a person signs in.
-func (p *Provider) URL(ctx context.Context, a identity.Attempt) (string, error) {
+func (p *Provider) URL(ctx context.Context, a access.SignInAttempt) (string, error) {
 	_, client, err := p.discover(gooidc.ClientContext(ctx, p.cfg.Client), a)
 	if err != nil {
 		return "", err
@@ -109,7 +108,7 @@ func (p *Provider) URL(ctx context.Context, a identity.Attempt) (string, error) 
 }
 
 // Identify redeems a code, verifies the ID token, and maps the person's groups to a role.
-func (p *Provider) Identify(ctx context.Context, a identity.Attempt, code string) (access.Person, error) {
+func (p *Provider) Identify(ctx context.Context, a access.SignInAttempt, code string) (access.Person, error) {
 	ctx = gooidc.ClientContext(ctx, p.cfg.Client)
 	provider, client, err := p.discover(ctx, a)
 	if err != nil {
@@ -144,7 +143,7 @@ func (p *Provider) Identify(ctx context.Context, a identity.Attempt, code string
 }
 
 // discover returns the provider's configuration, which it fetches on first use, and the OAuth client for an attempt.
-func (p *Provider) discover(ctx context.Context, a identity.Attempt) (*gooidc.Provider, *oauth2.Config, error) {
+func (p *Provider) discover(ctx context.Context, a access.SignInAttempt) (*gooidc.Provider, *oauth2.Config, error) {
 	provider := p.discovered.Load()
 	if provider == nil {
 		var err error

@@ -20,7 +20,6 @@ import (
 	"golang.org/x/oauth2"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/identity"
 )
 
 type said = map[string]any
@@ -96,8 +95,8 @@ func (m *mock) config(t *testing.T) Config {
 }
 
 // signIn begins at one node and ends at another.
-func (m *mock) signIn(t *testing.T, c Config, meanwhile func(*identity.Attempt)) (access.Person, error) {
-	a := identity.Attempt{RedirectURL: "https://office.example/console/sign-in", State: "state", Nonce: "nonce", Verifier: strings.Repeat("v", 64)}
+func (m *mock) signIn(t *testing.T, c Config, meanwhile func(*access.SignInAttempt)) (access.Person, error) {
+	a := access.SignInAttempt{RedirectURL: "https://office.example/console/sign-in", State: "state", Nonce: "nonce", Verifier: strings.Repeat("v", 64)}
 	first, err := New(c)
 	if err != nil {
 		t.Fatal(err)
@@ -153,22 +152,22 @@ func TestGroupsBecomeRoles(t *testing.T) {
 
 func TestWhoIsRejected(t *testing.T) {
 	for name, c := range map[string]struct {
-		change func(m *mock, a *identity.Attempt)
+		change func(m *mock, a *access.SignInAttempt)
 		want   error
 	}{
-		"in no mapped group": {func(m *mock, _ *identity.Attempt) { m.token["groups"] = []string{"IT"} }, access.ErrForbidden},
-		"another verifier":   {func(_ *mock, a *identity.Attempt) { a.Verifier += "x" }, access.ErrUnauthenticated},
-		"another nonce":      {func(m *mock, _ *identity.Attempt) { m.token["nonce"] = "old" }, access.ErrUnauthenticated},
-		"another audience":   {func(m *mock, _ *identity.Attempt) { m.token["aud"] = "wiki" }, access.ErrUnauthenticated},
-		"another party":      {func(m *mock, _ *identity.Attempt) { m.token["azp"] = "wiki" }, access.ErrUnauthenticated},
-		"another issuer":     {func(m *mock, _ *identity.Attempt) { m.token["iss"] = m.URL + "/other" }, access.ErrUnauthenticated},
-		"another signer":     {func(m *mock, _ *identity.Attempt) { m.signer = newKey() }, access.ErrUnauthenticated},
-		"expired":            {func(m *mock, _ *identity.Attempt) { m.token["exp"] = 1 }, access.ErrUnauthenticated},
-		"another user":       {func(m *mock, _ *identity.Attempt) { m.details["sub"] = "8" }, access.ErrUnauthenticated},
+		"in no mapped group": {func(m *mock, _ *access.SignInAttempt) { m.token["groups"] = []string{"IT"} }, access.ErrForbidden},
+		"another verifier":   {func(_ *mock, a *access.SignInAttempt) { a.Verifier += "x" }, access.ErrUnauthenticated},
+		"another nonce":      {func(m *mock, _ *access.SignInAttempt) { m.token["nonce"] = "old" }, access.ErrUnauthenticated},
+		"another audience":   {func(m *mock, _ *access.SignInAttempt) { m.token["aud"] = "wiki" }, access.ErrUnauthenticated},
+		"another party":      {func(m *mock, _ *access.SignInAttempt) { m.token["azp"] = "wiki" }, access.ErrUnauthenticated},
+		"another issuer":     {func(m *mock, _ *access.SignInAttempt) { m.token["iss"] = m.URL + "/other" }, access.ErrUnauthenticated},
+		"another signer":     {func(m *mock, _ *access.SignInAttempt) { m.signer = newKey() }, access.ErrUnauthenticated},
+		"expired":            {func(m *mock, _ *access.SignInAttempt) { m.token["exp"] = 1 }, access.ErrUnauthenticated},
+		"another user":       {func(m *mock, _ *access.SignInAttempt) { m.details["sub"] = "8" }, access.ErrUnauthenticated},
 	} {
 		m := newMock(t)
 		m.token = said{"groups": "it"}
-		if _, err := m.signIn(t, m.config(t), func(a *identity.Attempt) { c.change(m, a) }); !errors.Is(err, c.want) {
+		if _, err := m.signIn(t, m.config(t), func(a *access.SignInAttempt) { c.change(m, a) }); !errors.Is(err, c.want) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

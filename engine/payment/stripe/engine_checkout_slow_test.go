@@ -10,7 +10,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment/stripe"
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 )
 
 // TestProvidersAreNotAskedTooMuch: all buyers in a rush can pay, and none exceeds the provider's request

@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 )
 
 // TestStripeDisputes: a chargeback reaches the booking, the list and the feed, and decides what a cancellation refunds.

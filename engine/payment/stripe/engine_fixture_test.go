@@ -16,7 +16,7 @@ import (
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/stripe"
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 )
 
 // The files named engine_* test the provider with a real engine. They are not in package engine, because all that its tests import

@@ -14,7 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/stripe"
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 )
 
 // mismatches reads all pages.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 )
 
 // TestEveryRequestGoesWrongInEveryWay: whatever fault hits one request, before or after it is

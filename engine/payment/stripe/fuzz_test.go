@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 )
 
 // FuzzForeign: input from buyers and from Stripe is either refused with the right error, or is

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 )
 
 // TestPayments: the list has the payments since a time and the older ones that were refunded since, over several pages of each.

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 )
 
 // inbox receives notices by HTTP and reads them.

@@ -15,7 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/paymenttest"
 	"github.com/usherhq/usher/engine/payment/stripe"
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 )
 
 func TestConforms(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/stripe"
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 )
 
 // captured authorizes and captures a payment of 45.00.

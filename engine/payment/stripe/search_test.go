@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
-	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/internal/fakestripe"
+	"github.com/usherhq/usher/internal/saga"
 	"github.com/usherhq/usher/shard"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/stripe"
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 )
 
 // A payment that was begun with one key goes on with the next one.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 )
 
 // TestTemporaryDeclines: only a decline that may pass has the reason that keeps the hold.

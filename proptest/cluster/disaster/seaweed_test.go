@@ -26,7 +26,7 @@ import (
 
 	"github.com/usherhq/usher/engine/objectstore"
 	"github.com/usherhq/usher/engine/objectstore/storetest"
-	"github.com/usherhq/usher/engine/objectstore/storeurl"
+	"github.com/usherhq/usher/internal/storeurl"
 	"github.com/usherhq/usher/proptest/process"
 	"github.com/usherhq/usher/raftfsm/testkit"
 )

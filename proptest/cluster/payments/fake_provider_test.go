@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 	"github.com/usherhq/usher/proptest/process"
 )
 

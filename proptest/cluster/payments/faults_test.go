@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 )
 
 // faultyProvider is a provider with many faults. One call in ten gets no response, half of these after they took

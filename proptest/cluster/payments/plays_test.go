@@ -5,7 +5,7 @@ package payments
 import (
 	"fmt"
 
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 )
 
 // paying returns a step that kills at a call of a plain checkout.

@@ -5,7 +5,7 @@ package payments
 import (
 	"testing"
 
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 )
 
 // checkoutStep is a moment of a checkout at which the leader is killed, and the final state that has to

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 	"github.com/usherhq/usher/proptest/process"
 )
 

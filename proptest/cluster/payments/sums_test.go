@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 	"github.com/usherhq/usher/proptest/process"
 )
 

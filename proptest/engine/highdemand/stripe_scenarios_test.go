@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 )
 
 // TestStripeScenarios plays sales of a minute, and prints the table of docs/operations/payments.md.

@@ -23,7 +23,7 @@ import (
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/stripe"
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 )
 
 // stripeScenario is a sale.

@@ -8,7 +8,7 @@ import (
 
 // Mutant is a change that makes code wrong.
 type Mutant struct {
-	Dir     string   // directory in the module, e.g. "engine/saga"
+	Dir     string   // directory in the module, e.g. "internal/saga"
 	In      string   // the function, e.g. "New" or "Event.refuseRules", or the constant, variable or type
 	Name    string   // what the mutant breaks
 	Code    string   // the code to replace: an expression, or a list of statements, cases or elements

@@ -1,6 +1,6 @@
 // Package checkout tests payments for the seats of a small venue.
 //
-// A checkout is the log's record of one attempt to pay for a hold, and package engine/saga decides which call to the payment provider it
+// A checkout is the log's record of one attempt to pay for a hold, and package internal/saga decides which call to the payment provider it
 // needs next. A [Run] combines both with a simulated provider that does no more than the contract of payment.Provider says.
 //
 // Calls get lost, are executed without a response,

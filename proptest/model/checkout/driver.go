@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/internal/saga"
 	"github.com/usherhq/usher/proptest/internal/property"
 	"github.com/usherhq/usher/shard"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/internal/saga"
 	"github.com/usherhq/usher/proptest/internal/property"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"

@@ -59,7 +59,7 @@ func TestExportedNamesAreExplained(t *testing.T) {
 }
 
 // onlyForEngine are packages that no program needs, although it could import them: they are about types of the log.
-var onlyForEngine = []string{"engine/guard", "engine/saga"}
+var onlyForEngine = []string{"internal/guard", "internal/saga"}
 
 // apiDoc is the documentation of one package.
 type apiDoc struct {

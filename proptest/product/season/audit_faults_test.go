@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 )
 
 // soundBooks returns books that agree. Ada has moved to a better seat and come in, and Bob has cancelled.

@@ -1,5 +1,5 @@
 // Builds ../dist from src and public, the dist of usher demo from src/demo, and generated from the API's description and
-// engine/keyboard.
+// internal/keyboard.
 //
 //   node build.js [DIR]    DIR replaces ../dist, and DIR-demo the demo's
 import { createHash } from 'node:crypto';
@@ -73,7 +73,7 @@ async function writeApiTypes() {
 
 /** Copies the keyboard layouts that the server can undo, for doors that are offline. */
 function writeKeyboardTables() {
-  const source = ['keyboard.go', 'layouts.go'].map((name) => readFileSync(join(app, '../../../engine/keyboard', name), 'utf8')).join('');
+  const source = ['keyboard.go', 'layouts.go'].map((name) => readFileSync(join(app, '../../../internal/keyboard', name), 'utf8')).join('');
   const text = (/** @type {string} */ name) => new RegExp(`^const ${name} = .(.*).$`, 'm').exec(source)[1];
   const list = (/** @type {string} */ name) => [...new RegExp(`^var ${name} = [^]*?^}`, 'm').exec(source)[0].matchAll(/`(.*)`/g)].map(([, layout]) => layout);
   writeFileSync(join(app, 'generated/keyboard.json'), JSON.stringify({ header: text('header'), alphabet: text('alphabet'), layouts: list('layouts'), shiftLocked: list('shiftLocked') }));

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/usherhq/usher/engine/timing"
+	"github.com/usherhq/usher/internal/timing"
 	"github.com/usherhq/usher/transport/internal/limits"
 )
 

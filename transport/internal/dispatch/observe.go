@@ -12,7 +12,7 @@ import (
 
 	"go.opentelemetry.io/otel/trace"
 
-	"github.com/usherhq/usher/engine/timing"
+	"github.com/usherhq/usher/internal/timing"
 	"github.com/usherhq/usher/transport/internal/observe"
 	"github.com/usherhq/usher/transport/internal/problem"
 )

@@ -12,7 +12,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/timing"
+	"github.com/usherhq/usher/internal/timing"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/request"

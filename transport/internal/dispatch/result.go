@@ -3,7 +3,7 @@ package dispatch
 import (
 	"context"
 
-	"github.com/usherhq/usher/engine/timing"
+	"github.com/usherhq/usher/internal/timing"
 	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/response"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/timing"
+	"github.com/usherhq/usher/internal/timing"
 	"github.com/usherhq/usher/transport/internal/limits"
 )
 

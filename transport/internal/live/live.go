@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/time/rate"
 
-	"github.com/usherhq/usher/engine/guard"
+	"github.com/usherhq/usher/internal/guard"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/calls"
 	"github.com/usherhq/usher/transport/internal/limits"

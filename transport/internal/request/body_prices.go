@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/chart/jsonread"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/engine/tax"
+	"github.com/usherhq/usher/internal/jsonread"
 )
 
 // This file decodes the JSON of everything that determines a price: ticket types, fees, taxes and vouchers, in an event's settings

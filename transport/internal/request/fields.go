@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/chart/jsonread"
+	"github.com/usherhq/usher/internal/jsonread"
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/usherhq/usher/engine/chart/jsonread"
+	"github.com/usherhq/usher/internal/jsonread"
 )
 
 // This file holds the getters of Fields for lists, flags, numbers and untyped values. A Fields is a JSON object whose fields are

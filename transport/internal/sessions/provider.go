@@ -11,7 +11,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/identity"
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
@@ -34,12 +33,12 @@ func (b browser) attemptCookie(state string) string {
 
 // attemptOf derives the random values of an attempt (OAuth's state, nonce and PKCE verifier) from a secret in the browser's cookie, so no
 // node needs to remember them. The provider sends the browser back to pagePath, the console's sign-in screen.
-func (b browser) attemptOf(secret string) identity.Attempt {
+func (b browser) attemptOf(secret string) access.SignInAttempt {
 	derive := func(purpose string) string {
 		sum := sha256.Sum256([]byte(purpose + "\x00" + secret))
 		return hex.EncodeToString(sum[:])
 	}
-	return identity.Attempt{RedirectURL: b.origin + b.base + pagePath, State: derive("state")[:32], Nonce: derive("nonce"), Verifier: derive("verifier")}
+	return access.SignInAttempt{RedirectURL: b.origin + b.base + pagePath, State: derive("state")[:32], Nonce: derive("nonce"), Verifier: derive("verifier")}
 }
 
 var errNoProvider = &problem.Problem{Kind: problem.NotFound, Detail: "this server has no identity provider"}

@@ -18,7 +18,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/identity"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/problem"
@@ -37,13 +36,13 @@ const pagePath = "/console/sign-in"
 
 // Service serves the routes for sessions and staff.
 type Service struct {
-	Access     *access.Access    // nil if an application authenticates the callers
-	Length     time.Duration     // how long a session lasts; 0 means the default
-	Provider   identity.Provider // nil if there is no identity provider
-	URL        string            // the origin and base path at which people reach the console; "" if that is not configured
-	RequireURL bool              // if URL is empty, the address is not guessed from the request
-	TLS        bool              // the main listener speaks HTTPS
-	Limiter    *limits.Limiter   // limits the requests for sign-in links by mail
+	Access     *access.Access          // nil if an application authenticates the callers
+	Length     time.Duration           // how long a session lasts; 0 means the default
+	Provider   access.IdentityProvider // nil if there is no identity provider
+	URL        string                  // the origin and base path at which people reach the console; "" if that is not configured
+	RequireURL bool                    // if URL is empty, the address is not guessed from the request
+	TLS        bool                    // the main listener speaks HTTPS
+	Limiter    *limits.Limiter         // limits the requests for sign-in links by mail
 	// Keyless says what the context's caller may do without a key: one of the constants below.
 	Keyless func(context.Context) (string, error)
 }

@@ -11,7 +11,7 @@ import (
 	"net"
 	"net/http"
 
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 )
 
 func main() {

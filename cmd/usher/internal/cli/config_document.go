@@ -15,7 +15,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/usherhq/usher/transport/charset"
+	"github.com/usherhq/usher/internal/charset"
 )
 
 // This file reads the YAML file of --config into pairs of key and value. Most of it turns syntax errors into advice, because the

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/charset"
+	"github.com/usherhq/usher/internal/charset"
 )
 
 // This file reads a command's API key from a file, and explains a server's refusal of the key. usher key create prints two values:

@@ -17,7 +17,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/charset"
+	"github.com/usherhq/usher/internal/charset"
 )
 
 // This file implements usher checkin, for the doors of a venue. A door either checks each ticket with the server, or works offline

@@ -16,7 +16,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/keyboard"
+	"github.com/usherhq/usher/internal/keyboard"
 )
 
 // This file checks tickets without a network, using an event's public keys and its list of valid tickets. It appends each scan to a
@@ -91,7 +91,7 @@ func (s *offlineScanner) CheckIn(text, door string, exit bool) (*engine.Checkin,
 	case err != nil:
 		return nil, err
 	}
-	return &engine.Checkin{Ticket: entry.Ticket, Exit: exit, ScannerFault: fault}, nil
+	return &engine.Checkin{Ticket: entry.Ticket, Exit: exit, ScannerFault: string(fault)}, nil
 }
 
 // admit checks a scanned text against the list, stores the scan, and returns the ticket's entry.

@@ -15,7 +15,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/charset"
+	"github.com/usherhq/usher/internal/charset"
 )
 
 // VerifyDrawCmd is usher verify-draw. The draw is the lottery that orders the people who came to a waiting room before its opening.

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/usherhq/usher/transport/charset"
+	"github.com/usherhq/usher/internal/charset"
 )
 
 // This file parses a pair: an HTTPS certificate with its chain, and its private key. Unlike tls.X509KeyPair, it accepts a chain

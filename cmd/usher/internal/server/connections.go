@@ -6,7 +6,7 @@ import (
 	"net"
 
 	"github.com/usherhq/usher/cmd/usher/internal/system"
-	"github.com/usherhq/usher/engine/guard"
+	"github.com/usherhq/usher/internal/guard"
 	"github.com/usherhq/usher/transport"
 )
 

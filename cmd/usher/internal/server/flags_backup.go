@@ -12,7 +12,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/objectstore"
 	"github.com/usherhq/usher/engine/objectstore/agecrypt"
-	"github.com/usherhq/usher/engine/objectstore/storeurl"
+	"github.com/usherhq/usher/internal/storeurl"
 )
 
 // BackupFlags set up the continuous backup.

@@ -8,7 +8,6 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport"
-	"github.com/usherhq/usher/transport/identity"
 	"github.com/usherhq/usher/transport/oidc"
 )
 
@@ -66,7 +65,7 @@ func isOrigin(address string) bool {
 	return host != "" && !strings.ContainsAny(host, "/?#")
 }
 
-func (f *SignInFlags) provider(secrets *Secrets) (identity.Provider, error) {
+func (f *SignInFlags) provider(secrets *Secrets) (access.IdentityProvider, error) {
 	c := oidc.Config{Issuer: f.OIDCIssuer, ClientID: f.OIDCClientID, Name: f.OIDCName, Scopes: f.OIDCScope, GroupsClaim: f.OIDCGroupsClaim, NameClaim: f.OIDCNameClaim, Logger: secrets.log}
 	for _, given := range f.OIDCGroup {
 		group, err := oidc.ParseGroup(given)

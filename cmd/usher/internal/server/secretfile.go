@@ -11,7 +11,7 @@ import (
 
 	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/charset"
+	"github.com/usherhq/usher/internal/charset"
 )
 
 const maxSecretFile = 4 << 10

@@ -12,7 +12,7 @@ import (
 	"os"
 	"sync"
 
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 )
 
 // step is a call whose request is lost or, if executed is set, whose response.

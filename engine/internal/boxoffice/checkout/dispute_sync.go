@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/boxoffice/turns"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/turns"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/dispute"

@@ -12,10 +12,10 @@ import (
 
 	"go.opentelemetry.io/otel/trace"
 
-	"github.com/usherhq/usher/engine/guard"
+	"github.com/usherhq/usher/engine/internal/boxoffice/turns"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/saga"
-	"github.com/usherhq/usher/engine/turns"
+	"github.com/usherhq/usher/internal/guard"
+	"github.com/usherhq/usher/internal/saga"
 	"github.com/usherhq/usher/shard"
 )
 

@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/usherhq/usher/engine/internal/core/replicas"
-	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/internal/saga"
 	"github.com/usherhq/usher/shard"
 )
 

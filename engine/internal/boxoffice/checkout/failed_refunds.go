@@ -7,10 +7,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/boxoffice/turns"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/saga"
-	"github.com/usherhq/usher/engine/turns"
+	"github.com/usherhq/usher/internal/saga"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/dispute"

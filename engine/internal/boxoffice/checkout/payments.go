@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/internal/guard"
+	"github.com/usherhq/usher/internal/saga"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )

@@ -7,9 +7,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/boxoffice/turns"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/saga"
-	"github.com/usherhq/usher/engine/turns"
+	"github.com/usherhq/usher/internal/saga"
 	"github.com/usherhq/usher/shard"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/usherhq/usher/engine/saga"
-	"github.com/usherhq/usher/engine/turns"
+	"github.com/usherhq/usher/engine/internal/boxoffice/turns"
+	"github.com/usherhq/usher/internal/saga"
 	"github.com/usherhq/usher/shard"
 )
 

@@ -5,11 +5,11 @@ import (
 	"encoding/json"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/boxoffice/turns"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/saga"
-	"github.com/usherhq/usher/engine/timing"
-	"github.com/usherhq/usher/engine/turns"
+	"github.com/usherhq/usher/internal/saga"
+	"github.com/usherhq/usher/internal/timing"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/core/pace"
-	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/internal/saga"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/usherhq/usher/engine/keyboard"
+	"github.com/usherhq/usher/internal/keyboard"
 )
 
 func TestOnlyWhatTheKeyHasSignedIsAccepted(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/engine/keyboard"
+	"github.com/usherhq/usher/internal/keyboard"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 )

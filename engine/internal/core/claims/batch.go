@@ -5,7 +5,7 @@ import (
 	"sync"
 
 	"github.com/usherhq/usher/engine/internal/core/replicas"
-	"github.com/usherhq/usher/engine/timing"
+	"github.com/usherhq/usher/internal/timing"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/propose"
 	"github.com/usherhq/usher/shard"

@@ -9,7 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/usherhq/usher/engine/guard"
+	"github.com/usherhq/usher/internal/guard"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"

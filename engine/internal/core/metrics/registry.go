@@ -7,7 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/usherhq/usher/engine/guard"
+	"github.com/usherhq/usher/internal/guard"
 )
 
 // Registry records what was registered with the embedder's Registerer, so that Forget can unregister it. The next engine

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/usherhq/usher/engine/timing"
+	"github.com/usherhq/usher/internal/timing"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard/apikey"

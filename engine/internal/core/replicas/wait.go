@@ -5,7 +5,7 @@ import (
 
 	"go.opentelemetry.io/otel/trace"
 
-	"github.com/usherhq/usher/engine/timing"
+	"github.com/usherhq/usher/internal/timing"
 	"github.com/usherhq/usher/raftfsm/telemetry"
 )
 

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/usherhq/usher/transport/charset"
+	"github.com/usherhq/usher/internal/charset"
 )
 
 // Decode returns a workbook as it is, and any other file as UTF-8. charsetName is what the user says about it, and may be empty.

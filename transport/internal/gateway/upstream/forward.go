@@ -13,7 +13,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/engine/timing"
+	"github.com/usherhq/usher/internal/timing"
 	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/gateway/link"

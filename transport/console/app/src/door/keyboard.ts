@@ -1,5 +1,5 @@
 // A hand scanner presses keys, usually those of a US keyboard, and the phone turns them into characters by its own layout. This
-// undoes that, as the server does in engine/keyboard, whose tables build.js copies. The signature is verified afterwards.
+// undoes that, as the server does in internal/keyboard, whose tables build.js copies. The signature is verified afterwards.
 import tables from '../../generated/keyboard.json';
 
 const { header, alphabet, layouts, shiftLocked } = tables;

@@ -1,4 +1,4 @@
-// Package saga is plumbing, not for applications: it decides which call a checkout makes to its payment provider next, and which part of
+// Package saga decides which call a checkout makes to its payment provider next, and which part of
 // the result goes into the log. It is pure: the checkout's record comes from the log, times are arguments, and the package itself calls
 // no provider. The driver, which is the caller's code that makes the calls for one checkout, just loops over
 //

@@ -1,4 +1,4 @@
-// Package guard is plumbing, not for applications: it isolates panics in the code that an embedder passes to Usher, such as
+// Package guard isolates panics in the code that an embedder passes to Usher, such as
 // payment providers, a logger or a clock. On one of Usher's goroutines, a panic would crash the process, and then each node
 // that takes over its work. This package turns the panic into an error, or into the result that the wrapper documents.
 //

@@ -1,4 +1,4 @@
-// Package jsonread is plumbing, not for applications: it reads JSON documents and reports every error in them with its
+// Package jsonread reads JSON documents and reports every error in them with its
 // location.
 //
 // encoding/json stops at the first wrong type, accepts a key twice or in another letter case, and cannot say which of 90,000 seats is wrong. A Reader

@@ -9,8 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/boxoffice/turns"
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/turns"
 )
 
 var limits = payment.Limits{

@@ -1,4 +1,4 @@
-// Package charset is plumbing, not for applications: it turns the bytes of a user's file into UTF-8. It never guesses, because the
+// Package charset turns the bytes of a user's file into UTF-8. It never guesses, because the
 // same bytes are "Loża" in Windows-1250 and "Lo¿a" in Windows-1252.
 package charset
 

@@ -1,4 +1,4 @@
-// Package timing is plumbing, not for applications: it measures where a call spends its time. Package transport uses it to
+// Package timing measures where a call spends its time. Package transport uses it to
 // explain slow requests in its log.
 //
 // A server wraps a call's context with [Measure], and reads [Context.Spent] afterwards. The code that waits calls [Begin] and

@@ -18,8 +18,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/internal/guard"
 )
 
 // nilError is for a provider that returns a nil pointer as an error, which is not a nil error.
@@ -310,7 +310,7 @@ func TestBeliever(t *testing.T) {
 func TestAllKindsOfProvider(t *testing.T) {
 	t.Parallel()
 	known := []string{"Believer", "DisputeLister", "Limited", "Lister", "NoticeLister", "Notifier", "PriceChecker", "Provider", "RefundWatcher"}
-	files, err := filepath.Glob("../payment/*.go")
+	files, err := filepath.Glob("../../engine/payment/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-// Package turns is plumbing, not for applications: it limits the rate and concurrency of calls to a payment provider. Each
+// Package turns limits the rate and concurrency of calls to a payment provider. Each
 // call waits for its turn, and each node uses only its share of the provider's limits, so that the cluster as a whole stays
 // below them.
 package turns

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/payment"
-	"github.com/usherhq/usher/engine/saga"
+	"github.com/usherhq/usher/internal/saga"
 	"github.com/usherhq/usher/shard"
 )
 

@@ -1,4 +1,4 @@
-// Package keyboard is plumbing, not for applications: it recovers a signed ticket that a barcode scanner has typed with the
+// Package keyboard recovers a signed ticket that a barcode scanner has typed with the
 // wrong keyboard layout, or with Caps Lock on.
 //
 // Such a scanner sends keystrokes, usually those of a US keyboard, and the computer turns them into characters by its own layout.

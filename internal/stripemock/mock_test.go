@@ -1,4 +1,4 @@
-package mocktest
+package stripemock
 
 import (
 	"encoding/json"

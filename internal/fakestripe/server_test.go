@@ -14,7 +14,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/usherhq/usher/engine/payment/stripe/fakestripe"
+	"github.com/usherhq/usher/internal/fakestripe"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

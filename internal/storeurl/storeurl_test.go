@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine/objectstore/s3store"
-	"github.com/usherhq/usher/engine/objectstore/storeurl"
+	"github.com/usherhq/usher/internal/storeurl"
 )
 
 func TestParse(t *testing.T) {
