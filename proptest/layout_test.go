@@ -26,7 +26,7 @@ var layers = map[string]int{
 // helpers gives each package of the root internal/ the top directory whose rules it follows: it may import what that directory may, and
 // be imported from there and above.
 var helpers = map[string]string{
-	"charset": "transport", "fakestripe": "engine", "guard": "engine", "jsonread": "engine", "keyboard": "engine", "saga": "engine",
+	"charset": "transport", "errcode": "engine", "fakestripe": "engine", "guard": "engine", "jsonread": "engine", "keyboard": "engine", "saga": "engine",
 	"storeurl": "engine", "timing": "engine",
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/payment"
@@ -32,7 +33,7 @@ import (
 // clock.
 
 // ErrClosed means that a span does not begin where the till's last closing ended: somebody else has closed it meanwhile.
-var ErrClosed = errors.New("usher: the till has been closed meanwhile")
+var ErrClosed = checkout.ErrTillClosed
 
 // The methods whose money is counted.
 const (

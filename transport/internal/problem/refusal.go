@@ -51,7 +51,6 @@ func withExtra(p *Problem) *Problem {
 		p.Extra = map[string]any{"checkin_id": checkedIn.Checkin.CheckinID, "event_id": checkedIn.Checkin.EventID, "checked_in_at": checkedIn.Checkin.CheckedInAt.UTC(), "door": checkedIn.Checkin.Door}
 	case errors.As(err, &taken):
 		p.Extra = unavailable(taken)
-		p.Retryable = taken.Undecided
 		if span, ok := errors.AsType[*engine.SpanUnavailableError](err); ok {
 			p.Extra["event_ids"] = span.EventIDs
 		}

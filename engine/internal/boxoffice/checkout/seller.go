@@ -1,6 +1,7 @@
 package checkout
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 
@@ -12,6 +13,9 @@ import (
 
 // This file has two rules for money that staff handle themselves: who is recorded as the seller, and which payment methods the shop
 // collects and refunds without a provider. A provider for such a method implements payment.Believer.
+
+// ErrTillClosed is till.ErrClosed. Package till imports package engine, whose table of codes needs the error.
+var ErrTillClosed = errors.New("usher: the till has been closed meanwhile")
 
 // Seller returns the name to record for the person who takes a payment or pays out a refund. It is the name that the request has
 // stated, which only staff may do, or else the name of the caller's API key. For a buyer, that is the key that signed the buyer's
