@@ -47,7 +47,7 @@ type CancelRequest struct {
 // is not an error. If the remaining tickets break a ticket rule, Booking.Warnings says so.
 //
 // Errors: *InvalidError (also for a part of a booking over events of different series, or of a table that is sold as a whole),
-// ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, *UnknownSeatError, ErrUnknownArea. If the error comes after the seats were
+// ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, *invalid.UnknownSeatError, ErrUnknownArea. If the error comes after the seats were
 // freed, its outcome is OutcomeApplied.
 func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, error) {
 	e := instanceOf(eng)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/invalid"
 )
 
 // TestChartGrowsWhilePeopleBuy: the chart changes again and again while callers buy. No seat is sold twice or lost.
@@ -30,7 +31,7 @@ func TestChartGrowsWhilePeopleBuy(t *testing.T) {
 				r := rand.New(rand.NewPCG(7, uint64(n)))
 				for over.Err() == nil {
 					b, err := buySome(ctx, e, id, r)
-					if err != nil && !errors.Is(err, engine.ErrSeatsUnavailable) && !errors.As(err, new(*engine.UnknownSeatError)) {
+					if err != nil && !errors.Is(err, engine.ErrSeatsUnavailable) && !errors.As(err, new(*invalid.UnknownSeatError)) {
 						t.Error(err)
 						return
 					}

@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/pricing"
 )
 
@@ -87,7 +88,7 @@ func TestEventMovesToAnotherChart(t *testing.T) {
 
 	// Buying goes on: with seats that are new, in rows as the new chart has them, and not with what was taken out.
 	_, err := e.Hold(ctx, keyed(engine.HoldRequest{EventID: id, SeatIDs: []string{"A-10"}, HolderID: "bob"}))
-	var unknown *engine.UnknownSeatError
+	var unknown *invalid.UnknownSeatError
 	if !errors.As(err, &unknown) {
 		t.Errorf("a seat that was taken out: %v", err)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
 )
@@ -245,7 +246,7 @@ func (b *itemBuilder) near(out *seating.Best) error {
 	case in.Near != "":
 		no, ok := b.ref.Chart.Find(in.Near)
 		if !ok {
-			return &UnknownSeatError{SeatIDs: []string{in.Near}}
+			return &invalid.UnknownSeatError{SeatIDs: []string{in.Near}}
 		}
 		out.NearSeat = no + 1
 	case in.NearPoint != nil:

@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -160,7 +161,7 @@ func (c *claim) replay(ctx context.Context, res *shard.Result, h *Hold) error {
 			for i, id := range c.seatsAsAsked {
 				position[id] = i
 			}
-			slices.SortStableFunc(price.Places, func(a, b PlacePrice) int { return position[a.SeatID] - position[b.SeatID] })
+			slices.SortStableFunc(price.Places, func(a, b pricing.PlacePrice) int { return position[a.SeatID] - position[b.SeatID] })
 		}
 	}
 	h.Substituted = part.substituted(seats)

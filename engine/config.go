@@ -16,7 +16,6 @@ import (
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/router"
-	"github.com/usherhq/usher/internal/guard"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/store"
 )
@@ -32,8 +31,27 @@ const (
 	LogStoreBolt LogStore = "bolt" // two fsyncs for each append
 )
 
-// Clock is the machine's time. Config.Clock replaces the system's with another one, for example in tests.
-type Clock = guard.Clock
+// Clock provides the machine's time. Config.Clock replaces the system's with another one, for example in tests. Its methods
+// must be safe for concurrent use.
+//
+// A virtual machine that was paused and resumed may have clocks that did not count the pause, or a boot clock
+// that was set back. Even then nothing is sold twice and no acknowledged write is lost, because both depend on
+// a majority and not on clocks. Two things do depend on the machine's clocks:
+//
+//   - How long the machine keeps serving from memory as if it still led its groups (rejected claims, linearizable
+//     reads, Fence). If none of the three clocks counted the pause, these results may be stale by the length of the
+//     pause, until the machine hears from another node.
+//   - When holds expire, if the machine is the only node. They never expire early, but are late by the time that
+//     Monotonic missed.
+type Clock interface {
+	// Wall returns the time of day. It may jump.
+	Wall() time.Time
+	// Monotonic returns the time since an arbitrary moment in this process. It never decreases.
+	Monotonic() time.Duration
+	// Boot returns an id of this boot of the machine and the time since it, sleep included. An empty id means
+	// that it is unknown.
+	Boot() (bootID string, since time.Duration)
+}
 
 // Config configures an Engine. Only Dir is required.
 type Config struct {

@@ -84,7 +84,7 @@ var (
 	ErrUnknownEvent = shard.ErrUnknownEvent
 	ErrEventExists  = shard.ErrEventExists // an event with this venue, date and time already exists
 	ErrUnknownChart = directory.ErrUnknownChart
-	ErrUnknownSeat  = inventory.ErrUnknownSeat // *UnknownSeatError has the seats
+	ErrUnknownSeat  = inventory.ErrUnknownSeat // *invalid.UnknownSeatError has the seats
 	ErrUnknownArea  = inventory.ErrUnknownArea
 	// ErrUnknownSection means that the event's chart has no such section.
 	ErrUnknownSection = input.ErrUnknownSection
@@ -228,11 +228,8 @@ const (
 func OutcomeOf(err error) Outcome { return Outcome(outcome.Of(err)) }
 
 // InvalidError rejects a request that can never succeed: a field is missing, malformed or out of range. Its Field is the
-// field's name in the HTTP API, such as "seat_ids[3]", and its Problem says what is wrong.
+// field's name in the HTTP API, such as "seat_ids[3]", and its Problem says what is wrong. [invalid.FieldError] has the fields.
 type InvalidError = invalid.FieldError
-
-// UnknownSeatError lists, in SeatIDs, the requested seats that the event's chart does not have. It matches ErrUnknownSeat.
-type UnknownSeatError = invalid.UnknownSeatError
 
 // AlreadyBookedError is the ErrAlreadyBooked of Book for a caller who may read the booking: the hold was booked with another
 // payment, or for another amount.

@@ -9,7 +9,6 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
 	"github.com/usherhq/usher/engine/internal/boxoffice/events"
 	"github.com/usherhq/usher/engine/internal/boxoffice/vouchers"
@@ -30,82 +29,6 @@ import (
 //
 // ref is this node's copy of an event's settings and chart, and a txn.View adds the state of its seats. A channel is a set of
 // seats that is reserved for some buyers, as in a presale.
-
-// The settings of an event. Package [eventspec] documents their fields.
-type (
-	// EventSpec describes a new event: a venue, a date and, if the venue has several events a day, a time. The
-	// event's id is venue_id:event_date[:show_time]. VenueID and EventDate are required, and ChartID unless it is standalone.
-	EventSpec = eventspec.Spec
-	// Limits restrict how many seats and places of an event one holder may have, and how many one claim may request.
-	Limits = eventspec.Limits
-	// WaitingRoom configures the queue before an event.
-	WaitingRoom = eventspec.WaitingRoom
-	// Channel reserves seats for buyers who know its key.
-	Channel = eventspec.Channel
-	// Presale opens seats to a channel's buyers before the general sale.
-	Presale = eventspec.Presale
-	// Checkout says what buyers are asked before they pay.
-	Checkout = eventspec.Checkout
-	// Ask says whether the checkout asks for something. Empty means that it does not.
-	Ask = eventspec.Ask
-	// Mode is an allocation pattern: how a claim gets its seats.
-	Mode = eventspec.Mode
-	// Orphans is the policy on single free seats that a claim would leave between taken ones.
-	Orphans = eventspec.Orphans
-	// MailTo says which of an event's buyers get mail.
-	MailTo = eventspec.MailTo
-	// ResalePolicy says when an event's tickets can be listed for resale.
-	ResalePolicy = eventspec.ResalePolicy
-)
-
-// The modes.
-const (
-	ModeDirect     = eventspec.ModeDirect     // exactly these seats, or none
-	ModeSkipLocked = eventspec.ModeSkipLocked // substitutes similar seats for unavailable ones
-	ModeOptimistic = eventspec.ModeOptimistic // only if the seats have not changed since they were read
-	ModeLease      = eventspec.ModeLease      // a short hold that is renewed; every later step needs its fencing token
-	ModeQueue      = eventspec.ModeQueue      // only for holders admitted by the waiting room
-	ModeAuto       = eventspec.ModeAuto       // the router chooses one of the others
-)
-
-// The policies on single free seats.
-const (
-	OrphansAllow  = eventspec.OrphansAllow
-	OrphansAvoid  = eventspec.OrphansAvoid  // leave one only if there is no other choice
-	OrphansForbid = eventspec.OrphansForbid // leave none
-)
-
-// The values of MailTo.
-const (
-	MailToGuests   = eventspec.MailToGuests
-	MailToEveryone = eventspec.MailToEveryone
-	MailToNobody   = eventspec.MailToNobody
-)
-
-// The values of ResalePolicy.
-const (
-	ResaleAlways      = eventspec.ResaleAlways
-	ResaleWhenSoldOut = eventspec.ResaleWhenSoldOut
-	ResaleOff         = eventspec.ResaleOff
-)
-
-// The range of EventSpec.OffsaleBeforeSeconds.
-const (
-	MinOffsaleBeforeSeconds = eventspec.MinOffsaleBeforeSeconds
-	MaxOffsaleBeforeSeconds = eventspec.MaxOffsaleBeforeSeconds
-)
-
-// The values of Ask.
-const (
-	Optional = eventspec.Optional
-	Required = eventspec.Required
-)
-
-// The values of WaitingRoom.Scope.
-const (
-	ScopeEvent  = eventspec.ScopeEvent
-	ScopeSeries = eventspec.ScopeSeries
-)
 
 // AreaCount counts an area's places: Free + Held + Booked + Blocked == Capacity.
 type AreaCount struct {

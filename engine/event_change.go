@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/events"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/preview"
 	"github.com/usherhq/usher/raftfsm/command"
@@ -52,7 +53,7 @@ type EventChange struct {
 // the date and show time. Other times stay, such as the ends of blocks, and Event.Warnings names them. The change is atomic. Errors:
 // ErrUnknownEvent, *InvalidError, ErrSettingsChanged, ErrTooManyChanges, ErrEventCancelled, *quota.Error, ErrEventExists if another
 // event has the new date and time, *InvalidError if the event would reorder or fall inside a span that is held or booked,
-// *UnknownSeatError and *SeatsUnavailableError for the seats of channels, idempotency
+// *invalid.UnknownSeatError and *SeatsUnavailableError for the seats of channels, idempotency
 // errors, and consensus errors.
 func (eng *Engine) ChangeEvent(ctx context.Context, r EventChange) (Event, error) {
 	return instanceOf(eng).changeEvent(ctx, r, nil)
@@ -73,7 +74,7 @@ func (e *instance) changeEvent(ctx context.Context, r EventChange, nights []stri
 		Event: ref, Key: idempotencyKey(ctx, "change", r.IdempotencyKey), Fields: []string{r.Fingerprint, fmt.Sprint(r.IfVersion)},
 		Optimistic: true, IfVersion: r.IfVersion,
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-			cmd, found, err := e.events.PlanChange(ctx, ref, events.Change{Apply: r.Change, Vouchers: r.Vouchers, Nights: nights, Override: r.Override})
+			cmd, found, err := e.events.PlanChange(ctx, ref, settingsChange(&r, nights))
 			if err == nil {
 				cmd.Key = key
 				warnings = found
@@ -87,6 +88,12 @@ func (e *instance) changeEvent(ctx context.Context, r EventChange, nights []stri
 			return ev, err
 		},
 	})
+}
+
+// settingsChange returns the request as package events takes it. nights are as in changeEvent.
+func settingsChange(r *EventChange, nights []string) events.Change {
+	apply := func(spec *settings.Spec) error { return r.Change((*EventSpec)(spec)) }
+	return events.Change{Apply: apply, Vouchers: r.Vouchers, Nights: nights, Override: r.Override}
 }
 
 // changeRejected converts the log's rejection of the new channels to an error about that field. It returns nil for other

@@ -86,7 +86,7 @@ type eventCopier struct {
 	source *catalog.Event
 
 	// prepare sets these fields.
-	spec      EventSpec          // the settings of the copy
+	spec      settings.Spec      // the settings of the copy
 	inSpec    map[string]Voucher // the vouchers that the caller's Change was given; copyVouchers copies the source's other vouchers
 	leftOut   int                // how many vouchers for a single use the copy does not get
 	sameSeats []string           // the channels that get the seats and places that they have in the source
@@ -160,7 +160,7 @@ func (c *eventCopier) applyChange(zone string) (channels []string, err error) {
 	c.spec.IDSuffix = 0
 	c.spec.Timezone = zone
 	c.spec.Vouchers = maps.Clone(c.inSpec)
-	if err := c.Change(&c.spec); err != nil {
+	if err := c.Change((*EventSpec)(&c.spec)); err != nil {
 		return nil, err
 	}
 	c.spec.Timezone = cmp.Or(c.spec.Timezone, zone)
@@ -223,7 +223,7 @@ func (c *eventCopier) create(ctx context.Context) (string, error) {
 	spec := c.spec
 	spec.Unpublished = true
 	spec.IdempotencyKey = c.key()
-	ev, err := c.eng.CreateEvent(ctx, spec)
+	ev, err := c.eng.CreateEvent(ctx, EventSpec(spec))
 	c.warnings = append(ev.Warnings, c.warnings...)
 	switch {
 	case errors.Is(err, ErrIdempotencyMismatch): // An earlier attempt has created the copy, and the source has changed since.
@@ -381,7 +381,7 @@ func (c *eventCopier) wouldServeTwice(v Voucher) bool {
 // copyVouchers adds the source's remaining vouchers to the copy ref: those that the caller's Change was not given. It warns if vouchers
 // have limits whose use is counted from zero again in the copy.
 func (c *eventCopier) copyVouchers(ctx context.Context, ref *catalog.Event) error {
-	var list []CodedVoucher
+	var list []pricing.CodedVoucher
 	renewed := 0 // vouchers whose limits count from zero in the copy
 	q := VoucherQuery{EventID: c.EventID}
 	for {
@@ -398,7 +398,7 @@ func (c *eventCopier) copyVouchers(ctx context.Context, ref *catalog.Event) erro
 				c.leftOut++
 				continue
 			default:
-				list = append(list, CodedVoucher{Code: v.Code, Voucher: c.scoped(v.Voucher)})
+				list = append(list, pricing.CodedVoucher{Code: v.Code, Voucher: c.scoped(v.Voucher)})
 			}
 			hasLimits := v.Uses+v.Tickets > 0
 			sharesCounts := v.Scope == "series" && ref.SameSeries(c.source)

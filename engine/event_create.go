@@ -26,7 +26,7 @@ func (eng *Engine) CreateEvent(ctx context.Context, spec EventSpec) (Event, erro
 	if err := e.check(ctx); err != nil {
 		return Event{}, err
 	}
-	created, warnings, err := e.events.Create(ctx, &spec, idempotencyKey(ctx, "", spec.IdempotencyKey))
+	created, warnings, err := e.events.Create(ctx, (*settings.Spec)(&spec), idempotencyKey(ctx, "", spec.IdempotencyKey))
 	if err != nil {
 		return Event{}, err
 	}

@@ -81,7 +81,7 @@ func (eng *Engine) HeatViewer(ctx context.Context, eventID string) (*HeatViewer,
 	return &HeatViewer{&heatViewer{e: e, ref: ref, viewer: e.heat.Viewer(ref.HeatKey(), ref.Shape)}}, nil
 }
 
-// Look sets the viewer's focus, which is unchanged after an error. Errors: *InvalidError, *UnknownSeatError,
+// Look sets the viewer's focus, which is unchanged after an error. Errors: *InvalidError, *invalid.UnknownSeatError,
 // ErrUnknownSection, ErrClosed. If too many events are active, the focus is silently not counted.
 func (viewer *HeatViewer) Look(at Sight) error { return viewer.LookAs(1, at) }
 
@@ -127,7 +127,7 @@ func (viewer *HeatViewer) Focus() HeatFocus { return viewer.impl.(*heatViewer).f
 //go:noinline
 func (viewer *HeatViewer) Close() { viewer.impl.(*heatViewer).viewer.Close() }
 
-// Focus finds the sight in a chart, such as SeatMap.Chart, that has this shape. Errors: *InvalidError, *UnknownSeatError,
+// Focus finds the sight in a chart, such as SeatMap.Chart, that has this shape. Errors: *InvalidError, *invalid.UnknownSeatError,
 // ErrUnknownSection.
 func (at Sight) Focus(x *chart.Index, shape *heat.Shape) (HeatFocus, error) {
 	switch {

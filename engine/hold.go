@@ -16,7 +16,7 @@ import (
 // with Through), such as a season ticket or a hotel stay. An admission is the holder's permission from a waiting room.
 
 // Hold reserves everything in the request, or nothing. When it returns, a majority of replicas has the hold in its log.
-// Errors: *InvalidError, *UnknownSeatError, *SeatsUnavailableError (with the unavailable seats), *VersionConflictError,
+// Errors: *InvalidError, *invalid.UnknownSeatError, *SeatsUnavailableError (with the unavailable seats), *VersionConflictError,
 // *LimitError, *ClaimSizeError, *OrphanError, *PartOfWholeError, *TicketTypeError, ErrUnknownEvent, ErrUnknownArea, ErrNotOnSale,
 // ErrAdmissionRequired, ErrAdmissionInvalid, ErrAdmissionForeign, ErrAdmissionExpired, ErrAdmissionReplayed,
 // ErrUnknownChannel, ErrNoPlan, ErrUnknownPackage, ErrNotInPackage, *SpanUnavailableError, idempotency errors, and consensus errors.

@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
 )
@@ -264,25 +265,25 @@ type TicketRequest struct {
 // holdPrice is the price breakdown of a hold. Nearly all claims cost the list price of their seats, and few callers ask
 // for the breakdown, so it is computed lazily.
 type holdPrice struct {
-	known *Price // if nil, it is computed from the price list in usual
-	usual any    // the *catalog.Event, if each seat costs what its price list says; nil if nothing costs anything
+	known *pricing.Price // if nil, it is computed from the price list in usual
+	usual any            // the *catalog.Event, if each seat costs what its price list says; nil if nothing costs anything
 }
 
 // Price returns the breakdown of the hold's Amount; nil if none of its events has prices. The hold's SeatIDs must be as
 // the engine returned them. The lines of a package or a span are sums over its nights.
-func (h *Hold) Price() *Price {
+func (h *Hold) Price() *pricing.Price {
 	ref, _ := h.price.usual.(*catalog.Event)
 	if h.price.known != nil || ref == nil {
 		return h.price.known
 	}
-	p := &Price{Places: make([]PlacePrice, 0, len(h.SeatIDs))}
+	p := &pricing.Price{Places: make([]pricing.PlacePrice, 0, len(h.SeatIDs))}
 	for _, id := range h.SeatIDs {
 		amount := h.Amount.Amount // A single seat costs the whole amount, which saves the lookup.
 		if len(h.SeatIDs) > 1 {
 			n, _ := ref.Chart.Find(id)
 			amount = ref.Prices.Seats[n]
 		}
-		p.Places = append(p.Places, PlacePrice{SeatID: id, Price: Money{Amount: amount, Currency: ref.Prices.Currency}})
+		p.Places = append(p.Places, pricing.PlacePrice{SeatID: id, Price: Money{Amount: amount, Currency: ref.Prices.Currency}})
 	}
 	return p
 }

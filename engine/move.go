@@ -53,7 +53,7 @@ import (
 // Errors: *SeatsUnavailableError; *PaymentRequiredError if the new seats cost more and the request has no payment;
 // *PaymentDeclinedError, *PaymentFailedError and *PaymentPendingError as in Book (retry the request with its
 // idempotency key for the result of a pending one); ErrPaymentOpen while another move of the booking is being paid;
-// ErrHoldExpired if the payment took too long; ErrBookingChanged; ErrNotOfBooking; ErrTicketEnded; ErrUnknownBooking; *UnknownSeatError; *InvalidError, also for a
+// ErrHoldExpired if the payment took too long; ErrBookingChanged; ErrNotOfBooking; ErrTicketEnded; ErrUnknownBooking; *invalid.UnknownSeatError; *InvalidError, also for a
 // booking over events of different series, and for a part of a table that is sold as a whole; ErrEventCancelled; idempotency and consensus errors.
 // See ErrRemembered for payments that the caller has taken itself.
 func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, error) {

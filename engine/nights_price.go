@@ -99,7 +99,7 @@ func (c *claim) priceNights(ctx context.Context, r HoldRequest, quote *Quote) (e
 
 // priceOfParts returns what the planned parts cost together. old lists the nights of the hold that they replace, and is nil for a
 // new hold.
-func (c *claim) priceOfParts(ctx context.Context, old []heldNight) (amount Money, price *Price, _ error) {
+func (c *claim) priceOfParts(ctx context.Context, old []heldNight) (amount Money, price *pricing.Price, _ error) {
 	err := eachPackageNight(ctx, c.pkg, func(i int, v txn.View) error {
 		sale, err := c.quotePart(v, i, old)
 		if sale.Bill != nil {

@@ -25,6 +25,7 @@ import (
 // is visible only to staff and to the buyers of certain channels.
 
 // PackageSpec defines a package: events of one series that are sold together, such as a season ticket.
+// [eventspec.Package] has the fields.
 type PackageSpec = eventspec.Package
 
 // Errors of packages.

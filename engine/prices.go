@@ -32,22 +32,22 @@ import (
 // Settings of an event's prices; see the fields of EventSpec. A place is a seat, or room for one person in a standing area.
 type (
 	// PriceSettings holds all price settings besides EventSpec.Prices, which are the prices by category.
+	// [eventspec.PriceSettings] has the fields.
 	PriceSettings = eventspec.PriceSettings
 	// ChannelPrices are the prices of a channel's seats. Anything they omit falls back to the general prices.
+	// [pricing.ChannelPrices] has the fields.
 	ChannelPrices = pricing.ChannelPrices
-	// SeatPrice is the price of an individual seat, which overrides its category's.
+	// SeatPrice is the price of an individual seat, which overrides its category's. [pricing.SeatPrice] has the fields.
 	SeatPrice = pricing.SeatPrice
-	// Fee is an additional charge: an Amount, or a Percent of the discounted price of the places.
+	// Fee is an additional charge: an Amount, or a Percent of the discounted price of the places. [pricing.Fee] has the fields.
 	Fee = pricing.Fee
-	// Voucher discounts the places of one hold by a total Amount or by a Percent.
+	// Voucher discounts the places of one hold by a total Amount or by a Percent. [pricing.Voucher] has the fields.
 	Voucher = pricing.Voucher
-	// CodedVoucher is a voucher with its code.
-	CodedVoucher = pricing.CodedVoucher
-	// TicketRule says that tickets of one type are only sold together with others.
+	// TicketRule says that tickets of one type are only sold together with others. [pricing.TicketRule] has the fields.
 	TicketRule = pricing.TicketRule
-	// ReservedType says who may have a ticket type besides staff.
+	// ReservedType says who may have a ticket type besides staff. [eventspec.ReservedType] has the fields.
 	ReservedType = eventspec.ReservedType
-	// TicketTypeInfo holds the display name, the taxes, the dates and the cap of a ticket type.
+	// TicketTypeInfo holds the display name, the taxes, the dates and the cap of a ticket type. [eventspec.TicketTypeInfo] has the fields.
 	TicketTypeInfo = eventspec.TicketTypeInfo
 	// Percent is a percentage in hundredths: 1250 is 12.5 %.
 	Percent = pricing.Percent
@@ -57,18 +57,6 @@ type (
 const (
 	PerTicket  = pricing.PerTicket  // per place; refunded with it
 	PerBooking = pricing.PerBooking // once for each event of a booking, but once for a package or a span; refunded with the last place
-)
-
-// The parts of a hold's amount.
-type (
-	// Price is the breakdown of an amount: the prices of all Places and the Fees, minus the Discounts, plus added taxes.
-	Price = pricing.Price
-	// PlacePrice is the price of one place, before fees and discount.
-	PlacePrice = pricing.PlacePrice
-	// FeePrice is the amount charged for one fee.
-	FeePrice = pricing.FeePrice
-	// Discount is the amount deducted by a voucher.
-	Discount = pricing.Discount
 )
 
 // QuoteRequest asks what a hold would cost. Its fields are those of HoldRequest. With nothing but a Voucher, it checks the code.
@@ -99,14 +87,14 @@ func (r *QuoteRequest) NeedsAdmission() bool {
 
 // Quote is what a hold would cost at the moment. It promises neither the seats nor the price.
 type Quote struct {
-	EventID  string        `json:"event_id"`
-	SeatIDs  []string      `json:"seat_ids"` // in chart order; never nil
-	Areas    []AreaRequest `json:"areas,omitempty"`
-	Amount   Money         `json:"amount,omitzero"`     // as in Hold
-	Price    *Price        `json:"price,omitempty"`     // as Hold.Price returns it
-	Package  string        `json:"package,omitempty"`   // as in HoldRequest; EventID is then its first night
-	Through  string        `json:"through,omitempty"`   // as in HoldRequest
-	EventIDs []string      `json:"event_ids,omitempty"` // the nights that the package or span has now
+	EventID  string         `json:"event_id"`
+	SeatIDs  []string       `json:"seat_ids"` // in chart order; never nil
+	Areas    []AreaRequest  `json:"areas,omitempty"`
+	Amount   Money          `json:"amount,omitzero"`     // as in Hold
+	Price    *pricing.Price `json:"price,omitempty"`     // as Hold.Price returns it
+	Package  string         `json:"package,omitempty"`   // as in HoldRequest; EventID is then its first night
+	Through  string         `json:"through,omitempty"`   // as in HoldRequest
+	EventIDs []string       `json:"event_ids,omitempty"` // the nights that the package or span has now
 }
 
 // Quote prices a selection and checks its ticket types and voucher as Hold does, but holds nothing. It finds the seats for Best, and
@@ -116,7 +104,7 @@ type Quote struct {
 // only once. So if Config.Admission is set and the event requires an admission, Quote rejects every request whose NeedsAdmission is
 // true.
 //
-// Errors: *InvalidError, *UnknownSeatError, *SeatsUnavailableError if there are no best seats, *ClaimSizeError, *TicketsMissingError,
+// Errors: *InvalidError, *invalid.UnknownSeatError, *SeatsUnavailableError if there are no best seats, *ClaimSizeError, *TicketsMissingError,
 // a claim's errors about vouchers and admissions, ErrUnknownEvent, ErrUnknownArea, ErrUnknownChannel, ErrNoPlan, read errors.
 func (eng *Engine) Quote(ctx context.Context, r QuoteRequest) (q Quote, err error) {
 	e := instanceOf(eng)
@@ -295,5 +283,5 @@ func (eng *Engine) HasReservedType(ctx context.Context, eventID string, tickets 
 	})
 }
 
-// Money is an Amount in minor units, such as cents, of a Currency by its ISO 4217 code.
+// Money is an Amount in minor units, such as cents, of a Currency by its ISO 4217 code. [payment.Money] has the fields.
 type Money = payment.Money

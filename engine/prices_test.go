@@ -14,10 +14,11 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/pricing"
 )
 
 // components writes a price as people would.
-func components(p *engine.Price) string {
+func components(p *pricing.Price) string {
 	if p == nil {
 		return "none"
 	}

@@ -372,7 +372,7 @@ func TestRoomOfOldEvent(t *testing.T) {
 	e := start(t, engine.Config{Groups: 1})
 	putChart(t, e, "one", smallChart(1))
 	spec := engine.EventSpec{VenueID: "hall", EventDate: "2094-05-01", ChartID: "one", Series: "run", WaitingRoom: &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60}}
-	set := must(settings.New(&spec))(t)
+	set := must(settings.New((*settings.Spec)(&spec)))(t)
 	set.WaitingRoom.Scope = "" // this field did not exist then
 	sum := must(e.Parts().Catalog.ChartSum(ctx, "one", ""))(t)
 	meta := must(set.Encode())(t)

@@ -84,7 +84,7 @@ type Resale struct {
 //
 // Errors: *InvalidError, also for a booking over events of different series, and for a part of a table that is sold as a whole; *TicketsMissingError if
 // the remaining tickets would break a ticket rule; *CheckedInError if one of the tickets was checked in; ErrPaymentOpen while a move of
-// the booking is being paid; ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, *UnknownSeatError, ErrUnknownArea, ErrSaleOver,
+// the booking is being paid; ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, *invalid.UnknownSeatError, ErrUnknownArea, ErrSaleOver,
 // ErrResaleClosed, idempotency errors, and consensus errors.
 func (eng *Engine) GiveBack(ctx context.Context, r ResaleRequest) (Resale, error) {
 	return instanceOf(eng).changeResale(ctx, &r, "resale", boxoffice.ActionGiveBack)
@@ -94,7 +94,7 @@ func (eng *Engine) GiveBack(ctx context.Context, r ResaleRequest) (Resale, error
 // after the sale has ended.
 //
 // Errors: *SeatsUnavailableError while somebody holds or is paying for one of the seats; *LimitError and *TicketsMissingError as for a claim;
-// ErrNotForResale, ErrPaymentOpen, *InvalidError, ErrUnknownBooking, *UnknownSeatError, ErrUnknownArea, idempotency errors, and
+// ErrNotForResale, ErrPaymentOpen, *InvalidError, ErrUnknownBooking, *invalid.UnknownSeatError, ErrUnknownArea, idempotency errors, and
 // consensus errors.
 func (eng *Engine) TakeBack(ctx context.Context, r ResaleRequest) (Resale, error) {
 	return instanceOf(eng).changeResale(ctx, &r, "take-back", boxoffice.ActionTakeBack)

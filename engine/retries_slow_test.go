@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/pricing"
 )
 
 // TestLaggingNodeRejectsNothingThatIsAcknowledged: a follower learns of a commit later than the node that has made it.
@@ -27,7 +28,7 @@ func TestLaggingNodeRejectsNothingThatIsAcknowledged(t *testing.T) {
 	resume := sync.OnceFunc(lagging.StallReplica(1))
 	defer resume()
 	must(other.ChangeChart(ctx, engine.ChartChange{EventID: id, ChartID: "large"}))(t)
-	must(other.AddVouchers(ctx, engine.VoucherAddition{EventID: id, List: []engine.CodedVoucher{{Code: "NEW", Voucher: engine.Voucher{Percent: 5}}}}))(t)
+	must(other.AddVouchers(ctx, engine.VoucherAddition{EventID: id, List: []pricing.CodedVoucher{{Code: "NEW", Voucher: engine.Voucher{Percent: 5}}}}))(t)
 	must(other.MoveBooking(ctx, engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-2": "D-2"}}))(t)
 	newRow := engine.HoldRequest{EventID: id, HolderID: "bo", SeatIDs: []string{"D-1"}}
 	newHold := hold(t, other, id, "D-5")

@@ -12,7 +12,9 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/preview"
+	"github.com/usherhq/usher/engine/pricing"
 )
 
 // This file applies one change to many events of a series, which are called its nights. It selects the nights, and runs the
@@ -56,11 +58,11 @@ type NightFilter struct {
 
 // SeriesResult says what a SeriesChange has done to each night.
 type SeriesResult struct {
-	Series   string         `json:"series"`
-	DryRun   bool           `json:"dry_run,omitempty"` // as in the request
-	Rejected int            `json:"rejected"`          // how many of Items are ChangeRejected
-	Made     []CodedVoucher `json:"made,omitempty"`    // the vouchers that got a generated code; none in a dry run
-	Items    []NightResult  `json:"items"`             // by date
+	Series   string                 `json:"series"`
+	DryRun   bool                   `json:"dry_run,omitempty"` // as in the request
+	Rejected int                    `json:"rejected"`          // how many of Items are ChangeRejected
+	Made     []pricing.CodedVoucher `json:"made,omitempty"`    // the vouchers that got a generated code; none in a dry run
+	Items    []NightResult          `json:"items"`             // by date
 }
 
 // ChangeStatus says whether a night takes a SeriesChange.
@@ -299,8 +301,8 @@ func (e *instance) changeOneNight(ctx context.Context, night *NightResult, step 
 func (n *NightResult) reject(err error, listLimit int) {
 	if taken, ok := errors.AsType[*SeatsUnavailableError](err); ok {
 		taken.Conflicts = firstOf(taken.Conflicts, listLimit)
-	} else if unknown, ok := errors.AsType[*UnknownSeatError](err); ok {
-		err = &UnknownSeatError{SeatIDs: firstOf(unknown.SeatIDs, listLimit)}
+	} else if unknown, ok := errors.AsType[*invalid.UnknownSeatError](err); ok {
+		err = &invalid.UnknownSeatError{SeatIDs: firstOf(unknown.SeatIDs, listLimit)}
 	}
 	n.Status = ChangeRejected
 	n.Err = err

@@ -9,10 +9,10 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/eventspec"
-	"github.com/usherhq/usher/engine/internal/boxoffice/events"
 	"github.com/usherhq/usher/engine/internal/boxoffice/vouchers"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard"
@@ -120,7 +120,7 @@ func settingsStep(ctx context.Context, eng *Engine, r EventChange, selected []Ni
 		}
 
 		var res shard.Result
-		change := events.Change{Apply: r.Change, Vouchers: r.Vouchers, Nights: nights, Override: r.Override}
+		change := settingsChange(&r, nights)
 		result.Changes, result.Warnings, err = instanceOf(eng).events.PreviewChange(ctx, night, change, &res)
 		result.Changed = len(result.Changes)
 		if res.Err != nil {
@@ -172,8 +172,8 @@ func previewBlock(ctx context.Context, night *catalog.Event, r *BlockRequest, re
 // movedWithStart shifts a time from one event to another: if t is two hours before the start of `from`, the result is two hours
 // before the start of `to`. It goes by the venues' wall clocks, so noon of the day before stays noon across a change of daylight
 // saving time.
-func movedWithStart(t time.Time, from, to *EventSpec) time.Time {
-	startMinute := func(s *EventSpec) int64 {
+func movedWithStart(t time.Time, from, to *settings.Spec) time.Time {
+	startMinute := func(s *settings.Spec) int64 {
 		at, _ := time.Parse(time.DateOnly+"15:04", s.EventDate+cmp.Or(s.ShowTime, "00:00")) // an event's date and time are valid
 		return at.Unix() / 60
 	}

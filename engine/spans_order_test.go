@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/shard"
@@ -186,7 +187,7 @@ func TestNightThatHasMissedANewHoldIsWithdrawn(t *testing.T) {
 	t.Parallel()
 	n := openInn(t, 3, everyOtherNight)
 	place := func(night int) string {
-		placed, _, err := n.Parts().Events.Create(t.Context(), new(innNight(night)), txn.Key{})
+		placed, _, err := n.Parts().Events.Create(t.Context(), new(settings.Spec(innNight(night))), txn.Key{})
 		noError(t, err)
 		return placed.EventID()
 	}

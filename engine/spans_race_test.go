@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/internal/boxoffice/events"
+	"github.com/usherhq/usher/engine/internal/core/settings"
 )
 
 // stalledChange plans a change of an event, and returns the function that sends its command through the log, once.
@@ -18,7 +19,7 @@ func (n *inn) stalledChange(event int, change func(*engine.EventSpec)) (send fun
 	parts := n.Parts()
 	ref := must(parts.Catalog.Event(ctx, n.ids[event]))(n.t)
 	ref = must(parts.Catalog.Current(ctx, ref))(n.t)
-	cmd, _, err := parts.Events.PlanChange(ctx, ref, events.Change{Apply: func(s *engine.EventSpec) error { change(s); return nil }})
+	cmd, _, err := parts.Events.PlanChange(ctx, ref, events.Change{Apply: func(s *settings.Spec) error { change((*engine.EventSpec)(s)); return nil }})
 	noError(n.t, err)
 	return func() error { return errOf(parts.Replicas.Commit(ctx, ref.Group, cmd)) }
 }
@@ -158,7 +159,7 @@ func TestSnapshotKeepsTheReschedules(t *testing.T) {
 	reschedule(9)
 	n.sell(n.stay(0, 1, "101")).read()
 	ref := must(n.Parts().Catalog.Event(t.Context(), n.ids[3]))(t)
-	cmd, _, err := n.Parts().Events.PlanChange(t.Context(), ref, events.Change{Apply: func(s *engine.EventSpec) error { toNight(7)(s); return nil }})
+	cmd, _, err := n.Parts().Events.PlanChange(t.Context(), ref, events.Change{Apply: func(s *settings.Spec) error { toNight(7)((*engine.EventSpec)(s)); return nil }})
 	noError(t, err)
 	reschedule(11)
 	noError(t, n.Snapshot(ref.Group))

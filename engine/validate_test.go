@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/invalid"
 )
 
 func TestCreateEventRefusesWhatIsNotPossible(t *testing.T) {
@@ -124,7 +125,7 @@ func TestHoldRefusesWhatIsNotPossible(t *testing.T) {
 		wantInvalid(t, fmt.Sprintf("%+v", r.TTL), err, c.field)
 	}
 	_, err := e.Hold(ctx, engine.HoldRequest{EventID: id, SeatIDs: []string{"A-1", "Z-9", "Y-9"}, HolderID: "ada"})
-	var unknown *engine.UnknownSeatError
+	var unknown *invalid.UnknownSeatError
 	if !errors.As(err, &unknown) || !errors.Is(err, engine.ErrUnknownSeat) || fmt.Sprint(unknown.SeatIDs) != "[Z-9 Y-9]" {
 		t.Errorf("unknown seats: %v", err)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/pricing"
 )
 
 // limitedVouchers runs a test with the voucher CODE in an event's settings, and with the same in its list. The event is in Berlin,
@@ -26,7 +27,7 @@ func limitedVouchers(t *testing.T, v engine.Voucher, test func(t *testing.T, e *
 		}
 		event := must(e.CreateEvent(t.Context(), spec))(t).EventID
 		if listed {
-			must(e.AddVouchers(t.Context(), engine.VoucherAddition{EventID: event, List: []engine.CodedVoucher{{Code: "code", Voucher: v}}}))(t)
+			must(e.AddVouchers(t.Context(), engine.VoucherAddition{EventID: event, List: []pricing.CodedVoucher{{Code: "code", Voucher: v}}}))(t)
 		}
 		t.Run(map[bool]string{false: "settings", true: "list"}[listed], func(t *testing.T) { test(t, e, clock, event) })
 	}

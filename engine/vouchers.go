@@ -50,11 +50,11 @@ type VoucherPage struct {
 func (eng *Engine) ListVouchers(ctx context.Context, q VoucherQuery) (VoucherPage, error) {
 	return read(ctx, instanceOf(eng), catalog.EventID(q.EventID), func(v txn.View, _ uint32) (page VoucherPage, err error) {
 		// Read a page of all vouchers, or only the voucher with the given code.
-		var list []CodedVoucher
+		var list []pricing.CodedVoucher
 		if code := pricing.Code(q.Code); q.Code == "" {
 			list, page.Next, err = vouchers.Page(v, q.After, cmp.Or(q.Limit, max(1000, len(v.Settings.Vouchers))))
 		} else if one, found := vouchers.Find(v, code); found {
-			list = append(list, CodedVoucher{Code: code, Voucher: one})
+			list = append(list, pricing.CodedVoucher{Code: code, Voucher: one})
 		}
 
 		// Add how often each voucher has been used.
@@ -70,16 +70,16 @@ func (eng *Engine) ListVouchers(ctx context.Context, q VoucherQuery) (VoucherPag
 // VoucherAddition adds vouchers to an event.
 type VoucherAddition struct {
 	EventID        string
-	List           []CodedVoucher // an unguessable Code is generated for each one that has none
-	IdempotencyKey string         // as in EventSpec; a retry gets the same generated codes
+	List           []pricing.CodedVoucher // an unguessable Code is generated for each one that has none
+	IdempotencyKey string                 // as in EventSpec; a retry gets the same generated codes
 }
 
 // AddedVouchers is the result of AddVouchers.
 type AddedVouchers struct {
-	Added    int             `json:"added"`    // how many are new
-	Changed  int             `json:"changed"`  // already existed: they keep their uses, and take the new values
-	Made     []CodedVoucher  `json:"made"`     // those that got a generated code, in the order of the request; never nil
-	Warnings []chart.Problem `json:"warnings"` // about codes that are easy to guess; never nil
+	Added    int                    `json:"added"`    // how many are new
+	Changed  int                    `json:"changed"`  // already existed: they keep their uses, and take the new values
+	Made     []pricing.CodedVoucher `json:"made"`     // those that got a generated code, in the order of the request; never nil
+	Warnings []chart.Problem        `json:"warnings"` // about codes that are easy to guess; never nil
 }
 
 // AddVouchers adds vouchers to an event, at any time. They work like the vouchers in the event's settings. An event's prices can be
@@ -99,7 +99,7 @@ func (eng *Engine) AddVouchers(ctx context.Context, r VoucherAddition) (AddedVou
 	return AddedVouchers{
 		Added:    added,
 		Changed:  len(r.List) - added,
-		Made:     append([]CodedVoucher{}, made...),
+		Made:     append([]pricing.CodedVoucher{}, made...),
 		Warnings: append([]chart.Problem{}, vouchers.Warnings(r.List)...),
 	}, nil
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/pricing"
 )
 
 func redeem(t *testing.T, e *engine.Engine, event, seat, code string) error {
@@ -26,7 +27,7 @@ func TestVoucherForSeveralNightsIsUsedOnceInAll(t *testing.T) {
 	second := nightOfRun(t, e, "2099-05-02", nil)
 	once := engine.Voucher{Percent: 100_00, Uses: 1}
 	eachNight := engine.Voucher{Percent: 100_00, Uses: 1, Scope: "event"}
-	list := []engine.CodedVoucher{{Code: "LISTED-GIFT", Voucher: once}, {Code: "NIGHTLY-GIFT", Voucher: eachNight}}
+	list := []pricing.CodedVoucher{{Code: "LISTED-GIFT", Voucher: once}, {Code: "NIGHTLY-GIFT", Voucher: eachNight}}
 	must(e.ChangeSeries(t.Context(), engine.SeriesChange{AddVouchers: &engine.VoucherAddition{EventID: first, List: list}}))(t)
 	must(e.ChangeSeries(t.Context(), engine.SeriesChange{Settings: &engine.EventChange{EventID: first, Change: func(s *engine.EventSpec) error {
 		s.Vouchers = map[string]engine.Voucher{"PATCHED-GIFT": once}
@@ -49,7 +50,7 @@ func TestCopyDoesNotRenewAVoucherForOneUse(t *testing.T) {
 	source := nightOfRun(t, e, "2099-05-01", map[string]engine.Voucher{
 		"SETTINGS-GIFT": once, "NAMED-GIFT": once, "SERIES-GIFT": {Percent: 100_00, Uses: 1, Scope: "series"}, "FRIENDS": {Percent: 10_00, Uses: 50},
 	})
-	must(e.AddVouchers(t.Context(), engine.VoucherAddition{EventID: source, List: []engine.CodedVoucher{{Code: "LISTED-GIFT", Voucher: once}}}))(t)
+	must(e.AddVouchers(t.Context(), engine.VoucherAddition{EventID: source, List: []pricing.CodedVoucher{{Code: "LISTED-GIFT", Voucher: once}}}))(t)
 	change := engine.EventChange{EventID: source, Vouchers: []string{"named-gift"}, Change: func(s *engine.EventSpec) error {
 		s.EventDate = "2099-05-02"
 		return nil

@@ -1,4 +1,4 @@
-package transport_test
+package transport
 
 import (
 	"context"
@@ -98,8 +98,8 @@ var withoutCode = map[string][]string{
 		"engine.ErrBackupEncrypted", "engine.ErrBackupPartial", "objectstore.ErrNotFound", "s3store.ErrNoCredentials",
 	},
 	"it is between the engine and a provider, and callers get an error about their payment or webhook": {
-		"payment.ErrRejected", "payment.ErrUnknownPayment", "payment.ErrWrongState", "payment.ErrBadOptions", "payment.ErrSandboxFull",
-		"signed.ErrNoSecret", "signed.ErrHeader", "signed.ErrAge", "signed.ErrSignature",
+		"payment.ErrRejected", "payment.ErrUnknownPayment", "payment.ErrWrongState", "payment.ErrBadOptions", "payment.ErrKeyReused",
+		"payment.ErrSandboxFull", "signed.ErrNoSecret", "signed.ErrHeader", "signed.ErrAge", "signed.ErrSignature",
 	},
 	"it comes from a function that reads or compares data, and callers get an error about their field or file": {
 		"chart.ErrBadRename", "chart.ErrTooMany", "bookinglist.ErrTooLong", "charts.ErrUnknownFormat",

@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/draft"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/engine/till"
 )
 
@@ -83,7 +84,7 @@ func (w *rightsWorld) fill(venue string, size int, event, queued, invited, full 
 		hold(event, holder, seat())
 		w.joinRoom(queued, holder)
 		must(w.e.JoinWaitlist(ctx, engine.WaitRequest{EventID: full, HolderID: holder, Quantity: 2}))
-		vouchers.List = append(vouchers.List, engine.CodedVoucher{Code: holder, Voucher: engine.Voucher{Percent: 10_00}})
+		vouchers.List = append(vouchers.List, pricing.CodedVoucher{Code: holder, Voucher: engine.Voucher{Percent: 10_00}})
 		invitations.List = append(invitations.List, engine.Invitation{Code: holder, Seats: 1})
 	}
 	must(w.e.AddVouchers(ctx, vouchers))

@@ -21,6 +21,7 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/signed"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/engine/renewal"
 )
 
@@ -481,7 +482,7 @@ func (w *rightsWorld) newVoucher() asked {
 }
 
 func (w *rightsWorld) oldVoucher() asked {
-	must(w.e.AddVouchers(w.Context(), engine.VoucherAddition{EventID: w.event, List: []engine.CodedVoucher{{Code: w.holder, Voucher: engine.Voucher{Percent: 10_00}}}}))
+	must(w.e.AddVouchers(w.Context(), engine.VoucherAddition{EventID: w.event, List: []pricing.CodedVoucher{{Code: w.holder, Voucher: engine.Voucher{Percent: 10_00}}}}))
 	return asked{path: "/v1/events/" + w.event + "/vouchers/" + w.holder}
 }
 

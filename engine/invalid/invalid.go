@@ -1,5 +1,4 @@
-// Package invalid is plumbing, not for applications: it defines the errors for requests that can never succeed. Package
-// engine has an alias for each: engine.InvalidError is [FieldError].
+// Package invalid defines the errors for requests that can never succeed. engine.InvalidError is [FieldError].
 package invalid
 
 import (

@@ -317,7 +317,7 @@ func (e *event) best(b *engine.BestRequest, status [seats]string) (best []int) {
 
 // quote returns the response that grants these seats, without the fields that only the engine can know.
 func (e *event) quote(c *claim, chosen []int) response {
-	r := response{EventID: e.id, HolderID: c.HolderID, Status: "held", Areas: c.Areas, Price: &engine.Price{}}
+	r := response{EventID: e.id, HolderID: c.HolderID, Status: "held", Areas: c.Areas, Price: &pricing.Price{}}
 	sum := int64(0)
 	add := func(p pricing.PlacePrice, category string, child bool) {
 		p.Price = eur(e.price(category, child))

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/invalid"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/proptest/process"
 )
 
@@ -21,7 +23,7 @@ type response struct {
 	SeatIDs  []string             `json:"seat_ids,omitempty"`
 	Areas    []engine.AreaRequest `json:"areas,omitempty"`
 	Amount   engine.Money         `json:"amount,omitzero"`
-	Price    *engine.Price        `json:"price,omitempty"`
+	Price    *pricing.Price       `json:"price,omitempty"`
 	stamp
 }
 
@@ -80,7 +82,7 @@ func fromEngine(h *engine.Hold, err error) response {
 	if e, ok := errors.AsType[*engine.OrphanError](err); ok {
 		return refusal("orphan_seats", e.SeatIDs)
 	}
-	if e, ok := errors.AsType[*engine.UnknownSeatError](err); ok {
+	if e, ok := errors.AsType[*invalid.UnknownSeatError](err); ok {
 		return refusal("unknown_seat", e.SeatIDs)
 	}
 	if _, ok := errors.AsType[*engine.InvalidError](err); ok {

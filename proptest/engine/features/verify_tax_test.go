@@ -5,15 +5,16 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/engine/pricing"
 )
 
 // verifyPrice compares the price of a quote or a new hold.
-func verifyPrice(o *order, amount int64, p *engine.Price, of string) {
+func verifyPrice(o *order, amount int64, p *pricing.Price, of string) {
 	worth := o.worth(o.tickets, o.nights...)
 	all := worth.sum()
 	fees := worth.fees().sum()
 	if p == nil {
-		p = new(engine.Price)
+		p = new(pricing.Price)
 	}
 	same(costOf(p.Tax, amount), all, "the price of", of)
 	same(p.Tax != nil, o.isTaxed(), "whether there is tax in", of)

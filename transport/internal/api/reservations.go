@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/transport/internal/botcheck"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -90,7 +91,7 @@ func inItems(h engine.Hold) []engine.HoldItem {
 // pricedHold is a hold with the components of its amount.
 type pricedHold struct {
 	engine.Hold
-	Price *engine.Price `json:"price,omitempty"`
+	Price *pricing.Price `json:"price,omitempty"`
 }
 
 func holdReply(h engine.Hold) Response { return dispatch.OK(pricedHold{response.Hold(h), h.Price()}) }

@@ -6,6 +6,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/transport/internal/boxoffice/codelist"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/response"
@@ -50,7 +51,7 @@ func (a *API) listVouchers(ctx context.Context, r listRequest[engine.VoucherQuer
 
 // voucherList is a decoded upload of vouchers. It has the EventID, the vouchers (Items), the idempotency key (Key), and a description of
 // how the file was read (Reading and Warnings). Its method Explain adds the location in the file to an error about one voucher.
-type voucherList = codeListUpload[engine.CodedVoucher]
+type voucherList = codeListUpload[pricing.CodedVoucher]
 
 // newVouchers is a request that adds a list of vouchers.
 type newVouchers struct {
@@ -98,9 +99,9 @@ type addedVouchers struct {
 	codelist.Reading
 
 	// Only a dry run sets these: how many vouchers were read, how many of them lack a discount, and the first few.
-	Read            int                   `json:"read,omitempty"`
-	WithoutDiscount int                   `json:"without_discount,omitempty"`
-	Preview         []engine.CodedVoucher `json:"preview,omitempty"`
+	Read            int                    `json:"read,omitempty"`
+	WithoutDiscount int                    `json:"without_discount,omitempty"`
+	Preview         []pricing.CodedVoucher `json:"preview,omitempty"`
 }
 
 // maxPreview is how many vouchers a dry run shows.
@@ -123,7 +124,7 @@ func (a *API) previewVouchers(ctx context.Context, r newVouchers) (out addedVouc
 		out.Warnings, err = a.Backend.PreviewVouchers(ctx, engine.VoucherAddition{EventID: r.EventID, List: r.Items})
 	}
 	out.Warnings = response.NeverNull(append(out.Warnings, r.Warnings...))
-	out.Made = []engine.CodedVoucher{} // the vouchers with generated codes, of which a dry run has none
+	out.Made = []pricing.CodedVoucher{} // the vouchers with generated codes, of which a dry run has none
 	out.Reading = r.Reading
 	out.Read = len(r.Items)
 	out.Preview = r.Items[:min(len(r.Items), maxPreview)]

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/quota"
 )
@@ -13,7 +14,7 @@ import (
 // that are taken, which become additional members of the JSON. The first case that matches counts.
 func withExtra(p *Problem) *Problem {
 	var taken *engine.SeatsUnavailableError
-	var unknownSeat *engine.UnknownSeatError
+	var unknownSeat *invalid.UnknownSeatError
 	var changed *engine.VersionConflictError
 	var limit *engine.LimitError
 	var promised *engine.PromisedError

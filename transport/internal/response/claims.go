@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/transport/internal/problem"
 )
@@ -19,7 +20,7 @@ const UsualSize = 1024
 // the first item. FuzzGranted compares it with encoding/json, and fails for a field of Hold or Price that is forgotten here.
 func AppendGranted(to []byte, h *engine.Hold) []byte { return appendGranted(to, h, h.Price()) }
 
-func appendGranted(to []byte, hold *engine.Hold, price *engine.Price) []byte {
+func appendGranted(to []byte, hold *engine.Hold, price *pricing.Price) []byte {
 	to = AppendString(to, `{"hold_id":`, hold.HoldID)
 	to = AppendString(to, `,"event_id":`, hold.EventID)
 	to = appendPlaces(to, hold.SeatIDs, hold.Areas)
@@ -102,7 +103,7 @@ func appendItems(to []byte, items []engine.HoldItem) []byte {
 
 // appendPrice appends the breakdown of a price: its places, fees, discounts and tax. A price without a list of places is left to
 // encoding/json.
-func appendPrice(to []byte, price *engine.Price) []byte {
+func appendPrice(to []byte, price *pricing.Price) []byte {
 	if price.Places == nil {
 		return AppendValue(to, "", price)
 	}

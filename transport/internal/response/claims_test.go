@@ -10,6 +10,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/pricing"
 )
 
 // granted is the response to a claim, for encoding/json. Its fields have the names of those of [engine.Hold].
@@ -26,7 +27,7 @@ type granted struct {
 	ServerTime      time.Time             `json:"server_time"`
 	Version         uint64                `json:"version"`
 	Amount          engine.Money          `json:"amount,omitzero"`
-	Price           *engine.Price         `json:"price,omitempty"`
+	Price           *pricing.Price        `json:"price,omitempty"`
 	Mode            engine.Mode           `json:"mode,omitempty"`
 	Package         string                `json:"package,omitempty"`
 	Through         string                `json:"through,omitempty"`

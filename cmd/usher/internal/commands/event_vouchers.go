@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/pricing"
 )
 
 // This file implements usher event vouchers, add-vouchers and withdraw-vouchers. A voucher is a discount code. Vouchers are
@@ -134,7 +135,7 @@ type addedVouchers struct {
 	engine.AddedVouchers
 	cli.Reading
 	Read    int
-	Preview []engine.CodedVoucher
+	Preview []pricing.CodedVoucher
 }
 
 // print prints how the file was read, and then the generated codes, the preview of a dry run, or the counts.

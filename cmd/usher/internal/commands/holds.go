@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/engine/tax"
 )
 
@@ -114,7 +115,7 @@ func (c *holdsCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 // pricedHold is a hold with the components of its amount.
 type pricedHold struct {
 	engine.Hold
-	Breakdown engine.Price `json:"price"`
+	Breakdown pricing.Price `json:"price"`
 }
 
 func printPricedHold(t *cli.Term, h *pricedHold) {
@@ -182,7 +183,7 @@ func printHold(t *cli.Term, h *engine.Hold) {
 
 // printBill prints how an amount is made up, unless the event has no prices. The rows above the total add up to it, and included
 // taxes are listed below it.
-func printBill(t *cli.Term, p *engine.Price, amount engine.Money) {
+func printBill(t *cli.Term, p *pricing.Price, amount engine.Money) {
 	if amount.Currency == "" {
 		return
 	}

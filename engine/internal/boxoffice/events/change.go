@@ -28,8 +28,8 @@ import (
 
 // Change is a change of an event's settings.
 type Change struct {
-	Override bool                        // make the change even if it breaks the waiting room's guarantee of tickets
-	Apply    func(*eventspec.Spec) error // edits a copy of the settings
+	Override bool                       // make the change even if it breaks the waiting room's guarantee of tickets
+	Apply    func(*settings.Spec) error // edits a copy of the settings
 	// An event stores vouchers both in its settings and in a separate list. Vouchers names the codes from that list that Apply may
 	// edit. They are added to the copy of the settings that Apply gets.
 	Vouchers []string
@@ -69,7 +69,7 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 		return nil, err
 	}
 	cmd := &boxoffice.ChangeEvent{Event: ref.No, IfVersion: ref.Version, Override: change.Override && ref.Settings.Guarantees()}
-	next, err := m.changed(ctx, ref, func(spec *eventspec.Spec) error {
+	next, err := m.changed(ctx, ref, func(spec *settings.Spec) error {
 		spec.Vouchers = editableVouchers
 		return change.Apply(spec)
 	}, &cmd.Channels)
@@ -136,7 +136,7 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 
 // SpecOf returns a copy of an event's settings for a change. It lists every channel, but only with its presale, not its seats or the
 // secret key that buyers present.
-func SpecOf(ref *catalog.Event) (eventspec.Spec, error) {
+func SpecOf(ref *catalog.Event) (settings.Spec, error) {
 	spec, err := ref.Settings.DeepCopy()
 	if err != nil {
 		return spec, err
@@ -154,7 +154,7 @@ func SpecOf(ref *catalog.Event) (eventspec.Spec, error) {
 }
 
 // changed returns the checked settings after a change, and writes the changes of channels to channels.
-func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*eventspec.Spec) error, channels *inventory.ChannelChanges) (*settings.Settings, error) {
+func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*settings.Spec) error, channels *inventory.ChannelChanges) (*settings.Settings, error) {
 	spec, err := SpecOf(ref)
 	if err != nil {
 		return nil, err

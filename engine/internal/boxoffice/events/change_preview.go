@@ -51,7 +51,7 @@ func (m *Manager) PreviewChange(ctx context.Context, ref *catalog.Event, change 
 // documentOf returns the settings as JSON, without those that are derived.
 func documentOf(s *settings.Settings) (json.RawMessage, error) {
 	return json.Marshal(struct {
-		*eventspec.Spec
+		*settings.Spec
 		Presales map[string]eventspec.Presale `json:"presales,omitempty"`
 	}{&s.Spec, s.Presales})
 }

@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/boxoffice/vouchers"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/claims"
@@ -60,7 +59,7 @@ type Manager struct {
 // Create checks an event's settings and places the event in the directory, which makes its id unique. Finish does the rest,
 // when the catalog first looks the event up. Create returns the settings as they are stored, and warnings about prices,
 // vouchers and guests.
-func (m *Manager) Create(ctx context.Context, spec *eventspec.Spec, key txn.Key) (*settings.Settings, []chart.Problem, error) {
+func (m *Manager) Create(ctx context.Context, spec *settings.Spec, key txn.Key) (*settings.Settings, []chart.Problem, error) {
 	set, err := m.newSettings(ctx, *spec, key)
 	if err != nil {
 		return nil, nil, err
@@ -123,7 +122,7 @@ func isEpochOfKey(epoch [16]byte, eventID string, key txn.Key) bool {
 }
 
 // create does the work of Create, for settings that have passed the checks that need no state.
-func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *eventspec.Spec, key txn.Key) (*settings.Settings, []chart.Problem, error) {
+func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *settings.Spec, key txn.Key) (*settings.Settings, []chart.Problem, error) {
 	// Check the settings against the chart.
 	sum, err := m.chartOf(ctx, set)
 	if err != nil {

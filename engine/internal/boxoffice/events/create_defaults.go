@@ -19,7 +19,7 @@ import (
 
 // newSettings validates the settings of a new event. What the spec leaves out comes from other events: the time zone from those of its
 // venue, and the waiting room from those of its series.
-func (m *Manager) newSettings(ctx context.Context, spec eventspec.Spec, key txn.Key) (*settings.Settings, error) {
+func (m *Manager) newSettings(ctx context.Context, spec settings.Spec, key txn.Key) (*settings.Settings, error) {
 	if spec.WithoutWaitingRoom && spec.WaitingRoom != nil {
 		return nil, input.Invalid("without_waiting_room", "cannot be combined with waiting_room")
 	}
@@ -58,7 +58,7 @@ func (m *Manager) newSettings(ctx context.Context, spec eventspec.Spec, key txn.
 }
 
 // firstAttempt returns the settings with which the request's idempotency key has already placed the event, or nil.
-func (m *Manager) firstAttempt(spec *eventspec.Spec, key txn.Key) (*settings.Settings, error) {
+func (m *Manager) firstAttempt(spec *settings.Spec, key txn.Key) (*settings.Settings, error) {
 	id := (&settings.Settings{Spec: *spec}).EventID()
 	var placement *directory.Placement
 	err := m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { placement = d.Placement(id) })
@@ -123,7 +123,7 @@ func (m *Manager) ZonesOf(venue string) (zones []string, _ error) {
 }
 
 // inRoomOfSeries returns the settings of spec with the waiting room of its series, or set if the series has none.
-func (m *Manager) inRoomOfSeries(ctx context.Context, spec eventspec.Spec, set *settings.Settings) (*settings.Settings, error) {
+func (m *Manager) inRoomOfSeries(ctx context.Context, spec settings.Spec, set *settings.Settings) (*settings.Settings, error) {
 	sharing, err := m.inRoomWith(ctx, set, m.Venues(ctx))
 	if err != nil || len(sharing) == 0 {
 		return set, err

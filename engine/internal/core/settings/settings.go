@@ -21,7 +21,7 @@ import (
 
 // Settings are an event's settings as the log stores them, with the defaults filled in.
 type Settings struct {
-	eventspec.Spec
+	Spec
 	StartsAt time.Time `json:"starts_at"`
 	// FirstChannels are the channels of a new event, as encoded inventory.ChannelChanges. Spec.Channels is always nil here, because
 	// it would reveal the channels' keys.
@@ -44,14 +44,14 @@ const (
 
 // New fills in the defaults of a spec, and rejects invalid values. It leaves out the channels, and checks nothing that
 // depends on the chart.
-func New(spec *eventspec.Spec) (*Settings, error) { return fromSpec(spec, nil) }
+func New(spec *Spec) (*Settings, error) { return fromSpec(spec, nil) }
 
 // Changed returns the settings that replace s when an existing event gets a new spec. It fills in defaults and validates as New
 // does.
-func (s *Settings) Changed(spec *eventspec.Spec) (*Settings, error) { return fromSpec(spec, s) }
+func (s *Settings) Changed(spec *Spec) (*Settings, error) { return fromSpec(spec, s) }
 
 // fromSpec makes validated settings from a spec. old is nil for a new event.
-func fromSpec(spec *eventspec.Spec, old *Settings) (*Settings, error) {
+func fromSpec(spec *Spec, old *Settings) (*Settings, error) {
 	s := &Settings{Spec: *spec}
 	s.Channels = nil
 	if old != nil {
@@ -150,7 +150,7 @@ func (s *Settings) Slot() string {
 
 // DeepCopy returns a copy of the spec that shares no memory with the settings. The caller may change the copy while concurrent
 // claims read the original.
-func (s *Settings) DeepCopy() (spec eventspec.Spec, err error) {
+func (s *Settings) DeepCopy() (spec Spec, err error) {
 	text, err := json.Marshal(&s.Spec)
 	if err == nil {
 		err = json.Unmarshal(text, &spec)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -28,10 +29,10 @@ type VoucherDefaults struct {
 
 // Vouchers returns the Kind that reads lists of vouchers. The engine checks that each voucher has a discount. currency returns the
 // event's currency, and is called only for a spreadsheet with amounts.
-func Vouchers(d VoucherDefaults, currency func() string) Kind[engine.CodedVoucher] {
+func Vouchers(d VoucherDefaults, currency func() string) Kind[pricing.CodedVoucher] {
 	k := VoucherCodes()
 	k.JSON = d.readJSON
-	k.Lines = func(s *spreadsheet.Sheet) (Line[engine.CodedVoucher], func() spreadsheet.Guessed) {
+	k.Lines = func(s *spreadsheet.Sheet) (Line[pricing.CodedVoucher], func() spreadsheet.Guessed) {
 		r := newVoucherReader(s, d, currency)
 		return r.line, r.finish
 	}
@@ -39,17 +40,17 @@ func Vouchers(d VoucherDefaults, currency func() string) Kind[engine.CodedVouche
 }
 
 // VoucherCodes is like Vouchers, but reads only the codes of a spreadsheet, and ignores discounts and limits.
-func VoucherCodes() Kind[engine.CodedVoucher] {
-	lines := func(*spreadsheet.Sheet) (Line[engine.CodedVoucher], func() spreadsheet.Guessed) {
-		return func(code string, _ spreadsheet.Row) (engine.CodedVoucher, error) {
-			return engine.CodedVoucher{Code: code}, nil
+func VoucherCodes() Kind[pricing.CodedVoucher] {
+	lines := func(*spreadsheet.Sheet) (Line[pricing.CodedVoucher], func() spreadsheet.Guessed) {
+		return func(code string, _ spreadsheet.Row) (pricing.CodedVoucher, error) {
+			return pricing.CodedVoucher{Code: code}, nil
 		}, nil
 	}
-	return Kind[engine.CodedVoucher]{Layout: voucherLayout, Max: engine.MaxVouchers, TooMany: errTooManyVouchers, JSON: VoucherDefaults{}.readJSON, Lines: lines}
+	return Kind[pricing.CodedVoucher]{Layout: voucherLayout, Max: engine.MaxVouchers, TooMany: errTooManyVouchers, JSON: VoucherDefaults{}.readJSON, Lines: lines}
 }
 
 // readJSON reads {"items":[{"code":"…","percent":10}, …]}, or {"count":100,"percent":10} for codes that Usher generates.
-func (d VoucherDefaults) readJSON(text []byte) (list []engine.CodedVoucher, _ error) {
+func (d VoucherDefaults) readJSON(text []byte) (list []pricing.CodedVoucher, _ error) {
 	if d != (VoucherDefaults{}) {
 		return nil, problem.BadField("body", "is JSON, but defaults in the query are only for spreadsheets")
 	}
@@ -57,12 +58,12 @@ func (d VoucherDefaults) readJSON(text []byte) (list []engine.CodedVoucher, _ er
 	switch {
 	case body.Has("count"):
 		n := int(body.Integer("count", 1, engine.MaxVouchers))
-		list = slices.Repeat([]engine.CodedVoucher{{Voucher: request.Voucher(body)}}, n)
+		list = slices.Repeat([]pricing.CodedVoucher{{Voucher: request.Voucher(body)}}, n)
 	case body.Len("items") > engine.MaxVouchers:
 		return nil, errTooManyVouchers
 	default:
-		list = request.Objects(body, "items", func(one *request.Fields) engine.CodedVoucher {
-			v := engine.CodedVoucher{Code: one.OptionalText("code")}
+		list = request.Objects(body, "items", func(one *request.Fields) pricing.CodedVoucher {
+			v := pricing.CodedVoucher{Code: one.OptionalText("code")}
 			if one.Has("amount") || one.Has("percent") || one.Has("uses") {
 				v.Voucher = request.Voucher(one)
 			}

@@ -114,7 +114,7 @@ func (r *voucherReader) finish() spreadsheet.Guessed {
 }
 
 // line converts one line into a voucher.
-func (r *voucherReader) line(code string, row spreadsheet.Row) (v engine.CodedVoucher, err error) {
+func (r *voucherReader) line(code string, row spreadsheet.Row) (v pricing.CodedVoucher, err error) {
 	v.Code = code
 	v.Scope = strings.ToLower(cmp.Or(r.Text(row, colScope), r.defaults.Scope))
 

@@ -1,0 +1,155 @@
+package engine
+
+import (
+	"time"
+
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/payment"
+)
+
+// EventSpec describes a new event: a venue, a date and, if the venue has several events a day, a time. The
+// event's id is venue_id:event_date[:show_time]. VenueID and EventDate are required, and ChartID unless it is standalone.
+type EventSpec struct {
+	VenueID   string `json:"venue_id"`
+	EventDate string `json:"event_date"`          // YYYY-MM-DD, a real date
+	ShowTime  string `json:"show_time,omitempty"` // HH:MM, 24 hours; empty for a hotel night
+	Timezone  string `json:"timezone,omitempty"`  // IANA name; empty means that of the venue's other events, or UTC for its first
+	ChartID   string `json:"chart_id"`
+	Name      string `json:"name,omitempty"`
+	// IDSuffix, 2…99, is appended to the event's id after an underscore; 0 means none. A postponed or cancelled event keeps its id, so
+	// another event at its old date and time needs a suffix.
+	IDSuffix int `json:"id_suffix,omitempty"`
+	// Unpublished hides the event from all callers but staff with an API key for it: see access.Identity.IsStaffOf. For the others
+	// its id is unknown. They keep the holds, bookings and tickets that they already have.
+	Unpublished bool `json:"unpublished,omitempty"`
+	// Series ties events together, for example the nights of a residency. All events of a series share one Raft log. It has the same
+	// alphabet as VenueID; empty means none.
+	Series string `json:"series,omitempty"`
+	// OnsaleAt is when the sale begins; nil or a past time means immediately.
+	OnsaleAt *time.Time `json:"onsale_at,omitempty"`
+	// OffsaleAt is when the sale ends; seats held by then can still be paid. Nil means the end of EventDate
+	// in Timezone, even if that has passed, unless OffsaleBeforeSeconds is set.
+	OffsaleAt *time.Time `json:"offsale_at,omitempty"`
+	// OnsaleLocal and OffsaleLocal are for a caller that leaves Timezone empty, and so cannot convert local times. They have a form of
+	// ParseTime, such as 2097-05-01 10:00, and stand in for an OnsaleAt and an OffsaleAt that are nil.
+	OnsaleLocal, OffsaleLocal string `json:"-"`
+	// OffsaleBeforeSeconds ends the sale this many seconds before the start, and moves with it. 0 is the start itself, and a negative value is
+	// after it. Without a ShowTime it counts from midnight on the venue's clock: -28 hours is always 04:00 the next morning.
+	// OffsaleAt must then be nil.
+	OffsaleBeforeSeconds *int `json:"offsale_before_seconds,omitempty"`
+	// HoldSeconds is how long a hold without a TTL lasts, 1…3600; 0 means 480. It is also the longest TTL that a buyer's token gets.
+	HoldSeconds int `json:"hold_seconds,omitempty"`
+	// Prices are by category name of the chart. An event without any prices is free. Any other needs one, which may be 0, for each
+	// category that has a place without a price in SeatPrices.
+	Prices map[string]Money `json:"prices,omitempty"`
+	// PriceSettings has the ticket types, fees, taxes and vouchers.
+	PriceSettings
+	// KeepAfterDecline leaves the seats with the buyer until the hold expires after a payment was declined. Otherwise a decline
+	// releases them.
+	KeepAfterDecline bool `json:"keep_after_decline,omitempty"`
+	// CancelOnDispute cancels a booking when a dispute of it is "open", or only when it is "lost", unless the event has begun.
+	// Empty means never.
+	CancelOnDispute payment.DisputeStatus `json:"cancel_on_dispute,omitempty"`
+	// Resale says when buyers can list their tickets for resale; empty means always. Tickets that are listed stay on sale whatever it says.
+	Resale ResalePolicy `json:"resale,omitempty"`
+	// Checkout says what buyers are asked before they pay; nil means nothing.
+	Checkout *Checkout `json:"checkout,omitempty"`
+	// GuestCheckout lets guests, visitors without an account at a shop, buy: the cluster issues their tokens.
+	GuestCheckout bool `json:"guest_checkout,omitempty"`
+	// ConfirmEmail makes guests confirm an e-mail address with a code before they join the queue or hold seats.
+	ConfirmEmail bool `json:"confirm_email,omitempty"`
+	// MailTo says which buyers get mail, if the engine sends any; empty means guests.
+	MailTo MailTo `json:"mail_to,omitempty"`
+	// Strategy is the default mode for claims; empty means direct.
+	Strategy Mode `json:"strategy,omitempty"`
+	// Orphans says whether claims may leave single free seats; empty means allow.
+	Orphans Orphans `json:"orphans,omitempty"`
+	Limits  *Limits `json:"limits,omitempty"`
+	// PairCompanions sells companion seats only together with an accessible seat, except at the counter.
+	PairCompanions bool `json:"pair_companions,omitempty"`
+	// Channels are sets of seats that are reserved for buyers who know the channel's key. They are listed by name: 1–64 of A-Z a-z
+	// 0-9 . _ -. They are the same channels that Engine.Block creates and Engine.Blocks lists.
+	Channels map[string]Channel `json:"channels,omitempty"`
+	// WaitingRoom, if not nil, sells the event only to holders that it has admitted.
+	WaitingRoom *WaitingRoom `json:"waiting_room,omitempty"`
+	// WithoutWaitingRoom keeps a new event out of the waiting room of its series, which it joins otherwise if WaitingRoom is nil. It is not
+	// stored, so it does not keep out a room that is added later.
+	WithoutWaitingRoom bool `json:"-"`
+	// IdempotencyKey is 1–128 printable ASCII characters, or empty. A retry with the same idempotency key returns the event that the
+	// first request created. With another idempotency key the error is ErrEventExists.
+	IdempotencyKey string `json:"-"`
+}
+
+// The parts of an EventSpec.
+type (
+	// Limits restrict how many seats and places of an event one holder may have, and how many one claim may request.
+	// [eventspec.Limits] has the fields.
+	Limits = eventspec.Limits
+	// WaitingRoom configures the queue before an event. [eventspec.WaitingRoom] has the fields.
+	WaitingRoom = eventspec.WaitingRoom
+	// Channel reserves seats for buyers who know its key. [eventspec.Channel] has the fields.
+	Channel = eventspec.Channel
+	// Presale opens seats to a channel's buyers before the general sale. [eventspec.Presale] has the fields.
+	Presale = eventspec.Presale
+	// Checkout says what buyers are asked before they pay. [eventspec.Checkout] has the fields.
+	Checkout = eventspec.Checkout
+	// Ask says whether the checkout asks for something. Empty means that it does not.
+	Ask = eventspec.Ask
+	// Mode is an allocation pattern: how a claim gets its seats.
+	Mode = eventspec.Mode
+	// Orphans is the policy on single free seats that a claim would leave between taken ones.
+	Orphans = eventspec.Orphans
+	// MailTo says which of an event's buyers get mail.
+	MailTo = eventspec.MailTo
+	// ResalePolicy says when an event's tickets can be listed for resale.
+	ResalePolicy = eventspec.ResalePolicy
+)
+
+// The modes.
+const (
+	ModeDirect     = eventspec.ModeDirect     // exactly these seats, or none
+	ModeSkipLocked = eventspec.ModeSkipLocked // substitutes similar seats for unavailable ones
+	ModeOptimistic = eventspec.ModeOptimistic // only if the seats have not changed since they were read
+	ModeLease      = eventspec.ModeLease      // a short hold that is renewed; every later step needs its fencing token
+	ModeQueue      = eventspec.ModeQueue      // only for holders admitted by the waiting room
+	ModeAuto       = eventspec.ModeAuto       // the router chooses one of the others
+)
+
+// The policies on single free seats.
+const (
+	OrphansAllow  = eventspec.OrphansAllow
+	OrphansAvoid  = eventspec.OrphansAvoid  // leave one only if there is no other choice
+	OrphansForbid = eventspec.OrphansForbid // leave none
+)
+
+// The values of MailTo.
+const (
+	MailToGuests   = eventspec.MailToGuests
+	MailToEveryone = eventspec.MailToEveryone
+	MailToNobody   = eventspec.MailToNobody
+)
+
+// The values of ResalePolicy.
+const (
+	ResaleAlways      = eventspec.ResaleAlways
+	ResaleWhenSoldOut = eventspec.ResaleWhenSoldOut
+	ResaleOff         = eventspec.ResaleOff
+)
+
+// The range of EventSpec.OffsaleBeforeSeconds.
+const (
+	MinOffsaleBeforeSeconds = eventspec.MinOffsaleBeforeSeconds
+	MaxOffsaleBeforeSeconds = eventspec.MaxOffsaleBeforeSeconds
+)
+
+// The values of Ask.
+const (
+	Optional = eventspec.Optional
+	Required = eventspec.Required
+)
+
+// The values of WaitingRoom.Scope.
+const (
+	ScopeEvent  = eventspec.ScopeEvent
+	ScopeSeries = eventspec.ScopeSeries
+)
