@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"context"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/internal/errcode"
 	"github.com/usherhq/usher/transport/apidocs"
 	"github.com/usherhq/usher/transport/internal/apicheck"
 	"github.com/usherhq/usher/transport/internal/dispatch"
@@ -110,18 +112,29 @@ func TestErrorsAreDescribed(t *testing.T) {
 	examples := api.Components.Examples
 	kind := regexp.MustCompile(`\b[kK]ind\{(?:Status: )?(\d{3}), (?:Code: )?"([a-z_]+)", (?:Title: )?"([^"]+)", (?:Retryable: )?(true|false)\}`)
 	found := map[string]bool{}
+	describe := func(code, want string) {
+		e := examples[code].Value
+		if got := fmt.Sprint(e["status"], e["title"], e["retryable"]); !found[code] && got != want {
+			t.Errorf("%s is described as %s, not as %s", code, got, want)
+		}
+		found[code] = true // hold_expired and no_quorum have two titles, and the first one counts
+	}
+	kinds := []errcode.Kind{errcode.BadChart, errcode.Internal, errcode.Of(context.DeadlineExceeded)}
+	for _, entry := range errcode.Table {
+		kinds = append(kinds, entry.Kind)
+	}
+	for _, k := range kinds {
+		if k.Status != http.StatusAccepted { // a pending payment is no error in HTTP
+			describe(k.Code, fmt.Sprint(k.Status, k.Title, k.Retryable))
+		}
+	}
 	check(filepath.WalkDir("internal", func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
 			return err
 		}
 		source, err := os.ReadFile(path)
 		for _, m := range kind.FindAllStringSubmatch(string(source), -1) {
-			code := m[2]
-			e := examples[m[2]].Value
-			if got := fmt.Sprint(e["status"], e["title"], e["retryable"]); !found[code] && got != m[1]+m[3]+m[4] {
-				t.Errorf("%s is described as %s, not as %s", code, got, m[1]+m[3]+m[4])
-			}
-			found[code] = true // hold_expired has two titles, and the first one counts
+			describe(m[2], m[1]+m[3]+m[4])
 		}
 		return err
 	}))

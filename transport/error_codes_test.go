@@ -83,7 +83,6 @@ func TestGoAndHTTPAgreeOnOtherErrors(t *testing.T) {
 
 // codedElsewhere has the exported errors that the table does not name, but that match one of its entries.
 var codedElsewhere = map[string]error{
-	"engine.ErrTicketLost":   engine.ErrTicketLost,
 	"access.ErrForbidden":    access.ErrForbidden,
 	"access.ErrSessionEnded": access.ErrSessionEnded,
 	"till.ErrClosed":         till.ErrClosed,
@@ -91,15 +90,17 @@ var codedElsewhere = map[string]error{
 
 // withoutCode says why exported errors have no code.
 var withoutCode = map[string][]string{
-	"it only qualifies another error, which has the code": {"engine.ErrRemembered", "engine.ErrOldNodes", "engine.ErrOtherCluster"},
-	"the API responds by sending the whole seat map":      {"engine.ErrEpochChanged"},
+	"it only qualifies another error, which has the code": {
+		"engine.ErrRemembered", "engine.ErrOldNodes", "engine.ErrOtherCluster", "engine.ErrTicketLost",
+	},
+	"the API responds by sending the whole seat map": {"engine.ErrEpochChanged"},
 	"it comes from opening, restoring or backing up a data directory, which no route does": {
 		"engine.ErrNodeWiped", "engine.ErrBadBackup", "engine.ErrFolderInUse", "engine.ErrBackupConflict", "engine.ErrNoBackup",
 		"engine.ErrBackupEncrypted", "engine.ErrBackupPartial", "objectstore.ErrNotFound", "s3store.ErrNoCredentials",
 	},
 	"it is between the engine and a provider, and callers get an error about their payment or webhook": {
 		"payment.ErrRejected", "payment.ErrUnknownPayment", "payment.ErrWrongState", "payment.ErrBadOptions", "payment.ErrKeyReused",
-		"payment.ErrSandboxFull", "signed.ErrNoSecret", "signed.ErrHeader", "signed.ErrAge", "signed.ErrSignature",
+		"payment.ErrDisputed", "payment.ErrSandboxFull", "signed.ErrNoSecret", "signed.ErrHeader", "signed.ErrAge", "signed.ErrSignature",
 	},
 	"it comes from a function that reads or compares data, and callers get an error about their field or file": {
 		"chart.ErrBadRename", "chart.ErrTooMany", "bookinglist.ErrTooLong", "charts.ErrUnknownFormat",
