@@ -58,12 +58,6 @@ func (eng *Engine) Stale(ctx context.Context, eventID string) (time.Duration, er
 	if ctx == nil {
 		return 0, errNoContext
 	}
-
-	// This method has a second use. An application may give package transport a wrapper around the engine, and transport needs the
-	// engine itself to enforce its API keys. So transport calls Stale with a callback in the context, under the key (*Engine)(nil).
-	if report, ok := ctx.Value((*Engine)(nil)).(func(*Engine)); ok {
-		report(eng)
-	}
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return 0, err

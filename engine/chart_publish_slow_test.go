@@ -33,7 +33,7 @@ func TestPublishingThroughALaggingNode(t *testing.T) {
 	latest := must(save(other, "small", stale.Revision, 2))(t)
 	unseen := must(save(other, "annex", "", 1))(t)
 	next, categories := redesigned()
-	conditional, _ := engine.WithChartCondition(ctx, base)
+	conditional := engine.WithChartCondition(ctx, base)
 	version, _, err := other.PutChart(conditional, "small", next)
 	noError(t, err)
 

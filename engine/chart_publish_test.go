@@ -23,7 +23,7 @@ func publish(t *testing.T, e *engine.Engine, event string, c *chart.Chart, categ
 	base := must(e.FindChart(ctx, "small", ""))(t).SHA256
 	saved := must(e.Drafts().Save(ctx, draft.Save{ChartID: "small", BaseSHA256: base, Design: []byte("{}")}))(t)
 	predicted := must(e.PreviewUpload(ctx, "small", c, []string{event}))(t)[0]
-	conditional, _ := engine.WithChartCondition(ctx, base)
+	conditional := engine.WithChartCondition(ctx, base)
 	stored, _, err := e.PutChart(conditional, "small", c)
 	noError(t, err)
 	noError(t, e.Drafts().Delete(ctx, draft.Deletion{ChartID: "small", IfRevision: saved.Revision}))

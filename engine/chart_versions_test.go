@@ -16,7 +16,7 @@ import (
 
 // storeIf stores a chart with so many rows as "small", and returns its SHA-256.
 func storeIf(ctx context.Context, e *engine.Engine, rows int, ifSHA256 string) (string, error) {
-	ctx, _ = engine.WithChartCondition(ctx, ifSHA256)
+	ctx = engine.WithChartCondition(ctx, ifSHA256)
 	info, _, err := e.PutChart(ctx, "small", smallChart(rows))
 	return info.SHA256, err
 }

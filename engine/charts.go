@@ -3,7 +3,6 @@ package engine
 import (
 	"context"
 	"encoding/hex"
-	"sync/atomic"
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/draft"
@@ -41,7 +40,7 @@ func (eng *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart)
 
 	// The caller may have used WithChartCondition to name the version that the upload is to replace. Copy that checksum to the
 	// command. For NoChart, the checksum stays all zeros.
-	ifSHA256 := takeChartCondition(ctx)
+	ifSHA256, _ := ctx.Value(chartConditionKey{}).(string)
 	cmd := &directory.NameChart{ChartID: chartID, By: e.events.Venues(ctx), Dated: true, Conditional: ifSHA256 != ""}
 	if ifSHA256 != NoChart {
 		if err := input.CheckOptionalSum("if_sha256", ifSHA256); err != nil {
@@ -73,30 +72,11 @@ var ErrChartReplaced = directory.ErrChartReplaced
 
 type chartConditionKey struct{}
 
-// chartCondition is the value that WithChartCondition puts in a context.
-type chartCondition struct {
-	ifSHA256 string
-	arrived  atomic.Bool
-}
-
 // WithChartCondition gives the calls of PutChart with the context a condition: the SHA-256 of the current version in hex, or NoChart,
 // or empty for none. If it does not hold, the error is ErrChartReplaced, unless the chart is the current version already. The log
 // decides, so of concurrent calls with one condition only one changes the chart.
-//
-// arrived reports whether the condition has reached PutChart. A wrapper around the Engine may fail to pass the context on.
-func WithChartCondition(ctx context.Context, ifSHA256 string) (_ context.Context, arrived func() bool) {
-	c := &chartCondition{ifSHA256: ifSHA256}
-	return context.WithValue(ctx, chartConditionKey{}, c), c.arrived.Load
-}
-
-// takeChartCondition returns the context's condition, or "" if there is none, and notes that the condition has arrived.
-func takeChartCondition(ctx context.Context) (ifSHA256 string) {
-	c, ok := ctx.Value(chartConditionKey{}).(*chartCondition)
-	if !ok {
-		return ""
-	}
-	c.arrived.Store(true)
-	return c.ifSHA256
+func WithChartCondition(ctx context.Context, ifSHA256 string) context.Context {
+	return context.WithValue(ctx, chartConditionKey{}, ifSHA256)
 }
 
 // ErrChartInUse means that a chart cannot be deleted, because an event is on it.

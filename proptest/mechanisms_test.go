@@ -28,12 +28,7 @@ var mechanisms = []struct {
 		"start a job in startJobs, so that it follows the engine's clock and tests can drain it",
 	},
 	{"engine/internal/*/*/*.go", `time\.NewTicker\(`, nil, "start a job in startJobs"},
-	{"transport/*.go", engineAssertion, nil, "add the method to backend.Optional, which also looks behind wrappers"},
-	{"transport/internal/*/*.go", engineAssertion, []string{"backend.go", "unwrap.go"}, "add the method to backend.Optional, which also looks behind wrappers"},
 }
-
-// engineAssertion matches a type assertion on an engine.
-const engineAssertion = `\b(e|[eE]ngine)\.\(\w+`
 
 func TestOneMechanism(t *testing.T) {
 	for _, m := range mechanisms {

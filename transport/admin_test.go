@@ -90,19 +90,17 @@ func TestAdminsRetryAndDropDeadLettersThroughTheAPI(t *testing.T) {
 	}
 }
 
-// shipsBadly is an engine whose continuous backup fails.
-type shipsBadly struct{ Engine }
-
-func (shipsBadly) BackupStatus() engine.BackupStatus {
+// failingBackup is the status of a continuous backup that fails.
+func failingBackup() *engine.BackupStatus {
 	at := time.Date(2030, 5, 1, 10, 0, 0, 0, time.UTC)
 	s := engine.BackupStatus{Enabled: true, Shipper: "n1", Restorable: true, Oldest: at, Newest: at, LastSnapshot: at, Error: "the store is away"}
 	check(s.UnmarshalJSON([]byte(`{"lag_seconds":90,"gaps":[{"from":"2030-05-01T08:00:00Z","to":"2030-05-01T09:00:00Z"}]}`)))
-	return s
+	return &s
 }
 
 func TestAdminsSeeTheServersState(t *testing.T) {
 	checkup := Checkup{Fit: true, Findings: []Finding{{Check: "clock", State: FindingDone, Text: "The clock is right."}}}
-	h := newServer(t, wrapped(func(e Engine) Engine { return shipsBadly{e} }), config(func(c *Config) {
+	h := newServer(t, answering(map[string]answer{"GET /v1/admin/backup/status": succeeds(failingBackup())}), config(func(c *Config) {
 		c.Checkup = func(context.Context) Checkup { return checkup }
 	}))
 	h.get("/v1/admin/doctor").is(200).field("findings.0.check", "clock")

@@ -50,9 +50,8 @@ type Verifier struct {
 	Hostnames []string
 }
 
-// validate returns an error that names an invalid field. hasKeys says whether the engine has the service that manages keys, which also
-// supplies the secrets for challenges.
-func (p PeopleCheck) validate(hasKeys bool) error {
+// validate returns an error that names an invalid field.
+func (p PeopleCheck) validate() error {
 	v := p.Verifier
 	if v.URL != "" {
 		if !isWebURL(v.URL) {
@@ -64,10 +63,6 @@ func (p PeopleCheck) validate(hasKeys bool) error {
 		if v.Secret == nil {
 			return errors.New("transport: Config.People.Verifier.Secret is missing")
 		}
-	}
-	enabled := p.Join || p.Hold
-	if enabled && !hasKeys {
-		return errors.New("transport: Config.People needs an engine created by View")
 	}
 	return nil
 }

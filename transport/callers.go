@@ -29,7 +29,7 @@ import (
 // callers authenticates requests. Nothing else in this package does.
 type callers struct {
 	backend *backend.Backend
-	access  *access.Access                             // nil if the engine has no keys
+	access  *access.Access                             // nil on a gateway
 	check   func(*http.Request) (engine.Caller, error) // Config.Callers; may be nil
 	origins *origins
 	trust   bool               // Config.TrustCallers: callers without a key stay trusted after keys exist
@@ -143,11 +143,8 @@ func (c *callers) identify(ctx context.Context, authorization, origin string, fr
 		return engine.Caller{Identity: c.upstream.Presume(ctx, request.BearerToken(authorization), from)}, nil
 	}
 
-	// An engine without support for keys never gets its first one.
+	// An engine that was never opened has no keys.
 	if c.access == nil {
-		if err := c.backend.CheckKeys(); err != nil {
-			return engine.Caller{}, fmt.Errorf("%w: %w", access.ErrUnauthenticated, err)
-		}
 		return c.beforeFirstKey(from), nil
 	}
 

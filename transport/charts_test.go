@@ -10,11 +10,12 @@ import (
 
 	"golang.org/x/text/encoding/charmap"
 
+	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
 func TestChartLifecycle(t *testing.T) {
-	h := newServer(t, noEvent, withFaults) // a wrapper has no FindChart, so the server reads the chart to find it
+	h := newServer(t, noEvent)
 	const path, csv = "/v1/charts/hall", "seat_id,section,row,number,category\nA1,A,1,1,gold\nA2,A,1,2,gold\n"
 	sum := h.put(path, csv, "Content-Type: text/csv; charset=utf-8").is(201).
 		members("areas", "categories", "chart_id", "contents", "format", "read_as", "rows", "seats", "sections", "sha256", "warnings").str("sha256")
@@ -38,7 +39,7 @@ func TestDryRunOfAChart(t *testing.T) {
 	h := newServer(t, noEvent)
 	const path, csv = "/v1/charts/new", "seat_id,section,row,number,category\nA1,A,1,1,gold\nA2,A,1,2,gold\nB1,B,1,1,silver\n"
 	dry := h.put(path+"?dry_run=true", csv, noType).is(200).field("dry_run", true).hasHeader("Location", "").hasHeader("ETag", "")
-	newServer(t, noEvent, onlyNode, wrapped(func(Engine) Engine { return ownEngine{} })).put(path+"?dry_run=true", csv, noType).sameAs(dry)
+	newServer(t, onEngine(new(engine.Engine)), onlyNode).put(path+"?dry_run=true", csv, noType).sameAs(dry)
 	h.get(path).fails(404, "unknown_chart")
 	h.put(path+"?dry_run=false", csv, noType).is(201).equals(strings.Replace(string(dry.body), `,"dry_run":true`, "", 1)).
 		has(`"rows":2,"format":"csv","warnings":[]`, `{"name":"A","rows":1,"seats":2,`, `{"name":"silver","seats":1,`)

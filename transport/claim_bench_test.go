@@ -11,11 +11,14 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 // BenchmarkClaim is all that a claim over HTTP costs but for net/http and the engine.
 func BenchmarkClaim(b *testing.B) {
-	s := must(New(Config{Engine: grantsAll{at: time.Now().Truncate(time.Millisecond)}}))
+	e := View(new(engine.Engine))
+	e.backend.Sales = grantsAll{at: time.Now().Truncate(time.Millisecond)}
+	s := must(New(Config{Engine: e}))
 	defer s.Close()
 	const body = `{"event_id":"` + testEventID + `","seat_ids":["s1"],"holder_id":"ann"}`
 	u, _ := url.Parse("/v1/reservations")
@@ -34,7 +37,7 @@ func BenchmarkClaim(b *testing.B) {
 
 // grantsAll grants every claim at once.
 type grantsAll struct {
-	ownEngine
+	backend.Sales
 	at time.Time
 }
 

@@ -2,7 +2,6 @@ package transport
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,18 +9,28 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 // clusterNode reports a cluster that has a value in each field, and records the changes that operators ask for.
 type clusterNode struct {
-	Engine
+	backend.Reader
 	asked                     string
 	err, ready, voting, ended error
 }
 
 func serveClusterNode(t *testing.T) (*testServer, *clusterNode) {
 	n := &clusterNode{}
-	return newServer(t, wrapped(func(e Engine) Engine { n.Engine = e; return n })), n
+	status := succeeds(clusterWithEverything())
+	return newServer(t, replacing(func(b *backend.Backend) { n.Reader = b.Reader; b.Reader = n }), answering(map[string]answer{
+		"GET /cluster": status, "GET /v1/admin/cluster": status,
+		"POST /cluster/nodes/{node_id}/add":    n.change("add"),
+		"POST /cluster/nodes/{node_id}/drain":  n.change("drain"),
+		"POST /cluster/nodes/{node_id}/remove": n.change("remove"),
+		"POST /cluster/transfer":               n.transfer,
+		"POST /cluster/spread":                 n.spread,
+		"POST /cluster/skip":                   n.skip,
+	})), n
 }
 
 // fromJSON is shorter than a literal with pointers.
@@ -55,7 +64,7 @@ func (n *clusterNode) Seen() []engine.SeenNode {
 		"node_id": "n2", "answers": false, "since": "2026-12-24T10:00:00Z", "problem": "connection refused", "certificate": ` + certificate + `}]`)
 }
 
-func (n *clusterNode) ClusterStatus(context.Context) (*engine.ClusterView, error) {
+func clusterWithEverything() *engine.ClusterView {
 	return fromJSON[*engine.ClusterView](`{
 		"cluster": "5ec8f953102a9a69e6a7082aadc68b35", "version": 6, "voters_per_group": 3, "seen_by": "n1", "problem": "n2 does not respond",
 		"nodes": [{
@@ -66,30 +75,23 @@ func (n *clusterNode) ClusterStatus(context.Context) (*engine.ClusterView, error
 		"groups": [{
 			"group": 1, "leader": "n1", "term": 2, "voters": ["n1"], "wanted": ["n1", "n2"], "read_replicas": ["n4"], "commit": 9,
 			"lag": {"n1": 0}, "selling": true, "quorum": true,
-			"panics": {"n1": {"entry": 9, "command": 1, "commands": 2, "type": "shard.Hold", "cause": "runtime error", "objection": "has applied the entry"}}}]}`), nil
+			"panics": {"n1": {"entry": 9, "command": 1, "commands": 2, "type": "shard.Hold", "cause": "runtime error", "objection": "has applied the entry"}}}]}`)
 }
 
-func (n *clusterNode) note(verb string, c engine.NodeChange) error {
-	n.asked += fmt.Sprintf("%s %s during_sales=%v force=%v", verb, c.NodeID, c.DuringSales, c.Force)
-	return n.err
+func (n *clusterNode) change(verb string) answer {
+	return func(call Call) (any, error) {
+		c := call.Request.(*engine.NodeChange)
+		n.asked += fmt.Sprintf("%s %s during_sales=%v force=%v", verb, c.NodeID, c.DuringSales, c.Force)
+		return &struct{}{}, n.err
+	}
 }
 
-func (n *clusterNode) AddNode(_ context.Context, c engine.NodeChange) error { return n.note("add", c) }
-
-func (n *clusterNode) DrainNode(_ context.Context, c engine.NodeChange) error {
-	return n.note("drain", c)
+func (n *clusterNode) transfer(c Call) (any, error) {
+	n.asked += fmt.Sprintf("transfer %s %s %s", c.Query.Get("group"), c.Query.Get("from"), c.Query.Get("to"))
+	return &[]int{3}, nil
 }
 
-func (n *clusterNode) RemoveNode(_ context.Context, c engine.NodeChange) error {
-	return n.note("remove", c)
-}
-
-func (n *clusterNode) TransferLead(_ context.Context, group int, from, to string) ([]int, error) {
-	n.asked += fmt.Sprintf("transfer %d %s %s", group, from, to)
-	return []int{group}, nil
-}
-
-func (n *clusterNode) SpreadLeads(context.Context) (*engine.LeadSpread, error) {
+func (n *clusterNode) spread(Call) (any, error) {
 	n.asked += "spread"
 	return &engine.LeadSpread{
 		Moved:    []engine.LeadMove{{Group: 3, From: "n1", To: "n2"}},
@@ -99,7 +101,8 @@ func (n *clusterNode) SpreadLeads(context.Context) (*engine.LeadSpread, error) {
 	}, nil
 }
 
-func (n *clusterNode) SkipCommand(_ context.Context, r engine.SkipRequest) (*engine.SkippedCommand, error) {
+func (n *clusterNode) skip(c Call) (any, error) {
+	r := *c.Request.(*engine.SkipRequest)
 	n.asked += fmt.Sprint("skip ", r)
 	next := &engine.GroupPanic{Entry: 18, Command: 1, Commands: 1, Type: "shard.Hold", Cause: "runtime error"}
 	return &engine.SkippedCommand{SkipRequest: r, Type: "boxoffice.CheckIn", Next: next}, n.err
@@ -127,7 +130,7 @@ func TestOperatorsChangeTheCluster(t *testing.T) {
 		"/cluster/nodes/n4/drain":                 "drain n4 during_sales=false force=false",
 		"/cluster/nodes/n4/remove?force=true":     "remove n4 during_sales=false force=true",
 		"/cluster/transfer?group=3&to=n2":         "transfer 3  n2",
-		"/cluster/transfer?from=n1":               "transfer -1 n1 ",
+		"/cluster/transfer?from=n1":               "transfer  n1 ",
 		"/cluster/spread":                         "spread",
 	} {
 		node.asked = ""

@@ -64,11 +64,11 @@ func TestOutcomeAfterTheEngineCall(t *testing.T) {
 	extend := func() reply {
 		return h.post(hold.location()+"/extend", `{"ttl_seconds":60,"fencing_token":`+hold.shown("fencing_token")+`}`)
 	}
-	h.faults.stub("Extend", func(engine.ExtendRequest) (engine.Hold, error) {
-		return engine.Hold{ExpiresAt: time.Date(10_000, 1, 1, 0, 0, 0, 0, time.UTC)}, nil // which JSON cannot show
+	h.faults.stub("Extend", func(any) (any, error) {
+		return &engine.Hold{ExpiresAt: time.Date(10_000, 1, 1, 0, 0, 0, 0, time.UTC)}, nil // which JSON cannot show
 	})
 	extend().fails(500, "internal").field("outcome", "applied")
-	h.faults.fail("Extend", errors.New("of an application's wrapper, after its own call"))
+	h.faults.fail("Extend", errors.New("of an interceptor, after its own call"))
 	extend().fails(500, "internal").field("outcome", "unknown")
 	h.faults.fail("Extend", engine.ErrHoldExpired)
 	extend().fails(410, "hold_expired").field("outcome", "not_applied")

@@ -18,7 +18,6 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/gateway/upstream"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -27,9 +26,18 @@ import (
 
 // Config configures a Server. Only Engine is required.
 type Config struct {
-	// Engine handles the requests. View creates one from an [engine.Engine]. An application may wrap the result in a type of its own,
-	// for example for tracing. API keys and all routes still work then; see [Engine].
+	// Engine handles the requests. View creates one from an [engine.Engine].
 	Engine Engine
+	// Intercept, if it is not nil, runs around every operation that a client asks for, on any listener, in a batch, over a websocket or
+	// through a gateway. It runs after authentication and the checks of permission and scope, on many goroutines at once.
+	// [engine.CallerFrom] finds the caller in ctx.
+	//
+	// next carries the operation out. Call it at most once, with ctx or a context derived from it. It returns a pointer to the result,
+	// such as an *engine.Hold, or nil if the result has no public type. Return that, another pointer of the same type, or an error,
+	// which the client gets as it would the engine's. Any other result is an internal error, and so is a panic.
+	//
+	// With Intercept, the claims of a batch, a websocket or a gateway reach the engine one by one, which is slower.
+	Intercept func(ctx context.Context, c Call, next func(context.Context) (any, error)) (any, error)
 	// Page is served at /. If it is nil, there is only the documentation, at /docs. A custom page takes over that path
 	// too, and can serve it with [apidocs.Handler].
 	Page http.Handler
@@ -214,29 +222,15 @@ func isOrigin(u *url.URL) bool {
 
 // Validate returns an error that names an invalid field and quotes its value, or nil if all are valid.
 func (c Config) Validate() error {
-	_, err := c.resolve()
-	return err
-}
-
-// resolve validates c, and returns its engine. A gateway has none.
-func (c Config) resolve() (*backend.Backend, error) {
-	if c.Upstream != nil {
-		return nil, cmp.Or((*upstream.Config)(c.Upstream).Validate(), c.validateOptions())
+	switch {
+	case c.Upstream != nil && c.Intercept != nil:
+		return errors.New("transport: Config.Intercept is set, but a gateway leaves that to the nodes")
+	case c.Upstream != nil:
+		return cmp.Or((*upstream.Config)(c.Upstream).Validate(), c.validateOptions())
+	case c.Engine == Engine{}:
+		return errors.New("transport: Config.Engine is missing")
 	}
-	if c.Engine == nil || c.Engine == View(nil) {
-		return nil, errors.New("transport: Config.Engine is missing")
-	}
-	b := backend.Resolve(c.Engine, c.Callers != nil)
-	if c.Callers == nil {
-		if err := b.CheckKeys(); err != nil {
-			return nil, fmt.Errorf("transport: %w", err)
-		}
-		if c.ClosedWithoutKeys && b.Keys == nil {
-			return nil, errors.New("transport: Config.ClosedWithoutKeys needs API keys, but Config.Engine has none: " +
-				"create it with View, give it a method Access() *access.Access, or set Config.Callers")
-		}
-	}
-	return b, cmp.Or(c.People.validate(b.Keys != nil), c.validateOptions())
+	return cmp.Or(c.People.validate(), c.validateOptions())
 }
 
 // validateOptions checks the fields that apply to nodes and gateways alike.

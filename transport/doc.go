@@ -37,7 +37,7 @@ package transport
 //	request   strict decoding of JSON, queries and headers
 //	scope     limits a caller to its own events, holds and bookings
 //	botcheck  bot protection
-//	backend   the engine behind Config.Engine, resolved once
+//	backend   a node's engine, or a gateway's mirrors
 //	problem   the status and code of every error
 //	content   content negotiation, and static files
 //	response  response bodies: JSON, cached, compressed, streamed

@@ -2,14 +2,10 @@ package transport
 
 import (
 	"context"
-	"net/http"
-
-	"github.com/usherhq/usher/transport/internal/ops"
-	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // The go-live checks tell an operator whether a node is ready to face the public. The application runs them, in Config.Checkup. This
-// file defines their result, and serves it at /doctor.
+// file defines their result.
 
 // Checkup is the result of a node's go-live checks. See Config.Checkup.
 type Checkup struct {
@@ -44,15 +40,4 @@ func untyped(examine func(context.Context) Checkup) func(context.Context) any {
 		return nil
 	}
 	return func(ctx context.Context) any { return examine(ctx) }
-}
-
-// withCheckup adds GET /doctor, with the findings of examine, to mux. It does nothing if examine is nil.
-func withCheckup(examine func(context.Context) Checkup, mux *ops.Mux) *ops.Mux {
-	if examine == nil {
-		return mux
-	}
-	mux.HandleFunc("GET /doctor", func(w http.ResponseWriter, r *http.Request) {
-		_ = response.JSON(w, http.StatusOK, examine(r.Context())) // strings cannot fail
-	})
-	return mux
 }

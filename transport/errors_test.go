@@ -16,7 +16,6 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm/outcome"
-	"github.com/usherhq/usher/transport/internal/live"
 )
 
 // TestEveryErrorHasItsCode makes the engine fail, and checks the response.
@@ -117,31 +116,15 @@ func TestSaleOver(t *testing.T) {
 	after.require(strings.Contains(after.str("detail"), ends.Format("2006-01-02 15:04 MST")), "want the time in the detail")
 }
 
-// crowded is an engine that rejects calls for reasons that take too long to bring about.
-type crowded struct{ Engine }
-
-func (crowded) ChangeEvent(context.Context, engine.EventChange) (engine.Event, error) {
-	return engine.Event{}, engine.ErrTooManyChanges
-}
-
-func (crowded) JoinWaitlist(context.Context, engine.WaitRequest) (engine.WaitlistEntry, error) {
-	return engine.WaitlistEntry{}, engine.ErrWaitlistFull
-}
-
-func (crowded) Invite(context.Context, engine.InviteRequest) (engine.Invited, error) {
-	return engine.Invited{}, engine.ErrTooManyInvitations
-}
-
-func (crowded) AddVouchers(context.Context, engine.VoucherAddition) (engine.AddedVouchers, error) {
-	return engine.AddedVouchers{}, engine.ErrTooManyVouchers
-}
-
-func (crowded) MoveBooking(context.Context, engine.MoveRequest) (engine.Booking, error) {
-	return engine.Booking{}, engine.ErrBookingChanged
-}
-
+// TestRareErrorsOfTheBoxOffice has the errors that take too long to bring about.
 func TestRareErrorsOfTheBoxOffice(t *testing.T) {
-	h := newServer(t, wrapped(func(e Engine) Engine { return crowded{e} }))
+	h := newServer(t, answering(map[string]answer{
+		"PATCH /v1/events/{event_id}":                 failsWith(engine.ErrTooManyChanges),
+		"POST /v1/events/{event_id}/waitlist":         failsWith(engine.ErrWaitlistFull),
+		"POST /v1/events/{event_id}/room/invitations": failsWith(engine.ErrTooManyInvitations),
+		"POST /v1/events/{event_id}/vouchers":         failsWith(engine.ErrTooManyVouchers),
+		"POST /v1/bookings/{booking_id}/move":         failsWith(engine.ErrBookingChanged),
+	}))
 	h.patch(testEvent, `{"name":"x"}`).fails(409, "too_many_changes")
 	h.post(testEvent+"/waitlist", `{"holder_id":"ada","quantity":1}`).fails(409, "waitlist_full")
 	h.post(testEvent+"/vouchers", `{"count":1,"percent":5}`).fails(409, "too_many_vouchers")
@@ -154,21 +137,6 @@ func TestPanicInARequest(t *testing.T) {
 	h.faults.before("Hold", func(context.Context) error { panic("boom") })
 	for _, a := range []reply{h.reserve("s1"), h.dial("").ask("%s", frameOf(1, "POST", "/v1/reservations", reservation("s1")))} {
 		a.fails(500, "internal").present("id").field("outcome", "unknown").lacks("boom")
-	}
-}
-
-// TestEnginePanics checks a panic of the engine on a goroutine of this package: a hub calls Changes, and a websocket's reader
-// SeatVersion. The websockets that depend on it are closed, and the process goes on. Clients that reconnect are served once the
-// engine works again.
-func TestEnginePanics(t *testing.T) {
-	h := newServer(t, withFaults)
-	for _, method := range []string{"Changes", "SeatVersion"} {
-		c := h.dial(live.ProtocolJSON)
-		h.faults.before(method, func(context.Context) error { panic("boom") })
-		c.subscribe(1)
-		c.closedWith(live.CloseRestart)
-		h.faults.before(method, nil)
-		h.follower(live.ProtocolJSON).catchUp()
 	}
 }
 

@@ -8,12 +8,14 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-// faultyEngine decorates a real engine, as an application may. It records calls, and gives the errors and results that the
-// real engine cannot be made to give. Tests name its methods as strings.
+// faultyEngine stands before a real engine: as an interceptor, and in place of the backend's interfaces. It records calls, and gives
+// the errors and results that the real engine cannot be made to give. Tests name the engine's methods as strings.
 type faultyEngine struct {
-	Engine
+	backend.Reader
+	backend.Sales
 
 	mu    sync.Mutex
 	hooks map[string]func(context.Context) error // run before the method; an error is returned in its place
@@ -26,8 +28,39 @@ type engineCall struct {
 	level   engine.Consistency
 }
 
-func newFaultyEngine(e Engine) Engine {
-	return &faultyEngine{Engine: e, hooks: map[string]func(context.Context) error{}, stubs: map[string]any{}, calls: map[string][]engineCall{}}
+func withFaults(s *setup) {
+	f := &faultyEngine{hooks: map[string]func(context.Context) error{}, stubs: map[string]any{}, calls: map[string][]engineCall{}}
+	s.faults = f
+	s.config.Intercept = f.operation
+	s.replace = func(b *backend.Backend) {
+		f.Reader, f.Sales = b.Reader, b.Sales
+		b.Reader, b.Sales = f, f
+	}
+}
+
+// interceptedMethods has the engine's methods that faultyEngine reaches as an interceptor, by operation.
+var interceptedMethods = map[string]string{
+	"POST /v1/events":                        "CreateEvent",
+	"GET /v1/events/{event_id}/blocks":       "Blocks",
+	"POST /v1/events/{event_id}/queue":       "Join",
+	"POST /v1/admissions":                    "VerifyAdmission",
+	"POST /v1/reservations/{hold_id}/extend": "Extend",
+	"DELETE /v1/reservations/{hold_id}":      "Release",
+	"GET /v1/bookings/{booking_id}":          "BookingByID",
+	"POST /v1/bookings/{booking_id}/cancel":  "CancelBooking",
+}
+
+// operation is Config.Intercept. The stub of one of interceptedMethods is a func(any) (any, error).
+func (f *faultyEngine) operation(ctx context.Context, c Call, next func(context.Context) (any, error)) (any, error) {
+	method := interceptedMethods[c.Name]
+	if method == "" {
+		return next(ctx)
+	}
+	var request any
+	if c.Request != nil {
+		request = reflect.ValueOf(c.Request).Elem().Interface()
+	}
+	return intercept(ctx, f, method, request, func(ctx context.Context, _ any) (any, error) { return next(ctx) })
 }
 
 // before sets the hook of a method. nil removes it.
@@ -105,109 +138,70 @@ func (f *faultyEngine) enter(ctx context.Context, method string, q any) error {
 }
 
 func (f *faultyEngine) Hold(ctx context.Context, r engine.HoldRequest) (engine.Hold, error) {
-	return intercept(ctx, f, "Hold", r, f.Engine.Hold)
+	return intercept(ctx, f, "Hold", r, f.Sales.Hold)
 }
 
 func (f *faultyEngine) HoldByID(ctx context.Context, id string) (engine.Hold, error) {
-	return intercept(ctx, f, "HoldByID", id, f.Engine.HoldByID)
-}
-
-func (f *faultyEngine) Extend(ctx context.Context, r engine.ExtendRequest) (engine.Hold, error) {
-	return intercept(ctx, f, "Extend", r, f.Engine.Extend)
+	return intercept(ctx, f, "HoldByID", id, f.Sales.HoldByID)
 }
 
 func (f *faultyEngine) Book(ctx context.Context, r engine.BookRequest) (engine.Booking, error) {
-	return intercept(ctx, f, "Book", r, f.Engine.Book)
-}
-
-func (f *faultyEngine) BookingByID(ctx context.Context, id string) (engine.Booking, error) {
-	return intercept(ctx, f, "BookingByID", id, f.Engine.BookingByID)
-}
-
-func (f *faultyEngine) CancelBooking(ctx context.Context, r engine.CancelRequest) (engine.Booking, error) {
-	return intercept(ctx, f, "CancelBooking", r, f.Engine.CancelBooking)
+	return intercept(ctx, f, "Book", r, f.Sales.Book)
 }
 
 func (f *faultyEngine) Bookings(ctx context.Context, r engine.BookingQuery) (engine.BookingPage, error) {
-	return intercept(ctx, f, "Bookings", r, f.Engine.Bookings)
+	return intercept(ctx, f, "Bookings", r, f.Sales.Bookings)
 }
 
 func (f *faultyEngine) Feed(ctx context.Context, r engine.FeedQuery) (engine.FeedPage, error) {
-	return intercept(ctx, f, "Feed", r, f.Engine.Feed)
+	return intercept(ctx, f, "Feed", r, f.Sales.Feed)
 }
 
 func (f *faultyEngine) Event(ctx context.Context, id string) (engine.Event, error) {
-	return intercept(ctx, f, "Event", id, f.Engine.Event)
+	return intercept(ctx, f, "Event", id, f.Reader.Event)
 }
 
 func (f *faultyEngine) Events(ctx context.Context, r engine.EventFilter) (engine.EventPage, error) {
-	return intercept(ctx, f, "Events", r, f.Engine.Events)
+	return intercept(ctx, f, "Events", r, f.Reader.Events)
 }
 
 func (f *faultyEngine) SeatVersion(ctx context.Context, id string) (engine.Cursor, error) {
-	return intercept(ctx, f, "SeatVersion", id, f.Engine.SeatVersion)
+	return intercept(ctx, f, "SeatVersion", id, f.Reader.SeatVersion)
 }
 
 func (f *faultyEngine) Stale(ctx context.Context, id string) (time.Duration, error) {
-	return intercept(ctx, f, "Stale", id, f.Engine.Stale)
-}
-
-func (f *faultyEngine) Blocks(ctx context.Context, id string) (engine.BlockList, error) {
-	return intercept(ctx, f, "Blocks", id, f.Engine.Blocks)
-}
-
-func (f *faultyEngine) Join(ctx context.Context, r engine.JoinRequest) (engine.Place, error) {
-	return intercept(ctx, f, "Join", r, f.Engine.Join)
-}
-
-func (f *faultyEngine) QueuePlace(ctx context.Context, id string) (engine.Place, error) {
-	return intercept(ctx, f, "QueuePlace", id, f.Engine.QueuePlace)
-}
-
-func (f *faultyEngine) VerifyAdmission(ctx context.Context, r engine.VerifyRequest) (engine.VerifiedAdmission, error) {
-	return intercept(ctx, f, "VerifyAdmission", r, f.Engine.VerifyAdmission)
-}
-
-func (f *faultyEngine) Release(ctx context.Context, r engine.ReleaseRequest) error {
-	if err := f.enter(ctx, "Release", r); err != nil {
-		return err
-	}
-	return f.Engine.Release(ctx, r)
+	return intercept(ctx, f, "Stale", id, f.Reader.Stale)
 }
 
 func (f *faultyEngine) Changes(ctx context.Context, id string, since ...uint64) (engine.Changes, error) {
 	if err := f.enter(ctx, "Changes", id); err != nil {
 		return engine.Changes{}, err
 	}
-	return f.Engine.Changes(ctx, id, since...)
+	return f.Reader.Changes(ctx, id, since...)
 }
 
 // SeatMap runs its hook after the read, so that the hook can make the result out of date.
 func (f *faultyEngine) SeatMap(ctx context.Context, id string, minVersion uint64) (*engine.SeatMap, error) {
-	m, err := f.Engine.SeatMap(ctx, id, minVersion)
+	m, err := f.Reader.SeatMap(ctx, id, minVersion)
 	return m, cmp.Or(err, f.enter(ctx, "SeatMap", id))
 }
 
-func (f *faultyEngine) Line(ctx context.Context, ticket string) (Line, uint32, error) {
-	line, n, err := f.Engine.Line(ctx, ticket)
+func (f *faultyEngine) Line(ctx context.Context, ticket string) (backend.Line, uint32, error) {
+	line, n, err := f.Reader.Line(ctx, ticket)
 	return faultyLine{line, f}, n, err
 }
 
 // faultyLine has the methods "View" and "Place". The stub of Place gets the real result as its request.
 type faultyLine struct {
-	Line
+	backend.Line
 	f *faultyEngine
 }
 
-func (l faultyLine) View(fn func(LineView)) error {
+func (l faultyLine) View(fn func(backend.LineView)) error {
 	return cmp.Or(l.f.enter(context.Background(), "View", nil), l.Line.View(fn))
 }
 
 func (l faultyLine) Place(ctx context.Context, n uint32) (engine.Place, error) {
 	p, err := l.Line.Place(ctx, n)
 	return intercept(ctx, l.f, "Place", p, func(context.Context, engine.Place) (engine.Place, error) { return p, err })
-}
-
-func (f *faultyEngine) CreateEvent(ctx context.Context, s engine.EventSpec) (engine.Event, error) {
-	return intercept(ctx, f, "CreateEvent", s, f.Engine.CreateEvent)
 }

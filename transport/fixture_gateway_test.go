@@ -38,7 +38,8 @@ func init() { rights = slices.DeleteFunc(rights, func(r right) bool { return !is
 
 // newGateway does what package gateway does, which these tests cannot import.
 func newGateway(c Config, to upstream.Config) *Server {
-	c.Engine = nil
+	c.Engine = Engine{}
+	c.Intercept = nil
 	c.Upstream = (*Upstream)(&to)
 	return must(New(c))
 }

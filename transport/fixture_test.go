@@ -21,6 +21,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm/testkit"
 	_ "github.com/usherhq/usher/shard/ballast" // fewer collections
+	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 // The event that [newServer] creates, and its paths.
@@ -71,7 +72,8 @@ type setup struct {
 	event    *engine.EventSpec // nil: no chart and no event
 	engine   engine.Config
 	running  *engine.Engine // served in place of a new engine
-	wrap     func(Engine) Engine
+	replace  func(*backend.Backend)
+	faults   *faultyEngine
 	config   Config
 	onlyNode bool // also in TestSuitesThroughGateway
 	gateway  bool // also outside of it
@@ -83,13 +85,30 @@ func seats(n int) option                         { return func(s *setup) { s.sea
 func config(f func(*Config)) option              { return func(s *setup) { f(&s.config) } }
 func engineConfig(f func(*engine.Config)) option { return func(s *setup) { f(&s.engine) } }
 func eventSpec(f func(*engine.EventSpec)) option { return func(s *setup) { f(s.event) } }
-func wrapped(f func(Engine) Engine) option       { return func(s *setup) { s.wrap = f } }
+func replacing(f func(*backend.Backend)) option  { return func(s *setup) { s.replace = f } }
 func onEngine(e *engine.Engine) option {
 	return func(s *setup) {
 		s.running = e
 		s.event = nil
 	}
 }
+
+// answering gives the server an interceptor that serves operations in the engine's place, by their names. It passes all others on.
+func answering(answers map[string]answer) option {
+	return config(func(c *Config) {
+		c.Intercept = func(ctx context.Context, call Call, next func(context.Context) (any, error)) (any, error) {
+			if answer := answers[call.Name]; answer != nil {
+				return answer(call)
+			}
+			return next(ctx)
+		}
+	})
+}
+
+type answer func(Call) (any, error)
+
+func succeeds(result any) answer { return func(Call) (any, error) { return result, nil } }
+func failsWith(err error) answer { return func(Call) (any, error) { return nil, err } }
 
 func provider(method string, p payment.Provider) option {
 	return func(s *setup) { s.engine.Payments[method] = p }
@@ -104,10 +123,9 @@ func logTo(w *lines) option {
 	return func(s *setup) { s.config.Logger = slog.New(slog.NewTextHandler(w, nil)) }
 }
 
-func onlyNode(s *setup)   { s.onlyNode = true }
-func noEvent(s *setup)    { s.event = nil }
-func withClock(s *setup)  { s.engine.Clock = enginetest.NewClock(time.Now()) }
-func withFaults(s *setup) { s.wrap = newFaultyEngine }
+func onlyNode(s *setup)  { s.onlyNode = true }
+func noEvent(s *setup)   { s.event = nil }
+func withClock(s *setup) { s.engine.Clock = enginetest.NewClock(time.Now()) }
 
 func withMetrics(s *setup) {
 	r := prometheus.NewRegistry()
@@ -153,11 +171,11 @@ func newServer(t *testing.T, options ...option) *testServer {
 		must(h.engine.CreateEvent(t.Context(), *s.event))
 	}
 	s.config.Engine = View(h.engine)
-	if s.wrap != nil {
-		s.config.Engine = s.wrap(s.config.Engine)
+	if s.replace != nil {
+		s.replace(s.config.Engine.backend)
 	}
 	h.clock, _ = s.engine.Clock.(*enginetest.Clock)
-	h.faults, _ = s.config.Engine.(*faultyEngine)
+	h.faults = s.faults
 	if (throughGateway || s.gateway) && !s.onlyNode && !s.config.NoCalls {
 		h.startBehindGateway(s.config)
 	} else {

@@ -2,6 +2,7 @@ package transport_test
 
 import (
 	"context"
+	"io"
 	"log"
 	"net"
 	"net/http"
@@ -74,4 +75,12 @@ func TestInvalidGatewayConfig(t *testing.T) {
 			t.Errorf("got %v, want an error with %s", err, want)
 		}
 	}
+}
+
+// localRequest is like httptest.NewRequest, but the request comes directly from this machine.
+func localRequest(method, target string, body io.Reader) *http.Request {
+	r := httptest.NewRequest(method, target, body)
+	r.RemoteAddr = "127.0.0.1:50000"
+	r.Host = "127.0.0.1:8080"
+	return r
 }

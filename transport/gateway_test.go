@@ -18,6 +18,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/api"
+	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/live"
 )
@@ -249,13 +250,13 @@ func TestGatewayLosesNoCallWhenItsNodeStops(t *testing.T) {
 }
 
 // cutOff is the engine of a node that has lost the others.
-type cutOff struct{ Engine }
+type cutOff struct{ backend.Reader }
 
 func (cutOff) Status() []engine.GroupStatus { return make([]engine.GroupStatus, 1) }
 
 func TestGatewayLeavesNodeWithoutLeader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n := newKeyedNode(t, wrapped(func(e Engine) Engine { return cutOff{e} }))
+		n := newKeyedNode(t, replacing(func(b *backend.Backend) { b.Reader = cutOff{b.Reader} }))
 		g := n.gateway(n.net, n.relay, "a", "b")
 		other := newServer(t, onEngine(n.engine), withFaults)
 		n.net.plug("b", other)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/live"
 )
 
@@ -290,18 +291,18 @@ func TestPingsKeepAndLoseConnections(t *testing.T) {
 
 // countsWatchers counts the watchers that are open.
 type countsWatchers struct {
-	Engine
+	backend.Reader
 	open *atomic.Int32
 }
 
 type countedWatcher struct {
-	Watcher
+	backend.Watcher
 	open *atomic.Int32
 }
 
-func (e countsWatchers) Watch(ctx context.Context, id string, from engine.Cursor) (Watcher, error) {
+func (e countsWatchers) Watch(ctx context.Context, id string, from engine.Cursor) (backend.Watcher, error) {
 	e.open.Add(1)
-	return countedWatcher{must(e.Engine.Watch(ctx, id, from)), e.open}, nil
+	return countedWatcher{must(e.Reader.Watch(ctx, id, from)), e.open}, nil
 }
 
 func (w countedWatcher) Close() {
@@ -311,7 +312,7 @@ func (w countedWatcher) Close() {
 
 func TestShutdownTellsClientsToReconnect(t *testing.T) {
 	var open atomic.Int32
-	h := newServer(t, wrapped(func(e Engine) Engine { return countsWatchers{e, &open} }))
+	h := newServer(t, replacing(func(b *backend.Backend) { b.Reader = countsWatchers{b.Reader, &open} }))
 	c := h.follower(live.ProtocolJSON)
 	var closing sync.WaitGroup
 	closing.Go(h.server.Close)

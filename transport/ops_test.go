@@ -18,6 +18,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/signed"
+	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
@@ -71,16 +72,14 @@ func (rejectsRefunds) Refund(context.Context, payment.Call) (payment.Payment, er
 	return payment.Payment{}, fmt.Errorf("%w: the card is closed", payment.ErrRejected)
 }
 
-// failedRefunds is an engine with two pages of payments, one of which has a refund that failed late.
-type failedRefunds struct{ Engine }
-
-func (failedRefunds) OpenPayments(_ context.Context, q engine.PaymentQuery) (engine.OpenPaymentPage, error) {
-	if q != (engine.PaymentQuery{After: "one", Limit: 7}) {
-		return engine.OpenPaymentPage{}, fmt.Errorf("asked for %+v", q)
+// failedRefunds serves the first of two pages of payments, with a refund that failed late.
+func failedRefunds(c Call) (any, error) {
+	if q := *c.Request.(*engine.PaymentQuery); q != (engine.PaymentQuery{After: "one", Limit: 7}) {
+		return nil, fmt.Errorf("asked for %+v", q)
 	}
 	p := engine.Payment{CheckoutID: "hold_1", EventID: "hall:2030-05-01", HoldID: "hold_1", BookingID: "book_1", State: "refunded", Method: "stripe", PaymentID: "pi_1"}
 	sum := &engine.Money{Amount: 500, Currency: "EUR"}
-	return engine.OpenPaymentPage{
+	return &engine.OpenPaymentPage{
 		Items:                []engine.OpenPayment{{Payment: p, Wants: "refund", OnItsWay: true}},
 		Next:                 "two",
 		FailedRefunds:        []engine.FailedRefund{{Payment: p, RefundID: "re_1", Amount: sum, Reason: "the account is closed"}},
@@ -88,12 +87,13 @@ func (failedRefunds) OpenPayments(_ context.Context, q engine.PaymentQuery) (eng
 	}, nil
 }
 
-func (failedRefunds) EndedPayments(_ context.Context, q engine.PaymentQuery) (engine.EndedPaymentPage, error) {
-	return engine.EndedPaymentPage{Items: []engine.EndedPayment{}, Next: q.After + fmt.Sprint(q.Limit)}, nil
+func noEndedPayments(c Call) (any, error) {
+	q := c.Request.(*engine.PaymentQuery)
+	return &engine.EndedPaymentPage{Items: []engine.EndedPayment{}, Next: q.After + fmt.Sprint(q.Limit)}, nil
 }
 
 func TestPagesOfPayments(t *testing.T) {
-	ops := newServer(t, wrapped(func(e Engine) Engine { return failedRefunds{e} })).ops()
+	ops := newServer(t, answering(map[string]answer{"GET /payments/open": failedRefunds, "GET /payments/ended": noEndedPayments})).ops()
 	ops.get("/payments/open?after=one&limit=7").is(200).field("failed_refunds.0.refund_id", "re_1").field("next", "two")
 	ops.get("/payments/ended?after=one&limit=7").is(200).equals(`{"items":[],"next":"one7"}` + "\n")
 }
@@ -164,7 +164,7 @@ func TestOperatorsRetryWebhooks(t *testing.T) {
 
 // streamEngine writes backups and the lists of draws with a function.
 type streamEngine struct {
-	Engine
+	backend.Sales
 	write func(io.Writer) error
 }
 
@@ -178,7 +178,7 @@ func (e *streamEngine) WriteEntrants(_ context.Context, _ string, w io.Writer) e
 // incomplete. The public listener has no backups.
 func TestStreamsAreCompleteOrCutOff(t *testing.T) {
 	e := &streamEngine{}
-	h := newServer(t, wrapped(func(inner Engine) Engine { e.Engine = inner; return e }))
+	h := newServer(t, replacing(func(b *backend.Backend) { e.Sales = b.Sales; b.Sales = e }))
 	ops := h.ops()
 	piece := strings.Repeat("usher", 20_000)
 	writeAll := func(w io.Writer) error {

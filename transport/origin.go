@@ -21,7 +21,7 @@ import (
 //   - A confined page is at an origin that some venues allow in their settings. Its caller may act only at those venues.
 type origins struct {
 	listed map[string]bool                                       // Config.AllowedOrigins, in canonical form
-	venues func(origin string) (venues []string, anyOrigin bool) // nil if the engine has no such settings
+	venues func(origin string) (venues []string, anyOrigin bool) // may be nil
 }
 
 // noOrigin is the origin of a request that no web page has sent.

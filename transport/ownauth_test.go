@@ -82,7 +82,7 @@ func seatClaim(seat string) string {
 func TestEachFormOfABuyerBuys(t *testing.T) {
 	for name, form := range buyerForms {
 		t.Run(name, func(t *testing.T) {
-			h := newServer(t, byUser(form), wrapped(func(e Engine) Engine { return struct{ Engine }{e} }))
+			h := newServer(t, byUser(form))
 			for seat, user := range map[string]string{"s0": "X-User: ann", "s2": "X-User: bob"} {
 				id := h.post("/v1/reservations", seatClaim(seat), user, "Idempotency-Key: k").is(201).str("hold_id")
 				h.post("/v1/reservations", seatClaim(seat), user, "Idempotency-Key: k").is(201).field("hold_id", id)

@@ -17,6 +17,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/payment/stripe"
 	"github.com/usherhq/usher/internal/fakestripe"
+	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/live"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -184,7 +185,7 @@ func TestWrongAmountIsNamed(t *testing.T) {
 
 // webhookEngine passes provider webhooks to a function.
 type webhookEngine struct {
-	Engine
+	backend.Sales
 	receive func(method string, h http.Header, body []byte) (engine.NoticeResult, error)
 }
 
@@ -192,9 +193,9 @@ func (e *webhookEngine) PaymentNotice(_ context.Context, method string, h http.H
 	return e.receive(method, h, body)
 }
 
-func (e *webhookEngine) wrap(inner Engine) Engine {
-	e.Engine = inner
-	return e
+func (e *webhookEngine) replace(b *backend.Backend) {
+	e.Sales = b.Sales
+	b.Sales = e
 }
 
 func TestProviderWebhookIsPassedOnUnchanged(t *testing.T) {
@@ -205,7 +206,7 @@ func TestProviderWebhookIsPassedOnUnchanged(t *testing.T) {
 		}
 		return engine.NoticeResult{Known: true, Repeated: true}, nil
 	}}
-	h := newServer(t, wrapped(e.wrap), allowOrigins("https://shop.example"))
+	h := newServer(t, replacing(e.replace), allowOrigins("https://shop.example"))
 	h.post("/v1/webhooks/stripe", sent, "Content-Type: text/plain", "Stripe-Signature: t=1,v1=ab", "Origin: https://shop.example").is(200).
 		equals(`{"known":true,"repeated":true}`+"\n").hasHeader("Access-Control-Allow-Origin", "")
 	h.post("/v1/webhooks/stripe", strings.Repeat("x", request.MaxBody+1)).fails(413, "too_large")
@@ -219,7 +220,7 @@ func TestRejectedProviderWebhooks(t *testing.T) {
 
 	var log lines
 	e := &webhookEngine{}
-	h = newServer(t, wrapped(e.wrap), logTo(&log))
+	h = newServer(t, replacing(e.replace), logTo(&log))
 	for _, c := range []struct {
 		err    error
 		status int

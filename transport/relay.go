@@ -105,9 +105,9 @@ func (s *Server) newRelay(cfg *Config, b *backend.Backend) *relay.Server {
 			_, err := upstream.Ask(ctx, mirrors.Upstream, link.CatchUp, struct{}{})
 			return err
 		}
-	} else if cfg.Callers == nil && cfg.Engine == View(b.Core) {
+	} else if cfg.Callers == nil && cfg.Intercept == nil {
 		// Batches lets a node serve several relayed calls together.
-		config.Batches = s.api // only with Usher's own authentication and an unwrapped engine
+		config.Batches = s.api
 	}
 	return relay.New(config)
 }

@@ -244,9 +244,9 @@ func (c relayedCallers) Policy(ctx context.Context, r link.PolicyRequest) (link.
 	// them with this cluster's. If one of them shows that a restored cluster has replaced this cluster, the engine stops selling, and
 	// the policy reports that.
 	var lineage engine.Lineage
-	if c.backend.Core != nil {
-		lineage = c.backend.Core.Meet(r.Restored[:min(len(r.Restored), link.MaxRestored)]...)
-		if why, ok := errors.AsType[*engine.OtherClusterError](c.backend.Core.Ready()); ok && !why.ReplacedAt.IsZero() {
+	if c.backend.Engine != nil {
+		lineage = c.backend.Engine.Meet(r.Restored[:min(len(r.Restored), link.MaxRestored)]...)
+		if why, ok := errors.AsType[*engine.OtherClusterError](c.backend.Engine.Ready()); ok && !why.ReplacedAt.IsZero() {
 			return link.Policy{Lineage: &lineage, Replaced: true, NotReady: problem.Trimmed(why)}, nil
 		}
 	}

@@ -1,7 +1,6 @@
 package transport
 
 import (
-	"context"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/hex"
@@ -104,24 +103,16 @@ func TestRoomKeysAreForOperators(t *testing.T) {
 	h.ops().get("/rooms/"+h.event("2030-05-02", "")+"/keys", asOperator).fails(404, "no_waiting_room")
 }
 
-// brokenRoom cannot read or change its waiting rooms.
-type brokenRoom struct{ Engine }
-
 var errDisk = errors.New("the disk has failed")
-
-func (brokenRoom) LeaveQueue(context.Context, string) error { return errDisk }
-
-func (brokenRoom) Room(context.Context, string) (engine.Room, error) { return engine.Room{}, errDisk }
-
-func (brokenRoom) QueuePlace(context.Context, string) (engine.Place, error) {
-	return engine.Place{}, errDisk
-}
 
 // TestTheLogKeepsTicketsSecret checks that tickets are not logged. Anyone who has a ticket gets its admission token,
 // and many people read logs.
 func TestTheLogKeepsTicketsSecret(t *testing.T) {
 	var log lines
-	h := newServer(t, withRoom, logTo(&log), wrapped(func(e Engine) Engine { return brokenRoom{e} }))
+	broken := failsWith(errDisk)
+	h := newServer(t, withRoom, logTo(&log), answering(map[string]answer{
+		"GET /v1/queue/{ticket}": broken, "DELETE /v1/queue/{ticket}": broken, "GET /v1/events/{event_id}/room": broken,
+	}))
 	ticket := h.queueUp(1)[0]
 	for _, a := range []reply{h.get("/v1/queue/" + ticket), h.delete("/v1/queue/" + ticket), h.get(testRoom)} {
 		a.fails(500, "internal")

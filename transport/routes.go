@@ -27,7 +27,7 @@ import (
 func (s *Server) addRoutes(page, console http.Handler) {
 	isGateway := s.mirrors != nil
 
-	// A node serves the routes that its engine supports. A gateway has no engine, and starts from the table of all routes.
+	// A gateway has no engine, and starts from the table of all routes.
 	routes := s.api.Routes()
 	if isGateway {
 		routes = api.Table()

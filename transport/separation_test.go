@@ -20,6 +20,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/transport/apidocs"
+	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 // sharedServer is a server with one group, on which the organizer of hall has a neighbor: arena. Its clock stands still.
@@ -32,7 +33,7 @@ type sharedServer struct {
 	busy      bool              // the neighbor sells
 }
 
-func newSharedServer(t *testing.T, busy bool, wrap func(Engine) Engine) *sharedServer {
+func newSharedServer(t *testing.T, busy bool, wrap func(backend.Sales) backend.Sales) *sharedServer {
 	clock := enginetest.NewClock(time.Date(2029, 1, 1, 0, 0, 0, 0, time.UTC))
 	s := &sharedServer{T: t, busy: busy, e: enginetest.Open(t, enginetest.WithConfig(engine.Config{Groups: 1, HeatOff: true, Clock: clock}))}
 	s.addNeighbor("18:00")
@@ -43,12 +44,14 @@ func newSharedServer(t *testing.T, busy bool, wrap func(Engine) Engine) *sharedS
 		s.sell(s.ids["event_id"])
 		s.neighborSells()
 	}
-	s.server = must(New(Config{Engine: wrap(View(s.e))}))
+	view := View(s.e)
+	view.backend.Sales = wrap(view.backend.Sales)
+	s.server = must(New(Config{Engine: view}))
 	t.Cleanup(s.server.Close)
 	return s
 }
 
-func unwrapped(e Engine) Engine { return e }
+func unwrapped(e backend.Sales) backend.Sales { return e }
 
 func (s *sharedServer) addNeighbor(showTime string) {
 	s.neighbors = append(s.neighbors, enginetest.Hall(s, s.e, func(spec *engine.EventSpec) {
@@ -198,20 +201,20 @@ func TestNeighborChangesNothing(t *testing.T) {
 	}
 }
 
-// scopeless is a wrapper from before queries had a Scope.
-type scopeless struct{ Engine }
+// scopeless is an engine that fails to apply the Scope of a query.
+type scopeless struct{ backend.Sales }
 
 func (e scopeless) Bookings(ctx context.Context, q engine.BookingQuery) (engine.BookingPage, error) {
 	q.Scope = nil
-	return e.Engine.Bookings(ctx, q)
+	return e.Sales.Bookings(ctx, q)
 }
 
 func (e scopeless) Feed(ctx context.Context, q engine.FeedQuery) (engine.FeedPage, error) {
 	q.Scope = nil
-	return e.Engine.Feed(ctx, q)
+	return e.Sales.Feed(ctx, q)
 }
 
-var sharedEngines = map[string]func(Engine) Engine{"engine": unwrapped, "wrapper": func(e Engine) Engine { return scopeless{e} }}
+var sharedEngines = map[string]func(backend.Sales) backend.Sales{"engine": unwrapped, "scopeless": func(e backend.Sales) backend.Sales { return scopeless{e} }}
 
 func TestListsHaveOnlyOwnPages(t *testing.T) {
 	t.Parallel()

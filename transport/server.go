@@ -8,13 +8,11 @@ import (
 	"log/slog"
 	"net/http"
 	"net/netip"
-	"slices"
 	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/time/rate"
 
-	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/internal/guard"
 	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/backend"
@@ -32,8 +30,7 @@ import (
 )
 
 // This file creates a Server and wires its components together. A Server is either a node, which has an engine, or a gateway, which
-// has none and relays calls to an upstream server. A backend.Backend is the resolved form of Config.Engine: Core is the engine itself,
-// if it could be found behind an application's wrapper, and Keys manages its API keys.
+// has none and relays calls to an upstream server.
 
 // Server serves one engine over the network. Call Serve. Or mount Handler and OpsHandler in a server of your own, and
 // Close the Server afterwards.
@@ -76,8 +73,7 @@ type Server struct {
 
 // New returns a Server for an engine, which starts no goroutine yet. The errors are those of Config.Validate and of the Registerer.
 func New(cfg Config) (*Server, error) {
-	resolved, err := cfg.resolve() // nil on a gateway
-	if err != nil {
+	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
 
@@ -107,7 +103,7 @@ func New(cfg Config) (*Server, error) {
 	}
 
 	// The components register their metrics, and an application's Registerer may panic.
-	if err := panicGuard.Run("Config", "Registerer", func() error { return s.assemble(&cfg, resolved) }); err != nil {
+	if err := panicGuard.Run("Config", "Registerer", func() error { return s.assemble(&cfg) }); err != nil {
 		s.mirrors.Close()
 		return nil, fmt.Errorf("transport: metrics: %w", err)
 	}
@@ -117,8 +113,10 @@ func New(cfg Config) (*Server, error) {
 	return s, nil
 }
 
-// assemble creates the server's components. The only errors are the Registerer's. b is nil on a gateway.
-func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
+// assemble creates the server's components. The only errors are the Registerer's.
+func (s *Server) assemble(cfg *Config) error {
+	b := cfg.Engine.backend
+
 	// A gateway has no engine. Mirrors of its upstream's state stand in for one.
 	if cfg.Upstream != nil {
 		u, err := upstream.New(upstream.Config(*cfg.Upstream), s.log, cfg.Registerer)
@@ -133,7 +131,7 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	// Create what guards the API: authentication, rate limits, bot protection, and the budget of memory and CPU that callers share.
 	s.origins = newOrigins(cfg.AllowedOrigins, b.Integrations)
 	s.callers = newCallers(cfg, b, s.origins)
-	s.callers.localSandbox = cfg.Upstream == nil && slices.ContainsFunc(b.Engines(), (*engine.Engine).SandboxIsLocal)
+	s.callers.localSandbox = cfg.Upstream == nil && b.Engine.SandboxIsLocal()
 	limiter, err := limits.NewLimiter(s.limits.Callers.values(), s.log, cfg.Registerer)
 	if err != nil {
 		return err
@@ -157,7 +155,7 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	// the caller, and Served after each response. onSockets.still returns an error once a caller's credentials are no longer valid.
 	s.pipeline = dispatch.New(dispatch.Config{
 		Backend: b, Latency: dispatch.NewLatency(), Limiter: limiter, Budget: budget, Closed: s.callers.isClosed, Subject: scope.Subject,
-		Observer: observe.New(s.log, cfg.SlowRequest, cfg.TracerProvider), Served: s.noteWrite,
+		Observer: observe.New(s.log, cfg.SlowRequest, cfg.TracerProvider), Served: s.noteWrite, Intercept: cfg.interceptor(),
 	})
 	s.api = api.New(api.Config{
 		Backend: b, Log: s.log, Limiter: limiter, People: checker, Stopping: s.stopping, Reauthenticate: onSockets.still,
@@ -173,11 +171,6 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 		s.calls = &calls.Server{Pipeline: s.pipeline, API: s.api, Resumed: onSockets.resumed, MountOf: mountOf}
 	}
 
-	// The websockets recover from panics only if an application has wrapped the engine in code of its own.
-	wrapperGuard := s.guard
-	if s.mirrors != nil || cfg.Engine == View(b.Core) {
-		wrapperGuard = nil // there is no application's wrapper, and Usher's own panics should be noticed
-	}
 	s.live, err = live.New(b, s.calls, onSockets, live.Limits{
 		Subscriptions: s.limits.Subscriptions,
 		QueueBytes:    s.limits.QueueBytes,
@@ -185,7 +178,7 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 		Frames:        s.limits.LiveFrames,
 		Drain:         s.limits.Drain,
 		Budget:        budget,
-	}, s.log, wrapperGuard, cfg.Registerer)
+	}, s.log, cfg.Registerer)
 	if err != nil {
 		return err
 	}
@@ -194,7 +187,7 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 
 	// Create the handlers of the two listeners. A gateway also points its authentication, its allowed origins and its relayed
 	// subscriptions (Tunnels) at its upstream.
-	operators := ops.New(b, s.log, s.stopping)
+	operators := ops.New(b, s.pipeline.Intercept, s.log, s.stopping)
 	s.public = http.HandlerFunc(s.serveHTTP)
 	if s.mirrors != nil {
 		u := s.mirrors.Upstream
@@ -203,7 +196,7 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 		s.live.Tunnels = u
 		s.ops = s.forOperators(withDocumentation(operators.OfProcess(cfg.Gatherer)))
 	} else {
-		s.ops = s.forOperators(withDocumentation(s.withKeyRoutes(withCheckup(cfg.Checkup, operators.Handler(cfg.Gatherer)))))
+		s.ops = s.forOperators(withDocumentation(s.withKeyRoutes(operators.Handler(cfg.Gatherer, untyped(cfg.Checkup)))))
 	}
 
 	// Register the metrics that no component has registered itself.
@@ -257,12 +250,10 @@ func (s *Server) closeSockets() {
 
 // readiness returns a metric that is 1 while /readyz responds with 200.
 func (s *Server) readiness(notReady func() error) prometheus.Collector {
-	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "usher_ready", Help: "1 while /readyz is 200."}, func() (ready float64) {
-		s.live.RunGuarded(func() { // called on the goroutine that gathers the metrics
-			if notReady() == nil {
-				ready = 1
-			}
-		})
-		return ready
+	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "usher_ready", Help: "1 while /readyz is 200."}, func() float64 {
+		if notReady() != nil {
+			return 0
+		}
+		return 1
 	})
 }

@@ -37,7 +37,7 @@ func TestConfigIsChecked(t *testing.T) {
 		{Config{Engine: e, Limits: Limits{QueueBytes: -1}}, "Limits"},
 		{Config{Engine: e, TLS: &tls.Config{}}, "Config.TLS"},
 		{Config{Engine: e, TrustedProxies: make([]netip.Prefix, 1)}, "Config.TrustedProxies"},
-		{Config{Engine: ownEngine{}, People: PeopleCheck{Hold: true}}, "Config.People"},
+		{Config{Upstream: &Upstream{URLs: []string{"http://node"}}, Intercept: new(faultyEngine).operation}, "Config.Intercept"},
 		{Config{Engine: e, Registerer: used}, "metrics"},
 		{Config{Engine: e, Registerer: badRegisterer{}}, "Registerer"}, // it panics
 	} {
@@ -47,57 +47,17 @@ func TestConfigIsChecked(t *testing.T) {
 	}
 }
 
-// ownEngine is an application's implementation of Engine, without any engine.Engine behind it. The methods that it leaves to
-// the nil interface are not called.
-type ownEngine struct{ Engine }
-
-func (ownEngine) Ready() error { return nil }
-
-func (ownEngine) Stale(context.Context, string) (time.Duration, error) { return 0, nil }
-
-func (ownEngine) Hold(_ context.Context, r engine.HoldRequest) (engine.Hold, error) {
-	return engine.Hold{HoldID: "hold_own", EventID: r.EventID, SeatIDs: r.SeatIDs, HolderID: r.HolderID, Status: engine.HoldHeld}, nil
-}
-
-// TestOwnEngineIsServed checks that such an engine has the routes of the interface, and no newer ones.
-func TestOwnEngineIsServed(t *testing.T) {
-	t.Parallel()
-	h := newServer(t, noEvent, wrapped(func(Engine) Engine { return ownEngine{} }))
-	h.reserve("s1").is(201).field("hold_id", "hold_own")
-	h.inBatch("POST", "/v1/reservations", reservation("s1")).is(201).field("hold_id", "hold_own")
-	h.apiPort().reserve("s1").is(201).field("hold_id", "hold_own")
-	h.remoteOps().get("/readyz").is(200)
-	h.remoteOps().get("/debug/pprof/cmdline").fails(401, "unauthenticated")
-	h.get("/v1/caller", "Host: shop.example").field("trusted", false) // although no key can ever exist
-	h = h.unchecked()
-	for _, a := range []reply{
-		h.get(testEvent + "/checkins"), h.get(testEvent + "/waitlist"), h.get(testInvitations),
-		h.get("/v1/keys"), h.get("/v1/audit"), h.post("/v1/keys", `{"name":"x","role":"shop"}`), h.delete("/v1/keys/x"),
-	} {
-		a.fails(404, "not_found")
-	}
-	c := h.dial("")
-	c.send(`{"id":1,"subscribe":{"entry_id":"wait_1"}}`)
-	c.rejected(1, "unknown_entry")
-}
-
-// sloppyEngine returns times that are not in UTC, and nil for empty lists.
-type sloppyEngine struct{ Engine }
-
 var localNoon = time.Date(2030, 5, 1, 12, 0, 0, 0, time.FixedZone("", 3600))
 
-func (sloppyEngine) DrawOf(context.Context, string) (engine.Draw, error) {
-	return engine.Draw{Done: true, At: &localNoon}, nil
-}
-
-func (sloppyEngine) Room(context.Context, string) (engine.Room, error) { return engine.Room{}, nil }
-
-func (sloppyEngine) Feed(context.Context, engine.FeedQuery) (engine.FeedPage, error) {
-	return engine.FeedPage{Items: []engine.FeedItem{{At: localNoon}}}, nil
-}
-
+// TestResultsOfAnEngineAreNormalized gives the routes times that are not in UTC, and nil for empty lists.
 func TestResultsOfAnEngineAreNormalized(t *testing.T) {
-	h := newServer(t, wrapped(func(e Engine) Engine { return sloppyEngine{e} })).unchecked()
+	h := newServer(t, withFaults, answering(map[string]answer{
+		"GET /v1/events/{event_id}/room/draw": succeeds(&engine.Draw{Done: true, At: &localNoon}),
+		"GET /v1/events/{event_id}/room":      succeeds(&engine.Room{}),
+	})).unchecked()
+	h.faults.stub("Feed", func(engine.FeedQuery) (engine.FeedPage, error) {
+		return engine.FeedPage{Items: []engine.FeedItem{{At: localNoon}}}, nil
+	})
 	h.get(testRoom+"/draw").is(200).field("at", "2030-05-01T11:00:00Z")
 	h.get("/v1/feed").is(200).field("items.0.timestamp", "2030-05-01T11:00:00Z")
 	h.get(testRoom).is(200).count("events", 0)

@@ -108,8 +108,8 @@ func newDefaultSite(t *testing.T) *defaultSite {
 
 	server := newServer(t, onlyNode, noEvent).node
 	s.api = server.pipeline.Routes()
-	mux := ops.New(server.callers.backend, server.log, nil).Handler(prometheus.NewRegistry())
-	s.operations = slices.Concat(withCheckup(func(context.Context) Checkup { return Checkup{} }, mux).Patterns, documentation)
+	mux := ops.New(server.callers.backend, nil, server.log, nil).Handler(prometheus.NewRegistry(), func(context.Context) any { return Checkup{} })
+	s.operations = slices.Concat(mux.Patterns, documentation)
 	for _, route := range s.api { // the routes for keys are among these
 		s.operations = append(s.operations, route.Method+" "+route.Pattern)
 	}

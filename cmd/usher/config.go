@@ -77,15 +77,8 @@ func (c *showNodeCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err := node.engine.Validate(); err != nil {
 		return server.InFlags(err)
 	}
-	// Validating the HTTP server's settings needs an engine, but this command must not open one. It therefore passes an empty engine,
-	// which transport.View wraps in the interface that the server expects.
-	//
-	// Three settings would call that engine, so they are turned off for the validation. Two are the bot protection (People) for joins
-	// and for holds. The third is ClosedWithoutKeys, which rejects all requests until an API key exists.
+	// Validating the HTTP server's settings needs an engine, but this command must not open one. It therefore passes an empty engine.
 	node.server.Engine = transport.View(new(engine.Engine))
-	node.server.People.Join = false
-	node.server.People.Hold = false
-	node.server.ClosedWithoutKeys = false
 	if err := node.server.Validate(); err != nil {
 		return server.InFlags(err)
 	}

@@ -29,8 +29,8 @@ type Config struct {
 	UpstreamTLS *tls.Config
 	// Dial connects to upstreams. If it is nil, they are reached by TCP.
 	Dial func(ctx context.Context, network, addr string) (net.Conn, error)
-	// Server configures the side that clients see. Engine, Callers, TrustCallers, ClosedWithoutKeys, People and Checkup belong
-	// to nodes, and must not be set.
+	// Server configures the side that clients see. Engine, Intercept, Callers, TrustCallers, ClosedWithoutKeys, People and Checkup
+	// belong to nodes, and must not be set.
 	Server transport.Config
 }
 
@@ -54,8 +54,10 @@ func (c Config) Validate() error {
 // nodeOnlyField returns the name of a field that is set although it belongs to nodes, or "".
 func nodeOnlyField(c *transport.Config) string {
 	switch {
-	case c.Engine != nil:
+	case c.Engine != transport.Engine{}:
 		return "Engine"
+	case c.Intercept != nil:
+		return "Intercept"
 	case c.Callers != nil:
 		return "Callers"
 	case c.TrustCallers:

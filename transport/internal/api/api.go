@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/botcheck"
 	"github.com/usherhq/usher/transport/internal/dispatch"
@@ -28,7 +29,7 @@ type (
 // API holds the routes for one engine, and the caches that they share. The routes may be served from many goroutines at once.
 type API struct {
 	Config
-	Engine backend.Engine // the same as Backend.Engine
+	Engine *engine.Engine // the same as Backend.Engine
 	routes []Route
 
 	bodies *response.Cache    // rendered responses of public reads

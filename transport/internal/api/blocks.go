@@ -19,7 +19,7 @@ import (
 //
 // The arguments of dispatch.Define after the path are: the permission, the check that the caller may access what the request names (its
 // scope), the decoder of the request, the call to make, and the builder of the response. Costly makes a request wait for its turn at a
-// CPU. If omits a route that the engine does not support. ForRenewalLinks also admits the limited token in the link for renewing a season
+// CPU. ForRenewalLinks also admits the limited token in the link for renewing a season
 // ticket.
 func (a *API) blockRoutes() []Route {
 	return []Route{
@@ -27,7 +27,7 @@ func (a *API) blockRoutes() []Route {
 		dispatch.Define("GET", "/v1/events/{event_id}/blocks", access.Read, scope.Event, dispatch.ReadEventOnly, a.Engine.Blocks, blockList).Costly(),
 
 		// This route only reads, although it is a POST, so it is left out of the audit log.
-		dispatch.Define("POST", "/v1/events/{event_id}/channel", access.Buy, scope.Event, readChannel, a.channelAccess, dispatch.OK).Unaudited().Costly().If(a.Backend.ChannelAccess != nil).ForRenewalLinks(),
+		dispatch.Define("POST", "/v1/events/{event_id}/channel", access.Buy, scope.Event, readChannel, a.channelAccess, dispatch.OK).Unaudited().Costly().ForRenewalLinks(),
 	}
 }
 
@@ -86,7 +86,7 @@ func readChannel(c *Request) engine.ChannelRequest {
 // channelAccess returns what the buyer's channels offer.
 func (a *API) channelAccess(ctx context.Context, r engine.ChannelRequest) (found engine.ChannelAccess, err error) {
 	err = a.tryChannelKey(ctx, r.EventID, r.ChannelKey, func() (err error) {
-		found, err = a.Backend.ChannelAccess(ctx, r)
+		found, err = a.Engine.ChannelAccess(ctx, r)
 		return err
 	})
 	return found, err

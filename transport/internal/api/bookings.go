@@ -7,7 +7,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
@@ -22,14 +21,14 @@ import (
 
 func (a *API) bookingRoutes() []Route {
 	return []Route{
-		dispatch.Define("POST", "/v1/bookings", access.Buy, holdToBook, bookReader(a.Backend.TrustsCaller), a.book, bookReply).ForRenewalLinks(),
+		dispatch.Define("POST", "/v1/bookings", access.Buy, holdToBook, bookReader(a.Engine.TrustsCaller), a.book, bookReply).ForRenewalLinks(),
 		dispatch.Define("GET", "/v1/bookings", access.ReadOwn, bookingsInScope, readBookingQuery, a.listBookings, dispatch.AsIs).Costly().ForRenewalLinks(),
 		dispatch.Define("GET", "/v1/bookings/{booking_id}", access.ReadOwn, scope.Booking, readBookingID, a.Engine.BookingByID, revisionReply).ForOrderLinks(),
 		dispatch.Define("DELETE", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readCancelAll, a.Engine.CancelBooking, bookingReply),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel", access.Run, scope.Booking, readCancel, a.Engine.CancelBooking, bookingReply),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/payout", access.Run, scope.Booking, readPayout, a.Backend.PayOut, bookingReply),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/tender", access.Run, scope.Booking, readTender, a.Backend.CorrectTender, bookingReply),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/refund", access.Run, scope.Booking, readKeptRefund, a.Backend.RefundKept, bookingReply),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/payout", access.Run, scope.Booking, readPayout, a.Engine.PayOut, bookingReply),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/tender", access.Run, scope.Booking, readTender, a.Engine.CorrectTender, bookingReply),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/refund", access.Run, scope.Booking, readKeptRefund, a.Engine.RefundKept, bookingReply),
 	}
 }
 
@@ -63,20 +62,12 @@ func holdToBook(c *Request, r bookRequest) error {
 	}
 
 	// The hold is unknown, but the request may be a late retry. In that case the booking shows whether it is in scope.
-	b, err := bookingOfHold(c.Context(), c.Backend, r.HoldID)
+	// Holds are forgotten after a day, but a shop may retry its booking later. The booking then tells whose hold it was.
+	b, err := c.Backend.Engine.BookingOfHold(c.Context(), r.HoldID)
 	if err == nil && !scope.Covers(c.Caller.Identity, b.HolderID, b.EventID, b.Items) {
 		return engine.ErrUnknownHold
 	}
 	return err
-}
-
-// bookingOfHold returns the booking of a hold that cannot be read. Holds are forgotten after a day, but a shop may retry its booking
-// later, and the booking then tells whose hold it was.
-func bookingOfHold(ctx context.Context, b *backend.Backend, holdID string) (engine.Booking, error) {
-	if b.BookingOfHold == nil {
-		return engine.Booking{}, engine.ErrUnknownHold
-	}
-	return b.BookingOfHold(ctx, holdID)
 }
 
 // bookReader returns the decoder of POST /v1/bookings. With some payment methods, Usher collects no money itself, and believes the caller
@@ -125,7 +116,7 @@ func (a *API) book(ctx context.Context, r bookRequest) (booked, error) {
 			return booked{}, err
 		}
 	}
-	b, err := a.Engine.Book(ctx, r.BookRequest)
+	b, err := a.Backend.Book(ctx, r.BookRequest)
 	if errors.Is(err, engine.ErrPaymentPending) {
 		return booked{holdID: r.HoldID, hold: a.payingHold(ctx, r.HoldID, err)}, nil
 	}
@@ -151,9 +142,9 @@ func (a *API) acceptFor(ctx context.Context, holderID, holdID string) error {
 	}
 
 	// If the hold has been forgotten, the request may be a late retry. The booking then says who the holder was.
-	h, err := a.Engine.HoldByID(ctx, holdID)
+	h, err := a.Backend.HoldByID(ctx, holdID)
 	if errors.Is(err, engine.ErrUnknownHold) {
-		b, err := bookingOfHold(ctx, a.Backend, holdID)
+		b, err := a.Engine.BookingOfHold(ctx, holdID)
 		if err == nil && b.HolderID != holderID {
 			return engine.ErrUnknownHold
 		}
@@ -162,10 +153,7 @@ func (a *API) acceptFor(ctx context.Context, holderID, holdID string) error {
 	if err != nil || h.HolderID == holderID {
 		return err
 	}
-	if a.Backend.AcceptHold == nil {
-		return engine.ErrUnknownHold
-	}
-	_, err = a.Backend.AcceptHold(ctx, engine.AcceptRequest{HoldID: holdID, HolderID: holderID})
+	_, err = a.Engine.AcceptHold(ctx, engine.AcceptRequest{HoldID: holdID, HolderID: holderID})
 	return err
 }
 

@@ -24,14 +24,14 @@ const maxActions = 1000
 // names of staff.
 func (a *API) historyRoutes() []Route {
 	return []Route{
-		dispatch.Define("GET", "/v1/bookings/{booking_id}/history", access.Read, scope.Booking, readHistoryID, a.bookingHistory, dispatch.OK).Costly().If(a.Backend.BookingHistory != nil),
+		dispatch.Define("GET", "/v1/bookings/{booking_id}/history", access.Read, scope.Booking, readHistoryID, a.bookingHistory, dispatch.OK).Costly(),
 	}
 }
 
-// bookingHistory returns the engine's history of a booking, with the names and reasons from the audit log if there is such a log.
+// bookingHistory returns the engine's history of a booking, with the names and reasons from the audit log.
 func (a *API) bookingHistory(ctx context.Context, bookingID string) (history.History, error) {
-	h, err := a.Backend.BookingHistory(ctx, bookingID)
-	if err != nil || a.Backend.Keys == nil || len(h.Items) == 0 {
+	h, err := a.Engine.BookingHistory(ctx, bookingID)
+	if err != nil || len(h.Items) == 0 {
 		return h, err
 	}
 

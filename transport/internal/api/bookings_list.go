@@ -137,7 +137,7 @@ func (a *API) bookingPage(ctx context.Context, q engine.BookingQuery) (page engi
 		Read: func(after string, limit int) ([]engine.Booking, string, error) {
 			q.After = after
 			q.Limit = limit
-			batch, err := a.Engine.Bookings(ctx, q)
+			batch, err := a.Backend.Bookings(ctx, q)
 			page.Incomplete = page.Incomplete || batch.Incomplete
 			return batch.Items, batch.Next, err
 		},

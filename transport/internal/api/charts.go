@@ -21,13 +21,13 @@ import (
 // scope), the decoder of the request, the call to make, and the builder of the response. Costly makes a request wait for its turn at a
 // CPU. Long allows a long upload or download.
 func (a *API) chartRoutes() []Route {
-	remove := dispatch.WithoutResult(a.Backend.DeleteChart)
+	remove := dispatch.WithoutResult(a.Engine.DeleteChart)
 	return []Route{
-		dispatch.Define("GET", "/v1/charts", access.Read, scope.None, readChartFilter, a.Backend.Charts, dispatch.OK).Costly(),
+		dispatch.Define("GET", "/v1/charts", access.Read, scope.None, readChartFilter, a.Engine.Charts, dispatch.OK).Costly(),
 		dispatch.Define("PUT", "/v1/charts/{chart_id}", access.Make, uploadInScope, readChartUpload, a.putChart, chartReply).Long(),
 		a.cached("/v1/charts/{chart_id}", a.wantChart),
 		dispatch.Define("DELETE", "/v1/charts/{chart_id}", access.Make, scope.Chart, readChartDeletion, remove, dispatch.NoContent).Costly(),
-		dispatch.Define("GET", "/v1/charts/{chart_id}/versions", access.Read, scope.Chart, readVersionFilter, a.Backend.ChartVersions, dispatch.OK).Costly(),
+		dispatch.Define("GET", "/v1/charts/{chart_id}/versions", access.Read, scope.Chart, readVersionFilter, a.Engine.ChartVersions, dispatch.OK).Costly(),
 	}
 }
 
@@ -68,7 +68,7 @@ func (a *API) wantChart(c *Request) *response.Wanted {
 		Codings: jsonCodings,
 		Long:    true,
 		Now: func(ctx context.Context) (response.State, error) {
-			info, err := a.Backend.FindChart(ctx, id, sum)
+			info, err := a.Engine.FindChart(ctx, id, sum)
 			return response.State{Name: info.SHA256, Private: info.Private}, err
 		},
 		Read: func(ctx context.Context) ([]byte, response.State, error) {

@@ -163,7 +163,7 @@ func (a *API) putChart(ctx context.Context, upload chartUpload) (_ *chartReport,
 // chart in its plain form, storeChart drops them. The caller then gets a warning.
 func (a *API) storeChart(ctx context.Context, upload chartUpload) (engine.ChartInfo, bool, error) {
 	put := func(c *chart.Chart) (engine.ChartInfo, bool, error) {
-		return a.putChartIf(ctx, upload.chartID, c, upload.ifSHA256)
+		return a.Engine.PutChart(engine.WithChartCondition(ctx, upload.ifSHA256), upload.chartID, c)
 	}
 	if upload.drawings != nil { // the caller has chosen, and putChart has applied that choice
 		return put(upload.Chart)
@@ -181,7 +181,7 @@ func (a *API) storeChart(ctx context.Context, upload chartUpload) (engine.ChartI
 	if err != nil {
 		return plainInfo, false, err
 	}
-	stored, err := a.Backend.FindChart(ctx, upload.chartID, "")
+	stored, err := a.Engine.FindChart(ctx, upload.chartID, "")
 	if err != nil && !errors.Is(err, engine.ErrUnknownChart) {
 		return stored, false, err
 	}
@@ -194,24 +194,6 @@ func (a *API) storeChart(ctx context.Context, upload chartUpload) (engine.ChartI
 	upload.Chart = plain
 	upload.Warnings = slices.Insert(upload.Warnings, 0, chart.Problem{Where: "chart", Problem: why})
 	return put(plain)
-}
-
-var errConditionLost = errors.New("usher: the chart was stored without checking if_sha256, because the PutChart of Config.Engine does not pass its context on")
-
-// putChartIf stores a chart under the request's condition if_sha256, or unconditionally if ifSHA256 is empty.
-//
-// Applications implement PutChart, so it cannot get another parameter, and the condition is passed in the context instead. An
-// application's wrapper around the engine might drop that context. So putChartIf checks afterwards that the engine has seen the condition.
-func (a *API) putChartIf(ctx context.Context, chartID string, c *chart.Chart, ifSHA256 string) (engine.ChartInfo, bool, error) {
-	if ifSHA256 != "" && a.Backend.ChartVersions == nil { // nothing shows that Usher's engine is behind it
-		return engine.ChartInfo{}, false, problem.BadField("if_sha256", "is not supported by this server")
-	}
-	ctx, arrived := engine.WithChartCondition(ctx, ifSHA256)
-	info, created, err := a.Engine.PutChart(ctx, chartID, c)
-	if err == nil && ifSHA256 != "" && !arrived() {
-		err = errConditionLost
-	}
-	return info, created, err
 }
 
 // chartReply responds with 201, or with 200 for a dry run or if the same chart is stored already.
@@ -266,11 +248,7 @@ func firstListed[T any](list []T) []T { return response.NeverNull(list[:min(len(
 
 // previewMoves reports, for each event that a dry run names, what moving the event to the uploaded chart would do.
 func (a *API) previewMoves(ctx context.Context, r chartUpload) ([]eventMove, error) {
-	preview := a.Backend.PreviewUpload
-	if preview == nil {
-		return nil, problem.BadField("event_id", "is not supported by this server")
-	}
-	previews, err := preview(ctx, r.chartID, r.Chart, r.eventIDs)
+	previews, err := a.Engine.PreviewUpload(ctx, r.chartID, r.Chart, r.eventIDs)
 	moves := make([]eventMove, len(previews))
 	for i, p := range previews {
 		taken := new(engine.SeatsUnavailableError) // stays empty for other errors

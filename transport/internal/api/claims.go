@@ -78,7 +78,7 @@ func (a *API) hold(ctx context.Context, claim engine.HoldRequest) (engine.Hold, 
 	if err != nil {
 		return engine.Hold{}, err
 	}
-	hold, err := a.Engine.Hold(ctx, claim)
+	hold, err := a.Backend.Hold(ctx, claim)
 	charge.settle(hold.HoldID, err)
 
 	// If the seats are taken, the error may suggest others.
@@ -142,16 +142,15 @@ func auditLongHold(c *Request, ttl time.Duration) {
 
 // auditReservedTypes marks a request for the audit log if staff take tickets of a reserved type: a type that not every buyer may have.
 func auditReservedTypes(c *Request, eventID string, tickets []engine.TicketRequest) {
-	if mayTakeReservedTypes(c, eventID, tickets) && c.Backend.Core.HasReservedType(c.Context(), eventID, tickets) {
+	if mayTakeReservedTypes(c, eventID, tickets) && c.Backend.Engine.HasReservedType(c.Context(), eventID, tickets) {
 		c.Uses(dispatch.StaffTicket)
 	}
 }
 
 // mayTakeReservedTypes reports whether the request's ticket types need to be looked up. That is the case if it names any, and comes from
-// the event's staff, so buyers' claims skip the lookup. The result is false without Usher's own engine (Backend.Core), which the lookup
-// needs.
+// the event's staff, so buyers' claims skip the lookup.
 func mayTakeReservedTypes(c *Request, eventID string, tickets []engine.TicketRequest) bool {
-	return len(tickets) > 0 && c.Backend.Core != nil && c.Caller.Identity.IsStaffOf(eventID)
+	return len(tickets) > 0 && c.Caller.Identity.IsStaffOf(eventID)
 }
 
 // claimedNights returns the events of a claim for several nights: those of the span or, if span.Through is empty, those of the
@@ -159,10 +158,10 @@ func mayTakeReservedTypes(c *Request, eventID string, tickets []engine.TicketReq
 func claimedNights(c *Request, span engine.SpanQuery, packageName string) (ids []string) {
 	ctx := engine.WithConsistency(c.Context(), engine.Local)
 	if span.Through != "" {
-		ids, _ = c.Backend.Core.Spans().Events(ctx, span)
+		ids, _ = c.Backend.Engine.Spans().Events(ctx, span)
 		return ids
 	}
-	nights, _ := c.Backend.Core.PackageNights(ctx, engine.PackageID{EventID: span.EventID, Name: packageName})
+	nights, _ := c.Backend.Engine.PackageNights(ctx, engine.PackageID{EventID: span.EventID, Name: packageName})
 	for _, night := range nights {
 		ids = append(ids, night.EventID)
 	}

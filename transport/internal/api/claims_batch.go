@@ -16,11 +16,11 @@ import (
 // them together with HoldAsync. These functions apply the same checks and limits as the route in claims.go.
 
 // HoldAsync submits many claims without waiting for their results. It calls done once for each claim, with the claim's original index.
-// The engine must have the method [engine.Engine.HoldAsync]. An error in a result has yet to go through Refusal, which makes the
+// An error in a result has yet to go through Refusal, which makes the
 // client's version of it.
 //
-// callers is nil if all claims come from the caller in ctx. Otherwise it holds the context of each claim's caller, which only Usher's own
-// engine supports. HoldAsync overwrites both claims and callers, which is why done is also given the claim.
+// callers is nil if all claims come from the caller in ctx. Otherwise it holds the context of each claim's caller.
+// HoldAsync overwrites both claims and callers, which is why done is also given the claim.
 func (a *API) HoldAsync(ctx context.Context, callers []context.Context, claims []engine.HoldRequest,
 	done func(index int, claim *engine.HoldRequest, result engine.HoldResult)) {
 	type submission struct {
@@ -65,7 +65,7 @@ func (a *API) HoldAsync(ctx context.Context, callers []context.Context, claims [
 	if callers == nil {
 		a.Backend.HoldAsync(ctx, claims[:count], decided)
 	} else {
-		a.Backend.Core.HoldAsyncFor(ctx, callers[:count], claims[:count], decided)
+		a.Engine.HoldAsyncFor(ctx, callers[:count], claims[:count], decided)
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 
 func (a *API) counterRoutes() []Route {
 	return append(a.tillRoutes(),
-		dispatch.Define("GET", "/v1/counter", access.Run, scope.None, dispatch.ReadNothing, a.describeCounter, dispatch.OK).If(a.Backend.TrustsCaller != nil))
+		dispatch.Define("GET", "/v1/counter", access.Run, scope.None, dispatch.ReadNothing, a.describeCounter, dispatch.OK))
 }
 
 // counterDescription is the response to GET /v1/counter.
@@ -25,7 +25,7 @@ type counterDescription struct {
 func (a *API) describeCounter(context.Context, dispatch.None) (counterDescription, error) {
 	d := counterDescription{PaymentMethods: []string{}}
 	for _, method := range []string{"cash", "card"} {
-		if a.Backend.TrustsCaller(method) {
+		if a.Engine.TrustsCaller(method) {
 			d.PaymentMethods = append(d.PaymentMethods, method)
 		}
 	}

@@ -18,30 +18,25 @@ import (
 // This file defines the routes that are used at the door: a booking's signed tickets and their QR codes, the lists of attendees, and
 // check-ins, which record that a ticket was scanned. A pass is one code for the same seat on several nights.
 
-// doorRoutes returns the routes for signed tickets and check-ins, or none if the engine lacks the methods for them. Backend.Guests lists
+// doorRoutes returns the routes for signed tickets and check-ins. Engine.Guests lists
 // an event's attendees.
 //
 // The arguments of dispatch.Define after the path are: the permission, the check that the caller may access what the request names (its
 // scope), the decoder of the request, the call to make, and the builder of the response. Costly makes a request wait for its turn at a
 // CPU. Long allows a long upload or download. ForOrderLinks also admits the limited token in the link to a buyer's order.
 func (a *API) doorRoutes() []Route {
-	hasTickets := a.Backend.SignedTickets != nil && a.Backend.TicketByText != nil
-	hasAttendance := a.Backend.CheckinByID != nil && a.Backend.Guests != nil
-	if !hasTickets || !hasAttendance {
-		return nil
-	}
 	return []Route{
 		dispatch.Define("GET", "/v1/bookings/{booking_id}/tickets", access.ReadOwn, scope.Booking, readBookingID, a.listTickets, dispatch.OK).Costly().ForOrderLinks(),
-		dispatch.Define("GET", "/v1/events/{event_id}/ticket-keys", access.See, scope.None, dispatch.ReadID("event_id"), a.Backend.TicketKeys, ticketKeys),
+		dispatch.Define("GET", "/v1/events/{event_id}/ticket-keys", access.See, scope.None, dispatch.ReadID("event_id"), a.Engine.TicketKeys, ticketKeys),
 		// Whoever has a ticket may see its code, as with a paper ticket.
 		dispatch.Define("GET", "/v1/tickets/{ticket}/code", access.See, scope.None, readCodeRequest, a.drawCode, dispatch.AsIs).Long().Costly(),
 		dispatch.Define("GET", "/v1/events/{event_id}/tickets", access.ReadDoor, scope.Event, readAttendeeQuery, a.listAttendees, dispatch.AsIs).Long().Costly(),
-		dispatch.Define("GET", "/v1/events/{event_id}/door-list", access.ReadDoor, scope.Event, readDoorListQuery, a.Backend.DoorList, dispatch.OK).Costly(),
-		dispatch.Define("GET", "/v1/events/{event_id}/checkins", access.ReadDoor, scope.Event, dispatch.ReadID("event_id"), a.Backend.Checkins, dispatch.OK),
+		dispatch.Define("GET", "/v1/events/{event_id}/door-list", access.ReadDoor, scope.Event, readDoorListQuery, a.Engine.DoorList, dispatch.OK).Costly(),
+		dispatch.Define("GET", "/v1/events/{event_id}/checkins", access.ReadDoor, scope.Event, dispatch.ReadID("event_id"), a.Engine.Checkins, dispatch.OK),
 		// The engine checks the scope, since only it knows the night that a season pass is scanned for.
-		dispatch.Define("POST", "/v1/checkins", access.CheckIn, scope.None, readCheckin, a.Backend.CheckIn, checkinCreated),
-		dispatch.Define("GET", "/v1/checkins/{checkin_id}", access.CheckIn, a.checkinInScope, dispatch.ReadID("checkin_id"), a.Backend.CheckinByID, checkinReply),
-		dispatch.Define("DELETE", "/v1/checkins/{checkin_id}", access.CheckIn, a.checkinInScope, dispatch.ReadID("checkin_id"), a.Backend.UndoCheckin, checkinReply),
+		dispatch.Define("POST", "/v1/checkins", access.CheckIn, scope.None, readCheckin, a.Engine.CheckIn, checkinCreated),
+		dispatch.Define("GET", "/v1/checkins/{checkin_id}", access.CheckIn, a.checkinInScope, dispatch.ReadID("checkin_id"), a.Engine.CheckinByID, checkinReply),
+		dispatch.Define("DELETE", "/v1/checkins/{checkin_id}", access.CheckIn, a.checkinInScope, dispatch.ReadID("checkin_id"), a.Engine.UndoCheckin, checkinReply),
 	}
 }
 
@@ -52,9 +47,9 @@ type bookingTickets struct {
 }
 
 func (a *API) listTickets(ctx context.Context, bookingID string) (all bookingTickets, err error) {
-	all.Items, err = a.Backend.SignedTickets(ctx, bookingID)
-	if err == nil && a.Backend.Passes != nil {
-		all.Passes, err = a.Backend.Passes(ctx, bookingID)
+	all.Items, err = a.Engine.SignedTickets(ctx, bookingID)
+	if err == nil {
+		all.Passes, err = a.Engine.Passes(ctx, bookingID)
 	}
 	all.Items = response.NeverNull(all.Items)
 	return all, err
@@ -65,7 +60,7 @@ func (a *API) checkinInScope(c *Request, checkinID string) error {
 	if !c.Caller.Identity.Limited() {
 		return nil
 	}
-	found, err := a.Backend.CheckinByID(c.Context(), checkinID)
+	found, err := a.Engine.CheckinByID(c.Context(), checkinID)
 	if err == nil && !c.Caller.Identity.Reaches(found.EventID) {
 		return engine.ErrUnknownCheckin
 	}
@@ -121,11 +116,11 @@ func readCodeRequest(c *Request) codeRequest {
 
 // signedText returns what the QR code of a ticket or a season pass contains.
 func (a *API) signedText(ctx context.Context, text string) (string, error) {
-	if _, ok := engine.PassID(text); ok && a.Backend.PassByText != nil {
-		p, err := a.Backend.PassByText(ctx, text)
+	if _, ok := engine.PassID(text); ok {
+		p, err := a.Engine.PassByText(ctx, text)
 		return p.Signed, err
 	}
-	t, err := a.Backend.TicketByText(ctx, text)
+	t, err := a.Engine.TicketByText(ctx, text)
 	return t.Signed, err
 }
 
@@ -184,7 +179,7 @@ func (a *API) listAttendees(ctx context.Context, r exportRequest[engine.GuestQue
 	header := attachment("tickets-"+r.query.EventID, r.Media)
 	switch r.Media {
 	case response.TypeJSON:
-		page, err := a.Backend.Guests(ctx, r.query)
+		page, err := a.Engine.Guests(ctx, r.query)
 		return dispatch.OK(page), err
 	case response.TypeNDJSON, response.TypeXLSX:
 		contentType = r.Media
@@ -209,7 +204,7 @@ func (a *API) listAttendees(ctx context.Context, r exportRequest[engine.GuestQue
 		return exports.Pages(w, open, func(after string) ([]engine.Guest, string, error) {
 			r.query.After = after
 			r.query.Limit = attendeesPerPage
-			page, err := a.Backend.Guests(ctx, r.query)
+			page, err := a.Engine.Guests(ctx, r.query)
 			return page.Items, page.Next, err
 		})
 	}), nil

@@ -19,13 +19,10 @@ const (
 	draftTimeout = 2 * time.Minute                                       // how long the body may take to arrive
 )
 
-// draftRoutes returns no routes for an engine without drafts. Even reads need the permission Make, because a draft is not published.
+// draftRoutes returns the routes for drafts of charts. Even reads need the permission Make, because a draft is not published.
 func (a *API) draftRoutes() []Route {
-	if a.Backend.Drafts == nil {
-		return nil
-	}
 	const path = "/v1/charts/{chart_id}/draft"
-	drafts := a.Backend.Drafts()
+	drafts := a.Engine.Drafts()
 	return []Route{
 		dispatch.Define("GET", "/v1/drafts", access.Make, scope.None, readDraftFilter, drafts.List, dispatch.OK).Costly(),
 		dispatch.Define("PUT", path, access.Make, scope.Chart, readDraftSave, drafts.Save, dispatch.OK).Long(),

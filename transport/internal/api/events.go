@@ -11,7 +11,6 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/preview"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
@@ -25,18 +24,18 @@ import (
 //
 // The arguments of dispatch.Define after the path are: the permission, the check that the caller may access what the request names (its
 // scope), the decoder of the request, the call to make, and the builder of the response. Costly makes a request wait for its turn at a
-// CPU. If omits a route that the engine does not support. currentForKnownCallers keeps responses to callers with credentials from being
+// CPU. currentForKnownCallers keeps responses to callers with credentials from being
 // served stale by shared caches.
 func (a *API) eventRoutes() []Route {
-	remove := dispatch.WithoutResult(a.Backend.DeleteEvent)
+	remove := dispatch.WithoutResult(a.Engine.DeleteEvent)
 	return []Route{
-		dispatch.Define("GET", "/v1/venues", access.Read, scope.None, readVenueFilter, a.Backend.Venues, dispatch.OK).Costly(),
+		dispatch.Define("GET", "/v1/venues", access.Read, scope.None, readVenueFilter, a.Engine.Venues, dispatch.OK).Costly(),
 		a.cached("/v1/events", a.wantEvents),
 		a.cached("/v1/events/{event_id}", a.wantEvent).Then(currentForKnownCallers),
 		dispatch.Define("POST", "/v1/events", access.Make, specInScope, readSpec, a.Engine.CreateEvent, eventCreated).Costly(),
-		dispatch.Define("PATCH", "/v1/events/{event_id}", access.Make, scope.Event, readChange, a.Backend.ChangeEvent, eventChanged),
-		dispatch.Define("POST", "/v1/events/{event_id}/chart", access.Make, scope.Event, readChartChange, a.changeChart, dispatch.AsIs).Costly().If(a.Backend.ChangeChart != nil),
-		dispatch.Define("POST", "/v1/events/{event_id}/cancel", access.Make, scope.Event, readCancellation, a.cancelEvent, dispatch.AsIs).If(a.Backend.CancelEvent != nil),
+		dispatch.Define("PATCH", "/v1/events/{event_id}", access.Make, scope.Event, readChange, a.Engine.ChangeEvent, eventChanged),
+		dispatch.Define("POST", "/v1/events/{event_id}/chart", access.Make, scope.Event, readChartChange, a.changeChart, dispatch.AsIs).Costly(),
+		dispatch.Define("POST", "/v1/events/{event_id}/cancel", access.Make, scope.Event, readCancellation, a.cancelEvent, dispatch.AsIs),
 		dispatch.Define("DELETE", "/v1/events/{event_id}", access.Make, scope.Event, readEventDeletion, remove, dispatch.NoContent).Costly(),
 	}
 }
@@ -117,9 +116,6 @@ func readDryRun(c *Request, body *request.Fields) bool {
 	return dryRun
 }
 
-// errNoDryRun is for an application's own engine that has an operation, but not its preview.
-var errNoDryRun = problem.BadField("dry_run", "is not supported by this server")
-
 // previewedEvent is the response to a dry run: the event as it is, and what would happen to it.
 type previewedEvent struct {
 	engine.Event
@@ -169,13 +165,10 @@ func readChartChange(c *Request) dryRunnable[engine.ChartChange] {
 // changeChart moves an event to another chart, or previews that move.
 func (a *API) changeChart(ctx context.Context, r dryRunnable[engine.ChartChange]) (Response, error) {
 	if !r.dryRun {
-		event, err := a.Backend.ChangeChart(ctx, r.request)
+		event, err := a.Engine.ChangeChart(ctx, r.request)
 		return dispatch.OK(withWarnings(event)), err
 	}
-	if a.Backend.PreviewChartChange == nil {
-		return Response{}, errNoDryRun
-	}
-	move, err := a.Backend.PreviewChartChange(ctx, r.request)
+	move, err := a.Engine.PreviewChartChange(ctx, r.request)
 	if err != nil {
 		return Response{}, err
 	}
@@ -197,18 +190,15 @@ func readCancellation(c *Request) dryRunnable[engine.EventCancellation] {
 // because the refunds are still in flight.
 func (a *API) cancelEvent(ctx context.Context, r dryRunnable[engine.EventCancellation]) (Response, error) {
 	if !r.dryRun {
-		event, err := a.Backend.CancelEvent(ctx, r.request)
+		event, err := a.Engine.CancelEvent(ctx, r.request)
 		return Response{Status: http.StatusAccepted, Value: response.Event(event)}, err
-	}
-	if a.Backend.PreviewCancellation == nil {
-		return Response{}, errNoDryRun
 	}
 
 	// If the bookings are kept, nothing is refunded, and effects stays empty.
 	effects := preview.Cancellation{Refunds: []preview.Refunds{}}
 	if !r.request.KeepBookings {
 		var err error
-		effects, err = a.Backend.PreviewCancellation(ctx, r.request.EventID)
+		effects, err = a.Engine.PreviewCancellation(ctx, r.request.EventID)
 		if err != nil {
 			return Response{}, err
 		}

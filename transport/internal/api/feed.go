@@ -86,7 +86,7 @@ func (a *API) getFeed(ctx context.Context, r listRequest[engine.FeedQuery]) (Res
 // callers get engine.ErrClosed.
 func (a *API) feed(ctx context.Context, query engine.FeedQuery) (engine.FeedPage, error) {
 	if query.Wait == 0 {
-		return scope.Feed(ctx, a.Engine.Feed, query)
+		return scope.Feed(ctx, a.Backend.Feed, query)
 	}
 
 	// Wait for the page in a context that is cancelled if the server stops.
@@ -101,7 +101,7 @@ func (a *API) feed(ctx context.Context, query engine.FeedQuery) (engine.FeedPage
 		case <-waiting.Done():
 		}
 	}()
-	page, err := scope.Feed(waiting, a.Engine.Feed, query)
+	page, err := scope.Feed(waiting, a.Backend.Feed, query)
 	cancel()
 	<-ended
 

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
@@ -48,11 +47,11 @@ func (a *API) wantHeat(c *Request) *response.Wanted {
 		Caching: "public, max-age=1",
 		Codings: jsonCodings,
 		Now: func(ctx context.Context) (response.State, error) {
-			_, made, err := a.heat.get(ctx, a.Engine, eventID)
+			_, made, err := a.heat.get(ctx, a.Engine.Heat, eventID)
 			return response.State{Version: uint64(made.UnixNano())}, err
 		},
 		Read: func(ctx context.Context) ([]byte, response.State, error) {
-			report, made, err := a.heat.get(ctx, a.Engine, eventID)
+			report, made, err := a.heat.get(ctx, a.Engine.Heat, eventID)
 			if err != nil {
 				return nil, response.State{}, err
 			}
@@ -78,14 +77,17 @@ type heatReport struct {
 	report engine.HeatReport
 }
 
+// heatReader is [engine.Engine.Heat].
+type heatReader func(ctx context.Context, eventID string, seats int) (engine.HeatReport, error)
+
 // get returns a report that is at most heatFresh old, and when it was made. Callers share the report and must not
 // change it.
-func (h *heatReports) get(ctx context.Context, e backend.Engine, eventID string) (engine.HeatReport, time.Time, error) {
+func (h *heatReports) get(ctx context.Context, read heatReader, eventID string) (engine.HeatReport, time.Time, error) {
 	slot := h.slot(eventID)
 	slot.mu.Lock()
 	defer slot.mu.Unlock()
 	if slot.made.IsZero() || time.Since(slot.made) >= heatFresh {
-		report, err := e.Heat(ctx, eventID, engine.MaxHeatSeats)
+		report, err := read(ctx, eventID, engine.MaxHeatSeats)
 		h.keep(eventID, slot, err == nil)
 		if err != nil {
 			return engine.HeatReport{}, time.Time{}, err

@@ -8,14 +8,12 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 const hotEvent = "hall:2030-05-01"
 
 // hotEngine reports on every event but those whose id begins with "none". It counts the reports on hotEvent.
 type hotEngine struct {
-	backend.Engine
 	reports int
 }
 
@@ -35,7 +33,7 @@ func TestHeatReportsAreBounded(t *testing.T) {
 	began := time.Now()
 	for i := range 3 * maxHeatReports {
 		for _, id := range []string{fmt.Sprint("hall", i), hotEvent} {
-			if _, _, err := reports.get(t.Context(), f, id); err != nil {
+			if _, _, err := reports.get(t.Context(), f.Heat, id); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -54,10 +52,10 @@ func TestUnknownEventsTakeNoHeatReport(t *testing.T) {
 	f := &hotEngine{}
 	began := time.Now()
 	for i := range 3 * maxHeatReports {
-		if _, _, err := reports.get(t.Context(), f, hotEvent); err != nil {
+		if _, _, err := reports.get(t.Context(), f.Heat, hotEvent); err != nil {
 			t.Fatal(err)
 		}
-		if _, _, err := reports.get(t.Context(), f, fmt.Sprint("none", i)); err == nil {
+		if _, _, err := reports.get(t.Context(), f.Heat, fmt.Sprint("none", i)); err == nil {
 			t.Fatal("a report of nothing")
 		}
 	}

@@ -18,8 +18,8 @@ import (
 // importRoutes returns the routes for the bookings of other systems.
 func (a *API) importRoutes() []Route {
 	return []Route{
-		dispatch.Define("POST", "/v1/bookings/import", access.Run, importInScope, readImport, a.importAll, dispatch.Items).If(a.Backend.ImportBookings != nil),
-		dispatch.Define("POST", "/v1/bookings/import-file", access.Run, fileInScope, a.readBookingFile, a.importFile, dispatch.OK).Long().If(a.Backend.ImportBookings != nil),
+		dispatch.Define("POST", "/v1/bookings/import", access.Run, importInScope, readImport, a.importAll, dispatch.Items),
+		dispatch.Define("POST", "/v1/bookings/import-file", access.Run, fileInScope, a.readBookingFile, a.importFile, dispatch.OK).Long(),
 	}
 }
 
@@ -98,7 +98,7 @@ func importInScope(c *Request, r engine.ImportRequest) error {
 
 // importAll returns a result for each item, in their order.
 func (a *API) importAll(ctx context.Context, r engine.ImportRequest) ([]importedItem, error) {
-	results, err := a.Backend.ImportBookings(ctx, r)
+	results, err := a.Engine.ImportBookings(ctx, r)
 	if err != nil {
 		return nil, err
 	}

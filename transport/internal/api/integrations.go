@@ -21,9 +21,6 @@ import (
 func (a *API) integrationRoutes() []Route {
 	const webhooks, webhook, origins = "/v1/venues/{venue_id}/webhooks", "/v1/venues/{venue_id}/webhooks/{webhook_id}", "/v1/venues/{venue_id}/origins"
 	service := a.Backend.Integrations
-	if service == nil {
-		return nil
-	}
 	return []Route{
 		dispatch.Define("GET", webhooks, access.Make, scope.Venue, dispatch.ReadID("venue_id"), service.Webhooks, dispatch.Items).Costly(),
 		dispatch.Define("POST", webhooks, access.Make, newWebhookInScope, readNewWebhook, service.CreateWebhook, webhookCreated),

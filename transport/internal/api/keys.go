@@ -7,7 +7,6 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
@@ -18,26 +17,14 @@ import (
 func (a *API) KeyRoutes() []Route {
 	return []Route{
 		dispatch.Define("GET", "/v1/keys", access.Govern, scope.None, dispatch.ReadNothing, a.listKeys, dispatch.Items).Costly(),
-		dispatch.Define("POST", "/v1/keys", access.Govern, scope.None, readNewKey, a.createKey, keyCreated),
+		dispatch.Define("POST", "/v1/keys", access.Govern, scope.None, readNewKey, a.Backend.Keys.Create, keyCreated),
 		dispatch.Define("DELETE", "/v1/keys/{key_id}", access.Govern, scope.None, readKeyID, a.revokeKey, dispatch.NoContent),
-		dispatch.Define("GET", "/v1/audit", access.Govern, scope.None, readAuditQuery, a.readAudit, dispatch.OK).Costly(),
+		dispatch.Define("GET", "/v1/audit", access.Govern, scope.None, readAuditQuery, a.Backend.Keys.Audit, dispatch.OK).Costly(),
 	}
-}
-
-// keys returns the keys of the engine. The engine of an embedder may have none.
-func (a *API) keys() (*access.Access, error) {
-	if a.Backend.Keys == nil {
-		return nil, &problem.Problem{Kind: problem.NotFound, Detail: "this server has no API keys: the application that embeds it authenticates callers"}
-	}
-	return a.Backend.Keys, nil
 }
 
 func (a *API) listKeys(ctx context.Context, _ dispatch.None) ([]access.Key, error) {
-	keys, err := a.keys()
-	if err != nil {
-		return nil, err
-	}
-	return keys.Keys(ctx)
+	return a.Backend.Keys.Keys(ctx)
 }
 
 // readNewKey reads a request for a key. It needs no idempotency key: a key that was made twice can be revoked.
@@ -59,14 +46,6 @@ func readNewKey(c *Request) access.NewKey {
 	return n
 }
 
-func (a *API) createKey(ctx context.Context, n access.NewKey) (access.Created, error) {
-	keys, err := a.keys()
-	if err != nil {
-		return access.Created{}, err
-	}
-	return keys.Create(ctx, n)
-}
-
 // keyCreated responds with a new key, including its secret. It forbids caching, whatever an application's middleware has set.
 func keyCreated(k access.Created) Response {
 	res := dispatch.Created("/v1/keys/"+k.KeyID, k)
@@ -80,10 +59,7 @@ func readKeyID(c *Request) string {
 }
 
 func (a *API) revokeKey(ctx context.Context, keyID string) (dispatch.None, error) {
-	keys, err := a.keys()
-	if err == nil {
-		_, err = keys.Revoke(ctx, keyID)
-	}
+	_, err := a.Backend.Keys.Revoke(ctx, keyID)
 	return dispatch.None{}, err
 }
 
@@ -99,12 +75,4 @@ func readAuditQuery(c *Request) access.AuditQuery {
 		}
 	}
 	return query
-}
-
-func (a *API) readAudit(ctx context.Context, q access.AuditQuery) (access.AuditPage, error) {
-	keys, err := a.keys()
-	if err != nil {
-		return access.AuditPage{}, err
-	}
-	return keys.Audit(ctx, q)
 }

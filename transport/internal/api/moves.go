@@ -20,16 +20,16 @@ import (
 
 func (a *API) moveRoutes() []Route {
 	return []Route{
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/move/preview", access.Run, moveInScope, unaudited(readMove), a.Backend.PreviewMove, dispatch.OK),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel/preview", access.Run, scope.Booking, unaudited(readCancel), a.Backend.PreviewCancel, dispatch.OK),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/move", access.Run, moveInScope, readMove, a.moveBooking, movedReply).If(a.Backend.MoveBooking != nil),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/reissue", access.Run, scope.Booking, readReissue, a.Backend.ReissueTickets, bookingReply),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/move/preview", access.Run, moveInScope, unaudited(readMove), a.Engine.PreviewMove, dispatch.OK),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel/preview", access.Run, scope.Booking, unaudited(readCancel), a.Engine.PreviewCancel, dispatch.OK),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/move", access.Run, moveInScope, readMove, a.moveBooking, movedReply),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/reissue", access.Run, scope.Booking, readReissue, a.Engine.ReissueTickets, bookingReply),
 	}
 }
 
 // moveBooking moves a booking. If the payment of the difference is still pending, it returns the unchanged booking with that payment.
 func (a *API) moveBooking(ctx context.Context, r engine.MoveRequest) (moved, error) {
-	b, err := a.Backend.MoveBooking(ctx, r)
+	b, err := a.Engine.MoveBooking(ctx, r)
 	pending, paying := errors.AsType[*engine.PaymentPendingError](err)
 	if !paying {
 		return moved{Booking: response.Booking(b)}, err

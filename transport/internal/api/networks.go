@@ -10,11 +10,8 @@ import (
 // networkRoutes returns the routes with which staff list and remove what guests have taken of an event, by network. A guest is a
 // buyer without an account, and a network is an IPv4 address or an IPv6 prefix.
 func (a *API) networkRoutes() []Route {
-	if a.Backend.Networks == nil {
-		return nil
-	}
 	const path = "/v1/events/{event_id}/networks"
-	networks := a.Backend.Networks()
+	networks := a.Engine.Networks()
 	return []Route{
 		dispatch.Define("GET", path, access.Read, scope.Event, dispatch.ReadID("event_id"), networks.List, dispatch.OK).Costly(),
 		dispatch.Define("DELETE", path+"/{network_id}", access.Run, scope.Event, readNetworkRemoval, networks.Remove, dispatch.OK).Costly(),

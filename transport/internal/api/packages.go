@@ -23,13 +23,13 @@ const packagePath = "/v1/events/{event_id}/packages/{name}"
 // packageRoutes returns the routes for packages. They check only the scope of {event_id}. The engine knows the package's other
 // nights, and checks their scope.
 func (a *API) packageRoutes() []Route {
-	b := a.Backend
+	e := a.Engine
 	return []Route{
-		dispatch.Define("GET", "/v1/events/{event_id}/packages", access.See, scope.None, dispatch.ReadID("event_id"), b.Packages, dispatch.OK).Costly().Then(shareWithVisitors).If(b.Packages != nil),
-		dispatch.Define("PUT", packagePath, access.Make, scope.Event, readPackage, b.PutPackage, dispatch.OK).Costly(),
-		dispatch.Define("DELETE", packagePath, access.Make, scope.Event, readPackageID, dispatch.WithoutResult(b.DeletePackage), dispatch.NoContent).Costly(),
-		a.cached(packagePath+"/seats", a.wantPackageSeats).If(b.PackageSeats != nil),
-		dispatch.Define("POST", packagePath+"/seats", access.Buy, scope.Event, readPackageChannel, a.packageChannelSeats, channelSeatsReply).Unaudited().Costly().ForRenewalLinks().If(b.PackageSeats != nil),
+		dispatch.Define("GET", "/v1/events/{event_id}/packages", access.See, scope.None, dispatch.ReadID("event_id"), e.Packages, dispatch.OK).Costly().Then(shareWithVisitors),
+		dispatch.Define("PUT", packagePath, access.Make, scope.Event, readPackage, e.PutPackage, dispatch.OK).Costly(),
+		dispatch.Define("DELETE", packagePath, access.Make, scope.Event, readPackageID, dispatch.WithoutResult(e.DeletePackage), dispatch.NoContent).Costly(),
+		a.cached(packagePath+"/seats", a.wantPackageSeats),
+		dispatch.Define("POST", packagePath+"/seats", access.Buy, scope.Event, readPackageChannel, a.packageChannelSeats, channelSeatsReply).Unaudited().Costly().ForRenewalLinks(),
 	}
 }
 
@@ -60,7 +60,7 @@ func (a *API) wantPackageSeats(c *Request) *response.Wanted {
 	q := engine.PackageSeatsQuery{EventID: dispatch.ReadID("event_id")(c), Name: c.Path("name")}
 	req := seatsRequest{packed: readSeatsFormat(c.Query()) == "packed", level: engine.ConsistencyFrom(c.Context())}
 	return a.wantNightsSeats(&req, fmt.Sprintf("package %q %q", q.EventID, q.Name), func(ctx context.Context, versionOnly bool) (*engine.SeatMap, error) {
-		return a.Backend.PackageSeats(ctx, engine.PackageSeatsQuery{EventID: q.EventID, Name: q.Name, VersionOnly: versionOnly})
+		return a.Engine.PackageSeats(ctx, engine.PackageSeatsQuery{EventID: q.EventID, Name: q.Name, VersionOnly: versionOnly})
 	})
 }
 
@@ -150,7 +150,7 @@ func readPackageChannel(c *Request) engine.PackageSeatsQuery {
 // guesses.
 func (a *API) packageChannelSeats(ctx context.Context, q engine.PackageSeatsQuery) (m *engine.SeatMap, err error) {
 	err = a.tryChannelKey(ctx, q.EventID, q.ChannelKey, func() (err error) {
-		m, err = a.Backend.PackageSeats(ctx, q)
+		m, err = a.Engine.PackageSeats(ctx, q)
 		return err
 	})
 	return m, err

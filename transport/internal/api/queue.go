@@ -33,8 +33,8 @@ func (a *API) queueRoutes() []Route {
 		dispatch.Define("POST", JoinPath, QueuePermission, joinInScope, readJoin, a.join, joinReply),
 		dispatch.Define("GET", PositionPath, QueuePermission, scope.None, readTicket, a.position, positionReply), // checkPosition checks the scope
 		dispatch.Define("DELETE", PositionPath, access.Buy, scope.QueueTicket, readLeave, dispatch.WithoutResult(a.Engine.LeaveQueue), dispatch.NoContent),
-		dispatch.Define("PUT", PositionPath+"/request", access.Buy, scope.QueueTicket, readNewRequest, a.setRequest, positionReply).If(a.Backend.SetRequest != nil),
-		dispatch.Define("DELETE", PositionPath+"/request", access.Buy, scope.QueueTicket, readWithdrawal, a.setRequest, positionReply).If(a.Backend.SetRequest != nil),
+		dispatch.Define("PUT", PositionPath+"/request", access.Buy, scope.QueueTicket, readNewRequest, a.setRequest, positionReply),
+		dispatch.Define("DELETE", PositionPath+"/request", access.Buy, scope.QueueTicket, readWithdrawal, a.setRequest, positionReply),
 		dispatch.Define("POST", "/v1/admissions", access.Run, admissionInScope, readAdmission, a.verifyAdmission, dispatch.OK).Unaudited(),
 	}
 }
@@ -233,7 +233,7 @@ func (a *API) setRequest(ctx context.Context, r engine.RequestChange) (ticketPos
 	if err := a.Limiter.Join(caller); err != nil {
 		return ticketPosition{}, err
 	}
-	p, err := a.Backend.SetRequest(ctx, r)
+	p, err := a.Engine.SetRequest(ctx, r)
 	return ticketPosition{Place: p}, err
 }
 

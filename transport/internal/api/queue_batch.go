@@ -72,7 +72,7 @@ func (a *API) JoinAll(ctx context.Context, eventID string, all []*Request, respo
 	}
 
 	// Make all joins in one call. k is an index into the collected joins.
-	a.Backend.Core.JoinEach(ctx, callers, joins, func(k int, p engine.Place, err error) {
+	a.Engine.JoinEach(ctx, callers, joins, func(k int, p engine.Place, err error) {
 		if sent[k].guessed != nil {
 			sent[k].guessed(err)
 		}
@@ -147,7 +147,7 @@ func (a *API) ReadPositions(ctx context.Context, all []*Request, respond Respond
 	}
 
 	// Read all positions in one call. k is an index into the three lists.
-	a.Backend.Core.QueuePlaces(ctx, tickets, func(k int, p engine.Place, err error) {
+	a.Engine.QueuePlaces(ctx, tickets, func(k int, p engine.Place, err error) {
 		i := indexes[k]
 		returnURL := returnURLs[k]
 		if err != nil {

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"context"
 	"encoding/json"
 
 	"github.com/usherhq/usher/engine/access"
@@ -14,15 +13,10 @@ import (
 // This file defines the routes for a venue's quota, the limits on what it may use of the cluster, and for its current usage.
 
 func (a *API) quotaRoutes() []Route {
-	// If the engine has no quotas, both functions stay nil, and their routes are not served.
-	var usage func(context.Context, string) (quota.Usage, error)
-	var set func(context.Context, quota.Change) (quota.Usage, error)
-	if quotas := a.Backend.Quotas; quotas != nil {
-		usage, set = quotas().Usage, quotas().Set
-	}
+	quotas := a.Engine.Quotas()
 	return []Route{
-		dispatch.Define("GET", "/v1/venues/{venue_id}/usage", access.Read, scope.Venue, dispatch.ReadID("venue_id"), usage, dispatch.OK).Costly(),
-		dispatch.Define("PATCH", "/v1/venues/{venue_id}/quota", access.Govern, scope.Venue, readQuotaChange, set, dispatch.OK),
+		dispatch.Define("GET", "/v1/venues/{venue_id}/usage", access.Read, scope.Venue, dispatch.ReadID("venue_id"), quotas.Usage, dispatch.OK).Costly(),
+		dispatch.Define("PATCH", "/v1/venues/{venue_id}/quota", access.Govern, scope.Venue, readQuotaChange, quotas.Set, dispatch.OK),
 	}
 }
 

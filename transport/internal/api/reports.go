@@ -16,12 +16,8 @@ import (
 // This file defines the routes for the sales reports of an event or a venue, and for an event's attendance. Each report is served as
 // JSON, or as a CSV or XLSX file.
 
-// reportRoutes returns no routes if the engine has no reports.
 func (a *API) reportRoutes() []Route {
-	if a.Backend.Reports == nil {
-		return nil
-	}
-	s := a.Backend.Reports()
+	s := a.Engine.Reports()
 	return []Route{
 		dispatch.Define("GET", "/v1/events/{event_id}/report", access.Read, scope.Event, readEventSales,
 			respondWithReport(a, s.Event, exports.Report), dispatch.AsIs).Costly(),

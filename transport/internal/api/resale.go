@@ -12,9 +12,9 @@ import (
 func (a *API) resaleRoutes() []Route {
 	const path = "/v1/bookings/{booking_id}/resale"
 	return []Route{
-		dispatch.Define("POST", path, access.Buy, scope.Booking, readGiveBack, a.Backend.GiveBack, dispatch.OK).ForOrderLinks(),
-		dispatch.Define("GET", path, access.ReadOwn, scope.Booking, readBookingID, a.Backend.Resale, dispatch.OK).ForOrderLinks(),
-		dispatch.Define("DELETE", path, access.Buy, scope.Booking, readTakeBack, a.Backend.TakeBack, dispatch.OK).ForOrderLinks(),
+		dispatch.Define("POST", path, access.Buy, scope.Booking, readGiveBack, a.Engine.GiveBack, dispatch.OK).ForOrderLinks(),
+		dispatch.Define("GET", path, access.ReadOwn, scope.Booking, readBookingID, a.Engine.Resale, dispatch.OK).ForOrderLinks(),
+		dispatch.Define("DELETE", path, access.Buy, scope.Booking, readTakeBack, a.Engine.TakeBack, dispatch.OK).ForOrderLinks(),
 	}
 }
 

@@ -21,23 +21,23 @@ import (
 //
 // The arguments of dispatch.Define after the path are: the permission, the check that the caller may access what the request names (its
 // scope), the decoder of the request, the call to make, and the builder of the response. Costly makes a request wait for its turn at a
-// CPU. If omits a route that the engine does not support. ForRenewalLinks also admits the limited token in the link for renewing a season
+// CPU. ForRenewalLinks also admits the limited token in the link for renewing a season
 // ticket.
 
 func (a *API) reservationRoutes() []Route {
 	const path = "/v1/reservations/{hold_id}"
 	return []Route{
-		dispatch.Define("POST", "/v1/quotes", access.Buy, quoteInScope, readQuote, a.quote, dispatch.OK).If(a.Backend.Quote != nil).ForRenewalLinks(),
+		dispatch.Define("POST", "/v1/quotes", access.Buy, quoteInScope, readQuote, a.quote, dispatch.OK).ForRenewalLinks(),
 		dispatch.Define("POST", "/v1/counter/reservations", access.Run, claimInScope, readCounterClaim, a.hold, HoldCreated),
-		dispatch.Define("PATCH", "/v1/counter/reservations/{hold_id}", access.Run, scope.Hold, readCounterChange, a.changeHold, counterChangeReply).If(a.Backend.ChangeHold != nil),
-		dispatch.Define("POST", "/v1/counter/quotes", access.Run, quoteInScope, readCounterQuote, a.quote, dispatch.OK).Unaudited().If(a.Backend.Quote != nil),
-		dispatch.Define("GET", "/v1/reservations", access.ReadOwn, holdsInScope, readHoldQuery, a.listHolds, dispatch.OK).Costly().If(a.Backend.Holds != nil).ForRenewalLinks(),
+		dispatch.Define("PATCH", "/v1/counter/reservations/{hold_id}", access.Run, scope.Hold, readCounterChange, a.changeHold, counterChangeReply),
+		dispatch.Define("POST", "/v1/counter/quotes", access.Run, quoteInScope, readCounterQuote, a.quote, dispatch.OK).Unaudited(),
+		dispatch.Define("GET", "/v1/reservations", access.ReadOwn, holdsInScope, readHoldQuery, a.listHolds, dispatch.OK).Costly().ForRenewalLinks(),
 		dispatch.Define("GET", path, access.ReadOwn, scope.Hold, dispatch.ReadID("hold_id"), a.holdByID, holdReply).ForRenewalLinks(),
-		dispatch.Define("PATCH", path, access.Buy, scope.Hold, readHoldChange, a.changeHold, holdReply).If(a.Backend.ChangeHold != nil).ForRenewalLinks(),
+		dispatch.Define("PATCH", path, access.Buy, scope.Hold, readHoldChange, a.changeHold, holdReply).ForRenewalLinks(),
 		dispatch.Define("DELETE", path, access.Buy, scope.Hold, readRelease, dispatch.WithoutResult(a.Engine.Release), dispatch.NoContent).ForRenewalLinks(),
-		dispatch.Define("DELETE", path+"/payment", access.Buy, scope.Hold, readHoldOnly, dispatch.WithoutResult(a.Backend.CancelPayment), dispatch.NoContent).If(a.Backend.CancelPayment != nil).ForRenewalLinks(),
+		dispatch.Define("DELETE", path+"/payment", access.Buy, scope.Hold, readHoldOnly, dispatch.WithoutResult(a.Engine.CancelPayment), dispatch.NoContent).ForRenewalLinks(),
 		dispatch.Define("POST", path+"/extend", access.Buy, scope.Hold, readExtend, a.extend, holdReply),
-		dispatch.Define("POST", path+"/accept", access.Buy, scope.Hold, readAccept, a.Backend.AcceptHold, holdReply),
+		dispatch.Define("POST", path+"/accept", access.Buy, scope.Hold, readAccept, a.Engine.AcceptHold, holdReply),
 		dispatch.Define("GET", path+"/fence", access.Run, scope.Hold, readFence, a.fence, dispatch.OK),
 	}
 }
@@ -67,7 +67,7 @@ func (a *API) listHolds(ctx context.Context, q engine.HoldQuery) (page engine.Ho
 		Read: func(after string, limit int) ([]engine.Hold, string, error) {
 			q.After = after
 			q.Limit = limit
-			batch, err := a.Backend.Holds(ctx, q)
+			batch, err := a.Engine.Holds(ctx, q)
 			page.Incomplete = page.Incomplete || batch.Incomplete
 			return batch.Items, batch.Next, err
 		},
@@ -97,7 +97,7 @@ type pricedHold struct {
 func holdReply(h engine.Hold) Response { return dispatch.OK(pricedHold{response.Hold(h), h.Price()}) }
 
 func (a *API) holdByID(ctx context.Context, holdID string) (engine.Hold, error) {
-	h, err := a.Engine.HoldByID(ctx, holdID)
+	h, err := a.Backend.HoldByID(ctx, holdID)
 	if h.Status == engine.HoldBooked {
 		a.Limiter.Booked(h.HoldID) // a payment can complete in the background, so the limiter may not know of the booking yet
 	}
@@ -138,7 +138,7 @@ func (a *API) quote(ctx context.Context, r engine.QuoteRequest) (q engine.Quote,
 		}
 	}
 	err = a.countGuess(ctx, r.Voucher, r.ChannelKey, func() (err error) {
-		q, err = a.Backend.Quote(ctx, r)
+		q, err = a.Engine.Quote(ctx, r)
 		return err
 	})
 	return q, err
@@ -162,7 +162,7 @@ func readHoldChange(c *Request) engine.HoldChange {
 	}
 
 	// Mark the request for the audit log if it uses reserved ticket types, or if the hold is unusually long.
-	if h, err := c.Backend.Engine.HoldByID(c.Context(), change.HoldID); err == nil {
+	if h, err := c.Backend.HoldByID(c.Context(), change.HoldID); err == nil {
 		for _, it := range inItems(h) {
 			auditReservedTypes(c, it.EventID, change.Tickets)
 		}
@@ -176,7 +176,7 @@ func readHoldChange(c *Request) engine.HoldChange {
 // changeHold replaces a hold with a changed hold. It applies a claim's bot check and limit on guesses. Afterwards the new hold counts
 // against the caller's limit on holds, in place of the old hold.
 func (a *API) changeHold(ctx context.Context, r engine.HoldChange) (h engine.Hold, err error) {
-	h, err = a.Engine.HoldByID(ctx, r.HoldID)
+	h, err = a.Backend.HoldByID(ctx, r.HoldID)
 	if err == nil {
 		err = a.People.Check(ctx, botcheck.Hold, h.HolderID, h.EventID)
 	}
@@ -195,7 +195,7 @@ func (a *API) changeHold(ctx context.Context, r engine.HoldChange) (h engine.Hol
 		voucher = *r.Voucher
 	}
 	err = a.countGuess(ctx, voucher, r.ChannelKey, func() (err error) {
-		h, err = a.Backend.ChangeHold(ctx, r)
+		h, err = a.Engine.ChangeHold(ctx, r)
 		return err
 	})
 	if err == nil {

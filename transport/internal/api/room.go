@@ -21,26 +21,20 @@ import (
 // roomRoutes returns the routes of an event's waiting room and of its sale's figures, for operators, and of its draw and progress, for everybody.
 func (a *API) roomRoutes() []Route {
 	const path = "/v1/events/{event_id}/room"
-	routes := []Route{
+	return []Route{
 		dispatch.Define("GET", path, access.Read, scope.Event, readLine, a.Engine.Room, roomReply),
 		dispatch.Define("PATCH", path, access.Run, scope.Event, readRoomChange, a.changeRoom, roomReply),
-		dispatch.Define("GET", path+"/demand", access.Read, scope.Event, readLine, a.Backend.RoomDemand, dispatch.OK),
+		dispatch.Define("GET", path+"/demand", access.Read, scope.Event, readLine, a.Engine.RoomDemand, dispatch.OK),
 		dispatch.Define("GET", path+"/draw", access.See, scope.None, readLine, a.Engine.DrawOf, drawReply),
 		dispatch.Define("GET", path+"/entrants", access.See, scope.None, readLineOnly, a.entrants, dispatch.AsIs).Long(),
-		dispatch.Define("GET", "/v1/events/{event_id}/onsale", access.Read, scope.Event, dispatch.ReadID("event_id"), a.onSale, dispatch.OK).If(a.Backend.OnSale != nil),
-		dispatch.Define("GET", "/v1/events/{event_id}/onsale/summary", access.Read, scope.Event, readSummaryQuery, a.Backend.SaleSummary, dispatch.OK).Costly(),
+		dispatch.Define("GET", "/v1/events/{event_id}/onsale", access.Read, scope.Event, dispatch.ReadID("event_id"), a.onSale, dispatch.OK),
+		dispatch.Define("GET", "/v1/events/{event_id}/onsale/summary", access.Read, scope.Event, readSummaryQuery, a.Engine.SaleSummary, dispatch.OK).Costly(),
+		a.cached(path+"/progress", func(c *Request) *response.Wanted {
+			return a.wantProgress(a.Engine.Progress, c.Path("event_id"), c.Line())
+		}),
+		drawChunkRoute(a.Engine.DrawChunk),
+		dispatch.Define("POST", path+"/health", access.Run, scope.Event, readHealthReport, dispatch.WithoutResult(a.Engine.Pacing().ReportHealth), dispatch.NoContent).Unaudited(),
 	}
-	if read := a.Backend.Progress; read != nil {
-		routes = append(routes, a.cached(path+"/progress", func(c *Request) *response.Wanted { return a.wantProgress(read, c.Path("event_id"), c.Line()) }))
-	}
-	if read := a.Backend.DrawChunk; read != nil {
-		routes = append(routes, drawChunkRoute(read))
-	}
-	if a.Backend.Pacing != nil {
-		report := dispatch.WithoutResult(a.Backend.Pacing().ReportHealth)
-		routes = append(routes, dispatch.Define("POST", path+"/health", access.Run, scope.Event, readHealthReport, report, dispatch.NoContent).Unaudited())
-	}
-	return routes
 }
 
 // readHealthReport decodes a shop's report of how many requests it has served, and how many of them were slow. The waiting room
@@ -81,7 +75,7 @@ type onSale struct {
 
 // onSale adds to a sale's figures whether they may be old.
 func (a *API) onSale(ctx context.Context, eventID string) (onSale, error) {
-	sale, err := a.Backend.OnSale(ctx, eventID)
+	sale, err := a.Engine.OnSale(ctx, eventID)
 	if err != nil {
 		return onSale{}, err
 	}

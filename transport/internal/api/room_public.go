@@ -64,7 +64,7 @@ func drawChunkRoute(read func(ctx context.Context, eventID, drawID string, chunk
 func (a *API) entrants(ctx context.Context, eventID string) (Response, error) {
 	header := attachment("entrants", response.TypeCSV)
 	header.Set("Cache-Control", drawFresh)
-	return a.download("entrants", "text/csv; charset=utf-8", header, func(w io.Writer) error { return a.Engine.WriteEntrants(ctx, eventID, w) }), nil
+	return a.download("entrants", "text/csv; charset=utf-8", header, func(w io.Writer) error { return a.Backend.WriteEntrants(ctx, eventID, w) }), nil
 }
 
 type progressReader = func(ctx context.Context, eventID string) (*progress.Document, error)

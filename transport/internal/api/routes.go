@@ -6,14 +6,12 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/integration"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/ops"
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// New returns the API of a backend, with the routes that the backend supports. A gateway's backend has no engine, so its API has
-// only the route for seat maps.
+// New returns the API of a backend. A gateway's backend has no engine, so its API has only the route for seat maps.
 func New(c Config) *API {
 	a := &API{
 		Config: c,
@@ -27,10 +25,7 @@ func New(c Config) *API {
 		all = slices.Concat(a.coreRoutes(), a.boxOfficeRoutes(), a.adminRoutes())
 	}
 	for _, route := range all {
-		// Keep the routes that the engine supports. guardUnpublished keeps responses about unpublished events out of shared caches.
-		if route.Served() {
-			a.routes = append(a.routes, a.guardUnpublished(route))
-		}
+		a.routes = append(a.routes, a.guardUnpublished(route))
 	}
 	return a
 }
@@ -60,13 +55,11 @@ func (a *API) adminRoutes() []Route {
 	)
 }
 
-// Routes returns the routes under /v1 that the engine supports, except those for websockets and batches.
+// Routes returns the routes under /v1, except those for websockets and batches.
 func (a *API) Routes() []Route { return a.routes }
 
-// Table returns the routes of a node with Usher's own engine. A gateway uses the list to learn which requests to forward to nodes; see
+// Table returns the routes of a node. A gateway uses the list to learn which requests to forward to nodes; see
 // [dispatch.Route.Relayed]. The routes are built on an engine that was never opened, so their handlers must not be called.
 func Table() []Route {
-	b := backend.Resolve(backend.View(new(engine.Engine)), false)
-	b.Integrations = new(integration.Service) // an engine that is not open has none
-	return New(Config{Backend: b}).routes
+	return New(Config{Backend: backend.Of(new(engine.Engine))}).routes
 }

@@ -30,10 +30,10 @@ func (a *API) seriesRoutes() []Route {
 			r := readNightFilter(c)
 			read(c, &r)
 			return r
-		}, a.changeSeries, dispatch.OK).Costly().If(a.Backend.ChangeSeries != nil)
+		}, a.changeSeries, dispatch.OK).Costly()
 	}
 	return []Route{
-		dispatch.Define("GET", path, access.See, scope.None, readCalendarQuery, a.Backend.Calendar, dispatch.OK).Costly().Then(shareCalendar).If(a.Backend.Calendar != nil),
+		dispatch.Define("GET", path, access.See, scope.None, readCalendarQuery, a.Engine.Calendar, dispatch.OK).Costly().Then(shareCalendar),
 		change("PATCH", "", access.Make, readSeriesSettings),
 
 		// This route blocks seats on many nights. ShiftUntil gives each night its own end of the block. For example, if the request's end
@@ -53,7 +53,7 @@ func (a *API) seriesRoutes() []Route {
 				r.WithdrawVouchers.Codes = append(r.WithdrawVouchers.Codes, v.Code)
 			}
 		}).Long(),
-		dispatch.Define("POST", "/v1/events/{event_id}/copy", access.Make, scope.Event, readEventCopy, a.Backend.CopyEvent, eventCreated).Costly(),
+		dispatch.Define("POST", "/v1/events/{event_id}/copy", access.Make, scope.Event, readEventCopy, a.Engine.CopyEvent, eventCreated).Costly(),
 	}
 }
 
@@ -165,7 +165,7 @@ type changedNight struct {
 // each night's settings, so an invalid request fails night by night. If it fails in the same way for every night, changeSeries
 // returns that as one error.
 func (a *API) changeSeries(ctx context.Context, r seriesChange) (changedSeries, error) {
-	res, err := a.Backend.ChangeSeries(ctx, r.SeriesChange)
+	res, err := a.Engine.ChangeSeries(ctx, r.SeriesChange)
 	out := changedSeries{SeriesResult: res, Warnings: r.file.Warnings}
 	var problems []*problem.Problem
 	anySucceeded := false

@@ -19,7 +19,7 @@ import (
 func (a *API) spanRoutes() []Route {
 	const path = "/v1/events/{event_id}/series/availability"
 	return []Route{
-		dispatch.Define("GET", path, access.See, scope.None, readSpan, a.availability, dispatch.OK).Costly().Then(shareWithVisitors).If(a.Backend.Spans != nil),
+		dispatch.Define("GET", path, access.See, scope.None, readSpan, a.availability, dispatch.OK).Costly().Then(shareWithVisitors),
 	}
 }
 
@@ -29,21 +29,19 @@ func readSpan(c *Request) engine.SpanQuery {
 }
 
 func (a *API) availability(ctx context.Context, span engine.SpanQuery) (engine.Availability, error) {
-	return a.Backend.Spans().Availability(ctx, span)
+	return a.Engine.Spans().Availability(ctx, span)
 }
 
 // wantSpanSeats describes the seat map of a span to the response cache. It rejects the options that only one event's map has.
 func (a *API) wantSpanSeats(c *Request, req *seatsRequest) *response.Wanted {
 	switch q := c.Query(); {
-	case a.Backend.Spans == nil:
-		q.Refuse("through", "is not supported by this server")
 	case req.versions:
 		q.Refuse("versions", "cannot be combined with through: a seat has a version on each event")
 	case req.minVersion > 0:
 		q.Refuse("min_version", "cannot be combined with through: use consistency to read a write")
 	}
 	want := a.wantNightsSeats(req, fmt.Sprintf("span %q %q", req.eventID, req.through), func(ctx context.Context, versionOnly bool) (*engine.SeatMap, error) {
-		return a.Backend.Spans().Seats(ctx, engine.SpanSeatsQuery{EventID: req.eventID, Through: req.through, VersionOnly: versionOnly})
+		return a.Engine.Spans().Seats(ctx, engine.SpanSeatsQuery{EventID: req.eventID, Through: req.through, VersionOnly: versionOnly})
 	})
 
 	// There are more possible spans than the cache can keep, so many requests need rendering. Long makes such a request wait for its

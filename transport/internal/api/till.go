@@ -27,13 +27,10 @@ type tills struct {
 	api *API
 }
 
-// tillRoutes returns no routes for an engine without reports or an audit log. They need no scope of their own, because the service
+// tillRoutes returns the routes of tills. They need no scope of their own, because the service
 // reads only the caller's events.
 func (a *API) tillRoutes() []Route {
-	if a.Backend.Reports == nil || a.Backend.Access == nil {
-		return nil
-	}
-	t := tills{till.New(a.Backend.Reports(), a.Backend.Keys), a}
+	t := tills{till.New(a.Engine.Reports(), a.Backend.Keys), a}
 	return []Route{
 		dispatch.Define("GET", "/v1/till/report", access.Read, scope.None, readTillReport, t.report, dispatch.AsIs).Costly(),
 		dispatch.Define("GET", "/v1/till/closings", access.Read, scope.None, readTillClosings, t.closings, dispatch.AsIs).Costly(),

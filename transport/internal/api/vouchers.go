@@ -20,10 +20,10 @@ func (a *API) voucherRoutes() []Route {
 	const path = "/v1/events/{event_id}/vouchers"
 	return []Route{
 		// A voucher's code is worth money, so it takes more than the permission to read.
-		dispatch.Define("GET", path, access.Run, scope.Event, readVoucherQuery, a.listVouchers, dispatch.AsIs).Costly().If(a.Backend.ListVouchers != nil),
-		dispatch.Define("POST", path, access.Make, scope.Event, a.readNewVouchers, a.addVouchers, dispatch.OK).Long().If(a.Backend.AddVouchers != nil),
-		dispatch.Define("POST", path+"/withdraw", access.Make, scope.Event, readOldVouchers, a.withdrawVouchers, dispatch.OK).Long().If(a.Backend.WithdrawVouchers != nil),
-		dispatch.Define("DELETE", path+"/{code}", access.Make, scope.Event, readVoucherCode, a.withdrawVoucher, dispatch.NoContent).If(a.Backend.WithdrawVouchers != nil),
+		dispatch.Define("GET", path, access.Run, scope.Event, readVoucherQuery, a.listVouchers, dispatch.AsIs).Costly(),
+		dispatch.Define("POST", path, access.Make, scope.Event, a.readNewVouchers, a.addVouchers, dispatch.OK).Long(),
+		dispatch.Define("POST", path+"/withdraw", access.Make, scope.Event, readOldVouchers, a.withdrawVouchers, dispatch.OK).Long(),
+		dispatch.Define("DELETE", path+"/{code}", access.Make, scope.Event, readVoucherCode, a.withdrawVoucher, dispatch.NoContent),
 	}
 }
 
@@ -39,12 +39,12 @@ func readVoucherQuery(c *Request) listRequest[engine.VoucherQuery] {
 // listVouchers responds with a page of vouchers as JSON, or with all of them as CSV.
 func (a *API) listVouchers(ctx context.Context, r listRequest[engine.VoucherQuery]) (Response, error) {
 	if r.media == response.TypeJSON {
-		page, err := a.Backend.ListVouchers(ctx, r.query)
+		page, err := a.Engine.ListVouchers(ctx, r.query)
 		return dispatch.OK(page), err
 	}
 	return downloadCodes(a, "vouchers", r.query.EventID, codelist.NewVoucherWriter, func(after string) ([]engine.VoucherUse, string, error) {
 		r.query.After = after
-		page, err := a.Backend.ListVouchers(ctx, r.query)
+		page, err := a.Engine.ListVouchers(ctx, r.query)
 		return page.Items, page.Next, err
 	}), nil
 }
@@ -111,17 +111,17 @@ func (a *API) addVouchers(ctx context.Context, r newVouchers) (addedVouchers, er
 	if r.dryRun {
 		return a.previewVouchers(ctx, r)
 	}
-	got, err := a.Backend.AddVouchers(ctx, engine.VoucherAddition{EventID: r.EventID, List: r.Items, IdempotencyKey: r.Key})
+	got, err := a.Engine.AddVouchers(ctx, engine.VoucherAddition{EventID: r.EventID, List: r.Items, IdempotencyKey: r.Key})
 	got.Warnings = append(got.Warnings, r.Warnings...)
 	return addedVouchers{AddedVouchers: got, Reading: r.Reading}, r.Explain(err)
 }
 
-// previewVouchers responds to a dry run. If an application's own engine has no preview, the list is only read.
+// previewVouchers responds to a dry run.
 func (a *API) previewVouchers(ctx context.Context, r newVouchers) (out addedVouchers, err error) {
-	if r.unchecked || a.Backend.PreviewVouchers == nil {
+	if r.unchecked {
 		_, err = a.Backend.Event(ctx, r.EventID) // only checks that the event exists
 	} else {
-		out.Warnings, err = a.Backend.PreviewVouchers(ctx, engine.VoucherAddition{EventID: r.EventID, List: r.Items})
+		out.Warnings, err = a.Engine.PreviewVouchers(ctx, engine.VoucherAddition{EventID: r.EventID, List: r.Items})
 	}
 	out.Warnings = response.NeverNull(append(out.Warnings, r.Warnings...))
 	out.Made = []pricing.CodedVoucher{} // the vouchers with generated codes, of which a dry run has none
@@ -148,7 +148,7 @@ func (a *API) withdrawVouchers(ctx context.Context, r voucherList) (withdrawn, e
 	for i := range codes {
 		codes[i] = r.Items[i].Code
 	}
-	n, err := a.Backend.WithdrawVouchers(ctx, engine.VoucherWithdrawal{EventID: r.EventID, Codes: codes, IdempotencyKey: r.Key})
+	n, err := a.Engine.WithdrawVouchers(ctx, engine.VoucherWithdrawal{EventID: r.EventID, Codes: codes, IdempotencyKey: r.Key})
 	return withdrawn{n, len(codes) - n, r.Warnings}, err
 }
 
@@ -157,7 +157,7 @@ func readVoucherCode(c *Request) engine.VoucherWithdrawal {
 }
 
 func (a *API) withdrawVoucher(ctx context.Context, r engine.VoucherWithdrawal) (dispatch.None, error) {
-	n, err := a.Backend.WithdrawVouchers(ctx, r)
+	n, err := a.Engine.WithdrawVouchers(ctx, r)
 	if err == nil && n == 0 {
 		err = engine.ErrUnknownVoucher
 	}

@@ -15,22 +15,14 @@ import (
 // This file defines the routes for waiting lists. A buyer who finds no seats adds an entry for their party. When seats become free,
 // the entry gets an offer, which is a hold for the buyer.
 
-// waitlistRoutes returns no routes if the engine has no waiting lists.
-//
-// The arguments of dispatch.Define after the path are: the permission, the check that the caller may access what the request names (its
-// scope), the decoder of the request, the call to make, and the builder of the response. If omits a route that the engine does not
-// support.
 func (a *API) waitlistRoutes() []Route {
-	if a.Backend.WaitlistEntry == nil {
-		return nil
-	}
 	return []Route{
-		dispatch.Define("POST", "/v1/events/{event_id}/waitlist", access.Buy, waitInScope, readWait, a.joinWaitlist, waitReply).If(a.Backend.JoinWaitlist != nil),
-		dispatch.Define("GET", "/v1/events/{event_id}/waitlist", access.Read, scope.Event, readWaitlistQuery, a.Backend.Waitlist, dispatch.OK).Costly(),
-		dispatch.Define("GET", "/v1/waitlist", access.ReadOwn, entriesInScope, readEntryQuery, a.Backend.WaitlistEntries, dispatch.Items),
-		dispatch.Define("GET", "/v1/waitlist/{entry_id}", access.ReadOwn, scope.WaitlistEntry, readEntryID, a.Backend.WaitlistEntry, dispatch.OK),
-		dispatch.Define("PUT", "/v1/waitlist/{entry_id}/tickets", access.Buy, scope.WaitlistEntry, readEntryChange, a.changeEntry, dispatch.OK).If(a.Backend.ChangeWaitlistEntry != nil),
-		dispatch.Define("DELETE", "/v1/waitlist/{entry_id}", access.Buy, scope.WaitlistEntry, readLeaveEntry, dispatch.WithoutResult(a.Backend.LeaveWaitlist), dispatch.NoContent),
+		dispatch.Define("POST", "/v1/events/{event_id}/waitlist", access.Buy, waitInScope, readWait, a.joinWaitlist, waitReply),
+		dispatch.Define("GET", "/v1/events/{event_id}/waitlist", access.Read, scope.Event, readWaitlistQuery, a.Engine.Waitlist, dispatch.OK).Costly(),
+		dispatch.Define("GET", "/v1/waitlist", access.ReadOwn, entriesInScope, readEntryQuery, a.Engine.WaitlistEntries, dispatch.Items),
+		dispatch.Define("GET", "/v1/waitlist/{entry_id}", access.ReadOwn, scope.WaitlistEntry, readEntryID, a.Engine.WaitlistEntry, dispatch.OK),
+		dispatch.Define("PUT", "/v1/waitlist/{entry_id}/tickets", access.Buy, scope.WaitlistEntry, readEntryChange, a.changeEntry, dispatch.OK),
+		dispatch.Define("DELETE", "/v1/waitlist/{entry_id}", access.Buy, scope.WaitlistEntry, readLeaveEntry, dispatch.WithoutResult(a.Engine.LeaveWaitlist), dispatch.NoContent),
 	}
 }
 
@@ -85,7 +77,7 @@ func readEntryChange(c *Request) engine.EntryChange {
 	c.ActFor(c.Body().OptionalText("holder_id"))
 	r := engine.EntryChange{EntryID: c.Path("entry_id"), OfferTickets: readOfferTickets(c), IdempotencyKey: c.IdempotencyKey()}
 	if len(r.Types) > 0 {
-		if w, err := c.Backend.WaitlistEntry(c.Context(), r.EntryID); err == nil { // if the lookup fails, the scope check will report it
+		if w, err := c.Backend.Engine.WaitlistEntry(c.Context(), r.EntryID); err == nil { // if the lookup fails, the scope check will report it
 			auditOffer(c, w.EventID, &r.OfferTickets)
 		}
 	}
@@ -98,7 +90,7 @@ func (a *API) changeEntry(ctx context.Context, r engine.EntryChange) (engine.Wai
 	if err := a.Limiter.Join(engine.CallerFrom(ctx)); err != nil {
 		return engine.WaitlistEntry{}, err
 	}
-	return a.guessOffer(ctx, &r.OfferTickets, func() (engine.WaitlistEntry, error) { return a.Backend.ChangeWaitlistEntry(ctx, r) })
+	return a.guessOffer(ctx, &r.OfferTickets, func() (engine.WaitlistEntry, error) { return a.Engine.ChangeWaitlistEntry(ctx, r) })
 }
 
 // guessOffer runs call, and counts it against the caller's limit on guessed codes if the voucher in t turns out to be wrong. t may be
@@ -122,7 +114,7 @@ func (a *API) joinWaitlist(ctx context.Context, r engine.WaitRequest) (engine.Wa
 	if err := a.checkJoiner(ctx, a.anyBotCheck(ctx), r.HolderID, r.EventID); err != nil {
 		return engine.WaitlistEntry{}, err
 	}
-	return a.guessOffer(ctx, r.Tickets, func() (engine.WaitlistEntry, error) { return a.Backend.JoinWaitlist(ctx, r) })
+	return a.guessOffer(ctx, r.Tickets, func() (engine.WaitlistEntry, error) { return a.Engine.JoinWaitlist(ctx, r) })
 }
 
 // anyBotCheck returns the action to check for a call that must be challenged if either holds or joins are. That is botcheck.Hold

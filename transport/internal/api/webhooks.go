@@ -36,7 +36,7 @@ func readWebhook(c *Request) webhook {
 
 // providerWebhook succeeds only once the webhook is in the log. If that fails, the response is a 503, which providers retry.
 func (a *API) providerWebhook(ctx context.Context, w webhook) (engine.NoticeResult, error) {
-	result, err := a.Engine.PaymentNotice(ctx, w.method, w.header, w.body)
+	result, err := a.Backend.PaymentNotice(ctx, w.method, w.header, w.body)
 	var invalidMethod *engine.InvalidError
 	switch {
 	case err == nil:

@@ -49,21 +49,18 @@ func (s *Settings) Newer(than engine.EventRevision) bool {
 func (b *Backend) readSettings(ctx context.Context, eventID string, known engine.EventRevision) (Settings, error) {
 	asStaff := engine.WithCaller(ctx, engine.Caller{}) // a caller without an identity is trusted
 	s, err := b.readRevision(asStaff, eventID, known)
-	if err == nil && b.LimitedTypes != nil {
-		s.Limited, err = b.LimitedTypes(asStaff, eventID)
+	if err == nil {
+		s.Limited, err = b.Engine.LimitedTypes(asStaff, eventID)
 	}
 	return s, err
 }
 
-// readRevision reads everything except Settings.Limited. If the engine lacks the cheap EventRevision, each call reads the whole
-// event.
+// readRevision reads everything except Settings.Limited.
 func (b *Backend) readRevision(asStaff context.Context, eventID string, known engine.EventRevision) (s Settings, err error) {
 	// Stop early if the caller already knows this revision.
-	if b.EventRevision != nil {
-		s.Revision, err = b.EventRevision(asStaff, eventID)
-		if err != nil || !s.Newer(known) {
-			return s, err
-		}
+	s.Revision, err = b.Engine.EventRevision(asStaff, eventID)
+	if err != nil || !s.Newer(known) {
+		return s, err
 	}
 
 	// Read the event. If staff see more than visitors do, read it again as a visitor.

@@ -6,12 +6,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// View creates an [Engine] from an [engine.Engine].
-func View(e *engine.Engine) Engine { return view{e} }
-
-// view adapts Usher's engine to the interface Engine. Four of the engine's methods return concrete types where Engine requires
-// interfaces, so view overrides them to convert their results. Watch signals an event's changes, HeatViewer and HeatFrames measure how
-// contested its seats are, and Line returns a queue of its waiting room. All other methods are the engine's own.
+// view adapts the engine's methods that return concrete types where Reader has interfaces.
 type view struct{ *engine.Engine }
 
 func (v view) Watch(ctx context.Context, eventID string, from engine.Cursor) (Watcher, error) {

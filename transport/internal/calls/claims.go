@@ -22,10 +22,11 @@ import (
 // through the request pipeline. Claims go through only its admission step (authentication, rate limit and permission), are given to
 // the engine in one call, and have their responses encoded directly.
 
-// IsClaim reports whether a call can take the fast path of Decide. All other calls must be served by Do.
+// IsClaim reports whether a call can take the fast path of Decide. All other calls must be served by Do, and so must
+// the claims that an interceptor is to see, since it may block.
 func (s *Server) IsClaim(c *Call) bool {
 	isDirect := c.Mount == nil || c.Mount.directClaims
-	return isDirect && c.err == nil && s.API.Backend.HoldAsync != nil && api.IsQuickClaim(c.Method, c.target, &c.header, c.body)
+	return isDirect && c.err == nil && s.API.Engine != nil && s.Pipeline.Intercept == nil && api.IsQuickClaim(c.Method, c.target, &c.header, c.body)
 }
 
 // claims are claims that came together. The engine decides them at once, and each gets its answer as soon as it is decided.

@@ -20,7 +20,7 @@ import (
 )
 
 // oracle decides a claim by its fields alone, so the same claim always gets the same answer.
-type oracle struct{ backend.Engine }
+type oracle struct{ backend.Sales }
 
 var refusals = []error{
 	nil, nil, engine.ErrUnknownEvent, engine.ErrNoQuorum, errors.New("broken"), engine.ErrIdempotencyMismatch,
@@ -55,12 +55,10 @@ func (o oracle) HoldAsync(ctx context.Context, rs []engine.HoldRequest, answer f
 	}
 }
 
-func (oracle) Alternatives(context.Context, string, []string, int) ([][]string, error) {
-	return nil, errors.New("too busy")
-}
-
-func serverOf(e backend.Engine) *Server {
-	b := backend.Resolve(e, false)
+// serverOf has an engine that was never opened, so all else fails, such as the search for other seats.
+func serverOf(sales backend.Sales) *Server {
+	b := backend.Of(new(engine.Engine))
+	b.Sales = sales
 	log := slog.New(slog.DiscardHandler)
 	s := &Server{
 		Pipeline: dispatch.New(dispatch.Config{Backend: b, Latency: dispatch.NewLatency(), Observer: observe.New(log, time.Second, nil)}),
@@ -73,7 +71,7 @@ func serverOf(e backend.Engine) *Server {
 
 // recorded grants every hold, and keeps the last request.
 type recorded struct {
-	backend.Engine
+	backend.Sales
 	asked engine.HoldRequest
 }
 
@@ -123,7 +121,7 @@ func FuzzFrame(f *testing.F) {
 	s := serverOf(oracle{})
 	f.Fuzz(func(t *testing.T, data []byte) {
 		call := ReadCall(request.ReadObject(data), nil)
-		general := string(s.Do(t.Context(), call, nil).Text) // the oracle panics in all other calls, which is an answer too
+		general := string(s.Do(t.Context(), call, nil).Text) // all other calls fail or panic, which is an answer too
 		if !json.Valid([]byte(general)) {
 			t.Fatalf("%s\nanswered with %s", data, general)
 		}

@@ -73,8 +73,7 @@ func (r *Request) WaitsForFeed() {
 	if r.Err() == nil {
 		r.held.slot, r.input.err = r.pipeline.Budget.FeedWaits.Take(r.Party(), 1)
 	}
-	// Give up the CPU turn now, because an application's own engine may wait without doing so. Usher's engine takes a new turn for
-	// each page.
+	// Give up the CPU turn now, because an interceptor may wait without doing so. The engine takes a new turn for each page.
 	r.held.turn.Pause()
 }
 

@@ -26,6 +26,8 @@ type Config struct {
 	Limiter  *limits.Limiter          // nil for no rate limits
 	Budget   limits.Budget            // the memory, CPU time and slots that callers share
 
+	// Intercept runs around each operation. It may be nil.
+	Intercept Interceptor
 	// Closed reports whether even public routes are refused, because the server waits for its first API key.
 	Closed func() bool
 	// Subject returns an error if the request's path names something, such as an event or a booking, that does not exist for the

@@ -4,7 +4,7 @@
 //	find the route                           router.go
 //	authenticate, rate-limit, authorize      pipeline.go
 //	read and decode the query and the body   decode.go, body.go, holder.go
-//	audit, check the scope, call the engine  route.go, audit.go, precondition.go
+//	audit, check the scope, call the engine  route.go, audit.go, precondition.go, intercept.go
 //	encode and send the response or error    run.go, response.go
 //	measure and log                          observe.go, metrics.go
 //

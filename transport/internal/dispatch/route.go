@@ -14,7 +14,7 @@ import (
 //
 //   - read decodes everything that a request may contain. It gets no body if what the path names is unknown or out of scope.
 //   - scope checks that the caller may touch these particular events, holds or bookings; see package scope.
-//   - call is the engine's method, and knows nothing of HTTP. If it is nil, the route is not served.
+//   - call is the engine's method, and knows nothing of HTTP. Config.Intercept runs around it.
 //   - reply turns the engine's result into the response.
 //
 // A write that needs an operator's permission is recorded in the audit log. Define panics if permission or scope is missing.
@@ -23,7 +23,7 @@ import (
 func Define[In, Out any](method, pattern string, permission access.Right, scope func(*Request, In) error,
 	read func(*Request) In, call func(context.Context, In) (Out, error), reply func(Out) Response) Route {
 	// This function is compiled again for each route, so it contains only the steps that need In or Out. Inlining would add a copy.
-	return newRoute(method, pattern, permission, scope != nil, call != nil, func(r *Request) (Response, error) {
+	return newRoute(method, pattern, permission, scope != nil, func(r *Request) (Response, error) {
 		// Decode the request. read may take over the check of If-Match.
 		r.conditional = method != http.MethodGet
 		in := read(r)
@@ -33,12 +33,13 @@ func Define[In, Out any](method, pattern string, permission access.Right, scope 
 		if err == nil {
 			err = scope(r, in)
 		}
-		if err == nil {
-			err = r.beforeCall()
-		}
 		var out Out
-		if err == nil {
-			out, err = call(r.Context(), in)
+		if err == nil && r.pipeline.Intercept != nil {
+			out, err = intercepted(r, in, call)
+		} else if err == nil {
+			if err = r.beforeCall(); err == nil {
+				out, err = call(r.Context(), in)
+			}
 		}
 		if err != nil {
 			r.failAudit(auditEntry, err)
@@ -54,7 +55,7 @@ func Define[In, Out any](method, pattern string, permission access.Right, scope 
 }
 
 // newRoute checks the arguments of Define, and builds the route.
-func newRoute(method, pattern string, permission access.Right, hasScope, served bool, handle func(*Request) (Response, error)) Route {
+func newRoute(method, pattern string, permission access.Right, hasScope bool, handle func(*Request) (Response, error)) Route {
 	isKnownPermission := permission == Signed || len(access.RolesWith(permission)) > 0
 	if !hasScope || !isKnownPermission {
 		panic("dispatch: " + method + " " + pattern + " needs a permission and a scope")
@@ -65,7 +66,7 @@ func newRoute(method, pattern string, permission access.Right, hasScope, served 
 		route.Needs = ""
 		route.IsProviderWebhook = true
 	}
-	return route.If(served)
+	return route
 }
 
 // afterRead returns an error if the decoded request is invalid or has been denied. It begins the request's entry in the audit log
@@ -86,14 +87,20 @@ func (r *Request) afterRead() (auditEntry uint32, err error) {
 
 // beforeCall checks the request's If-Match header, and makes a costly write wait for a turn on a CPU.
 func (r *Request) beforeCall() error {
-	if r.conditional {
-		err := r.checkIfMatch()
-		r.mayRepeat = err != nil && r.mayBeRetry()
-		if err != nil {
-			return err
-		}
+	if err := r.checkCondition(); err != nil {
+		return err
 	}
 	return r.takeTurnIfCostlyWrite()
+}
+
+// checkCondition checks If-Match, unless the route does that itself.
+func (r *Request) checkCondition() error {
+	if !r.conditional {
+		return nil
+	}
+	err := r.checkIfMatch()
+	r.mayRepeat = err != nil && r.mayBeRetry()
+	return err
 }
 
 // Route is one call that clients can make. Only Define, Public and Relayed make routes.
@@ -104,12 +111,12 @@ type Route struct {
 	// IsProviderWebhook marks a provider's webhook. Its signature authenticates the sender, and pages of other origins may not call it.
 	IsProviderWebhook bool
 
-	streams    bool                             // the request or the response can be a long stream
-	costly     bool                             // a call can take milliseconds of CPU
-	audited    bool                             // calls are recorded in the audit log
-	exemptions exemptions                       // exceptions to the usual checks of the caller
-	etag       func(*Request) (string, error)   // returns the current ETag of a GET route; may be nil
-	handle     func(*Request) (Response, error) // nil if the engine lacks the operation
+	streams    bool                           // the request or the response can be a long stream
+	costly     bool                           // a call can take milliseconds of CPU
+	audited    bool                           // calls are recorded in the audit log
+	exemptions exemptions                     // exceptions to the usual checks of the caller
+	etag       func(*Request) (string, error) // returns the current ETag of a GET route; may be nil
+	handle     func(*Request) (Response, error)
 }
 
 // Signed is the permission of a route that verifies the sender's signature itself. In a batch or over a websocket, only
@@ -130,18 +137,7 @@ func (t Route) Handle(r *Request) (Response, error) { return t.handle(r) }
 // IsLong reports whether the route's request or response can be a long stream.
 func (t Route) IsLong() bool { return t.streams }
 
-// Served reports whether the engine supports the route.
-func (t Route) Served() bool { return t.handle != nil }
-
 // The remaining methods each return a modified copy of the route, so that they can be chained after Define.
-
-// If withdraws the route unless supported is true. It is for a route that needs optional methods of the engine.
-func (t Route) If(supported bool) Route {
-	if !supported {
-		t.handle = nil
-	}
-	return t
-}
 
 // Then lets amend change each successful response of the route.
 func (t Route) Then(amend func(*Request, Response) (Response, error)) Route {

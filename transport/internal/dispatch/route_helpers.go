@@ -24,11 +24,8 @@ func ReadID(name string) func(*Request) string {
 // ReadEventOnly is the read function for a request whose only input is the path's {event_id}.
 func ReadEventOnly(r *Request) string { return r.Path("event_id") }
 
-// WithoutResult adapts an engine method that returns only an error to the signature that Define needs. It returns nil for nil.
+// WithoutResult adapts an engine method that returns only an error to the signature that Define needs.
 func WithoutResult[In any](method func(context.Context, In) error) func(context.Context, In) (None, error) {
-	if method == nil {
-		return nil
-	}
 	return func(ctx context.Context, in In) (None, error) { return None{}, method(ctx, in) }
 }
 
@@ -43,7 +40,7 @@ func Created(location string, body any) Response {
 }
 
 // None is the result of a call whose response has no body.
-type None struct{}
+type None = struct{}
 
 // NoContent responds with 204.
 func NoContent(None) Response { return Response{Status: http.StatusNoContent} }

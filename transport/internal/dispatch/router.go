@@ -70,12 +70,10 @@ func NewResource(route Route) *Resource {
 // maxParams is how many wildcards a pattern may have.
 const maxParams = 3
 
-// Add adds the routes that the engine supports, and skips the others. It panics if two routes conflict.
+// Add adds routes. It panics if two routes conflict.
 func (p *Pipeline) Add(routes ...Route) {
 	for _, route := range routes {
-		if route.Served() {
-			p.add(route)
-		}
+		p.add(route)
 	}
 }
 

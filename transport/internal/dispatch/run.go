@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"cmp"
+	"errors"
 	"net/http"
 
 	"github.com/usherhq/usher/engine"
@@ -98,6 +99,9 @@ func Outcome(method string, applied bool, status int, err error) engine.Outcome 
 	case applied:
 		return engine.OutcomeApplied
 	}
+	if late, ok := errors.AsType[*lateError](err); ok {
+		return late.outcome
+	}
 
 	// An internal error can come from any step, so it never proves that nothing has changed.
 	outcome := problem.OutcomeOf(err)
@@ -107,7 +111,7 @@ func Outcome(method string, applied bool, status int, err error) engine.Outcome 
 	return outcome
 }
 
-// problemOf returns the problem document for err, and err itself. The methods of an error can panic, as when an application's engine
+// problemOf returns the problem document for err, and err itself. The methods of an error can panic, as when an interceptor
 // has returned a nil pointer. Both results then describe that panic instead.
 func problemOf(err error) (doc *problem.Problem, cause error) {
 	defer func() {

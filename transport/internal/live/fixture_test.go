@@ -42,7 +42,7 @@ func (trustAll) Count(engine.Caller) (func(), error)              { return func(
 // serve returns a Server without any websocket.
 func serve(t testing.TB, e *engine.Engine, queueBytes int) *Server {
 	t.Helper()
-	l, err := New(backend.Resolve(backend.View(e), false), nil, trustAll{}, Limits{Subscriptions: 64, QueueBytes: queueBytes, Tick: time.Millisecond, Frames: 1 << 30}, slog.New(slog.DiscardHandler), nil, nil)
+	l, err := New(backend.Of(e), nil, trustAll{}, Limits{Subscriptions: 64, QueueBytes: queueBytes, Tick: time.Millisecond, Frames: 1 << 30}, slog.New(slog.DiscardHandler), nil)
 	if err != nil {
 		t.Fatal(err)
 	}

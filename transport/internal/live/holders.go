@@ -61,8 +61,7 @@ func (c *conn) followableHolder(ctx context.Context, req clientFrame) (string, e
 	// proxy cannot see subscriptions. A subscription to a holder would bypass it, and so is refused too. The same goes for an
 	// application that does not serve the lists.
 	behindProxy := c.server.calls == nil || !c.reach.hasListsOf(ctx, req.eventID, req.holderID)
-	canWatch := c.server.backend.WatchHolders != nil || c.server.Tunnels != nil
-	if behindProxy || !canWatch {
+	if behindProxy {
 		return "", problem.BadField("subscribe.topic", "is not available on this server: list the holder's holds, bookings and entries instead")
 	}
 
@@ -102,7 +101,7 @@ func (f *holderFeed) C() <-chan time.Time {
 // add registers a subscription, to which the next poll responds. The holder's other followers get the same frame, which does no harm.
 func (f *holderFeed) add(h *hub, s *holderSub) {
 	if f.watcher == nil {
-		*f = holderFeed{watcher: h.server.backend.WatchHolders(h.eventID), subs: map[string][]*holderSub{}, due: true}
+		*f = holderFeed{watcher: h.server.backend.Engine.WatchHolders(h.eventID), subs: map[string][]*holderSub{}, due: true}
 	}
 	f.subs[s.holderID] = append(f.subs[s.holderID], s)
 	f.watcher.Follow(s.holderID)

@@ -53,7 +53,7 @@ func (c *conn) subscribeHold(ctx context.Context, req clientFrame) error {
 
 // refresh reads the hold, and sends it if it differs from what the client was last sent. The hub's goroutine calls it.
 func (s *holdSub) refresh(ctx context.Context, b *backend.Backend) error {
-	hold, err := b.Engine.HoldByID(ctx, s.holdID)
+	hold, err := b.HoldByID(ctx, s.holdID)
 	if errors.Is(err, engine.ErrUnknownHold) {
 		return nil // the hold ended so long ago that the engine forgot it; its client was told of the end
 	}
@@ -92,7 +92,7 @@ func (c *conn) followableHold(ctx context.Context, holdID string) (engine.Hold, 
 	if err := c.mayFollowHolds(ctx); err != nil {
 		return engine.Hold{}, err
 	}
-	hold, err := c.server.backend.Engine.HoldByID(ctx, holdID)
+	hold, err := c.server.backend.HoldByID(ctx, holdID)
 	if err == nil && !scope.Covers(scope.Of(ctx), hold.HolderID, hold.EventID, hold.Items) {
 		err = engine.ErrUnknownHold
 	}

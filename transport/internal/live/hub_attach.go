@@ -55,11 +55,7 @@ func (l *Server) shareHub(eventID string, candidate *hub) *hub {
 
 	l.events[eventID] = candidate
 	l.metrics.hubs.Inc()
-	l.running.Go(func() {
-		if !l.RunGuarded(candidate.run) { // an embedder's engine has panicked
-			candidate.closeAll(reasonCrashed)
-		}
-	})
+	l.running.Go(candidate.run)
 	candidate.refs++
 	return candidate
 }

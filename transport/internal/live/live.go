@@ -9,7 +9,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/time/rate"
 
-	"github.com/usherhq/usher/internal/guard"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/calls"
 	"github.com/usherhq/usher/transport/internal/limits"
@@ -27,7 +26,6 @@ type Server struct {
 	callers Callers
 	limits  Limits
 	log     *slog.Logger
-	guard   *guard.Guard // recovers from panics of an embedder's engine; nil if the engine is Usher's own
 	metrics *metrics
 	Timing  timing
 	Tunnels Tunnels // forwards subscriptions to a gateway's upstream; nil on a node
@@ -54,15 +52,13 @@ type Server struct {
 	rooms  map[backend.Line]*roomHub // the hubs that have subscribers, by waiting room
 }
 
-// New returns a Server, and starts no goroutine. callServer serves the clients' API calls. engineGuard guards the calls to an
-// embedder's engine, and is nil if the engine is Usher's own. The only errors are those of registry.
-func New(source *backend.Backend, callServer *calls.Server, callers Callers, limits Limits, log *slog.Logger, engineGuard *guard.Guard, registry prometheus.Registerer) (*Server, error) {
+// New returns a Server, and starts no goroutine. callServer serves the clients' API calls. The only errors are those of registry.
+func New(source *backend.Backend, callServer *calls.Server, callers Callers, limits Limits, log *slog.Logger, registry prometheus.Registerer) (*Server, error) {
 	collectors, err := newMetrics(registry)
 	if err != nil {
 		return nil, err
 	}
 	l := &Server{
-		guard:   engineGuard,
 		backend: source,
 		calls:   callServer,
 		callers: callers,
@@ -75,7 +71,7 @@ func New(source *backend.Backend, callServer *calls.Server, callers Callers, lim
 		rooms:   map[backend.Line]*roomHub{},
 	}
 	l.nightsReads = rate.NewLimiter(nightsReadsPerSecond, nightsReadsBurst)
-	l.slots = newSlots(limits.Budget.Sockets, l.lookUpTicket)
+	l.slots = newSlots(limits.Budget.Sockets, l.peekTicket)
 	l.ctx, l.cancel = context.WithCancel(context.Background())
 	return l, nil
 }
@@ -103,22 +99,9 @@ func (l *Server) Close() {
 	l.tokens.running.Wait()
 }
 
-// RunGuarded runs f, which calls the engine. It returns false if the engine is an embedder's and has panicked. The caller
-// must then close the websockets that depend on f. Their clients reconnect after a delay that grows.
-func (l *Server) RunGuarded(f func()) bool {
-	if l.guard == nil {
-		f()
-		return true
-	}
-	return l.guard.Run("Config", "Engine", func() error { f(); return nil }) == nil
-}
-
-// reasonCrashed is the close reason after a panic.
-const reasonCrashed = "the server had an internal error"
-
 // The close codes. After 4000–4499 clients reconnect, and after 4500–4999 they do not.
 const (
-	CloseRestart    = 4000 // this node is stopping or has no memory for a frame, or a panic ended what the client follows
+	CloseRestart    = 4000 // this node is stopping or has no memory for a frame
 	CloseSlowReader = 4408 // the client reads too slowly: its queue was full twice
 	CloseMisuse     = 4500 // the client sent frames that are not requests
 	CloseSignedOut  = 4501 // the session in which the websocket was opened has ended

@@ -147,15 +147,10 @@ func (req *clientFrame) readNights(subject *request.Fields) {
 
 // nightsVersion reads a map without its seats, which shows whether the caller in ctx may see it.
 func (l *Server) nightsVersion(ctx context.Context, subject *nights) (*engine.SeatMap, error) {
-	isPackage := subject.Package != ""
-	lacksPackageSupport := isPackage && l.backend.PackageSeats == nil
-	switch {
-	case l.backend.Spans == nil || lacksPackageSupport:
-		return nil, problem.BadField("subscribe", "cannot have through or package on this server")
-	case isPackage:
-		return l.backend.PackageSeats(ctx, engine.PackageSeatsQuery{EventID: subject.EventID, Name: subject.Package, VersionOnly: true})
+	if subject.Package != "" {
+		return l.backend.Engine.PackageSeats(ctx, engine.PackageSeatsQuery{EventID: subject.EventID, Name: subject.Package, VersionOnly: true})
 	}
-	return l.backend.Spans().Seats(ctx, engine.SpanSeatsQuery{EventID: subject.EventID, Through: subject.Through, VersionOnly: true})
+	return l.backend.Engine.Spans().Seats(ctx, engine.SpanSeatsQuery{EventID: subject.EventID, Through: subject.Through, VersionOnly: true})
 }
 
 // maySeeMoreUpstream reports whether this is a gateway, whose upstream may show the caller in ctx what it refuses to visitors.
@@ -191,9 +186,9 @@ func (l *Server) openFeed(ctx context.Context, combined *nightsMap) (err error) 
 	}
 	combined.stale = l.backend.Stale
 	if subject.Package != "" {
-		combined.feed, err = l.backend.Spans().WatchPackage(ctx, engine.PackageSeatsQuery{EventID: subject.EventID, Name: subject.Package})
+		combined.feed, err = l.backend.Engine.Spans().WatchPackage(ctx, engine.PackageSeatsQuery{EventID: subject.EventID, Name: subject.Package})
 	} else {
-		combined.feed, err = l.backend.Spans().Watch(ctx, engine.SpanSeatsQuery{EventID: subject.EventID, Through: subject.Through})
+		combined.feed, err = l.backend.Engine.Spans().Watch(ctx, engine.SpanSeatsQuery{EventID: subject.EventID, Through: subject.Through})
 	}
 	return err
 }

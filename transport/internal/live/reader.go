@@ -24,17 +24,13 @@ import (
 // and wakes the writer, which closes the socket.
 func (c *conn) read() {
 	growStack(0)
-	parked := false
-
-	// RunGuarded survives a panic of an embedder's engine. The websocket then ends.
-	c.server.RunGuarded(func() { parked = c.readFrames() })
-	if parked {
+	if parked := c.readFrames(); parked {
 		return
 	}
 
 	// The websocket has ended. Clean up, and tell the writer.
 	defer c.server.running.Done()
-	c.server.RunGuarded(c.finish)
+	c.finish()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.readerEnded = true
@@ -86,7 +82,7 @@ func (c *conn) takeMessage(kind int, data []byte) (isRequest bool) {
 		c.close(CloseMisuse, "requests must be text frames")
 		return false
 	}
-	isCall := c.takeFrame(data)
+	isCall := c.handle(data)
 	return !isCall
 }
 
@@ -159,20 +155,12 @@ func growStack(i int) byte {
 // finish ends all subscriptions and calls. The reader calls it once, after its last request.
 func (c *conn) finish() {
 	// unfocusAll stops counting the client as a viewer of seats, and uncount removes the websocket from its caller's limit.
-	defer c.unfocusAll() // also if an application's engine panics
+	defer c.unfocusAll()
 	defer c.server.tokens.forget(c)
 	c.releaseFrame()
 	c.uncount()
 	c.cancel()
 	c.unsubscribeAll()
-}
-
-// takeFrame handles a frame, and reports whether it was an API call. If an embedder's engine panics, it closes the websocket.
-func (c *conn) takeFrame(data []byte) (isCall bool) {
-	if !c.server.RunGuarded(func() { isCall = c.handle(data) }) {
-		c.close(CloseRestart, reasonCrashed)
-	}
-	return isCall
 }
 
 // frameBuffers pools the buffers for clients' frames, up to a size of maxPooledFrame bytes.

@@ -81,11 +81,7 @@ func (l *Server) attachRoom(line backend.Line) *roomHub {
 		h = newRoomHub(l, line)
 		l.rooms[line] = h
 		l.metrics.rooms.Inc()
-		l.running.Go(func() {
-			if !l.RunGuarded(h.run) {
-				h.closeAll(reasonCrashed)
-			}
-		})
+		l.running.Go(h.run)
 	}
 	h.refs++
 	return h

@@ -1,7 +1,6 @@
 package live
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"time"
@@ -130,16 +129,6 @@ func (l *Server) reserveSocket(r *http.Request) (*limits.Grant, error) {
 		return nil, engine.ErrClosed
 	}
 	return l.slots.Take(r.Context(), websocket.Subprotocols(r))
-}
-
-// lookUpTicket verifies the queue ticket with which a client asks for a reserved slot, and returns the ticket's status and its
-// number in its waiting room. If an embedder's engine panics, the ticket counts as unknown.
-func (l *Server) lookUpTicket(ctx context.Context, ticket string) (status engine.Place, number uint32, err error) {
-	returned := l.RunGuarded(func() { status, number, err = l.peekTicket(ctx, ticket) })
-	if !returned {
-		err = engine.ErrUnknownTicket
-	}
-	return status, number, err
 }
 
 // start runs a new websocket that reserveSocket has counted. If the Server has been closed meanwhile, start closes the

@@ -52,7 +52,7 @@ func (c *conn) subscribeEntry(ctx context.Context, req clientFrame) error {
 
 // refresh reads the entry, and sends it if its status has changed. The hub's goroutine calls it.
 func (s *entrySub) refresh(ctx context.Context, b *backend.Backend) error {
-	entry, err := b.WaitlistEntry(ctx, s.entryID)
+	entry, err := b.Engine.WaitlistEntry(ctx, s.entryID)
 	if errors.Is(err, engine.ErrUnknownEntry) {
 		return nil // the party left so long ago that the engine forgot it
 	}
@@ -71,10 +71,7 @@ func (c *conn) followableEntry(ctx context.Context, entryID string) (engine.Wait
 	if err := c.server.callers.May(ctx, access.ReadOwn); err != nil {
 		return engine.WaitlistEntry{}, err
 	}
-	if c.server.backend.WaitlistEntry == nil {
-		return engine.WaitlistEntry{}, engine.ErrUnknownEntry
-	}
-	entry, err := c.server.backend.WaitlistEntry(ctx, entryID)
+	entry, err := c.server.backend.Engine.WaitlistEntry(ctx, entryID)
 	if err == nil && !scope.Covers(scope.Of(ctx), entry.HolderID, entry.EventID, nil) {
 		err = engine.ErrUnknownEntry
 	}

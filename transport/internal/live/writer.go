@@ -103,7 +103,7 @@ func (c *conn) startWriter() {
 func (c *conn) sendPing() {
 	// If this node has stopped serving in favour of another cluster, its subscriptions get no more changes. Close the websocket, so that
 	// the client reconnects.
-	if core := c.server.backend.Core; core != nil && errors.Is(core.Ready(), engine.ErrOtherCluster) {
+	if e := c.server.backend.Engine; e != nil && errors.Is(e.Ready(), engine.ErrOtherCluster) {
 		c.close(CloseRestart, reasonClosing)
 	}
 

@@ -20,7 +20,13 @@ func (o *Ops) backup(w http.ResponseWriter, r *http.Request) {
 	// Open an entry in the audit log, and then write the backup. Keys.End completes the entry with the response's status.
 	entry, err := o.beginAudit(r, "")
 	if err == nil {
-		err = o.backend.Engine.Backup(r.Context(), body)
+		if refusal := o.intercept.Allow(r.Context(), callOf(r)); refusal != nil {
+			o.backend.Keys.End(entry, problemOf(refusal).Status, "")
+			const done = false
+			fail(w, r, done, refusal)
+			return
+		}
+		err = o.backend.Backup(r.Context(), body)
 	}
 	switch {
 	case err == nil:

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
@@ -19,20 +20,21 @@ import (
 const clusterWait = 4 * time.Minute
 
 func (o *Ops) clusterRoutes(mux *Mux) {
-	b := o.backend
-	mux.HandleFunc("GET /cluster", read(statusTimeout, func(ctx context.Context, _ *http.Request) (any, error) { return b.Engine.ClusterStatus(ctx) }))
-	mux.HandleFunc("POST /cluster/nodes/{node_id}/add", o.changeNode(b.Engine.AddNode))
-	mux.HandleFunc("POST /cluster/nodes/{node_id}/drain", o.changeNode(b.Engine.DrainNode))
-	mux.HandleFunc("POST /cluster/nodes/{node_id}/remove", o.changeNode(b.Engine.RemoveNode))
+	e := o.backend.Engine
+	nothing := func(*http.Request) (none dispatch.None, _ error) { return none, nil }
+	mux.HandleFunc("GET /cluster", read(o, statusTimeout, nothing, withoutRequest(e.ClusterStatus)))
+	mux.HandleFunc("POST /cluster/nodes/{node_id}/add", o.changeNode(e.AddNode))
+	mux.HandleFunc("POST /cluster/nodes/{node_id}/drain", o.changeNode(e.DrainNode))
+	mux.HandleFunc("POST /cluster/nodes/{node_id}/remove", o.changeNode(e.RemoveNode))
 	mux.HandleFunc("POST /cluster/transfer", o.write(writeTimeout, o.transfer))
-	if spread := b.SpreadLeads; spread != nil {
-		mux.HandleFunc("POST /cluster/spread", o.write(clusterWait, func(http.ResponseWriter, *http.Request) (action, error) {
-			return action{do: func(ctx context.Context) (any, error) { return spread(ctx) }}, nil
-		}))
-	}
-	if skip := b.SkipCommand; skip != nil {
-		mux.HandleFunc("POST /cluster/skip", o.skip(skip))
-	}
+	mux.HandleFunc("POST /cluster/spread", o.write(clusterWait, func(_ http.ResponseWriter, r *http.Request) (action, error) {
+		return action{do: asIs(operation(o, r, dispatch.None{}, withoutRequest(e.SpreadLeads)))}, nil
+	}))
+	mux.HandleFunc("POST /cluster/skip", o.skip(e.SkipCommand))
+}
+
+func withoutRequest[Out any](method step[Out]) func(context.Context, dispatch.None) (Out, error) {
+	return func(ctx context.Context, _ dispatch.None) (Out, error) { return method(ctx) }
 }
 
 // skip makes the handler that skips a command in a Raft group's log. The query names the group, the log entry and the command's
@@ -48,7 +50,7 @@ func (o *Ops) skip(skip func(context.Context, engine.SkipRequest) (*engine.Skipp
 			return n
 		}
 		target := engine.SkipRequest{Group: int(number("group", 31)), Entry: number("entry", 63), Command: int(number("command", 31))}
-		return action{do: func(ctx context.Context) (any, error) { return skip(ctx, target) }}, err
+		return action{do: asIs(operation(o, r, target, skip))}, err
 	})
 }
 
@@ -62,9 +64,8 @@ func (o *Ops) changeNode(change func(context.Context, engine.NodeChange) error) 
 				return action{}, &engine.InvalidError{Field: name, Problem: "must be true or false"}
 			}
 		}
-		return action{do: func(ctx context.Context) (any, error) {
-			return map[string]string{"node_id": nodeChange.NodeID, "status": "ok"}, change(ctx, nodeChange)
-		}}, nil
+		show := func(dispatch.None) any { return map[string]string{"node_id": nodeChange.NodeID, "status": "ok"} }
+		return action{do: shownAs(show, operation(o, r, nodeChange, dispatch.WithoutResult(change)))}, nil
 	})
 }
 
@@ -79,8 +80,9 @@ func (o *Ops) transfer(_ http.ResponseWriter, r *http.Request) (_ action, err er
 			return action{}, &engine.InvalidError{Field: "group", Problem: "must be the number of a group"}
 		}
 	}
-	return action{do: func(ctx context.Context) (any, error) {
-		moved, err := o.backend.Engine.TransferLead(ctx, group, query.Get("from"), query.Get("to"))
-		return map[string][]int{"groups": response.NeverNull(moved)}, err
-	}}, nil
+	transfer := func(ctx context.Context, group int) ([]int, error) {
+		return o.backend.Engine.TransferLead(ctx, group, query.Get("from"), query.Get("to"))
+	}
+	show := func(moved []int) any { return map[string][]int{"groups": response.NeverNull(moved)} }
+	return action{do: shownAs(show, operation(o, r, group, transfer))}, nil
 }

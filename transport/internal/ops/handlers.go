@@ -3,7 +3,9 @@ package ops
 import (
 	"cmp"
 	"context"
+	"errors"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/usherhq/usher/engine"
@@ -14,8 +16,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// This file builds the HTTP handlers of the operations listener: read for a request that returns JSON, list for a paged list, and
-// write for a change, which is audited.
+// This file builds the HTTP handlers of the operations listener: read for a request that returns JSON, and write for a change,
+// which is audited.
 
 // OperatorHeader must be set, to any value, in each request that changes something. A browser does not let a page of another origin add a
 // header without the server's consent, so such a page cannot make changes.
@@ -29,19 +31,63 @@ func CheckHeader(r *http.Request) error {
 	return nil
 }
 
-// read makes a handler that responds with the result of do as JSON.
-func read(timeout time.Duration, do func(ctx context.Context, r *http.Request) (any, error)) http.HandlerFunc {
+// step is an operation that is ready to run.
+type step[Out any] = func(context.Context) (Out, error)
+
+// operation binds an engine's method to its request. Every call of the engine goes through it, and so through the interceptor.
+func operation[In, Out any](o *Ops, r *http.Request, in In, call func(context.Context, In) (Out, error)) step[Out] {
+	return func(ctx context.Context) (Out, error) {
+		return dispatch.Intercept(ctx, o.intercept, callOf(r), in, call)
+	}
+}
+
+// callOf describes a request that an [http.ServeMux] has matched.
+func callOf(r *http.Request) dispatch.Call {
+	c := dispatch.Call{Name: r.Pattern, IDs: map[string]string{}, Query: r.URL.Query()}
+	for segment := range strings.SplitSeq(r.Pattern, "/") {
+		if name := strings.Trim(segment, "{}"); name != segment {
+			c.IDs[name] = r.PathValue(name)
+		}
+	}
+	return c
+}
+
+// shownAs returns a step whose result is that of do, in the form that show gives it.
+func shownAs[Out, Shown any](show func(Out) Shown, do step[Out]) step[any] {
+	return func(ctx context.Context) (any, error) {
+		out, err := do(ctx)
+		return show(out), err
+	}
+}
+
+func asIs[Out any](do step[Out]) step[any] {
+	return func(ctx context.Context) (any, error) { return do(ctx) }
+}
+
+// read makes a handler that decodes a request, and responds with the result of call as JSON.
+func read[In, Out any](o *Ops, timeout time.Duration, decode func(*http.Request) (In, error), call func(context.Context, In) (Out, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		ctx, cancel := context.WithTimeout(r.Context(), timeout)
 		defer cancel()
-		result, err := do(ctx, r)
-		done := err == nil
-		if done {
-			err = response.JSON(w, http.StatusOK, result)
-		}
-		if err != nil {
-			fail(w, r, done, err)
-		}
+		respond(w, r, func(context.Context) (any, error) {
+			in, err := decode(r)
+			if err != nil {
+				return nil, err
+			}
+			return operation(o, r, in, call)(ctx)
+		})
+	}
+}
+
+// respond sends the result of do as JSON.
+func respond(w http.ResponseWriter, r *http.Request, do step[any]) {
+	result, err := do(r.Context())
+	done := err == nil
+	if done {
+		err = response.JSON(w, http.StatusOK, result)
+	}
+	if err != nil {
+		fail(w, r, done, err)
 	}
 }
 
@@ -56,18 +102,11 @@ func fail(w http.ResponseWriter, r *http.Request, done bool, err error) {
 	problemOf(err).Write(w, outcome)
 }
 
-// list makes a handler that responds with a page of a list. The query may have after and limit.
-func list[Query engine.PaymentQuery | engine.FailedMessageQuery, Page any](page func(context.Context, Query) (Page, error)) http.HandlerFunc {
-	return read(writeTimeout, func(ctx context.Context, r *http.Request) (any, error) {
-		q := request.ParseQuery(r.URL.RawQuery)
-		after, limit := q.Page()
-		if err := q.Done(); err != nil {
-			return nil, err
-		}
-
-		// Both query types have the same fields, so one converts to the other.
-		return page(ctx, Query(engine.PaymentQuery{After: after, Limit: limit}))
-	})
+// pageQuery reads the query of a request for a page of a list, which may have after and limit.
+func pageQuery[Query engine.PaymentQuery | engine.FailedMessageQuery](r *http.Request) (Query, error) {
+	q := request.ParseQuery(r.URL.RawQuery)
+	after, limit := q.Page()
+	return Query(engine.PaymentQuery{After: after, Limit: limit}), q.Done() // both types have the same fields
 }
 
 // writeTimeout bounds an operator's request. A write may have to wait for an election or for a rolling upgrade.
@@ -75,7 +114,7 @@ const writeTimeout = 30 * time.Second
 
 // action is a decoded write.
 type action struct {
-	do     func(context.Context) (result any, err error)
+	do     step[any]
 	reason string // for the audit log; if it is "", the request's header gives the reason
 }
 
@@ -95,7 +134,9 @@ func (o *Ops) write(timeout time.Duration, decode func(http.ResponseWriter, *htt
 		}
 
 		// Run the action between the beginning and the end of its audit entry, and respond as to a read.
-		audited := func(ctx context.Context, r *http.Request) (any, error) {
+		respond(w, r, func(ctx context.Context) (any, error) {
+			ctx, cancel := context.WithTimeout(ctx, timeout)
+			defer cancel()
 			entry, err := o.beginAudit(r, change.reason)
 			if err != nil {
 				return nil, err
@@ -107,8 +148,7 @@ func (o *Ops) write(timeout time.Duration, decode func(http.ResponseWriter, *htt
 			}
 			o.backend.Keys.End(entry, status, "")
 			return result, err
-		}
-		read(timeout, audited)(w, r)
+		})
 	}
 }
 
@@ -135,7 +175,7 @@ func jsonBody(w http.ResponseWriter, r *http.Request) *request.Fields {
 // repair their cause.
 func problemOf(err error) *problem.Problem {
 	p := problem.Of(err)
-	if p.Code == problem.Internal.Code {
+	if p.Code == problem.Internal.Code && !errors.Is(err, p) { // a panic or an interceptor's mistake is no refusal
 		p = &problem.Problem{Kind: problem.ClusterRefused, Detail: problem.Trimmed(err), Cause: err}
 	}
 	return p

@@ -15,29 +15,37 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // Ops serves the operators of one node.
 type Ops struct {
-	backend  *backend.Backend
-	log      *slog.Logger
-	stopping <-chan struct{}
+	backend   *backend.Backend
+	intercept dispatch.Interceptor
+	log       *slog.Logger
+	stopping  <-chan struct{}
 }
 
 // New returns an Ops. Once stopping is closed, the node is not ready.
-func New(b *backend.Backend, log *slog.Logger, stopping <-chan struct{}) *Ops {
-	return &Ops{b, log, stopping}
+func New(b *backend.Backend, intercept dispatch.Interceptor, log *slog.Logger, stopping <-chan struct{}) *Ops {
+	return &Ops{b, intercept, log, stopping}
 }
 
 // Handler serves everything on the operations listener. /metrics shows gatherer; it does not exist if gatherer is nil.
-func (o *Ops) Handler(gatherer prometheus.Gatherer) *Mux {
+// Likewise, /doctor shows the result of checkup.
+func (o *Ops) Handler(gatherer prometheus.Gatherer, checkup func(context.Context) any) *Mux {
 	mux := o.OfProcess(gatherer)
 	mux.HandleFunc("GET /backup", o.backup)
 	o.clusterRoutes(mux)
 	o.paymentRoutes(mux)
 	o.hookRoutes(mux)
 	mux.HandleFunc("GET /rooms/{event_id}/keys", o.write(10*time.Second, o.roomKeys))
+	if checkup != nil {
+		mux.HandleFunc("GET /doctor", func(w http.ResponseWriter, r *http.Request) {
+			respond(w, r, operation(o, r, dispatch.None{}, func(ctx context.Context, _ dispatch.None) (any, error) { return checkup(ctx), nil }))
+		})
+	}
 	return mux
 }
 
@@ -100,10 +108,8 @@ func (o *Ops) readyz(w http.ResponseWriter, r *http.Request) {
 	}
 	if r.URL.Query().Has("verbose") {
 		state.Groups = o.backend.Status()
-		if o.backend.Warnings != nil && o.backend.Seen != nil {
-			state.Warnings = o.backend.Warnings()
-			state.Nodes = o.backend.Seen()
-		}
+		state.Warnings = o.backend.Warnings()
+		state.Nodes = o.backend.Seen()
 	}
 	_ = response.JSON(w, status, state) // strings and numbers cannot fail
 }
@@ -123,8 +129,5 @@ func Starting(why func() string, rest http.Handler) http.Handler {
 // roomKeys decodes a request for the keys of a waiting room, with which shops verify admission tokens themselves. Anyone who has
 // such a key can also forge admissions, so this read goes through Ops.write, which records it in the audit log.
 func (o *Ops) roomKeys(_ http.ResponseWriter, r *http.Request) (action, error) {
-	return action{do: func(ctx context.Context) (any, error) {
-		keys, err := o.backend.Engine.RoomKeys(ctx, r.PathValue("event_id"))
-		return response.NeverNull(keys), err
-	}}, nil
+	return action{do: shownAs(response.NeverNull, operation(o, r, r.PathValue("event_id"), o.backend.Engine.RoomKeys))}, nil
 }

@@ -1,7 +1,6 @@
 package ops
 
 import (
-	"context"
 	"net/http"
 	"time"
 
@@ -13,18 +12,11 @@ import (
 // paymentRoutes adds the operator's routes for payments: those that are still open, those that were ended by hand, ending one by
 // hand, and mismatches between Usher's records and the payment provider's.
 func (o *Ops) paymentRoutes(mux *Mux) {
-	mux.HandleFunc("GET /payments/open", list(o.backend.Engine.OpenPayments))
-	mux.HandleFunc("GET /payments/ended", list(o.backend.Engine.EndedPayments))
+	e := o.backend.Engine
+	mux.HandleFunc("GET /payments/open", read(o, writeTimeout, pageQuery[engine.PaymentQuery], e.OpenPayments))
+	mux.HandleFunc("GET /payments/ended", read(o, writeTimeout, pageQuery[engine.PaymentQuery], e.EndedPayments))
 	mux.HandleFunc("POST /payments/end", o.write(writeTimeout, o.endPayment))
-	if mismatches := o.backend.PaymentMismatches; mismatches != nil {
-		mux.HandleFunc("GET /payments/mismatches", read(writeTimeout, func(ctx context.Context, r *http.Request) (any, error) {
-			q, err := mismatchQuery(r)
-			if err != nil {
-				return nil, err
-			}
-			return mismatches(ctx, q)
-		}))
-	}
+	mux.HandleFunc("GET /payments/mismatches", read(o, writeTimeout, mismatchQuery, e.PaymentMismatches))
 }
 
 // mismatchQuery reads the query of a request for mismatches: the required time since, and the optional cursor after.
@@ -47,6 +39,5 @@ func endPaymentIn(body *request.Fields) engine.EndPaymentRequest {
 func (o *Ops) endPayment(w http.ResponseWriter, r *http.Request) (action, error) {
 	body := jsonBody(w, r)
 	end := endPaymentIn(body)
-	do := func(ctx context.Context) (any, error) { return o.backend.Engine.EndPayment(ctx, end) }
-	return action{do: do, reason: end.Reason}, body.Done()
+	return action{do: asIs(operation(o, r, end, o.backend.Engine.EndPayment)), reason: end.Reason}, body.Done()
 }

@@ -17,14 +17,14 @@ import (
 // path, the permission that it needs (access.Govern is an admin's), a further check of the caller, and three functions: one decodes
 // the request, one does the work, and one encodes the result.
 //
-// Three methods qualify a route. Route.If makes it conditional, Route.Long marks a route that streams, and Route.Costly one that
-// takes much CPU.
+// Route.Long marks a route that streams, and Route.Costly one that takes much CPU.
 
 // Routes returns the operations that admins also have under /v1/admin, for a back office. Whatever changes the cluster itself is
 // left out, so that it takes more than a stolen key. checkup runs the go-live checks, and may be nil. trustsCallers says that
 // callers without a key have full access.
 func Routes(b *backend.Backend, log *slog.Logger, checkup func(context.Context) any, trustsCallers bool) []dispatch.Route {
-	o := &Ops{backend: b, log: log}
+	o := &Ops{backend: b, log: log} // without an interceptor, since Define runs it
+	count := func(n int) dispatch.Response { return dispatch.OK(counted(n)) }
 	return []dispatch.Route{
 		forAdmins("GET", "/doctor", dispatch.ReadNothing, func(ctx context.Context, _ dispatch.None) (any, error) {
 			if checkup == nil {
@@ -38,14 +38,14 @@ func Routes(b *backend.Backend, log *slog.Logger, checkup func(context.Context) 
 			return b.Engine.ClusterStatus(ctx)
 		}),
 		forAdmins("GET", "/backup/status", dispatch.ReadNothing, func(context.Context, dispatch.None) (engine.BackupStatus, error) {
-			return b.BackupStatus(), nil
-		}).If(b.BackupStatus != nil),
+			return b.Engine.BackupStatus(), nil
+		}),
 		dispatch.Define("GET", "/v1/admin/backup", access.Govern, guardBackup(trustsCallers), dispatch.ReadNothing, o.streamBackup, dispatch.AsIs).Long(),
 		forAdmins("GET", "/payments/open", readPage[engine.PaymentQuery], b.Engine.OpenPayments).Costly(),
 		forAdmins("POST", "/payments/end", readEndPayment, b.Engine.EndPayment),
-		forAdmins("GET", "/hooks/failed", readPage[engine.FailedMessageQuery], b.FailedMessages).Costly(),
-		forAdmins("POST", "/hooks/retry", readMessageChoice, counted(b.RetryMessages)),
-		forAdmins("POST", "/hooks/drop", readMessageChoice, counted(b.DropMessages)),
+		forAdmins("GET", "/hooks/failed", readPage[engine.FailedMessageQuery], b.Engine.FailedMessages).Costly(),
+		dispatch.Define("POST", "/v1/admin/hooks/retry", access.Govern, notForBuyers, readMessageChoice, b.Engine.RetryMessages, count),
+		dispatch.Define("POST", "/v1/admin/hooks/drop", access.Govern, notForBuyers, readMessageChoice, b.Engine.DropMessages, count),
 	}
 }
 

@@ -88,7 +88,7 @@ func UTC(t *time.Time) *time.Time {
 	return &out
 }
 
-// Event returns an event as JSON shows it: times in UTC, and always with a status.
+// Event returns an event as JSON shows it, with times in UTC.
 func Event(e engine.Event) engine.Event {
 	e.StartsAt = e.StartsAt.UTC()
 	e.CreatedAt = e.CreatedAt.UTC()
@@ -96,9 +96,5 @@ func Event(e engine.Event) engine.Event {
 	e.OffsaleAt = UTC(e.OffsaleAt)
 	e.PresaleAt = UTC(e.PresaleAt)
 	e.CancelledAt = UTC(e.CancelledAt)
-	if e.Status == "" { // from an application's own engine, whose events neither change nor end
-		e.Status = engine.EventOpen
-		e.SettingsVersion = max(e.SettingsVersion, 1)
-	}
 	return e
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// A caller's scope is the holds, bookings and events that they may see. Usher's engine applies a query's Scope before it pages a
-// list. An application's wrapper or its own engine may ignore that field, so the functions here filter each page again, and read
+// A caller's scope is the holds, bookings and events that they may see. The engine applies a query's Scope before it pages a
+// list. As a second line of defense, the functions here filter each page again, and read
 // further pages to make up for the items that they remove.
 
 // List reads a paged list over several events, limited to the caller's scope.

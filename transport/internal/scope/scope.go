@@ -55,7 +55,7 @@ func HoldByID(r *dispatch.Request, holdID string) error {
 	if Unlimited(r.Caller.Identity) {
 		return nil
 	}
-	h, err := r.Backend.Engine.HoldByID(r.Context(), holdID)
+	h, err := r.Backend.HoldByID(r.Context(), holdID)
 	if err == nil && !Covers(r.Caller.Identity, h.HolderID, h.EventID, h.Items) {
 		return engine.ErrUnknownHold
 	}
@@ -87,7 +87,7 @@ func checkBooking(r *dispatch.Request) error {
 func WaitlistEntry[In any](r *dispatch.Request, _ In) error { return checkWaitlistEntry(r) }
 
 func checkWaitlistEntry(r *dispatch.Request) error {
-	w, err := r.Backend.WaitlistEntry(r.Context(), r.Path("entry_id"))
+	w, err := r.Backend.Engine.WaitlistEntry(r.Context(), r.Path("entry_id"))
 	if err != nil {
 		return err
 	}

@@ -45,7 +45,7 @@ var subjects = map[string]func(r *dispatch.Request, id string) error{
 		if !Unlimited(r.Caller.Identity) {
 			return HoldByID(r, id)
 		}
-		_, err := r.Backend.Engine.HoldByID(r.Context(), id)
+		_, err := r.Backend.HoldByID(r.Context(), id)
 		return err
 	},
 	"booking_id": func(r *dispatch.Request, id string) error {

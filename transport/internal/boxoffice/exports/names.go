@@ -17,7 +17,8 @@ import (
 type Names struct {
 	ctx     context.Context
 	backend *backend.Backend
-	fees    func(context.Context, string) (map[string]int64, error) // nil for an engine without reports
+	fees    func(context.Context, string) (map[string]int64, error)
+	booking func(context.Context, string) (engine.Booking, error)
 	events  map[string]*namedEvent
 	charts  map[string]chartNames // by hash
 	orders  map[string]namedOrder
@@ -27,14 +28,10 @@ type Names struct {
 // NewNames returns the Names for one request. Lookups read the local replica, which is fresh enough because reading the exported
 // list has already waited for the leader.
 func NewNames(ctx context.Context, e *backend.Backend) *Names {
-	n := &Names{
-		ctx: engine.WithConsistency(ctx, engine.Local), backend: e,
+	return &Names{
+		ctx: engine.WithConsistency(ctx, engine.Local), backend: e, fees: e.Engine.Reports().Fees, booking: e.Engine.BookingByID,
 		events: map[string]*namedEvent{}, charts: map[string]chartNames{}, orders: map[string]namedOrder{},
 	}
-	if reports := e.Reports; reports != nil {
-		n.fees = reports().Fees
-	}
-	return n
 }
 
 // waiting returns the context for reading a booking. A booking for several events can be stored in several Raft logs, and this node may
@@ -92,10 +89,10 @@ func (n *Names) event(id string) *namedEvent {
 
 // Title returns an event's name, or else that of its venue.
 func (n *Names) Title(e *engine.Event) string {
-	if e.Name != "" || n.backend.VenueProfile == nil {
-		return cmp.Or(e.Name, e.VenueID)
+	if e.Name != "" {
+		return e.Name
 	}
-	p, err := n.backend.VenueProfile(n.ctx, e.VenueID)
+	p, err := n.backend.Engine.VenueProfile(n.ctx, e.VenueID)
 	n.found(err)
 	return cmp.Or(p.Name, e.VenueID)
 }
@@ -153,7 +150,7 @@ type namedOrder struct{ code, buyer string }
 
 func (n *Names) order(bookingID string) namedOrder {
 	return remember(n.orders, bookingID, func() namedOrder {
-		b, err := n.backend.Engine.BookingByID(n.waiting(), bookingID)
+		b, err := n.booking(n.waiting(), bookingID)
 		n.found(err)
 		return namedOrder{b.Code, b.BuyerName}
 	})
@@ -161,7 +158,7 @@ func (n *Names) order(bookingID string) namedOrder {
 
 // feesOf returns all fees of a booking, by event.
 func (n *Names) feesOf(b *engine.Booking) map[string]int64 {
-	if n.fees == nil || b.Ledger == nil {
+	if b.Ledger == nil {
 		return nil
 	}
 	fees, err := n.fees(n.waiting(), b.BookingID)

@@ -9,7 +9,7 @@ import (
 )
 
 // laggingNode has not applied the second group of a booking yet. Like the engine, it fails a local read, and waits in any other.
-type laggingNode struct{ backend.Engine }
+type laggingNode struct{}
 
 func (laggingNode) await(ctx context.Context) error {
 	if engine.ConsistencyFrom(ctx) == engine.Local {
@@ -29,7 +29,8 @@ func (n laggingNode) fees(ctx context.Context, _ string) (map[string]int64, erro
 
 func TestExportWaitsForTheGroupsOfABooking(t *testing.T) {
 	var node laggingNode
-	names := NewNames(t.Context(), &backend.Backend{Engine: node})
+	names := NewNames(t.Context(), backend.Of(new(engine.Engine)))
+	names.booking = node.BookingByID
 	names.fees = node.fees
 	b := &sales()[0]
 	if order := names.order(b.BookingID); order.buyer != "Ada" || names.err != nil {

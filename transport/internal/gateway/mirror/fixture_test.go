@@ -66,7 +66,7 @@ type node struct {
 
 func newNode(t testing.TB) *node {
 	e := enginetest.Open(t, enginetest.WithConfig(engine.Config{Groups: 1}))
-	n := &node{e, t, backend.Resolve(backend.View(e), false)}
+	n := &node{e, t, backend.Of(e)}
 	n.putChart("hall", 301)
 	n.create("hall")
 	return n
@@ -121,7 +121,7 @@ func newGateway(t testing.TB, upstream *backend.Backend) *gateway {
 	g := new(gateway)
 	g.link.connect(upstream)
 	g.Seats = NewSeats(&g.link, &g.writes, slog.New(slog.DiscardHandler))
-	g.b = &backend.Backend{Reader: g, Optional: backend.Optional{Published: g.Published}, Settings: g.Settings}
+	g.b = &backend.Backend{Reader: g, Settings: g.Settings}
 	t.Cleanup(func() {
 		g.Close()
 		g.link.connect(nil)

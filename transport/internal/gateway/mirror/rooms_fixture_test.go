@@ -21,7 +21,7 @@ const onePoll = time.Second / pollsPerSecond
 func resultViaJSON[T any](v T, err error) (T, error) { return viaJSON(v), err }
 
 func sourceOf(e *engine.Engine) RoomSource {
-	return NewRoomSource(backend.Resolve(backend.View(e), false))
+	return NewRoomSource(backend.Of(e))
 }
 
 // roomLink carries calls to an upstream that can be replaced, and counts them.

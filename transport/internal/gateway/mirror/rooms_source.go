@@ -3,7 +3,6 @@ package mirror
 import (
 	"context"
 	"errors"
-	"fmt"
 	"math"
 	"time"
 
@@ -98,8 +97,6 @@ func NewRoomSource(b *backend.Backend) RoomSource { return nodeRooms{b} }
 // nodeRooms is the RoomSource of a node, which reads from the node's engine.
 type nodeRooms struct{ b *backend.Backend }
 
-var errNoCore = fmt.Errorf("%w: to serve waiting rooms through gateways, give Config.Engine a method Unwrap", errors.ErrUnsupported)
-
 func (s nodeRooms) Positions(ctx context.Context, req PositionsRequest) (PositionsResponse, error) {
 	if len(req.Tickets) > maxBatch {
 		return PositionsResponse{}, problem.BadField("tickets", "has too many elements")
@@ -185,7 +182,6 @@ func (s nodeRooms) find(ctx context.Context, ticket string, updates map[backend.
 }
 
 func (s nodeRooms) Progress(ctx context.Context, req ProgressRequest) (ProgressResponse, error) {
-	// An application may wrap the engine to hide tickets. Read the ticket through that wrapper first, because update bypasses it.
 	line, n, err := s.b.Line(ctx, req.Ticket)
 	if err == nil {
 		_, err = line.Place(ctx, n)
@@ -196,12 +192,9 @@ func (s nodeRooms) Progress(ctx context.Context, req ProgressRequest) (ProgressR
 	return s.update(ctx, req.Ticket, req.Since)
 }
 
-// update returns the update of a ticket's waiting room since a version. It reads from Core, the engine without any wrapper.
+// update returns the update of a ticket's waiting room since a version.
 func (s nodeRooms) update(ctx context.Context, ticket string, since uint64) (engine.LineUpdate, error) {
-	if s.b.Core == nil {
-		return engine.LineUpdate{}, errNoCore
-	}
-	line, _, err := s.b.Core.Line(ctx, ticket)
+	line, _, err := s.b.Engine.Line(ctx, ticket)
 	if err != nil {
 		return engine.LineUpdate{}, err
 	}

@@ -16,13 +16,13 @@ const noLeader = time.Hour
 
 // replica catches up before it rejects a ticket, except at level engine.Local, as a node of a cluster does.
 type replica struct {
-	backend.Engine
+	backend.Reader
 	catchUp time.Duration
 	lacks   string // a ticket that it has only after catching up
 }
 
 func (r replica) Line(ctx context.Context, ticket string) (backend.Line, uint32, error) {
-	line, n, err := r.Engine.Line(ctx, ticket)
+	line, n, err := r.Reader.Line(ctx, ticket)
 	if err == nil && ticket != r.lacks {
 		return line, n, nil
 	}
@@ -38,7 +38,9 @@ func (r replica) Line(ctx context.Context, ticket string) (backend.Line, uint32,
 }
 
 func (w *roomWorld) replica(catchUp time.Duration, lacks string) RoomSource {
-	return NewRoomSource(backend.Resolve(replica{backend.View(w.engine), catchUp, lacks}, false))
+	b := backend.Of(w.engine)
+	b.Reader = replica{b.Reader, catchUp, lacks}
+	return NewRoomSource(b)
 }
 
 func TestUnknownTicketsDoNotHoldUpABatch(t *testing.T) {

@@ -47,8 +47,8 @@ type Callers interface {
 type Config struct {
 	Pipeline *dispatch.Pipeline
 	Live     *live.Server // serves the subscriptions that gateways send through tunnels
-	// Batches serves the calls of one message together. If it is nil, each call is served on its own. It is nil if the engine does not
-	// support batches, or if a link's Callers may block even with a cancelled context: no call in a batch may block.
+	// Batches serves the calls of one message together. If it is nil, each call is served on its own. It is nil on a gateway, with
+	// an interceptor, and if a link's Callers may block even with a cancelled context: no call in a batch may block.
 	Batches *api.API
 	Backend *backend.Backend
 	// Lines serves the waiting rooms, and CatchUp waits until this server shows all acknowledged writes. Only a gateway sets them. On
@@ -141,12 +141,12 @@ func (s *Server) list(g *engine.Gateway, connected bool) {
 		s.gateways = append(s.gateways, g)
 	}
 	s.Links.Set(float64(len(s.gateways)))
-	if s.Backend.Core != nil {
+	if s.Backend.Engine != nil {
 		listed := make([]engine.Gateway, min(len(s.gateways), maxListed))
 		for i := range listed {
 			listed[i] = *s.gateways[i]
 		}
-		s.Backend.Core.SetGateways(listed)
+		s.Backend.Engine.SetGateways(listed)
 	}
 }
 

@@ -49,9 +49,7 @@ func (m *Mirrors) Close() {
 func (m *Mirrors) Backend() *backend.Backend {
 	return &backend.Backend{
 		Reader:   &mirrored{m.seats, m},
-		Optional: backend.Optional{Published: m.seats.Published},
 		Settings: m.seats.Settings,
-		Voting:   m.Upstream.Ready,
 	}
 }
 
@@ -66,9 +64,12 @@ func (e *mirrored) Line(ctx context.Context, ticket string) (backend.Line, uint3
 }
 
 func (e *mirrored) Ready() error               { return e.all.Upstream.Ready() }
+func (e *mirrored) Voting() error              { return e.Ready() }
 func (*mirrored) Done() <-chan struct{}        { return nil }
 func (*mirrored) Err() error                   { return nil }
 func (*mirrored) Status() []engine.GroupStatus { return nil }
+func (*mirrored) Warnings() []string           { return nil }
+func (*mirrored) Seen() []engine.SeenNode      { return nil }
 
 // Event returns an event as visitors see it.
 func (e *mirrored) Event(ctx context.Context, eventID string) (ev engine.Event, _ error) {

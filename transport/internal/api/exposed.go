@@ -1,0 +1,3 @@
+package api
+
+func (r *joinRequest) Exposed() any { return &r.JoinRequest }
