@@ -4,13 +4,16 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
+	"github.com/usherhq/usher/engine/internal/boxoffice/renewals"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -192,4 +195,42 @@ func (eng *Engine) CancelPayment(ctx context.Context, holdID string) error {
 		return err
 	}
 	return e.payments.Cancel(ctx, ref, hold)
+}
+
+// addSubscriber is a step of an attempt to book a hold. If the hold is a renewal, it completes the order with the subscriber's
+// details from last season's booking. It reads that booking from a current replica, because a lagging replica may still have
+// personal data that was erased.
+//
+// The data may still be erased between that read and the payment. The log detects that, since the command names the subscriber.
+func (a *attempt) addSubscriber(ctx context.Context, holder string) error {
+	ref := a.ref
+	hold := a.cmd.Hold
+	if group.IsPseudonym(holder) {
+		return nil
+	}
+
+	// Find last season's booking. from stays nil if the hold is no renewal.
+	from, err := txn.Get(ctx, ref, func(v txn.View) (*boxoffice.Subscription, error) {
+		if r := v.Office.RenewalOfHold(v.No, hold); r != nil {
+			return new(r.From), nil
+		}
+		return nil, nil
+	})
+	if from == nil {
+		return err
+	}
+	person, err := renewals.PersonOf(replicas.WithLevel(ctx, replicas.Linearizable), ref.Catalog, *from)
+	switch {
+	case errors.Is(err, ErrUnknownEvent), errors.Is(err, ErrUnknownBooking): // last season's event was deleted
+		return nil
+	case err != nil:
+		return err
+	}
+
+	// Complete fills in the name, address and language that the order lacks. It returns false if the person was erased, or if the
+	// order has another address.
+	if person.Complete(&a.order) {
+		a.subscriber = holder
+	}
+	return nil
 }

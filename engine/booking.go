@@ -2,12 +2,9 @@ package engine
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/history"
-	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
@@ -115,21 +112,4 @@ type OrderDetails struct {
 	BuyerName      string            `json:"buyer_name,omitempty"`      // up to 128 bytes
 	AcceptedTerms  []string          `json:"accepted_terms,omitempty"`  // the addresses of the terms that the buyer has accepted, as in Checkout.TermsURL; they never change
 	Language       string            `json:"language,omitempty"`        // of the buyer's mail, as a BCP 47 tag such as de-AT; empty: the venue's
-}
-
-// BookingHistory returns what has happened to a booking, as far as its records tell. Two kinds of change are missing: changes of the
-// order details, and moves or cancellations of tickets for which nothing was paid or refunded. Those are only in the audit log.
-// Errors: ErrUnknownBooking, ErrForbidden for a buyer, read errors.
-func (eng *Engine) BookingHistory(ctx context.Context, bookingID string) (history.History, error) {
-	if err := instanceOf(eng).check(ctx); err != nil {
-		return history.History{}, err
-	}
-	if buyerOf(identityFrom(ctx)) != "" {
-		return history.History{}, fmt.Errorf("%w: a history names staff", ErrForbidden)
-	}
-	ref, n, err := instanceOf(eng).find(ctx, catalog.BookingID(bookingID))
-	if err != nil {
-		return history.History{}, err
-	}
-	return bookings.History(ctx, ref, n)
 }

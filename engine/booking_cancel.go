@@ -34,7 +34,7 @@ type CancelRequest struct {
 	// Override allows splitting a table that is sold whole. Booking.Warnings then says so.
 	Override bool
 	// Keep is an amount to withhold from the refund, such as a cancellation fee. KeepAll withholds the whole refund. A later
-	// cancellation does not refund the withheld money; Engine.RefundKept does.
+	// cancellation does not refund the withheld money; boxoffice.Office.RefundKept does.
 	Keep    *Money
 	KeepAll bool
 	// IfRevision is the Booking.Revision that the caller has seen. If the booking has another one, nothing is changed, and the error

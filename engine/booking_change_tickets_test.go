@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 )
 
@@ -49,9 +50,9 @@ func TestStandingTicketsAreIndividuals(t *testing.T) {
 			t.Errorf("%s: the door sees %+v", what, in)
 		}
 	}
-	var attendees []engine.Guest
-	for q := (engine.GuestQuery{EventID: h.event, Limit: 1}); ; {
-		page := must(h.e.Guests(t.Context(), q))(h)
+	var attendees []boxoffice.Guest
+	for q := (boxoffice.GuestQuery{EventID: h.event, Limit: 1}); ; {
+		page := must(boxoffice.Of(h.e).Guests(t.Context(), q))(h)
 		attendees = append(attendees, page.Items...)
 		q.After = page.Next
 		if page.Next == "" {
@@ -120,9 +121,9 @@ func TestOfflineScanCountsForTheSuccessor(t *testing.T) {
 func TestReissue(t *testing.T) {
 	h := newTicketHall(t)
 	b := h.buy(namedSeats("A-1", "A-2", "A-3"), pairs{"A-1": "Ada"})
-	r := engine.ReissueRequest{BookingID: b.BookingID, TicketIDs: []string{b.Tickets[0].TicketID, b.Tickets[1].TicketID}, IdempotencyKey: "lost"}
-	next := must(h.e.ReissueTickets(t.Context(), r))(h)
-	again := must(h.e.ReissueTickets(t.Context(), r))(h)
+	r := boxoffice.ReissueRequest{BookingID: b.BookingID, TicketIDs: []string{b.Tickets[0].TicketID, b.Tickets[1].TicketID}, IdempotencyKey: "lost"}
+	next := must(boxoffice.Of(h.e).ReissueTickets(t.Context(), r))(h)
+	again := must(boxoffice.Of(h.e).ReissueTickets(t.Context(), r))(h)
 	if got := next.Tickets[0]; got.TicketID != again.Tickets[0].TicketID || got.Name != "Ada" || next.Tickets[2].TicketID != b.Tickets[2].TicketID {
 		t.Errorf("%+v, and repeated %+v", next.Tickets, again.Tickets)
 	}
@@ -145,7 +146,7 @@ func TestReissueOfSeveralNights(t *testing.T) {
 	}}))(h)
 	b := h.read(must(h.e.Book(t.Context(), engine.BookRequest{HoldID: held.HoldID, PaymentMethod: "sandbox"}))(h))
 	reissue := func(ids ...string) (engine.Booking, error) {
-		return h.e.ReissueTickets(t.Context(), engine.ReissueRequest{BookingID: b.BookingID, TicketIDs: ids})
+		return boxoffice.Of(h.e).ReissueTickets(t.Context(), boxoffice.ReissueRequest{BookingID: b.BookingID, TicketIDs: ids})
 	}
 	next := must(reissue(b.Tickets[1].TicketID))(h)
 	h.want("with an outdated id", errOf(reissue(b.Tickets[0].TicketID, b.Tickets[1].TicketID)), engine.ErrTicketEnded)

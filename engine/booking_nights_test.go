@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
@@ -78,7 +79,7 @@ func (h *nightsHouse) want(nights string) {
 		if l.Tax.Untaxed != 0 || (l.Net == 0) != (l.Tax.Amount == 0) || len(l.Tax.Rates) > 1 {
 			h.Errorf("%s: a net of %d has the tax %+v", it.EventID, l.Net, l.Tax)
 		}
-		r := must(h.e.Reports().Event(h.Context(), report.EventQuery{EventID: it.EventID, By: report.ByCategory}))(h)
+		r := must(boxoffice.Of(h.e).Reports().Event(h.Context(), report.EventQuery{EventID: it.EventID, By: report.ByCategory}))(h)
 		if all := must(h.e.Bookings(h.Context(), engine.BookingQuery{EventID: it.EventID}))(h); len(all.Items) < 2 && (r.Total.Net.Amount != l.Net || r.Total.Kept.Amount != l.Kept) {
 			h.Errorf("%s: the report has %+v, the ledger %+v", it.EventID, r.Total, l)
 		}
@@ -128,7 +129,7 @@ func TestNightsOfABookingChangeAlone(t *testing.T) {
 		t.Errorf("the preview of the last night's cancellation is %+v", p)
 	}
 	must(h.e.CancelEvent(t.Context(), engine.EventCancellation{EventID: h.ids[2], Reason: "storm"}))(t)
-	must(h.e.RefundKept(t.Context(), ledger.KeptRefund{BookingID: id}))(t)
+	must(boxoffice.Of(h.e).RefundKept(t.Context(), ledger.KeptRefund{BookingID: id}))(t)
 	h.want("0:cancelled=0 1:A-3=2100 2:cancelled=0")
 	if r := must(h.e.Event(t.Context(), h.ids[2]))(t).Refunds; r.Total != 1 || r.Done != 1 {
 		t.Errorf("the event's refunds are %+v", r)
@@ -230,7 +231,7 @@ func TestSurchargeOutlastsTheFirstNight(t *testing.T) {
 func TestChargebackCoversTheRefundOfItsNight(t *testing.T) {
 	t.Parallel()
 	h := newNightsHouse(t, engine.Config{Groups: 1}, 3, "A-1")
-	must(h.e.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: h.b.BookingID, DisputeID: "d", Status: "lost", Amount: new(euros(2500))}))(t)
+	must(boxoffice.Of(h.e).RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: h.b.BookingID, DisputeID: "d", Status: "lost", Amount: new(euros(2500))}))(t)
 	h.cancel(engine.CancelRequest{EventIDs: h.ids[1:2]})
 	h.want("0:A-1=700 1:cancelled=0 2:A-1=3100")
 }
@@ -267,7 +268,7 @@ func TestExchangeOfAnImportedBooking(t *testing.T) {
 	h.b = must(h.e.Bookings(t.Context(), engine.BookingQuery{OrderReference: "old"}))(t).Items[0]
 	must(h.move(engine.MoveRequest{EventID: h.ids[2]}))(t)
 	h.cancel(engine.CancelRequest{SeatIDs: []string{"B-1"}, Keep: new(euros(100))})
-	l := must(h.e.RefundKept(t.Context(), ledger.KeptRefund{BookingID: h.b.BookingID}))(t).Ledger
+	l := must(boxoffice.Of(h.e).RefundKept(t.Context(), ledger.KeptRefund{BookingID: h.b.BookingID}))(t).Ledger
 	noError(t, enginetest.Check(h.e))
 	if l.Owed != 400 || l.OfEvent(h.ids[2]).Net != 400 {
 		t.Errorf("the ledger is %+v", l)
@@ -279,9 +280,9 @@ func TestDisputeOfASurchargeFollowsTheNewNight(t *testing.T) {
 	h := newNightsHouse(t, engine.Config{Groups: 1}, 1, "A-1")
 	must(change(t, h.e, h.ids[1], func(s *engine.EventSpec) { s.CancelOnDispute = payment.DisputeLost }))(t)
 	surcharge := must(h.move(engine.MoveRequest{EventID: h.ids[1], PaymentMethod: "sandbox"}))(t).Ledger.Entries[1]
-	must(h.e.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: h.b.BookingID, PaymentID: surcharge.PaymentID, DisputeID: "d", Status: "lost"}))(t)
+	must(boxoffice.Of(h.e).RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: h.b.BookingID, PaymentID: surcharge.PaymentID, DisputeID: "d", Status: "lost"}))(t)
 	h.want("0:exchanged=0 1:A-1=0")
-	if all := must(h.e.Disputes(t.Context(), ledger.DisputeQuery{EventID: h.ids[1]}))(t); len(all.Items) != 1 {
+	if all := must(boxoffice.Of(h.e).Disputes(t.Context(), ledger.DisputeQuery{EventID: h.ids[1]}))(t); len(all.Items) != 1 {
 		t.Errorf("the new night's disputes are %+v", all)
 	}
 }

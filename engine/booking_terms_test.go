@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
 	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
@@ -20,7 +21,7 @@ import (
 	"github.com/usherhq/usher/engine/report"
 	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/engine/till"
-	"github.com/usherhq/usher/shard/boxoffice"
+	shardoffice "github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -130,12 +131,12 @@ func (n *threeNights) loseDispute(id string, amount int64) {
 	if amount > 0 {
 		r.Amount = new(euros(amount))
 	}
-	must(n.e.RecordDispute(n.Context(), r))(n)
+	must(boxoffice.Of(n.e).RecordDispute(n.Context(), r))(n)
 }
 
 func (n *threeNights) report(by report.By) report.Report {
 	n.Helper()
-	return must(n.e.Reports().Venue(n.Context(), report.VenueQuery{VenueID: "house", By: by}))(n)
+	return must(boxoffice.Of(n.e).Reports().Venue(n.Context(), report.VenueQuery{VenueID: "house", By: by}))(n)
 }
 
 // wantItem compares the tickets, the net and the discounts of one item of the venue's report.
@@ -344,7 +345,7 @@ func TestTillAndMailHaveTheTaxOfTheNewNight(t *testing.T) {
 	wantTill := func(money, taxAmount int64, entries int) {
 		t.Helper()
 		n.clock.Advance(time.Second)
-		r := must(till.New(n.e.Reports(), n.e.Access()).Report(t.Context(), till.Span{Seller: "ann"}))(t)
+		r := must(till.New(boxoffice.Of(n.e).Reports(), n.e.Access()).Report(t.Context(), till.Span{Seller: "ann"}))(t)
 		if it := r.Items[0]; it.Net != money || it.Tax.Amount != taxAmount || it.Tax.Untaxed != 0 || len(r.Entries) != entries {
 			t.Errorf("the till has %d with %+v, in %+v", it.Net, it.Tax, r.Entries)
 		}
@@ -361,7 +362,7 @@ func TestTillAndMailHaveTheTaxOfTheNewNight(t *testing.T) {
 	n.move(id, 2, 100_00) // the same rate needs no entry
 	wantTill(100_00, 15_97, 2)
 	must(n.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id}))(t)
-	must(n.e.PayOut(t.Context(), engine.PayoutRequest{BookingID: id, By: "ann"}))(t)
+	must(boxoffice.Of(n.e).PayOut(t.Context(), boxoffice.PayoutRequest{BookingID: id, By: "ann"}))(t)
 	wantTill(0, 0, 3)
 }
 
@@ -492,7 +493,7 @@ func TestVenueCountsABookingOnce(t *testing.T) {
 			t.Errorf("by %s, the venue has %d bookings, and its items %d", by, r.Total.Bookings, sum)
 		}
 	}
-	later := must(n.e.Reports().Venue(t.Context(), report.VenueQuery{VenueID: "house", From: "2099-06-02", By: report.ByEvent}))(t)
+	later := must(boxoffice.Of(n.e).Reports().Venue(t.Context(), report.VenueQuery{VenueID: "house", From: "2099-06-02", By: report.ByEvent}))(t)
 	if later.Total.Bookings != 2 || later.Items[0].Bookings != 1 || later.Items[1].Bookings != 2 {
 		t.Errorf("the last two nights have %+v", later)
 	}
@@ -538,7 +539,7 @@ func TestConcurrentMovesGrantAVoucherOnce(t *testing.T) {
 	n.move(id, 1, 0, "B-2", "B-2")
 
 	first := refOf(t, n.e, n.ids[0])
-	move := &bookings.Change{Action: boxoffice.ActionExchange, Booking: 1, Seats: map[string]string{"B-1": "A-1"}}
+	move := &bookings.Change{Action: shardoffice.ActionExchange, Booking: 1, Seats: map[string]string{"B-1": "A-1"}}
 	var plan *bookings.PlannedChange
 	noError(t, txn.WithNights(t.Context(), first, 1, nil, func(v txn.View) (err error) {
 		plan, err = bookings.PlanChange(v, move, inventory.Key{})
@@ -563,4 +564,16 @@ func TestChargebackLowersTheResalesOfSeveralNightsOnce(t *testing.T) {
 			t.Errorf("night %d has %d for resale, want %d", i, got, want)
 		}
 	}
+}
+
+// taxByRate returns a breakdown as its gross amount, and each rate's percentage, base and amount.
+func taxByRate(b *tax.Breakdown) string {
+	if b == nil {
+		return "none"
+	}
+	text := fmt.Sprint(b.Gross)
+	for _, it := range b.Rates {
+		text += fmt.Sprintf(", %v%% of %d is %d", it.Percent, it.Base, it.Amount)
+	}
+	return text
 }

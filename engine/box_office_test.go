@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
 )
@@ -90,7 +91,7 @@ func TestGuestsKeepWhatIsTheirsInAMove(t *testing.T) {
 	if _, err := c.e.GiveBack(t.Context(), engine.ResaleRequest{BookingID: b.BookingID}); !errors.As(err, &inside) || inside.Checkin.SeatID != "A-3" {
 		t.Errorf("who is inside gives the ticket back: %v", err)
 	}
-	list := must(c.e.Guests(t.Context(), engine.GuestQuery{EventID: c.event}))(t).Items
+	list := must(boxoffice.Of(c.e).Guests(t.Context(), boxoffice.GuestQuery{EventID: c.event}))(t).Items
 	if len(list) != 2 || list[1].Name != "Tom" || list[1].TicketType != "child" || list[1].OrderReference != "R-1" {
 		t.Errorf("the list for the door: %+v", list)
 	}

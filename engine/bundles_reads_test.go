@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/shard"
@@ -35,10 +36,10 @@ func TestEveryViewOfABookingHasAllGroups(t *testing.T) {
 			return len(must(e.Feed(t.Context(), engine.FeedQuery{}))(t).Items[0].Booking.Tickets)
 		},
 		"fees": func(t *testing.T, e *engine.Engine, id string) int {
-			return len(must(e.Reports().Fees(t.Context(), id))(t))
+			return len(must(boxoffice.Of(e).Reports().Fees(t.Context(), id))(t))
 		},
 		"reissue": func(t *testing.T, e *engine.Engine, id string) int {
-			return len(must(e.ReissueTickets(t.Context(), engine.ReissueRequest{BookingID: id}))(t).Tickets)
+			return len(must(boxoffice.Of(e).ReissueTickets(t.Context(), boxoffice.ReissueRequest{BookingID: id}))(t).Tickets)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -108,8 +109,8 @@ func TestFeedPassesADeletedPart(t *testing.T) {
 	commit(t, e, other.Group, &shard.Resolve{Txn: shard.Txn{Home: uint16(home.Group), Bundle: 1}, State: shard.BundleCancelled})
 	commit(t, e, home.Group, &shard.Book{Event: home.No, Hold: 1})
 	commit(t, e, home.Group, &shard.CancelSeats{Event: home.No, Booking: 1})
-	reissue := engine.ReissueRequest{BookingID: home.BookingID(1), EventIDs: []string{other.ID}}
-	wantRefusal(t, "a reissue of the part", errOf(e.ReissueTickets(t.Context(), reissue)), engine.ErrNotOfBooking)
+	reissue := boxoffice.ReissueRequest{BookingID: home.BookingID(1), EventIDs: []string{other.ID}}
+	wantRefusal(t, "a reissue of the part", errOf(boxoffice.Of(e).ReissueTickets(t.Context(), reissue)), engine.ErrNotOfBooking)
 	noError(t, e.DeleteEvent(t.Context(), engine.EventDeletion{EventID: other.ID}))
 	feed := must(e.Feed(t.Context(), engine.FeedQuery{}))(t).Items
 	if len(feed) != 1 || feed[0].Booking.Items[1].EventID != other.ID {
@@ -129,20 +130,20 @@ func TestMailPassesADeletedPart(t *testing.T) {
 	commit(t, e, home.Group, &shard.CancelSeats{Event: home.No, Booking: 1})
 	noError(t, e.DeleteEvent(t.Context(), engine.EventDeletion{EventID: other.ID}))
 	must(change(t, e, home.ID, func(s *engine.EventSpec) { s.MailTo = engine.MailToEveryone }))(t)
-	must(e.MailLog(t.Context(), home.BookingID(1)))(t)
+	must(boxoffice.Of(e).MailLog(t.Context(), home.BookingID(1)))(t)
 }
 
 func TestFeedHasTicketsThatAnotherGroupReissued(t *testing.T) {
 	t.Parallel()
 	e, refs := openNights(t, engine.Config{})
-	r := engine.ReissueRequest{BookingID: bookOnlyAtHome(t, e, refs), EventIDs: []string{refs[1].ID}, IdempotencyKey: "lost"}
+	r := boxoffice.ReissueRequest{BookingID: bookOnlyAtHome(t, e, refs), EventIDs: []string{refs[1].ID}, IdempotencyKey: "lost"}
 	_, page := readFeed(t, e, "")
-	reissued := must(e.ReissueTickets(t.Context(), r))(t)
+	reissued := must(boxoffice.Of(e).ReissueTickets(t.Context(), r))(t)
 	page = must(e.Feed(t.Context(), engine.FeedQuery{After: page.Next}))(t)
 	if len(page.Items) != 1 || page.Items[0].Booking.Tickets[1].TicketID != reissued.Tickets[1].TicketID {
 		t.Errorf("the feed has %+v, want the tickets %+v", page.Items, reissued.Tickets)
 	}
-	must(e.ReissueTickets(t.Context(), r))(t)
+	must(boxoffice.Of(e).ReissueTickets(t.Context(), r))(t)
 	if again, _ := readFeed(t, e, page.Next); len(again) > 0 {
 		t.Errorf("a retry has put %v into the feed", again)
 	}
@@ -154,11 +155,11 @@ func TestFeedHasTicketsOfAReissueThatFailedHalfway(t *testing.T) {
 	id := bookOnlyAtHome(t, e, refs)
 
 	// The last event rejects the second request, because the first has used its key there.
-	r := engine.ReissueRequest{BookingID: id, EventIDs: eventIDs(refs[2:]), IdempotencyKey: "lost"}
-	before := must(e.ReissueTickets(t.Context(), r))(t)
+	r := boxoffice.ReissueRequest{BookingID: id, EventIDs: eventIDs(refs[2:]), IdempotencyKey: "lost"}
+	before := must(boxoffice.Of(e).ReissueTickets(t.Context(), r))(t)
 	_, page := readFeed(t, e, "")
 	r.EventIDs = eventIDs(refs[1:])
-	wantErr(t, "the reissue", errOf(e.ReissueTickets(t.Context(), r)), engine.ErrIdempotencyMismatch, engine.OutcomeApplied)
+	wantErr(t, "the reissue", errOf(boxoffice.Of(e).ReissueTickets(t.Context(), r)), engine.ErrIdempotencyMismatch, engine.OutcomeApplied)
 
 	current := must(e.BookingByID(t.Context(), id))(t).Tickets[1].TicketID
 	if current == before.Tickets[1].TicketID {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/backstage"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/txn"
@@ -36,25 +37,16 @@ func (e *instance) checkReady(ctx context.Context, invalid ...error) error {
 // read runs an operation that reads an event. It finds the target, and calls fn with a view of the event and the number of the
 // record that the target names. invalid are the request's validation errors, of which the first non-nil one is returned.
 func read[T any](ctx context.Context, e *instance, target catalog.Target, fn func(v txn.View, n uint32) (T, error), invalid ...error) (T, error) {
-	var out, none T
-	ref, n, err := e.find(ctx, target, invalid...)
-	if err == nil {
-		err = txn.Read(ctx, ref, func(v txn.View) (err error) {
-			out, err = fn(v, n)
-			return err
-		})
-	}
-	if err != nil {
-		return none, err
-	}
-	return out, nil
+	return backstage.Read(ctx, e.find, target, fn, invalid...)
 }
 
 // commit runs an operation that changes an event: it builds the command, commits it, and converts the log's rejection to one of the
 // engine's errors. txn.Op describes the steps.
 func commit[T any](ctx context.Context, op txn.Op[T]) (T, error) {
-	return txn.Commit(ctx, op, func(ref *catalog.Event, res *shard.Result) error { return rejection(ref, res, nil) })
+	return txn.Commit(ctx, op, commitRejection)
 }
+
+func commitRejection(ref *catalog.Event, res *shard.Result) error { return rejection(ref, res, nil) }
 
 // idempotencyKey returns the caller's key for an operation. The operation's name is hashed into the log, so it never changes.
 func idempotencyKey(ctx context.Context, operation, key string) txn.Key {

@@ -35,7 +35,7 @@ func (eng *Engine) ChannelAccess(ctx context.Context, r ChannelRequest) (a Chann
 	e := instanceOf(eng)
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
 	if err == nil {
-		err = cmp.Or(e.catalog.CheckVisible(ctx, ref), checkGuestCaller(ctx, ref))
+		err = cmp.Or(e.catalog.CheckVisible(ctx, ref), ref.CheckGuest(identityFrom(ctx)))
 	}
 	if err != nil {
 		return a, err

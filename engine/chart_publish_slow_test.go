@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/draft"
 )
 
@@ -21,11 +22,11 @@ func TestPublishingThroughALaggingNode(t *testing.T) {
 	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[0].State == "Follower" })
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
 	save := func(e *engine.Engine, chartID, ifRevision string, n int) (draft.Draft, error) {
-		return e.Drafts().Save(ctx, draft.Save{ChartID: chartID, IfRevision: ifRevision, Design: fmt.Appendf(nil, `{"n":%d}`, n)})
+		return boxoffice.Of(e).Drafts().Save(ctx, draft.Save{ChartID: chartID, IfRevision: ifRevision, Design: fmt.Appendf(nil, `{"n":%d}`, n)})
 	}
 	stale := must(save(lagging, "small", "", 1))(t)
 	base := must(lagging.FindChart(ctx, "small", ""))(t).SHA256
-	must(lagging.Drafts().Get(ctx, "small"))(t)
+	must(boxoffice.Of(lagging).Drafts().Get(ctx, "small"))(t)
 	hold(t, lagging, id, "A-1")
 
 	resume := sync.OnceFunc(lagging.StallReplica(0))
@@ -39,7 +40,7 @@ func TestPublishingThroughALaggingNode(t *testing.T) {
 
 	calls := []func(){
 		func() {
-			if got, err := lagging.Drafts().Get(ctx, "small"); err != nil || got.Draft != latest || string(got.Design) != `{"n":2}` {
+			if got, err := boxoffice.Of(lagging).Drafts().Get(ctx, "small"); err != nil || got.Draft != latest || string(got.Design) != `{"n":2}` {
 				t.Errorf("the draft is %+v: %v", got, err)
 			}
 		},
@@ -47,7 +48,7 @@ func TestPublishingThroughALaggingNode(t *testing.T) {
 			wantIs(t, "a save over a stale revision", errOf(save(lagging, "small", stale.Revision, 3)), draft.ErrChanged)
 		},
 		func() {
-			wantIs(t, "a deletion of it", lagging.Drafts().Delete(ctx, draft.Deletion{ChartID: "small", IfRevision: stale.Revision}), draft.ErrChanged)
+			wantIs(t, "a deletion of it", boxoffice.Of(lagging).Drafts().Delete(ctx, draft.Deletion{ChartID: "small", IfRevision: stale.Revision}), draft.ErrChanged)
 		},
 		func() {
 			wantIs(t, "a save over a revision that the node lacks", errOf(save(lagging, "annex", unseen.Revision, 2)), nil)
@@ -82,7 +83,7 @@ func TestPublishingThroughALaggingNode(t *testing.T) {
 	must(save(other, "foyer", "", 1))(t) // the calls get as far as they can meanwhile
 	resume()
 	done.Wait()
-	if got := must(other.Drafts().Get(ctx, "small"))(t); got.Draft != latest || versionsOf(t, other)[0].SHA256 != version.SHA256 {
+	if got := must(boxoffice.Of(other).Drafts().Get(ctx, "small"))(t); got.Draft != latest || versionsOf(t, other)[0].SHA256 != version.SHA256 {
 		t.Errorf("the draft is %+v, and the versions are %+v", got, versionsOf(t, other))
 	}
 }

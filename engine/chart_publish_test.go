@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/draft"
 	"github.com/usherhq/usher/engine/enginetest"
@@ -21,12 +22,12 @@ func publish(t *testing.T, e *engine.Engine, event string, c *chart.Chart, categ
 	t.Helper()
 	ctx := t.Context()
 	base := must(e.FindChart(ctx, "small", ""))(t).SHA256
-	saved := must(e.Drafts().Save(ctx, draft.Save{ChartID: "small", BaseSHA256: base, Design: []byte("{}")}))(t)
+	saved := must(boxoffice.Of(e).Drafts().Save(ctx, draft.Save{ChartID: "small", BaseSHA256: base, Design: []byte("{}")}))(t)
 	predicted := must(e.PreviewUpload(ctx, "small", c, []string{event}))(t)[0]
 	conditional := engine.WithChartCondition(ctx, base)
 	stored, _, err := e.PutChart(conditional, "small", c)
 	noError(t, err)
-	noError(t, e.Drafts().Delete(ctx, draft.Deletion{ChartID: "small", IfRevision: saved.Revision}))
+	noError(t, boxoffice.Of(e).Drafts().Delete(ctx, draft.Deletion{ChartID: "small", IfRevision: saved.Revision}))
 
 	before := readCounts(t, e, event)
 	move := engine.ChartChange{EventID: event, ChartID: "small", ChartSHA256: stored.SHA256, RenamedCategories: categories, IfVersion: before.SettingsVersion}

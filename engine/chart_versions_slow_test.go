@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/draft"
 )
 
@@ -50,8 +51,8 @@ func TestDraftFollowsItsEditorBetweenNodes(t *testing.T) {
 	save := draft.Save{ChartID: "small"}
 	for i := range 30 {
 		save.Design = fmt.Appendf(nil, `{"n":%d}`, i%2) // a node that is behind still has the document that the last save has dropped
-		saved := must(nodes[i%3].Drafts().Save(ctx, save))(t)
-		if got := must(nodes[(i+2)%3].Drafts().Get(engine.WithConsistency(ctx, engine.Local), "small"))(t); got.Draft != saved || string(got.Design) != string(save.Design) {
+		saved := must(boxoffice.Of(nodes[i%3]).Drafts().Save(ctx, save))(t)
+		if got := must(boxoffice.Of(nodes[(i+2)%3]).Drafts().Get(engine.WithConsistency(ctx, engine.Local), "small"))(t); got.Draft != saved || string(got.Design) != string(save.Design) {
 			t.Fatalf("saved %+v, and read %+v", saved, got)
 		}
 		save.IfRevision = saved.Revision

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/draft"
 	"github.com/usherhq/usher/engine/enginetest"
 )
@@ -117,22 +118,22 @@ func TestDraftsAndVersionsSurviveRestartsAndRestores(t *testing.T) {
 	e := start(t, cfg)
 	putChart(t, e, "small", smallChart(1))
 	save := draft.Save{ChartID: "small", Name: "Small", Design: json.RawMessage(`{"n":1}`), Pictures: map[string]string{"plan": "data:image/png;base64,AAAA"}}
-	save.IfRevision = must(e.Drafts().Save(ctx, save))(t).Revision
+	save.IfRevision = must(boxoffice.Of(e).Drafts().Save(ctx, save))(t).Revision
 	noError(t, enginetest.Snapshot(e))
 	putChart(t, e, "small", smallChart(2))
 	save.Design = json.RawMessage(`{"n":2}`)
 	save.Pictures = nil
-	must(e.Drafts().Save(ctx, save))(t)
-	want := must(e.Drafts().Get(ctx, "small"))(t)
+	must(boxoffice.Of(e).Drafts().Save(ctx, save))(t)
+	want := must(boxoffice.Of(e).Drafts().Get(ctx, "small"))(t)
 	versions := versionsOf(t, e)
 	backup := backupOf(t, e)
 
 	restored, _ := restore(t, backup, engine.RestoreOptions{})
 	for name, e := range map[string]*engine.Engine{"restart": reopen(t, e, cfg), "restore": restored} {
-		if got := must(e.Drafts().Get(ctx, "small"))(t); !reflect.DeepEqual(got, want) || len(got.Pictures) != 1 || !reflect.DeepEqual(versionsOf(t, e), versions) {
+		if got := must(boxoffice.Of(e).Drafts().Get(ctx, "small"))(t); !reflect.DeepEqual(got, want) || len(got.Pictures) != 1 || !reflect.DeepEqual(versionsOf(t, e), versions) {
 			t.Errorf("after a %s the draft is %+v, and the versions are %+v", name, got, versionsOf(t, e))
 		}
-		if again := must(e.Drafts().Save(ctx, save))(t); again != want.Draft {
+		if again := must(boxoffice.Of(e).Drafts().Save(ctx, save))(t); again != want.Draft {
 			t.Errorf("after a %s a retry returns %+v", name, again)
 		}
 	}

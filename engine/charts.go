@@ -5,7 +5,6 @@ import (
 	"encoding/hex"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/draft"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/raftfsm/directory"
@@ -186,15 +185,4 @@ func (e *instance) findChart(ctx context.Context, chartID, sha256 string) (info 
 	info = chartInfo(chartID, x.Chart(), sum)
 	info.Private = private
 	return info, sum, nil
-}
-
-// Drafts returns the unfinished work of chart editors.
-//
-//go:noinline
-func (eng *Engine) Drafts() *draft.Service {
-	e := instanceOf(eng)
-	if !e.wasOpened() {
-		return nil
-	}
-	return draft.New(e.catalog, e.checkReady, callerVenues, idempotencyKey)
 }

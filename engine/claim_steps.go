@@ -60,7 +60,7 @@ func (c *claim) prepareCommon(ctx context.Context, r *HoldRequest) error {
 // because all guests of one network share a limit.
 func (c *claim) prepareGuest(ctx context.Context) error {
 	for i := range c.parts {
-		if err := checkGuestCaller(ctx, c.parts[i].ref); err != nil {
+		if err := c.parts[i].ref.CheckGuest(identityFrom(ctx)); err != nil {
 			return err
 		}
 	}

@@ -94,7 +94,7 @@ type Config struct {
 	// the same hooks, but need not change them at the same moment.
 	Hooks []Hook
 	// WebhookNetworks are the networks that the webhooks of venues may reach, besides public addresses: see
-	// Engine.Integrations. Whoever has a shop's key can make this node send requests there.
+	// boxoffice.Office.Integrations. Whoever has a shop's key can make this node send requests there.
 	WebhookNetworks []netip.Prefix
 	// PauseVenueWebhooks keeps this node from sending to the webhooks of venues, whose messages then wait. Set it for a copy of
 	// an installation, which has the original's webhooks.

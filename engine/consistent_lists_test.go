@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/report"
 )
 
@@ -37,11 +38,11 @@ func TestListsAskEachLeaderOnce(t *testing.T) {
 	want("an event's bookings", 3, errOf(e.Bookings(ctx, engine.BookingQuery{EventID: ids[1]})))
 	want("a holder's bookings", 3, errOf(e.Bookings(ctx, engine.BookingQuery{HolderID: "ada"})))
 	want("the newest bookings", 3, errOf(e.Bookings(ctx, engine.BookingQuery{Newest: true})))
-	want("guests", 3, errOf(e.Guests(ctx, engine.GuestQuery{EventID: ids[1]})))
-	want("the door's list", 3, errOf(e.DoorList(ctx, engine.DoorListQuery{EventID: ids[1]})))
+	want("guests", 3, errOf(boxoffice.Of(e).Guests(ctx, boxoffice.GuestQuery{EventID: ids[1]})))
+	want("the door's list", 3, errOf(boxoffice.Of(e).DoorList(ctx, boxoffice.DoorListQuery{EventID: ids[1]})))
 	want("holds", 3, errOf(e.Holds(ctx, engine.HoldQuery{HolderID: "ada"})))
 	want("the feed: for its entries, and for their parts", 6, errOf(e.Feed(ctx, engine.FeedQuery{})))
 	want("events, with the directory", 4, errOf(e.Events(ctx, engine.EventFilter{})))
-	want("ledgers, with the directory", 4, e.Reports().Ledgers(ctx, report.LedgerQuery{}, func(report.Share) {}))
+	want("ledgers, with the directory", 4, boxoffice.Of(e).Reports().Ledgers(ctx, report.LedgerQuery{}, func(report.Share) {}))
 	want("open payments", 3, errOf(e.OpenPayments(ctx, engine.PaymentQuery{})))
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
@@ -19,7 +20,7 @@ func cancelSeats(t *testing.T, e *engine.Engine, b engine.Booking, seats ...stri
 
 func recordDispute(t *testing.T, e *engine.Engine, b engine.Booking, status payment.DisputeStatus, amount *engine.Money) engine.Booking {
 	t.Helper()
-	return must(e.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: b.BookingID, DisputeID: "case-1", Status: status, Amount: amount}))(t)
+	return must(boxoffice.Of(e).RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: b.BookingID, DisputeID: "case-1", Status: status, Amount: amount}))(t)
 }
 
 // wantMoney waits until the background work is done, and checks a booking's payment.
@@ -99,7 +100,7 @@ func TestChargebackLowersWhatTheShopOwes(t *testing.T) {
 	want(0, 5000)
 	recordDispute(t, e, b, payment.DisputeLost, nil)
 	want(1000, 5000)
-	must(e.PayOut(t.Context(), engine.PayoutRequest{BookingID: b.BookingID}))(t)
+	must(boxoffice.Of(e).PayOut(t.Context(), boxoffice.PayoutRequest{BookingID: b.BookingID}))(t)
 	want(0, 5000)
 	cancelSeats(t, e, b)
 	want(5000, 0)
@@ -174,7 +175,7 @@ func TestDisputeOfAMove(t *testing.T) {
 	wantMoney(t, e, b, engine.PaymentCaptured, 0)
 	b = must(e.MoveBooking(t.Context(), engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"pit": "A-1"}, PaymentMethod: "sandbox"}))(t)
 	r := ledger.DisputeRequest{BookingID: b.BookingID, DisputeID: "case-1", Status: payment.DisputeLost, PaymentID: b.Ledger.Entries[1].PaymentID}
-	must(e.RecordDispute(t.Context(), r))(t)
+	must(boxoffice.Of(e).RecordDispute(t.Context(), r))(t)
 	cancelSeats(t, e, b)
 	wantMoney(t, e, b, engine.PaymentChargedBack, 3000)
 	if l := must(e.BookingByID(t.Context(), b.BookingID))(t).Ledger; l.Paid != 6000 || l.ChargedBack != 3000 || l.Net != 0 {

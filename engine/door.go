@@ -109,7 +109,7 @@ func checkDoor(name string) error {
 func (eng *Engine) CheckIn(ctx context.Context, r CheckinRequest) (Checkin, error) {
 	e := instanceOf(eng)
 	cmd := &boxoffice.CheckIn{Door: input.NFC(strings.TrimSpace(r.Door))}
-	if _, ok := PassID(r.Ticket); ok {
+	if _, ok := tickets.PassID(r.Ticket); ok {
 		return e.checkInPass(ctx, &r, cmd)
 	}
 	ref, _, err := e.find(ctx, e.ticket(r.Ticket, &cmd.Ticket), checkDoor(cmd.Door))
@@ -261,7 +261,8 @@ func checkinOf(v txn.View, n uint32) (out Checkin, err error) {
 	out.Exit = c.Kind == boxoffice.ScanExit
 	out.Reentry = !out.Exit && came
 	out.NotInside = out.Exit && !before.Inside()
-	out.Ticket, err = ticketWithCode(v, c.Ticket)
+	ticket, err := tickets.WithCode(v, c.Ticket)
+	out.Ticket = Ticket(ticket)
 	return out, err
 }
 
@@ -296,3 +297,68 @@ func (eng *Engine) Checkins(ctx context.Context, eventID string) (CheckinCounts,
 		return counts, nil
 	})
 }
+
+// checkInPass finds the ticket that a season pass stands for on the night of the scan, and checks it in. cmd has its door, but no
+// ticket yet.
+func (e *instance) checkInPass(ctx context.Context, r *CheckinRequest, cmd *boxoffice.CheckIn) (Checkin, error) {
+	var pass boxoffice.TicketRef
+	first, _, err := e.find(ctx, tickets.PassTarget(e.access, r.Ticket, &pass), checkDoor(cmd.Door))
+	if err != nil {
+		return Checkin{}, err
+	}
+
+	// Find the night that the scan is for.
+	night, err := tickets.NightAt(ctx, first, pass, r.EventID, e.timeOfScan(r))
+	if err != nil {
+		return Checkin{}, err
+	}
+
+	// Find the pass's ticket on that night. resolve puts the ticket into cmd, and sets refusal if the pass does not admit.
+	var refusal string
+	resolve := func(v txn.View) (err error) {
+		cmd.Ticket, refusal, err = tickets.ResolvePass(v, pass)
+		return err
+	}
+	if err := txn.Read(ctx, night, resolve); err != nil {
+		return Checkin{}, err
+	}
+
+	// Check the ticket in. Moving a booking to other seats gives its tickets new codes, and this replica may still have had the old
+	// code. So if the ticket has ended, look it up again in the leader's current state, and retry.
+	for range txn.MaxTries {
+		in, err := e.checkIn(ctx, night, r, cmd)
+		if !errors.Is(err, ErrTicketEnded) {
+			return in, err
+		}
+		if err := txn.Read(WithConsistency(ctx, Linearizable), night, resolve); err != nil {
+			return Checkin{}, err
+		}
+		if refusal != "" {
+			return Checkin{}, &PassError{refusal}
+		}
+	}
+	return Checkin{}, ErrTicketEnded
+}
+
+// PassError says why a season pass does not admit to one of its nights.
+type PassError struct {
+	// Reason says what has become of the night's ticket: "listed" (for resale), "resold", "exchanged", "cancelled" or "reissued".
+	// Reason is "replaced" if the booking has newer passes than this one.
+	Reason string
+}
+
+var passRefusals = map[string]string{
+	tickets.PassListed:    "its ticket for this event is listed for resale",
+	tickets.PassResold:    "its ticket for this event was resold",
+	tickets.PassExchanged: "its ticket for this event was exchanged for another date",
+	tickets.PassCancelled: "its ticket for this event was cancelled",
+	tickets.PassReissued:  "its ticket for this event was reissued with a code of its own",
+	tickets.PassReplaced:  "a newer pass has replaced it",
+}
+
+func (e *PassError) Error() string {
+	return "usher: the pass does not admit: " + passRefusals[e.Reason]
+}
+
+// Is makes errors.Is(err, ErrTicketEnded) true.
+func (e *PassError) Is(target error) bool { return target == ErrTicketEnded }

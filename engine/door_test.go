@@ -16,6 +16,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 )
 
@@ -170,9 +171,9 @@ func TestGuests(t *testing.T) {
 	must(e.CheckIn(t.Context(), engine.CheckinRequest{Ticket: b.Tickets[0].TicketID, EventID: b.Tickets[0].EventID, Door: "north"}))(t)
 	for limit := range 6 {
 		var got []string
-		q := engine.GuestQuery{EventID: ids[0], Limit: limit}
+		q := boxoffice.GuestQuery{EventID: ids[0], Limit: limit}
 		for {
-			page := must(e.Guests(t.Context(), q))(t)
+			page := must(boxoffice.Of(e).Guests(t.Context(), q))(t)
 			for _, g := range page.Items {
 				got = append(got, g.SeatID+g.AreaID+g.Door)
 			}
@@ -185,11 +186,11 @@ func TestGuests(t *testing.T) {
 			t.Errorf("in pages of %d: %v", limit, got)
 		}
 	}
-	page, err := e.Guests(t.Context(), engine.GuestQuery{EventID: ids[0], Sections: []string{"pit"}})
+	page, err := boxoffice.Of(e).Guests(t.Context(), boxoffice.GuestQuery{EventID: ids[0], Sections: []string{"pit"}})
 	if err != nil || len(page.Items) != 3 || page.Items[0].TicketID == page.Items[1].TicketID {
 		t.Errorf("%+v, %v", page, err)
 	}
-	wantIs(t, "a section that is not there", errOf(e.Guests(t.Context(), engine.GuestQuery{EventID: ids[0], Sections: []string{"moon"}})), engine.ErrUnknownSection)
+	wantIs(t, "a section that is not there", errOf(boxoffice.Of(e).Guests(t.Context(), boxoffice.GuestQuery{EventID: ids[0], Sections: []string{"moon"}})), engine.ErrUnknownSection)
 }
 
 // The list is made from an index, which must follow each way in which a booking gets or loses seats.
@@ -199,8 +200,8 @@ func TestGuestsFollowChanges(t *testing.T) {
 	compare := func(what string) {
 		t.Helper()
 		var got, want []string
-		for q := (engine.GuestQuery{EventID: hall, Limit: 7}); ; {
-			page := must(e.Guests(t.Context(), q))(t)
+		for q := (boxoffice.GuestQuery{EventID: hall, Limit: 7}); ; {
+			page := must(boxoffice.Of(e).Guests(t.Context(), q))(t)
 			for _, g := range page.Items {
 				got = append(got, g.BookingID+g.TicketID)
 			}
@@ -244,12 +245,12 @@ func TestPageOfGuestsDoesNotGrowWithTheEvent(t *testing.T) {
 		for range tickets / 50 {
 			book(t, e, claim(t, e, engine.HoldRequest{EventID: hall, Best: &engine.BestRequest{Quantity: 50}}))
 		}
-		q := engine.GuestQuery{EventID: hall, Limit: 10}
+		q := boxoffice.GuestQuery{EventID: hall, Limit: 10}
 		least := uint64(math.MaxUint64)
 		for range 5 { // background work allocates too, now and then
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)
-			q.After = must(e.Guests(t.Context(), q))(t).Next
+			q.After = must(boxoffice.Of(e).Guests(t.Context(), q))(t).Next
 			runtime.ReadMemStats(&after)
 			least = min(least, after.TotalAlloc-before.TotalAlloc)
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
 )
@@ -107,7 +108,7 @@ func TestEndedEventsAreAsBefore(t *testing.T) {
 		t.Helper()
 		return []any{
 			must(e.BookingByID(ctx, b.BookingID))(t), must(e.SignedTickets(ctx, b.BookingID))(t), must(e.TicketKeys(ctx, b.EventID))(t),
-			must(e.Bookings(ctx, engine.BookingQuery{Name: "lee"}))(t), must(e.Guests(ctx, engine.GuestQuery{EventID: b.EventID}))(t),
+			must(e.Bookings(ctx, engine.BookingQuery{Name: "lee"}))(t), must(boxoffice.Of(e).Guests(ctx, boxoffice.GuestQuery{EventID: b.EventID}))(t),
 			must(e.Bookings(ctx, engine.BookingQuery{Code: b.Code}))(t).Items[0],
 			must(e.Checkins(ctx, b.EventID))(t), len(must(e.Events(ctx, engine.EventFilter{Query: "NIGHT 9"}))(t).Items),
 		}

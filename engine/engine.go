@@ -149,7 +149,6 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/quota"
-	"github.com/usherhq/usher/engine/report"
 )
 
 // For developers of this package: engine defines requests, responses and errors as users see them, in one file for each
@@ -303,15 +302,4 @@ func (eng *Engine) Quotas() *quota.Quotas {
 		return nil
 	}
 	return quota.New(e.replicas, e.checkReady, callerVenues)
-}
-
-// Reports returns the sums of the engine's sales and check-ins.
-//
-//go:noinline
-func (eng *Engine) Reports() *report.Service {
-	e := instanceOf(eng)
-	if !e.wasOpened() {
-		return nil
-	}
-	return e.reports
 }

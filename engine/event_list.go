@@ -3,7 +3,6 @@ package engine
 import (
 	"cmp"
 	"context"
-	"encoding/base64"
 	"encoding/hex"
 	"errors"
 	"iter"
@@ -17,7 +16,7 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// This file lists events and venues, a page at a time. The catalog keeps a listing for every event, with its id and dates, and a
+// This file lists events, a page at a time. The catalog keeps a listing for every event, with its id and dates, and a
 // summary with its name and chart. A list filters by these first, and loads only the events that it returns. Unpublished events
 // are listed only for staff.
 
@@ -64,52 +63,6 @@ func (eng *Engine) Events(ctx context.Context, f EventFilter) (EventPage, error)
 		return EventPage{}, err
 	}
 	return e.firstMatching(ctx, list, &f)
-}
-
-// VenueFilter selects a page of venues.
-type VenueFilter struct {
-	Limit int    // 1…1000; 0 means 100
-	After string // VenuePage.Next of the previous page
-}
-
-// Venue is a venue in a list.
-type Venue struct {
-	VenueID string `json:"venue_id"`
-	Events  int    `json:"events"`         // also ended and cancelled ones
-	Name    string `json:"name,omitempty"` // from its profile
-}
-
-// VenuePage is one page of venues; Next is empty on the last page.
-type VenuePage struct {
-	Items []Venue `json:"items"`
-	Next  string  `json:"next,omitempty"`
-}
-
-// Venues lists the venues of the caller's API key, by id. A caller that is not limited to some venues gets every venue that has an
-// event or a profile.
-// Errors: as for Charts.
-func (eng *Engine) Venues(ctx context.Context, f VenueFilter) (VenuePage, error) {
-	e := instanceOf(eng)
-	if err := e.checkReady(ctx, needWholeVenues(ctx, "list venues"), input.PageLimit(&f.Limit), input.CheckOptionalID("after", f.After)); err != nil {
-		return VenuePage{}, err
-	}
-	list, err := e.catalog.OwnVenues(ctx, f.After, f.Limit+1)
-	if err != nil {
-		return VenuePage{}, err
-	}
-	page := VenuePage{Items: []Venue{}}
-	if len(list) > f.Limit {
-		page.Next = list[f.Limit-1].ID
-		list = list[:f.Limit]
-	}
-	for _, v := range list {
-		p, err := e.profiles.Profile(e.replicas, v.ID)
-		if err != nil {
-			return VenuePage{}, err
-		}
-		page.Items = append(page.Items, Venue{VenueID: v.ID, Events: v.Events, Name: p.Name})
-	}
-	return page, nil
 }
 
 // filterMatches reports whether an event has the filter's name, chart and status. folded is the filter's Query
@@ -168,7 +121,7 @@ func (e *instance) firstMatching(ctx context.Context, list iter.Seq[*catalog.Lis
 
 		// There is another match, so a full page is not the last.
 		if len(page.Items) == f.Limit {
-			page.Next = base64.RawURLEncoding.EncodeToString([]byte(lastKey))
+			page.Next = catalog.Cursor(lastKey)
 			return page, nil
 		}
 
@@ -209,26 +162,19 @@ func (e *instance) readListedEvent(ctx context.Context, id string) (ev Event, sh
 
 // check validates the filter, fills in its Limit, decodes its After, and converts its Query to lower case.
 func (f *EventFilter) check() error {
-	optionalDate := func(field, v string) (err error) {
-		if v != "" {
-			_, err = input.ParseDate(field, v)
-		}
-		return err
-	}
 	if err := cmp.Or(
-		input.PageLimit(&f.Limit), optionalDate("from", f.From), optionalDate("to", f.To),
+		input.PageLimit(&f.Limit), input.CheckOptionalDate("from", f.From), input.CheckOptionalDate("to", f.To),
 		input.CheckOptionalID("series", f.Series), input.CheckOptionalID("venue_id", f.VenueID),
 		input.CheckOptionalID("chart_id", f.ChartID), input.CheckOptionalSum("chart_sha256", f.ChartSHA256),
 		input.OneOf("status", f.Status, EventOpen, EventCancelled, EventEnded), input.CheckPrintable("q", f.Query, settings.MaxName),
 	); err != nil {
 		return err
 	}
-	after, err := base64.RawURLEncoding.DecodeString(f.After)
-	wellFormed := f.After == "" || strings.Count(string(after), "!") == 2 // A cursor has the form date!show time!event id.
-	if err != nil || !wellFormed {
-		return input.ErrCursor
+	after, err := catalog.ParseCursor(f.After)
+	if err != nil {
+		return err
 	}
-	f.After = string(after)
+	f.After = after
 	f.Query = strings.ToLower(f.Query)
 	return nil
 }

@@ -6,34 +6,9 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/guest"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/tax"
 )
-
-// A guest buys without an account: the engine chooses their holder ID, and signs their token. With the refresh token, the same
-// guest comes back later.
-func ExampleEngine_GuestToken() {
-	e, _, done := openExample(engine.Config{})
-	defer done()
-	ctx := context.Background()
-	event := orExit(e.CreateEvent(ctx, engine.EventSpec{
-		VenueID: "scala", EventDate: "2099-06-01", ChartID: "scala", GuestCheckout: true,
-	}))
-
-	// The browser sends firstVisit.Token with each call. Package transport verifies it, and sells to its holder.
-	firstVisit := orExit(e.GuestToken(ctx, guest.Request{EventID: event.EventID}))
-	booking := sellExample(e, event.EventID, firstVisit.HolderID, "A-1")
-	fmt.Println(booking.Status, booking.SeatIDs)
-
-	nextVisit := orExit(e.GuestToken(ctx, guest.Request{EventID: event.EventID, RefreshToken: firstVisit.RefreshToken}))
-	stranger := orExit(e.GuestToken(ctx, guest.Request{EventID: event.EventID}))
-	fmt.Println("the returning guest owns the booking:", nextVisit.HolderID == booking.HolderID)
-	fmt.Println("another guest owns the booking:", stranger.HolderID == booking.HolderID)
-	// Output:
-	// booked [A-1]
-	// the returning guest owns the booking: true
-	// another guest owns the booking: false
-}
 
 // A price of 60.00 includes 20 % VAT. The booking states the tax in minor units, here pence.
 func ExampleEventSpec_tax() {
@@ -108,7 +83,7 @@ func ExampleEngine_PutPackage() {
 	hold := orExit(e.Hold(ctx, engine.HoldRequest{EventID: nights[0], Package: "season", SeatIDs: []string{"A-1"}, HolderID: "ada"}))
 	booking := orExit(e.Book(ctx, engine.BookRequest{HoldID: hold.HoldID, PaymentMethod: "sandbox"}))
 	fmt.Println("paid", booking.Amount)
-	for _, pass := range orExit(e.Passes(ctx, booking.BookingID)) {
+	for _, pass := range orExit(boxoffice.Of(e).Passes(ctx, booking.BookingID)) {
 		fmt.Println(pass.SeatID, "on", pass.EventIDs)
 	}
 	// Output:

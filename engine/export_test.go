@@ -13,7 +13,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/mail"
-	"github.com/usherhq/usher/engine/report"
 	"github.com/usherhq/usher/raftfsm/backup"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/machine/faulty"
@@ -121,12 +120,6 @@ func (eng *Engine) BookAround(ctx context.Context, r BookRequest, happens func()
 		return Booking{}, err
 	}
 	return a.awaitOutcome(ctx, res.Number)
-}
-
-// NewReports returns a service like that of Reports, with a cache of its own.
-func (eng *Engine) NewReports() *report.Service {
-	e := instanceOf(eng)
-	return report.New(e.catalog, e.checkReady)
 }
 
 // Forgotten reports whether a checkout is no longer in its group's log.

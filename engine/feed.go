@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/engine/integration"
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
@@ -289,8 +288,3 @@ func (e *instance) hookMessage(ctx context.Context, entry *webhooks.Entry, scope
 	body, err := json.Marshal(hookBody{item.Type, item.At, data})
 	return &webhooks.Message{ID: item.ID, Type: item.Type, Event: item.EventID, Booking: item.Booking.BookingID, Body: body}, err
 }
-
-// Integrations returns the webhooks and allowed origins that venues set for themselves.
-//
-//go:noinline
-func (eng *Engine) Integrations() *integration.Service { return instanceOf(eng).integrations }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -41,7 +42,7 @@ func TestOperationFingerprints(t *testing.T) {
 	id := book(t, e, hold(t, e, event, "A-1", "A-2", "A-3", "A-4")).BookingID
 	_, err = e.CancelBooking(ctx, engine.CancelRequest{BookingID: id, SeatIDs: []string{"A-4", "A-3"}, IdempotencyKey: "k"})
 	want(err, "cancel", id, "2", "3")
-	want(errOf(e.RefundKept(ctx, ledger.KeptRefund{BookingID: id, IdempotencyKey: "k"})), "refund kept", id, "<nil>")
+	want(errOf(boxoffice.Of(e).RefundKept(ctx, ledger.KeptRefund{BookingID: id, IdempotencyKey: "k"})), "refund kept", id, "<nil>")
 	_, err = e.MoveBooking(ctx, engine.MoveRequest{BookingID: id, Seats: map[string]string{"A-2": "A-5"}, IdempotencyKey: "k"})
 	want(err, "move", id, "", "", "A-2", "A-5")
 	resale := engine.ResaleRequest{BookingID: id, SeatIDs: []string{"A-5"}, IdempotencyKey: "k"}

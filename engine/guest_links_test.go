@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/engine/internal/core/guests"
@@ -12,7 +13,7 @@ import (
 
 func (r *mailroom) wantEnded(what, link string) {
 	r.Helper()
-	wantIs(r.T, what, errOf(r.e.OpenLink(r.Context(), link)), guest.ErrLinkInvalid)
+	wantIs(r.T, what, errOf(boxoffice.Of(r.e).OpenLink(r.Context(), link)), guest.ErrLinkInvalid)
 }
 
 // newestOrderLink returns the link in the last message since the previous call, which must be about an order, and must open it.
@@ -24,7 +25,7 @@ func (r *mailroom) newestOrderLink() string {
 		r.Fatal("no message was sent")
 	}
 	link := sent[len(sent)-1].Orders[0].Link
-	must(r.e.OpenLink(r.Context(), link))(r)
+	must(boxoffice.Of(r.e).OpenLink(r.Context(), link))(r)
 	return link
 }
 
@@ -54,7 +55,7 @@ func TestEndedBallotLinkStaysEnded(t *testing.T) {
 				if when == "after" {
 					noError(t, r.e.LeaveQueue(ctx, ticket))
 				}
-				must(r.e.OpenLink(ctx, link))(t)
+				must(boxoffice.Of(r.e).OpenLink(ctx, link))(t)
 				newest := ticket
 				if how == "corrected" {
 					newest = r.enterBallot(event, "right", engine.JoinRequest{HolderID: guests.HolderPrefix + "ada"})
@@ -75,20 +76,20 @@ func TestReissueEndsTheOrderLink(t *testing.T) {
 	other := r.night("21:00")
 	single := r.sell("ada", "A-1", "A-2")
 	link := r.newestOrderLink()
-	reissue := func(what string, q engine.ReissueRequest) {
+	reissue := func(what string, q boxoffice.ReissueRequest) {
 		t.Helper()
-		must(r.e.ReissueTickets(ctx, q))(t)
+		must(boxoffice.Of(r.e).ReissueTickets(ctx, q))(t)
 		r.wantEnded(what, link)
 		link = r.newestOrderLink()
 	}
-	reissue("one ticket", engine.ReissueRequest{BookingID: single.BookingID, TicketIDs: []string{single.Tickets[0].TicketID}})
-	reissue("all tickets", engine.ReissueRequest{BookingID: single.BookingID})
+	reissue("one ticket", boxoffice.ReissueRequest{BookingID: single.BookingID, TicketIDs: []string{single.Tickets[0].TicketID}})
+	reissue("all tickets", boxoffice.ReissueRequest{BookingID: single.BookingID})
 
 	bundle := r.pay("bob", engine.HoldRequest{HolderID: guests.HolderPrefix + "bob", Items: []engine.ItemRequest{
 		{EventID: r.event, SeatIDs: []string{"A-3"}}, {EventID: other, SeatIDs: []string{"A-3"}},
 	}})
 	link = r.newestOrderLink()
-	reissue("the second event of a booking", engine.ReissueRequest{BookingID: bundle.BookingID, EventIDs: []string{other}})
+	reissue("the second event of a booking", boxoffice.ReissueRequest{BookingID: bundle.BookingID, EventIDs: []string{other}})
 }
 
 func TestReissueEndsTheLinksThatLedToTheBooking(t *testing.T) {
@@ -120,8 +121,8 @@ func TestReissueEndsTheLinksThatLedToTheBooking(t *testing.T) {
 			r, link, b := book(t)
 			orderLink := r.newestOrderLink()
 			r.clock.Advance(time.Minute)
-			must(r.e.OpenLink(t.Context(), link))(t)
-			must(r.e.ReissueTickets(t.Context(), engine.ReissueRequest{BookingID: b.BookingID}))(t)
+			must(boxoffice.Of(r.e).OpenLink(t.Context(), link))(t)
+			must(boxoffice.Of(r.e).ReissueTickets(t.Context(), boxoffice.ReissueRequest{BookingID: b.BookingID}))(t)
 			r.wantEnded("the first link", link)
 			r.wantEnded("the order's link", orderLink)
 			r.newestOrderLink()

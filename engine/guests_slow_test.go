@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/guest"
 )
@@ -22,18 +23,18 @@ func TestGuestsOnALaggingNode(t *testing.T) {
 	event := guestEvent(t, nodes[0], engine.EventSpec{})
 	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[0].State == "Follower" })
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
-	old := must(lagging.GuestToken(ctx, guest.Request{EventID: event}))(t)
+	old := must(boxoffice.Of(lagging).GuestToken(ctx, guest.Request{EventID: event}))(t)
 	must(lagging.Access().Recognise(ctx, old.Token))(t)
 
 	resume := sync.OnceFunc(lagging.StallReplica(0))
 	defer resume()
-	must(other.RotateGuestSecret(ctx, guest.Rotation{}))(t)
+	must(boxoffice.Of(other).RotateGuestSecret(ctx, guest.Rotation{}))(t)
 	code := mailedCode(t, other, box, event)
-	ann := must(other.GuestToken(ctx, code))(t)
+	ann := must(boxoffice.Of(other).GuestToken(ctx, code))(t)
 	var calls sync.WaitGroup
 	for _, r := range []guest.Request{code, {EventID: event, RefreshToken: ann.RefreshToken}} {
 		calls.Go(func() {
-			if got, err := lagging.GuestToken(ctx, r); got.HolderID != ann.HolderID {
+			if got, err := boxoffice.Of(lagging).GuestToken(ctx, r); got.HolderID != ann.HolderID {
 				t.Errorf("got %q, %v, want %s", got.HolderID, err, ann.HolderID)
 			}
 		})

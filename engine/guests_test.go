@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/guest"
 )
@@ -22,7 +23,7 @@ func guestEvent(t *testing.T, e *engine.Engine, spec engine.EventSpec) string {
 // mailedCode returns a request that confirms Ann's address.
 func mailedCode(t *testing.T, e *engine.Engine, box *enginetest.Mailbox, event string) guest.Request {
 	r := guest.Request{EventID: event, Email: "ann@example.org"}
-	r.Challenge = must(e.SendGuestCode(t.Context(), guest.CodeRequest{EventID: event, Email: r.Email}))(t).Challenge
+	r.Challenge = must(boxoffice.Of(e).SendGuestCode(t.Context(), guest.CodeRequest{EventID: event, Email: r.Email}))(t).Challenge
 	r.Code = await(t, "the code", "", func(context.Context, string) (code string, _ error) {
 		for _, m := range box.Take() {
 			code += m.Code
@@ -46,9 +47,9 @@ func TestGuestTokensAreNotLogged(t *testing.T) {
 		return n
 	}
 	before := entries()
-	first := must(e.GuestToken(ctx, guest.Request{EventID: event}))(t)
-	must(e.GuestToken(ctx, guest.Request{EventID: event, RefreshToken: first.RefreshToken}))(t)
-	must(e.Access().Recognise(ctx, must(e.GuestToken(ctx, mailedCode(t, e, box, event)))(t).Token))(t)
+	first := must(boxoffice.Of(e).GuestToken(ctx, guest.Request{EventID: event}))(t)
+	must(boxoffice.Of(e).GuestToken(ctx, guest.Request{EventID: event, RefreshToken: first.RefreshToken}))(t)
+	must(e.Access().Recognise(ctx, must(boxoffice.Of(e).GuestToken(ctx, mailedCode(t, e, box, event)))(t).Token))(t)
 	if after := entries(); after != before || before == 0 {
 		t.Errorf("the logs had %d entries, and now have %d", before, after)
 	}
@@ -61,17 +62,17 @@ func TestGuestSecretSurvivesSnapshotAndRestore(t *testing.T) {
 	cfg := engine.Config{Dir: t.TempDir(), Groups: 1, Mail: box}
 	e, _ := open(t, cfg)
 	event := guestEvent(t, e, engine.EventSpec{})
-	ann := must(e.GuestToken(ctx, mailedCode(t, e, box, event)))(t)
+	ann := must(boxoffice.Of(e).GuestToken(ctx, mailedCode(t, e, box, event)))(t)
 	rotation := guest.Rotation{Overlap: time.Hour, IdempotencyKey: "k"}
-	must(e.RotateGuestSecret(ctx, rotation))(t)
+	must(boxoffice.Of(e).RotateGuestSecret(ctx, rotation))(t)
 	code := mailedCode(t, e, box, event)
 	restored, _ := restore(t, backupOf(t, e), engine.RestoreOptions{})
 	noError(t, e.Snapshot(0))
 	for _, e := range []*engine.Engine{restored, reopen(t, e, cfg)} {
-		must(e.RotateGuestSecret(ctx, rotation))(t) // a second rotation would end Ann's token
+		must(boxoffice.Of(e).RotateGuestSecret(ctx, rotation))(t) // a second rotation would end Ann's token
 		must(e.Access().Recognise(ctx, ann.Token))(t)
 		for _, r := range []guest.Request{code, {EventID: event, RefreshToken: ann.RefreshToken}} {
-			if got := must(e.GuestToken(ctx, r))(t).HolderID; got != ann.HolderID {
+			if got := must(boxoffice.Of(e).GuestToken(ctx, r))(t).HolderID; got != ann.HolderID {
 				t.Errorf("Ann was %s, and is now %s", ann.HolderID, got)
 			}
 		}
@@ -88,7 +89,7 @@ func TestGuestsJoinInBatches(t *testing.T) {
 	var callers []context.Context
 	var joins []engine.JoinRequest
 	for _, r := range []guest.Request{mailedCode(t, e, box, matinee), {EventID: matinee}} {
-		i := must(e.Access().Recognise(ctx, must(e.GuestToken(ctx, r))(t).Token))(t)
+		i := must(e.Access().Recognise(ctx, must(boxoffice.Of(e).GuestToken(ctx, r))(t).Token))(t)
 		callers, joins = append(callers, engine.WithCaller(ctx, engine.Caller{Identity: i})), append(joins, engine.JoinRequest{EventID: matinee, HolderID: i.Holder})
 	}
 	spec.ShowTime = "20:00"

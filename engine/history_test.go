@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
 )
@@ -77,7 +78,7 @@ func TestHistoryIsReadWithoutTheLock(t *testing.T) {
 			return errOf(y.Events(ctx, engine.EventFilter{Query: "night", Status: engine.EventEnded}))
 		}},
 		{"event", 0, func() error { return errOf(y.Event(ctx, b.EventID)) }},
-		{"venues", 0, func() error { return errOf(y.Venues(ctx, engine.VenueFilter{})) }},
+		{"venues", 0, func() error { return errOf(boxoffice.Of(y.Engine).Venues(ctx, boxoffice.VenueFilter{})) }},
 		{"holds", 0, func() error { return errOf(y.Holds(ctx, engine.HoldQuery{HolderID: "ann"})) }},
 		{"another holder", 0, finds(0, engine.BookingQuery{HolderID: "bob"})},
 		{"another order", 0, finds(0, engine.BookingQuery{OrderReference: "R-99"})},
@@ -88,7 +89,9 @@ func TestHistoryIsReadWithoutTheLock(t *testing.T) {
 		{"search", 2, finds(1, engine.BookingQuery{Search: "ann3@example.org"})},
 		{"booking", 2, func() error { return errOf(y.BookingByID(ctx, b.BookingID)) }},
 		{"tickets", 2, func() error { return errOf(y.SignedTickets(ctx, b.BookingID)) }},
-		{"guests", 2, func() error { return errOf(y.Guests(ctx, engine.GuestQuery{EventID: b.EventID})) }},
+		{"guests", 2, func() error {
+			return errOf(boxoffice.Of(y.Engine).Guests(ctx, boxoffice.GuestQuery{EventID: b.EventID}))
+		}},
 		{"check-ins", 2, func() error { return errOf(y.Checkins(ctx, b.EventID)) }},
 		{"seat map", 2, func() error { return errOf(y.SeatMap(ctx, b.EventID, 0)) }},
 		{"feed", any, func() error { return errOf(y.Feed(ctx, engine.FeedQuery{})) }},

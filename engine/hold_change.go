@@ -249,7 +249,7 @@ func (old *heldNight) shrinkFor(r *HoldChange, wanted *HoldRequest, seats []uint
 
 // admitChange checks that the caller may get more seats of the event, and adds its admission to the command.
 func (c *claim) admitChange(ctx context.Context, ref *catalog.Event, wanted *HoldRequest, cmd *boxoffice.ChangeHold) error {
-	if err := cmp.Or(c.e.catalog.CheckVisible(ctx, ref), checkGuestCaller(ctx, ref)); err != nil {
+	if err := cmp.Or(c.e.catalog.CheckVisible(ctx, ref), ref.CheckGuest(identityFrom(ctx))); err != nil {
 		return err
 	}
 	if err := c.admit(ctx, ref, wanted); err != nil {

@@ -196,7 +196,7 @@ type Hold struct {
 	Routing         *Routing       `json:"routing,omitempty"`     // only in the response to a claim
 	// Warnings names each event that the hold outlasts, if it has more than an hour left, and each guarantee that Override has broken.
 	Warnings []chart.Problem `json:"warnings,omitempty"`
-	Renewal  bool            `json:"renewal,omitempty"` // it keeps a subscriber's seats until a deadline: see Engine.StartRenewals
+	Renewal  bool            `json:"renewal,omitempty"` // it keeps a subscriber's seats until a deadline: see boxoffice.Office.StartRenewals
 	price    holdPrice       // see Price
 	offer    bool            // see IsOffer
 }

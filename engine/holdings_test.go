@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/internal/core/watch"
@@ -127,7 +128,7 @@ func (w *holdingsWorld) actions(r *rand.Rand, holder string) map[string]func() e
 		},
 		"cancel": func() error { return errOf(w.e.CancelBooking(ctx, engine.CancelRequest{BookingID: booking.BookingID})) },
 		"reissue": func() error {
-			return errOf(w.e.ReissueTickets(ctx, engine.ReissueRequest{BookingID: booking.BookingID}))
+			return errOf(boxoffice.Of(w.e).ReissueTickets(ctx, boxoffice.ReissueRequest{BookingID: booking.BookingID}))
 		},
 		"rename": func() error {
 			return errOf(w.e.ChangeBooking(ctx, engine.BookingChange{BookingID: booking.BookingID, OrderReference: &seat}))

@@ -11,8 +11,10 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/renewal"
 	"github.com/usherhq/usher/internal/saga"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -281,4 +283,26 @@ func holdPaymentStatus(c *shard.CheckoutInfo) HoldPaymentStatus {
 		return HoldPaymentReturning
 	}
 	return HoldPaymentReturned
+}
+
+// addRenewalHold adds to item the renewal's seats, and either its booking or its active hold. It implements
+// renewals.Reporter.AddHold.
+func addRenewalHold(ctx context.Context, item *renewal.Item, ref *catalog.Event, stored *boxoffice.Renewal) (err error) {
+	seats, areas := placesOf(ref, stored.Seats)
+	item.EventID = ref.ID
+	item.SeatIDs = append(item.SeatIDs, seats...)
+	for _, a := range areas {
+		item.Areas = append(item.Areas, renewal.Area{AreaID: a.AreaID, Quantity: a.Quantity})
+	}
+	if stored.Booking != 0 {
+		item.BookingID = ref.BookingID(stored.Booking)
+	} else if item.Status == renewal.Held {
+		var hold Hold
+		hold, _, err = readHold(ctx, ref, stored.Hold)
+		item.HoldID, item.ExpiresAt = hold.HoldID, hold.ExpiresAt
+		if hold.Amount.Currency != "" {
+			item.Amount = &hold.Amount
+		}
+	}
+	return err
 }

@@ -8,23 +8,19 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/heat"
-	"github.com/usherhq/usher/engine/integration"
+	"github.com/usherhq/usher/engine/internal/backstage"
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/boxoffice/erasures"
 	"github.com/usherhq/usher/engine/internal/boxoffice/events"
 	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
-	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
-	"github.com/usherhq/usher/engine/internal/boxoffice/venues"
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/claims"
-	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/metrics"
 	"github.com/usherhq/usher/engine/internal/core/queue"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/watch"
-	"github.com/usherhq/usher/engine/report"
 	"github.com/usherhq/usher/internal/guard"
 	"github.com/usherhq/usher/raftfsm/backup/continuous"
 	"github.com/usherhq/usher/raftfsm/disk"
@@ -57,8 +53,6 @@ type instance struct {
 	// The services around a sale.
 	payments   *checkout.Service
 	queues     *queue.Queues
-	doorLists  tickets.Lists
-	profiles   venues.Cache
 	heat       *heat.Heat // counts nothing if Config.HeatOff is set
 	metrics    *metrics.Counts
 	backups    sync.Mutex          // held while a backup is made
@@ -69,12 +63,10 @@ type instance struct {
 
 	plaintextUndecided bool // the result of ContinuousBackup.checkPlaintext
 
-	outbox         *webhooks.Outbox // delivers webhooks and queued mail
-	mail           *mailing.Service
-	guestAddresses guests.AddressGauge // tracks whether the IP addresses of buyers without accounts are known
-	integrations   *integration.Service
-	reports        *report.Service
-	lock           *disk.DirLock // on the data directory, if the nodes have directories of their own
+	outbox    *webhooks.Outbox // delivers webhooks and queued mail
+	mail      *mailing.Service
+	backstage *backstage.Engine[Booking] // for package boxoffice
+	lock      *disk.DirLock              // on the data directory, if the nodes have directories of their own
 	// Background work.
 	ctx    context.Context // cancelled by Close, for goroutines that outlive a call
 	cancel context.CancelFunc

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
@@ -19,7 +20,7 @@ import (
 func (o *ledgerOffice) report(by report.By) report.Report {
 	o.Helper()
 	enginetest.Drain(o, o.Engine)
-	r, err := o.Reports().Event(o.Context(), report.EventQuery{EventID: o.event, By: by})
+	r, err := boxoffice.Of(o.Engine).Reports().Event(o.Context(), report.EventQuery{EventID: o.event, By: by})
 	o.ok(r, err)
 	return r
 }
@@ -63,21 +64,21 @@ func TestKeptFollowsAChargeback(t *testing.T) {
 			status       payment.DisputeStatus
 			amount, kept int64
 		}{{payment.DisputeOpen, 6000, 0}, {payment.DisputeWon, 6000, 6000}, {payment.DisputeLost, 6000, 0}, {payment.DisputeLost, 2000, 4000}} {
-			o.ok(o.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "d", Status: c.status, Amount: new(euros(c.amount))}))
+			o.ok(boxoffice.Of(o.Engine).RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "d", Status: c.status, Amount: new(euros(c.amount))}))
 			o.wantKept(id, c.kept, c.kept)
 			o.wantMoney("the report's kept", new(o.report("").Total.Kept), c.kept)
 		}
-		if _, err := o.RefundKept(t.Context(), ledger.KeptRefund{BookingID: id}); !errors.As(err, new(*engine.InvalidError)) {
+		if _, err := boxoffice.Of(o.Engine).RefundKept(t.Context(), ledger.KeptRefund{BookingID: id}); !errors.As(err, new(*engine.InvalidError)) {
 			t.Errorf("a refund that the chargeback would replace: %v", err)
 		}
 
 		// This chargeback is used up by the refund of the cancellation.
 		id = o.sell(method, "A-2")
-		o.ok(o.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "d", Status: payment.DisputeLost, Amount: new(euros(2000))}))
+		o.ok(boxoffice.Of(o.Engine).RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "d", Status: payment.DisputeLost, Amount: new(euros(2000))}))
 		o.ok(o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, Keep: new(euros(1500))}))
-		o.ok(o.RefundKept(t.Context(), ledger.KeptRefund{BookingID: id, Amount: new(euros(500))}))
+		o.ok(boxoffice.Of(o.Engine).RefundKept(t.Context(), ledger.KeptRefund{BookingID: id, Amount: new(euros(500))}))
 		o.wantKept(id, 1000, 1000)
-		o.ok(o.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "d", Status: payment.DisputeWon}))
+		o.ok(boxoffice.Of(o.Engine).RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "d", Status: payment.DisputeWon}))
 		o.wantKept(id, 1000, 1000)
 	}
 }
@@ -91,10 +92,10 @@ func TestKeptMoneyOfTwoNightsIsRefundedLate(t *testing.T) {
 	for _, left := range []int64{500, 0} {
 		clock.Advance(72 * time.Hour)
 		enginetest.Drain(t, o.Engine)
-		o.ok(o.RefundKept(t.Context(), ledger.KeptRefund{BookingID: id, Amount: new(euros(500))}))
+		o.ok(boxoffice.Of(o.Engine).RefundKept(t.Context(), ledger.KeptRefund{BookingID: id, Amount: new(euros(500))}))
 		o.wantKept(id, left, left)
 	}
-	o.ok(o.PayOut(t.Context(), engine.PayoutRequest{BookingID: id, Amount: new(euros(12000))}))
+	o.ok(boxoffice.Of(o.Engine).PayOut(t.Context(), boxoffice.PayoutRequest{BookingID: id, Amount: new(euros(12000))}))
 	if b := o.read(id); b.PaymentStatus != engine.PaymentRefunded {
 		t.Errorf("the payment is %s", b.PaymentStatus)
 	}
@@ -105,13 +106,13 @@ func TestDisputeActsOnEveryEvent(t *testing.T) {
 	gala := o.anotherNight(func(s *engine.EventSpec) { s.CancelOnDispute = payment.DisputeLost }).EventID
 	for _, id := range []string{o.sellNights("sandbox", "A-1", gala, o.event), o.sellNights("sandbox", "A-2", o.event, gala)} {
 		for i, status := range []payment.DisputeStatus{payment.DisputeOpen, payment.DisputeLost} {
-			o.ok(o.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "d", Status: status}))
+			o.ok(boxoffice.Of(o.Engine).RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "d", Status: status}))
 			if got := len(o.read(id).Tickets); got != 2-2*i {
 				t.Errorf("%d tickets are valid when the dispute is %s", got, status)
 			}
 		}
 	}
-	if page, err := o.Disputes(t.Context(), ledger.DisputeQuery{EventID: gala}); len(page.Items) != 2 {
+	if page, err := boxoffice.Of(o.Engine).Disputes(t.Context(), ledger.DisputeQuery{EventID: gala}); len(page.Items) != 2 {
 		t.Errorf("the gala's disputes are %+v, %v", page, err)
 	}
 }
@@ -126,11 +127,11 @@ func TestErasureRemovesTheNotesOfChargebacks(t *testing.T) {
 			r.Email = "cy@example.org"
 		}
 		ids = append(ids, o.book(t.Context(), r))
-		o.ok(o.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: ids[i], DisputeID: "d", Status: payment.DisputeLost, Reason: notes[i]}))
+		o.ok(boxoffice.Of(o.Engine).RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: ids[i], DisputeID: "d", Status: payment.DisputeLost, Reason: notes[i]}))
 	}
 	o.ok(o.Erase(t.Context(), engine.EraseRequest{Email: "cy@example.org"}))
 	enginetest.Drain(t, o.Engine)
-	o.ok(o.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: ids[0], DisputeID: "d", Status: payment.DisputeLost, Reason: notes[0]})) // sent again
+	o.ok(boxoffice.Of(o.Engine).RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: ids[0], DisputeID: "d", Status: payment.DisputeLost, Reason: notes[0]})) // sent again
 	for i, want := range []string{"(erased)", "(erased)", "fraudulent"} {
 		if d := o.read(ids[i]).Disputes[0]; d.Reason != want || d.Status != payment.DisputeLost || d.Amount.Amount != 6000 {
 			t.Errorf("the dispute with %q is %+v", notes[i], d)
@@ -143,7 +144,7 @@ func TestReissueChangesNoFigure(t *testing.T) {
 	id := o.sell("cash", "A-1", "A-2")
 	o.ok(o.MoveBooking(t.Context(), engine.MoveRequest{BookingID: id, Seats: map[string]string{"A-2": "pit"}}))
 	before := o.report(report.ByCategory)
-	o.ok(o.ReissueTickets(t.Context(), engine.ReissueRequest{BookingID: id}))
+	o.ok(boxoffice.Of(o.Engine).ReissueTickets(t.Context(), boxoffice.ReissueRequest{BookingID: id}))
 	if after := o.report(report.ByCategory); !reflect.DeepEqual(after, before) || after.Items[0].Paid.Amount != 6000 || after.Items[0].Refunded.Amount != 0 {
 		t.Errorf("the report is %+v, and was %+v", after, before)
 	}
@@ -158,12 +159,12 @@ func TestOneTillInAnyLetterCase(t *testing.T) {
 		r.Seller = seller
 		id = o.book(t.Context(), r)
 	}
-	o.ok(o.CorrectTender(t.Context(), ledger.TenderCorrection{BookingID: id, Method: "card"}))
+	o.ok(boxoffice.Of(o.Engine).CorrectTender(t.Context(), ledger.TenderCorrection{BookingID: id, Method: "card"}))
 	if items := o.report(report.BySeller).Items; len(items) != 1 || items[0].Key != "Große Kasse" || items[0].Paid.Amount != 9000 {
 		t.Errorf("the sellers are %+v", items)
 	}
 	clock.Advance(time.Minute)
-	tills := till.New(o.Reports(), o.Access())
+	tills := till.New(boxoffice.Of(o.Engine).Reports(), o.Access())
 	counts := []till.Count{{Method: "cash", Currency: "EUR", Counted: 6000}, {Method: "card", Currency: "EUR", Counted: 3000}}
 	c, err := tills.Close(t.Context(), till.CloseRequest{Span: till.Span{Seller: "Große Kasse", To: o.Access().Now()}, Counts: counts})
 	o.ok(c, err)
@@ -216,7 +217,7 @@ func TestDinarsCanBeCharged(t *testing.T) {
 func TestPreviewKeepsNothingThatIsChargedBack(t *testing.T) {
 	o := newLedgerOffice(t)
 	id := o.sell("sandbox", "A-1")
-	o.ok(o.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "d", Status: payment.DisputeLost, Amount: new(euros(2000))}))
+	o.ok(boxoffice.Of(o.Engine).RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "d", Status: payment.DisputeLost, Amount: new(euros(2000))}))
 	if p, err := o.PreviewCancel(t.Context(), engine.CancelRequest{BookingID: id, KeepAll: true}); p.Kept != 4000 || p.Covered != 2000 {
 		t.Errorf("the preview is %+v, %v", p, err)
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
@@ -13,7 +14,7 @@ import (
 // dispute records a dispute of a booking's sale.
 func (o *ledgerOffice) dispute(id, dispute string, status payment.DisputeStatus, cents int64) {
 	o.Helper()
-	o.ok(o.RecordDispute(o.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: dispute, Status: status, Amount: new(euros(cents))}))
+	o.ok(boxoffice.Of(o.Engine).RecordDispute(o.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: dispute, Status: status, Amount: new(euros(cents))}))
 }
 
 func (o *ledgerOffice) cancel(id string, seats ...string) {

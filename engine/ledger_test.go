@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
@@ -126,19 +127,19 @@ func TestPayOut(t *testing.T) {
 	if n := owing(); n != 1 {
 		t.Errorf("%d bookings are owed money", n)
 	}
-	first := engine.PayoutRequest{BookingID: id, Amount: new(euros(6000)), IdempotencyKey: "k"}
-	o.ok(o.PayOut(withRole(t.Context(), access.BoxOffice, "ann"), first))
-	if _, err := o.PayOut(t.Context(), engine.PayoutRequest{BookingID: id, Amount: new(euros(6000))}); !errors.Is(err, engine.ErrBookingChanged) || owing() != 0 {
+	first := boxoffice.PayoutRequest{BookingID: id, Amount: new(euros(6000)), IdempotencyKey: "k"}
+	o.ok(boxoffice.Of(o.Engine).PayOut(withRole(t.Context(), access.BoxOffice, "ann"), first))
+	if _, err := boxoffice.Of(o.Engine).PayOut(t.Context(), boxoffice.PayoutRequest{BookingID: id, Amount: new(euros(6000))}); !errors.Is(err, engine.ErrBookingChanged) || owing() != 0 {
 		t.Errorf("a second payout: %v", err)
 	}
 	o.ok(o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: id, SeatIDs: []string{"A-2"}}))
-	o.ok(o.PayOut(withRole(t.Context(), access.BoxOffice, "ann"), first)) // a retry does not pay the later refund
-	o.ok(o.PayOut(t.Context(), engine.PayoutRequest{BookingID: id, Method: "imported"}))
+	o.ok(boxoffice.Of(o.Engine).PayOut(withRole(t.Context(), access.BoxOffice, "ann"), first)) // a retry does not pay the later refund
+	o.ok(boxoffice.Of(o.Engine).PayOut(t.Context(), boxoffice.PayoutRequest{BookingID: id, Method: "imported"}))
 	b := o.want(id, "payment sale 18000 succeeded cash", "refund cancellation 6000 succeeded cash", "refund cancellation 6000 owed cash")
 	if e := b.Ledger.Entries[1]; e.PaidOutBy != "ann" || e.PaidOutAt.IsZero() {
 		t.Errorf("the refund is %+v", e)
 	}
-	o.ok(o.PayOut(t.Context(), engine.PayoutRequest{BookingID: id}))
+	o.ok(boxoffice.Of(o.Engine).PayOut(t.Context(), boxoffice.PayoutRequest{BookingID: id}))
 	if b := o.read(id); b.Ledger.Owed != 0 || b.Ledger.Refunded != 12000 {
 		t.Errorf("the totals are %+v", b.Ledger)
 	}
@@ -249,7 +250,7 @@ func TestEarlierSystemOwes(t *testing.T) {
 		"refund move 6000 owed imported", "kept cancellation 300 succeeded imported", "refund cancellation 3700 owed imported")
 	o.wantMoney("to_return", b.ToReturn, 23700)
 	o.wantMoney("refunded", b.Refunded, 0)
-	o.ok(o.PayOut(t.Context(), engine.PayoutRequest{BookingID: id, Amount: b.ToReturn}))
+	o.ok(boxoffice.Of(o.Engine).PayOut(t.Context(), boxoffice.PayoutRequest{BookingID: id, Amount: b.ToReturn}))
 	o.wantMoney("to_return", o.read(id).ToReturn, 0)
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/engine/mail"
 )
@@ -24,8 +25,8 @@ func TestUnmailableAddressesAreRejected(t *testing.T) {
 			"correction":   errOf(r.e.ChangeBooking(ctx, engine.BookingChange{BookingID: booked.BookingID, Email: &address})),
 			"waiting list": errOf(r.e.JoinWaitlist(ctx, engine.WaitRequest{EventID: r.event, HolderID: "ann", Quantity: 1, Category: "standing", Email: address})),
 			"ballot":       errOf(r.e.Join(ctx, engine.JoinRequest{EventID: ballot, HolderID: "ann", Email: address})),
-			"code":         errOf(r.e.SendGuestCode(ctx, guest.CodeRequest{EventID: r.event, Email: address})),
-			"order links":  r.e.SendOrderLinks(ctx, mail.OrderSearch{VenueID: "hall", Email: address}),
+			"code":         errOf(boxoffice.Of(r.e).SendGuestCode(ctx, guest.CodeRequest{EventID: r.event, Email: address})),
+			"order links":  boxoffice.Of(r.e).SendOrderLinks(ctx, mail.OrderSearch{VenueID: "hall", Email: address}),
 			"new staff":    errOf(r.e.Access().AddStaff(ctx, access.NewStaff{Email: address, Name: "Ann", Role: "admin"})),
 			"staff":        errOf(r.e.Access().ChangeStaff(ctx, access.StaffChange{StaffID: staff.StaffID, Email: &address})),
 		} {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/guest"
@@ -84,7 +85,7 @@ func countTo(sent []*mail.Message, prefix string) (n int) {
 // failedByEvent counts the dead letters of each event.
 func (r *mailroom) failedByEvent() map[string]int {
 	counts := make(map[string]int)
-	for _, f := range must(r.e.FailedMail(r.Context(), mail.FailedQuery{Limit: 1000}))(r).Items {
+	for _, f := range must(boxoffice.Of(r.e).FailedMail(r.Context(), mail.FailedQuery{Limit: 1000}))(r).Items {
 		counts[f.EventID]++
 	}
 	return counts
@@ -110,7 +111,7 @@ func TestTicketsOvertakeRenewals(t *testing.T) {
 	c.plan(nil)
 	own, other := c.arena("hall"), c.arena("club")
 	c.box.Fail(mailServerDown)
-	must(c.e.StartRenewals(t.Context(), c.request(10)))(t)
+	must(boxoffice.Of(c.e).StartRenewals(t.Context(), c.request(10)))(t)
 	c.sentAfter(time.Minute) // the renewals are held in the background
 	c.sellPlaces(own, "own", 1)
 	c.sellPlaces(other, "other", 1)
@@ -204,9 +205,9 @@ func TestCodesOfVenuesTakeTurns(t *testing.T) {
 	asked := make(chan struct{})
 	r.box.Fail(func(*mail.Message) error { <-asked; return nil })
 	for i := range 200 {
-		must(r.e.SendGuestCode(t.Context(), guest.CodeRequest{EventID: hall, Email: fmt.Sprint("fan", i, "@example.org")}))(t)
+		must(boxoffice.Of(r.e).SendGuestCode(t.Context(), guest.CodeRequest{EventID: hall, Email: fmt.Sprint("fan", i, "@example.org")}))(t)
 	}
-	must(r.e.SendGuestCode(t.Context(), guest.CodeRequest{EventID: club, Email: "ada@example.org"}))(t)
+	must(boxoffice.Of(r.e).SendGuestCode(t.Context(), guest.CodeRequest{EventID: club, Email: "ada@example.org"}))(t)
 	close(asked)
 	r.wantAhead(r.sent(), "ada", 1, 150)
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
 	"github.com/usherhq/usher/engine/internal/core/guests"
@@ -28,7 +29,7 @@ func centsOf(amounts ...*payment.Money) string {
 // resent returns the order of a booking as it is mailed once all work in the background is done.
 func (r *mailroom) resent(b engine.Booking, message string) mail.Order {
 	r.Helper()
-	must(r.e.ResendMail(r.Context(), mail.Resend{BookingID: b.BookingID}))(r)
+	must(boxoffice.Of(r.e).ResendMail(r.Context(), mail.Resend{BookingID: b.BookingID}))(r)
 	return r.want(message)[0].Orders[0]
 }
 
@@ -48,7 +49,7 @@ func TestMailAfterAChargeback(t *testing.T) {
 			b := r.sell("ada", "A-1")
 			r.want("ada tickets 1")
 			amount := &engine.Money{Amount: c.disputed, Currency: "EUR"}
-			must(r.e.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: b.BookingID, DisputeID: "d", Status: c.status, Amount: amount}))(t)
+			must(boxoffice.Of(r.e).RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: b.BookingID, DisputeID: "d", Status: c.status, Amount: amount}))(t)
 			must(r.e.CancelEvent(t.Context(), engine.EventCancellation{EventID: r.event, Reason: "storm"}))(t)
 			if first := r.want("ada event_cancelled 0")[0].Orders[0]; name == "all is lost" && first.Events[0].Refundable {
 				t.Error("money that was charged back is called refundable")

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/guest"
@@ -88,7 +89,7 @@ func (r *mailroom) want(want ...string) []*mail.Message {
 func (r *mailroom) wantLog(b engine.Booking, want ...string) {
 	r.Helper()
 	var got []string
-	for _, m := range must(r.e.MailLog(r.Context(), b.BookingID))(r).Items {
+	for _, m := range must(boxoffice.Of(r.e).MailLog(r.Context(), b.BookingID))(r).Items {
 		got = append(got, fmt.Sprint(m.Status, " ", strings.TrimSuffix(m.To, "@example.org")))
 	}
 	if !slices.Equal(got, want) {
@@ -98,7 +99,7 @@ func (r *mailroom) wantLog(b engine.Booking, want ...string) {
 
 func (r *mailroom) wantFailed(n int) {
 	r.Helper()
-	if got := must(r.e.FailedMail(r.Context(), mail.FailedQuery{Limit: 1000}))(r).Items; len(got) != n {
+	if got := must(boxoffice.Of(r.e).FailedMail(r.Context(), mail.FailedQuery{Limit: 1000}))(r).Items; len(got) != n {
 		r.Errorf("%d dead letters, want %d", len(got), n)
 	}
 }
@@ -136,7 +137,7 @@ func TestMailFollowsAnOrder(t *testing.T) {
 		t.Error(at)
 	}
 	for range 2 {
-		must(r.e.ResendMail(ctx, mail.Resend{BookingID: b.BookingID, IdempotencyKey: "again"}))(t)
+		must(boxoffice.Of(r.e).ResendMail(ctx, mail.Resend{BookingID: b.BookingID, IdempotencyKey: "again"}))(t)
 		enginetest.Drain(t, r.e)
 	}
 	r.want("ada tickets 3")
@@ -184,7 +185,7 @@ func TestMailIsOffForShops(t *testing.T) {
 	b := r.pay("ada", engine.HoldRequest{EventID: r.event, HolderID: "customer-1", SeatIDs: []string{"A-1"}})
 	item := engine.ImportItem{EventID: r.event, SeatIDs: []string{"A-2"}, OrderDetails: engine.OrderDetails{OrderReference: "1", Email: "old@example.org"}}
 	must(r.e.ImportBookings(ctx, engine.ImportRequest{Items: []engine.ImportItem{item}}))(t)
-	noError(t, r.e.SendOrderLinks(ctx, mail.OrderSearch{VenueID: "hall", Email: b.Email}))
+	noError(t, boxoffice.Of(r.e).SendOrderLinks(ctx, mail.OrderSearch{VenueID: "hall", Email: b.Email}))
 	r.want()
 	r.wantLog(b)
 
@@ -199,7 +200,7 @@ func TestMailIsOffForShops(t *testing.T) {
 	})
 	buyer := r.sell("bob", "B-1")
 	r.want()
-	must(r.e.ResendMail(ctx, mail.Resend{BookingID: buyer.BookingID}))(t)
+	must(boxoffice.Of(r.e).ResendMail(ctx, mail.Resend{BookingID: buyer.BookingID}))(t)
 	r.want("bob tickets 1")
 }
 
@@ -212,7 +213,7 @@ func TestMailAboutSeveralNights(t *testing.T) {
 	for i, id := range nights {
 		r.change(id, func(s *engine.EventSpec) { s.ShowTime = fmt.Sprint(10+i, ":00") })
 		r.want("ada event_postponed 3")
-		must(r.e.ReissueTickets(t.Context(), engine.ReissueRequest{BookingID: b.BookingID, TicketIDs: []string{b.Tickets[i].TicketID}}))(t)
+		must(boxoffice.Of(r.e).ReissueTickets(t.Context(), boxoffice.ReissueRequest{BookingID: b.BookingID, TicketIDs: []string{b.Tickets[i].TicketID}}))(t)
 		r.want("ada order_changed 3")
 	}
 	must(r.e.CancelEvent(t.Context(), engine.EventCancellation{EventID: nights[2], Reason: "ill", KeepBookings: true}))(t)
@@ -259,7 +260,7 @@ func TestRejectedMailBlocksNoOther(t *testing.T) {
 	must(r.e.ChangeBooking(ctx, engine.BookingChange{BookingID: typo.BookingID, Email: new("bob@example.org")}))(t)
 	r.want("bob tickets 1")
 	r.wantLog(typo, "rejected ", "sent bob")
-	must(r.e.RetryMail(ctx))(t)
+	must(boxoffice.Of(r.e).RetryMail(ctx))(t)
 	r.want("full tickets 1")
 	r.wantFailed(0)
 }
@@ -336,7 +337,7 @@ func TestRestoreSendsOnlyQueuedMail(t *testing.T) {
 	bob := r.sell("bob", "A-2")
 	awaitSent := func(b engine.Booking) { // a delivery that begins before its engine is ready backs off
 		enginetest.Eventually(t, "the mail is sent", func() bool {
-			log := must(r.e.MailLog(ctx, b.BookingID))(t).Items
+			log := must(boxoffice.Of(r.e).MailLog(ctx, b.BookingID))(t).Items
 			return log[len(log)-1].Status == mail.Sent
 		})
 	}
@@ -351,7 +352,7 @@ func TestRestoreSendsOnlyQueuedMail(t *testing.T) {
 	awaitSent(bob)
 	r.want("bob tickets 1")
 	r.e = reopen(t, r.e, cfg)
-	must(r.e.ResendMail(ctx, mail.Resend{BookingID: ada.BookingID}))(t)
+	must(boxoffice.Of(r.e).ResendMail(ctx, mail.Resend{BookingID: ada.BookingID}))(t)
 	awaitSent(ada)
 	if again := r.want("ada tickets 1")[0].Orders[0].Link; again != link {
 		t.Errorf("the link was %s, and is %s", link, again)
@@ -377,9 +378,9 @@ func TestOffersAreMailed(t *testing.T) {
 		t.Errorf("%+v", m)
 	}
 	r.pay("ada", engine.HoldRequest{EventID: r.event, HolderID: guests.HolderPrefix + "a", SeatIDs: []string{"A-1"}})
-	must(r.e.OpenLink(ctx, m.Link))(t)
+	must(boxoffice.Of(r.e).OpenLink(ctx, m.Link))(t)
 	r.pay("another", engine.HoldRequest{EventID: r.event, HolderID: guests.HolderPrefix + "a", SeatIDs: []string{"A-2"}})
-	if _, err := r.e.OpenLink(ctx, m.Link); !errors.Is(err, guest.ErrLinkInvalid) {
+	if _, err := boxoffice.Of(r.e).OpenLink(ctx, m.Link); !errors.Is(err, guest.ErrLinkInvalid) {
 		t.Errorf("the link reaches the order of another address: %v", err)
 	}
 }
@@ -393,10 +394,10 @@ func TestOrderLinksAreMailed(t *testing.T) {
 	enginetest.Drain(t, r.e)
 	r.box.Take()
 	for _, q := range []mail.OrderSearch{{VenueID: "hall", Email: " ADA@example.org "}, {VenueID: "hall", Email: "eve@example.org"}, {VenueID: "arena", Email: "bob@example.org"}} {
-		noError(t, r.e.SendOrderLinks(t.Context(), q))
+		noError(t, boxoffice.Of(r.e).SendOrderLinks(t.Context(), q))
 	}
 	r.want("ada order_links 3")
-	wantInvalid(t, "no address", r.e.SendOrderLinks(t.Context(), mail.OrderSearch{VenueID: "hall", Email: "ada"}), "email")
+	wantInvalid(t, "no address", boxoffice.Of(r.e).SendOrderLinks(t.Context(), mail.OrderSearch{VenueID: "hall", Email: "ada"}), "email")
 }
 
 func TestMailIsTurnedOnForAPostponement(t *testing.T) {
@@ -470,9 +471,9 @@ func TestErasureFindsTheGuestOfAMailbox(t *testing.T) {
 	var orders []engine.Booking
 	for i, name := range []string{"ann", "bob"} {
 		confirm := guest.Request{EventID: r.event, Email: name + "@example.org"}
-		confirm.Challenge = must(r.e.SendGuestCode(ctx, guest.CodeRequest{EventID: r.event, Email: confirm.Email}))(t).Challenge
+		confirm.Challenge = must(boxoffice.Of(r.e).SendGuestCode(ctx, guest.CodeRequest{EventID: r.event, Email: confirm.Email}))(t).Challenge
 		confirm.Code = r.want(name + " guest_code 0")[0].Code
-		orders = append(orders, r.pay("work", engine.HoldRequest{EventID: r.event, HolderID: must(r.e.GuestToken(ctx, confirm))(t).HolderID, SeatIDs: []string{fmt.Sprint("A-", i+1)}}))
+		orders = append(orders, r.pay("work", engine.HoldRequest{EventID: r.event, HolderID: must(boxoffice.Of(r.e).GuestToken(ctx, confirm))(t).HolderID, SeatIDs: []string{fmt.Sprint("A-", i+1)}}))
 		r.want("work tickets 1")
 	}
 	must(r.e.Erase(ctx, engine.EraseRequest{Email: "Ann@example.org"}))(t)

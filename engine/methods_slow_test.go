@@ -5,7 +5,6 @@ package engine_test
 import (
 	"context"
 	"math/rand/v2"
-	"reflect"
 	"testing"
 	"time"
 
@@ -26,17 +25,18 @@ func TestAnyArguments(t *testing.T) {
 			"EventID": {id, "club:2094-05-01"}, "HoldID": {h.HoldID}, "BookingID": {sold.BookingID},
 		},
 	}
-	v := reflect.ValueOf(e)
 	for seed := range uint64(200) {
 		w.Rand = rand.New(rand.NewPCG(seed, 11))
-		for i := range v.NumMethod() {
-			if m := v.Type().Method(i); m.Name != "Close" && !ofTests(m) {
-				ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
-				args := w.arguments(v.Method(i).Type(), ctx)
-				if p := panicOf(v.Method(i), args); p != "" {
-					t.Fatalf("seed %d: %s(%+v) panics: %s", seed, m.Name, args, p)
+		for _, v := range receiversOf(e) {
+			for i := range v.NumMethod() {
+				if m := v.Type().Method(i); m.Name != "Close" && !ofTests(m) {
+					ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
+					args := w.arguments(v.Method(i).Type(), ctx)
+					if p := panicOf(v.Method(i), args); p != "" {
+						t.Fatalf("seed %d: %s(%+v) panics: %s", seed, m.Name, args, p)
+					}
+					cancel()
 				}
-				cancel()
 			}
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/payment"
 )
@@ -35,11 +36,25 @@ func ofTests(m reflect.Method) bool {
 	return strings.HasSuffix(file, "_test.go")
 }
 
-// callAll calls every exported method of an engine, except those named in but, with ctx and zero values. A
-// panic fails the test.
+// receiversOf returns an engine, and the other values whose methods are operations of it.
+func receiversOf(e *engine.Engine) []reflect.Value {
+	return []reflect.Value{reflect.ValueOf(e), reflect.ValueOf(boxoffice.Of(e))}
+}
+
+// callAll calls every operation of an engine, except those named in but, with ctx and zero values. A panic fails the test.
 func callAll(t *testing.T, what string, e *engine.Engine, ctx context.Context, but ...string) (all []called) {
 	t.Helper()
-	v := reflect.ValueOf(e)
+	for _, v := range receiversOf(e) {
+		all = append(all, callMethods(t, what, v, ctx, but...)...)
+	}
+	if len(all) < 40 {
+		t.Fatalf("%s: %d methods were called: this test looks at next to nothing", what, len(all))
+	}
+	return all
+}
+
+func callMethods(t *testing.T, what string, v reflect.Value, ctx context.Context, but ...string) (all []called) {
+	t.Helper()
 	skip := map[string]bool{}
 	for _, name := range but {
 		skip[name] = true
@@ -76,9 +91,6 @@ func callAll(t *testing.T, what string, e *engine.Engine, ctx context.Context, b
 			}
 		}()
 		all = append(all, c)
-	}
-	if len(all) < 40 {
-		t.Fatalf("%s: %d methods were called: this test looks at next to nothing", what, len(all))
 	}
 	return all
 }
@@ -142,6 +154,14 @@ func TestEveryMethod(t *testing.T) {
 		case <-e.Done():
 		default:
 			t.Errorf("%s: Done waits forever", what)
+		}
+	}
+
+	for what, office := range map[string]*boxoffice.Office{"a nil box office": nil, "a box office without an engine": {}} {
+		for _, c := range callMethods(t, what, reflect.ValueOf(office), ctx) {
+			if c.fails && c.err == nil {
+				t.Errorf("%s: %s returns no error", what, c.name)
+			}
 		}
 	}
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/payment"
@@ -26,7 +27,7 @@ func TestLateGuestIsNotCheckedInForTheWrongNight(t *testing.T) {
 		s.OffsaleBeforeSeconds = new(-28 * 3600)
 	})
 	scan := func(s hotelStay) error {
-		return errOf(n.CheckIn(t.Context(), engine.CheckinRequest{Ticket: must(n.Passes(t.Context(), s.id))(t)[0].Signed}))
+		return errOf(n.CheckIn(t.Context(), engine.CheckinRequest{Ticket: must(boxoffice.Of(n.Engine).Passes(t.Context(), s.id))(t)[0].Signed}))
 	}
 	n.clock.Advance(time.Date(2030, 1, 3, 1, 0, 0, 0, time.UTC).Sub(n.clock.Now()))
 	noError(t, scan(n.sell(n.stay(0, 0, "101"))))
@@ -64,7 +65,7 @@ func TestChangedStayOutlivesChangesOfItsEvents(t *testing.T) {
 	r := n.stay(0, 1, "101")
 	r.Voucher = "HALF"
 	s := n.sell(r)
-	pass := must(n.Passes(t.Context(), s.id))(t)[0]
+	pass := must(boxoffice.Of(n.Engine).Passes(t.Context(), s.id))(t)[0]
 	s.move(s.nights(1, 4), 100_00)
 	wantIs(t, "deleting a dropped night", n.DeleteEvent(t.Context(), engine.EventDeletion{EventID: n.ids[0]}), engine.ErrEventInUse)
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/mail"
@@ -75,7 +76,7 @@ func (s hotelStay) has(places string, net int64) {
 	}
 	for _, it := range b.Items {
 		if all := must(s.Bookings(s.t.Context(), engine.BookingQuery{EventID: it.EventID}))(s.t); len(all.Items) == 1 {
-			r := must(s.Reports().Event(s.t.Context(), report.EventQuery{EventID: it.EventID, By: report.ByCategory}))(s.t)
+			r := must(boxoffice.Of(s.Engine).Reports().Event(s.t.Context(), report.EventQuery{EventID: it.EventID, By: report.ByCategory}))(s.t)
 			s.same("the report of "+it.EventID, r.Total.Net.Amount, b.Ledger.OfEvent(it.EventID).Net)
 		}
 	}
@@ -101,7 +102,7 @@ func (s hotelStay) cancel(nights ...int) {
 	must(s.CancelBooking(s.t.Context(), r))(s.t)
 }
 
-func (s hotelStay) scan(pass engine.Pass, night int) error {
+func (s hotelStay) scan(pass boxoffice.Pass, night int) error {
 	return errOf(s.CheckIn(s.t.Context(), engine.CheckinRequest{Ticket: pass.Signed, EventID: s.ids[night]}))
 }
 
@@ -232,7 +233,7 @@ func TestStayChecksOnlyTheNightsThatItAdds(t *testing.T) {
 	s := n.sell(n.stay(1, 2, "101"))
 	n.sell(n.stay(4, 4, "101"))
 	n.sell(n.stay(6, 6, "101"))
-	noError(t, s.scan(must(n.Passes(t.Context(), s.id))(t)[0], 1))
+	noError(t, s.scan(must(boxoffice.Of(n.Engine).Passes(t.Context(), s.id))(t)[0], 1))
 	eventually(t, "the first night's eviction", func() bool {
 		n.clock.Advance(10 * 24 * time.Hour)
 		return n.IsArchived(n.ids[1])
@@ -281,16 +282,16 @@ func TestPassFollowsItsStay(t *testing.T) {
 	n := openInn(t, 6, nil)
 	s := n.sell(n.stay(2, 3, "101", "102"))
 	must(n.ChangeBooking(t.Context(), engine.BookingChange{BookingID: s.id, Names: map[string]string{s.read().Tickets[3].TicketID: "Bob"}}))(t)
-	stolen := must(n.Passes(t.Context(), s.id))(t)[1]
-	must(n.ReissueTickets(t.Context(), engine.ReissueRequest{BookingID: s.id}))(t)
-	pass := must(n.Passes(t.Context(), s.id))(t)[1]
+	stolen := must(boxoffice.Of(n.Engine).Passes(t.Context(), s.id))(t)[1]
+	must(boxoffice.Of(n.Engine).ReissueTickets(t.Context(), boxoffice.ReissueRequest{BookingID: s.id}))(t)
+	pass := must(boxoffice.Of(n.Engine).Passes(t.Context(), s.id))(t)[1]
 	must(n.CancelBooking(t.Context(), engine.CancelRequest{BookingID: s.id, SeatIDs: []string{"101"}, EventIDs: n.ids[2:4]}))(t)
 
 	s.move(s.nights(3, 4), 0)
 	n.same("the name on the added night", s.read().Tickets[1].Name, "Bob")
 	wantIs(t, "a dropped night", s.scan(pass, 2), engine.ErrTicketEnded)
 	s.move(s.nights(1, 4), 200_00)
-	passes := must(n.Passes(t.Context(), s.id))(t)
+	passes := must(boxoffice.Of(n.Engine).Passes(t.Context(), s.id))(t)
 	n.same("the passes", []any{len(passes), passes[0].PassID, passes[0].EventIDs}, []any{1, pass.PassID, n.ids[1:5]})
 	for _, night := range []int{1, 2, 4} {
 		wantIs(t, "the replaced pass", s.scan(stolen, night), engine.ErrTicketEnded)
@@ -298,16 +299,16 @@ func TestPassFollowsItsStay(t *testing.T) {
 	}
 
 	s.move(s.nights(-1, 5), 100_00)
-	must(n.ReissueTickets(t.Context(), engine.ReissueRequest{BookingID: s.id}))(t)
+	must(boxoffice.Of(n.Engine).ReissueTickets(t.Context(), boxoffice.ReissueRequest{BookingID: s.id}))(t)
 	wantIs(t, "a pass that was replaced after the extension", s.scan(pass, 5), engine.ErrTicketEnded)
-	noError(t, s.scan(must(n.Passes(t.Context(), s.id))(t)[0], 5))
+	noError(t, s.scan(must(boxoffice.Of(n.Engine).Passes(t.Context(), s.id))(t)[0], 5))
 }
 
 func TestRoomIsAssignedLater(t *testing.T) {
 	t.Parallel()
 	n := openInn(t, 4, func(_ int, s *engine.EventSpec) { s.Prices["bed"] = euros(100_00) })
 	s := n.sell(engine.HoldRequest{EventID: n.ids[0], Through: n.ids[1], Areas: []engine.AreaRequest{{AreaID: "dorm", Quantity: 1}}})
-	pass := must(n.Passes(t.Context(), s.id))(t)[0]
+	pass := must(boxoffice.Of(n.Engine).Passes(t.Context(), s.id))(t)[0]
 	s.move(s.nights(-1, 2), 100_00)
 	s.move(engine.MoveRequest{Seats: map[string]string{"dorm": "102"}, EventIDs: n.ids[:3]}, 0)
 	s.has("0:102 1:102 2:102", 305_00)
@@ -426,20 +427,20 @@ func TestShiftedStayIsInTheFeedAtTheDoorAndErased(t *testing.T) {
 	t.Parallel()
 	n := openInn(t, 4, nil)
 	s := n.sell(n.stay(2, 3, "101"))
-	pass := must(n.Passes(t.Context(), s.id))(t)[0]
+	pass := must(boxoffice.Of(n.Engine).Passes(t.Context(), s.id))(t)[0]
 	s.read()
 	seen := must(n.Feed(t.Context(), engine.FeedQuery{}))(t).Next
 	s.move(s.nights(0, 1), 0)
 	news := must(n.Feed(t.Context(), engine.FeedQuery{After: seen}))(t).Items
 	n.same("the feed", []any{len(news), news[0].Booking.BookingID, news[0].Booking.EventID, news[0].Booking.Through}, []any{1, s.id, n.ids[0], n.ids[1]})
 
-	list := must(json.Marshal(must(n.DoorList(t.Context(), engine.DoorListQuery{EventID: n.ids[0]}))(t)))(t)
-	n.same("the door's list has the pass", strings.Contains(string(list), engine.PassHash(pass.PassID)), true)
+	list := must(json.Marshal(must(boxoffice.Of(n.Engine).DoorList(t.Context(), boxoffice.DoorListQuery{EventID: n.ids[0]}))(t)))(t)
+	n.same("the door's list has the pass", strings.Contains(string(list), boxoffice.PassHash(pass.PassID)), true)
 	noError(t, errOf(n.CheckIn(t.Context(), engine.CheckinRequest{Ticket: pass.Signed, EventID: n.ids[0]})))
 
 	must(n.Erase(t.Context(), engine.EraseRequest{HolderID: "ada"}))(t)
 	eventually(t, "the erasure of the added night", func() bool {
-		return must(n.Guests(t.Context(), engine.GuestQuery{EventID: n.ids[1]}))(t).Items[0].HolderID != "ada"
+		return must(boxoffice.Of(n.Engine).Guests(t.Context(), boxoffice.GuestQuery{EventID: n.ids[1]}))(t).Items[0].HolderID != "ada"
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/onsale"
 )
 
@@ -23,12 +24,12 @@ func TestOnSaleAtAnyNode(t *testing.T) {
 	for i, e := range nodes {
 		eventually(t, fmt.Sprint("node ", i, " has the leader's latency"), func() bool {
 			noError(t, nodes[0].Release(ctx, engine.ReleaseRequest{HoldID: hold("B-1").HoldID}))
-			return must(e.OnSale(ctx, event))(t).Latency != nil
+			return must(boxoffice.Of(e).OnSale(ctx, event))(t).Latency != nil
 		})
-		if sale := must(e.OnSale(ctx, event))(t); sale.BookingsLastMinute != 1 || sale.Places.Booked != 1 {
+		if sale := must(boxoffice.Of(e).OnSale(ctx, event))(t); sale.BookingsLastMinute != 1 || sale.Places.Booked != 1 {
 			t.Errorf("node %d: %+v", i, sale)
 		}
-		if s := must(e.SaleSummary(ctx, onsale.SummaryQuery{EventID: event}))(t); len(s.History) < 2 || s.History[1].Tickets != 1 {
+		if s := must(boxoffice.Of(e).SaleSummary(ctx, onsale.SummaryQuery{EventID: event}))(t); len(s.History) < 2 || s.History[1].Tickets != 1 {
 			t.Errorf("node %d: %+v", i, s)
 		}
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/engine/integration"
 	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/boxoffice/erasures"
@@ -27,7 +26,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/watch"
 	"github.com/usherhq/usher/engine/internal/testhook"
-	"github.com/usherhq/usher/engine/report"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/jobs"
@@ -108,8 +106,7 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	}
 
 	// Create what needs the replicas or the outbox, and start the background work.
-	e.integrations = integration.New(e.outbox, e.checkReady)
-	e.reports = report.New(e.catalog, e.checkReady)
+	e.backstage = e.newBackstage()
 	e.payments.Open()
 	e.queues.ReceiveHealth()
 	close(e.opened)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/ledger"
 )
@@ -77,7 +78,7 @@ func TestOtherGroupsSellAfterAPanic(t *testing.T) {
 				must(e.OpenPayments(ctx, engine.PaymentQuery{}))(t).Incomplete,
 				must(e.EndedPayments(ctx, engine.PaymentQuery{}))(t).Incomplete,
 				must(e.FailedMessages(ctx, engine.FailedMessageQuery{}))(t).Incomplete,
-				must(e.Disputes(ctx, ledger.DisputeQuery{}))(t).Incomplete,
+				must(boxoffice.Of(e).Disputes(ctx, ledger.DisputeQuery{}))(t).Incomplete,
 				!must(e.Events(ctx, engine.EventFilter{VenueID: "elsewhere"}))(t).Incomplete,
 				!must(e.Bookings(ctx, engine.BookingQuery{EventID: other}))(t).Incomplete,
 			}

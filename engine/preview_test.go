@@ -10,6 +10,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/preview"
@@ -238,10 +239,10 @@ func TestOrganizersListTheirOwn(t *testing.T) {
 			t.Errorf("list %d is %q, want %q", i, c[0], c[1])
 		}
 	}
-	if got := must(e.Venues(arena, engine.VenueFilter{}))(t).Items; !slices.Equal(got, []engine.Venue{{VenueID: "arena", Events: 3}, {VenueID: "club"}}) {
+	if got := must(boxoffice.Of(e).Venues(arena, boxoffice.VenueFilter{}))(t).Items; !slices.Equal(got, []boxoffice.Venue{{VenueID: "arena", Events: 3}, {VenueID: "club"}}) {
 		t.Errorf("venues: %+v", got)
 	}
 	ofOneEvent := engine.WithCaller(t.Context(), engine.Caller{Identity: &access.Identity{Role: access.Shop, Events: []string{"arena:2099-01-01"}}})
 	wantIs(t, "the charts for a caller of one event", errOf(e.Charts(ofOneEvent, engine.ChartFilter{})), engine.ErrForbidden)
-	wantIs(t, "the venues for a caller of one event", errOf(e.Venues(ofOneEvent, engine.VenueFilter{})), engine.ErrForbidden)
+	wantIs(t, "the venues for a caller of one event", errOf(boxoffice.Of(e).Venues(ofOneEvent, boxoffice.VenueFilter{})), engine.ErrForbidden)
 }

@@ -165,7 +165,7 @@ func (r *QuoteRequest) onlyChecksVoucher() bool {
 
 // admitQuote checks that the caller may have a quote for an event.
 func (c *claim) admitQuote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) error {
-	if err := checkGuestCaller(ctx, ref); err != nil || !r.NeedsAdmission() {
+	if err := ref.CheckGuest(identityFrom(ctx)); err != nil || !r.NeedsAdmission() {
 		return err
 	}
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/pricing"
 )
 
@@ -29,7 +30,7 @@ func TestLowestPriceIsOfAFreePlace(t *testing.T) {
 	night := h.nights[0]
 	want := func(when string, price int64) {
 		t.Helper()
-		if got := must(h.e.Calendar(ctx, engine.CalendarQuery{EventID: night}))(t).Items[0].Price; got.Amount != price {
+		if got := must(boxoffice.Of(h.e).Calendar(ctx, boxoffice.CalendarQuery{EventID: night}))(t).Items[0].Price; got.Amount != price {
 			t.Errorf("%s: the calendar has %v, want %d", when, got, price)
 		}
 	}

@@ -161,7 +161,7 @@ func addHeldPlaces(ctx context.Context, message *mail.Message, ref *catalog.Even
 	if err != nil || hold.Status != HoldHeld {
 		return err
 	}
-	message.Event.Tickets = heldForMail(ref, seats)
+	message.Event.Tickets = mailing.DescribeHeld(ref, seats)
 	message.Quantity = len(message.Event.Tickets)
 	message.TypesDropped = admission.TypesDropped
 	message.ExpiresAt = hold.ExpiresAt

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/engine/internal/core/guests"
@@ -70,11 +71,11 @@ func TestBallotMailsTurns(t *testing.T) {
 	}
 	dead := func(what, link string) {
 		t.Helper()
-		wantIs(t, what, errOf(r.e.OpenLink(ctx, link)), guest.ErrLinkInvalid)
+		wantIs(t, what, errOf(boxoffice.Of(r.e).OpenLink(ctx, link)), guest.ErrLinkInvalid)
 	}
 
 	r.clock.Advance(6 * ballotDay)
-	opened := must(r.e.OpenLink(ctx, sent[0].Link))(t)
+	opened := must(boxoffice.Of(r.e).OpenLink(ctx, sent[0].Link))(t)
 	if opened.Ticket != ada || positionOf(t, r.e, ada).SessionStarted {
 		t.Errorf("the link gives %+v, or has started the session", opened)
 	}
@@ -86,7 +87,7 @@ func TestBallotMailsTurns(t *testing.T) {
 	pay := bookRequest(must(r.e.AcceptHold(ctx, engine.AcceptRequest{HoldID: h.HoldID, HolderID: opened.HolderID}))(t), "")
 	pay.Email = "ada@example.org"
 	must(r.e.Book(ctx, pay))(t)
-	must(r.e.OpenLink(ctx, sent[0].Link))(t) // as on the return from a payment provider
+	must(boxoffice.Of(r.e).OpenLink(ctx, sent[0].Link))(t) // as on the return from a payment provider
 	r.clock.Advance(ballotDay)
 	r.want("ada tickets 2")
 	dead("long after the booking", sent[0].Link)
@@ -142,9 +143,9 @@ func TestBallotLinkOutlastsItsSession(t *testing.T) {
 			})
 			holder := guests.HolderPrefix + "ada"
 			if name == "confirmed" {
-				asked := must(r.e.SendGuestCode(ctx, guest.CodeRequest{EventID: event, Email: "ada@example.org"}))(t)
+				asked := must(boxoffice.Of(r.e).SendGuestCode(ctx, guest.CodeRequest{EventID: event, Email: "ada@example.org"}))(t)
 				enginetest.Drain(t, r.e)
-				holder = must(r.e.GuestToken(ctx, guest.Request{EventID: event, Email: "ada@example.org", Challenge: asked.Challenge, Code: r.box.Take()[0].Code}))(t).HolderID
+				holder = must(boxoffice.Of(r.e).GuestToken(ctx, guest.Request{EventID: event, Email: "ada@example.org", Challenge: asked.Challenge, Code: r.box.Take()[0].Code}))(t).HolderID
 				wantInvalid(t, "another address", errOf(r.e.Join(ctx, engine.JoinRequest{EventID: event, HolderID: holder, Email: "bob@example.org"})), "email")
 			}
 			ticket := r.enterBallot(event, "ada", engine.JoinRequest{HolderID: holder})
@@ -154,12 +155,12 @@ func TestBallotLinkOutlastsItsSession(t *testing.T) {
 			pay := bookRequest(must(r.e.Hold(ctx, claim))(t), "")
 			r.clock.Advance(2 * time.Minute)
 			enginetest.Drain(t, r.e)
-			if got, p := must(r.e.OpenLink(ctx, link))(t), positionOf(t, r.e, ticket); got.Email != "ada@example.org" || p.State == engine.QueueAdmitted {
+			if got, p := must(boxoffice.Of(r.e).OpenLink(ctx, link))(t), positionOf(t, r.e, ticket); got.Email != "ada@example.org" || p.State == engine.QueueAdmitted {
 				t.Errorf("%+v for %+v", got, p)
 			}
 			pay.Email = "office@example.org"
 			must(r.e.Book(ctx, pay))(t)
-			wantIs(t, "booked with another address", errOf(r.e.OpenLink(ctx, link)), afterBooking)
+			wantIs(t, "booked with another address", errOf(boxoffice.Of(r.e).OpenLink(ctx, link)), afterBooking)
 		})
 	}
 }

@@ -167,7 +167,7 @@ func isSpent(v txn.View, channel string) bool {
 // channelNights returns the events that the holder wants, and at which the holder may buy from this channel. Comparing names is not
 // enough: at another event, a channel of the same name may have a different key, or belong to a different organizer.
 func (e *instance) channelNights(ctx context.Context, ref *catalog.Event, channel string, r *JoinRequest) ([]string, error) {
-	sharing, err := e.sharingRoom(ctx, ref)
+	sharing, err := e.events.SharingRoom(ctx, ref)
 	if err != nil {
 		return nil, err
 	}

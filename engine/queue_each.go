@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/usherhq/usher/engine/internal/boxoffice/events"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/input"
@@ -350,7 +351,7 @@ func (c *joinCall) withNights(ctx context.Context, i int, sharing *[]*catalog.Ev
 	}
 	var err error
 	if *sharing == nil {
-		*sharing, err = c.e.sharingRoom(ctx, ref)
+		*sharing, err = c.e.events.SharingRoom(ctx, ref)
 		if err != nil {
 			return nil
 		}
@@ -359,7 +360,7 @@ func (c *joinCall) withNights(ctx context.Context, i int, sharing *[]*catalog.Ev
 		r.Nights = nightsInScope(caller, *sharing)
 		return &r
 	}
-	r.Nights, err = chooseGuestNights(ref, *sharing, guests.IsConfirmed(caller.Holder), r.Nights)
+	r.Nights, err = events.ChooseGuestNights(ref, *sharing, guests.IsConfirmed(caller.Holder), r.Nights)
 	if err != nil {
 		return nil
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/queue"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/waitroom"
@@ -138,12 +139,12 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 func (e *instance) allowedNights(ctx context.Context, ref *catalog.Event, r *JoinRequest) ([]string, error) {
 	switch caller := identityFrom(ctx); {
 	case caller.IsGuest():
-		return e.guestNights(ctx, ref, caller.Holder, r.Nights)
+		return e.events.GuestNights(ctx, ref, caller.Holder, r.Nights)
 	case r.VisitorAddress.IsValid():
 		const anonymous = ""
-		return e.guestNights(ctx, ref, anonymous, r.Nights)
+		return e.events.GuestNights(ctx, ref, anonymous, r.Nights)
 	case len(r.Nights) == 0 && caller.Limited():
-		sharing, err := e.sharingRoom(ctx, ref)
+		sharing, err := e.events.SharingRoom(ctx, ref)
 		return nightsInScope(caller, sharing), err
 	}
 	return r.Nights, nil
@@ -190,7 +191,7 @@ func (e *instance) checkOwnAddress(ctx context.Context, ref *catalog.Event, hold
 	}
 	errOtherAddress := input.Invalid("email", "must be the address that the guest has confirmed")
 	_, err := guests.Verify(ctx, e.replicas, errOtherAddress, func(s *directory.GuestSecret) bool {
-		return hasConfirmed(s, ref.ID, holder, email)
+		return holder == guests.ConfirmedHolder(s, access.VenueOf(ref.ID), mail.Mailbox(email))
 	})
 	return err
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
 )
@@ -46,7 +47,7 @@ func TestPaceFollowsTheShop(t *testing.T) {
 		wantPace(t, roomOf(t, e, other), 600, "", "")
 
 		time.Sleep(time.Minute)
-		wantPace(t, *must(e.OnSale(t.Context(), event))(t).Room, 205, "shop", "stopped")
+		wantPace(t, *must(boxoffice.Of(e).OnSale(t.Context(), event))(t).Room, 205, "shop", "stopped")
 		setRoom(t, e, event, engine.RoomChange{Pace: new(100)})
 		reportHealth(t, e, event, 1000, 10)
 		time.Sleep(10 * time.Second)

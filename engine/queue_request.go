@@ -132,7 +132,7 @@ func (eng *Engine) AcceptHold(ctx context.Context, r AcceptRequest) (Hold, error
 // acceptHold commits the command that gives offer n to its holder. If the caller is a guest, a buyer without an account, the event
 // must accept such guests, or must have accepted them when the offer was made.
 func acceptHold(ctx context.Context, ref *catalog.Event, n uint32, holder string) error {
-	if err := checkGuestCaller(ctx, ref); err != nil && !offeredBeforeChange(ctx, ref, n) {
+	if err := ref.CheckGuest(identityFrom(ctx)); err != nil && !offeredBeforeChange(ctx, ref, n) {
 		return err
 	}
 	_, err := commit(ctx, txn.Op[any]{

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/engine/quota"
@@ -35,7 +36,7 @@ func TestOneAdmissionBuysASeason(t *testing.T) {
 		clock.Advance(time.Minute)
 		return usedBy(t, e, "hall", quota.Events) == 61 // with the other event
 	})
-	who := must(e.Access().Recognise(t.Context(), must(e.GuestToken(t.Context(), guest.Request{EventID: ids[63]}))(t).Token))(t)
+	who := must(e.Access().Recognise(t.Context(), must(boxoffice.Of(e).GuestToken(t.Context(), guest.Request{EventID: ids[63]}))(t).Token))(t)
 	ctx := engine.WithCaller(t.Context(), engine.Caller{Identity: who})
 	for i, nights := range [][]string{ids[4:], ids[45:]} {
 		p := must(e.Join(ctx, engine.JoinRequest{EventID: ids[63], HolderID: who.Holder}))(t)

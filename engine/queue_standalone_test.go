@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/guest"
 )
@@ -25,7 +26,7 @@ func TestStandaloneRoom(t *testing.T) {
 	if ev.OffsaleAt != nil || ev.Seats.Total != 0 || len(ev.Warnings) > 0 {
 		t.Errorf("the event: %+v", ev)
 	}
-	must(e.GuestToken(ctx, guest.Request{EventID: ev.EventID}))(t)
+	must(boxoffice.Of(e).GuestToken(ctx, guest.Request{EventID: ev.EventID}))(t)
 
 	wantInvalid(t, "a chart", errOf(e.ChangeChart(ctx, engine.ChartChange{EventID: ev.EventID, ChartID: "small"})), "chart_id")
 	wantInvalid(t, "an event with seats", errOf(e.ChangeEvent(ctx, addRoom(seated, func(w *engine.WaitingRoom) { w.Standalone = true }))), "chart_id")

@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/payment"
@@ -346,7 +347,7 @@ func TestRefundIsPaidOutOnce(t *testing.T) {
 	e = reopen(t, e, engine.Config{Groups: 1, Dir: dir})
 	go func() { _, _ = e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}) }() // it waits for the refund
 	awaitMoney(t, e, b.BookingID, engine.PaymentRefunding)
-	must(e.PayOut(t.Context(), engine.PayoutRequest{BookingID: b.BookingID, Amount: new(euros(5000))}))(t)
+	must(boxoffice.Of(e).PayOut(t.Context(), boxoffice.PayoutRequest{BookingID: b.BookingID, Amount: new(euros(5000))}))(t)
 	must(e.EndPayment(t.Context(), engine.EndPaymentRequest{CheckoutID: b.HoldID, By: "ann", Reason: "paid in cash"}))(t)
 	noError(t, enginetest.Check(e))
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/renewal"
@@ -63,13 +64,13 @@ func newRenewalStadium(t testing.TB, subscribers int) *renewalStadium {
 }
 
 func (s *renewalStadium) report() renewal.Report {
-	return must(s.Renewals(s.Context(), renewal.Query{EventID: s.request.EventID, Package: "all", Limit: 1}))(s)
+	return must(boxoffice.Of(s.Engine).Renewals(s.Context(), renewal.Query{EventID: s.request.EventID, Package: "all", Limit: 1}))(s)
 }
 
 func TestRenewalsResumeAfterRestarts(t *testing.T) {
 	const subscribers = 2000
 	s := newRenewalStadium(t, subscribers)
-	must(s.StartRenewals(t.Context(), s.request))(t)
+	must(boxoffice.Of(s.Engine).StartRenewals(t.Context(), s.request))(t)
 	for _, done := range []int{1, subscribers / 2} {
 		for s.report().Counts.Total < done {
 			runtime.Gosched()
@@ -94,7 +95,7 @@ func BenchmarkRenewals(b *testing.B) {
 		n := *renewalSubscribers
 		s.measure(b, "idle", func() { time.Sleep(3 * time.Second) })
 		s.measure(b, "hold", func() {
-			must(s.StartRenewals(b.Context(), s.request))(b)
+			must(boxoffice.Of(s.Engine).StartRenewals(b.Context(), s.request))(b)
 			enginetest.Drain(b, s.Engine)
 		})
 		held := s.report()

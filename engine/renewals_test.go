@@ -10,6 +10,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/guest"
@@ -78,7 +79,7 @@ func (c *renewalClub) request(days time.Duration) renewal.Request {
 
 func (c *renewalClub) renew(r renewal.Request, want ...string) {
 	c.Helper()
-	must(c.e.StartRenewals(c.Context(), r))(c)
+	must(boxoffice.Of(c.e).StartRenewals(c.Context(), r))(c)
 	c.wantReport(want...)
 }
 
@@ -90,7 +91,7 @@ func (c *renewalClub) wantReport(want ...string) {
 	var got []string
 	c.items = map[string]renewal.Item{}
 	for q := (renewal.Query{EventID: c.next[0], Package: "all", Limit: 2}); ; {
-		page := must(c.e.Renewals(c.Context(), q))(c)
+		page := must(boxoffice.Of(c.e).Renewals(c.Context(), q))(c)
 		for _, it := range page.Items {
 			words := append([]string{strings.TrimSuffix(it.Email, "@example.org"), string(it.Status)}, it.SeatIDs...)
 			for _, a := range it.Areas {
@@ -117,7 +118,7 @@ func (c *renewalClub) wantReport(want ...string) {
 // open returns the context of a subscriber who has opened a link.
 func (c *renewalClub) open(link string) (context.Context, *renewal.Offer) {
 	c.Helper()
-	token := must(c.e.OpenLink(c.Context(), link))(c)
+	token := must(boxoffice.Of(c.e).OpenLink(c.Context(), link))(c)
 	return engine.WithCaller(c.Context(), engine.Caller{Identity: must(c.e.Access().Recognise(c.Context(), token.Token))(c)}), token.Renewal
 }
 
@@ -170,7 +171,7 @@ func TestRenewalsFromOfferToDeadline(t *testing.T) {
 		t.Errorf("%+v for %+v", offer, b)
 	}
 	must(c.e.ChangeBooking(t.Context(), engine.BookingChange{BookingID: b.BookingID, Email: new("eve@example.org")}))(t)
-	wantIs(t, "a booking that was passed on", errOf(c.e.OpenLink(t.Context(), links[0])), guest.ErrLinkInvalid)
+	wantIs(t, "a booking that was passed on", errOf(boxoffice.Of(c.e).OpenLink(t.Context(), links[0])), guest.ErrLinkInvalid)
 }
 
 func TestRenewalsReportWhatTheyMiss(t *testing.T) {
@@ -219,7 +220,7 @@ func TestRenewalsReportWhatTheyMiss(t *testing.T) {
 		t.Error("a renewed booking without an address is not erased")
 	}
 	must(c.e.Erase(ctx, engine.EraseRequest{Email: "ada@example.org"}))(t)
-	wantIs(t, "an erased subscriber's link", errOf(c.e.OpenLink(ctx, c.items["ada"].Link)), guest.ErrLinkInvalid)
+	wantIs(t, "an erased subscriber's link", errOf(boxoffice.Of(c.e).OpenLink(ctx, c.items["ada"].Link)), guest.ErrLinkInvalid)
 	for _, id := range c.next {
 		if left := must(c.e.Holds(ctx, engine.HoldQuery{EventID: id, HolderID: "ada"}))(t).Items; len(left) > 0 {
 			t.Errorf("not erased: %+v", left)
@@ -298,7 +299,7 @@ func TestRenewalsAreChecked(t *testing.T) {
 	as := func(role access.Role, venues ...string) context.Context {
 		return engine.WithCaller(t.Context(), engine.Caller{Identity: &access.Identity{Role: role, Venues: venues}})
 	}
-	wantIs(t, "another organizer's season", errOf(c.e.StartRenewals(as(access.Admin, "rival"), c.request(3))), engine.ErrUnknownEvent)
+	wantIs(t, "another organizer's season", errOf(boxoffice.Of(c.e).StartRenewals(as(access.Admin, "rival"), c.request(3))), engine.ErrUnknownEvent)
 	for name, change := range map[string]func(*renewal.Request){
 		"deadline past": func(r *renewal.Request) { *r = c.request(-1) }, "deadline late": func(r *renewal.Request) { *r = c.request(46) },
 		"deadline text": func(r *renewal.Request) { r.Deadline = "soon" }, "channel": func(r *renewal.Request) { r.Channel = "none" },
@@ -306,16 +307,16 @@ func TestRenewalsAreChecked(t *testing.T) {
 	} {
 		r := c.request(3)
 		change(&r)
-		wantInvalid(t, name, errOf(c.e.StartRenewals(t.Context(), r)), strings.Fields(name)[0])
+		wantInvalid(t, name, errOf(boxoffice.Of(c.e).StartRenewals(t.Context(), r)), strings.Fields(name)[0])
 	}
 	r := c.request(3)
 	q := renewal.Query{EventID: c.next[0], Package: "all"}
 	r.DryRun = true
-	if must(c.e.StartRenewals(t.Context(), r))(t).Counts.Total != 1 || must(c.e.Renewals(t.Context(), q))(t).Status != renewal.None {
+	if must(boxoffice.Of(c.e).StartRenewals(t.Context(), r))(t).Counts.Total != 1 || must(boxoffice.Of(c.e).Renewals(t.Context(), q))(t).Status != renewal.None {
 		t.Error("the dry run has miscounted, or has started")
 	}
 	c.renew(c.request(3), "ada held A-1")
-	if len(must(c.e.Renewals(as(access.Admin, "rival"), q))(t).Items) > 0 || must(c.e.Renewals(as(access.Viewer), q))(t).Items[0].Link != "" {
+	if len(must(boxoffice.Of(c.e).Renewals(as(access.Admin, "rival"), q))(t).Items) > 0 || must(boxoffice.Of(c.e).Renewals(as(access.Viewer), q))(t).Items[0].Link != "" {
 		t.Error("another organizer sees a subscriber, or a viewer a link")
 	}
 }
@@ -365,7 +366,7 @@ func TestMailAboutTheNightsOfASeason(t *testing.T) {
 	about("order_changed 4", 2)
 	must(c.e.CancelEvent(ctx, engine.EventCancellation{EventID: c.last[0], Reason: "storm"}))(t)
 	about("event_cancelled 3", 0)
-	must(c.e.ReissueTickets(ctx, engine.ReissueRequest{BookingID: b.BookingID}))(t)
+	must(boxoffice.Of(c.e).ReissueTickets(ctx, boxoffice.ReissueRequest{BookingID: b.BookingID}))(t)
 	about("order_changed 3", 0, 1, 2, 3)
 	must(c.e.MoveBooking(ctx, engine.MoveRequest{BookingID: b.BookingID, EventIDs: c.last[1:2], EventID: c.last[2], PaymentMethod: "sandbox"}))(t)
 	if o := about("order_changed 3", 1, 2); !o.Events[1].Exchanged || o.Events[2].Tickets[0].QRCode == "" {

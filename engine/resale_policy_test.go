@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 )
 
@@ -108,7 +109,7 @@ func TestEachNightHasItsOwnResaleSetting(t *testing.T) {
 	wantIs(t, "the first night", giveBack(h.ids[0]), nil)
 
 	var closed []bool
-	for _, night := range must(h.e.Calendar(t.Context(), engine.CalendarQuery{EventID: h.ids[0]}))(t).Items {
+	for _, night := range must(boxoffice.Of(h.e).Calendar(t.Context(), boxoffice.CalendarQuery{EventID: h.ids[0]}))(t).Items {
 		closed = append(closed, night.ResaleClosed)
 	}
 	if want := []bool{false, true, false}; !slices.Equal(closed, want) {

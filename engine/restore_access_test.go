@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/engine/integration"
@@ -34,14 +35,14 @@ func newAccessRig(t *testing.T) *accessRig {
 	r := &accessRig{T: t, clock: enginetest.NewClock(time.Now())}
 	r.open("")
 	r.oldGuest.EventID = enginetest.Hall(t, r.e, func(s *engine.EventSpec) { s.GuestCheckout = true })
-	r.oldGuest.RefreshToken = must(r.e.GuestToken(ctx, r.oldGuest))(t).RefreshToken
+	r.oldGuest.RefreshToken = must(boxoffice.Of(r.e).GuestToken(ctx, r.oldGuest))(t).RefreshToken
 	r.bare = r.flush()
 	for _, name := range []string{"ada", "bob", "eve"} {
 		p := must(r.e.Access().AddStaff(ctx, access.NewStaff{Email: name + "@example.org", Name: name, Role: access.Admin}))(t)
 		r.staff = append(r.staff, p.StaffID)
 	}
 	for _, url := range []string{"https://a.example/", "https://b.example/"} {
-		w := must(r.e.Integrations().CreateWebhook(ctx, integration.NewWebhook{VenueID: "club", Settings: integration.Settings{URL: url}}))(t)
+		w := must(boxoffice.Of(r.e).Integrations().CreateWebhook(ctx, integration.NewWebhook{VenueID: "club", Settings: integration.Settings{URL: url}}))(t)
 		r.hooks = append(r.hooks, integration.Ref{VenueID: "club", WebhookID: w.WebhookID})
 	}
 	r.setOrigins("https://a.example", "https://b.example")
@@ -71,7 +72,7 @@ func (r *accessRig) restore(from engine.BackupSource) engine.AccessReport {
 }
 
 func (r *accessRig) setOrigins(origins ...string) {
-	must(r.e.Integrations().SetOrigins(r.Context(), integration.Origins{VenueID: "club", Origins: origins}))(r)
+	must(boxoffice.Of(r.e).Integrations().SetOrigins(r.Context(), integration.Origins{VenueID: "club", Origins: origins}))(r)
 }
 
 // decide makes one decision of each kind, and returns a check that the rig's engine has them all.
@@ -85,13 +86,13 @@ func (r *accessRig) decide() (check func(what string)) {
 	} {
 		must(r.e.Access().ChangeStaff(ctx, c))(r)
 	}
-	must(r.e.RotateGuestSecret(ctx, guest.Rotation{}))(r)
+	must(boxoffice.Of(r.e).RotateGuestSecret(ctx, guest.Rotation{}))(r)
 	newGuest := guest.Request{EventID: r.oldGuest.EventID}
-	newGuest.RefreshToken = must(r.e.GuestToken(ctx, newGuest))(r).RefreshToken
-	noError(r, r.e.Integrations().DeleteWebhook(ctx, r.hooks[1]))
+	newGuest.RefreshToken = must(boxoffice.Of(r.e).GuestToken(ctx, newGuest))(r).RefreshToken
+	noError(r, boxoffice.Of(r.e).Integrations().DeleteWebhook(ctx, r.hooks[1]))
 	r.setOrigins("https://b.example")
 	state := func() []any {
-		x := r.e.Integrations()
+		x := boxoffice.Of(r.e).Integrations()
 		rotated := must(x.RotateSecret(ctx, integration.Rotation{Ref: r.hooks[0], IdempotencyKey: "once"}))(r) // a retry shows the secret
 		return []any{rotated, must(r.e.Access().Staff(ctx))(r), must(x.Webhooks(ctx, "club"))(r), must(x.Origins(ctx, "club"))(r)}
 	}
@@ -102,7 +103,7 @@ func (r *accessRig) decide() (check func(what string)) {
 		if got := state(); !reflect.DeepEqual(got, want) {
 			r.Errorf("%s has\n%+v, want\n%+v", what, got, want)
 		}
-		if errOf(r.e.GuestToken(ctx, r.oldGuest)) == nil || errOf(r.e.GuestToken(ctx, newGuest)) != nil {
+		if errOf(boxoffice.Of(r.e).GuestToken(ctx, r.oldGuest)) == nil || errOf(boxoffice.Of(r.e).GuestToken(ctx, newGuest)) != nil {
 			r.Errorf("%s does not have the new guest secret", what)
 		}
 	}
@@ -146,7 +147,7 @@ func TestRestoreKeepsWhatASuccessorNeverHad(t *testing.T) {
 	first := r.store
 	r.restore(engine.BackupSource{Store: first, At: r.bare})
 	report := r.restore(engine.BackupSource{Store: first, ErasuresFrom: []objectstore.Store{r.store}})
-	if hooks := must(r.e.Integrations().Webhooks(t.Context(), "club"))(t); len(hooks) != 2 || len(report.Repeated) > 0 || len(report.Unknown) != 7 {
+	if hooks := must(boxoffice.Of(r.e).Integrations().Webhooks(t.Context(), "club"))(t); len(hooks) != 2 || len(report.Repeated) > 0 || len(report.Unknown) != 7 {
 		t.Errorf("%d webhooks are left: %+v", len(hooks), report)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 )
 
@@ -24,7 +25,7 @@ func TestDoorAfterRestores(t *testing.T) {
 	kept := []engine.SignedTicket{ticketOf(first)}
 	file := backupOf(t, e)
 	lost := []engine.SignedTicket{sell("A-2"), sell("A-3"), sell("A-4")}
-	reissued := ticketOf(must(e.ReissueTickets(ctx, engine.ReissueRequest{BookingID: first.BookingID}))(t))
+	reissued := ticketOf(must(boxoffice.Of(e).ReissueTickets(ctx, boxoffice.ReissueRequest{BookingID: first.BookingID}))(t))
 	e, _ = restore(t, file, engine.RestoreOptions{Replace: true})
 	lost = append(lost, sell("A-2"), sell("A-3"), sell("A-4"))
 	e, _ = restore(t, file, engine.RestoreOptions{Replace: true})
@@ -33,13 +34,13 @@ func TestDoorAfterRestores(t *testing.T) {
 	lost = append(lost, sell("A-3"), sell("A-4"))
 	e, _ = restore(t, file, engine.RestoreOptions{Replace: true})
 
-	list := must(e.DoorList(ctx, engine.DoorListQuery{EventID: event}))(t)
+	list := must(boxoffice.Of(e).DoorList(ctx, boxoffice.DoorListQuery{EventID: event}))(t)
 	kept = append(kept, sell("A-3"))
 	for i, ticket := range slices.Concat(lost, kept) {
 		id := ticket.TicketID
 		isLost := i < len(lost)
-		admits := id > list.SoldAfter || slices.ContainsFunc(list.Items, func(b engine.DoorBooking) bool { return b.Tickets[0].TicketID == id })
-		inRange := slices.ContainsFunc(list.Lost, func(r engine.TicketRange) bool { return r.From < id && id < r.To })
+		admits := id > list.SoldAfter || slices.ContainsFunc(list.Items, func(b boxoffice.DoorBooking) bool { return b.Tickets[0].TicketID == id })
+		inRange := slices.ContainsFunc(list.Lost, func(r boxoffice.TicketRange) bool { return r.From < id && id < r.To })
 		_, err := e.CheckIn(ctx, engine.CheckinRequest{Ticket: ticket.Signed, EventID: ticket.EventID})
 		if admits == isLost || inRange != isLost || (err == nil) == isLost || isLost && !(errors.Is(err, engine.ErrTicketLost) && errors.Is(err, engine.ErrTicketInvalid)) {
 			t.Errorf("ticket %d, lost: %v; offline it admits: %v, and counts as lost: %v; online: %v", i, isLost, admits, inRange, err)

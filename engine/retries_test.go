@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/txn"
@@ -125,7 +126,7 @@ func TestNoTicketOfACancelledBookingAdmits(t *testing.T) {
 			attendees = 2
 		}
 		wantIs(t, what+", the ticket", errOf(e.TicketByText(ctx, tickets[1].TicketID)), want)
-		if page := must(e.Guests(ctx, engine.GuestQuery{EventID: other}))(t); len(page.Items) != attendees {
+		if page := must(boxoffice.Of(e).Guests(ctx, boxoffice.GuestQuery{EventID: other}))(t); len(page.Items) != attendees {
 			t.Errorf("%s: %d guests, want %d", what, len(page.Items), attendees)
 		}
 		wantIs(t, what+", a scan", errOf(e.CheckIn(ctx, engine.CheckinRequest{Ticket: tickets[1].TicketID, EventID: tickets[1].EventID})), want)

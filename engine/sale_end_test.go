@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 )
 
 func endsBefore(d time.Duration) *int { return new(int(d.Seconds())) }
@@ -43,7 +44,7 @@ func TestLateGuestIsSoldUntilTheRelativeEnd(t *testing.T) {
 	if ev := must(n.Event(t.Context(), n.ids[0]))(t); ev.Status != engine.EventOpen {
 		t.Errorf("the night is %s while it is on sale", ev.Status)
 	}
-	if first := must(n.Calendar(t.Context(), engine.CalendarQuery{EventID: n.ids[2]}))(t).Items[0]; first.EventID != n.ids[0] || first.Status != engine.CalendarOnSale {
+	if first := must(boxoffice.Of(n.Engine).Calendar(t.Context(), boxoffice.CalendarQuery{EventID: n.ids[2]}))(t).Items[0]; first.EventID != n.ids[0] || first.Status != engine.CalendarOnSale {
 		t.Errorf("the calendar begins with %+v", first)
 	}
 
@@ -66,7 +67,7 @@ func TestCalendarKeepsAnOldNightThatIsOnSale(t *testing.T) {
 		}
 	})
 	n.clock.Advance(12 * 24 * time.Hour)
-	items := must(n.Calendar(t.Context(), engine.CalendarQuery{EventID: n.ids[0]}))(t).Items
+	items := must(boxoffice.Of(n.Engine).Calendar(t.Context(), boxoffice.CalendarQuery{EventID: n.ids[0]}))(t).Items
 	if len(items) != 2 || items[0].EventID != n.ids[1] || items[1].EventID != n.ids[11] {
 		t.Errorf("the calendar has %+v", items)
 	}

@@ -204,7 +204,7 @@ func (e *instance) selectNights(ctx context.Context, ref *catalog.Event, filter 
 	if len(filter.EventIDs) > 0 {
 		period = catalog.Period{}
 	}
-	all, err := e.datedNights(WithConsistency(ctx, Linearizable), ref, period)
+	all, err := ref.DatedNights(WithConsistency(ctx, Linearizable), period, e.cfg.Clock.Wall())
 	if err != nil {
 		return nil, err
 	}
@@ -235,29 +235,29 @@ func (e *instance) selectNights(ctx context.Context, ref *catalog.Event, filter 
 }
 
 // selectsNight reports whether a night matches all fields of the filter. named is the set of f.EventIDs.
-func selectsNight(f *NightFilter, night datedNight, named map[string]bool) bool {
+func selectsNight(f *NightFilter, night catalog.DatedNight, named map[string]bool) bool {
 	if len(named) > 0 && !named[night.ID] {
 		return false
 	}
 	asksForPast := len(named) > 0 || f.From != ""
-	if night.past && !asksForPast {
+	if night.Past && !asksForPast {
 		return false
 	}
 	day, _ := time.Parse(time.DateOnly, night.EventDate)
 	rightDay := len(f.Weekdays) == 0 || slices.Contains(f.Weekdays, day.Weekday())
 	rightTime := f.ShowTime == "" || f.ShowTime == night.ShowTime
-	return night.between(f.From, f.To) && rightDay && rightTime
+	return night.Between(f.From, f.To) && rightDay && rightTime
 }
 
 // newNightResult returns the empty result of a selected night. It has a status only if the night must be skipped.
-func newNightResult(night datedNight, inScope bool) NightResult {
+func newNightResult(night catalog.DatedNight, inScope bool) NightResult {
 	result := NightResult{EventID: night.ID, EventDate: night.EventDate, ShowTime: night.ShowTime}
 	switch {
 	case !inScope:
 		result.Reason = "out_of_scope"
 	case night.Cancelled:
 		result.Reason = "cancelled"
-	case night.past:
+	case night.Past:
 		result.Reason = "past"
 	}
 	if result.Reason != "" {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/quota"
 )
@@ -41,7 +42,7 @@ func TestSeriesOutlivesItsLimits(t *testing.T) {
 		if res := must(y.ChangeSeries(ctx, change))(t); len(res.Items) != slots || res.Rejected > 0 {
 			t.Fatalf("round %d: the change has selected %d slots, and %d reject it", round, len(res.Items), res.Rejected)
 		}
-		if first := must(y.Calendar(ctx, engine.CalendarQuery{EventID: ids[0]}))(t).Items[0]; first.EventID != ids[0] {
+		if first := must(boxoffice.Of(y.Engine).Calendar(ctx, boxoffice.CalendarQuery{EventID: ids[0]}))(t).Items[0]; first.EventID != ids[0] {
 			t.Errorf("round %d: the calendar begins with %s", round, first.EventID)
 		}
 		must(y.Hold(ctx, engine.HoldRequest{EventID: ids[0], Through: ids[1], SeatIDs: []string{"101"}, HolderID: "ada"}))(t)

@@ -232,3 +232,15 @@ func (s *spanPricer) area(id string) Money {
 func (s *spanPricer) total() Money {
 	return Money{Amount: pricing.SpanAmount(s.lists, s.places), Currency: s.currency}
 }
+
+// CalendarStatus says whether the public can buy tickets for an event.
+type CalendarStatus string
+
+// The states of an event in a calendar.
+const (
+	CalendarUpcoming  CalendarStatus = "upcoming" // the general sale has not begun
+	CalendarOnSale    CalendarStatus = "on_sale"
+	CalendarSoldOut   CalendarStatus = "sold_out" // held seats may come back
+	CalendarSaleOver  CalendarStatus = "sale_over"
+	CalendarCancelled CalendarStatus = "cancelled"
+)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/tax"
@@ -67,8 +68,8 @@ func TestSpanHasWhatIsFreeThroughout(t *testing.T) {
 	n.same("categories", a.Categories, map[string]engine.SpanOffer{"double": {}, "suite": {Left: 1, Amount: euros(405_00)}, "bed": bed})
 	n.same("areas", a.Areas, map[string]engine.SpanOffer{"dorm": bed})
 	n.same("status", a.Status, engine.CalendarOnSale)
-	for _, night := range must(n.Calendar(ctx, engine.CalendarQuery{EventID: n.ids[0], Limit: 2}))(t).Items {
-		n.same("doubles in the calendar", (*night.Categories)[0], engine.CategoryCount{Name: "double", Left: 1})
+	for _, night := range must(boxoffice.Of(n.Engine).Calendar(ctx, boxoffice.CalendarQuery{EventID: n.ids[0], Limit: 2}))(t).Items {
+		n.same("doubles in the calendar", (*night.Categories)[0], boxoffice.CategoryCount{Name: "double", Left: 1})
 	}
 
 	rest := n.stay(0, 1, "201")

@@ -10,6 +10,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
 )
@@ -125,14 +126,14 @@ func TestSpanHasOneFeeAndOnePass(t *testing.T) {
 	b := book(t, n.Engine, n.take(n.stay(0, 2, "101"), 345_00))
 	b = must(n.BookingByID(t.Context(), b.BookingID))(t)
 	n.same("the booking", []any{b.Through, len(b.Items), *b.Amount}, []any{n.ids[2], 3, euros(345_00)})
-	passes := must(n.Passes(t.Context(), b.BookingID))(t)
+	passes := must(boxoffice.Of(n.Engine).Passes(t.Context(), b.BookingID))(t)
 	if len(passes) != 1 || !slices.Equal(passes[0].EventIDs, n.ids[:3]) {
 		t.Errorf("the passes are %+v, want one for three nights", passes)
 	}
 
 	beds := engine.HoldRequest{EventID: n.ids[1], Through: n.ids[3], Areas: []engine.AreaRequest{{AreaID: "dorm", Quantity: 2}}}
 	b = book(t, n.Engine, n.take(beds, 185_00))
-	n.same("the passes for two beds", len(must(n.Passes(t.Context(), b.BookingID))(t)), 2)
+	n.same("the passes for two beds", len(must(boxoffice.Of(n.Engine).Passes(t.Context(), b.BookingID))(t)), 2)
 	n.same("one night", book(t, n.Engine, n.take(n.stay(3, 3), 105_00)).Through, n.ids[3])
 
 	var items engine.HoldRequest

@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/venue"
 )
@@ -21,8 +22,8 @@ func TestStaffAndProfilesSurviveASnapshotAndARestore(t *testing.T) {
 	var drawn bytes.Buffer
 	noError(t, png.Encode(&drawn, image.NewGray(image.Rect(0, 0, 8, 8))))
 	logo := append(drawn.Bytes(), make([]byte, 60<<10-drawn.Len())...)
-	must(e.SetVenueLogo(ctx, "hall", logo))(t)
-	profile := must(e.SetVenueProfile(ctx, venue.Profile{VenueID: "hall", Name: "Town Hall"}))(t)
+	must(boxoffice.Of(e).SetVenueLogo(ctx, "hall", logo))(t)
+	profile := must(boxoffice.Of(e).SetVenueProfile(ctx, venue.Profile{VenueID: "hall", Name: "Town Hall"}))(t)
 	request := access.NewStaff{Email: "ada@example.org", Name: "Ada", Role: access.Door, Venues: []string{"hall"}, IdempotencyKey: "k"}
 	ada := must(e.Access().AddStaff(ctx, request))(t)
 	enginetest.Drain(t, e)
@@ -34,7 +35,7 @@ func TestStaffAndProfilesSurviveASnapshotAndARestore(t *testing.T) {
 	e = reopen(t, e, cfg)
 	wantIs(t, "the session after a restart", errOf(e.Access().RecogniseSession(ctx, session.Secret)), nil)
 	for name, e := range map[string]*engine.Engine{"snapshot": e, "restore": restored} {
-		if got := must(e.VenueProfile(ctx, "hall"))(t); got != profile || !bytes.Equal(must(e.VenueLogo(ctx, "hall"))(t).Data, logo) {
+		if got := must(boxoffice.Of(e).VenueProfile(ctx, "hall"))(t); got != profile || !bytes.Equal(must(boxoffice.Of(e).VenueLogo(ctx, "hall"))(t).Data, logo) {
 			t.Errorf("%s: the profile is %+v, or its logo differs", name, got)
 		}
 		must(e.Access().AddStaff(ctx, request))(t) // a late retry
@@ -43,7 +44,8 @@ func TestStaffAndProfilesSurviveASnapshotAndARestore(t *testing.T) {
 		}
 		must(e.Access().ChangeStaff(ctx, access.StaffChange{StaffID: ada.StaffID, Role: new(access.Viewer)}))(t)
 		wantIs(t, name, errOf(e.Access().RecogniseSession(ctx, session.Secret)), access.ErrSessionEnded)
-		if n := testing.AllocsPerRun(1000, func() { _, _ = e.VenueProfile(ctx, "hall") }); n > 3 {
+		office := boxoffice.Of(e)
+		if n := testing.AllocsPerRun(1000, func() { _, _ = office.VenueProfile(ctx, "hall") }); n > 3 {
 			t.Errorf("%s: reading the profile allocates %v times, as if it were decoded again", name, n)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/pricing"
@@ -108,7 +109,7 @@ func TestKeptFeesKeepTheirTax(t *testing.T) {
 	o.wantBreakdown("the preview", must(o.PreviewCancel(t.Context(), rest))(t).Tax, "1250 7:82")
 	o.ok(o.CancelBooking(t.Context(), rest))
 	o.wantLedgerTax(id, "1750 7:82 19:80", "kept 1600 7:82 19:56", "refund 1250 7:82")
-	o.ok(o.RefundKept(t.Context(), ledger.KeptRefund{BookingID: id}))
+	o.ok(boxoffice.Of(o.Engine).RefundKept(t.Context(), ledger.KeptRefund{BookingID: id}))
 	o.wantLedgerTax(id, "0")
 }
 
@@ -167,7 +168,7 @@ func TestEachNightHasItsOwnTax(t *testing.T) {
 	o.wantBreakdown("the preview", must(o.PreviewCancel(t.Context(), cancel))(t).Tax, "5250 7:164 10:250")
 	o.ok(o.CancelBooking(t.Context(), cancel))
 	o.wantLedgerTax(id, "2850 19:56")
-	o.ok(o.RefundKept(t.Context(), ledger.KeptRefund{BookingID: id}))
+	o.ok(boxoffice.Of(o.Engine).RefundKept(t.Context(), ledger.KeptRefund{BookingID: id}))
 	o.wantLedgerTax(id, "0")
 }
 

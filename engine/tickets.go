@@ -7,14 +7,12 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/account"
-	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/shard/inventory"
 )
 
 // This file describes and signs tickets. A ticket is the entitlement to one seat, or to one place in a standing area. Its QR code
@@ -122,7 +120,8 @@ func (eng *Engine) TicketByText(ctx context.Context, text string) (SignedTicket,
 		if err := v.Office.RefuseTicket(ticketRef); err != nil {
 			return Ticket{}, tickets.Explain(v, ticketRef, err)
 		}
-		return ticketWithCode(v, ticketRef)
+		t, err := tickets.WithCode(v, ticketRef)
+		return Ticket(t), err
 	})
 	if err == nil {
 		var noIdempotencyKey [16]byte
@@ -163,7 +162,7 @@ func addTickets(booking *Booking, v txn.View, money *account.Booking, index int,
 		booking.Tickets = slices.Grow(booking.Tickets, len(valid))
 	}
 	for _, paid := range valid {
-		ticket := ticketOf(v, night.Record, &paid.Ticket)
+		ticket := Ticket(tickets.Describe(v, night.Record, &paid.Ticket))
 		if night.Currency != "" {
 			ticket.Price = &Money{Amount: paid.Amount, Currency: night.Currency}
 			ticket.Tax = paid.Tax()
@@ -179,43 +178,4 @@ func addTickets(booking *Booking, v txn.View, money *account.Booking, index int,
 			booking.Tickets = append(booking.Tickets, ticket)
 		}
 	}
-}
-
-// ticketOf returns a ticket without its name and price.
-func ticketOf(v txn.View, booking uint32, t *boxoffice.Ticket) Ticket {
-	out := ticketForPlace(v.Event, t.Seat)
-	out.TicketID = v.Ciphers.Ticket(v.Group, v.No, booking, t.Code)
-	out.TicketType = t.Type
-	if c, in := v.Office.CheckinOf(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: t.Key}); in {
-		out.CheckedInAt = new(unixMilli(c.At))
-	}
-	return out
-}
-
-// ticketForPlace returns a ticket with only its event, and its seat or area. seat is either a seat's number, or a code that stands
-// for a place in an area.
-func ticketForPlace(ref *catalog.Event, seat uint32) Ticket {
-	if no, _, inArea := inventory.SplitCode(seat); inArea {
-		a := &ref.Chart.Areas()[no]
-		return Ticket{EventID: ref.ID, AreaID: a.AreaID, Category: a.Category}
-	}
-	s := ref.Chart.Seat(seat)
-	return Ticket{EventID: ref.ID, SeatID: s.SeatID, Section: ref.Chart.Section(seat), Row: ref.Chart.Row(seat), Number: s.Number, Category: s.Category}
-}
-
-// ticketAtDoor returns a ticket with what the staff at a door checks: its type and its name.
-func ticketAtDoor(v txn.View, booking uint32, t *boxoffice.Ticket) Ticket {
-	out := ticketOf(v, booking, t)
-	out.Name = v.Office.NameOn(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: t.Key})
-	return out
-}
-
-// ticketWithCode returns the ticket that has or had ref.Code, with its type and its name.
-func ticketWithCode(v txn.View, ref boxoffice.TicketRef) (Ticket, error) {
-	all, err := billing.Tickets(v, ref.Booking)
-	t := boxoffice.SoldTicket(ref.Code) // the fallback, for a ticket that ended before the booking began to keep a list of its tickets
-	if i := all.List.Find(ref.Code); i >= 0 {
-		t = all.List[i]
-	}
-	return ticketAtDoor(v, ref.Booking, &t), err
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/integration"
 )
 
@@ -21,12 +22,12 @@ func TestIntegrationsInACluster(t *testing.T) {
 	x.addEvents()
 	x.e = nodes[1]
 	a := x.subscribe(newInbox(t), "a")
-	must(x.e.Integrations().SetOrigins(t.Context(), integration.Origins{VenueID: "a", Origins: []string{"https://a.example"}}))(t)
+	must(boxoffice.Of(x.e).Integrations().SetOrigins(t.Context(), integration.Origins{VenueID: "a", Origins: []string{"https://a.example"}}))(t)
 	var sold []string
 	after := ""
 	for _, e := range nodes {
 		x.e = e
-		must(e.Integrations().Webhook(t.Context(), a.Ref))(t)
+		must(boxoffice.Of(e).Integrations().Webhook(t.Context(), a.Ref))(t)
 		x.sell("b")
 		sold = append(sold, x.sell("a"))
 		eventually(t, "the message", func() bool { return a.has(sold...) })
@@ -36,7 +37,7 @@ func TestIntegrationsInACluster(t *testing.T) {
 			t.Errorf("the feed continues with %+v", page.Items)
 		}
 		eventually(t, "the origin", func() bool {
-			venues, _ := e.Integrations().VenuesOf("https://a.example")
+			venues, _ := boxoffice.Of(e).Integrations().VenuesOf("https://a.example")
 			return slices.Equal(venues, []string{"a"})
 		})
 		transferLead(t, e, 1)
@@ -48,16 +49,16 @@ func TestIntegrationsAreRestored(t *testing.T) {
 	t.Parallel()
 	x := newVenueRig(t, engine.Config{Groups: 1, Dir: t.TempDir()})
 	a := x.subscribe(newInbox(t), "a")
-	want := must(x.e.Integrations().SetOrigins(t.Context(), integration.Origins{VenueID: "a", Origins: []string{"https://a.example"}}))(t)
-	secret := must(x.e.Integrations().RotateSecret(t.Context(), integration.Rotation{Ref: a.Ref, IdempotencyKey: "k"}))(t).Secret
+	want := must(boxoffice.Of(x.e).Integrations().SetOrigins(t.Context(), integration.Origins{VenueID: "a", Origins: []string{"https://a.example"}}))(t)
+	secret := must(boxoffice.Of(x.e).Integrations().RotateSecret(t.Context(), integration.Rotation{Ref: a.Ref, IdempotencyKey: "k"}))(t).Secret
 	x.sell("a")
 	before := must(x.e.Feed(t.Context(), engine.FeedQuery{Scope: ofVenues("a")}))(t)
 
 	e, _ := restore(t, backupOf(t, x.e), engine.RestoreOptions{Live: true})
-	if got := must(e.Integrations().Origins(t.Context(), "a"))(t); !slices.Equal(got.Origins, want.Origins) {
+	if got := must(boxoffice.Of(e).Integrations().Origins(t.Context(), "a"))(t); !slices.Equal(got.Origins, want.Origins) {
 		t.Errorf("the origins are %q", got.Origins)
 	}
-	if got := must(e.Integrations().RotateSecret(t.Context(), integration.Rotation{Ref: a.Ref, IdempotencyKey: "k"}))(t); got.Secret != secret || got.URL != a.url {
+	if got := must(boxoffice.Of(e).Integrations().RotateSecret(t.Context(), integration.Rotation{Ref: a.Ref, IdempotencyKey: "k"}))(t); got.Secret != secret || got.URL != a.url {
 		t.Errorf("the webhook has another secret, or the URL %s", got.URL)
 	}
 	wantIs(t, "an encrypted cursor", errOf(e.Feed(t.Context(), engine.FeedQuery{Scope: ofVenues("a"), After: before.Next})), engine.ErrFeedReset)

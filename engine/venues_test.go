@@ -15,6 +15,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/integration"
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
@@ -120,7 +121,7 @@ func (in *inbox) has(bookings ...string) bool {
 
 func (x *venueRig) subscribe(in *inbox, venue string, others ...string) *inbox {
 	x.Helper()
-	w := must(x.e.Integrations().CreateWebhook(x.Context(), integration.NewWebhook{VenueID: venue, Settings: integration.Settings{URL: in.url, OtherVenues: others}}))(x)
+	w := must(boxoffice.Of(x.e).Integrations().CreateWebhook(x.Context(), integration.NewWebhook{VenueID: venue, Settings: integration.Settings{URL: in.url, OtherVenues: others}}))(x)
 	in.Ref = integration.Ref{VenueID: venue, WebhookID: w.WebhookID}
 	in.secret = w.Secret
 	return in
@@ -198,7 +199,7 @@ func TestHungWebhooksDelayNoOther(t *testing.T) {
 		t.Errorf("the log has the positions of %d webhooks", known)
 	}
 	for _, in := range hung {
-		noError(t, x.e.Integrations().DeleteWebhook(t.Context(), in.Ref))
+		noError(t, boxoffice.Of(x.e).Integrations().DeleteWebhook(t.Context(), in.Ref))
 	}
 	x.sell("c")
 	x.advance(time.Minute)
@@ -222,8 +223,8 @@ func TestOnlySubscribedChangesArePending(t *testing.T) {
 	x.sell("a")
 	for _, news := range []bool{false, true} {
 		n := integration.NewWebhook{VenueID: "a", Settings: integration.Settings{URL: fmt.Sprint(down.url, "/", news), News: news}}
-		ref := integration.Ref{VenueID: "a", WebhookID: must(x.e.Integrations().CreateWebhook(t.Context(), n))(t).WebhookID}
-		if since := must(x.e.Integrations().Webhook(t.Context(), ref))(t).PendingSince; since.IsZero() || since.Before(afterNews) != news {
+		ref := integration.Ref{VenueID: "a", WebhookID: must(boxoffice.Of(x.e).Integrations().CreateWebhook(t.Context(), n))(t).WebhookID}
+		if since := must(boxoffice.Of(x.e).Integrations().Webhook(t.Context(), ref))(t).PendingSince; since.IsZero() || since.Before(afterNews) != news {
 			t.Errorf("with news=%v, pending since %v; the event was cancelled before %v, and the sale came later", news, since, afterNews)
 		}
 	}
@@ -232,7 +233,7 @@ func TestOnlySubscribedChangesArePending(t *testing.T) {
 func TestWebhookIsChangedAndRotated(t *testing.T) {
 	t.Parallel()
 	x := newVenueRig(t, engine.Config{Groups: 1})
-	s := x.e.Integrations()
+	s := boxoffice.Of(x.e).Integrations()
 	old := x.subscribe(newInbox(t), "a")
 	moved := newInbox(t)
 	x.wantGot(old, x.sell("a"))
@@ -273,12 +274,12 @@ func TestDeadLettersOfAVenue(t *testing.T) {
 	a.status.Store(http.StatusUnprocessableEntity)
 	first, second := x.sell("a"), x.sell("a")
 	x.advance(time.Hour)
-	must(x.e.Integrations().SetOrigins(t.Context(), integration.Origins{VenueID: "a", Origins: []string{"https://a.example"}}))(t)
+	must(boxoffice.Of(x.e).Integrations().SetOrigins(t.Context(), integration.Origins{VenueID: "a", Origins: []string{"https://a.example"}}))(t)
 
 	cfg.Clock = x.clock
 	cfg.WebhookNetworks = testLoopback
 	x.e = reopen(t, x.e, cfg)
-	s := x.e.Integrations()
+	s := boxoffice.Of(x.e).Integrations()
 	if venues, _ := s.VenuesOf("https://a.example"); !slices.Equal(venues, []string{"a"}) {
 		t.Errorf("after a restart the origin is allowed by %q", venues)
 	}

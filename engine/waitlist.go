@@ -225,7 +225,9 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 		// costs no log entry, and that a retry gets its first response even if the code was withdrawn since.
 		Optimistic: cmd.Invitation != "" || !r.Tickets.isEmpty(),
 		Command: func(ref *catalog.Event, key inventory.Key) (_ command.Command, err error) {
-			checkJoin := func(v txn.View) error { return cmp.Or(checkGuestCaller(ctx, v.Event), checkParty(v, &r, &cmd.Wish)) }
+			checkJoin := func(v txn.View) error {
+				return cmp.Or(v.Event.CheckGuest(identityFrom(ctx)), checkParty(v, &r, &cmd.Wish))
+			}
 			if err := txn.Local(ctx, ref, checkJoin); err != nil {
 				return nil, err
 			}

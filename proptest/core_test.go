@@ -13,8 +13,8 @@ var (
 		"transport/internal/listener", "transport/internal/dispatch", "transport/internal/live", "transport/internal/gateway",
 	}
 	boxOffice = []string{
-		"engine/internal/boxoffice", "engine/draft", "engine/integration", "engine/ledger", "engine/payment/stripe", "engine/report",
-		"internal/saga", "engine/till", "transport/internal/boxoffice", "transport/bookinglist", "transport/charts",
+		"engine/boxoffice", "engine/internal/boxoffice", "engine/draft", "engine/integration", "engine/ledger", "engine/payment/stripe",
+		"engine/report", "internal/saga", "engine/till", "transport/internal/boxoffice", "transport/bookinglist", "transport/charts",
 	}
 	userInterfaces = []string{"transport/web", "transport/console"}
 

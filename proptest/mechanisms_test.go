@@ -27,6 +27,7 @@ var mechanisms = []struct {
 		"engine/*.go", `time\.NewTicker\(`, nil,
 		"start a job in startJobs, so that it follows the engine's clock and tests can drain it",
 	},
+	{"engine/boxoffice/*.go", `propose\.NewRequest\(|\.View(Office|Rooms)\(|time\.NewTicker\(`, nil, "call backstage.Read or backstage.Commit"},
 	{"engine/internal/*/*/*.go", `time\.NewTicker\(`, nil, "start a job in startJobs"},
 }
 

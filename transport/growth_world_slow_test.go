@@ -10,6 +10,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/draft"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/engine/till"
@@ -58,16 +59,16 @@ func (w *rightsWorld) fill(venue string, size int, event, queued, invited, full 
 		return id
 	}
 
-	tills := till.New(w.e.Reports(), w.e.Access())
+	tills := till.New(boxoffice.Of(w.e).Reports(), w.e.Access())
 	for i := range 15 * size {
 		must(tills.Close(ctx, till.CloseRequest{Span: till.Span{To: time.Unix(int64(i), 0)}}))
 		id := fmt.Sprint(venue, ".old", i)
 		w.h.putChart(id, hallChart(2))
-		must(w.e.SetVenueLogo(w.Context(), id, []byte(smallLogo)))
+		must(boxoffice.Of(w.e).SetVenueLogo(w.Context(), id, []byte(smallLogo)))
 		doorStaff(w.T, w.e, id)
-		must(w.e.Drafts().Save(ctx, draft.Save{ChartID: id, Design: []byte("{}")}))
+		must(boxoffice.Of(w.e).Drafts().Save(ctx, draft.Save{ChartID: id, Design: []byte("{}")}))
 	}
-	must(w.e.Drafts().Save(ctx, draft.Save{ChartID: venue, Design: []byte(`{"text":"` + strings.Repeat("<", size*200<<10) + `"}`)}))
+	must(boxoffice.Of(w.e).Drafts().Save(ctx, draft.Save{ChartID: venue, Design: []byte(`{"text":"` + strings.Repeat("<", size*200<<10) + `"}`)}))
 
 	vouchers := engine.VoucherAddition{EventID: event}
 	invitations := engine.InviteRequest{EventID: invited}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/transport/internal/live"
@@ -111,7 +112,7 @@ func TestOfferLink(t *testing.T) {
 // linkTo has a booking's tickets mailed, and returns the link in that message.
 func (w *rightsWorld) linkTo(bookingID string) (link string) {
 	must(w.e.ChangeBooking(w.Context(), engine.BookingChange{BookingID: bookingID, Email: new("link@example.org")}))
-	must(w.e.ResendMail(w.Context(), mail.Resend{BookingID: bookingID}))
+	must(boxoffice.Of(w.e).ResendMail(w.Context(), mail.Resend{BookingID: bookingID}))
 	enginetest.Drain(w.T, w.e)
 	sent := w.mailbox.Take()
 	return sent[slices.IndexFunc(sent, func(m *mail.Message) bool { return len(m.Orders) > 0 && m.Orders[0].BookingID == bookingID })].Orders[0].Link

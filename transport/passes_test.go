@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 )
 
@@ -35,7 +36,7 @@ func TestSeasonPasses(t *testing.T) {
 		return h.post("/v1/checkins", fmt.Sprintf(`{"ticket":%q,"event_id":%q}`, all.str("passes.0.ticket"), nights[night]))
 	}
 	h.get("/v1/tickets/" + pass + "/code").is(200).has("<svg")
-	h.get("/v1/events/"+nights[1]+"/tickets").is(200).field("items.0.pass_hash", engine.PassHash(pass))
+	h.get("/v1/events/"+nights[1]+"/tickets").is(200).field("items.0.pass_hash", boxoffice.PassHash(pass))
 	h.get("/v1/events/"+nights[1]+"/door-list").is(200).field("items.0.passes.0.ticket_id", ticket)
 
 	h.post(booking+"/reissue", `{"event_ids":["`+testEventID+`"]}`).fails(400, "bad_request").field("field", "event_ids")

@@ -14,6 +14,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/draft"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/guest"
@@ -252,7 +253,7 @@ func (w *rightsWorld) state() string {
 		note(w.e.SeatVersion(ctx, id))
 		note(w.e.Checkins(ctx, id))
 	}
-	issued, err := w.e.GuestToken(ctx, guest.Request{EventID: w.event})
+	issued, err := boxoffice.Of(w.e).GuestToken(ctx, guest.Request{EventID: w.event})
 	note(strings.Split(issued.Token, ".")[0], err) // the header names the secret's revision
 	note(w.e.Quotas().Usage(ctx, "other"))
 	room, err := w.e.Room(ctx, w.queued)
@@ -265,7 +266,7 @@ func (w *rightsWorld) state() string {
 	if w.booking != "" {
 		b, err := w.e.BookingByID(ctx, w.booking)
 		note([]any{b.Status, b.Email, b.PaymentMethod, b.Tickets, b.Disputes, b.Ledger != nil && b.Ledger.Owed > 0}, err)
-		log, err := w.e.MailLog(ctx, w.booking)
+		log, err := boxoffice.Of(w.e).MailLog(ctx, w.booking)
 		note(len(log.Items), err)
 	}
 	if w.changed != "" {
@@ -275,7 +276,7 @@ func (w *rightsWorld) state() string {
 	if w.chart != "" {
 		_, info, err := w.e.Chart(ctx, w.chart, "")
 		note(info, err)
-		note(w.e.Drafts().Get(ctx, w.chart))
+		note(boxoffice.Of(w.e).Drafts().Get(ctx, w.chart))
 	}
 	note(w.e.Waitlist(ctx, engine.WaitlistQuery{EventID: w.full, Limit: 1000}))
 	note(w.e.ListVouchers(ctx, engine.VoucherQuery{EventID: w.event, Code: w.holder}))
@@ -283,14 +284,14 @@ func (w *rightsWorld) state() string {
 	page, err := w.e.Events(ctx, engine.EventFilter{VenueID: "hall", From: "2100-01-01", Limit: 1000})
 	note(len(page.Items), err)
 	if w.integrates {
-		note(w.e.Integrations().Origins(ctx, "hall"))
-		for _, hook := range must(w.e.Integrations().Webhooks(ctx, "hall")) {
+		note(boxoffice.Of(w.e).Integrations().Origins(ctx, "hall"))
+		for _, hook := range must(boxoffice.Of(w.e).Integrations().Webhooks(ctx, "hall")) {
 			note([]any{hook.WebhookID, hook.Settings, hook.OldSecretExpiresAt}, nil)
 		}
 	}
-	renewals, err := w.e.Renewals(ctx, renewal.Query{EventID: w.season[0], Package: "season"})
+	renewals, err := boxoffice.Of(w.e).Renewals(ctx, renewal.Query{EventID: w.season[0], Package: "season"})
 	note(renewals.Deadline, err)
-	note(w.e.VenueProfile(ctx, "hall"))
+	note(boxoffice.Of(w.e).VenueProfile(ctx, "hall"))
 	staff, err := w.e.Access().Staff(ctx)
 	note(staff[max(0, len(staff)-1):], err)
 	sessions, err := w.e.Access().Sessions(ctx)
@@ -434,7 +435,7 @@ func (w *rightsWorld) newDraft() asked {
 
 func (w *rightsWorld) savedDraft() asked {
 	r := w.newDraft()
-	must(w.e.Drafts().Save(w.Context(), draft.Save{ChartID: w.chart, Design: []byte("{}")}))
+	must(boxoffice.Of(w.e).Drafts().Save(w.Context(), draft.Save{ChartID: w.chart, Design: []byte("{}")}))
 	return asked{path: r.path}
 }
 
@@ -592,8 +593,8 @@ func (w *rightsWorld) notice() asked {
 // newWebhook asks for the venue's only webhook. Usher never connects to its URL.
 func (w *rightsWorld) newWebhook() asked {
 	w.integrates = true
-	for _, old := range must(w.e.Integrations().Webhooks(w.Context(), "hall")) {
-		check(w.e.Integrations().DeleteWebhook(w.Context(), integration.Ref{VenueID: "hall", WebhookID: old.WebhookID}))
+	for _, old := range must(boxoffice.Of(w.e).Integrations().Webhooks(w.Context(), "hall")) {
+		check(boxoffice.Of(w.e).Integrations().DeleteWebhook(w.Context(), integration.Ref{VenueID: "hall", WebhookID: old.WebhookID}))
 	}
 	return asked{path: "/v1/venues/hall/webhooks", body: `{"url":"https://shop.example/usher"}`}
 }
@@ -607,7 +608,7 @@ func webhook(rest, body string) func(*rightsWorld) asked {
 // idleWebhook creates a webhook to whose URL Usher never connects, and returns its id.
 func idleWebhook(t *testing.T, e *engine.Engine, venue string) string {
 	n := integration.NewWebhook{VenueID: venue, Settings: integration.Settings{URL: "https://shop.example/idle"}}
-	return must(e.Integrations().CreateWebhook(t.Context(), n)).WebhookID
+	return must(boxoffice.Of(e).Integrations().CreateWebhook(t.Context(), n)).WebhookID
 }
 
 func (w *rightsWorld) newOrigin() asked {
@@ -630,7 +631,7 @@ func (w *rightsWorld) dispute() asked {
 
 func (w *rightsWorld) disputes() asked {
 	id := w.paidBooking()
-	must(w.e.RecordDispute(w.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "case-1", Status: "open"}))
+	must(boxoffice.Of(w.e).RecordDispute(w.Context(), ledger.DisputeRequest{BookingID: id, DisputeID: "case-1", Status: "open"}))
 	return asked{path: "/v1/disputes?limit=1000", shows: id}
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/draft"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/ledger"
@@ -45,9 +46,9 @@ func scopedObjects(t *testing.T, e *engine.Engine, venue string) map[string]stri
 	check(err)
 	checkin, err := e.CheckIn(ctx, engine.CheckinRequest{Ticket: tickets[0].Signed, EventID: tickets[0].EventID})
 	check(err)
-	_, err = e.RecordDispute(ctx, ledger.DisputeRequest{BookingID: booking.BookingID, DisputeID: "case-1", Status: "open"})
+	_, err = boxoffice.Of(e).RecordDispute(ctx, ledger.DisputeRequest{BookingID: booking.BookingID, DisputeID: "case-1", Status: "open"})
 	check(err)
-	_, err = e.Drafts().Save(ctx, draft.Save{ChartID: venue, Design: []byte("{}")})
+	_, err = boxoffice.Of(e).Drafts().Save(ctx, draft.Save{ChartID: venue, Design: []byte("{}")})
 	check(err)
 	organizer := engine.Caller{Identity: &access.Identity{Role: access.Shop, Venues: []string{venue}}}
 	erasure, err := e.Erase(engine.WithCaller(ctx, organizer), engine.EraseRequest{HolderID: "nobody"})

@@ -12,6 +12,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/draft"
 	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/testutil"
@@ -221,7 +222,7 @@ func TestAResponseIsCountedBeforeItIsBuilt(t *testing.T) {
 		h := newServer(t, config(func(c *Config) { c.Limits.RequestBytes = 4 << 20 })).unchecked()
 		key := h.keyOf(access.Shop, "hall")
 		design := `{"text":"` + strings.Repeat("<", 4<<20) + `"}`
-		must(h.engine.Drafts().Save(t.Context(), draft.Save{ChartID: "hall", Design: []byte(design)}))
+		must(boxoffice.Of(h.engine).Drafts().Save(t.Context(), draft.Save{ChartID: "hall", Design: []byte(design)}))
 
 		release := takeAll(h.budget().Oversized, hallParty, 1)
 		testutil.AllocatesAtMost(t, 1<<20, func() { h.get(hallDraft, key).fails(503, "overloaded").has("oversized-reads") })

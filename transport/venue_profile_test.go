@@ -13,6 +13,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/venue"
 )
 
@@ -41,7 +42,7 @@ func (w *rightsWorld) newLogo() asked {
 }
 
 func (w *rightsWorld) storedLogo() asked {
-	must(w.e.SetVenueLogo(w.Context(), "hall", []byte(smallLogo)))
+	must(boxoffice.Of(w.e).SetVenueLogo(w.Context(), "hall", []byte(smallLogo)))
 	return asked{path: hallLogo}
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/guest"
 )
@@ -211,7 +212,7 @@ func TestGuestTokensTakeTheFastPath(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ann, err := e.GuestToken(t.Context(), guest.Request{EventID: hall.EventID})
+	ann, err := boxoffice.Of(e).GuestToken(t.Context(), guest.Request{EventID: hall.EventID})
 	if err != nil || !access.IsOurs(ann.Token) || !access.IsGuestToken(ann.Token) {
 		t.Fatalf("got %+v, %v", ann, err)
 	}

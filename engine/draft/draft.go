@@ -1,4 +1,4 @@
-// Package draft keeps unfinished work on charts, as an editor saves it. Engine.Drafts returns an engine's [Service].
+// Package draft keeps unfinished work on charts, as an editor saves it. boxoffice.Office.Drafts returns an engine's [Service].
 //
 // A chart id has at most one draft, whether or not a chart is stored under it. The draft belongs to the venue that owns the id, and
 // counts against that venue's quotas of charts. Each save names the revision that it replaces, and the log decides, so two editors

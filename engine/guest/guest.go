@@ -1,5 +1,5 @@
 // Package guest defines the requests, results and errors of guest checkout, in which the cluster itself issues buyer tokens to visitors
-// who have no account at a shop. Start at engine.Engine.GuestToken.
+// who have no account at a shop. Start at boxoffice.Office.GuestToken.
 package guest
 
 import (

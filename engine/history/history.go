@@ -1,4 +1,4 @@
-// Package history defines the types of a booking's history. See engine.Engine.BookingHistory.
+// Package history defines the types of a booking's history. See boxoffice.Office.BookingHistory.
 //
 // A history is not stored. It is derived from the ledger, the tickets, the listings for resale and the check-ins.
 package history

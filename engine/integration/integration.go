@@ -1,7 +1,7 @@
 // Package integration connects a venue with its shop: the webhooks that receive the venue's changes, and the web origins whose
 // pages may act there. Both are stored in the log, and take effect on all nodes without a restart.
 //
-// Get the [Service] from engine.Engine.Integrations. Like the engine it trusts its callers: package transport checks that the
+// Get the [Service] from boxoffice.Office.Integrations. Like the engine it trusts its callers: package transport checks that the
 // venue is in a key's scope.
 package integration
 

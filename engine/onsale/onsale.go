@@ -1,4 +1,4 @@
-// Package onsale defines the live numbers of one event's sale, which engine.Engine.OnSale returns, and its [Summary].
+// Package onsale defines the live numbers of one event's sale, which boxoffice.Office.OnSale returns, and its [Summary].
 //
 // All but [Latency] and [Line] come from the replicated state, so they are the same on every node, also after a restart. To get a
 // rate, take two readings, and divide the difference of a count by the difference of ServerTime.

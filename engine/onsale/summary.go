@@ -10,7 +10,7 @@ import (
 // MaxMinutes is the highest SummaryQuery.Minutes: a year.
 const MaxMinutes = 366 * 24 * 60
 
-// SummaryQuery asks engine.Engine.SaleSummary for a Summary.
+// SummaryQuery asks boxoffice.Office.SaleSummary for a Summary.
 type SummaryQuery struct {
 	EventID string
 	Minutes int // the history covers only this many recent minutes; 0 means the whole sale

@@ -1,5 +1,5 @@
 // Package renewal defines the requests and results of renewals, which hold last season's seats for each subscriber until a deadline.
-// Start at engine.Engine.StartRenewals.
+// Start at boxoffice.Office.StartRenewals.
 package renewal
 
 import (
@@ -114,7 +114,7 @@ type Item struct {
 	Amount       *payment.Money `json:"amount,omitempty"`        // what the hold costs
 	ExpiresAt    time.Time      `json:"expires_at,omitzero"`
 	BookingID    string         `json:"booking_id,omitempty"`
-	Link         string         `json:"link,omitempty"` // for engine.Engine.OpenLink; only for callers who may run sales
+	Link         string         `json:"link,omitempty"` // for boxoffice.Office.OpenLink; only for callers who may run sales
 }
 
 // Area is a number of places in a standing area.

@@ -1,4 +1,4 @@
-// Package report adds up what was sold, paid, refunded and checked in. Engine.Reports returns an engine's [Service].
+// Package report adds up what was sold, paid, refunded and checked in. boxoffice.Office.Reports returns an engine's [Service].
 //
 // Every amount comes from the bookings' ledgers, so a report's total is their sum, and its items add up to its total.
 // docs/reference/reports.md has the rules by which money is divided among the items.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
@@ -27,7 +28,7 @@ func TestStripeDisputes(t *testing.T) {
 		wantMoney(t, e, b, engine.PaymentCaptured, 0)
 		noError(t, fake.SetDispute(b.PaymentID, "needs_response", c.amount))
 		fake.Drain()
-		open := must(e.Disputes(t.Context(), ledger.DisputeQuery{Status: payment.DisputeOpen}))(t).Items
+		open := must(boxoffice.Of(e).Disputes(t.Context(), ledger.DisputeQuery{Status: payment.DisputeOpen}))(t).Items
 		feed := must(e.Feed(t.Context(), engine.FeedQuery{}))(t).Items
 		if len(open) != 1 || open[0].BookingID != b.BookingID || open[0].Amount != euros(c.amount) || open[0].RespondBy == nil || feed[len(feed)-1].Type != "booking.disputed" {
 			t.Errorf("open: %+v; feed: %+v", open, feed)
@@ -43,8 +44,8 @@ func TestStripeDisputes(t *testing.T) {
 			t.Errorf("%+v: Stripe has refunded %d", c, got)
 		}
 	}
-	first := must(e.Disputes(t.Context(), ledger.DisputeQuery{Limit: 2}))(t)
-	if rest := must(e.Disputes(t.Context(), ledger.DisputeQuery{After: first.Next}))(t); len(first.Items) != 2 || len(rest.Items) != 1 {
+	first := must(boxoffice.Of(e).Disputes(t.Context(), ledger.DisputeQuery{Limit: 2}))(t)
+	if rest := must(boxoffice.Of(e).Disputes(t.Context(), ledger.DisputeQuery{After: first.Next}))(t); len(first.Items) != 2 || len(rest.Items) != 1 {
 		t.Errorf("pages: %+v, %+v", first, rest)
 	}
 }

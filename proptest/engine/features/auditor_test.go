@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/report"
 )
@@ -269,25 +270,25 @@ func (w *world) audit(spoil func(reports)) error {
 		return nil
 	}
 	ofVenue := newAccounts()
-	main := must(w.e.Reports().Venue(staff, report.VenueQuery{VenueID: "hall"})).Total.Paid.Currency
+	main := must(boxoffice.Of(w.e).Reports().Venue(staff, report.VenueQuery{VenueID: "hall"})).Total.Paid.Currency
 	ofVenue.ofVenue = true
 	for _, n := range w.nights {
 		listed := must(w.e.Bookings(staff, engine.BookingQuery{EventID: n.id, Limit: 1000})).Items
 		ofEvent := newAccounts()
 		currency := must(w.e.Event(staff, n.id)).Prices[n.names.of("stalls")].Currency
-		own := must(w.e.Reports().Event(staff, report.EventQuery{EventID: n.id})).Total.Paid.Currency
+		own := must(boxoffice.Of(w.e).Reports().Event(staff, report.EventQuery{EventID: n.id})).Total.Paid.Currency
 		for i := range listed {
 			ofEvent.enter(w, n, cmp.Or(currency, own), &listed[i])
 			ofVenue.enter(w, n, cmp.Or(currency, main), &listed[i])
 		}
 		if err := cmp.Or(w.auditAttendance(n, listed), compare(ofEvent, n.id, nil, func(by report.By) (report.Report, error) {
-			return w.e.Reports().Event(staff, report.EventQuery{EventID: n.id, By: by})
+			return boxoffice.Of(w.e).Reports().Event(staff, report.EventQuery{EventID: n.id, By: by})
 		})); err != nil {
 			return err
 		}
 	}
 	return cmp.Or(w.auditLedgers(ofVenue), compare(ofVenue, "the venue", []report.By{report.ByEvent}, func(by report.By) (report.Report, error) {
-		return w.e.Reports().Venue(staff, report.VenueQuery{VenueID: "hall", By: by})
+		return boxoffice.Of(w.e).Reports().Venue(staff, report.VenueQuery{VenueID: "hall", By: by})
 	}))
 }
 
@@ -304,7 +305,7 @@ func (w *world) auditAttendance(n *night, listed []engine.Booking) error {
 		}
 	}
 	for by := range want {
-		a := must(w.e.Reports().Attendance(staff, report.EventQuery{EventID: n.id, By: by}))
+		a := must(boxoffice.Of(w.e).Reports().Attendance(staff, report.EventQuery{EventID: n.id, By: by}))
 		got := map[string]int{}
 		sum := 0
 		for _, it := range a.Items {
@@ -325,7 +326,7 @@ func (w *world) auditLedgers(k *accounts) error {
 	now := w.clock.Wall().In(newYork)
 	today := time.Date(now.Year(), now.Month(), now.Day(), 0, 0, 0, 0, newYork)
 	got := map[string]row{}
-	if err := w.e.Reports().Ledgers(staff, report.LedgerQuery{Since: today}, func(s report.Share) {
+	if err := boxoffice.Of(w.e).Reports().Ledgers(staff, report.LedgerQuery{Since: today}, func(s report.Share) {
 		for _, e := range s.Entries {
 			if !e.At.Before(today) {
 				got[s.Currency] = got[s.Currency].plus(rowOfEntry(e))

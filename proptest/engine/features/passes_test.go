@@ -3,6 +3,8 @@ package features
 import (
 	"fmt"
 	"slices"
+
+	"github.com/usherhq/usher/engine/boxoffice"
 )
 
 // pass is the season pass for one place of a package or a span.
@@ -14,7 +16,7 @@ func (p *pass) id() string { return p.ids[len(p.ids)-1] }
 
 // notePasses reads the new passes of a booking. At the sale, each must stand for the same place on all nights.
 func (w *world) notePasses(o *order) {
-	for _, got := range must(w.e.Passes(staff, o.bookingID)) {
+	for _, got := range must(boxoffice.Of(w.e).Passes(staff, o.bookingID)) {
 		first := w.codes[got.TicketIDs[0]]
 		if first.pass == nil {
 			first.pass = new(pass)
@@ -35,7 +37,7 @@ func (w *world) notePasses(o *order) {
 func (w *world) verifyPasses(o *order) {
 	got := make(map[string]string)
 	want := make(map[string]string)
-	for _, p := range must(w.e.Passes(staff, o.bookingID)) {
+	for _, p := range must(boxoffice.Of(w.e).Passes(staff, o.bookingID)) {
 		for _, id := range p.TicketIDs {
 			got[id] = p.PassID
 		}

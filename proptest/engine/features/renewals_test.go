@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/renewal"
 	"github.com/usherhq/usher/proptest/internal/property"
@@ -16,9 +17,9 @@ func (w *world) renew() {
 	deadline := w.clock.Now().Add(property.Pick(w, 10*time.Minute, 2*time.Hour)).Truncate(time.Second)
 	r := renewal.Request{EventID: w.pickNight().id, Package: packageName, FromEventID: from, Deadline: timeSetting(deadline)}
 	w.log("renew", r)
-	must(w.e.StartRenewals(staff, r))
+	must(boxoffice.Of(w.e).StartRenewals(staff, r))
 	enginetest.Drain(w.t, w.e)
-	items := must(w.e.Renewals(staff, renewal.Query{EventID: r.EventID, Package: packageName})).Items
+	items := must(boxoffice.Of(w.e).Renewals(staff, renewal.Query{EventID: r.EventID, Package: packageName})).Items
 	same(len(items), len(subscribers), "the number of renewals")
 	for _, it := range items {
 		had := subscribers[it.HolderID]

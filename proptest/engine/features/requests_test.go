@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 )
 
 // reason is why the model expects a request to be rejected.
@@ -54,6 +55,11 @@ type request struct {
 	what  string
 	at    time.Time
 	retry func()
+}
+
+// inOffice gives a method of the box office the form that send takes.
+func inOffice[R, T any](method func(*boxoffice.Office, context.Context, R) (T, error)) func(*engine.Engine, context.Context, R) (T, error) {
+	return func(e *engine.Engine, ctx context.Context, r R) (T, error) { return method(boxoffice.Of(e), ctx, r) }
 }
 
 // send makes a request that has an idempotency key, and reports whether it has succeeded, as expect does. If so, it may be

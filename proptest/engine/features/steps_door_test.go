@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/proptest/internal/property"
 )
 
@@ -76,7 +77,7 @@ func (w *world) reissue() {
 		return
 	}
 	tickets := pickSome(w, o.with(valid))
-	r := engine.ReissueRequest{BookingID: o.bookingID, IdempotencyKey: w.unique("key")}
+	r := boxoffice.ReissueRequest{BookingID: o.bookingID, IdempotencyKey: w.unique("key")}
 	all := false
 	switch w.Roll(3) {
 	case 0:
@@ -94,7 +95,7 @@ func (w *world) reissue() {
 			r.TicketIDs = append(r.TicketIDs, t.id())
 		}
 	}
-	b, _ := send(staff, w, "reissue", (*engine.Engine).ReissueTickets, r, nil)
+	b, _ := send(staff, w, "reissue", inOffice((*boxoffice.Office).ReissueTickets), r, nil)
 	w.issue(tickets, &b, true)
 	w.saw("reissue", o, tickets...)
 	for _, t := range tickets {

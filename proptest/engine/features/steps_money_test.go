@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/report"
@@ -89,7 +90,7 @@ func (w *world) payOut() {
 	if !ok {
 		return
 	}
-	send(staff, w, "pay out", (*engine.Engine).PayOut, engine.PayoutRequest{BookingID: o.bookingID, IdempotencyKey: w.unique("key")}, nil)
+	send(staff, w, "pay out", inOffice((*boxoffice.Office).PayOut), boxoffice.PayoutRequest{BookingID: o.bookingID, IdempotencyKey: w.unique("key")}, nil)
 	o.paidOut += o.owed()
 }
 
@@ -124,7 +125,7 @@ func (w *world) buyAndDispute() {
 
 func (w *world) recordDispute(o *order, status payment.DisputeStatus) {
 	r := ledger.DisputeRequest{BookingID: o.bookingID, DisputeID: "dispute", Status: status, IdempotencyKey: w.unique("key")}
-	send(staff, w, "dispute", (*engine.Engine).RecordDispute, r, nil)
+	send(staff, w, "dispute", inOffice((*boxoffice.Office).RecordDispute), r, nil)
 	w.saw("dispute", o)
 	o.payments[0].dispute = status
 	cancels := func(n *night) bool {
@@ -151,7 +152,7 @@ func (w *world) refundKept() {
 		r.Amount = new(w.money(left))
 	}
 	stays := o.kept() - left
-	b, _ := send(staff, w, "refund kept", (*engine.Engine).RefundKept, r, nil)
+	b, _ := send(staff, w, "refund kept", inOffice((*boxoffice.Office).RefundKept), r, nil)
 	if len(o.terms) == 1 && !o.imported && o.payments[0].dispute == "" {
 		o.keptComponents = sameShare(flowsOf(&b).kept, o.keptComponents, func(kept pool) pool { return kept.keeping(stays) }, "what stays kept of", o.bookingID)
 	}
@@ -174,7 +175,7 @@ func (w *world) correctTender() {
 	}
 	o.payments[0].method = other[o.payments[0].method]
 	r := ledger.TenderCorrection{BookingID: o.bookingID, Method: o.payments[0].method, IdempotencyKey: w.unique("key")}
-	send(staff, w, "correct tender", (*engine.Engine).CorrectTender, r, nil)
+	send(staff, w, "correct tender", inOffice((*boxoffice.Office).CorrectTender), r, nil)
 	w.saw("correct tender", o)
 }
 
@@ -183,7 +184,7 @@ func changesNoFigure(take func(*world)) func(*world) {
 	return func(w *world) {
 		figures := func() (text string) {
 			for _, by := range byTicket {
-				text += string(must(json.Marshal(must(w.e.Reports().Venue(staff, report.VenueQuery{VenueID: "hall", By: by})))))
+				text += string(must(json.Marshal(must(boxoffice.Of(w.e).Reports().Venue(staff, report.VenueQuery{VenueID: "hall", By: by})))))
 			}
 			return text
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/proptest/internal/property"
@@ -22,10 +23,10 @@ var unpredictedSteps = []step{
 	unpredicted("move", 3, withBooking((*world).moveAny)),
 	unpredicted("dispute", 3, withBooking((*world).disputeAny)),
 	unpredicted("pay out", 1, withBooking(func(w *world, b engine.Booking) error {
-		return failure(w.e.PayOut(staff, engine.PayoutRequest{BookingID: b.BookingID}))
+		return failure(boxoffice.Of(w.e).PayOut(staff, boxoffice.PayoutRequest{BookingID: b.BookingID}))
 	})),
 	unpredicted("refund kept", 2, withBooking(func(w *world, b engine.Booking) error {
-		return failure(w.e.RefundKept(staff, ledger.KeptRefund{BookingID: b.BookingID}))
+		return failure(boxoffice.Of(w.e).RefundKept(staff, ledger.KeptRefund{BookingID: b.BookingID}))
 	})),
 	unpredicted("erase", 1, withBooking(func(w *world, b engine.Booking) error {
 		return failure(w.e.Erase(staff, engine.EraseRequest{HolderID: b.HolderID}))
@@ -145,7 +146,7 @@ func (w *world) disputeAny(b engine.Booking) error {
 	if b.Amount != nil && property.OneIn(w, 2) {
 		r.Amount = &engine.Money{Amount: 777, Currency: b.Amount.Currency}
 	}
-	return failure(w.e.RecordDispute(staff, r))
+	return failure(boxoffice.Of(w.e).RecordDispute(staff, r))
 }
 
 func (w *world) hasChannel(n *night) bool { return len(must(w.e.Event(staff, n.id)).Channels) > 0 }

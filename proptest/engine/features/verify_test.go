@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
@@ -141,7 +142,7 @@ func verifyMoney(o *order, b *engine.Booking, source string) {
 func (w *world) verifyDebts(n *night) {
 	orders := where(w.orders, func(o *order) bool { _, has := o.terms[n]; return has && o.bookingID != "" })
 	disputed := where(orders, func(o *order) bool { return o.payments[0].dispute != "" })
-	same(len(must(w.e.Disputes(staff, ledger.DisputeQuery{EventID: n.id})).Items), len(disputed), "the disputes of", n.id)
+	same(len(must(boxoffice.Of(w.e).Disputes(staff, ledger.DisputeQuery{EventID: n.id})).Items), len(disputed), "the disputes of", n.id)
 	if !n.cancelled {
 		return
 	}
@@ -225,7 +226,7 @@ func (w *world) verifySeats(n *night) {
 }
 
 func (w *world) verifyDoor(n *night) {
-	attendees := must(w.e.Guests(staff, engine.GuestQuery{EventID: n.id})).Items
+	attendees := must(boxoffice.Of(w.e).Guests(staff, boxoffice.GuestQuery{EventID: n.id})).Items
 	same(len(attendees), len(where(n.tickets, is(valid))), "the length of the door list of", n.id)
 	for _, g := range attendees {
 		t := w.codes[g.TicketID]

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/mail"
@@ -152,7 +153,7 @@ func (o *office) feesOf(s *sale) (ofTickets, all int64) {
 		perBooking := p.Refund + p.Covered - cents(t.Price) // these go with the last ticket
 		ofTickets += p.Fees - perBooking
 	}
-	for _, fees := range must(o.e.Reports().Fees(staff, s.bookingID)) {
+	for _, fees := range must(boxoffice.Of(o.e).Reports().Fees(staff, s.bookingID)) {
 		all += fees
 	}
 	return ofTickets, all
@@ -170,7 +171,7 @@ func (o *office) compareFees(s *sale) {
 
 func (o *office) compareShares(s *sale) {
 	shares := make(map[string]report.Share)
-	check(o.e.Reports().Ledgers(staff, report.LedgerQuery{}, func(share report.Share) {
+	check(boxoffice.Of(o.e).Reports().Ledgers(staff, report.LedgerQuery{}, func(share report.Share) {
 		if share.BookingID == s.bookingID {
 			shares[share.EventID] = share
 		}
@@ -219,7 +220,7 @@ func (o *office) compareFeed(s *sale) {
 }
 
 func (o *office) compareMail(s *sale) {
-	must(o.e.ResendMail(staff, mail.Resend{BookingID: s.bookingID}))
+	must(boxoffice.Of(o.e).ResendMail(staff, mail.Resend{BookingID: s.bookingID}))
 	enginetest.Drain(o.t, o.e)
 	sent := where(o.mailbox.Take(), func(m *mail.Message) bool { return m.Orders[0].BookingID == s.bookingID })
 	need(len(sent) > 0, "no mail was sent")
@@ -320,14 +321,14 @@ func (o *office) voucherUses(s *sale, nights []*night) (text string) {
 // standing describes, view by view, what an exchange there and back must not change.
 func (o *office) standing(s *sale) map[string]string {
 	views := map[string]string{"tickets": strings.Join(describeTickets(s.now.Tickets), "; "), "voucher uses": o.voucherUses(s, o.run)}
-	fees := must(o.e.Reports().Fees(staff, s.bookingID))
+	fees := must(boxoffice.Of(o.e).Reports().Fees(staff, s.bookingID))
 	for _, n := range o.run {
 		l := ledgerOf(&s.now).OfEvent(n.id)
 		views["ledger"] += fmt.Sprintf("%s: %v, fees %d; ", day(n.id), costOf(l.Tax, l.Net), fees[n.id])
 	}
 	for _, by := range []report.By{report.ByVoucher, report.ByChannel} {
 		var items []string
-		for _, it := range must(o.e.Reports().Venue(staff, report.VenueQuery{VenueID: "hall", By: by})).Items {
+		for _, it := range must(boxoffice.Of(o.e).Reports().Venue(staff, report.VenueQuery{VenueID: "hall", By: by})).Items {
 			if it.Tickets > 0 || it.Net.Amount != 0 {
 				items = append(items, fmt.Sprintf("%q: %d tickets, net %d, fees %d, discounts %d", it.Key, it.Tickets, it.Net.Amount, it.Fees.Amount, it.Discounts.Amount))
 			}
@@ -358,7 +359,7 @@ func (o *office) compareReports() {
 		}
 	}
 	venue := func(by report.By) report.Report {
-		return must(o.e.Reports().Venue(staff, report.VenueQuery{VenueID: "hall", By: by}))
+		return must(boxoffice.Of(o.e).Reports().Venue(staff, report.VenueQuery{VenueID: "hall", By: by}))
 	}
 	o.compare("report: by voucher", func() {
 		for _, it := range venue(report.ByVoucher).Items {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/proptest/internal/property"
 )
 
@@ -112,7 +113,7 @@ func (o *office) compareStay(s *sale) {
 		}
 		agree("the places of "+day(it.EventID), places, "its tickets", len(ticketsOn(it.EventID, b.Tickets)))
 	}
-	for _, p := range must(o.e.Passes(staff, s.bookingID)) {
+	for _, p := range must(boxoffice.Of(o.e).Passes(staff, s.bookingID)) {
 		var nights []string
 		for _, t := range where(b.Tickets, func(t engine.Ticket) bool { return slices.Contains(p.TicketIDs, t.TicketID) }) {
 			nights = append(nights, t.EventID)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/preview"
@@ -416,7 +417,7 @@ func (o *office) disputeSome(s *sale) {
 	case property.OneIn(o, 2):
 		r.Amount = new(o.money(min(paid.Amount, property.Pick[int64](o, 770, 1500))))
 	}
-	if _, err := o.e.RecordDispute(staff, r); err != nil {
+	if _, err := boxoffice.Of(o.e).RecordDispute(staff, r); err != nil {
 		return
 	}
 	o.count("dispute", s)
@@ -429,7 +430,7 @@ func (o *office) disputeSome(s *sale) {
 
 func (o *office) payOutAll(s *sale) {
 	by := property.Pick(o, tills...)
-	if _, err := o.e.PayOut(staff, engine.PayoutRequest{BookingID: s.bookingID, By: by}); err == nil {
+	if _, err := boxoffice.Of(o.e).PayOut(staff, boxoffice.PayoutRequest{BookingID: s.bookingID, By: by}); err == nil {
 		s.tell("%s pays out", by)
 		o.seen["pay out"]++
 	}
@@ -437,13 +438,13 @@ func (o *office) payOutAll(s *sale) {
 
 func (o *office) refundSomeKept(s *sale) {
 	amount := min(ledgerOf(&s.now).Kept, property.Pick[int64](o, 30, 300, million))
-	if _, err := o.e.RefundKept(staff, ledger.KeptRefund{BookingID: s.bookingID, Amount: new(o.money(amount))}); err == nil {
+	if _, err := boxoffice.Of(o.e).RefundKept(staff, ledger.KeptRefund{BookingID: s.bookingID, Amount: new(o.money(amount))}); err == nil {
 		s.tell("refund %d of the kept money", amount)
 		o.seen["refund kept money"]++
 	}
 }
 
-func (o *office) tills() *till.Service { return till.New(o.e.Reports(), o.e.Access()) }
+func (o *office) tills() *till.Service { return till.New(boxoffice.Of(o.e).Reports(), o.e.Access()) }
 
 func (o *office) closeTill() {
 	r := must(o.tills().Report(staff, till.Span{Seller: property.Pick(o, tills...)}))

@@ -26,9 +26,9 @@ func (a *API) bookingRoutes() []Route {
 		dispatch.Define("GET", "/v1/bookings/{booking_id}", access.ReadOwn, scope.Booking, readBookingID, a.Engine.BookingByID, revisionReply).ForOrderLinks(),
 		dispatch.Define("DELETE", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readCancelAll, a.Engine.CancelBooking, bookingReply),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel", access.Run, scope.Booking, readCancel, a.Engine.CancelBooking, bookingReply),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/payout", access.Run, scope.Booking, readPayout, a.Engine.PayOut, bookingReply),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/tender", access.Run, scope.Booking, readTender, a.Engine.CorrectTender, bookingReply),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/refund", access.Run, scope.Booking, readKeptRefund, a.Engine.RefundKept, bookingReply),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/payout", access.Run, scope.Booking, readPayout, a.Backend.Office.PayOut, bookingReply),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/tender", access.Run, scope.Booking, readTender, a.Backend.Office.CorrectTender, bookingReply),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/refund", access.Run, scope.Booking, readKeptRefund, a.Backend.Office.RefundKept, bookingReply),
 	}
 }
 

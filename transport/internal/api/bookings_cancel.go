@@ -2,6 +2,7 @@ package api
 
 import (
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -95,9 +96,9 @@ func readOverride(c *Request, override bool) bool {
 }
 
 // readPayout decodes the record that staff have paid out the refunds that a booking is owed.
-func readPayout(c *Request) engine.PayoutRequest {
+func readPayout(c *Request) boxoffice.PayoutRequest {
 	body := c.Body()
-	return engine.PayoutRequest{
+	return boxoffice.PayoutRequest{
 		BookingID: c.Path("booking_id"), Method: body.OptionalText("method"), Amount: optionalMoney(body, "amount"), By: body.OptionalText("by"),
 		With: body.OptionalText("with"), IdempotencyKey: c.IdempotencyKey(),
 	}

@@ -30,7 +30,7 @@ func (a *API) historyRoutes() []Route {
 
 // bookingHistory returns the engine's history of a booking, with the names and reasons from the audit log.
 func (a *API) bookingHistory(ctx context.Context, bookingID string) (history.History, error) {
-	h, err := a.Engine.BookingHistory(ctx, bookingID)
+	h, err := a.Backend.Office.BookingHistory(ctx, bookingID)
 	if err != nil || len(h.Items) == 0 {
 		return h, err
 	}

@@ -13,8 +13,8 @@ import (
 
 func (a *API) disputeRoutes() []Route {
 	return []Route{
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/disputes", access.Run, scope.Booking, readDispute, a.Engine.RecordDispute, bookingReply),
-		dispatch.Define("GET", "/v1/disputes", access.Run, disputesInScope, readDisputeQuery, a.Engine.Disputes, dispatch.OK).Costly(),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/disputes", access.Run, scope.Booking, readDispute, a.Backend.Office.RecordDispute, bookingReply),
+		dispatch.Define("GET", "/v1/disputes", access.Run, disputesInScope, readDisputeQuery, a.Backend.Office.Disputes, dispatch.OK).Costly(),
 	}
 }
 

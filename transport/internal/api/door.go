@@ -8,6 +8,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/transport/internal/boxoffice/exports"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/qrcode"
@@ -18,7 +19,7 @@ import (
 // This file defines the routes that are used at the door: a booking's signed tickets and their QR codes, the lists of attendees, and
 // check-ins, which record that a ticket was scanned. A pass is one code for the same seat on several nights.
 
-// doorRoutes returns the routes for signed tickets and check-ins. Engine.Guests lists
+// doorRoutes returns the routes for signed tickets and check-ins. Office.Guests lists
 // an event's attendees.
 //
 // The arguments of dispatch.Define after the path are: the permission, the check that the caller may access what the request names (its
@@ -31,7 +32,7 @@ func (a *API) doorRoutes() []Route {
 		// Whoever has a ticket may see its code, as with a paper ticket.
 		dispatch.Define("GET", "/v1/tickets/{ticket}/code", access.See, scope.None, readCodeRequest, a.drawCode, dispatch.AsIs).Long().Costly(),
 		dispatch.Define("GET", "/v1/events/{event_id}/tickets", access.ReadDoor, scope.Event, readAttendeeQuery, a.listAttendees, dispatch.AsIs).Long().Costly(),
-		dispatch.Define("GET", "/v1/events/{event_id}/door-list", access.ReadDoor, scope.Event, readDoorListQuery, a.Engine.DoorList, dispatch.OK).Costly(),
+		dispatch.Define("GET", "/v1/events/{event_id}/door-list", access.ReadDoor, scope.Event, readDoorListQuery, a.Backend.Office.DoorList, dispatch.OK).Costly(),
 		dispatch.Define("GET", "/v1/events/{event_id}/checkins", access.ReadDoor, scope.Event, dispatch.ReadID("event_id"), a.Engine.Checkins, dispatch.OK),
 		// The engine checks the scope, since only it knows the night that a season pass is scanned for.
 		dispatch.Define("POST", "/v1/checkins", access.CheckIn, scope.None, readCheckin, a.Engine.CheckIn, checkinCreated),
@@ -43,13 +44,13 @@ func (a *API) doorRoutes() []Route {
 // bookingTickets lists all tickets and passes of a booking.
 type bookingTickets struct {
 	Items  []engine.SignedTicket `json:"items"`
-	Passes []engine.Pass         `json:"passes,omitempty"`
+	Passes []boxoffice.Pass      `json:"passes,omitempty"`
 }
 
 func (a *API) listTickets(ctx context.Context, bookingID string) (all bookingTickets, err error) {
 	all.Items, err = a.Engine.SignedTickets(ctx, bookingID)
 	if err == nil {
-		all.Passes, err = a.Engine.Passes(ctx, bookingID)
+		all.Passes, err = a.Backend.Office.Passes(ctx, bookingID)
 	}
 	all.Items = response.NeverNull(all.Items)
 	return all, err
@@ -116,8 +117,8 @@ func readCodeRequest(c *Request) codeRequest {
 
 // signedText returns what the QR code of a ticket or a season pass contains.
 func (a *API) signedText(ctx context.Context, text string) (string, error) {
-	if _, ok := engine.PassID(text); ok {
-		p, err := a.Engine.PassByText(ctx, text)
+	if _, ok := boxoffice.PassID(text); ok {
+		p, err := a.Backend.Office.PassByText(ctx, text)
 		return p.Signed, err
 	}
 	t, err := a.Engine.TicketByText(ctx, text)
@@ -143,18 +144,18 @@ func (a *API) drawCode(ctx context.Context, r codeRequest) (Response, error) {
 	return Response{Status: http.StatusOK, Type: r.media, Header: http.Header{"Cache-Control": {"private, max-age=300"}}, Body: image}, nil
 }
 
-func readDoorListQuery(c *Request) engine.DoorListQuery {
+func readDoorListQuery(c *Request) boxoffice.DoorListQuery {
 	q := c.Query()
-	query := engine.DoorListQuery{EventID: c.Path("event_id"), Name: q.Text("name")}
+	query := boxoffice.DoorListQuery{EventID: c.Path("event_id"), Name: q.Text("name")}
 	query.After, query.Limit = q.Page()
 	c.Consistency()
 	return query
 }
 
 // readAttendeeQuery decodes a request for an event's attendees, whom the engine's API calls guests.
-func readAttendeeQuery(c *Request) exportRequest[engine.GuestQuery] {
+func readAttendeeQuery(c *Request) exportRequest[boxoffice.GuestQuery] {
 	q := c.Query()
-	query := engine.GuestQuery{EventID: c.Path("event_id")}
+	query := boxoffice.GuestQuery{EventID: c.Path("event_id")}
 	query.After, query.Limit = q.Page()
 	if list := q.Text("sections"); list != "" {
 		query.Sections = []string{list} // not split here: only the chart tells which commas are within a name
@@ -166,20 +167,20 @@ func readAttendeeQuery(c *Request) exportRequest[engine.GuestQuery] {
 	if wantsPage && media != response.TypeJSON {
 		q.Refuse("limit", "cannot be used with "+media+", and neither can after")
 	}
-	return exportRequest[engine.GuestQuery]{query: query, Format: format}
+	return exportRequest[boxoffice.GuestQuery]{query: query, Format: format}
 }
 
 // attendeesPerPage is how many attendees an export reads at once.
 const attendeesPerPage = 1000
 
 // listAttendees responds with a page of an event's valid tickets as JSON, or with all of them in another format.
-func (a *API) listAttendees(ctx context.Context, r exportRequest[engine.GuestQuery]) (Response, error) {
+func (a *API) listAttendees(ctx context.Context, r exportRequest[boxoffice.GuestQuery]) (Response, error) {
 	// JSON is one page. For the other formats, choose the headers: HTML is shown in the browser, and the rest are saved as files.
 	contentType := r.Media + "; charset=utf-8"
 	header := attachment("tickets-"+r.query.EventID, r.Media)
 	switch r.Media {
 	case response.TypeJSON:
-		page, err := a.Engine.Guests(ctx, r.query)
+		page, err := a.Backend.Office.Guests(ctx, r.query)
 		return dispatch.OK(page), err
 	case response.TypeNDJSON, response.TypeXLSX:
 		contentType = r.Media
@@ -192,7 +193,7 @@ func (a *API) listAttendees(ctx context.Context, r exportRequest[engine.GuestQue
 	if err != nil {
 		return Response{}, err
 	}
-	open := func(w io.Writer) (exports.Writer[engine.Guest], error) {
+	open := func(w io.Writer) (exports.Writer[boxoffice.Guest], error) {
 		names := exports.NewNames(ctx, a.Backend)
 		if r.Readable {
 			return names.Attendees(r.Format, w)
@@ -201,10 +202,10 @@ func (a *API) listAttendees(ctx context.Context, r exportRequest[engine.GuestQue
 		return exports.Attendees(r.Format, w, &event)
 	}
 	return a.download("tickets", contentType, header, func(w io.Writer) error {
-		return exports.Pages(w, open, func(after string) ([]engine.Guest, string, error) {
+		return exports.Pages(w, open, func(after string) ([]boxoffice.Guest, string, error) {
 			r.query.After = after
 			r.query.Limit = attendeesPerPage
-			page, err := a.Engine.Guests(ctx, r.query)
+			page, err := a.Backend.Office.Guests(ctx, r.query)
 			return page.Items, page.Next, err
 		})
 	}), nil

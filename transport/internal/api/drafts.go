@@ -22,7 +22,7 @@ const (
 // draftRoutes returns the routes for drafts of charts. Even reads need the permission Make, because a draft is not published.
 func (a *API) draftRoutes() []Route {
 	const path = "/v1/charts/{chart_id}/draft"
-	drafts := a.Engine.Drafts()
+	drafts := a.Backend.Office.Drafts()
 	return []Route{
 		dispatch.Define("GET", "/v1/drafts", access.Make, scope.None, readDraftFilter, drafts.List, dispatch.OK).Costly(),
 		dispatch.Define("PUT", path, access.Make, scope.Chart, readDraftSave, drafts.Save, dispatch.OK).Long(),

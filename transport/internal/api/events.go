@@ -8,6 +8,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/preview"
 	"github.com/usherhq/usher/transport/internal/dispatch"
@@ -29,7 +30,7 @@ import (
 func (a *API) eventRoutes() []Route {
 	remove := dispatch.WithoutResult(a.Engine.DeleteEvent)
 	return []Route{
-		dispatch.Define("GET", "/v1/venues", access.Read, scope.None, readVenueFilter, a.Engine.Venues, dispatch.OK).Costly(),
+		dispatch.Define("GET", "/v1/venues", access.Read, scope.None, readVenueFilter, a.Backend.Office.Venues, dispatch.OK).Costly(),
 		a.cached("/v1/events", a.wantEvents),
 		a.cached("/v1/events/{event_id}", a.wantEvent).Then(currentForKnownCallers),
 		dispatch.Define("POST", "/v1/events", access.Make, specInScope, readSpec, a.Engine.CreateEvent, eventCreated).Costly(),
@@ -207,7 +208,7 @@ func (a *API) cancelEvent(ctx context.Context, r dryRunnable[engine.EventCancell
 }
 
 // readVenueFilter decodes a request for a page of venues.
-func readVenueFilter(c *Request) (f engine.VenueFilter) {
+func readVenueFilter(c *Request) (f boxoffice.VenueFilter) {
 	c.Consistency()
 	f.After, f.Limit = c.Query().Page()
 	return f

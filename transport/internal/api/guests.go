@@ -23,13 +23,13 @@ import (
 const GuestRotationPath = "/v1/guests/secret/rotate"
 
 func (a *API) guestRoutes() []Route {
-	e := a.Engine
+	office := a.Backend.Office
 	return []Route{
 		dispatch.Define("POST", "/v1/guests", access.See, scope.None, readGuest, a.guestToken, tokenIssued),
 		dispatch.Define("POST", "/v1/guests/codes", access.See, scope.None, readGuestCode, a.sendGuestCode, accepted),
-		dispatch.Define("POST", "/v1/guests/links", access.See, scope.None, readMailedLink, e.OpenLink, tokenIssued),
-		dispatch.Define("POST", GuestRotationPath, access.Govern, scope.None, readGuestRotation, e.RotateGuestSecret, dispatch.OK),
-		dispatch.Define("GET", "/v1/events/{event_id}/sale-check", access.ReadDoor, scope.Event, a.readSaleQuery, e.CheckSale, dispatch.OK),
+		dispatch.Define("POST", "/v1/guests/links", access.See, scope.None, readMailedLink, office.OpenLink, tokenIssued),
+		dispatch.Define("POST", GuestRotationPath, access.Govern, scope.None, readGuestRotation, office.RotateGuestSecret, dispatch.OK),
+		dispatch.Define("GET", "/v1/events/{event_id}/sale-check", access.ReadDoor, scope.Event, a.readSaleQuery, office.CheckSale, dispatch.OK),
 	}
 }
 
@@ -55,13 +55,13 @@ func (a *API) guestToken(ctx context.Context, r guest.Request) (guest.Token, err
 		}
 	}
 	if !r.Confirms() {
-		return a.Engine.GuestToken(ctx, r)
+		return a.Backend.Office.GuestToken(ctx, r)
 	}
 	refund, err := a.Limiter.Code(engine.CallerFrom(ctx), r.Challenge)
 	if err != nil {
 		return guest.Token{}, err
 	}
-	t, err := a.Engine.GuestToken(ctx, r)
+	t, err := a.Backend.Office.GuestToken(ctx, r)
 
 	// Limiter.Code has counted the guess in advance. Every error except a malformed request keeps it counted, because even an unrelated
 	// error can reveal that the code was wrong. For example, the node catches up with the leader only after a wrong code, so an error
@@ -105,7 +105,7 @@ func (a *API) sendGuestCode(ctx context.Context, r guest.CodeRequest) (guest.Cha
 		}
 		return a.Limiter.MailCode(engine.CallerFrom(ctx), r.Email)
 	}
-	return a.Engine.SendGuestCode(ctx, r)
+	return a.Backend.Office.SendGuestCode(ctx, r)
 }
 
 func readMailedLink(c *Request) string { return c.Body().Text("link") }

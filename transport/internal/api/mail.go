@@ -20,13 +20,13 @@ import (
 // scope), the decoder of the request, the call to make, and the builder of the response. Costly makes a request wait for its turn at a
 // CPU.
 func (a *API) mailRoutes() []Route {
-	e := a.Engine
+	office := a.Backend.Office
 	return []Route{
 		dispatch.Public("/v1/mail", access.See, a.mailStatus),
-		dispatch.Define("GET", "/v1/mail/failed", access.Read, scope.None, readFailedMailQuery, e.FailedMail, dispatch.OK).Costly(), // the engine returns only mail in the caller's scope
+		dispatch.Define("GET", "/v1/mail/failed", access.Read, scope.None, readFailedMailQuery, office.FailedMail, dispatch.OK).Costly(), // the engine returns only mail in the caller's scope
 		dispatch.Define("POST", "/v1/mail/retry", access.Govern, scope.None, readMailRetry, a.retryMail, messageCount).Costly(),
-		dispatch.Define("GET", "/v1/bookings/{booking_id}/mail", access.Read, scope.Booking, dispatch.ReadID("booking_id"), e.MailLog, dispatch.OK),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/mail", access.Run, scope.Booking, readResend, e.ResendMail, accepted),
+		dispatch.Define("GET", "/v1/bookings/{booking_id}/mail", access.Read, scope.Booking, dispatch.ReadID("booking_id"), office.MailLog, dispatch.OK),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/mail", access.Run, scope.Booking, readResend, office.ResendMail, accepted),
 		dispatch.Define("POST", "/v1/venues/{venue_id}/order-links", access.See, scope.None, readOrderSearch, a.sendOrderLinks, accepted).Costly(),
 	}
 }
@@ -34,7 +34,7 @@ func (a *API) mailRoutes() []Route {
 func accepted[T any](v T) Response { return Response{Status: http.StatusAccepted, Value: v} }
 
 func (a *API) mailStatus(c *Request) (Response, error) {
-	return dispatch.OK(map[string]bool{"enabled": a.Engine.SendsMail()}), c.Decoded()
+	return dispatch.OK(map[string]bool{"enabled": a.Backend.Office.SendsMail()}), c.Decoded()
 }
 
 func readFailedMailQuery(c *Request) (q mail.FailedQuery) {
@@ -50,7 +50,7 @@ func readMailRetry(c *Request) struct{} {
 
 // retryMail sends the failed mail again, and returns the number of messages.
 func (a *API) retryMail(ctx context.Context, _ struct{}) (int, error) {
-	return a.Engine.RetryMail(ctx)
+	return a.Backend.Office.RetryMail(ctx)
 }
 
 func readResend(c *Request) mail.Resend {
@@ -70,5 +70,5 @@ func (a *API) sendOrderLinks(ctx context.Context, q mail.OrderSearch) (struct{},
 	if err := needAddress(ctx); err != nil {
 		return struct{}{}, err
 	}
-	return struct{}{}, a.Limiter.MailLink(engine.CallerFrom(ctx), "orders at "+q.VenueID, q.Email, func() error { return a.Engine.SendOrderLinks(ctx, q) })
+	return struct{}{}, a.Limiter.MailLink(engine.CallerFrom(ctx), "orders at "+q.VenueID, q.Email, func() error { return a.Backend.Office.SendOrderLinks(ctx, q) })
 }

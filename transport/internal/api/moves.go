@@ -8,6 +8,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/response"
@@ -23,7 +24,7 @@ func (a *API) moveRoutes() []Route {
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/move/preview", access.Run, moveInScope, unaudited(readMove), a.Engine.PreviewMove, dispatch.OK),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel/preview", access.Run, scope.Booking, unaudited(readCancel), a.Engine.PreviewCancel, dispatch.OK),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/move", access.Run, moveInScope, readMove, a.moveBooking, movedReply),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/reissue", access.Run, scope.Booking, readReissue, a.Engine.ReissueTickets, bookingReply),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/reissue", access.Run, scope.Booking, readReissue, a.Backend.Office.ReissueTickets, bookingReply),
 	}
 }
 
@@ -100,9 +101,9 @@ func readTexts(body *request.Fields, name string, read func(*request.Fields, str
 	return texts
 }
 
-func readReissue(c *Request) engine.ReissueRequest {
+func readReissue(c *Request) boxoffice.ReissueRequest {
 	holder := c.Query().Text("holder_id")
-	r := engine.ReissueRequest{BookingID: c.Path("booking_id"), TicketIDs: nonEmptyTexts(c.Body(), "ticket_ids"), IdempotencyKey: c.IdempotencyKey()}
+	r := boxoffice.ReissueRequest{BookingID: c.Path("booking_id"), TicketIDs: nonEmptyTexts(c.Body(), "ticket_ids"), IdempotencyKey: c.IdempotencyKey()}
 	r.EventIDs = readNights(c.Body())
 	c.ActFor(holder)
 	return r

@@ -39,7 +39,7 @@ func renewalsInScope(c *Request, r renewal.Request) error {
 
 // startRenewals responds with 202 and a report, or with 200 for a dry run.
 func (a *API) startRenewals(ctx context.Context, r renewal.Request) (Response, error) {
-	report, err := a.Engine.StartRenewals(ctx, r)
+	report, err := a.Backend.Office.StartRenewals(ctx, r)
 	if r.DryRun {
 		return dispatch.OK(report), err
 	}
@@ -60,14 +60,14 @@ func readRenewalQuery(c *Request) (r exportRequest[renewal.Query]) {
 // listRenewals responds with a page of the report as JSON, or with all subscribers as a sheet.
 func (a *API) listRenewals(ctx context.Context, r exportRequest[renewal.Query]) (Response, error) {
 	if !r.IsSheet() {
-		report, err := a.Engine.Renewals(ctx, r.query)
+		report, err := a.Backend.Office.Renewals(ctx, r.query)
 		return dispatch.OK(report), err
 	}
 	open := func(w io.Writer) (exports.Writer[renewal.Item], error) { return exports.Renewals(r.Format, w) }
 	return a.downloadSheet("renewals", r.Format, func(w io.Writer) error {
 		return exports.Pages(w, open, func(after string) ([]renewal.Item, string, error) {
 			r.query.After = after
-			report, err := a.Engine.Renewals(ctx, r.query)
+			report, err := a.Backend.Office.Renewals(ctx, r.query)
 			return report.Items, report.Next, err
 		})
 	}), nil

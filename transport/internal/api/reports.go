@@ -17,7 +17,7 @@ import (
 // JSON, or as a CSV or XLSX file.
 
 func (a *API) reportRoutes() []Route {
-	s := a.Engine.Reports()
+	s := a.Backend.Office.Reports()
 	return []Route{
 		dispatch.Define("GET", "/v1/events/{event_id}/report", access.Read, scope.Event, readEventSales,
 			respondWithReport(a, s.Event, exports.Report), dispatch.AsIs).Costly(),

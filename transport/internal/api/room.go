@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/onsale"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
@@ -28,7 +29,7 @@ func (a *API) roomRoutes() []Route {
 		dispatch.Define("GET", path+"/draw", access.See, scope.None, readLine, a.Engine.DrawOf, drawReply),
 		dispatch.Define("GET", path+"/entrants", access.See, scope.None, readLineOnly, a.entrants, dispatch.AsIs).Long(),
 		dispatch.Define("GET", "/v1/events/{event_id}/onsale", access.Read, scope.Event, dispatch.ReadID("event_id"), a.onSale, dispatch.OK),
-		dispatch.Define("GET", "/v1/events/{event_id}/onsale/summary", access.Read, scope.Event, readSummaryQuery, a.Engine.SaleSummary, dispatch.OK).Costly(),
+		dispatch.Define("GET", "/v1/events/{event_id}/onsale/summary", access.Read, scope.Event, readSummaryQuery, a.Backend.Office.SaleSummary, dispatch.OK).Costly(),
 		a.cached(path+"/progress", func(c *Request) *response.Wanted {
 			return a.wantProgress(a.Engine.Progress, c.Path("event_id"), c.Line())
 		}),
@@ -69,13 +70,13 @@ func readSummaryQuery(c *Request) onsale.SummaryQuery {
 
 // onSale is the body of the response with a sale's figures.
 type onSale struct {
-	engine.OnSale
+	boxoffice.OnSale
 	StaleSeconds int `json:"stale_seconds,omitempty"` // rounded up
 }
 
 // onSale adds to a sale's figures whether they may be old.
 func (a *API) onSale(ctx context.Context, eventID string) (onSale, error) {
-	sale, err := a.Engine.OnSale(ctx, eventID)
+	sale, err := a.Backend.Office.OnSale(ctx, eventID)
 	if err != nil {
 		return onSale{}, err
 	}

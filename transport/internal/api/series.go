@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
@@ -33,7 +34,7 @@ func (a *API) seriesRoutes() []Route {
 		}, a.changeSeries, dispatch.OK).Costly()
 	}
 	return []Route{
-		dispatch.Define("GET", path, access.See, scope.None, readCalendarQuery, a.Engine.Calendar, dispatch.OK).Costly().Then(shareCalendar),
+		dispatch.Define("GET", path, access.See, scope.None, readCalendarQuery, a.Backend.Office.Calendar, dispatch.OK).Costly().Then(shareCalendar),
 		change("PATCH", "", access.Make, readSeriesSettings),
 
 		// This route blocks seats on many nights. ShiftUntil gives each night its own end of the block. For example, if the request's end
@@ -57,10 +58,10 @@ func (a *API) seriesRoutes() []Route {
 	}
 }
 
-func readCalendarQuery(c *Request) engine.CalendarQuery {
+func readCalendarQuery(c *Request) boxoffice.CalendarQuery {
 	c.Consistency()
 	q := c.Query()
-	r := engine.CalendarQuery{EventID: c.Path("event_id"), From: q.Text("from"), To: q.Text("to"), Unpublished: q.Flag("unpublished")}
+	r := boxoffice.CalendarQuery{EventID: c.Path("event_id"), From: q.Text("from"), To: q.Text("to"), Unpublished: q.Flag("unpublished")}
 	r.After, r.Limit = q.Page()
 	return r
 }

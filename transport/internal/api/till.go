@@ -30,7 +30,7 @@ type tills struct {
 // tillRoutes returns the routes of tills. They need no scope of their own, because the service
 // reads only the caller's events.
 func (a *API) tillRoutes() []Route {
-	t := tills{till.New(a.Engine.Reports(), a.Backend.Keys), a}
+	t := tills{till.New(a.Backend.Office.Reports(), a.Backend.Keys), a}
 	return []Route{
 		dispatch.Define("GET", "/v1/till/report", access.Read, scope.None, readTillReport, t.report, dispatch.AsIs).Costly(),
 		dispatch.Define("GET", "/v1/till/closings", access.Read, scope.None, readTillClosings, t.closings, dispatch.AsIs).Costly(),

@@ -22,13 +22,13 @@ import (
 
 func (a *API) venueRoutes() []Route {
 	const profile, logo = "/v1/venues/{venue_id}", "/v1/venues/{venue_id}/logo"
-	e := a.Engine
+	office := a.Backend.Office
 	return []Route{
 		a.cached(profile, a.wantProfile).Then(currentForKnownCallers),
-		dispatch.Define("PUT", profile, access.Make, scope.Venue, readProfile, e.SetVenueProfile, dispatch.OK),
+		dispatch.Define("PUT", profile, access.Make, scope.Venue, readProfile, office.SetVenueProfile, dispatch.OK),
 		a.cached(logo, a.wantLogo),
 		dispatch.Define("PUT", logo, access.Make, scope.Venue, readLogo, a.setLogo, dispatch.OK).Long(),
-		dispatch.Define("DELETE", logo, access.Make, scope.Venue, readChangedVenue, dispatch.WithoutResult(e.DeleteVenueLogo), dispatch.NoContent),
+		dispatch.Define("DELETE", logo, access.Make, scope.Venue, readChangedVenue, dispatch.WithoutResult(office.DeleteVenueLogo), dispatch.NoContent),
 	}
 }
 
@@ -39,7 +39,7 @@ func (a *API) wantProfile(c *Request) *response.Wanted {
 	level := engine.ConsistencyFrom(c.Context())
 	want := eventsWanted(fmt.Sprint("venue ", level, " ", id), level)
 	want.Read = func(ctx context.Context) ([]byte, response.State, error) {
-		p, err := a.Engine.VenueProfile(engine.WithConsistency(ctx, level), id)
+		p, err := a.Backend.Office.VenueProfile(engine.WithConsistency(ctx, level), id)
 		if err != nil {
 			return nil, response.State{}, err
 		}
@@ -91,7 +91,7 @@ func (a *API) wantLogo(c *Request) *response.Wanted {
 	}
 	otherVersionWanted := func(current string) bool { return sum != "" && sum != current }
 	want.Now = func(ctx context.Context) (response.State, error) {
-		p, err := a.Engine.VenueProfile(ctx, id)
+		p, err := a.Backend.Office.VenueProfile(ctx, id)
 		missing := p.LogoSHA256 == "" || otherVersionWanted(p.LogoSHA256)
 		if err == nil && missing {
 			err = errNoLogo
@@ -99,7 +99,7 @@ func (a *API) wantLogo(c *Request) *response.Wanted {
 		return response.State{Name: p.LogoSHA256}, err
 	}
 	want.Read = func(ctx context.Context) ([]byte, response.State, error) {
-		logo, err := a.Engine.VenueLogo(ctx, id)
+		logo, err := a.Backend.Office.VenueLogo(ctx, id)
 		at := response.State{Name: fmt.Sprintf("%x", sha256.Sum256(logo.Data)), Type: logo.Type}
 		missing := logo.Type == "" || otherVersionWanted(at.Name) // the logo may have changed since Now
 		if err == nil && missing {
@@ -133,5 +133,5 @@ func readLogo(c *Request) logoUpload {
 }
 
 func (a *API) setLogo(ctx context.Context, r logoUpload) (venue.Profile, error) {
-	return a.Engine.SetVenueLogo(ctx, r.venueID, r.file)
+	return a.Backend.Office.SetVenueLogo(ctx, r.venueID, r.file)
 }

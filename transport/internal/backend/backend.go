@@ -8,6 +8,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/integration"
 )
 
@@ -20,12 +21,13 @@ type Backend struct {
 
 	Sales
 	Engine       *engine.Engine
+	Office       *boxoffice.Office
 	Keys         *access.Access       // the API keys and the audit log
 	Integrations *integration.Service // the webhooks and origins of venues
 }
 
 // Sales is the few methods of Engine that tests replace, because a route acts on results that a real engine cannot be made to give,
-// such as a failure in the middle of a download. Routes call all other methods on Engine.
+// such as a failure in the middle of a download. Routes call all other methods on Engine or Office.
 type Sales interface {
 	Hold(ctx context.Context, r engine.HoldRequest) (engine.Hold, error)
 	HoldAsync(ctx context.Context, rs []engine.HoldRequest, done func(i int, r engine.HoldResult))
@@ -40,7 +42,8 @@ type Sales interface {
 
 // Of returns the backend of a node.
 func Of(e *engine.Engine) *Backend {
-	b := &Backend{Reader: view{e}, Sales: view{e}, Engine: e, Keys: e.Access(), Integrations: e.Integrations()}
+	office := boxoffice.Of(e)
+	b := &Backend{Reader: view{e}, Sales: view{e}, Engine: e, Office: office, Keys: e.Access(), Integrations: office.Integrations()}
 	b.Settings = b.readSettings
 	return b
 }

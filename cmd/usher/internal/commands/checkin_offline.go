@@ -16,12 +16,13 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/internal/keyboard"
 )
 
 // This file checks tickets without a network, using an event's public keys and its list of valid tickets. It appends each scan to a
 // file, which usher checkin send uploads later. A scanner reads a ticket's signed JWT, a typed ticket id, or a pass, which is one
-// code for the same seat on several nights. The type engine.Guest is an entry of the list: a ticket and its check-in state.
+// code for the same seat on several nights. The type boxoffice.Guest is an entry of the list: a ticket and its check-in state.
 
 // The files in a scanner's directory.
 const (
@@ -46,9 +47,9 @@ type offlineScan struct {
 type offlineScanner struct {
 	// These fields come from the downloaded files.
 	keys    map[string]ed25519.PublicKey // the keys that verify tickets, by key id
-	tickets map[string]*engine.Guest     // the valid tickets, by ticket id; scans update their check-in state
-	passes  map[string]string            // maps the hash of a pass (engine.PassHash) to the id of its ticket for this event
-	lost    []engine.TicketRange         // the ranges of ids of tickets whose sale was lost when a backup was restored
+	tickets map[string]*boxoffice.Guest  // the valid tickets, by ticket id; scans update their check-in state
+	passes  map[string]string            // maps the hash of a pass (boxoffice.PassHash) to the id of its ticket for this event
+	lost    []boxoffice.TicketRange      // the ranges of ids of tickets whose sale was lost when a backup was restored
 
 	scans *os.File                  // scansFile, open for appending
 	local func(time.Time) time.Time // converts to the venue's time zone
@@ -57,11 +58,11 @@ type offlineScanner struct {
 
 // openScanner reads a directory that usher tickets download has written.
 func openScanner(folder string) (*offlineScanner, error) {
-	s := &offlineScanner{keys: map[string]ed25519.PublicKey{}, tickets: map[string]*engine.Guest{}, passes: map[string]string{}, now: time.Now, local: venueTime(folder)}
+	s := &offlineScanner{keys: map[string]ed25519.PublicKey{}, tickets: map[string]*boxoffice.Guest{}, passes: map[string]string{}, now: time.Now, local: venueTime(folder)}
 	if err := errors.Join(s.readKeys(filepath.Join(folder, keysFile)), s.readList(filepath.Join(folder, listFile))); err != nil {
 		return nil, err
 	}
-	var list engine.DoorList
+	var list boxoffice.DoorList
 	if data, err := os.ReadFile(filepath.Join(folder, lostFile)); err == nil && json.Unmarshal(data, &list) == nil {
 		s.lost = list.Lost // if the file is missing, a lost ticket is refused as not being in the list
 	}
@@ -95,11 +96,11 @@ func (s *offlineScanner) CheckIn(text, door string, exit bool) (*engine.Checkin,
 }
 
 // admit checks a scanned text against the list, stores the scan, and returns the ticket's entry.
-func (s *offlineScanner) admit(text, door string, exit bool) (*engine.Guest, error) {
+func (s *offlineScanner) admit(text, door string, exit bool) (*boxoffice.Guest, error) {
 	// Find the ticket. For a pass, continue with the id of its ticket for this event. The scan then does not store the pass,
 	// which would admit to other nights too.
-	if pass, ok := engine.PassID(text); ok {
-		text = s.passes[engine.PassHash(pass)]
+	if pass, ok := boxoffice.PassID(text); ok {
+		text = s.passes[boxoffice.PassHash(pass)]
 		if text == "" {
 			return nil, &refusedScanError{"the pass is not in the list: it does not include this event, or no longer, or was issued after the list was made"}
 		}
@@ -115,7 +116,7 @@ func (s *offlineScanner) admit(text, door string, exit bool) (*engine.Guest, err
 	// Restoring a backup may have lost some sales, and s.lost holds the ranges of their ticket ids. Anybody could type an id from
 	// these ranges. The door is therefore told that a sale was lost only for a signed JWT, which proves that the ticket was sold.
 	isSigned := strings.Contains(text, ".")
-	wasLost := slices.ContainsFunc(s.lost, func(r engine.TicketRange) bool { return r.From < id && id < r.To })
+	wasLost := slices.ContainsFunc(s.lost, func(r boxoffice.TicketRange) bool { return r.From < id && id < r.To })
 	switch {
 	case isSigned && wasLost:
 		return nil, &refusedScanError{"the ticket is genuine, but its sale was lost when a backup was restored: send the guest to the box office"}
@@ -143,7 +144,7 @@ func (s *offlineScanner) admit(text, door string, exit bool) (*engine.Guest, err
 }
 
 // isInside reports whether a ticket's holder has checked in, and has not left since.
-func isInside(entry *engine.Guest) bool { return entry.CheckedInAt != nil && entry.LeftAt == nil }
+func isInside(entry *boxoffice.Guest) bool { return entry.CheckedInAt != nil && entry.LeftAt == nil }
 
 // idIn returns the ticket id in a scanned JWT, after verifying its signature. Every JWT has dots, so text without a dot is taken
 // for an id that somebody has typed.
@@ -171,7 +172,7 @@ func (s *offlineScanner) idIn(text string) (string, error) {
 }
 
 // enter updates a ticket's check-in state in memory.
-func (s *offlineScanner) enter(entry *engine.Guest, scan offlineScan) {
+func (s *offlineScanner) enter(entry *boxoffice.Guest, scan offlineScan) {
 	if scan.Exit {
 		entry.LeftAt = &scan.At
 	} else {
@@ -233,7 +234,7 @@ func (s *offlineScanner) readKeys(path string) error {
 
 // readList loads the valid tickets, and indexes them by id and by pass.
 func (s *offlineScanner) readList(path string) error {
-	return eachLine(path, func(entry *engine.Guest) {
+	return eachLine(path, func(entry *boxoffice.Guest) {
 		s.tickets[entry.TicketID] = entry
 		s.passes[entry.PassHash] = entry.TicketID
 	})

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 )
 
 func TestOfflineScanOfAPass(t *testing.T) {
@@ -15,7 +15,7 @@ func TestOfflineScanOfAPass(t *testing.T) {
 	pass := "pass_" + strings.Repeat("0", 36)
 	for name, text := range map[string]string{
 		keysFile: `{"keys":[{"x":"` + strings.Repeat("A", 43) + `"}]}`,
-		listFile: fmt.Sprintf(`{"ticket_id":"tkt_1","pass_hash":%q}`+"\n"+`{"ticket_id":"tkt_2"}`, engine.PassHash(pass)),
+		listFile: fmt.Sprintf(`{"ticket_id":"tkt_1","pass_hash":%q}`+"\n"+`{"ticket_id":"tkt_2"}`, boxoffice.PassHash(pass)),
 	} {
 		if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 )
 
 // This file works out which events usher event copy creates: one for each date and time. With --whole-series, every event of the
@@ -110,7 +111,7 @@ func (c *eventCopyCmd) sources(ctx context.Context, named *engine.Event, times [
 	}
 
 	// Read the series' calendar, because the list of events would also include other organizers' series of the same name.
-	var page engine.Calendar
+	var page boxoffice.Calendar
 	q := client.Query{"from": "0001-01-01", "unpublished": "true", "limit": "1000", "consistency": "leader"}
 	if _, err := client.Send(ctx, c.ServerFlag, client.Get(q.On(client.EventPath(c.Event)+"/series")), &page); err != nil {
 		return nil, err

@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/onsale"
 )
 
@@ -154,7 +155,7 @@ func (c *eventOnsaleCmd) printHistory(t *cli.Term, s *onsale.Summary) {
 
 // onSale is the response of GET /v1/events/{event_id}/onsale. StaleSeconds is positive if the node has lost contact with the leader.
 type onSale struct {
-	engine.OnSale
+	boxoffice.OnSale
 	StaleSeconds int `json:"stale_seconds"`
 }
 

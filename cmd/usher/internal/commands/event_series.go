@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/chart"
 )
 
@@ -135,7 +136,7 @@ type eventCalendarCmd struct {
 // Run prints a line for each night.
 func (c *eventCalendarCmd) Run(ctx context.Context, t *cli.Term) error {
 	r := c.Page(client.EventPath(c.Event)+"/series", client.Query{"from": c.From, "to": c.To, "unpublished": "true"})
-	return client.Show(ctx, t, c, r, func(t *cli.Term, page *engine.Calendar) {
+	return client.Show(ctx, t, c, r, func(t *cli.Term, page *boxoffice.Calendar) {
 		table := cli.Table{Next: page.Next, Empty: "No nights found.", Header: "NIGHT\tWHEN\tSTATUS\tLEFT\tFROM"}
 		if page.Series == "" {
 			table.Empty = "This event is not in a series."

@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 )
 
 // PackagesCmd is usher packages. A package is a season ticket: several nights of a series of events, sold with the same seat at one
@@ -93,7 +94,7 @@ func (c *packagesSetCmd) nights(ctx context.Context) (ids []string, _ error) {
 			return p.EventIDs, nil
 		}
 	}
-	var calendar engine.Calendar
+	var calendar boxoffice.Calendar
 	_, err := client.Send(ctx, c, client.Get(client.EventPath(c.Event)+"/series?unpublished=true&limit=1000"), &calendar)
 	for _, n := range calendar.Items {
 		if n.Status != engine.CalendarCancelled && n.Status != engine.CalendarSaleOver {

@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
@@ -40,7 +41,7 @@ func (c *ticketsShowCmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 	var list struct {
 		Items  []engine.SignedTicket
-		Passes []engine.Pass
+		Passes []boxoffice.Pass
 	}
 	if _, err := server.Do(ctx, client.Get(client.BookingPath(c.Booking)+"/tickets"), &list); err != nil {
 		return err
@@ -74,7 +75,7 @@ func (c *ticketsShowCmd) Run(ctx context.Context, t *cli.Term) error {
 
 // withPasses returns the passes in the form of tickets, followed by the tickets. The pass of a span replaces the span's tickets, while
 // the pass of a package is listed in addition to its tickets. spans maps the id of each span's pass to a description of its events.
-func withPasses(tickets []engine.SignedTicket, passes []engine.Pass) (all []engine.SignedTicket, spans map[string]string) {
+func withPasses(tickets []engine.SignedTicket, passes []boxoffice.Pass) (all []engine.SignedTicket, spans map[string]string) {
 	spans = make(map[string]string)
 	for _, p := range passes {
 		if isSpan := p.Package == ""; isSpan {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
-	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 )
 
 // VenueCmd groups the commands for one venue.
@@ -34,7 +34,7 @@ type venueListCmd struct {
 
 // Run prints the venues by id.
 func (c *venueListCmd) Run(ctx context.Context, t *cli.Term) error {
-	return client.Show(ctx, t, c, c.Page("/v1/venues", nil), func(t *cli.Term, page *engine.VenuePage) {
+	return client.Show(ctx, t, c, c.Page("/v1/venues", nil), func(t *cli.Term, page *boxoffice.VenuePage) {
 		table := cli.Table{Next: page.Next, Empty: "No venue has an event or a profile.", Header: "VENUE\tEVENTS\tNAME"}
 		for _, v := range page.Items {
 			table.Add(v.VenueID, v.Events, v.Name)

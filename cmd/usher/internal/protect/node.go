@@ -16,6 +16,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/server"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/transport"
 )
 
@@ -170,19 +171,19 @@ func (n *node) changeRoom(ctx context.Context) error {
 // changeProfile applies --name and --logo, which the queue page shows.
 func (n *node) changeProfile(ctx context.Context) error {
 	if n.flags.Name != "" {
-		profile, err := n.Engine.VenueProfile(ctx, venueID)
+		profile, err := boxoffice.Of(n.Engine).VenueProfile(ctx, venueID)
 		if err != nil {
 			return err
 		}
 		profile.Name = n.flags.Name
-		if _, err := n.Engine.SetVenueProfile(ctx, profile); err != nil {
+		if _, err := boxoffice.Of(n.Engine).SetVenueProfile(ctx, profile); err != nil {
 			return fmt.Errorf("--name: %w", err)
 		}
 	}
 	if n.flags.Logo != "" {
 		logo, err := os.ReadFile(n.flags.Logo)
 		if err == nil {
-			_, err = n.Engine.SetVenueLogo(ctx, venueID, logo)
+			_, err = boxoffice.Of(n.Engine).SetVenueLogo(ctx, venueID, logo)
 		}
 		if err != nil {
 			return fmt.Errorf("--logo: %w", err)

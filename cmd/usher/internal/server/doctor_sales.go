@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/transport"
 )
@@ -33,7 +34,7 @@ func (n *Doctor) saleWarnings(ctx context.Context, now time.Time) (map[guest.War
 			if e.Unpublished || saleEnded {
 				continue
 			}
-			c, err := n.Engine.CheckSale(ctx, guest.SaleQuery{EventID: e.EventID, Trusting: n.TrustCallers})
+			c, err := boxoffice.Of(n.Engine).CheckSale(ctx, guest.SaleQuery{EventID: e.EventID, Trusting: n.TrustCallers})
 			if err != nil {
 				return nil, err
 			}

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/boxoffice/renewals"
 	"github.com/usherhq/usher/engine/internal/boxoffice/venues"
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
@@ -116,12 +118,45 @@ func (s *Service) turn(ctx context.Context, ref *catalog.Event, entry *webhooks.
 
 // renewal returns the message about a renewal, or nil if none is due. f.About holds the renewal's number plus the offset RenewalSubject.
 func (s *Service) renewal(ctx context.Context, ref *catalog.Event, f *webhooks.Entry) (*webhooks.Message, error) {
-	m, err := s.Renewal(ctx, ref, f.About-boxoffice.RenewalSubject)
+	m, err := s.renewalOffer(ctx, ref, f.About-boxoffice.RenewalSubject)
 	if m == nil || err != nil {
 		return nil, err
 	}
 	const noGuest = 0 // staff cause renewals, so the message counts against no network
 	return s.unlogged(f, m, noGuest), nil
+}
+
+// renewalOffer returns the message that offers renewal n to its subscriber, or nil if none is due.
+func (s *Service) renewalOffer(ctx context.Context, ref *catalog.Event, n uint32) (*mail.Message, error) {
+	stored, campaign, err := renewals.Find(ctx, ref, func(o *boxoffice.Office) *boxoffice.Renewal { return o.Renewal(n) })
+	if err != nil || stored.Status != boxoffice.RenewalHeld {
+		return nil, err
+	}
+	item, subscriber, err := s.Renewals.Item(ctx, ref.Group, &stored)
+	if err == nil {
+		ref, err = s.Catalog.ByNumber(ctx, ref.Group, stored.Event)
+	}
+	if err != nil {
+		return nil, err
+	}
+	canBeOffered := subscriber.Email != "" && item.Link != ""
+	if !canBeOffered || ref.Settings.MailTo == eventspec.MailToNobody {
+		return nil, nil
+	}
+
+	message, err := AboutEvent(ctx, ref, mail.RenewalOffer)
+	message.To = subscriber.Email
+	message.Name = subscriber.BuyerName
+	message.Language = subscriber.Language
+	message.Link = item.Link
+	message.Event.Tickets = DescribeHeld(ref, stored.Seats)
+	message.Quantity = int(inventory.People(stored.Seats))
+	message.Amount = item.Amount
+	message.Package = DescribePackage(ref, campaign.Package)
+	message.TypesDropped = stored.TypesDropped
+	message.Missed = min(len(stored.Missed), int(stored.Places)-message.Quantity)
+	message.ExpiresAt = localtime.FromLog(stored.Deadline).In(message.Event.StartsAt.Location())
+	return message, err
 }
 
 // unlogged prepares the message for an offer, a turn or a renewal. These are not about a booking, so no mail log records them. Mail that

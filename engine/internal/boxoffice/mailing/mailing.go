@@ -17,6 +17,7 @@ import (
 
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/guest"
+	"github.com/usherhq/usher/engine/internal/boxoffice/renewals"
 	"github.com/usherhq/usher/engine/internal/boxoffice/venues"
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
@@ -54,8 +55,8 @@ type Service struct {
 	Order func(ctx context.Context, b records.Ref, signed bool) (mail.Order, error)
 	// Turn returns the admission that an entry of the feed is about, or nil if it has ended.
 	Turn func(ctx context.Context, ref *catalog.Event, about uint32) (*Turn, error)
-	// Renewal returns the message for renewal n, without ID, or nil if none is due.
-	Renewal func(ctx context.Context, ref *catalog.Event, n uint32) (*mail.Message, error)
+	// Renewals describes the renewals that are offered to subscribers.
+	Renewals *renewals.Reporter
 
 	direct directQueue            // the codes and links that wait to be sent
 	runs   webhooks.RejectionRuns // detects that the mail server rejects many messages in a row

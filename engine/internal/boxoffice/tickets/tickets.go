@@ -1,5 +1,6 @@
 // Package tickets finds the ticket that a scanned or typed text names, and lists an event's valid tickets for the door.
 // signature.go has the signed format, and passes.go resolves a season pass to the ticket of one night.
+// describe.go and pass_sign.go describe tickets and passes as callers see them.
 package tickets
 
 import (

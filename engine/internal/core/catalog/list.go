@@ -2,8 +2,11 @@ package catalog
 
 import (
 	"context"
+	"encoding/base64"
 	"iter"
+	"strings"
 
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
@@ -109,4 +112,18 @@ func (c *Catalog) AwaitFreshness(ctx context.Context) error {
 		err = c.Replicas.AwaitFreshness(ctx, x.groups[i])
 	}
 	return err
+}
+
+// Cursor returns the text with which a caller continues a list after the event whose Listing.Key is key.
+func Cursor(key string) string { return base64.RawURLEncoding.EncodeToString([]byte(key)) }
+
+// ParseCursor reverses Cursor. The error is input.ErrCursor.
+func ParseCursor(cursor string) (key string, _ error) {
+	decoded, err := base64.RawURLEncoding.DecodeString(cursor)
+	key = string(decoded)
+	wellFormed := cursor == "" || strings.Count(key, "!") == 2 // A key has the form date!show time!event id.
+	if err != nil || !wellFormed {
+		return "", input.ErrCursor
+	}
+	return key, nil
 }

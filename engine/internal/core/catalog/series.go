@@ -108,3 +108,39 @@ func (ref *Event) SeriesEvents(ctx context.Context) (all []*Event, _ error) {
 	}
 	return all, err
 }
+
+// DatedNight is an event of a series, which need not be loaded.
+type DatedNight struct {
+	*Listing      // the event's id, its sort key and the end of its sale
+	*Summary      // the few settings that lists show
+	Past     bool // it has begun, and its sale is over
+}
+
+// DatedNights returns the events of ref's series in a period that the caller may see.
+func (ref *Event) DatedNights(ctx context.Context, period Period, now time.Time) (all []DatedNight, _ error) {
+	listings, err := ref.SeriesListingsIn(ctx, period)
+	caller := ref.Catalog.Identity(ctx)
+	for _, listing := range listings {
+		summary, err := ref.Catalog.Summary(listing)
+		if err != nil {
+			return nil, err
+		}
+		if summary.Corrupt {
+			continue
+		}
+		if summary.Unpublished && !caller.IsStaffOf(listing.ID) {
+			continue
+		}
+		saleIsOver := listing.Offsale != 0 && listing.Offsale <= now.UnixMilli()
+		all = append(all, DatedNight{Listing: listing, Summary: summary, Past: saleIsOver && !now.Before(summary.StartsAt)})
+	}
+	return all, err
+}
+
+// Between reports whether the night's date lies within two inclusive bounds. Each is YYYY-MM-DD, or empty for no bound.
+func (n DatedNight) Between(from, to string) bool {
+	if n.EventDate < from {
+		return false
+	}
+	return to == "" || n.EventDate <= to
+}

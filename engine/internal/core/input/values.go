@@ -78,6 +78,15 @@ func CheckOptionalID(field, v string) error {
 	return CheckID(field, v)
 }
 
+// CheckOptionalDate checks a date as YYYY-MM-DD, which may be empty.
+func CheckOptionalDate(field, v string) error {
+	if v == "" {
+		return nil
+	}
+	_, err := ParseDate(field, v)
+	return err
+}
+
 // CheckOptionalSum checks a SHA-256 as the API writes it, which may be empty.
 func CheckOptionalSum(field, v string) error {
 	if v == "" {

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
@@ -195,7 +196,9 @@ func (b *buyer) cancelSeat() {
 	count("partial refund")
 	if r.KeepAll { // refund the kept price; checkMoney verifies that it is refunded exactly once
 		refund := ledger.KeptRefund{BookingID: b.booking.BookingID, IdempotencyKey: b.holder + "-refund-kept"}
-		refunded, _ := mustCall(refund.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.RefundKept(ctx, refund) })
+		refunded, _ := mustCall(refund.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) {
+			return boxoffice.Of(e).RefundKept(ctx, refund)
+		})
 		b.update(refunded)
 		count("kept money refunded")
 	}

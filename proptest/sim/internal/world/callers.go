@@ -11,6 +11,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
@@ -30,7 +31,7 @@ var (
 func (b *buyer) signIn(eventID string) (holderID string) {
 	if script.Guests && kernel.OneIn(4) {
 		token, _ := mustCall(b.holder+" becomes a guest", func(ctx context.Context, e *engine.Engine) (guest.Token, error) {
-			return e.GuestToken(ctx, guest.Request{EventID: eventID})
+			return boxoffice.Of(e).GuestToken(ctx, guest.Request{EventID: eventID})
 		})
 		b.guestToken = token.Token
 		return token.HolderID
@@ -78,7 +79,7 @@ func authenticated[T any](secret string, f func(context.Context, *engine.Engine)
 func rotateGuestSecret() {
 	time.Sleep(rand.N(script.Length))
 	mustCall("rotate the guest secret", func(ctx context.Context, e *engine.Engine) (guest.Secret, error) {
-		return e.RotateGuestSecret(ctx, guest.Rotation{Overlap: time.Hour, IdempotencyKey: "rotate"})
+		return boxoffice.Of(e).RotateGuestSecret(ctx, guest.Rotation{Overlap: time.Hour, IdempotencyKey: "rotate"})
 	})
 	count("guest secret rotated")
 }

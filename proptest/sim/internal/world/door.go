@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
@@ -22,8 +23,8 @@ func (b *buyer) checkIn() {
 	ticket := oneOf(b.tickets())
 	codes := []string{ticket.TicketID, ticket.TicketID}
 	if b.hold.Package != "" || b.isStay() {
-		passes := mustRead(b.holder+"'s pass", func(ctx context.Context, e *engine.Engine) ([]engine.Pass, error) {
-			return e.Passes(ctx, b.booking.BookingID)
+		passes := mustRead(b.holder+"'s pass", func(ctx context.Context, e *engine.Engine) ([]boxoffice.Pass, error) {
+			return boxoffice.Of(e).Passes(ctx, b.booking.BookingID)
 		})
 		codes[1] = passes[0].PassID
 		count("pass scanned")
@@ -67,7 +68,7 @@ func (b *buyer) scan(code, eventID, door string) error {
 
 // checkDoor checks that scanners get exactly the valid tickets, and that each check-in has counted once.
 func (ev *event) checkDoor(ctx context.Context, e *engine.Engine) error {
-	list, err := e.DoorList(ctx, engine.DoorListQuery{EventID: ev.id, Limit: 1000})
+	list, err := boxoffice.Of(e).DoorList(ctx, boxoffice.DoorListQuery{EventID: ev.id, Limit: 1000})
 	if err != nil {
 		return err
 	}

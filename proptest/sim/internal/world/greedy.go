@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/guest"
@@ -53,7 +54,7 @@ func runGreedyNetwork() {
 			time.Sleep(rand.N(script.Length))
 			name := fmt.Sprint("greedy guest ", i)
 			token, _ := mustCall(name+" gets a token", func(ctx context.Context, e *engine.Engine) (guest.Token, error) {
-				return e.GuestToken(ctx, guest.Request{EventID: hall})
+				return boxoffice.Of(e).GuestToken(ctx, guest.Request{EventID: hall})
 			})
 			places := claimGreedily(name, token, hall)
 			entries := joinGreedily(name, token, lobby)
@@ -81,7 +82,7 @@ func runHoarder() {
 		VenueID: "hoarded", EventDate: "2099-12-30", ChartID: "club", IdempotencyKey: "hoarded-club", GuestCheckout: true, HoldSeconds: 3600,
 	})
 	token, _ := mustCall("the hoarder gets a token", func(ctx context.Context, e *engine.Engine) (guest.Token, error) {
-		return e.GuestToken(ctx, guest.Request{EventID: event})
+		return boxoffice.Of(e).GuestToken(ctx, guest.Request{EventID: event})
 	})
 
 	held := 0

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/renewal"
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
@@ -70,10 +71,12 @@ func (b *buyer) checkPackage(of []*event, seat string) {
 func renew() {
 	time.Sleep(rand.N(script.Length * 3 / 4))
 	r := renewal.Request{EventID: series[0].id, Package: packageName, FromEventID: lastSeason[0].id, Deadline: "2027-01-15", IdempotencyKey: "renew"}
-	status, started := mustCall("start the renewals", func(ctx context.Context, e *engine.Engine) (renewal.Report, error) { return e.StartRenewals(ctx, r) })
+	status, started := mustCall("start the renewals", func(ctx context.Context, e *engine.Engine) (renewal.Report, error) {
+		return boxoffice.Of(e).StartRenewals(ctx, r)
+	})
 	eventually("renewals", func() error {
 		status = mustRead("the renewals", func(ctx context.Context, e *engine.Engine) (renewal.Report, error) {
-			return e.Renewals(ctx, renewal.Query{EventID: r.EventID, Package: packageName})
+			return boxoffice.Of(e).Renewals(ctx, renewal.Query{EventID: r.EventID, Package: packageName})
 		})
 		if status.Status != renewal.Done {
 			return fmt.Errorf("the renewals are %s", status.Status)

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/report"
 )
 
@@ -153,7 +154,7 @@ func (ev *event) checkList(ctx context.Context, e *engine.Engine) error {
 
 // checkReport checks that the event's sales report has the buyers' tickets and money.
 func (ev *event) checkReport(ctx context.Context, e *engine.Engine) error {
-	got, err := e.Reports().Event(ctx, report.EventQuery{EventID: ev.id})
+	got, err := boxoffice.Of(e).Reports().Event(ctx, report.EventQuery{EventID: ev.id})
 	if err != nil {
 		return err
 	}

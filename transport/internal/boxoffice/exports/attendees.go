@@ -6,21 +6,22 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // This file writes an event's attendee list for the door, with one row for each ticket: as a spreadsheet, as NDJSON, or as an HTML
-// page to print. engine.Guest is the engine's type for an attendee.
+// page to print. boxoffice.Guest is the engine's type for an attendee.
 
 // Attendees writes the header of an event's attendee list, and returns a writer for its tickets.
-func Attendees(f Format, to io.Writer, event *engine.Event) (Writer[engine.Guest], error) {
+func Attendees(f Format, to io.Writer, event *engine.Event) (Writer[boxoffice.Guest], error) {
 	switch f.Media {
 	case response.TypeCSV, response.TypeXLSX:
-		return newRows(f, to, attendeeColumns, func(g *engine.Guest) ([][]any, error) { return attendeeRows(g, event), nil })
+		return newRows(f, to, attendeeColumns, func(g *boxoffice.Guest) ([][]any, error) { return attendeeRows(g, event), nil })
 	case response.TypeHTML:
 		return htmlPage{to}, pageHead.Execute(to, event)
 	}
-	return NDJSON[engine.Guest](to), nil
+	return NDJSON[boxoffice.Guest](to), nil
 }
 
 // attendeeColumns names the columns of the sheet. Add new columns at the end, because some applications read columns by position.
@@ -29,7 +30,7 @@ var attendeeColumns = []string{
 	"ticket_type", "name", "order_reference", "checked_in_local", "booking_code",
 }
 
-func attendeeRows(g *engine.Guest, event *engine.Event) [][]any {
+func attendeeRows(g *boxoffice.Guest, event *engine.Event) [][]any {
 	at := ""
 	local := ""
 	if g.CheckedInAt != nil {
@@ -63,12 +64,12 @@ tr { break-inside: avoid }
 var pageRows = template.Must(template.New("rows").Parse(`{{range .}}<tr{{if .CheckedInAt}} class="in"{{end}}><td>{{if .CheckedInAt}}☑{{else}}☐{{end}}<td>{{or .Section .AreaID}}<td>{{.Row}}<td>{{.Number}}<td>{{.HolderID}}<td>{{.TicketType}}<td>{{.Name}}<td>{{.OrderReference}}<td>{{.BookingCode}}<td>…{{.Tail}}
 {{end}}`))
 
-type htmlRow struct{ *engine.Guest }
+type htmlRow struct{ *boxoffice.Guest }
 
 // Tail returns the end of the ticket's id, enough to tell a seat's tickets apart. The full id is secret, since it grants entry.
 func (r htmlRow) Tail() string { return r.TicketID[max(0, len(r.TicketID)-6):] }
 
-func (p htmlPage) Write(attendees []engine.Guest) error {
+func (p htmlPage) Write(attendees []boxoffice.Guest) error {
 	list := make([]htmlRow, len(attendees))
 	for i := range attendees {
 		list[i] = htmlRow{&attendees[i]}

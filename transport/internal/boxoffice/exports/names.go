@@ -29,7 +29,7 @@ type Names struct {
 // list has already waited for the leader.
 func NewNames(ctx context.Context, e *backend.Backend) *Names {
 	return &Names{
-		ctx: engine.WithConsistency(ctx, engine.Local), backend: e, fees: e.Engine.Reports().Fees, booking: e.Engine.BookingByID,
+		ctx: engine.WithConsistency(ctx, engine.Local), backend: e, fees: e.Office.Reports().Fees, booking: e.Engine.BookingByID,
 		events: map[string]*namedEvent{}, charts: map[string]chartNames{}, orders: map[string]namedOrder{},
 	}
 }
@@ -92,7 +92,7 @@ func (n *Names) Title(e *engine.Event) string {
 	if e.Name != "" {
 		return e.Name
 	}
-	p, err := n.backend.Engine.VenueProfile(n.ctx, e.VenueID)
+	p, err := n.backend.Office.VenueProfile(n.ctx, e.VenueID)
 	n.found(err)
 	return cmp.Or(p.Name, e.VenueID)
 }

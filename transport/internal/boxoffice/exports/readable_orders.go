@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/ledger"
 )
 
@@ -164,8 +165,8 @@ func (n *Names) Ledgers(f Format, to io.Writer, eventID string) (Writer[engine.B
 var attendeeHeadings = slices.Concat([]string{"Name on ticket", "Buyer", "Order"}, placeHeadings, []string{"Checked in", "Door", "Time zone", "Reference"})
 
 // Attendees begins a sheet with a row for each attendee, and returns a writer for them. It omits ticket IDs, since they grant entry.
-func (n *Names) Attendees(f Format, to io.Writer) (Writer[engine.Guest], error) {
-	return newRows(f, to, attendeeHeadings, func(g *engine.Guest) ([][]any, error) {
+func (n *Names) Attendees(f Format, to io.Writer) (Writer[boxoffice.Guest], error) {
+	return newRows(f, to, attendeeHeadings, func(g *boxoffice.Guest) ([][]any, error) {
 		zone := n.event(g.EventID).zone
 		row := slices.Concat([]any{g.Name, n.order(g.BookingID).buyer, g.BookingCode}, n.place(&g.Ticket),
 			[]any{localCell(g.CheckedInAt, zone), g.Door, zone.String(), g.OrderReference})

@@ -6,6 +6,7 @@ import (
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/engine/venue"
@@ -66,12 +67,12 @@ func (c *Cmd) halls(t *cli.Term) ([]*demoHall, error) {
 
 // storeProfile stores the venue's profile, unless an earlier run has left one, which a visitor may have edited.
 func (h *demoHall) storeProfile(ctx context.Context, e *engine.Engine) error {
-	if stored, err := e.VenueProfile(ctx, h.venue); err != nil || stored.Name != "" {
+	if stored, err := boxoffice.Of(e).VenueProfile(ctx, h.venue); err != nil || stored.Name != "" {
 		return err
 	}
 	profile := h.profile
 	profile.VenueID = h.venue
-	_, err := e.SetVenueProfile(ctx, profile)
+	_, err := boxoffice.Of(e).SetVenueProfile(ctx, profile)
 	return err
 }
 

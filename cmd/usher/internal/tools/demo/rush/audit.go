@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/tools/demo/cluster"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/history"
 )
 
@@ -148,7 +149,7 @@ func (r *Rush) readBookings(node *cluster.Endpoint, sales []sale) (map[string]*s
 	// A booking that does not match its sale is excused if its history shows a change on purpose. Look that up, and set changed.
 	for _, s := range sales {
 		if b := stored[s.bookingID]; b != nil && !b.has(s) {
-			past, err := node.Engine.BookingHistory(ctx, s.bookingID)
+			past, err := boxoffice.Of(node.Engine).BookingHistory(ctx, s.bookingID)
 			if err != nil {
 				return nil, err
 			}

@@ -1,4 +1,4 @@
-package engine
+package boxoffice
 
 import (
 	"cmp"
@@ -10,20 +10,20 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
+	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file signs guests in. A guest is a buyer without an account, whose token the cluster signs itself. A guest is anonymous, or
-// confirmed by a code that was mailed to their address, and comes back later with a refresh token. Tokens and codes are derived
-// from one secret of the cluster, so none of them is stored.
+// Tokens and codes are derived from one secret of the cluster, so none of them is stored.
 
 const guestTokenLife = time.Hour
 
@@ -31,18 +31,18 @@ const guestTokenLife = time.Hour
 // settings are, in order to read their orders: the settings are checked again when a guest buys. It does not limit wrong codes;
 // package transport does.
 //
-// Errors: ErrUnknownEvent, guest.ErrCheckoutOff, guest.ErrConfirmationRequired, guest.ErrCodeInvalid, access.ErrUnauthenticated for
-// an invalid refresh token, *InvalidError, read errors.
-func (eng *Engine) GuestToken(ctx context.Context, r guest.Request) (token guest.Token, _ error) {
-	e := instanceOf(eng)
-	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
+// Errors: engine.ErrUnknownEvent, guest.ErrCheckoutOff, guest.ErrConfirmationRequired, guest.ErrCodeInvalid, access.ErrUnauthenticated for
+// an invalid refresh token, *engine.InvalidError, read errors.
+func (o *Office) GuestToken(ctx context.Context, r guest.Request) (token guest.Token, _ error) {
+	e := instanceOf(o)
+	ref, _, err := e.Find(ctx, catalog.EventID(r.EventID))
 	if err != nil {
 		return token, err
 	}
 
 	// Find out who the guest is: somebody who presents a mailed code, somebody who returns, or a new anonymous guest.
 	venue := ref.Settings.VenueID
-	now := e.cfg.Clock.Wall()
+	now := e.Wall()
 	var address string
 	switch {
 	case r.Confirms():
@@ -53,18 +53,18 @@ func (eng *Engine) GuestToken(ctx context.Context, r guest.Request) (token guest
 		// A new guest is anonymous, which the event must allow.
 		const confirmed = false
 		token.HolderID = guests.NewHolder()
-		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return checkSellsToGuests(ref, confirmed) })
+		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return ref.CheckSellsToGuests(confirmed) })
 	}
 	if err != nil {
 		return guest.Token{}, err
 	}
 
 	// Sign a refresh token and a buyer token.
-	secret, err := guests.EnsureSecret(ctx, e.replicas, now)
+	secret, err := guests.EnsureSecret(ctx, e.Replicas, now)
 	if err != nil {
 		return guest.Token{}, err
 	}
-	e.guestAddresses.Note(CallerFrom(ctx).Address) // Track whether the IP addresses of guests are known, for CheckSale.
+	e.GuestAddresses.Note(engine.CallerFrom(ctx).Address) // Track whether the IP addresses of guests are known, for CheckSale.
 	token.Confirmed = guests.IsConfirmed(token.HolderID)
 	token.RefreshToken = guests.WithAddress(guests.RefreshToken(secret, now, venue, token.HolderID), address)
 	token.Token, token.ExpiresAt, err = e.signBuyerToken(secret, token.HolderID, guestTokenLife, guests.Claims{Venues: []string{venue}, Email: address})
@@ -79,8 +79,8 @@ func (e *instance) confirmedGuest(ctx context.Context, venue string, r *guest.Re
 		return "", "", err
 	}
 	mailbox := mail.Mailbox(address)
-	secret, err := guests.Verify(ctx, e.replicas, guest.ErrCodeInvalid, func(s *directory.GuestSecret) bool {
-		return guests.IsCode(s, e.cfg.Clock.Wall(), venue, mailbox, r.Challenge, code)
+	secret, err := guests.Verify(ctx, e.Replicas, guest.ErrCodeInvalid, func(s *directory.GuestSecret) bool {
+		return guests.IsCode(s, e.Wall(), venue, mailbox, r.Challenge, code)
 	})
 	if err != nil {
 		return "", "", err
@@ -89,15 +89,15 @@ func (e *instance) confirmedGuest(ctx context.Context, venue string, r *guest.Re
 }
 
 // errRefreshToken rejects a refresh token. A node that is behind may lack the newest secret, so guests.Verify catches up with the
-// leader before it returns this error. Verify would not catch up for an ErrUnauthenticated, so returningGuest wraps the error in
-// ErrUnauthenticated only after Verify has returned.
+// leader before it returns this error. Verify would not catch up for an access.ErrUnauthenticated, so returningGuest wraps the error in
+// access.ErrUnauthenticated only after Verify has returned.
 var errRefreshToken = errors.New("the refresh_token is invalid, has expired, or is for another venue")
 
 // returningGuest verifies a refresh token, and returns its holder and its address, if it has one.
 func (e *instance) returningGuest(ctx context.Context, venue, text string) (holder, address string, _ error) {
 	refreshToken, address, wellFormed := guests.CutAddress(text)
-	_, err := guests.Verify(ctx, e.replicas, errRefreshToken, func(s *directory.GuestSecret) (ok bool) {
-		holder, ok = guests.RefreshedHolder(s, e.cfg.Clock.Wall(), venue, refreshToken)
+	_, err := guests.Verify(ctx, e.Replicas, errRefreshToken, func(s *directory.GuestSecret) (ok bool) {
+		holder, ok = guests.RefreshedHolder(s, e.Wall(), venue, refreshToken)
 		if !ok || !wellFormed {
 			return false
 		}
@@ -112,49 +112,50 @@ func (e *instance) returningGuest(ctx context.Context, venue, text string) (hold
 
 // signBuyerToken returns a signed JWT for a holder, and its expiry. c says which venues, events or booking the token reaches.
 func (e *instance) signBuyerToken(s *directory.GuestSecret, holder string, life time.Duration, c guests.Claims) (token string, expires time.Time, err error) {
-	expires = e.cfg.Clock.Wall().Add(life).Truncate(time.Second).UTC()
+	expires = e.Wall().Add(life).Truncate(time.Second).UTC()
 	c.Subject = holder
 	c.ExpiresAt = jwt.NewNumericDate(expires)
-	if e.cfg.TokenAudience != "" {
-		c.Audience = []string{e.cfg.TokenAudience}
+	if e.TokenAudience != "" {
+		c.Audience = []string{e.TokenAudience}
 	}
 	token, err = guests.Sign(s, c)
 	return token, expires, err
 }
 
-// SendGuestCode mails a code in the background, with which GuestToken confirms the address on any node. The code is not stored.
-// Errors: ErrUnknownEvent, guest.ErrCheckoutOff, guest.ErrNetworkLimit, mail.ErrOff, *InvalidError, ErrOverloaded, that of r.Permit, read errors.
-func (eng *Engine) SendGuestCode(ctx context.Context, r guest.CodeRequest) (none guest.Challenge, _ error) {
-	e := instanceOf(eng)
+// SendGuestCode mails a code in the background, with which GuestToken confirms the address on any node. The code is not stored. Errors:
+// engine.ErrUnknownEvent, guest.ErrCheckoutOff, guest.ErrNetworkLimit, mail.ErrOff, *engine.InvalidError, engine.ErrOverloaded, that of
+// r.Permit, read errors.
+func (o *Office) SendGuestCode(ctx context.Context, r guest.CodeRequest) (none guest.Challenge, _ error) {
+	e := instanceOf(o)
 	address, badAddress := guests.PlainAddress(r.Email)
 	language, badLanguage := input.Language(r.Language)
-	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), badAddress, badLanguage)
+	ref, _, err := e.Find(ctx, catalog.EventID(r.EventID), badAddress, badLanguage)
 	if err == nil {
 		const confirmed = true // The guest will be confirmed by the code.
-		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return checkSellsToGuests(ref, confirmed) })
+		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return ref.CheckSellsToGuests(confirmed) })
 	}
-	if err == nil && e.cfg.Mail == nil {
+	if err == nil && !e.SendsMail {
 		err = mail.ErrOff
 	}
 	if err == nil && r.Permit != nil {
 		err = r.Permit()
 	}
 	if err == nil {
-		err = e.countMail(ctx, address)
+		err = e.CountMail(ctx, address)
 	}
 	if err != nil {
 		return none, err
 	}
 
 	// Derive the code from the secret, and queue the mail.
-	now := e.cfg.Clock.Wall()
-	secret, err := guests.EnsureSecret(ctx, e.replicas, now)
+	now := e.Wall()
+	secret, err := guests.EnsureSecret(ctx, e.Replicas, now)
 	if err != nil {
 		return none, err
 	}
 	expires := now.Add(guests.CodeLife).Truncate(time.Second).UTC()
 	challenge, code := guests.NewCode(secret, ref.Settings.VenueID, mail.Mailbox(address), expires)
-	return guest.Challenge{Challenge: challenge, ExpiresAt: expires}, e.mail.Post(ref.Settings.VenueID, func(ctx context.Context) (*mail.Message, error) {
+	return guest.Challenge{Challenge: challenge, ExpiresAt: expires}, e.Mail.Post(ref.Settings.VenueID, func(ctx context.Context) (*mail.Message, error) {
 		m, err := mailing.AboutEvent(ctx, ref, mail.GuestCode)
 		m.ExpiresAt = expires.In(m.Event.StartsAt.Location())
 		m.To = address
@@ -165,29 +166,24 @@ func (eng *Engine) SendGuestCode(ctx context.Context, r guest.CodeRequest) (none
 }
 
 // RotateGuestSecret replaces the secret that signs guests' tokens, codes and mailed links, and ends the overlap of the previous
-// rotation. Holder ids stay the same. Only the latest rotation's idempotency key is remembered. Errors: *InvalidError,
-// ErrIdempotencyMismatch, consensus errors.
-func (eng *Engine) RotateGuestSecret(ctx context.Context, r guest.Rotation) (out guest.Secret, _ error) {
-	e := instanceOf(eng)
-	if err := e.checkReady(ctx, input.CheckOptionalText("Idempotency-Key", r.IdempotencyKey)); err != nil {
+// rotation. Holder ids stay the same. Only the latest rotation's idempotency key is remembered. Errors: *engine.InvalidError,
+// engine.ErrIdempotencyMismatch, consensus errors.
+func (o *Office) RotateGuestSecret(ctx context.Context, r guest.Rotation) (out guest.Secret, _ error) {
+	e := instanceOf(o)
+	if err := e.CheckReady(ctx, input.CheckOptionalText("Idempotency-Key", r.IdempotencyKey)); err != nil {
 		return out, err
 	}
 	if r.Overlap < 0 || r.Overlap > guest.MaxOverlap {
 		return out, input.Invalid("overlap_seconds", "must be from 0 to %d", guest.MaxOverlap/time.Second)
 	}
-	request := idempotencyKey(ctx, "rotate guest secret", r.IdempotencyKey).OfSubject("")
-	s, err := guests.Rotate(ctx, e.replicas, e.cfg.Clock.Wall(), r.Overlap, request)
+	request := e.IdempotencyKey(ctx, "rotate guest secret", r.IdempotencyKey).OfSubject("")
+	s, err := guests.Rotate(ctx, e.Replicas, e.Wall(), r.Overlap, request)
 	if err != nil {
 		return out, err
 	}
-	out = guest.Secret{Revision: int(s.Revision), CreatedAt: unixMilli(s.Created)}
+	out = guest.Secret{Revision: int(s.Revision), CreatedAt: localtime.FromLog(s.Created)}
 	if s.OldUntil != 0 {
-		out.OldSecretExpiresAt = unixMilli(s.OldUntil)
+		out.OldSecretExpiresAt = localtime.FromLog(s.OldUntil)
 	}
 	return out, nil
-}
-
-// hasConfirmed reports whether a holder is the guest who has confirmed this address at an event's venue.
-func hasConfirmed(s *directory.GuestSecret, eventID, holder, email string) bool {
-	return holder == guests.ConfirmedHolder(s, access.VenueOf(eventID), mail.Mailbox(email))
 }

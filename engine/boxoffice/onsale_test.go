@@ -1,4 +1,4 @@
-package engine_test
+package boxoffice_test
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/onsale"
 )
@@ -36,17 +37,17 @@ func BenchmarkOnSale(b *testing.B) {
 		}
 		must(e.ImportBookings(ctx, engine.ImportRequest{Items: items}))(b)
 	}
-	if sale := must(e.OnSale(ctx, event))(b); sale.Bookings != 50_000 || sale.Room.Joined != 1_000_000 {
+	if sale := must(boxoffice.Of(e).OnSale(ctx, event))(b); sale.Bookings != 50_000 || sale.Room.Joined != 1_000_000 {
 		b.Fatalf("%d bookings, %d have joined", sale.Bookings, sale.Room.Joined)
 	}
 	b.Run("figures", func(b *testing.B) {
 		for b.Loop() {
-			must(e.OnSale(ctx, event))(b)
+			must(boxoffice.Of(e).OnSale(ctx, event))(b)
 		}
 	})
 	b.Run("summary", func(b *testing.B) {
 		for b.Loop() {
-			must(e.SaleSummary(ctx, onsale.SummaryQuery{EventID: event}))(b)
+			must(boxoffice.Of(e).SaleSummary(ctx, onsale.SummaryQuery{EventID: event}))(b)
 		}
 	})
 }

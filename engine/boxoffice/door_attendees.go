@@ -1,20 +1,20 @@
-package engine
+package boxoffice
 
 import (
 	"context"
 	"slices"
 	"time"
 
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/internal/backstage"
 	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/shard/boxoffice"
+	shardoffice "github.com/usherhq/usher/shard/boxoffice"
 )
-
-// This file lists an event's valid tickets in chart order, for a printed door list. The API calls each attendee a Guest. In the
-// functions, v is a view of the event's state, and v.No is the event's number in its Raft group.
 
 // GuestQuery selects a page of an event's door list.
 type GuestQuery struct {
@@ -26,11 +26,11 @@ type GuestQuery struct {
 
 // Guest is a valid ticket in the door list.
 type Guest struct {
-	Ticket
+	engine.Ticket
 	BookingID      string `json:"booking_id"`
-	BookingCode    string `json:"booking_code,omitempty"` // as in Booking.Code
+	BookingCode    string `json:"booking_code,omitempty"` // as in engine.Booking.Code
 	HolderID       string `json:"holder_id"`
-	OrderReference string `json:"order_reference,omitempty"` // as in OrderDetails
+	OrderReference string `json:"order_reference,omitempty"` // as in engine.OrderDetails
 	Door           string `json:"door,omitempty"`            // where the ticket was checked in
 	// LeftAt is the time of the ticket's exit, if it has not come in since.
 	LeftAt *time.Time `json:"left_at,omitempty"`
@@ -45,11 +45,11 @@ type GuestPage struct {
 }
 
 // Guests lists an event's valid tickets in chart order, areas last. It is for offline scanners and printed lists. A
-// cancelled event has none. Errors: ErrUnknownEvent, ErrUnknownSection, *InvalidError, read errors.
-func (eng *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
-	e := instanceOf(eng)
+// cancelled event has none. Errors: engine.ErrUnknownEvent, engine.ErrUnknownSection, *engine.InvalidError, read errors.
+func (o *Office) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
+	e := instanceOf(o)
 	invalid := input.PageLimit(&q.Limit)
-	if err := e.check(ctx); err != nil {
+	if err := e.Check(ctx); err != nil {
 		return GuestPage{}, err
 	}
 
@@ -58,7 +58,7 @@ func (eng *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) 
 	// was cancelled.
 	ctx = replicas.OneRead(ctx)
 	multiEvent := make(map[string]records.Ref) // by booking id
-	page, err := read(ctx, e, tickets.EventToList(q.EventID, q.After), func(v txn.View, _ uint32) (GuestPage, error) {
+	page, err := backstage.Read(ctx, e.Find, tickets.EventToList(q.EventID, q.After), func(v txn.View, _ uint32) (GuestPage, error) {
 		return e.attendeePage(v, &q, multiEvent)
 	}, invalid)
 
@@ -72,7 +72,7 @@ func (eng *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) 
 
 // attendeePage reads the page that q asks for from the event's own records. It adds the page's bundles to multiEvent.
 func (e *instance) attendeePage(v txn.View, q *GuestQuery, multiEvent map[string]records.Ref) (GuestPage, error) {
-	found, next, err := e.doorLists.List(v, q.Sections, q.After, q.Limit)
+	found, next, err := e.DoorLists.List(v, q.Sections, q.After, q.Limit)
 	page := GuestPage{Items: make([]Guest, len(found)), Next: next}
 	passes := make(map[uint32][]DoorPass) // by booking
 	for i := 0; i < len(found) && err == nil; i++ {
@@ -92,10 +92,10 @@ func (e *instance) attendeePage(v txn.View, q *GuestQuery, multiEvent map[string
 // seat on every night of a package, such as a season ticket.
 func describeAttendee(v txn.View, listed *tickets.Listed, passes []DoorPass) Guest {
 	booking := listed.Booking
-	ticket := boxoffice.TicketRef{Event: v.No, Booking: booking, Code: listed.Key}
+	ticket := shardoffice.TicketRef{Event: v.No, Booking: booking, Code: listed.Key}
 	checkin, _ := v.Office.CheckinOf(ticket)
 	attendee := Guest{
-		Ticket:         ticketAtDoor(v, booking, &listed.Ticket),
+		Ticket:         engine.Ticket(tickets.AtDoor(v, booking, &listed.Ticket)),
 		BookingID:      v.BookingID(booking),
 		BookingCode:    v.BookingCode(booking),
 		Door:           checkin.Door,
@@ -104,8 +104,8 @@ func describeAttendee(v txn.View, listed *tickets.Listed, passes []DoorPass) Gue
 	}
 
 	// Add the exit, if that was the last scan, and the pass that stands for the ticket.
-	if last, _ := v.Office.ScansOf(ticket).Last(); last.Kind == boxoffice.ScanExit {
-		attendee.LeftAt = new(unixMilli(last.At))
+	if last, _ := v.Office.ScansOf(ticket).Last(); last.Kind == shardoffice.ScanExit {
+		attendee.LeftAt = new(localtime.FromLog(last.At))
 	}
 	if at := slices.IndexFunc(passes, func(p DoorPass) bool { return p.TicketID == attendee.TicketID }); at >= 0 {
 		attendee.PassHash = passes[at].PassHash

@@ -1,22 +1,21 @@
-package engine
+package boxoffice
 
 import (
 	"context"
 	"time"
 
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/internal/backstage"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/shard/boxoffice"
+	shardoffice "github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
-
-// This file serves the list of valid tickets that a scanner keeps, so that it can work offline. The scanner first downloads all
-// bookings page by page, and then continues with the same cursor to get those that have changed. In the functions, v is a view of the
-// event's state, and v.No is the event's number in its Raft group.
 
 // DoorListQuery selects a page of the list that a scanner keeps.
 type DoorListQuery struct {
@@ -60,7 +59,7 @@ type DoorBooking struct {
 
 // DoorTicket is a valid ticket with its newest scan.
 type DoorTicket struct {
-	Ticket
+	engine.Ticket
 	LastScan *DoorScan `json:"last_scan,omitempty"` // nil: the ticket has not been scanned
 }
 
@@ -72,21 +71,21 @@ type DoorScan struct {
 }
 
 // DoorList lists an event's bookings with their valid tickets, and then those that have changed, so that a scanner keeps its
-// copy current without downloading it again. Errors: ErrUnknownEvent, *InvalidError, read errors.
-func (eng *Engine) DoorList(ctx context.Context, q DoorListQuery) (DoorList, error) {
-	e := instanceOf(eng)
+// copy current without downloading it again. Errors: engine.ErrUnknownEvent, *engine.InvalidError, read errors.
+func (o *Office) DoorList(ctx context.Context, q DoorListQuery) (DoorList, error) {
+	e := instanceOf(o)
 	invalid := input.PageLimit(&q.Limit)
 	if q.Name != "" && q.After != "" {
 		invalid = input.Invalid("after", "cannot be used with name")
 	}
-	if err := e.check(ctx); err != nil {
+	if err := e.Check(ctx); err != nil {
 		return DoorList{}, err
 	}
 
 	// Read a page of bookings from this event, and note those that also cover other events.
 	ctx = replicas.OneRead(ctx)
 	multiEvent := make(map[int]records.Ref) // by index in the page
-	list, err := read(ctx, e, tickets.EventToList(q.EventID, q.After), func(v txn.View, _ uint32) (DoorList, error) {
+	list, err := backstage.Read(ctx, e.Find, tickets.EventToList(q.EventID, q.After), func(v txn.View, _ uint32) (DoorList, error) {
 		return doorListPage(v, &q, multiEvent)
 	}, invalid)
 	if err != nil {
@@ -176,9 +175,9 @@ func doorBooking(v txn.View, booking uint32) (DoorBooking, error) {
 	b.BuyerName = v.Office.Order(v.No, booking).BuyerName
 	all, err := billing.Tickets(v, booking)
 	for _, t := range all.List.Valid() {
-		listed := DoorTicket{Ticket: ticketAtDoor(v, booking, &t)}
-		if last, ok := v.Office.ScansOf(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: t.Key}).Last(); ok {
-			listed.LastScan = &DoorScan{At: unixMilli(last.At), Door: last.Door, Exit: last.Kind == boxoffice.ScanExit}
+		listed := DoorTicket{Ticket: engine.Ticket(tickets.AtDoor(v, booking, &t))}
+		if last, ok := v.Office.ScansOf(shardoffice.TicketRef{Event: v.No, Booking: booking, Code: t.Key}).Last(); ok {
+			listed.LastScan = &DoorScan{At: localtime.FromLog(last.At), Door: last.Door, Exit: last.Kind == shardoffice.ScanExit}
 		}
 		b.Tickets = append(b.Tickets, listed)
 	}

@@ -1,4 +1,4 @@
-package engine_test
+package boxoffice_test
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
@@ -108,7 +109,7 @@ func TestReportedTaxOfAVenueIsThatOfItsLedgers(t *testing.T) {
 	s.wantTaxOfLedgers(bookings)
 	s.clock.Advance(time.Hour)
 	must(s.CancelBooking(ctx, engine.CancelRequest{BookingID: bookings[0], SeatIDs: []string{"A-1"}, Keep: new(euros(333))}))(t)
-	must(s.RecordDispute(ctx, ledger.DisputeRequest{BookingID: bookings[1], DisputeID: "dp", Status: payment.DisputeOpen, Amount: new(euros(7777))}))(t)
+	must(boxoffice.Of(s.Engine).RecordDispute(ctx, ledger.DisputeRequest{BookingID: bookings[1], DisputeID: "dp", Status: payment.DisputeOpen, Amount: new(euros(7777))}))(t)
 	s.move(bookings[2], "B-9", "A-2")
 	s.wantTaxOfLedgers(bookings)
 }
@@ -175,7 +176,7 @@ func BenchmarkReportedTax(b *testing.B) {
 			s.stadium(5000, change...)
 			before := testkit.CPUTime(b)
 			for b.Loop() {
-				must(s.NewReports().Event(b.Context(), report.EventQuery{EventID: s.event}))(b)
+				must(newReports(s.Engine).Event(b.Context(), report.EventQuery{EventID: s.event}))(b)
 			}
 			b.ReportMetric((testkit.CPUTime(b)-before).Seconds()*1000/float64(b.N), "cpu-ms/op")
 		})

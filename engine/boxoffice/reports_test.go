@@ -1,4 +1,4 @@
-package engine_test
+package boxoffice_test
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/ledger"
@@ -30,9 +31,11 @@ type reportShop struct {
 }
 
 // forget replaces the reports by a service with an empty cache, so that the next report reads every booking.
-func (s *reportShop) forget() { s.fresh.Store(s.NewReports()) }
+func (s *reportShop) forget() { s.fresh.Store(newReports(s.Engine)) }
 
-func (s *reportShop) Reports() *report.Service { return cmp.Or(s.fresh.Load(), s.Engine.Reports()) }
+func (s *reportShop) Reports() *report.Service {
+	return cmp.Or(s.fresh.Load(), boxoffice.Of(s.Engine).Reports())
+}
 
 func reportConfig() engine.Config {
 	return engine.Config{Groups: 2, Payments: map[string]payment.Provider{"cash": payment.NewCounter("cash"), "card": payment.NewCounter("card")}}
@@ -169,10 +172,10 @@ func TestKeptMoneyAndChargebacks(t *testing.T) {
 
 	s.event = s.newEvent("2030-05-02")
 	dispute := ledger.DisputeRequest{BookingID: s.sell("A-1", "B-1"), DisputeID: "dp", Status: payment.DisputeOpen, Amount: new(euros(4000))}
-	must(s.RecordDispute(t.Context(), dispute))(t)
+	must(boxoffice.Of(s.Engine).RecordDispute(t.Context(), dispute))(t)
 	s.wantItems(report.ByCategory, "gold: 1 paid 6000 charged_back 3000", "silver: 1 paid 2000 charged_back 1000")
 	dispute.Status = payment.DisputeWon
-	must(s.RecordDispute(t.Context(), dispute))(t)
+	must(boxoffice.Of(s.Engine).RecordDispute(t.Context(), dispute))(t)
 	s.wantItems(report.ByCategory, "gold: 1 paid 6000", "silver: 1 paid 2000")
 }
 
@@ -234,7 +237,7 @@ func TestArchivedEvents(t *testing.T) {
 	b := s.sell("B-1", "B-2")
 	s.archive()
 	s.wantItems(report.BySeller, "ann: 2 paid 4610 fees 610")
-	must(s.RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: b, DisputeID: "dp", Status: payment.DisputeLost}))(t) // no seat changes
+	must(boxoffice.Of(s.Engine).RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: b, DisputeID: "dp", Status: payment.DisputeLost}))(t) // no seat changes
 	s.archive()
 	s.wantItems(report.BySeller, "ann: 2 paid 4610 charged_back 4610 fees 610")
 }

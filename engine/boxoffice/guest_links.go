@@ -1,4 +1,4 @@
-package engine
+package boxoffice
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
@@ -23,15 +24,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file opens the links that Usher mails to buyers. A guest, a buyer without an account, has no password, so a link is their way
-// back to a purchase from any device. Opening a link gives a short-lived buyer token for the link's target.
-//
 // A link is an id, a dot and a signature that also covers the e-mail address it was sent to. The id names one of four targets: an
-// order (a booking), an offer from the waiting list, a turn (an admission) in a waiting room, or a renewal (a long hold that keeps a
-// subscriber's seats for the next season).
-//
-// Staff can reissue tickets, which gives them new codes and must end the links that were mailed before. ref is this node's copy of an
-// event.
+// order, an offer from the waiting list, a turn in a waiting room, or a renewal. Reissuing tickets must end the links that were mailed
+// before.
 
 const (
 	linkTokenLife = 15 * time.Minute // short, because a token outlives a correction of the address
@@ -50,11 +45,11 @@ type linkTarget struct {
 // OpenLink exchanges a mailed link for a buyer token, without writing to the log. The token for an order reaches only that booking,
 // and the token for a renewal only its hold and booking. The token for an offer or an admission lets the guest act in its events.
 // Errors: guest.ErrLinkInvalid, read errors.
-func (eng *Engine) OpenLink(ctx context.Context, link string) (guest.LinkToken, error) {
-	e := instanceOf(eng)
+func (o *Office) OpenLink(ctx context.Context, link string) (guest.LinkToken, error) {
+	e := instanceOf(o)
 	link = strings.TrimSpace(link)
 	id, _, _ := strings.Cut(link, ".")
-	if err := e.checkReady(ctx, input.Required("link", link != "")); err != nil {
+	if err := e.CheckReady(ctx, input.Required("link", link != "")); err != nil {
 		return guest.LinkToken{}, err
 	}
 
@@ -64,8 +59,8 @@ func (eng *Engine) OpenLink(ctx context.Context, link string) (guest.LinkToken, 
 	err := e.readLinkTarget(ctx, id, func(read linkTarget, err error) error {
 		target = read
 		if err == nil {
-			secret, err = guests.Verify(ctx, e.replicas, guest.ErrLinkInvalid, func(s *directory.GuestSecret) bool {
-				return guests.IsLink(s, e.cfg.Clock.Wall(), link, id, target.email)
+			secret, err = guests.Verify(ctx, e.Replicas, guest.ErrLinkInvalid, func(s *directory.GuestSecret) bool {
+				return guests.IsLink(s, e.Wall(), link, id, target.email)
 			})
 		}
 		return err
@@ -91,12 +86,12 @@ func (eng *Engine) OpenLink(ctx context.Context, link string) (guest.LinkToken, 
 // may reach all of the guest's orders, since whoever reads that mail can sign in as the guest anyway.
 func isConfirmedTurn(secret *directory.GuestSecret, t *linkTarget) bool {
 	isTurn := t.Ticket != "" // Only the link of a turn has a queue ticket.
-	return isTurn && hasConfirmed(secret, t.EventID, t.HolderID, t.email)
+	return isTurn && t.HolderID == guests.ConfirmedHolder(secret, access.VenueOf(t.EventID), mail.Mailbox(t.email))
 }
 
 // isUnknownLinkTarget reports whether err says that a link's target, or its event, does not exist.
 func isUnknownLinkTarget(err error) bool {
-	unknown := []error{ErrUnknownBooking, ErrUnknownHold, ErrUnknownEntry, ErrUnknownTicket, ErrUnknownEvent}
+	unknown := []error{engine.ErrUnknownBooking, engine.ErrUnknownHold, engine.ErrUnknownEntry, engine.ErrUnknownTicket, engine.ErrUnknownEvent}
 	return slices.ContainsFunc(unknown, func(target error) bool { return errors.Is(err, target) })
 }
 
@@ -104,24 +99,26 @@ func isUnknownLinkTarget(err error) bool {
 // the replica catches up and both are tried again.
 func (e *instance) readLinkTarget(ctx context.Context, id string, verify func(linkTarget, error) error) error {
 	if ticket, holder, email, ok := guests.ParseTurnID(id); ok {
-		room, n, err := e.findTicket(ctx, ticket)
+		room, n, err := e.Queues.RoomOfTicket(ctx, ticket)
 		if err != nil {
 			return err
 		}
-		return e.replicas.RetryAfterCatchUp(ctx, room.Group, func() error { return verify(e.turnLinkTarget(ctx, room, n, holder, email)) })
+		return e.Replicas.RetryAfterCatchUp(ctx, room.Group, func() error { return verify(e.turnLinkTarget(ctx, room, n, ticket, holder, email)) })
 	}
 
 	// The kind of id tells an offer and a renewal from an order.
 	target := catalog.BookingID(id)
-	read := orderLinkTarget
+	read := e.orderLinkTarget
 	if _, isOffer := publicid.Parse(publicid.Party, id); isOffer {
-		target = partyID(id)
-		read = e.offerLinkTarget
+		target = e.EntryID(id)
+		read = func(ctx context.Context, ref *catalog.Event, _ uint32) (linkTarget, error) {
+			return e.offerLinkTarget(ctx, ref, id)
+		}
 	} else if _, isRenewal := publicid.Parse(publicid.Hold, id); isRenewal {
 		target = catalog.HoldID(id)
 		read = e.renewalLinkTarget
 	}
-	ref, n, err := e.find(ctx, target)
+	ref, n, err := e.Find(ctx, target)
 	if err != nil {
 		return err
 	}
@@ -132,7 +129,7 @@ func (e *instance) readLinkTarget(ctx context.Context, id string, verify func(li
 // address.
 func (e *instance) checkOwnOrders(ctx context.Context, t *linkTarget) error {
 	own, err := e.reachedOrders(ctx, t)
-	if slices.ContainsFunc(own, func(b Booking) bool {
+	if slices.ContainsFunc(own, func(b engine.Booking) bool {
 		return b.BookingID != t.offerBooking && mail.Mailbox(b.Email) != mail.Mailbox(t.email)
 	}) {
 		return guest.ErrLinkInvalid
@@ -143,9 +140,9 @@ func (e *instance) checkOwnOrders(ctx context.Context, t *linkTarget) error {
 // reachedOrders returns the guest's bookings at the events that a link opens. The link of an order opens no events. The guest has no
 // token yet, so the query runs with the empty Caller, who may read everything. If the guest has more than one page of bookings at an
 // event, the link is invalid.
-func (e *instance) reachedOrders(ctx context.Context, t *linkTarget) (all []Booking, _ error) {
+func (e *instance) reachedOrders(ctx context.Context, t *linkTarget) (all []engine.Booking, _ error) {
 	for _, id := range t.scope.Events {
-		own, err := e.Bookings(WithCaller(ctx, Caller{}), BookingQuery{EventID: id, HolderID: t.HolderID})
+		own, err := e.engine.Bookings(engine.WithCaller(ctx, engine.Caller{}), engine.BookingQuery{EventID: id, HolderID: t.HolderID})
 		if err != nil || own.Next != "" {
 			return nil, cmp.Or(err, guest.ErrLinkInvalid)
 		}
@@ -157,8 +154,8 @@ func (e *instance) reachedOrders(ctx context.Context, t *linkTarget) (all []Book
 // checkNotReissued returns guest.ErrLinkInvalid if tickets of a booking have been reissued. The link of an offer or a turn was mailed
 // before the booking existed, and must not give access to the new tickets. After a reissue the buyer gets a link to the order instead.
 func (e *instance) checkNotReissued(ctx context.Context, bookingID string) error {
-	ctx = WithCaller(ctx, Caller{})
-	ref, n, err := e.find(ctx, catalog.BookingID(bookingID))
+	ctx = engine.WithCaller(ctx, engine.Caller{})
+	ref, n, err := e.Find(ctx, catalog.BookingID(bookingID))
 	if err != nil {
 		return err
 	}
@@ -170,7 +167,7 @@ func (e *instance) checkNotReissued(ctx context.Context, bookingID string) error
 }
 
 // checkNoneReissued returns the orders that a link reaches. It fails with guest.ErrLinkInvalid if any of them has reissued tickets.
-func (e *instance) checkNoneReissued(ctx context.Context, t *linkTarget) ([]Booking, error) {
+func (e *instance) checkNoneReissued(ctx context.Context, t *linkTarget) ([]engine.Booking, error) {
 	own, err := e.reachedOrders(ctx, t)
 	for i := 0; err == nil && i < len(own); i++ {
 		err = e.checkNotReissued(ctx, own[i].BookingID)
@@ -180,8 +177,8 @@ func (e *instance) checkNoneReissued(ctx context.Context, t *linkTarget) ([]Book
 
 // orderLinkTarget returns the target of a link to booking n. The signature also covers the number of reissues, so a reissue ends
 // earlier links.
-func orderLinkTarget(ctx context.Context, ref *catalog.Event, n uint32) (linkTarget, error) {
-	b, err := readBooking(ctx, ref, n, txn.Fresh, currentState)
+func (e *instance) orderLinkTarget(ctx context.Context, ref *catalog.Event, n uint32) (linkTarget, error) {
+	b, err := e.ReadBooking(ctx, ref, n, txn.Fresh)
 	if err != nil {
 		return linkTarget{}, err
 	}
@@ -199,15 +196,15 @@ func orderLinkTarget(ctx context.Context, ref *catalog.Event, n uint32) (linkTar
 	}, err
 }
 
-// offerLinkTarget returns the target of a link to the offer for entry n of the waiting list. The link works only for a guest, while
+// offerLinkTarget returns the target of a link to the offer for an entry of the waiting list. The link works only for a guest, while
 // the offer is open and for a short time after it was booked.
-func (e *instance) offerLinkTarget(ctx context.Context, ref *catalog.Event, n uint32) (linkTarget, error) {
-	party, err := localParty(ctx, ref, n)
-	open := party.Status == WaitOffered
-	if party.Status == WaitBooked {
-		var b Booking
-		b, err = e.BookingByID(ctx, party.BookingID)
-		open = e.cfg.Clock.Wall().Before(b.BookedAt.Add(bookedOfferLife))
+func (e *instance) offerLinkTarget(ctx context.Context, ref *catalog.Event, entryID string) (linkTarget, error) {
+	party, err := e.engine.WaitlistEntry(ctx, entryID)
+	open := party.Status == engine.WaitOffered
+	if party.Status == engine.WaitBooked {
+		var b engine.Booking
+		b, err = e.engine.BookingByID(ctx, party.BookingID)
+		open = e.Wall().Before(b.BookedAt.Add(bookedOfferLife))
 	}
 	works := open && guests.IsHolder(party.HolderID)
 	if err == nil && !works {
@@ -220,21 +217,17 @@ func (e *instance) offerLinkTarget(ctx context.Context, ref *catalog.Event, n ui
 		scope:        scope,
 		offerBooking: party.BookingID,
 	}
-	if err == nil && party.Status == WaitBooked {
+	if err == nil && party.Status == engine.WaitBooked {
 		_, err = e.checkNoneReissued(ctx, &target)
 	}
 	return target, err
 }
 
-// turnLinkTarget returns the target of a link to queue ticket n. It rejects the link if the admission has ended, unless the guest
-// still has a hold or has just booked. email is what the link says, and is not verified yet.
-func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint32, holder, email string) (target linkTarget, _ error) {
-	if err := e.replicas.AwaitFreshness(ctx, room.Group); err != nil {
-		return target, err
-	}
-
+// turnLinkTarget returns the target of a link to a queue ticket, number n of room. It rejects the link if the admission has ended,
+// unless the guest still has a hold or has just booked. email is what the link says, and is not verified yet.
+func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint32, ticket, holder, email string) (target linkTarget, _ error) {
 	// The queue ticket must belong to the holder that the link names.
-	position, err := e.positionOf(ctx, room, n)
+	position, err := e.engine.QueuePlace(ctx, ticket)
 	if err != nil {
 		return target, err
 	}
@@ -266,7 +259,7 @@ func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint3
 		last, _ := r.Find(admission.Entrant)
 		state = admission.State
 		newest = last == n
-	}); err != nil || position.State == QueueAdmitted {
+	}); err != nil || position.State == engine.QueueAdmitted {
 		return target, err
 	}
 
@@ -287,7 +280,7 @@ func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint3
 // linkedEventWithHold returns the first of a link's events at which the guest has a hold, or "" if there is none.
 func (e *instance) linkedEventWithHold(ctx context.Context, t *linkTarget) (string, error) {
 	for _, id := range t.scope.Events {
-		held, err := e.Holds(WithCaller(ctx, Caller{}), HoldQuery{EventID: id, HolderID: t.HolderID})
+		held, err := e.engine.Holds(engine.WithCaller(ctx, engine.Caller{}), engine.HoldQuery{EventID: id, HolderID: t.HolderID})
 		if err != nil {
 			return "", err
 		}
@@ -312,7 +305,7 @@ func (e *instance) eventOfPurchase(ctx context.Context, t *linkTarget, opensHold
 		return event, err
 	}
 	for _, b := range own {
-		if e.cfg.Clock.Wall().Before(b.BookedAt.Add(bookedOfferLife)) {
+		if e.Wall().Before(b.BookedAt.Add(bookedOfferLife)) {
 			return b.EventID, nil
 		}
 	}

@@ -1,4 +1,4 @@
-package engine_test
+package boxoffice_test
 
 import (
 	"context"
@@ -15,6 +15,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/draft"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/quota"
@@ -58,34 +59,34 @@ func (x editor) want(what string, err, want error) {
 }
 
 func (x editor) trySave(r draft.Save) error {
-	_, err := x.e.Drafts().Save(x.ctx, r)
+	_, err := boxoffice.Of(x.e).Drafts().Save(x.ctx, r)
 	return err
 }
 
 func (x editor) save(r draft.Save) draft.Draft {
 	x.Helper()
-	d, err := x.e.Drafts().Save(x.ctx, r)
+	d, err := boxoffice.Of(x.e).Drafts().Save(x.ctx, r)
 	x.want("saving", err, nil)
 	return d
 }
 
 func (x editor) tryGet(chartID string) error {
-	_, err := x.e.Drafts().Get(x.ctx, chartID)
+	_, err := boxoffice.Of(x.e).Drafts().Get(x.ctx, chartID)
 	return err
 }
 
 func (x editor) get(chartID string) draft.WithDesign {
 	x.Helper()
-	d, err := x.e.Drafts().Get(x.ctx, chartID)
+	d, err := boxoffice.Of(x.e).Drafts().Get(x.ctx, chartID)
 	x.want("reading", err, nil)
 	return d
 }
 
-func (x editor) delete(r draft.Deletion) error { return x.e.Drafts().Delete(x.ctx, r) }
+func (x editor) delete(r draft.Deletion) error { return boxoffice.Of(x.e).Drafts().Delete(x.ctx, r) }
 
 func (x editor) wantList(f draft.Filter, want string) {
 	x.Helper()
-	page, err := x.e.Drafts().List(x.ctx, f)
+	page, err := boxoffice.Of(x.e).Drafts().List(x.ctx, f)
 	var ids []string
 	for _, d := range page.Items {
 		ids = append(ids, d.ChartID)

@@ -1,4 +1,4 @@
-package engine_test
+package boxoffice_test
 
 import (
 	"errors"
@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/till"
 )
 
@@ -38,7 +39,7 @@ func TestTillKeepsItsTaxInTheClosing(t *testing.T) {
 	for _, seat := range []string{"A-1", "A-2"} {
 		o.ok(o.CancelBooking(ann, engine.CancelRequest{BookingID: b, SeatIDs: []string{seat}}))
 	}
-	o.ok(o.PayOut(ann, engine.PayoutRequest{BookingID: b}))
+	o.ok(boxoffice.Of(o.Engine).PayOut(ann, boxoffice.PayoutRequest{BookingID: b}))
 	r := o.want(ann, "", "cash EUR 1 6000 0 6000", "card EUR 4 24000 12000 12000")
 	o.wantTax(r, "payout: -12000, 25% of -9600 is -2400", "sale: 18000, 25% of 14400 is 3600", "sale: none", "sale: none")
 	card := r.Items[1].Tax

@@ -1,4 +1,4 @@
-package engine
+package boxoffice
 
 import (
 	"cmp"
@@ -6,36 +6,40 @@ import (
 	"errors"
 	"time"
 
+	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/internal/boxoffice/events"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/onsale"
+	"github.com/usherhq/usher/engine/report"
 )
 
-// This file reports on an event's sale: OnSale returns the live numbers, and SaleSummary the revenue, demand and history. A place
-// is a seat, or room for one person in a standing area. Several events of a series may share one waiting room.
+// Reports returns the sums of the engine's sales and check-ins.
+//
+//go:noinline
+func (o *Office) Reports() *report.Service { return instanceOf(o).Reports }
 
 // OnSale holds the live numbers of an event's sale. Package [onsale] says what each covers.
 type OnSale struct {
 	onsale.Figures
-	Room *Room `json:"room,omitempty"` // nil without a waiting room
+	Room *engine.Room `json:"room,omitempty"` // nil without a waiting room
 }
 
 // OnSale returns the live figures of an event's sale. It may be polled every second: its cost does not depend on how many have
-// booked or wait. [Engine.Stale] says whether they may be old. Errors: ErrUnknownEvent, and read errors.
-func (eng *Engine) OnSale(ctx context.Context, eventID string) (OnSale, error) {
-	e := instanceOf(eng)
-	ref, _, err := e.find(ctx, catalog.EventID(eventID))
+// booked or wait. Errors: engine.ErrUnknownEvent, and read errors.
+func (o *Office) OnSale(ctx context.Context, eventID string) (OnSale, error) {
+	e := instanceOf(o)
+	ref, _, err := e.Find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return OnSale{}, err
 	}
-	seatMap, err := e.SeatMap(ctx, eventID, 0)
+	seatMap, err := e.engine.SeatMap(ctx, eventID, 0)
 	if err != nil {
 		return OnSale{}, err
 	}
 	var out OnSale
-	out.Figures, err = events.ReadFigures(ctx, ref, e.payments.ClaimLatency)
+	out.Figures, err = events.ReadFigures(ctx, ref, e.Payments.ClaimLatency)
 	if err != nil {
 		return OnSale{}, err
 	}
@@ -48,7 +52,7 @@ func (eng *Engine) OnSale(ctx context.Context, eventID string) (OnSale, error) {
 	out.Places, out.Categories = events.FiguresByCategory(seatMap.Chart, seatMap.Packed, areas)
 
 	if ref.Settings.WaitingRoom != nil {
-		room, err := e.Room(ctx, eventID)
+		room, err := e.engine.Room(ctx, eventID)
 		if err != nil {
 			return OnSale{}, err
 		}
@@ -58,21 +62,21 @@ func (eng *Engine) OnSale(ctx context.Context, eventID string) (OnSale, error) {
 }
 
 // SaleSummary returns the revenue, the demand and the history of an event's sale. It costs as much as the event's report, whose
-// cache it shares. Errors: *InvalidError, ErrUnknownEvent, and read errors.
-func (eng *Engine) SaleSummary(ctx context.Context, q onsale.SummaryQuery) (onsale.Summary, error) {
-	e := instanceOf(eng)
-	ref, _, err := e.find(ctx, catalog.EventID(q.EventID))
+// cache it shares. Errors: *engine.InvalidError, engine.ErrUnknownEvent, and read errors.
+func (o *Office) SaleSummary(ctx context.Context, q onsale.SummaryQuery) (onsale.Summary, error) {
+	e := instanceOf(o)
+	ref, _, err := e.Find(ctx, catalog.EventID(q.EventID))
 	if err = cmp.Or(err, input.InRange("minutes", q.Minutes, 0, onsale.MaxMinutes)); err != nil {
 		return onsale.Summary{}, err
 	}
 
 	// Gather the event's stock and its waiting room.
 	ctx = replicas.OneRead(ctx)
-	event, err := e.Event(ctx, ref.ID)
+	event, err := e.engine.Event(ctx, ref.ID)
 	if err != nil {
 		return onsale.Summary{}, err
 	}
-	sale := events.SummarizedSale{Event: ref, Reports: e.reports, Left: placesLeft(&event)}
+	sale := events.SummarizedSale{Event: ref, Reports: e.Reports, Left: placesLeft(&event)}
 	if ref.Settings.WaitingRoom != nil {
 		if err := e.addRoom(ctx, &sale); err != nil {
 			return onsale.Summary{}, err
@@ -93,21 +97,21 @@ func (eng *Engine) SaleSummary(ctx context.Context, q onsale.SummaryQuery) (onsa
 // addRoom adds to a sale its waiting room, the requests of those who wait, and the places left in the events that share the room.
 // Other events count only if they are published.
 func (e *instance) addRoom(ctx context.Context, sale *events.SummarizedSale) error {
-	room, err := e.events.Room(ctx, sale.Event)
+	room, err := e.Events.Room(ctx, sale.Event)
 	if err != nil {
 		return err
 	}
 	sale.Room = room.Room
-	sale.Requests, err = e.RoomDemand(ctx, sale.Event.ID)
+	sale.Requests, err = e.engine.RoomDemand(ctx, sale.Event.ID)
 	if err != nil {
 		return err
 	}
 
 	// Add up what is left of the events that share the room.
-	shared, err := e.Room(ctx, sale.Event.ID)
+	shared, err := e.engine.Room(ctx, sale.Event.ID)
 	for _, id := range shared.Events {
-		switch event, err := e.Event(ctx, id); {
-		case errors.Is(err, ErrUnknownEvent): // the event was deleted meanwhile
+		switch event, err := e.engine.Event(ctx, id); {
+		case errors.Is(err, engine.ErrUnknownEvent): // the event was deleted meanwhile
 		case err != nil:
 			return err
 		case !event.Unpublished || id == sale.Event.ID:
@@ -118,8 +122,8 @@ func (e *instance) addRoom(ctx context.Context, sale *events.SummarizedSale) err
 }
 
 // placesLeft counts the places that can still be sold.
-func placesLeft(event *Event) int {
-	if event.Status == EventCancelled || event.Status == EventEnded {
+func placesLeft(event *engine.Event) int {
+	if event.Status == engine.EventCancelled || event.Status == engine.EventEnded {
 		return 0
 	}
 	left := event.Seats.Available + event.Seats.Held

@@ -1,9 +1,11 @@
-package engine
+package boxoffice
 
 import (
 	"context"
 	"slices"
 
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/internal/backstage"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
 	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
@@ -12,14 +14,9 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/boxoffice"
+	shardoffice "github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
-
-// This file gives a booking's tickets new ids, so that the old ones no longer admit. A booking over several events has one part in
-// each. If the events are nights of one series, one command changes all parts; otherwise each part has a command of its own.
-//
-// A season pass is one code for the same seat on all nights of a package, a set of nights that is sold together.
 
 // ReissueRequest names tickets of a booking that get new ids. If none are given, it means all valid ones.
 type ReissueRequest struct {
@@ -37,39 +34,37 @@ type ReissueRequest struct {
 // The nights of a series change atomically. A request that names no tickets and no events also replaces the season passes. After any
 // other request, the passes stay as they are, but no longer stand for the reissued tickets.
 //
-// Errors: ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, ErrEventCancelled, ErrPaymentOpen while a move of the booking is being
-// paid, *InvalidError, idempotency errors, and consensus errors.
-func (eng *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Booking, error) {
-	e := instanceOf(eng)
+// Errors: engine.ErrUnknownBooking, engine.ErrNotOfBooking, engine.ErrTicketEnded, engine.ErrEventCancelled, engine.ErrPaymentOpen while
+// a move of the booking is being paid, *engine.InvalidError, idempotency errors, and consensus errors.
+func (o *Office) ReissueTickets(ctx context.Context, r ReissueRequest) (engine.Booking, error) {
+	e := instanceOf(o)
 	named := bookings.Selection{TicketIDs: r.TicketIDs}
-	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), named.Check())
+	ref, n, err := e.Find(ctx, catalog.BookingID(r.BookingID), named.Check())
 	if err != nil {
-		return Booking{}, err
+		return engine.Booking{}, err
 	}
 
 	atOnce, err := canReissueAtOnce(ctx, ref, n)
 	if err != nil {
-		return Booking{}, err
+		return engine.Booking{}, err
 	}
 
 	// Commit, and read the booking back.
 	// A txn.Op describes a write. Its Fields tell a retry from another request with the same idempotency key.
 	op := txn.Op[uint64]{
-		Event: ref, Key: idempotencyKey(ctx, "reissue", r.IdempotencyKey),
+		Event: ref, Key: e.IdempotencyKey(ctx, "reissue", r.IdempotencyKey),
 		Fields:   slices.Concat([]string{r.BookingID}, slices.Sorted(slices.Values(r.TicketIDs)), slices.Sorted(slices.Values(r.EventIDs))),
 		ReadBack: func(_ *catalog.Event, res *shard.Result) (uint64, error) { return res.Version, nil },
 	}
 	reissue := e.reissueEach
 	if atOnce {
-		reissue = reissueSeason
+		reissue = e.reissueSeason
 	}
 	version, err := reissue(ctx, op, n, &r)
 	if err != nil {
-		return Booking{}, err
+		return engine.Booking{}, err
 	}
-	const asSold = false // the booking as it is now
-	booking, err := readBooking(ctx, ref, n, txn.AsIs, asSold)
-	setVersion(&booking, version)
+	booking, err := e.BookingAfter(ctx, n)(ref, &shard.Result{Outcome: inventory.Outcome{Version: version}})
 	return booking, replicas.Applied(err)
 }
 
@@ -87,7 +82,7 @@ func canReissueAtOnce(ctx context.Context, first *catalog.Event, booking uint32)
 
 	// Separate nights of one series are also reissued at once. If they were reissued one by one, a retry would also reissue the
 	// tickets that an exchange has added since the first attempt.
-	err = txn.WithNights(WithConsistency(ctx, Linearizable), first, booking, nil, func(v txn.View) error {
+	err = txn.WithNights(engine.WithConsistency(ctx, engine.Linearizable), first, booking, nil, func(v txn.View) error {
 		atOnce = billing.ExtentOf(v, booking) == billing.OneSeries
 		return nil
 	})
@@ -98,7 +93,7 @@ func canReissueAtOnce(ctx context.Context, first *catalog.Event, booking uint32)
 func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking uint32, r *ReissueRequest) (version uint64, _ error) {
 	first := op.Event
 	const countResales = false // a ticket that is listed for resale does not count as valid
-	parts, err := tickets.ByPart(WithConsistency(ctx, Linearizable), first, booking, r.EventIDs, r.TicketIDs, countResales)
+	parts, err := tickets.ByPart(engine.WithConsistency(ctx, engine.Linearizable), first, booking, r.EventIDs, r.TicketIDs, countResales)
 	if err != nil {
 		return 0, err
 	}
@@ -107,16 +102,16 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 		var checkRest func(*catalog.Event) error
 		if i == 0 {
 			checkRest = func(*catalog.Event) error {
-				return bookings.CheckReissues(WithConsistency(ctx, Linearizable), parts[1:])
+				return bookings.CheckReissues(engine.WithConsistency(ctx, engine.Linearizable), parts[1:])
 			}
 		}
 		op.Event = part.Event
-		partVersion, err := changeTickets(ctx, e, bookings.Reissue(part), checkRest, op)
+		partVersion, err := e.ChangeTickets(ctx, bookings.Reissue(part), checkRest, op)
 		switch {
 		case err != nil && i > 0:
 			// This part has failed, but the earlier parts are already reissued, and shops must learn of that. This announcement has no
 			// idempotency key. If it used the request's key, the announcement of a later retry would count as a duplicate.
-			_ = announceReissue(context.WithoutCancel(ctx), first, booking, "")
+			_ = e.announceReissue(context.WithoutCancel(ctx), first, booking, "")
 			return 0, replicas.Applied(err)
 		case err != nil:
 			return 0, err
@@ -129,18 +124,18 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 	// group of a booking's first event reports the booking there. So if another group has changed a part, announce that in the first
 	// event's group.
 	if slices.ContainsFunc(parts, func(part tickets.Part) bool { return part.Event.Group != first.Group }) {
-		return version, replicas.Applied(announceReissue(context.WithoutCancel(ctx), first, booking, r.IdempotencyKey))
+		return version, replicas.Applied(e.announceReissue(context.WithoutCancel(ctx), first, booking, r.IdempotencyKey))
 	}
 	return version, nil
 }
 
 // announceReissue puts a booking into the feed after other groups have reissued tickets of it. Shops would otherwise keep the ended
 // tickets, because the feed lists a booking only in the group of its first event.
-func announceReissue(ctx context.Context, first *catalog.Event, booking uint32, key string) error {
-	_, err := commit(ctx, txn.Op[struct{}]{
-		Event: first, Key: idempotencyKey(ctx, "announce reissue", key), Fields: []string{first.BookingID(booking)}, Idempotent: true,
+func (e *instance) announceReissue(ctx context.Context, first *catalog.Event, booking uint32, key string) error {
+	_, err := backstage.Commit(ctx, &e.Steps, txn.Op[struct{}]{
+		Event: first, Key: e.IdempotencyKey(ctx, "announce reissue", key), Fields: []string{first.BookingID(booking)}, Idempotent: true,
 		Command: func(_ *catalog.Event, key inventory.Key) (command.Command, error) {
-			return &boxoffice.AnnounceBooking{Event: first.No, Booking: booking, Key: key}, nil
+			return &shardoffice.AnnounceBooking{Event: first.No, Booking: booking, Key: key}, nil
 		},
 	})
 	return err
@@ -148,9 +143,9 @@ func announceReissue(ctx context.Context, first *catalog.Event, booking uint32, 
 
 // reissueSeason commits op for all nights of a booking in a series at once. The command is planned from the tickets' current state.
 // Optimistic makes commit plan it again if that state has changed in between.
-func reissueSeason(ctx context.Context, op txn.Op[uint64], booking uint32, r *ReissueRequest) (uint64, error) {
+func (e *instance) reissueSeason(ctx context.Context, op txn.Op[uint64], booking uint32, r *ReissueRequest) (uint64, error) {
 	op.Optimistic = true
-	op.MaxTries = MaxSeatsPerHold
+	op.MaxTries = engine.MaxSeatsPerHold
 	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 		cmd, err := bookings.PlanSeasonReissue(ctx, ref, booking, r.EventIDs, r.TicketIDs)
 		if err != nil {
@@ -159,5 +154,5 @@ func reissueSeason(ctx context.Context, op txn.Op[uint64], booking uint32, r *Re
 		cmd.Key = key
 		return cmd, nil
 	}
-	return commit(ctx, op)
+	return backstage.Commit(ctx, &e.Steps, op)
 }

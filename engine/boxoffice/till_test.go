@@ -1,4 +1,4 @@
-package engine_test
+package boxoffice_test
 
 import (
 	"context"
@@ -12,6 +12,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/till"
@@ -31,7 +32,7 @@ func newTillOffice(t *testing.T) *tillOffice {
 	e := enginetest.Open(t, enginetest.WithConfig(engine.Config{Payments: map[string]payment.Provider{
 		"sandbox": payment.NewSandbox(0), "cash": payment.NewCounter("cash"), "card": payment.NewCounter("card"),
 	}}), enginetest.WithClock(clock))
-	return &tillOffice{t, e, till.New(e.Reports(), e.Access()), clock, enginetest.Hall(t, e)}
+	return &tillOffice{t, e, till.New(boxoffice.Of(e).Reports(), e.Access()), clock, enginetest.Hall(t, e)}
 }
 
 func (o *tillOffice) as(name string, venues ...string) context.Context {
@@ -52,7 +53,7 @@ func (o *tillOffice) sell(ctx context.Context, method string, r engine.HoldReque
 	r.HolderID = "ada"
 	h, err := o.Hold(ctx, r)
 	o.ok(h, err)
-	b, err := o.Book(ctx, engine.BookRequest{HoldID: h.HoldID, PaymentMethod: method, PaymentOptions: methodOptions(method)})
+	b, err := o.Book(ctx, engine.BookRequest{HoldID: h.HoldID, PaymentMethod: method, PaymentOptions: fmt.Appendf(nil, `{"method":%q}`, method)})
 	o.ok(b, err)
 	return b.BookingID
 }
@@ -87,15 +88,15 @@ func TestMoneyCountsWhereAndWhenItMoves(t *testing.T) {
 	o.ok(o.tills.Close(ann, closingWith(o.want(ann, "", "cash EUR 3 18000 0 18000"), 18000)))
 
 	card := o.sell(ann, "card", engine.HoldRequest{EventID: o.event, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}})
-	o.ok(o.MoveBooking(bob, engine.MoveRequest{BookingID: card, Seats: map[string]string{"pit": "B-1"}, PaymentMethod: "cash", PaymentOptions: methodOptions("cash")}))
+	o.ok(o.MoveBooking(bob, engine.MoveRequest{BookingID: card, Seats: map[string]string{"pit": "B-1"}, PaymentMethod: "cash", PaymentOptions: []byte(`{"method":"cash"}`)}))
 	online := o.sell(ann, "sandbox", o.seats("B-2"))
 	for _, r := range []engine.CancelRequest{{BookingID: cash, SeatIDs: []string{"A-1"}}, {BookingID: cash, SeatIDs: []string{"A-2"}}, {BookingID: card}, {BookingID: online}} {
 		o.ok(o.CancelBooking(ann, r))
 	}
 	o.want(bob, "", "cash EUR 0 3000 0 3000") // what is owed is still in the drawer
 
-	o.ok(o.PayOut(bob, engine.PayoutRequest{BookingID: cash}))
-	o.ok(o.PayOut(bob, engine.PayoutRequest{BookingID: card, With: "cash", By: "ann"}))
+	o.ok(boxoffice.Of(o.Engine).PayOut(bob, boxoffice.PayoutRequest{BookingID: cash}))
+	o.ok(boxoffice.Of(o.Engine).PayOut(bob, boxoffice.PayoutRequest{BookingID: card, With: "cash", By: "ann"}))
 	if r := o.want(bob, "", "cash EUR 0 3000 12000 -9000"); len(r.Entries) != 2 || r.Entries[0].Amount != -12000 || r.Entries[1].Type != "move" {
 		t.Errorf("the entries are %+v", r.Entries)
 	}

@@ -1,25 +1,24 @@
-package engine
+package boxoffice
 
 import (
 	"context"
 
+	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/guest"
+	"github.com/usherhq/usher/engine/internal/backstage"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 )
 
-// This file tells staff whether buyers can really buy an event online. A buyer needs a token, which comes either from the venue's
-// own shop, or from Usher if the event sells to guests, who are buyers without an account.
-
 // CheckSale reports whether buyers have a way to get a token for an event, whether its guests are protected from scripts, and
-// whether its presales use their channels' prices. Errors: ErrUnknownEvent, read errors.
-func (eng *Engine) CheckSale(ctx context.Context, q guest.SaleQuery) (check guest.SaleCheck, _ error) {
-	e := instanceOf(eng)
-	ref, err := read(ctx, e, catalog.EventID(q.EventID), func(v txn.View, _ uint32) (*catalog.Event, error) { return v.Event, nil })
+// whether its presales use their channels' prices. Errors: engine.ErrUnknownEvent, read errors.
+func (o *Office) CheckSale(ctx context.Context, q guest.SaleQuery) (check guest.SaleCheck, _ error) {
+	e := instanceOf(o)
+	ref, err := backstage.Read(ctx, e.Find, catalog.EventID(q.EventID), func(v txn.View, _ uint32) (*catalog.Event, error) { return v.Event, nil })
 	if err != nil {
 		return check, err
 	}
-	lacksShop, err := e.access.LacksShop(ref.Settings.VenueID)
+	lacksShop, err := e.Access.LacksShop(ref.Settings.VenueID)
 	if err != nil {
 		return check, err
 	}
@@ -28,18 +27,18 @@ func (eng *Engine) CheckSale(ctx context.Context, q guest.SaleQuery) (check gues
 	// are unknown, so the limits per network cannot work. AnonymousGuests means that the event's settings do not protect it from
 	// guests who have confirmed no e-mail address.
 	set := &ref.Settings
-	check.UnknownAddresses = set.GuestCheckout && e.guestAddresses.MostlyUnknown(q.HiddenAddresses)
+	check.UnknownAddresses = set.GuestCheckout && e.GuestAddresses.MostlyUnknown(q.HiddenAddresses)
 	check.AnonymousGuests = set.IsUnprotected()
 
 	// Buyers can buy through a shop, or as guests. A guest who must confirm their address needs a mailed code.
 	viaShop := q.Trusting || !lacksShop // A server that trusts every caller needs no tokens.
-	lacksMail := e.cfg.Mail == nil
+	lacksMail := !e.SendsMail
 	codesNeedMail := lacksMail && set.ConfirmEmail
 	asGuest := set.GuestCheckout && !codesNeedMail
 	check.CanBuy = viaShop || asGuest
 
 	// Choose the most serious problem as the warning.
-	mailsTickets := set.MailTo != MailToNobody && !set.IsStandalone()
+	mailsTickets := set.MailTo != engine.MailToNobody && !set.IsStandalone()
 	switch {
 	case !set.GuestCheckout:
 		if !viaShop {
@@ -54,7 +53,7 @@ func (eng *Engine) CheckSale(ctx context.Context, q guest.SaleQuery) (check gues
 	case check.AnonymousGuests:
 		check.Warning = guest.AnonymousGuests
 	}
-	check.PresalePricesUnused = len(set.PresalePriceWarnings(nil, e.cfg.Clock.Wall())) > 0
+	check.PresalePricesUnused = len(set.PresalePriceWarnings(nil, e.Wall())) > 0
 	if check.Warning == "" && check.PresalePricesUnused {
 		check.Warning = guest.PresalePricesUnused
 	}

@@ -6,19 +6,50 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
+	"github.com/usherhq/usher/engine/internal/boxoffice/renewals"
+	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/internal/guard"
 	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file describes a booking for an e-mail: its receipt, events and tickets, with the names that buyers see. A package, such as
-// a season ticket, and a span, such as a hotel stay, have the same seats on several nights. A pass is one QR code for such a seat
-// on all its nights. A records.Ref identifies a booking by its event and its number there.
+// newMailing returns the service that sends the engine's mail.
+func (e *instance) newMailing() *mailing.Service {
+	s := &mailing.Service{Catalog: e.catalog, Jobs: e.jobs, Logger: e.cfg.Logger, Wall: e.cfg.Clock.Wall, Order: e.mailOrder, Turn: e.mailTurn}
+	s.Renewals = &renewals.Reporter{Catalog: e.catalog, Link: s.Link, AddHold: addRenewalHold}
+	s.Limits = e.cfg.MailLimits
+	if sender := e.cfg.Mail; sender != nil {
+		// Send contacts nobody if the engine runs on an isolated copy of the data, and survives a panic of the application's sender.
+		s.Send = func(ctx context.Context, m *mail.Message) error {
+			switch err := e.isolation.check(ctx); {
+			case errors.Is(err, errIsolated):
+				return &mail.RejectedError{Code: 554, Reason: err.Error()} // RFC 5321: transaction failed
+			case err != nil:
+				return err
+			}
+			err := e.guard.Run("Config.Mail", "Send", func() error { return sender.Send(ctx, m) })
+			if _, panicked := errors.AsType[*guard.Panic](err); panicked { // This message is the likely cause, so reject it, and let the others go on.
+				return &mail.RejectedError{Code: 451, Reason: "the sender panicked"} // RFC 5321: local error in processing
+			}
+			return err
+		}
+	}
+	return s
+}
+
+// countMail counts a code or a link that the caller asks for against the caller's network. Staff and shops' keys are not counted.
+func (e *instance) countMail(ctx context.Context, to string) error {
+	c := CallerFrom(ctx)
+	if i := c.Identity; i != nil && i.Role != access.Buyer && i.Role != access.Nobody {
+		return nil
+	}
+	return e.mail.CountRequest(ctx, c.Address, to)
+}
 
 // mailOrder describes a booking for a message, with its receipt, tickets and refunds. signed adds the text of each ticket's QR
 // code. It implements mailing.Service.Order.
@@ -27,7 +58,7 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 	if err != nil {
 		return order, err
 	}
-	order = mail.Order{BookingID: booking.BookingID, Code: booking.Code, Package: mailPackage(ref.Event, booking.Package), IsSpan: booking.Through != ""}
+	order = mail.Order{BookingID: booking.BookingID, Code: booking.Code, Package: mailing.DescribePackage(ref.Event, booking.Package), IsSpan: booking.Through != ""}
 	if booking.Ledger != nil {
 		mailing.SetReceipt(&order, booking.Ledger)
 	}
@@ -97,10 +128,10 @@ func (e *instance) mailTicketCodes(ctx context.Context, booking *Booking, onPass
 }
 
 // addMailTickets adds to an event those of a booking's tickets that are for it. The keys of codes and onPass are ticket ids.
-func addMailTickets(ev *mail.Event, ref *catalog.Event, tickets []Ticket, codes map[string]string, onPass map[string]bool) {
-	for _, t := range tickets {
+func addMailTickets(ev *mail.Event, ref *catalog.Event, all []Ticket, codes map[string]string, onPass map[string]bool) {
+	for _, t := range all {
 		if t.EventID == ref.ID {
-			out := mailTicket(ref, &SignedTicket{Ticket: t, Signed: codes[t.TicketID]})
+			out := mailing.DescribeTicket(ref, tickets.Ticket(t), codes[t.TicketID])
 			out.OnPass = onPass[t.TicketID]
 			ev.Tickets = append(ev.Tickets, out)
 		}
@@ -123,11 +154,11 @@ func mailedEventIDs(ctx context.Context, ref records.Ref, b *Booking) (ids []str
 
 // addMailResale adds the place of a ticket to its event, if the ticket is for resale or was resold.
 func addMailResale(ev *mail.Event, ref *catalog.Event, it *ResaleItem) {
-	place := Ticket{SeatID: it.SeatID, AreaID: it.AreaID}
+	place := tickets.Ticket{SeatID: it.SeatID, AreaID: it.AreaID}
 	if seat, ok := ref.Chart.Find(it.SeatID); ok {
-		place = ticketForPlace(ref, seat)
+		place = tickets.ForPlace(ref, seat)
 	}
-	named := mailTicket(ref, &SignedTicket{Ticket: place})
+	named := mailing.DescribeTicket(ref, place, "")
 	switch {
 	case it.Status == ResaleSold:
 		ev.ResoldPlaces = append(ev.ResoldPlaces, named)
@@ -142,58 +173,12 @@ func (e *instance) addMailPasses(ctx context.Context, o *mail.Order, ref records
 		return nil, nil
 	}
 	onPass := make(map[string]bool)
-	passes, err := e.passes(ctx, ref.Event, ref.Number, func(boxoffice.Pass) bool { return true })
+	passes, err := tickets.Passes(ctx, e.access, ref.Event, ref.Number, func(boxoffice.Pass) bool { return true })
 	for _, p := range passes {
-		o.Passes = append(o.Passes, mailTicket(ref.Event, &SignedTicket{Signed: p.Signed, Ticket: Ticket{
-			TicketID: p.PassID, SeatID: p.SeatID, AreaID: p.AreaID, Section: p.Section, Row: p.Row, Number: p.Number, Category: p.Category, TicketType: p.TicketType, Name: p.Name,
-		}}))
+		o.Passes = append(o.Passes, mailing.DescribeTicket(ref.Event, p.Ticket, p.Signed))
 		for _, id := range p.TicketIDs {
 			onPass[id] = true
 		}
 	}
 	return onPass, err
-}
-
-func mailPackage(ref *catalog.Event, name string) mail.Package {
-	return mail.Package{Name: name, DisplayName: cmp.Or(ref.Settings.Packages[name].DisplayName, name)}
-}
-
-// mailTicket converts a ticket for a message. It replaces the names of the category, the section and the area by those that buyers
-// see.
-func mailTicket(ref *catalog.Event, t *SignedTicket) mail.Ticket {
-	out := mail.Ticket{
-		TicketID: t.TicketID, QRCode: t.Signed, SeatID: t.SeatID, Section: t.Section, Row: t.Row, Number: cmp.Or(t.Number, t.SeatID), Area: t.AreaID, Category: t.Category,
-		Type: cmp.Or(ref.Settings.TicketTypeInfo[t.TicketType].DisplayName, t.TicketType), Name: t.Name, Price: t.Price,
-	}
-	seatMap := ref.Chart.Chart()
-	if i := slices.IndexFunc(seatMap.Categories, func(k chart.Category) bool { return k.Name == t.Category }); i >= 0 {
-		out.Category = cmp.Or(seatMap.Categories[i].DisplayName, t.Category)
-	}
-	if i := slices.IndexFunc(seatMap.Sections, func(s chart.Section) bool { return s.Name == t.Section }); i >= 0 {
-		s := &seatMap.Sections[i]
-		out.Section = s.DisplayName
-		if out.Section == "" && !s.Unnamed {
-			out.Section = s.Name
-		}
-		if i := slices.IndexFunc(s.Rows, func(r chart.Row) bool { return r.Name == t.Row }); i >= 0 {
-			out.RowKind = s.Rows[i].Kind.String()
-		}
-	}
-	if no, ok := ref.Chart.FindArea(t.AreaID); ok {
-		out.Area = cmp.Or(ref.Chart.Areas()[no].Name, t.AreaID)
-	}
-	return out
-}
-
-// heldForMail describes each place of a hold.
-func heldForMail(ref *catalog.Event, seats []uint32) (all []mail.Ticket) {
-	for _, seat := range seats {
-		count := uint32(1)
-		if _, places, inArea := inventory.SplitCode(seat); inArea {
-			count = places
-		}
-		t := mailTicket(ref, &SignedTicket{Ticket: ticketForPlace(ref, seat)})
-		all = append(all, slices.Repeat([]mail.Ticket{t}, int(count))...)
-	}
-	return all
 }

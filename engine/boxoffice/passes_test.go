@@ -1,9 +1,11 @@
-package engine_test
+package boxoffice_test
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -12,6 +14,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
 )
@@ -23,12 +26,12 @@ type turnstiles struct {
 	clock   *enginetest.Clock
 	nights  []string
 	booking string
-	passes  []engine.Pass
-	lists   map[string]*engine.DoorList // what each night's scanner has
+	passes  []boxoffice.Pass
+	lists   map[string]*boxoffice.DoorList // what each night's scanner has
 }
 
 func newTurnstiles(t *testing.T) *turnstiles {
-	s := &turnstiles{t: t, clock: enginetest.NewClock(firstNight), lists: map[string]*engine.DoorList{}}
+	s := &turnstiles{t: t, clock: enginetest.NewClock(time.Date(2030, 1, 1, 12, 0, 0, 0, time.UTC)), lists: map[string]*boxoffice.DoorList{}}
 	s.Engine = enginetest.Open(t, enginetest.WithClock(s.clock))
 	for _, date := range []string{"2030-01-02", "2030-03-02", "2030-03-09", "2030-03-16"} {
 		s.addNight(date, "20:00")
@@ -69,22 +72,22 @@ func (s *turnstiles) sell(standing int, seats ...string) {
 	h := must(s.Hold(ctx, engine.HoldRequest{EventID: s.nights[1], Package: "season", HolderID: "ada", SeatIDs: seats, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: standing}}}))(s.t)
 	s.booking = must(s.Book(ctx, engine.BookRequest{HoldID: h.HoldID, PaymentMethod: "sandbox", OrderDetails: engine.OrderDetails{BuyerName: "Ada Lovelace"}}))(s.t).BookingID
 	enginetest.Drain(s.t, s.Engine)
-	s.passes = must(s.Passes(ctx, s.booking))(s.t)
+	s.passes = must(boxoffice.Of(s.Engine).Passes(ctx, s.booking))(s.t)
 }
 
 // sync updates a scanner's list with the changes, and compares it with the other lists and the counts.
-func (s *turnstiles) sync(night int) []engine.DoorBooking {
+func (s *turnstiles) sync(night int) []boxoffice.DoorBooking {
 	s.t.Helper()
 	ctx := s.t.Context()
 	id := s.nights[night]
 	if s.lists[id] == nil {
-		s.lists[id] = new(engine.DoorList)
+		s.lists[id] = new(boxoffice.DoorList)
 	}
 	kept := s.lists[id]
-	page := must(s.DoorList(ctx, engine.DoorListQuery{EventID: id, After: kept.Next, Limit: 1000}))(s.t)
+	page := must(boxoffice.Of(s.Engine).DoorList(ctx, boxoffice.DoorListQuery{EventID: id, After: kept.Next, Limit: 1000}))(s.t)
 	kept.Next = page.Next
-	kept.Items = append(slices.DeleteFunc(kept.Items, func(b engine.DoorBooking) bool {
-		return page.Reset || page.Cancelled || slices.ContainsFunc(page.Items, func(c engine.DoorBooking) bool { return c.BookingID == b.BookingID })
+	kept.Items = append(slices.DeleteFunc(kept.Items, func(b boxoffice.DoorBooking) bool {
+		return page.Reset || page.Cancelled || slices.ContainsFunc(page.Items, func(c boxoffice.DoorBooking) bool { return c.BookingID == b.BookingID })
 	}), page.Items...)
 	synced := map[string]string{}
 	attendees := map[string]string{}
@@ -101,10 +104,10 @@ func (s *turnstiles) sync(night int) []engine.DoorBooking {
 		}
 	}
 	delete(synced, "")
-	for _, g := range must(s.Guests(ctx, engine.GuestQuery{EventID: id, Limit: 1000}))(s.t).Items {
+	for _, g := range must(boxoffice.Of(s.Engine).Guests(ctx, boxoffice.GuestQuery{EventID: id, Limit: 1000}))(s.t).Items {
 		attendees[g.TicketID] = g.Name + g.PassHash
 	}
-	found := must(s.DoorList(ctx, engine.DoorListQuery{EventID: id, Name: "lovelace"}))(s.t).Items
+	found := must(boxoffice.Of(s.Engine).DoorList(ctx, boxoffice.DoorListQuery{EventID: id, Name: "lovelace"}))(s.t).Items
 	count := must(s.Checkins(ctx, id))(s.t).Tickets
 	if !reflect.DeepEqual(synced, attendees) || count != len(attendees) || len(found) != adas {
 		s.t.Errorf("night %d: the scanner has %v, the guest list %v; %d are counted, and %d of %d found by name", night, synced, attendees, count, len(found), adas)
@@ -113,12 +116,12 @@ func (s *turnstiles) sync(night int) []engine.DoorBooking {
 }
 
 // want scans a pass on each night, and checks the place that it admits to, or why it does not. An offline door must agree.
-func (s *turnstiles) want(pass engine.Pass, want string) {
+func (s *turnstiles) want(pass boxoffice.Pass, want string) {
 	s.t.Helper()
 	for night, want := range strings.Fields(want) {
-		var offline engine.DoorPass
+		var offline boxoffice.DoorPass
 		for _, b := range s.sync(night) {
-			if i := slices.IndexFunc(b.Passes, func(p engine.DoorPass) bool { return p.PassHash == engine.PassHash(pass.PassID) }); i >= 0 {
+			if i := slices.IndexFunc(b.Passes, func(p boxoffice.DoorPass) bool { return p.PassHash == boxoffice.PassHash(pass.PassID) }); i >= 0 {
 				offline = b.Passes[i]
 			}
 		}
@@ -145,10 +148,10 @@ func (s *turnstiles) want(pass engine.Pass, want string) {
 	}
 }
 
-func (s *turnstiles) replacePasses() []engine.Pass {
+func (s *turnstiles) replacePasses() []boxoffice.Pass {
 	s.t.Helper()
-	s.ok(s.ReissueTickets(s.t.Context(), engine.ReissueRequest{BookingID: s.booking}))
-	return must(s.Passes(s.t.Context(), s.booking))(s.t)
+	s.ok(boxoffice.Of(s.Engine).ReissueTickets(s.t.Context(), boxoffice.ReissueRequest{BookingID: s.booking}))
+	return must(boxoffice.Of(s.Engine).Passes(s.t.Context(), s.booking))(s.t)
 }
 
 func TestPassFollowsItsNights(t *testing.T) {
@@ -166,7 +169,7 @@ func TestPassFollowsItsNights(t *testing.T) {
 		"resold": {func(s *turnstiles) {
 			list(s)
 			s.sync(1)
-			payInSandbox(s.t, s.Engine, hold(s.t, s.Engine, s.nights[1], "A-1").HoldID)
+			buy(s.t, s.Engine, s.nights[1], "A-1")
 		}, "A-1 resold A-1", "pit pit pit"},
 		"taken back after a lost card": {func(s *turnstiles) {
 			r := engine.ResaleRequest{BookingID: s.booking, EventIDs: s.nights[1:2]}
@@ -179,7 +182,7 @@ func TestPassFollowsItsNights(t *testing.T) {
 		}, "A-1 A-1 A-1", "pit pit pit"},
 		"moved": {func(s *turnstiles) {
 			s.ok(s.MoveBooking(ctx, engine.MoveRequest{BookingID: s.booking, EventIDs: s.nights[2:3], Seats: map[string]string{"A-1": "B-5"}}))
-			if p := must(s.PassByText(ctx, s.passes[0].PassID))(s.t); p.SeatID != "A-1" || p.Signed != s.passes[0].Signed {
+			if p := must(boxoffice.Of(s.Engine).PassByText(ctx, s.passes[0].PassID))(s.t); p.SeatID != "A-1" || p.Signed != s.passes[0].Signed {
 				s.t.Errorf("the pass has become %+v", p)
 			}
 		}, "A-1 A-1 B-5", "pit pit pit"},
@@ -207,11 +210,11 @@ func TestPassFollowsItsNights(t *testing.T) {
 			s.ok(s.CancelEvent(ctx, engine.EventCancellation{EventID: s.nights[0], Reason: "snow"}))
 		}, "off A-1 A-1", "off pit pit"},
 		"night reissued": {func(s *turnstiles) {
-			s.ok(s.ReissueTickets(ctx, engine.ReissueRequest{BookingID: s.booking, EventIDs: s.nights[:2]}))
+			s.ok(boxoffice.Of(s.Engine).ReissueTickets(ctx, boxoffice.ReissueRequest{BookingID: s.booking, EventIDs: s.nights[:2]}))
 		}, "reissued reissued A-1", "reissued reissued pit"},
 		"moved ticket reissued": {func(s *turnstiles) {
 			s.ok(s.MoveBooking(ctx, engine.MoveRequest{BookingID: s.booking, EventIDs: s.nights[1:2], Seats: map[string]string{"A-1": "B-5"}}))
-			s.ok(s.ReissueTickets(ctx, engine.ReissueRequest{BookingID: s.booking, TicketIDs: must(s.Passes(ctx, s.booking))(s.t)[0].TicketIDs[1:2]}))
+			s.ok(boxoffice.Of(s.Engine).ReissueTickets(ctx, boxoffice.ReissueRequest{BookingID: s.booking, TicketIDs: must(boxoffice.Of(s.Engine).Passes(ctx, s.booking))(s.t)[0].TicketIDs[1:2]}))
 		}, "A-1 reissued A-1", "pit pit pit"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -220,7 +223,7 @@ func TestPassFollowsItsNights(t *testing.T) {
 			enginetest.Drain(t, s.Engine)
 			s.want(s.passes[0], c.seat)
 			s.want(s.passes[3], c.standing)
-			if now := must(s.Passes(ctx, s.booking))(t); len(now) != 4 || len(now[0].TicketIDs) != strings.Count(c.seat, "-") {
+			if now := must(boxoffice.Of(s.Engine).Passes(ctx, s.booking))(t); len(now) != 4 || len(now[0].TicketIDs) != strings.Count(c.seat, "-") {
 				t.Errorf("the passes are %+v", now)
 			}
 			s.ok(s.CheckIn(ctx, engine.CheckinRequest{Ticket: s.replacePasses()[0].PassID, EventID: s.nights[2]}))
@@ -239,11 +242,11 @@ func TestPassFindsItsNight(t *testing.T) {
 	s.sell(1)
 	s.clock.Advance(5 * 24 * time.Hour)
 	s.clock.Advance(62 * 24 * time.Hour) // to noon on 9 March
-	if !s.IsArchived(s.nights[0]) {
+	if !isArchived(s.Engine, s.nights[0]) {
 		t.Fatal("the first night is in memory")
 	}
 	s.sync(2)
-	if changed := must(s.DoorList(t.Context(), engine.DoorListQuery{EventID: s.nights[2], After: s.lists[s.nights[2]].Next}))(t); len(changed.Items) > 0 {
+	if changed := must(boxoffice.Of(s.Engine).DoorList(t.Context(), boxoffice.DoorListQuery{EventID: s.nights[2], After: s.lists[s.nights[2]].Next}))(t); len(changed.Items) > 0 {
 		t.Errorf("changes without a cause: %+v", changed)
 	}
 	for name, c := range map[string]struct {
@@ -281,28 +284,31 @@ func TestLostPass(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	s := newTurnstiles(t)
-	file := backupOf(t, s.Engine)
+	var backup bytes.Buffer
+	noError(t, s.Backup(ctx, &backup))
 	before := s.clock.Now()
 	s.clock.Advance(time.Minute)
-	var second []engine.Pass
+	var second []boxoffice.Pass
 	for range 2 { // the retry changes nothing
-		s.ok(s.ReissueTickets(ctx, engine.ReissueRequest{BookingID: s.booking, IdempotencyKey: "lost"}))
-		second = append(second, must(s.Passes(ctx, s.booking))(t)...)
+		s.ok(boxoffice.Of(s.Engine).ReissueTickets(ctx, boxoffice.ReissueRequest{BookingID: s.booking, IdempotencyKey: "lost"}))
+		second = append(second, must(boxoffice.Of(s.Engine).Passes(ctx, s.booking))(t)...)
 	}
 	s.want(second[0], "A-1 A-1 A-1")
-	wantIs(t, "the old QR code", errOf(s.PassByText(ctx, s.passes[0].Signed)), engine.ErrTicketEnded)
+	wantIs(t, "the old QR code", errOf(boxoffice.Of(s.Engine).PassByText(ctx, s.passes[0].Signed)), engine.ErrTicketEnded)
 	wantIs(t, "an old ticket", errOf(s.TicketByText(ctx, s.passes[0].TicketIDs[2])), engine.ErrTicketEnded)
 	scan := engine.CheckinRequest{Ticket: s.passes[0].Signed, EventID: s.nights[1], ScannedAt: s.clock.Now()}
 	wantIs(t, "an offline scan after the loss", errOf(s.CheckIn(ctx, scan)), engine.ErrTicketEnded)
 	scan.ScannedAt = before
 	s.ok(s.CheckIn(ctx, scan))
 
-	s.Engine, _ = restore(t, file, engine.RestoreOptions{Replace: true})
+	restored := engine.Config{Dir: filepath.Join(t.TempDir(), "restored")}
+	must(engine.Restore(ctx, bytes.NewReader(backup.Bytes()), restored.Dir, engine.RestoreOptions{Replace: true}))(t)
+	s.Engine = enginetest.OpenOnDisk(t, enginetest.WithConfig(restored))
 	s.want(s.passes[0], "A-1 A-1 A-1")
 	s.want(second[0], "lost lost lost")
 	third := s.replacePasses()
 	s.want(third[0], "A-1 A-1 A-1")
-	wantIs(t, "the pass that the restore has lost", errOf(s.PassByText(ctx, second[0].PassID)), engine.ErrTicketEnded)
+	wantIs(t, "the pass that the restore has lost", errOf(boxoffice.Of(s.Engine).PassByText(ctx, second[0].PassID)), engine.ErrTicketEnded)
 	s.ok(s.CancelBooking(ctx, engine.CancelRequest{BookingID: s.booking}))
 	s.want(third[0], "cancelled cancelled cancelled")
 }
@@ -327,19 +333,19 @@ func TestReissueOfNightsWithoutAPackage(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	s := newTurnstiles(t)
-	id := payInSandbox(t, s.Engine, hold(t, s.Engine, s.nights[0], "C-1", "C-2").HoldID).BookingID
+	id := buy(t, s.Engine, s.nights[0], "C-1", "C-2").BookingID
 	for night, seat := range []string{"C-1", "C-2"} { // the first night ends
 		s.ok(s.MoveBooking(ctx, engine.MoveRequest{BookingID: id, EventID: s.nights[night+1], Seats: map[string]string{seat: seat}}))
 	}
 	for _, nights := range [][]string{nil, s.nights[:2]} {
 		old := must(s.BookingByID(ctx, id))(t).Tickets
-		now := must(s.ReissueTickets(ctx, engine.ReissueRequest{BookingID: id, EventIDs: nights}))(t).Tickets
+		now := must(boxoffice.Of(s.Engine).ReissueTickets(ctx, boxoffice.ReissueRequest{BookingID: id, EventIDs: nights}))(t).Tickets
 		if now[0].TicketID == old[0].TicketID || (now[1].TicketID == old[1].TicketID) != (nights != nil) {
 			t.Errorf("a reissue of %v has made %v of %v", nights, now, old)
 		}
 		s.sync(1)
 	}
-	wantIs(t, "only the ended night", errOf(s.ReissueTickets(ctx, engine.ReissueRequest{BookingID: id, EventIDs: s.nights[:1]})), engine.ErrNotOfBooking)
+	wantIs(t, "only the ended night", errOf(boxoffice.Of(s.Engine).ReissueTickets(ctx, boxoffice.ReissueRequest{BookingID: id, EventIDs: s.nights[:1]})), engine.ErrNotOfBooking)
 }
 
 func TestPassIsScannedDuringMoves(t *testing.T) {
@@ -369,9 +375,9 @@ func TestNewPassLeavesPlayedNightsInTheArchive(t *testing.T) {
 	s.clock.Advance(70 * 24 * time.Hour)
 	s.clock.Advance(40 * 24 * time.Hour)
 	now := s.replacePasses()
-	if len(now) != 1 || now[0].TicketIDs[1] != s.passes[0].TicketIDs[1] || !s.IsArchived(s.nights[1]) {
+	if len(now) != 1 || now[0].TicketIDs[1] != s.passes[0].TicketIDs[1] || !isArchived(s.Engine, s.nights[1]) {
 		t.Fatalf("the passes %+v have become %+v", s.passes, now)
 	}
-	wantIs(t, "the lost pass", errOf(s.PassByText(t.Context(), s.passes[0].PassID)), engine.ErrTicketEnded)
+	wantIs(t, "the lost pass", errOf(boxoffice.Of(s.Engine).PassByText(t.Context(), s.passes[0].PassID)), engine.ErrTicketEnded)
 	s.ok(s.CheckIn(t.Context(), engine.CheckinRequest{Ticket: now[0].Signed, EventID: s.nights[4]}))
 }

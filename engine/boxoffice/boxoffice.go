@@ -1,0 +1,51 @@
+// Package boxoffice has the calls that a venue needs around its sales. [Of] returns them for an open engine:
+//
+//	office := boxoffice.Of(e)
+//	list, err := office.DoorList(ctx, boxoffice.DoorListQuery{EventID: id})
+//
+// They come in six groups, each with an example:
+//
+//   - Guests buy without an account. [Office.GuestToken] signs them in, [Office.SendGuestCode] confirms an address, and
+//     [Office.OpenLink] brings them back from a mail. [Office.Calendar] lets them choose a date.
+//   - Mail is sent by itself. [Office.MailLog] shows what a buyer was sent, and [Office.ResendMail] sends it again.
+//   - Money can move without a change of tickets: [Office.PayOut], [Office.RefundKept], [Office.CorrectTender] and
+//     [Office.RecordDispute]. [Office.BookingHistory] tells what has happened.
+//   - The door gets its lists from [Office.DoorList] and [Office.Guests]. [Office.ReissueTickets] replaces lost tickets.
+//     Subscribers have [Office.Passes], and [Office.StartRenewals] holds their seats for the next season.
+//   - Venues have a [Office.VenueProfile], their own [Office.Integrations], and [Office.Drafts] of charts.
+//   - Reports: [Office.OnSale] has the live figures of a sale, [Office.SaleSummary] its course, and [Office.Reports] the sums.
+//
+// Selling, changing and cancelling bookings, and checking tickets in, are methods of [engine.Engine]. Its rules for callers, consistency,
+// idempotency keys and errors apply here too.
+package boxoffice
+
+import (
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/internal/backstage"
+)
+
+// Office is the box office of an engine. It has no state of its own, and its methods are safe for concurrent use.
+type Office struct {
+	impl any // *instance, hidden to keep builds fast: see engine/instance.go
+}
+
+// Of returns the box office of e. If e is nil, unopened or closed, its methods return the same errors as those of e.
+//
+//go:noinline
+func Of(e *engine.Engine) *Office { return &Office{newInstance(e)} }
+
+// instance is an engine from both sides: its internals, and its exported methods.
+type instance struct {
+	*backstage.Engine[engine.Booking]
+	engine *engine.Engine
+}
+
+func newInstance(e *engine.Engine) *instance { return &instance{backstage.Of[engine.Booking](e), e} }
+
+// instanceOf never returns nil. An Office that is nil, or was not made by Of, is that of a nil engine.
+func instanceOf(o *Office) *instance {
+	if o == nil || o.impl == nil {
+		return newInstance(nil)
+	}
+	return o.impl.(*instance)
+}
