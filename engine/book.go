@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/boxoffice/renewals"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard"
@@ -111,7 +112,7 @@ type attempt struct {
 
 	// These fields hold what the attempt has learned from the log.
 	stored     shard.Result // the log's earlier result for this request, if its Replayed is set
-	bundle     bool         // the hold spans several events, which the log calls a bundle
+	multiEvent bool         // the hold spans several events
 	subscriber string       // for the renewal of a season ticket, the holder whose earlier details have completed the order
 }
 
@@ -121,7 +122,7 @@ func (a *attempt) checkHold(ctx context.Context) error {
 	return a.e.replicas.RetryAfterCatchUp(ctx, a.ref.Group, func() error {
 		// Read the stored result, or else the hold.
 		var info inventory.HoldInfo
-		var bundle shard.BundleInfo
+		var layout records.Layout
 		var spanEvents []uint32
 		err := txn.Local(ctx, a.ref, func(v txn.View) error {
 			a.stored = shard.Result{}
@@ -132,11 +133,10 @@ func (a *attempt) checkHold(ctx context.Context) error {
 			if err := cmp.Or(a.invalid, v.Seats().CheckUsable(v.Now, v.No, a.cmd.Hold, a.cmd.Token)); err != nil {
 				return err
 			}
-			info, _ = v.Inventory().HoldInfo(a.cmd.Hold)
+			info, layout, _ = records.OfHold(v, a.cmd.Hold)
 			if info.Lease && a.cmd.Token == 0 { // A lease is a hold that can be used only with its fencing token.
 				return ErrTokenRequired
 			}
-			bundle, _ = v.Seats().Bundle(info.Bundle)
 			spanEvents = eventsOfSpan(v, a.cmd.Hold)
 			return nil
 		})
@@ -154,10 +154,17 @@ func (a *attempt) checkHold(ctx context.Context) error {
 				return err
 			}
 		}
-		if err := a.checkOrder(ctx, info.Seats, &bundle); err != nil {
+
+		var buf [1]records.Part
+		parts, err := records.Parts(ctx, &layout, buf[:0])
+		if err != nil {
 			return err
 		}
-		if err := a.setAmount(ctx, info.Seats, &bundle); err != nil {
+		a.multiEvent = len(parts) > 1
+		if err := a.checkOrder(ctx, parts); err != nil {
+			return err
+		}
+		if err := a.setAmount(ctx, parts); err != nil {
 			return err
 		}
 		return a.e.checkCharge(ctx, string(a.cmd.Method), a.cmd.Amount)

@@ -123,7 +123,7 @@ func (a *attempt) rejected(ctx context.Context, cause error) (_ Booking, err err
 }
 
 // mayBeBundle reports whether the hold may have seats in other groups. A replayed attempt has not read the hold, so it cannot tell.
-func (a *attempt) mayBeBundle() bool { return a.bundle || a.stored.Replayed }
+func (a *attempt) mayBeBundle() bool { return a.multiEvent || a.stored.Replayed }
 
 // tellOtherGroups tells the other groups of a bundle about its end before the caller gets the response.
 func (a *attempt) tellOtherGroups(ctx context.Context) {

@@ -108,22 +108,16 @@ func checkNewEmail(ctx context.Context, ref *catalog.Event, n uint32, email stri
 	})
 }
 
-// seatsToName returns the places of a hold that can have attendees' names, by event. A hold on a single event has no items, and is
-// described by first.
-func seatsToName(first HoldItem, items []HoldItem) []billing.OrderSeats {
-	if len(items) == 0 {
-		items = []HoldItem{first}
+// seatsToName returns the places of a hold in one event that can have attendees' names.
+func seatsToName(it HoldItem) billing.OrderSeats {
+	s := billing.OrderSeats{EventID: it.EventID, SeatIDs: it.SeatIDs}
+	if len(it.Areas) > 0 {
+		s.Areas = make(map[string]int)
 	}
-	return convert(items, func(it HoldItem) billing.OrderSeats {
-		s := billing.OrderSeats{EventID: it.EventID, SeatIDs: it.SeatIDs}
-		if len(it.Areas) > 0 {
-			s.Areas = make(map[string]int)
-		}
-		for _, a := range it.Areas {
-			s.Areas[a.AreaID] += a.Quantity
-		}
-		return s
-	})
+	for _, a := range it.Areas {
+		s.Areas[a.AreaID] += a.Quantity
+	}
+	return s
 }
 
 // addOrder adds to a booking what its shop has stored with it. Names come with the tickets.

@@ -47,7 +47,7 @@ func readHold(ctx context.Context, ref *catalog.Event, n uint32) (Hold, []uint32
 // readHoldAfter reads hold n as it was just after the command whose result is res, and the log's codes for its seats. Leaving out
 // later changes gives a retry the same response. With a nil res, it returns the current state.
 func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard.Result) (h Hold, seats []uint32, err error) {
-	var bundle shard.BundleInfo
+	var layout records.Layout
 	var replacement shard.Part // the hold that ChangeHold has put in this one's place
 	isSpan := false            // the hold is for consecutive nights, such as a hotel stay
 	buyer := limitsCaller(ctx)
@@ -55,9 +55,9 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 		state := v.Seats()
 		event := v.Inventory()
 
-		info, found := event.HoldInfo(n)
-		bundle, _ = state.Bundle(info.Bundle)
-		if !found || isHoldHidden(ctx, v, n, &info, &bundle) {
+		info, found, shown := records.OfHold(v, n)
+		layout = found
+		if !shown || records.HidesHold(identityFrom(ctx), v, n) {
 			return ErrUnknownHold
 		}
 
@@ -101,7 +101,7 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 	if err != nil {
 		return Hold{}, nil, err
 	}
-	if err := addHoldPrice(ctx, &h, ref, n, seats, &bundle); err != nil {
+	if err := addHoldParts(ctx, &h, &layout); err != nil {
 		return Hold{}, nil, err
 	}
 	if isSpan {
@@ -109,18 +109,6 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 	}
 	billing.HideVouchers(h.price.known, identityFrom(ctx))
 	return h, seats, nil
-}
-
-// isHoldHidden reports whether hold n must look unknown to the caller.
-func isHoldHidden(ctx context.Context, v txn.View, n uint32, info *inventory.HoldInfo, bundle *shard.BundleInfo) bool {
-	// A part of a bundle is hidden if another group decides the bundle, or if the bundle is not committed.
-	isHome := bundle.Home == 0 // 0 stands for this group.
-	committedHere := isHome && bundle.State != shard.BundleOpen && len(bundle.Parts) > 0
-	if info.Bundle != 0 && !committedHere {
-		return true
-	}
-	// The link that is mailed for a season ticket's renewal gives access only to the hold of that renewal.
-	return records.HidesHold(identityFrom(ctx), v, n)
 }
 
 // checkoutOfHold returns the checkout of hold n. For a booked hold without one, it returns that of the booking.
@@ -165,23 +153,18 @@ func lastEventOf(first string, items []HoldItem) string {
 	return first
 }
 
-// addHoldPrice sets a hold's price from what the log has, and the items of a bundle.
-func addHoldPrice(ctx context.Context, h *Hold, ref *catalog.Event, n uint32, seats []uint32, bundle *shard.BundleInfo) error {
-	if bundle.Number == 0 {
-		s, err := billing.OfHold(ctx, ref, n, seats)
-		if s.Bill != nil {
-			h.Amount = s.Amount
-			h.price.known = &s.Price
-		}
-		return err
-	}
-	parts, err := records.Parts(ctx, ref, new(bundle.AsSold()))
+// addHoldParts sets a hold's price from what the log has. A hold over several events also gets its items, and their warnings.
+func addHoldParts(ctx context.Context, h *Hold, layout *records.Layout) error {
+	var buf [1]records.Part
+	parts, err := records.Parts(ctx, layout, buf[:0])
 	if err != nil {
 		return err
 	}
-	h.Items = convert(parts, holdItem)
-	for _, p := range parts {
-		if h.Status == HoldHeld && p.Event.ID != ref.ID {
+	if len(parts) > 1 {
+		h.Items = convert(parts, holdItem)
+	}
+	if h.Status == HoldHeld {
+		for _, p := range parts[1:] {
 			addHoldWarnings(h, p.Event, h.ServerTime.UnixMilli(), h.ExpiresAt.UnixMilli())
 		}
 	}
@@ -192,7 +175,7 @@ func addHoldPrice(ctx context.Context, h *Hold, ref *catalog.Event, n uint32, se
 	return err
 }
 
-// holdItem converts one part of a bundle.
+// holdItem converts one part of a hold.
 func holdItem(p records.Part) HoldItem {
 	it := HoldItem{EventID: p.Event.ID, FencingToken: p.Token, Version: p.Version}
 	it.SeatIDs, it.Areas = placesOf(p.Event, p.Seats)

@@ -78,7 +78,7 @@ func (it *ImportItem) hasInvalidEmail() bool {
 // sold whatever the address is.
 func (m *importer) convertOrder(ctx context.Context, ref *catalog.Event, it *ImportItem) (boxoffice.Order, error) {
 	details := billing.OrderDetails(it.OrderDetails)
-	seats := seatsToName(HoldItem{EventID: ref.ID, SeatIDs: it.SeatIDs}, nil)
+	seats := []billing.OrderSeats{{EventID: ref.ID, SeatIDs: it.SeatIDs}}
 	if it.hasInvalidEmail() {
 		details.Email = ""
 		noted := details

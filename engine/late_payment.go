@@ -78,7 +78,7 @@ func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, checkou
 		}
 
 		// This hold has ended. All groups must know that before the next claim.
-		if _, _, err := e.readEndedHold(ctx, ref, number); err != nil {
+		if err := e.bundles.AwaitEnd(ctx, ref.Group, ref.No, number); err != nil {
 			return err
 		}
 	}
@@ -129,19 +129,14 @@ func undecided(err error) bool {
 	return ok && taken.Undecided
 }
 
-// claimAgain returns a claim for the seats of an ended hold over several events, or nil if the hold was for
-// one event. The error is ErrUnknownHold if the hold's record is gone.
+// claimAgain returns a claim for the seats of an ended hold over several events. It returns nil for a hold of one event, which the log
+// grants again by itself. The error is ErrUnknownHold if the hold's record is gone.
 func (e *instance) claimAgain(ctx context.Context, ref *catalog.Event, hold uint32) (*claim, error) {
-	info, bundle, err := e.readEndedHold(ctx, ref, hold)
-	forOneEvent := info.Number != 0 && info.Bundle == 0
-	if err != nil || forOneEvent {
+	if err := e.bundles.AwaitEnd(ctx, ref.Group, ref.No, hold); err != nil {
 		return nil, err
 	}
-	if len(bundle.Parts) == 0 {
-		return nil, ErrUnknownHold
-	}
-	parts, err := records.Parts(ctx, ref, &bundle)
-	if err != nil {
+	info, parts, err := records.HoldParts(ctx, records.Ref{Event: ref, Number: hold}, nil)
+	if err != nil || len(parts) == 1 {
 		return nil, err
 	}
 
@@ -169,26 +164,4 @@ func (e *instance) claimAgain(ctx context.Context, ref *catalog.Event, hold uint
 		c.parts = append(c.parts, claimPart{ref: part.Event, item: inventory.Item{Event: part.Event.No, Seats: part.Seats, Channel: key}, terms: terms})
 	}
 	return c, nil
-}
-
-// readEndedHold reads an ended hold and its bundle, which links its parts in several events. It returns an error while some group
-// does not know of the end yet, since the seats are still held there.
-func (e *instance) readEndedHold(ctx context.Context, ref *catalog.Event, hold uint32) (info inventory.HoldInfo, bundle shard.BundleInfo, err error) {
-	read := func(s *shard.State) {
-		info, _ = s.Event(ref.No).HoldInfo(hold)
-		bundle, _ = s.Bundle(info.Bundle)
-	}
-	if err := txn.Group(e.replicas, ref.Group, read); err != nil || len(bundle.Pending) == 0 {
-		return info, bundle, err
-	}
-
-	// Some groups have not been told of the end. Tell them, and read again.
-	e.bundles.TellGroups(ctx, ref.Group, bundle.Number)
-	if err := errors.Join(e.replicas.AwaitWrites(ctx, ref.Group), txn.Group(e.replicas, ref.Group, read)); err != nil {
-		return info, bundle, err
-	}
-	if len(bundle.Pending) > 0 {
-		return info, bundle, errors.New("usher: not all groups know yet that the hold has ended")
-	}
-	return info, bundle, nil
 }

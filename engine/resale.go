@@ -146,9 +146,14 @@ func readResale(ctx context.Context, ref *catalog.Event, booking uint32, reader 
 	}
 	err = txn.WithNights(ctx, ref, booking, nil, func(v txn.View) error {
 		resale = Resale{BookingID: v.BookingID(booking), Items: []ResaleItem{}}
-		for _, night := range bookings.NightsOf(v, booking) {
+		nights := bookings.NightsOf(v, booking)
+		for _, night := range nights {
 			for _, listed := range v.Office.Resales(night.No, night.Booking) {
-				resale.Items = append(resale.Items, resaleItem(night.Event, &listed.Resale, night.Inventory().Booking(night.Booking)))
+				item := resaleItem(night.Event, &listed.Resale, night.Inventory().Booking(night.Booking))
+				if len(nights) > 1 {
+					item.EventID = night.ID
+				}
+				resale.Items = append(resale.Items, item)
 			}
 		}
 		return nil
@@ -159,9 +164,6 @@ func readResale(ctx context.Context, ref *catalog.Event, booking uint32, reader 
 // resaleItem converts a listing of a booking to the API's form. It may change listing.EndedAt.
 func resaleItem(ref *catalog.Event, listing *boxoffice.Resale, booking *inventory.Booking) ResaleItem {
 	item := ResaleItem{Status: resaleStatus[listing.Status], GivenAt: unixMilli(listing.GivenAt), TicketType: listing.Type}
-	if booking.Bundle != 0 { // the booking covers several events
-		item.EventID = ref.ID
-	}
 	if listing.Ticket != 0 { // older listings did not record their ticket
 		item.TicketID = ref.Ciphers.Ticket(ref.Group, ref.No, listing.Booking, listing.Code)
 	}

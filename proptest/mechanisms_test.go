@@ -2,6 +2,7 @@ package proptest
 
 import (
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -12,7 +13,7 @@ import (
 // mechanisms lists code that has one home, so that a new feature cannot bring a second way to do the same thing.
 var mechanisms = []struct {
 	in, pattern string   // a glob of source files, and what they must not contain
-	except      []string // files that may
+	except      []string // globs of the files that may, each with or without its folder
 	instead     string
 }{
 	{
@@ -28,18 +29,37 @@ var mechanisms = []struct {
 		"start a job in startJobs, so that it follows the engine's clock and tests can drain it",
 	},
 	{"engine/boxoffice/*.go", `propose\.NewRequest\(|\.View(Office|Rooms)\(|time\.NewTicker\(`, nil, "call backstage.Read or backstage.Commit"},
+	{"engine/*.go", bookingShape, nil, askRecords},
+	{"engine/*/*.go", bookingShape, nil, askRecords},
+	{"engine/internal/*/*/*.go", bookingShape, []string{"billing/load*.go", "records/*", "claims/*", "txn/*"}, askRecords},
 	{"engine/internal/*/*/*.go", `time\.NewTicker\(`, nil, "start a job in startJobs"},
 }
+
+// bookingShape matches a question about how a hold or a booking is stored.
+const bookingShape = `[bB]undle(\(\)|\.Number|\.Home)? [!=]= 0|len\(bundle\.Parts\) [!=>]=? 0|IsSplit\(\)|InOneGroup\(\)`
+
+const askRecords = "call records.Parts or load the booking, which both treat a booking of one event like any other"
 
 func TestOneMechanism(t *testing.T) {
 	for _, m := range mechanisms {
 		pattern := regexp.MustCompile(m.pattern)
 		for file, src := range sourceFiles(t, m.in) {
-			if found := pattern.FindString(src); found != "" && !slices.Contains(m.except, filepath.Base(file)) {
+			if found := pattern.FindString(src); found != "" && !matchesAny(m.except, file) {
 				t.Errorf("%s has %q: %s", file, found, m.instead)
 			}
 		}
 	}
+}
+
+// matchesAny reports whether one of the globs matches a file's name, alone or with its folder.
+func matchesAny(globs []string, file string) bool {
+	name := filepath.Base(file)
+	folder := filepath.Base(filepath.Dir(file))
+	return slices.ContainsFunc(globs, func(glob string) bool {
+		alone, _ := path.Match(glob, name)
+		inFolder, _ := path.Match(glob, folder+"/"+name)
+		return alone || inFolder
+	})
 }
 
 // sourceFiles returns the content of the files that match a glob from the module's root, without tests.

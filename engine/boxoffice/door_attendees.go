@@ -53,25 +53,34 @@ func (o *Office) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
 		return GuestPage{}, err
 	}
 
-	// Read a page of tickets from this event, and note the bookings that also cover other events. A booking over several events is
-	// called a bundle, and has a record in each event. This event's record may lack the booking's code, or not show that the booking
-	// was cancelled.
+	// Read a page of tickets from this event.
 	ctx = replicas.OneRead(ctx)
-	multiEvent := make(map[string]records.Ref) // by booking id
+	corrections := make(records.Corrections)
 	page, err := backstage.Read(ctx, e.Find, tickets.EventToList(q.EventID, q.After), func(v txn.View, _ uint32) (GuestPage, error) {
-		return e.attendeePage(v, &q, multiEvent)
+		return e.attendeePage(v, &q, corrections)
 	}, invalid)
+	if err == nil {
+		err = corrections.Read(ctx)
+	}
+	if err != nil {
+		return GuestPage{}, err
+	}
 
-	for id, record := range multiEvent {
-		if err := completeAttendees(ctx, &page, id, record); err != nil {
-			return GuestPage{}, err
+	// Add what only a booking's other events may know: its cancellation and its code.
+	page.Items = slices.DeleteFunc(page.Items, func(g Guest) bool {
+		c := corrections[g.BookingID]
+		return c != nil && c.Cancelled
+	})
+	for i := range page.Items {
+		if c := corrections[page.Items[i].BookingID]; c != nil {
+			page.Items[i].BookingCode = c.Code
 		}
 	}
-	return page, err
+	return page, nil
 }
 
-// attendeePage reads the page that q asks for from the event's own records. It adds the page's bundles to multiEvent.
-func (e *instance) attendeePage(v txn.View, q *GuestQuery, multiEvent map[string]records.Ref) (GuestPage, error) {
+// attendeePage reads the page that q asks for from the event's own records, and notes them in corrections.
+func (e *instance) attendeePage(v txn.View, q *GuestQuery, corrections records.Corrections) (GuestPage, error) {
 	found, next, err := e.DoorLists.List(v, q.Sections, q.After, q.Limit)
 	page := GuestPage{Items: make([]Guest, len(found)), Next: next}
 	passes := make(map[uint32][]DoorPass) // by booking
@@ -80,9 +89,7 @@ func (e *instance) attendeePage(v txn.View, q *GuestQuery, multiEvent map[string
 		if passes[booking] == nil {
 			passes[booking], err = doorPasses(v, booking)
 		}
-		if v.Inventory().Booking(booking).Bundle != 0 {
-			multiEvent[v.BookingID(booking)] = records.Ref{Event: v.Event, Number: booking}
-		}
+		corrections.Note(v, booking)
 		page.Items[i] = describeAttendee(v, &found[i], passes[booking])
 	}
 	return page, err
@@ -111,26 +118,4 @@ func describeAttendee(v txn.View, listed *tickets.Listed, passes []DoorPass) Gue
 		attendee.PassHash = passes[at].PassHash
 	}
 	return attendee
-}
-
-// completeAttendees adds to a page what only the other events of a bundle may know. It drops the booking's tickets if it was
-// cancelled through another event, and otherwise gives them the code of the whole booking.
-func completeAttendees(ctx context.Context, page *GuestPage, bookingID string, record records.Ref) error {
-	cancelled, err := records.CancelledElsewhere(ctx, record)
-	if err != nil {
-		return err
-	}
-	if cancelled {
-		page.Items = slices.DeleteFunc(page.Items, func(g Guest) bool { return g.BookingID == bookingID })
-	}
-	code, err := records.Code(ctx, record)
-	if err != nil {
-		return err
-	}
-	for i := range page.Items {
-		if page.Items[i].BookingID == bookingID {
-			page.Items[i].BookingCode = code
-		}
-	}
-	return nil
 }

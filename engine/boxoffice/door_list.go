@@ -82,27 +82,32 @@ func (o *Office) DoorList(ctx context.Context, q DoorListQuery) (DoorList, error
 		return DoorList{}, err
 	}
 
-	// Read a page of bookings from this event, and note those that also cover other events.
+	// Read a page of bookings from this event.
 	ctx = replicas.OneRead(ctx)
-	multiEvent := make(map[int]records.Ref) // by index in the page
+	corrections := make(records.Corrections)
 	list, err := backstage.Read(ctx, e.Find, tickets.EventToList(q.EventID, q.After), func(v txn.View, _ uint32) (DoorList, error) {
-		return doorListPage(v, &q, multiEvent)
+		return doorListPage(v, &q, corrections)
 	}, invalid)
+	if err == nil {
+		err = corrections.Read(ctx)
+	}
 	if err != nil {
 		return DoorList{}, err
 	}
 
-	// Complete each multi-event booking with what only its other events may know: its cancellation, its code and its buyer's name.
-	for i, b := range multiEvent {
-		if cancelled, err := records.CancelledElsewhere(ctx, b); err != nil {
-			return DoorList{}, err
-		} else if cancelled {
-			list.Items[i].Tickets = []DoorTicket{}
-		}
+	// Add what only a booking's other events may know: its code, its cancellation and its buyer's name.
+	for i := range list.Items {
 		item := &list.Items[i]
-		item.BookingCode, err = records.Code(ctx, b)
-		if err == nil && len(item.Tickets) > 0 {
-			item.BuyerName, err = records.BuyerName(ctx, b)
+		c := corrections[item.BookingID]
+		if c == nil {
+			continue
+		}
+		item.BookingCode = c.Code
+		if c.Cancelled {
+			item.Tickets = []DoorTicket{}
+		}
+		if len(item.Tickets) > 0 {
+			item.BuyerName, err = records.BuyerName(ctx, c.Record)
 		}
 		if err != nil {
 			return DoorList{}, err
@@ -111,18 +116,15 @@ func (o *Office) DoorList(ctx context.Context, q DoorListQuery) (DoorList, error
 	return list, nil
 }
 
-// doorListPage reads the page that q asks for from the event's own records. A booking that also covers other events is a bundle, with
-// a record in each event. doorListPage adds each such record to multiEvent, under the booking's index in the page.
-func doorListPage(v txn.View, q *DoorListQuery, multiEvent map[int]records.Ref) (list DoorList, err error) {
+// doorListPage reads the page that q asks for from the event's own records, and notes them in corrections.
+func doorListPage(v txn.View, q *DoorListQuery, corrections records.Corrections) (list DoorList, err error) {
 	list.Items = []DoorBooking{}
 	list.Cancelled = v.Office.IsCancelled(v.No)
 
 	// add appends a booking to the page, and reports whether there is room for more. If it fails, it sets err and stops the walk.
 	ticketsLeft := q.Limit
 	add := func(booking uint32) bool {
-		if v.Inventory().Booking(booking).Bundle != 0 {
-			multiEvent[len(list.Items)] = records.Ref{Event: v.Event, Number: booking}
-		}
+		corrections.Note(v, booking)
 		var b DoorBooking
 		b, err = doorBooking(v, booking)
 		list.Items = append(list.Items, b)

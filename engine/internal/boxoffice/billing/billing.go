@@ -129,9 +129,18 @@ func RefuseUnpriced(ctx context.Context, event *catalog.Event, hold uint32, seat
 	})
 }
 
-// OfParts returns the price of a multi-event hold, and the amount of each part. A package's fees per booking follow as one more
-// amount. The error is ErrUnknownHold if a part ended so long ago that its seats are unknown.
+// OfParts returns the price of a hold, which is nil if nothing costs anything. Only if the hold has several parts do the price's lines
+// name their events, and amounts has the amount of each part, followed by a package's fees per booking. The error is ErrUnknownHold if
+// one of several parts ended so long ago that its seats are unknown.
 func OfParts(ctx context.Context, parts []records.Part) (total payment.Money, price *pricing.Price, amounts []int64, err error) {
+	if len(parts) == 1 {
+		sale, err := OfHold(ctx, parts[0].Event, parts[0].Hold, parts[0].Seats)
+		if sale.Bill == nil {
+			return payment.Money{}, nil, nil, err
+		}
+		return sale.Amount, &sale.Price, nil, err
+	}
+
 	amounts = make([]int64, len(parts))
 	for i, part := range parts {
 		if len(part.Seats) == 0 {

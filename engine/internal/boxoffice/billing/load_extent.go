@@ -44,3 +44,9 @@ func RecordsOf(v txn.View, n uint32) []shard.Part {
 	}
 	return []shard.Part{{Event: v.No, Booking: n}}
 }
+
+// HasNightBalances reports whether each night of the booking that record n belongs to has money of its own, and so is refunded alone.
+func HasNightBalances(v txn.View, n uint32) bool {
+	bundle := v.Bundle(n)
+	return bundle.IsSplit()
+}

@@ -138,7 +138,7 @@ func readGroup(v txn.View, n uint32, bundle *shard.BundleInfo, visit Visitor) (W
 
 // readOtherGroups loads and visits the remaining nights of a booking over several groups, one after the other.
 func (w *Whole) readOtherGroups(ctx context.Context, home *catalog.Event, bundle *shard.BundleInfo, visit Visitor) (err error) {
-	w.Items, err = records.BookedParts(ctx, home, bundle)
+	w.Items, err = records.BookedParts(ctx, new(records.OfBundle(home, bundle)))
 	if err != nil {
 		return err
 	}

@@ -44,18 +44,17 @@ func (s *Service) DisputeCommand(ctx context.Context, ref *catalog.Event, report
 	}
 
 	// Find the booking's remaining events.
-	bundle, err := txn.Get(ctx, ref, func(v txn.View) (b shard.BundleInfo, _ error) {
+	layout, err := txn.Get(ctx, ref, func(v txn.View) (l records.Layout, _ error) {
 		if report.Booking > v.Inventory().Bookings() {
-			return b, inventory.ErrUnknownBooking
+			return l, inventory.ErrUnknownBooking
 		}
-		b = v.Bundle(cmp.Or(v.Seats().PaidFor(v.No, report.Booking), report.Booking))
-		b.Parts = slices.DeleteFunc(slices.Clone(b.Parts), func(p shard.Part) bool { return p.End != 0 })
-		return b, nil
+		return records.OfBooking(v, cmp.Or(v.Seats().PaidFor(v.No, report.Booking), report.Booking)), nil
 	})
 	if err != nil {
 		return nil, err
 	}
-	parts, err := records.Parts(ctx, ref, &bundle)
+	layout.DropEnded()
+	parts, err := records.Parts(ctx, &layout, nil)
 
 	// Decide whether to cancel. If an event's CancelOnDispute is "open", both an open and a lost dispute cancel the booking. If it is
 	// "lost", only a lost dispute does.
@@ -63,9 +62,6 @@ func (s *Service) DisputeCommand(ctx context.Context, ref *catalog.Event, report
 	cancels := func(p records.Part) bool {
 		when := p.Event.Settings.CancelOnDispute
 		return when == payment.DisputeOpen || when == disputeStatusNames[report.Status]
-	}
-	if len(parts) == 0 {
-		parts = append(parts, records.Part{Event: ref}) // a booking for one event has no bundle
 	}
 	cmd.Cancel = slices.ContainsFunc(parts, cancels) && !slices.ContainsFunc(parts, hasBegun)
 	return cmd, err

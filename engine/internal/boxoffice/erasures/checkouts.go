@@ -75,8 +75,7 @@ func (r *run) visitCheckout(o *boxoffice.Office, g int, n uint32, items []group.
 	}
 
 	// The later search of the event finds holds by their holder id. It would miss this hold if the person's address is only in the
-	// checkout's order or options. So add the hold here. If it covers several events, add its bundle too, which links its parts in
-	// those events.
+	// checkout's order or options. So add the hold here, with its parts in other events.
 	var holder []byte
 	h, holdIsKnown := o.Seats().Event(checkout.Event).Hold(checkout.Hold) // the state forgets holds some time after their end
 	if holdIsKnown {
@@ -87,9 +86,7 @@ func (r *run) visitCheckout(o *boxoffice.Office, g int, n uint32, items []group.
 			return items, nil
 		}
 		f.addHold(h, checkout.Hold)
-		if h.Bundle() != 0 {
-			f.bundles = append(f.bundles, h.Bundle())
-		}
+		f.wholes.AddHold(h)
 		hold = f
 	}
 

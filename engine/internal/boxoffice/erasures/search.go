@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -30,10 +31,10 @@ type findings struct {
 
 	// These fields list what is to be erased.
 	parties, holds, bookings []group.EraseItem
-	shown                    uint32       // how many of bookings are visible to callers: not payments for moves, nor later parts
-	bundles                  []uint32     // multi-event holds and bookings, whose parts in other events must be erased too
-	mentions                 []mention    // other people's orders that name the person
-	parts                    []shard.Part // this event's parts of the bundles that were found in another event
+	shown                    uint32         // how many of bookings are visible to callers: not payments for moves, nor later parts
+	wholes                   records.Wholes // the holds and bookings whose parts in other events must be erased too
+	mentions                 []mention      // other people's orders that name the person
+	parts                    []shard.Part   // this event's parts of the bundles that were found in another event
 
 	// These sets hold the numbers of the holds and bookings that belong to a record of the person, such as the hold of a booking. They
 	// are erased whatever their own holder and time.
@@ -166,13 +167,12 @@ func (f *findings) visitBooking(o *boxoffice.Office, n uint32) {
 		f.visitMentions(o, n)
 		return
 	}
-	b := o.Seats().Event(f.at.event).Booking(n)
 	for _, extra := range o.PaymentsOf(f.at.event, n) {
 		f.addBooking(o, extra)
 	}
 	added := f.addBooking(o, n)
-	if added && b.Bundle != 0 && f.Kind != directory.OfHolder { // an erasure by holder id finds the other parts by itself
-		f.bundles = append(f.bundles, b.Bundle)
+	if added && f.Kind != directory.OfHolder { // an erasure by holder id finds the other parts by itself
+		f.wholes.AddBooking(o.Seats().Event(f.at.event).Booking(n))
 	}
 }
 
@@ -237,9 +237,9 @@ func (f *findings) visitHold(o *boxoffice.Office, n uint32) {
 
 	// A package is several events that are sold together. When its earlier events were erased, this unpaid hold may have been spared,
 	// because this event was still on sale. So erase the hold's parts in those events now.
-	isUnpaidBundle := h.State() != inventory.HoldBooked && h.Bundle() != 0
-	if f.Kind == directory.OfEvent && isUnpaidBundle && o.PriceTerms(f.at.event, n).Package != nil {
-		f.bundles = append(f.bundles, h.Bundle())
+	isUnpaid := h.State() != inventory.HoldBooked
+	if f.Kind == directory.OfEvent && isUnpaid && o.PriceTerms(f.at.event, n).Package != nil {
+		f.wholes.AddHold(h)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -19,27 +20,11 @@ import (
 // f.linkedBookings holds the numbers of the person's bookings in that event, and f.events lists the events at the erasure's venues. A
 // "campaign" is the stored request to renew one package.
 
-// inRunningSeason reports whether the erasure of an event must spare a bundle, because another of its nights is still on sale. That
-// applies to packages, and to bookings whose nights have changed independently. Their buyers are erased with their last night.
+// inRunningSeason reports whether the erasure of an event must spare a season ticket, because another of its nights is still on sale.
+// Its buyer is erased with its last night.
 func (f *findings) inRunningSeason(o *boxoffice.Office, bundle uint32) bool {
-	b, _ := o.Seats().Bundle(bundle)
-	isLive := b.State == shard.BundleHeld || b.State == shard.BundleBooked
-	if f.Kind != directory.OfEvent || !b.InOneGroup() || !isLive {
-		return false
-	}
-	isOtherOnSale := func(p shard.Part) bool {
-		return p.Event != f.at.event && p.End == 0 && f.isOnSale(o, eventRef{f.at.group, p.Event})
-	}
-	if !slices.ContainsFunc(b.Parts, isOtherOnSale) { // first, because the first night may be evicted
-		return false
-	}
-
-	// The terms of the hold with which the first night was sold tell whether it is a package.
-	first := b.Parts[0]
-	if first.Booking != 0 {
-		first.Hold = o.SoldAs(first.Event, first.Booking)
-	}
-	return b.IsSplit() || o.PriceTerms(first.Event, first.Hold).Package != nil
+	isOtherOnSale := func(event uint32) bool { return event != f.at.event && f.isOnSale(o, eventRef{f.at.group, event}) }
+	return f.Kind == directory.OfEvent && records.SeasonHasNight(o, bundle, isOtherOnSale)
 }
 
 // eraseRenewals erases the renewals of the bookings that a search has found. The ordinary search can miss a renewal for two reasons.
@@ -139,9 +124,7 @@ func (r *run) appendRenewal(toErase []*findings, o *boxoffice.Office, g int, ren
 	if at := (eventRef{g, renewal.Event}); ownsBooking && r.events[at] != "" {
 		f := r.newFindings(at)
 		f.addPart(o, shard.Part{Event: renewal.Event, Booking: renewal.Booking})
-		if b := o.Seats().BundleOf(renewal.Event, renewal.Booking); b.Number != 0 {
-			f.bundles = append(f.bundles, b.Number)
-		}
+		f.wholes.AddBooking(o.Seats().Event(renewal.Event).Booking(renewal.Booking))
 		toErase = append(toErase, f)
 	}
 	for event, n := range o.HoldsOfRenewal(renewal) {
@@ -155,9 +138,7 @@ func (r *run) appendRenewal(toErase []*findings, o *boxoffice.Office, g int, ren
 		}
 		f := r.newFindings(at)
 		f.addHold(h, n)
-		if h.Bundle() != 0 {
-			f.bundles = append(f.bundles, h.Bundle())
-		}
+		f.wholes.AddHold(h)
 		toErase = append(toErase, f)
 	}
 	return toErase

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/raftfsm/jobs"
@@ -101,38 +102,34 @@ func isTimeToNotify(startsAt, now time.Time) bool {
 
 // cancelElsewhere cancels bookings over several events whose first event is in another group.
 func (m *Manager) cancelElsewhere(ctx context.Context, group int) {
-	var found []bundleAt
+	var found []records.Home
 	_ = m.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
 		for event, n := range o.CancelElsewhere() {
-			b := o.Seats().Event(event).Booking(n)
-			if r, ok := o.Seats().Bundle(b.Bundle); ok && b.State == inventory.BookingBooked {
-				found = append(found, bundleAt{home: int(r.Home), number: r.At})
+			if o.Seats().Event(event).Booking(n).State == inventory.BookingBooked {
+				found = append(found, records.HomeOf(o.Seats(), group, event, n))
 			}
 		}
 	})
-	for _, b := range found {
-		if err := m.cancelBundle(ctx, b.home, b.number); err != nil {
-			m.Logger.Debug("usher: a booking of a cancelled event could not be cancelled in another group; retrying", "group", b.home, "err", err)
+	for _, home := range found {
+		if err := m.cancelBundle(ctx, home); err != nil {
+			m.Logger.Debug("usher: a booking of a cancelled event could not be cancelled in another group; retrying", "group", home.Group, "err", err)
 		}
 	}
 }
 
 // cancelBundle cancels a multi-event booking in the group that decides about it.
-func (m *Manager) cancelBundle(ctx context.Context, home int, bundle uint32) error {
-	if err := m.Replicas.CatchUp(ctx, home, replicas.Linearizable); err != nil {
+func (m *Manager) cancelBundle(ctx context.Context, home records.Home) error {
+	if err := m.Replicas.CatchUp(ctx, home.Group, replicas.Linearizable); err != nil {
 		return err
 	}
-	var first shard.Part
-	if err := m.Replicas.Reader(home).View(func(s *shard.State) {
-		if r, ok := s.Bundle(bundle); ok && r.State == shard.BundleBooked {
-			first = r.Parts[0]
-		}
-	}); err != nil || first.Booking == 0 {
+	bundle, err := home.Read(m.Replicas)
+	if err != nil || bundle.State != shard.BundleBooked {
 		return err
 	}
-	_, err := m.Replicas.Commit(ctx, home, &shard.CancelSeats{Event: first.Event, Booking: first.Booking})
+	first := bundle.Parts[0]
+	_, err = m.Replicas.Commit(ctx, home.Group, &shard.CancelSeats{Event: first.Event, Booking: first.Booking})
 	if err == nil {
-		m.Bundles.TellOfBooking(ctx, home, first.Event, first.Booking)
+		m.Bundles.TellOfBooking(ctx, home.Group, first.Event, first.Booking)
 	}
 	return err
 }

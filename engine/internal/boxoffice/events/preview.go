@@ -9,11 +9,11 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/account"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/preview"
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -24,17 +24,11 @@ import (
 // previewedAtOnce is how many bookings are read under one lock of their group. Each needs its ledger.
 const previewedAtOnce = 128
 
-// bundleAt locates a multi-event booking in its home group, which coordinates and refunds it.
-type bundleAt struct {
-	home   int
-	number uint32
-}
-
 // cancellation sums up a preview.
 type cancellation struct {
 	preview.Cancellation
-	bundles map[bundleAt]int // the bundles that would be cancelled whole, with their number of tickets for the event
-	series  []uint32         // the numbers of the events in the same series
+	bundles map[records.Home]int // the bundles that would be cancelled whole, with their number of tickets for the event
+	series  []uint32             // the numbers of the events in the same series
 }
 
 // PreviewCancellation returns what cancelling an event with refunds would do. It selects bookings as shard.State.CancelAnyBooking
@@ -43,7 +37,7 @@ type cancellation struct {
 func PreviewCancellation(ctx context.Context, ref *catalog.Event) (preview.Cancellation, error) {
 	ctx = replicas.OneRead(ctx)
 	series, err := SeriesOf(ctx, ref)
-	c := cancellation{Cancellation: preview.Cancellation{Refunds: []preview.Refunds{}}, bundles: make(map[bundleAt]int), series: series}
+	c := cancellation{Cancellation: preview.Cancellation{Refunds: []preview.Refunds{}}, bundles: make(map[records.Home]int), series: series}
 	err = cmp.Or(err, ref.Replicas.AwaitFreshness(ctx, ref.Group))
 
 	if err == nil {
@@ -85,12 +79,8 @@ func (c *cancellation) addRecord(v txn.View, n uint32) error {
 		return nil // cancelled, or only the payment for a move
 	}
 	tickets := int(inventory.People(v.Inventory().BookingSeats(n)))
-	if bundle, ok := v.Seats().Bundle(record.Bundle); ok && !boxoffice.KeepsOtherNights(c.series, &bundle) {
-		home := bundleAt{v.Group, bundle.Number}
-		if bundle.Home != 0 { // another group is the home
-			home = bundleAt{int(bundle.Home), bundle.At}
-		}
-		c.bundles[home] += tickets
+	if records.LosesOtherEvents(v, n, c.series) {
+		c.bundles[records.HomeOf(v.Seats(), v.Group, v.No, n)] += tickets
 		return nil
 	}
 
@@ -112,18 +102,18 @@ func (c *cancellation) addRecord(v txn.View, n uint32) error {
 
 // addBundles adds the multi-event bookings. Their money is recorded with their first parts.
 func (c *cancellation) addBundles(ctx context.Context, ref *catalog.Event) error {
-	for at, tickets := range c.bundles {
-		if err := ref.Replicas.AwaitFreshness(ctx, at.home); err != nil {
+	for home, tickets := range c.bundles {
+		if err := ref.Replicas.AwaitFreshness(ctx, home.Group); err != nil {
 			return err
 		}
-		var bundle shard.BundleInfo
-		if err := txn.Group(ref.Replicas, at.home, func(s *shard.State) { bundle, _ = s.Bundle(at.number) }); err != nil {
+		bundle, err := home.Read(ref.Replicas)
+		if err != nil {
 			return err
 		}
 		if bundle.State != shard.BundleBooked {
 			continue // it is cancelled, and this event's group has yet to learn that
 		}
-		first, err := ref.Catalog.ByNumber(ctx, at.home, bundle.Parts[0].Event)
+		first, err := ref.Catalog.ByNumber(ctx, home.Group, bundle.Parts[0].Event)
 		if err != nil {
 			return err
 		}

@@ -67,42 +67,34 @@ type refundStatus struct {
 	owedBy  billing.Refunder // who must still pay the refund out; ByProvider means that nothing is owed
 }
 
-// bundleRefund is the refund of a multi-event booking. Only the booking's home group knows whether it is still owed.
+// bundleRefund is the refund of a later part. Only the booking's first part tells whether it is still owed.
 type bundleRefund struct {
 	refundStatus
-	group  int
-	number uint32
+	home records.Home
 }
 
-// add counts booking n together with the payments for its moves. If only the booking's home group knows its state, it appends the
+// add counts booking n together with the payments for its moves. If only the booking's first part tells its state, it appends the
 // booking to bundles instead.
 func (c *Refunds) add(v txn.View, n uint32, cancelledAt int64, bundles []bundleRefund) []bundleRefund {
-	state := v.Seats()
-	ev := v.Inventory()
-	if state.PaidFor(v.No, n) != 0 {
+	if v.Seats().PaidFor(v.No, n) != 0 {
 		return bundles // the payment for a move, which is counted with its booking
 	}
-	if bundle := v.Bundle(n); bundle.IsSplit() {
+	if billing.HasNightBalances(v, n) {
 		c.addNight(v, n, cancelledAt)
 		return bundles
 	}
 
-	booking := ev.Booking(n)
 	status, settled := statusOfPayments(v, n, cancelledAt)
-
-	// Count the booking, unless it is a bundle that may still be owed, which only its home group can tell.
-	bundle, _ := state.Bundle(booking.Bundle)
-	isRefundingHere := !settled && bundle.Home == 0 // Home is 0 if this group makes the refund
-	isUnfinished := booking.State != inventory.BookingCancelled || isRefundingHere
+	home := records.HomeOf(v.Seats(), v.Group, v.No, n)
+	isRefundingHere := !settled && home.Group == v.Group
+	isUnfinished := v.Inventory().Booking(n).State != inventory.BookingCancelled || isRefundingHere
 	switch {
 	case status.ofEvent && isUnfinished:
 		c.Total++
-	case status.owedBy == billing.ByProvider || booking.Bundle == 0:
-		c.count(status)
-	case bundle.Home != 0:
-		return append(bundles, bundleRefund{refundStatus: status, group: int(bundle.Home), number: bundle.At})
+	case status.owedBy != billing.ByProvider && records.IsLaterPart(v.Seats(), v.No, n):
+		return append(bundles, bundleRefund{status, home})
 	default:
-		return append(bundles, bundleRefund{refundStatus: status, group: v.Group, number: booking.Bundle})
+		c.count(status)
 	}
 	return bundles
 }
@@ -130,7 +122,7 @@ func statusOfPayments(v txn.View, n uint32, cancelledAt int64) (status refundSta
 		if !cancelled || by <= status.owedBy {
 			continue
 		}
-		if booking.Bundle != 0 || billing.Owes(v, record) { // a bundle counts as owed until addBundle has checked it
+		if records.IsLaterPart(v.Seats(), v.No, n) || billing.Owes(v, record) { // a later part counts as owed until addBundle has checked it
 			status.owedBy = by
 		}
 	}
@@ -188,12 +180,12 @@ func (c *Refunds) count(r refundStatus) {
 
 // addBundle counts a multi-event booking. Its refund counts as owed unless its home group shows that it was paid out.
 func (c *Refunds) addBundle(ctx context.Context, ref *catalog.Event, at bundleRefund) error {
-	var b shard.BundleInfo
-	if err := txn.Group(ref.Replicas, at.group, func(s *shard.State) { b, _ = s.Bundle(at.number) }); err != nil || b.State != shard.BundleCancelled {
+	b, err := at.home.Read(ref.Replicas)
+	if err != nil || b.State != shard.BundleCancelled {
 		c.count(at.refundStatus)
 		return nil
 	}
-	first, err := ref.Catalog.ByNumber(ctx, at.group, b.Parts[0].Event)
+	first, err := ref.Catalog.ByNumber(ctx, at.home.Group, b.Parts[0].Event)
 	if err != nil {
 		return err
 	}

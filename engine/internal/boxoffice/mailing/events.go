@@ -207,7 +207,7 @@ func mayBeAffected(v txn.View, n uint32, seq uint64) bool {
 	if b.State != inventory.BookingBooked {
 		return false
 	}
-	if b.Bundle != 0 { // the booking covers several events, and another of them may store its order
+	if records.IsLaterPart(v.Seats(), v.No, n) { // only the first part tells whether the buyer gets mail
 		return true
 	}
 	// A booking that has changed after seq is later in the feed already, and needs no new entry. isFollowed checks that the buyer gets

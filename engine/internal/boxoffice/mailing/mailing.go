@@ -115,7 +115,7 @@ func classify(o *boxoffice.Office, entry *webhooks.Entry) (relevant, laterPart b
 
 	// A change of a later part normally puts the first part into the feed too. The exceptions are tickets that another Raft group has
 	// reissued or checked in, so only those changes need attention here.
-	laterPart = seats.Event(entry.Event).Booking(entry.Booking).Bundle != 0
+	laterPart = records.IsLaterPart(seats, entry.Event, entry.Booking)
 	isReissueOrCheckin := entry.Kind == inventory.ChangeDetails || entry.Kind == inventory.ChangeCheckedIn
 	return laterPart && isReissueOrCheckin, laterPart
 }

@@ -26,10 +26,8 @@ func OrderOf(v txn.View, booking uint32) boxoffice.OrderInfo {
 // orderRecordOf returns the record that stores a booking's order. For a booking over several events, that is its record in the first
 // event, if that event is in this group. Otherwise it is the given record.
 func orderRecordOf(v txn.View, booking uint32) boxoffice.OrderAt {
-	bundle, isBundle := v.Seats().Bundle(v.Inventory().Booking(booking).Bundle)
-	beginsHere := isBundle && bundle.Home == 0 // Home is set only if the first event is in another group
-	if beginsHere && bundle.Parts[0].Booking != 0 {
-		return boxoffice.OrderAt{Event: bundle.Parts[0].Event, Booking: bundle.Parts[0].Booking}
+	if first := v.Seats().NightOf(v.No, booking); first.Booking != 0 {
+		return boxoffice.OrderAt{Event: first.Event, Booking: first.Booking}
 	}
 	return boxoffice.OrderAt{Event: v.No, Booking: booking}
 }
@@ -51,12 +49,8 @@ func recordOn(v txn.View, first boxoffice.OrderAt) uint32 {
 
 // eventsWithOrders returns the numbers of the events that store the orders of the view's bookings, beginning with the view's own event.
 func eventsWithOrders(v txn.View) []uint32 {
-	ev := v.Inventory()
 	events := []uint32{v.No}
-	for n := range ev.Bookings() {
-		if ev.Booking(n+1).Bundle == 0 {
-			continue
-		}
+	for n := range v.Inventory().Bookings() {
 		if first := orderRecordOf(v, n+1).Event; !slices.Contains(events, first) {
 			events = append(events, first)
 		}

@@ -106,10 +106,10 @@ const neverExact = math.MaxUint64
 // which may have been archived. The last change of any booking in that event is known without loading it, and is used instead.
 func lastChange(v txn.View, n uint32, exactAfter uint64) uint64 {
 	b := v.Inventory().Booking(n)
-	if b.Bundle == 0 {
+	orderAt := orderRecordOf(v, n)
+	if orderAt.Event == v.No {
 		return b.Seq
 	}
-	orderAt := orderRecordOf(v, n)
 	if last, archived := v.Seats().LastArchivedChange(orderAt.Event); archived && last <= exactAfter {
 		return max(b.Seq, last)
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -27,20 +26,19 @@ type Part struct {
 	TicketIDs []string // the tickets of this part that a request names
 }
 
-// partsOf returns all parts of a booking, in order. The state links the parts of a booking over several events in a "bundle".
+// partsOf returns all parts of a booking, in order.
 func partsOf(ctx context.Context, first *catalog.Event, booking uint32) (parts []Part, err error) {
-	var bundle shard.BundleInfo
-	err = txn.Read(ctx, first, func(v txn.View) error {
+	var layout records.Layout
+	if err := txn.Read(ctx, first, func(v txn.View) error {
 		if !v.Seats().BookingIsShown(v.No, booking) {
 			return inventory.ErrUnknownBooking
 		}
-		bundle, _ = v.Seats().Bundle(v.Inventory().Booking(booking).Bundle)
+		layout = records.OfBooking(v, booking)
 		return nil
-	})
-	if err != nil || bundle.Number == 0 { // an ordinary booking has no bundle
-		return []Part{{Event: first, Booking: booking}}, err
+	}); err != nil {
+		return nil, err
 	}
-	all, err := records.BookedParts(ctx, first, &bundle)
+	all, err := records.BookedParts(ctx, &layout)
 	for _, p := range all {
 		parts = append(parts, Part{Event: p.Event, Booking: p.Booking})
 	}

@@ -2,6 +2,7 @@ package claims
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 
@@ -154,6 +155,28 @@ func (c *Coordinator) TellOfBooking(ctx context.Context, group int, event, booki
 		info, ok := ev.BookingInfo(booking)
 		return info.Bundle, ok
 	})
+}
+
+// AwaitEnd tells all groups of an ended hold that it has ended. It returns an error while some group does not know that yet, since the
+// seats are still held there.
+func (c *Coordinator) AwaitEnd(ctx context.Context, group int, event, hold uint32) error {
+	var bundle shard.BundleInfo
+	read := func(s *shard.State) {
+		_, number, _ := s.Event(event).HoldState(hold)
+		bundle, _ = s.Bundle(number)
+	}
+	if err := c.replicas.Reader(group).View(read); err != nil || len(bundle.Pending) == 0 {
+		return err
+	}
+
+	c.TellGroups(ctx, group, bundle.Number)
+	if err := errors.Join(c.replicas.AwaitWrites(ctx, group), c.replicas.Reader(group).View(read)); err != nil {
+		return err
+	}
+	if len(bundle.Pending) > 0 {
+		return errors.New("usher: not all groups know yet that the hold has ended")
+	}
+	return nil
 }
 
 // tellPending calls TellGroups if a group of a record's bundle has not acknowledged its state. bundleOf looks up the record, which is

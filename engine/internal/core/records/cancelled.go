@@ -59,15 +59,10 @@ func CancelledElsewhere(ctx context.Context, booking Ref) (cancelled bool, err e
 	}
 
 	// Read the whole bundle from its home, where the bundle has a number of its own.
-	home := event.Group
-	numberAtHome := bundle.Number
-	if bundle.Home != 0 { // here and in Part.Group, 0 means the group that stores the record
-		home = int(bundle.Home)
-		numberAtHome = bundle.At
-	}
-	err = view(home, func(o *boxoffice.Office) { bundle, _ = o.Seats().Bundle(numberAtHome) })
+	home := homeOf(event.Group, &bundle)
+	err = view(home.Group, func(o *boxoffice.Office) { bundle, _ = o.Seats().Bundle(home.bundle) })
 	isPart := func(p shard.Part) bool {
-		return cmp.Or(int(p.Group), home) == event.Group && p.Event == event.No && p.Hold == info.Hold
+		return cmp.Or(int(p.Group), home.Group) == event.Group && p.Event == event.No && p.Hold == info.Hold
 	}
 	if err != nil || !slices.ContainsFunc(bundle.Parts, isPart) { // if the home has lost data, another bundle may have got this number
 		return false, err
@@ -76,7 +71,7 @@ func CancelledElsewhere(ctx context.Context, booking Ref) (cancelled bool, err e
 	// Ask each part's group whether its event is cancelled in a way that cancels the whole booking.
 	cancelled = bundle.State == shard.BundleCancelled
 	for _, p := range bundle.Parts {
-		if err := view(cmp.Or(int(p.Group), home), func(o *boxoffice.Office) { cancelled = cancelled || o.CancelsWhole(p.Event, &bundle) }); err != nil {
+		if err := view(cmp.Or(int(p.Group), home.Group), func(o *boxoffice.Office) { cancelled = cancelled || o.CancelsWhole(p.Event, &bundle) }); err != nil {
 			return false, err
 		}
 	}

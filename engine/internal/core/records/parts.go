@@ -1,5 +1,7 @@
 // Package records finds holds and bookings in the state: those of a page of a list, and the parts of those over several
 // events. In the log, such a hold or booking is a bundle. Package claims creates and ends bundles over several groups.
+//
+// Callers need not know whether a record has a bundle: [Parts] returns one part for a hold or booking of one event.
 package records
 
 import (
@@ -23,7 +25,7 @@ import (
 // parts in that group. In such a record, a shard.Part.Group or a BundleInfo.Home of 0 means the group that stores the record.
 // BundleInfo.At is the bundle's number in its home, and a shard.Txn names a bundle by its home and that number.
 
-// Part is one event's part of a bundle.
+// Part is one event's part of a hold or a booking.
 type Part struct {
 	Event          *catalog.Event // has no settings and no chart if it was deleted; Booking is then 0
 	Hold           uint32
@@ -32,9 +34,33 @@ type Part struct {
 	Token, Version uint64   // the hold's fencing token, and the event's version
 }
 
-// Parts reads the parts of the bundle b, whose first event is home. b must be the home's record. A caller that needs the parts'
-// bookings uses BookedParts, which waits for them.
-func Parts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([]Part, error) {
+// Parts returns the parts of a hold or a booking, in order. If there is only one, it is appended to buf, and nothing is read. A caller
+// that needs the parts' bookings uses BookedParts, which waits for them.
+func Parts(ctx context.Context, l *Layout, buf []Part) ([]Part, error) {
+	if len(l.bundle.Parts) == 0 {
+		return append(buf, l.own), nil
+	}
+	return readParts(ctx, l.own.Event, &l.bundle)
+}
+
+// HoldParts returns a hold and its Parts. It finds the hold in what this replica has now. The error is ErrUnknownHold if callers must
+// not see the hold: see OfHold.
+func HoldParts(ctx context.Context, hold Ref, buf []Part) (info inventory.HoldInfo, parts []Part, err error) {
+	var l Layout
+	shown := false
+	err = txn.Local(ctx, hold.Event, func(v txn.View) error {
+		info, l, shown = OfHold(v, hold.Number)
+		return nil
+	})
+	if err != nil || !shown {
+		return info, nil, cmp.Or(err, inventory.ErrUnknownHold)
+	}
+	parts, err = Parts(ctx, &l, buf)
+	return info, parts, err
+}
+
+// readParts reads the parts of the bundle b, whose first event is home. b must be the home's record.
+func readParts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([]Part, error) {
 	ctx = replicas.OneRead(ctx)
 	parts := make([]Part, len(b.Parts))
 	for i, p := range b.Parts {
@@ -134,12 +160,11 @@ func WholeBooking(ctx context.Context, b Ref) (Ref, error) {
 	}
 
 	// If another group is the home, read the list of parts there.
-	home := event.Group
-	numberAtHome := bundle.At
-	if bundle.Home != 0 {
-		home = int(bundle.Home)
-		if err := set.RetryAfterCatchUp(ctx, home, func() error {
-			if err := txn.Group(set, home, func(s *shard.State) { bundle, _ = s.Bundle(numberAtHome) }); err != nil {
+	home := homeOf(event.Group, &bundle)
+	if home.Group != event.Group {
+		if err := set.RetryAfterCatchUp(ctx, home.Group, func() (err error) {
+			bundle, err = home.Read(set)
+			if err != nil {
 				return err
 			}
 			// If the home has lost data, another bundle may have got this number.
@@ -154,7 +179,7 @@ func WholeBooking(ctx context.Context, b Ref) (Ref, error) {
 			return Ref{}, err
 		}
 	}
-	first, err := event.Catalog.ByNumber(ctx, home, bundle.Parts[0].Event)
+	first, err := event.Catalog.ByNumber(ctx, home.Group, bundle.Parts[0].Event)
 	return Ref{first, bundle.Parts[0].Booking}, err
 }
 
@@ -179,15 +204,14 @@ func wholeHold(set *replicas.Set, at position) (whole position, ok bool, err err
 	}); err != nil || bundle.Number == 0 {
 		return at, true, err
 	}
-	home := at.group
-	if bundle.Home != 0 {
-		home = int(bundle.Home)
-		err = txn.Group(set, home, func(s *shard.State) { bundle, _ = s.Bundle(bundle.At) })
+	home := homeOf(at.group, &bundle)
+	if home.Group != at.group {
+		bundle, err = home.Read(set)
 	}
 	if err != nil || len(bundle.Parts) == 0 {
 		return at, false, err
 	}
-	return position{home, bundle.Parts[0].Event, bundle.Parts[0].Hold}, true, nil
+	return position{home.Group, bundle.Parts[0].Event, bundle.Parts[0].Hold}, true, nil
 }
 
 // Reissues returns how often tickets of a whole booking were reissued, summed over its events.
@@ -201,20 +225,19 @@ func Reissues(ctx context.Context, whole Ref) (count uint32, err error) {
 
 // EachPart calls fn with each event of a whole booking, and the booking's number there. The caller must have awaited freshness.
 func EachPart(ctx context.Context, whole Ref, fn func(v txn.View, booking uint32) error) error {
-	// A booking of one event has no bundle, and is its own only part.
+	// The only part of a booking of one event is visited under the first lock.
 	var bundle shard.BundleInfo
 	if err := txn.Local(ctx, whole.Event, func(v txn.View) error {
-		info, _ := v.Inventory().BookingInfo(whole.Number)
-		bundle, _ = v.Seats().Bundle(info.Bundle)
-		if info.Bundle != 0 {
+		bundle = v.Bundle(whole.Number)
+		if bundle.Number != 0 {
 			return nil
 		}
 		return fn(v, whole.Number)
-	}); err != nil {
+	}); err != nil || bundle.Number == 0 {
 		return err
 	}
 
-	parts, err := BookedParts(ctx, whole.Event, &bundle)
+	parts, err := BookedParts(ctx, new(OfBundle(whole.Event, &bundle)))
 	for i := 0; err == nil && i < len(parts); i++ {
 		if p := parts[i]; p.Booking != 0 {
 			err = txn.Local(ctx, p.Event, func(v txn.View) error { return fn(v, p.Booking) })

@@ -21,22 +21,22 @@ import (
 // errPartBehind is an ErrNoQuorum, so that callers retry.
 var errPartBehind = fmt.Errorf("%w: the group of one of the reservation's events is behind the others", outcome.ErrNoQuorum)
 
-// BookedParts reads the parts of a bundle that is booked or cancelled. It waits until this node has every part's booking, or
+// BookedParts reads the parts of a booking, which may be cancelled. It waits until this node has every part's booking, or
 // returns a retryable error. A part then lacks its booking in only two cases: its group has lost data, or an earlier release
 // cancelled the bundle before the part was booked.
 //
-// If another group shows that the bundle was cancelled after b was read, BookedParts also waits until the home's replica shows
+// If another group shows that the bundle was cancelled after l was taken, BookedParts also waits until the home's replica shows
 // that.
-func BookedParts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([]Part, error) {
-	for _, p := range b.Parts {
+func BookedParts(ctx context.Context, l *Layout) ([]Part, error) {
+	for _, p := range l.bundle.Parts {
 		if p.Group == 0 { // the part is in the home itself
 			continue
 		}
-		if err := awaitGroup(ctx, home, b, p); err != nil {
+		if err := awaitGroup(ctx, l.own.Event, &l.bundle, p); err != nil {
 			return nil, err
 		}
 	}
-	return Parts(ctx, home, b)
+	return Parts(ctx, l, nil)
 }
 
 // awaitGroup waits until this node's replica of a part's group has the state that a bundle has in its home.

@@ -63,7 +63,7 @@ type Tracker struct {
 	dirty   set // those whose holdings the next poll reads again
 	holding set // with an active hold
 	waiting set // with an entry of the waiting list
-	bundled set // with a record over several events, whose changes this event does not show
+	bundled set // with a later part of a record over several events, whose changes this event does not show
 
 	epoch string   // the event's epoch, for which the fields below are valid; empty before the first poll
 	at    position // how far new records have been scanned

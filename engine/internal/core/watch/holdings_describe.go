@@ -28,7 +28,7 @@ import (
 // everybody behind it.
 const exactAhead = 8
 
-// part is this event's part of a multi-event hold or booking. It is reported under the id of the first event's part.
+// part is a later part of a multi-event hold or booking. It is reported under the id of the first event's part.
 type part struct {
 	number uint32
 	stamp  uint64
@@ -38,8 +38,8 @@ type part struct {
 func (t *Tracker) describe(ctx context.Context, event *catalog.Event, f *follower) (*Holdings, error) {
 	holdings := &Holdings{Holder: f.holder, Truncated: f.truncated}
 
-	// Read the follower's holds, bookings and entry in this event. A record with a Bundle is one part of a multi-event record. Such parts
-	// are only noted, since their ids belong to other events.
+	// Read the follower's holds, bookings and entry in this event. Later parts are only noted, since their ids belong to other
+	// events.
 	var holdParts, bookingParts []part
 	var secret [32]byte
 	if err := txn.Local(ctx, event, func(v txn.View) error {
@@ -52,7 +52,7 @@ func (t *Tracker) describe(ctx context.Context, event *catalog.Event, f *followe
 			return !ok || hold.State() != inventory.HoldHeld || string(hold.Holder()) != f.holder
 		})
 		for _, n := range f.holds {
-			if hold, _ := seats.Hold(n); hold.Bundle() != 0 {
+			if records.IsLaterHold(v, n) {
 				holdParts = append(holdParts, part{n, holdsStamp(v, []uint32{n})})
 			} else {
 				holdings.Holds = append(holdings.Holds, Holding{v.HoldID(n), revision(&secret, holdsStamp(v, []uint32{n}))})
@@ -68,7 +68,7 @@ func (t *Tracker) describe(ctx context.Context, event *catalog.Event, f *followe
 			return gone
 		})
 		for _, n := range f.bookings {
-			if b := seats.Booking(n); b.Bundle != 0 {
+			if b := seats.Booking(n); records.IsLaterPart(v.Seats(), v.No, n) {
 				bookingParts = append(bookingParts, part{n, bookingStamp(b)})
 			} else {
 				holdings.Bookings = append(holdings.Bookings, Holding{v.BookingID(n), revision(&secret, bookingStamp(b))})
@@ -105,7 +105,7 @@ func (t *Tracker) describe(ctx context.Context, event *catalog.Event, f *followe
 	return holdings, nil
 }
 
-// addHoldParts lists an event's parts of multi-event holds. Each gets the id of the whole hold, and a revision that covers both
+// addHoldParts lists an event's later parts of multi-event holds. Each gets the id of the whole hold, and a revision that covers both
 // the part and the whole.
 func (h *Holdings) addHoldParts(ctx context.Context, event *catalog.Event, parts []part, secret *[32]byte) error {
 	for _, p := range parts {
@@ -124,7 +124,7 @@ func (h *Holdings) addHoldParts(ctx context.Context, event *catalog.Event, parts
 	return nil
 }
 
-// addBookingParts lists an event's parts of multi-event bookings. Each gets the id of the whole booking, and a revision that
+// addBookingParts lists an event's later parts of multi-event bookings. Each gets the id of the whole booking, and a revision that
 // covers both the part and the whole.
 func (h *Holdings) addBookingParts(ctx context.Context, event *catalog.Event, parts []part, secret *[32]byte) error {
 	for _, p := range parts {
