@@ -202,8 +202,8 @@ func (eng *Engine) BackupStatus() BackupStatus {
 
 // FlushBackup waits until a restore from the continuous backup would have everything that this engine has acknowledged. While the
 // store is unreachable, it waits until ctx ends. Errors: ErrBackupConflict, ErrClosed, *InvalidError without Config.Backup.
-func (eng *Engine) FlushBackup(ctx context.Context) error {
-	e := instanceOf(eng)
+func (a *Admin) FlushBackup(ctx context.Context) error {
+	e := instanceOf(a.eng)
 	if err := e.check(ctx); err != nil {
 		return err
 	}

@@ -25,7 +25,7 @@ func shipTo(store *storetest.Memory) *engine.ContinuousBackup {
 // restoreLatest waits until the store has all that e has acknowledged, and opens a restored copy.
 func restoreLatest(t *testing.T, e *engine.Engine, store *storetest.Memory) *engine.Engine {
 	t.Helper()
-	noError(t, e.FlushBackup(t.Context()))
+	noError(t, e.Admin().FlushBackup(t.Context()))
 	dir := filepath.Join(t.TempDir(), "restored")
 	if r := must(engine.RestoreFrom(t.Context(), engine.BackupSource{Store: store.Clone()}, dir, engine.RestoreOptions{Live: true}))(t); len(r.Warnings) > 0 {
 		t.Errorf("warnings: %q", r.Warnings)
@@ -40,7 +40,7 @@ func TestContinuousBackupOfAHaltedGroup(t *testing.T) {
 	cfg := engine.Config{Dir: t.TempDir(), Groups: 2, Backup: shipTo(store)}
 	e, halting := open(t, cfg)
 	selling := newEvent(t, e, "2099-06-01")
-	noError(t, e.FlushBackup(ctx))
+	noError(t, e.Admin().FlushBackup(ctx))
 	holds := []engine.Hold{hold(t, e, halting, "A-2")}
 	wantHolds := func() {
 		t.Helper()
@@ -64,8 +64,8 @@ func TestContinuousBackupOfAHaltedGroup(t *testing.T) {
 	holds = append(holds, hold(t, e, selling, "A-2"))
 	wantHolds()
 
-	p := e.Status()[group].Panic
-	must(e.SkipCommand(ctx, engine.SkipRequest{Group: group, Entry: p.Entry, Command: p.Command}))(t)
+	p := e.Admin().Status()[group].Panic
+	must(e.Admin().SkipCommand(ctx, engine.SkipRequest{Group: group, Entry: p.Entry, Command: p.Command}))(t)
 	holds = append(holds, hold(t, e, halting, "A-3"))
 	wantHolds()
 }
@@ -79,10 +79,12 @@ func TestContinuousBackupOutlastsAPurge(t *testing.T) {
 	cfg.Backup.Interval = 2 * time.Second // longer than a purge waits for followers
 	e, event := open(t, cfg)
 	booking := book(t, e, hold(t, e, event, "A-1"))
-	erasure := must(e.Erase(t.Context(), engine.EraseRequest{HolderID: booking.HolderID}))(t)
-	noError(t, e.FlushBackup(t.Context()))
+	erasure := must(e.Admin().Erase(t.Context(), engine.EraseRequest{HolderID: booking.HolderID}))(t)
+	noError(t, e.Admin().FlushBackup(t.Context()))
 	e = reopen(t, e, cfg)
-	eventually(t, "the purge", func() bool { return must(e.Erasure(t.Context(), erasure.ErasureID))(t).Status == engine.ErasureDone })
+	eventually(t, "the purge", func() bool {
+		return must(e.Admin().Erasure(t.Context(), erasure.ErasureID))(t).Status == engine.ErasureDone
+	})
 	if got := must(restoreLatest(t, e, store).BookingByID(t.Context(), booking.BookingID))(t); got.HolderID == booking.HolderID {
 		t.Errorf("the restored booking has the holder %q", got.HolderID)
 	}
@@ -105,8 +107,8 @@ func TestBackupFileGetsLaterErasures(t *testing.T) {
 	}
 	erased, kept := bookingOf("ann"), bookingOf("cyd")
 	later := bookFor(t, e, "ada", event, "A-10")
-	must(e.Erase(ctx, engine.EraseRequest{HolderID: "ann"}))(t)
-	noError(t, e.FlushBackup(ctx))
+	must(e.Admin().Erase(ctx, engine.EraseRequest{HolderID: "ann"}))(t)
+	noError(t, e.Admin().FlushBackup(ctx))
 
 	from := engine.BackupSource{Store: store.Clone(), File: bytes.NewReader(file)}
 	cfg = engine.Config{Dir: filepath.Join(t.TempDir(), "restored")}

@@ -24,7 +24,7 @@ func remoteBackup(dir string, store objectstore.Store, b engine.ContinuousBackup
 
 func flushAndClose(t *testing.T, e *engine.Engine) {
 	t.Helper()
-	noError(t, e.FlushBackup(t.Context()))
+	noError(t, e.Admin().FlushBackup(t.Context()))
 	noError(t, e.Close())
 }
 

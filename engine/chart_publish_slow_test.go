@@ -19,7 +19,7 @@ func TestPublishingThroughALaggingNode(t *testing.T) {
 	nodes := openCluster(t, 1)
 	ctx := t.Context()
 	id := newEvent(t, nodes[0], "2099-05-01")
-	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[0].State == "Follower" })
+	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[0].State == "Follower" })
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
 	save := func(e *engine.Engine, chartID, ifRevision string, n int) (draft.Draft, error) {
 		return boxoffice.Of(e).Drafts().Save(ctx, draft.Save{ChartID: chartID, IfRevision: ifRevision, Design: fmt.Appendf(nil, `{"n":%d}`, n)})

@@ -12,8 +12,8 @@ import (
 // raftfsm collects the state, and the types here are the exported forms of its types.
 
 // ClusterStatus asks all nodes for their state. Without a cluster it describes this process.
-func (eng *Engine) ClusterStatus(ctx context.Context) (*ClusterView, error) {
-	e := instanceOf(eng)
+func (a *Admin) ClusterStatus(ctx context.Context) (*ClusterView, error) {
+	e := instanceOf(a.eng)
 	if err := e.check(ctx); err != nil {
 		return nil, err
 	}
@@ -51,7 +51,7 @@ type ClusterNode struct {
 	// Certificate is the node's peer certificate. It is nil when the node does not respond, has none, or runs an earlier
 	// release.
 	Certificate *Certificate `json:"certificate,omitempty"`
-	// Warnings are those of Engine.Warnings on that node. They and Disk are nil when it does not respond.
+	// Warnings are those of Admin.Warnings on that node. They and Disk are nil when it does not respond.
 	Warnings []string   `json:"warnings,omitempty"`
 	Disk     *DiskSpace `json:"disk,omitempty"`
 	// Gateways are connected to the node directly. They are unknown when it does not respond.
@@ -96,7 +96,7 @@ type GroupPanic struct {
 	Commands int    `json:"commands"` // in the entry
 	Type     string `json:"type"`     // of the command, e.g. "boxoffice.CheckIn"
 	Cause    string `json:"cause"`    // the kind of panic, and its function and line
-	// Objection says why this replica refuses to let Engine.SkipCommand skip the command. It is empty if the replica allows that.
+	// Objection says why this replica refuses to let Admin.SkipCommand skip the command. It is empty if the replica allows that.
 	Objection string `json:"objection,omitempty"`
 }
 

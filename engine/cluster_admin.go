@@ -29,16 +29,16 @@ type NodeChange struct {
 // only with DuringSales. Errors: ErrUnknownNode, ErrNodeRemoved, and consensus errors.
 //
 //go:noinline
-func (eng *Engine) AddNode(ctx context.Context, c NodeChange) error {
-	return instanceOf(eng).setNode(ctx, c, directory.MemberActive)
+func (a *Admin) AddNode(ctx context.Context, c NodeChange) error {
+	return instanceOf(a.eng).setNode(ctx, c, directory.MemberActive)
 }
 
 // DrainNode moves all votes and leadership off a node, which continues to serve reads. It returns before that is done.
 // Its errors are those of AddNode.
 //
 //go:noinline
-func (eng *Engine) DrainNode(ctx context.Context, c NodeChange) error {
-	return instanceOf(eng).setNode(ctx, c, directory.MemberDraining)
+func (a *Admin) DrainNode(ctx context.Context, c NodeChange) error {
+	return instanceOf(a.eng).setNode(ctx, c, directory.MemberDraining)
 }
 
 // RemoveNode drains a node, waits until it votes in no group or ctx ends, and then removes it from the
@@ -46,8 +46,8 @@ func (eng *Engine) DrainNode(ctx context.Context, c NodeChange) error {
 // AddNode.
 //
 //go:noinline
-func (eng *Engine) RemoveNode(ctx context.Context, c NodeChange) error {
-	return instanceOf(eng).setNode(ctx, c, directory.MemberRemoved)
+func (a *Admin) RemoveNode(ctx context.Context, c NodeChange) error {
+	return instanceOf(a.eng).setNode(ctx, c, directory.MemberRemoved)
 }
 
 func (e *instance) setNode(ctx context.Context, c NodeChange, s directory.MemberState) error {
@@ -60,8 +60,8 @@ func (e *instance) setNode(ctx context.Context, c NodeChange, s directory.Member
 // TransferLead transfers the leadership of a group to the node named by to. With group −1, it transfers all groups led
 // by the node named by from. An empty to means any voter that is up to date. It returns the groups whose leader changed.
 // The error is ErrNoQuorum if the target does not respond or is behind; the group's writes are not delayed then.
-func (eng *Engine) TransferLead(ctx context.Context, group int, from, to string) (moved []int, err error) {
-	e := instanceOf(eng)
+func (a *Admin) TransferLead(ctx context.Context, group int, from, to string) (moved []int, err error) {
+	e := instanceOf(a.eng)
 	if err := e.check(ctx); err != nil {
 		return nil, err
 	}
@@ -121,8 +121,8 @@ type LeftOut struct {
 // SpreadLeads distributes leadership evenly across the nodes. A group's writes pause briefly while its leader changes,
 // even during a sale. Without this call, leadership is rebalanced some time after all nodes are back, except in groups
 // with an event on sale.
-func (eng *Engine) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
-	e := instanceOf(eng)
+func (a *Admin) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
+	e := instanceOf(a.eng)
 	if err := e.check(ctx); err != nil {
 		return nil, err
 	}
@@ -155,8 +155,8 @@ type SkippedCommand struct {
 // SkipCommand resumes a group that has halted because a command panicked: all replicas, and all restores of a backup, leave
 // that command out and apply all others. The error is ErrSkipRefused unless every replica has halted at the command and is sure
 // never to have applied it, so nothing that was acknowledged is lost. Other errors: *InvalidError, consensus errors.
-func (eng *Engine) SkipCommand(ctx context.Context, r SkipRequest) (*SkippedCommand, error) {
-	e := instanceOf(eng)
+func (a *Admin) SkipCommand(ctx context.Context, r SkipRequest) (*SkippedCommand, error) {
+	e := instanceOf(a.eng)
 	switch err := e.check(ctx); {
 	case err != nil:
 		return nil, err

@@ -98,7 +98,7 @@ func TestEmptyClusterStandsBack(t *testing.T) {
 	var mine *engine.ClusterView // set once b has applied its own log, which may take longer than finding a
 	eventually(t, "b knows its own cluster", func() bool { mine = clusterOf(t, b); return !mine.Cluster.IsZero() })
 	other := clusterOf(t, a)
-	for call, err := range map[string]error{"Ready": b.Ready(), "Voting": b.Voting(), "Backup": b.Backup(t.Context(), io.Discard)} {
+	for call, err := range map[string]error{"Ready": b.Ready(), "Voting": b.Admin().Voting(), "Backup": b.Backup(t.Context(), io.Discard)} {
 		var why *engine.OtherClusterError
 		if !errors.As(err, &why) || why.Cluster != mine.Cluster || why.Other != other.Cluster || why.NodeID != "a" || !errors.Is(err, engine.ErrStarting) {
 			t.Errorf("%s: %v", call, err)
@@ -116,7 +116,7 @@ func TestEmptyClusterStandsBack(t *testing.T) {
 
 	noError(t, errors.Join(b.Close(), a.Close()))
 	b = m.restart(b, cfg)
-	eventually(t, "b has opened its logs", func() bool { s := b.Status(); return s[0].Ready && s[1].Ready && s[2].Ready })
+	eventually(t, "b has opened its logs", func() bool { s := b.Admin().Status(); return s[0].Ready && s[1].Ready && s[2].Ready })
 	wantIs(t, "b, started again, says of an event that was sold", errOf(b.Event(t.Context(), ev.EventID)), engine.ErrStarting)
 }
 

@@ -142,7 +142,7 @@ func TestHoldManyAtAllNodes(t *testing.T) {
 	}
 	moved := 0
 	for group := 1; group <= 2; group++ {
-		if _, err := nodes[0].TransferLead(ctx, group, "", ""); err == nil {
+		if _, err := nodes[0].Admin().TransferLead(ctx, group, "", ""); err == nil {
 			moved++
 		}
 		time.Sleep(time.Millisecond)
@@ -287,7 +287,7 @@ func TestPeopleEndPaymentsAnywhere(t *testing.T) {
 	}
 	now := engine.WithConsistency(t.Context(), engine.Linearizable)
 	for i, e := range all {
-		ended, err := e.EndedPayments(now, engine.PaymentQuery{})
+		ended, err := e.Admin().EndedPayments(now, engine.PaymentQuery{})
 		if err != nil || len(ended.Items) != 3 {
 			t.Errorf("engine %d: %+v, %v", i, ended, err)
 		}

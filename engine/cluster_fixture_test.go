@@ -116,11 +116,11 @@ func hallEvent(t *testing.T, e *engine.Engine) engine.Event {
 
 func clusterOf(t *testing.T, e *engine.Engine) *engine.ClusterView {
 	t.Helper()
-	return must(e.ClusterStatus(t.Context()))(t)
+	return must(e.Admin().ClusterStatus(t.Context()))(t)
 }
 
 // transferLead makes another replica the leader of a group. It retries, because a transfer fails during an election.
 func transferLead(t *testing.T, e *engine.Engine, group int) {
 	t.Helper()
-	eventually(t, "another leader", func() bool { return errOf(e.TransferLead(t.Context(), group, "", "")) == nil })
+	eventually(t, "another leader", func() bool { return errOf(e.Admin().TransferLead(t.Context(), group, "", "")) == nil })
 }

@@ -28,7 +28,7 @@ type ReplicaStatus struct {
 	Last    uint64 `json:"last"`              // index of the log's last entry
 	Ready   bool   `json:"ready"`             // it has applied all that was committed when it started
 	Problem string `json:"problem,omitempty"` // why the replica cannot continue
-	// Panic is set while the replica is halted because of a panic. See Engine.SkipCommand.
+	// Panic is set while the replica is halted because of a panic. See Admin.SkipCommand.
 	Panic *GroupPanic `json:"panic,omitempty"`
 	// Contact is how many milliseconds ago the replica heard from the leader; 0 for the leader, −1 for never.
 	Contact int64 `json:"contact_ms"`
@@ -77,8 +77,8 @@ func replicaStatus(s raftfsm.Status) ReplicaStatus {
 }
 
 // Status returns the state of every replica of every group in this process; nil after Close.
-func (eng *Engine) Status() []GroupStatus {
-	e := instanceOf(eng)
+func (a *Admin) Status() []GroupStatus {
+	e := instanceOf(a.eng)
 	if !e.isOpen() {
 		return nil
 	}
@@ -93,8 +93,8 @@ func (eng *Engine) Status() []GroupStatus {
 
 // Warnings returns problems that operators should solve although the engine still works, e.g. a disk that
 // is nearly full. Each is a sentence that says what to do. There are none after Close.
-func (eng *Engine) Warnings() []string {
-	e := instanceOf(eng)
+func (a *Admin) Warnings() []string {
+	e := instanceOf(a.eng)
 	if !e.isOpen() {
 		return nil
 	}
@@ -162,8 +162,8 @@ func (c *Certificate) End() time.Time {
 
 // Seen returns this node's view of all nodes of its cluster, itself included. It sends no requests. It
 // returns nil without a cluster and after Close.
-func (eng *Engine) Seen() []SeenNode {
-	e := instanceOf(eng)
+func (a *Admin) Seen() []SeenNode {
+	e := instanceOf(a.eng)
 	if !e.isOpen() || len(e.replicas.Nodes()) == 0 {
 		return nil
 	}

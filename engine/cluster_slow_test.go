@@ -74,8 +74,8 @@ func TestThreeEnginesAreOneCluster(t *testing.T) {
 	// A fourth node joins. The lost node is removed with Force, because a sale is in flight.
 	four := m.open(m.config("d", 0, "b", "c"))[0]
 	wantIs(t, "HoldByID", errOf(four.HoldByID(ctx, must(hold(all[2], "A-5", ""))(t).HoldID)), nil)
-	noError(t, four.RemoveNode(ctx, engine.NodeChange{NodeID: "a", DuringSales: true, Force: true}))
-	noError(t, four.AddNode(ctx, engine.NodeChange{NodeID: "d", DuringSales: true}))
+	noError(t, four.Admin().RemoveNode(ctx, engine.NodeChange{NodeID: "a", DuringSales: true, Force: true}))
+	noError(t, four.Admin().AddNode(ctx, engine.NodeChange{NodeID: "d", DuringSales: true}))
 	eventually(t, "d votes everywhere in a's place", func() bool {
 		for _, g := range clusterOf(t, four).Groups {
 			if !slices.Contains(g.Voters, "d") || slices.Contains(g.Voters, "a") || !g.Quorum {
@@ -124,7 +124,7 @@ func TestAllAddressesChange(t *testing.T) {
 // waitVoting waits until a node reports that it votes, and checks that this is true.
 func waitVoting(t *testing.T, e *engine.Engine, id string) {
 	t.Helper()
-	eventually(t, id+" says that it votes", func() bool { return e.Voting() == nil })
+	eventually(t, id+" says that it votes", func() bool { return e.Admin().Voting() == nil })
 	eventually(t, "every group has a leader that answers", func() bool {
 		groups := clusterOf(t, e).Groups
 		for _, g := range groups {
@@ -142,11 +142,11 @@ func TestVotingWaitsForVotes(t *testing.T) {
 	t.Parallel()
 	m := newMembers(t, "a", "b")
 	a := m.open(m.config("a", 1, "a"))[0]
-	eventually(t, "the first votes", func() bool { return a.Voting() == nil })
+	eventually(t, "the first votes", func() bool { return a.Admin().Voting() == nil })
 	b := m.open(m.config("b", 0, "a"))[0]
 	waitVoting(t, b, "b")
 	noError(t, a.Close())
-	wantIs(t, "alone", b.Voting(), nil)
+	wantIs(t, "alone", b.Admin().Voting(), nil)
 }
 
 // TestDeadVoterIsReplaced: a follower replaces a voter that is silent for too long, even during a sale. The
@@ -213,7 +213,7 @@ func TestUnknownKeysWithoutLeader(t *testing.T) {
 		noError(t, e.Close())
 	}
 	// A leader that is left alone goes on leading for a moment, and its response is right: nobody can have made a key elsewhere.
-	eventually(t, "the last node has no leader", func() bool { return nodes[0].Status()[0].Leader == "" })
+	eventually(t, "the last node has no leader", func() bool { return nodes[0].Admin().Status()[0].Leader == "" })
 	unknown := strings.Replace(made.Secret, made.KeyID[len("key_"):], strings.Repeat("0", len(made.KeyID)-len("key_")), 1)
 	begun := time.Now()
 	var callers sync.WaitGroup
@@ -401,7 +401,7 @@ func TestRejectionDoesNotWaitForALaggingReplica(t *testing.T) {
 	t.Parallel()
 	nodes := openCluster(t, 1)
 	id := newEvent(t, nodes[0], "2094-05-01")
-	follower := nodes[slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[1].State == "Follower" })]
+	follower := nodes[slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[1].State == "Follower" })]
 	h := hold(t, follower, id, "A-1")
 	must(follower.HoldByID(t.Context(), h.HoldID))(t)
 	defer follower.StallReplica(1)()
@@ -443,8 +443,8 @@ func TestReadReplica(t *testing.T) {
 			t.Errorf("group %d: voters %v, read replicas %v", g.Group, g.Voters, g.Others)
 		}
 	}
-	noError(t, r.AddNode(t.Context(), engine.NodeChange{NodeID: "r", DuringSales: true}))
-	if err := a.RemoveNode(t.Context(), engine.NodeChange{NodeID: "a", Force: true}); err == nil || !strings.Contains(err.Error(), `"a"`) {
+	noError(t, r.Admin().AddNode(t.Context(), engine.NodeChange{NodeID: "r", DuringSales: true}))
+	if err := a.Admin().RemoveNode(t.Context(), engine.NodeChange{NodeID: "a", Force: true}); err == nil || !strings.Contains(err.Error(), `"a"`) {
 		t.Errorf("the only voter was removed: %v", err)
 	}
 
@@ -466,7 +466,7 @@ func TestRevokedKeyDoesNotWriteThroughALaggingNode(t *testing.T) {
 	t.Parallel()
 	nodes := openCluster(t, 1)
 	id := newEvent(t, nodes[0], "2094-05-01")
-	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[0].State == "Follower" })
+	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[0].State == "Follower" })
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
 	key := must(other.Access().Create(t.Context(), access.NewKey{Name: "web-shop", Role: access.Shop}))(t)
 	ctx := engine.WithCaller(t.Context(), engine.Caller{Identity: must(lagging.Access().Recognise(t.Context(), key.Secret))(t)})

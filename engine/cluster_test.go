@@ -83,7 +83,7 @@ func TestReplicasOfOneProcessAreSeen(t *testing.T) {
 			to = g.Voters[1]
 		}
 		eventually(t, fmt.Sprintf("%s leads group %d", to, g.Group), func() bool {
-			moved, err := e.TransferLead(t.Context(), g.Group, "", to)
+			moved, err := e.Admin().TransferLead(t.Context(), g.Group, "", to)
 			if err == nil && len(moved) != 1 {
 				t.Errorf("group %d to %s: %v were moved", g.Group, to, moved)
 			}

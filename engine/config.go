@@ -121,7 +121,7 @@ type Config struct {
 	ArchiveAfter time.Duration
 	// Backup, if not nil, ships every change to an object store, from which RestoreFrom restores any moment.
 	Backup *ContinuousBackup
-	// EraseWithin is how long personal data may stay in the files of Dir after Engine.Erase or Engine.ChangeBooking has removed it.
+	// EraseWithin is how long personal data may stay in the files of Dir after Admin.Erase or Engine.ChangeBooking has removed it.
 	// The node purges its files after half that time, which takes a snapshot of each group. 0 means 24 hours. Give all nodes of a
 	// cluster the same value.
 	EraseWithin time.Duration

@@ -30,7 +30,7 @@ type Hook struct {
 	// RootCAs verify the receiver's certificate; nil means those of the system.
 	RootCAs *x509.CertPool
 	// SetAsideAfter is how long a rejected message blocks later ones before it is dead-lettered; see
-	// Engine.FailedMessages. 0 means 10 min, and a negative value means forever.
+	// Admin.FailedMessages. 0 means 10 min, and a negative value means forever.
 	SetAsideAfter time.Duration
 	// News also sends event notifications: event.changed, event.cancelled, event.ended, event.deleted, waitlist.offered and
 	// queue.admitted. Their data is that of FeedItem.News.

@@ -70,8 +70,8 @@
 //     [Engine.WithdrawVouchers].
 //   - Payments: [Config.Payments] lists the providers, whose webhooks you hand to [Engine.PaymentNotice]. See also
 //     [Engine.CancelPayment], [Engine.TrustsCaller] and [Engine.SandboxIsLocal].
-//   - Payments that need an operator: [Engine.OpenPayments], [Engine.PaymentMismatches], [Engine.EndPayment],
-//     [Engine.EndedPayments].
+//   - Payments that need an operator: [Engine.OpenPayments], [Admin.PaymentMismatches], [Admin.EndPayment],
+//     [Admin.EndedPayments].
 //   - Read bookings: [Engine.Bookings], [Engine.BookingOfHold], [Engine.BookingHistory].
 //   - Change bookings: [Engine.ChangeBooking], [Engine.PreviewCancel], [Engine.PreviewMove], [Engine.MoveBooking],
 //     [Engine.ImportBookings].
@@ -84,14 +84,14 @@
 //
 // With [EventSpec.WaitingRoom], an event sells only to the buyers that its room has admitted.
 //
-//   - Buyers: [Engine.JoinMany], [Engine.JoinEach], [Engine.QueuePlaces], [Engine.LeaveQueue]. [Engine.Progress], [Engine.Line]
+//   - Buyers: [Engine.JoinMany], [Engine.JoinEach], [Engine.QueuePlaces], [Engine.LeaveQueue]. [Rooms.Progress], [Engine.Line]
 //     and [Engine.LineOf] report on a whole line.
-//   - Requests, which have seats held when the buyer's turn comes: [Engine.SetRequest], [Engine.RoomDemand], and
+//   - Requests, which have seats held when the buyer's turn comes: [Engine.SetRequest], [Rooms.RoomDemand], and
 //     [Engine.AcceptHold], which has an example.
-//   - Operators: [Engine.Room], [Engine.SetRoom], [Engine.Pacing], [Engine.Invite], [Engine.Invitations],
-//     [Engine.WithdrawInvitation].
-//   - Verify admissions and the draw: [Engine.VerifyAdmission], [Engine.RoomKeys], [Engine.DrawOf], [Engine.DrawChunk],
-//     [Engine.WriteEntrants].
+//   - Operators: [Rooms.Room], [Rooms.SetRoom], [Engine.Pacing], [Rooms.Invite], [Rooms.Invitations],
+//     [Rooms.WithdrawInvitation].
+//   - Verify admissions and the draw: [Rooms.VerifyAdmission], [Rooms.RoomKeys], [Rooms.DrawOf], [Engine.DrawChunk],
+//     [Rooms.WriteEntrants].
 //
 // # Guests, mail and the door
 //
@@ -107,23 +107,23 @@
 // # Following sales
 //
 //   - Changes of bookings: read [Engine.Feed], or have [Config.Hooks] send them to a shop. [Engine.Integrations] manages the
-//     webhooks of single venues. See also [Engine.ReplaceHookSecrets], [Engine.FailedMessages], [Engine.RetryMessages] and
-//     [Engine.DropMessages].
+//     webhooks of single venues. See also [Engine.ReplaceHookSecrets], [Admin.FailedMessages], [Admin.RetryMessages] and
+//     [Admin.DropMessages].
 //   - Totals: [Engine.Reports] sums up sales and attendance. [Engine.OnSale] and [Engine.SaleSummary] show a sale in progress.
 //
 // # Operating an engine
 //
-//   - Health: [Engine.Ready], [Engine.WaitReady], [Engine.Voting], [Engine.Done], [Engine.Err], [Engine.Warnings],
+//   - Health: [Engine.Ready], [Engine.WaitReady], [Admin.Voting], [Engine.Done], [Engine.Err], [Admin.Warnings],
 //     [Engine.SetWarning], [Engine.Capacity].
-//   - Read the cluster's state: [Engine.ClusterStatus], [Engine.Status], [Engine.Seen], [Engine.Groups]. Package transport adds
+//   - Read the cluster's state: [Admin.ClusterStatus], [Admin.Status], [Admin.Seen], [Engine.Groups]. Package transport adds
 //     its gateways with [Engine.SetGateways].
-//   - Change the cluster: [Engine.AddNode], [Engine.DrainNode], [Engine.RemoveNode], [Engine.TransferLead],
-//     [Engine.SpreadLeads], [Engine.SkipCommand].
+//   - Change the cluster: [Admin.AddNode], [Admin.DrainNode], [Admin.RemoveNode], [Admin.TransferLead],
+//     [Admin.SpreadLeads], [Admin.SkipCommand].
 //   - Backups: [Engine.Backup] writes one, which [Restore] reads. [Config.Backup] turns on the continuous backup, which
-//     [RestoreFrom] reads; see [Engine.BackupStatus] and [Engine.FlushBackup]. [Engine.Isolated] and [Engine.Meet] concern
+//     [RestoreFrom] reads; see [Engine.BackupStatus] and [Admin.FlushBackup]. [Admin.Isolated] and [Engine.Meet] concern
 //     restored clusters.
-//   - Keys and limits: [Engine.Access] manages API keys and the audit log. [Engine.Quotas] limits what one organizer can store.
-//   - Personal data: [Engine.Erase], [Engine.Erasure].
+//   - Keys and limits: [Engine.Access] manages API keys and the audit log. [Admin.Quotas] limits what one organizer can store.
+//   - Personal data: [Admin.Erase], [Admin.Erasure].
 //
 // # Calls and errors
 //
@@ -252,11 +252,11 @@ func (e *instance) caughtUp() error {
 // Voting returns nil once the engine is ready and this node votes in all groups in which it is meant to
 // vote. In a rolling upgrade, wait for that before you stop the next node. After its first nil, Voting
 // equals Ready.
-func (eng *Engine) Voting() error {
-	if err := eng.Ready(); err != nil {
+func (a *Admin) Voting() error {
+	if err := a.eng.Ready(); err != nil {
 		return err
 	}
-	for _, n := range instanceOf(eng).replicas.Nodes() {
+	for _, n := range instanceOf(a.eng).replicas.Nodes() {
 		if err := n.CheckVotes(); err != nil {
 			return ownError(err)
 		}
@@ -296,8 +296,8 @@ func (eng *Engine) Access() *access.Access { return instanceOf(eng).access }
 // Quotas returns the quotas of the engine's venues.
 //
 //go:noinline
-func (eng *Engine) Quotas() *quota.Quotas {
-	e := instanceOf(eng)
+func (a *Admin) Quotas() *quota.Quotas {
+	e := instanceOf(a.eng)
 	if !e.wasOpened() {
 		return nil
 	}

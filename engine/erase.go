@@ -75,8 +75,8 @@ type ErasedCounts struct {
 //
 // Errors: *InvalidError, ErrUnknownEvent, ErrForbidden for a caller that is limited to some events, ErrIdempotencyMismatch, and
 // consensus errors.
-func (eng *Engine) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
-	e := instanceOf(eng)
+func (a *Admin) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
+	e := instanceOf(a.eng)
 	request, invalid := r.convert()
 	if err := e.checkReady(ctx, invalid, input.CheckOptionalText("Idempotency-Key", r.IdempotencyKey), needWholeVenues(ctx, "erase")); err != nil {
 		return Erasure{}, err
@@ -127,8 +127,8 @@ func (r *EraseRequest) convert() (to erasures.Request, err error) {
 
 // Erasure returns an erasure with its progress. A caller that is limited to some venues sees only the erasures that are limited to
 // these too. Errors: ErrUnknownErasure, and read errors.
-func (eng *Engine) Erasure(ctx context.Context, erasureID string) (Erasure, error) {
-	e := instanceOf(eng)
+func (a *Admin) Erasure(ctx context.Context, erasureID string) (Erasure, error) {
+	e := instanceOf(a.eng)
 	if err := e.checkReady(ctx); err != nil {
 		return Erasure{}, err
 	}

@@ -49,7 +49,7 @@ func TestRestoreErasesAttendeeAgain(t *testing.T) {
 	store := new(storetest.Memory)
 	h := newTheatre(t, func(c *engine.Config) { c.Backup = &engine.ContinuousBackup{Store: store} })
 	flush := func() time.Time {
-		noError(t, h.FlushBackup(h.ctx))
+		noError(t, h.Admin().FlushBackup(h.ctx))
 		defer h.clock.Advance(time.Second)
 		return h.clock.Now().Add(time.Millisecond)
 	}

@@ -49,7 +49,7 @@ func TestOrganizersHaveTheirOwnIdempotencyKeys(t *testing.T) {
 	ids := map[string]bool{}
 	for range 2 {
 		for _, ctx := range []context.Context{h.as("hall"), h.as("opera"), h.as("hall", "opera"), h.as()} {
-			e, err := h.Erase(ctx, r)
+			e, err := h.Admin().Erase(ctx, r)
 			ids[e.ErasureID] = true
 			if err != nil {
 				t.Fatal(err)
@@ -70,13 +70,13 @@ func TestAnOrganizerCannotTakeAllErasures(t *testing.T) {
 		t.Fatal(err)
 	}
 	first := engine.EraseRequest{EventID: event, IdempotencyKey: "first"}
-	must(h.Erase(h.as("hall"), first))(t)
+	must(h.Admin().Erase(h.as("hall"), first))(t)
 	var refused atomic.Int32
 	var all sync.WaitGroup
 	for range 100 {
 		all.Go(func() {
 			for range 10 {
-				if _, err := h.Erase(h.as("hall"), engine.EraseRequest{EventID: event}); errors.Is(err, engine.ErrOverloaded) && engine.OutcomeOf(err) == engine.OutcomeNotApplied {
+				if _, err := h.Admin().Erase(h.as("hall"), engine.EraseRequest{EventID: event}); errors.Is(err, engine.ErrOverloaded) && engine.OutcomeOf(err) == engine.OutcomeNotApplied {
 					refused.Add(1)
 				}
 			}
@@ -86,7 +86,7 @@ func TestAnOrganizerCannotTakeAllErasures(t *testing.T) {
 	if refused.Load() != 501 {
 		t.Errorf("%d of 1001 erasures were refused", refused.Load())
 	}
-	if _, err := h.Erase(h.as("hall"), first); err != nil {
+	if _, err := h.Admin().Erase(h.as("hall"), first); err != nil {
 		t.Errorf("a retry: %v", err)
 	}
 	h.ctx = h.as("opera")
@@ -103,7 +103,7 @@ func TestErasureDoesNotDecodeOtherOrganizersSales(t *testing.T) {
 		for range 3 {
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)
-			must(h.Erase(h.as("hall"), engine.EraseRequest{HolderID: "ada"}))(t)
+			must(h.Admin().Erase(h.as("hall"), engine.EraseRequest{HolderID: "ada"}))(t)
 			runtime.ReadMemStats(&after)
 			least = min(least, after.TotalAlloc-before.TotalAlloc)
 		}
@@ -147,7 +147,7 @@ func TestErasureFindsItsVenuesInEverybodysAuditEntries(t *testing.T) {
 	h.audit(1, access.AuditEntry{KeyID: other, Action: "POST /v1/bookings", HolderID: "ada", Reason: "of the opera"}, "")
 	h.Access().Reject(must(h.Access().Begin(h.ctx, access.AuditEntry{KeyID: other, Name: "web-shop", Action: "DELETE " + booking, Reason: "wrong key"}))(t), 404)
 
-	if e := must(h.Erase(h.as("hall"), engine.EraseRequest{HolderID: "ada"}))(t); e.Erased.AuditEntries != len(gone)+1 {
+	if e := must(h.Admin().Erase(h.as("hall"), engine.EraseRequest{HolderID: "ada"}))(t); e.Erased.AuditEntries != len(gone)+1 {
 		t.Errorf("%+v", e)
 	}
 	h.wantState(h.machines(), append(gone, "wrong key"), []string{"of the opera", "of no venue"})

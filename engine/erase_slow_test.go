@@ -18,7 +18,7 @@ func TestErasureWithAnUnscopedIDIsRetried(t *testing.T) {
 	e, _ := open(t, engine.Config{Groups: 1})
 	arena := organizer(t, "arena")
 	event := must(e.CreateEvent(arena, eventAt("arena", 1)))(t).EventID
-	must(e.Erase(arena, engine.EraseRequest{HolderID: "42"}))(t) // creates the erasure key
+	must(e.Admin().Erase(arena, engine.EraseRequest{HolderID: "42"}))(t) // creates the erasure key
 
 	// Store an erasure of the event as that version did.
 	var key [32]byte
@@ -34,11 +34,11 @@ func TestErasureWithAnUnscopedIDIsRetried(t *testing.T) {
 	old.ID = [16]byte(id.Sum(nil))
 	must(e.Parts().Replicas.Commit(t.Context(), 0, old))(t)
 
-	retry := must(e.Erase(arena, engine.EraseRequest{EventID: event, IdempotencyKey: "request-1"}))(t)
+	retry := must(e.Admin().Erase(arena, engine.EraseRequest{EventID: event, IdempotencyKey: "request-1"}))(t)
 	if want := erasures.PublicID(old.ID); retry.ErasureID != want {
 		t.Errorf("the retry is %s, want %s", retry.ErasureID, want)
 	}
 	other := engine.EraseRequest{HolderID: "43", IdempotencyKey: "request-1"}
-	wantIs(t, "another request", errOf(e.Erase(arena, other)), engine.ErrIdempotencyMismatch)
-	wantIs(t, "another organizer", errOf(e.Erase(organizer(t, "club"), other)), nil)
+	wantIs(t, "another request", errOf(e.Admin().Erase(arena, other)), engine.ErrIdempotencyMismatch)
+	wantIs(t, "another organizer", errOf(e.Admin().Erase(organizer(t, "club"), other)), nil)
 }

@@ -71,7 +71,7 @@ func (h *theatre) read(b engine.Booking) engine.Booking {
 
 func (h *theatre) erase(r engine.EraseRequest) engine.Erasure {
 	h.Helper()
-	e, err := h.Erase(h.ctx, r)
+	e, err := h.Admin().Erase(h.ctx, r)
 	if err != nil || e.Status == engine.ErasureErasing {
 		h.Fatalf("%+v: %+v, %v", r, e, err)
 	}
@@ -146,7 +146,7 @@ func TestEraseHolder(t *testing.T) {
 	}
 	h.hold(two, "keepme", "C-3")
 	entry := must(h.JoinWaitlist(h.ctx, engine.WaitRequest{EventID: two, HolderID: zeb, Quantity: 30, Category: "seated", Apart: true}))(t)
-	must(h.Invite(h.ctx, engine.InviteRequest{EventID: invited, List: []engine.Invitation{{Code: "FRIEND"}}}))(t)
+	must(h.Rooms().Invite(h.ctx, engine.InviteRequest{EventID: invited, List: []engine.Invitation{{Code: "FRIEND"}}}))(t)
 	must(h.Join(h.ctx, engine.JoinRequest{EventID: invited, HolderID: zeb, Invitation: "FRIEND"}))(t)
 	must(h.Access().Begin(h.ctx, access.AuditEntry{Action: "POST /v1/bookings?holder_id=Zebulon+Quux", HolderID: zeb, Reason: "for Zebulon"}))(t)
 	before := h.read(moved)
@@ -178,13 +178,13 @@ func TestEraseHolder(t *testing.T) {
 	if again := h.erase(engine.EraseRequest{HolderID: zeb, IdempotencyKey: "request-1"}); again.ErasureID != e.ErasureID {
 		t.Errorf("the retry is %+v", again)
 	}
-	if _, err := h.Erase(h.ctx, engine.EraseRequest{HolderID: "keepme", IdempotencyKey: "request-1"}); !errors.Is(err, engine.ErrIdempotencyMismatch) {
+	if _, err := h.Admin().Erase(h.ctx, engine.EraseRequest{HolderID: "keepme", IdempotencyKey: "request-1"}); !errors.Is(err, engine.ErrIdempotencyMismatch) {
 		t.Errorf("another request with the key: %v", err)
 	}
 	for _, want := range []engine.ErasureStatus{engine.ErasurePurging, engine.ErasureDone} {
 		h.clock.Advance(7 * time.Hour)
 		enginetest.Drain(t, h.Engine)
-		if got := must(h.Erasure(h.ctx, e.ErasureID))(t); got.Status != want {
+		if got := must(h.Admin().Erasure(h.ctx, e.ErasureID))(t); got.Status != want {
 			t.Errorf("%+v, want %s", got, want)
 		}
 	}
@@ -252,13 +252,13 @@ func TestEraseEventAndVenues(t *testing.T) {
 	byAdmin := h.erase(engine.EraseRequest{HolderID: "nobody"})
 
 	h.ctx = engine.WithCaller(h.ctx, engine.Caller{Name: "hall", Identity: &access.Identity{Role: access.Shop, Venues: []string{"hall"}}})
-	if _, err := h.Erase(h.ctx, engine.EraseRequest{EventID: theirs}); !errors.Is(err, engine.ErrUnknownEvent) {
+	if _, err := h.Admin().Erase(h.ctx, engine.EraseRequest{EventID: theirs}); !errors.Is(err, engine.ErrUnknownEvent) {
 		t.Errorf("the event of another venue: %v", err)
 	}
-	if _, err := h.Erasure(h.ctx, byAdmin.ErasureID); !errors.Is(err, engine.ErrUnknownErasure) {
+	if _, err := h.Admin().Erasure(h.ctx, byAdmin.ErasureID); !errors.Is(err, engine.ErrUnknownErasure) {
 		t.Errorf("an erasure in all venues: %v", err)
 	}
-	must(h.Erasure(h.ctx, h.erase(engine.EraseRequest{EventID: ours}).ErasureID))(t)
+	must(h.Admin().Erasure(h.ctx, h.erase(engine.EraseRequest{EventID: ours}).ErasureID))(t)
 	h.erase(engine.EraseRequest{HolderID: "holder-cid"})
 	if h.read(a).HolderID == h.read(b).HolderID {
 		t.Error("two holders have one pseudonym")
@@ -266,7 +266,7 @@ func TestEraseEventAndVenues(t *testing.T) {
 	h.wantState(h.machines(), []string{"holder-ann", "ann@", "ann jr", "holder-bob", "bob-555", "cid.hall"}, []string{"holder-dan", "dan@", "holder-cid", "cid.opera@"})
 
 	for _, r := range []engine.EraseRequest{{}, {HolderID: "a", EventID: ours}, {Email: "ann"}, {Email: " "}} {
-		if _, err := h.Erase(h.ctx, r); !errors.As(err, new(*engine.InvalidError)) {
+		if _, err := h.Admin().Erase(h.ctx, r); !errors.As(err, new(*engine.InvalidError)) {
 			t.Errorf("%+v: %v", r, err)
 		}
 	}
@@ -287,7 +287,7 @@ func TestErasePaymentInProgress(t *testing.T) {
 	e := h.erase(engine.EraseRequest{Email: "zebulon@example.org"})
 	h.wantState(h.machines(), []string{"zebulon"}, []string{"order-9", "59999"})
 	h.clock.Advance(13 * time.Hour)
-	enginetest.Eventually(t, "the end of the erasure", func() bool { return must(h.Erasure(h.ctx, e.ErasureID))(t).Status == engine.ErasureDone })
+	enginetest.Eventually(t, "the end of the erasure", func() bool { return must(h.Admin().Erasure(h.ctx, e.ErasureID))(t).Status == engine.ErasureDone })
 	h.wantState(h.machines(), []string{"zebulon", "59999"}, nil)
 }
 
@@ -301,7 +301,7 @@ func TestRestoreErasesAgain(t *testing.T) {
 	})
 	h := newTheatre(t, func(c *engine.Config) { c.Backup = &engine.ContinuousBackup{Store: store} })
 	flush := func() time.Time {
-		if err := h.FlushBackup(h.ctx); err != nil {
+		if err := h.Admin().FlushBackup(h.ctx); err != nil {
 			t.Fatal(err)
 		}
 		at := h.clock.Now()
@@ -342,7 +342,7 @@ func TestErasuresAndRevocationsSurviveRestores(t *testing.T) {
 	}
 	h := newTheatre(t, func(c *engine.Config) { c.Backup = shipTo(first) })
 	flush := func() time.Time {
-		noError(t, h.FlushBackup(h.ctx))
+		noError(t, h.Admin().FlushBackup(h.ctx))
 		defer h.clock.Advance(time.Second)
 		return h.clock.Now().Add(time.Millisecond)
 	}

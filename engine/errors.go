@@ -43,7 +43,7 @@ var (
 	// ErrForbidden means that the caller's Identity does not allow the request.
 	ErrForbidden = access.ErrForbidden
 	// ErrHalted means that this replica of a group cannot continue. Another node's may. After a panic, which usually halts all
-	// replicas of the group, the engine serves the other groups: see Engine.SkipCommand. An error that stops the whole
+	// replicas of the group, the engine serves the other groups: see Admin.SkipCommand. An error that stops the whole
 	// engine, such as a failed write to its disk, matches ErrHalted too.
 	ErrHalted = outcome.ErrHalted
 	// ErrSkipRefused means that a replica may have applied the command, or has not halted at it. The text says which and why.

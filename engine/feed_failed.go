@@ -69,8 +69,8 @@ func (eng *Engine) ReplaceHookSecrets(url string, secrets ...signed.Secret) erro
 }
 
 // FailedMessages lists the webhook messages that their receivers rejected. Errors: *InvalidError, read errors.
-func (eng *Engine) FailedMessages(ctx context.Context, q FailedMessageQuery) (FailedMessagePage, error) {
-	e := instanceOf(eng)
+func (a *Admin) FailedMessages(ctx context.Context, q FailedMessageQuery) (FailedMessagePage, error) {
+	e := instanceOf(a.eng)
 	if err := e.checkReady(ctx, input.PageLimit(&q.Limit), webhooks.CheckFailedPosition(q.After)); err != nil {
 		return FailedMessagePage{}, err
 	}
@@ -93,14 +93,14 @@ func (eng *Engine) FailedMessages(ctx context.Context, q FailedMessageQuery) (Fa
 // trying. Messages that are rejected again return to the list. The result is the number of messages that will be sent.
 // It does not count messages that are not in the list or are already being sent, so the call can be retried. Errors:
 // *InvalidError, consensus errors.
-func (eng *Engine) RetryMessages(ctx context.Context, which FailedMessageChoice) (int, error) {
-	return instanceOf(eng).changeFailedMessages(ctx, &which, shard.AsideRetry)
+func (a *Admin) RetryMessages(ctx context.Context, which FailedMessageChoice) (int, error) {
+	return instanceOf(a.eng).changeFailedMessages(ctx, &which, shard.AsideRetry)
 }
 
 // DropMessages removes failed messages without sending them. It returns how many it removed. Errors: *InvalidError,
 // consensus errors.
-func (eng *Engine) DropMessages(ctx context.Context, which FailedMessageChoice) (int, error) {
-	return instanceOf(eng).changeFailedMessages(ctx, &which, shard.AsideDrop)
+func (a *Admin) DropMessages(ctx context.Context, which FailedMessageChoice) (int, error) {
+	return instanceOf(a.eng).changeFailedMessages(ctx, &which, shard.AsideDrop)
 }
 
 // changeFailedMessages resends or drops the chosen messages, as action says, and returns how many it has changed.

@@ -128,10 +128,10 @@ func TestFlippedBitInTheArchiveStopsTheNode(t *testing.T) {
 		}
 	}
 	erase := engine.EraseRequest{Email: "ada@example.org"}
-	if _, err := e.Erase(t.Context(), erase); !errors.Is(err, engine.ErrHalted) {
+	if _, err := e.Admin().Erase(t.Context(), erase); !errors.Is(err, engine.ErrHalted) {
 		t.Fatalf("the erasure got: %v", err)
 	}
 	<-e.Done()
 	_ = e.Close() // it may report the corruption again
-	must(start(t, cfg).Erase(t.Context(), erase))(t)
+	must(start(t, cfg).Admin().Erase(t.Context(), erase))(t)
 }

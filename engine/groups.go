@@ -13,7 +13,7 @@ import (
 // This file exposes the engine's Raft groups to tools. A group is a set of events that share one Raft log, and a replica is one
 // node's copy of a group. The groups of events are numbered from 1.
 
-// Groups relates events to the Raft groups that [Engine.Status] describes, and compares the replicas of a group.
+// Groups relates events to the Raft groups that [Admin.Status] describes, and compares the replicas of a group.
 type Groups struct {
 	eng *Engine
 }

@@ -16,7 +16,7 @@ func TestRecordChecksum(t *testing.T) {
 	record := func() engine.StateChecksum {
 		t.Helper()
 		noError(t, e.Groups().RecordChecksum(ctx, group))
-		return *e.Status()[group].Checksum
+		return *e.Admin().Status()[group].Checksum
 	}
 	before := record()
 	hold(t, e, ev, "A-1")

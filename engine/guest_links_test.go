@@ -60,7 +60,7 @@ func TestEndedBallotLinkStaysEnded(t *testing.T) {
 				if how == "corrected" {
 					newest = r.enterBallot(event, "right", engine.JoinRequest{HolderID: guests.HolderPrefix + "ada"})
 				} else {
-					must(r.e.Erase(ctx, engine.EraseRequest{Email: "ada@example.org"}))(t)
+					must(r.e.Admin().Erase(ctx, engine.EraseRequest{Email: "ada@example.org"}))(t)
 				}
 				r.wantEnded("at once", link)
 				noError(t, r.e.LeaveQueue(ctx, newest))

@@ -21,7 +21,7 @@ func TestGuestsOnALaggingNode(t *testing.T) {
 	box := new(enginetest.Mailbox)
 	nodes := openCluster(t, 1, func(c *engine.Config) { c.Mail = box })
 	event := guestEvent(t, nodes[0], engine.EventSpec{})
-	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[0].State == "Follower" })
+	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[0].State == "Follower" })
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
 	old := must(boxoffice.Of(lagging).GuestToken(ctx, guest.Request{EventID: event}))(t)
 	must(lagging.Access().Recognise(ctx, old.Token))(t)

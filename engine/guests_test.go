@@ -41,7 +41,7 @@ func TestGuestTokensAreNotLogged(t *testing.T) {
 	event := guestEvent(t, e, engine.EventSpec{})
 	entries := func() (n uint64) {
 		enginetest.Drain(t, e)
-		for _, g := range e.Status() {
+		for _, g := range e.Admin().Status() {
 			n += g.Last
 		}
 		return n

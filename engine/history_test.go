@@ -98,10 +98,10 @@ func TestHistoryIsReadWithoutTheLock(t *testing.T) {
 		{"claim", 2, func() error {
 			return rejected(errOf(y.Hold(ctx, engine.HoldRequest{EventID: sold[1].EventID, SeatIDs: []string{"C-1"}, HolderID: "bob"})))
 		}},
-		{"waiting room", 3, func() error { return errOf(y.Room(ctx, b.EventID)) }},
+		{"waiting room", 3, func() error { return errOf(y.Rooms().Room(ctx, b.EventID)) }},
 		{"refund", 2, func() error { return errOf(y.CancelBooking(ctx, engine.CancelRequest{BookingID: sold[2].BookingID})) }},
-		{"erasure of an event", 2, func() error { return errOf(y.Erase(ctx, engine.EraseRequest{EventID: sold[4].EventID})) }},
-		{"erasure of a person", any, func() error { return errOf(y.Erase(ctx, engine.EraseRequest{Email: "ann5@example.org"})) }},
+		{"erasure of an event", 2, func() error { return errOf(y.Admin().Erase(ctx, engine.EraseRequest{EventID: sold[4].EventID})) }},
+		{"erasure of a person", any, func() error { return errOf(y.Admin().Erase(ctx, engine.EraseRequest{Email: "ann5@example.org"})) }},
 	} {
 		clock.Advance(2 * time.Minute)
 		freeBefore, heldBefore := evictedLoads(t, reg)

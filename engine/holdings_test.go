@@ -149,7 +149,7 @@ func (w *holdingsWorld) actions(r *rand.Rand, holder string) map[string]func() e
 			if r.IntN(4) > 0 {
 				return engine.ErrForbidden
 			}
-			return errOf(w.e.Erase(ctx, engine.EraseRequest{HolderID: holder}))
+			return errOf(w.e.Admin().Erase(ctx, engine.EraseRequest{HolderID: holder}))
 		},
 	}
 }

@@ -178,7 +178,7 @@ func (s *incidentSale) restart() { s.reopen(engine.SkipRequest{}) }
 func (s *incidentSale) reopen(pending engine.SkipRequest) {
 	s.e = reopen(s.t, s.e, s.cfg)
 	eventually(s.t, "all groups have replayed their logs", func() bool {
-		return !slices.ContainsFunc(s.e.Status(), func(g engine.GroupStatus) bool {
+		return !slices.ContainsFunc(s.e.Admin().Status(), func(g engine.GroupStatus) bool {
 			return !g.Ready && (g.Panic == nil || g.Group != pending.Group || g.Panic.Entry != pending.Entry)
 		})
 	})
@@ -195,7 +195,7 @@ func (s *incidentSale) panicAndSkip() {
 		s.seen["restart while halted"]++
 	}
 	s.claim(other)
-	must(s.e.SkipCommand(s.t.Context(), skip))(s.t)
+	must(s.e.Admin().SkipCommand(s.t.Context(), skip))(s.t)
 	s.seen["skip"]++
 }
 
@@ -203,7 +203,7 @@ func (s *incidentSale) panicAndSkip() {
 func (s *incidentSale) erase() {
 	venue := s.venue()
 	holder := s.holder()
-	if got := must(s.e.Erase(organizer(s.t, venue), engine.EraseRequest{HolderID: holder}))(s.t); got.Status == engine.ErasureErasing {
+	if got := must(s.e.Admin().Erase(organizer(s.t, venue), engine.EraseRequest{HolderID: holder}))(s.t); got.Status == engine.ErasureErasing {
 		s.t.Fatalf("not erased: %+v", got)
 	}
 	for _, p := range s.where(venue, func(p *purchase) bool { return p.request.HolderID == holder }) {
@@ -227,7 +227,7 @@ func (s *incidentSale) restoreFile() {
 
 // restore replaces the engine by a restored one.
 func (s *incidentSale) restore(from engine.BackupSource) {
-	noError(s.t, s.e.FlushBackup(s.t.Context()))
+	noError(s.t, s.e.Admin().FlushBackup(s.t.Context()))
 	noError(s.t, s.e.Close())
 	dir := filepath.Join(s.t.TempDir(), "restored")
 	if r := must(engine.RestoreFrom(s.t.Context(), from, dir, engine.RestoreOptions{Live: true}))(s.t); len(r.Warnings) > 0 {

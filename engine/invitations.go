@@ -61,8 +61,8 @@ type Invited struct {
 
 // Invite adds invitations to an invitation-only waiting room. Errors: *InvalidError, ErrUnknownEvent, ErrNoWaitingRoom,
 // ErrTooManyInvitations, and consensus errors.
-func (eng *Engine) Invite(ctx context.Context, r InviteRequest) (Invited, error) {
-	room, err := instanceOf(eng).invitedRoom(ctx, r.EventID)
+func (rooms *Rooms) Invite(ctx context.Context, r InviteRequest) (Invited, error) {
+	room, err := instanceOf(rooms.eng).invitedRoom(ctx, r.EventID)
 	if err != nil {
 		return Invited{}, err
 	}
@@ -130,8 +130,8 @@ func newInvitations(ctx context.Context, room *catalog.Room, request *InviteRequ
 
 // WithdrawInvitation removes an invitation. If its holder has used no other one, the holder's position in the queue or
 // admission ends. What the holder has held or booked stays. Errors: ErrUnknownInvitation, and those of Invite.
-func (eng *Engine) WithdrawInvitation(ctx context.Context, eventID, code string) error {
-	room, err := instanceOf(eng).invitedRoom(ctx, eventID)
+func (rooms *Rooms) WithdrawInvitation(ctx context.Context, eventID, code string) error {
+	room, err := instanceOf(rooms.eng).invitedRoom(ctx, eventID)
 	if err != nil {
 		return err
 	}
@@ -157,8 +157,8 @@ type InvitationPage struct {
 
 // Invitations returns a page of a waiting room's invitations. Errors: *InvalidError, ErrUnknownEvent, ErrNoWaitingRoom,
 // and read errors.
-func (eng *Engine) Invitations(ctx context.Context, q InvitationQuery) (InvitationPage, error) {
-	e := instanceOf(eng)
+func (rooms *Rooms) Invitations(ctx context.Context, q InvitationQuery) (InvitationPage, error) {
+	e := instanceOf(rooms.eng)
 	room, err := e.invitedRoom(ctx, q.EventID)
 	if err != nil {
 		return InvitationPage{}, err

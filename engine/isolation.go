@@ -19,8 +19,8 @@ var errIsolated = errors.New("this is an isolated copy, which sends no mail or w
 
 // Isolated reports whether the engine's data is a copy that contacts nobody: see RestoreOptions.Replace. A node that has just joined
 // a cluster knows that once it is ready.
-func (eng *Engine) Isolated() bool {
-	e := instanceOf(eng)
+func (a *Admin) Isolated() bool {
+	e := instanceOf(a.eng)
 	if !e.isOpen() {
 		return false
 	}

@@ -19,14 +19,14 @@ func TestNodesThatJoinAnIsolatedCopyContactNobody(t *testing.T) {
 	joined := m.open(cfgs...)[1]
 	for group := 1; group <= 2; group++ {
 		eventually(t, "the new node's leadership", func() bool {
-			_, _ = joined.TransferLead(t.Context(), group, "", "b") // it fails until the node votes
-			return joined.Status()[group].Leader == "b"
+			_, _ = joined.Admin().TransferLead(t.Context(), group, "", "b") // it fails until the node votes
+			return joined.Admin().Status()[group].Leader == "b"
 		})
 	}
 	if got := w.rehearse(joined); len(got) > 0 {
 		t.Errorf("contacted %q", got)
 	}
 	eventually(t, "the new node's warning", func() bool {
-		return slices.ContainsFunc(joined.Warnings(), func(text string) bool { return strings.Contains(text, "isolated") })
+		return slices.ContainsFunc(joined.Admin().Warnings(), func(text string) bool { return strings.Contains(text, "isolated") })
 	})
 }

@@ -124,7 +124,7 @@ func (w *outsideWorld) rehearse(e *engine.Engine) []string {
 	must(w.buy(e, "A-2", "sandbox"))(w.t)
 	w.cancelBooking(e)
 	noError(w.t, e.Access().MailLink(ctx, access.LinkByMail{Email: "kim@example.org"}))
-	if _, err := e.PaymentMismatches(ctx, ledger.MismatchQuery{Since: time.Now()}); e.Isolated() {
+	if _, err := e.Admin().PaymentMismatches(ctx, ledger.MismatchQuery{Since: time.Now()}); e.Admin().Isolated() {
 		wantInvalid(w.t, "a comparison with the provider", err, "provider")
 	}
 	enginetest.Drain(w.t, e)
@@ -155,9 +155,9 @@ func TestPlainCopyContactsNobody(t *testing.T) {
 	})
 	cfg.Backup = &engine.ContinuousBackup{Store: store, Interval: 10 * time.Millisecond}
 	e = reopen(t, e, w.connect(cfg))
-	wantIs(t, "a flush", e.FlushBackup(t.Context()), engine.ErrBackupConflict)
-	if got := w.rehearse(e); len(got) > 0 || !e.Isolated() {
-		t.Errorf("contacted %q; isolated: %v", got, e.Isolated())
+	wantIs(t, "a flush", e.Admin().FlushBackup(t.Context()), engine.ErrBackupConflict)
+	if got := w.rehearse(e); len(got) > 0 || !e.Admin().Isolated() {
+		t.Errorf("contacted %q; isolated: %v", got, e.Admin().Isolated())
 	}
 }
 
@@ -213,8 +213,8 @@ func TestIsolatedCopyContactsNobody(t *testing.T) {
 	noError(t, enginetest.Snapshot(e)) // so that the restart does not read the restore's snapshot
 	e = reopen(t, e, w.connect(cfg))
 	wantInvalid(t, "a new payment", errOf(w.buy(e, "A-3", "bank")), "payment")
-	if got := w.rehearse(e); len(got) > 0 || !e.Isolated() {
-		t.Errorf("contacted %q; isolated: %v", got, e.Isolated())
+	if got := w.rehearse(e); len(got) > 0 || !e.Admin().Isolated() {
+		t.Errorf("contacted %q; isolated: %v", got, e.Admin().Isolated())
 	}
 	if open := must(e.OpenPayments(t.Context(), engine.PaymentQuery{}))(t).Items; len(open) != 1 || open[0].Wants != "refund" {
 		t.Errorf("the refund should stay open: %+v", open)
@@ -245,7 +245,7 @@ func TestBackupsOfAnIsolatedCopyStayIsolated(t *testing.T) {
 		wantInvalid(t, what, restoreTo(to, engine.RestoreOptions{Live: true}), "Live")
 		noError(t, restoreTo(to, engine.RestoreOptions{}))
 		wantInvalid(t, "a copy of "+what, errOf(engine.Recover(ctx, to, t.TempDir(), engine.RestoreOptions{Live: true})), "Live")
-		if !start(t, engine.Config{Dir: to}).Isolated() {
+		if !start(t, engine.Config{Dir: to}).Admin().Isolated() {
 			t.Errorf("%s is not isolated", what)
 		}
 	}

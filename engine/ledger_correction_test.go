@@ -129,7 +129,7 @@ func TestErasureRemovesTheNotesOfChargebacks(t *testing.T) {
 		ids = append(ids, o.book(t.Context(), r))
 		o.ok(boxoffice.Of(o.Engine).RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: ids[i], DisputeID: "d", Status: payment.DisputeLost, Reason: notes[i]}))
 	}
-	o.ok(o.Erase(t.Context(), engine.EraseRequest{Email: "cy@example.org"}))
+	o.ok(o.Admin().Erase(t.Context(), engine.EraseRequest{Email: "cy@example.org"}))
 	enginetest.Drain(t, o.Engine)
 	o.ok(boxoffice.Of(o.Engine).RecordDispute(t.Context(), ledger.DisputeRequest{BookingID: ids[0], DisputeID: "d", Status: payment.DisputeLost, Reason: notes[0]})) // sent again
 	for i, want := range []string{"(erased)", "(erased)", "fraudulent"} {

@@ -48,7 +48,7 @@ func TestStoredUnmailableAddressStillWorks(t *testing.T) {
 	if changed.Email != address || changed.BuyerName != "Ann" {
 		t.Errorf("%+v", changed)
 	}
-	must(r.e.Erase(ctx, engine.EraseRequest{Email: address}))(t)
+	must(r.e.Admin().Erase(ctx, engine.EraseRequest{Email: address}))(t)
 	b = must(r.e.BookingByID(ctx, b.BookingID))(t)
 	if b.Email != "" {
 		t.Errorf("after the erasure: %+v", b)

@@ -286,7 +286,7 @@ func TestMailWaitsForItsServerAndObeysErasures(t *testing.T) {
 	r.clock.Advance(time.Hour)
 	r.wantLog(bob, "queued bob")
 	r.wantFailed(0)
-	must(r.e.Erase(t.Context(), engine.EraseRequest{Email: bob.Email}))(t)
+	must(r.e.Admin().Erase(t.Context(), engine.EraseRequest{Email: bob.Email}))(t)
 	enginetest.Drain(t, r.e) // an attempt that began before the erasure must still fail
 	r.box.Fail(nil)
 	r.clock.Advance(time.Hour)
@@ -368,7 +368,7 @@ func TestOffersAreMailed(t *testing.T) {
 	}
 	ada, bob := join(guests.HolderPrefix+"a", "ada"), join(guests.HolderPrefix+"b", "bob")
 	join("customer-1", "eve")
-	must(r.e.Erase(ctx, engine.EraseRequest{Email: "Bob@example.org"}))(t)
+	must(r.e.Admin().Erase(ctx, engine.EraseRequest{Email: "Bob@example.org"}))(t)
 	if w := must(r.e.WaitlistEntry(ctx, bob))(t); w.Email != "" || w.Status != engine.WaitLeft {
 		t.Errorf("after the erasure: %+v", w)
 	}
@@ -476,7 +476,7 @@ func TestErasureFindsTheGuestOfAMailbox(t *testing.T) {
 		orders = append(orders, r.pay("work", engine.HoldRequest{EventID: r.event, HolderID: must(boxoffice.Of(r.e).GuestToken(ctx, confirm))(t).HolderID, SeatIDs: []string{fmt.Sprint("A-", i+1)}}))
 		r.want("work tickets 1")
 	}
-	must(r.e.Erase(ctx, engine.EraseRequest{Email: "Ann@example.org"}))(t)
+	must(r.e.Admin().Erase(ctx, engine.EraseRequest{Email: "Ann@example.org"}))(t)
 	for i, b := range orders {
 		b = must(r.e.BookingByID(ctx, b.BookingID))(t)
 		if guests.IsHolder(b.HolderID) != (i == 1) {

@@ -38,7 +38,7 @@ func ofTests(m reflect.Method) bool {
 
 // receiversOf returns an engine, and the other values whose methods are operations of it.
 func receiversOf(e *engine.Engine) []reflect.Value {
-	return []reflect.Value{reflect.ValueOf(e), reflect.ValueOf(boxoffice.Of(e))}
+	return []reflect.Value{reflect.ValueOf(e), reflect.ValueOf(e.Admin()), reflect.ValueOf(e.Rooms()), reflect.ValueOf(boxoffice.Of(e))}
 }
 
 // callAll calls every operation of an engine, except those named in but, with ctx and zero values. A panic fails the test.
@@ -184,8 +184,8 @@ func TestEveryMethod(t *testing.T) {
 			t.Errorf("%s of a closed engine: %v", c.name, c.err)
 		}
 	}
-	if err := e.Close(); err != nil || e.Status() != nil {
-		t.Errorf("closed twice: %v, %v", err, e.Status())
+	if err := e.Close(); err != nil || e.Admin().Status() != nil {
+		t.Errorf("closed twice: %v, %v", err, e.Admin().Status())
 	}
 }
 

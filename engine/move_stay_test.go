@@ -438,7 +438,7 @@ func TestShiftedStayIsInTheFeedAtTheDoorAndErased(t *testing.T) {
 	n.same("the door's list has the pass", strings.Contains(string(list), boxoffice.PassHash(pass.PassID)), true)
 	noError(t, errOf(n.CheckIn(t.Context(), engine.CheckinRequest{Ticket: pass.Signed, EventID: n.ids[0]})))
 
-	must(n.Erase(t.Context(), engine.EraseRequest{HolderID: "ada"}))(t)
+	must(n.Admin().Erase(t.Context(), engine.EraseRequest{HolderID: "ada"}))(t)
 	eventually(t, "the erasure of the added night", func() bool {
 		return must(boxoffice.Of(n.Engine).Guests(t.Context(), boxoffice.GuestQuery{EventID: n.ids[1]}))(t).Items[0].HolderID != "ada"
 	})

@@ -17,24 +17,12 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file lists what the guests from each IP network have taken in an event: held places, queue tickets and entries on the waiting
-// list. Guests are buyers without accounts, so one person could pose as many; the guests of one network may therefore have only a share
-// of an event. networks_remove.go removes a network.
-
-// Networks shows what the guests of each network have of an event, and removes a network that runs a script. A network is an IPv4
-// address or an IPv6 prefix: see [guest.NetworkOf]. The engine learns it from Caller.Address.
-type Networks struct {
-	eng *Engine
-}
-
-// Networks returns the networks of the engine's guests.
+// Networks returns the networks whose guests have the most of an event: held places, queue tickets and entries on the waiting list. A
+// network is an IPv4 address or an IPv6 prefix (see [guest.NetworkOf]), which the engine learns from Caller.Address.
 //
-//go:noinline
-func (eng *Engine) Networks() *Networks { return &Networks{eng} }
-
-// List returns the networks whose guests have the most of an event. Errors: ErrUnknownEvent, and read errors.
-func (networks *Networks) List(ctx context.Context, eventID string) (guest.NetworkList, error) {
-	e := instanceOf(networks.eng)
+// Errors: ErrUnknownEvent, and read errors.
+func (a *Admin) Networks(ctx context.Context, eventID string) (guest.NetworkList, error) {
+	e := instanceOf(a.eng)
 	event, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return guest.NetworkList{}, err

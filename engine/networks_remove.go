@@ -22,11 +22,11 @@ import (
 // The removal has three steps. It ends the network's parties (entries of the waiting list), its queue tickets (positions in the
 // waiting room), and its holds.
 
-// Remove ends what the guests of a network have of an event: their entries on its waiting list, their positions in its waiting room, which
+// RemoveNetwork ends what the guests of a network have of an event: their entries on its waiting list, their positions in its waiting room, which
 // the nights of a series may share, and their unpaid holds. Bookings stay, and so do holds that are being paid for. The guests can come
 // back, behind everybody who waits. It is safe to retry. Errors: *InvalidError, ErrUnknownEvent, and consensus errors.
-func (n *Networks) Remove(ctx context.Context, r guest.NetworkRemoval) (guest.RemovedNetwork, error) {
-	e := instanceOf(n.eng)
+func (a *Admin) RemoveNetwork(ctx context.Context, r guest.NetworkRemoval) (guest.RemovedNetwork, error) {
+	e := instanceOf(a.eng)
 	id, invalid := parseNetworkID(r.NetworkID)
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), invalid)
 	if err != nil {
@@ -48,7 +48,7 @@ func (n *Networks) Remove(ctx context.Context, r guest.NetworkRemoval) (guest.Re
 	return removal.removed, replicas.Applied(e.replicas.AwaitWrites(ctx, ref.Group))
 }
 
-// networkRemoval is the state of one call of Networks.Remove. It sends the commands that the guests could send themselves.
+// networkRemoval is the state of one call of RemoveNetwork. It sends the commands that the guests could send themselves.
 type networkRemoval struct {
 	e       *instance
 	ref     *catalog.Event       // the event that the network is removed from

@@ -240,7 +240,7 @@ func TestStatus(t *testing.T) {
 	e, _ := open(t, engine.Config{Groups: 2, Replicas: 3})
 	eventually(t, "each group has a leader", func() bool {
 		leaders := map[int]int{}
-		for _, s := range e.Status() {
+		for _, s := range e.Admin().Status() {
 			if s.State == "Leader" {
 				leaders[s.Group]++
 			}
@@ -250,7 +250,7 @@ func TestStatus(t *testing.T) {
 		}
 		return len(leaders) == 3
 	})
-	if n := len(e.Status()); n != 9 {
+	if n := len(e.Admin().Status()); n != 9 {
 		t.Errorf("%d replicas", n)
 	}
 }
@@ -262,17 +262,17 @@ func TestSetWarning(t *testing.T) {
 	e.SetWarning("b", "Fix b.")
 	e.SetWarning("a", "Look at a.")
 	e.SetWarning("a", "Fix a.")
-	if got := strings.Join(e.Warnings(), " "); got != "Fix a. Fix b." {
+	if got := strings.Join(e.Admin().Warnings(), " "); got != "Fix a. Fix b." {
 		t.Errorf("%q", got)
 	}
-	status, err := e.ClusterStatus(t.Context())
+	status, err := e.Admin().ClusterStatus(t.Context())
 	if err != nil || strings.Join(status.Nodes[0].Warnings, " ") != "Fix a. Fix b." {
 		t.Errorf("the cluster's status: %+v, %v", status.Nodes, err)
 	}
 	e.SetWarning("a", "")
 	e.SetWarning("b", "")
 	e.SetWarning("c", "")
-	if got := e.Warnings(); len(got) > 0 {
+	if got := e.Admin().Warnings(); len(got) > 0 {
 		t.Errorf("%q", got)
 	}
 }

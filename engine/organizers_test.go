@@ -41,12 +41,12 @@ func tourAt(venue string, day int, series string) engine.EventSpec {
 
 func usedBy(t testing.TB, e *engine.Engine, venue string, name quota.Name) int64 {
 	t.Helper()
-	return must(e.Quotas().Usage(t.Context(), venue))(t).Quotas[name].Used
+	return must(e.Admin().Quotas().Usage(t.Context(), venue))(t).Quotas[name].Used
 }
 
 func setQuota(t testing.TB, e *engine.Engine, venue string, name quota.Name, limit int64) {
 	t.Helper()
-	must(e.Quotas().Set(t.Context(), quota.Change{VenueID: venue, Limits: map[quota.Name]int64{name: limit}}))(t)
+	must(e.Admin().Quotas().Set(t.Context(), quota.Change{VenueID: venue, Limits: map[quota.Name]int64{name: limit}}))(t)
 }
 
 func wantQuota(t testing.TB, what string, err error, name quota.Name, limit int64) {
@@ -183,8 +183,8 @@ func TestVenuesOfAKeyShareTheDefault(t *testing.T) {
 	for _, venue := range []string{"a", "b", "c"} {
 		must(e.CreateEvent(ctx, eventAt(venue, 1)))(t)
 	}
-	a := must(e.Quotas().Usage(ctx, "a"))(t).Quotas
-	c := must(e.Quotas().Usage(ctx, "c"))(t).Quotas
+	a := must(e.Admin().Quotas().Usage(ctx, "a"))(t).Quotas
+	c := must(e.Admin().Quotas().Usage(ctx, "c"))(t).Quotas
 	if a[quota.Events] != (quota.Use{Used: 1, Counted: 2, Limit: 5000, Default: true}) || a[quota.Seats].Counted != 90 ||
 		c[quota.Events] != (quota.Use{Used: 1, Counted: 1, Limit: 7}) {
 		t.Errorf("a: %+v\nc: %+v", a, c)
@@ -319,7 +319,7 @@ func TestPageSharesTheQuotaOfItsKey(t *testing.T) {
 	page.Page = "https://b.example"
 	ctx := engine.WithCaller(t.Context(), engine.Caller{Identity: &page})
 	must(e.CreateEvent(ctx, eventAt("b", 1)))(t)
-	if got := must(e.Quotas().Usage(ctx, "b"))(t).Quotas[quota.Events]; got.Used != 1 || got.Counted != 2 {
+	if got := must(e.Admin().Quotas().Usage(ctx, "b"))(t).Quotas[quota.Events]; got.Used != 1 || got.Counted != 2 {
 		t.Errorf("the page has %+v", got)
 	}
 }

@@ -42,7 +42,7 @@ func openBehindProxies(t *testing.T) (nodes []*engine.Engine, proxies []*testkit
 func TestPackageAtANodeWhoseDirectoryLags(t *testing.T) {
 	t.Parallel()
 	nodes, proxies := openBehindProxies(t)
-	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[0].State == "Follower" })
+	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[0].State == "Follower" })
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
 	prices := categoryPrices{"stalls": euros(100_00), "circle": euros(50_00)}
 	createNight := func(date string) string {

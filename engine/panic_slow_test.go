@@ -19,7 +19,7 @@ func TestPaymentContinuesAfterAPanic(t *testing.T) {
 	wantIs(t, "Book", err, engine.ErrPaymentPending)
 	skip := haltGroupOf(t, e, event)
 	eventually(t, "nobody drives the checkout", func() bool { return e.Resting(1) == 0 })
-	must(e.SkipCommand(t.Context(), skip))(t)
+	must(e.Admin().SkipCommand(t.Context(), skip))(t)
 	await(t, "the hold is booked", h.HoldID, e.HoldByID, func(h engine.Hold) bool {
 		clock.Advance(100 * time.Millisecond)
 		return h.Status == engine.HoldBooked

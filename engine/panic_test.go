@@ -19,7 +19,7 @@ func haltGroupOf(t *testing.T, e *engine.Engine, event string) (skip engine.Skip
 	group, err := e.Panic(t.Context(), event)
 	wantErr(t, "the command that panics", err, engine.ErrHalted, engine.OutcomeUnknown)
 	eventually(t, "all replicas halt", func() bool {
-		for _, s := range e.Status() {
+		for _, s := range e.Admin().Status() {
 			if s.Group == group && s.Panic == nil {
 				return false
 			} else if s.Group == group {
@@ -76,8 +76,8 @@ func TestOtherGroupsSellAfterAPanic(t *testing.T) {
 			incomplete := []bool{
 				events.Incomplete, bookings.Incomplete, holds.Incomplete,
 				must(e.OpenPayments(ctx, engine.PaymentQuery{}))(t).Incomplete,
-				must(e.EndedPayments(ctx, engine.PaymentQuery{}))(t).Incomplete,
-				must(e.FailedMessages(ctx, engine.FailedMessageQuery{}))(t).Incomplete,
+				must(e.Admin().EndedPayments(ctx, engine.PaymentQuery{}))(t).Incomplete,
+				must(e.Admin().FailedMessages(ctx, engine.FailedMessageQuery{}))(t).Incomplete,
 				must(boxoffice.Of(e).Disputes(ctx, ledger.DisputeQuery{}))(t).Incomplete,
 				!must(e.Events(ctx, engine.EventFilter{VenueID: "elsewhere"}))(t).Incomplete,
 				!must(e.Bookings(ctx, engine.BookingQuery{EventID: other}))(t).Incomplete,
@@ -90,8 +90,8 @@ func TestOtherGroupsSellAfterAPanic(t *testing.T) {
 			}
 		}
 
-		wantInvalid(t, "a skip in the directory", errOf(e.SkipCommand(ctx, engine.SkipRequest{Entry: 1, Command: 1})), "group")
-		if s := must(e.SkipCommand(ctx, skip))(t); s.Next != nil {
+		wantInvalid(t, "a skip in the directory", errOf(e.Admin().SkipCommand(ctx, engine.SkipRequest{Entry: 1, Command: 1})), "group")
+		if s := must(e.Admin().SkipCommand(ctx, skip))(t); s.Next != nil {
 			t.Fatalf("halted again: %+v", s.Next)
 		}
 		must(e.BookingByID(ctx, before.BookingID))(t)
@@ -129,7 +129,7 @@ func TestFeedLosesNothingToAPanic(t *testing.T) {
 			t.Error("the watcher has seats of the halted group")
 		}
 	}
-	must(e.SkipCommand(t.Context(), skip))(t)
+	must(e.Admin().SkipCommand(t.Context(), skip))(t)
 	got, page = readFeed(t, e, page.Next)
 	slices.Sort(got)
 	slices.Sort(heldBack)

@@ -126,8 +126,8 @@ func (eng *Engine) OpenPayments(ctx context.Context, q PaymentQuery) (page OpenP
 
 // EndedPayments lists the payments that operators resolved with EndPayment. They are kept forever. Errors:
 // *InvalidError, read errors.
-func (eng *Engine) EndedPayments(ctx context.Context, q PaymentQuery) (page EndedPaymentPage, err error) {
-	e := instanceOf(eng)
+func (a *Admin) EndedPayments(ctx context.Context, q PaymentQuery) (page EndedPaymentPage, err error) {
+	e := instanceOf(a.eng)
 	if err := e.checkReady(ctx, input.PageLimit(&q.Limit)); err != nil {
 		return EndedPaymentPage{}, err
 	}
@@ -149,8 +149,8 @@ func (eng *Engine) EndedPayments(ctx context.Context, q PaymentQuery) (page Ende
 // PaymentMismatches compares the providers' payments with the bookings, and lists those that have no booking or an unknown
 // refund. Call it after a restore, until Next is empty. Each call asks a provider for one page, and a payment may be on
 // several. Read-only. Errors: *InvalidError, the provider's errors, read errors.
-func (eng *Engine) PaymentMismatches(ctx context.Context, q ledger.MismatchQuery) (ledger.MismatchPage, error) {
-	e := instanceOf(eng)
+func (a *Admin) PaymentMismatches(ctx context.Context, q ledger.MismatchQuery) (ledger.MismatchPage, error) {
+	e := instanceOf(a.eng)
 	if err := e.checkReady(ctx); err != nil {
 		return ledger.MismatchPage{}, err
 	}
@@ -177,8 +177,8 @@ type EndPaymentRequest struct {
 //
 // Errors: *InvalidError, ErrUnknownHold, and ErrMoneyWanted while the payment may still result in a booking, or a
 // dispute withholds its refund.
-func (eng *Engine) EndPayment(ctx context.Context, r EndPaymentRequest) (Payment, error) {
-	e := instanceOf(eng)
+func (a *Admin) EndPayment(ctx context.Context, r EndPaymentRequest) (Payment, error) {
+	e := instanceOf(a.eng)
 	if err := e.check(ctx); err != nil {
 		return Payment{}, err
 	}

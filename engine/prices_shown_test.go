@@ -41,7 +41,7 @@ func TestLowestPriceIsOfAFreePlace(t *testing.T) {
 	want("after a block", 900)
 	must(h.e.Block(ctx, engine.BlockRequest{EventID: night, SeatIDs: []string{"A-3"}, Channel: "club", ChannelKey: "club-only"}))(t)
 	want("after an allotment", 5000)
-	if stalls := must(h.e.Progress(ctx, night))(t).Nights[0].Stock.Categories[0]; stalls.Price != 5000 || stalls.MaxPrice != 6000 {
+	if stalls := must(h.e.Rooms().Progress(ctx, night))(t).Nights[0].Stock.Categories[0]; stalls.Price != 5000 || stalls.MaxPrice != 6000 {
 		t.Errorf("the waiting room has %+v", stalls)
 	}
 	must(h.e.Block(ctx, engine.BlockRequest{EventID: night, SeatIDs: rowA(5), Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 20}}}))(t)
@@ -55,7 +55,7 @@ func TestPresaleShowsAChannelsPriceWhileItHasSeats(t *testing.T) {
 	})
 	ctx := t.Context()
 	p := must(h.e.Join(ctx, engine.JoinRequest{EventID: h.nights[0], HolderID: "ann", ChannelKey: "fans-only"}))(t)
-	stock := must(h.e.Progress(engine.WithLine(ctx, p.LineID), h.nights[0]))(t).Nights[0].Stock
+	stock := must(h.e.Rooms().Progress(engine.WithLine(ctx, p.LineID), h.nights[0]))(t).Nights[0].Stock
 	if stalls, circle := stock.Categories[0], stock.Categories[1]; stalls.Price != 4000 || circle.Price != 2000 || stock.Left != 50 {
 		t.Errorf("%+v", stock)
 	}

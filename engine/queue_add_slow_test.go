@@ -18,7 +18,7 @@ func TestAddedRoomAtALaggingNode(t *testing.T) {
 	nodes := openCluster(t, 2)
 	event, gated := newEvent(t, nodes[0], "2099-05-01"), newEvent(t, nodes[0], "2099-05-02") // in groups 1 and 2
 	must(nodes[0].ChangeEvent(ctx, addRoom(gated, nil)))(t)
-	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[1].State == "Follower" })
+	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[1].State == "Follower" })
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
 	hold(t, lagging, event, "A-1")
 	foreign := admittedTo(t, lagging, gated, "eve").AdmissionToken
@@ -57,7 +57,7 @@ func TestOwnAdmissionAtALaggingNode(t *testing.T) {
 	t.Parallel()
 	nodes := openCluster(t, 2, func(c *engine.Config) { c.Admission = admitsNobody{} })
 	event := newEvent(t, nodes[0], "2099-05-01")
-	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[1].State == "Follower" })
+	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[1].State == "Follower" })
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
 	hold(t, lagging, event, "A-1")
 
@@ -90,7 +90,7 @@ func TestAddedNightAtALaggingNode(t *testing.T) {
 		s.WithoutWaitingRoom = true
 	})
 	invite(t, nodes[0], first, engine.Invitation{Code: "code-of-ada"}, engine.Invitation{Code: "code-of-bob"}, engine.Invitation{Code: "code-of-cyd"})
-	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[1].State == "Follower" })
+	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[1].State == "Follower" })
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
 	hold(t, lagging, second, "A-1")
 	roomOf(t, lagging, first)

@@ -99,7 +99,7 @@ func TestRoomAddedToSomeNights(t *testing.T) {
 	e, ids := openHouse(t, engine.Config{}, night, night, night)
 	change := engine.SeriesChange{Settings: new(addRoom(ids[0], nil)), Nights: engine.NightFilter{EventIDs: ids[1:]}, DryRun: true}
 	must(e.ChangeSeries(ctx, change))(t)
-	wantIs(t, "after a dry run", errOf(e.Room(ctx, ids[1])), engine.ErrNoWaitingRoom)
+	wantIs(t, "after a dry run", errOf(e.Rooms().Room(ctx, ids[1])), engine.ErrNoWaitingRoom)
 	change.DryRun = false
 	if res := must(e.ChangeSeries(ctx, change))(t); res.Rejected > 0 || !slices.Equal(roomOf(t, e, ids[1]).Events, ids[1:]) {
 		t.Fatalf("%+v, %+v", res, roomOf(t, e, ids[1]))
@@ -146,7 +146,7 @@ func TestRoomIsChanged(t *testing.T) {
 	e, ids := openHouse(t, engine.Config{Clock: enginetest.NewRunningClock()}, engine.EventSpec{WaitingRoom: waitingRoom(nil)})
 	sessionOf := func(holder string) time.Duration {
 		token := admittedTo(t, e, ids[0], holder).AdmissionToken
-		v := must(e.VerifyAdmission(ctx, engine.VerifyRequest{EventID: ids[0], Token: token, Start: true}))(t)
+		v := must(e.Rooms().VerifyAdmission(ctx, engine.VerifyRequest{EventID: ids[0], Token: token, Start: true}))(t)
 		return v.ExpiresAt.Sub(v.ServerTime).Round(time.Minute)
 	}
 	sessionOf("ada")

@@ -217,7 +217,7 @@ func TestVerifyAdmission(t *testing.T) {
 	ctx := t.Context()
 	p := admittedTo(t, e, ids[0], "ada")
 	r := engine.VerifyRequest{EventID: ids[0], HolderID: "ada", Token: p.AdmissionToken}
-	v, err := e.VerifyAdmission(ctx, r)
+	v, err := e.Rooms().VerifyAdmission(ctx, r)
 	if err != nil || v.Ticket != p.Ticket || v.SessionStarted || !v.ExpiresAt.Equal(*p.ExpiresAt) || v.Entrant != p.Entrant {
 		t.Errorf("%+v, %v", v, err)
 	}
@@ -226,7 +226,7 @@ func TestVerifyAdmission(t *testing.T) {
 	}
 	r.Start = true
 	r.HolderID = ""
-	v, err = e.VerifyAdmission(ctx, r)
+	v, err = e.Rooms().VerifyAdmission(ctx, r)
 	if err != nil || !v.SessionStarted || v.ExpiresAt.Sub(v.ServerTime) < 590*time.Second {
 		t.Errorf("begun: %+v, %v", v, err)
 	}
@@ -240,7 +240,7 @@ func TestVerifyAdmission(t *testing.T) {
 		"somebody else": {engine.VerifyRequest{EventID: ids[0], HolderID: "bob", Token: r.Token}, engine.ErrAdmissionForeign},
 		"a forgery":     {engine.VerifyRequest{EventID: ids[0], Token: r.Token[:len(r.Token)-8] + "AAAAAAAA"}, engine.ErrAdmissionInvalid},
 	} {
-		_, err := e.VerifyAdmission(ctx, c.r)
+		_, err := e.Rooms().VerifyAdmission(ctx, c.r)
 		wantAlone(t, what, err, c.want)
 	}
 	// Tokens signed with the current key and the one before it are valid.
@@ -251,7 +251,7 @@ func TestVerifyAdmission(t *testing.T) {
 		if len(now) != 2 || now[0].No != keys[0].No+1 || string(now[1].Key) != string(keys[0].Key) || string(now[0].Key) == string(keys[0].Key) {
 			t.Fatalf("keys %v, and then %v", keys, now)
 		}
-		_, err = e.VerifyAdmission(ctx, r)
+		_, err = e.Rooms().VerifyAdmission(ctx, r)
 		if keys[0].No == 1 && err != nil {
 			t.Errorf("after one rotation: %v", err)
 		}
@@ -259,15 +259,15 @@ func TestVerifyAdmission(t *testing.T) {
 	}
 	wantAlone(t, "after two", err, engine.ErrAdmissionInvalid)
 	r.Token = positionOf(t, e, p.Ticket).AdmissionToken
-	wantIs(t, "signed anew", errOf(e.VerifyAdmission(ctx, r)), nil)
+	wantIs(t, "signed anew", errOf(e.Rooms().VerifyAdmission(ctx, r)), nil)
 	noError(t, e.LeaveQueue(ctx, p.Ticket))
-	_, err = e.VerifyAdmission(ctx, r)
+	_, err = e.Rooms().VerifyAdmission(ctx, r)
 	wantAlone(t, "has left", err, engine.ErrAdmissionReplayed)
 }
 
 func roomKeys(t *testing.T, e *engine.Engine, event string) []engine.RoomKey {
 	t.Helper()
-	return must(e.RoomKeys(context.Background(), event))(t)
+	return must(e.Rooms().RoomKeys(context.Background(), event))(t)
 }
 
 // singleUse admits once, and changes the event's fee while it does.

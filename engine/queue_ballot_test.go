@@ -183,7 +183,7 @@ func TestBallotMailOutlastsAnOutageAndARestart(t *testing.T) {
 	r.box.Fail(mailServerDown)
 	r.drawBallot()
 	noError(t, r.e.LeaveQueue(t.Context(), left))
-	must(r.e.Erase(t.Context(), engine.EraseRequest{Email: "erased@example.org"}))(t)
+	must(r.e.Admin().Erase(t.Context(), engine.EraseRequest{Email: "erased@example.org"}))(t)
 	must(r.e.CancelEvent(t.Context(), engine.EventCancellation{EventID: cancelled, Reason: "storm"}))(t)
 	r.clock.Advance(time.Hour)
 	r.e = reopen(t, r.e, cfg)
@@ -249,7 +249,7 @@ func TestBallotAddressesAreRemoved(t *testing.T) {
 	}
 	erase := func(q engine.EraseRequest, names ...string) {
 		t.Helper()
-		if got := must(r.e.Erase(ctx, q))(t).Erased; got != (engine.ErasedCounts{WaitlistEntries: len(names)}) {
+		if got := must(r.e.Admin().Erase(ctx, q))(t).Erased; got != (engine.ErasedCounts{WaitlistEntries: len(names)}) {
 			t.Errorf("%+v has erased %+v", q, got)
 		}
 		wantGone(names...)
@@ -280,13 +280,13 @@ func TestRestoreErasesABallotsEarlierAddress(t *testing.T) {
 	event := r.ballot(1, func(s *engine.EventSpec) { s.VenueID = "arena" })
 	r.enterBallot(event, "mistyped", ada)
 	r.enterBallot(event, "keepme", engine.JoinRequest{})
-	noError(t, h.FlushBackup(h.ctx))
+	noError(t, h.Admin().FlushBackup(h.ctx))
 	before := h.clock.Now().Add(time.Millisecond)
 	dir := t.TempDir()
 	h.clock.Advance(time.Second)
 	r.enterBallot(event, "right", ada)
 	h.erase(engine.EraseRequest{Email: "right@example.org"})
-	noError(t, h.FlushBackup(h.ctx))
+	noError(t, h.Admin().FlushBackup(h.ctx))
 	must(engine.RestoreFrom(h.ctx, engine.BackupSource{Store: store, At: before}, dir, engine.RestoreOptions{Replace: true}))(t)
 	h.wantState(h.machinesIn(dir), []string{"zebulon", "mistyped"}, []string{"keepme@"})
 }

@@ -78,18 +78,18 @@ func TestAPresaleHasItsOwnLine(t *testing.T) {
 	ben := joinWith(t, h.e, engine.JoinRequest{EventID: night, HolderID: "ben", Channels: []string{"bank", "fans"}, Request: seatsIn(2, "stalls")})
 	cat := joinWith(t, h.e, engine.JoinRequest{EventID: night, HolderID: "cat", Channel: "bank", Request: seatsIn(2, "stalls")})
 	general := h.ask("ann", nil)
-	if len(ann.Events) != 1 || len(ben.Events) != 2 || ben.Channel != "fans" || must(h.e.Progress(inLine, night))(t).Nights[0].Stock.Left != 4 {
+	if len(ann.Events) != 1 || len(ben.Events) != 2 || ben.Channel != "fans" || must(h.e.Rooms().Progress(inLine, night))(t).Nights[0].Stock.Left != 4 {
 		t.Errorf("ann waits for %v, and ben for %v in the line %q", ann.Events, ben.Events, ben.Channel)
 	}
 
 	h.clock.Advance(10 * time.Minute)
 	ann = h.want(ann, "night 0: 2 seats, 30 €")
 	h.want(ben, "no_seats")
-	if own, other := must(h.e.DrawOf(inLine, night))(t), must(h.e.DrawOf(ctx, night))(t); own.Entrants != 2 || other.Done || own.Commitment == other.Commitment {
+	if own, other := must(h.e.Rooms().DrawOf(inLine, night))(t), must(h.e.Rooms().DrawOf(ctx, night))(t); own.Entrants != 2 || other.Done || own.Commitment == other.Commitment {
 		t.Errorf("the draws are %+v and %+v", own, other)
 	}
 	for i, want := range []error{nil, engine.ErrAdmissionForeign} {
-		wantIs(t, "verifying it for "+h.nights[i], errOf(h.e.VerifyAdmission(ctx, engine.VerifyRequest{EventID: h.nights[i], Token: ann.AdmissionToken})), want)
+		wantIs(t, "verifying it for "+h.nights[i], errOf(h.e.Rooms().VerifyAdmission(ctx, engine.VerifyRequest{EventID: h.nights[i], Token: ann.AdmissionToken})), want)
 	}
 	must(h.accept(ann, "ann"))(t)
 	grown := must(h.e.ChangeHold(ctx, engine.HoldChange{HoldID: ann.HoldID, Best: &engine.BestRequest{Quantity: 2, Apart: true}, ChannelKey: "fans-key", AdmissionToken: ann.AdmissionToken}))(t)
@@ -133,11 +133,11 @@ func TestAChannelsLineIsNoWayPastTheGeneralOne(t *testing.T) {
 	wantIs(t, "general places", errOf(h.e.Hold(ctx, r)), engine.ErrAdmissionForeign)
 	r.ChannelKey = "fans-key"
 	wantIs(t, "general places with the key", errOf(h.e.Hold(ctx, r)), engine.ErrSeatsUnavailable)
-	wantIs(t, "another shop", errOf(h.e.VerifyAdmission(ctx, engine.VerifyRequest{EventID: night, Token: ann.AdmissionToken})), engine.ErrAdmissionForeign)
+	wantIs(t, "another shop", errOf(h.e.Rooms().VerifyAdmission(ctx, engine.VerifyRequest{EventID: night, Token: ann.AdmissionToken})), engine.ErrAdmissionForeign)
 	r.Areas = nil
 	r.SeatIDs = []string{"A-1"}
 	claim(t, h.e, r)
-	noError(t, h.e.WithdrawInvitation(ctx, night, "ANN-1"))
+	noError(t, h.e.Rooms().WithdrawInvitation(ctx, night, "ANN-1"))
 	wantPosition(t, positionOf(t, h.e, ann.Ticket), engine.QueueLeft, 0)
 }
 

@@ -34,8 +34,8 @@ type Draw struct {
 }
 
 // DrawOf returns the draw of an event's waiting room. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
-func (eng *Engine) DrawOf(ctx context.Context, eventID string) (Draw, error) {
-	e := instanceOf(eng)
+func (rooms *Rooms) DrawOf(ctx context.Context, eventID string) (Draw, error) {
+	e := instanceOf(rooms.eng)
 	_, room, err := e.eventLine(ctx, eventID)
 	if err != nil {
 		return Draw{}, err
@@ -105,15 +105,15 @@ const entrantsAtOnce = 4096
 // WriteEntrants writes the participants of the draw as CSV with a header line: entrant (hex of its 16
 // bytes), tier, place. Rows are in the order of the tickets, which is also that of the draw's digest.
 // Before the draw is done it returns ErrDrawNotDone.
-func (eng *Engine) WriteEntrants(ctx context.Context, eventID string, w io.Writer) error {
-	e := instanceOf(eng)
+func (rooms *Rooms) WriteEntrants(ctx context.Context, eventID string, w io.Writer) error {
+	e := instanceOf(rooms.eng)
 	if err := e.check(ctx); err != nil {
 		return err
 	}
 	if w == nil {
 		return input.Invalid("w", "is nil")
 	}
-	draw, err := e.DrawOf(ctx, eventID)
+	draw, err := e.Rooms().DrawOf(ctx, eventID)
 	if err != nil {
 		return err
 	}

@@ -49,12 +49,12 @@ func admittedTo(t testing.TB, e *engine.Engine, event, holder string) engine.Pla
 
 func roomOf(t testing.TB, e *engine.Engine, event string) engine.Room {
 	t.Helper()
-	return must(e.Room(t.Context(), event))(t)
+	return must(e.Rooms().Room(t.Context(), event))(t)
 }
 
 func setRoom(t testing.TB, e *engine.Engine, event string, c engine.RoomChange) engine.Room {
 	t.Helper()
-	return must(e.SetRoom(t.Context(), event, c))(t)
+	return must(e.Rooms().SetRoom(t.Context(), event, c))(t)
 }
 
 // wantPosition checks the state and position of a queue ticket; position 0 means none.

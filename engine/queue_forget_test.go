@@ -48,7 +48,7 @@ func TestStandaloneRoomForgetsEndedTurns(t *testing.T) {
 		{"bob", ada.AdmissionToken, engine.ErrAdmissionForeign},
 		{"ada", again.AdmissionToken, nil},
 	} {
-		if _, err := e.VerifyAdmission(ctx, engine.VerifyRequest{EventID: id, HolderID: c.holder, Token: c.token, Start: true}); !errors.Is(err, c.want) {
+		if _, err := e.Rooms().VerifyAdmission(ctx, engine.VerifyRequest{EventID: id, HolderID: c.holder, Token: c.token, Start: true}); !errors.Is(err, c.want) {
 			t.Errorf("%s verifies a token: %v, want %v", c.holder, err, c.want)
 		}
 	}

@@ -12,7 +12,7 @@ func invitedOnly(w *engine.WaitingRoom) { w.InvitedOnly = true }
 
 func invite(t testing.TB, e *engine.Engine, event string, list ...engine.Invitation) engine.Invited {
 	t.Helper()
-	return must(e.Invite(t.Context(), engine.InviteRequest{EventID: event, List: list}))(t)
+	return must(e.Rooms().Invite(t.Context(), engine.InviteRequest{EventID: event, List: list}))(t)
 }
 
 func joinInvited(t testing.TB, e *engine.Engine, event, holder, code string) engine.Place {
@@ -23,7 +23,7 @@ func joinInvited(t testing.TB, e *engine.Engine, event, holder, code string) eng
 func listInvitations(t testing.TB, e *engine.Engine, event string) (all []engine.Invitation) {
 	t.Helper()
 	for q := (engine.InvitationQuery{EventID: event, Limit: 2}); ; {
-		page := must(e.Invitations(t.Context(), q))(t)
+		page := must(e.Rooms().Invitations(t.Context(), q))(t)
 		all = append(all, page.Items...)
 		q.After = page.Next
 		if q.After == "" {
@@ -70,17 +70,17 @@ func TestInvitations(t *testing.T) {
 		wantRefusal(t, "the code of somebody who has left", err, engine.ErrInvitationUsed)
 		back := joinInvited(t, e, ids[0], "ada", "season-2030/17")
 		// Withdrawn and added anew, it is free, and ada is out.
-		noError(t, e.WithdrawInvitation(ctx, ids[0], "Season 2030/17"))
+		noError(t, e.Rooms().WithdrawInvitation(ctx, ids[0], "Season 2030/17"))
 		if p := positionOf(t, e, back.Ticket); p.State != engine.QueueLeft {
 			t.Errorf("ada's code is withdrawn, and she is %s", p.State)
 		}
-		wantRefusal(t, "withdrawn twice", e.WithdrawInvitation(ctx, ids[0], "Season 2030/17"), engine.ErrUnknownInvitation)
+		wantRefusal(t, "withdrawn twice", e.Rooms().WithdrawInvitation(ctx, ids[0], "Season 2030/17"), engine.ErrUnknownInvitation)
 		if got := invite(t, e, ids[0], engine.Invitation{Code: "season-2030/17"}, engine.Invitation{Code: made, Seats: 4}); got.Added != 1 || got.Changed != 1 {
 			t.Errorf("%+v", got)
 		}
 		joinInvited(t, e, ids[0], "cyd", "season-2030/17")
 
-		_, err = e.Invite(ctx, engine.InviteRequest{EventID: ids[1], List: []engine.Invitation{{}}})
+		_, err = e.Rooms().Invite(ctx, engine.InviteRequest{EventID: ids[1], List: []engine.Invitation{{}}})
 		wantInvalid(t, "a room for all", err, "event_id")
 		joinInvited(t, e, ids[1], "ada", "anything")
 	})
@@ -96,13 +96,13 @@ func TestInvitationsThatCannotBe(t *testing.T) {
 		"invitations[1].seats": {{}, {Seats: 1001}},
 		"invitations[0].seats": {{Seats: -1}},
 	} {
-		_, err := e.Invite(t.Context(), engine.InviteRequest{EventID: ids[0], List: list})
+		_, err := e.Rooms().Invite(t.Context(), engine.InviteRequest{EventID: ids[0], List: list})
 		wantInvalid(t, field, err, field)
 	}
 	if all := listInvitations(t, e, ids[0]); len(all) != 0 {
 		t.Errorf("refused lists have added %+v", all)
 	}
-	_, err := e.Invite(t.Context(), engine.InviteRequest{EventID: ids[0], List: make([]engine.Invitation, 500_001)})
+	_, err := e.Rooms().Invite(t.Context(), engine.InviteRequest{EventID: ids[0], List: make([]engine.Invitation, 500_001)})
 	wantRefusal(t, "too many", err, engine.ErrTooManyInvitations)
 	if all := listInvitations(t, e, ids[0]); len(all) != 0 {
 		t.Errorf("a list that is too long has added %d", len(all))
@@ -116,13 +116,13 @@ func TestInvitationsAgain(t *testing.T) {
 	r := engine.InviteRequest{EventID: ids[0], List: make([]engine.Invitation, 3000), IdempotencyKey: "fans"}
 	var got [2]engine.Invited
 	for i := range got {
-		got[i] = must(e.Invite(t.Context(), r))(t)
+		got[i] = must(e.Rooms().Invite(t.Context(), r))(t)
 	}
 	if got[0].Added != 3000 || got[1].Added != 0 || got[1].Changed != 3000 || !slices.Equal(got[0].Made, got[1].Made) {
 		t.Errorf("added %d, and then %d", got[0].Added, got[1].Added)
 	}
 	r.IdempotencyKey = ""
-	if other, err := e.Invite(t.Context(), r); err != nil || other.Added != 3000 {
+	if other, err := e.Rooms().Invite(t.Context(), r); err != nil || other.Added != 3000 {
 		t.Errorf("%d added without a key, %v", other.Added, err)
 	}
 }

@@ -42,17 +42,17 @@ func TestDraw(t *testing.T) {
 			tickets = append(tickets, p.Ticket)
 		}
 		noError(t, e.LeaveQueue(ctx, tickets[59]))
-		before, err := e.DrawOf(ctx, ids[0])
+		before, err := e.Rooms().DrawOf(ctx, ids[0])
 		if err != nil || before.Done || len(before.Commitment) != 64 || before.Seed+before.Digest != "" || before.At != nil {
 			t.Fatalf("before the draw: %+v, %v", before, err)
 		}
-		if err := e.WriteEntrants(ctx, ids[0], &bytes.Buffer{}); !errors.Is(err, engine.ErrDrawNotDone) {
+		if err := e.Rooms().WriteEntrants(ctx, ids[0], &bytes.Buffer{}); !errors.Is(err, engine.ErrDrawNotDone) {
 			t.Fatalf("the list before the draw: %v", err)
 		}
 		clock.Advance(time.Hour + time.Second)
 		var d engine.Draw
 		eventually(t, "the draw", func() bool {
-			d = must(e.DrawOf(ctx, ids[0]))(t)
+			d = must(e.Rooms().DrawOf(ctx, ids[0]))(t)
 			return d.Done && roomOf(t, e, ids[0]).Admitted == 2
 		})
 		late := join(t, e, ids[0], "late")
@@ -73,7 +73,7 @@ func checkDraw(t *testing.T, e *engine.Engine, event, commitment string, d engin
 		t.Errorf("the leader has added the entropy %q", d.Entropy)
 	}
 	var list bytes.Buffer
-	noError(t, e.WriteEntrants(t.Context(), event, &list))
+	noError(t, e.Rooms().WriteEntrants(t.Context(), event, &list))
 	rows, err := csv.NewReader(&list).ReadAll()
 	if err != nil || len(rows) != len(tickets)+1 || !slices.Equal(rows[0], []string{"entrant", "tier", "place"}) {
 		t.Fatalf("the list: %v, %d lines", err, len(rows))

@@ -7,19 +7,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/pace"
 )
 
-// This file takes a shop's reports about its own health. A waiting room with an automatic pace uses them to decide how many buyers
-// to admit in a minute.
-
-// Pacing takes measurements for the automatic pace of waiting rooms.
-type Pacing struct {
-	eng *Engine
-}
-
-// Pacing returns the input of the automatic pace.
-//
-//go:noinline
-func (eng *Engine) Pacing() *Pacing { return &Pacing{eng} }
-
 // HealthReport counts a shop's requests since the last report of the same reporter.
 type HealthReport struct {
 	EventID  string
@@ -34,8 +21,8 @@ const MaxReportedRequests = 1_000_000_000
 // 10 s. A report applies to all lines of the room, and a room with a fixed pace ignores it.
 //
 // Errors: *InvalidError, ErrUnknownEvent, ErrNoWaitingRoom, ErrNoQuorum. Drop a report that has failed.
-func (p *Pacing) ReportHealth(ctx context.Context, r HealthReport) error {
-	e := instanceOf(p.eng)
+func (rooms *Rooms) ReportHealth(ctx context.Context, r HealthReport) error {
+	e := instanceOf(rooms.eng)
 	_, room, err := e.eventRoom(ctx, r.EventID)
 	if err != nil {
 		return err

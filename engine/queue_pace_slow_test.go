@@ -30,7 +30,7 @@ func TestPaceSurvivesAFailover(t *testing.T) {
 	nodes = slices.Delete(slices.Clone(nodes), leader, leader+1)
 	eventually(t, "the new leader misses the reports", func() bool {
 		clock.Advance(time.Second)
-		room, err := nodes[0].Room(t.Context(), event)
+		room, err := nodes[0].Rooms().Room(t.Context(), event)
 		return err == nil && room.HealthReports == "stopped"
 	})
 	wantPace(t, roomOf(t, nodes[0], event), 420, "shop", "stopped")

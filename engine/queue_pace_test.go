@@ -20,7 +20,7 @@ func withAutoPace(s *engine.EventSpec) {
 
 func reportHealth(t *testing.T, e *engine.Engine, event string, requests, slow int) {
 	t.Helper()
-	noError(t, e.Pacing().ReportHealth(t.Context(), engine.HealthReport{EventID: event, Requests: requests, Slow: slow}))
+	noError(t, e.Rooms().ReportHealth(t.Context(), engine.HealthReport{EventID: event, Requests: requests, Slow: slow}))
 }
 
 func wantPace(t *testing.T, r engine.Room, pace int, limitedBy, reports string) {
@@ -43,7 +43,7 @@ func TestPaceFollowsTheShop(t *testing.T) {
 			time.Sleep(10 * time.Second)
 			wantPace(t, roomOf(t, e, event), pace, "shop", "arriving")
 		}
-		wantPace(t, must(e.Room(engine.WithLine(t.Context(), fan.LineID), event))(t), 205, "shop", "arriving")
+		wantPace(t, must(e.Rooms().Room(engine.WithLine(t.Context(), fan.LineID), event))(t), 205, "shop", "arriving")
 		wantPace(t, roomOf(t, e, other), 600, "", "")
 
 		time.Sleep(time.Minute)

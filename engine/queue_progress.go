@@ -25,8 +25,8 @@ import (
 
 // Progress returns the progress document of an event's waiting room, as this process's replica had it at most a second ago.
 // Callers share it, and must not change it. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
-func (eng *Engine) Progress(ctx context.Context, eventID string) (*progress.Document, error) {
-	e := instanceOf(eng)
+func (rooms *Rooms) Progress(ctx context.Context, eventID string) (*progress.Document, error) {
+	e := instanceOf(rooms.eng)
 	_, room, err := e.eventLine(ctx, eventID)
 	if err != nil {
 		return nil, err

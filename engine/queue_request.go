@@ -210,8 +210,8 @@ func pendingOffer(ctx context.Context, ref *catalog.Event, n uint32) (_ *catalog
 }
 
 // RoomDemand returns what those in the lobby and in line have requested. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
-func (eng *Engine) RoomDemand(ctx context.Context, eventID string) (onsale.Requests, error) {
-	e := instanceOf(eng)
+func (rooms *Rooms) RoomDemand(ctx context.Context, eventID string) (onsale.Requests, error) {
+	e := instanceOf(rooms.eng)
 	out := onsale.Requests{Items: []onsale.RequestCount{}}
 	_, room, err := e.eventLine(ctx, eventID)
 	if err == nil {

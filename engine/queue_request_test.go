@@ -112,11 +112,11 @@ func TestRequestsAreServedByNightAndCategory(t *testing.T) {
 			t.Errorf("the request %+v reads as %+v", c.r, positions[i].Request)
 		}
 	}
-	demand := must(h.e.RoomDemand(t.Context(), h.nights[0]))(t)
+	demand := must(h.e.Rooms().RoomDemand(t.Context(), h.nights[0]))(t)
 	if demand.People != 10 || demand.Tickets != 65 || !slices.Contains(demand.Items, onsale.RequestCount{EventID: h.nights[1], Category: "circle", Quantity: 10, Requests: 2}) {
 		t.Errorf("the demand is %+v", demand)
 	}
-	d := must(h.e.Progress(t.Context(), h.nights[0]))(t)
+	d := must(h.e.Rooms().Progress(t.Context(), h.nights[0]))(t)
 	stock := []progress.Category{{Name: "stalls", Left: 30, Price: 5000}, {Name: "circle", Left: 20, Price: 2000}}
 	if ahead := d.RequestedAhead(positions[3].ProgressTicket()); ahead != 29 || d.Left() != 100 || !slices.Equal(d.Nights[1].Stock.Categories, stock) {
 		t.Errorf("%d are requested ahead, and %d left: %+v", ahead, d.Left(), d.Nights[1].Stock)
@@ -195,7 +195,7 @@ func TestMaxPriceIsComparedAtTheAdmission(t *testing.T) {
 	must(change(t, h.e, h.nights[0], func(s *engine.EventSpec) {
 		s.Fees = map[string]pricing.Fee{"service": {Per: pricing.PerTicket, Amount: new(euros(100))}}
 	}))(t)
-	if c := must(h.e.Progress(t.Context(), h.nights[0]))(t).Nights[0].Stock.Categories[0]; c.Price != 3100 || c.TicketType != "early" {
+	if c := must(h.e.Rooms().Progress(t.Context(), h.nights[0]))(t).Nights[0].Stock.Categories[0]; c.Price != 3100 || c.TicketType != "early" {
 		t.Errorf("those who wait see %+v", c)
 	}
 	h.clock.Advance(time.Hour)

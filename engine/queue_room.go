@@ -104,8 +104,8 @@ type RoomKey struct {
 
 // Room returns the counts and settings of an event's waiting room. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read
 // errors.
-func (eng *Engine) Room(ctx context.Context, eventID string) (Room, error) {
-	e := instanceOf(eng)
+func (rooms *Rooms) Room(ctx context.Context, eventID string) (Room, error) {
+	e := instanceOf(rooms.eng)
 	ref, room, err := e.eventLine(ctx, eventID)
 	if err != nil {
 		return Room{}, err
@@ -159,8 +159,8 @@ func (eng *Engine) Room(ctx context.Context, eventID string) (Room, error) {
 // the lines of channels. Errors: *InvalidError, ErrUnknownEvent,
 // ErrNoWaitingRoom, and consensus errors. Do not retry a call with RotateKey whose outcome is unknown: it could rotate
 // the keys twice.
-func (eng *Engine) SetRoom(ctx context.Context, eventID string, c RoomChange) (Room, error) {
-	ref, room, err := instanceOf(eng).eventLine(ctx, eventID)
+func (rooms *Rooms) SetRoom(ctx context.Context, eventID string, c RoomChange) (Room, error) {
+	ref, room, err := instanceOf(rooms.eng).eventLine(ctx, eventID)
 	if err != nil {
 		return Room{}, err
 	}
@@ -173,11 +173,11 @@ func (eng *Engine) SetRoom(ctx context.Context, eventID string, c RoomChange) (R
 	case err != nil:
 		return Room{}, err
 	case set.Mask == 0 && !set.Announce: // the change is empty
-		return eng.Room(ctx, eventID)
+		return rooms.eng.Rooms().Room(ctx, eventID)
 	}
 	return commit(ctx, txn.Op[Room]{
 		Event: ref, Command: txn.Fixed(set), AtMostOnce: c.RotateKey,
-		ReadBack: func(*catalog.Event, *shard.Result) (Room, error) { return eng.Room(ctx, eventID) },
+		ReadBack: func(*catalog.Event, *shard.Result) (Room, error) { return rooms.eng.Rooms().Room(ctx, eventID) },
 	})
 }
 
@@ -255,8 +255,8 @@ func (c *RoomChange) checkRest(set *waitroom.Set, info *waitroom.RoomInfo) error
 
 // RoomKeys returns the keys that can have signed a valid token, the current one first. With them a shop can
 // verify tokens itself. Keep them secret: they also allow anyone to create tokens.
-func (eng *Engine) RoomKeys(ctx context.Context, eventID string) ([]RoomKey, error) {
-	_, room, err := instanceOf(eng).eventRoom(ctx, eventID)
+func (rooms *Rooms) RoomKeys(ctx context.Context, eventID string) ([]RoomKey, error) {
+	_, room, err := instanceOf(rooms.eng).eventRoom(ctx, eventID)
 	if err != nil {
 		return nil, err
 	}

@@ -61,10 +61,10 @@ func TestOperateRoom(t *testing.T) {
 		{"reason", engine.RoomChange{Reason: "why"}}, {"reason", engine.RoomChange{State: new("open"), Reason: "why"}},
 		{"reason", engine.RoomChange{State: new("paused"), Reason: strings.Repeat("a", 201)}},
 	} {
-		_, err := e.SetRoom(ctx, ids[0], c.c)
+		_, err := e.Rooms().SetRoom(ctx, ids[0], c.c)
 		wantInvalid(t, c.field, err, c.field)
 	}
-	wantIs(t, "no room", errOf(e.Room(ctx, ids[1])), engine.ErrNoWaitingRoom)
+	wantIs(t, "no room", errOf(e.Rooms().Room(ctx, ids[1])), engine.ErrNoWaitingRoom)
 }
 
 // TestAutoPace: while claims are fast, the pace of admissions rises in steps.
@@ -84,7 +84,7 @@ func TestAutoPace(t *testing.T) {
 		clock.Advance(time.Second)
 		return roomOf(t, e, ids[0]).Pace == 100
 	})
-	_, err := e.SetRoom(t.Context(), ids[0], engine.RoomChange{Pace: new(101)})
+	_, err := e.Rooms().SetRoom(t.Context(), ids[0], engine.RoomChange{Pace: new(101)})
 	wantInvalid(t, "faster than allowed", err, "pace")
 }
 
@@ -293,7 +293,7 @@ func TestLineInside(t *testing.T) {
 	}
 	for _, holder := range holders(people) {
 		if p := join(t, e, ids[0], holder); p.AdmissionToken != "" {
-			must(e.VerifyAdmission(ctx, engine.VerifyRequest{EventID: ids[0], HolderID: holder, Token: p.AdmissionToken, Start: true}))(t)
+			must(e.Rooms().VerifyAdmission(ctx, engine.VerifyRequest{EventID: ids[0], HolderID: holder, Token: p.AdmissionToken, Start: true}))(t)
 		}
 	}
 	eventually(t, "both sessions have begun", func() bool {
@@ -393,7 +393,7 @@ func TestRoomOfOldEvent(t *testing.T) {
 	if err != nil || got.State != engine.QueueAdmitted {
 		t.Fatalf("%+v, %v", got, err)
 	}
-	if r, err := e.Room(ctx, create.ID); err != nil || r.RoomID != "event/"+create.ID || r.MaxActive != 1 {
+	if r, err := e.Rooms().Room(ctx, create.ID); err != nil || r.RoomID != "event/"+create.ID || r.MaxActive != 1 {
 		t.Errorf("%+v, %v", r, err)
 	}
 	if _, err := e.Hold(ctx, engine.HoldRequest{EventID: create.ID, SeatIDs: []string{"A-1"}, HolderID: "ada", AdmissionToken: got.AdmissionToken}); err != nil {

@@ -52,28 +52,28 @@ func TestAdmissionIsBoundToASession(t *testing.T) {
 	e := start(t, engine.Config{Groups: 1, Clock: clock})
 	event := must(e.CreateEvent(ctx, standaloneSpec(clock)))(t).EventID
 	ada := engine.VerifyRequest{EventID: event, Token: admittedTo(t, e, event, "ada").AdmissionToken, Session: "laptop", Idle: 4 * time.Minute}
-	first := must(e.VerifyAdmission(ctx, ada))(t)
+	first := must(e.Rooms().VerifyAdmission(ctx, ada))(t)
 	if !first.SessionStarted || first.SessionEndsAt.Sub(first.ExpiresAt) != 6*time.Minute {
 		t.Fatalf("the first call: %+v", first)
 	}
 	shared := ada
 	shared.Session = "phone"
-	wantRefusal(t, "another session", errOf(e.VerifyAdmission(ctx, shared)), engine.ErrAdmissionInUse)
+	wantRefusal(t, "another session", errOf(e.Rooms().VerifyAdmission(ctx, shared)), engine.ErrAdmissionInUse)
 
 	// An active visitor stays until the session's end, and no longer.
 	var last engine.VerifiedAdmission
 	for range 3 {
 		clock.Advance(3 * time.Minute)
-		last = must(e.VerifyAdmission(ctx, ada))(t)
+		last = must(e.Rooms().VerifyAdmission(ctx, ada))(t)
 	}
 	if !last.ExpiresAt.Equal(first.SessionEndsAt) {
 		t.Errorf("the session ends at %v, want %v", last.ExpiresAt, first.SessionEndsAt)
 	}
 	clock.Advance(time.Minute)
-	wantRefusal(t, "after the end", errOf(e.VerifyAdmission(ctx, ada)), engine.ErrAdmissionReplayed)
+	wantRefusal(t, "after the end", errOf(e.Rooms().VerifyAdmission(ctx, ada)), engine.ErrAdmissionReplayed)
 
 	// An idle visitor makes room.
-	must(e.VerifyAdmission(ctx, engine.VerifyRequest{EventID: event, Token: admittedTo(t, e, event, "bob").AdmissionToken, Idle: time.Minute}))(t)
+	must(e.Rooms().VerifyAdmission(ctx, engine.VerifyRequest{EventID: event, Token: admittedTo(t, e, event, "bob").AdmissionToken, Idle: time.Minute}))(t)
 	wantPosition(t, join(t, e, event, "cyd"), engine.QueueWaiting, 1)
 	clock.Advance(time.Minute)
 	admittedTo(t, e, event, "cyd")

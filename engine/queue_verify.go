@@ -61,8 +61,8 @@ type VerifiedAdmission struct {
 // VerifyAdmission checks whether an admission token is valid now. Errors: ErrAdmissionRequired, ErrAdmissionInvalid,
 // ErrAdmissionForeign, ErrAdmissionExpired, ErrAdmissionReplayed, ErrAdmissionInUse, ErrNoWaitingRoom, ErrUnknownEvent,
 // *InvalidError, and read errors; with Start, Session or Idle also consensus errors.
-func (eng *Engine) VerifyAdmission(ctx context.Context, r VerifyRequest) (VerifiedAdmission, error) {
-	e := instanceOf(eng)
+func (rooms *Rooms) VerifyAdmission(ctx context.Context, r VerifyRequest) (VerifiedAdmission, error) {
+	e := instanceOf(rooms.eng)
 	if err := cmp.Or(e.check(ctx), r.check()); err != nil {
 		return VerifiedAdmission{}, err
 	}

@@ -129,7 +129,7 @@ func awaitProblem(t *testing.T, e *engine.Engine) (p engine.OpenPayment) {
 
 func endPayment(t *testing.T, e *engine.Engine, id, want string) {
 	t.Helper()
-	p, err := e.EndPayment(t.Context(), engine.EndPaymentRequest{CheckoutID: id, By: "ann", Reason: "paid back by bank transfer"})
+	p, err := e.Admin().EndPayment(t.Context(), engine.EndPaymentRequest{CheckoutID: id, By: "ann", Reason: "paid back by bank transfer"})
 	if err != nil || p.State != want || p.CheckoutID != id {
 		t.Errorf("%s: %+v, %v; want it %s", id, p, err, want)
 	}
@@ -179,11 +179,11 @@ func TestPeopleEndARefund(t *testing.T) {
 	if err != nil || len(feed.Items) != 1 || feed.Items[0].Type != "booking.refunded" || feed.Items[0].Booking.PaymentStatus != engine.PaymentRefunded {
 		t.Errorf("the feed has %+v, %v", feed, err)
 	}
-	ended, err := e.EndedPayments(t.Context(), engine.PaymentQuery{Limit: 1})
+	ended, err := e.Admin().EndedPayments(t.Context(), engine.PaymentQuery{Limit: 1})
 	if err != nil || len(ended.Items) != 1 || ended.Next == "" {
 		t.Fatalf("%+v, %v", ended, err)
 	}
-	ended, err = e.EndedPayments(t.Context(), engine.PaymentQuery{After: ended.Next})
+	ended, err = e.Admin().EndedPayments(t.Context(), engine.PaymentQuery{After: ended.Next})
 	if err != nil || len(ended.Items) != 1 || ended.Next != "" {
 		t.Fatalf("%+v, %v", ended, err)
 	}
@@ -210,7 +210,7 @@ func TestWhatPeopleCannotEnd(t *testing.T) {
 	}()
 	eventually(t, "it is being paid", func() bool { return len(openPayments(t, e)) == 1 })
 	end := engine.EndPaymentRequest{CheckoutID: h.HoldID, By: "ann", Reason: "the provider is gone"}
-	_, err := e.EndPayment(ctx, end)
+	_, err := e.Admin().EndPayment(ctx, end)
 	wantRefusal(t, "while it pays", err, engine.ErrMoneyWanted)
 	noError(t, e.Release(ctx, engine.ReleaseRequest{HoldID: h.HoldID, FencingToken: h.FencingToken}))
 	endPayment(t, e, h.HoldID, "voided")
@@ -223,12 +223,12 @@ func TestWhatPeopleCannotEnd(t *testing.T) {
 	for field, r := range map[string]engine.EndPaymentRequest{
 		"by": {CheckoutID: h.HoldID, Reason: "so"}, "reason": {CheckoutID: h.HoldID, By: "ann"},
 	} {
-		_, err := e.EndPayment(t.Context(), r)
+		_, err := e.Admin().EndPayment(t.Context(), r)
 		wantInvalid(t, field, err, field)
 	}
 	for _, unknown := range []string{"", "hold_x", h.HoldID + ":", h.HoldID + ":x", h.HoldID + ".7", h.HoldID + ".0"} {
 		end.CheckoutID = unknown
-		_, err := e.EndPayment(t.Context(), end)
+		_, err := e.Admin().EndPayment(t.Context(), end)
 		wantRefusal(t, unknown, err, engine.ErrUnknownHold)
 	}
 }
@@ -348,6 +348,6 @@ func TestRefundIsPaidOutOnce(t *testing.T) {
 	go func() { _, _ = e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: b.BookingID}) }() // it waits for the refund
 	awaitMoney(t, e, b.BookingID, engine.PaymentRefunding)
 	must(boxoffice.Of(e).PayOut(t.Context(), boxoffice.PayoutRequest{BookingID: b.BookingID, Amount: new(euros(5000))}))(t)
-	must(e.EndPayment(t.Context(), engine.EndPaymentRequest{CheckoutID: b.HoldID, By: "ann", Reason: "paid in cash"}))(t)
+	must(e.Admin().EndPayment(t.Context(), engine.EndPaymentRequest{CheckoutID: b.HoldID, By: "ann", Reason: "paid in cash"}))(t)
 	noError(t, enginetest.Check(e))
 }

@@ -109,7 +109,7 @@ func TestRenewedBookingHasTheSubscribersDetails(t *testing.T) {
 	}
 	c.plan(func(s *engine.EventSpec) { s.Checkout = &eventspec.Checkout{Email: eventspec.Required} })
 	c.renew(c.request(3), "ada held A-1", "bob held A-2", "cyd held A-3", "dan held A-4", "eva held A-5")
-	must(c.e.Erase(ctx, engine.EraseRequest{Email: "eva@example.org"}))(t)
+	must(c.e.Admin().Erase(ctx, engine.EraseRequest{Email: "eva@example.org"}))(t)
 	c.sent()
 
 	for name, test := range map[string]struct {
@@ -166,7 +166,7 @@ func TestRenewalPaidDuringItsErasure(t *testing.T) {
 				c.plan(nil)
 				c.renew(c.request(3), "ada held A-1")
 				pay := paidToTheShop(c.items["ada"].HoldID, "order-1", "k")
-				erase := func() { must(c.e.Erase(t.Context(), erasure))(t) }
+				erase := func() { must(c.e.Admin().Erase(t.Context(), erasure))(t) }
 
 				var b engine.Booking
 				var err error

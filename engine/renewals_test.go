@@ -184,7 +184,7 @@ func TestRenewalsReportWhatTheyMiss(t *testing.T) {
 	c.subscribe("bob", "B-1", "B-2", "B-3", "B-4", "B-10")
 	cancelSeats(t, c.e, c.subscribe("cancelled", "C-1"))
 	c.subscribe("erased", "C-2")
-	must(c.e.Erase(ctx, engine.EraseRequest{Email: "erased@example.org"}))(t)
+	must(c.e.Admin().Erase(ctx, engine.EraseRequest{Email: "erased@example.org"}))(t)
 	_, _, err := c.e.PutChart(ctx, "rebuilt", enginetest.Chart(enginetest.Layout{
 		Seats: 27, PerRow: 9, Areas: []chart.Area{{AreaID: "pit", Category: "standing", Capacity: 2}}, Seat: func(i int, s *chart.Seat) {
 			if i == 12 {
@@ -215,11 +215,11 @@ func TestRenewalsReportWhatTheyMiss(t *testing.T) {
 
 	b := book(t, c.e, must(c.e.HoldByID(ctx, c.items["bob"].HoldID))(t))
 	must(c.e.ChangeBooking(ctx, engine.BookingChange{BookingID: b.BookingID, Email: new("")}))(t)
-	must(c.e.Erase(ctx, engine.EraseRequest{Email: "bob@example.org"}))(t)
+	must(c.e.Admin().Erase(ctx, engine.EraseRequest{Email: "bob@example.org"}))(t)
 	if must(c.e.BookingByID(ctx, b.BookingID))(t).HolderID == b.HolderID {
 		t.Error("a renewed booking without an address is not erased")
 	}
-	must(c.e.Erase(ctx, engine.EraseRequest{Email: "ada@example.org"}))(t)
+	must(c.e.Admin().Erase(ctx, engine.EraseRequest{Email: "ada@example.org"}))(t)
 	wantIs(t, "an erased subscriber's link", errOf(boxoffice.Of(c.e).OpenLink(ctx, c.items["ada"].Link)), guest.ErrLinkInvalid)
 	for _, id := range c.next {
 		if left := must(c.e.Holds(ctx, engine.HoldQuery{EventID: id, HolderID: "ada"}))(t).Items; len(left) > 0 {
@@ -242,7 +242,7 @@ func TestRenewalsFindEachSubscribersSeat(t *testing.T) {
 	must(c.e.CancelBooking(ctx, engine.CancelRequest{BookingID: c.subscribe("fewer", "A-5", "A-6").BookingID, EventIDs: c.last, SeatIDs: []string{"A-5"}}))(t)
 	must(c.e.CancelBooking(ctx, engine.CancelRequest{BookingID: c.subscribe("left", "A-7").BookingID, EventIDs: c.last[2:]}))(t)
 	enginetest.Drain(t, c.e)
-	must(c.e.Erase(ctx, engine.EraseRequest{EventID: c.last[0]}))(t) // spares a season that is running
+	must(c.e.Admin().Erase(ctx, engine.EraseRequest{EventID: c.last[0]}))(t) // spares a season that is running
 	c.clock.Advance(must(c.e.Event(ctx, c.last[2]))(t).StartsAt.Sub(c.clock.Now()) - time.Hour)
 	c.subscribe("joined", "A-7")
 	c.plan(nil)
@@ -327,13 +327,13 @@ func TestErasureFollowsTheNightsOfABooking(t *testing.T) {
 	b := c.pay("ada", engine.HoldRequest{EventID: c.last[0], HolderID: "ada", SeatIDs: []string{"A-1"}})
 	must(c.e.MoveBooking(ctx, engine.MoveRequest{BookingID: b.BookingID, EventID: c.last[3]}))(t)
 	must(c.e.MoveBooking(ctx, engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-1": "A-2"}}))(t)
-	must(c.e.Erase(ctx, engine.EraseRequest{EventID: c.last[0]}))(t)
+	must(c.e.Admin().Erase(ctx, engine.EraseRequest{EventID: c.last[0]}))(t)
 	b = must(c.e.BookingByID(ctx, b.BookingID))(t)
 	if b.Email == "" {
 		t.Error("it was erased with the night that it has left")
 	}
-	must(c.e.Erase(ctx, engine.EraseRequest{Email: "ada@example.org"}))(t)
-	if left := must(c.e.Erase(ctx, engine.EraseRequest{HolderID: "ada"}))(t); left.Erased.Holds+left.Erased.Bookings > 0 {
+	must(c.e.Admin().Erase(ctx, engine.EraseRequest{Email: "ada@example.org"}))(t)
+	if left := must(c.e.Admin().Erase(ctx, engine.EraseRequest{HolderID: "ada"}))(t); left.Erased.Holds+left.Erased.Bookings > 0 {
 		t.Errorf("the erasure has missed %+v", left.Erased)
 	}
 }

@@ -276,7 +276,7 @@ type RestoreReport struct {
 
 // RestoreFrom creates the data directory dir from a continuous backup, with the latest cut at or before from.At. A cut has a prefix of
 // each group's log, and nothing in it depends on an entry outside it. The result is like that of [Restore], which says what is lost and what is
-// valid again. Personal data that [Engine.Erase] has removed after the cut is erased again, keys are revoked again, and the decisions of an
+// valid again. Personal data that [Admin.Erase] has removed after the cut is erased again, keys are revoked again, and the decisions of an
 // [AccessReport] are repeated, as far as the stores know of them.
 //
 // All groups are verified before anything is written. Meanwhile their current events are in memory, and the evicted ones in a file in

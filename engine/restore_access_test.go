@@ -59,7 +59,7 @@ func (r *accessRig) open(dir string) {
 
 // flush returns a moment that has all earlier changes and no later one.
 func (r *accessRig) flush() time.Time {
-	noError(r, r.e.FlushBackup(r.Context()))
+	noError(r, r.e.Admin().FlushBackup(r.Context()))
 	defer r.clock.Advance(time.Second)
 	return r.clock.Now()
 }

@@ -137,7 +137,7 @@ func restoreOf(t *testing.T, cfg engine.Config) {
 	token := two.FencingToken
 	r = reopen(t, r, cfg)
 	r, _ = restore(t, backupOf(t, r), engine.RestoreOptions{NodeID: "third", LogStore: engine.LogStoreBolt})
-	if s := r.Status(); s[0].Leader != "third" {
+	if s := r.Admin().Status(); s[0].Leader != "third" {
 		t.Errorf("%+v", s[0])
 	}
 	if h := hold(t, r, id, "A-5"); h.FencingToken <= token {

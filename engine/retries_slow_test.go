@@ -19,7 +19,7 @@ func TestLaggingNodeRejectsNothingThatIsAcknowledged(t *testing.T) {
 	nodes := openCluster(t, 1)
 	ctx := t.Context()
 	id := newEvent(t, nodes[0], "2099-05-01")
-	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[1].State == "Follower" })
+	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[1].State == "Follower" })
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
 	b := book(t, lagging, hold(t, lagging, id, "A-1", "A-2"))
 	oldHold := hold(t, lagging, id, "B-1")

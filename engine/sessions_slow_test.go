@@ -18,7 +18,7 @@ func TestEndedSessionDoesNotWriteThroughALaggingNode(t *testing.T) {
 	t.Parallel()
 	nodes := openCluster(t, 1)
 	id := newEvent(t, nodes[0], "2094-05-01")
-	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[0].State == "Follower" })
+	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[0].State == "Follower" })
 	other := nodes[(at+1)%len(nodes)].Access()
 	lagging := nodes[at]
 	key := must(other.Create(t.Context(), access.NewKey{Name: "till", Role: access.BoxOffice}))(t)

@@ -17,7 +17,7 @@ func TestFormerStaffDoNotWriteThroughALaggingNode(t *testing.T) {
 	ctx := t.Context()
 	nodes := openCluster(t, 1)
 	event := newEvent(t, nodes[0], "2094-05-01")
-	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Status()[0].State == "Follower" })
+	at := slices.IndexFunc(nodes, func(e *engine.Engine) bool { return e.Admin().Status()[0].State == "Follower" })
 	lagging, other := nodes[at], nodes[(at+1)%len(nodes)]
 	acc := other.Access()
 	ids := map[string]string{}

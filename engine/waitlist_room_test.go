@@ -62,7 +62,7 @@ func TestWaitlistAsksForAnInvitation(t *testing.T) {
 	request := seated(hall, "ben", 1, "BEN-1")
 	request.IdempotencyKey = "ben"
 	ben := wait(t, e, request)
-	noError(t, e.WithdrawInvitation(t.Context(), hall, "BEN-1"))
+	noError(t, e.Rooms().WithdrawInvitation(t.Context(), hall, "BEN-1"))
 	if again := wait(t, e, request); again.EntryID != ben.EntryID {
 		t.Errorf("a retry has the entry %s, and the first response %s", again.EntryID, ben.EntryID)
 	}

@@ -90,10 +90,10 @@ func TestHookForgetsWhatChanged(t *testing.T) {
 	if all := x.failed(); len(all) != 1 || all[0].BookingID != c.BookingID {
 		t.Errorf("dead-lettered: %+v", all)
 	}
-	if _, err := x.e.DropMessages(t.Context(), engine.FailedMessageChoice{All: true, Hook: new(1)}); err == nil {
+	if _, err := x.e.Admin().DropMessages(t.Context(), engine.FailedMessageChoice{All: true, Hook: new(1)}); err == nil {
 		t.Error("messages of an unknown hook are dropped")
 	}
-	if n, err := x.e.DropMessages(t.Context(), engine.FailedMessageChoice{All: true, Hook: new(0)}); n != 1 || err != nil {
+	if n, err := x.e.Admin().DropMessages(t.Context(), engine.FailedMessageChoice{All: true, Hook: new(0)}); n != 1 || err != nil {
 		t.Errorf("%d are dropped, %v", n, err)
 	}
 	x.wantNoneFailed()
@@ -250,7 +250,7 @@ func TestFailedMessagesByPage(t *testing.T) {
 	all := x.awaitFailed(12)
 	var paged []engine.FailedMessage
 	for q := (engine.FailedMessageQuery{Limit: 5}); len(paged) == 0 || q.After != ""; {
-		page := must(x.e.FailedMessages(ctx, q))(t)
+		page := must(x.e.Admin().FailedMessages(ctx, q))(t)
 		paged = append(paged, page.Items...)
 		q.After = page.Next
 	}
@@ -258,20 +258,20 @@ func TestFailedMessagesByPage(t *testing.T) {
 		t.Errorf("in pages of five: %+v", paged)
 	}
 	for q, field := range map[engine.FailedMessageQuery]string{{Limit: -1}: "limit", {Limit: 1001}: "limit", {After: "x"}: "after"} {
-		wantInvalid(t, "a page", errOf(x.e.FailedMessages(ctx, q)), field)
+		wantInvalid(t, "a page", errOf(x.e.Admin().FailedMessages(ctx, q)), field)
 	}
 	for field, c := range map[string]engine.FailedMessageChoice{
 		"message_ids":    {},
 		"message_ids[1]": {MessageIDs: []string{all[0].MessageID, strings.ToUpper(all[0].MessageID)}},
 		"message_ids[0]": {MessageIDs: []string{"msg_x"}},
 	} {
-		wantInvalid(t, field, errOf(x.e.RetryMessages(ctx, c)), field)
+		wantInvalid(t, field, errOf(x.e.Admin().RetryMessages(ctx, c)), field)
 	}
 	first := []string{all[0].MessageID}
-	if _, err := x.e.DropMessages(ctx, engine.FailedMessageChoice{All: true, MessageIDs: first}); err == nil {
+	if _, err := x.e.Admin().DropMessages(ctx, engine.FailedMessageChoice{All: true, MessageIDs: first}); err == nil {
 		t.Error("a choice of both all and one is accepted")
 	}
-	if n, err := x.e.DropMessages(ctx, engine.FailedMessageChoice{MessageIDs: first, Hook: new(1)}); n != 1 || err != nil || len(x.failed()) != 11 {
+	if n, err := x.e.Admin().DropMessages(ctx, engine.FailedMessageChoice{MessageIDs: first, Hook: new(1)}); n != 1 || err != nil || len(x.failed()) != 11 {
 		t.Errorf("%d dropped, %d left of 12, %v", n, len(x.failed()), err)
 	}
 }

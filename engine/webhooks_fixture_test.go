@@ -102,7 +102,7 @@ func (x *hookRig) until(what string, ok func() bool) {
 
 func (x *hookRig) failed() []engine.FailedMessage {
 	x.Helper()
-	return must(x.e.FailedMessages(x.Context(), engine.FailedMessageQuery{Limit: 1000}))(x).Items
+	return must(x.e.Admin().FailedMessages(x.Context(), engine.FailedMessageQuery{Limit: 1000}))(x).Items
 }
 
 // awaitFailed waits until n messages are dead-lettered, and returns them.
@@ -124,7 +124,7 @@ var allMessages = engine.FailedMessageChoice{All: true}
 // retry has dead-lettered messages sent again, and checks their number.
 func (x *hookRig) retry(which engine.FailedMessageChoice, want int) {
 	x.Helper()
-	if n, err := x.e.RetryMessages(x.Context(), which); n != want || err != nil {
+	if n, err := x.e.Admin().RetryMessages(x.Context(), which); n != want || err != nil {
 		x.Fatalf("%d messages are sent again, want %d: %v", n, want, err)
 	}
 }

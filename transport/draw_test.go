@@ -17,7 +17,7 @@ import (
 func (w *rightsWorld) drawChunk() asked {
 	var id string
 	enginetest.Eventually(w.h.T, "the draw is published", func() bool {
-		id = must(w.e.Progress(context.Background(), w.drawn)).DrawID
+		id = must(w.e.Rooms().Progress(context.Background(), w.drawn)).DrawID
 		return id != ""
 	})
 	return asked{path: "/v1/events/" + w.drawn + "/room/draw/" + id + "/0"}
@@ -101,7 +101,7 @@ func TestGatewayReadsEachChunkOnce(t *testing.T) {
 		e := must(n.engine.CreateEvent(ctx, engine.EventSpec{
 			VenueID: "hall", EventDate: "2030-06-01", ChartID: "hall", OnsaleAt: &opens, WaitingRoom: &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60},
 		}))
-		must(n.engine.SetRoom(ctx, e.EventID, engine.RoomChange{State: new("paused")}))
+		must(n.engine.Rooms().SetRoom(ctx, e.EventID, engine.RoomChange{State: new("paused")}))
 		event := "/v1/events/" + e.EventID
 		c := g.dial(live.ProtocolJSON, n.shop)
 		ticket := must(n.engine.Join(ctx, engine.JoinRequest{EventID: e.EventID, HolderID: "ann"})).Ticket

@@ -424,7 +424,7 @@ func (g *greedy) checkBounds(step int, call string) {
 	if step%10 > 0 {
 		return
 	}
-	room := must(g.engine.Room(g.Context(), g.ballot))
+	room := must(g.engine.Rooms().Room(g.Context(), g.ballot))
 	if inLine := room.Waiting - room.Deferred; inLine > mostEntries {
 		g.Fatalf("step %d, %s: the network has %d places in line", step, call, inLine)
 	}

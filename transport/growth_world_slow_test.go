@@ -89,7 +89,7 @@ func (w *rightsWorld) fill(venue string, size int, event, queued, invited, full 
 		invitations.List = append(invitations.List, engine.Invitation{Code: holder, Seats: 1})
 	}
 	must(w.e.AddVouchers(ctx, vouchers))
-	must(w.e.Invite(ctx, invitations))
+	must(w.e.Rooms().Invite(ctx, invitations))
 }
 
 // These events of hall are the first nights of the series that fillSeries makes.

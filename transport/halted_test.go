@@ -79,7 +79,7 @@ func TestHaltedGroup(t *testing.T) {
 	c.rejected(2, "halted")
 	c.until(h.take(3))
 
-	p := h.engine.Status()[group].Panic
+	p := h.engine.Admin().Status()[group].Panic
 	ops.post(fmt.Sprintf("/cluster/skip?group=%d&entry=%d&command=%d", group, p.Entry, p.Command), "", asOperator).is(200)
 	h.get("/v1/reservations/" + hold.HoldID).is(200)
 	h.get("/v1/events").count("items", 2).field("incomplete", nil)

@@ -28,7 +28,7 @@ func withLobby(s *setup) {
 // queueUp lets the holders h0, h1, … join the test event's waiting room, and returns their tickets. If the sale has begun, a
 // holder before them takes the only admission.
 func (h *testServer) queueUp(n int) (tickets []string) {
-	if room := must(h.engine.Room(h.Context(), testEventID)); room.Phase == "line" {
+	if room := must(h.engine.Rooms().Room(h.Context(), testEventID)); room.Phase == "line" {
 		must(h.engine.Join(h.Context(), engine.JoinRequest{EventID: testEventID, HolderID: "first"}))
 	}
 	joins := make([]engine.JoinRequest, n)
@@ -43,8 +43,8 @@ func (h *testServer) queueUp(n int) (tickets []string) {
 
 // admitNext makes room for one more holder.
 func (h *testServer) admitNext() {
-	active := must(h.engine.Room(h.Context(), testEventID)).MaxActive
-	must(h.engine.SetRoom(h.Context(), testEventID, engine.RoomChange{MaxActive: new(active + 1)}))
+	active := must(h.engine.Rooms().Room(h.Context(), testEventID)).MaxActive
+	must(h.engine.Rooms().SetRoom(h.Context(), testEventID, engine.RoomChange{MaxActive: new(active + 1)}))
 }
 
 // editPlaces changes each place that the engine reports to a websocket.

@@ -255,8 +255,8 @@ func (w *rightsWorld) state() string {
 	}
 	issued, err := boxoffice.Of(w.e).GuestToken(ctx, guest.Request{EventID: w.event})
 	note(strings.Split(issued.Token, ".")[0], err) // the header names the secret's revision
-	note(w.e.Quotas().Usage(ctx, "other"))
-	room, err := w.e.Room(ctx, w.queued)
+	note(w.e.Admin().Quotas().Usage(ctx, "other"))
+	room, err := w.e.Rooms().Room(ctx, w.queued)
 	room.ServerTime = time.Time{}
 	note(room, err)
 	if w.hold != "" {
@@ -280,7 +280,7 @@ func (w *rightsWorld) state() string {
 	}
 	note(w.e.Waitlist(ctx, engine.WaitlistQuery{EventID: w.full, Limit: 1000}))
 	note(w.e.ListVouchers(ctx, engine.VoucherQuery{EventID: w.event, Code: w.holder}))
-	note(w.e.Invitations(ctx, engine.InvitationQuery{EventID: w.invited}))
+	note(w.e.Rooms().Invitations(ctx, engine.InvitationQuery{EventID: w.invited}))
 	page, err := w.e.Events(ctx, engine.EventFilter{VenueID: "hall", From: "2100-01-01", Limit: 1000})
 	note(len(page.Items), err)
 	if w.integrates {
@@ -460,7 +460,7 @@ func (w *rightsWorld) eraseEvent() asked {
 
 func (w *rightsWorld) erasure() asked {
 	ctx := engine.WithCaller(w.Context(), engine.Caller{Identity: &access.Identity{Role: access.Shop, Venues: []string{"hall"}}})
-	return asked{path: "/v1/erasures/" + must(w.e.Erase(ctx, engine.EraseRequest{HolderID: "nobody"})).ErasureID}
+	return asked{path: "/v1/erasures/" + must(w.e.Admin().Erase(ctx, engine.EraseRequest{HolderID: "nobody"})).ErasureID}
 }
 
 func (w *rightsWorld) block() asked {
@@ -552,7 +552,7 @@ func (w *rightsWorld) invite() asked {
 func (w *rightsWorld) invitation() asked {
 	w.made++
 	code := fmt.Sprint("code", w.made)
-	must(w.e.Invite(w.Context(), engine.InviteRequest{EventID: w.invited, List: []engine.Invitation{{Code: code, Seats: 1}}}))
+	must(w.e.Rooms().Invite(w.Context(), engine.InviteRequest{EventID: w.invited, List: []engine.Invitation{{Code: code, Seats: 1}}}))
 	return asked{path: "/v1/events/" + w.invited + "/room/invitations/" + code}
 }
 

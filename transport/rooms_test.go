@@ -96,7 +96,7 @@ func TestRoomCalls(t *testing.T) {
 func TestRoomKeysAreForOperators(t *testing.T) {
 	h := newServer(t, withRoom)
 	const path = "/rooms/" + testEventID + "/keys"
-	key := base64.StdEncoding.EncodeToString(must(h.engine.RoomKeys(t.Context(), testEventID))[0].Key)
+	key := base64.StdEncoding.EncodeToString(must(h.engine.Rooms().RoomKeys(t.Context(), testEventID))[0].Key)
 	h.ops().get(path).lacksOperator().lacks(key)
 	h.ops().get(path, asOperator).is(200).equals(`[{"no":1,"key":"` + key + `"}]` + "\n")
 	h.unchecked().get(path).fails(404, "not_found")

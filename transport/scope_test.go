@@ -51,7 +51,7 @@ func scopedObjects(t *testing.T, e *engine.Engine, venue string) map[string]stri
 	_, err = boxoffice.Of(e).Drafts().Save(ctx, draft.Save{ChartID: venue, Design: []byte("{}")})
 	check(err)
 	organizer := engine.Caller{Identity: &access.Identity{Role: access.Shop, Venues: []string{venue}}}
-	erasure, err := e.Erase(engine.WithCaller(ctx, organizer), engine.EraseRequest{HolderID: "nobody"})
+	erasure, err := e.Admin().Erase(engine.WithCaller(ctx, organizer), engine.EraseRequest{HolderID: "nobody"})
 	check(err)
 	return map[string]string{
 		"venue_id": venue, "chart_id": venue, "event_id": event, "hold_id": hold.HoldID, "booking_id": booking.BookingID,

@@ -41,7 +41,7 @@ func TestReadersGetNoCodes(t *testing.T) {
 	h := newServer(t, withCounter, seats(10)).unchecked()
 	first, second := h.event("2099-01-01", offer), h.event("2099-01-02", offer)
 	invited := h.event("2099-01-03", `,"waiting_room":{"max_active":5,"new_per_minute":60,"invited_only":true}`)
-	must(h.engine.Invite(t.Context(), engine.InviteRequest{EventID: invited, List: []engine.Invitation{{Code: "I-" + secret}}}))
+	must(h.engine.Rooms().Invite(t.Context(), engine.InviteRequest{EventID: invited, List: []engine.Invitation{{Code: "I-" + secret}}}))
 	place := must(h.engine.Join(t.Context(), engine.JoinRequest{EventID: invited, HolderID: "ann", Invitation: "I-" + secret}))
 	key := h.keyFor(access.Shop, "hall")
 	office := h.headerFor(access.BoxOffice)

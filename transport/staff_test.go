@@ -102,13 +102,13 @@ func TestStaffLinkRequestRevealsNothing(t *testing.T) {
 	h.askForLink("ada@example.org", "Origin: https://shop.example").fails(403, "origin_not_allowed")
 	h.askForLink("ada").invalid("email")
 	for address, messages := range map[string]int{"ada@example.org": 5, "bob@example.org": 0} {
-		before := h.engine.Status()[0].Applied
+		before := h.engine.Admin().Status()[0].Applied
 		for range 5 {
 			h.askForLink(address).is(202).members()
 		}
 		h.askForLink(strings.ToUpper(address)).fails(429, "rate_limited")
 		h.sent(messages)
-		if wrote := h.engine.Status()[0].Applied != before; wrote != (messages > 0) {
+		if wrote := h.engine.Admin().Status()[0].Applied != before; wrote != (messages > 0) {
 			t.Errorf("%s has written to the log: %t", address, wrote)
 		}
 	}

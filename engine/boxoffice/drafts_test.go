@@ -97,7 +97,7 @@ func (x editor) wantList(f draft.Filter, want string) {
 }
 
 func (x editor) used(name quota.Name) int64 {
-	u, err := x.e.Quotas().Usage(x.ctx, "hall")
+	u, err := x.e.Admin().Quotas().Usage(x.ctx, "hall")
 	x.want("usage", err, nil)
 	return u.Quotas[name].Used
 }
@@ -227,7 +227,7 @@ func TestOrganizersHaveTheirOwnDrafts(t *testing.T) {
 
 func TestDraftsCountAgainstQuotas(t *testing.T) {
 	x := newEditor(t)
-	_, err := x.e.Quotas().Set(x.ctx, quota.Change{VenueID: "hall", Limits: map[quota.Name]int64{quota.Charts: 1, quota.ChartBytes: 9}})
+	_, err := x.e.Admin().Quotas().Set(x.ctx, quota.Change{VenueID: "hall", Limits: map[quota.Name]int64{quota.Charts: 1, quota.ChartBytes: 9}})
 	x.want("setting quotas", err, nil)
 	revision := ""
 	for n := range 3 {

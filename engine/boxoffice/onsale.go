@@ -52,7 +52,7 @@ func (o *Office) OnSale(ctx context.Context, eventID string) (OnSale, error) {
 	out.Places, out.Categories = events.FiguresByCategory(seatMap.Chart, seatMap.Packed, areas)
 
 	if ref.Settings.WaitingRoom != nil {
-		room, err := e.engine.Room(ctx, eventID)
+		room, err := e.engine.Rooms().Room(ctx, eventID)
 		if err != nil {
 			return OnSale{}, err
 		}
@@ -102,13 +102,13 @@ func (e *instance) addRoom(ctx context.Context, sale *events.SummarizedSale) err
 		return err
 	}
 	sale.Room = room.Room
-	sale.Requests, err = e.engine.RoomDemand(ctx, sale.Event.ID)
+	sale.Requests, err = e.engine.Rooms().RoomDemand(ctx, sale.Event.ID)
 	if err != nil {
 		return err
 	}
 
 	// Add up what is left of the events that share the room.
-	shared, err := e.engine.Room(ctx, sale.Event.ID)
+	shared, err := e.engine.Rooms().Room(ctx, sale.Event.ID)
 	for _, id := range shared.Events {
 		switch event, err := e.engine.Event(ctx, id); {
 		case errors.Is(err, engine.ErrUnknownEvent): // the event was deleted meanwhile

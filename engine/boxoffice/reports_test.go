@@ -225,7 +225,7 @@ func (s *reportShop) archive() {
 	s.clock.Advance(35 * 24 * time.Hour)
 	enginetest.Eventually(s.t, "the event is archived", func() bool {
 		s.clock.Advance(time.Minute)
-		return must(s.Quotas().Usage(s.t.Context(), "hall"))(s.t).Quotas[quota.Events].Used == 0
+		return must(s.Admin().Quotas().Usage(s.t.Context(), "hall"))(s.t).Quotas[quota.Events].Used == 0
 	})
 }
 

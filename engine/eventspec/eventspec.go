@@ -61,7 +61,7 @@ type WaitingRoom struct {
 	// absolute https URLs (http on loopback only) without a query. Each also allows all paths below its
 	// own; see AllowsReturn. A standalone room also accepts http, and a bare path for the page's own origin.
 	ReturnURLs []string `json:"return_urls,omitempty"`
-	// InvitedOnly admits only holders with an invitation code; see Engine.Invite.
+	// InvitedOnly admits only holders with an invitation code; see Rooms.Invite.
 	InvitedOnly bool `json:"invited_only,omitempty"`
 	// Standalone makes the event only a queue, in front of a shop that has its own inventory. It has no chart, no stock and no default
 	// end, and takes guests. A MaxActive of 0 then means 500, and a NewPerMinute of 0 means 600.

@@ -69,7 +69,7 @@ type Choice struct {
 	All        bool     // all messages, in place of MessageIDs
 }
 
-// RetryDeadLetters sends dead letters again, as engine.Engine.RetryMessages does, and returns how many. Error: ErrUnknownWebhook.
+// RetryDeadLetters sends dead letters again, as engine.Admin.RetryMessages does, and returns how many. Error: ErrUnknownWebhook.
 //
 //go:noinline
 func (svc *Service) RetryDeadLetters(ctx context.Context, c Choice) (int, error) {

@@ -1,7 +1,7 @@
 // Package progress computes a holder's position and expected wait from the progress document of a waiting room. The document
 // is the same for everybody, so any cache can serve it, and the nodes' work does not grow with the number of people who wait.
 //
-// Get a [Document] from Engine.Progress, or decode the response of GET /v1/events/{event_id}/room/progress into one. Get the
+// Get a [Document] from Rooms.Progress, or decode the response of GET /v1/events/{event_id}/room/progress into one. Get the
 // [Ticket] from the holder's position, and after a draw complete it with [DrawnPlace].
 // docs/reference/waiting-room.md says when to read which.
 package progress

@@ -1,4 +1,4 @@
-// Package quota limits the memory that the events and charts of one organizer take on each node. Engine.Quotas returns an
+// Package quota limits the memory that the events and charts of one organizer take on each node. Admin.Quotas returns an
 // engine's [Quotas].
 //
 // Each venue has a limit for each [Name]. A limit that was set for the venue applies to every caller. If none was set, a default applies,

@@ -47,9 +47,9 @@ func TestErasureOfArchivedEvent(t *testing.T) {
 				wantOnDisk(t, cfg.Dir, piece, "yolanda")
 			}
 
-			erasure := must(e.Erase(ctx, engine.EraseRequest{Email: "yolanda@example.org"}))
+			erasure := must(e.Admin().Erase(ctx, engine.EraseRequest{Email: "yolanda@example.org"}))
 			advance(13 * time.Hour)
-			if got := must(e.Erasure(ctx, erasure.ErasureID)); got.Status != engine.ErasureDone || got.Erased.Bookings != 2 {
+			if got := must(e.Admin().Erasure(ctx, erasure.ErasureID)); got.Status != engine.ErasureDone || got.Erased.Bookings != 2 {
 				t.Errorf("%+v", got)
 			}
 			wantErased(t, cfg.Dir, "yolanda")
@@ -96,10 +96,10 @@ func TestErasureDoesNotStallSales(t *testing.T) {
 		done := make(chan engine.Erasure)
 		go func() {
 			defer close(done) // also if the wait fails, which ends only this goroutine
-			erasure := must(e.Erase(ctx, r))
+			erasure := must(e.Admin().Erase(ctx, r))
 			t.Logf("by %s: %s after %v", erasure.By, erasure.Status, time.Since(began))
 			enginetest.Eventually(t, "the purge", func() bool {
-				erasure = must(e.Erasure(ctx, erasure.ErasureID))
+				erasure = must(e.Admin().Erasure(ctx, erasure.ErasureID))
 				return erasure.Status == engine.ErasureDone
 			})
 			done <- erasure

@@ -36,7 +36,7 @@ func TestStripeDisputes(t *testing.T) {
 		cancelSeats(t, e, b)
 		wantMoney(t, e, b, engine.PaymentDisputed, 0)
 		waiting := openPayments(t, e).Items[0]
-		wantIs(t, "EndPayment", errOf(e.EndPayment(t.Context(), engine.EndPaymentRequest{CheckoutID: waiting.CheckoutID, By: "ann", Reason: "transfer"})), engine.ErrMoneyWanted)
+		wantIs(t, "EndPayment", errOf(e.Admin().EndPayment(t.Context(), engine.EndPaymentRequest{CheckoutID: waiting.CheckoutID, By: "ann", Reason: "transfer"})), engine.ErrMoneyWanted)
 		noError(t, fake.SetDispute(b.PaymentID, c.outcome, c.amount))
 		fake.Drain()
 		wantMoney(t, e, b, c.status, c.refunded)

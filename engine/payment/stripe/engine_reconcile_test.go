@@ -21,7 +21,7 @@ import (
 func mismatches(t *testing.T, e *engine.Engine, since time.Time) (all ledger.MismatchPage) {
 	t.Helper()
 	for q := (ledger.MismatchQuery{Since: since}); ; {
-		page := must(e.PaymentMismatches(t.Context(), q))(t)
+		page := must(e.Admin().PaymentMismatches(t.Context(), q))(t)
 		all.Items, all.Unsupported = append(all.Items, page.Items...), append(all.Unsupported, page.Unsupported...)
 		all.Compared += page.Compared
 		q.After = page.Next
@@ -96,7 +96,7 @@ func TestPaymentMismatches(t *testing.T) {
 	}
 
 	for q, field := range map[ledger.MismatchQuery]string{{}: "since", {Since: since, After: "paypal:"}: "after", {Since: since, After: "stripe:page 2"}: "after"} {
-		_, err := e.PaymentMismatches(t.Context(), q)
+		_, err := e.Admin().PaymentMismatches(t.Context(), q)
 		wantInvalid(t, "a malformed query", err, field)
 	}
 }

@@ -100,7 +100,7 @@ func TestRefundsFailAfterAll(t *testing.T) {
 		t.Errorf("%+v", f)
 	}
 	for range 2 {
-		must(e.EndPayment(t.Context(), engine.EndPaymentRequest{CheckoutID: f.CheckoutID, By: "ann", Reason: "bank transfer"}))(t)
+		must(e.Admin().EndPayment(t.Context(), engine.EndPaymentRequest{CheckoutID: f.CheckoutID, By: "ann", Reason: "bank transfer"}))(t)
 	}
 	if page := openPayments(t, e); len(page.FailedRefunds) != 0 {
 		t.Errorf("seen to, and still there: %+v", page)
@@ -145,7 +145,7 @@ func TestRefusedRefundShowsInTheLedger(t *testing.T) {
 	if n := p.refunds.Load(); n < 4 || n > 8 {
 		t.Errorf("%d attempts in ten minutes", n)
 	}
-	must(e.EndPayment(t.Context(), engine.EndPaymentRequest{CheckoutID: openPayments(t, e).Items[0].CheckoutID, By: "ann", Reason: "bank transfer"}))(t)
+	must(e.Admin().EndPayment(t.Context(), engine.EndPaymentRequest{CheckoutID: openPayments(t, e).Items[0].CheckoutID, By: "ann", Reason: "bank transfer"}))(t)
 	awaitRefused(t, e, b, 0)
 	wantMoney(t, e, b, engine.PaymentCaptured, 5000)
 }

@@ -40,7 +40,7 @@ func (x *sale) restartLeader(group int) {
 		claims = append(claims, c)
 	}
 	i := must(x, func(*node) (int, error) {
-		i := slices.IndexFunc(x.nodes, func(n *node) bool { return n.Status()[group].State == "Leader" })
+		i := slices.IndexFunc(x.nodes, func(n *node) bool { return n.Admin().Status()[group].State == "Leader" })
 		if i < 0 {
 			return 0, errors.New("the group has no leader")
 		}

@@ -14,7 +14,7 @@ func TestLostClaimsStayOutOfTheLog(t *testing.T) {
 	const rounds = 20
 	s := oneNode(t)
 	logged := func() (entries uint64) {
-		for _, g := range s.nodes[0].Status() {
+		for _, g := range s.nodes[0].Admin().Status() {
 			entries += g.Last
 		}
 		return entries

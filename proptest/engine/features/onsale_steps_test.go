@@ -250,7 +250,7 @@ func (s *onsale) pause() {
 func (s *onsale) whilePaused(do func()) {
 	set := func(state string) {
 		s.log("the room is", state)
-		must(s.e.SetRoom(staff, s.shows[0].id, engine.RoomChange{State: &state}))
+		must(s.e.Rooms().SetRoom(staff, s.shows[0].id, engine.RoomChange{State: &state}))
 		s.paused = state == "paused"
 	}
 	set("paused")

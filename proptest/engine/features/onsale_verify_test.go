@@ -61,7 +61,7 @@ func (s *onsale) about(channel string) context.Context {
 	if channel == "" {
 		return staff
 	}
-	lines := must(s.e.Room(staff, s.shows[0].id)).Lines
+	lines := must(s.e.Rooms().Room(staff, s.shows[0].id)).Lines
 	same(len(lines), 1, "the lines of channels")
 	return engine.WithLine(staff, lines[0].LineID)
 }
@@ -74,7 +74,7 @@ func (s *onsale) verifyDemand(channel string) {
 		return fmt.Sprintf("%d of %q at %q", quantity, category, eventID)
 	}
 	var got, want []string
-	d := must(s.e.RoomDemand(s.about(channel), s.shows[0].id))
+	d := must(s.e.Rooms().RoomDemand(s.about(channel), s.shows[0].id))
 	for _, it := range d.Items {
 		got = append(got, slices.Repeat([]string{describe(it.EventID, it.Category, it.Quantity)}, it.Requests)...)
 	}
@@ -96,7 +96,7 @@ func (s *onsale) reopen() {
 	s.world.reopen()
 	s.verify()
 	for _, channel := range where(s.channels, s.hasOpened) {
-		d := must(s.e.Progress(s.about(channel), s.shows[0].id))
+		d := must(s.e.Rooms().Progress(s.about(channel), s.shows[0].id))
 		ahead := 0
 		for _, v := range s.line(channel, (*visitor).waits) {
 			same(d.RequestedAhead(s.position(v).ProgressTicket()), ahead, "the tickets requested ahead of", v)

@@ -29,7 +29,7 @@ var unpredictedSteps = []step{
 		return failure(boxoffice.Of(w.e).RefundKept(staff, ledger.KeptRefund{BookingID: b.BookingID}))
 	})),
 	unpredicted("erase", 1, withBooking(func(w *world, b engine.Booking) error {
-		return failure(w.e.Erase(staff, engine.EraseRequest{HolderID: b.HolderID}))
+		return failure(w.e.Admin().Erase(staff, engine.EraseRequest{HolderID: b.HolderID}))
 	})),
 	unpredicted("end the channel", 1, (*world).endChannel),
 	unpredicted("change a row's category", 1, (*world).changeCategory),

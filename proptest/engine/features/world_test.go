@@ -140,7 +140,7 @@ func (w *world) invite(r *room) {
 	for _, holder := range holders {
 		r.invited[holder] = property.Pick(w, 2, 4, 0)
 		list := []engine.Invitation{{Code: invitationOf(holder), Seats: r.invited[holder]}}
-		must(w.e.Invite(staff, engine.InviteRequest{EventID: w.nights[0].id, List: list}))
+		must(w.e.Rooms().Invite(staff, engine.InviteRequest{EventID: w.nights[0].id, List: list}))
 	}
 	w.log("invitations", r.invited)
 }

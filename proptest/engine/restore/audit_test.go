@@ -41,7 +41,7 @@ func TestDamageIsRepairedAndReported(t *testing.T) {
 					for i := range 5 {
 						if i == 2 {
 							s.nextCheckpoint(6 * time.Hour)
-							must(s.Erase(t.Context(), engine.EraseRequest{HolderID: "buyer1"}))(t)
+							must(s.Admin().Erase(t.Context(), engine.EraseRequest{HolderID: "buyer1"}))(t)
 						}
 						if segment := s.sellAndShip(); prefix == string(rune('0'+i)) {
 							names = segment

@@ -120,7 +120,7 @@ func TestCutsOfABusyCluster(t *testing.T) {
 		return nil
 	})
 	enginetest.Eventually(t, "another leader of the directory", func() bool {
-		_, err := nodes[0].TransferLead(t.Context(), 0, "", "")
+		_, err := nodes[0].Admin().TransferLead(t.Context(), 0, "", "")
 		return err == nil
 	})
 	before := c.await(t, 50)
@@ -211,7 +211,7 @@ func TestCutsAdvanceWithoutALeader(t *testing.T) {
 				must(buy(t.Context(), e, "ada", events[1], events[2], events[3], events[4]))(t)
 				flush(t, e)
 			}
-			groups := must(nodes[0].ClusterStatus(t.Context()))(t).Groups
+			groups := must(nodes[0].Admin().ClusterStatus(t.Context()))(t).Groups
 			stopped := groups[lost].Voters[:2]
 			selling := 1 + slices.IndexFunc(groups[1:], func(g engine.ClusterGroup) bool {
 				return !slices.Contains(g.Voters, stopped[0]) || !slices.Contains(g.Voters, stopped[1])
@@ -224,7 +224,7 @@ func TestCutsAdvanceWithoutALeader(t *testing.T) {
 			enginetest.Eventually(t, "a booking without the group", func() bool {
 				var err error
 				b, err = buy(t.Context(), e, "bob", events[selling])
-				return err == nil && must(e.ClusterStatus(t.Context()))(t).Groups[lost].Leader == ""
+				return err == nil && must(e.Admin().ClusterStatus(t.Context()))(t).Groups[lost].Leader == ""
 			})
 			flush(t, e)
 			restored, _ := restore(t, engine.BackupSource{Store: store.Clone()}, engine.Config{})

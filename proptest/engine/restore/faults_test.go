@@ -243,9 +243,9 @@ func TestOnePlaceHasOneCluster(t *testing.T) {
 			"a new cluster":           enginetest.Open(t, enginetest.WithConfig(engine.Config{Backup: fast(s.store)})),
 		} {
 			must(buy(t.Context(), e, "bob", newEvent(t, e, 1)))(t)
-			wantIs(t, e.FlushBackup(t.Context()), engine.ErrBackupConflict)
+			wantIs(t, e.Admin().FlushBackup(t.Context()), engine.ErrBackupConflict)
 			enginetest.Eventually(t, "a warning", func() bool {
-				return slices.ContainsFunc(e.Warnings(), func(w string) bool { return strings.Contains(w, "another cluster") })
+				return slices.ContainsFunc(e.Admin().Warnings(), func(w string) bool { return strings.Contains(w, "another cluster") })
 			})
 			if st := e.BackupStatus(); !st.Conflict || st.Restorable || !slices.Equal(s.store.Names(""), objects) {
 				t.Errorf("%s has the status %+v, and has written %d objects", name, st, len(s.store.Names(""))-len(objects))

@@ -49,7 +49,7 @@ func flush(t testing.TB, e *engine.Engine) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	noError(t, e.FlushBackup(ctx))
+	noError(t, e.Admin().FlushBackup(ctx))
 }
 
 // newEvent creates an event with 100 seats and 100,000 standing places. Events take turns in the groups.

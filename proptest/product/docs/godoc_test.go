@@ -58,9 +58,6 @@ func TestExportedNamesAreExplained(t *testing.T) {
 	}
 }
 
-// onlyForEngine are packages that no program needs, although it could import them: they are about types of the log.
-var onlyForEngine = []string{"internal/guard", "internal/saga"}
-
 // apiDoc is the documentation of one package.
 type apiDoc struct {
 	t      *testing.T
@@ -77,9 +74,6 @@ func explained(t *testing.T, dir string, names []string) {
 			t.Fatal(err)
 		}
 		hidden := hiddenImports(f)
-		if slices.Contains(onlyForEngine, filepath.ToSlash(strings.TrimPrefix(dir, repository+string(filepath.Separator)))) {
-			hidden = nil
-		}
 		for _, d := range f.Decls {
 			switch d := d.(type) {
 			case *ast.FuncDecl:

@@ -411,7 +411,7 @@ func TestEmbeddingContinuousBackup(t *testing.T) {
 		t.Fatal(err)
 	}
 	event := enginetest.Hall(t, e)
-	if err := errors.Join(e.FlushBackup(ctx), e.Close()); err != nil {
+	if err := errors.Join(e.Admin().FlushBackup(ctx), e.Close()); err != nil {
 		t.Fatal(err)
 	}
 	moment := time.Now().Add(time.Second)

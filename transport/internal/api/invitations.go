@@ -34,7 +34,7 @@ func readInvitation(c *Request) invitationOf {
 }
 
 func (a *API) withdrawInvitation(ctx context.Context, r invitationOf) (dispatch.None, error) {
-	return dispatch.None{}, a.Engine.WithdrawInvitation(ctx, r.event, r.code)
+	return dispatch.None{}, a.Engine.Rooms().WithdrawInvitation(ctx, r.event, r.code)
 }
 
 // readInvitations decodes an uploaded list of invitations. The query's ?seats= is the limit for invitations that have none of
@@ -57,7 +57,7 @@ type invited struct {
 
 // invite adds invitations, with the list's codes or with generated ones.
 func (a *API) invite(ctx context.Context, r codeListUpload[engine.Invitation]) (invited, error) {
-	got, err := a.Engine.Invite(ctx, engine.InviteRequest{EventID: r.EventID, List: r.Items, IdempotencyKey: r.Key})
+	got, err := a.Engine.Rooms().Invite(ctx, engine.InviteRequest{EventID: r.EventID, List: r.Items, IdempotencyKey: r.Key})
 	return invited{got, r.Reading, r.Warnings}, r.Explain(err) // Explain adds the location in the file
 }
 
@@ -71,13 +71,13 @@ func readInvitationQuery(c *Request) (r listRequest[engine.InvitationQuery]) {
 // listInvitations responds with a page of invitations as JSON, or with all of them as CSV.
 func (a *API) listInvitations(ctx context.Context, r listRequest[engine.InvitationQuery]) (Response, error) {
 	if r.media == response.TypeJSON {
-		page, err := a.Engine.Invitations(ctx, r.query)
+		page, err := a.Engine.Rooms().Invitations(ctx, r.query)
 		return dispatch.OK(page), err
 	}
 	return downloadCodes(a, "invitations", r.query.EventID, codelist.NewInvitationWriter, func(after string) ([]engine.Invitation, string, error) {
 		r.query.After = after
 		r.query.Limit = 1000
-		page, err := a.Engine.Invitations(ctx, r.query)
+		page, err := a.Engine.Rooms().Invitations(ctx, r.query)
 		return page.Items, page.Next, err
 	}), nil
 }

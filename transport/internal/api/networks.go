@@ -11,10 +11,10 @@ import (
 // buyer without an account, and a network is an IPv4 address or an IPv6 prefix.
 func (a *API) networkRoutes() []Route {
 	const path = "/v1/events/{event_id}/networks"
-	networks := a.Engine.Networks()
+	admin := a.Engine.Admin()
 	return []Route{
-		dispatch.Define("GET", path, access.Read, scope.Event, dispatch.ReadID("event_id"), networks.List, dispatch.OK).Costly(),
-		dispatch.Define("DELETE", path+"/{network_id}", access.Run, scope.Event, readNetworkRemoval, networks.Remove, dispatch.OK).Costly(),
+		dispatch.Define("GET", path, access.Read, scope.Event, dispatch.ReadID("event_id"), admin.Networks, dispatch.OK).Costly(),
+		dispatch.Define("DELETE", path+"/{network_id}", access.Run, scope.Event, readNetworkRemoval, admin.RemoveNetwork, dispatch.OK).Costly(),
 	}
 }
 

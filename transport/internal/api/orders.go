@@ -18,8 +18,8 @@ import (
 func (a *API) orderRoutes() []Route {
 	return []Route{
 		dispatch.Define("PATCH", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readOrderChange, a.Engine.ChangeBooking, bookingReply),
-		dispatch.Define("POST", "/v1/erasures", access.Make, scope.None, readErasure, a.Engine.Erase, erasureReply), // the engine checks the scope of both erasure routes
-		dispatch.Define("GET", "/v1/erasures/{erasure_id}", access.Read, scope.None, dispatch.ReadID("erasure_id"), a.Engine.Erasure, dispatch.OK),
+		dispatch.Define("POST", "/v1/erasures", access.Make, scope.None, readErasure, a.Engine.Admin().Erase, erasureReply), // the engine checks the scope of both erasure routes
+		dispatch.Define("GET", "/v1/erasures/{erasure_id}", access.Read, scope.None, dispatch.ReadID("erasure_id"), a.Engine.Admin().Erasure, dispatch.OK),
 	}
 }
 

@@ -263,7 +263,7 @@ type verified struct {
 // verifyAdmission tells a shop that uses Usher's waiting room whether an admission is valid now. It checks the room's current state in the
 // log, instead of relying on what the token says. If the request has the flag start, the admission's session begins.
 func (a *API) verifyAdmission(ctx context.Context, r engine.VerifyRequest) (verified, error) {
-	v, err := a.Engine.VerifyAdmission(ctx, r)
+	v, err := a.Engine.Rooms().VerifyAdmission(ctx, r)
 	v.ExpiresAt = v.ExpiresAt.UTC()
 	v.ServerTime = v.ServerTime.UTC()
 	v.SessionEndsAt = v.SessionEndsAt.UTC()

@@ -13,7 +13,7 @@ import (
 // This file defines the routes for a venue's quota, the limits on what it may use of the cluster, and for its current usage.
 
 func (a *API) quotaRoutes() []Route {
-	quotas := a.Engine.Quotas()
+	quotas := a.Engine.Admin().Quotas()
 	return []Route{
 		dispatch.Define("GET", "/v1/venues/{venue_id}/usage", access.Read, scope.Venue, dispatch.ReadID("venue_id"), quotas.Usage, dispatch.OK).Costly(),
 		dispatch.Define("PATCH", "/v1/venues/{venue_id}/quota", access.Govern, scope.Venue, readQuotaChange, quotas.Set, dispatch.OK),

@@ -23,18 +23,18 @@ import (
 func (a *API) roomRoutes() []Route {
 	const path = "/v1/events/{event_id}/room"
 	return []Route{
-		dispatch.Define("GET", path, access.Read, scope.Event, readLine, a.Engine.Room, roomReply),
+		dispatch.Define("GET", path, access.Read, scope.Event, readLine, a.Engine.Rooms().Room, roomReply),
 		dispatch.Define("PATCH", path, access.Run, scope.Event, readRoomChange, a.changeRoom, roomReply),
-		dispatch.Define("GET", path+"/demand", access.Read, scope.Event, readLine, a.Engine.RoomDemand, dispatch.OK),
-		dispatch.Define("GET", path+"/draw", access.See, scope.None, readLine, a.Engine.DrawOf, drawReply),
+		dispatch.Define("GET", path+"/demand", access.Read, scope.Event, readLine, a.Engine.Rooms().RoomDemand, dispatch.OK),
+		dispatch.Define("GET", path+"/draw", access.See, scope.None, readLine, a.Engine.Rooms().DrawOf, drawReply),
 		dispatch.Define("GET", path+"/entrants", access.See, scope.None, readLineOnly, a.entrants, dispatch.AsIs).Long(),
 		dispatch.Define("GET", "/v1/events/{event_id}/onsale", access.Read, scope.Event, dispatch.ReadID("event_id"), a.onSale, dispatch.OK),
 		dispatch.Define("GET", "/v1/events/{event_id}/onsale/summary", access.Read, scope.Event, readSummaryQuery, a.Backend.Office.SaleSummary, dispatch.OK).Costly(),
 		a.cached(path+"/progress", func(c *Request) *response.Wanted {
-			return a.wantProgress(a.Engine.Progress, c.Path("event_id"), c.Line())
+			return a.wantProgress(a.Engine.Rooms().Progress, c.Path("event_id"), c.Line())
 		}),
 		drawChunkRoute(a.Engine.DrawChunk),
-		dispatch.Define("POST", path+"/health", access.Run, scope.Event, readHealthReport, dispatch.WithoutResult(a.Engine.Pacing().ReportHealth), dispatch.NoContent).Unaudited(),
+		dispatch.Define("POST", path+"/health", access.Run, scope.Event, readHealthReport, dispatch.WithoutResult(a.Engine.Rooms().ReportHealth), dispatch.NoContent).Unaudited(),
 	}
 }
 
@@ -135,5 +135,5 @@ func (a *API) changeRoom(ctx context.Context, r roomChange) (engine.Room, error)
 	if r.RoomChange == (engine.RoomChange{}) {
 		return engine.Room{}, problem.BadField("body", "changes nothing")
 	}
-	return a.Engine.SetRoom(ctx, r.eventID, r.RoomChange)
+	return a.Engine.Rooms().SetRoom(ctx, r.eventID, r.RoomChange)
 }

@@ -43,7 +43,8 @@ type Sales interface {
 // Of returns the backend of a node.
 func Of(e *engine.Engine) *Backend {
 	office := boxoffice.Of(e)
-	b := &Backend{Reader: view{e}, Sales: view{e}, Engine: e, Office: office, Keys: e.Access(), Integrations: office.Integrations()}
+	v := view{e, e.Admin(), e.Rooms()}
+	b := &Backend{Reader: v, Sales: v, Engine: e, Office: office, Keys: e.Access(), Integrations: office.Integrations()}
 	b.Settings = b.readSettings
 	return b
 }

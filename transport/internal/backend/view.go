@@ -7,7 +7,11 @@ import (
 )
 
 // view adapts the engine's methods that return concrete types where Reader has interfaces.
-type view struct{ *engine.Engine }
+type view struct {
+	*engine.Engine
+	*engine.Admin
+	*engine.Rooms
+}
 
 func (v view) Watch(ctx context.Context, eventID string, from engine.Cursor) (Watcher, error) {
 	w, err := v.Engine.Watch(ctx, eventID, from)

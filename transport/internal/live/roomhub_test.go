@@ -66,7 +66,7 @@ func TestChangeBeforeTheFirstLookIsSentAtOnce(t *testing.T) {
 			t.Fatalf("the ticket is %s, want %s", s.state, state)
 		}
 		h.post(roomOp{sub: s})
-		must(h.engine.SetRoom(h.ctx, h.event, engine.RoomChange{State: new("paused")}))
+		must(h.engine.Rooms().SetRoom(h.ctx, h.event, engine.RoomChange{State: new("paused")}))
 		aSecond()
 		if n := len(first.queue); n == 0 {
 			t.Errorf("%s: the first follower is not told of the pause", state)
@@ -104,7 +104,7 @@ func TestUpdatesOfATickAreBounded(t *testing.T) {
 	for h.dirty > 0 || h.tick < 3 {
 		step()
 	}
-	must(h.engine.SetRoom(h.ctx, h.event, engine.RoomChange{MaxActive: new(all + 1)}))
+	must(h.engine.Rooms().SetRoom(h.ctx, h.event, engine.RoomChange{MaxActive: new(all + 1)}))
 	h.clock.Advance(5 * time.Second)
 	told := 0
 	for range 4 {
@@ -201,7 +201,7 @@ func TestACrowdIsCheckedLessOftenButAdmittedAtOnce(t *testing.T) {
 	if h.dirty != 1 {
 		t.Errorf("a newcomer has %d followers checked", h.dirty)
 	}
-	must(h.engine.SetRoom(h.ctx, h.event, engine.RoomChange{MaxActive: new(2)}))
+	must(h.engine.Rooms().SetRoom(h.ctx, h.event, engine.RoomChange{MaxActive: new(2)}))
 	h.clock.Advance(time.Second)
 	first := h.subs[0]
 	second := h.subs[1]
@@ -219,7 +219,7 @@ func TestACrowdIsCheckedLessOftenButAdmittedAtOnce(t *testing.T) {
 func TestAdmissionsGoAheadOfTheSweep(t *testing.T) {
 	const all, admitted = 50_000, 100
 	h := newTestRoom(t, all-1, time.Minute)
-	must(h.engine.SetRoom(h.ctx, h.event, engine.RoomChange{MaxActive: new(admitted)}))
+	must(h.engine.Rooms().SetRoom(h.ctx, h.event, engine.RoomChange{MaxActive: new(admitted)}))
 	c := newConn(h.ctx, h.server, nil, false)
 	for i := range all {
 		h.post(roomOp{sub: h.follower(c, i+1)})
@@ -250,7 +250,7 @@ func TestSignalledAdmissionsBeyondATickAreSent(t *testing.T) {
 	h.admissions = make(chan struct{})
 	h.dirty = 0
 	h.admissionsLeft = false
-	must(h.engine.SetRoom(h.ctx, h.event, engine.RoomChange{MaxActive: new(all + 1)}))
+	must(h.engine.Rooms().SetRoom(h.ctx, h.event, engine.RoomChange{MaxActive: new(all + 1)}))
 	h.clock.Advance(5 * time.Second)
 	must(h.sendAdmissions())
 	must(0, h.sweep(false))

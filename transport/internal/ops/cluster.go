@@ -22,15 +22,15 @@ const clusterWait = 4 * time.Minute
 func (o *Ops) clusterRoutes(mux *Mux) {
 	e := o.backend.Engine
 	nothing := func(*http.Request) (none dispatch.None, _ error) { return none, nil }
-	mux.HandleFunc("GET /cluster", read(o, statusTimeout, nothing, withoutRequest(e.ClusterStatus)))
-	mux.HandleFunc("POST /cluster/nodes/{node_id}/add", o.changeNode(e.AddNode))
-	mux.HandleFunc("POST /cluster/nodes/{node_id}/drain", o.changeNode(e.DrainNode))
-	mux.HandleFunc("POST /cluster/nodes/{node_id}/remove", o.changeNode(e.RemoveNode))
+	mux.HandleFunc("GET /cluster", read(o, statusTimeout, nothing, withoutRequest(e.Admin().ClusterStatus)))
+	mux.HandleFunc("POST /cluster/nodes/{node_id}/add", o.changeNode(e.Admin().AddNode))
+	mux.HandleFunc("POST /cluster/nodes/{node_id}/drain", o.changeNode(e.Admin().DrainNode))
+	mux.HandleFunc("POST /cluster/nodes/{node_id}/remove", o.changeNode(e.Admin().RemoveNode))
 	mux.HandleFunc("POST /cluster/transfer", o.write(writeTimeout, o.transfer))
 	mux.HandleFunc("POST /cluster/spread", o.write(clusterWait, func(_ http.ResponseWriter, r *http.Request) (action, error) {
-		return action{do: asIs(operation(o, r, dispatch.None{}, withoutRequest(e.SpreadLeads)))}, nil
+		return action{do: asIs(operation(o, r, dispatch.None{}, withoutRequest(e.Admin().SpreadLeads)))}, nil
 	}))
-	mux.HandleFunc("POST /cluster/skip", o.skip(e.SkipCommand))
+	mux.HandleFunc("POST /cluster/skip", o.skip(e.Admin().SkipCommand))
 }
 
 func withoutRequest[Out any](method step[Out]) func(context.Context, dispatch.None) (Out, error) {
@@ -81,7 +81,7 @@ func (o *Ops) transfer(_ http.ResponseWriter, r *http.Request) (_ action, err er
 		}
 	}
 	transfer := func(ctx context.Context, group int) ([]int, error) {
-		return o.backend.Engine.TransferLead(ctx, group, query.Get("from"), query.Get("to"))
+		return o.backend.Engine.Admin().TransferLead(ctx, group, query.Get("from"), query.Get("to"))
 	}
 	show := func(moved []int) any { return map[string][]int{"groups": response.NeverNull(moved)} }
 	return action{do: shownAs(show, operation(o, r, group, transfer))}, nil

@@ -12,9 +12,9 @@ import (
 // or dropped.
 func (o *Ops) hookRoutes(mux *Mux) {
 	e := o.backend.Engine
-	mux.HandleFunc("GET /hooks/failed", read(o, writeTimeout, pageQuery[engine.FailedMessageQuery], e.FailedMessages))
-	mux.HandleFunc("POST /hooks/retry", o.changeMessages(e.RetryMessages))
-	mux.HandleFunc("POST /hooks/drop", o.changeMessages(e.DropMessages))
+	mux.HandleFunc("GET /hooks/failed", read(o, writeTimeout, pageQuery[engine.FailedMessageQuery], e.Admin().FailedMessages))
+	mux.HandleFunc("POST /hooks/retry", o.changeMessages(e.Admin().RetryMessages))
+	mux.HandleFunc("POST /hooks/drop", o.changeMessages(e.Admin().DropMessages))
 }
 
 // counted is the response to a change of n messages.

@@ -129,5 +129,5 @@ func Starting(why func() string, rest http.Handler) http.Handler {
 // roomKeys decodes a request for the keys of a waiting room, with which shops verify admission tokens themselves. Anyone who has
 // such a key can also forge admissions, so this read goes through Ops.write, which records it in the audit log.
 func (o *Ops) roomKeys(_ http.ResponseWriter, r *http.Request) (action, error) {
-	return action{do: shownAs(response.NeverNull, operation(o, r, r.PathValue("event_id"), o.backend.Engine.RoomKeys))}, nil
+	return action{do: shownAs(response.NeverNull, operation(o, r, r.PathValue("event_id"), o.backend.Engine.Rooms().RoomKeys))}, nil
 }

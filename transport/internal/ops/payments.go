@@ -14,9 +14,9 @@ import (
 func (o *Ops) paymentRoutes(mux *Mux) {
 	e := o.backend.Engine
 	mux.HandleFunc("GET /payments/open", read(o, writeTimeout, pageQuery[engine.PaymentQuery], e.OpenPayments))
-	mux.HandleFunc("GET /payments/ended", read(o, writeTimeout, pageQuery[engine.PaymentQuery], e.EndedPayments))
+	mux.HandleFunc("GET /payments/ended", read(o, writeTimeout, pageQuery[engine.PaymentQuery], e.Admin().EndedPayments))
 	mux.HandleFunc("POST /payments/end", o.write(writeTimeout, o.endPayment))
-	mux.HandleFunc("GET /payments/mismatches", read(o, writeTimeout, mismatchQuery, e.PaymentMismatches))
+	mux.HandleFunc("GET /payments/mismatches", read(o, writeTimeout, mismatchQuery, e.Admin().PaymentMismatches))
 }
 
 // mismatchQuery reads the query of a request for mismatches: the required time since, and the optional cursor after.
@@ -39,5 +39,5 @@ func endPaymentIn(body *request.Fields) engine.EndPaymentRequest {
 func (o *Ops) endPayment(w http.ResponseWriter, r *http.Request) (action, error) {
 	body := jsonBody(w, r)
 	end := endPaymentIn(body)
-	return action{do: asIs(operation(o, r, end, o.backend.Engine.EndPayment)), reason: end.Reason}, body.Done()
+	return action{do: asIs(operation(o, r, end, o.backend.Engine.Admin().EndPayment)), reason: end.Reason}, body.Done()
 }

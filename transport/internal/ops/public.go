@@ -35,17 +35,17 @@ func Routes(b *backend.Backend, log *slog.Logger, checkup func(context.Context) 
 		forAdmins("GET", "/cluster", dispatch.ReadNothing, func(ctx context.Context, _ dispatch.None) (*engine.ClusterView, error) {
 			ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 			defer cancel()
-			return b.Engine.ClusterStatus(ctx)
+			return b.Engine.Admin().ClusterStatus(ctx)
 		}),
 		forAdmins("GET", "/backup/status", dispatch.ReadNothing, func(context.Context, dispatch.None) (engine.BackupStatus, error) {
 			return b.Engine.BackupStatus(), nil
 		}),
 		dispatch.Define("GET", "/v1/admin/backup", access.Govern, guardBackup(trustsCallers), dispatch.ReadNothing, o.streamBackup, dispatch.AsIs).Long(),
 		forAdmins("GET", "/payments/open", readPage[engine.PaymentQuery], b.Engine.OpenPayments).Costly(),
-		forAdmins("POST", "/payments/end", readEndPayment, b.Engine.EndPayment),
-		forAdmins("GET", "/hooks/failed", readPage[engine.FailedMessageQuery], b.Engine.FailedMessages).Costly(),
-		dispatch.Define("POST", "/v1/admin/hooks/retry", access.Govern, notForBuyers, readMessageChoice, b.Engine.RetryMessages, count),
-		dispatch.Define("POST", "/v1/admin/hooks/drop", access.Govern, notForBuyers, readMessageChoice, b.Engine.DropMessages, count),
+		forAdmins("POST", "/payments/end", readEndPayment, b.Engine.Admin().EndPayment),
+		forAdmins("GET", "/hooks/failed", readPage[engine.FailedMessageQuery], b.Engine.Admin().FailedMessages).Costly(),
+		dispatch.Define("POST", "/v1/admin/hooks/retry", access.Govern, notForBuyers, readMessageChoice, b.Engine.Admin().RetryMessages, count),
+		dispatch.Define("POST", "/v1/admin/hooks/drop", access.Govern, notForBuyers, readMessageChoice, b.Engine.Admin().DropMessages, count),
 	}
 }
 

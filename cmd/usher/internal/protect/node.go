@@ -148,7 +148,7 @@ func (n *node) createRoom(ctx context.Context) error {
 func (n *node) changeRoom(ctx context.Context) error {
 	f := n.flags
 	if f.MaxActive != nil || f.PerMinute != nil {
-		if _, err := n.Engine.SetRoom(ctx, eventID, engine.RoomChange{MaxActive: f.MaxActive, NewPerMinute: f.PerMinute}); err != nil {
+		if _, err := n.Engine.Rooms().SetRoom(ctx, eventID, engine.RoomChange{MaxActive: f.MaxActive, NewPerMinute: f.PerMinute}); err != nil {
 			return fmt.Errorf("--max-active, --per-minute: %w", err)
 		}
 	}

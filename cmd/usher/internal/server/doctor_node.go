@@ -30,7 +30,7 @@ func (n *Doctor) Examine(ctx context.Context) transport.Checkup { return examine
 
 // look collects the facts. A fact that cannot be read does not stop it: the error is stored in Unknown, under the fact's name.
 func (n *Doctor) look(ctx context.Context) *nodeFacts {
-	f := &nodeFacts{DoctorSettings: n.DoctorSettings, Now: time.Now(), Started: n.Started, Warnings: n.Engine.Warnings(), Unknown: map[string]error{}}
+	f := &nodeFacts{DoctorSettings: n.DoctorSettings, Now: time.Now(), Started: n.Started, Warnings: n.Engine.Admin().Warnings(), Unknown: map[string]error{}}
 	note := func(what string, err error) {
 		if err != nil {
 			f.Unknown[what] = err
@@ -55,7 +55,7 @@ func (n *Doctor) look(ctx context.Context) *nodeFacts {
 		f.BackupOnDataDisk, err = system.SameFileSystem(n.BackupDir, n.DataDir)
 		note("backup_location", err)
 	}
-	f.Cluster, err = n.Engine.ClusterStatus(ctx)
+	f.Cluster, err = n.Engine.Admin().ClusterStatus(ctx)
 	note("cluster", err)
 	if n.Certificate != nil {
 		f.Certificate = n.Certificate()
@@ -71,7 +71,7 @@ func (n *Doctor) look(ctx context.Context) *nodeFacts {
 	if limit, err := system.FileLimit(); err == nil {
 		f.Files = limit
 	}
-	f.Isolated = n.Engine.Isolated()
+	f.Isolated = n.Engine.Admin().Isolated()
 	if n.Mail != nil && !f.Isolated {
 		f.Mail = n.Mail.facts(ctx)
 	}

@@ -152,7 +152,7 @@ func (s *watchedShop) survives(t *testing.T, faults map[string]func() error) {
 		earlier := len(s.log.String())
 		must(t, spoil())
 		s.poll()
-		if w := s.engine.Warnings(); len(w) != 1 || !strings.Contains(w[0], cause) || !strings.Contains(w[0], s.path) {
+		if w := s.engine.Admin().Warnings(); len(w) != 1 || !strings.Contains(w[0], cause) || !strings.Contains(w[0], s.path) {
 			t.Errorf("%s: warnings %q", cause, w)
 		}
 		if n := strings.Count(s.log.String()[earlier:], cause); n != 1 {
@@ -163,7 +163,7 @@ func (s *watchedShop) survives(t *testing.T, faults map[string]func() error) {
 		}
 		must(t, os.RemoveAll(s.path), os.WriteFile(s.path, []byte(oldSecret), 0o600))
 		s.poll()
-		if w := s.engine.Warnings(); len(w) > 0 {
+		if w := s.engine.Admin().Warnings(); len(w) > 0 {
 			t.Errorf("%s: warnings after the file was fixed: %q", cause, w)
 		}
 	}

@@ -44,7 +44,7 @@ func TestSecretFromAPipe(t *testing.T) {
 	go func() { _ = os.WriteFile(path, []byte(oldSecret), 0o600) }() // the reader checks what comes
 	s := newShop(t, path)
 	s.poll()
-	if w := s.engine.Warnings(); !s.takes(oldSecret) || len(w) > 0 {
+	if w := s.engine.Admin().Warnings(); !s.takes(oldSecret) || len(w) > 0 {
 		t.Errorf("warnings %q", w)
 	}
 }

@@ -189,7 +189,7 @@ func raceSessions(holder, eventID, token string) {
 			r := engine.VerifyRequest{EventID: eventID, Token: token, Session: session}
 			what := fmt.Sprint(holder, " visits by ", session)
 			_, _, err := call(what, func(ctx context.Context, e *engine.Engine) (engine.VerifiedAdmission, error) {
-				return e.VerifyAdmission(ctx, r)
+				return e.Rooms().VerifyAdmission(ctx, r)
 			})
 			expect(what, err, engine.ErrAdmissionInUse)
 			if err == nil {

@@ -43,7 +43,7 @@ func checkRestores() {
 	var status engine.BackupStatus
 	eventually("backup", func() error {
 		return inspect(anyNode(), func(ctx context.Context, e *engine.Engine) error {
-			err := e.FlushBackup(ctx)
+			err := e.Admin().FlushBackup(ctx)
 			store = bucket.Clone()
 			status = e.BackupStatus()
 			if err != nil || !backupFaulted {

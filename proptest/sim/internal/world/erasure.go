@@ -20,7 +20,7 @@ func (b *buyer) email() string { return b.holder + "@buyers.example" }
 
 func (b *buyer) erase() {
 	erasure, _ := mustCall(b.holder+" is erased", func(ctx context.Context, e *engine.Engine) (engine.Erasure, error) {
-		return e.Erase(ctx, engine.EraseRequest{Email: b.email(), IdempotencyKey: b.holder + "-erase"})
+		return e.Admin().Erase(ctx, engine.EraseRequest{Email: b.email(), IdempotencyKey: b.holder + "-erase"})
 	})
 	b.erasure = erasure.ErasureID
 }
@@ -33,7 +33,9 @@ func checkErasures() {
 			continue
 		}
 		eventually("erasure", func() error {
-			erasure := mustRead("the erasure of "+b.holder, func(ctx context.Context, e *engine.Engine) (engine.Erasure, error) { return e.Erasure(ctx, b.erasure) })
+			erasure := mustRead("the erasure of "+b.holder, func(ctx context.Context, e *engine.Engine) (engine.Erasure, error) {
+				return e.Admin().Erasure(ctx, b.erasure)
+			})
 			if erasure.Status != engine.ErasureDone {
 				return fmt.Errorf("the erasure of %s is not done: %+v", b.holder, erasure)
 			}

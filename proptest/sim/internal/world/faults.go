@@ -309,7 +309,7 @@ func (n *node) crashInSync(power bool, oneIn int, within, down time.Duration) {
 // transferTo asks any node to make this one lead a group, which may well fail.
 func (n *node) transferTo(group int) {
 	_, err := attempt(anyNode(), func(ctx context.Context, e *engine.Engine) ([]int, error) {
-		return e.TransferLead(ctx, group, "", n.id())
+		return e.Admin().TransferLead(ctx, group, "", n.id())
 	})
 	note("transfer of group %d to %s: %v", group, n.Name, err)
 }

@@ -53,7 +53,7 @@ func checkGate() error {
 		return nil
 	}
 	_, _, err := call("the first visitor returns", func(ctx context.Context, e *engine.Engine) (engine.VerifiedAdmission, error) {
-		return e.VerifyAdmission(ctx, engine.VerifyRequest{EventID: gateID, Token: firstVisitor.AdmissionToken, Start: true})
+		return e.Rooms().VerifyAdmission(ctx, engine.VerifyRequest{EventID: gateID, Token: firstVisitor.AdmissionToken, Start: true})
 	})
 	if !isAny(err, engine.ErrAdmissionReplayed) {
 		fail("waiting room", "the token of a forgotten turn gets %v", err)

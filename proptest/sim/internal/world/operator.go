@@ -85,7 +85,7 @@ func join(f plan.Fault) {
 	go func() {
 		until(n.Name+" has joined", func() bool { return n.running() != nil })
 		add := func(ctx context.Context, e *engine.Engine) error {
-			return e.AddNode(ctx, engine.NodeChange{NodeID: n.Name, DuringSales: true})
+			return e.Admin().AddNode(ctx, engine.NodeChange{NodeID: n.Name, DuringSales: true})
 		}
 		if inspect(n, add) != nil { // try on the new node first; if that fails, retry until the node is added
 			operate("add "+n.Name, add)
@@ -98,7 +98,7 @@ func join(f plan.Fault) {
 func remove(n *node) {
 	n.leaving = true
 	operate("remove "+n.Name, func(ctx context.Context, e *engine.Engine) error {
-		if err := e.RemoveNode(ctx, engine.NodeChange{NodeID: n.id(), DuringSales: true}); !errors.Is(err, engine.ErrNodeRemoved) {
+		if err := e.Admin().RemoveNode(ctx, engine.NodeChange{NodeID: n.id(), DuringSales: true}); !errors.Is(err, engine.ErrNodeRemoved) {
 			return err
 		}
 		return nil // an earlier attempt has succeeded
@@ -112,7 +112,7 @@ func finishChange(n *node, counter string) {
 	if n != nil {
 		waitingFor := wait("")
 		for {
-			_, err := attempt(n, func(_ context.Context, e *engine.Engine) (any, error) { return nil, e.Voting() })
+			_, err := attempt(n, func(_ context.Context, e *engine.Engine) (any, error) { return nil, e.Admin().Voting() })
 			*waitingFor = fmt.Sprintf("%s votes: %v", n.Name, err)
 			if err == nil {
 				break
@@ -123,7 +123,7 @@ func finishChange(n *node, counter string) {
 		n.joining = false
 	}
 	operate("all groups have their voters", func(ctx context.Context, e *engine.Engine) error {
-		v, err := e.ClusterStatus(ctx)
+		v, err := e.Admin().ClusterStatus(ctx)
 		if err != nil {
 			return err
 		}

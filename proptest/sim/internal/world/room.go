@@ -49,7 +49,9 @@ func withRoom(spec *engine.EventSpec) {
 }
 
 func readDraw() engine.Draw {
-	return mustRead("the draw", func(ctx context.Context, e *engine.Engine) (engine.Draw, error) { return e.DrawOf(ctx, roomEvent.id) })
+	return mustRead("the draw", func(ctx context.Context, e *engine.Engine) (engine.Draw, error) {
+		return e.Rooms().DrawOf(ctx, roomEvent.id)
+	})
 }
 
 // runFans lets fans join around the opening, and returns when all have left.
@@ -164,7 +166,7 @@ func checkDraw() {
 	// Read the list of entrants without its header, and repeat the draw.
 	list := mustRead("the entrants", func(ctx context.Context, e *engine.Engine) ([][]string, error) {
 		var text bytes.Buffer
-		if err := e.WriteEntrants(ctx, roomEvent.id, &text); err != nil {
+		if err := e.Rooms().WriteEntrants(ctx, roomEvent.id, &text); err != nil {
 			return nil, err
 		}
 		return csv.NewReader(&text).ReadAll()
@@ -209,7 +211,7 @@ func checkDraw() {
 // ticket. The two reads may go to different nodes. drawn maps each entrant to its expected position.
 func checkDrawChunk(drawn map[string]int) {
 	doc := mustRead("the progress", func(ctx context.Context, e *engine.Engine) (*progress.Document, error) {
-		return e.Progress(ctx, roomEvent.id)
+		return e.Rooms().Progress(ctx, roomEvent.id)
 	})
 	if doc.DrawID == "" { // that node is behind
 		return

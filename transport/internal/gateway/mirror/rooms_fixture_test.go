@@ -105,7 +105,7 @@ func (w *roomWorld) join(n int, r engine.JoinRequest) (tickets []string) {
 
 func (w *roomWorld) queueUp(n int) []string { return w.join(n, engine.JoinRequest{}) }
 
-func (w *roomWorld) set(c engine.RoomChange) { must(w.engine.SetRoom(w.Context(), w.event, c)) }
+func (w *roomWorld) set(c engine.RoomChange) { must(w.engine.Rooms().SetRoom(w.Context(), w.event, c)) }
 
 type subscription struct {
 	*room

@@ -127,7 +127,7 @@ func TestAdmissionsDuringAGapComeFirst(t *testing.T) {
 		for _, ticket := range tickets[len(subs):] { // more changes than the node remembers
 			must(0, w.engine.LeaveQueue(w.Context(), ticket))
 		}
-		for must(w.engine.Room(w.Context(), w.event)).Admitted < admitted {
+		for must(w.engine.Rooms().Room(w.Context(), w.event)).Admitted < admitted {
 			advance(time.Second)
 		}
 		w.use(sourceOf(w.engine))

@@ -33,7 +33,7 @@ func TestOnlyChangedTicketsAreFetchedThroughAChain(t *testing.T) {
 		fetched(5)
 		must(0, w.engine.LeaveQueue(w.Context(), subs[70].ticket))
 		fetched(1)
-		must(w.engine.VerifyAdmission(w.Context(), engine.VerifyRequest{EventID: w.event, Token: subs[1].position().AdmissionToken, Start: true}))
+		must(w.engine.Rooms().VerifyAdmission(w.Context(), engine.VerifyRequest{EventID: w.event, Token: subs[1].position().AdmissionToken, Start: true}))
 		fetched(1)
 		w.set(engine.RoomChange{RotateKey: true})
 		fetched(6)
@@ -60,7 +60,7 @@ func TestAfterTheDrawTheAdmittedComeFirst(t *testing.T) {
 		subs := w.follow(w.queueUp(people)...)
 		advance(time.Second)
 		w.same(subs[0])
-		for must(w.engine.Room(w.Context(), w.event)).Admitted < admitted {
+		for must(w.engine.Rooms().Room(w.Context(), w.event)).Admitted < admitted {
 			advance(10 * time.Millisecond)
 		}
 		advance(onePoll)
@@ -198,7 +198,7 @@ func TestNightsThatCloseOrAreUnpublished(t *testing.T) {
 			w.same(subs...)
 		}
 		change(func(s *engine.EventSpec) { s.Unpublished = true })
-		if d := must(w.engine.Progress(w.Context(), w.event)); len(d.Nights) != 1 {
+		if d := must(w.engine.Rooms().Progress(w.Context(), w.event)); len(d.Nights) != 1 {
 			w.Errorf("the document lists %v", d.Nights)
 		}
 		change(func(s *engine.EventSpec) { s.OffsaleAt = new(time.Now().Add(time.Second)) })

@@ -72,7 +72,7 @@ func orderOf(no int, seat string) engine.OrderDetails {
 // entries returns the length of the Raft log of the benchmark's events, which are all in one group. Group 0, the directory, is
 // skipped.
 func entries(e *engine.Engine) (n uint64) {
-	for _, s := range e.Status() {
+	for _, s := range e.Admin().Status() {
 		if s.Group > 0 {
 			n = max(n, s.Last)
 		}

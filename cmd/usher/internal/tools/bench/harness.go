@@ -125,7 +125,7 @@ func Conclude(t *cli.Term, asJSON bool, report Report) error {
 // problems returns the problems that the replicas report.
 func problems(e *engine.Engine) error {
 	var errs []error
-	for _, s := range e.Status() {
+	for _, s := range e.Admin().Status() {
 		if s.Problem != "" {
 			errs = append(errs, fmt.Errorf("replica %d, group %d: %s", s.Replica, s.Group, s.Problem))
 		}

@@ -32,7 +32,7 @@ func whileBackingUp(ctx context.Context, t *cli.Term, e *engine.Engine, measure 
 	flush := func() error {
 		ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 		defer cancel()
-		if err := e.FlushBackup(ctx); err != nil {
+		if err := e.Admin().FlushBackup(ctx); err != nil {
 			return fmt.Errorf("--backup-to: %s", cli.Joined(err.Error(), e.BackupStatus().Error))
 		}
 		return nil

@@ -124,7 +124,7 @@ func (s *onsale) enter(ctx context.Context, call *engineCall) error {
 		call.hold, err = s.engine.AcceptHold(ctx, engine.AcceptRequest{HoldID: position.HoldID, HolderID: holder})
 		return err
 	}
-	_, err = s.engine.VerifyAdmission(ctx, engine.VerifyRequest{EventID: position.EventID, HolderID: holder, Token: position.AdmissionToken, Start: true})
+	_, err = s.engine.Rooms().VerifyAdmission(ctx, engine.VerifyRequest{EventID: position.EventID, HolderID: holder, Token: position.AdmissionToken, Start: true})
 	return err
 }
 

@@ -120,13 +120,13 @@ func (q *queueStage) differing(tickets []uint32) (n int64, err error) {
 // redraw replays the draw from its published list, and compares the results.
 func (q *queueStage) redraw(ctx context.Context, rep *queueReport) error {
 	start := time.Now()
-	draw, err := q.engine.DrawOf(ctx, q.event)
+	draw, err := q.engine.Rooms().DrawOf(ctx, q.event)
 	if err != nil {
 		return err
 	}
 	in, out := io.Pipe()
 	var writing sync.WaitGroup
-	writing.Go(func() { out.CloseWithError(q.engine.WriteEntrants(ctx, q.event, out)) })
+	writing.Go(func() { out.CloseWithError(q.engine.Rooms().WriteEntrants(ctx, q.event, out)) })
 	list, err := client.ReadDrawList(in, draw.Entrants)
 	_ = in.Close() // never fails for a pipe; ends a writer that is not done
 	writing.Wait()

@@ -181,7 +181,7 @@ func (q *queueStage) joinLine(ctx context.Context, rep *queueReport) error {
 // pause stops the admissions, and counts the tickets.
 func (q *queueStage) pause(ctx context.Context, rep *queueReport) error {
 	paused := "paused"
-	room, err := q.engine.SetRoom(ctx, q.event, engine.RoomChange{State: &paused, Reason: "counting"})
+	room, err := q.engine.Rooms().SetRoom(ctx, q.event, engine.RoomChange{State: &paused, Reason: "counting"})
 	rep.UnknownTickets = room.Joined - q.joined
 	rep.AdmittedAtCheck = room.Admitted
 	return err

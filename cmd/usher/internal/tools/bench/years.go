@@ -144,7 +144,7 @@ func (y *years) measureBackups(ctx context.Context, r *yearsReport) (err error) 
 	if err != nil {
 		return err
 	}
-	if err := y.FlushBackup(ctx); err != nil {
+	if err := y.Admin().FlushBackup(ctx); err != nil {
 		return err
 	}
 

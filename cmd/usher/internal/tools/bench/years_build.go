@@ -283,7 +283,7 @@ func (y *years) awaitEvicted(ctx context.Context, events int) error {
 // snapshot makes every Raft group write a snapshot. The engine has no public call for that. But after an erasure of personal data, it
 // writes snapshots to purge the data from disk. So snapshot asks for the erasure of an event that has no personal data.
 func (y *years) snapshot(ctx context.Context) error {
-	erasure, err := y.Erase(ctx, engine.EraseRequest{EventID: y.probed})
+	erasure, err := y.Admin().Erase(ctx, engine.EraseRequest{EventID: y.probed})
 	if err != nil {
 		return err
 	}
@@ -293,7 +293,7 @@ func (y *years) snapshot(ctx context.Context) error {
 // awaitErasure waits until an erasure has reached a status, or is done.
 func (y *years) awaitErasure(ctx context.Context, id string, status engine.ErasureStatus) error {
 	return await(ctx, "an erasure", func() (bool, error) {
-		e, err := y.Erasure(ctx, id)
+		e, err := y.Admin().Erasure(ctx, id)
 		return e.Status == status || e.Status == engine.ErasureDone, err
 	})
 }

@@ -145,7 +145,7 @@ func (y *years) measureClaimWaits(ctx context.Context) (w claimWaits, err error)
 	// An erasure first hides the data from reads, and then purges it from the disk. Time the claims only until the purge begins.
 	var erasure engine.Erasure
 	w.ErasureMS, err = y.longestClaim(ctx, func() (err error) {
-		erasure, err = y.Erase(ctx, engine.EraseRequest{EventID: y.oldest[1]})
+		erasure, err = y.Admin().Erase(ctx, engine.EraseRequest{EventID: y.oldest[1]})
 		if err != nil {
 			return err
 		}

@@ -222,7 +222,7 @@ func (c *Cluster) Status(group int) []Status {
 		*s = Status{Endpoint: n.endpoint, State: n.state}
 		groups := n.last
 		if n.state != Stopped {
-			groups = s.Engine.Status()
+			groups = s.Engine.Admin().Status()
 		}
 		if group < len(groups) { // there are none after Close
 			s.Replica = groups[group].ReplicaStatus

@@ -65,7 +65,7 @@ func (c *Cluster) takeDown(id string, to State) (*node, error) {
 		c.serving.Store(c.nodes[other].endpoint)
 	}
 	n.state = to
-	n.last = n.endpoint.Engine.Status()
+	n.last = n.endpoint.Engine.Admin().Status()
 	n.endpoint.lose()
 	return n, nil
 }
