@@ -45,7 +45,7 @@ func (e *instance) newAttempt(ctx context.Context, r *BookRequest) (*attempt, er
 	// Hash the idempotency key. A payment is prepaid if the caller has taken the money itself. The caller refunds it after a
 	// rejection, so the log must then remember the rejection under the key.
 	key := idempotencyKey(ctx, "book", r.IdempotencyKey)
-	prepaid := a.invalid == nil && e.TrustsCaller(r.PaymentMethod)
+	prepaid := a.invalid == nil && e.payments.TrustsCaller(r.PaymentMethod)
 	a.request, err = key.Request(ref, prepaid)
 	if err != nil {
 		return nil, err

@@ -2,15 +2,13 @@ package engine
 
 import (
 	"context"
-	"time"
 
-	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 )
 
-// This file lets a caller choose how recent the data of its reads must be, and find out how old this node's data may be. A node
-// reads from its own replica, which may be behind the leader of the event's Raft group.
+// This file lets a caller choose how recent the data of its reads must be. A node reads from its own replica, which
+// may be behind the leader of the event's Raft group.
 
 // Consistency sets how recent the data of a read must be.
 type Consistency int
@@ -49,18 +47,4 @@ func WithConsistency(ctx context.Context, c Consistency) context.Context {
 // ConsistencyFrom returns the level of the reads made with the context.
 func ConsistencyFrom(ctx context.Context) Consistency {
 	return Consistency(replicas.LevelOf(ctx))
-}
-
-// Stale returns how long it has been since this process heard from a leader of the event's group, which bounds how old
-// its data may be. 0 means that there is a leader. It needs no quorum. Error: ErrUnknownEvent.
-func (eng *Engine) Stale(ctx context.Context, eventID string) (time.Duration, error) {
-	e := instanceOf(eng)
-	if ctx == nil {
-		return 0, errNoContext
-	}
-	ref, _, err := e.find(ctx, catalog.EventID(eventID))
-	if err != nil {
-		return 0, err
-	}
-	return e.replicas.StaleFor(ref.Group), nil
 }

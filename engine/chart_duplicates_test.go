@@ -21,7 +21,7 @@ func TestChartWithASeatTwiceIsStoredOnlyIfAllowed(t *testing.T) {
 	if bad, ok := errors.AsType[*chart.BadChart](err); !ok || bad.Problems[0].Where != "sections[0].rows[0].seats[2].number" {
 		t.Fatalf("got %v", err)
 	}
-	wantIs(t, "the refused chart", errOf(e.FindChart(ctx, "twice", "")), engine.ErrUnknownChart)
+	wantIs(t, "the refused chart", errOf(findChart(ctx, e, "twice", "")), engine.ErrUnknownChart)
 
 	// The permission is not stored, so this is also a chart from before the rule.
 	twice.AllowDuplicateSeats = true

@@ -25,7 +25,7 @@ func TestPublishingThroughALaggingNode(t *testing.T) {
 		return boxoffice.Of(e).Drafts().Save(ctx, draft.Save{ChartID: chartID, IfRevision: ifRevision, Design: fmt.Appendf(nil, `{"n":%d}`, n)})
 	}
 	stale := must(save(lagging, "small", "", 1))(t)
-	base := must(lagging.FindChart(ctx, "small", ""))(t).SHA256
+	base := must(findChart(ctx, lagging, "small", ""))(t)
 	must(boxoffice.Of(lagging).Drafts().Get(ctx, "small"))(t)
 	hold(t, lagging, id, "A-1")
 
@@ -56,7 +56,7 @@ func TestPublishingThroughALaggingNode(t *testing.T) {
 		func() {
 			wantIs(t, "an upload over a stale version", errOf(storeIf(ctx, lagging, 5, base)), engine.ErrChartReplaced)
 		},
-		func() { wantIs(t, "reading the version", errOf(lagging.FindChart(ctx, "small", version.SHA256)), nil) },
+		func() { wantIs(t, "reading the version", errOf(findChart(ctx, lagging, "small", version.SHA256)), nil) },
 		func() {
 			move := engine.ChartChange{EventID: id, ChartID: "small", ChartSHA256: version.SHA256, RenamedCategories: categories}
 			if p, err := lagging.PreviewChartChange(ctx, move); err != nil || p.AddedSeats != 10 || !slices.Equal(p.Relabeled, []string{"A-1"}) {

@@ -21,7 +21,7 @@ import (
 func publish(t *testing.T, e *engine.Engine, event string, c *chart.Chart, categories map[string]string) preview.Move {
 	t.Helper()
 	ctx := t.Context()
-	base := must(e.FindChart(ctx, "small", ""))(t).SHA256
+	base := must(findChart(ctx, e, "small", ""))(t)
 	saved := must(boxoffice.Of(e).Drafts().Save(ctx, draft.Save{ChartID: "small", BaseSHA256: base, Design: []byte("{}")}))(t)
 	predicted := must(e.PreviewUpload(ctx, "small", c, []string{event}))(t)[0]
 	conditional := engine.WithChartCondition(ctx, base)

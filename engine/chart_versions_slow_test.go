@@ -18,7 +18,7 @@ func TestConditionalUploadsInACluster(t *testing.T) {
 	t.Parallel()
 	nodes := openCluster(t, 1)
 	ctx := t.Context()
-	base := must(nodes[0].FindChart(ctx, "small", ""))(t).SHA256
+	base := must(findChart(ctx, nodes[0], "small", ""))(t)
 	wantIs(t, "a chart that is to be new", errOf(storeIf(ctx, nodes[1], 4, engine.NoChart)), engine.ErrChartReplaced)
 	wantInvalid(t, "no SHA-256", errOf(storeIf(ctx, nodes[1], 4, "abc")), "if_sha256")
 	var all sync.WaitGroup

@@ -22,7 +22,7 @@ type ChartInfo struct {
 	Areas      int    `json:"areas"`
 	SHA256     string `json:"sha256"` // hex, of the canonical JSON
 	// Private means that the response depends on the caller. A version of the chart is used only by unpublished events, and is hidden
-	// from callers who may not see those events. They may get another version, or none. Only Chart and FindChart set it.
+	// from callers who may not see those events. They may get another version, or none. Only Chart sets it.
 	Private bool `json:"-"`
 }
 
@@ -159,12 +159,6 @@ func (eng *Engine) Chart(ctx context.Context, chartID, sha256 string) (canonical
 	}
 	canonical, err = e.charts.Document(sum)
 	return canonical, info, err
-}
-
-// FindChart returns the same info and errors as Chart, but does not read the document.
-func (eng *Engine) FindChart(ctx context.Context, chartID, sha256 string) (ChartInfo, error) {
-	info, _, err := instanceOf(eng).findChart(ctx, chartID, sha256)
-	return info, err
 }
 
 func (e *instance) findChart(ctx context.Context, chartID, sha256 string) (info ChartInfo, sum [32]byte, err error) {

@@ -15,6 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // moveTo gives the event a chart.
@@ -283,4 +284,10 @@ func TestCharts(t *testing.T) {
 	}
 	_, _, err = e.PutChart(ctx, "a b", smallChart(1))
 	wantInvalid(t, "chart id", err, "chart_id")
+}
+
+// findChart returns the checksum of the version of a chart that the caller gets.
+func findChart(ctx context.Context, e *engine.Engine, chartID, sha256 string) (string, error) {
+	sum, _, err := serving.Of(e).FindChart(ctx, chartID, sha256)
+	return sum, err
 }

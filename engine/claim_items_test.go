@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -39,7 +40,7 @@ func TestAnyOfRetryOvertakesItsFirstAttempt(t *testing.T) {
 			noError(t, e.Release(t.Context(), engine.ReleaseRequest{HoldID: rival.HoldID}))
 			retry = claim(t, e, r)
 		}
-		first := must(e.Hold(engine.WithPauser(t.Context(), &interruption{wait, overtake}), r))(t)
+		first := must(e.Hold(serving.WithPauser(t.Context(), &interruption{wait, overtake}), r))(t)
 		if held, _ := status(t, e, ids); first.HoldID != retry.HoldID || held != 2 {
 			t.Errorf("wait %d: the attempts hold %q and %q, and %d seats are held", wait, first.EventID, retry.EventID, held)
 		}
@@ -53,7 +54,7 @@ func TestRefusedAnyOfCanSucceedLater(t *testing.T) {
 	rival := hold(t, e, ids[0], "A-1")
 	r := engine.HoldRequest{HolderID: "bo", AnyOf: true, Items: items(ids, "A-1"), IdempotencyKey: "any"}
 	losesSecondItem := &interruption{2, func() { hold(t, e, ids[1], "A-1") }}
-	wantRefusal(t, "the first attempt", errOf(e.Hold(engine.WithPauser(t.Context(), losesSecondItem), r)), engine.ErrSeatsUnavailable)
+	wantRefusal(t, "the first attempt", errOf(e.Hold(serving.WithPauser(t.Context(), losesSecondItem), r)), engine.ErrSeatsUnavailable)
 
 	keys := func() (n int) {
 		view(t, e, refs[0].Group, func(s *shard.State) { n = s.Event(refs[0].No).Keys() })
@@ -83,7 +84,7 @@ func TestSameSeatsRetryOvertakesItsFirstAttempt(t *testing.T) {
 			r.Items = append(r.Items, engine.ItemRequest{EventID: ref.ID, Best: &engine.BestRequest{Quantity: 2}})
 		}
 		var retry engine.Hold
-		first, err := e.Hold(engine.WithPauser(t.Context(), &interruption{wait, func() { retry = claim(t, e, r) }}), r)
+		first, err := e.Hold(serving.WithPauser(t.Context(), &interruption{wait, func() { retry = claim(t, e, r) }}), r)
 		if errors.Is(err, engine.ErrNoQuorum) { // the retry has aborted their reservation
 			first, err = e.Hold(t.Context(), r)
 		}

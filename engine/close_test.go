@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/heat"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/shard"
 )
 
@@ -49,8 +51,8 @@ func TestCloseUnderCalls(t *testing.T) {
 	e, id := open(t, engine.Config{Dir: t.TempDir(), Groups: 1})
 	w := must(e.Watch(t.Context(), id, engine.Cursor{}))(t)
 	all := must(e.WatchAll(t.Context(), engine.EventFilter{}, nil))(t)
-	frames := must(e.HeatFrames(t.Context(), id))(t)
-	viewer := must(e.HeatViewer(t.Context(), id))(t)
+	frames := must(serving.Of(e).HeatFrames(t.Context(), id))(t)
+	viewer := must(serving.Of(e).HeatViewer(t.Context(), id))(t)
 	var callers sync.WaitGroup
 	begun := make(chan struct{}, 64)
 	for name, call := range map[string]func(context.Context) error{
@@ -98,10 +100,10 @@ func TestCloseUnderCalls(t *testing.T) {
 	default:
 		t.Error("who waits for a watcher's signal waits forever")
 	}
-	if _, _, err := frames.Looks([]engine.HeatFocus{{}}); !errors.Is(err, engine.ErrClosed) {
+	if _, _, err := frames.Looks([]heat.Focus{{}}); !errors.Is(err, engine.ErrClosed) {
 		t.Errorf("heat frames: %v", err)
 	}
-	if err := viewer.Look(engine.Sight{}); !errors.Is(err, engine.ErrClosed) {
+	if err := viewer.Look(heat.Sight{}); !errors.Is(err, engine.ErrClosed) {
 		t.Errorf("heat viewer: %v", err)
 	}
 	frames.Next()

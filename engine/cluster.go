@@ -65,13 +65,6 @@ type Gateway struct {
 	Since   time.Time `json:"since"`
 }
 
-func convertGateways[To, From Gateway | raftfsm.Gateway](list []From) (converted []To) {
-	for _, g := range list {
-		converted = append(converted, To(g))
-	}
-	return converted
-}
-
 // ClusterGroup is one group of a ClusterView.
 type ClusterGroup struct {
 	Group  int      `json:"group"`
@@ -138,7 +131,8 @@ func clusterView(v *raftfsm.ClusterView) *ClusterView {
 		out.Nodes = append(out.Nodes, ClusterNode{
 			NodeID: n.NodeID, State: n.State, Health: n.Health, Addr: n.Addr, API: n.API, Zone: n.Zone, ReadReplica: n.ReadReplica,
 			Version: n.Version, Leads: n.Leads, Votes: n.Votes, Since: n.Since,
-			Certificate: certificate(n.Certificate), Warnings: n.Warnings, Disk: (*DiskSpace)(n.Disk), Gateways: convertGateways[Gateway](n.Gateways),
+			Certificate: certificate(n.Certificate), Warnings: n.Warnings, Disk: (*DiskSpace)(n.Disk),
+			Gateways: convert(n.Gateways, func(g raftfsm.Gateway) Gateway { return Gateway(g) }),
 		})
 	}
 	for _, g := range v.Groups {

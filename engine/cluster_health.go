@@ -105,21 +105,6 @@ func (a *Admin) Warnings() []string {
 	return all
 }
 
-// SetWarning adds a problem of the application that embeds the engine to Warnings, here and in the cluster's status.
-// The text is a sentence that says what to do. It replaces the earlier one with the same subject, and "" removes that.
-func (eng *Engine) SetWarning(about, text string) {
-	if e := instanceOf(eng); e.isOpen() {
-		e.replicas.Node().SetWarning(about, text)
-	}
-}
-
-// SetGateways replaces this node's gateways in the cluster's status. Package transport calls it.
-func (eng *Engine) SetGateways(gateways []Gateway) {
-	if e := instanceOf(eng); e.isOpen() {
-		e.replicas.Node().SetGateways(convertGateways[raftfsm.Gateway](gateways))
-	}
-}
-
 // SeenNode is a node of the cluster as this one sees it.
 type SeenNode struct {
 	NodeID  string    `json:"node_id"`

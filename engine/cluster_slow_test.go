@@ -19,6 +19,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/raftfsm/backup"
 	"github.com/usherhq/usher/raftfsm/inspect"
 	"github.com/usherhq/usher/raftfsm/store"
@@ -241,7 +242,7 @@ func TestWithoutQuorum(t *testing.T) {
 	last := all[0]
 	hold(t, last, ev.EventID, "A-1")
 	stale := func() bool {
-		d := must(last.Stale(ctx, ev.EventID))(t)
+		d := must(serving.Of(last).Stale(ctx, ev.EventID))(t)
 		return d > 0
 	}
 	eventually(t, "it is fresh, with a quorum", func() bool { return !stale() })

@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/report"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // roundTrips counts how often a call asks a leader.
@@ -28,7 +29,7 @@ func TestListsAskEachLeaderOnce(t *testing.T) {
 	wantHeld(t, e, ids, 12, 12)
 	var trips roundTrips
 	// All calls share this context, and none may rely on the waits of an earlier one.
-	ctx := engine.WithPauser(engine.WithConsistency(t.Context(), engine.Linearizable), &trips)
+	ctx := serving.WithPauser(engine.WithConsistency(t.Context(), engine.Linearizable), &trips)
 	want := func(list string, n int32, err error) {
 		t.Helper()
 		if got := trips.Swap(0); got != n || err != nil {

@@ -178,7 +178,7 @@ func TestLateRetriesAfterADeletion(t *testing.T) {
 		putChart(t, e, "spare", smallChart(1))
 		noError(t, e.DeleteChart(ctx, engine.ChartDeletion{ChartID: "spare", IdempotencyKey: "once"}))
 	}
-	must(e.FindChart(ctx, "spare", ""))(t)
+	must(findChart(ctx, e, "spare", ""))(t)
 }
 
 // TestInterruptedDeletionIsFinished, by a retry, by a new event, or by the group's leader, also after a restore.
@@ -255,15 +255,15 @@ func TestDeleteChart(t *testing.T) {
 
 	must(e.ChangeChart(a, engine.ChartChange{EventID: own.EventID, ChartID: "small"}))(t)
 	noError(t, e.DeleteChart(a, chart))
-	wantIs(t, "by its id", errOf(e.FindChart(a, "arena", "")), engine.ErrUnknownChart)
-	must(e.FindChart(b, "arena", guest.ChartSHA256))(t)
+	wantIs(t, "by its id", errOf(findChart(a, e, "arena", "")), engine.ErrUnknownChart)
+	must(findChart(b, e, "arena", guest.ChartSHA256))(t)
 	hold(t, e, guest.EventID, "B-1")
 	if usedBy(t, e, "arena", quota.Charts) != 0 || usedBy(t, e, "club", quota.ChartBytes) == 0 {
 		t.Error("the version does not count for the venue that uses it")
 	}
 	wantRefusal(t, "a chart that an event has moved to", e.DeleteChart(t.Context(), engine.ChartDeletion{ChartID: "small"}), engine.ErrChartInUse)
 	noError(t, deleteEvent(t, e, guest.EventID))
-	wantIs(t, "after its last event", errOf(e.FindChart(b, "arena", guest.ChartSHA256)), engine.ErrUnknownChart)
+	wantIs(t, "after its last event", errOf(findChart(b, e, "arena", guest.ChartSHA256)), engine.ErrUnknownChart)
 }
 
 // TestChartDeletionRacesWithCreation: no event is left without its chart.

@@ -129,7 +129,7 @@ var (
 	ErrTooManyLines  = waitroom.ErrTooManyChannels // it has lines for 15 channels
 	// ErrHoldNotAccepted means that the hold of a Place must first be given its holder, with Engine.AcceptHold.
 	ErrHoldNotAccepted = inventory.ErrNotAccepted
-	ErrDrawNotDone     = errors.New("usher: the draw is not complete yet")
+	ErrDrawNotDone     = queue.ErrDrawNotDone
 
 	// Errors of invitation-only waiting rooms.
 	ErrInvitationRequired = waitroom.ErrInvitationRequired // the request to join has no code

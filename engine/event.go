@@ -95,7 +95,7 @@ type Event struct {
 	Areas           []AreaCount `json:"areas,omitempty"` // in chart order
 	// TicketTypeStates holds the state of each ticket type that has dates or a cap, and that the caller may see.
 	TicketTypeStates map[string]TicketTypeState `json:"ticket_type_states,omitempty"`
-	// Stale means that this process has not heard from a leader of the event's group for a few seconds; see Engine.Stale.
+	// Stale means that this process has not heard from a leader of the event's group for a few seconds; see SeatMap.Stale.
 	Stale  bool        `json:"stale,omitempty"`
 	Status EventStatus `json:"status"`
 	// CancelledAt, CancelReason and Refunds are set if Status is cancelled, Refunds only if bookings are refunded.
@@ -112,17 +112,6 @@ type Event struct {
 	Audience string `json:"-"`
 	// Uniform means that no caller gets other settings, so a cache need not tell callers apart.
 	Uniform bool `json:"-"`
-}
-
-// Published reports whether everybody may see an event. It waits for no leader, unless the caller may not see the event. Error:
-// ErrUnknownEvent.
-func (eng *Engine) Published(ctx context.Context, eventID string) (bool, error) {
-	e := instanceOf(eng)
-	if err := e.check(ctx); err != nil {
-		return false, err
-	}
-	ref, err := e.catalog.Visible(ctx, eventID)
-	return err == nil && !ref.Settings.Unpublished, err
 }
 
 // Event returns an event, read from the local replica. Errors: ErrUnknownEvent, read errors.

@@ -330,7 +330,7 @@ func ExampleEngine_Join() {
 	}
 	position, err := e.Join(ctx, engine.JoinRequest{EventID: ev.EventID, HolderID: "ada"})
 	for err == nil && position.State == engine.QueueWaiting {
-		time.Sleep(10 * time.Millisecond) // a server follows many positions with Engine.Line
+		time.Sleep(10 * time.Millisecond) // QueuePlaces reads many positions at once
 		position, err = e.QueuePlace(ctx, position.Ticket)
 	}
 	if err != nil {

@@ -67,7 +67,7 @@ func TestOperationFingerprints(t *testing.T) {
 	want(errOf(e.ChangeEvent(ctx, engine.EventChange{EventID: event, IfVersion: 1, Change: rename, Fingerprint: "name", IdempotencyKey: "k"})), "change", "name", "1")
 	_, err = e.ChangeChart(ctx, engine.ChartChange{EventID: event, ChartID: "small", Prices: map[string]engine.Money{"circle": euros(100)}, IdempotencyKey: "k"})
 	want(err, "chart", `["small",null,{"circle":{"amount":100,"currency":"EUR"}},0]`)
-	sum := must(e.FindChart(ctx, "small", ""))(t).SHA256
+	sum := must(findChart(ctx, e, "small", ""))(t)
 	_, err = e.ChangeChart(ctx, engine.ChartChange{EventID: event, ChartID: "small", ChartSHA256: sum, IdempotencyKey: "version"})
 	hash = goldenSum("shop", "chart", event, "version")
 	if _, same := e.KnowsKey(event, inventory.Key{Hash: [16]byte(hash[:]), Print: goldenSum(`["small",null,null,0]` + sum)}); err != nil || !same {

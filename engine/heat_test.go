@@ -11,6 +11,8 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/heat"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // contest makes ada win, and bob lose A-1 three times. Bob also wants B-1, which is free and so
@@ -29,7 +31,7 @@ func contest(t testing.TB, e *engine.Engine, id string) {
 	wantRefusal(t, "a claim of no seat", err, engine.ErrUnknownSeat)
 }
 
-func heatReport(t testing.TB, e *engine.Engine, id string) engine.HeatReport {
+func heatReport(t testing.TB, e *engine.Engine, id string) heat.Report {
 	t.Helper()
 	return must(e.Heat(t.Context(), id, 20))(t)
 }
@@ -66,8 +68,8 @@ func TestHeatCountsManySeats(t *testing.T) {
 func TestHeatViewers(t *testing.T) {
 	t.Parallel()
 	e, id := open(t, engine.Config{})
-	viewer := func(at engine.Sight) *engine.HeatViewer {
-		v, err := e.HeatViewer(t.Context(), id)
+	viewer := func(at heat.Sight) serving.HeatViewer {
+		v, err := serving.Of(e).HeatViewer(t.Context(), id)
 		if err == nil {
 			err = v.Look(at)
 		}
@@ -76,26 +78,26 @@ func TestHeatViewers(t *testing.T) {
 		}
 		return v
 	}
-	one := viewer(engine.Sight{SeatIDs: []string{"B-2", "B-1"}})
-	viewer(engine.Sight{SeatIDs: []string{"B-1"}})
-	viewer(engine.Sight{Section: "main"})
+	one := viewer(heat.Sight{SeatIDs: []string{"B-2", "B-1"}})
+	viewer(heat.Sight{SeatIDs: []string{"B-1"}})
+	viewer(heat.Sight{Section: "main"})
 	r := heatReport(t, e, id)
 	if r.Viewers != 3 || r.Sections[0].Viewers != 3 || r.Seats[0].SeatID != "B-1" || r.Seats[0].Viewers != 2 || r.Seats[0].Chance != 0.5 {
 		t.Errorf("report %+v", r)
 	}
-	f := must(e.HeatFrames(t.Context(), id))(t)
+	f := must(serving.Of(e).HeatFrames(t.Context(), id))(t)
 	if c := f.Classes(); len(c.Seats) != 15 || c.Seats[5] != 1<<4|1 || len(c.Sections) != 1 {
 		t.Errorf("classes %v", c)
 	}
-	looks, viewers, err := f.Looks([]engine.HeatFocus{one.Focus()})
-	if err != nil || viewers != 3 || looks[0] != (engine.HeatLook{Viewers: 2, Chance: 0.5}) {
+	looks, viewers, err := f.Looks([]heat.Focus{one.Focus()})
+	if err != nil || viewers != 3 || looks[0] != (heat.Look{Viewers: 2, Chance: 0.5}) {
 		t.Errorf("looks %v of %d, %v", looks, viewers, err)
 	}
-	wantInvalid(t, "a seat twice", one.Look(engine.Sight{SeatIDs: []string{"A-1", "A-1"}}), "seat_ids[1]")
-	wantInvalid(t, "no seat", one.Look(engine.Sight{SeatIDs: []string{}}), "seat_ids")
-	wantInvalid(t, "both", one.Look(engine.Sight{SeatIDs: []string{"A-1"}, Section: "main"}), "section")
-	wantIs(t, "no section", one.Look(engine.Sight{Section: "no"}), engine.ErrUnknownSection)
-	wantIs(t, "no seat", one.Look(engine.Sight{SeatIDs: []string{"Z"}}), engine.ErrUnknownSeat)
+	wantInvalid(t, "a seat twice", one.Look(heat.Sight{SeatIDs: []string{"A-1", "A-1"}}), "seat_ids[1]")
+	wantInvalid(t, "no seat", one.Look(heat.Sight{SeatIDs: []string{}}), "seat_ids")
+	wantInvalid(t, "both", one.Look(heat.Sight{SeatIDs: []string{"A-1"}, Section: "main"}), "section")
+	wantIs(t, "no section", one.Look(heat.Sight{Section: "no"}), engine.ErrUnknownSection)
+	wantIs(t, "no seat", one.Look(heat.Sight{SeatIDs: []string{"Z"}}), engine.ErrUnknownSeat)
 	one.Close()
 	if r := heatReport(t, e, id); r.Viewers != 2 || r.Seats[0].Viewers != 1 {
 		t.Errorf("after one left: %+v", r)
@@ -109,8 +111,8 @@ func TestHeatOffCountsNothing(t *testing.T) {
 	t.Parallel()
 	e, id := open(t, engine.Config{HeatOff: true, Registerer: prometheus.NewRegistry()})
 	contest(t, e, id)
-	v, err := e.HeatViewer(t.Context(), id)
-	if err != nil || v.Look(engine.Sight{Section: "main"}) != nil {
+	v, err := serving.Of(e).HeatViewer(t.Context(), id)
+	if err != nil || v.Look(heat.Sight{Section: "main"}) != nil {
 		t.Fatal("look", err)
 	}
 	if r := heatReport(t, e, id); r.Viewers != 0 || r.Attempts != 0 || r.Chance != 1 || len(r.Sections) != 1 {

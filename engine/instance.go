@@ -47,7 +47,7 @@ type instance struct {
 	events   *events.Manager   // creates, changes and deletes events
 	erasures *erasures.Service // erases personal data
 	router   *claims.Router    // chooses the mode of claims with ModeAuto
-	lines    sync.Map          // the queues of waiting rooms: *queue.Room → *Line
+	lines    sync.Map          // the queues of waiting rooms: *queue.Room → *roomLine
 	watchers *watch.Table      // subscribers to changes of seats
 
 	// The services around a sale.

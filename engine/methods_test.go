@@ -20,6 +20,7 @@ import (
 	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // called is the result of a method for a context and zero values.
@@ -38,7 +39,9 @@ func ofTests(m reflect.Method) bool {
 
 // receiversOf returns an engine, and the other values whose methods are operations of it.
 func receiversOf(e *engine.Engine) []reflect.Value {
-	return []reflect.Value{reflect.ValueOf(e), reflect.ValueOf(e.Admin()), reflect.ValueOf(e.Rooms()), reflect.ValueOf(boxoffice.Of(e))}
+	return []reflect.Value{
+		reflect.ValueOf(e), reflect.ValueOf(e.Admin()), reflect.ValueOf(e.Rooms()), reflect.ValueOf(boxoffice.Of(e)), reflect.ValueOf(serving.Of(e)),
+	}
 }
 
 // callAll calls every operation of an engine, except those named in but, with ctx and zero values. A panic fails the test.

@@ -124,7 +124,7 @@ func (e *instance) createServices(alarms prometheus.Counter) {
 	e.access.RequireAudience(cfg.TokenAudience)
 	e.bundles = claims.NewCoordinator(e.ctx, e.replicas, cfg.Logger)
 	e.erasures = &erasures.Service{Replicas: e.replicas, Within: cmp.Or(cfg.EraseWithin, raftfsm.EraseWithin), Logger: cfg.Logger}
-	e.heat = newHeat()
+	e.heat = watch.NewHeat()
 	e.router = &claims.Router{Clock: cfg.Clock, Table: cfg.Router}
 
 	// These services manage charts, waiting rooms and events. The catalog caches the events, and calls back into the services that
@@ -175,7 +175,7 @@ func (e *instance) open(ctx context.Context) error {
 	addMetrics := e.registered.Add
 	e.metrics, err = metrics.NewCounts(e.registered, settings.ModeNames())
 	if err == nil {
-		err = errors.Join(addMetrics(heatMetrics(e.heat)...), e.payments.Register(addMetrics))
+		err = errors.Join(addMetrics(watch.HeatMetrics(e.heat)...), e.payments.Register(addMetrics))
 	}
 	if err == nil {
 		node.Metrics, err = raftfsm.NewMetrics(e.registered.OrNil())

@@ -17,6 +17,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
@@ -259,9 +260,9 @@ func TestStatus(t *testing.T) {
 func TestSetWarning(t *testing.T) {
 	t.Parallel()
 	e, _ := open(t, engine.Config{})
-	e.SetWarning("b", "Fix b.")
-	e.SetWarning("a", "Look at a.")
-	e.SetWarning("a", "Fix a.")
+	serving.Of(e).SetWarning("b", "Fix b.")
+	serving.Of(e).SetWarning("a", "Look at a.")
+	serving.Of(e).SetWarning("a", "Fix a.")
 	if got := strings.Join(e.Admin().Warnings(), " "); got != "Fix a. Fix b." {
 		t.Errorf("%q", got)
 	}
@@ -269,9 +270,9 @@ func TestSetWarning(t *testing.T) {
 	if err != nil || strings.Join(status.Nodes[0].Warnings, " ") != "Fix a. Fix b." {
 		t.Errorf("the cluster's status: %+v, %v", status.Nodes, err)
 	}
-	e.SetWarning("a", "")
-	e.SetWarning("b", "")
-	e.SetWarning("c", "")
+	serving.Of(e).SetWarning("a", "")
+	serving.Of(e).SetWarning("b", "")
+	serving.Of(e).SetWarning("c", "")
 	if got := e.Admin().Warnings(); len(got) > 0 {
 		t.Errorf("%q", got)
 	}

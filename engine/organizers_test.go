@@ -113,7 +113,7 @@ func TestChartBelongsToTheLongestVenue(t *testing.T) {
 			chart := engine.ChartDeletion{ChartID: "arena.berlin.seated"}
 			wantRefusal(t, "replaced", storeRows(a, e, chart.ChartID, 3), engine.ErrForbidden)
 			wantRefusal(t, "deleted", e.DeleteChart(a, chart), engine.ErrForbidden)
-			if info := must(e.FindChart(a, chart.ChartID, ""))(t); info.Seats != 10 {
+			if _, info, err := e.Chart(a, chart.ChartID, ""); err != nil || info.Seats != 10 {
 				t.Errorf("it has %d seats", info.Seats)
 			}
 			noError(t, storeRows(a, e, "arena.seated", 3))
@@ -284,8 +284,8 @@ func TestPrivateChartOfALongerVenue(t *testing.T) {
 	berlin := organizer(t, "arena.berlin")
 	noError(t, storeRows(berlin, e, "arena.berlin", 1))
 	must(e.CreateEvent(berlin, engine.EventSpec{VenueID: "arena.berlin", EventDate: "2099-01-01", ChartID: "arena.berlin", Unpublished: true}))(t)
-	must(e.FindChart(berlin, "arena.berlin", ""))(t)
-	wantIs(t, "for arena", errOf(e.FindChart(organizer(t, "arena"), "arena.berlin", "")), engine.ErrUnknownChart)
+	must(findChart(berlin, e, "arena.berlin", ""))(t)
+	wantIs(t, "for arena", errOf(findChart(organizer(t, "arena"), e, "arena.berlin", "")), engine.ErrUnknownChart)
 }
 
 // TestPrivateChartCannotBeBorrowed by an event of another organizer, which would show it.

@@ -9,7 +9,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/ledger"
-	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/internal/saga"
 	"github.com/usherhq/usher/shard"
 )
@@ -219,17 +218,4 @@ func (eng *Engine) PaymentNotice(ctx context.Context, method string, h http.Head
 	}
 	res, err := e.payments.HandleWebhook(ctx, method, h, body)
 	return NoticeResult(res), refuseIsolated(err)
-}
-
-// TrustsCaller reports whether a payment method records money that was collected elsewhere, and so is only for operators: see
-// [payment.Believer].
-//
-//go:noinline
-func (eng *Engine) TrustsCaller(method string) bool {
-	e := instanceOf(eng)
-	if !e.wasOpened() {
-		return false
-	}
-	_, trusts := e.payments.Providers[method].(payment.Believer)
-	return trusts
 }

@@ -200,7 +200,7 @@ func TestOrganizersListTheirOwn(t *testing.T) {
 			page := must(e.Charts(ctx, f))(t)
 			for _, c := range page.Items {
 				got = append(got, fmt.Sprint(c.ChartID, " ", c.Seats, c.Standing, c.Events))
-				if info := must(e.FindChart(ctx, c.ChartID, ""))(t); info != c.ChartInfo {
+				if _, info, err := e.Chart(ctx, c.ChartID, ""); err != nil || info != c.ChartInfo {
 					t.Errorf("listed %+v, stored %+v", c, info)
 				}
 			}

@@ -5,8 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/eventspec"
@@ -261,26 +259,6 @@ func checkTerms(ctx context.Context, ref *catalog.Event, terms *boxoffice.EventT
 		return err
 	}
 	return rejection(ref, &res, nil)
-}
-
-// HasReservedType reports whether one of these tickets is of a type in an event's ReservedTypes. It reads only this replica, and
-// is false for an event that is unknown there.
-func (eng *Engine) HasReservedType(ctx context.Context, eventID string, tickets []TicketRequest) bool {
-	e := instanceOf(eng)
-	if e.check(ctx) != nil {
-		return false
-	}
-	ref := e.catalog.Cached(eventID)
-	if ref == nil {
-		ref, _, _ = e.find(WithConsistency(ctx, Local), catalog.EventID(eventID))
-	}
-	if ref == nil || len(ref.Settings.ReservedTypes) == 0 {
-		return false
-	}
-	return slices.ContainsFunc(tickets, func(t TicketRequest) bool {
-		_, reserved := ref.Settings.ReservedTypes[strings.TrimSpace(t.Type)]
-		return reserved
-	})
 }
 
 // Money is an Amount in minor units, such as cents, of a Currency by its ISO 4217 code. [payment.Money] has the fields.

@@ -39,26 +39,23 @@ type ChannelLine struct {
 
 type lineKey struct{}
 
-// WithLine returns a context in which Room, SetRoom, RoomDemand, Progress, LineOf, DrawOf and WriteEntrants are about the line of a
+// WithLine returns a context in which Room, SetRoom, RoomDemand, Progress, DrawOf and WriteEntrants are about the line of a
 // channel. lineID is from a Place or a ChannelLine; empty means the general line. For an unknown id they return ErrNoWaitingRoom.
 func WithLine(ctx context.Context, lineID string) context.Context {
 	return context.WithValue(ctx, lineKey{}, lineID)
-}
-
-// LineFrom returns the id that WithLine has set, or "".
-func LineFrom(ctx context.Context) string {
-	id, _ := ctx.Value(lineKey{}).(string)
-	return id
 }
 
 // eventLine returns an event and the line of its waiting room that the context names. That is the general line unless WithLine was
 // used.
 func (e *instance) eventLine(ctx context.Context, eventID string) (*catalog.Event, *catalog.Room, error) {
 	ref, room, err := e.eventRoom(ctx, eventID)
-	if err != nil || LineFrom(ctx) == "" {
-		return ref, room, err
+	if err != nil {
+		return nil, nil, err
 	}
-	id := LineFrom(ctx)
+	id, _ := ctx.Value(lineKey{}).(string)
+	if id == "" {
+		return ref, room, nil
+	}
 	err = e.replicas.RetryAfterCatchUp(ctx, ref.Group, func() error {
 		lines, err := room.ChannelRooms(ctx, ref.No)
 		if i := slices.IndexFunc(lines, func(r *queue.Room) bool { return r.LineID == id }); i >= 0 {

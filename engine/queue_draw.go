@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"encoding/csv"
 	"encoding/hex"
@@ -10,7 +9,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/core/input"
-	"github.com/usherhq/usher/engine/internal/core/queue"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -57,46 +55,6 @@ func (rooms *Rooms) DrawOf(ctx context.Context, eventID string) (Draw, error) {
 		draw.At = &at
 	}
 	return draw, nil
-}
-
-// DrawChunk returns one piece of a draw's result, in which [progress.DrawnPlace] looks up a buyer's position. drawID comes from the
-// progress document, the status that all waiting buyers share.
-//
-// A chunk never changes. It is empty if the waiting room has another draw, or the draw has no such chunk. Errors: ErrUnknownEvent,
-// ErrNoWaitingRoom, ErrDrawNotDone, and read errors.
-func (eng *Engine) DrawChunk(ctx context.Context, eventID, drawID string, chunk int) (data []byte, err error) {
-	e := instanceOf(eng)
-	ref, general, err := e.eventRoom(ctx, eventID)
-	if err != nil {
-		return nil, err
-	}
-
-	// Look for the draw in all of the room's lines. If no line has it, some line's draw may be still to come, and the result is then
-	// ErrDrawNotDone. Otherwise the result is an empty chunk. A channel's line that has already opened without a draw does not count
-	// as having a draw to come.
-	found := false
-	err = e.replicas.RetryAfterCatchUp(ctx, general.Group, func() error { // drawID may come from a node that is ahead of this one
-		rooms, err := general.ChannelRooms(ctx, ref.No) // the id of a draw names its line
-		allDrawn := true
-		for _, room := range append(rooms, general.Room) {
-			err = cmp.Or(err, room.View(func(line *waitroom.Room, now int64) {
-				info := line.Info(now)
-				id := queue.DrawID(line, info.Epoch) // empty if the line has no draw
-				mayStillDraw := room.Channel == "" || info.Phase != waitroom.Opened
-				if id != "" && id == drawID {
-					data = queue.DrawChunk(line, chunk)
-					found = true
-				} else if id == "" && mayStillDraw {
-					allDrawn = false
-				}
-			}))
-		}
-		if err == nil && !found && !allDrawn {
-			return ErrDrawNotDone
-		}
-		return err
-	})
-	return data, err
 }
 
 // entrantsAtOnce is how many tickets are read under one lock of the room.

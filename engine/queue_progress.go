@@ -31,18 +31,18 @@ func (rooms *Rooms) Progress(ctx context.Context, eventID string) (*progress.Doc
 	if err != nil {
 		return nil, err
 	}
-	report, err := (&roomLine{e: e, room: room.Room}).report(ctx, time.Second)
+	report, err := e.progressOf(ctx, room.Room, time.Second)
 	return report.Document, err
 }
 
-// report returns the line's progress document, and builds a new one if it is older than maxAge. Deleted and unpublished events get
+// progressOf returns a line's progress document, and builds a new one if it is older than maxAge. Deleted and unpublished events get
 // no id and no stock in it.
-func (l *roomLine) report(ctx context.Context, maxAge time.Duration) (queue.Report, error) {
-	return l.room.Progress(maxAge, func(event uint32, at int64) (string, *progress.Stock, error) {
+func (e *instance) progressOf(ctx context.Context, room *queue.Room, maxAge time.Duration) (queue.Report, error) {
+	return room.Progress(maxAge, func(event uint32, at int64) (string, *progress.Stock, error) {
 		var stock *progress.Stock
-		ref, err := l.e.catalog.ByNumber(ctx, l.room.Group, event)
+		ref, err := e.catalog.ByNumber(ctx, room.Group, event)
 		if err == nil && !ref.Settings.Unpublished {
-			stock, err = stockOf(ctx, ref, l.room.Channel, at)
+			stock, err = stockOf(ctx, ref, room.Channel, at)
 		}
 		switch {
 		case errors.Is(err, ErrUnknownEvent):

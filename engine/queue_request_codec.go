@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync/atomic"
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/queue"
@@ -97,7 +98,7 @@ func (e *instance) codecOf(ctx context.Context, room *queue.Room, info *waitroom
 	}
 
 	// The cached codec is still good if no event's settings have changed, and the room has no new names.
-	cached := &e.lineOf(room).impl.(*roomLine).codec
+	cached := &e.lineOf(room).codec
 	if c := cached.Load(); c != nil && slices.Equal(c.nights, nights) && c.names.Len() == info.Names.Len() {
 		return c, nil
 	}
@@ -226,7 +227,7 @@ func (e *instance) readyCodec(ctx context.Context, room *queue.Room) (*requestCo
 	}
 
 	// Take the line's lock, unless the caller gives up first.
-	line := e.lineOf(room).impl.(*roomLine)
+	line := e.lineOf(room)
 	select {
 	case line.preparing <- struct{}{}:
 		defer func() { <-line.preparing }()
@@ -276,4 +277,22 @@ func (c *requestCodec) prepareLog(ctx context.Context, set *replicas.Set, groupN
 		}
 	}
 	return set.AwaitWrites(ctx, groupNo)
+}
+
+// roomLine is what the engine keeps for a line, beside its queue.Room.
+type roomLine struct {
+	e    *instance
+	room *queue.Room
+
+	codec     atomic.Pointer[requestCodec] // the latest one built
+	preparing chan struct{}                // a lock, held while readyCodec commits what the room needs to accept requests
+}
+
+// lineOf returns the same *roomLine for the same room.
+func (e *instance) lineOf(room *queue.Room) *roomLine {
+	line, known := e.lines.Load(room)
+	if !known {
+		line, _ = e.lines.LoadOrStore(room, &roomLine{e: e, room: room, preparing: make(chan struct{}, 1)})
+	}
+	return line.(*roomLine)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
 )
@@ -98,34 +99,36 @@ func TestLine(t *testing.T) {
 	for _, h := range holders(20) {
 		tickets = append(tickets, join(t, e, ids[0], h).Ticket)
 	}
-	line, n, err := e.Line(ctx, tickets[0])
+	line, n, err := serving.Of(e).Line(ctx, tickets[0])
 	if err != nil {
 		t.Fatal(err)
 	}
-	if other, m, err := e.Line(ctx, tickets[1]); err != nil || other != line || m == n {
+	if other, m, err := serving.Of(e).Line(ctx, tickets[1]); err != nil || other != line || m == n {
 		t.Errorf("another ticket of the room: %p, %d, %v; the first: %p, %d", other, m, err, line, n)
 	}
 	var before uint64
-	look := func(fn func(v engine.LineView)) {
+	local := must(serving.Of(e).LineOf(ctx, ids[0]))(t)
+	look := func(fn func(v serving.LineDetails)) {
 		t.Helper()
-		noError(t, line.View(fn))
+		noError(t, local.Inspect(fn))
 	}
-	look(func(v engine.LineView) {
+	look(func(v serving.LineDetails) {
 		before = v.Version()
 		if lobby, waiting := v.Crowd(); lobby != 20 || waiting != 0 {
 			t.Errorf("%d in the lobby, %d in line", lobby, waiting)
 		}
-		if state, position := v.At(n); state != engine.QueueLobby || position != 0 {
+		if state, position := v.At(n); engine.QueueState(state) != engine.QueueLobby || position != 0 {
 			t.Errorf("%s, %d", state, position)
 		}
-		if got := testing.AllocsPerRun(100, func() { v.At(n) }); got != 0 {
-			t.Errorf("%v allocations", got)
-		}
 	})
+	at := func(v serving.LineView) { v.At(n) }
+	if got := testing.AllocsPerRun(100, func() { _ = line.View(at) }); got != 0 {
+		t.Errorf("a position: %v allocations", got)
+	}
 	clock.Advance(time.Hour + time.Second)
 	eventually(t, "the first is admitted", func() bool { return roomOf(t, e, ids[0]).Admitted == 1 })
 	for _, ticket := range tickets {
-		_, n, err := e.Line(ctx, ticket)
+		_, n, err := serving.Of(e).Line(ctx, ticket)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -133,9 +136,9 @@ func TestLine(t *testing.T) {
 		if err != nil || p.Ticket != ticket || (p.State == engine.QueueAdmitted) != (p.AdmissionToken != "") {
 			t.Errorf("%+v, %v", p, err)
 		}
-		look(func(v engine.LineView) {
+		look(func(v serving.LineDetails) {
 			state, position := v.At(n)
-			wantPosition(t, p, state, position)
+			wantPosition(t, p, engine.QueueState(state), position)
 			if v.Version() <= before {
 				t.Errorf("version %d, %d before", v.Version(), before)
 			}
@@ -143,7 +146,7 @@ func TestLine(t *testing.T) {
 	}
 	forged := []byte(tickets[0])
 	forged[len(forged)-1] ^= 1
-	if _, _, err := e.Line(ctx, string(forged)); !errors.Is(err, engine.ErrUnknownTicket) {
+	if _, _, err := serving.Of(e).Line(ctx, string(forged)); !errors.Is(err, engine.ErrUnknownTicket) {
 		t.Errorf("%s, made of %s: %v", forged, tickets[0], err)
 	}
 }
@@ -237,8 +240,8 @@ func TestLineInside(t *testing.T) {
 	e, ids := openHouse(t, engine.Config{Replicas: 3, Groups: 1, Clock: clock},
 		engine.EventSpec{WaitingRoom: room, OnsaleAt: opened}, engine.EventSpec{})
 	ctx := t.Context()
-	line := must(e.LineOf(ctx, ids[0]))(t)
-	wantIs(t, "the line of an event without a room", errOf(e.LineOf(ctx, ids[1])), engine.ErrNoWaitingRoom)
+	line := must(serving.Of(e).LineOf(ctx, ids[0]))(t)
+	wantIs(t, "the line of an event without a room", errOf(serving.Of(e).LineOf(ctx, ids[1])), engine.ErrNoWaitingRoom)
 	const people = 5
 	for n, holder := range holders(people) {
 		p := join(t, e, ids[0], holder)
@@ -254,14 +257,14 @@ func TestLineInside(t *testing.T) {
 		t.Fatalf("%d replicas", line.Replicas())
 	}
 	look := func(replica int) (drawn bool, inside, started, told, bytes int, until int64) {
-		noError(t, line.ViewReplica(replica, func(v engine.LineView) {
+		noError(t, line.InspectReplica(replica, func(v serving.LineDetails) {
 			drawn = v.Drawn()
 			inside = v.Inside()
 			bytes = v.Bytes()
 			v.Admitted(func(n uint32, deadline int64, begun bool) {
 				until = deadline
 				started += countIf(begun)
-				if state, _ := v.At(n); state != engine.QueueAdmitted {
+				if state, _ := v.At(n); engine.QueueState(state) != engine.QueueAdmitted {
 					t.Errorf("ticket %d has an admission, and is %s", n, state)
 				}
 			})
@@ -273,9 +276,9 @@ func TestLineInside(t *testing.T) {
 	}
 	for r := range line.Replicas() {
 		eventually(t, "the replica has everybody", func() bool {
-			var last engine.QueueState
-			err := line.ViewReplica(r, func(v engine.LineView) { last, _ = v.At(people) })
-			return err == nil && last == engine.QueueLobby // before that, this replica may not even have the waiting room
+			var last string
+			err := line.InspectReplica(r, func(v serving.LineDetails) { last, _ = v.At(people) })
+			return err == nil && engine.QueueState(last) == engine.QueueLobby // before that, this replica may not even have the waiting room
 		})
 		if drawn, inside, _, told, bytes, _ := look(r); drawn || inside != 0 || told != 0 || bytes < 26*people {
 			t.Errorf("replica %d before the opening: drawn %v, %d inside, %d were told a wait, %d bytes", r, drawn, inside, told, bytes)

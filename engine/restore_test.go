@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 func backupOf(t testing.TB, e *engine.Engine) []byte {
@@ -303,16 +304,16 @@ func TestReplacedEngineStaysStopped(t *testing.T) {
 	event := newEvent(t, old, "2099-06-01")
 	copied, _ := restore(t, file, engine.RestoreOptions{})
 	restored, _ := restore(t, file, engine.RestoreOptions{Replace: true})
-	genuine := restored.Meet()
+	genuine := serving.Of(restored).Meet()
 	forged := genuine
 	forged.At++
-	for _, l := range []engine.Lineage{copied.Meet(genuine), forged} {
-		restored.Meet(old.Meet(l))
+	for _, l := range []serving.Lineage{serving.Of(copied).Meet(genuine), forged} {
+		serving.Of(restored).Meet(serving.Of(old).Meet(l))
 		noError(t, errors.Join(old.Ready(), copied.Ready(), restored.Ready()))
 	}
 	held := hold(t, old, event, "A-1")
 
-	old.Meet(genuine)
+	serving.Of(old).Meet(genuine)
 	wantIs(t, "a claim", errOf(old.Hold(ctx, engine.HoldRequest{EventID: event, SeatIDs: []string{"A-2"}, HolderID: "bob"})), engine.ErrOtherCluster)
 	wantIs(t, "a booking", errOf(old.Book(ctx, bookRequest(held, ""))), engine.ErrOtherCluster)
 	noError(t, old.Close())

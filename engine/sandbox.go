@@ -13,12 +13,6 @@ import (
 // sandboxMethod is the payment method that Config.LocalSandbox restricts.
 const sandboxMethod = "sandbox"
 
-// SandboxIsLocal reports whether the payment method "sandbox" is withheld from remote callers: see [Config.LocalSandbox].
-func (eng *Engine) SandboxIsLocal() bool {
-	e := instanceOf(eng)
-	return e.wasOpened() && e.cfg.LocalSandbox
-}
-
 // withholdsSandbox reports whether the caller in ctx must not pay with the sandbox.
 func (e *instance) withholdsSandbox(ctx context.Context) bool {
 	return e.cfg.LocalSandbox && !CallerFrom(ctx).isLocal()

@@ -48,7 +48,8 @@ type SeatMap struct {
 
 	Areas []AreaCount // in chart order; empty for events created before areas were counted
 
-	// Stale is the result of Engine.Stale at the time of the read: 0 unless the map may be stale.
+	// Stale is how long this process had not heard from a leader of the event's group, which bounds how old the map may be. It is 0
+	// if there was a leader.
 	Stale time.Duration
 
 	// Versions holds the event's version at the last change of each seat, and AreaVersions at that of each area. 0 means never
@@ -133,7 +134,7 @@ func (e *instance) seatMap(ctx context.Context, eventID string, minVersion uint6
 		shown := v.Chart.Shown()
 		result = &SeatMap{
 			EventID: v.ID, Epoch: v.Epoch, Version: ev.Version(), Chart: shown, Seats: shown.Len(),
-			Packed: ev.Packed(make([]byte, 0, packedCapacity(v.Chart.Len()))), Areas: areaCounts(v.Event, ev),
+			Packed: ev.Packed(make([]byte, 0, v.PackedCapacity())), Areas: areaCounts(v.Event, ev),
 		}
 		ref = v.Event
 		readMore(ref, result, ev)
@@ -160,10 +161,6 @@ func (e *instance) awaitVersion(ctx context.Context, ref *catalog.Event, version
 		}
 	}
 }
-
-// packedCapacity returns the bytes that the inventory needs to copy the statuses of this many seats. It copies whole pages of 256
-// seats, which take 64 bytes each.
-func packedCapacity(seats int) int { return (seats + 255) / 256 * 64 }
 
 // SeatVersion returns the event's epoch and version. It is much cheaper than SeatMap, and has the same errors.
 func (eng *Engine) SeatVersion(ctx context.Context, eventID string) (Cursor, error) {

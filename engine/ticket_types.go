@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"context"
 	"fmt"
 	"time"
 
@@ -57,24 +56,6 @@ func typeStates(v txn.View, visible map[string]TicketTypeInfo) (states map[strin
 		states[limit.Name] = s
 	}
 	return states
-}
-
-// LimitedTypes is a cheap way to find out which ticket types are on sale. It returns the status of each type that has dates or a cap
-// and is not reserved, so the result is the same for all callers. Errors: ErrUnknownEvent, read errors.
-func (eng *Engine) LimitedTypes(ctx context.Context, eventID string) (map[string]TicketTypeStatus, error) {
-	return read(ctx, instanceOf(eng), catalog.EventID(eventID), func(v txn.View, _ uint32) (types map[string]TicketTypeStatus, _ error) {
-		issued := v.Office.TicketsIssued(v.No)
-		for i, limit := range v.Inventory().TypeLimits() {
-			if _, reserved := v.Settings.ReservedTypes[limit.Name]; reserved {
-				continue
-			}
-			if types == nil {
-				types = make(map[string]TicketTypeStatus)
-			}
-			types[limit.Name] = typeStatus(&limit, issued[i], v.Now)
-		}
-		return types, nil
-	})
 }
 
 // typeStatus returns a type's status at now, in unix ms.

@@ -14,8 +14,7 @@ import (
 
 // This file lets a caller follow the seats of one event on this node's replica. Nothing is queued. A watcher remembers the version
 // that its caller knows, and reads the net change since then. An event's version counts the changes of its seats within an epoch,
-// and the epoch changes when the event is restored or moves to another chart. EventRevision does the same job for an event's
-// settings, by polling.
+// and the epoch changes when the event is restored or moves to another chart.
 
 // Watcher follows the seats of one event on the local replica. It has no queue: a slow reader gets one
 // larger delta. It must not be used concurrently, except for Close.
@@ -137,20 +136,5 @@ func (w *eventWatcher) close() {
 	w.once.Do(func() {
 		close(w.closed)
 		w.e.watchers.Drop(w.changed)
-	})
-}
-
-// EventRevision tells the states of an event's settings apart.
-type EventRevision struct {
-	Epoch           string // as in Event, like the next field
-	SettingsVersion uint32
-	Cancelled       bool // a cancellation does not change SettingsVersion
-}
-
-// EventRevision is a cheap way to find out whether an event's settings have changed, or it was cancelled. Errors: ErrUnknownEvent,
-// read errors.
-func (eng *Engine) EventRevision(ctx context.Context, eventID string) (EventRevision, error) {
-	return read(ctx, instanceOf(eng), catalog.EventID(eventID), func(v txn.View, _ uint32) (EventRevision, error) {
-		return EventRevision{v.Epoch, v.Version, v.Office.IsCancelled(v.No)}, nil
 	})
 }

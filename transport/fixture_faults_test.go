@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
@@ -186,18 +187,18 @@ func (f *faultyEngine) SeatMap(ctx context.Context, id string, minVersion uint64
 	return m, cmp.Or(err, f.enter(ctx, "SeatMap", id))
 }
 
-func (f *faultyEngine) Line(ctx context.Context, ticket string) (backend.Line, uint32, error) {
+func (f *faultyEngine) Line(ctx context.Context, ticket string) (serving.Line[engine.Place], uint32, error) {
 	line, n, err := f.Reader.Line(ctx, ticket)
 	return faultyLine{line, f}, n, err
 }
 
 // faultyLine has the methods "View" and "Place". The stub of Place gets the real result as its request.
 type faultyLine struct {
-	backend.Line
+	serving.Line[engine.Place]
 	f *faultyEngine
 }
 
-func (l faultyLine) View(fn func(backend.LineView)) error {
+func (l faultyLine) View(fn func(serving.LineView)) error {
 	return cmp.Or(l.f.enter(context.Background(), "View", nil), l.Line.View(fn))
 }
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 )
 
@@ -81,7 +81,7 @@ func TestGatewayMessageBecomesOneCommand(t *testing.T) {
 		joins = append(joins, relayed{n.buyer(fmt.Sprint("h", i)), "POST", queue, `{}`, nil})
 	}
 	version := func() (v uint64) {
-		check(must(n.engine.LineOf(t.Context(), testEventID)).View(func(line engine.LineView) { v = line.Version() }))
+		check(must(serving.Of(n.engine).LineOf(t.Context(), testEventID)).View(func(line serving.LineView) { v = line.Version() }))
 		return v
 	}
 	before := version()

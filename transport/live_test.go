@@ -15,8 +15,8 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/live"
 )
@@ -296,13 +296,13 @@ type countsWatchers struct {
 }
 
 type countedWatcher struct {
-	backend.Watcher
+	serving.Watcher
 	open *atomic.Int32
 }
 
-func (e countsWatchers) Watch(ctx context.Context, id string, from engine.Cursor) (backend.Watcher, error) {
+func (e countsWatchers) Signals(ctx context.Context, id, epoch string) (serving.Watcher, error) {
 	e.open.Add(1)
-	return countedWatcher{must(e.Reader.Watch(ctx, id, from)), e.open}, nil
+	return countedWatcher{must(e.Reader.Signals(ctx, id, epoch)), e.open}, nil
 }
 
 func (w countedWatcher) Close() {

@@ -131,7 +131,7 @@ func (s *Server) assemble(cfg *Config) error {
 	// Create what guards the API: authentication, rate limits, bot protection, and the budget of memory and CPU that callers share.
 	s.origins = newOrigins(cfg.AllowedOrigins, b.Integrations)
 	s.callers = newCallers(cfg, b, s.origins)
-	s.callers.localSandbox = cfg.Upstream == nil && b.Engine.SandboxIsLocal()
+	s.callers.localSandbox = cfg.Upstream == nil && b.Node.SandboxIsLocal()
 	limiter, err := limits.NewLimiter(s.limits.Callers.values(), s.log, cfg.Registerer)
 	if err != nil {
 		return err

@@ -21,7 +21,7 @@ import (
 
 func (a *API) bookingRoutes() []Route {
 	return []Route{
-		dispatch.Define("POST", "/v1/bookings", access.Buy, holdToBook, bookReader(a.Engine.TrustsCaller), a.book, bookReply).ForRenewalLinks(),
+		dispatch.Define("POST", "/v1/bookings", access.Buy, holdToBook, bookReader(a.Backend.Node.TrustsCaller), a.book, bookReply).ForRenewalLinks(),
 		dispatch.Define("GET", "/v1/bookings", access.ReadOwn, bookingsInScope, readBookingQuery, a.listBookings, dispatch.AsIs).Costly().ForRenewalLinks(),
 		dispatch.Define("GET", "/v1/bookings/{booking_id}", access.ReadOwn, scope.Booking, readBookingID, a.Engine.BookingByID, revisionReply).ForOrderLinks(),
 		dispatch.Define("DELETE", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readCancelAll, a.Engine.CancelBooking, bookingReply),

@@ -68,8 +68,8 @@ func (a *API) wantChart(c *Request) *response.Wanted {
 		Codings: jsonCodings,
 		Long:    true,
 		Now: func(ctx context.Context) (response.State, error) {
-			info, err := a.Engine.FindChart(ctx, id, sum)
-			return response.State{Name: info.SHA256, Private: info.Private}, err
+			found, private, err := a.Backend.Node.FindChart(ctx, id, sum)
+			return response.State{Name: found, Private: private}, err
 		},
 		Read: func(ctx context.Context) ([]byte, response.State, error) {
 			body, info, err := a.Engine.Chart(ctx, id, sum)

@@ -181,11 +181,11 @@ func (a *API) storeChart(ctx context.Context, upload chartUpload) (engine.ChartI
 	if err != nil {
 		return plainInfo, false, err
 	}
-	stored, err := a.Engine.FindChart(ctx, upload.chartID, "")
+	stored, _, err := a.Backend.Node.FindChart(ctx, upload.chartID, "")
 	if err != nil && !errors.Is(err, engine.ErrUnknownChart) {
-		return stored, false, err
+		return engine.ChartInfo{}, false, err
 	}
-	if stored.SHA256 != plainInfo.SHA256 {
+	if stored != plainInfo.SHA256 {
 		return put(upload.Chart)
 	}
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/usherhq/usher/engine"
@@ -142,8 +143,15 @@ func auditLongHold(c *Request, ttl time.Duration) {
 
 // auditReservedTypes marks a request for the audit log if staff take tickets of a reserved type: a type that not every buyer may have.
 func auditReservedTypes(c *Request, eventID string, tickets []engine.TicketRequest) {
-	if mayTakeReservedTypes(c, eventID, tickets) && c.Backend.Engine.HasReservedType(c.Context(), eventID, tickets) {
-		c.Uses(dispatch.StaffTicket)
+	if !mayTakeReservedTypes(c, eventID, tickets) {
+		return
+	}
+	reserved := c.Backend.Node.ReservedTypes(c.Context(), eventID)
+	for _, t := range tickets {
+		if _, ok := reserved[strings.TrimSpace(t.Type)]; ok {
+			c.Uses(dispatch.StaffTicket)
+			return
+		}
 	}
 }
 

@@ -25,7 +25,7 @@ type counterDescription struct {
 func (a *API) describeCounter(context.Context, dispatch.None) (counterDescription, error) {
 	d := counterDescription{PaymentMethods: []string{}}
 	for _, method := range []string{"cash", "card"} {
-		if a.Engine.TrustsCaller(method) {
+		if a.Backend.Node.TrustsCaller(method) {
 			d.PaymentMethods = append(d.PaymentMethods, method)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/heat"
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
@@ -74,15 +75,15 @@ type heatReports struct {
 type heatReport struct {
 	mu     sync.Mutex
 	made   time.Time // zero: never
-	report engine.HeatReport
+	report heat.Report
 }
 
 // heatReader is [engine.Engine.Heat].
-type heatReader func(ctx context.Context, eventID string, seats int) (engine.HeatReport, error)
+type heatReader func(ctx context.Context, eventID string, seats int) (heat.Report, error)
 
 // get returns a report that is at most heatFresh old, and when it was made. Callers share the report and must not
 // change it.
-func (h *heatReports) get(ctx context.Context, read heatReader, eventID string) (engine.HeatReport, time.Time, error) {
+func (h *heatReports) get(ctx context.Context, read heatReader, eventID string) (heat.Report, time.Time, error) {
 	slot := h.slot(eventID)
 	slot.mu.Lock()
 	defer slot.mu.Unlock()
@@ -90,7 +91,7 @@ func (h *heatReports) get(ctx context.Context, read heatReader, eventID string) 
 		report, err := read(ctx, eventID, engine.MaxHeatSeats)
 		h.keep(eventID, slot, err == nil)
 		if err != nil {
-			return engine.HeatReport{}, time.Time{}, err
+			return heat.Report{}, time.Time{}, err
 		}
 		slot.report = report
 		slot.made = time.Now()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/heat"
 )
 
 const hotEvent = "hall:2030-05-01"
@@ -17,14 +18,14 @@ type hotEngine struct {
 	reports int
 }
 
-func (e *hotEngine) Heat(_ context.Context, eventID string, _ int) (engine.HeatReport, error) {
+func (e *hotEngine) Heat(_ context.Context, eventID string, _ int) (heat.Report, error) {
 	if strings.HasPrefix(eventID, "none") {
-		return engine.HeatReport{}, engine.ErrUnknownEvent
+		return heat.Report{}, engine.ErrUnknownEvent
 	}
 	if eventID == hotEvent {
 		e.reports++
 	}
-	return engine.HeatReport{}, nil
+	return heat.Report{}, nil
 }
 
 func TestHeatReportsAreBounded(t *testing.T) {

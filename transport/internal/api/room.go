@@ -33,7 +33,7 @@ func (a *API) roomRoutes() []Route {
 		a.cached(path+"/progress", func(c *Request) *response.Wanted {
 			return a.wantProgress(a.Engine.Rooms().Progress, c.Path("event_id"), c.Line())
 		}),
-		drawChunkRoute(a.Engine.DrawChunk),
+		drawChunkRoute(a.Backend.Node.DrawChunk),
 		dispatch.Define("POST", path+"/health", access.Run, scope.Event, readHealthReport, dispatch.WithoutResult(a.Engine.Rooms().ReportHealth), dispatch.NoContent).Unaudited(),
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/integration"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // Backend is safe for concurrent use. A gateway has only Reader and Settings, and passes all else upstream.
@@ -17,10 +18,11 @@ type Backend struct {
 	Reader
 	// Settings returns an event's settings as this server sees them. known is the revision that the caller already has. If the settings
 	// have not changed since then, the result has only the fields Revision and Limited.
-	Settings func(ctx context.Context, eventID string, known engine.EventRevision) (Settings, error)
+	Settings func(ctx context.Context, eventID string, known serving.EventRevision) (Settings, error)
 
 	Sales
 	Engine       *engine.Engine
+	Node         serving.Node[engine.Place] // what Engine offers only to servers
 	Office       *boxoffice.Office
 	Keys         *access.Access       // the API keys and the audit log
 	Integrations *integration.Service // the webhooks and origins of venues
@@ -43,8 +45,17 @@ type Sales interface {
 // Of returns the backend of a node.
 func Of(e *engine.Engine) *Backend {
 	office := boxoffice.Of(e)
-	v := view{e, e.Admin(), e.Rooms()}
-	b := &Backend{Reader: v, Sales: v, Engine: e, Office: office, Keys: e.Access(), Integrations: office.Integrations()}
+	node := serving.Of(e)
+	all := handles{e, e.Admin(), e.Rooms(), node}
+	b := &Backend{Reader: all, Sales: all, Engine: e, Node: node, Office: office, Keys: e.Access(), Integrations: office.Integrations()}
 	b.Settings = b.readSettings
 	return b
+}
+
+// handles joins the handles of an engine, which together have the methods of Reader and Sales.
+type handles struct {
+	*engine.Engine
+	*engine.Admin
+	*engine.Rooms
+	serving.Node[engine.Place]
 }

@@ -3,8 +3,6 @@ package backend
 import (
 	"errors"
 	"time"
-
-	"github.com/usherhq/usher/engine"
 )
 
 // This file declares what a gateway adds to heat, the measure of how contested an event's seats are. A gateway does not compute heat
@@ -20,10 +18,3 @@ type DelayedHeat interface {
 	// advances.
 	AsOf() time.Time
 }
-
-// HeatCrowd is implemented by a HeatViewer that can stand for many people; see [engine.HeatViewer.LookAs].
-type HeatCrowd interface {
-	LookAs(people int, at engine.Sight) error
-}
-
-var _ HeatCrowd = (*engine.HeatViewer)(nil)

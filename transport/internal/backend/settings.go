@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
@@ -19,21 +20,18 @@ const maxSettings = 16 << 10
 
 // Settings is an event at one revision.
 type Settings struct {
-	Revision engine.EventRevision `json:"revision"`
+	Revision serving.EventRevision `json:"revision"`
 	// Event is the event as the API shows it to visitors. It is nil if it is unpublished or too long.
 	Event json.RawMessage `json:"event,omitempty"`
 	// Private means that staff, or buyers with access to a channel such as a presale, see more than Event shows.
 	Private bool `json:"private,omitempty"`
 	// Limited is the status of the ticket types that have dates or a cap. It changes within a revision, so gateways get it
 	// separately.
-	Limited LimitedTypes `json:"-"`
+	Limited serving.LimitedTypes `json:"-"`
 }
 
-// LimitedTypes is a result of [engine.Engine.LimitedTypes]. It is shared, and never changes.
-type LimitedTypes = map[string]engine.TicketTypeStatus
-
 // Newer reports whether s is newer than the given revision. Epochs have no order, so any different epoch counts as newer.
-func (s *Settings) Newer(than engine.EventRevision) bool {
+func (s *Settings) Newer(than serving.EventRevision) bool {
 	r := s.Revision
 	switch {
 	case r.Epoch == "": // s is the zero value
@@ -46,19 +44,19 @@ func (s *Settings) Newer(than engine.EventRevision) bool {
 }
 
 // readSettings implements Backend.Settings on a node, by reading the event with the permissions of staff.
-func (b *Backend) readSettings(ctx context.Context, eventID string, known engine.EventRevision) (Settings, error) {
+func (b *Backend) readSettings(ctx context.Context, eventID string, known serving.EventRevision) (Settings, error) {
 	asStaff := engine.WithCaller(ctx, engine.Caller{}) // a caller without an identity is trusted
 	s, err := b.readRevision(asStaff, eventID, known)
 	if err == nil {
-		s.Limited, err = b.Engine.LimitedTypes(asStaff, eventID)
+		s.Limited, err = b.Node.LimitedTypes(asStaff, eventID)
 	}
 	return s, err
 }
 
 // readRevision reads everything except Settings.Limited.
-func (b *Backend) readRevision(asStaff context.Context, eventID string, known engine.EventRevision) (s Settings, err error) {
+func (b *Backend) readRevision(asStaff context.Context, eventID string, known serving.EventRevision) (s Settings, err error) {
 	// Stop early if the caller already knows this revision.
-	s.Revision, err = b.Engine.EventRevision(asStaff, eventID)
+	s.Revision, err = b.Node.EventRevision(asStaff, eventID)
 	if err != nil || !s.Newer(known) {
 		return s, err
 	}
@@ -88,6 +86,6 @@ func (b *Backend) readRevision(asStaff context.Context, eventID string, known en
 	return s, err
 }
 
-func revisionOf(e *engine.Event) engine.EventRevision {
-	return engine.EventRevision{Epoch: e.Epoch, SettingsVersion: e.SettingsVersion, Cancelled: e.Status == engine.EventCancelled}
+func revisionOf(e *engine.Event) serving.EventRevision {
+	return serving.EventRevision{Epoch: e.Epoch, SettingsVersion: e.SettingsVersion, Cancelled: e.Status == engine.EventCancelled}
 }

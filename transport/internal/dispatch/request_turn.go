@@ -4,7 +4,7 @@ import (
 	"context"
 	"net/http"
 
-	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // A costly call, which is one that can take milliseconds of CPU, runs only while it has a turn, and there are only a few turns (see
@@ -41,7 +41,7 @@ func (r *Request) WithTurn(ctx context.Context) context.Context {
 	if r.needsTurns() {
 		t.pool = budget.Turns
 	}
-	return engine.WithPauser(ctx, t)
+	return serving.WithPauser(ctx, t)
 }
 
 // TakeTurn waits until a read may use a CPU, and until its client has read enough of the earlier responses.
@@ -79,6 +79,6 @@ func (r *Request) takeTurnIfCostlyWrite() error {
 		return nil
 	}
 	err := r.takeWriteTurn()
-	r.ctx = engine.WithPauser(r.ctx, r.held.turn)
+	r.ctx = serving.WithPauser(r.ctx, r.held.turn)
 	return err
 }

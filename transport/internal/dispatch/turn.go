@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/internal/timing"
 	"github.com/usherhq/usher/transport/internal/limits"
 )
@@ -15,7 +15,7 @@ import (
 // 10 ms. So a costly call, which is one that can take milliseconds of CPU, runs only while it has a turn, and there are only a few
 // turns. This file is the life of one call's turn. request_turn.go decides which requests need one.
 
-// turn is a costly call's permission to use a CPU. It is an [engine.Meter], through which the engine gives the turn up while it
+// turn is a costly call's permission to use a CPU. It is an [serving.Meter], through which the engine gives the turn up while it
 // waits for replication, and takes it again afterwards. It is separate from the Request, because the context that carries it can
 // outlive the request.
 type turn struct {
@@ -32,7 +32,7 @@ type turn struct {
 	result  resultMemory
 }
 
-var _ engine.Meter = (*turn)(nil)
+var _ serving.Meter = (*turn)(nil)
 
 // A turn expires after these times, because its call may be blocked, as on a disk. A long scan then takes another turn.
 const (

@@ -63,7 +63,7 @@ func (h *hub) enterEpoch(current engine.Cursor) error {
 	// A hub that combines the seat maps of several nights keeps its watcher.
 	isSingleEvent := h.nights == nil
 	if isSingleEvent {
-		watcher, err := h.server.backend.Watch(h.ctx, h.eventID, current)
+		watcher, err := h.server.backend.Signals(h.ctx, h.eventID, current.Epoch)
 		if err != nil {
 			return err
 		}

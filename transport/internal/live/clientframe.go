@@ -3,7 +3,7 @@ package live
 import (
 	"fmt"
 
-	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/heat"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -34,9 +34,9 @@ type clientFrame struct {
 	heat  bool          // the client also wants to know how contested the seats are
 
 	// The arguments of the other verbs.
-	sight    *engine.Sight // the seats or the section that the client looks at
-	priority *priority     // how urgently the client needs seat changes
-	token    string        // a key's secret or a buyer's token
+	sight    *heat.Sight // the seats or the section that the client looks at
+	priority *priority   // how urgently the client needs seat changes
+	token    string      // a key's secret or a buyer's token
 
 	text       []byte // the frame itself, which is valid only while the request is handled
 	handedOver bool   // a gateway, not the client, wrote the request, to move a subscription to the node that it mirrors

@@ -10,7 +10,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/limits"
 )
 
@@ -54,7 +54,7 @@ type conn struct {
 	// Only the reader uses the next two groups of fields. The first group describes the client.
 	uncount   func()                        // removes the websocket from the number that its caller has open
 	ctx       context.Context               // life, with the current caller
-	viewers   map[string]backend.HeatViewer // by event, the engine's handle for the seats that the client is looking at
+	viewers   map[string]serving.HeatViewer // by event, the engine's handle for the seats that the client is looking at
 	malformed int                           // how many malformed frames the client has sent
 	pace      *rate.Limiter                 // limits the rate of requests other than API calls
 
@@ -99,7 +99,7 @@ func newConn(ctx context.Context, l *Server, ws *websocket.Conn, binary bool) *c
 		ws:      ws,
 		binary:  binary,
 		subs:    map[string]subscription{},
-		viewers: map[string]backend.HeatViewer{},
+		viewers: map[string]serving.HeatViewer{},
 		uncount: func() {},
 	}
 	c.life, c.cancel = context.WithCancel(ctx)

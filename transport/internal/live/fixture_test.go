@@ -16,12 +16,6 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-type hubLine struct{ *engine.Line }
-
-func (l hubLine) View(fn func(backend.LineView)) error {
-	return l.Line.View(func(v engine.LineView) { fn(&v) })
-}
-
 func must[T any](v T, err error) T {
 	if err != nil {
 		panic(err)

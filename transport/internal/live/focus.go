@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/engine/heat"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -53,11 +53,11 @@ func (c *conn) focus(req clientFrame) error {
 // readFocus reads the arguments of a "focus" request. A request with neither seats nor a section ends the focus.
 func (req *clientFrame) readFocus(body *request.Fields) {
 	req.eventID = body.Text("event_id")
-	req.sight = &engine.Sight{Section: body.OptionalText("section")}
+	req.sight = &heat.Sight{Section: body.OptionalText("section")}
 	if body.Has("seat_ids") {
 		req.sight.SeatIDs = body.Texts("seat_ids")
-		if count := len(req.sight.SeatIDs); count < 1 || count > engine.MaxFocus {
-			body.Refuse("seat_ids", fmt.Sprintf("has %d seats; 1 to %d are allowed", count, engine.MaxFocus))
+		if count := len(req.sight.SeatIDs); count < 1 || count > heat.MaxFocus {
+			body.Refuse("seat_ids", fmt.Sprintf("has %d seats; 1 to %d are allowed", count, heat.MaxFocus))
 		}
 		if req.sight.Section != "" {
 			body.Refuse("section", "cannot be used with seat_ids")
@@ -70,7 +70,7 @@ func (req *clientFrame) readFocus(body *request.Fields) {
 func (req *clientFrame) hasFocus() bool { return req.sight.SeatIDs != nil || req.sight.Section != "" }
 
 // viewer returns the connection's viewer of an event, or a new one that looks at nothing yet.
-func (c *conn) viewer(ctx context.Context, eventID string) (backend.HeatViewer, error) {
+func (c *conn) viewer(ctx context.Context, eventID string) (serving.HeatViewer, error) {
 	if viewer := c.viewers[eventID]; viewer != nil {
 		return viewer, nil
 	}

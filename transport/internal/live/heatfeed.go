@@ -6,7 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/heat"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
@@ -25,7 +26,7 @@ type heatFeed struct {
 	waiting map[*seatSub]struct{} // the members of subs that have joined, or have a new focus, and have not been served yet
 
 	// These fields are set while there are subscriptions.
-	frames  backend.HeatFrames // reads the heat and its changes
+	frames  serving.HeatFrames // reads the heat and its changes
 	ticker  *time.Ticker
 	viewers int // how many clients look at the event, as last sent
 
@@ -39,13 +40,13 @@ type heatFeed struct {
 // heatFollow records what a subscription to seats has been sent of the heat. Once the subscription is posted to a hub,
 // only the hub's goroutine uses it.
 type heatFollow struct {
-	focus    engine.HeatFocus
+	focus    heat.Focus
 	hasFocus bool      // the client looks at something
 	focusAt  time.Time // when the hub learned of focus
 
-	upToDate   bool            // the client was sent all of the heat and each change since
-	lookSent   bool            // the client has the look for its current focus
-	look       engine.HeatLook // the last look that was sent
+	upToDate   bool      // the client was sent all of the heat and each change since
+	lookSent   bool      // the client has the look for its current focus
+	look       heat.Look // the last look that was sent
 	lookSentAt time.Time
 }
 
@@ -200,7 +201,7 @@ func (f *heatFeed) sendWholeHeat(h *hub, subs []*seatSub) {
 
 // readLooks reads the look of each subscription that has a focus. It also returns how many clients look at the event.
 func (f *heatFeed) readLooks(subs []*seatSub) (looks lookBatch, viewers int, err error) {
-	var foci []engine.HeatFocus
+	var foci []heat.Focus
 	for _, s := range subs {
 		heatCoversFocus := f.asOf.IsZero() || s.heat.focusAt.Before(f.asOf)
 		if s.heat.hasFocus && heatCoversFocus {
@@ -215,7 +216,7 @@ func (f *heatFeed) readLooks(subs []*seatSub) (looks lookBatch, viewers int, err
 // lookBatch holds the looks that have been read for some subscriptions. heat[i] belongs to subs[i].
 type lookBatch struct {
 	subs     []*seatSub
-	heat     []engine.HeatLook
+	heat     []heat.Look
 	deferred bool // updates of a look wait for the subscriber's turn
 }
 
@@ -223,7 +224,7 @@ type lookBatch struct {
 // sent any look.
 func (b lookBatch) send(eventID string) bool {
 	now := time.Now()
-	frames := map[engine.HeatLook]frame{}
+	frames := map[heat.Look]frame{}
 	for i, s := range b.subs {
 		look := b.heat[i]
 		if s.heat.lookSent && s.heat.look == look {
@@ -284,8 +285,8 @@ type (
 		Heat lookBody `json:"heat"`
 	}
 	lookBody struct {
-		EventID string          `json:"event_id"`
-		Focus   engine.HeatLook `json:"focus"`
+		EventID string    `json:"event_id"`
+		Focus   heat.Look `json:"focus"`
 	}
 )
 

@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/engine/heat"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // A hub is the goroutine that serves all subscribers of one event, so that each change is read once however many browsers
@@ -24,7 +25,7 @@ type hub struct {
 	eventID string // the event's ID, or the name of the combined map
 	seats   seatSource
 	nights  *nightsMap      // the combined map; nil for a single event
-	watcher backend.Watcher // signals when the event changes; only the hub's goroutine replaces it
+	watcher serving.Watcher // signals when the event changes; only the hub's goroutine replaces it
 	ctx     context.Context
 	stop    context.CancelFunc // ends ctx, and with it the goroutine
 	refs    int                // how many subscriptions use the hub; guarded by Server.mu
@@ -163,7 +164,7 @@ type op struct {
 	priority priority // the argument of prioritize
 
 	// The arguments of look.
-	focus    engine.HeatFocus
+	focus    heat.Focus
 	hasFocus bool   // the client looks at something
 	id       uint64 // the id of the client's request, to which the hub responds
 }
@@ -184,7 +185,7 @@ const (
 const hubRetry = time.Second
 
 // newHub returns the hub of an event whose version is cursor. It does not start the goroutine.
-func newHub(l *Server, eventID string, cursor engine.Cursor, watcher backend.Watcher) *hub {
+func newHub(l *Server, eventID string, cursor engine.Cursor, watcher serving.Watcher) *hub {
 	h := &hub{
 		server:  l,
 		eventID: eventID,

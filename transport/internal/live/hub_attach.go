@@ -21,7 +21,7 @@ func (l *Server) attach(eventID string, cursor engine.Cursor) (*hub, error) {
 	}
 
 	// The engine is called without the lock, so another reader may start a hub meanwhile.
-	watcher, err := l.backend.Watch(l.ctx, eventID, cursor)
+	watcher, err := l.backend.Signals(l.ctx, eventID, cursor.Epoch)
 	if err != nil {
 		return nil, err
 	}

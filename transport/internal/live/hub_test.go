@@ -133,13 +133,13 @@ type steppedHeat struct {
 	frames *heat.Frames
 }
 
-func (s steppedHeat) Sections() int               { return s.shape.Sections() }
-func (s steppedHeat) Classes() engine.HeatClasses { return s.frames.Snapshot() }
-func (s steppedHeat) Next() engine.HeatChange {
+func (s steppedHeat) Sections() int          { return s.shape.Sections() }
+func (s steppedHeat) Classes() heat.Snapshot { return s.frames.Snapshot() }
+func (s steppedHeat) Next() heat.Change {
 	return s.Heat.Next(heat.Key{}, s.frames, heat.FrameSeats)
 }
 
-func (s steppedHeat) Looks(foci []engine.HeatFocus) ([]engine.HeatLook, int, error) {
+func (s steppedHeat) Looks(foci []heat.Focus) ([]heat.Look, int, error) {
 	looks, viewers := s.Heat.Looks(heat.Key{}, s.shape, foci, func(uint32) bool { return true })
 	return looks, viewers, nil
 }

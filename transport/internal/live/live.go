@@ -9,6 +9,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/time/rate"
 
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/calls"
 	"github.com/usherhq/usher/transport/internal/limits"
@@ -48,8 +50,8 @@ type Server struct {
 	mu     sync.Mutex
 	closed bool
 	conns  map[*conn]struct{}
-	events map[string]*hub           // the hubs that have subscribers, by event
-	rooms  map[backend.Line]*roomHub // the hubs that have subscribers, by waiting room
+	events map[string]*hub                         // the hubs that have subscribers, by event
+	rooms  map[serving.Line[engine.Place]]*roomHub // the hubs that have subscribers, by waiting room
 }
 
 // New returns a Server, and starts no goroutine. callServer serves the clients' API calls. The only errors are those of registry.
@@ -68,7 +70,7 @@ func New(source *backend.Backend, callServer *calls.Server, callers Callers, lim
 		Timing:  defaultTiming,
 		conns:   map[*conn]struct{}{},
 		events:  map[string]*hub{},
-		rooms:   map[backend.Line]*roomHub{},
+		rooms:   map[serving.Line[engine.Place]]*roomHub{},
 	}
 	l.nightsReads = rate.NewLimiter(nightsReadsPerSecond, nightsReadsBurst)
 	l.slots = newSlots(limits.Budget.Sockets, l.peekTicket)

@@ -5,11 +5,11 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file starts and ends subscriptions to queue tickets. The subscribers of one waiting room's queue (a backend.Line) share
+// This file starts and ends subscriptions to queue tickets. The subscribers of one waiting room's queue (a serving.Line[engine.Place]) share
 // a roomHub, the goroutine that polls that queue. Each subscription holds a reference to the hub: the first reference starts
 // it, and releasing the last one stops it. Server.mu guards the map of hubs and their reference counts.
 //
@@ -34,7 +34,7 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 	// such changes. Read the stamp before the status, so that a change in between is sent. If it cannot be read, the worst result is
 	// that the status is sent twice.
 	var stamp uint64
-	_ = line.View(func(view backend.LineView) { stamp = stampOf(view, number) })
+	_ = line.View(func(view serving.LineView) { stamp = view.Stamp(number) })
 	status, err := line.Place(engine.WithConsistency(ctx, engine.Local), number)
 	if err == nil && !scope.Of(ctx).Reaches(status.EventID) {
 		err = engine.ErrUnknownTicket
@@ -73,7 +73,7 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 
 // attachRoom returns a queue's hub with a new reference, which ticketSub.detach gives back. It starts the hub if necessary.
 // Only a connection's reader may call it: Server.running counts the reader, so the hub can safely be added to that WaitGroup.
-func (l *Server) attachRoom(line backend.Line) *roomHub {
+func (l *Server) attachRoom(line serving.Line[engine.Place]) *roomHub {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	h := l.rooms[line]
@@ -110,7 +110,7 @@ func (l *Server) forgetRoom(h *roomHub) {
 	}
 }
 
-// mirroredLine is a backend.Line on a gateway, a server that only mirrors a node. It holds only the tickets that somebody
+// mirroredLine is a serving.Line[engine.Place] on a gateway, a server that only mirrors a node. It holds only the tickets that somebody
 // follows, and numbers them itself: each call of Backend.Line returns a new number, which must be released.
 type mirroredLine interface {
 	// Release stops mirroring the ticket with this number.
@@ -125,7 +125,7 @@ type mirroredLine interface {
 }
 
 // releaseTicket gives back a ticket number that Backend.Line returned. It does nothing on a node.
-func releaseTicket(line backend.Line, number uint32) {
+func releaseTicket(line serving.Line[engine.Place], number uint32) {
 	if mirror, ok := line.(mirroredLine); ok {
 		mirror.Release(number)
 	}

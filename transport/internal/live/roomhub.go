@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // A roomHub is the goroutine that serves all subscribers to the queue tickets of one waiting room. It polls the waiting room
@@ -18,7 +18,7 @@ import (
 // sent, either its follower stays dirty, or h.deferred is set, which makes a later tick check all followers again.
 type roomHub struct {
 	server *Server
-	line   backend.Line // the waiting room's queue
+	line   serving.Line[engine.Place] // the waiting room's queue
 	ctx    context.Context
 	stop   context.CancelFunc // ends ctx, and with it the goroutine
 	refs   int                // how many subscriptions use the hub; guarded by Server.mu
@@ -92,7 +92,7 @@ type roomOp struct {
 	leave bool // if false, the follower joins
 }
 
-func newRoomHub(l *Server, line backend.Line) *roomHub {
+func newRoomHub(l *Server, line serving.Line[engine.Place]) *roomHub {
 	h := &roomHub{server: l, line: line, inbox: newInbox[roomOp](), facts: map[string]*roomFacts{}}
 	if mirror, ok := line.(mirroredLine); ok {
 		h.admissions = mirror.Admissions()

@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // testRoom is a waiting room with a hub whose goroutine does not run.
@@ -33,7 +34,7 @@ func newTestRoom(t *testing.T, n int, saleIn time.Duration) testRoom {
 		joins[i].HolderID = fmt.Sprint("h", i)
 	}
 	must(r.engine.JoinMany(t.Context(), r.event, joins))
-	r.roomHub = newRoomHub(serve(t, r.engine, 1<<30), hubLine{must(r.engine.LineOf(t.Context(), r.event))})
+	r.roomHub = newRoomHub(serve(t, r.engine, 1<<30), must(serving.Of(r.engine).LineOf(t.Context(), r.event)))
 	t.Cleanup(r.stop)
 	return r
 }

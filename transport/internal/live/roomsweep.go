@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // This file is one tick of a waiting room's hub, and runs on the hub's goroutine. When the waiting room changes, all
@@ -26,7 +26,7 @@ func (h *roomHub) advance() error {
 
 	// Find out whether the waiting room has changed.
 	version := h.version
-	if err := h.line.View(func(view backend.LineView) { version = view.Version() }); err != nil {
+	if err := h.line.View(func(view serving.LineView) { version = view.Version() }); err != nil {
 		return err
 	}
 	changed := version != h.version
@@ -121,21 +121,7 @@ type ticketStatus struct {
 	sub      *ticketSub
 	state    engine.QueueState
 	position int
-	stamp    uint64
-}
-
-// stampOf returns a ticket's stamp, or 0 if the view has no stamps. The stamp is a number that changes when the buyer changes their request
-// for seats, or adds or removes an email address. A new stamp calls for a frame even if the state and the position are the same.
-func stampOf(view backend.LineView, number uint32) uint64 {
-	if stamper, ok := view.(interface{ Stamp(number uint32) uint64 }); ok {
-		return stamper.Stamp(number)
-	}
-	return 0
-}
-
-// admissionLister is a view of a line that can list its admissions; see [engine.LineView.Admitted].
-type admissionLister interface {
-	Admitted(fn func(n uint32, deadline int64, started bool))
+	stamp    uint64 // a new serving.LineView.Stamp calls for a frame, even if the state and the position are the same
 }
 
 // sendAdmissions tells the newly admitted followers, ahead of the sweep, and returns how many it has told. If it cannot tell all
@@ -143,14 +129,12 @@ type admissionLister interface {
 func (h *roomHub) sendAdmissions() (sent int, err error) {
 	// Collect the tickets that are admitted, and whose buyers have not begun to shop.
 	notStarted := map[uint32]bool{}
-	err = h.line.View(func(view backend.LineView) {
-		if lister, ok := view.(admissionLister); ok {
-			lister.Admitted(func(number uint32, _ int64, started bool) {
-				if !started {
-					notStarted[number] = true
-				}
-			})
-		}
+	err = h.line.View(func(view serving.LineView) {
+		view.Admitted(func(number uint32, _ int64, started bool) {
+			if !started {
+				notStarted[number] = true
+			}
+		})
 	})
 
 	// Find their followers. The loop runs backwards, because update may replace a follower with the last one.
@@ -170,14 +154,14 @@ func (h *roomHub) sendAdmissions() (sent int, err error) {
 // checkNext checks the tickets of the next count dirty followers, all at one moment, and leaves the results in h.statuses.
 func (h *roomHub) checkNext(count int) error {
 	h.statuses = h.statuses[:0]
-	err := h.line.View(func(view backend.LineView) {
+	err := h.line.View(func(view serving.LineView) {
 		for range count {
 			if h.next >= len(h.subs) {
 				h.next = 0
 			}
 			s := h.subs[h.next]
 			state, position := view.At(s.number)
-			h.statuses = append(h.statuses, ticketStatus{sub: s, state: state, position: position, stamp: stampOf(view, s.number)})
+			h.statuses = append(h.statuses, ticketStatus{sub: s, state: engine.QueueState(state), position: position, stamp: view.Stamp(s.number)})
 			h.next++
 		}
 	})

@@ -10,6 +10,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
@@ -73,7 +74,7 @@ func (l *Server) mirroredSettings(ctx context.Context, eventID string) (*backend
 	if l.Tunnels == nil {
 		return nil, nil
 	}
-	settings, err := l.backend.Settings(engine.WithConsistency(ctx, engine.Local), eventID, engine.EventRevision{})
+	settings, err := l.backend.Settings(engine.WithConsistency(ctx, engine.Local), eventID, serving.EventRevision{})
 	return &settings, err
 }
 
@@ -82,10 +83,10 @@ func (l *Server) mirroredSettings(ctx context.Context, eventID string) (*backend
 type settingsFeed struct {
 	subs     settingsSubs
 	pending  settingsSubs // new subscriptions, which the hub has not served yet
-	revision engine.EventRevision
+	revision serving.EventRevision
 	due      bool // the settings may have changed
 
-	limited backend.LimitedTypes // the status of the ticket types that have a limit
+	limited serving.LimitedTypes // the status of the ticket types that have a limit
 	// limitedUnsent says that limited has changed since the last frame. It stays set if the status changes back, because new
 	// subscribers may have been sent the status in between.
 	limitedUnsent bool

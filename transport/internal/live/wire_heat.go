@@ -3,7 +3,7 @@ package live
 import (
 	"encoding/base64"
 
-	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/heat"
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
@@ -12,7 +12,7 @@ import (
 
 // appendHeatClasses appends the frame that gives a subscriber all of an event's heat. The seats' classes stay packed, in base64.
 // The sections' classes become a list of numbers.
-func appendHeatClasses(b []byte, eventID string, classes engine.HeatClasses, sections, viewers int) []byte {
+func appendHeatClasses(b []byte, eventID string, classes heat.Snapshot, sections, viewers int) []byte {
 	b = beginHeat(b, eventID)
 	b = append(b, `,"classes":"`...)
 	b = base64.StdEncoding.AppendEncode(b, classes.Seats)
@@ -29,7 +29,7 @@ func appendHeatClasses(b []byte, eventID string, classes engine.HeatClasses, sec
 
 // appendHeatChange appends the text frame with the seats and sections whose heat class has changed. Empty lists are
 // left out.
-func appendHeatChange(b []byte, eventID string, change engine.HeatChange, viewers int) []byte {
+func appendHeatChange(b []byte, eventID string, change heat.Change, viewers int) []byte {
 	b = beginHeat(b, eventID)
 	b = appendClasses(b, "seats", change.Seats)
 	b = appendClasses(b, "sections", change.Sections)
@@ -42,7 +42,7 @@ func beginHeat(b []byte, eventID string) []byte {
 }
 
 // appendClasses appends a JSON member with the given name that lists pairs of an index and its class, unless list is empty.
-func appendClasses(b []byte, name string, list []engine.HeatClass) []byte {
+func appendClasses(b []byte, name string, list []heat.ClassAt) []byte {
 	if len(list) == 0 {
 		return b
 	}

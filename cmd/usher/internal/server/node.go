@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport"
 	"github.com/usherhq/usher/transport/console"
 )
@@ -79,7 +80,7 @@ func (n *Node) Serve(ctx context.Context) error {
 		case <-ctx.Done():
 		}
 	}()
-	err := n.serve(ctx, func(text string) { n.Engine.SetWarning("HTTPS", text) })
+	err := n.serve(ctx, func(text string) { serving.Of(n.Engine).SetWarning("HTTPS", text) })
 	return errors.Join(n.Engine.Err(), err)
 }
 

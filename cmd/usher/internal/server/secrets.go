@@ -12,6 +12,7 @@ import (
 
 	"github.com/usherhq/usher/cmd/usher/internal/system"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // Secrets reads the secret files that flags name. [Secrets.Watch] polls them, and applies changes without a restart.
@@ -118,9 +119,9 @@ func (s *Secrets) reportProblem(f *flagFile, e *engine.Engine, err error) {
 	f.problem = problem
 	if err == nil {
 		s.log.Info("usher: a secret file can be used again", "flag", f.flag, "file", f.path)
-		e.SetWarning(f.flag+" "+f.path, "")
+		serving.Of(e).SetWarning(f.flag+" "+f.path, "")
 		return
 	}
 	s.log.Warn("usher: a secret file cannot be used: the previous secret stays in use. Fix the file, or the node will not restart", "flag", f.flag, "file", f.path, "cause", err)
-	e.SetWarning(f.flag+" "+f.path, "A secret file cannot be used. The node keeps the previous secret, but will not restart until this is fixed: "+problem)
+	serving.Of(e).SetWarning(f.flag+" "+f.path, "A secret file cannot be used. The node keeps the previous secret, but will not restart until this is fixed: "+problem)
 }

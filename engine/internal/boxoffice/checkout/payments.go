@@ -51,8 +51,13 @@ func (s *Service) Check(caller *access.Identity, method string, options json.Raw
 
 // Prepaid reports whether a payment is valid, and says that its money has already been taken, as with the method "external".
 func (s *Service) Prepaid(caller *access.Identity, method string, options json.RawMessage) bool {
-	_, isPrepaid := s.Providers[method].(payment.Believer)
-	return isPrepaid && s.Check(caller, method, options) == nil
+	return s.TrustsCaller(method) && s.Check(caller, method, options) == nil
+}
+
+// TrustsCaller reports whether a method is for prepaid payments.
+func (s *Service) TrustsCaller(method string) bool {
+	_, trusts := s.Providers[method].(payment.Believer)
+	return trusts
 }
 
 // Collected returns the amount that a prepaid payment says was taken. It is zero for other payments, and if none is given.

@@ -169,6 +169,15 @@ func (ref *Event) lacks(codes []uint32) bool {
 	return false
 }
 
+// PackedCapacity returns the bytes that the inventory needs to copy the statuses of the event's seats. It copies whole pages of 256
+// seats, which take 64 bytes each.
+func (ref *Event) PackedCapacity() int { return (ref.Chart.Len() + 255) / 256 * 64 }
+
+// StatusIn returns the status of seat n in a seat map with two bits for each seat.
+func StatusIn(packed []byte, n uint32) inventory.Status {
+	return inventory.Status(packed[n/4]>>(2*(n%4))) & 3
+}
+
 // InChartOrder reorders a seat map, with two bits for each seat, from the order of the seats' numbers in the log to chart order.
 func (ref *Event) InChartOrder(packed []byte) []byte {
 	x := ref.Chart
@@ -177,9 +186,8 @@ func (ref *Event) InChartOrder(packed []byte) []byte {
 	}
 	out := make([]byte, (x.Shown().Len()+3)/4)
 	for position := range uint32(x.Shown().Len()) {
-		n := x.Number(position)
-		status := (packed[n/4] >> (2 * (n % 4))) & 3
-		out[position/4] |= status << (2 * (position % 4))
+		status := StatusIn(packed, x.Number(position))
+		out[position/4] |= byte(status) << (2 * (position % 4))
 	}
 	return out
 }

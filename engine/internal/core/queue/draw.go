@@ -1,9 +1,12 @@
 package queue
 
 import (
+	"cmp"
+	"context"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
+	"errors"
 	"math"
 	"slices"
 
@@ -26,9 +29,42 @@ func DrawID(room *waitroom.Room, epoch [16]byte) string {
 	return hex.EncodeToString(sum[:16])
 }
 
-// DrawChunk encodes a chunk of a room's draw: the drawn position of each ticket, as 4 big-endian bytes. It is empty if the draw has
+// ErrDrawNotDone means that the draw has no result yet.
+var ErrDrawNotDone = errors.New("usher: the draw is not complete yet")
+
+// DrawChunk returns a chunk of the draw with this id. r is the general line of the event's waiting room.
+func (r *Room) DrawChunk(ctx context.Context, event uint32, drawID string, chunk int) (data []byte, err error) {
+	// Look for the draw in all of the room's lines. If no line has it, some line's draw may be still to come, and the result is then
+	// ErrDrawNotDone. Otherwise the result is an empty chunk. A channel's line that has already opened without a draw does not count
+	// as having a draw to come.
+	found := false
+	err = r.q.Replicas.RetryAfterCatchUp(ctx, r.Group, func() error { // drawID may come from a node that is ahead of this one
+		rooms, err := r.ChannelRooms(ctx, event) // the id of a draw names its line
+		allDrawn := true
+		for _, room := range append(rooms, r) {
+			err = cmp.Or(err, room.View(func(line *waitroom.Room, now int64) {
+				info := line.Info(now)
+				id := DrawID(line, info.Epoch) // empty if the line has no draw
+				mayStillDraw := room.Channel == "" || info.Phase != waitroom.Opened
+				if id != "" && id == drawID {
+					data = drawChunk(line, chunk)
+					found = true
+				} else if id == "" && mayStillDraw {
+					allDrawn = false
+				}
+			}))
+		}
+		if err == nil && !found && !allDrawn {
+			return ErrDrawNotDone
+		}
+		return err
+	})
+	return data, err
+}
+
+// drawChunk encodes a chunk of a room's draw: the drawn position of each ticket, as 4 big-endian bytes. It is empty if the draw has
 // no such chunk.
-func DrawChunk(room *waitroom.Room, chunk int) []byte {
+func drawChunk(room *waitroom.Room, chunk int) []byte {
 	if chunk < 0 || chunk > math.MaxUint32/progress.ChunkTickets {
 		return nil
 	}

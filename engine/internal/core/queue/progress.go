@@ -34,7 +34,7 @@ var PhaseNames = map[waitroom.Phase]string{waitroom.Before: "before", waitroom.D
 // Report is a progress document, which its readers share.
 type Report struct {
 	Document *progress.Document
-	Basis    string // a hash that changes when cached positions must be read again: see engine.LineUpdate
+	Basis    string // a hash that changes when cached positions must be read again: see serving.LineUpdate
 
 	outline waitroom.Outline // kept so that the next report can build on it
 }

@@ -63,7 +63,7 @@ func (s *sale) compareDraw(t rapid.TB, d *progress.Document) {
 	found := uint32(0)
 	for n := uint32(1); n <= s.joined; n++ {
 		if n%progress.ChunkTickets == 1 {
-			chunk = DrawChunk(s.Room, progress.ChunkOf(n))
+			chunk = drawChunk(s.Room, progress.ChunkOf(n))
 		}
 		if got := progress.DrawnPlace(chunk, n); got != 0 {
 			found++

@@ -4,6 +4,8 @@
 //	One      follows one event
 //	All      follows every event, and collects which ones have changed
 //	Tracker  follows the holds and bookings of single holders
+//
+// [HeatViewer] and [HeatFrames] connect the viewers of an event to its heat.
 package watch
 
 import (

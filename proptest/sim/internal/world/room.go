@@ -14,6 +14,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/progress"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 	"github.com/usherhq/usher/waitroom"
 )
@@ -217,7 +218,7 @@ func checkDrawChunk(drawn map[string]int) {
 		return
 	}
 	chunk := mustRead("a chunk of the draw", func(ctx context.Context, e *engine.Engine) ([]byte, error) {
-		return e.DrawChunk(ctx, roomEvent.id, doc.DrawID, 0)
+		return serving.Of(e).DrawChunk(ctx, roomEvent.id, doc.DrawID, 0)
 	})
 	for _, f := range fans {
 		n, _ := progress.TicketNumber(f.position.Ticket)

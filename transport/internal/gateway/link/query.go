@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"time"
 
-	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
@@ -26,7 +26,7 @@ const (
 type PolicyRequest struct {
 	KeyIDs []string // the API keys that its callers use, or that have signed their tokens
 	// Restored lists clusters that were restored from a backup. A node stops selling if one of them replaces its own cluster.
-	Restored []engine.Lineage `json:",omitempty"`
+	Restored []serving.Lineage `json:",omitempty"`
 }
 
 // MaxRestored bounds PolicyRequest.Restored.
@@ -49,8 +49,8 @@ type Policy struct {
 	NotReady string   // why another upstream would be better; "" if this one is healthy
 	Path     []string // the ids of the gateways between here and the node, to detect loops
 
-	Lineage  *engine.Lineage `json:",omitempty"` // identifies the cluster and those that it replaces; nil from a gateway that has not reached a node yet
-	Replaced bool            `json:",omitempty"` // the node knows that its cluster was replaced
+	Lineage  *serving.Lineage `json:",omitempty"` // identifies the cluster and those that it replaces; nil from a gateway that has not reached a node yet
+	Replaced bool             `json:",omitempty"` // the node knows that its cluster was replaced
 
 	// Packed is always set. Without it, a gateway of cluster version 18 would send callers and tunnels as JSON, which nothing reads.
 	Packed bool

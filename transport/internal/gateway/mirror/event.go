@@ -134,7 +134,7 @@ func (ev *event) refreshFor(write uint64) *refresh {
 	return ev.next
 }
 
-// watcher is a backend.Watcher, which is signalled when the event changes. It keeps the event in memory.
+// watcher is a serving.Watcher, which is signalled when the event changes. It keeps the event in memory.
 type watcher struct {
 	ev     *event
 	signal chan struct{}

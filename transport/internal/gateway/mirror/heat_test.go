@@ -7,19 +7,20 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/heat"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-func (g *gateway) look(at engine.Sight) backend.HeatViewer {
+func (g *gateway) look(at heat.Sight) serving.HeatViewer {
 	v := must(g.HeatViewer(bg, show))
 	return must(v, v.Look(at))
 }
 
-func onSeats(ids ...string) engine.Sight { return engine.Sight{SeatIDs: ids} }
+func onSeats(ids ...string) heat.Sight { return heat.Sight{SeatIDs: ids} }
 
 // followHeat waits for the heat as a hub does.
-func (g *gateway) followHeat() backend.HeatFrames {
-	w := must(g.Watch(bg, show, engine.Cursor{}))
+func (g *gateway) followHeat() serving.HeatFrames {
+	w := must(g.Signals(bg, show, ""))
 	defer w.Close()
 	for ; ; <-w.Signal() {
 		if f, err := g.HeatFrames(asHub, show); !errors.Is(err, backend.ErrHeatPending) {
@@ -31,16 +32,16 @@ func (g *gateway) followHeat() backend.HeatFrames {
 func (n *node) viewers() int { return must(n.Heat(bg, show, 0)).Viewers }
 
 // checkHeat reads frames for some seconds, and then compares them with the node's.
-func (n *node) checkHeat(f backend.HeatFrames, viewers int, foci ...engine.HeatFocus) {
+func (n *node) checkHeat(f serving.HeatFrames, viewers int, foci ...heat.Focus) {
 	n.t.Helper()
 	classes := f.Classes()
 	for range 8 {
 		advance(heatInterval)
 		c := f.Next()
 		equal(n.t, "the frame is bounded", len(c.Seats) <= heat.FrameSeats, true)
-		classes = engine.HeatClasses{Seats: withClasses(classes.Seats, c.Seats), Sections: withClasses(classes.Sections, c.Sections)}
+		classes = heat.Snapshot{Seats: withClasses(classes.Seats, c.Seats), Sections: withClasses(classes.Sections, c.Sections)}
 	}
-	own := must(n.HeatFrames(bg, show))
+	own := must(serving.Of(n.Engine).HeatFrames(bg, show))
 	equal(n.t, "classes", classes, own.Classes())
 	got, gotViewers, err := f.Looks(foci)
 	want, wantViewers, ownErr := own.Looks(foci)
@@ -53,7 +54,7 @@ func TestHeatThroughAChain(t *testing.T) {
 		edge := newGateway(t, g.b)
 		start := time.Now()
 		f := edge.followHeat()
-		crowd := []backend.HeatViewer{edge.look(engine.Sight{Section: "S1"}), g.look(onSeats("A-2"))}
+		crowd := []serving.HeatViewer{edge.look(heat.Sight{Section: "S1"}), g.look(onSeats("A-2"))}
 		for range 1000 {
 			crowd = append(crowd, edge.look(onSeats("A-2", "A-1")))
 		}
@@ -102,7 +103,7 @@ func TestRareSightsCountInTheirSections(t *testing.T) {
 		n.moveTo("larger", seats)
 		f := g.followHeat()
 		x := must(g.SeatMap(bg, show, 0)).Chart
-		var foci []engine.HeatFocus
+		var foci []heat.Focus
 		for i := range uint32(seats) {
 			foci = append(foci, g.look(onSeats(x.ID(i))).Focus())
 		}
@@ -113,14 +114,14 @@ func TestRareSightsCountInTheirSections(t *testing.T) {
 		must(n.Block(bg, engine.BlockRequest{EventID: show, SeatIDs: []string{x.ID(seats - 1)}}))
 		advance(2 * heatInterval)
 		looks, _, err := f.Looks(foci[seats-2:])
-		equal(t, "estimates", must(looks, err), []engine.HeatLook{{Viewers: 1, Chance: 0.99}, {Viewers: 1}})
+		equal(t, "estimates", must(looks, err), []heat.Look{{Viewers: 1, Chance: 0.99}, {Viewers: 1}})
 	})
 }
 
 func TestInvalidSights(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *node, g *gateway) {
-		here, there := must(g.HeatViewer(bg, show)), must(n.HeatViewer(bg, show))
-		for _, at := range []engine.Sight{onSeats("none"), onSeats("A-1", "A-1"), {Section: "none"}} {
+		here, there := must(g.HeatViewer(bg, show)), must(serving.Of(n.Engine).HeatViewer(bg, show))
+		for _, at := range []heat.Sight{onSeats("none"), onSeats("A-1", "A-1"), {Section: "none"}} {
 			equal(t, "error", here.Look(at).Error(), there.Look(at).Error())
 		}
 		for i, sights := range [][]Sight{

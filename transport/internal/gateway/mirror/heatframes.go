@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/heat"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
@@ -25,14 +25,14 @@ type reading struct {
 	epoch   string    // the event's epoch when the report was made; a new epoch can have another chart
 	asOf    time.Time // when the report was collected
 	frame   uint64    // the response's random ID, which the next report quotes to get only the changes
-	classes engine.HeatClasses
-	looks   map[string]engine.HeatLook // by Sight.key
-	viewers int                        // as counted by the upstream
+	classes heat.Snapshot
+	looks   map[string]heat.Look // by Sight.key
+	viewers int                  // as counted by the upstream
 }
 
 // HeatFrames returns a stream of an event's heat that begins with the latest reading. It does not wait for the upstream: until there
 // is a reading, it returns backend.ErrHeatPending.
-func (m *Seats) HeatFrames(ctx context.Context, eventID string) (backend.HeatFrames, error) {
+func (m *Seats) HeatFrames(ctx context.Context, eventID string) (serving.HeatFrames, error) {
 	ev, st, err := m.find(ctx, eventID)
 	if err != nil {
 		return nil, err
@@ -44,12 +44,12 @@ func (m *Seats) HeatFrames(ctx context.Context, eventID string) (backend.HeatFra
 	return &frames{heat: &ev.heat, table: st.table, last: r, sent: r.classes}, nil
 }
 
-// frames is one stream of an event's heat, a backend.HeatFrames. Each call of Next yields a frame: a batch of changed classes.
+// frames is one stream of an event's heat, a serving.HeatFrames. Each call of Next yields a frame: a batch of changed classes.
 type frames struct {
 	heat  *eventHeat
-	table *table             // the gateway's copy of the event's seats
-	last  *reading           // the newest reading that the stream has seen
-	sent  engine.HeatClasses // the classes handed out so far; its slices are shared, and never changed
+	table *table        // the gateway's copy of the event's seats
+	last  *reading      // the newest reading that the stream has seen
+	sent  heat.Snapshot // the classes handed out so far; its slices are shared, and never changed
 }
 
 var _ backend.DelayedHeat = (*frames)(nil)
@@ -64,30 +64,30 @@ func (f *frames) AsOf() time.Time { return f.latest().asOf }
 
 func (f *frames) Sections() int { return f.table.shape.Sections() }
 
-func (f *frames) Classes() engine.HeatClasses { return f.sent }
+func (f *frames) Classes() heat.Snapshot { return f.sent }
 
 // Next returns the classes that have changed since the last call, the hottest seats first. If there are too many for one frame, More
 // is set and the rest follow in later calls.
-func (f *frames) Next() engine.HeatChange {
+func (f *frames) Next() heat.Change {
 	now := f.latest().classes
 	seats := changedClasses(f.sent.Seats, now.Seats)
 	sections := changedClasses(f.sent.Sections, now.Sections)
-	slices.SortStableFunc(seats, func(a, b engine.HeatClass) int { return cmp.Compare(b.Class, a.Class) })
+	slices.SortStableFunc(seats, func(a, b heat.ClassAt) int { return cmp.Compare(b.Class, a.Class) })
 
 	// Put as many changes as fit into this frame, and remember that they have been handed out.
-	change := engine.HeatChange{
+	change := heat.Change{
 		Seats:    seats[:min(len(seats), heat.FrameSeats)],
 		Sections: sections[:min(len(sections), heat.FrameSeats)],
 		More:     max(len(seats), len(sections)) > heat.FrameSeats,
 	}
-	f.sent = engine.HeatClasses{Seats: withClasses(f.sent.Seats, change.Seats), Sections: withClasses(f.sent.Sections, change.Sections)}
+	f.sent = heat.Snapshot{Seats: withClasses(f.sent.Seats, change.Seats), Sections: withClasses(f.sent.Sections, change.Sections)}
 	return change
 }
 
 // Looks returns a look for each focus, which is the engine's form of one viewer's sight. It also returns the upstream's count of viewers.
-func (f *frames) Looks(foci []engine.HeatFocus) ([]engine.HeatLook, int, error) {
+func (f *frames) Looks(foci []heat.Focus) ([]heat.Look, int, error) {
 	r := f.latest()
-	looks := make([]engine.HeatLook, len(foci))
+	looks := make([]heat.Look, len(foci))
 	for i, focus := range foci {
 		s := f.table.sight(focus)
 		look, ok := r.looks[s.key()]
@@ -101,8 +101,8 @@ func (f *frames) Looks(foci []engine.HeatFocus) ([]engine.HeatLook, int, error) 
 
 // estimate returns the look of a sight that was not in the last report. It uses the number of this gateway's viewers with that sight,
 // and the chance of getting a seat in the sight's section.
-func (f *frames) estimate(r *reading, s Sight) engine.HeatLook {
-	look := engine.HeatLook{Viewers: 1, Chance: 1}
+func (f *frames) estimate(r *reading, s Sight) heat.Look {
+	look := heat.Look{Viewers: 1, Chance: 1}
 	f.heat.mu.Lock()
 	if t := f.heat.tallies[tallyID{f.table.layout, s.key()}]; t != nil {
 		look.Viewers = t.Viewers
@@ -134,20 +134,20 @@ func classAt(packed []byte, i uint32) byte {
 }
 
 // changedClasses compares two lists of packed classes of equal length.
-func changedClasses(before, now []byte) (changed []engine.HeatClass) {
+func changedClasses(before, now []byte) (changed []heat.ClassAt) {
 	if bytes.Equal(before, now) {
 		return nil
 	}
 	for i := range uint32(2 * len(now)) {
 		if class := classAt(now, i); class != classAt(before, i) {
-			changed = append(changed, engine.HeatClass{Index: i, Class: class})
+			changed = append(changed, heat.ClassAt{Index: i, Class: class})
 		}
 	}
 	return changed
 }
 
 // withClasses returns packed classes after some changes, or nil if one is out of range. It does not modify packed.
-func withClasses(packed []byte, changes []engine.HeatClass) []byte {
+func withClasses(packed []byte, changes []heat.ClassAt) []byte {
 	if len(changes) > 0 {
 		packed = slices.Clone(packed)
 	}

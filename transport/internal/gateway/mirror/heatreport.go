@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/heat"
 )
 
 // This file is a gateway's side of heat, the measure of how contested an event's seats are. Each second it reports its sights to the
@@ -173,11 +173,11 @@ func (h *eventHeat) report(t *table, req HeatRequest, before *reading, asOf time
 	}
 
 	// The response holds either all classes (levels of heat, two to a byte), or the changes since the reading before.
-	latest := &reading{epoch: t.epoch, asOf: asOf, frame: res.Frame, viewers: res.Viewers, looks: make(map[string]engine.HeatLook, len(req.Sights))}
+	latest := &reading{epoch: t.epoch, asOf: asOf, frame: res.Frame, viewers: res.Viewers, looks: make(map[string]heat.Look, len(req.Sights))}
 	if res.Classes != nil {
 		latest.classes = *res.Classes
 	} else if before != nil {
-		latest.classes = engine.HeatClasses{Seats: withClasses(before.classes.Seats, res.Change.Seats), Sections: withClasses(before.classes.Sections, res.Change.Sections)}
+		latest.classes = heat.Snapshot{Seats: withClasses(before.classes.Seats, res.Change.Seats), Sections: withClasses(before.classes.Sections, res.Change.Sections)}
 	}
 	classesFitChart := len(latest.classes.Seats) == (t.shape.Seats()+1)/2 && len(latest.classes.Sections) == (t.shape.Sections()+1)/2
 	if len(res.Looks) != len(req.Sights) || !classesFitChart {

@@ -10,6 +10,8 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/heat"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
@@ -24,7 +26,7 @@ func (s *BackendSource) Heat(ctx context.Context, req HeatRequest) (HeatResponse
 	ctx = asVisitor(ctx, engine.Local)
 
 	// If this server is itself a gateway, the watcher keeps the event in memory, so that no read under mu waits for the network.
-	watcher, err := s.b.Watch(ctx, req.EventID, engine.Cursor{Epoch: req.Epoch})
+	watcher, err := s.b.Signals(ctx, req.EventID, req.Epoch)
 	if err != nil {
 		return HeatResponse{}, err
 	}
@@ -57,14 +59,14 @@ type audience struct {
 	epoch  string // the event's epoch; a report for another epoch may refer to another chart
 	chart  *chart.Index
 	crowds map[string]*crowd  // by Sight.key
-	frames backend.HeatFrames // the stream of changes in the heat; nil unless the mirror asks for the heat
+	frames serving.HeatFrames // the stream of changes in the heat; nil unless the mirror asks for the heat
 	frame  uint64             // the random ID of the last response
 	expiry *time.Timer        // removes the audience if no further report arrives
 }
 
 // crowd is the viewers with one sight.
 type crowd struct {
-	viewer backend.HeatViewer
+	viewer serving.HeatViewer
 	people int
 }
 
@@ -126,7 +128,7 @@ func (s *BackendSource) keepOnly(a *audience, keep map[*crowd]bool) {
 
 // count replaces an audience's viewers with those of a report. It returns the focus of each sight, which is the backend's own form of
 // it. The caller holds mu.
-func (s *BackendSource) count(ctx context.Context, a *audience, req HeatRequest) ([]engine.HeatFocus, error) {
+func (s *BackendSource) count(ctx context.Context, a *audience, req HeatRequest) ([]heat.Focus, error) {
 	if err := checkSights(req.Sights, a.chart); err != nil {
 		return nil, err
 	}
@@ -136,7 +138,7 @@ func (s *BackendSource) count(ctx context.Context, a *audience, req HeatRequest)
 	}
 
 	// Find or add the crowd of each sight and set its size. Then remove the crowds that were not reported.
-	foci := make([]engine.HeatFocus, len(req.Sights))
+	foci := make([]heat.Focus, len(req.Sights))
 	reported := make(map[*crowd]bool, len(req.Sights))
 	for i, sight := range req.Sights {
 		key := sight.key()
@@ -170,7 +172,7 @@ func checkSights(sights []Sight, index *chart.Index) error {
 		badViewers := s.Viewers < 1 || s.Viewers > viewersLeft
 		badSection := s.Section < 0 || s.Section > len(index.Chart().Sections)
 		hasUnknownSeat := len(s.Seats) > 0 && int(slices.Max(s.Seats)) >= index.Len()
-		badSeats := hasUnknownSeat || len(s.Seats) > engine.MaxFocus
+		badSeats := hasUnknownSeat || len(s.Seats) > heat.MaxFocus
 		if badViewers || badSection || badSeats {
 			return &engine.InvalidError{Field: fmt.Sprintf("sights[%d]", i), Problem: "its viewers, section or seats are out of range"}
 		}
@@ -185,22 +187,19 @@ func (c *crowd) look(s Sight, index *chart.Index) error {
 		return nil
 	}
 	c.people = s.Viewers
-	var at engine.Sight
+	var at heat.Sight
 	if s.Section > 0 { // sections are counted from 1, and 0 means none
 		at.Section = index.Chart().Sections[s.Section-1].Name
 	}
 	for _, seat := range s.Seats {
 		at.SeatIDs = append(at.SeatIDs, index.ID(seat))
 	}
-	if many, ok := c.viewer.(backend.HeatCrowd); ok {
-		return many.LookAs(c.people, at)
-	}
-	return c.viewer.Look(at) // an application's own viewer can only count as one
+	return c.viewer.LookAs(c.people, at)
 }
 
 // nextFrame returns the heat for a mirror: only the changes if the mirror has applied the previous response, and otherwise all of
 // it.
-func (s *BackendSource) nextFrame(ctx context.Context, a *audience, req HeatRequest, foci []engine.HeatFocus) (res HeatResponse, err error) {
+func (s *BackendSource) nextFrame(ctx context.Context, a *audience, req HeatRequest, foci []heat.Focus) (res HeatResponse, err error) {
 	if a.frames != nil && a.frame == req.Frame {
 		res.Change = a.frames.Next()
 	} else {

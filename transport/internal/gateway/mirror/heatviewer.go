@@ -5,7 +5,8 @@ import (
 	"encoding/binary"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/engine/heat"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // This file counts what a gateway's clients look at, for an event's heat, the measure of how contested its seats are. A viewer's
@@ -13,7 +14,7 @@ import (
 // second, as sights.
 
 // HeatViewer returns a viewer with no focus. Its focus counts in the upstream's heat from the next report on.
-func (m *Seats) HeatViewer(ctx context.Context, eventID string) (backend.HeatViewer, error) {
+func (m *Seats) HeatViewer(ctx context.Context, eventID string) (serving.HeatViewer, error) {
 	ev, _, err := m.find(ctx, eventID)
 	if err != nil {
 		return nil, err
@@ -24,17 +25,15 @@ func (m *Seats) HeatViewer(ctx context.Context, eventID string) (backend.HeatVie
 // viewer is a gateway's client, counted for the seats or section that it looks at (its focus). Without a focus it holds nothing.
 type viewer struct {
 	ev     *event
-	focus  engine.HeatFocus
+	focus  heat.Focus
 	tally  *tally // the tally that counts this viewer; nil without a focus
 	people int    // how many people the viewer stands for; another gateway reports many as one viewer
 }
 
-var _ backend.HeatCrowd = (*viewer)(nil)
-
-func (v *viewer) Look(at engine.Sight) error { return v.LookAs(1, at) }
+func (v *viewer) Look(at heat.Sight) error { return v.LookAs(1, at) }
 
 // LookAs moves the viewer's focus to the given seats or section, and counts it there as this many people.
-func (v *viewer) LookAs(people int, at engine.Sight) error {
+func (v *viewer) LookAs(people int, at heat.Sight) error {
 	if v.ev.mirror.ctx.Err() != nil {
 		return engine.ErrClosed
 	}
@@ -48,13 +47,13 @@ func (v *viewer) LookAs(people int, at engine.Sight) error {
 	return nil
 }
 
-func (v *viewer) Focus() engine.HeatFocus { return v.focus }
+func (v *viewer) Focus() heat.Focus { return v.focus }
 
 // Close stops counting the viewer.
 func (v *viewer) Close() { v.ev.heat.move(v, nil, Sight{}, 0) }
 
 // sight converts a focus to the form in which it is reported. The result is empty if the focus is on a chart of another shape.
-func (l *layout) sight(f engine.HeatFocus) Sight {
+func (l *layout) sight(f heat.Focus) Sight {
 	seats, section := l.shape.Target(f)
 	return Sight{Seats: seats, Section: section + 1} // a Sight counts sections from 1, so that 0 means none
 }

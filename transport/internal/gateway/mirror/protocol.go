@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/heat"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
@@ -27,9 +29,9 @@ type SeatsRequest struct {
 	Version uint64 `json:"version,omitempty"`
 	Stale   bool   `json:"stale,omitempty"` // the mirror's copy is marked as possibly outdated
 	// Settings is the revision of the mirror's settings.
-	Settings engine.EventRevision `json:"settings"`
+	Settings serving.EventRevision `json:"settings"`
 	// Limited is the state of the limited ticket types, as the mirror last received it. A long poll ends when that state changes.
-	Limited backend.LimitedTypes `json:"limited,omitempty"`
+	Limited serving.LimitedTypes `json:"limited,omitempty"`
 	// Wait makes the request a long poll, which ends when the mirror's copy is outdated, or after pollTimeout.
 	Wait bool `json:"wait,omitempty"`
 }
@@ -46,7 +48,7 @@ type SeatsResponse struct {
 
 	Settings *backend.Settings `json:"settings,omitempty"` // only if they are newer than the request's
 	// Limited is sent in every response, even if it has not changed, and the mirror always replaces its copy.
-	Limited backend.LimitedTypes `json:"limited,omitempty"`
+	Limited serving.LimitedTypes `json:"limited,omitempty"`
 
 	Snapshot *Snapshot `json:"snapshot,omitempty"`
 	// Changed holds a uvarint for each changed seat, in ascending order. Its two lowest bits are the seat's status. The other bits
@@ -101,11 +103,11 @@ type Sight struct {
 type HeatResponse struct {
 	// Frame is a random ID for this response, or 0 if the response is empty. It is empty if the request has not set Follow, or if the
 	// upstream is a gateway that has not received the heat yet.
-	Frame   uint64              `json:"frame,omitempty"`
-	Classes *engine.HeatClasses `json:"classes,omitempty"` // the heat of all seats and sections; if nil, apply Change to the request's frame
-	Change  engine.HeatChange   `json:"change,omitzero"`
-	Looks   []engine.HeatLook   `json:"looks,omitempty"` // the heat of each sight of the request
-	Viewers int                 `json:"viewers,omitempty"`
+	Frame   uint64         `json:"frame,omitempty"`
+	Classes *heat.Snapshot `json:"classes,omitempty"` // the heat of all seats and sections; if nil, apply Change to the request's frame
+	Change  heat.Change    `json:"change,omitzero"`
+	Looks   []heat.Look    `json:"looks,omitempty"` // the heat of each sight of the request
+	Viewers int            `json:"viewers,omitempty"`
 }
 
 const (

@@ -9,7 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/progress"
-	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // This file holds a gateway's in-memory copy of one waiting room, for the queue tickets that its clients follow. Each subscription
@@ -19,7 +19,7 @@ import (
 //
 // Before a room opens, its tickets wait in the lobby. A draw then gives each of them a position in the line.
 
-// room is the mirror of one waiting room. It is a backend.Line, whose parameters n are the handles that add returns.
+// room is the mirror of one waiting room. It is a serving.Line[engine.Place], whose parameters n are the handles that add returns.
 type room struct {
 	mirror *Rooms
 	id     string
@@ -144,7 +144,7 @@ func (r *room) Place(_ context.Context, n uint32) (p engine.Place, err error) {
 }
 
 // View calls fn with a view of the room, which does not change during the call.
-func (r *room) View(fn func(backend.LineView)) error {
+func (r *room) View(fn func(serving.LineView)) error {
 	if r.mirror.ctx.Err() != nil {
 		return engine.ErrClosed
 	}
@@ -160,16 +160,16 @@ type roomView struct{ r *room }
 func (v roomView) Version() uint64 { return v.r.revision }
 
 // At returns the state of subscription n and its position in line, which is 0 if it has none.
-func (v roomView) At(n uint32) (engine.QueueState, int) {
+func (v roomView) At(n uint32) (string, int) {
 	switch f := v.r.followers[n]; {
 	case f == nil:
-		return engine.QueueLeft, 0
+		return string(engine.QueueLeft), 0
 	case f.fetched == nil && f.state == engine.QueueWaiting:
-		return f.state, v.r.doc.Position(f.position)
+		return string(f.state), v.r.doc.Position(f.position)
 	case f.fetched != nil && f.fetched.Position != nil:
-		return f.state, *f.fetched.Position
+		return string(f.state), *f.fetched.Position
 	default:
-		return f.state, 0
+		return string(f.state), 0
 	}
 }
 

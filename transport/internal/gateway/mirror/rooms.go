@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // A gateway mirrors the waiting rooms in which its clients queue, so that a person who only waits costs the nodes nothing.
@@ -64,7 +64,7 @@ func (m *Rooms) Close() {
 //
 // n is not the ticket's number on the nodes. That number would be no safe handle, because after a restore it can belong to another ticket.
 // Errors: engine.ErrUnknownTicket, engine.ErrClosed, and those of the RoomSource.
-func (m *Rooms) Line(ctx context.Context, ticket string) (line backend.Line, n uint32, err error) {
+func (m *Rooms) Line(ctx context.Context, ticket string) (line serving.Line[engine.Place], n uint32, err error) {
 	found, err := m.lookUp(ctx, ticket)
 	m.mu.Lock()
 	defer m.mu.Unlock()

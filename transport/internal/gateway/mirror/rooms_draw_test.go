@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/progress"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // withDraw is the link of a world with its published draw. arrives is called for each chunk, and can drop it.
@@ -22,7 +23,7 @@ type withDraw struct {
 func (s withDraw) DrawChunk(ctx context.Context, path string) []byte {
 	segments := strings.Split(path, "/")
 	chunk := must(strconv.Atoi(segments[7]))
-	if data := must(s.engine.DrawChunk(ctx, segments[3], segments[6], chunk)); s.arrives(chunk) {
+	if data := must(serving.Of(s.engine).DrawChunk(ctx, segments[3], segments[6], chunk)); s.arrives(chunk) {
 		return data
 	}
 	return nil

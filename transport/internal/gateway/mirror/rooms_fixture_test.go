@@ -13,6 +13,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
@@ -149,8 +150,8 @@ func (w *roomWorld) same(subs ...subscription) {
 		if got := text(s.position()); got != text(want) {
 			w.Fatalf("the mirror has\n%s\nthe engine\n%s", got, text(want))
 		}
-		must(0, s.View(func(v backend.LineView) {
-			if state, position := v.At(s.n); state != want.State || want.Position != nil && position != *want.Position {
+		must(0, s.View(func(v serving.LineView) {
+			if state, position := v.At(s.n); engine.QueueState(state) != want.State || want.Position != nil && position != *want.Position {
 				w.Errorf("the view has %s at %d, the engine %s", state, position, text(want))
 			}
 		}))

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // This file keeps a gateway's copy of a waiting room current. Each poll brings the room's progress document, from which most
@@ -131,7 +132,7 @@ func (r *room) askProgress(ticket string) (urgent, later []*ticketFollower, err 
 }
 
 // takeDocument replaces the progress document, unless the new document is older. The caller holds mu.
-func (r *room) takeDocument(update *engine.LineUpdate) {
+func (r *room) takeDocument(update *serving.LineUpdate) {
 	doc := update.Document
 	from := originOf(update.Document.Epoch, update.Basis)
 	if from.epoch == r.origin.epoch && doc.Version < r.doc.Version {
@@ -151,7 +152,7 @@ func (r *room) takeDocument(update *engine.LineUpdate) {
 
 // review decides which followers must be fetched again. It returns all that are needed at once, and a batch of those that can wait.
 // The caller holds mu.
-func (r *room) review(update *engine.LineUpdate) (urgent, later []*ticketFollower) {
+func (r *room) review(update *serving.LineUpdate) (urgent, later []*ticketFollower) {
 	changed := make(map[uint32]bool, len(update.Changed))
 	for _, n := range update.Changed {
 		changed[n] = true
@@ -192,7 +193,7 @@ func (r *room) review(update *engine.LineUpdate) (urgent, later []*ticketFollowe
 // ticket. The decision is stored in f.due, whose values are, in rising urgency: current (no fetch is needed), drawn (read the position
 // from the published result of the draw), paced and atOnce. f.outdate raises f.due, unless the position is already as new as the given
 // version.
-func (r *room) markDue(f *ticketFollower, update *engine.LineUpdate, changed bool) {
+func (r *room) markDue(f *ticketFollower, update *serving.LineUpdate, changed bool) {
 	switch {
 	case changed:
 		f.outdate(update.Version, atOnce)

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/problem"
 )
@@ -27,7 +28,7 @@ const (
 	retryTimeout = 500 * time.Millisecond
 	// maxRetries is how many such tickets are retried at once. Concurrent retries share one request from the engine to the leader.
 	maxRetries = 256
-	// maxAdmissions bounds the tickets that are listed as changed after a gap; see engine.LineUpdate.Gap.
+	// maxAdmissions bounds the tickets that are listed as changed after a gap; see serving.LineUpdate.Gap.
 	maxAdmissions = 16 * maxBatch
 )
 
@@ -89,7 +90,7 @@ type ProgressRequest struct {
 
 // ProgressResponse holds the progress document, and the numbers of the tickets that have changed. After a gap, it lists the admitted
 // tickets instead.
-type ProgressResponse = engine.LineUpdate
+type ProgressResponse = serving.LineUpdate
 
 // NewRoomSource returns the RoomSource of a node.
 func NewRoomSource(b *backend.Backend) RoomSource { return nodeRooms{b} }
@@ -129,7 +130,7 @@ func (s nodeRooms) findAll(ctx context.Context, tickets []string) ([]*FoundPosit
 	positions := make([]*FoundPosition, len(tickets))
 	errs := make([]error, len(tickets))
 	local := engine.WithConsistency(ctx, engine.Local)
-	updates := map[backend.Line]engine.LineUpdate{}
+	updates := map[serving.Line[engine.Place]]serving.LineUpdate{}
 	for i, ticket := range tickets {
 		positions[i], errs[i] = s.find(local, ticket, updates)
 	}
@@ -152,7 +153,7 @@ func (s nodeRooms) retry(ctx context.Context, tickets []string, positions []*Fou
 					errs[i] = problem.OfPanic(v)
 				}
 			}()
-			positions[i], errs[i] = s.find(ctx, ticket, map[backend.Line]engine.LineUpdate{})
+			positions[i], errs[i] = s.find(ctx, ticket, map[serving.Line[engine.Place]]serving.LineUpdate{})
 			return nil
 		})
 	}
@@ -161,14 +162,14 @@ func (s nodeRooms) retry(ctx context.Context, tickets []string, positions []*Fou
 
 // find reads one position. updates caches the state that each waiting room had before the first of its positions was read, so a
 // position is never older than the version that it is sent with.
-func (s nodeRooms) find(ctx context.Context, ticket string, updates map[backend.Line]engine.LineUpdate) (*FoundPosition, error) {
+func (s nodeRooms) find(ctx context.Context, ticket string, updates map[serving.Line[engine.Place]]serving.LineUpdate) (*FoundPosition, error) {
 	line, number, err := s.b.Line(ctx, ticket)
 	if err != nil {
 		return nil, err
 	}
 	roomState, ok := updates[line]
 	if !ok {
-		roomState, err = s.update(ctx, ticket, never)
+		roomState, err = s.update(ctx, line, ticket, never)
 		if err != nil {
 			return nil, err
 		}
@@ -182,34 +183,27 @@ func (s nodeRooms) find(ctx context.Context, ticket string, updates map[backend.
 }
 
 func (s nodeRooms) Progress(ctx context.Context, req ProgressRequest) (ProgressResponse, error) {
-	line, n, err := s.b.Line(ctx, req.Ticket)
-	if err == nil {
-		_, err = line.Place(ctx, n)
-	}
+	line, _, err := s.b.Line(ctx, req.Ticket)
 	if err != nil {
 		return ProgressResponse{}, err
 	}
-	return s.update(ctx, req.Ticket, req.Since)
+	return s.update(ctx, line, req.Ticket, req.Since)
 }
 
-// update returns the update of a ticket's waiting room since a version.
-func (s nodeRooms) update(ctx context.Context, ticket string, since uint64) (engine.LineUpdate, error) {
-	line, _, err := s.b.Engine.Line(ctx, ticket)
-	if err != nil {
-		return engine.LineUpdate{}, err
-	}
-	u, err := line.Update(ctx, since)
+// update returns the update of a ticket's line since a version.
+func (s nodeRooms) update(ctx context.Context, line serving.Line[engine.Place], ticket string, since uint64) (serving.LineUpdate, error) {
+	u, err := s.b.Node.LineUpdate(ctx, ticket, since)
 	if err == nil && u.Gap {
 		// The changes are no longer known, so list the admitted tickets instead. The gateway needs that list for tickets without a drawn
 		// position, because the progress document does not show when their turn has come.
-		err = line.View(func(v engine.LineView) { u.Changed = admissions(&v) })
+		err = line.View(func(v serving.LineView) { u.Changed = admissions(v) })
 	}
 	return u, err
 }
 
 // admissions returns up to maxAdmissions admitted tickets. Tickets whose holders have begun to shop come last, since those holders
 // already know of their admission.
-func admissions(v *engine.LineView) (tickets []uint32) {
+func admissions(v serving.LineView) (tickets []uint32) {
 	collect := func(shopping bool) {
 		v.Admitted(func(n uint32, _ int64, started bool) {
 			if started == shopping && len(tickets) < maxAdmissions {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
@@ -21,7 +22,7 @@ type replica struct {
 	lacks   string // a ticket that it has only after catching up
 }
 
-func (r replica) Line(ctx context.Context, ticket string) (backend.Line, uint32, error) {
+func (r replica) Line(ctx context.Context, ticket string) (serving.Line[engine.Place], uint32, error) {
 	line, n, err := r.Reader.Line(ctx, ticket)
 	if err == nil && ticket != r.lacks {
 		return line, n, nil

@@ -9,6 +9,7 @@ import (
 	"weak"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
@@ -144,7 +145,7 @@ func (m *Seats) Published(ctx context.Context, eventID string) (bool, error) {
 }
 
 // Settings returns the event's mirrored settings, whatever revision the caller already knows.
-func (m *Seats) Settings(ctx context.Context, eventID string, _ engine.EventRevision) (backend.Settings, error) {
+func (m *Seats) Settings(ctx context.Context, eventID string, _ serving.EventRevision) (backend.Settings, error) {
 	_, st, err := m.find(ctx, eventID)
 	if err != nil {
 		return backend.Settings{}, err
@@ -189,7 +190,7 @@ func (m *Seats) seatMap(ctx context.Context, eventID string, minVersion uint64, 
 
 // awaitVersion waits until the event's copy has reached a version, and returns its state.
 func (m *Seats) awaitVersion(ctx context.Context, eventID string, version uint64) (*state, error) {
-	w, err := m.Watch(ctx, eventID, engine.Cursor{})
+	w, err := m.Signals(ctx, eventID, "")
 	if err != nil {
 		return nil, err
 	}
@@ -207,15 +208,15 @@ func (m *Seats) awaitVersion(ctx context.Context, eventID string, version uint64
 	}
 }
 
-// Watch returns a watcher, which keeps the event in memory until it is closed. Meanwhile, reads of the event at level engine.Local never
+// Signals returns a watcher, which keeps the event in memory until it is closed. Meanwhile, reads of the event at level engine.Local never
 // wait for the upstream.
-func (m *Seats) Watch(ctx context.Context, eventID string, from engine.Cursor) (backend.Watcher, error) {
+func (m *Seats) Signals(ctx context.Context, eventID, epoch string) (serving.Watcher, error) {
 	for {
 		ev, st, err := m.find(ctx, eventID)
 		if err != nil {
 			return nil, err
 		}
-		if from.Epoch != "" && from.Epoch != st.table.epoch {
+		if epoch != "" && epoch != st.table.epoch {
 			return nil, engine.ErrEpochChanged
 		}
 		if m.pin(ev) { // false if the event has just been evicted; it is then opened again

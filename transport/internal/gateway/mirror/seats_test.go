@@ -10,13 +10,14 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 func TestOnePacedPollForAllWatchers(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *node, g *gateway) {
 		var watchers sync.WaitGroup
 		for range 100 {
-			watchers.Go(func() { <-must(g.Watch(bg, show, engine.Cursor{})).Signal() })
+			watchers.Go(func() { <-must(g.Signals(bg, show, "")).Signal() })
 		}
 		advance(time.Second)
 		equal(t, "a snapshot and a poll", g.link.seats.Swap(0), 2)
@@ -42,7 +43,7 @@ func TestResumesFromBeforeItStarted(t *testing.T) {
 		n.hold("A-2", "AD-1")
 		equal(t, "changes", must(g.Changes(bg, show, 0, at)), must(n.Changes(bg, show, 0, at)))
 		equal(t, "error", errOf(g.Changes(bg, show, 99)), errOf(n.Changes(bg, show, 99)))
-		wantErr(t, errOf(g.Watch(bg, show, engine.Cursor{Epoch: "other"})), engine.ErrEpochChanged)
+		wantErr(t, errOf(g.Signals(bg, show, "other")), engine.ErrEpochChanged)
 	})
 }
 
@@ -126,7 +127,7 @@ func TestFormerEpochDoesNotGoBack(t *testing.T) {
 func TestUnpublishedAndDeleted(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *node, g *gateway) {
 		edge := newGateway(t, g.b)
-		w := must(edge.Watch(bg, show, engine.Cursor{}))
+		w := must(edge.Signals(bg, show, ""))
 		last := must(edge.SeatVersion(bg, show))
 		n.setUnpublished(true)
 		n.hold("A-1")
@@ -134,7 +135,7 @@ func TestUnpublishedAndDeleted(t *testing.T) {
 		equal(t, "published, for the hub", must(edge.Published(asHub, show)), false)
 		equal(t, "the hub's version", must(edge.SeatVersion(asHub, show)), last)
 		follower := asVisitor(bg, engine.Local)
-		equal(t, "a follower's error", errOf(edge.Published(follower, show)), errOf(n.Published(follower, show)))
+		equal(t, "a follower's error", errOf(edge.Published(follower, show)), errOf(serving.Of(n.Engine).Published(follower, show)))
 		wantErr(t, errOf(edge.SeatMap(bg, show, 0)), engine.ErrUnknownEvent)
 		<-w.Signal()
 		wantErr(t, errOf(edge.Published(asHub, show)), engine.ErrUnknownEvent)
@@ -180,7 +181,7 @@ func TestIdleEventsAreDropped(t *testing.T) {
 	inBubble(t, func(t *testing.T, n *node, g *gateway) {
 		watched, read := n.create("watched"), n.create("read")
 		must(g.SeatVersion(bg, show))
-		must(g.Watch(bg, watched, engine.Cursor{}))
+		must(g.Signals(bg, watched, ""))
 		for range 3 {
 			must(g.SeatVersion(bg, read))
 			advance(idleTimeout / 2)
@@ -204,8 +205,8 @@ func TestEviction(t *testing.T) {
 					advance(time.Second)
 				}
 				equal(t, "in memory", []bool{g.has(show), g.has(second), g.has(third)}, []bool{true, false, true})
-				must(g.Watch(bg, show, engine.Cursor{}))
-				must(g.Watch(bg, third, engine.Cursor{}))
+				must(g.Signals(bg, show, ""))
+				must(g.Signals(bg, third, ""))
 				wantErr(t, errOf(g.SeatVersion(bg, second)), engine.ErrOverloaded)
 			})
 		})

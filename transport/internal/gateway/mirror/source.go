@@ -12,6 +12,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
@@ -117,7 +118,7 @@ func (s *BackendSource) await(ctx context.Context, req SeatsRequest) (engine.Cur
 	if s.polls.Add(1) > maxPolls {
 		return engine.Cursor{}, fmt.Errorf("%w: a gateway may follow %d events", engine.ErrOverloaded, MaxEvents)
 	}
-	w, err := s.b.Watch(ctx, req.EventID, engine.Cursor{})
+	w, err := s.b.Signals(ctx, req.EventID, "")
 	if err != nil {
 		return engine.Cursor{}, err
 	}
@@ -190,7 +191,7 @@ func (s *BackendSource) read(ctx context.Context, req SeatsRequest, at engine.Cu
 //
 // It also returns the state of the ticket types that have a limit. This server can be behind the mirror, as after a failover. It then
 // returns the mirror's own state, req.Limited, so that the mirror does not go back to an older one.
-func (s *BackendSource) settings(ctx context.Context, req SeatsRequest, at engine.Cursor) (*backend.Settings, backend.LimitedTypes, error) {
+func (s *BackendSource) settings(ctx context.Context, req SeatsRequest, at engine.Cursor) (*backend.Settings, serving.LimitedTypes, error) {
 	switch now, err := s.b.Settings(ctx, req.EventID, req.Settings); {
 	case err != nil:
 		return nil, nil, err

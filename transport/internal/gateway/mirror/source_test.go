@@ -7,20 +7,21 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 func TestWhenLimitedTypesEndALongPoll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNode(t)
-		at, revision := must(n.SeatVersion(bg, show)), must(n.EventRevision(bg, show))
-		onSale := backend.LimitedTypes{"early": engine.TypeOnSale}
-		soldOut := backend.LimitedTypes{"early": engine.TypeSoldOut}
-		n.b.Settings = func(context.Context, string, engine.EventRevision) (backend.Settings, error) {
+		at, revision := must(n.SeatVersion(bg, show)), must(serving.Of(n.Engine).EventRevision(bg, show))
+		onSale := serving.LimitedTypes{"early": string(engine.TypeOnSale)}
+		soldOut := serving.LimitedTypes{"early": string(engine.TypeSoldOut)}
+		n.b.Settings = func(context.Context, string, serving.EventRevision) (backend.Settings, error) {
 			return backend.Settings{Revision: revision, Limited: soldOut}, nil
 		}
 		for name, c := range map[string]struct {
-			has, gets     backend.LimitedTypes
+			has, gets     serving.LimitedTypes
 			seatsAhead    uint64
 			settingsAhead uint32
 			waits         time.Duration

@@ -23,6 +23,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
@@ -67,8 +68,8 @@ type Server struct {
 	Links prometheus.Gauge
 
 	mu       sync.Mutex
-	gateways []*engine.Gateway // oldest first
-	stopping context.Context   // ends with Close
+	gateways []*serving.Gateway // oldest first
+	stopping context.Context    // ends with Close
 	stop     context.CancelFunc
 	running  sync.WaitGroup // the links, and the calls of Open
 }
@@ -111,7 +112,7 @@ func (s *Server) Open(w http.ResponseWriter, r *http.Request, callers Callers, a
 	}
 
 	// List the gateway, unless it only surveys this node: it then asks which cluster the node is in, and disconnects.
-	gateway := &engine.Gateway{Address: ws.RemoteAddr().String(), Since: time.Now().UTC().Truncate(time.Second)}
+	gateway := &serving.Gateway{Address: ws.RemoteAddr().String(), Since: time.Now().UTC().Truncate(time.Second)}
 	if i := engine.CallerFrom(r.Context()).Identity; i != nil {
 		gateway.KeyName = i.Name
 	}
@@ -133,20 +134,20 @@ func (s *Server) Open(w http.ResponseWriter, r *http.Request, callers Callers, a
 const maxListed = 256
 
 // list adds a gateway to the metric and to the cluster's status, or removes it.
-func (s *Server) list(g *engine.Gateway, connected bool) {
+func (s *Server) list(g *serving.Gateway, connected bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.gateways = slices.DeleteFunc(s.gateways, func(other *engine.Gateway) bool { return other == g })
+	s.gateways = slices.DeleteFunc(s.gateways, func(other *serving.Gateway) bool { return other == g })
 	if connected {
 		s.gateways = append(s.gateways, g)
 	}
 	s.Links.Set(float64(len(s.gateways)))
 	if s.Backend.Engine != nil {
-		listed := make([]engine.Gateway, min(len(s.gateways), maxListed))
+		listed := make([]serving.Gateway, min(len(s.gateways), maxListed))
 		for i := range listed {
 			listed[i] = *s.gateways[i]
 		}
-		s.Backend.Engine.SetGateways(listed)
+		s.Backend.Node.SetGateways(listed)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/gateway/mirror"
 )
@@ -59,7 +60,7 @@ type mirrored struct {
 	all *Mirrors
 }
 
-func (e *mirrored) Line(ctx context.Context, ticket string) (backend.Line, uint32, error) {
+func (e *mirrored) Line(ctx context.Context, ticket string) (serving.Line[engine.Place], uint32, error) {
 	return e.all.Lines.Line(ctx, ticket)
 }
 

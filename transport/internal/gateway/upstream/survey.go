@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 )
 
@@ -78,18 +78,18 @@ func (u *Upstream) survey(base string) error {
 // clusters is what a gateway knows of the clusters behind its upstreams.
 type clusters struct {
 	mu       sync.Mutex
-	restored []engine.Lineage          // the known restored clusters; the slice is replaced, never changed
-	at       map[string]engine.Lineage // by URL, from its last policy
+	restored []serving.Lineage          // the known restored clusters; the slice is replaced, never changed
+	at       map[string]serving.Lineage // by URL, from its last policy
 }
 
-func (u *Upstream) restored() []engine.Lineage {
+func (u *Upstream) restored() []serving.Lineage {
 	u.clusters.mu.Lock()
 	defer u.clusters.mu.Unlock()
 	return u.clusters.restored
 }
 
-func anyReplaces(all []engine.Lineage, l engine.Lineage) bool {
-	return slices.ContainsFunc(all, func(other engine.Lineage) bool { return other.Replaces(l) })
+func anyReplaces(all []serving.Lineage, l serving.Lineage) bool {
+	return slices.ContainsFunc(all, func(other serving.Lineage) bool { return other.Replaces(l) })
 }
 
 // accepts records the cluster that an upstream's policy names. It returns false if that cluster is known to have been replaced.
@@ -106,7 +106,7 @@ func (u *Upstream) accepts(base string, p *link.Policy) bool {
 	}
 	// lineage.At is nonzero only for a restored cluster, and identifies the restore. Remember a newly seen restored cluster, and forget
 	// the clusters that it replaces.
-	isKnown := slices.ContainsFunc(c.restored, func(known engine.Lineage) bool { return known.At == lineage.At })
+	isKnown := slices.ContainsFunc(c.restored, func(known serving.Lineage) bool { return known.At == lineage.At })
 	if lineage.At != 0 && !isKnown {
 		all := append(slices.DeleteFunc(slices.Clone(c.restored), lineage.Replaces), lineage)
 		c.restored = all[max(0, len(all)-link.MaxRestored):]
@@ -122,7 +122,7 @@ func (u *Upstream) accepts(base string, p *link.Policy) bool {
 }
 
 // warnOfCopy logs an error if the cluster at base is a copy of another upstream's cluster, or the reverse. The caller holds clusters.mu.
-func (u *Upstream) warnOfCopy(base string, lineage engine.Lineage) {
+func (u *Upstream) warnOfCopy(base string, lineage serving.Lineage) {
 	at := u.clusters.at
 	for _, other := range slices.Sorted(maps.Keys(at)) {
 		if other == base {

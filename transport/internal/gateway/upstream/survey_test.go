@@ -4,15 +4,15 @@ import (
 	"log/slog"
 	"testing"
 
-	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 )
 
 func TestWhichClustersAreUsed(t *testing.T) {
 	u, _ := New(Config{}, slog.New(slog.DiscardHandler), nil)
-	live := &engine.Lineage{Names: []string{"live"}}
-	staging := &engine.Lineage{Names: []string{"staging"}, CopyOf: live.Names}
-	restored := &engine.Lineage{Names: []string{"restored"}, Replaced: live.Names, At: 1}
+	live := &serving.Lineage{Names: []string{"live"}}
+	staging := &serving.Lineage{Names: []string{"staging"}, CopyOf: live.Names}
+	restored := &serving.Lineage{Names: []string{"restored"}, Replaced: live.Names, At: 1}
 	for _, step := range []struct {
 		name               string
 		policy             link.Policy
@@ -22,7 +22,7 @@ func TestWhichClustersAreUsed(t *testing.T) {
 		{"its copy", link.Policy{Lineage: staging}, true, true},
 		{"a node that has heard of a restore", link.Policy{Lineage: live, Replaced: true}, false, false},
 		{"the restored cluster", link.Policy{Lineage: restored}, true, false},
-		{"a later restore of the copy", link.Policy{Lineage: &engine.Lineage{Replaced: staging.Names, At: 2, CopyOf: live.Names}}, true, true},
+		{"a later restore of the copy", link.Policy{Lineage: &serving.Lineage{Replaced: staging.Names, At: 2, CopyOf: live.Names}}, true, true},
 		{"the old cluster", link.Policy{Lineage: live}, false, false},
 		{"a gateway without a link", link.Policy{Path: []string{"g"}}, true, false},
 	} {

@@ -44,6 +44,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -146,7 +147,7 @@ func New(c Config, log *slog.Logger, r prometheus.Registerer) (*Upstream, error)
 	u.ctx, u.cancel = context.WithCancel(context.Background())
 	u.state.Store(&state{lost: time.Now(), why: errors.New("connecting"), replaced: make(chan struct{})})
 	u.policy.Store(&link.Policy{})
-	u.clusters.at = map[string]engine.Lineage{}
+	u.clusters.at = map[string]serving.Lineage{}
 	return u, u.register(r)
 }
 

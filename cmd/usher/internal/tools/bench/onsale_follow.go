@@ -5,6 +5,7 @@ import (
 
 	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // This file simulates the people of usher bench onsale while they are in the waiting room. Each person, a fan, arrives and joins.
@@ -34,7 +35,7 @@ func (s *onsale) runDue(now int64) error {
 	}
 
 	// A person either notes the estimate, to compare it with the real wait later, or uses it to decide whether to stay.
-	return s.line.View(func(v engine.LineView) {
+	return s.line.Inspect(func(v serving.LineDetails) {
 		for _, step := range needETA {
 			person := &s.fans[step.who]
 			if person.state != fanWaits {
@@ -161,7 +162,7 @@ func (s *onsale) reconsiderInterval() int64 {
 }
 
 // stayOrLeave decides whether a person keeps waiting, given the estimated wait.
-func (s *onsale) stayOrLeave(who uint32, person *fan, eta *engine.Span, now int64) {
+func (s *onsale) stayOrLeave(who uint32, person *fan, eta *serving.Wait, now int64) {
 	every := s.reconsiderInterval()
 	estimate := time.Hour // no estimate: no seats are left, or nobody is admitted
 	if eta != nil {
@@ -186,7 +187,7 @@ func (s *onsale) quit(who uint32, person *fan) {
 
 // pollRoom handles new admissions, and checks the room's limits.
 func (s *onsale) pollRoom(now int64) error {
-	return s.line.View(func(v engine.LineView) {
+	return s.line.Inspect(func(v serving.LineDetails) {
 		if !s.drawn && v.Drawn() {
 			s.endLobby(now)
 		}

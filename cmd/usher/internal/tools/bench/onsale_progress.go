@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // This file prints the progress of usher bench onsale, a simulated sale that runs once with a waiting room and once without. now is
@@ -48,7 +48,7 @@ func sinceOpening(ms int64) string {
 func (s *onsale) crowdNow() string {
 	text := fmt.Sprintf("%d people came", s.People)
 	if s.line != nil {
-		_ = s.line.View(func(v engine.LineView) { // fails only if the engine has halted, which the next step reports
+		_ = s.line.Inspect(func(v serving.LineDetails) { // fails only if the engine has halted, which the next step reports
 			lobby, line := v.Crowd()
 			text = fmt.Sprintf("%d people wait, %d inside", lobby+line, v.Inside())
 		})

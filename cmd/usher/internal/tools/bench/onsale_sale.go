@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // This file is the main loop of usher bench onsale, which simulates a crowd buying three nights from the real engine, on a fast
@@ -42,8 +43,8 @@ type onsale struct {
 	clock  *fastClock
 	cmd    *OnsaleCmd
 	opens  time.Time
-	events []string     // by night
-	line   *engine.Line // nil: there is no waiting room
+	events []string                        // by night
+	line   serving.LocalLine[engine.Place] // nil: there is no waiting room
 	index  *chart.Index
 	rng    *rand.Rand
 	habits *buyer.Habits
@@ -130,7 +131,7 @@ func newOnsale(ctx context.Context, e *engine.Engine, clock *fastClock, c *Onsal
 		return s, nil
 	}
 	var err error
-	s.line, err = e.LineOf(ctx, s.events[0])
+	s.line, err = serving.Of(e).LineOf(ctx, s.events[0])
 	return s, err
 }
 
@@ -281,7 +282,7 @@ func (s *onsale) hasWaiting() bool {
 		return false
 	}
 	waiting := 0
-	err := s.line.View(func(v engine.LineView) {
+	err := s.line.Inspect(func(v serving.LineDetails) {
 		lobby, line := v.Crowd()
 		waiting = lobby + line
 	})

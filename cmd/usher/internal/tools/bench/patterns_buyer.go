@@ -11,6 +11,8 @@ import (
 
 	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/heat"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // This file simulates one buyer of usher bench patterns, which compares ways to ask for seats in a flash sale. The buyer picks
@@ -33,7 +35,7 @@ type flashBuyer struct {
 	hold   engine.Hold // the result of the last claim
 	rng    *rand.Rand
 	token  string             // the admission token, in the sale with a waiting room
-	viewer *engine.HeatViewer // tells the heat map what the buyer looks at; nil if all buyers come at once
+	viewer serving.HeatViewer // tells the heat map what the buyer looks at; nil if all buyers come at once
 	known  uint64             // the event's version according to the last refusal; 0 before any refusal
 }
 
@@ -59,7 +61,7 @@ func (b *flashBuyer) shop() (err error) {
 
 	// In a sale that is spread over time, buyers tell the heat map which seats they are looking at.
 	if b.kind.over > 0 {
-		b.viewer, err = b.Engine.HeatViewer(b.ctx, b.event.ID)
+		b.viewer, err = serving.Of(b.Engine).HeatViewer(b.ctx, b.event.ID)
 		if err != nil {
 			return err
 		}
@@ -100,7 +102,7 @@ func (b *flashBuyer) pick() (seats []int, version uint64, err error) {
 }
 
 func (b *flashBuyer) lookAt(seats []int) error {
-	return b.viewer.Look(engine.Sight{SeatIDs: buyer.SeatIDs(b.Index, seats)})
+	return b.viewer.Look(heat.Sight{SeatIDs: buyer.SeatIDs(b.Index, seats)})
 }
 
 // think lets time pass, so that other buyers can take the chosen seats. In a sale where all come at once, it only yields the CPU.

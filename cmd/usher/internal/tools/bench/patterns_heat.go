@@ -6,7 +6,8 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/cmd/internal/buyer"
-	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/heat"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // This file simulates the buyers of usher bench patterns who use the heat map. The engine's heat map estimates, from what other
@@ -24,7 +25,7 @@ type heatBoard struct {
 	mu        sync.Mutex
 	read      time.Time          // when contended was computed
 	contended map[string]bool    // sections with less than the wanted chance
-	frames    *engine.HeatFrames // computes the chance for given seats; created at first use
+	frames    serving.HeatFrames // computes the chance for given seats; created at first use
 }
 
 // sections returns the sections in which the chance to get a seat is below the given one.
@@ -51,18 +52,18 @@ func (b *board) sections(ctx context.Context, chance float64) (map[string]bool, 
 }
 
 // chance returns the probability of getting the seats that a buyer looks at.
-func (b *board) chance(ctx context.Context, at engine.HeatFocus) (float64, error) {
+func (b *board) chance(ctx context.Context, at heat.Focus) (float64, error) {
 	h := &b.heat
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.frames == nil {
-		f, err := b.stadium.Engine.HeatFrames(ctx, b.event)
+		f, err := serving.Of(b.stadium.Engine).HeatFrames(ctx, b.event)
 		if err != nil {
 			return 0, err
 		}
 		h.frames = f
 	}
-	looks, _, err := h.frames.Looks([]engine.HeatFocus{at})
+	looks, _, err := h.frames.Looks([]heat.Focus{at})
 	if err != nil {
 		return 0, err
 	}

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/client"
-	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // This file holds the last steps of usher bench queue, which run once everybody has joined the waiting room and admissions are
@@ -37,7 +37,7 @@ func heapInUse() uint64 {
 func (q *queueStage) measureMemory(_ context.Context, rep *queueReport) error {
 	grown := float64(int64(heapInUse() - q.empty))
 	rep.BytesPerTicket = grown / float64(q.joined) / float64(q.line.Replicas())
-	return q.line.View(func(v engine.LineView) { rep.StructureBytes = float64(v.Bytes()) / float64(q.joined) })
+	return q.line.Inspect(func(v serving.LineDetails) { rep.StructureBytes = float64(v.Bytes()) / float64(q.joined) })
 }
 
 // timePositions measures how long it takes to find a random ticket's position.
@@ -48,24 +48,26 @@ func (q *queueStage) timePositions(_ context.Context, rep *queueReport) error {
 		tickets[i] = 1 + rng.Uint32N(uint32(q.joined))
 	}
 	sum := 0
-	lookUp := func(v *engine.LineView, n uint32) {
+	lookUp := func(v serving.LineView, n uint32) {
 		_, at := v.At(n)
 		sum += at
 	}
 
 	// First take a view of the room for each lookup, and then share a view among many.
+	var ticket uint32
+	lookUpTicket := func(v serving.LineView) { lookUp(v, ticket) } // made once, so that no allocation is timed
 	start := time.Now()
-	for _, n := range tickets {
-		if err := q.line.View(func(v engine.LineView) { lookUp(&v, n) }); err != nil {
+	for _, ticket = range tickets {
+		if err := q.line.View(lookUpTicket); err != nil {
 			return err
 		}
 	}
 	rep.PositionNS = float64(time.Since(start).Nanoseconds()) / positionLookups
 	start = time.Now()
 	for at := 0; at < positionLookups; at += positionShared {
-		err := q.line.View(func(v engine.LineView) {
+		err := q.line.View(func(v serving.LineView) {
 			for _, n := range tickets[at : at+positionShared] {
-				lookUp(&v, n)
+				lookUp(v, n)
 			}
 		})
 		if err != nil {
@@ -91,7 +93,7 @@ func (q *queueStage) compare(ctx context.Context, rep *queueReport) error {
 
 // positionSeen is what one replica reports about a ticket.
 type positionSeen struct {
-	state    engine.QueueState
+	state    string
 	position int
 }
 
@@ -99,7 +101,7 @@ type positionSeen struct {
 func (q *queueStage) differing(tickets []uint32) (n int64, err error) {
 	first := make([]positionSeen, len(tickets))
 	for replica := range q.line.Replicas() {
-		err := q.line.ViewReplica(replica, func(v engine.LineView) {
+		err := q.line.InspectReplica(replica, func(v serving.LineDetails) {
 			for i, ticket := range tickets {
 				state, position := v.At(ticket)
 				seen := positionSeen{state, position}

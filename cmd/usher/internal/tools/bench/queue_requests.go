@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // This file is usher bench queue --requests. A person who joins the waiting room may say which seats they want: how many, of which
@@ -107,7 +108,7 @@ func (q *queueStage) checkRequests(ctx context.Context, _ *queueReport) error {
 // checkOffers checks the holds that admissions have made. The room must be paused.
 func (q *queueStage) checkOffers(ctx context.Context, rep *queueReport) error {
 	var admitted []uint32
-	if err := q.line.View(func(v engine.LineView) {
+	if err := q.line.View(func(v serving.LineView) {
 		v.Admitted(func(n uint32, _ int64, _ bool) { admitted = append(admitted, n) })
 	}); err != nil {
 		return err
@@ -144,7 +145,7 @@ func acceptsCategory(r *engine.SeatRequest, category string) bool {
 // readOffer returns the status of queue ticket n, and the hold that its admission has made, if any. It does not accept the hold.
 // It fails if the admission has ignored a request, or has held the wrong number of seats. Fault returns an error only if its
 // condition is true.
-func readOffer(ctx context.Context, e *engine.Engine, line *engine.Line, n uint32) (position engine.Place, hold engine.Hold, err error) {
+func readOffer(ctx context.Context, e *engine.Engine, line serving.LocalLine[engine.Place], n uint32) (position engine.Place, hold engine.Hold, err error) {
 	position, err = line.Place(ctx, n)
 	if err != nil {
 		return position, hold, err

@@ -11,6 +11,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // This file holds the first steps of usher bench queue: people join a waiting room's lobby, some join again, the room opens and
@@ -30,7 +31,7 @@ type queueStage struct {
 	engine  *engine.Engine
 	clock   *fastClock
 	event   string
-	line    *engine.Line
+	line    serving.LocalLine[engine.Place]
 	joined  int    // people who came
 	empty   uint64 // heap size before the first join
 
@@ -47,7 +48,7 @@ func newQueueStage(ctx context.Context, e *engine.Engine, clock *fastClock, c *Q
 	if err != nil {
 		return nil, err
 	}
-	line, err := e.LineOf(ctx, stage.Events[0].ID)
+	line, err := serving.Of(e).LineOf(ctx, stage.Events[0].ID)
 	return &queueStage{
 		RequestsFlag: c.RequestsFlag, index: stage.Index, parties: newQueueParties(),
 		engine: e, clock: clock, event: stage.Events[0].ID, line: line, sample: map[int]string{},
@@ -150,7 +151,7 @@ func (q *queueStage) open(ctx context.Context, rep *queueReport) error {
 			return err
 		}
 		inside := 0
-		if err := q.line.View(func(v engine.LineView) {
+		if err := q.line.Inspect(func(v serving.LineDetails) {
 			drawn = v.Drawn()
 			inside = v.Inside()
 		}); err != nil {

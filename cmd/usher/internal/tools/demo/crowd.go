@@ -30,7 +30,7 @@ const (
 
 // crowd simulates the everyday buyers of all shows.
 type crowd struct {
-	engine serving // returns the engine of a node that is up
+	engine liveEngine // returns the engine of a node that is up
 	shows  []*show
 	tastes []*buyer.SectionTaste // by show: which sections its buyers prefer
 	rate   float64               // buyers per second, on average
@@ -67,7 +67,7 @@ type crowdCounts struct {
 	LastError string `json:"last_error,omitempty"`
 }
 
-func newCrowd(node serving, shows []*show, perSecond float64) *crowd {
+func newCrowd(node liveEngine, shows []*show, perSecond float64) *crowd {
 	const writesPerBuyer = 6
 	limit := rate.NewLimiter(rate.Limit(writesPerBuyer*perSecond+5), int(writesPerBuyer*perSecond)+10)
 	c := &crowd{

@@ -26,7 +26,7 @@ func emptyStadium(t *testing.T) *engine.SeatMap {
 }
 
 // always serves from one engine.
-func always(e *engine.Engine) serving { return func() *engine.Engine { return e } }
+func always(e *engine.Engine) liveEngine { return func() *engine.Engine { return e } }
 
 func book(m *engine.SeatMap, seat int) { m.Packed[seat/4] |= 2 << (2 * (seat % 4)) }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/tools/demo/cluster"
 	"github.com/usherhq/usher/cmd/usher/internal/tools/demo/rush"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // This file samples the numbers that usher demo's engine panel plots: claims per second, their latency, the people in the waiting
@@ -126,9 +127,9 @@ func (m *meter) countSeats(event watched) rush.Seats {
 // countPeople returns how many people wait for the event, and how many may claim its seats.
 func (m *meter) countPeople(event watched) (inLine, inside int) {
 	e, ctx := m.localRead()
-	line, err := e.LineOf(ctx, event.eventID)
+	line, err := serving.Of(e).LineOf(ctx, event.eventID)
 	if err == nil {
-		err = line.View(func(v engine.LineView) {
+		err = line.Inspect(func(v serving.LineDetails) {
 			lobby, waiting := v.Crowd()
 			inLine = lobby + waiting
 			inside = v.Inside()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // This file simulates the people in the waiting room of usher demo's queue show. Every second, some people join, and those who have
@@ -50,8 +51,8 @@ func newDemoLine(c *crowd, no int) *demoLine {
 }
 
 // line returns the waiting room on a node that is up.
-func (l *demoLine) line(ctx context.Context) (*engine.Line, error) {
-	return l.crowd.engine().LineOf(ctx, l.crowd.shows[l.no].id)
+func (l *demoLine) line(ctx context.Context) (serving.LocalLine[engine.Place], error) {
+	return serving.Of(l.crowd.engine()).LineOf(ctx, l.crowd.shows[l.no].id)
 }
 
 // run lets people stand in line until ctx ends, and waits for the last to leave the shop.
@@ -134,7 +135,7 @@ func (l *demoLine) letIn(ctx context.Context) error {
 		return err
 	}
 	var admitted []uint32
-	err = line.View(func(v engine.LineView) {
+	err = line.View(func(v serving.LineView) {
 		v.Admitted(func(ticket uint32, _ int64, started bool) {
 			if _, waits := l.names[ticket]; waits && !started {
 				admitted = append(admitted, ticket)

@@ -41,13 +41,13 @@ type showSpec struct {
 // soldOut reports whether the show sells only through its waiting list.
 func (b *showSpec) soldOut() bool { return b.presold >= 1 }
 
-// serving returns the engine of a node that is up. After a fault, it returns that of another node.
-type serving func() *engine.Engine
+// liveEngine returns the engine of a node that is up. After a fault, it returns that of another node.
+type liveEngine func() *engine.Engine
 
 // show is one event on sale, as the buyers see it.
 type show struct {
 	showSpec
-	engine  serving
+	engine  liveEngine
 	id      string
 	voucher string    // a code that visitors can try; empty if there is none
 	child   bool      // it has the childTicket; a show from the data of an earlier release may not
@@ -59,7 +59,7 @@ type show struct {
 }
 
 // openHalls opens the shows of all halls at once, and returns them in the halls' order.
-func openHalls(ctx context.Context, node serving, halls []*demoHall) ([]*show, error) {
+func openHalls(ctx context.Context, node liveEngine, halls []*demoHall) ([]*show, error) {
 	shows := make([][]*show, len(halls))
 	var opening errgroup.Group
 	for i, h := range halls {
@@ -73,7 +73,7 @@ func openHalls(ctx context.Context, node serving, halls []*demoHall) ([]*show, e
 }
 
 // openShows stores the hall's chart and profile, and puts those events on sale that are not on sale yet.
-func openShows(ctx context.Context, node serving, h *demoHall) (_ []*show, err error) {
+func openShows(ctx context.Context, node liveEngine, h *demoHall) (_ []*show, err error) {
 	e := node()
 	if _, _, err := e.PutChart(ctx, h.venue, h.chart); err != nil {
 		return nil, err

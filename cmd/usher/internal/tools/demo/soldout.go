@@ -24,7 +24,7 @@ const (
 
 // soldOut simulates the buyers of the sold-out night: some give tickets back, and others wait for them. Only one goroutine uses it.
 type soldOut struct {
-	engine serving // returns the engine of a node that is up
+	engine liveEngine // returns the engine of a node that is up
 	event  string
 	rng    *rand.Rand
 	owners map[string]string        // seat id → booking id, for the seats of simulated buyers

@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/tools/demo/cluster"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // This file brings the crowd of a rush, usher demo's simulated on-sale, to the shop. People arrive during the lobby, the time
@@ -116,9 +117,9 @@ func (r *Rush) join(ctx context.Context, rng *rand.Rand, people []person, waitin
 }
 
 // line returns the waiting room on the node that serves now.
-func (r *Rush) line(ctx context.Context) (*engine.Line, error) {
-	return cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (*engine.Line, error) {
-		return e.LineOf(ctx, r.EventID)
+func (r *Rush) line(ctx context.Context) (serving.LocalLine[engine.Place], error) {
+	return cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (serving.LocalLine[engine.Place], error) {
+		return serving.Of(e).LineOf(ctx, r.EventID)
 	})
 }
 
@@ -129,7 +130,7 @@ func (r *Rush) letIn(ctx context.Context, rng *rand.Rand, waiting map[uint32]*pe
 		return err
 	}
 	// Admitted visits every admission that is still valid, including those of people who have been sent to the shop already.
-	err = line.View(func(v engine.LineView) {
+	err = line.View(func(v serving.LineView) {
 		v.Admitted(func(number uint32, _ int64, _ bool) {
 			if p := waiting[number]; p != nil {
 				delete(waiting, number)

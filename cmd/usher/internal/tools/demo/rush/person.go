@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/cmd/usher/internal/tools/demo/cluster"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 )
 
 // This file simulates one person of a rush, usher demo's on-sale, from the admission to leaving. Package buyer decides each next
@@ -151,7 +152,7 @@ var endings = []error{
 // held matching seats for them by the time their turn comes. enter accepts that hold, and counts it as the person's claim.
 func (r *Rush) enter(ctx context.Context, p *person) (buyer.Outcome, error) {
 	outcome, err := cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (buyer.Outcome, error) {
-		line, err := e.LineOf(ctx, r.EventID)
+		line, err := serving.Of(e).LineOf(ctx, r.EventID)
 		if err != nil {
 			return buyer.Done, err
 		}
@@ -267,7 +268,7 @@ func (r *Rush) leave(ctx context.Context, p *person) error {
 	}
 	p.token = ""
 	_, err := cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (any, error) {
-		line, err := e.LineOf(ctx, r.EventID)
+		line, err := serving.Of(e).LineOf(ctx, r.EventID)
 		if err != nil {
 			return nil, err
 		}

@@ -1,12 +1,6 @@
-package engine
+package serving
 
-import (
-	"context"
-
-	"github.com/usherhq/usher/engine/internal/core/replicas"
-)
-
-// This file lets a server learn when a call of the engine waits, so that it can run other calls in the meantime.
+import "context"
 
 // Pauser lets a server that limits how many calls run at once stop counting a call while it waits for replication. Its methods
 // must be safe for concurrent use.
@@ -26,5 +20,15 @@ type Meter interface {
 	Use(ctx context.Context, bytes int) error
 }
 
-// WithPauser returns a context whose calls tell p of their waits. p may be a [Meter].
-func WithPauser(ctx context.Context, p Pauser) context.Context { return replicas.WithPauser(ctx, p) }
+type pauserKey struct{}
+
+// WithPauser returns a context whose calls of the engine tell p of their waits. p may be a [Meter].
+func WithPauser(ctx context.Context, p Pauser) context.Context {
+	return context.WithValue(ctx, pauserKey{}, p)
+}
+
+// PauserFrom returns what WithPauser has set, or nil.
+func PauserFrom(ctx context.Context) Pauser {
+	p, _ := ctx.Value(pauserKey{}).(Pauser)
+	return p
+}
