@@ -84,7 +84,7 @@ func (o *Office) Calendar(ctx context.Context, q CalendarQuery) (Calendar, error
 	lastKey := "" // the sort key of the page's last entry
 	for _, night := range all {
 		onEarlierPage := night.Key <= after
-		if onEarlierPage || !q.lists(night) {
+		if onEarlierPage || !isListed(night, &q) {
 			continue
 		}
 		if len(page.Items) == q.Limit {
@@ -103,8 +103,8 @@ func (o *Office) Calendar(ctx context.Context, q CalendarQuery) (Calendar, error
 	return page, nil
 }
 
-// lists reports whether a night belongs in the calendar. Past nights are listed only if From is given.
-func (q *CalendarQuery) lists(n catalog.DatedNight) bool {
+// isListed reports whether a night belongs in the calendar that q asks for. Past nights are listed only if From is given.
+func isListed(n catalog.DatedNight, q *CalendarQuery) bool {
 	if n.Past && q.From == "" {
 		return false
 	}
