@@ -60,7 +60,7 @@ type BookRequest struct {
 	FencingTokens  map[string]uint64 // for a multi-event hold, by event id, in place of FencingToken
 	PaymentMethod  string            // a key of Config.Payments, e.g. "sandbox"
 	PaymentOptions json.RawMessage   // the whole payment object of the API, with the provider's own fields
-	Seller         string            // who sells, such as a till; only staff may state it. Empty: the name of the caller's key
+	Seller         string            // who sells, such as a till. Empty: the name of the caller's key
 	IdempotencyKey string
 	OrderDetails   // stored with the booking
 }

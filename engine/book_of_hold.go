@@ -27,13 +27,15 @@ func (eng *Engine) BookingOfHold(ctx context.Context, holdID string) (Booking, e
 		return Booking{}, err
 	}
 	const asSold = false
-	_, b, err := readBookingOfHold(ctx, ref, hold, asSold)
+	search := identityFrom(ctx).May(access.Run)
+	_, b, err := readBookingOfHold(ctx, ref, hold, asSold, search)
 	return b, err
 }
 
 // readBookingOfHold returns the booking of a hold, and the booking's number. With asSold, it returns the booking as it was sold, and
-// not its current state. It returns ErrUnknownHold if there is no booking that the caller may see.
-func readBookingOfHold(ctx context.Context, ref *catalog.Event, hold uint32, asSold bool) (number uint32, b Booking, err error) {
+// not its current state. search allows the scan for a forgotten hold, which is too costly to offer to buyers. It returns ErrUnknownHold if
+// there is no booking that the caller may see.
+func readBookingOfHold(ctx context.Context, ref *catalog.Event, hold uint32, asSold, search bool) (number uint32, b Booking, err error) {
 	caller := identityFrom(ctx)
 	if !caller.Reaches(ref.ID) {
 		return 0, b, ErrUnknownHold
@@ -46,7 +48,7 @@ func readBookingOfHold(ctx context.Context, ref *catalog.Event, hold uint32, asS
 		late, _ := v.Seats().CheckoutOf(v.No, hold)
 		number = cmp.Or(info.Booking, late.Booking)
 		forgotten := !known && hold <= v.Inventory().LastHold()
-		maySearch := forgotten && caller.May(access.Run)
+		maySearch := forgotten && search
 		if number == 0 && !maySearch {
 			return ErrUnknownHold
 		}
@@ -55,7 +57,7 @@ func readBookingOfHold(ctx context.Context, ref *catalog.Event, hold uint32, asS
 		return 0, b, err
 	}
 
-	// The hold has been forgotten, and the caller is staff who may search for its booking.
+	// The hold has been forgotten.
 	if number == 0 {
 		number, err = searchBookingOfHold(ctx, ref, hold)
 		if err != nil {

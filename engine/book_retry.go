@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
@@ -18,7 +19,7 @@ import (
 // bookedBefore responds to a request that was rejected. If an earlier request with the same prepaid payment has booked the hold, the
 // response is that booking. Otherwise it is the rejection, which names the booking if the hold has one.
 func (e *instance) bookedBefore(ctx context.Context, r *BookRequest, rejection error) (Booking, error) {
-	paid := e.payments.Receipt(identityFrom(ctx), r.PaymentMethod, r.PaymentOptions)
+	paid := e.payments.Receipt(r.PaymentMethod, r.PaymentOptions)
 	prepaid := paid.Reference != ""
 	if !prepaid && !errors.Is(rejection, ErrAlreadyBooked) {
 		return Booking{}, rejection
@@ -55,13 +56,15 @@ func (e *instance) settledBooking(
 	if err != nil {
 		return nil, 0, Booking{}, err
 	}
-	if prepaid := paid.Reference != ""; prepaid {
+	prepaid := paid.Reference != ""
+	if prepaid {
 		if err := e.awaitPrepaid(ctx, ref, hold, paid); err != nil {
 			return nil, 0, Booking{}, err
 		}
 	}
 	const asSold = true
-	number, sold, err = readBookingOfHold(ctx, ref, hold, asSold)
+	search := prepaid || identityFrom(ctx).May(access.Run)
+	number, sold, err = readBookingOfHold(ctx, ref, hold, asSold, search)
 	return ref, number, sold, err
 }
 

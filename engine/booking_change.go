@@ -105,7 +105,7 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, change *b
 	// Deal with a change that costs nothing, and with one whose payment is missing.
 	switch {
 	case plan.Payment.Amount == 0:
-		if err := e.refuseNeedlessPayment(ctx, change); err != nil {
+		if err := e.refuseNeedlessPayment(change); err != nil {
 			return nil, err
 		}
 		return plan.Command, nil
@@ -115,7 +115,7 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, change *b
 		return nil, &PaymentRequiredError{Money{Amount: plan.Payment.Amount, Currency: string(plan.Payment.Currency[:])}}
 	}
 
-	// The caller must be allowed to use the payment method, and the payment must not have been used before.
+	// The payment must be valid, and must not have been used before.
 	if err := e.checkPayment(ctx, string(change.Payment.Method), change.Payment.Options); err != nil {
 		return nil, err
 	}
@@ -126,8 +126,8 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, change *b
 }
 
 // refuseNeedlessPayment rejects money that the caller has collected for a change that costs nothing, because no ledger would record it.
-func (e *instance) refuseNeedlessPayment(ctx context.Context, change *bookings.Change) error {
-	paid := e.payments.Collected(identityFrom(ctx), string(change.Payment.Method), change.Payment.Options)
+func (e *instance) refuseNeedlessPayment(change *bookings.Change) error {
+	paid := e.payments.Collected(string(change.Payment.Method), change.Payment.Options)
 	if paid.Amount == 0 {
 		return nil
 	}

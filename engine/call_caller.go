@@ -69,11 +69,16 @@ func BuyerCaller(holderID string) Caller {
 	return Caller{Name: holderID, Holder: holder, Identity: &access.Identity{Role: access.Buyer, Holder: holder}}
 }
 
-// WithCaller returns a context that carries the caller c. The engine uses it to separate idempotency keys, to apply the limits of
-// buyers and to hide what is unpublished.
+// WithCaller returns a context that carries the caller c. The engine never asks whether a caller may make a call: package transport
+// does that before it calls. With Bob as the caller, Book and CancelBooking still act on Ada's order, and Bob can hold at the counter and
+// book with a [Receipt]. Check ownership with [InScope] first, or let buyers call through package transport. The caller only
 //
-// It does not authorize: direct calls of the engine stay trusted. With Bob as the caller, Book and CancelBooking still act on
-// Ada's order. Check ownership with [InScope] first, or let buyers call through package transport.
+//   - separates idempotency keys;
+//   - brings the limits of buyers, such as those on the size and duration of a hold, and the questions of [Checkout];
+//   - narrows what the call sees: unpublished events and reserved ticket types are for staff, and a call that would use events or charts
+//     outside the venues and events of its Identity can return ErrForbidden.
+//
+// The default sandbox is a payment method that serves only local callers: see [Config.LocalSandbox].
 func WithCaller(ctx context.Context, c Caller) context.Context {
 	v := &callerValue{Context: ctx, Caller: c}
 	if c.Identity != nil {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/queue"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
@@ -79,9 +78,9 @@ func (c *claim) admit(ctx context.Context, ref *catalog.Event, r *HoldRequest) e
 // the application's Config.Admission decides if it is set, and otherwise the event's waiting room.
 func (c *claim) decideAdmission(ctx context.Context, ref *catalog.Event, r *HoldRequest) (_ claimAdmission, err error) {
 	if r.AtCounter && c.isBatched() {
-		return claimAdmission{}, errMustWait // The permissions of staff are checked only on the unbatched path.
+		return claimAdmission{}, errMustWait // Only the unbatched path knows sales at the counter.
 	}
-	if r.AtCounter && identityFrom(ctx).May(access.Run) {
+	if r.AtCounter {
 		if r.Override && ref.Settings.Guarantees() { // Staff may take places that the waiting room has promised to others.
 			c.override = true
 		}

@@ -40,7 +40,8 @@ var (
 	ErrOverloaded = outcome.ErrOverload
 	// ErrClosed means that Close was called.
 	ErrClosed = outcome.ErrClosed
-	// ErrForbidden means that the caller's Identity does not allow the request.
+	// ErrForbidden means that the request reaches beyond the venues or events of the caller's Identity, or that the default sandbox does
+	// not serve the caller: see WithCaller. Package transport also uses it for a permission that the caller lacks.
 	ErrForbidden = access.ErrForbidden
 	// ErrHalted means that this replica of a group cannot continue. Another node's may. After a panic, which usually halts all
 	// replicas of the group, the engine serves the other groups: see Admin.SkipCommand. An error that stops the whole

@@ -52,8 +52,6 @@ func (eng *Engine) ChangeHold(ctx context.Context, r HoldChange) (Hold, error) {
 		return Hold{}, err
 	}
 
-	// The options for staff are ignored for other callers.
-	r.AtCounter = r.AtCounter && identityFrom(ctx).May(access.Run)
 	r.Override = r.Override && r.AtCounter
 
 	// commit calls op.Command, and calls it again if the event's settings change before the command is committed. retrySearch repeats

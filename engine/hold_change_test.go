@@ -204,12 +204,13 @@ func TestCounterChangesAHoldBehindAWaitingRoom(t *testing.T) {
 	h := claim(t, e, engine.HoldRequest{EventID: id, HolderID: "ann", SeatIDs: []string{"A-1"}, Channels: []string{"fans"}, AtCounter: true})
 	more := toSeats(h, "A-1", "A-2")
 	wantIs(t, "a shop", errOf(e.ChangeHold(t.Context(), more)), engine.ErrAdmissionRequired)
-	more.AtCounter = true
 	wantIs(t, "a buyer", errOf(e.ChangeHold(asBuyer(t, "ann"), more)), engine.ErrAdmissionRequired)
+	more.AtCounter = true
 	h = must(e.ChangeHold(t.Context(), more))(t)
 
-	best := engine.HoldChange{HoldID: h.HoldID, Best: &engine.BestRequest{Quantity: 30}, Tickets: []engine.TicketRequest{{Type: "child"}}, AtCounter: true}
+	best := engine.HoldChange{HoldID: h.HoldID, Best: &engine.BestRequest{Quantity: 30}, Tickets: []engine.TicketRequest{{Type: "child"}}}
 	wantIs(t, "a buyer's search", errOf(e.ChangeHold(asBuyer(t, "ann"), best)), engine.ErrAdmissionRequired)
+	best.AtCounter = true
 	wantIs(t, "too many", errOf(e.ChangeHold(t.Context(), best)), engine.ErrSeatsUnavailable)
 	best.Best = &engine.BestRequest{Quantity: 1, Category: "stalls", Near: "A-2"}
 	h = must(e.ChangeHold(t.Context(), best))(t)

@@ -67,8 +67,8 @@ func TestOnlyTheCounterGivesBackAgainstTheRules(t *testing.T) {
 		a := openArena(t, spec)
 		h := claim(t, a.Engine, engine.HoldRequest{EventID: a.events[0], HolderID: "ann", SeatIDs: a.seats[:3]})
 		change := toSeats(h, a.seats[0], a.seats[2])
-		change.AtCounter = true
 		wantIs(t, "a buyer", errOf(a.ChangeHold(asBuyer(t, "ann"), change)), want)
+		change.AtCounter = true
 		must(a.ChangeHold(t.Context(), change))(t)
 	}
 }

@@ -76,7 +76,7 @@ type HoldRequest struct {
 	SameSeats bool
 
 	// AtCounter is for staff who serve a customer in person: the claim needs no admission to a waiting room, and has the fees of
-	// the counter. It needs the permission to run sales.
+	// the counter. Never set it from a buyer's input.
 	AtCounter bool
 	// Override, with AtCounter, takes places even if WaitingRoom.Guarantee keeps them for admitted buyers.
 	Override bool

@@ -172,8 +172,9 @@ func TestSellers(t *testing.T) {
 	}
 	r := o.request("sandbox")
 	r.Seller = "till 2"
-	if _, err := o.Book(buyer, r); !errors.Is(err, access.ErrForbidden) {
-		t.Errorf("a buyer states a seller: %v", err)
+	sold := must(o.Book(buyer, r))(t)
+	if b := must(o.BookingByID(t.Context(), sold.BookingID))(t); b.Seller != "till 2" {
+		t.Errorf("a direct call for a buyer has the seller %q", b.Seller)
 	}
 }
 

@@ -41,7 +41,7 @@ func (s surcharges) isSpent() bool { return s.boughtWithAmount || s.boughtBookin
 // move, it returns the booking. If the payment has bought other tickets, it returns an *AlreadyBookedError. Otherwise it returns
 // rejection.
 func (e *instance) movedBefore(ctx context.Context, ref *catalog.Event, change *bookings.Change, rejection error) (Booking, error) {
-	paid := e.receiptOf(ctx, change)
+	paid := e.receiptOf(change)
 	if paid.Reference == "" || errors.Is(rejection, ErrIdempotencyMismatch) {
 		return Booking{}, rejection
 	}
@@ -76,7 +76,7 @@ func (e *instance) movedBefore(ctx context.Context, ref *catalog.Event, change *
 // It must run after the move has been planned: if an earlier request completes after this check, the plan is then out of date, and the
 // log rejects it.
 func (e *instance) refuseReusedPayment(ctx context.Context, ref *catalog.Event, change *bookings.Change) error {
-	paid := e.receiptOf(ctx, change)
+	paid := e.receiptOf(change)
 	if paid.Reference == "" {
 		return nil
 	}
@@ -94,8 +94,8 @@ func (e *instance) refuseReusedPayment(ctx context.Context, ref *catalog.Event, 
 
 // receiptOf returns the method, reference and amount of a move's prepaid payment. The Reference is empty if the request names no
 // such payment.
-func (e *instance) receiptOf(ctx context.Context, change *bookings.Change) checkout.Receipt {
-	return e.payments.Receipt(identityFrom(ctx), string(change.Payment.Method), change.Payment.Options)
+func (e *instance) receiptOf(change *bookings.Change) checkout.Receipt {
+	return e.payments.Receipt(string(change.Payment.Method), change.Payment.Options)
 }
 
 // awaitPrepaidMove waits until this replica has the outcome of every earlier request that moves booking n with this payment.

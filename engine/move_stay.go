@@ -3,7 +3,6 @@ package engine
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
@@ -19,10 +18,8 @@ import (
 // A place is a seat, or room for one person in a standing area. A span is a range of consecutive nights.
 
 // checkStayRequest rejects a request with Through that no booking could accept.
-func checkStayRequest(ctx context.Context, r *MoveRequest) error {
+func checkStayRequest(r *MoveRequest) error {
 	switch {
-	case buyerOf(identityFrom(ctx)) != "": // a buyer would get past waiting rooms and the refund policy
-		return fmt.Errorf("%w: only staff can change the nights of a stay", ErrForbidden)
 	case len(r.EventIDs) > 0:
 		return input.Invalid("event_ids", "cannot be combined with through, which is about all nights")
 	case r.Best != nil || len(r.BestFor) > 0:

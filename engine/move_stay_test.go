@@ -248,7 +248,7 @@ func TestStayChecksOnlyTheNightsThatItAdds(t *testing.T) {
 	wantIs(t, "adding a past night", s.refuses(s.nights(0, 3)), engine.ErrSaleOver)
 	wantInvalid(t, "the same nights", s.refuses(s.nights(-1, 3)), "through")
 	wantInvalid(t, "an end before the first night", s.refuses(s.nights(-1, 0)), "through")
-	wantIs(t, "a buyer", errOf(n.MoveBooking(asBuyer(t, "ada"), s.nights(-1, 2))), engine.ErrForbidden)
+	wantIs(t, "a buyer drops that night", errOf(n.MoveBooking(asBuyer(t, "ada"), s.nights(2, 3))), engine.ErrAlreadyCheckedIn)
 	late := s.nights(0, 3)
 	late.Override = true
 	n.same("the warnings", len(must(n.MoveBooking(t.Context(), late))(t).Warnings), 1)

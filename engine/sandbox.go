@@ -18,11 +18,11 @@ func (e *instance) withholdsSandbox(ctx context.Context) bool {
 	return e.cfg.LocalSandbox && !CallerFrom(ctx).isLocal()
 }
 
-// checkPayment rejects a method that is unknown or needs a permission that the caller lacks, and options that its provider does not
-// understand. The error for an unknown method lists only those that are offered to the caller.
+// checkPayment rejects an unknown method, and options that its provider does not understand. The error for an unknown method
+// lists only those that are offered to the caller.
 func (e *instance) checkPayment(ctx context.Context, method string, options json.RawMessage) error {
 	if _, known := e.cfg.Payments[method]; known || !e.withholdsSandbox(ctx) {
-		return e.payments.Check(identityFrom(ctx), method, options)
+		return e.payments.Check(method, options)
 	}
 	offered := slices.DeleteFunc(input.SortedKeys(e.cfg.Payments), func(m string) bool { return m == sandboxMethod })
 	return input.Invalid("payment.method", "%q is not one of this server's methods, [%s]: %s", method, strings.Join(offered, ", "), namePayments)

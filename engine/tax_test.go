@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/boxoffice"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
@@ -182,7 +181,9 @@ func TestCounterHasItsOwnFees(t *testing.T) {
 	wantInvalid(t, "an unknown fee", errOf(o.Hold(ctx, r)), "waive_fees")
 	r.WaiveFees = []string{"service"}
 	r.IdempotencyKey = "sale"
-	wantInvalid(t, "a buyer's waiver", errOf(o.Hold(withRole(ctx, access.Buyer, "ada"), r)), "waive_fees")
+	online := r
+	online.AtCounter = false
+	wantInvalid(t, "a waiver online", errOf(o.Hold(ctx, online)), "waive_fees")
 	result := o.HoldMany(ctx, []engine.HoldRequest{r})[0]
 	h := *must(result.Hold, result.Err)(t)
 	o.wantMoney("without fees", &h.Amount, 2500)

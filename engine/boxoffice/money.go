@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/history"
 	"github.com/usherhq/usher/engine/internal/backstage"
 	"github.com/usherhq/usher/engine/internal/boxoffice/account"
@@ -191,14 +190,11 @@ func (o *Office) Disputes(ctx context.Context, q ledger.DisputeQuery) (ledger.Di
 
 // BookingHistory returns what has happened to a booking, as far as its records tell. Two kinds of change are missing: changes of the
 // order details, and moves or cancellations of tickets for which nothing was paid or refunded. Those are only in the audit log.
-// Errors: engine.ErrUnknownBooking, engine.ErrForbidden for a buyer, read errors.
+// A history names staff, so it is not for buyers. Errors: engine.ErrUnknownBooking, read errors.
 func (o *Office) BookingHistory(ctx context.Context, bookingID string) (history.History, error) {
 	e := instanceOf(o)
 	if err := e.Check(ctx); err != nil {
 		return history.History{}, err
-	}
-	if caller := engine.CallerFrom(ctx).Identity; caller != nil && caller.Role == access.Buyer && caller.Holder != "" {
-		return history.History{}, fmt.Errorf("%w: a history names staff", engine.ErrForbidden)
 	}
 	ref, n, err := e.Find(ctx, catalog.BookingID(bookingID))
 	if err != nil {

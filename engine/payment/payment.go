@@ -110,8 +110,8 @@ type Notice struct {
 	RefundFailed *RefundFailedError
 }
 
-// Believer is a Provider that trusts its caller instead of verifying that a payment was made. Buyers are therefore not
-// allowed to pay with it directly.
+// Believer is a Provider that trusts its caller instead of verifying that a payment was made. Package transport therefore
+// accepts it only from callers who may run sales. In your own routes, never let a buyer choose it.
 type Believer interface {
 	Provider
 	// BelievesCaller is a marker method and does nothing.

@@ -86,7 +86,7 @@ type Balance struct {
 }
 
 // Close records a till's counts beside its sums from the ledgers. The same request by the same person returns the first closing.
-// Errors: ErrClosed, access.ErrForbidden without the permission to run sales, *engine.InvalidError, consensus errors.
+// Errors: ErrClosed, access.ErrForbidden for a caller that is limited to some events, *engine.InvalidError, consensus errors.
 func (s *Service) Close(ctx context.Context, q CloseRequest) (Closing, error) {
 	ctx = engine.WithConsistency(ctx, engine.Linearizable)
 	if err := s.check(ctx, &q); err != nil {
@@ -150,11 +150,9 @@ func (s *Service) confirm(ctx context.Context, q *CloseRequest, number uint32) (
 	return first.Closing, nil
 }
 
-// check validates a request and the caller's permission. It also normalizes the request: it sorts the counts, and completes the span.
+// check validates a request. It also normalizes the request: it sorts the counts, and completes the span.
 func (s *Service) check(ctx context.Context, q *CloseRequest) error {
 	switch {
-	case !engine.CallerFrom(ctx).Identity.May(access.Run):
-		return fmt.Errorf("%w: closing a till needs the permission to run sales", access.ErrForbidden)
 	case q.To.IsZero() || q.To.After(s.audit.Now().Add(clockSkew)):
 		return input.Invalid("to", "must be a time that has passed")
 	case len(q.Counts) > maxCounts:

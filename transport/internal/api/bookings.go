@@ -3,7 +3,9 @@ package api
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
+	"strings"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
@@ -21,7 +23,7 @@ import (
 
 func (a *API) bookingRoutes() []Route {
 	return []Route{
-		dispatch.Define("POST", "/v1/bookings", access.Buy, holdToBook, bookReader(a.Backend.Node.TrustsCaller), a.book, bookReply).ForRenewalLinks(),
+		dispatch.Define("POST", "/v1/bookings", access.Buy, mayBook, bookReader(a.Backend.Node.TrustsCaller), a.book, bookReply).ForRenewalLinks(),
 		dispatch.Define("GET", "/v1/bookings", access.ReadOwn, bookingsInScope, readBookingQuery, a.listBookings, dispatch.AsIs).Costly().ForRenewalLinks(),
 		dispatch.Define("GET", "/v1/bookings/{booking_id}", access.ReadOwn, scope.Booking, readBookingID, a.Engine.BookingByID, revisionReply).ForOrderLinks(),
 		dispatch.Define("DELETE", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readCancelAll, a.Engine.CancelBooking, bookingReply),
@@ -47,9 +49,25 @@ func revisionReply(b engine.Booking) Response {
 type bookRequest struct {
 	engine.BookRequest
 	holderID string // if not empty, the hold must belong to this holder
+	prepaid  bool   // the payment method believes the caller that the buyer has paid
 }
 
-// holdToBook is the scope check of POST /v1/bookings: it returns an error unless the caller may book the hold.
+// mayBook is the scope check of POST /v1/bookings. The route is open to buyers, and the engine does not check who uses the options that
+// are for staff. Every other route that takes a payment or a seller needs access.Run itself.
+func mayBook(c *Request, r bookRequest) error {
+	if err := holdToBook(c, r); err != nil || c.Caller.Identity.May(access.Run) {
+		return err
+	}
+	switch {
+	case r.prepaid:
+		return fmt.Errorf("%w: the payment method %q records money that was collected elsewhere, which needs the permission to run sales", engine.ErrForbidden, r.PaymentMethod)
+	case strings.TrimSpace(r.Seller) != "":
+		return fmt.Errorf("%w: stating a seller needs the permission to run sales", engine.ErrForbidden)
+	}
+	return nil
+}
+
+// holdToBook returns an error unless the hold is in the caller's scope.
 func holdToBook(c *Request, r bookRequest) error {
 	if r.holderID != "" {
 		if err := scope.CheckHolder(c.Caller.Identity, r.holderID); err != nil {
@@ -79,7 +97,8 @@ func bookReader(trusts func(method string) bool) func(*Request) bookRequest {
 	}
 	return func(c *Request) bookRequest {
 		r := readBook(c)
-		if trusts(r.PaymentMethod) {
+		r.prepaid = trusts(r.PaymentMethod)
+		if r.prepaid {
 			c.Uses(dispatch.ExternalPayment)
 		}
 		return r
@@ -98,7 +117,7 @@ func readBook(c *Request) bookRequest {
 	r.PaymentOptions = body.Raw("payment")
 	// The payment's method is Usher's field. The payment provider reads all other fields, and refuses unknown ones too.
 	r.PaymentMethod = body.Inner("payment", r.PaymentOptions).Text("method")
-	return bookRequest{r, body.OptionalText("holder_id")}
+	return bookRequest{BookRequest: r, holderID: body.OptionalText("holder_id")}
 }
 
 // booked is the result of POST /v1/bookings: the booking, or the hold while its payment is pending. The payment then

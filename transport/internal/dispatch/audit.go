@@ -53,7 +53,7 @@ const (
 
 // Uses records in the audit log that the request uses an operator's privilege. Some routes are open to buyers, but have options that need
 // an operator, such as a very long hold. The route calls Uses when a request has one of these options. For a buyer, Uses does nothing,
-// because the engine refuses the request.
+// because the request is refused.
 func (r *Request) Uses(privilege string) {
 	if identity := r.Caller.Identity; identity == nil || identity.Role != access.Buyer {
 		r.audit.enabled = true

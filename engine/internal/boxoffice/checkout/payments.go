@@ -4,11 +4,9 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"strconv"
 	"strings"
 
-	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/payment"
@@ -22,23 +20,19 @@ import (
 // only records money that the shop has collected itself, such as cash. A "charge" is the key that names a hold and one attempt to pay
 // it.
 //
-// A provider of prepaid payments implements payment.Believer, since it believes what the caller says. Only callers with the permission
-// access.Run, which is to run sales, may use it.
+// A provider of prepaid payments implements payment.Believer, since it believes what the caller says.
 
 // Payment identifies a checkout for operators. It has the same fields as engine.Payment.
 type Payment struct{ CheckoutID, EventID, HoldID, BookingID, State, Method, PaymentID string }
 
-// Check rejects a payment method that the caller cannot use, and options that its provider does not understand.
-func (s *Service) Check(caller *access.Identity, method string, options json.RawMessage) error {
+// Check rejects an unknown payment method, and options that its provider does not understand.
+func (s *Service) Check(method string, options json.RawMessage) error {
 	p, ok := s.Providers[method]
 	if !ok {
 		return input.Invalid("payment.method", "%q is not one of %s", method, strings.Join(input.SortedKeys(s.Providers), ", "))
 	}
 	if err := checkMethod(method); err != nil {
 		return err
-	}
-	if _, isPrepaid := p.(payment.Believer); isPrepaid && !caller.May(access.Run) {
-		return fmt.Errorf("%w: the payment method %q records money that was collected elsewhere, which needs the permission to run sales", access.ErrForbidden, method)
 	}
 	if len(options) > shard.MaxOptionsLen {
 		return input.Invalid("payment", "%d bytes, at most %d are allowed", len(options), shard.MaxOptionsLen)
@@ -50,8 +44,8 @@ func (s *Service) Check(caller *access.Identity, method string, options json.Raw
 }
 
 // Prepaid reports whether a payment is valid, and says that its money has already been taken, as with the method "external".
-func (s *Service) Prepaid(caller *access.Identity, method string, options json.RawMessage) bool {
-	return s.TrustsCaller(method) && s.Check(caller, method, options) == nil
+func (s *Service) Prepaid(method string, options json.RawMessage) bool {
+	return s.TrustsCaller(method) && s.Check(method, options) == nil
 }
 
 // TrustsCaller reports whether a method is for prepaid payments.
@@ -61,8 +55,8 @@ func (s *Service) TrustsCaller(method string) bool {
 }
 
 // Collected returns the amount that a prepaid payment says was taken. It is zero for other payments, and if none is given.
-func (s *Service) Collected(caller *access.Identity, method string, options json.RawMessage) payment.Money {
-	return s.Receipt(caller, method, options).Amount
+func (s *Service) Collected(method string, options json.RawMessage) payment.Money {
+	return s.Receipt(method, options).Amount
 }
 
 // Receipt is what a prepaid payment says about the money that was taken.
@@ -73,8 +67,8 @@ type Receipt struct {
 }
 
 // Receipt returns the receipt of a prepaid payment. It is zero for other payments.
-func (s *Service) Receipt(caller *access.Identity, method string, options json.RawMessage) Receipt {
-	if !s.Prepaid(caller, method, options) {
+func (s *Service) Receipt(method string, options json.RawMessage) Receipt {
+	if !s.Prepaid(method, options) {
 		return Receipt{}
 	}
 	return readReceipt(method, options)

@@ -2,7 +2,6 @@ package checkout
 
 import (
 	"errors"
-	"fmt"
 	"strings"
 
 	"github.com/usherhq/usher/engine/access"
@@ -18,13 +17,11 @@ import (
 var ErrTillClosed = errors.New("usher: the till has been closed meanwhile")
 
 // Seller returns the name to record for the person who takes a payment or pays out a refund. It is the name that the request has
-// stated, which only staff may do, or else the name of the caller's API key. For a buyer, that is the key that signed the buyer's
+// stated, or else the name of the caller's API key. For a buyer, that is the key that signed the buyer's
 // token. field names the request's field in errors.
 func Seller(caller *access.Identity, field, stated string) (string, error) {
 	stated = input.NFC(strings.TrimSpace(stated))
 	switch {
-	case stated != "" && !caller.May(access.Run):
-		return "", fmt.Errorf("%w: stating a seller needs the permission to run sales", access.ErrForbidden)
 	case !input.Printable(stated, shard.MaxJournalName):
 		return "", input.Invalid(field, "is longer than %d bytes, or has characters that cannot be printed", shard.MaxJournalName)
 	case stated != "":
