@@ -33,17 +33,22 @@ import (
 // A caller with a buyer's token must give the order details that the Checkout of each of the hold's events requires.
 // The booking of a renewal gets the subscriber's name, address and language, unless the request has others.
 //
-// A payment that the caller has taken itself is identified by its method and its reference. If it has already bought the hold, Book
-// returns that booking, however old it is, and whatever the request's idempotency key and order details are.
+// A payment that the caller has taken itself is identified by its method and its [Receipt]'s reference. If it has already bought the hold,
+// Book returns that booking, however old it is, and whatever the request's idempotency key and order details are.
 //
 // Errors: *PaymentDeclinedError (the hold is then released, unless the event has KeepAfterDecline); *PaymentFailedError
 // (the hold stays held, and can be paid by another method or with the correct amount); *PaymentPendingError if the
-// buyer must do something, or the provider has not responded within 10 s (the checkout continues, see HoldByID);
+// buyer must do something, ctx has ended, or the provider has not responded within 10 s (the checkout continues, see HoldByID);
 // ErrPaymentOpen if another payment of the hold is in flight; ErrHoldExpired, ErrHoldReleased, ErrStaleFencingToken,
 // ErrTokenRequired (for a lease), *AlreadyBookedError, ErrUnknownHold, *InvalidError, idempotency errors, and consensus
 // errors. See ErrRemembered for payments that the caller has taken itself.
 func (eng *Engine) Book(ctx context.Context, r BookRequest) (Booking, error) {
 	e := instanceOf(eng)
+	options, err := e.paymentOptions(ctx, r.PaymentMethod, r.PaymentOptions, r.Receipt)
+	if err != nil {
+		return Booking{}, err
+	}
+	r.PaymentOptions = options
 	b, err := e.book(ctx, &r)
 
 	// A rejected request may be the retry of a request that has booked the hold. A closed engine or a nil context cannot check that.
@@ -60,6 +65,7 @@ type BookRequest struct {
 	FencingTokens  map[string]uint64 // for a multi-event hold, by event id, in place of FencingToken
 	PaymentMethod  string            // a key of Config.Payments, e.g. "sandbox"
 	PaymentOptions json.RawMessage   // the whole payment object of the API, with the provider's own fields
+	Receipt        Receipt           // for a payment that the caller has taken itself, in place of PaymentOptions
 	Seller         string            // who sells, such as a till. Empty: the name of the caller's key
 	IdempotencyKey string
 	OrderDetails   // stored with the booking

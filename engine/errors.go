@@ -112,12 +112,12 @@ var (
 
 // Payment errors.
 var (
-	ErrPaymentPending  = errors.New("usher: the payment provider has not responded yet") // *PaymentPendingError has what the buyer must do next
-	ErrPaymentDeclined = errors.New("usher: payment declined")                           // *PaymentDeclinedError has the reason
-	ErrPaymentFailed   = errors.New("usher: the payment could not be made")              // *PaymentFailedError has the reason
-	ErrPaymentOpen     = shard.ErrPaymentOpen                                            // another payment of the hold is in flight
-	ErrRefundTooHigh   = shard.ErrRefundTooHigh                                          // the refund would exceed what is left of the payment
-	ErrMoneyWanted     = shard.ErrMoneyWanted                                            // the payment cannot be resolved manually while it may still result in a booking
+	ErrPaymentPending  = errors.New("usher: the checkout is still in progress") // *PaymentPendingError has what the buyer must do next
+	ErrPaymentDeclined = errors.New("usher: payment declined")                  // *PaymentDeclinedError has the reason
+	ErrPaymentFailed   = errors.New("usher: the payment could not be made")     // *PaymentFailedError has the reason
+	ErrPaymentOpen     = shard.ErrPaymentOpen                                   // another payment of the hold is in flight
+	ErrRefundTooHigh   = shard.ErrRefundTooHigh                                 // the refund would exceed what is left of the payment
+	ErrMoneyWanted     = shard.ErrMoneyWanted                                   // the payment cannot be resolved manually while it may still result in a booking
 )
 
 // Waiting room errors.

@@ -123,14 +123,66 @@ func ExampleConfig_payments() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	b, err := e.Book(ctx, engine.BookRequest{
-		HoldID: h.HoldID, PaymentMethod: "external", PaymentOptions: []byte(`{"method":"external","reference":"receipt-4711"}`),
-	})
+	b, err := e.Book(ctx, engine.BookRequest{HoldID: h.HoldID, PaymentMethod: "external", Receipt: engine.Receipt{Reference: "receipt-4711"}})
 	if err != nil {
 		log.Fatal(err)
 	}
 	fmt.Println(b.PaymentID, "over", b.Amount)
 	// Output: receipt-4711 over 45.00 GBP
+}
+
+// A shop with a checkout of its own charges the buyer, and then books with a receipt. It repeats the call until it knows the result.
+func ExampleReceipt() {
+	shop, err := payment.NewExternal()
+	if err != nil {
+		log.Fatal(err)
+	}
+	e, event, done := openExample(engine.Config{Payments: map[string]payment.Provider{"external": shop}})
+	defer done()
+	ctx := engine.WithCaller(context.Background(), engine.BuyerCaller("ada"))
+
+	h, err := e.Hold(ctx, engine.HoldRequest{EventID: event, SeatIDs: []string{"A-1"}, HolderID: "ada"})
+	if err != nil {
+		log.Fatal(err)
+	}
+	// Charge h.Amount here.
+	r := engine.BookRequest{
+		HoldID: h.HoldID, PaymentMethod: "external", Receipt: engine.Receipt{Reference: "order-1", Amount: h.Amount},
+		IdempotencyKey: "order-1",
+	}
+	b, err := e.Book(ctx, r)
+	for attempt := 1; attempt < 5 && engine.Retryable(err); attempt++ {
+		time.Sleep(time.Second)
+		b, err = e.Book(ctx, r)
+	}
+	switch {
+	case err == nil:
+		fmt.Println(b.PaymentID, "has bought", b.SeatIDs, "for", b.Amount)
+	case engine.OutcomeOf(err) == engine.OutcomeNotApplied && !engine.Retryable(err):
+		fmt.Println("refund the order:", engine.Code(err))
+	default:
+		fmt.Println("keep the order open, and send the same request later")
+	}
+	// Output: order-1 has bought [A-1] for 45.00 GBP
+}
+
+// An error has the code that the HTTP API would send, also after it was wrapped.
+func ExampleCode() {
+	e, event, done := openExample(engine.Config{})
+	defer done()
+
+	for _, holder := range []string{"ada", "bob", ""} {
+		_, err := e.Hold(context.Background(), engine.HoldRequest{EventID: event, SeatIDs: []string{"A-1"}, HolderID: holder})
+		if err != nil {
+			err = fmt.Errorf("the order of %q: %w", holder, err)
+			fmt.Println(engine.Code(err), engine.Retryable(err))
+		}
+	}
+	fmt.Println(engine.Code(engine.ErrOverloaded), engine.Retryable(engine.ErrOverloaded))
+	// Output:
+	// seats_unavailable false
+	// bad_request false
+	// overloaded true
 }
 
 // An event is one performance on a stored chart. Its id follows from venue, date and time.

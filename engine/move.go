@@ -62,6 +62,10 @@ func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, err
 	if err != nil {
 		return Booking{}, err
 	}
+	r.PaymentOptions, err = e.paymentOptions(ctx, r.PaymentMethod, r.PaymentOptions, r.Receipt)
+	if err != nil {
+		return Booking{}, err
+	}
 	change.Payment = boxoffice.Payment{Method: []byte(r.PaymentMethod), Options: r.PaymentOptions, Grace: e.cfg.PaymentGrace.Milliseconds()}
 	change.Prepaid = e.payments.Prepaid(r.PaymentMethod, r.PaymentOptions)
 	if r.PaymentMethod != "" {
@@ -119,10 +123,11 @@ type MoveRequest struct {
 	// Seats maps each old seat_id, or a ticket_id, to the new seat. An area_id on either side means one place in that area.
 	Seats map[string]string
 	Areas []AreaMove // more places of areas. Unused tickets go first, from the last one
-	// PaymentMethod and PaymentOptions pay the difference, as in BookRequest. They are not used if the new tickets cost no more. If
-	// they claim that the caller has collected money although nothing is due, the error is a *PaymentFailedError.
+	// PaymentMethod, with PaymentOptions or a Receipt, pays the difference, as in BookRequest. They are not used if the new tickets cost no
+	// more. If they claim that the caller has collected money although nothing is due, the error is a *PaymentFailedError.
 	PaymentMethod  string
 	PaymentOptions json.RawMessage
+	Receipt        Receipt
 	Seller         string // who takes that payment, as in BookRequest
 	IdempotencyKey string
 	// TicketTypes maps an old seat_id, or a ticket_id, to the ticket's new type. The empty type means none.

@@ -61,10 +61,11 @@ type confirmation struct {
 	amount    *Money // the amount that the shop collected; nil if not given
 }
 
-// parseConfirmation reads the payment object of a request. At a counter, the object and its reference are optional.
+// parseConfirmation reads the payment object of a request. No object counts as an empty one. At a counter, the reference
+// is optional.
 func (x *External) parseConfirmation(raw json.RawMessage) (c confirmation, err error) {
-	if x.counter != "" && len(raw) == 0 {
-		return c, nil
+	if len(raw) == 0 {
+		raw = json.RawMessage("{}")
 	}
 	members, err := fields.Members(raw)
 	if err != nil {

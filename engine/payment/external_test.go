@@ -29,7 +29,8 @@ func TestExternalOptionsAreReadStrictly(t *testing.T) {
 		}
 	}
 	for text, names := range map[string]string{
-		``:                              "object",
+		``:                              "payment.reference",
+		`[]`:                            "object",
 		`{}`:                            "payment.reference",
 		`{"method":"external"}`:         "payment.reference",
 		`{"method":"sandbox"}`:          "payment.method",

@@ -263,7 +263,7 @@ func (y *years) checkOut(ctx context.Context, order engine.ImportItem) error {
 	}
 	request := engine.BookRequest{
 		HoldID: hold.HoldID, IdempotencyKey: order.PaymentID, OrderDetails: order.OrderDetails,
-		PaymentMethod: "external", PaymentOptions: fmt.Appendf(nil, `{"method":"external","reference":%q}`, order.PaymentID),
+		PaymentMethod: "external", Receipt: engine.Receipt{Reference: order.PaymentID},
 	}
 	for { // a payment is pending only while the machine is overloaded
 		if _, err := y.Book(ctx, request); !errors.Is(err, engine.ErrPaymentPending) {
