@@ -89,12 +89,8 @@ func holdToBook(c *Request, r bookRequest) error {
 }
 
 // bookReader returns the decoder of POST /v1/bookings. With some payment methods, Usher collects no money itself, and believes the caller
-// that the buyer has paid. The decoder marks such a request for the audit log. trusts reports whether a method is of that kind; if trusts
-// is nil, only the method "external" is.
+// that the buyer has paid. The decoder marks such a request for the audit log. trusts reports whether a method is of that kind.
 func bookReader(trusts func(method string) bool) func(*Request) bookRequest {
-	if trusts == nil {
-		trusts = func(method string) bool { return method == "external" }
-	}
 	return func(c *Request) bookRequest {
 		r := readBook(c)
 		r.prepaid = trusts(r.PaymentMethod)
