@@ -10,3 +10,14 @@ type Admin struct {
 //
 //go:noinline
 func (eng *Engine) Admin() *Admin { return &Admin{eng} }
+
+// Isolated reports whether the engine's data is a copy that contacts nobody: see RestoreOptions.Replace. A node that has just joined
+// a cluster knows that once it is ready.
+func (a *Admin) Isolated() bool {
+	e := instanceOf(a.eng)
+	if !e.isOpen() {
+		return false
+	}
+	isolated, _, _ := e.isolation.Read()
+	return isolated
+}

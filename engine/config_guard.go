@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 
+	"github.com/usherhq/usher/engine/internal/boxoffice/isolation"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/internal/guard"
 )
@@ -12,7 +13,7 @@ import (
 
 // guarded wraps the embedder's code, except the Registerer (see metrics.Registry), so that its panics do not end
 // the process. It replaces fields of c, but does not modify the embedder's own maps and structs.
-func (c *Config) guarded(alarm func(), isolation *isolation) *guard.Guard {
+func (c *Config) guarded(alarm func(), barrier *isolation.Barrier) *guard.Guard {
 	c.Logger = guard.Logger(c.Logger)
 	g := guard.New(c.Logger, alarm)
 
@@ -20,7 +21,7 @@ func (c *Config) guarded(alarm func(), isolation *isolation) *guard.Guard {
 	// rehearsal.
 	providers := make(map[string]payment.Provider, len(c.Payments))
 	for method, p := range c.Payments {
-		providers[method] = g.Provider(method, p, isolation.gateFor(p))
+		providers[method] = g.Provider(method, p, barrier.GateFor(p))
 	}
 	c.Payments = providers
 	if c.Clock != nil {

@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/claims"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/workers"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 )
@@ -40,7 +41,7 @@ func (eng *Engine) HoldMany(ctx context.Context, rs []HoldRequest) []HoldResult 
 	if last := call.start(); last != nil {
 		last.Wait(ctx)
 	}
-	call.running.Wait()
+	call.workers.Wait()
 	return results
 }
 
@@ -99,7 +100,7 @@ type holdCall struct {
 	deliver   func(i int, r HoldResult) // receives the result of rs[i]
 	open      []*claims.Batch           // the batches that are being filled, one for each group
 	last      *claims.Batch             // the batch that was proposed last, for which no goroutine waits yet
-	workers                             // the goroutines for work that may block; later starts such work, and running waits for it
+	workers   workers.Pool              // for work that may block
 }
 
 // start proposes the requests, and does not wait for anything. If it returns a batch, the caller must call that batch's Wait.
@@ -228,14 +229,14 @@ func (call *holdCall) propose(b *claims.Batch) {
 		return
 	}
 	if before := call.last; before != nil {
-		call.running.Go(func() { before.Wait(call.ctx) })
+		call.workers.Go(func() { before.Wait(call.ctx) })
 	}
 	call.last = b
 }
 
 // runUnbatched sends request i through Engine.Hold, on another goroutine.
 func (call *holdCall) runUnbatched(i int) {
-	call.later(func() {
+	call.workers.Later(func() {
 		if h, err := call.e.Hold(call.caller(i), call.rs[i]); err != nil {
 			call.deliver(i, HoldResult{Err: err})
 		} else {
@@ -257,7 +258,7 @@ func (c *claim) Done(res *shard.Result, err error) {
 	case c.responseMayBlock(res):
 		kept := *res // res is valid only during this call.
 		kept.Conflicts = slices.Clone(res.Conflicts)
-		c.slab.call.later(func() { c.finish(&kept) })
+		c.slab.call.workers.Later(func() { c.finish(&kept) })
 	default:
 		c.finish(res)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/boxoffice/erasures"
 	"github.com/usherhq/usher/engine/internal/boxoffice/events"
+	"github.com/usherhq/usher/engine/internal/boxoffice/isolation"
 	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
@@ -59,7 +60,7 @@ type instance struct {
 	shipper    *continuous.Shipper // nil without Config.Backup
 	registered *metrics.Registry   // the collectors that were given to Config.Registerer
 	guard      *guard.Guard        // runs the embedder's code
-	isolation  *isolation          // keeps a restored copy from contacting anybody
+	isolation  *isolation.Barrier  // keeps a restored copy from contacting anybody
 
 	plaintextUndecided bool // the result of ContinuousBackup.checkPlaintext
 

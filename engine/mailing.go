@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/boxoffice/isolation"
 	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/renewals"
 	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
@@ -26,8 +27,8 @@ func (e *instance) newMailing() *mailing.Service {
 	if sender := e.cfg.Mail; sender != nil {
 		// Send contacts nobody if the engine runs on an isolated copy of the data, and survives a panic of the application's sender.
 		s.Send = func(ctx context.Context, m *mail.Message) error {
-			switch err := e.isolation.check(ctx); {
-			case errors.Is(err, errIsolated):
+			switch err := e.isolation.Check(ctx); {
+			case errors.Is(err, isolation.ErrIsolated):
 				return &mail.RejectedError{Code: 554, Reason: err.Error()} // RFC 5321: transaction failed
 			case err != nil:
 				return err

@@ -15,6 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/boxoffice/erasures"
 	"github.com/usherhq/usher/engine/internal/boxoffice/events"
+	"github.com/usherhq/usher/engine/internal/boxoffice/isolation"
 	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/renewals"
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
@@ -71,8 +72,8 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 
 	// Guard the embedder's code, such as payment providers, so that its panics do not end the process.
 	alarms := metrics.NewAlarms()
-	isolation := new(isolation) // keeps a restored rehearsal copy from contacting buyers, shops and providers
-	panicGuard := cfg.guarded(alarms.Inc, isolation)
+	barrier := new(isolation.Barrier)
+	panicGuard := cfg.guarded(alarms.Inc, barrier)
 	plaintextUndecided, err := cfg.Backup.checkPlaintext(ctx, panicGuard)
 	if err != nil {
 		return nil, err
@@ -87,8 +88,8 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	e.impl = e // lets instanceOf find the instance from its embedded Engine
 	withoutCluster := cfg.Cluster == nil
 	e.replicas = replicas.New(e, withoutCluster)
-	isolation.replicas = e.replicas
-	e.isolation = isolation
+	barrier.Replicas = e.replicas
+	e.isolation = barrier
 	e.plaintextUndecided = plaintextUndecided
 	e.replicas.Tracer = telemetry.NewTracer(cfg.TracerProvider)
 
@@ -208,7 +209,7 @@ func (e *instance) open(ctx context.Context) error {
 	if e.cfg.Mail != nil {
 		outbox.Mail, outbox.RankMail = e.mail.Message, e.mail.Rank
 	}
-	e.isolation.silence(&outbox)
+	e.isolation.Silence(&outbox)
 	e.outbox, err = webhooks.NewOutbox(outbox, addMetrics)
 	if err != nil {
 		return fmt.Errorf("usher: metrics: %w", err)
@@ -230,7 +231,7 @@ func (e *instance) startJobs() {
 		e.wg.Go(func() { e.endIfStopped(n) })
 	}
 	e.wg.Go(func() { e.heat.Run(e.ctx) })
-	e.wg.Go(func() { e.isolation.announce(e.ctx, e.cfg.Logger, e.WaitReady) })
+	e.wg.Go(func() { e.isolation.Announce(e.ctx, e.cfg.Logger, e.WaitReady) })
 
 	// The shipper writes the continuous backup. It is not a job, because it follows real time, and because a test that drains the
 	// engine's jobs must not wait for the backup's store.

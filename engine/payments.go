@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
+	"github.com/usherhq/usher/engine/internal/boxoffice/isolation"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/internal/saga"
@@ -155,9 +156,9 @@ func (a *Admin) PaymentMismatches(ctx context.Context, q ledger.MismatchQuery) (
 	}
 	page, err := e.payments.Reconcile(ctx, q)
 
-	// A cluster that was restored only for a rehearsal is isolated, and may not call providers. refuseIsolated turns that refusal
+	// A cluster that was restored only for a rehearsal is isolated, and may not call providers. isolation.AsInvalid turns that refusal
 	// into an *InvalidError, since a retry would fail too.
-	return page, refuseIsolated(err)
+	return page, isolation.AsInvalid(err)
 }
 
 // EndPaymentRequest records that a refund was made without the provider, or written off.
@@ -217,5 +218,5 @@ func (eng *Engine) PaymentNotice(ctx context.Context, method string, h http.Head
 		return NoticeResult{}, err
 	}
 	res, err := e.payments.HandleWebhook(ctx, method, h, body)
-	return NoticeResult(res), refuseIsolated(err)
+	return NoticeResult(res), isolation.AsInvalid(err)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/queue"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/workers"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -118,11 +119,11 @@ func (b *byRoom[Room, Item]) add(room Room, item Item) {
 
 // run serves all rooms at the same time, the last room on the calling goroutine. It returns when all rooms and all workers are
 // done.
-func (b *byRoom[Room, Item]) run(w *workers, serve func(Room, []Item)) {
-	defer w.running.Wait()
+func (b *byRoom[Room, Item]) run(w *workers.Pool, serve func(Room, []Item)) {
+	defer w.Wait()
 	for at, room := range b.rooms {
 		if at < len(b.rooms)-1 {
-			w.running.Go(func() { serve(room, b.items[at]) })
+			w.Go(func() { serve(room, b.items[at]) })
 		} else {
 			serve(room, b.items[at])
 		}
@@ -135,7 +136,7 @@ type positionsCall struct {
 	ctx     context.Context
 	method  string                          // the exported method's name, for the log message if answer panics
 	answer  func(i int, p Place, err error) // the caller's callback
-	workers workers                         // run the items that take the ordinary path
+	workers workers.Pool                    // run the items that take the ordinary path
 }
 
 // queued is an item of a call whose ticket is known.
@@ -154,7 +155,7 @@ func (c *positionsCall) deliver(i int, p Place, err error) {
 
 // later delivers the result of an item that may wait for the leader.
 func (c *positionsCall) later(i int, result func() (Place, error)) {
-	c.workers.later(func() {
+	c.workers.Later(func() {
 		p, err := result()
 		c.deliver(i, p, err)
 	})
