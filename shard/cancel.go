@@ -5,6 +5,7 @@ import (
 
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/money"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
 )
@@ -108,7 +109,7 @@ func (s *State) cancelSeats(now int64, c *CancelSeats, left []uint32) {
 	// Record the money that the organizer keeps: first what the command assigns to single nights, and then the rest.
 	keptByNight := s.keepByNight(now, c)
 	undivided := c.Keep - keptByNight
-	s.keep(now, Night{Event: c.Event, Booking: c.Booking, Index: everyNight}, undivided)
+	s.keep(now, Night{Event: c.Event, Booking: c.Booking, Index: money.EveryNight}, undivided)
 
 	// The booking stays booked if it keeps seats, or if the command lists its last seats while others are offered for resale.
 	keepsSeats := len(left) > 0
@@ -206,16 +207,16 @@ func (s *State) cancelPayment(now int64, e *inventory.Event, n uint32, why Refun
 
 	// The payment cannot be voided if another system took the money, or if the organizer keeps some of it. Refund the rest.
 	if b.Money == inventory.MoneyElsewhere || s.journaled(e, n, JournalKept) > 0 {
-		s.refundRecord(now, e, n, left, why, everyNight)
+		s.refundRecord(now, e, n, left, why, money.EveryNight)
 		s.cancelWithBundle(now, e, n, inventory.ChangeCancelled)
 		return
 	}
 
 	// Return the money, mark the records that share the payment, and free their seats.
-	money, checkout := s.returnPayment(now, e, n, left, why)
+	state, checkout := s.returnPayment(now, e, n, left, why)
 	for _, part := range s.bookedTogether(e, n) {
 		s.own(part.Event).Amend(part.Booking, func(b *inventory.Booking) {
-			b.Money = money
+			b.Money = state
 			b.Checkout = checkout
 		})
 	}
@@ -230,7 +231,7 @@ func (s *State) returnPayment(now int64, e *inventory.Event, n uint32, left int6
 
 	// A payment that is not yet captured is voided, which is called unwinding its checkout.
 	if checkout != nil && checkout.state == CheckoutBooked {
-		s.record(now, e, JournalEntry{Payment: n, Kind: JournalRefund, Reason: why, Night: everyNight, Amount: left})
+		s.record(now, e, JournalEntry{Payment: n, Kind: JournalRefund, Reason: why, Night: money.EveryNight, Amount: left})
 		next := *checkout
 		next.unwind("the booking was cancelled")
 		s.putCheckout(number, next)
@@ -238,7 +239,7 @@ func (s *State) returnPayment(now int64, e *inventory.Event, n uint32, left int6
 	}
 
 	// A captured payment is refunded. addRefund queues the refund, in a new checkout if the old one was forgotten.
-	if refunding, queued := s.addRefund(now, e, n, left, why, everyNight); queued {
+	if refunding, queued := s.addRefund(now, e, n, left, why, money.EveryNight); queued {
 		return inventory.MoneyReturning, refunding
 	}
 

@@ -18,6 +18,7 @@
 //	boxoffice  the box office's state: prices, orders, tickets, resale, waiting lists, check-ins
 //	group      applies a command to seats, box office and waiting rooms together
 //	dispute    the chargebacks of a group's payments
+//	money      the rule that divides a refund among a booking's payments and nights
 //	apikey     the revoked API keys, whose commands a group rejects
 //	opcode     the registry of commands; package fields encodes them
 //	network    limits what the guests (buyers without an account) of one IP network may take

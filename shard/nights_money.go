@@ -3,9 +3,11 @@ package shard
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/money"
 )
 
 // This file divides the money of a split booking among its nights. Such a booking covers several events, its nights, each of which
@@ -89,32 +91,45 @@ func (s *State) keepByNight(now int64, c *CancelSeats) (kept int64) {
 	return kept
 }
 
-// everyNight, as JournalEntry.Night, makes State.record divide the entry among the nights. It is never stored.
-const everyNight = 255
-
-// paymentsFor sorts a booking's payments by whether they were made for a night. own lists the sale and the night's extra payments,
-// and others the extra payments of other nights, each the oldest first. A refund draws on others last, so that a surcharge paid in
-// cash does not refund another night.
-func (s *State) paymentsFor(night Night) (own, others []uint32) {
-	for _, payment := range s.payments(night.Event, night.Booking) {
-		isSale := payment == night.Booking
-		if isSale || night.Index == everyNight || s.paysFor(night.Event, payment, night.Index) {
-			own = append(own, payment)
-		} else {
-			others = append(others, payment)
+// divide returns each night's share of a refund for money.EveryNight. It must be called before the refund's money moves.
+func (s *State) divide(e *inventory.Event, refund *JournalEntry) []money.Share {
+	// The refund's payment is an extra payment for a booking, or else the booking's own sale. It has no nights if that booking is not
+	// split, or if the extra payment is for a change that was not made.
+	booking := cmp.Or(s.PaidFor(e.No(), refund.Payment), refund.Payment)
+	b := s.splitOf(e.Booking(booking))
+	payment := money.Payment{Refundable: refund.Amount}
+	var balances []int64
+	if b != nil && slices.Contains(s.payments(e.No(), booking), refund.Payment) {
+		// Kept money has left the nights' balances, so a night can refund as much of it as this payment has kept for that night.
+		refundsKept := refund.Reason == RefundOfKept
+		payment.ByNight = moneyByNight(s.office.Journal(e.No(), refund.Payment), len(b.parts), refundsKept)
+		balances = payment.ByNight
+		if !refundsKept {
+			balances = s.balances(b)
 		}
 	}
-	return own, others
+	return money.Divide(money.Request{Amount: refund.Amount, Night: money.EveryNight}, []money.Payment{payment}, balances)
 }
 
-// paysFor reports whether an extra payment was made for a night.
-func (s *State) paysFor(event, payment uint32, night uint8) bool {
+// PaymentByJournal returns the fields of a money.Payment that follow from the payment's journal. night is that of the request, and
+// nights is the number of balances.
+func PaymentByJournal(journal iter.Seq[*JournalEntry], night, nights int) money.Payment {
+	p := money.Payment{ForNight: paysFor(journal, night)}
+	if nights > 0 {
+		const ofKept = false
+		p.ByNight = moneyByNight(journal, nights, ofKept)
+	}
+	return p
+}
+
+// paysFor reports whether the extra payment with this journal was made for a night.
+func paysFor(journal iter.Seq[*JournalEntry], night int) bool {
 	hasShares := false
-	for entry := range s.office.Journal(event, payment) {
+	for entry := range journal {
 		if entry.Kind != JournalShare {
 			continue
 		}
-		if entry.Night == night {
+		if int(entry.Night) == night {
 			return true
 		}
 		hasShares = true
@@ -124,61 +139,26 @@ func (s *State) paysFor(event, payment uint32, night uint8) bool {
 	return !hasShares && night == 0
 }
 
-// divide returns each night's share of a journal entry for everyNight. It must be called before the entry's money moves.
-func (s *State) divide(e *inventory.Event, entry *JournalEntry) []int64 {
-	// The entry's payment is an extra payment for a booking, or else the booking's own sale. There is nothing to divide if that
-	// booking is not split, or if the extra payment is for a change that was not made.
-	booking := cmp.Or(s.PaidFor(e.No(), entry.Payment), entry.Payment)
-	b := s.splitOf(e.Booking(booking))
-	if b == nil || !slices.Contains(s.payments(e.No(), booking), entry.Payment) {
-		return []int64{entry.Amount}
-	}
-
-	// Find the most that can be taken from each night. Normally that is the night's balance. If the entry refunds money that the
-	// organizer had kept, it is the amount that was kept for that night out of this payment.
-	refundsKept := entry.Reason == RefundOfKept
-	available := s.balances(b)
-	inPayment := s.moneyByNight(e.No(), entry.Payment, len(b.parts), refundsKept)
-	if refundsKept {
-		available = inPayment
-	}
-
-	// Fill the shares in two rounds, each in the order of the nights: first up to what this payment holds for a night, and then up
-	// to everything that is available to the night. The first night takes any remainder.
-	shares := make([]int64, len(available))
-	rest := entry.Amount
-	for _, limits := range [][]int64{inPayment, available} {
-		for night := range shares {
-			room := min(limits[night], available[night]) - shares[night]
-			more := max(min(rest, room), 0)
-			shares[night] += more
-			rest -= more
-		}
-	}
-	shares[0] += rest
-	return shares
-}
-
 // moneyByNight returns what the journal of one payment holds for each night. If ofKept is set, that is the kept money that has not
 // been refunded since. Otherwise it is the night's share of the payment, less what was refunded or kept.
-func (s *State) moneyByNight(event, payment uint32, nights int, ofKept bool) []int64 {
+func moneyByNight(journal iter.Seq[*JournalEntry], nights int, ofKept bool) []int64 {
 	inflow := JournalShare
 	if ofKept {
 		inflow = JournalKept
 	}
 
-	money := make([]int64, nights)
-	for entry := range s.office.Journal(event, payment) {
+	amounts := make([]int64, nights)
+	for entry := range journal {
 		isOutflow := entry.Kind == JournalRefund || entry.Kind == JournalKept
 		concernsSameMoney := ofKept == (entry.Reason == RefundOfKept)
 		switch {
 		case entry.Kind == inflow:
-			money[entry.Night] += entry.Amount
+			amounts[entry.Night] += entry.Amount
 		case isOutflow && concernsSameMoney:
-			money[entry.Night] -= entry.Amount
+			amounts[entry.Night] -= entry.Amount
 		}
 	}
-	return money
+	return amounts
 }
 
 // Refunded returns how much of a record's payment has been refunded. For a bundle that is not split, the result is capped at the
@@ -191,7 +171,7 @@ func (s *State) Refunded(record *inventory.Booking) int64 {
 }
 
 // setRefunded stores the total of a checkout's refunds, and the new state of its money, with the checkout's booking, if it has one.
-func (s *State) setRefunded(t *transition, money inventory.MoneyState) {
+func (s *State) setRefunded(t *transition, state inventory.MoneyState) {
 	// A split bundle stores the full total, which may exceed the amount of its first record.
 	if t.checkout.booking != 0 {
 		record := s.at(t.checkout.event).Booking(t.checkout.booking)
@@ -200,7 +180,7 @@ func (s *State) setRefunded(t *transition, money inventory.MoneyState) {
 		}
 	}
 	s.setMoney(t, inventory.ChangeRefunded, func(record *inventory.Booking) {
-		record.Money = money
+		record.Money = state
 		record.Refunded = min(t.checkout.returned, record.Amount)
 	})
 }

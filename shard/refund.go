@@ -1,6 +1,9 @@
 package shard
 
-import "github.com/usherhq/usher/shard/inventory"
+import (
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/money"
+)
 
 // This file queues the refunds of a payment, and computes how much can still be refunded. It calls no payment provider: a refund is
 // added to the booking's checkout (the record of its payment), and the leader then sends it. A checkout makes one refund at a time:
@@ -83,17 +86,17 @@ func (s *State) PaidAmount(b *inventory.Booking) int64 {
 	return total
 }
 
-// record adds an entry to the journal, unless its amount is 0 or the cluster version has no journal. If entry.Night is everyNight,
-// the amount is divided into one entry for each night.
+// record adds an entry to the journal, unless its amount is 0 or the cluster version has no journal. A refund for money.EveryNight,
+// which is never stored, is divided into one entry for each night.
 func (s *State) record(now int64, e *inventory.Event, entry JournalEntry) {
 	entry.At = now
 	switch {
 	case entry.Amount <= 0 || s.version < TicketsVersion:
-	case entry.Night == everyNight:
-		for night, share := range s.divide(e, &entry) {
-			entry.Night = uint8(night)
-			entry.Amount = share
-			s.record(now, e, entry)
+	case entry.Night == money.EveryNight:
+		for _, share := range s.divide(e, &entry) {
+			entry.Night = uint8(share.Night)
+			entry.Amount = share.Amount
+			s.office.Record(e.No(), entry)
 		}
 	default:
 		s.office.Record(e.No(), entry)

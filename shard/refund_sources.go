@@ -1,9 +1,8 @@
 package shard
 
 import (
-	"slices"
-
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/money"
 )
 
 // This file divides refunds, and money that the organizer keeps instead of refunding it, among the payments of a booking. A booking
@@ -13,7 +12,7 @@ import (
 // A "night" is one event of a booking. A booking over several events is a bundle, and is "split" if its nights can change
 // independently. Disputed money is money that the buyer has charged back. Amounts are in minor units of the currency.
 
-// Refund refunds an amount of one night of a booking, at most RefundableFor.
+// Refund refunds an amount of one night of a booking, at most RefundableFor. money.Divide decides which payments give it.
 func (s *State) Refund(now int64, event, booking uint32, amount int64, why RefundReason) {
 	s.beginFeed()
 	if s.splitOf(s.at(event).Booking(booking)) != nil { // imported tickets can be worth more than the night's money
@@ -21,27 +20,9 @@ func (s *State) Refund(now int64, event, booking uint32, amount int64, why Refun
 	}
 	night := s.NightOf(event, booking)
 	e := s.own(night.Event)
-	payments, shares := s.SourcesOfRefund(night, amount)
-	for i, n := range payments {
-		s.refundRecord(now, e, n, shares[i], why, night.Index)
+	for _, share := range s.apportion(night, money.Request{Amount: amount, Night: int(night.Index)}) {
+		s.refundRecord(now, e, share.Payment, share.Amount, why, share.Night)
 	}
-}
-
-// SourcesOfRefund returns how much of a night's refund comes from each payment: shares[i] comes from payments[i]. Disputed money
-// goes first, because the buyer already has it back. Otherwise the night's own payments are used from the newest to the sale, and
-// then those of other nights. Read-only.
-func (s *State) SourcesOfRefund(night Night, amount int64) (payments []uint32, shares []int64) {
-	// Both lists are oldest first, and own begins with the sale. After the reversal, own comes first and ends with the sale.
-	own, others := s.paymentsFor(night)
-	payments = append(others, own...)
-	slices.Reverse(payments)
-	const disputedFirst = true
-	shares, rest := s.apportion(s.at(night.Event), payments, amount, disputedFirst)
-
-	// The tickets of an imported booking may be worth more than was paid. The sale takes what the payments cannot cover.
-	sale := len(own) - 1
-	shares[sale] += rest
-	return payments, shares
 }
 
 // Refundable returns how much of the money for a booking, with its extra payments and its bundle, is neither
@@ -58,9 +39,8 @@ func (s *State) Refundable(event, booking uint32) int64 {
 // RefundableOf returns how much of a single payment is neither refunded nor kept. Read-only.
 func (s *State) RefundableOf(event, payment uint32) int64 { return s.refundable(s.at(event), payment) }
 
-// Keep records that the organizer keeps up to amount of a night's money, which only RefundKept can refund afterwards. Undisputed
-// money is kept first, from the oldest payment on. Call Keep only for tickets that the same command goes on to cancel, and only from
-// TicketsVersion on.
+// Keep records that the organizer keeps up to amount of a night's money, which only RefundKept can refund afterwards. Call Keep
+// only for tickets that the same command goes on to cancel, and only from TicketsVersion on.
 func (s *State) Keep(now int64, event, booking uint32, amount int64) {
 	if amount > 0 {
 		s.keep(now, s.NightOf(event, booking), min(amount, s.RefundableFor(event, booking)))
@@ -73,11 +53,10 @@ func (s *State) keep(now int64, night Night, amount int64) {
 		return
 	}
 	e := s.own(night.Event)
-	payments := slices.Concat(s.paymentsFor(night))
-	const disputedFirst = false
-	shares, _ := s.apportion(e, payments, amount, disputedFirst)
-	for i, n := range payments {
-		s.record(now, e, JournalEntry{Payment: n, Kind: JournalKept, Reason: RefundForCancellation, Night: night.Index, Amount: shares[i]})
+	for _, entry := range s.apportion(night, money.Request{Amount: amount, Night: int(night.Index), Keep: true}) {
+		entry.Kind = JournalKept
+		entry.Reason = RefundForCancellation
+		s.record(now, e, entry)
 	}
 }
 
@@ -103,26 +82,29 @@ func (s *State) RefundKept(now int64, event, payment uint32, amount int64) {
 		n := s.reviveCheckout(now, e, payment, owed)
 		e.Amend(payment, func(b *inventory.Booking) { b.Checkout = n })
 	}
-	s.refundRecord(now, e, payment, amount, RefundOfKept, everyNight)
+	s.refundRecord(now, e, payment, amount, RefundOfKept, money.EveryNight)
 }
 
-// apportion divides an amount among the refundable money of some payments, in their order. It makes two rounds, one over the
-// disputed money and one over the undisputed money; disputedFirst says which comes first. rest is what the payments cannot cover.
-func (s *State) apportion(e *inventory.Event, payments []uint32, amount int64, disputedFirst bool) (shares []int64, rest int64) {
-	shares = make([]int64, len(payments))
-	for _, disputed := range [...]bool{disputedFirst, !disputedFirst} {
-		for i, n := range payments {
-			all := s.refundable(e, n)
-			available := min(s.disputed(e, n), all)
-			if !disputed {
-				available = all - available
-			}
-			share := min(amount, available)
-			shares[i] += share
-			amount -= share
-		}
+// apportion divides an amount among the payments of night's booking. The entries that it returns have only their Payment, Night and
+// Amount.
+func (s *State) apportion(night Night, r money.Request) (entries []JournalEntry) {
+	e := s.at(night.Event)
+	var balances []int64
+	if b := s.splitOf(e.Booking(night.Booking)); b != nil && r.Night == money.EveryNight {
+		balances = s.balances(b)
 	}
-	return shares, amount
+	records := s.payments(night.Event, night.Booking)
+	payments := make([]money.Payment, len(records))
+	for i, n := range records {
+		payments[i] = PaymentByJournal(s.office.Journal(night.Event, n), r.Night, len(balances))
+		payments[i].Refundable = s.refundable(e, n)
+		payments[i].Disputed = s.disputed(e, n)
+	}
+
+	for _, share := range money.Divide(r, payments, balances) {
+		entries = append(entries, JournalEntry{Payment: records[share.Payment], Night: uint8(share.Night), Amount: share.Amount})
+	}
+	return entries
 }
 
 // refundRecord queues a refund of one payment, and updates the booking records that share the payment.

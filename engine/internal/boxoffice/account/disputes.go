@@ -6,6 +6,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/shard/dispute"
+	"github.com/usherhq/usher/shard/money"
 )
 
 // This file adds chargebacks to the rows of a booking's ledger. In a chargeback, or dispute, the buyer's bank takes a payment back.
@@ -114,10 +115,7 @@ func (k *books) divideChargebacks() {
 
 		// Fill the nights up to each limit in turn.
 		before := slices.Clone(taken)
-		rest := entry.Amount
-		for _, limit := range limits {
-			rest = fill(taken, limit, rest)
-		}
+		rest := money.Fill(taken, entry.Amount, limits...)
 		taken[len(taken)-1] += rest // the bank has taken more than was paid
 
 		// Replace the row with one row for each night that has taken a share.
@@ -153,16 +151,6 @@ func (k *books) chargebackLimits() [][]int64 {
 		unkept[entry.night] += sums.Paid + sums.Transferred - sums.Refunded - sums.Kept
 	}
 	return [][]int64{replaced, unkept, net, paid}
-}
-
-// fill adds an amount to shares, in their order, without raising a share above its limit. It returns what does not fit.
-func fill(shares, limits []int64, amount int64) (rest int64) {
-	for i := range shares {
-		more := max(min(amount, limits[i]-shares[i]), 0)
-		shares[i] += more
-		amount -= more
-	}
-	return amount
 }
 
 // reversedChargebacks maps the index in k.rows of each reversed chargeback to the index of its reversal.

@@ -1,6 +1,7 @@
 package account
 
 import (
+	"iter"
 	"math"
 	"slices"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/money"
 )
 
 // This file simulates a planned change for a preview. It applies the command to a copy of the booking, and appends the records that
@@ -25,7 +27,6 @@ import (
 const (
 	later       = 1 << 46        // the time of a planned change, which is after that of any real record
 	nextPayment = math.MaxUint32 // the number of a planned surcharge
-	everyNight  = -1             // instead of the index of a night: the money belongs to the whole booking
 	noNote      = ""             // the tax note of a record that does not change the tax
 )
 
@@ -216,14 +217,14 @@ func (f *future) cancelAll(keep int64, keepByNight []int64) {
 		f.keep(night, amount)
 		keep -= amount
 	}
-	f.keep(everyNight, keep)
+	f.keep(money.EveryNight, keep)
 
 	payments := slices.Collect(f.spentPayments())
 	if f.namesNights() { // the surcharges go first, so that each refunds the night that it was paid for
 		payments = append(payments[1:], sale)
 	}
 	for _, p := range payments {
-		f.giveBack(p, shard.JournalRefund, shard.RefundForCancellation, everyNight, p.Refundable)
+		f.apportion(money.Request{Amount: p.Refundable, Night: money.EveryNight}, shard.RefundForCancellation, []*Payment{p})
 	}
 	sale.Cancelled = true
 	sale.CancelledAt = later
@@ -238,133 +239,66 @@ func (f *future) pay(surcharge *boxoffice.Payment) {
 	f.due = surcharge.Amount
 }
 
-// refund refunds up to amount for a night. Disputed money goes first, because the buyer already has it back, and then the night's
-// newest payment. It mirrors shard.State.Refund.
+// refund refunds up to amount for a night. It mirrors shard.State.Refund.
 func (f *future) refund(night int, amount int64, why shard.RefundReason) {
-	own, others := f.paymentsFor(night)
-	payments := append(others, own...)
-	slices.Reverse(payments)
-	const disputedFirst = true
-	for i, share := range apportion(payments, min(amount, f.refundableFor(night)), disputedFirst) {
-		f.giveBack(payments[i], shard.JournalRefund, why, night, share)
-	}
+	f.apportion(money.Request{Amount: min(amount, f.refundableFor(night)), Night: night}, why, slices.Collect(f.spentPayments()))
 }
 
-// keep lets the organizer keep an amount. Undisputed money is kept first, beginning with the oldest payment. It mirrors
-// shard.State.keep.
+// keep lets the organizer keep an amount. night may be money.EveryNight. It mirrors shard.State.keep.
 func (f *future) keep(night int, amount int64) {
-	payments := slices.Concat(f.paymentsFor(night))
-	const disputedFirst = false
-	for i, share := range apportion(payments, amount, disputedFirst) {
-		f.giveBack(payments[i], shard.JournalKept, shard.RefundForCancellation, night, share)
-	}
+	f.apportion(money.Request{Amount: amount, Night: night, Keep: true}, shard.RefundForCancellation, slices.Collect(f.spentPayments()))
 }
 
-// paymentsFor sorts the booking's payments in two lists. own holds the sale and the surcharges that were paid for the night, and
-// others holds the surcharges of other nights. For everyNight, all payments are in own.
-func (f *future) paymentsFor(night int) (own, others []*Payment) {
-	for p := range f.spentPayments() {
-		if p == f.Sale() || night == everyNight || f.wasPaidFor(p, night) {
-			own = append(own, p)
-		} else {
-			others = append(others, p)
-		}
+// apportion refunds or keeps an amount of some payments. It mirrors shard.State.apportion.
+func (f *future) apportion(r money.Request, why shard.RefundReason, payments []*Payment) {
+	var balances []int64
+	if f.namesNights() && r.Night == money.EveryNight {
+		balances = f.balances()
 	}
-	return own, others
-}
-
-// wasPaidFor reports whether a surcharge was paid for a night. The journal records each night's share of it. A surcharge without such
-// records belongs to the first night.
-func (f *future) wasPaidFor(surcharge *Payment, night int) bool {
-	hasShares := false
-	for _, r := range f.journalOf(surcharge) {
-		if r.Kind != shard.JournalShare {
-			continue
-		}
-		if int(r.Night) == night {
-			return true
-		}
-		hasShares = true
-	}
-	return !hasShares && night == 0
-}
-
-// apportion divides an amount among the refundable money of some payments, in their order. It takes either the disputed money of
-// all payments first, or the undisputed.
-func apportion(payments []*Payment, amount int64, disputedFirst bool) []int64 {
-	first := make([]int64, len(payments)) // by payment: the money that is taken first
-	all := make([]int64, len(payments))
+	sources := make([]money.Payment, len(payments))
 	for i, p := range payments {
-		// The disputed money is what the bank has taken back. Subtract the refunds that the chargebacks have already replaced
-		// (Covered), and the pending refunds that they are about to replace (Refunding).
-		disputed := -p.Refunding
-		for _, d := range p.Disputes {
-			if d.Status != dispute.Won {
-				disputed += d.Amount - d.Covered
+		sources[i] = shard.PaymentByJournal(f.entriesOf(p), r.Night, len(balances))
+		sources[i].Refundable = p.Refundable
+		sources[i].Disputed = p.disputed()
+	}
+
+	for _, share := range money.Divide(r, sources, balances) {
+		p := payments[share.Payment]
+		entry := shard.JournalEntry{Payment: p.Number, Kind: shard.JournalRefund, Reason: why, Night: uint8(share.Night), Amount: share.Amount}
+		switch {
+		case r.Keep:
+			entry.Kind = shard.JournalKept
+		case p.imported(): // no provider is involved, so the refund is complete at once
+			p.Refunded += share.Amount
+		default:
+			p.Refunding += share.Amount
+		}
+		p.Refundable -= share.Amount
+		f.givenBack += share.Amount
+		f.record(Record{JournalEntry: entry})
+	}
+}
+
+// entriesOf yields the journal of one payment as the state stores it.
+func (f *future) entriesOf(p *Payment) iter.Seq[*shard.JournalEntry] {
+	return func(yield func(*shard.JournalEntry) bool) {
+		for _, r := range f.journalOf(p) {
+			if !yield(&r.JournalEntry) {
+				return
 			}
 		}
-		all[i] = p.Refundable
-		first[i] = min(max(disputed, 0), p.Refundable)
-		if !disputedFirst {
-			first[i] = p.Refundable - first[i]
-		}
-	}
-
-	// Take the preferred money of every payment, and then whatever else is refundable.
-	shares := make([]int64, len(payments))
-	rest := fill(shares, first, amount)
-	fill(shares, all, rest)
-	return shares
-}
-
-// giveBack refunds or keeps an amount of one payment.
-func (f *future) giveBack(p *Payment, kind shard.JournalKind, why shard.RefundReason, night int, amount int64) {
-	for i, share := range f.sharesOf(p, night, amount) {
-		if share > 0 {
-			f.record(Record{JournalEntry: shard.JournalEntry{Payment: p.Number, Kind: kind, Reason: why, Night: uint8(i), Amount: share}})
-		}
-	}
-	f.givenBack += amount
-	p.Refundable -= amount
-	switch {
-	case kind == shard.JournalKept: // nothing goes back to the buyer
-	case p.imported(): // no provider is involved, so the refund is complete at once
-		p.Refunded += amount
-	default:
-		p.Refunding += amount
 	}
 }
 
-// sharesOf returns how much of an amount each night gives. For everyNight it follows shard.State.divide: first the nights that the
-// payment was made for, and then all nights in order, as far as they have money.
-func (f *future) sharesOf(p *Payment, night int, amount int64) []int64 {
-	shares := make([]int64, len(f.Nights))
-	if night != everyNight || !f.namesNights() {
-		shares[max(night, 0)] = amount
-		return shares
-	}
-
-	// Work out how much of this payment is left on each night. Start with the night's share of the payment, and subtract what was
-	// refunded or kept. The result is capped at the night's balance, which is its refundable money from all payments.
-	own := make([]int64, len(f.Nights))
-	balances := f.balances()
-	for _, r := range f.journalOf(p) {
-		isRefund := r.Kind == shard.JournalRefund && r.Reason != shard.RefundOfKept
-		if r.Kind == shard.JournalShare {
-			own[r.Night] += r.Amount
-		} else if isRefund || r.Kind == shard.JournalKept {
-			own[r.Night] -= r.Amount
+// disputed returns what the bank has taken back, less the refunds that the chargebacks have replaced or are about to replace. It
+// mirrors shard.State.disputed.
+func (p *Payment) disputed() (amount int64) {
+	for _, d := range p.Disputes {
+		if d.Status != dispute.Won {
+			amount += d.Amount - d.Covered
 		}
 	}
-	for i := range own {
-		own[i] = min(own[i], balances[i])
-	}
-
-	// Take that money first, and then any balance. The first night gives what remains.
-	amount = fill(shares, own, amount)
-	amount = fill(shares, balances, amount)
-	shares[0] += amount
-	return shares
+	return max(amount-p.Refunding, 0)
 }
 
 // credit records a night's share of a surcharge, or a transfer, unless the amount is 0. It mirrors boxoffice.Office.recordForNight.

@@ -6,6 +6,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/money"
 )
 
 // This file divides a booking's money among its nights, which are its shares in several events. Payments and nights are independent: a
@@ -200,9 +201,8 @@ func useUp(used, shares []int64, amount int64) []int64 {
 	for i, share := range shares {
 		twice[i] = 2 * share
 	}
-	amount = fill(used, shares, amount)
-	amount = fill(used, twice, amount)
-	used[len(used)-1] += amount
+	rest := money.Fill(used, amount, shares, twice)
+	used[len(used)-1] += rest
 
 	portions := make([]int64, len(used))
 	for i := range portions {
