@@ -1,19 +1,15 @@
 package engine
 
 import (
-	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
 	"time"
 
 	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/engine/internal/core/catalog"
-	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/tax"
 )
-
-// This file defines a booking as callers see it. A booking may cover several events, which are its items, or its nights if they
-// belong to one series. A package is a named set of nights, such as a season ticket, and a span is a run of consecutive nights,
-// such as a hotel stay.
 
 // BookingStatus is the state of a booking.
 type BookingStatus string
@@ -22,15 +18,6 @@ type BookingStatus string
 const (
 	BookingBooked    BookingStatus = "booked"
 	BookingCancelled BookingStatus = "cancelled"
-)
-
-// ItemStatus says why one night of a booking has no tickets any more.
-type ItemStatus string
-
-// The states of a night that has ended.
-const (
-	ItemCancelled ItemStatus = "cancelled" // by staff, or with its event
-	ItemExchanged ItemStatus = "exchanged" // for another night
 )
 
 // PaymentStatus is the state of a booking's payment.
@@ -93,15 +80,6 @@ type Booking struct {
 	TermsAcceptedAt *time.Time `json:"terms_accepted_at,omitempty"`
 }
 
-// BookingByID returns a booking. Errors: ErrUnknownBooking, read errors.
-func (eng *Engine) BookingByID(ctx context.Context, bookingID string) (Booking, error) {
-	ref, n, err := instanceOf(eng).find(ctx, catalog.BookingID(bookingID))
-	if err != nil {
-		return Booking{}, err
-	}
-	return readBooking(ctx, ref, n, txn.Fresh, currentState)
-}
-
 // OrderDetails is a shop's own data about a booking. Usher only stores and searches it. Leading and trailing white
 // space is removed.
 type OrderDetails struct {
@@ -112,4 +90,41 @@ type OrderDetails struct {
 	BuyerName      string            `json:"buyer_name,omitempty"`      // up to 128 bytes
 	AcceptedTerms  []string          `json:"accepted_terms,omitempty"`  // the addresses of the terms that the buyer has accepted, as in Checkout.TermsURL; they never change
 	Language       string            `json:"language,omitempty"`        // of the buyer's mail, as a BCP 47 tag such as de-AT; empty: the venue's
+}
+
+// Revision returns a hash, like an ETag, of the booking's status, tickets, check-ins, order details and sums. The progress of a
+// capture or a refund does not change it. It is for a booking that BookingByID has returned: see CancelRequest.IfRevision.
+func (b *Booking) Revision() string {
+	decisive := []any{b.BookingID, b.Status, b.OrderDetails}
+	for _, t := range b.Tickets {
+		decisive = append(decisive, t.TicketID, t.Price, t.CheckedInAt != nil)
+	}
+	if l := b.Ledger; l != nil {
+		decisive = append(decisive, l.Paid, l.Refunded, l.Kept, l.ChargedBack, l.ForResale)
+	}
+	text, _ := json.Marshal(decisive) // it cannot fail for values that the engine has returned
+	sum := sha256.Sum256(text)
+	return hex.EncodeToString(sum[:8])
+}
+
+// Ticket admits to one seat of a booking, or to one place in an area. Shops print it.
+type Ticket struct {
+	TicketID string `json:"ticket_id"` // unguessable, even from another ticket of the booking
+	EventID  string `json:"event_id"`
+	SeatID   string `json:"seat_id,omitempty"` // empty for a place in an area
+	AreaID   string `json:"area_id,omitempty"` // empty for a seat
+	Section  string `json:"section,omitempty"` // this and the next three are as in the chart
+	Row      string `json:"row,omitempty"`
+	Number   string `json:"number,omitempty"`
+	Category string `json:"category,omitempty"`
+	// TicketType is that of the claim, such as child; empty: none.
+	TicketType string `json:"ticket_type,omitempty"`
+	Name       string `json:"name,omitempty"` // the attendee's name, from OrderDetails.Names
+	// Price is what was paid for the ticket, with its fees and taxes, minus its share of a discount. It is nil if the event has no
+	// prices, or if the booking was imported without prices. Tickets that are returned to the staff at a door have no Price either.
+	Price *Money `json:"price,omitempty"`
+	// Tax is the tax in Price; nil if the sale had no taxes.
+	Tax *tax.Breakdown `json:"tax,omitempty"`
+
+	CheckedInAt *time.Time `json:"checked_in_at,omitempty"` // nil: not checked in
 }

@@ -250,3 +250,33 @@ func keyFields(bookingID string, change *bookings.Change) ([]string, func(*catal
 		return change.KeyFields(bookingID, withNumbers), err
 	}
 }
+
+// ifRevision returns op with the added condition that the booking has the given revision. An empty revision adds no condition. A
+// retry still gets its first response.
+//
+// op.Command builds the command from the booking's current state, and ifRevision checks the revision after that. If somebody changes
+// the tickets before the check, the check fails. If they change them afterwards, the log rejects the outdated command. op.Optimistic
+// then makes the engine build the command again, which repeats the check.
+func ifRevision[T any](ctx context.Context, op txn.Op[T], booking uint32, revision string) txn.Op[T] {
+	if revision != "" {
+		build := op.Command
+		op.Optimistic = true
+		op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+			cmd, err := build(ref, key)
+			return cmd, cmp.Or(checkRevision(ctx, ref, booking, revision), err)
+		}
+	}
+	return op
+}
+
+// checkRevision returns ErrBookingChanged if revision is neither empty nor the booking's current revision.
+func checkRevision(ctx context.Context, ref *catalog.Event, booking uint32, revision string) error {
+	if revision == "" {
+		return nil
+	}
+	b, err := readBooking(ctx, ref, booking, txn.AsIs, currentState)
+	if err == nil && b.Revision() != revision {
+		return fmt.Errorf("%w since it was read", ErrBookingChanged)
+	}
+	return err
+}

@@ -228,3 +228,12 @@ func sortByDate(b *Booking, parts []records.Part) {
 		slices.SortStableFunc(b.Tickets, func(x, y Ticket) int { return catalog.InOrder(events[x.EventID], events[y.EventID]) })
 	}
 }
+
+// BookingByID returns a booking. Errors: ErrUnknownBooking, read errors.
+func (eng *Engine) BookingByID(ctx context.Context, bookingID string) (Booking, error) {
+	ref, n, err := instanceOf(eng).find(ctx, catalog.BookingID(bookingID))
+	if err != nil {
+		return Booking{}, err
+	}
+	return readBooking(ctx, ref, n, txn.Fresh, currentState)
+}

@@ -5,23 +5,17 @@ import (
 	"context"
 	"time"
 
-	"github.com/usherhq/usher/engine/draft"
-	"github.com/usherhq/usher/engine/integration"
 	"github.com/usherhq/usher/engine/internal/backstage"
-	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/engine/report"
 	"github.com/usherhq/usher/shard"
 )
 
-// This file has the steps that the engine's operations share. An operation on an event first finds the event, and then either
-// reads it from this node's replica or commits a command to its log. Package txn does the work; these functions connect it to the
-// engine's callers and errors.
-//
-// A catalog.Target is a function that resolves a public id, such as a hold's, to this node's copy of its event (ref) and to the
-// number of the hold or booking in that event.
+// An operation on an event first finds the event, and then either reads it from this node's replica or commits a command to its log.
+// Package txn does the work; find, read and commit connect it to the engine's callers and errors.
 
 // find is the first step of an operation on an event. It fails if the engine is closed, or with the first non-nil validation error
 // in invalid. Otherwise it resolves the request's id to an event and the number of a record in it.
@@ -73,42 +67,41 @@ func convert[From, To any](all []From, as func(From) To) []To {
 	return out
 }
 
-// init lets package boxoffice take the same steps.
-func init() {
-	backstage.Hook = func(engine any) any {
-		e := instanceOf(engine.(*Engine))
-		if !e.wasOpened() {
-			return &backstage.Engine[Booking]{Steps: e.steps()}
-		}
-		return e.backstage
+// Consistency sets how recent the data of a read must be.
+type Consistency int
+
+// The levels of consistency. At all levels but Local, a read sees this process's own earlier writes.
+const (
+	// Local reads this replica's current state without waiting. Watchers use it.
+	Local Consistency = -1
+	// Stale, the default, may miss recent writes made through other nodes. It needs no quorum: if the
+	// replica makes no progress for half a second, the read returns what the replica has.
+	Stale Consistency = 0
+	// Leader sees everything that the group's leader had when it was asked. A leader that was just deposed
+	// and does not know it yet can still respond.
+	Leader Consistency = 1
+	// Linearizable sees every write that was committed before the read began.
+	Linearizable Consistency = 2
+)
+
+var consistencyNames = map[string]Consistency{"stale": Stale, "leader": Leader, "linearizable": Linearizable}
+
+// ParseConsistency returns the level with this name: stale, leader or linearizable.
+func ParseConsistency(name string) (Consistency, error) {
+	c, ok := consistencyNames[name]
+	if !ok {
+		return Stale, input.Invalid("consistency", "%q is not stale, leader or linearizable", name)
 	}
+	return c, nil
 }
 
-// newBackstage returns what package boxoffice may use of an engine whose replicas and outbox are open.
-func (e *instance) newBackstage() *backstage.Engine[Booking] {
-	return &backstage.Engine[Booking]{
-		Steps: e.steps(),
-		Wall:  e.cfg.Clock.Wall, TokenAudience: e.cfg.TokenAudience, SendsMail: e.cfg.Mail != nil,
-
-		Replicas: e.replicas, Catalog: e.catalog, Access: e.access, Events: e.events, Queues: e.queues,
-		Payments: e.payments, Outbox: e.outbox, Mail: e.mail, Renewals: e.mail.Renewals,
-
-		Reports:      report.New(e.catalog, e.checkReady),
-		Drafts:       draft.New(e.catalog, e.checkReady, callerVenues, idempotencyKey),
-		Integrations: integration.New(e.outbox, e.checkReady),
-	}
+// WithConsistency sets the level of the reads made with the context. Above Stale, reads fail with
+// ErrNoQuorum after 8 seconds without a leader.
+func WithConsistency(ctx context.Context, c Consistency) context.Context {
+	return replicas.WithLevel(ctx, replicas.Level(c))
 }
 
-func (e *instance) steps() backstage.Steps[Booking] {
-	return backstage.Steps[Booking]{
-		Check: e.check, CheckReady: e.checkReady, Find: e.find, NeedWholeVenues: needWholeVenues, EntryID: partyID,
-		IdempotencyKey: idempotencyKey, Rejection: commitRejection, IfRevision: ifRevision[Booking], CountMail: e.countMail,
-		BookingAfter: bookingAfter, ScanStock: scanStock,
-		ReadBooking: func(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader) (Booking, error) {
-			return readBooking(ctx, ref, n, reader, currentState)
-		},
-		ChangeTickets: func(ctx context.Context, change *bookings.Change, prepare func(*catalog.Event) error, op txn.Op[uint64]) (uint64, error) {
-			return changeTickets(ctx, e, change, prepare, op)
-		},
-	}
+// ConsistencyFrom returns the level of the reads made with the context.
+func ConsistencyFrom(ctx context.Context) Consistency {
+	return Consistency(replicas.LevelOf(ctx))
 }

@@ -1,117 +1,159 @@
 package engine
 
 import (
-	"context"
+	"errors"
+	"time"
 
-	"github.com/usherhq/usher/engine/internal/core/guests"
-	"github.com/usherhq/usher/engine/internal/core/input"
-	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/network"
 )
 
-// This file turns a request for seats into a command for the replicated log.
+// A claim has one part for each event that it asks for; most have a single one. The request uses names, such as seat "A-10", and the log
+// uses numbers. So a claim takes these steps:
 //
-// A claim is a request to hold seats, whether it wins or loses. It may ask for seats of several events at once, and has one part
-// for each of them, in c.parts. Most claims have a single part. The request uses names, such as seat "A-10", and the log uses
-// numbers. So a claim takes these steps:
-//
-//  1. findEvents (claim_events.go) looks up the events, and creates the parts.
+//  1. findEvents (claim_prepare.go) looks up the events, and creates the parts.
 //  2. prepare checks the request, and converts its names to numbers.
-//  3. Command builds the command.
-//  4. The event's group, which is the set of events that share one Raft log, grants or refuses the seats.
+//  3. Command (claim_command.go) builds the command.
+//  4. The event's group grants or refuses the seats. Only it can tell whether a seat is free.
 //  5. respond (claim_result.go) converts the result to a Hold or an error.
 //
-// Engine.Hold takes one claim through these steps, and Engine.HoldMany a batch of claims. Nothing in this file checks whether a
-// seat is free: only the group can decide that.
+// Engine.Hold takes one claim through these steps, and Engine.HoldMany a batch. Claims are reused, so that a rush causes few allocations.
 
-// prepare checks the request r, and fills in the claim c, which is the request in the log's form. Each step sets its own fields.
+// claim is the state of one request for seats, from the request to the response.
 //
-// One claim must not hold up its batch. So if a step of a batched claim would block, prepare returns errMustWait, and the claim is
-// run again on its own.
-func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
-	// Set what applies to the whole claim: c.holder, who will own the seats; c.ttl, for how long; and c.mode, which says what
-	// happens if the seats are taken.
-	if err := c.prepareCommon(ctx, r); err != nil {
-		return err
-	}
+// Thousands of claims are in flight at once, and each has left the CPU cache by the time its result arrives. So the struct is
+// kept small, and contains all the memory that a simple claim needs.
+type claim struct {
+	e    *instance  // the engine that runs the claim
+	slab *claimSlab // the memory that a batched claim shares with its neighbors; nil if the claim is not batched
 
-	// Note that the request itself is valid. All later checks read this node's copy of the events, which may be outdated, so if one
-	// of them fails, Engine.Hold lets the node catch up with the leader and prepares the claim again.
-	c.stage = claimChecked
+	// These fields describe what is claimed.
+	holder       string           // who will own the hold, in Unicode normal form C
+	mode         Mode             // how the claim competes for seats, such as whether it takes substitutes
+	routing      *Routing         // why the engine chose the mode; nil if the request or the event named it
+	pkg          *catalog.Package // the nights of a season package or a stay, which are then the parts; otherwise nil
+	ttl          time.Duration    // how long the hold will last
+	parts        []claimPart      // one for each event; the group of the first event decides the claim
+	seatsAsAsked []string         // the seat ids in the request's order; nil if the response lists them in the chart's order
 
-	// Check that the events can be sold together, and to this caller.
-	paidTogether := len(c.parts) > 1 && !r.AnyOf // With AnyOf, the events are alternatives, and only one is granted.
-	if paidTogether {
-		if err := c.checkOneCurrency(); err != nil {
-			return err
-		}
-	}
-	if guests.IsHolder(c.holder) { // A guest is a buyer without an account, to whom not every event sells.
-		if err := c.prepareGuest(ctx); err != nil {
-			return err
-		}
-	}
+	// These fields identify the request and its sender.
+	admission    claimAdmission // the holder's permission from a waiting room
+	key          inventory.Key  // the hashed idempotency key; zero if the request has none
+	formerKey    *[16]byte      // the key's other hash, if the request may first have been sent without an API key
+	mark         network.Mark   // the network from which a guest claims; zero for all other callers
+	requestIndex int32          // the index of a batched claim among the requests of its call
 
-	// A season package or a hotel stay has the same seats in many events. This node may have to search for such seats before it
-	// can convert any names, so these claims have their own version of the remaining steps.
-	isPackageOrStay := c.pkg != nil
-	if isPackageOrStay {
-		return c.prepareNights(ctx, r)
-	}
-
-	// Convert the names to numbers. An item is what the request asks of one event, and items[i] becomes c.parts[i].item.
-	items := r.items()
-	if err := c.resolveItems(r, items); err != nil {
-		return err
-	}
-
-	// If an event has a waiting room, verify the token with which the room has admitted the holder. This sets c.admission.
-	if err := c.admitParts(ctx, r); err != nil {
-		return err
-	}
-
-	// Finding the same seats in several events needs the same search in each of them.
-	if r.SameSeats && !c.asksForSameBest() {
-		return input.Invalid("same_seats", "needs the same best in every item, and events on the same chart")
-	}
-
-	// Set c.key to the hashes of the idempotency key and of the request, by which the log recognizes a retry.
-	if r.IdempotencyKey != "" {
-		if err := c.makeKey(ctx, r, items); err != nil {
-			return err
-		}
-	}
-
-	// Check each event's rules of sale, and store in its part what determines the price: the ticket types and the voucher.
-	if err := c.applySaleRules(ctx, r, items); err != nil {
-		return err
-	}
-
-	// A voucher may have one limit for several events. So each part also needs the number of tickets in the other parts.
-	if paidTogether {
-		c.countOtherNights()
-	}
-
-	// A response lists its seats in the chart's order, except that the simplest claims get them back in the order of the request.
-	if c.isSimple(r) {
-		c.rememberSeatOrder(r.SeatIDs)
-	}
-	return nil
+	claimOptions
+	claimProgress
+	claimBuffers // inline memory, which saves allocations
 }
 
-// Command writes the log's command for a prepared claim to cmd. All the claim's events must be in one group; a claim that spans
-// groups has a protocol of its own. The method is exported only to implement an interface, claims.Claim.
-func (c *claim) Command(cmd *command.Buffer) {
-	// Before the group looks at the seats, it checks who sends the claim, their admission, and their voucher and ticket types.
-	group := c.group() // the number of the group of the claim's events
-	c.attachCredentials(cmd, group)
-
-	// The log has two commands for claims. A claim that simply names seats of one event fits the compact one, shard.Hold, which
-	// costs every replica less.
-	if c.fitsCompactCommand() {
-		c.fillCompactCommand(cmd.SetHold(), group)
-		return
-	}
-
-	// All other claims, such as a search for the best seats or a claim for several events, need the general shard.Claim.
-	cmd.Cmd = c.generalCommand(group)
+// claimPart is what a claim asks of one event.
+type claimPart struct {
+	ref       *catalog.Event        // this node's copy of the event's settings and chart
+	item      inventory.Item        // the seats or the search, in the log's numbers
+	terms     *boxoffice.EventTerms // the ticket types and the voucher; nil if the list prices apply
+	people    int32                 // the number of seats and standing places
+	byChannel bool                  // the key to a presale channel comes from the caller's channels, and not from the request
 }
+
+// claimOptions are the switches that change how a claim is decided. The simplest claim has none of them.
+type claimOptions struct {
+	anyOf         bool // the parts are alternatives, and the first that is available is granted
+	sameSeats     bool // the claim searches for seats that are free in all its events
+	seatsSearched bool // this node has done that search, and the parts name the seats that it found
+	buyer         bool // the caller has a buyer's token, so the limits for buyers apply
+	override      bool // staff may take places that a waiting room has promised to others
+	renewal       bool // the claim changes the hold that keeps a subscriber's seats for the next season
+}
+
+// claimProgress records how far a claim has come. A claim starts over if it was checked against outdated settings, and only
+// approved and caughtUp survive that.
+type claimProgress struct {
+	stage        claimStage
+	approved     bool // an earlier attempt was admitted, so Config.Admission, which may accept a token only once, is not asked again
+	caughtUp     bool // this node has caught up with the leader since the request arrived
+	memoryShared bool // other code may still read the claim's memory, so the claim must not be reused
+}
+
+// claimStage is the last milestone that prepare has reached.
+type claimStage uint8
+
+const (
+	claimUnchecked   claimStage = iota // The holder, the mode and the TTL have not been accepted yet.
+	claimChecked                       // They are valid. The next checks depend on this node's copy of the events.
+	claimNotAdmitted                   // The check of the admission has failed.
+	claimAdmitted                      // The holder is admitted to all events, or needs no admission.
+)
+
+// group returns the number of the group that decides the claim, which is the group of its first event.
+func (c *claim) group() int { return c.parts[0].ref.Group }
+
+// isBatched reports whether the claim is one of many in a call such as HoldMany. Preparing a batched claim must never block.
+func (c *claim) isBatched() bool { return c.slab != nil }
+
+// claimBuffers is the memory inside a claim to which its slices point. A request that does not fit gets its memory from the heap.
+type claimBuffers struct {
+	firstPart   [1]claimPart // backs claim.parts
+	fewSeats    [4]uint32    // backs the seat numbers of firstPart
+	fewIDs      [2]string    // backs claim.seatsAsAsked
+	holderBuf   [36]byte     // holds the command's holder, for which a UUID fits, and later the id of the new hold
+	prefetchSum uint8        // written but never read; the store keeps the compiler from dropping the loads in prefetch
+	extra       *claimExtra  // nil until claim.memory allocates it
+}
+
+// claimExtra is the memory that only some claims need. Once allocated, it is kept when the claim is reused.
+type claimExtra struct {
+	terms      boxoffice.EventTerms    // the terms of the first part
+	fewTypes   [2]boxoffice.TicketType // backs terms.Types
+	allTerms   boxoffice.Terms         // the result of claim.termsIn
+	fewTerms   [1]boxoffice.EventTerms // backs allTerms.Events until that grows
+	command    shard.Claim             // the result of claim.claimOf
+	nights     []claimPart             // backs claim.parts for a package or a span
+	laterTerms []boxoffice.EventTerms  // the terms of the parts after the first
+	adjacent   []uint32                // the numbers of the events just before and after a span, which its search for seats considers
+	routedAt   time.Time               // when the router chose the mode of a ModeAuto claim, to measure the claim's latency
+}
+
+// memory returns the claim's extra memory, which it allocates on first use.
+func (c *claim) memory() *claimExtra {
+	if c.extra == nil {
+		c.extra = new(claimExtra)
+	}
+	return c.extra
+}
+
+// reset empties the claim for another request, but keeps its extra memory.
+func (c *claim) reset(e *instance) {
+	extra := c.extra
+	*c = claim{}
+	c.e = e
+	c.extra = extra
+}
+
+// holderBytes copies the holder's id into the claim's buffer, and returns the copy.
+func (c *claim) holderBytes() []byte { return append(c.holderBuf[:0], c.holder...) }
+
+// rememberSeatOrder makes the response list the seats in the order of ids. It copies a short list into the claim.
+func (c *claim) rememberSeatOrder(ids []string) {
+	c.seatsAsAsked = ids
+	if len(ids) <= len(c.fewIDs) {
+		n := copy(c.fewIDs[:], ids)
+		c.seatsAsAsked = c.fewIDs[:n]
+	}
+}
+
+// prefetch loads a claim into the CPU cache once its result has arrived. It reads fields from all over the struct at once, so that
+// the cache misses overlap. The sum of the fields means nothing.
+func (c *claim) prefetch() {
+	first := &c.firstPart[0]
+	c.prefetchSum = uint8(len(c.holder)+len(c.parts)+int(c.admission.ticket)+int(c.requestIndex)+
+		len(first.item.Seats)+int(first.people)+len(c.fewIDs[0])) + c.holderBuf[publicid.Len-1]
+}
+
+// errMustWait means that a batched claim cannot be prepared without blocking its batch. It is then run again on its own.
+var errMustWait = errors.New("usher: the claim must wait")

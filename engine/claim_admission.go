@@ -34,15 +34,6 @@ func (c *claim) admitParts(ctx context.Context, r *HoldRequest) error {
 	return c.checkOneRoom()
 }
 
-// Admission replaces the built-in waiting rooms in deciding whether a holder is admitted to an event. It is called
-// concurrently, before the claim enters the log.
-type Admission interface {
-	// Admitted returns nil if the token admits the holder to the event now. The holder sees errors that
-	// wrap ErrAdmissionInvalid, ErrAdmissionRequired, ErrAdmissionForeign, ErrAdmissionExpired or
-	// ErrAdmissionReplayed.
-	Admitted(ctx context.Context, eventID, holderID, token string) error
-}
-
 // claimAdmission is the admission that a claim has, with the waiting room that gave it.
 type claimAdmission struct {
 	room   *queue.Room // nil if the event has no waiting room, or if Config.Admission decided

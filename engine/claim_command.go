@@ -100,3 +100,21 @@ func (c *claim) claimOf(group int, items []inventory.Item) *shard.Claim {
 	}
 	return &extra.command
 }
+
+// Command writes the log's command for a prepared claim to cmd. All the claim's events must be in one group; a claim that spans
+// groups has a protocol of its own. The method is exported only to implement an interface, claims.Claim.
+func (c *claim) Command(cmd *command.Buffer) {
+	// Before the group looks at the seats, it checks who sends the claim, their admission, and their voucher and ticket types.
+	group := c.group() // the number of the group of the claim's events
+	c.attachCredentials(cmd, group)
+
+	// The log has two commands for claims. A claim that simply names seats of one event fits the compact one, shard.Hold, which
+	// costs every replica less.
+	if c.fitsCompactCommand() {
+		c.fillCompactCommand(cmd.SetHold(), group)
+		return
+	}
+
+	// All other claims, such as a search for the best seats or a claim for several events, need the general shard.Claim.
+	cmd.Cmd = c.generalCommand(group)
+}

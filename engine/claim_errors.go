@@ -14,7 +14,7 @@ import (
 )
 
 // This file declares the errors of claims, which are requests for seats, and of changes to holds. Most are a pair: a sentinel for
-// errors.Is, and a type with the details for errors.As. claim_rejections.go builds them from the log's results.
+// errors.Is, and a type with the details for errors.As. rejections.go builds them from the log's results.
 
 // Errors of claims: no seat was taken.
 var (
@@ -298,3 +298,14 @@ func (e *TicketsMissingError) Error() string {
 
 // Is makes errors.Is(err, ErrTicketsMissing) true.
 func (e *TicketsMissingError) Is(target error) bool { return target == ErrTicketsMissing }
+
+// ErrCompanionAlone means that an event with PairCompanions was asked for a companion seat without an accessible one.
+var ErrCompanionAlone = errors.New("usher: a companion seat is sold only together with a wheelchair space")
+
+// checkCompanions returns ErrCompanionAlone if the event does not allow a claim with these numbers of accessible and companion seats.
+func checkCompanions(ref *catalog.Event, accessible, companion int) error {
+	if ref.Settings.PairCompanions && companion > 0 && accessible == 0 {
+		return fmt.Errorf("%w: %s", ErrCompanionAlone, ref.ID)
+	}
+	return nil
+}

@@ -60,9 +60,6 @@ func (c *claim) findNights(ctx context.Context, r *HoldRequest) (err error) {
 	return nil
 }
 
-// hasNights reports whether the request is for a package or a span.
-func (r *HoldRequest) hasNights() bool { return r.Package != "" || r.Through != "" }
-
 // checkNights rejects fields that cannot be combined with a package or a span.
 func (r *HoldRequest) checkNights() error {
 	field := "package"

@@ -2,19 +2,196 @@ package engine
 
 import (
 	"context"
+	"errors"
+	"slices"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file prices the hold that a claim has just been granted. It avoids reading the log's state where it can, because this node's
-// replica may not have the hold yet. A part is the claim's share of one event, and its terms are its ticket types and voucher.
+// A part's terms are its ticket types, voucher and fees. They name the version of the event's settings against which this node has checked
+// them, so that the log can reject them if the settings have changed. A part without terms pays the list prices; a package or a span always
+// has terms.
 //
-// The list prices are what the event's settings charge for a seat without terms. Settings have a version, part.ref.Version on this
-// node, and the log may already have a newer one. granted lists the seats that the log has given to a part.
+// A granted hold is priced without reading the log's state where possible, because this node's replica may not have the hold yet.
+
+// makeTerms makes the terms of part i from its item in the request, if the part needs any. It rejects what the event's current
+// settings do not allow. oldBill is the bill of the hold that is being changed, or nil.
+func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRequest, oldBill *pricing.Bill) error {
+	part := &c.parts[i]
+	if err := checkClaimSize(part.ref, int(part.people)); err != nil {
+		return err
+	}
+	if len(part.ref.Prices.Unpriced) > 0 {
+		if err := c.refuseUnpriced(part, in.Best); err != nil {
+			return err
+		}
+	}
+	asksForTerms := len(in.Tickets) > 0 || in.Voucher != "" || len(r.WaiveFees) > 0
+	if !part.ref.Prices.NeedsTerms && !asksForTerms && c.pkg == nil {
+		return nil
+	}
+
+	// Start with empty terms in the claim's reusable memory. The first part has a field of its own, and the others share a slice.
+	extra := c.memory()
+	if i == 0 {
+		extra.terms = boxoffice.EventTerms{HoldTerms: boxoffice.HoldTerms{Types: extra.fewTypes[:0]}}
+		part.terms = &extra.terms
+	} else {
+		later := len(c.parts) - 1
+		extra.laterTerms = slices.Grow(extra.laterTerms[:0], later)[:later]
+		extra.laterTerms[i-1] = boxoffice.EventTerms{}
+		part.terms = &extra.laterTerms[i-1]
+	}
+	part.terms.Event = part.ref.No
+	part.terms.Settings = part.ref.Version
+
+	if r.AtCounter || len(r.WaiveFees) > 0 {
+		if err := c.setCounterFees(ctx, part, r); err != nil {
+			return err
+		}
+	}
+
+	// Add the ticket types and the voucher. Some ticket types are reserved for staff or for certain channels.
+	builder := termsBuilder{
+		ref: part.ref, in: *in, path: r.pathOf(i), terms: part.terms, offered: part.ref.Prices.Settings, oldBill: oldBill, anyPlace: c.renewal,
+	}
+	if len(in.Tickets) > 0 && len(part.ref.Settings.ReservedTypes) > 0 {
+		if err := builder.hideReserved(identityFrom(ctx), r.Channels, part.item.Channel); err != nil {
+			return err
+		}
+	}
+	return builder.build(int(part.people))
+}
+
+// refuseUnpriced rejects a part that could get a place without a price. A search for the best seats cannot leave categories out, so it
+// must name one that has a price. Holds that the log makes itself, such as offers, are stopped when they are booked.
+func (c *claim) refuseUnpriced(part *claimPart, best *BestRequest) error {
+	if c.pkg != nil && !c.pkg.IsSpan() {
+		return nil // a package has prices of its own
+	}
+	prices := part.ref.Prices
+	switch {
+	case best != nil && best.Category == "":
+		return input.Invalid("best.category", "is required while the event lacks prices.%s", prices.Unpriced[0])
+	case best != nil && slices.Contains(prices.Unpriced, best.Category):
+		return catalog.NotOnSale(best.Category)
+	}
+	return prices.RefuseUnpriced(part.item.Seats...)
+}
+
+// countOtherNights handles vouchers whose limits apply to a whole series of events. It tells each part with such a voucher how many
+// tickets the other parts buy with the same voucher.
+func (c *claim) countOtherNights() {
+	for _, part := range c.parts {
+		terms := part.terms
+		if terms == nil || terms.Limits.Series == 0 { // The part has no voucher with limits for a series.
+			continue
+		}
+		for _, other := range c.parts {
+			if other.terms == nil || other.terms == terms {
+				continue
+			}
+			if other.terms.Voucher == terms.Voucher && other.terms.Limits.Series == terms.Limits.Series {
+				terms.OtherNights += other.terms.Tickets
+			}
+		}
+	}
+}
+
+// termsIn returns the terms of the parts in one Raft group, or nil if none of them has terms. The result lives in the claim's
+// memory, so the next call overwrites it.
+func (c *claim) termsIn(group int) *boxoffice.Terms {
+	var all *boxoffice.Terms
+	for i := range c.parts {
+		part := &c.parts[i]
+		if part.terms == nil || part.ref.Group != group {
+			continue
+		}
+
+		// At the first match, empty the reusable list. It begins in a small array inside the claim's memory.
+		if all == nil {
+			all = &c.memory().allTerms
+			if all.Events == nil {
+				all.Events = c.extra.fewTerms[:]
+			}
+			all.Events = all.Events[:0]
+		}
+		all.Events = append(all.Events, *part.terms)
+	}
+	return all
+}
+
+// setCounterFees gives a part the fees of a sale at the counter, where staff may waive fees.
+func (c *claim) setCounterFees(ctx context.Context, part *claimPart, r *HoldRequest) error {
+	if c.isBatched() {
+		return errMustWait // Only the unbatched path knows sales at the counter.
+	}
+	if !r.AtCounter {
+		if len(r.WaiveFees) > 0 {
+			return input.Invalid("waive_fees", "is only for sales at the counter")
+		}
+		return nil
+	}
+
+	// Each waived fee must exist in at least one event of the claim.
+	for _, name := range r.WaiveFees {
+		if slices.ContainsFunc(c.parts, func(p claimPart) bool { return hasFee(p.ref, name) }) {
+			continue
+		}
+		if problem, ok := errors.AsType[*pricing.Problem](part.ref.Prices.CheckFee(name)); ok { // CheckFee words the error.
+			return input.Invalid("waive_fees", "%s", problem.What)
+		}
+	}
+
+	// Collect this event's waived fees, and find out whether the sale has other fees than an online sale.
+	sale := new(boxoffice.CounterSale)
+	differs := false
+	for _, name := range input.SortedKeys(part.ref.Prices.Fees) {
+		differs = differs || part.ref.Prices.Fees[name].Only != "" // The fee applies only online, or only at the counter.
+		if slices.Contains(r.WaiveFees, name) {
+			sale.Waived = append(sale.Waived, name)
+			differs = true
+		}
+	}
+
+	// If the fees are those of an online sale, the terms need not say that the sale was at the counter. The terms of a span always say
+	// it: the stay may be extended later by a night whose fees differ at the counter.
+	isSpan := c.pkg != nil && c.pkg.IsSpan()
+	if differs || isSpan {
+		part.terms.Counter = sale
+	}
+	return nil
+}
+
+// termsOrUsual returns a copy of the part's terms. For a part without terms, the result names only the event and its settings.
+func (p *claimPart) termsOrUsual() boxoffice.EventTerms {
+	if p.terms == nil {
+		return boxoffice.EventTerms{Event: p.ref.No, Settings: p.ref.Version}
+	}
+	t := *p.terms
+	t.Types = slices.Clone(t.Types)
+	return t
+}
+
+func hasFee(ref *catalog.Event, name string) bool {
+	_, has := ref.Prices.Fees[name]
+	return has
+}
+
+// waivedFees returns the fees that a hold's terms waive, and that its event still has, ascending.
+func waivedFees(ref *catalog.Event, t *boxoffice.HoldTerms) []string {
+	if t.Counter == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(t.Counter.Waived), func(name string) bool { return !hasFee(ref, name) })
+}
 
 // setPrice sets the price of a new hold on one event. The holder has the hold, even if this returns an error.
 func (c *claim) setPrice(ctx context.Context, part *claimPart, res *shard.Result, granted *inventory.Granted, h *Hold) error {

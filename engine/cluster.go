@@ -1,142 +1,186 @@
 package engine
 
 import (
-	"context"
+	"cmp"
+	"net"
+	"slices"
 	"time"
 
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file reports the state of a whole cluster to its operators. A group is a set of events that share one Raft log, and a
-// replica is one node's copy of a group. Group 0 is the directory, which tracks the nodes and the group of each event. Package
-// raftfsm collects the state, and the types here are the exported forms of its types.
+// Cluster makes an engine one node of a cluster. All nodes may have the same Join and BootstrapExpect, at
+// every start: a data directory that belongs to a cluster stays in it.
+type Cluster struct {
+	// NodeID is the node's permanent name, 1–64 of A-Z a-z 0-9 . _ -. Empty means a random name, kept in
+	// the data directory: after the loss of the directory the node gets another one.
+	NodeID string
+	// Listen is the HOST:PORT on which other nodes connect. Listener, if not nil, is used in its place; the
+	// engine closes it.
+	Listen   string
+	Listener net.Listener
+	// Advertise is the HOST:PORT under which other nodes reach this one; empty means Listen. Names are
+	// resolved again for every connection.
+	Advertise string
+	// API is the address of the node's HTTP API, shown to operators; may be empty.
+	API string
+	// Join are the addresses of the cluster's nodes; this node's own may be among them.
+	Join []string
+	// BootstrapExpect is the number of nodes that bootstrap a new cluster. With 3, these are the nodes at the first three addresses of
+	// Join in alphabetical order. They wait until all of them are reachable, and bootstrap only if none belongs to a cluster already. 0
+	// means that this node only joins or, if Join is empty too, bootstraps a cluster alone (a read replica never does).
+	BootstrapExpect int
+	// Zone names a failure domain, e.g. a data centre. A group's voters are in different zones if possible.
+	Zone string
+	// ReadReplica makes a node that serves reads, seat maps and websockets, but never votes.
+	ReadReplica bool
+	// TLS has the certificates for Listen. Insecure means plaintext, allowed only on loopback.
+	TLS      PeerTLS
+	Insecure bool
+	// Voters is the number of voting nodes in each group, 1, 3 or 5; 0 means 3. Fixed when the cluster is
+	// bootstrapped.
+	Voters int
+	// ReplaceAfter is how long a voter may be unreachable before another node takes its place; 0 means 10
+	// min.
+	ReplaceAfter time.Duration
+	// ReplaceLost says how to treat an empty data directory under a NodeID that the cluster knows. If false, the node is
+	// rejected with ErrNodeWiped. If true, the old node's data counts as lost: the cluster removes the old node
+	// permanently, and this node joins under a new name, n1.2 after n1, then n1.3. It is rejected anyway while the old
+	// node still responds.
+	ReplaceLost bool
 
-// ClusterStatus asks all nodes for their state. Without a cluster it describes this process.
-func (a *Admin) ClusterStatus(ctx context.Context) (*ClusterView, error) {
-	e := instanceOf(a.eng)
-	if err := e.check(ctx); err != nil {
-		return nil, err
+	beforeLogs func() // set by tests: called once the port is open, before the logs are opened
+	reads      uint32 // set by tests: the cluster version that the node claims to read; 0 means this release's
+}
+
+// PeerTLS names PEM files. They are read again when they change.
+type PeerTLS struct{ CertFile, KeyFile, CAFile string }
+
+// check returns an error for the first setting that is invalid.
+func (c *Cluster) check() error {
+	switch {
+	case c.NodeID != "" && !chart.IsID(c.NodeID):
+		return input.CheckID("Cluster.NodeID", c.NodeID)
+	case c.Listen == "" && c.Listener == nil:
+		return input.Invalid("Cluster.Listen", "is required: other nodes connect to it")
+	case c.Zone != "" && !chart.IsID(c.Zone):
+		return input.CheckID("Cluster.Zone", c.Zone)
+	case !slices.Contains([]int{0, 1, 3, 5}, c.Voters):
+		return input.Invalid("Cluster.Voters", "%d is not 1, 3 or 5", c.Voters)
+	case c.ReadReplica && c.BootstrapExpect > 0 && len(c.Join) == 0:
+		return input.Invalid("Cluster.Join", "is required: a read replica cannot bootstrap a cluster")
 	}
-	v, err := e.replicas.Node().ClusterStatus(ctx)
-	if err != nil {
-		return nil, err
+	if err := c.checkTLS(); err != nil {
+		return err
 	}
-	return clusterView(v), nil
+	if c.ReplaceAfter < 0 {
+		return input.Invalid("Cluster.ReplaceAfter", "%v is negative", c.ReplaceAfter)
+	}
+	return cmp.Or(c.checkAdvertise(), c.checkJoin())
 }
 
-// ClusterView is the state of a cluster as one node sees it after it has asked all others.
-type ClusterView struct {
-	Cluster ClusterID      `json:"cluster"`
-	Version uint32         `json:"version"`          // the cluster version: the highest that every node supports
-	Voters  int            `json:"voters_per_group"` // the configured number: Cluster.Voters of the node that bootstrapped the cluster
-	SeenBy  string         `json:"seen_by"`          // the node that responded
-	Nodes   []ClusterNode  `json:"nodes"`            // including removed ones
-	Groups  []ClusterGroup `json:"groups"`           // by number; the first is the directory
-	Problem string         `json:"problem,omitempty"`
+// checkTLS requires either Insecure or all three PEM files.
+func (c *Cluster) checkTLS() error {
+	hasAnyFile := c.TLS != PeerTLS{}
+	hasAllFiles := c.TLS.CertFile != "" && c.TLS.KeyFile != "" && c.TLS.CAFile != ""
+	switch {
+	case c.Insecure && hasAnyFile:
+		return input.Invalid("Cluster.Insecure", "cannot be combined with certificates")
+	case !c.Insecure && !hasAllFiles:
+		return input.Invalid("Cluster.TLS", "needs a certificate, a key and a CA; on loopback, Insecure is possible instead")
+	}
+	return nil
 }
 
-// ClusterNode is one node of a ClusterView.
-type ClusterNode struct {
-	NodeID      string    `json:"node_id"`
-	State       string    `json:"state"`     // active, draining, removed
-	Health      string    `json:"health"`    // ready, silent, gone (removed), or the node's problem
-	Addr        string    `json:"raft_addr"` // Cluster.Advertise of that node
-	API         string    `json:"api,omitempty"`
-	Zone        string    `json:"zone,omitempty"`
-	ReadReplica bool      `json:"read_replica,omitempty"`
-	Version     uint32    `json:"version"` // the highest cluster version that its release supports
-	Leads       int       `json:"leads"`   // how many groups it leads
-	Votes       int       `json:"votes"`   // how many groups it votes in
-	Since       time.Time `json:"since"`   // when the node joined
-	// Certificate is the node's peer certificate. It is nil when the node does not respond, has none, or runs an earlier
-	// release.
-	Certificate *Certificate `json:"certificate,omitempty"`
-	// Warnings are those of Admin.Warnings on that node. They and Disk are nil when it does not respond.
-	Warnings []string   `json:"warnings,omitempty"`
-	Disk     *DiskSpace `json:"disk,omitempty"`
-	// Gateways are connected to the node directly. They are unknown when it does not respond.
-	Gateways []Gateway `json:"gateways,omitempty"`
-}
-
-// Gateway is a gateway that is connected to a node.
-type Gateway struct {
-	Address string    `json:"address"`            // the address from which it has connected
-	KeyName string    `json:"key_name,omitempty"` // the name of its API key
-	Since   time.Time `json:"since"`
-}
-
-// ClusterGroup is one group of a ClusterView.
-type ClusterGroup struct {
-	Group  int      `json:"group"`
-	Leader string   `json:"leader"`           // a node's id; empty while there is none
-	Term   uint64   `json:"term"`             // grows with each election
-	Voters []string `json:"voters"`           // the current ones, as the leader reports them
-	Wanted []string `json:"wanted,omitempty"` // the planned voters, if they differ; the first should lead
-	Others []string `json:"read_replicas,omitempty"`
-	Commit uint64   `json:"commit"` // index of the last committed log entry
-	// Lag is how many log entries each responding node is behind Commit, by node id.
-	Lag     map[string]uint64 `json:"lag"`
-	Selling bool              `json:"selling"` // an event of the group is on sale
-	Quorum  bool              `json:"quorum"`  // a majority of the voters follows the leader
-	// Panics maps the id of each node whose replica has halted because of a panic to that panic.
-	Panics map[string]*GroupPanic `json:"panics,omitempty"`
-}
-
-// GroupPanic describes a panic that has halted a replica of a group. It has no personal data.
-type GroupPanic struct {
-	Entry    uint64 `json:"entry"`    // index of the log entry; 0 if the panic was not in one
-	Command  int    `json:"command"`  // position in the entry, from 1; 0 if the panic was not in a command
-	Commands int    `json:"commands"` // in the entry
-	Type     string `json:"type"`     // of the command, e.g. "boxoffice.CheckIn"
-	Cause    string `json:"cause"`    // the kind of panic, and its function and line
-	// Objection says why this replica refuses to let Admin.SkipCommand skip the command. It is empty if the replica allows that.
-	Objection string `json:"objection,omitempty"`
-}
-
-func groupPanic(s *raftfsm.PanicStatus) *GroupPanic {
-	if s == nil {
+// checkAdvertise requires that the node advertises an address which other nodes can dial.
+func (c *Cluster) checkAdvertise() error {
+	if c.Advertise != "" {
+		if port, ok := portOfPeer(c.Advertise); !ok || port == "0" {
+			return input.Invalid("Cluster.Advertise", "%q is not a HOST:PORT that other nodes can reach", c.Advertise)
+		}
 		return nil
 	}
-	return &GroupPanic{s.Index, int(s.Position), int(s.Commands), s.Command, s.Cause, s.Objection}
+	if c.Listener != nil || c.Insecure { // A Listener replaces Listen, and Insecure is allowed only on loopback anyway.
+		return nil
+	}
+
+	// Listen is advertised, so its host cannot be a wildcard.
+	host, _, err := net.SplitHostPort(c.Listen)
+	isWildcard := host == "" || net.ParseIP(host).IsUnspecified()
+	if err == nil && isWildcard {
+		return input.Invalid("Cluster.Advertise", "is required, because other nodes cannot reach %s", c.Listen)
+	}
+	return nil
 }
 
-func clusterGroup(g raftfsm.GroupView) ClusterGroup {
-	out := ClusterGroup{
-		Group: g.Group, Leader: g.Leader, Term: g.Term, Voters: g.Voters, Wanted: g.Wanted, Others: g.Others, Commit: g.Commit, Lag: g.Lag,
-		Selling: g.Selling, Quorum: g.Quorum,
-	}
-	for id, p := range g.Panics {
-		if out.Panics == nil {
-			out.Panics = map[string]*GroupPanic{}
+// checkJoin requires a host and a port in each address of Join.
+func (c *Cluster) checkJoin() error {
+	for _, addr := range c.Join {
+		if _, ok := portOfPeer(addr); !ok {
+			return input.Invalid("Cluster.Join", "%q is not HOST:PORT", addr)
 		}
-		out.Panics[id] = groupPanic(p)
 	}
-	return out
+	return nil
 }
 
-// DiskSpace says how much space the file system of a node's data directory has.
-type DiskSpace struct {
-	Folder string `json:"folder"`
-	Free   uint64 `json:"free_bytes"`  // what the node's process may use
-	Total  uint64 `json:"total_bytes"` // the size of the file system
-	// Reserve is how much should stay free; see Config.DiskReserve. With 0, there is no warning before a write fails.
-	Reserve uint64 `json:"reserve_bytes"`
-	// Problem says what is wrong and what to do; empty while there is enough space.
-	Problem string `json:"problem,omitempty"`
+// portOfPeer returns the port of a node's address. ok is false unless the address has both a host and a port.
+func portOfPeer(addr string) (port string, ok bool) {
+	host, port, err := net.SplitHostPort(addr)
+	return port, err == nil && host != "" && port != ""
 }
 
-func clusterView(v *raftfsm.ClusterView) *ClusterView {
-	out := &ClusterView{Cluster: ClusterID(v.Cluster), Version: v.Version, Voters: v.Voters, SeenBy: v.SeenBy, Problem: v.Problem}
-	for _, n := range v.Nodes {
-		out.Nodes = append(out.Nodes, ClusterNode{
-			NodeID: n.NodeID, State: n.State, Health: n.Health, Addr: n.Addr, API: n.API, Zone: n.Zone, ReadReplica: n.ReadReplica,
-			Version: n.Version, Leads: n.Leads, Votes: n.Votes, Since: n.Since,
-			Certificate: certificate(n.Certificate), Warnings: n.Warnings, Disk: (*DiskSpace)(n.Disk),
-			Gateways: convert(n.Gateways, func(g raftfsm.Gateway) Gateway { return Gateway(g) }),
-		})
+// OtherClusterError explains why an engine has stepped down in favour of another cluster. Either the addresses in its Cluster.Join
+// lead to a separate cluster that has priority, or a cluster that was restored from a backup has replaced its own. The engine serves
+// no requests until an operator decides which of the two to keep. Ready returns this error.
+type OtherClusterError struct {
+	Cluster ClusterID `json:"cluster"` // the engine's own
+	Other   ClusterID `json:"other"`   // the one that has priority
+	NodeID  string    `json:"node_id"` // a node of the other cluster
+	Addr    string    `json:"addr"`    // the address in Cluster.Join at which that node responded
+	Empty   bool      `json:"empty"`   // the engine's own cluster has neither charts nor events
+	// ReplacedAt is set if the other cluster was restored with RestoreOptions.Replace, at that time. The engine has then stopped selling
+	// permanently. Other, NodeID and Addr are empty unless it has met one of that cluster's nodes.
+	ReplacedAt time.Time `json:"replaced_at,omitzero"`
+}
+
+func (e *OtherClusterError) internal() *raftfsm.OtherClusterError {
+	inner := &raftfsm.OtherClusterError{Cluster: directory.ID128(e.Cluster), Other: directory.ID128(e.Other), NodeID: e.NodeID, Addr: e.Addr, Empty: e.Empty}
+	if !e.ReplacedAt.IsZero() {
+		inner.ReplacedBy = &directory.Lineage{At: e.ReplacedAt.UnixMilli()}
 	}
-	for _, g := range v.Groups {
-		out.Groups = append(out.Groups, clusterGroup(g))
+	return inner
+}
+
+func otherClusterError(e *raftfsm.OtherClusterError) *OtherClusterError {
+	own := &OtherClusterError{Cluster: ClusterID(e.Cluster), Other: ClusterID(e.Other), NodeID: e.NodeID, Addr: e.Addr, Empty: e.Empty}
+	if e.ReplacedBy != nil {
+		own.ReplacedAt = unixMilli(e.ReplacedBy.At)
 	}
-	return out
+	return own
+}
+
+// Error also says what an operator can do.
+func (e *OtherClusterError) Error() string { return e.internal().Error() }
+
+// Is makes errors.Is(err, ErrOtherCluster) and errors.Is(err, ErrStarting) true.
+func (e *OtherClusterError) Is(target error) bool { return e.internal().Is(target) }
+
+// ClusterID is the random id that a cluster gets when it is bootstrapped. It is zero without a cluster.
+type ClusterID [16]byte
+
+// String returns the id as 32 hexadecimal digits.
+func (id ClusterID) String() string { return directory.ID128(id).String() }
+
+// IsZero reports whether there is no id.
+func (id ClusterID) IsZero() bool { return id == ClusterID{} }
+
+// MarshalText returns what String returns.
+func (id ClusterID) MarshalText() ([]byte, error) { return directory.ID128(id).MarshalText() }
+
+// UnmarshalText reads 32 hexadecimal digits, or nothing for the zero id.
+func (id *ClusterID) UnmarshalText(text []byte) error {
+	return (*directory.ID128)(id).UnmarshalText(text)
 }

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"log/slog"
 	"net/netip"
@@ -11,16 +12,16 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/usherhq/usher/engine/guest"
+	"github.com/usherhq/usher/engine/internal/boxoffice/isolation"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/router"
+	"github.com/usherhq/usher/internal/guard"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/store"
 )
-
-// This file defines the configuration of an engine, validates it, and fills in its defaults.
 
 // LogStore names the log's storage: LogStoreWAL or LogStoreBolt.
 type LogStore string
@@ -231,3 +232,57 @@ func (c *Config) fillPayments() error {
 	}
 	return nil
 }
+
+// guarded wraps the embedder's code, except the Registerer (see metrics.Registry), so that its panics do not end
+// the process. It replaces fields of c, but does not modify the embedder's own maps and structs.
+func (c *Config) guarded(alarm func(), barrier *isolation.Barrier) *guard.Guard {
+	c.Logger = guard.Logger(c.Logger)
+	g := guard.New(c.Logger, alarm)
+
+	// Each provider also gets a gate, which stops its calls if the engine runs on an isolated copy of the data, as for a
+	// rehearsal.
+	providers := make(map[string]payment.Provider, len(c.Payments))
+	for method, p := range c.Payments {
+		providers[method] = g.Provider(method, p, barrier.GateFor(p))
+	}
+	c.Payments = providers
+	if c.Clock != nil {
+		c.Clock = g.Clock(c.Clock)
+	}
+	if c.Admission != nil {
+		c.Admission = &guardedAdmission{g, c.Admission}
+	}
+	if report := c.Assembling; report != nil {
+		c.Assembling = func(why string) {
+			_ = g.Run("Config", "Assembling", func() error { report(why); return nil }) // Run has logged the panic
+		}
+	}
+	if c.Cluster != nil && c.Cluster.Listener != nil {
+		cluster := *c.Cluster
+		cluster.Listener = g.Listener("Config.Cluster.Listener", cluster.Listener)
+		c.Cluster = &cluster
+	}
+	return g
+}
+
+// guardedAdmission rejects a token if the embedder's Admission panics.
+type guardedAdmission struct {
+	guard *guard.Guard
+	given Admission
+}
+
+func (a *guardedAdmission) Admitted(ctx context.Context, eventID, holderID, token string) error {
+	return a.guard.Run("Config.Admission", "Admitted", func() error { return a.given.Admitted(ctx, eventID, holderID, token) })
+}
+
+// Admission replaces the built-in waiting rooms in deciding whether a holder is admitted to an event. It is called
+// concurrently, before the claim enters the log.
+type Admission interface {
+	// Admitted returns nil if the token admits the holder to the event now. The holder sees errors that
+	// wrap ErrAdmissionInvalid, ErrAdmissionRequired, ErrAdmissionForeign, ErrAdmissionExpired or
+	// ErrAdmissionReplayed.
+	Admitted(ctx context.Context, eventID, holderID, token string) error
+}
+
+// sandboxMethod is the payment method that Config.LocalSandbox restricts.
+const sandboxMethod = "sandbox"

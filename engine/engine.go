@@ -148,7 +148,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/engine/quota"
 )
 
 // For developers of this package: engine defines requests, responses and errors as users see them, in one file for each
@@ -249,21 +248,6 @@ func (e *instance) caughtUp() error {
 	return nil
 }
 
-// Voting returns nil once the engine is ready and this node votes in all groups in which it is meant to
-// vote. In a rolling upgrade, wait for that before you stop the next node. After its first nil, Voting
-// equals Ready.
-func (a *Admin) Voting() error {
-	if err := a.eng.Ready(); err != nil {
-		return err
-	}
-	for _, n := range instanceOf(a.eng).replicas.Nodes() {
-		if err := n.CheckVotes(); err != nil {
-			return ownError(err)
-		}
-	}
-	return nil
-}
-
 // WaitReady waits until Ready returns nil, the engine ends, a restored cluster replaces it, or ctx ends.
 func (eng *Engine) WaitReady(ctx context.Context) error {
 	e := instanceOf(eng)
@@ -292,14 +276,3 @@ func (eng *Engine) WaitReady(ctx context.Context) error {
 //
 //go:noinline
 func (eng *Engine) Access() *access.Access { return instanceOf(eng).access }
-
-// Quotas returns the quotas of the engine's venues.
-//
-//go:noinline
-func (a *Admin) Quotas() *quota.Quotas {
-	e := instanceOf(a.eng)
-	if !e.wasOpened() {
-		return nil
-	}
-	return quota.New(e.replicas, e.checkReady, callerVenues)
-}

@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/guest"
 	"github.com/usherhq/usher/engine/integration"
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/quota"
@@ -206,4 +207,15 @@ func temporary(err error, status int, code, title string) errcode.Entry {
 	entry := permanent(err, status, code, title)
 	entry.Kind.Retryable = true
 	return entry
+}
+
+// init lists the error types that the log can store with all their fields, when it remembers a rejection under an idempotency key
+// (see ErrRemembered).
+func init() {
+	txn.RegisterRejections(
+		new(SpanUnavailableError), // It wraps another error of this list, and must come first, because the first match is stored.
+		new(SeatsUnavailableError), new(LimitError), new(OrphanError), new(PartOfWholeError), new(SaleOverError), new(EventCancelledError),
+		new(ClaimSizeError), new(TicketsMissingError), new(CheckedInError), new(PaymentRequiredError), new(PaymentFailedError),
+		new(TicketTypeError),
+	)
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/queue"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
-	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm"
@@ -68,17 +67,6 @@ var (
 	// take effect, so refund the money or use a new key. The error also matches its reason, such as ErrSeatsUnavailable.
 	ErrRemembered = inventory.ErrRemembered
 )
-
-// init lists the error types that the log can store with all their fields, when it remembers a rejection under an idempotency key
-// (see ErrRemembered).
-func init() {
-	txn.RegisterRejections(
-		new(SpanUnavailableError), // It wraps another error of this list, and must come first, because the first match is stored.
-		new(SeatsUnavailableError), new(LimitError), new(OrphanError), new(PartOfWholeError), new(SaleOverError), new(EventCancelledError),
-		new(ClaimSizeError), new(TicketsMissingError), new(CheckedInError), new(PaymentRequiredError), new(PaymentFailedError),
-		new(TicketTypeError),
-	)
-}
 
 // Errors about events and charts.
 var (

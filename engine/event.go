@@ -25,7 +25,7 @@ import (
 
 // This file defines an event as callers see it, and reads it from this node's replica. What a caller sees depends on who they are:
 // unpublished events are only for staff, and the prices and presales of a channel only for staff and that channel's buyers.
-// event_create.go creates events, and event_change.go changes them.
+// event_change.go creates and changes events.
 //
 // ref is this node's copy of an event's settings and chart, and a txn.View adds the state of its seats. A channel is a set of
 // seats that is reserved for some buyers, as in a presale.
@@ -261,15 +261,6 @@ func channelCounts(ev *inventory.Event) (counts map[string]ChannelCount) {
 	}
 	return counts
 }
-
-// ParseTime parses a time with an offset, as in RFC 3339, or without one as local time in the time zone (IANA name;
-// empty means UTC). It rejects a local time that daylight saving skips, or makes ambiguous unless the zone's
-// abbreviation follows. Its errors describe the problem without repeating text.
-func ParseTime(text, timezone string) (time.Time, error) { return localtime.Parse(text, timezone) }
-
-// FormatTime writes a time for people, as the clocks of its location show it: 2030-05-01 19:30 CEST, with seconds unless they
-// are zero. ParseTime reads it back. See also Event.Local.
-func FormatTime(t time.Time) string { return localtime.Format(t) }
 
 // Local returns a time in the event's time zone.
 func (ev *Event) Local(t time.Time) time.Time { return t.In(localtime.Zone(ev.Timezone)) }

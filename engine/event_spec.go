@@ -4,7 +4,9 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/pricing"
 )
 
 // EventSpec describes a new event: a venue, a date and, if the venue has several events a day, a time. The
@@ -153,3 +155,45 @@ const (
 	ScopeEvent  = eventspec.ScopeEvent
 	ScopeSeries = eventspec.ScopeSeries
 )
+
+// Settings of an event's prices; see the fields of EventSpec. A place is a seat, or room for one person in a standing area.
+type (
+	// PriceSettings holds all price settings besides EventSpec.Prices, which are the prices by category.
+	// [eventspec.PriceSettings] has the fields.
+	PriceSettings = eventspec.PriceSettings
+	// ChannelPrices are the prices of a channel's seats. Anything they omit falls back to the general prices.
+	// [pricing.ChannelPrices] has the fields.
+	ChannelPrices = pricing.ChannelPrices
+	// SeatPrice is the price of an individual seat, which overrides its category's. [pricing.SeatPrice] has the fields.
+	SeatPrice = pricing.SeatPrice
+	// Fee is an additional charge: an Amount, or a Percent of the discounted price of the places. [pricing.Fee] has the fields.
+	Fee = pricing.Fee
+	// Voucher discounts the places of one hold by a total Amount or by a Percent. [pricing.Voucher] has the fields.
+	Voucher = pricing.Voucher
+	// TicketRule says that tickets of one type are only sold together with others. [pricing.TicketRule] has the fields.
+	TicketRule = pricing.TicketRule
+	// ReservedType says who may have a ticket type besides staff. [eventspec.ReservedType] has the fields.
+	ReservedType = eventspec.ReservedType
+	// TicketTypeInfo holds the display name, the taxes, the dates and the cap of a ticket type. [eventspec.TicketTypeInfo] has the fields.
+	TicketTypeInfo = eventspec.TicketTypeInfo
+	// Percent is a percentage in hundredths: 1250 is 12.5 %.
+	Percent = pricing.Percent
+)
+
+// The values of Fee.Per. A package or a span is several events, its nights, that are sold together.
+const (
+	PerTicket  = pricing.PerTicket  // per place; refunded with it
+	PerBooking = pricing.PerBooking // once for each event of a booking, but once for a package or a span; refunded with the last place
+)
+
+// Money is an Amount in minor units, such as cents, of a Currency by its ISO 4217 code. [payment.Money] has the fields.
+type Money = payment.Money
+
+// ParseTime parses a time with an offset, as in RFC 3339, or without one as local time in the time zone (IANA name;
+// empty means UTC). It rejects a local time that daylight saving skips, or makes ambiguous unless the zone's
+// abbreviation follows. Its errors describe the problem without repeating text.
+func ParseTime(text, timezone string) (time.Time, error) { return localtime.Parse(text, timezone) }
+
+// FormatTime writes a time for people, as the clocks of its location show it: 2030-05-01 19:30 CEST, with seconds unless they
+// are zero. ParseTime reads it back. See also Event.Local.
+func FormatTime(t time.Time) string { return localtime.Format(t) }

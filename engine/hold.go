@@ -50,7 +50,7 @@ func (eng *Engine) Hold(ctx context.Context, r HoldRequest) (h Hold, err error) 
 var singleClaims = sync.Pool{New: func() any { return new(claim) }}
 
 // hold runs an unbatched claim, and writes the granted hold to h. It starts over if this node's copy of an event turns out to be
-// outdated: see hold_reject.go.
+// outdated: see claim_recheck.go.
 func (c *claim) hold(ctx context.Context, e *instance, r *HoldRequest, h *Hold) error {
 	// Each attempt resets the claim, except for these two facts.
 	var (

@@ -9,16 +9,13 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/workers"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/apikey"
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file runs many claims, which are requests for seats, in one call. It prepares them without blocking, and collects them in
-// a batch for each group (the events that share a Raft log), so that one log entry decides many claims. A request that would block,
-// or that has an unusual form, goes through Engine.Hold on another goroutine instead.
-//
-// Three units divide the requests. A slab is the memory for the claims of up to maxSlab consecutive requests. A block is a run of
-// requests within a slab that are for the same event, and are prepared together. A batch collects the prepared claims for one
-// group. A request with Through (a span) or Package asks for the same seats on several nights.
+// Claims are prepared without blocking, block by block, and collected in a batch for each group, so that one log entry decides many. A
+// request that would block, or that has an unusual form, goes through Engine.Hold on another goroutine instead. With HoldAsyncFor, each
+// request has a caller of its own, with its own API key and limits.
 
 // HoldMany runs many independent requests at once, and returns one result for each, in their order. For an
 // application that has many claims at hand this is several times faster than a goroutine and a Hold for each.
@@ -306,5 +303,38 @@ func (c *claim) deliver(h *Hold, err error) {
 	c.slab.call.deliver(int(c.requestIndex), HoldResult{h, err})
 	if !c.memoryShared {
 		c.slab.release()
+	}
+}
+
+// claimCaller is the context of one request: the call's context, with the request's caller in place of the call's.
+type claimCaller struct {
+	context.Context
+	value any       // the caller, as the context stores it under replicas.CallerKey
+	key   apikey.ID // the caller's API key
+	buyer bool      // the limits for buyers apply to the caller
+}
+
+// Value implements context.Context.
+func (c *claimCaller) Value(key any) any {
+	if _, ok := key.(replicas.CallerKey); ok {
+		return c.value
+	}
+	return c.Context.Value(key)
+}
+
+// caller returns the context of request i. If the call has a single caller, all requests share it.
+func (call *holdCall) caller(i int) *claimCaller { return &call.callers[min(i, len(call.callers)-1)] }
+
+// resolveCallers looks up each caller's API key and limits. If no callers were given, it uses the caller of the call's context.
+func (call *holdCall) resolveCallers() {
+	if call.callers == nil {
+		call.oneCaller[0].value = call.ctx.Value(replicas.CallerKey{})
+		call.callers = call.oneCaller[:]
+	}
+	for i := range call.callers {
+		c := &call.callers[i]
+		c.Context = call.ctx
+		c.key = call.e.replicas.APIKey(c)
+		c.buyer = limitsCaller(c)
 	}
 }

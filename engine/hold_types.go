@@ -2,12 +2,14 @@ package engine
 
 import (
 	"encoding/json"
+	"fmt"
 	"time"
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
 )
@@ -323,3 +325,47 @@ const (
 	MaxKeyLen       = input.MaxKeyLen                         // 128 characters of an IdempotencyKey
 	MaxLongHold     = inventory.MaxLongTTL * time.Millisecond // 45 days
 )
+
+// ItemStatus says why one night of a booking has no tickets any more.
+type ItemStatus string
+
+// The states of a night that has ended.
+const (
+	ItemCancelled ItemStatus = "cancelled" // by staff, or with its event
+	ItemExchanged ItemStatus = "exchanged" // for another night
+)
+
+// items returns what the request asks of each event. A request without Items counts as a single item. The function is inlined, so
+// the slice for that item needs no allocation.
+func (r *HoldRequest) items() []ItemRequest {
+	if len(r.Items) > 0 {
+		return r.Items
+	}
+	return []ItemRequest{{
+		EventID: r.EventID, SeatIDs: r.SeatIDs, Areas: r.Areas, Best: r.Best, Expected: r.Expected, IfVersion: r.IfVersion,
+		ChannelKey: r.ChannelKey, Tickets: r.Tickets, Voucher: r.Voucher,
+	}}
+}
+
+// pathOf returns the prefix for the field names of item i in error messages, such as "items[2].". It is empty for a request
+// without Items.
+func (r *HoldRequest) pathOf(i int) string {
+	if len(r.Items) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("items[%d].", i)
+}
+
+// hasNights reports whether the request is for a package or a span.
+func (r *HoldRequest) hasNights() bool { return r.Package != "" || r.Through != "" }
+
+// seatsToFind returns the seat ids to look up in the chart. It returns nil if they are too many, since the claim is rejected then.
+func (r *HoldRequest) seatsToFind() []string {
+	if len(r.SeatIDs) > MaxSeatsPerHold {
+		return nil
+	}
+	return r.SeatIDs
+}
+
+// MaxItems is the most events in one hold.
+const MaxItems = shard.MaxItems // 64

@@ -24,7 +24,7 @@ import (
 // stop the others. The valid items are then grouped into batches of one event each, and every batch is one command in the log. An
 // order reference identifies an item within its event, which makes an import safe to retry. A dry run only reads.
 //
-// import_item.go checks and converts an item, and import_batch.go runs a batch. ref is this node's copy of an event.
+// import_items.go converts the items, and runs the batches. ref is this node's copy of an event.
 
 const (
 	// MaxImport is the maximum number of bookings per call of ImportBookings.

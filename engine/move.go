@@ -19,14 +19,10 @@ import (
 	"github.com/usherhq/usher/internal/saga"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file moves a booking's tickets: to other seats, to other ticket types, or to another night, which is another event of the
-// same series. A stay is a booking of consecutive nights, and a move can change its first and last night. Package bookings plans
-// the change. If the new tickets cost more, the move is made only once the difference, the surcharge, has been paid.
-//
-// ref is this node's copy of the booking's first event. A channel, such as a presale, is a set of seats that is reserved for some
-// buyers.
+// Package bookings plans a move. If the new tickets cost more, the move is made only once the difference, the surcharge, has been paid.
 
 // MoveBooking gives tickets other seats or types, atomically. The booking keeps its old tickets until the move succeeds. The
 // changed ones get new ids, and keep their names and check-ins. They cost what they would if they were bought that way: their
@@ -290,4 +286,40 @@ func (r *MoveRequest) fields() []string {
 		out = append(append(out, "best "+string(best)), r.BestFor...)
 	}
 	return out
+}
+
+// checkStayRequest rejects a request with Through that no booking could accept.
+func checkStayRequest(r *MoveRequest) error {
+	switch {
+	case len(r.EventIDs) > 0:
+		return input.Invalid("event_ids", "cannot be combined with through, which is about all nights")
+	case r.Best != nil || len(r.BestFor) > 0:
+		return input.Invalid("best", "cannot be combined with through. Get a quote for the new nights, and name its seats")
+	}
+	return nil
+}
+
+// nameAddedNightsInTheWay turns the refusal of a stay's new places into a *SpanUnavailableError, which lists all the added nights
+// on which they are taken. It returns any other error unchanged.
+func (e *instance) nameAddedNightsInTheWay(ctx context.Context, event *catalog.Event, change *bookings.Change, err error) error {
+	taken, isRefusal := errors.AsType[*SeatsUnavailableError](err)
+	if !isRefusal || change.Stay == nil {
+		return err
+	}
+
+	// Plan the change again on this node's replica, only to see which nights are in the way. The plan is never committed, so it
+	// needs no idempotency key. The refusal stands whatever the replica shows, so an error here only leaves the list shorter.
+	refusal := &SpanUnavailableError{EventIDs: []string{taken.EventID}, Cause: taken}
+	_ = e.replicas.AwaitWrites(ctx, event.Group)
+	_ = change.WithNights(ctx, event, func(v txn.View) error {
+		plan, err := bookings.PlanChange(v, change, inventory.Key{})
+		if err != nil {
+			return err
+		}
+		if ids := plan.NightsInTheWay(v); slices.Contains(ids, taken.EventID) {
+			refusal.EventIDs = ids
+		}
+		return nil
+	})
+	return refusal
 }

@@ -6,55 +6,22 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/vouchers"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file has the public types of prices, and quotes what a hold would cost. A quote takes the steps of a claim, a request for
-// seats, but commits nothing. So it repeats on this node's replica the checks that a real claim gets when it is applied from the
-// Raft log ("the log"). Package pricing does the arithmetic.
+// A quote takes the steps of a claim, but commits nothing. So it repeats on this node's replica the checks that a real claim gets when
+// it is applied from the log. Package pricing does the arithmetic.
 //
 // A claim's terms are what determines its price: its ticket types, voucher and channel. A channel is a set of seats that is reserved
 // for buyers who have its key.
-
-// Settings of an event's prices; see the fields of EventSpec. A place is a seat, or room for one person in a standing area.
-type (
-	// PriceSettings holds all price settings besides EventSpec.Prices, which are the prices by category.
-	// [eventspec.PriceSettings] has the fields.
-	PriceSettings = eventspec.PriceSettings
-	// ChannelPrices are the prices of a channel's seats. Anything they omit falls back to the general prices.
-	// [pricing.ChannelPrices] has the fields.
-	ChannelPrices = pricing.ChannelPrices
-	// SeatPrice is the price of an individual seat, which overrides its category's. [pricing.SeatPrice] has the fields.
-	SeatPrice = pricing.SeatPrice
-	// Fee is an additional charge: an Amount, or a Percent of the discounted price of the places. [pricing.Fee] has the fields.
-	Fee = pricing.Fee
-	// Voucher discounts the places of one hold by a total Amount or by a Percent. [pricing.Voucher] has the fields.
-	Voucher = pricing.Voucher
-	// TicketRule says that tickets of one type are only sold together with others. [pricing.TicketRule] has the fields.
-	TicketRule = pricing.TicketRule
-	// ReservedType says who may have a ticket type besides staff. [eventspec.ReservedType] has the fields.
-	ReservedType = eventspec.ReservedType
-	// TicketTypeInfo holds the display name, the taxes, the dates and the cap of a ticket type. [eventspec.TicketTypeInfo] has the fields.
-	TicketTypeInfo = eventspec.TicketTypeInfo
-	// Percent is a percentage in hundredths: 1250 is 12.5 %.
-	Percent = pricing.Percent
-)
-
-// The values of Fee.Per. A package or a span is several events, its nights, that are sold together.
-const (
-	PerTicket  = pricing.PerTicket  // per place; refunded with it
-	PerBooking = pricing.PerBooking // once for each event of a booking, but once for a package or a span; refunded with the last place
-)
 
 // QuoteRequest asks what a hold would cost. Its fields are those of HoldRequest. With nothing but a Voucher, it checks the code.
 type QuoteRequest struct {
@@ -258,6 +225,3 @@ func checkTerms(ctx context.Context, ref *catalog.Event, terms *boxoffice.EventT
 	}
 	return rejection(ref, &res, nil)
 }
-
-// Money is an Amount in minor units, such as cents, of a Currency by its ISO 4217 code. [payment.Money] has the fields.
-type Money = payment.Money

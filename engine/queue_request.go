@@ -3,7 +3,6 @@ package engine
 import (
 	"cmp"
 	"context"
-	"errors"
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
@@ -154,42 +153,6 @@ func offeredBeforeChange(ctx context.Context, ref *catalog.Event, n uint32) bool
 		return found && !v.Inventory().HoldLimits().Guests.Allow(h.Mark()), nil
 	})
 	return before
-}
-
-// findHold returns the event and the number of a hold. If the hold is a pending offer to the calling buyer, offered is true, and
-// findHold accepts the offer unless it has ended. invalid are the validation errors of the request; the first that is not nil is
-// returned.
-func (e *instance) findHold(ctx context.Context, holdID string, invalid ...error) (ref *catalog.Event, n uint32, offered bool, err error) {
-	ref, n, err = e.find(ctx, catalog.HoldID(holdID), invalid...)
-	if err != nil {
-		return ref, n, false, err
-	}
-
-	// Only a buyer whose token covers the event can own an offer.
-	caller := identityFrom(ctx)
-	if caller == nil || caller.Holder == "" || !caller.Reaches(ref.ID) { // another organizer may have a holder of the same name
-		return ref, n, false, nil
-	}
-
-	ref, pending, err := pendingOffer(ctx, ref, n)
-	if err != nil || pending.Number == 0 {
-		return ref, n, false, err
-	}
-
-	// The offer must have been made to this buyer.
-	room, err := e.events.Room(ctx, ref)
-	if err != nil || pending.Holder != string(group.PendingHolder(room.EntrantID(caller.Holder))) {
-		return ref, n, false, err
-	}
-
-	// Accept it, unless it has ended.
-	if pending.State == inventory.HoldHeld {
-		err = acceptHold(ctx, ref, n, caller.Holder)
-	}
-	if errors.Is(err, ErrHoldExpired) || errors.Is(err, ErrHoldReleased) { // it has ended since it was read
-		err = nil
-	}
-	return ref, n, true, err
 }
 
 // pendingOffer returns hold n if it is a pending offer, with the copy of the event that has it. Otherwise pending.Number is 0. It

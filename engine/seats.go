@@ -9,17 +9,15 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file reads the status of an event's seats: as a whole map, or as the changes since a version. An event's version counts the
-// changes of its seats. Its epoch is the scope of that count, and changes with a restore or a new chart. The log knows a seat by a
-// number that never changes, while callers know it by its position in the current chart, so each result is converted.
+// An event's version counts the changes of its seats within an epoch, which changes with a restore or a new chart.
 //
-// ref is this node's copy of an event. ref.Chart is indexed by the log's numbers, and ref.Chart.Shown() is the current chart.
-// Chart.Place and Chart.AreaPlace convert a number to a position, or to chart.NoSeat if the current chart lacks the seat or area;
-// Chart.Number converts back. An area is standing room, with a count of places instead of seats.
+// The log knows a seat by a number that never changes, and callers by its position in the current chart, ref.Chart.Shown(). Chart.Place and
+// Chart.AreaPlace convert a number to a position, or to chart.NoSeat if the current chart lacks it; Chart.Number converts back.
 
 // SeatStatus is a seat's status, in the two-bit code of SeatMap.Packed.
 type SeatStatus uint8
@@ -250,4 +248,49 @@ func seatChanges(ref *catalog.Event, raw []inventory.Change) []SeatChange {
 		slices.SortFunc(out, func(a, b SeatChange) int { return cmp.Compare(a.Seat, b.Seat) })
 	}
 	return out
+}
+
+// MaxAlternatives is the most groups of seats that Alternatives returns.
+const MaxAlternatives = 10
+
+// Alternatives proposes up to max groups of as many seats as seatIDs has. Each group is adjacent in one row, in the
+// price category of the first wanted seat; the nearest groups come first. All were free at one moment on the local
+// replica, and none is reserved. It scans every seat, so call it when a buyer asks, not for every rejection.
+func (eng *Engine) Alternatives(ctx context.Context, eventID string, seatIDs []string, max int) ([][]string, error) {
+	e := instanceOf(eng)
+	ref, _, err := e.find(ctx, catalog.EventID(eventID))
+	if err = cmp.Or(err, input.InRange("max", max, 1, MaxAlternatives)); err != nil {
+		return nil, err
+	}
+
+	// Find the wanted seats, and read the seat map.
+	var wanted []uint32
+	if err := txn.Confirm(ctx, ref, func(current *catalog.Event) (err error) {
+		ref = current
+		wanted, err = ref.Resolve(seatIDs, MaxSeatsPerHold)
+		return err
+	}); err != nil {
+		return nil, err
+	}
+	seatMap, err := e.SeatMap(ctx, eventID, 0)
+	if err != nil {
+		return nil, err
+	}
+
+	// Search around the wanted seats' positions in the chart. Shown is the event's current chart, and Apart marks the aisles and
+	// other breaks in its rows. Each result of Neighbours is the first seat of a group.
+	var out [][]string
+	wanted = ref.Chart.Places(wanted) // from numbers to positions
+	if len(wanted) < len(seatIDs) || ref.Chart.Shown() != seatMap.Chart {
+		return nil, nil // the event's chart has changed a moment ago
+	}
+	free := func(seat uint32) bool { return seatMap.Status(int(seat)) == SeatAvailable }
+	for _, first := range catalog.Neighbours(seatMap.Chart, e.charts.Apart(seatMap.Chart), free, wanted, max) {
+		group := make([]string, len(wanted))
+		for i := range group {
+			group[i] = seatMap.Chart.ID(first + uint32(i))
+		}
+		out = append(out, group)
+	}
+	return out, nil
 }

@@ -1,19 +1,24 @@
 package engine
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/engine/internal/boxoffice/vouchers"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
-
-// This file reports on limited ticket types, such as an early-bird price. A limited type is on sale only between two dates, or only
-// up to a number of tickets, its cap.
 
 // MaxTypeTickets is the largest TicketTypeInfo.Tickets.
 const MaxTypeTickets = settings.MaxTypeTickets // 100,000,000
@@ -134,4 +139,178 @@ func ticketTypeError(ref *catalog.Event, res *shard.Result) error {
 		e.At = ref.Settings.Local(unixMilli(limit.Until))
 	}
 	return e
+}
+
+// termsBuilder makes the terms of one item, which is what a request asks of one event.
+type termsBuilder struct {
+	ref      *catalog.Event        // this node's copy of the event, with its chart and prices
+	in       ItemRequest           // the item, as the caller sent it
+	path     string                // the prefix of field names in errors, such as "items[2]."
+	terms    *boxoffice.EventTerms // the result
+	offered  *pricing.Settings     // lists the ticket types that the caller may buy, and their rules
+	oldBill  *pricing.Bill         // the bill of the hold that is being changed, or nil
+	anyPlace bool                  // that hold's ticket types may move to other seats, as in the renewal of a season ticket
+}
+
+// build adds the ticket types and the voucher to b.terms, which must not have any yet. people is the item's number of places.
+func (b *termsBuilder) build(people int) error {
+	for _, ticket := range b.in.Tickets {
+		ticket.Type = strings.TrimSpace(ticket.Type)
+		ticket.Count = max(ticket.Count, 1)
+		if err := b.add(&ticket); err != nil {
+			return err
+		}
+	}
+
+	// Check rules such as "a child's ticket needs an adult's".
+	prices := b.ref.Prices
+	if len(prices.TicketRules) > 0 {
+		const untyped = ""
+		count := map[string]int{untyped: people} // by ticket type
+		for _, typed := range b.terms.Types {
+			count[typed.Name] += int(typed.Count)
+			count[untyped] -= int(typed.Count)
+		}
+		if missing := prices.Company(count); missing != nil { // Company returns the first type that lacks its accompanying tickets.
+			return &TicketsMissingError{b.ref.ID, missing.Type, b.offered.TicketRules[missing.Type]}
+		}
+	}
+
+	if b.in.Voucher != "" {
+		b.terms.Voucher = pricing.Code(b.in.Voucher)
+		if found, err := vouchers.SetTerms(b.ref, b.terms); !found || err != nil {
+			return cmp.Or(err, ErrUnknownVoucher)
+		}
+		b.terms.SetTickets(uint32(people))
+	}
+	return nil
+}
+
+// add checks one request for a ticket type, and appends it to b.terms.Types.
+func (b *termsBuilder) add(t *TicketRequest) error {
+	in := &b.in
+	resolved := boxoffice.TicketType{Name: t.Type, Count: uint32(t.Count)}
+
+	// Find what the type applies to, and how many places that has. An index is -1 unless the type applies to a seat or an area.
+	// In the log's form, OfSeat says that Seat is set, and Seat is either a seat's number or the code of an area.
+	seatIndex := -1
+	areaIndex := t.areaOf(in)
+	places := 1
+	switch {
+	case t.SeatID != "":
+		seatIndex = slices.Index(in.SeatIDs, t.SeatID)
+		if seatIndex < 0 {
+			return b.invalid("seats", "seat %s has a ticket type, but is not in the request", t.SeatID)
+		}
+		resolved.OfSeat = true
+		resolved.Seat, _ = b.ref.Chart.Find(t.SeatID)
+	case areaIndex >= 0:
+		no, _ := b.ref.Chart.FindArea(in.Areas[areaIndex].AreaID)
+		resolved.OfSeat = true
+		resolved.Seat = inventory.AreaCode(uint32(no), 0)
+		places = in.Areas[areaIndex].Quantity
+	case t.AreaID != "":
+		return b.invalid("areas", "area %s has a ticket type, but is not in the request", t.AreaID)
+	case in.Best != nil:
+		places = in.Best.Quantity
+	default:
+		return b.invalid("ticket_types", "must name a seat or an area")
+	}
+
+	// Accept the type if the caller may have it, and enough of those places are still without a type.
+	untyped := places
+	for _, other := range b.terms.Types {
+		if other.OfSeat == resolved.OfSeat && other.Seat == resolved.Seat {
+			untyped -= int(other.Count)
+		}
+	}
+	typeErr := b.offered.CheckType("", t.Type)
+	if typeErr != nil && b.alreadyHeld(t, areaIndex, &resolved) {
+		typeErr = nil
+	}
+	if typeErr == nil && t.Count <= untyped {
+		b.terms.Types = append(b.terms.Types, resolved)
+		return nil
+	}
+
+	// Report the error under the field's name in the HTTP API.
+	field := "best.ticket_types." + t.Type
+	if seatIndex >= 0 {
+		field = fmt.Sprintf("seats[%d].ticket_type", seatIndex)
+	} else if areaIndex >= 0 {
+		field = fmt.Sprintf("areas[%d].ticket_types.%s", areaIndex, t.Type)
+	}
+	if problem, ok := errors.AsType[*pricing.Problem](typeErr); ok {
+		return b.invalid(field, "%s", problem.What)
+	}
+	return b.invalid(field, "more tickets have a type than there are places: %d", places)
+}
+
+// alreadyHeld reports whether the hold that is being changed already has these tickets, and the event still has their type. The
+// tickets then stay, even if the type is reserved for others. areaIndex is their index in the request's areas, or -1 for a seat.
+func (b *termsBuilder) alreadyHeld(t *TicketRequest, areaIndex int, resolved *boxoffice.TicketType) bool {
+	if b.oldBill == nil || b.ref.Prices.CheckType("", t.Type) != nil {
+		return false
+	}
+	areaID := ""
+	if areaIndex >= 0 {
+		areaID = b.in.Areas[areaIndex].AreaID
+	}
+
+	// Count the hold's matching tickets, less those that the new terms have taken over already.
+	spare := 0
+	for _, held := range b.oldBill.Places {
+		samePlace := held.SeatID == t.SeatID && held.AreaID == areaID
+		placeMatches := samePlace || b.anyPlace
+		if placeMatches && held.TicketType == t.Type {
+			spare++
+		}
+	}
+	for _, other := range b.terms.Types {
+		placeMatches := other.Seat == resolved.Seat || b.anyPlace
+		if placeMatches && other.Name == resolved.Name {
+			spare -= int(other.Count)
+		}
+	}
+	return t.Count <= spare
+}
+
+// hideReserved limits b.offered to the ticket types that the caller may buy. An event can reserve a type for certain channels, which
+// are sales to a closed audience, such as a presale. Staff may buy all types. Others may buy a reserved type only through such a
+// channel: one of their own channels, or the one that key opens. key is the hash of the request's channel key, or zero.
+func (b *termsBuilder) hideReserved(caller *access.Identity, channels []string, key [16]byte) error {
+	if caller.IsStaffOf(b.ref.ID) {
+		return nil
+	}
+	if key != [16]byte{} {
+		name := ""
+		if err := txn.Group(b.ref.Replicas, b.ref.Group, func(s *shard.State) { name = s.Event(b.ref.No).ChannelWithKey(key) }); err != nil {
+			return err
+		}
+		if name == "" {
+			return ErrUnknownChannel // an error about the type would bypass the rate limit on wrong channel keys
+		}
+		channels = append(slices.Clip(channels), name)
+	}
+	b.offered = b.ref.Prices.ForBuyers
+	if len(channels) > 0 {
+		b.offered = b.ref.Settings.TypesFor(channels)
+	}
+	return nil
+}
+
+// invalid returns an *InvalidError for a field of the item.
+func (b *termsBuilder) invalid(field, format string, args ...any) error {
+	return input.Invalid(b.path+field, format, args...)
+}
+
+// areaOf returns the index in in.Areas of the area that the ticket is for, or -1 if there is none. If the item consists of a single
+// area, the ticket need not name it.
+func (t *TicketRequest) areaOf(in *ItemRequest) int {
+	namesNoPlace := t.AreaID == "" && t.SeatID == ""
+	onlyOneArea := len(in.Areas) == 1 && len(in.SeatIDs) == 0 && in.Best == nil
+	if namesNoPlace && onlyOneArea {
+		return 0
+	}
+	return slices.IndexFunc(in.Areas, func(a AreaRequest) bool { return a.AreaID == t.AreaID })
 }

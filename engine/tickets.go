@@ -4,14 +4,12 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/account"
 	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
@@ -22,28 +20,6 @@ import (
 // A ticket gets a new code when it is moved or reissued. Its Key stays the same, and its check-in and its name are stored under
 // that key. A booking may cover several events, its nights. v is a locked view of one event, whose Ciphers turn numbers into
 // unguessable ids.
-
-// Ticket admits to one seat of a booking, or to one place in an area. Shops print it.
-type Ticket struct {
-	TicketID string `json:"ticket_id"` // unguessable, even from another ticket of the booking
-	EventID  string `json:"event_id"`
-	SeatID   string `json:"seat_id,omitempty"` // empty for a place in an area
-	AreaID   string `json:"area_id,omitempty"` // empty for a seat
-	Section  string `json:"section,omitempty"` // this and the next three are as in the chart
-	Row      string `json:"row,omitempty"`
-	Number   string `json:"number,omitempty"`
-	Category string `json:"category,omitempty"`
-	// TicketType is that of the claim, such as child; empty: none.
-	TicketType string `json:"ticket_type,omitempty"`
-	Name       string `json:"name,omitempty"` // the attendee's name, from OrderDetails.Names
-	// Price is what was paid for the ticket, with its fees and taxes, minus its share of a discount. It is nil if the event has no
-	// prices, or if the booking was imported without prices. Tickets that are returned to the staff at a door have no Price either.
-	Price *Money `json:"price,omitempty"`
-	// Tax is the tax in Price; nil if the sale had no taxes.
-	Tax *tax.Breakdown `json:"tax,omitempty"`
-
-	CheckedInAt *time.Time `json:"checked_in_at,omitempty"` // nil: not checked in
-}
 
 // SignedTicket is a ticket with the text of its code.
 type SignedTicket struct {

@@ -62,7 +62,7 @@ func eachFlagNamed(t *testing.T, dir string, visit func(path, receiver, text, fl
 func TestOnlyTheCLINamesFlags(t *testing.T) {
 	t.Parallel()
 	// These tell an operator how to set up a server or a gateway.
-	forOperators := []string{"engine/sandbox.go", "transport/operators.go", "transport/relay.go", "transport/internal/gateway/upstream/session.go", "transport/internal/sessions/sessions.go", "engine/internal/boxoffice/webhooks/dead_letter.go",
+	forOperators := []string{"engine/book_payment.go", "transport/operators.go", "transport/relay.go", "transport/internal/gateway/upstream/session.go", "transport/internal/sessions/sessions.go", "engine/internal/boxoffice/webhooks/dead_letter.go",
 		"transport/internal/dispatch/hidden.go", "transport/client/gate/responses.go"}
 	for _, dir := range []string{"transport", "engine", "internal", "shard", "waitroom"} {
 		eachFlagNamed(t, "../../"+dir, func(path, _, text, flag string) {

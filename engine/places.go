@@ -13,9 +13,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file converts the names in a request for seats, such as seat ids, standing areas and categories, to the numbers that the log
-// uses. It works on one item at a time, which is what the request asks of one event. The log lists an item's places as codes: a
-// seat's code is its number, and an area's code packs the area's number with a quantity.
+// The log lists places as codes: a seat's code is its number, and an area's code packs the area's number with a quantity.
 
 // itemBuilder converts an ItemRequest to the log's form, an inventory.Item.
 type itemBuilder struct {
@@ -256,18 +254,6 @@ func (b *itemBuilder) near(out *seating.Best) error {
 	return nil
 }
 
-// resolveOne gives the claim a single part, for the event ref, and converts the request's names into it. It serves requests that use
-// the checks of a claim but are not sent as one: a quote, or a change of a hold.
-func (c *claim) resolveOne(ref *catalog.Event, r *HoldRequest) (*claimPart, error) {
-	c.firstPart[0] = claimPart{ref: ref, byChannel: len(r.Channels) > 0 && r.ChannelKey == ""}
-	c.parts = c.firstPart[:]
-	p := &c.parts[0]
-	b := itemBuilder{ref: ref, in: r.items()[0], orphans: r.Orphans}
-	people, err := b.build(&p.item)
-	p.people = int32(people)
-	return p, err
-}
-
 // resolvePlaces returns the log's codes for the seats and places that a request about a booking names. There may be none.
 func resolvePlaces(ref *catalog.Event, seatIDs []string, areas []AreaRequest) ([]uint32, error) {
 	b := itemBuilder{ref: ref, in: ItemRequest{SeatIDs: seatIDs, Areas: areas}}
@@ -276,4 +262,23 @@ func resolvePlaces(ref *catalog.Event, seatIDs []string, areas []AreaRequest) ([
 		return nil, b.invalid("seat_ids", "%d seats and places, at most %d are allowed", people, MaxSeatsPerHold)
 	}
 	return codes, err
+}
+
+// placesOf converts the log's list of seat numbers and area codes to seat ids and areas.
+func placesOf(ref *catalog.Event, codes []uint32) (ids []string, areas []AreaRequest) {
+	return appendPlaces(make([]string, 0, len(codes)), ref, codes)
+}
+
+// appendPlaces converts the log's codes to seat ids, which it appends to ids, and to areas.
+func appendPlaces(ids []string, ref *catalog.Event, codes []uint32) (_ []string, areas []AreaRequest) {
+	// If the event has moved to another chart since ref was read, get a copy whose chart has all the codes.
+	ref, codes = ref.Covering(codes)
+	for _, code := range codes {
+		if area, quantity, isArea := inventory.SplitCode(code); isArea {
+			areas = append(areas, AreaRequest{AreaID: ref.Chart.Areas()[area].AreaID, Quantity: int(quantity)})
+		} else {
+			ids = append(ids, ref.Chart.ID(code))
+		}
+	}
+	return ids, areas
 }

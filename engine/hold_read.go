@@ -6,24 +6,24 @@ import (
 	"math"
 	"slices"
 
+	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/renewal"
 	"github.com/usherhq/usher/internal/saga"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file reads holds, and converts the log's records to a Hold. The log identifies a hold by its event and its number there. It
-// stores a hold on several events as a bundle, with one part in each event; only the first part has a public id.
-//
-// The group of events that decides a bundle is its home, and a bundle is open until the home has committed it. A checkout is the
-// log's record of a payment for a hold. ref is this node's copy of an event, v a view of its state, and n the hold's number. For
-// holds, bookings and bundles, the number 0 means none.
+// The log stores a hold on several events as a bundle, with one part in each event; only the first part has a public id. The group that
+// decides a bundle is its home, and a bundle is open until the home has committed it. Holds, bookings and bundles are numbered from 1.
 
 // HoldByID returns a hold. An ended hold can be read for 24 hours of log time. If a waiting room has offered the hold to
 // the calling buyer, reading it accepts the offer: see AcceptHold. Errors: ErrUnknownHold, read errors.
@@ -288,4 +288,84 @@ func addRenewalHold(ctx context.Context, item *renewal.Item, ref *catalog.Event,
 		}
 	}
 	return err
+}
+
+// Holds lists a holder's active holds, including those being paid for. A multi-event hold is in the list of each event,
+// and once in the list of all events. There is no index by holder: the list of all events scans all holds, a few at a
+// time. Errors: ErrUnknownEvent, *InvalidError, read errors.
+func (eng *Engine) Holds(ctx context.Context, q HoldQuery) (_ HoldPage, err error) {
+	e := instanceOf(eng)
+	q.HolderID, err = input.Holder(q.HolderID)
+	if err := e.checkReady(ctx, input.PageLimit(&q.Limit), err); err != nil {
+		return HoldPage{}, err
+	}
+	ctx = replicas.OneRead(ctx)
+
+	// The scan calls the function for each hold that it finds. The function converts the hold, and reports whether to list it.
+	page, err := records.Holds(ctx, e.catalog, records.HoldQuery(q), func(r records.Ref) (Hold, bool, error) {
+		h, _, err := readHold(ctx, r.Event, r.Number)
+		if errors.Is(err, ErrUnknownHold) {
+			return h, false, nil
+		}
+		active := h.Status == HoldHeld || h.Status == HoldPaying // it may have ended since the scan
+		return h, active && InScope(q.Scope, h.HolderID, h.EventID, h.Items), err
+	})
+	if err != nil {
+		return HoldPage{}, err
+	}
+	return HoldPage(page), nil
+}
+
+// HoldQuery selects a holder's active holds.
+type HoldQuery struct {
+	HolderID string
+	EventID  string // empty: of all events
+	After    string // HoldPage.Next of the previous page of the same query
+	Limit    int    // 1…1000; 0 means 100
+
+	Scope *access.Identity // list only what this caller may see; see InScope
+}
+
+// HoldPage is one page of holds, by event, oldest first.
+type HoldPage struct {
+	Items []Hold `json:"items"`
+	Next  string `json:"next,omitempty"` // empty on the last page
+	// Incomplete means that items may be missing, because a group has halted: see ErrHalted.
+	Incomplete bool `json:"incomplete,omitempty"`
+}
+
+// findHold returns the event and the number of a hold. If the hold is a pending offer to the calling buyer, offered is true, and
+// findHold accepts the offer unless it has ended. invalid are the validation errors of the request; the first that is not nil is
+// returned.
+func (e *instance) findHold(ctx context.Context, holdID string, invalid ...error) (ref *catalog.Event, n uint32, offered bool, err error) {
+	ref, n, err = e.find(ctx, catalog.HoldID(holdID), invalid...)
+	if err != nil {
+		return ref, n, false, err
+	}
+
+	// Only a buyer whose token covers the event can own an offer.
+	caller := identityFrom(ctx)
+	if caller == nil || caller.Holder == "" || !caller.Reaches(ref.ID) { // another organizer may have a holder of the same name
+		return ref, n, false, nil
+	}
+
+	ref, pending, err := pendingOffer(ctx, ref, n)
+	if err != nil || pending.Number == 0 {
+		return ref, n, false, err
+	}
+
+	// The offer must have been made to this buyer.
+	room, err := e.events.Room(ctx, ref)
+	if err != nil || pending.Holder != string(group.PendingHolder(room.EntrantID(caller.Holder))) {
+		return ref, n, false, err
+	}
+
+	// Accept it, unless it has ended.
+	if pending.State == inventory.HoldHeld {
+		err = acceptHold(ctx, ref, n, caller.Holder)
+	}
+	if errors.Is(err, ErrHoldExpired) || errors.Is(err, ErrHoldReleased) { // it has ended since it was read
+		err = nil
+	}
+	return ref, n, true, err
 }

@@ -9,19 +9,92 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file searches this replica for seats that are free on several nights. The nights are events of one series that are sold
-// together: a package, which has a name, or a span of consecutive nights. A claim for them has one part for each night. The search
-// finds the best seats for such a claim or, after a refusal, the nights that are in the way.
+// The log searches for a claim's best seats itself. This replica searches where it cannot: a change of a hold or a booking is priced before
+// it enters the log, and a refusal must name the nights that are in the way.
 //
-// The claim's nights are c.pkg.Nights, and c.parts[i] is its part for night i. Nights may have different charts, so the search
-// works in the seat numbers of the first night. A channel is a set of seats that is reserved for buyers who have its key. The same
-// search also runs when a claim is applied from the Raft log, "the log" for short.
+// c.parts[i] is the claim's part for c.pkg.Nights[i]. Nights may have different charts, so a search over several works in the seat numbers of
+// the first.
+
+// addBest searches the event ref for the best seats, and adds them to wanted, which lists what the changed hold is to have. held
+// lists the numbers of the hold's present seats. The claim c only serves to validate the search, and is not sent to the log.
+func (c *claim) addBest(ctx context.Context, ref *catalog.Event, best *BestRequest, held []uint32, wanted *HoldRequest) error {
+	// Convert the named seats and the search to numbers, and find the key of the channel, such as a presale, to search in.
+	named, err := resolvePlaces(ref, wanted.SeatIDs, nil)
+	if err != nil {
+		return err
+	}
+	part, err := c.resolveOne(ref, &HoldRequest{Best: best, ChannelKey: wanted.ChannelKey, Channels: wanted.Channels})
+	if err != nil {
+		return err
+	}
+	if err := c.openChannels(ctx, wanted.Channels); err != nil {
+		return err
+	}
+
+	// Search this node's replica. A key, whose hash is in item.Channel, must open one of the event's channels.
+	var found []string
+	err = txn.Local(ctx, ref, func(v txn.View) error {
+		if part.item.Channel != [16]byte{} && v.Inventory().ChannelWithKey(part.item.Channel) == "" {
+			return ErrUnknownChannel
+		}
+		seats, err := v.Inventory().BestForChange(part.item.Best, c.reach(v, &part.item), held, named)
+		found, _ = placesOf(v.Event, seats)
+		return err
+	})
+	if err == ErrSeatsUnavailable {
+		return &SeatsUnavailableError{EventID: ref.ID}
+	}
+	if err != nil {
+		return err
+	}
+	return wanted.addSeats(found)
+}
+
+// addSeats adds the seats that a search has found to the request. Ticket types that name neither a seat nor an area were meant for
+// these seats, and are assigned to them from the last seat backwards.
+func (r *HoldRequest) addSeats(ids []string) error {
+	var tickets []TicketRequest
+	left := len(ids)
+	for _, t := range r.Tickets {
+		if t.SeatID != "" || t.AreaID != "" {
+			tickets = append(tickets, t)
+			continue
+		}
+		for range max(t.Count, 1) {
+			left--
+			if left < 0 {
+				return input.Invalid("best.ticket_types."+t.Type, "more tickets have a type than there are places: %d", len(ids))
+			}
+			tickets = append(tickets, TicketRequest{Type: t.Type, SeatID: ids[left]})
+		}
+	}
+	r.SeatIDs = slices.Concat(r.SeatIDs, ids)
+	r.Tickets = tickets
+	return nil
+}
+
+// maxSearches is the most searches that one change makes, if other buyers keep taking the seats first.
+const maxSearches = 4
+
+// retrySearch calls change, and retries it if another buyer took the seats that its search found. With a nil best it never retries.
+func retrySearch[T any](best *BestRequest, change func() (T, error)) (T, error) {
+	for search := 1; ; search++ {
+		result, err := change()
+		taken, lost := errors.AsType[*SeatsUnavailableError](err)
+		lostFoundSeats := lost && len(taken.Conflicts) > 0 // Without conflicts, the search itself has found nothing.
+		if best == nil || !lostFoundSeats || search == maxSearches {
+			return result, err
+		}
+	}
+}
 
 // addBestOfNights replaces a request's Best by the best seats that are free on all nights. held lists the nights of the hold that
 // is being changed, and is nil for a new hold.

@@ -1,0 +1,275 @@
+package engine
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/guests"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/pricing"
+)
+
+// A request names its events in one of three ways: a single EventID, a list of Items with one event each, or the nights of a package or
+// span.
+
+// prepare checks the request r, and fills in the claim c, which is the request in the log's form. Each step sets its own fields.
+//
+// One claim must not hold up its batch. So if a step of a batched claim would block, prepare returns errMustWait, and the claim is
+// run again on its own.
+func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
+	// Set what applies to the whole claim: c.holder, who will own the seats; c.ttl, for how long; and c.mode, which says what
+	// happens if the seats are taken.
+	if err := c.prepareCommon(ctx, r); err != nil {
+		return err
+	}
+
+	// Note that the request itself is valid. All later checks read this node's copy of the events, which may be outdated, so if one
+	// of them fails, Engine.Hold lets the node catch up with the leader and prepares the claim again.
+	c.stage = claimChecked
+
+	// Check that the events can be sold together, and to this caller.
+	paidTogether := len(c.parts) > 1 && !r.AnyOf // With AnyOf, the events are alternatives, and only one is granted.
+	if paidTogether {
+		if err := c.checkOneCurrency(); err != nil {
+			return err
+		}
+	}
+	if guests.IsHolder(c.holder) { // A guest is a buyer without an account, to whom not every event sells.
+		if err := c.prepareGuest(ctx); err != nil {
+			return err
+		}
+	}
+
+	// A season package or a hotel stay has the same seats in many events. This node may have to search for such seats before it
+	// can convert any names, so these claims have their own version of the remaining steps.
+	isPackageOrStay := c.pkg != nil
+	if isPackageOrStay {
+		return c.prepareNights(ctx, r)
+	}
+
+	// Convert the names to numbers. An item is what the request asks of one event, and items[i] becomes c.parts[i].item.
+	items := r.items()
+	if err := c.resolveItems(r, items); err != nil {
+		return err
+	}
+
+	// If an event has a waiting room, verify the token with which the room has admitted the holder. This sets c.admission.
+	if err := c.admitParts(ctx, r); err != nil {
+		return err
+	}
+
+	// Finding the same seats in several events needs the same search in each of them.
+	if r.SameSeats && !c.asksForSameBest() {
+		return input.Invalid("same_seats", "needs the same best in every item, and events on the same chart")
+	}
+
+	// Set c.key to the hashes of the idempotency key and of the request, by which the log recognizes a retry.
+	if r.IdempotencyKey != "" {
+		if err := c.makeKey(ctx, r, items); err != nil {
+			return err
+		}
+	}
+
+	// Check each event's rules of sale, and store in its part what determines the price: the ticket types and the voucher.
+	if err := c.applySaleRules(ctx, r, items); err != nil {
+		return err
+	}
+
+	// A voucher may have one limit for several events. So each part also needs the number of tickets in the other parts.
+	if paidTogether {
+		c.countOtherNights()
+	}
+
+	// A response lists its seats in the chart's order, except that the simplest claims get them back in the order of the request.
+	if c.isSimple(r) {
+		c.rememberSeatOrder(r.SeatIDs)
+	}
+	return nil
+}
+
+// findEvents gives the claim one part for each event of the request. For a single event, it also looks up the seats' numbers.
+func (c *claim) findEvents(ctx context.Context, r *HoldRequest) error {
+	if r.hasNights() {
+		return c.findNights(ctx, r)
+	}
+
+	if len(r.Items) == 0 {
+		ref, err := c.findEvent(ctx, r.EventID)
+		if err != nil {
+			return err
+		}
+		seats := c.setEvent(ref, r)
+		ref.Chart.FindAll(r.seatsToFind(), seats)
+		return nil
+	}
+
+	// Each item must name a different event.
+	if err := r.checkItems(); err != nil {
+		return err
+	}
+	for i := range r.Items {
+		ref, err := c.findEvent(ctx, r.Items[i].EventID)
+		if err != nil {
+			return err
+		}
+		earlier := slices.IndexFunc(c.parts, func(p claimPart) bool { return p.ref.ID == ref.ID })
+		if earlier >= 0 {
+			return input.Invalid(fmt.Sprintf("items[%d].event_id", i), "duplicates that of items[%d]", earlier)
+		}
+		c.parts = append(c.parts, claimPart{ref: ref})
+	}
+	return nil
+}
+
+// findEvent returns the event with this id. An event whose sale is long over may have been evicted from memory. The log would have to
+// load that event just to reject the claim, and other sales would wait meanwhile. So findEvent loads it in advance, on this node and on
+// the leader.
+func (c *claim) findEvent(ctx context.Context, id string) (*catalog.Event, error) {
+	ref, err := c.e.catalog.Event(ctx, id)
+	if err == nil && ref.Evicted {
+		c.e.replicas.Preload(ctx, ref.Group, ref.No)
+	}
+	return ref, err
+}
+
+// setEvent gives the claim a single part, for the event ref. It returns the part's list of seat numbers, which has an element for
+// each id of r.seatsToFind, and which the caller must fill in.
+func (c *claim) setEvent(ref *catalog.Event, r *HoldRequest) []uint32 {
+	// The claim has room for one part and a few seats inside its own struct, which saves two allocations.
+	part := &c.firstPart[0]
+	n := len(r.seatsToFind())
+	c.parts = c.firstPart[:]
+	part.ref = ref
+	part.item.Seats = slices.Grow(c.fewSeats[:0], n)[:n]
+	return part.item.Seats
+}
+
+// prepareCommon sets what all parts have in common: the holder, the mode and the TTL.
+func (c *claim) prepareCommon(ctx context.Context, r *HoldRequest) error {
+	c.anyOf = r.AnyOf
+	c.sameSeats = r.SameSeats
+	c.holder = input.NFC(r.HolderID)
+
+	// A few requests may have to wait. A long TTL needs a permission, which is checked only on the unbatched path. The caller's channels
+	// must be read from an up-to-date replica.
+	if r.TTL > longestHold || len(r.Channels) > 0 {
+		if c.isBatched() {
+			return errMustWait
+		}
+		if err := checkLongHold(ctx, r.TTL); err != nil {
+			return err
+		}
+	}
+
+	if err := c.chooseMode(r); err != nil {
+		return err
+	}
+
+	// Reject the fields that are invalid for every event.
+	needsItems := r.AnyOf || r.SameSeats
+	if needsItems && len(r.Items) == 0 {
+		return input.Invalid("items", "are required with any_of and same_seats")
+	}
+	if err := input.CheckClaimant(c.holder); err != nil {
+		return err
+	}
+	if r.Orphans != "" { // This policy says whether the claim may leave a single free seat isolated.
+		if err := settings.CheckOrphans(r.Orphans); err != nil {
+			return err
+		}
+	}
+
+	return c.chooseTTL(r)
+}
+
+// prepareGuest checks that a guest, who is a buyer without an account, may claim in each event. It also notes the guest's network,
+// because all guests of one network share a limit.
+func (c *claim) prepareGuest(ctx context.Context) error {
+	for i := range c.parts {
+		if err := c.parts[i].ref.CheckGuest(identityFrom(ctx)); err != nil {
+			return err
+		}
+	}
+	c.mark = markOf(ctx, c.e.replicas)
+	return nil
+}
+
+// resolveItems converts each item of the request to the log's numbers, and stores the result in the item's part. It rejects a
+// claim that is too large for one hold.
+func (c *claim) resolveItems(r *HoldRequest, items []ItemRequest) error {
+	total := 0
+	for i := range items {
+		part := &c.parts[i]
+
+		// The fields are set one by one, because a literal of this size would be copied twice.
+		var builder itemBuilder
+		builder.ref = part.ref
+		builder.in = items[i]
+		builder.found = part.item.Seats
+		builder.path = r.pathOf(i)
+		builder.mode = c.mode
+		builder.routed = c.routing != nil
+		builder.accept = r.Accept
+		builder.orphans = r.Orphans
+		people, err := builder.build(&part.item)
+		if err != nil {
+			return err
+		}
+		part.people = int32(people)
+
+		// Alternatives do not add up, since only one of them is granted.
+		total += people
+		if !r.AnyOf && total > MaxSeatsPerHold {
+			return builder.invalid("seat_ids", "%d seats and places in all, at most %d are allowed", total, MaxSeatsPerHold)
+		}
+		part.byChannel = len(r.Channels) > 0 && items[i].ChannelKey == ""
+	}
+	return nil
+}
+
+// applySaleRules checks each part against the settings of its event, and gives the part its terms: the ticket types, the voucher
+// and the fees that determine its price.
+func (c *claim) applySaleRules(ctx context.Context, r *HoldRequest, items []ItemRequest) error {
+	// A new hold replaces nothing. Only a change of a hold has an old bill and old seats.
+	var (
+		noOldBill  *pricing.Bill
+		noOldSeats []uint32
+	)
+	for i := range items {
+		part := &c.parts[i]
+		if err := c.makeTerms(ctx, i, &items[i], r, noOldBill); err != nil {
+			return err
+		}
+		// An event may sell a companion's seat only together with a wheelchair space.
+		if err := c.pairCompanions(ctx, part.ref, &part.item, noOldSeats, r.AtCounter); err != nil {
+			return err
+		}
+		// The log may lack the limits of an event that an older release has created.
+		if err := c.upgradeLimits(ctx, part.ref); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// isSimple reports whether a claim only names seats of the public sale, at list prices.
+func (c *claim) isSimple(r *HoldRequest) bool {
+	first := &c.parts[0]
+	atListPrices := first.terms == nil
+	return atListPrices && !first.byChannel && r.namesOnlySeats(c.mode)
+}
+
+// resolveOne gives the claim a single part, for the event ref, and converts the request's names into it. It serves requests that use
+// the checks of a claim but are not sent as one: a quote, or a change of a hold.
+func (c *claim) resolveOne(ref *catalog.Event, r *HoldRequest) (*claimPart, error) {
+	c.firstPart[0] = claimPart{ref: ref, byChannel: len(r.Channels) > 0 && r.ChannelKey == ""}
+	c.parts = c.firstPart[:]
+	p := &c.parts[0]
+	b := itemBuilder{ref: ref, in: r.items()[0], orphans: r.Orphans}
+	people, err := b.build(&p.item)
+	p.people = int32(people)
+	return p, err
+}
