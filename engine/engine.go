@@ -1,144 +1,118 @@
 // Package engine sells the seats of events, inside your application. Each seat is sold exactly once, however many buyers want
 // it at the same instant.
 //
-// [Open] starts an engine, and fifteen of its methods are enough to sell seats:
+// Twelve calls sell a seat:
 //
+//   - [Open] starts an engine, and [Engine.Close] stops it.
 //   - [Engine.PutChart] stores a chart, which is a venue's seat map.
-//   - [Engine.CreateEvent] puts one performance on a chart on sale, and [Engine.Event] reads its settings.
+//   - [Engine.CreateEvent] puts one performance on a chart on sale.
 //   - [Engine.SeatMap] returns the state of every seat, and [Engine.Watch] delivers each later change.
-//   - [Engine.Hold] claims seats for a buyer, all or none, and keeps them for some minutes. [Engine.HoldMany] makes many claims
-//     at once.
+//   - [Engine.Hold] claims seats for a buyer, all or none, and keeps them for some minutes.
 //   - [Engine.Extend] gives a hold more time, and [Engine.Release] puts its seats back on sale.
-//   - [Engine.Book] takes the payment for a hold, and turns the hold into a booking.
+//   - [Engine.Book] takes the payment for a hold, and turns the hold into a booking, with a ticket for each seat.
 //   - [Engine.BookingByID] reads a booking, and [Engine.CancelBooking] cancels and refunds it.
-//   - [Engine.Join] queues a buyer if the event has a waiting room. [Engine.QueuePlace] reports the buyer's position and, once
-//     it is their turn, the token that their claim must carry.
-//   - [Engine.Close] stops the engine.
 //
 // The shortest sale is this:
 //
 //	e, err := engine.Open(ctx, engine.Config{Dir: dir}) // one durable node, no open port
+//	_, _, err = e.PutChart(ctx, "scala", &hall)
 //	event, err := e.CreateEvent(ctx, engine.EventSpec{VenueID: "scala", EventDate: "2094-06-01", ChartID: "scala"})
 //	hold, err := e.Hold(ctx, engine.HoldRequest{EventID: event.EventID, SeatIDs: []string{"A-1"}, HolderID: "ada"})
 //	booking, err := e.Book(ctx, engine.BookRequest{HoldID: hold.HoldID, PaymentMethod: "sandbox"})
 //
-// The package's first example is the whole program, with a chart. Package transport serves an engine over HTTP and websockets,
-// and package enginetest provides an engine in memory for your tests.
-//
-// # How a sale works
-//
-// Package chart defines seat maps, and an [Event] is one performance on a chart. A claim, which is a [HoldRequest], gets all of
-// its seats or none. The [Hold] keeps them for some minutes. A payment turns the hold into a [Booking], which has a [Ticket]
-// for each seat. Without a payment, the seats are on sale again when the hold ends.
+// The package's first example is the whole program, and each section below begins with a call that has an example. Package transport
+// serves an engine over HTTP and websockets, and package enginetest provides an engine in memory for your tests. Package boxoffice has
+// what a venue needs around its sales: guests, mail, payouts, door lists and reports.
 //
 // Each change is an entry of a replicated log. A method that writes returns once its entry is on disk and, with several
 // replicas, on a majority of them. Everything is read from memory. One engine is one node; with [Config.Cluster] it joins a
 // cluster, in which every node accepts every call.
 //
-// # More about seats and holds
+// # Errors and retries
 //
-//   - Read seats: [Engine.SeatVersion], [Engine.SeatVersions], [Engine.Changes] and [Engine.Alternatives]. [Engine.Stale] says
-//     how old a read may be.
-//   - Follow changes: [Engine.WatchAll] covers all events, from the positions that [Engine.Cursors] returns.
-//     [Engine.WatchHolders] follows what single buyers hold, and [Engine.EventRevision] identifies a version of an event's
-//     settings.
-//   - See where buyers compete: [Engine.Heat], [Engine.HeatFrames], [Engine.HeatViewer].
-//   - Claim without waiting: [Engine.HoldAsync], [Engine.HoldAsyncFor].
-//   - Read and change holds: [Engine.HoldByID], [Engine.Holds], [Engine.ChangeHold], [Engine.ReleaseMany]. [Engine.Fence]
-//     checks a hold's fencing token.
-//   - Keep seats off general sale: [Engine.Block], [Engine.Blocks]. [Engine.ChannelAccess] says what a presale's key opens.
-//
-// # Charts, events and venues
-//
-//   - Charts: [Engine.Chart], [Engine.Charts], [Engine.FindChart], [Engine.ChartVersions], [Engine.Drafts],
-//     [Engine.PreviewUpload], [Engine.DeleteChart]. [WithChartCondition] guards against concurrent uploads.
-//   - Events: [Engine.Events], [Engine.Published], [Engine.ChangeEvent], [Engine.PreviewChartChange], [Engine.ChangeChart],
-//     [Engine.PreviewCancellation], [Engine.CancelEvent], [Engine.DeleteEvent].
-//   - Runs of many nights: [Engine.CopyEvent], [Engine.ChangeSeries], [Engine.Calendar].
-//   - Season tickets: [Engine.PutPackage] defines a package of nights, and has an example. See also [Engine.Packages],
-//     [Engine.PackageNights], [Engine.PackageSeats] and [Engine.DeletePackage]. [Engine.StartRenewals] and [Engine.Renewals]
-//     offer subscribers last season's seats.
-//   - Stays and journeys: [Engine.Spans] says what is free throughout, and [HoldRequest.Through] claims it.
-//   - Venues: [Engine.Venues], [Engine.VenueProfile], [Engine.SetVenueProfile], [Engine.VenueLogo], [Engine.SetVenueLogo],
-//     [Engine.DeleteVenueLogo].
-//
-// # Prices, payments and bookings
-//
-//   - Prices: [Engine.Quote], [Engine.LimitedTypes], [Engine.HasReservedType]. Package pricing defines ticket types, fees and
-//     vouchers. Package tax defines tax rates, and [EventSpec] has an example with tax.
-//   - Vouchers: [Engine.PreviewVouchers], [Engine.AddVouchers], [Engine.ListVouchers],
-//     [Engine.WithdrawVouchers].
-//   - Payments: [Config.Payments] lists the providers, whose webhooks you hand to [Engine.PaymentNotice]. See also
-//     [Engine.CancelPayment], [Engine.TrustsCaller] and [Engine.SandboxIsLocal].
-//   - Payments that need an operator: [Engine.OpenPayments], [Admin.PaymentMismatches], [Admin.EndPayment],
-//     [Admin.EndedPayments].
-//   - Read bookings: [Engine.Bookings], [Engine.BookingOfHold], [Engine.BookingHistory].
-//   - Change bookings: [Engine.ChangeBooking], [Engine.PreviewCancel], [Engine.PreviewMove], [Engine.MoveBooking],
-//     [Engine.ImportBookings].
-//   - Settle money: [Engine.PayOut], [Engine.CorrectTender], [Engine.RefundKept], [Engine.RecordDispute], [Engine.Disputes].
-//   - Resale: [Engine.GiveBack], [Engine.TakeBack], [Engine.Resale].
-//   - Waiting lists of sold-out events: [Engine.JoinWaitlist], [Engine.ChangeWaitlistEntry], [Engine.LeaveWaitlist],
-//     [Engine.WaitlistEntry], [Engine.WaitlistEntries], [Engine.Waitlist].
-//
-// # Waiting rooms
-//
-// With [EventSpec.WaitingRoom], an event sells only to the buyers that its room has admitted.
-//
-//   - Buyers: [Engine.JoinMany], [Engine.JoinEach], [Engine.QueuePlaces], [Engine.LeaveQueue]. [Rooms.Progress], [Engine.Line]
-//     and [Engine.LineOf] report on a whole line.
-//   - Requests, which have seats held when the buyer's turn comes: [Engine.SetRequest], [Rooms.RoomDemand], and
-//     [Engine.AcceptHold], which has an example.
-//   - Operators: [Rooms.Room], [Rooms.SetRoom], [Engine.Pacing], [Rooms.Invite], [Rooms.Invitations],
-//     [Rooms.WithdrawInvitation].
-//   - Verify admissions and the draw: [Rooms.VerifyAdmission], [Rooms.RoomKeys], [Rooms.DrawOf], [Engine.DrawChunk],
-//     [Rooms.WriteEntrants].
-//
-// # Guests, mail and the door
-//
-//   - Guests, who buy without an account: [Engine.GuestToken], which has an example, [Engine.SendGuestCode], [Engine.OpenLink],
-//     [Engine.RotateGuestSecret], [Engine.CheckSale], [Engine.Networks].
-//   - Mail: [Engine.SendsMail], [Engine.MailLog], [Engine.ResendMail], [Engine.SendOrderLinks], [Engine.FailedMail],
-//     [Engine.RetryMail].
-//   - Tickets: [Engine.SignedTickets], [Engine.TicketByText], [Engine.TicketKeys], [Engine.ReissueTickets]. [Engine.Passes] and
-//     [Engine.PassByText] return passes, which admit to every night of a package or span.
-//   - The door: [Engine.CheckIn], [Engine.UndoCheckin], [Engine.CheckinByID], [Engine.Checkins], [Engine.DoorList].
-//     [Engine.Guests] lists an event's attendees, whether or not they bought as guests.
-//
-// # Following sales
-//
-//   - Changes of bookings: read [Engine.Feed], or have [Config.Hooks] send them to a shop. [Engine.Integrations] manages the
-//     webhooks of single venues. See also [Engine.ReplaceHookSecrets], [Admin.FailedMessages], [Admin.RetryMessages] and
-//     [Admin.DropMessages].
-//   - Totals: [Engine.Reports] sums up sales and attendance. [Engine.OnSale] and [Engine.SaleSummary] show a sale in progress.
-//
-// # Operating an engine
-//
-//   - Health: [Engine.Ready], [Engine.WaitReady], [Admin.Voting], [Engine.Done], [Engine.Err], [Admin.Warnings],
-//     [Engine.SetWarning], [Engine.Capacity].
-//   - Read the cluster's state: [Admin.ClusterStatus], [Admin.Status], [Admin.Seen], [Engine.Groups]. Package transport adds
-//     its gateways with [Engine.SetGateways].
-//   - Change the cluster: [Admin.AddNode], [Admin.DrainNode], [Admin.RemoveNode], [Admin.TransferLead],
-//     [Admin.SpreadLeads], [Admin.SkipCommand].
-//   - Backups: [Engine.Backup] writes one, which [Restore] reads. [Config.Backup] turns on the continuous backup, which
-//     [RestoreFrom] reads; see [Engine.BackupStatus] and [Admin.FlushBackup]. [Admin.Isolated] and [Engine.Meet] concern
-//     restored clusters.
-//   - Keys and limits: [Engine.Access] manages API keys and the audit log. [Admin.Quotas] limits what one organizer can store.
-//   - Personal data: [Admin.Erase], [Admin.Erasure].
-//
-// # Calls and errors
-//
-// Methods are safe for concurrent use. They block until the outcome is known or the context ends. [OutcomeOf] tells from
-// an error whether a write took effect. If that is unknown, retry the request with the same IdempotencyKey: it is
-// executed only once.
+// [Code] names an error as the HTTP API does, [Retryable] says whether another attempt can succeed, and [OutcomeOf] whether a write took
+// effect. If that is unknown, retry the request with the same IdempotencyKey: it is executed only once.
 //
 // Each method lists its own errors, and refers to these groups. The consensus errors are [ErrStarting], [ErrNoQuorum],
 // [ErrOverloaded], [ErrClosed] and [ErrHalted]. The read errors are the same except for ErrOverloaded. The idempotency
 // errors are [ErrIdempotencyMismatch] and [ErrIdempotencyFull]. An [InvalidError] means that the request is invalid.
 //
-// A read sees all earlier writes of this process. It may miss what other nodes wrote in the last few milliseconds; use
+// Methods are safe for concurrent use. They block until the outcome is known or the context ends. They check no permissions: see
+// [WithCaller]. A read sees all earlier writes of this process. It may miss what other nodes wrote in the last few milliseconds; use
 // [WithConsistency] for stronger guarantees.
 //
 // Your own code, such as a payment provider, may panic: the engine logs the panic and treats the call's outcome as unknown.
+//
+// # Holds
+//
+//   - [Engine.HoldMany] makes many claims at once, several times faster. [Engine.HoldAsync] and [Engine.HoldAsyncFor] do so without
+//     waiting, and [Engine.ReleaseMany] ends many holds.
+//   - [Engine.HoldByID] and [Engine.Holds] read holds, and [Engine.ChangeHold] changes one. [Engine.Fence] checks its fencing token.
+//
+// # Seats
+//
+//   - [Engine.WatchAll] follows the seats of all events, from the positions that [Engine.Cursors] returns. [Engine.WatchHolders] follows
+//     what single buyers hold. To poll, call [Engine.SeatVersion] and [Engine.Changes], or [Engine.SeatVersions] for the version of each seat.
+//   - [Engine.Alternatives] proposes seats in place of taken ones, and [Engine.Heat] shows where buyers compete.
+//   - [Engine.Block] keeps seats off general sale, and [Engine.Blocks] lists them. [Engine.ChannelAccess] says what a presale's key opens.
+//
+// # Events and charts
+//
+//   - [Engine.ChangeEvent] changes an event's settings, which [Engine.Event] and [Engine.Events] read.
+//   - [Engine.ChangeChart] moves an event to another chart, [Engine.CancelEvent] cancels it, and [Engine.DeleteEvent] deletes it.
+//     [Engine.PreviewChartChange], [Engine.PreviewUpload] and [Engine.PreviewCancellation] are dry runs.
+//   - [Engine.Chart], [Engine.Charts] and [Engine.ChartVersions] read charts, and [Engine.DeleteChart] deletes one.
+//
+// # Prices and payments
+//
+//   - [Engine.Quote] says what a hold would cost. Package pricing defines ticket types, fees and vouchers, and package tax the tax rates.
+//   - [Engine.AddVouchers] adds vouchers to an event. See also [Engine.PreviewVouchers], [Engine.ListVouchers] and [Engine.WithdrawVouchers].
+//   - [Config.Payments] lists the providers, whose webhooks you hand to [Engine.PaymentNotice]. If you take the money yourself, book with a
+//     [Receipt]. [Engine.OpenPayments] lists the payments that have not ended, and [Engine.CancelPayment] abandons one.
+//
+// # Bookings
+//
+//   - [Engine.Feed] returns every change of a booking, in order. [Config.Hooks] sends the same to a shop; [Engine.ReplaceHookSecrets]
+//     rotates their secrets.
+//   - [Engine.Bookings] searches bookings, and [Engine.BookingOfHold] finds the one that a hold has become.
+//   - [Engine.ChangeBooking] changes names and addresses, and [Engine.MoveBooking] seats and nights. [Engine.PreviewMove] and
+//     [Engine.PreviewCancel] say what would be paid or refunded.
+//   - [Engine.ImportBookings] takes over what another system has sold.
+//
+// # Waiting rooms
+//
+//   - [Engine.Join] queues a buyer for an event with [EventSpec.WaitingRoom]. [Engine.QueuePlace] reports the buyer's position and, once it
+//     is their turn, the token that their claim must carry. [Engine.LeaveQueue] gives the position up.
+//   - [Engine.JoinMany], [Engine.JoinEach] and [Engine.QueuePlaces] do the same for many buyers at once.
+//   - With [Engine.SetRequest], seats are held when the buyer's turn comes, and [Engine.AcceptHold] takes them.
+//   - [Engine.Rooms] has the calls that run a room: its pace, its invitations and its draw.
+//
+// # Several nights
+//
+//   - [Engine.PutPackage] defines a season ticket. See also [Engine.Packages], [Engine.PackageNights], [Engine.PackageSeats] and
+//     [Engine.DeletePackage].
+//   - [Engine.Spans] says what is free throughout a stay or a journey, and [HoldRequest.Through] claims it.
+//   - [Engine.CopyEvent] adds a night to a series, and [Engine.ChangeSeries] changes many.
+//
+// # Sold-out events
+//
+//   - [Engine.JoinWaitlist] puts a party on the waiting list, which is offered the seats that come back. See also [Engine.Waitlist],
+//     [Engine.WaitlistEntry], [Engine.WaitlistEntries], [Engine.ChangeWaitlistEntry] and [Engine.LeaveWaitlist].
+//   - [Engine.GiveBack] offers a booking's tickets for resale, [Engine.TakeBack] withdraws them, and [Engine.Resale] reports on them.
+//
+// # The door
+//
+//   - [Engine.CheckIn] admits a ticket once. See also [Engine.UndoCheckin], [Engine.CheckinByID] and [Engine.Checkins].
+//   - [Engine.SignedTickets] returns the texts for a booking's QR codes, which [Engine.TicketByText] reads and [Engine.TicketKeys] verify.
+//
+// # Operations
+//
+//   - [Engine.Backup] writes a backup, which [Restore] reads. [Config.Backup] turns on the continuous backup, which [RestoreFrom] reads and
+//     [Engine.BackupStatus] reports on.
+//   - [Engine.Ready], [Engine.WaitReady], [Engine.Done] and [Engine.Err] follow the engine's life. [Engine.Capacity] and [Engine.Groups]
+//     show how its events are spread.
+//   - [Engine.Access] manages API keys and the audit log.
+//   - [Engine.Admin] has the calls for operators: nodes, warnings, quotas, stuck payments and webhooks, and the erasure of personal data.
 package engine
 
 import (
@@ -150,9 +124,9 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// For developers of this package: engine defines requests, responses and errors as users see them, in one file for each
-// feature. A method finds its event, turns names into numbers, and calls read or commit (call.go). Logic that needs none of
-// these types belongs in an internal package. door.go is a short example; hold.go begins the claim path.
+// For developers of this package: engine defines requests, responses and errors as users see them. A file's name
+// begins with its subject. A method finds its event, turns names into numbers, and calls read or commit (call.go). Logic that needs none of
+// these types belongs in an internal package. vouchers.go is a short example; claim.go describes the claim path.
 //
 // internal/core sells seats, and imports nothing from internal/boxoffice:
 //
@@ -168,6 +142,7 @@ import (
 //	input      validates what callers send; localtime and publicid parse times and ids
 //	decimal    exact arithmetic of percentages and shares of money
 //	metrics    counts the results of calls
+//	workers    runs the items of a batch that must wait
 //
 // internal/boxoffice is everything around the sale:
 //
@@ -183,6 +158,11 @@ import (
 //	mailing    which mail is due
 //	venues     the profiles of venues
 //	erasures   finds and removes personal data
+//	turns      paces the calls to a payment provider
+//	isolation  keeps a restored copy from contacting anybody
+//
+// Other packages of this module reach an engine's state in two ways: boxoffice through internal/backstage, which open.go fills, and the
+// server through the root's internal/serving, which serving.go implements.
 //
 // The packages beside internal are public: docs/reference/go-library.md lists them.
 

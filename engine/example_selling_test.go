@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/boxoffice"
+	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/engine/tax"
 )
 
@@ -89,4 +90,21 @@ func ExampleEngine_PutPackage() {
 	// Output:
 	// paid 120.00 GBP
 	// A-1 on [scala:2099-09-01 scala:2099-10-01 scala:2099-11-01]
+}
+
+// A quote says what a hold would cost, and holds nothing.
+func ExampleEngine_Quote() {
+	e, eventID, done := openExample(engine.Config{})
+	defer done()
+	ctx := context.Background()
+	voucher := pricing.CodedVoucher{Voucher: pricing.Voucher{Percent: 10_0000}} // a Percent has four decimals
+	added := orExit(e.AddVouchers(ctx, engine.VoucherAddition{EventID: eventID, List: []pricing.CodedVoucher{voucher}}))
+
+	request := engine.QuoteRequest{EventID: eventID, SeatIDs: []string{"A-1", "A-2"}}
+	fmt.Println(orExit(e.Quote(ctx, request)).Amount)
+	request.Voucher = added.Made[0].Code
+	fmt.Println(orExit(e.Quote(ctx, request)).Amount)
+	// Output:
+	// 90.00 GBP
+	// 81.00 GBP
 }

@@ -32,7 +32,7 @@ func Decode(data []byte) (*Chart, error) {
 	c.Views = r.Texts()
 
 	// A reader stops if the document exceeds a limit. Only the beginning of the chart was then read, so it is not validated.
-	structural := Problems(r.Problems())
+	structural := problemsOf(r.Problems())
 	if r.Stopped() {
 		return nil, bad(structural)
 	}
@@ -127,8 +127,8 @@ func orZero(v *float64) float64 {
 	return *v
 }
 
-// Problems converts a reader's problems to a chart's.
-func Problems(noted []jsonread.Problem) []Problem {
+// problemsOf converts a reader's problems to a chart's.
+func problemsOf(noted []jsonread.Problem) []Problem {
 	problems := make([]Problem, len(noted))
 	for i, p := range noted {
 		problems[i] = Problem(p)

@@ -184,7 +184,7 @@ func stopped(r *jsonread.Reader) error {
 	if !r.Stopped() {
 		return nil
 	}
-	return &chart.BadChart{Problems: chart.Problems(r.Problems())}
+	return &chart.BadChart{Problems: problemsOf(r)}
 }
 
 // readJSON returns a reader for a third-party document. It skips fields that Usher does not use.
@@ -195,4 +195,13 @@ func readJSON(data []byte) (*jsonread.Reader, error) {
 		return nil, &chart.BadChart{Problems: []chart.Problem{chart.Problem(*p)}}
 	}
 	return r, nil
+}
+
+// problemsOf returns the problems that a reader has noted.
+func problemsOf(r *jsonread.Reader) []chart.Problem {
+	problems := make([]chart.Problem, len(r.Problems()))
+	for i, p := range r.Problems() {
+		problems[i] = chart.Problem(p)
+	}
+	return problems
 }

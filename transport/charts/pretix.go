@@ -48,7 +48,7 @@ func readPretix(data []byte) (*draft, error) {
 	}
 	return &draft{
 		chart: b.chart, name: b.from.name, canvas: b.areas(&plan), repeats: b.rows.repeats(),
-		problems: chart.Problems(r.Problems()), warnings: append(b.left.warnings(), b.rows.warnings()...),
+		problems: problemsOf(r), warnings: append(b.left.warnings(), b.rows.warnings()...),
 	}, nil
 }
 

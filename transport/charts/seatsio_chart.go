@@ -60,7 +60,7 @@ func readSeatsio(data []byte) (*draft, error) {
 	b.tellSectionsApart()
 	return &draft{
 		chart: b.chart, name: b.from.name, ids: idsMade, canvas: &b.canvas, repeats: b.rows.repeats(),
-		problems: append(chart.Problems(r.Problems()), b.problems...), warnings: append(b.left.warnings(), b.rows.warnings()...),
+		problems: append(problemsOf(r), b.problems...), warnings: append(b.left.warnings(), b.rows.warnings()...),
 	}, nil
 }
 

@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 )
 
@@ -47,7 +46,33 @@ func TestEngineOverviewNamesEveryMethod(t *testing.T) {
 	}
 }
 
-// engineDoc returns what go doc shows of package engine.
+var firstLink = regexp.MustCompile(`(?ms)^# (.*?)$.*?\[([\w.]+)\]`)
+
+// TestEngineOverviewHasExamples checks that each section of engine's package comment begins with a call whose example go test runs.
+func TestEngineOverviewHasExamples(t *testing.T) {
+	engine := engineDoc(t)
+	examples := map[string][]*doc.Example{}
+	for _, f := range engine.Funcs {
+		examples[f.Name] = f.Examples
+	}
+	for _, typ := range engine.Types {
+		for _, method := range typ.Methods {
+			examples[typ.Name+"."+method.Name] = method.Examples
+		}
+	}
+	sections := firstLink.FindAllStringSubmatch(engine.Doc, -1)
+	if len(sections) < 10 {
+		t.Fatalf("this test found only %d sections", len(sections))
+	}
+	for _, section := range sections {
+		title, call := section[1], section[2]
+		if !slices.ContainsFunc(examples[call], func(e *doc.Example) bool { return e.Output != "" }) {
+			t.Errorf("the section %q begins with %s, which has no example with an output", title, call)
+		}
+	}
+}
+
+// engineDoc returns the documentation of package engine, with its examples.
 func engineDoc(t *testing.T) *doc.Package {
 	t.Helper()
 	paths, err := filepath.Glob(filepath.Join(repository, "engine", "*.go"))
@@ -57,9 +82,6 @@ func engineDoc(t *testing.T) *doc.Package {
 	positions := token.NewFileSet()
 	var files []*ast.File
 	for _, path := range paths {
-		if strings.HasSuffix(path, "_test.go") {
-			continue
-		}
 		file, err := parser.ParseFile(positions, path, nil, parser.ParseComments)
 		if err != nil {
 			t.Fatal(err)
