@@ -74,8 +74,8 @@ type Node[Place any] interface {
 	SetWarning(about, text string)
 	// SetGateways replaces this node's gateways in the cluster's status. The list must not change afterwards.
 	SetGateways(gateways []Gateway)
-	// Meet exchanges lineages, and returns the engine's own. If one of the others replaces it, the engine first stops selling for
-	// good. The others need not be trusted, because only somebody who has this cluster's backup can make a lineage that replaces it.
+	// Meet exchanges lineages, and returns the engine's own. If one of the others replaces it, the engine first stops selling
+	// permanently. The others need not be trusted, because only somebody who has this cluster's backup can make a lineage that replaces it.
 	Meet(others ...Lineage) Lineage
 }
 

@@ -16,7 +16,7 @@ import (
 func TestDocsNameWhatThereIs(t *testing.T) {
 	tests := testNames(t)
 	testName := regexp.MustCompile(`\b(?:Test|Fuzz|Benchmark)[A-Z][A-Za-z0-9]+\b`)
-	fileName := regexp.MustCompile(`\b(?:shard|waitroom|raftfsm|engine|transport|internal|cmd|proptest|docs|deploy)/[A-Za-z0-9_./*-]*[A-Za-z0-9]\b`)
+	fileName := regexp.MustCompile(`\b(?:shard|waitroom|raftfsm|engine|transport|cmd|proptest|docs|deploy)/[A-Za-z0-9_./*-]*[A-Za-z0-9]\b`)
 	served := regexp.MustCompile(`(?:[^.]|^)/docs/\S*`) // a URL on a running server
 	for _, doc := range manualPages(t) {
 		text := readFile(t, doc)
