@@ -15,8 +15,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file erases personal data on request, and reports how far an erasure has come. The data first disappears from responses, and
-// later from the files of every node. Package erasures does the work.
+// Erased data first disappears from responses, and later from the files of every node. Package erasures does the work.
 
 // ErrUnknownErasure means that there is no erasure with this id in the caller's scope.
 var ErrUnknownErasure = erasures.ErrUnknown

@@ -14,9 +14,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// This file makes and verifies one-off backups; backup_continuous.go configures the continuous backup. A backup holds the state of
-// every group, which is a set of events that share one Raft log. Group 0 is the directory, which knows the charts and the group of
-// each event. All groups are copied at one moment, the "cut", so that they agree with each other.
+// A one-off backup copies all groups at one moment, the "cut", so that they agree with each other.
 
 // Backup writes a consistent copy of all data to w, including everything that was acknowledged before the call. To take
 // it, all groups pause together for a few milliseconds (up to about 100 in a cluster), during which requests wait. The

@@ -15,9 +15,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/backup/continuous"
 )
 
-// This file configures the continuous backup, which uploads every change to an object store, and reports its state. Package continuous
-// does the uploading. Events are spread over groups, each with its own Raft log. The backup consists of snapshots, which are full
-// copies of the groups, and of the changes that follow them.
+// The continuous backup consists of snapshots of the groups, and of the changes that follow them. Package continuous uploads them.
 
 // ContinuousBackup configures a backup that follows every change: see Config.Backup. [RestoreFrom] restores it to any moment of the
 // retention time. All nodes of a cluster need the same settings. One of them at a time, the shipper, uploads the changes.

@@ -18,12 +18,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file turns a hold into a booking. Book does not talk to the payment provider itself. It writes a checkout to the log, which
-// is the record of one payment for the hold, and then waits while the group's leader takes the checkout through its steps.
-// book_command.go prepares the command, and book_result.go builds the response.
-//
-// ref is this node's copy of an event, and ref.No is the event's number in its group, the set of events that share one Raft log. A
-// result is replayed if the log returns it from an earlier request with the same idempotency key.
+// Book does not talk to the payment provider itself. It writes a checkout to the log, and then waits while the group's leader takes the
+// checkout through its steps.
 
 // Book pays for a hold and turns it into a booking. The checkout enters the log before the provider gets a request, and
 // the group's leader executes it in this order: authorize the payment, book the seats, capture the payment. A payment

@@ -15,12 +15,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file handles a late payment, which succeeds after its hold has expired, for a hold over several events. Such a hold is a
-// bundle with one part in each event, and its events may be in different groups, whose logs are separate. So the engine claims the
-// seats anew. If that succeeds the payment books them, and otherwise it is refunded.
-//
-// A checkout is the log's record of one payment for a hold, and its state is "lapsed" once the hold has expired. ref is this node's copy of
-// the hold's first event. For holds and bundles, the number 0 means none.
+// A late payment succeeds after its hold has expired; its checkout is then "lapsed". If the hold is a bundle, its events may be in
+// different groups, so the engine claims the seats anew. If that succeeds the payment books them, and otherwise it is refunded.
 
 // lateTTL is how long seats that a late payment has reserved again wait to be booked.
 const lateTTL = time.Minute

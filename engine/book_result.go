@@ -13,12 +13,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file builds the response to an attempt, which is one call of Engine.Book. The attempt has started a checkout, the log's
-// record of one payment for a hold, which the group's leader takes to its end. A hold on several events is a bundle, and may have
-// seats in other Raft groups.
-//
-// Checkouts and bookings have numbers that begin at 1. In a shard.Result, Number is that of the checkout while the checkout is in
-// progress, and that of the booking afterwards. The log stores the result under the attempt's idempotency key, for retries.
+// In a shard.Result of Book, Number is that of the checkout while the checkout is in progress, and that of the booking afterwards. The
+// log stores the result under the attempt's idempotency key, for retries.
 
 // awaitOutcome waits until this node's replica has the outcome of the checkout with this number, and returns the response.
 func (a *attempt) awaitOutcome(ctx context.Context, number uint32) (Booking, error) {

@@ -13,10 +13,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file cancels a booking or some of its tickets. Cancelling a whole booking is a single command, and the log works out the
-// refund. Cancelling chosen tickets, or chosen nights (the events of a booking within one series), is planned by changeTickets
-// like any other change of tickets. A plan holds the command and its refund, and a preview stops after the plan. ref is this
-// node's copy of the booking's first event.
+// Cancelling a whole booking is a single command, and the log works out the refund. Cancelling chosen tickets or nights is planned by
+// changeTickets, like any other change of tickets.
 
 // CancelRequest cancels a booking or some of its tickets. Their seats become available again, and their price is refunded. If no
 // ticket and no event is named, the whole booking is cancelled.

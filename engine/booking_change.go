@@ -20,13 +20,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file holds the steps that all changes of a booking's tickets share, such as cancellations and moves. A change is first
-// planned from this node's copy of the booking: the plan holds the command for the log, and what must be paid or refunded. If the
-// booking changes before the log applies the command, the log rejects it and the change is planned again. A preview stops after
-// the plan.
-//
-// A night is one event of a booking that covers several events of a series, and a stay is a booking of consecutive nights. ref is
-// this node's copy of the booking's first event.
+// Every change of a booking's tickets, such as a cancellation or a move, is first planned from this node's copy of the booking. The
+// plan holds the command, and what must be paid or refunded. If the booking changes before the log applies the command, the log rejects
+// it and the change is planned again. A preview stops after the plan.
 
 // changeTickets plans and commits a change of a booking's tickets. The caller sets the event, the key, the key's fields and the
 // read-back of op. prepare, which may be nil, runs before each attempt is planned. A retry gets its first response even if prepare

@@ -17,10 +17,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file changes a booking's order details, which are the shop's own data such as the buyer's address and the attendees' names. It
-// also converts them between the API's form and the log's form, which is called an order. The log identifies a booking by its event,
-// ref, and its number there, n.
-
 // BookingChange updates a booking's order details. Nil and absent fields are unchanged.
 type BookingChange struct {
 	BookingID      string

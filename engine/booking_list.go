@@ -18,9 +18,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file lists and searches bookings. Packages records and bookings scan the log's records, and Engine.Bookings converts each
-// match to a Booking. A booking that covers several events has one record in each of them, and those events may be in different
-// groups, which have separate Raft logs.
+// A booking of several events has one record in each of them, possibly in different groups. Packages records and bookings scan these.
 
 // BookingQuery selects bookings. All fields that are set must match, and at least one besides Status and Owed is required. Order
 // details are matched regardless of letter case and white space.

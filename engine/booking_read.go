@@ -18,9 +18,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file converts the log's records of a booking to the Booking that callers see. A booking may cover several nights, which are
-// events of one series, sold as a named package or as a stay (also called a span) of consecutive nights. Package billing loads all
-// its records as one account.Booking, whose statement sums up the payments and refunds.
+// Package billing loads all records of a booking as one account.Booking, whose statement sums up the payments and refunds.
 
 // readBooking builds the Booking that callers see from the log's records. n is the booking's number in the event ref. The log
 // stores one record for each event, or night, of a booking; the first record also holds the order details.

@@ -15,8 +15,6 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// This file defines the Caller, who makes a request, and carries it in the request's context.
-
 // Caller identifies who makes a request. The engine trusts it: package transport checks keys and permissions.
 type Caller struct {
 	// Name separates idempotency keys: two callers with different names may use the same key.

@@ -12,15 +12,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file checks that a claim's holder has been admitted by the event's waiting room.
-//
-// A buyer in a waiting room has a queue ticket. When their turn comes, they get an admission token, which they send with their
-// claims. The first claim begins their session, a limited time for shopping. A channel, such as a presale, may have a line (a queue)
-// of its own, whose admissions are valid only for that channel's seats.
-//
-// A claim is a request for seats, with one part for each event. Each part's ref is this node's copy of the event, and a group is
-// the events that share one Raft log. A batched claim is one of many in a call, and must not block: where it would, it returns
-// errMustWait, and is run again on its own.
+// The first claim with an admission token begins the buyer's session, a limited time for shopping. The admissions of a channel's line
+// are valid only for that channel's seats.
 
 // admitParts checks the claim's admission to each of its events.
 func (c *claim) admitParts(ctx context.Context, r *HoldRequest) error {

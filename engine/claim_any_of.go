@@ -11,17 +11,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file decides a claim with AnyOf, which asks for the first available of several items, when the items' events are in several
-// groups and so in several Raft logs. It tries the items one after the other. Each try has an idempotency key of its own, derived
-// from the caller's.
+// If the items of a claim with AnyOf are in several groups, they are tried one after the other. Each try has an idempotency key of its
+// own, derived from the caller's.
 //
-// No group sees all tries, and several attempts of the request may be in flight at different nodes. So an attempt closes a refused
-// try before it makes the next one: it logs a rejection under the try's key, for which later attempts get ErrRemembered. Each try is
-// thus either granted or closed for all attempts, and no attempt gets past the granted one. If all tries are closed, a retry makes
-// another round of them, with new keys.
-//
-// The claim has one part for each item. The methods write a granted hold to h. To replay is to return the hold that the log has
-// stored under a key.
+// No group sees all tries, and several attempts of the request may be in flight at different nodes. So an attempt closes a refused try
+// before it makes the next one: it logs a rejection under the try's key, for which later attempts get ErrRemembered. Each try is thus
+// either granted or closed for all attempts, and no attempt gets past the granted one. If all tries are closed, a retry makes another
+// round of them, with new keys.
 
 // claimFirstPossible holds the first item that is available, or replays the hold of an earlier attempt.
 func (c *claim) claimFirstPossible(ctx context.Context, h *Hold) error {

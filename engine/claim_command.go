@@ -7,9 +7,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file copies the fields of a prepared claim into the commands of the log, for claim.Command. A claim has one part for each of
-// its events, and a group is a set of events that share one log. A claim that spans groups sends a command to each of them, which is
-// why these functions take a group's number.
+// A claim that spans groups sends a command to each of them, which is why these functions take a group's number.
 
 // attachCredentials sets what the group checks before it looks at the seats.
 func (c *claim) attachCredentials(cmd *command.Buffer, group int) {

@@ -13,8 +13,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file declares the errors of claims, which are requests for seats, and of changes to holds. Most are a pair: a sentinel for
-// errors.Is, and a type with the details for errors.As. rejections.go builds them from the log's results.
+// Most errors of claims are a pair: a sentinel for errors.Is, and a type with the details for errors.As. rejections.go builds them.
 
 // Errors of claims: no seat was taken.
 var (

@@ -11,16 +11,9 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 )
 
-// This file has the steps of a claim, a request for seats, that differ when it is for the same seats on several nights. A package is
-// a named set of nights, such as a season ticket. A span is a run of consecutive nights, such as a hotel stay. The code represents
-// both as a catalog.Package, in claim.pkg.
-//
-// Such a claim has one part for each night, and all nights share one Raft log. Each part's terms (its ticket types and voucher) name
-// the version of its night's settings, so the log rejects the claim if any night has changed. The steps are findNights,
-// prepareNights and runNights.
-//
-// The methods write a granted hold to h. A part's ref is this node's copy of its night. A request with Best does not name its
-// seats, but searches for them, and c.sameSeats then means that the log can do that search.
+// A claim for a package or a span (claim.pkg) has one part for each night, and all nights are in one group. Each part's terms name the
+// version of its night's settings, so the log rejects the claim if any night has changed. The steps are findNights, prepareNights and
+// runNights. With Best, c.sameSeats means that the log can do the search.
 
 // findNights gives the claim an empty part for each night of the package or span, and sets the idempotency key. If it returns an
 // error and leaves a part, that part is the night that remembers an earlier attempt of the request.

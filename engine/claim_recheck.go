@@ -6,15 +6,9 @@ import (
 	"slices"
 )
 
-// This file makes sure that a claim is not rejected by mistake.
-//
-// A node checks a claim against its own copy of the event's settings and chart. That copy may be behind the leader's, and it may
-// have changed since an earlier attempt of the same request was granted. So before a node rejects a claim, it catches up with the
-// leader, checks the claim again, and looks for the result of an earlier attempt. A granted claim takes none of these steps.
-//
-// A claim is a request for seats, with one part for each event. claim.prepare checks it, and c.stage records how far that got. A
-// package or a span (c.pkg) has the same seats on several nights. A channel, such as a presale, is a set of seats that needs a
-// key.
+// A node checks a claim against its own copy of the event's settings and chart. That copy may be behind the leader's, and it may have
+// changed since an earlier attempt of the same request was granted. So before a node rejects a claim, it catches up with the leader,
+// checks the claim again, and looks for the result of an earlier attempt. A granted claim takes none of these steps.
 
 // reject ends a claim that this node has rejected without asking the log. If the claim's idempotency key was granted a hold before,
 // reject writes that hold to h. Otherwise it returns cause, or errCaughtUp if the claim must be checked again.

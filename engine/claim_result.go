@@ -14,12 +14,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file turns the log's result for a claim, which is a request for seats, into a Hold or an error. A result is one of three
-// things: a new hold, a rejection, or the replay of a hold that an earlier attempt with the same idempotency key was granted.
-// A claim has one part for each of its events. claim_price.go prices the new hold.
-//
-// A part's ref is this node's copy of its event, and a group is the events that share one Raft log. A package or a span (c.pkg)
-// has the same seats on several nights.
+// The log's result for a claim is one of three things: a new hold, a rejection, or the replay of a hold that an earlier attempt with
+// the same idempotency key was granted.
 
 // respond converts the result of a claim that one group has decided. It writes the hold to h, or returns the claim's error.
 func (c *claim) respond(ctx context.Context, res *shard.Result, h *Hold) error {

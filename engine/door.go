@@ -24,9 +24,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file checks tickets in and out at the door of a venue, and counts the check-ins. Each scan is a command in the event's log,
-// which numbers the event's check-ins from 1. A pass is one code for the same seat on every night of a package. ref is this node's
-// copy of the event, and v is a view of its state, in which v.Office holds the tickets and their scans.
+// Each scan is a command in the event's log, which numbers the event's check-ins from 1.
 
 // Errors at the door.
 var (

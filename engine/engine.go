@@ -128,6 +128,10 @@ import (
 // begins with its subject. A method finds its event, turns names into numbers, and calls read or commit (call.go). Logic that needs none of
 // these types belongs in an internal package. vouchers.go is a short example; claim.go describes the claim path.
 //
+// Throughout, ref is this node's copy of an event's settings and chart (of the first event, if there are several), v a locked view of its
+// state, and n the number of a record in it. Records are numbered from 1, so 0 means none. A result is replayed if the log returns it
+// from an earlier request with the same idempotency key. docs/internals/architecture.md defines the other terms.
+//
 // internal/core sells seats, and imports nothing from internal/boxoffice:
 //
 //	claims     takes claims to their group's log, alone, in batches or over several groups

@@ -22,8 +22,7 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file declares the engine's errors, apart from those of claims (claim_errors.go) and of single features. Most sentinels are
-// aliases of a lower layer's, so that errors.Is works at every layer. A group is a set of events that share one Raft log.
+// Most sentinels are aliases of a lower layer's, so that errors.Is works at every layer.
 
 // Consensus errors. Every method can return them; reads return ErrNoQuorum only above the level Stale. Compare them
 // with errors.Is, like all errors here. OutcomeOf reports whether a write took effect despite the error.

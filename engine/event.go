@@ -23,12 +23,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file defines an event as callers see it, and reads it from this node's replica. What a caller sees depends on who they are:
-// unpublished events are only for staff, and the prices and presales of a channel only for staff and that channel's buyers.
-// event_change.go creates and changes events.
-//
-// ref is this node's copy of an event's settings and chart, and a txn.View adds the state of its seats. A channel is a set of
-// seats that is reserved for some buyers, as in a presale.
+// What a caller sees of an event depends on who they are: unpublished events are only for staff, and the prices and presales of a
+// channel only for staff and that channel's buyers.
 
 // AreaCount counts an area's places: Free + Held + Booked + Blocked == Capacity.
 type AreaCount struct {

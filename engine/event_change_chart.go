@@ -18,9 +18,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file moves an event to another chart, which is a venue's seat map, and previews such a move. Package events plans the
-// change. ref is this node's copy of the event, and ref.Version is the version of its settings. The command is optimistic: if the
-// settings change before it is committed, it is planned again.
+// Package events plans a change of chart. Its command is optimistic: if the settings change before it is committed, it is planned
+// again.
 
 // ChartChange moves an event to another chart, or to another version of its chart.
 type ChartChange struct {

@@ -23,12 +23,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file copies an event. That takes several writes: the copy is created unpublished, gets the source's blocks and vouchers, and
-// is then published by a change of its settings. Each write has an idempotency key that is derived from the request, so a retry
-// continues where an earlier attempt stopped. A channel is a set of seats that is reserved for buyers who know its key.
+// A copy takes several writes: it is created unpublished, gets the source's blocks and vouchers, and is then published. Each write has
+// an idempotency key that is derived from the request, so a retry continues where an earlier attempt stopped.
 //
-// A server may limit how many calls run at once (see Pauser). A call gives up its turn while it waits for a commit, so after each
-// write the copier calls replicas.Resume, which waits for a new turn.
+// A server may limit how many calls run at once (see serving.Pauser). A call gives up its turn while it waits for a commit, so after
+// each write the copier calls replicas.Resume, which waits for a new turn.
 
 // EventCopy creates an event from another one.
 type EventCopy struct {

@@ -16,9 +16,8 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// This file lists events, a page at a time. The catalog keeps a listing for every event, with its id and dates, and a
-// summary with its name and chart. A list filters by these first, and loads only the events that it returns. Unpublished events
-// are listed only for staff.
+// The catalog keeps a listing for every event, with its id and dates, and a summary with its name and chart. A list filters by these
+// first, and loads only the events that it returns.
 
 // EventFilter selects events; the zero value selects all. Results are sorted by date, then by show time
 // (events without one first), then by event id.

@@ -15,12 +15,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file reads the feed, which lists bookings in the order of their last change, so that a shop can keep its own records
-// current. The feed can also carry event notifications, which the code calls news. Webhooks push the same items.
-//
-// Each group of events, which share one Raft log, has its own entries, and a webhooks.Reader merges them. An entry only names what
-// has changed, and has a position (Seq) in its group's feed. The code here turns it into a FeedItem with the current data. A
-// group's feed gets a new era when it is restored from a backup, which invalidates older positions.
+// Each group has its own entries of the feed, and a webhooks.Reader merges them. An entry only names what has changed, and has a
+// position (Seq) in its group's feed; a FeedItem adds the current data. A restore gives a group's feed a new era, which invalidates
+// older positions. The code calls event notifications news.
 
 // maxFeedWait is the longest FeedQuery.Wait.
 const maxFeedWait = 30 * time.Second

@@ -9,12 +9,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/propose"
 )
 
-// This file takes a single claim, which is a request for seats, from Engine.Hold to its response. claim.go describes the steps.
-// hold_many.go takes many claims through the same steps at once.
-//
-// A claim has one part for each of its events, which are also called nights if it is for a package or a span (c.pkg, or a request
-// with Through), such as a season ticket or a hotel stay. An admission is the holder's permission from a waiting room.
-
 // Hold reserves everything in the request, or nothing. When it returns, a majority of replicas has the hold in its log.
 // Errors: *InvalidError, *invalid.UnknownSeatError, *SeatsUnavailableError (with the unavailable seats), *VersionConflictError,
 // *LimitError, *ClaimSizeError, *OrphanError, *PartOfWholeError, *TicketTypeError, ErrUnknownEvent, ErrUnknownArea, ErrNotOnSale,

@@ -19,12 +19,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file implements ChangeHold, which replaces a hold by a new one with other seats, ticket types or another voucher. The change
-// is checked by the code for claims (claim.go), as if the holder asked for everything that the new hold is to have. A change that
-// only gives seats back takes a shorter way (hold_change_tickets.go), and so keeps its prices.
-//
-// ref is this node's copy of the hold's event. A hold's terms are its ticket types and voucher. A hold of a package or a span has
-// the same seats on several events, its nights. A channel, such as a presale, is a set of seats that needs a key.
+// A change is checked by the code for claims, as if the holder asked for everything that the new hold is to have. One that only gives
+// seats back takes a shorter way (hold_change_tickets.go), and so keeps its prices.
 
 // ChangeHold gives a hold other seats, places, ticket types or another voucher, all or nothing. The result is a new hold, with its
 // own HoldID and FencingToken, the current prices, and the old one's HeldAt and ExpiresAt. The old one is then released, and has

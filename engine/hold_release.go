@@ -12,9 +12,6 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file ends holds at their holder's request, one at a time or many at once. Each release is a command in the Raft log of the
-// event's group.
-
 // Release frees a hold's seats. If the hold is being paid for, the payment is refunded. Releasing a released or expired
 // hold is not an error. Errors: ErrAlreadyBooked if it was booked; ErrStaleFencingToken if the token is not the hold's;
 // ErrTokenRequired for a lease without its token.

@@ -14,10 +14,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file declares the public types of holds: the requests that make, change and end a hold, and the Hold that they return.
-//
-// Log time is the clock of the replicated log, by which holds expire. A lease is a short hold whose fencing token, a number that
-// grows with each grant, must be presented at every later step. A channel, such as a presale, is a set of seats that needs a key.
+// Holds expire by log time, the clock of the replicated log.
 
 // HoldStatus is the state of a hold.
 type HoldStatus string

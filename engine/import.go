@@ -20,11 +20,8 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
-// This file imports bookings that another system has sold. Each item is checked and converted alone, so that one bad item does not
-// stop the others. The valid items are then grouped into batches of one event each, and every batch is one command in the log. An
-// order reference identifies an item within its event, which makes an import safe to retry. A dry run only reads.
-//
-// import_items.go converts the items, and runs the batches. ref is this node's copy of an event.
+// Each item of an import is checked and converted alone, so that one bad item does not stop the others. The valid items are then
+// committed in batches of one event each. An order reference identifies an item within its event, which makes an import safe to retry.
 
 const (
 	// MaxImport is the maximum number of bookings per call of ImportBookings.

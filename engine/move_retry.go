@@ -17,13 +17,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file recognizes the retry of a move whose surcharge, the price difference, was prepaid: the caller has taken the money
-// itself, and names it by a method and a reference. Within a booking, a reference with an amount pays once, and a reference
-// without an amount matches any. A request that names a spent payment is a retry if the booking has the tickets that it asks for,
-// and is rejected otherwise.
-//
-// A move exchanges tickets of a booking for other seats, ticket types or nights; a night is one event of a series. In all
-// functions, ref is this node's copy of the booking's event, and v.No is that event's number in its Raft group.
+// A prepaid surcharge is named by a method and a reference. Within a booking, a reference with an amount pays once, and a reference
+// without an amount matches any. A request that names a spent payment is a retry if the booking has the tickets that it asks for, and
+// is rejected otherwise.
 
 var errSurchargeRefunded = fmt.Errorf("%w: the move that this payment was for could not be made, and the ledger has its refund. A new move needs another reference", ErrBookingChanged)
 

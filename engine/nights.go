@@ -9,10 +9,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file finds and reads events that are sold together. A series is a set of events that belong together, and each event is a
-// night. A package names its nights, and has a price of its own. A span has all nights from a first through a last one, at their
-// usual prices. The type catalog.Package represents both. It holds this node's cached copy of each night, which is out of date
-// once the night's settings have changed.
+// A catalog.Package represents both a package and a span. It holds this node's cached copy of each night, which is out of date once the
+// night's settings have changed.
 
 // findNights returns the package with a name or, if name is empty, the span from eventID through lastID.
 func (e *instance) findNights(ctx context.Context, eventID, name, lastID string) (*catalog.Package, error) {

@@ -13,13 +13,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file prices several nights that are sold together, before they are claimed. They are a package, which has a price of its
-// own, or a span of consecutive nights at their usual prices. A claim has one part for each night, and each part has terms: what
-// determines its price, such as ticket types, voucher and channel.
-//
-// The nights are events of one series, and c.parts[i] is the part for c.pkg.Nights[i]. A place is a seat, or room for one person
-// in a standing area. A channel is a set of seats that is reserved for some buyers, and may have prices of its own. "The log" is
-// the Raft log: a committed claim is decided when it is applied from there.
+// A package has a price of its own, and a span costs what its nights do. c.parts[i] is the part for c.pkg.Nights[i].
 
 // quoteNights returns what a package or a span would cost now. It builds a claim, but does not commit it.
 func (e *instance) quoteNights(ctx context.Context, holder string, r *QuoteRequest) (quote Quote, _ error) {

@@ -40,11 +40,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/telemetry"
 )
 
-// This file starts and stops an engine. Start wires the internal services together, opens the replicas of the Raft groups, and
-// starts the background jobs. Close undoes that in the opposite order.
-//
-// A group is a set of events that share one Raft log, and a replica is a node's copy of a group. An instance is the state behind
-// an Engine. It usually runs one node, but an engine without a cluster may keep several in its process.
+// Start wires the internal services together, opens the replicas, and starts the background jobs. Close undoes that in the opposite
+// order. An engine usually runs one node, but without a cluster it may keep several in its process.
 
 // Open starts an engine and waits until it is ready. If ctx ends first, it closes the engine and returns an error.
 // Other errors: *InvalidError for an invalid cfg, *DirInUseError, ErrDamaged, ErrNodeWiped, ErrNodeRemoved.

@@ -14,13 +14,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file plans the change of a hold on several nights: a package, or a span of consecutive events. Such a hold has one part on
-// each night, and the command has one change for each part. A change that only gives seats back is planned by shrink. Any other is
-// planned like a new claim, by plan.
-//
-// A night is an event of a series, and a package is a named set of nights with one price. A renewal is a hold that keeps a
-// subscriber's seats of last season. A part's terms are what determines its price: ticket types, voucher and channel. A channel is
-// a set of seats that is reserved for buyers who have its key.
+// The command that changes a hold of a package or a span has one change for each night. A change that only gives seats back is planned
+// by shrink. Any other is planned like a new claim, by plan.
 
 // packageChange is the planned change of a hold on several nights. The embedded claim has the nights that the hold keeps, in
 // pkg.Nights. The slices old and nights have one element for each of these nights, in the same order.

@@ -17,12 +17,7 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file defines, deletes and describes packages. A package is a set of events of one series, its nights, that are sold together
-// with the same seat at one price. Every night stores the definition in its own settings, and a catalog.Season gathers the
-// definitions of a whole series.
-//
-// A place is a seat, or room for one person in a standing area. A ticket type is a kind of price, such as "child". A reserved type
-// is visible only to staff and to the buyers of certain channels.
+// Every night stores a package's definition in its own settings, and a catalog.Season gathers the definitions of a whole series.
 
 // PackageSpec defines a package: events of one series that are sold together, such as a season ticket.
 // [eventspec.Package] has the fields.

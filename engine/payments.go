@@ -14,12 +14,6 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file is the operator's view of payments. A checkout is the series of steps, such as authorize, capture and refund, that Usher
-// takes with a payment provider. Operators list the checkouts that still need a step, and resolve by hand those that the provider
-// will never complete. The providers' own webhooks also arrive here.
-//
-// Payments are stored with their events, and the events that share one Raft log form a group.
-
 // PaymentQuery selects a page of payments of all events.
 type PaymentQuery struct {
 	After string // Next of the previous page

@@ -14,12 +14,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file describes a buyer's admission for the feed and for mail. That is needed in a ballot: a waiting room whose admissions
-// last long enough for an e-mail to be read, so that buyers need not watch the line. The log announces such an admission, a buyer's
-// turn, with an entry in the feed.
-//
-// The feed is the list of changes that shops poll. A buyer may have asked for seats while waiting, and the admission then holds
-// seats. That hold is the Offer of the buyer's queue ticket, the record of their position.
+// A ballot is a waiting room whose admissions last long enough for an e-mail to be read, so that buyers need not watch the line. The
+// log announces such an admission with an entry in the feed, from which webhooks and mail are made.
 
 // QueueAdmission is the FeedItem.News of queue.admitted: the turn of a holder who has given JoinRequest.Email. The feed shows this
 // item only until the admission ends. The item leaves out the queue ticket and the admission token, because a caller who may read the

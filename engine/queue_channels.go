@@ -18,15 +18,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file chooses the line that a buyer joins, or that a call is about. A line is one queue of a waiting room. Besides its general
-// line, a room may have a line for each channel, a set of seats that is reserved for some buyers.
-//
-// A channel gets a line if its buyers ask for one, or if it has a presale: a period before the general sale in which only they may
-// buy. The line admits to the channel's seats and, during a presale of all seats, to those of the general sale. Each line has its
-// own draw and limits.
-//
-// In the code each line is a room of its own, so a *catalog.Room or a *queue.Room is one line. ref is this node's copy of the event
-// that a call names.
+// A channel gets a line of its own if its buyers ask for one, or if it has a presale. The line admits to the channel's seats and,
+// during a presale of all seats, to those of the general sale. Each line has its own draw and limits. A *catalog.Room or a *queue.Room
+// is one line.
 
 // ChannelLine is the line of a channel in a waiting room.
 type ChannelLine struct {

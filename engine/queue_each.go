@@ -14,12 +14,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file has the batch forms of Join and QueuePlace, for servers that handle many callers at once. A call groups its items by
-// waiting room, and serves each room with few locks and commands. An item that needs more, such as a room that is not cached or a
-// request that looks invalid, takes the ordinary path alone on a worker, so that it does not delay the others.
-//
-// A queue ticket stands for a buyer's position in a room, and a Place describes that position. Several events, called nights, may
-// share a room.
+// JoinEach and QueuePlaces group their items by waiting room, and serve each room with few locks and commands. An item that needs more,
+// such as a room that is not cached or a request that looks invalid, takes the ordinary path alone on a worker, so that it does not
+// delay the others.
 
 // JoinEach is Join for the requests of many callers, at a fraction of its cost. rs[i] is made by CallerFrom(callers[i]), and nothing
 // else of that context is used. Unless there is a context for each request, all requests get an *InvalidError.

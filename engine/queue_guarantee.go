@@ -10,10 +10,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file reports on a waiting room's guarantee, which keeps enough free places for the buyers whom the room has admitted. Staff
-// can override the guarantee, and then get a warning if too few places are left.
-//
-// A place is a seat, or room for one person in a standing area. The places that the guarantee keeps are called promised.
+// A waiting room's guarantee keeps enough free places for the buyers whom it has admitted; these places are promised. Staff can
+// override the guarantee, and then get a warning if too few are left.
 
 // ReasonGuarantee is the Place.Reason of those in line while WaitingRoom.Guarantee keeps the free places for the buyers inside.
 const ReasonGuarantee = "guarantee"

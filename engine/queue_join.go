@@ -22,12 +22,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file lets a buyer join and leave a waiting room. The log knows a buyer as an entrant: the hash of the holder id, with the
-// tier, the wanted events (nights) and the wanted seats. An invitee is an entrant with an invitation code, which is empty unless
-// the room needs one. The log answers with a queue ticket, which stands for the buyer's position.
-//
-// "The log" is the Raft log that stores the event. A room has a general line, and may have a line for each channel, a set of
-// reserved seats. A guest is a buyer without an account.
+// The log knows a buyer as an entrant: the hash of the holder id, with the tier, the wanted nights and the wanted seats. An invitee is
+// an entrant with an invitation code, which is empty unless the room needs one.
 
 // JoinRequest asks for a position in the waiting room of an event or of its series.
 type JoinRequest struct {

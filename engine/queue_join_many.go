@@ -17,11 +17,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file joins up to a million holders to one waiting room in a single call. The requests are cut into commands of many entrants
-// each, and a few goroutines build and commit these commands in parallel.
-//
-// An entrant is a joining holder as the Raft log stores it: a hash of the holder id, with the wanted events and seats. The log
-// responds with the number of the holder's queue ticket, or with 0 if it rejects the entrant.
+// JoinMany cuts its requests into commands of many entrants each, which a few goroutines build and commit in parallel. The log responds
+// with the number of each entrant's queue ticket, or with 0 if it rejects the entrant.
 
 const (
 	maxJoinMany = 1 << 20

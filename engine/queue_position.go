@@ -18,13 +18,7 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file tells a buyer where they stand in a waiting room. A queue ticket stands for a buyer's position, and the exported type
-// Place describes it. Buyers who come before the opening wait in the lobby, until a random draw puts them in line. A waiting room
-// may be shared by several events, its nights, and each ticket wants some of them.
-//
-// A line is one queue of a room; besides the general line there may be one for each channel, a set of reserved seats. In the code
-// a *queue.Room is one line, n is a ticket's number in it, and a queue.TicketView is a copy of the ticket and the line at one
-// moment. A buyer may request seats while waiting, and the hold that the admission then makes is the ticket's offer.
+// A *queue.Room is one line, n is a ticket's number in it, and a queue.TicketView is a copy of the ticket and the line at one moment.
 
 // QueueState is the state of a queue ticket.
 type QueueState string

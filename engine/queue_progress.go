@@ -17,11 +17,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file builds a waiting room's progress document, which all waiting buyers share. Besides how far the line has moved, it shows
-// each event's stock: how many places are left in each category, and at what prices. A channel is a set of reserved seats, and has
-// a line of its own with its own stock.
-//
-// A place is a seat, or room for one person in a standing area.
+// All waiting buyers of a line share its progress document. Besides how far the line has moved, it shows each event's stock: how many
+// places are left in each category, and at what prices.
 
 // Progress returns the progress document of an event's waiting room, as this process's replica had it at most a second ago.
 // Callers share it, and must not change it. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.

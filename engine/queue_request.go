@@ -15,13 +15,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file lets buyers ask for seats while they wait. When such a buyer is admitted, the log holds seats for the request by
-// itself. That hold is called an offer. The waiting room knows a buyer only by a hash, so an offer is pending until the buyer
-// accepts it and becomes its holder.
-//
-// "The log" is the Raft log that stores the event, and the waiting room is a state machine behind it. A queue ticket stands for a
-// buyer's position. Several events, called nights, may share a room. ref is this node's copy of an event, and n the number of a
-// ticket or a hold.
+// When a buyer with a request is admitted, the log holds seats by itself. That hold is called an offer. The waiting room knows a buyer
+// only by a hash, so an offer is pending until the buyer accepts it and becomes its holder.
 
 // Limits of a SeatRequest.
 const (

@@ -19,12 +19,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file builds the codec that packs a buyer's request for seats in a waiting room; queue_request_pack.go uses it. Names of
-// categories and ticket types become small numbers, from a table that the room keeps. The events that share a room are its nights,
-// and a set of nights is a uint64 with one bit for each.
-//
-// When a buyer is admitted, the room holds seats for the request; that hold is an offer. The state machine behind the Raft log ("the
-// log") makes offers by itself, so the log must first have each event's OfferRules: its categories, types and prices.
+// A packed request has small numbers for categories and ticket types, from a table that the room keeps. The log makes offers by itself,
+// so it must first have each event's OfferRules: its categories, types and prices.
 
 // requestCodec converts between a SeatRequest and the log's form, for one version of a line's events. A crowd brings a million
 // requests a second, so what each event allows is worked out in advance, as sets of nights. A codec never changes once it is built.

@@ -16,12 +16,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file checks a buyer's request for seats in a waiting room, packs it into the few bytes that the Raft log stores for each
-// queue ticket, and unpacks it again. The requestCodec c has what is needed: the room's numbers for categories and ticket types,
-// which count from 1, and what each event allows. A party is the people of one request.
-//
-// The events that share a room are its nights. A set of nights, such as wanted, is a uint64 with one bit for each. c.first(set) is
-// the event of the lowest bit, and `set &= set - 1` clears that bit, so a loop with both visits every night of the set.
+// A set of a room's nights, such as wanted, is a uint64 with one bit for each. c.first(set) is the event of the lowest bit, and `set &=
+// set - 1` clears that bit, so a loop with both visits every night of the set.
 
 // packRequest checks and packs one request. If this replica would reject the request, it catches up with the leader and tries
 // again.

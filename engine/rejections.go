@@ -12,11 +12,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file converts a rejection by the log, which knows seats and events only by number, to the error that the caller gets.
-// claim_errors.go declares those errors.
-//
-// ref is this node's copy of the event, whose chart maps the numbers to ids. The meaning of a result's Number and Count depends on
-// its error. A conflict names either a seat, or a standing area and a quantity, which inventory.SplitCode unpacks.
+// The log rejects by number, and the meaning of a result's Number and Count depends on its error. A conflict names either a seat, or a
+// standing area and a quantity, which inventory.SplitCode unpacks.
 
 // rejection returns the error for a result of the event ref, or nil if the result has none. ids are the requested seats, if the
 // caller has their ids at hand, and otherwise nil.

@@ -14,11 +14,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file lists booked tickets for resale, and takes them back. A listed ticket no longer admits, and its seat is on sale again.
-// Its owner is refunded only when somebody else has paid for the seat.
-//
-// The record of a ticket that was put up for resale is a listing. A booking may cover several events of a series, its nights, and
-// each night stores its own listings. A place is a seat, or room for one person in a standing area.
+// A ticket that is put up for resale is a listing, which its night stores. It no longer admits, and its seat is on sale again. Its
+// owner is refunded only when somebody else has paid for the seat.
 
 // ErrNotForResale means that the booking has not listed the seat for resale, or that it has already been sold.
 var ErrNotForResale = boxoffice.ErrNotForResale

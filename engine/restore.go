@@ -20,13 +20,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
-// This file creates a new data directory from old data: from a backup file (Restore), from a continuous backup (RestoreFrom), or
-// from the directory of a stopped node (Recover). The result is a new cluster of one node. Some decisions that were made after the
-// restored moment must not be undone, so erasures of personal data, revocations of keys and changes of access are applied again
-// where a continuous backup knows of them.
-//
-// A cluster's state is divided into Raft groups, each with its own log and state machine. Group 0 is called the directory, and holds
-// the shared data, such as API keys; it is not the data directory on disk.
+// A restore makes a new cluster of one node: from a backup file (Restore), from a continuous backup (RestoreFrom), or from the data
+// directory of a stopped node (Recover). Some decisions that were made after the restored moment must not be undone, so erasures,
+// revocations of keys and changes of access are applied again where a continuous backup knows of them.
 
 // UnfinishedSale is a purchase or a paid move that was in flight in the restored data. The buyer may already have its tickets from the old
 // cluster. The new one completes or refunds it, and its tickets then have other ids: send them again.

@@ -12,12 +12,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/backup/continuous"
 )
 
-// This file keeps a restore from giving access back to somebody who has lost it since the restored moment, the cut. Access is
-// recorded in the directory, the Raft group that holds the cluster's shared data.
-//
-// Each store holds a continuous backup, of the restored cluster itself or of a cluster that has succeeded it. The directory at the
-// end of that backup is compared with an earlier directory, and the differences in access are repeated on the restored state. An
-// isolated copy is a cluster that was restored only for a rehearsal.
+// A restore must not give access back to somebody who has lost it since the restored moment, the cut. Each store holds a continuous
+// backup, of the restored cluster or of one that has succeeded it. The directory (group 0) at the end of that backup is compared with
+// an earlier one, and the differences in access are repeated on the restored state.
 
 // AccessReport says which later decisions about access a restore has repeated: changes of staff, rotations of the guest secret,
 // changes and deletions of the venues' webhooks, and removals of their origins. The texts are for operators.

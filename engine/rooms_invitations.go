@@ -15,8 +15,7 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file manages the invitations of a waiting room that only invited people may join. An invitation is a code, chosen by the
-// organizer or generated here. The first holder who joins with a code owns it.
+// An invitation is a code, chosen by the organizer or generated here. The first holder who joins with a code owns it.
 
 // Limits of invitations.
 const (

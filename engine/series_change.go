@@ -17,12 +17,8 @@ import (
 	"github.com/usherhq/usher/engine/pricing"
 )
 
-// This file applies one change to many events of a series, which are called its nights. It selects the nights, and runs the
-// ordinary operation on each in turn; series_steps.go has these steps. The change is not atomic, and the result reports on each
-// night.
-//
-// An error carries an outcome, which says whether the call has taken effect. Once a night has been changed, the outcome of a failed
-// call is unknown, and replicas.AfterSteps marks the error accordingly.
+// A change of a series runs the ordinary operation on each night in turn, and is not atomic. Once a night has been changed, the outcome
+// of a failed call is unknown, and replicas.AfterSteps marks the error accordingly.
 
 const (
 	// MaxChangedNights is how many events one SeriesChange may select, besides those that it skips.

@@ -18,11 +18,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file has the four operations that a SeriesChange can apply to the events of a series, its nights: a change of settings, a
-// block, and the addition and the withdrawal of vouchers. Each becomes a step, which is called once for each night.
-//
-// A block takes seats off sale, optionally until a given time. A dry run previews each night's change on this node's replica, and
-// commits nothing to the Raft log. A preview reports the rejection that the log would give in a shard.Result.
+// Each operation of a SeriesChange becomes a step, which is called once for each night. A dry run previews the night's change on this
+// node's replica, and reports the rejection that the log would give in a shard.Result.
 
 // seriesStep applies the operation of a SeriesChange to one night, or previews it, and records the effect in the night's result.
 // All nights get the caller's idempotency key. They do not collide, because each event keeps its own keys.

@@ -11,11 +11,8 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/watch"
 )
 
-// This file follows the seat map of several events that are sold together, the nights of a span or a package. The watcher is
-// signalled when the seats of any night change, and by a timer. It then reads the combined map again.
-//
-// A span is a range of consecutive events of a series, and a package is a named set of them. A combined map's Epoch or Version
-// changes whenever the map does, so the two can be compared instead of the seats.
+// A watcher of several nights is signalled when the seats of any night change, and by a timer. It then reads the combined map again,
+// whose Epoch or Version changes whenever the map does.
 
 // recheckNightsEvery is how often a SpanWatcher reads again without a change of seats. A night may have been added, or a sale may have
 // ended, and neither signals the watcher.

@@ -13,13 +13,8 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file describes and signs tickets. A ticket is the entitlement to one seat, or to one place in a standing area. Its QR code
-// is a signed text that a scanner can verify offline. Within a booking the log knows a ticket by a number, its code, from which the
-// public id is derived.
-//
-// A ticket gets a new code when it is moved or reissued. Its Key stays the same, and its check-in and its name are stored under
-// that key. A booking may cover several events, its nights. v is a locked view of one event, whose Ciphers turn numbers into
-// unguessable ids.
+// Within a booking the log knows a ticket by a number, its code, from which the public id is derived. A ticket gets a new code when it
+// is moved or reissued. Its Key stays the same, and its check-in and its name are stored under that key.
 
 // SignedTicket is a ticket with the text of its code.
 type SignedTicket struct {

@@ -13,8 +13,7 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file lists, adds and withdraws an event's vouchers, which are discount codes. A voucher either comes with the event's
-// settings, or is added later with AddVouchers. The internal package vouchers stores and finds both kinds.
+// A voucher either comes with the event's settings, or is added later. Package vouchers stores and finds both kinds.
 
 // VoucherUse is an event's voucher with its usage.
 type VoucherUse struct {

@@ -20,12 +20,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file changes the waiting list of a sold-out event. A party is the people of one entry. When seats that suit a party become
-// free, the log holds them for it; that hold is the party's offer. A waiting list is not a waiting room, which is the queue before
-// a sale.
-//
-// "The log" is the Raft log that stores the event, with the state machine behind it. ref is this node's copy of the event, and n is
-// a party's number in it.
+// When seats that suit a party become free, the log holds them for it; that hold is the party's offer. A waiting list is not a waiting
+// room, which is the queue before a sale.
 
 // Errors of waiting lists.
 var (

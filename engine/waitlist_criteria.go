@@ -12,11 +12,8 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file converts between what a party on a waiting list asks for and the log's form of it, a boxoffice.Wish. A party is the
-// people of one entry. The log knows a category by its number in the chart, from 1; 0 means any.
-//
-// A party may accept several categories. The Wish then has the preferred one in Category, and the others in Fallbacks, which is
-// padded with zeros. A party may also have a maximum price.
+// The log stores what a party asks for as a boxoffice.Wish. It knows a category by its number in the chart, from 1; 0 means any. The
+// preferred category is in Category, and the others in Fallbacks, which is padded with zeros.
 
 // waitCriteria converts what a party wants to the log's form.
 func waitCriteria(ref *catalog.Event, r *WaitRequest) (boxoffice.Wish, error) {

@@ -11,13 +11,6 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file reads the waiting list of a sold-out event. The Raft log stores each entry as a boxoffice.Party, the people who wait
-// together, and knows it by its number n in the event. When seats become free, they are held for a party; that hold is the party's
-// offer. A party's Wish is the seats that it wants, and its Terms are its ticket types and voucher.
-//
-// ref is this node's copy of an event, and v is a locked view of the event's state. The event's Ciphers turn numbers into public
-// ids that cannot be guessed.
-
 // WaitlistQuery selects entries of an event's waiting list.
 type WaitlistQuery struct {
 	EventID string

@@ -17,12 +17,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file lets a caller follow the seats of many events on this node's replicas. Nothing is queued: the watcher is told which
-// events have changed, remembers the version of each that its caller knows, and reads the net change since then.
-//
-// An event's version counts the changes of its seats within an epoch. The epoch changes when the event is restored, or moves to
-// another chart; a Cursor holds both. Events are divided among Raft groups, and a watch.Event names an event by its group and its
-// number there. A halted group has stopped after a fault, and cannot be read until it resumes.
+// An AllWatcher is told which events have changed, remembers the version of each that its caller knows, and reads the net change since
+// then. A halted group cannot be read until it resumes.
 
 // EventDelta is the net change of one of the events that an AllWatcher follows.
 type EventDelta struct {
