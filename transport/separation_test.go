@@ -2,7 +2,6 @@ package transport
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -20,7 +19,6 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/transport/apidocs"
-	"github.com/usherhq/usher/transport/internal/backend"
 )
 
 // sharedServer is a server with one group, on which the organizer of hall has a neighbor: arena. Its clock stands still.
@@ -33,7 +31,7 @@ type sharedServer struct {
 	busy      bool              // the neighbor sells
 }
 
-func newSharedServer(t *testing.T, busy bool, wrap func(backend.Sales) backend.Sales) *sharedServer {
+func newSharedServer(t *testing.T, busy bool) *sharedServer {
 	clock := enginetest.NewClock(time.Date(2029, 1, 1, 0, 0, 0, 0, time.UTC))
 	s := &sharedServer{T: t, busy: busy, e: enginetest.Open(t, enginetest.WithConfig(engine.Config{Groups: 1, HeatOff: true, Clock: clock}))}
 	s.addNeighbor("18:00")
@@ -44,14 +42,10 @@ func newSharedServer(t *testing.T, busy bool, wrap func(backend.Sales) backend.S
 		s.sell(s.ids["event_id"])
 		s.neighborSells()
 	}
-	view := View(s.e)
-	view.backend.Sales = wrap(view.backend.Sales)
-	s.server = must(New(Config{Engine: view}))
+	s.server = must(New(Config{Engine: View(s.e)}))
 	t.Cleanup(s.server.Close)
 	return s
 }
-
-func unwrapped(e backend.Sales) backend.Sales { return e }
 
 func (s *sharedServer) addNeighbor(showTime string) {
 	s.neighbors = append(s.neighbors, enginetest.Hall(s, s.e, func(spec *engine.EventSpec) {
@@ -158,7 +152,7 @@ var writeMethods = []string{"PUT", "PATCH", "POST", "DELETE"}
 // buyer. Whatever is equal in the responses of the other two is not random, and must be equal in those of the third too.
 func TestOrganizersAreSeparate(t *testing.T) {
 	t.Parallel()
-	servers := []*sharedServer{newSharedServer(t, false, unwrapped), newSharedServer(t, false, unwrapped), newSharedServer(t, true, unwrapped)}
+	servers := []*sharedServer{newSharedServer(t, false), newSharedServer(t, false), newSharedServer(t, true)}
 	word := regexp.MustCompile(`[\w+/=.~-]+|\S`)
 	for _, methods := range [][]string{{"GET"}, writeMethods, {"GET"}} {
 		var got [3]map[string]string
@@ -189,7 +183,7 @@ func TestOrganizersAreSeparate(t *testing.T) {
 // every write of the description on the organizer's objects.
 func TestNeighborChangesNothing(t *testing.T) {
 	t.Parallel()
-	s := newSharedServer(t, true, unwrapped)
+	s := newSharedServer(t, true)
 	own, neighbor := s.key("hall"), s.key("arena")
 	before := s.askAll(own, s.ids, "GET")
 	s.neighborSells()
@@ -201,61 +195,42 @@ func TestNeighborChangesNothing(t *testing.T) {
 	}
 }
 
-// scopeless is an engine that fails to apply the Scope of a query.
-type scopeless struct{ backend.Sales }
-
-func (e scopeless) Bookings(ctx context.Context, q engine.BookingQuery) (engine.BookingPage, error) {
-	q.Scope = nil
-	return e.Sales.Bookings(ctx, q)
-}
-
-func (e scopeless) Feed(ctx context.Context, q engine.FeedQuery) (engine.FeedPage, error) {
-	q.Scope = nil
-	return e.Sales.Feed(ctx, q)
-}
-
-var sharedEngines = map[string]func(backend.Sales) backend.Sales{"engine": unwrapped, "scopeless": func(e backend.Sales) backend.Sales { return scopeless{e} }}
-
 func TestListsHaveOnlyOwnPages(t *testing.T) {
 	t.Parallel()
-	for name, wrap := range sharedEngines {
-		s := newSharedServer(t, true, wrap)
-		own, stranger := s.key("hall"), s.key("foyer")
-		for target, items := range map[string]int{
-			"/v1/bookings?holder_id=ada&limit=1": 3, "/v1/bookings?email=ada@example.org&limit=1": 2, "/v1/reservations?holder_id=ada&limit=1": 3, "/v1/feed?limit=100": 3,
-		} {
-			pages := cmp.Or(strings.Count(target, "limit=100"), items)
-			if got := s.send(own, "GET", target, ""); strings.Count(got, `"items":[{`) != pages || strings.Count(got, `"items":`) != pages ||
-				strings.Count(got, `"holder_id"`) != items || strings.Contains(got, "arena") {
-				t.Errorf("%s: %s has not %d items on %d pages: %s", name, target, items, pages, got)
-			}
-			if got := s.send(stranger, "GET", strings.Replace(target, "100", "1", 1), ""); strings.Count(got, `"items":`) != 1 || !strings.Contains(got, `"items":[]`) {
-				t.Errorf("%s: %s of a venue without sales: %s", name, target, got)
-			}
+	s := newSharedServer(t, true)
+	own, stranger := s.key("hall"), s.key("foyer")
+	for target, items := range map[string]int{
+		"/v1/bookings?holder_id=ada&limit=1": 3, "/v1/bookings?email=ada@example.org&limit=1": 2, "/v1/reservations?holder_id=ada&limit=1": 3, "/v1/feed?limit=100": 3,
+	} {
+		pages := cmp.Or(strings.Count(target, "limit=100"), items)
+		if got := s.send(own, "GET", target, ""); strings.Count(got, `"items":[{`) != pages || strings.Count(got, `"items":`) != pages ||
+			strings.Count(got, `"holder_id"`) != items || strings.Contains(got, "arena") {
+			t.Errorf("%s has not %d items on %d pages: %s", target, items, pages, got)
+		}
+		if got := s.send(stranger, "GET", strings.Replace(target, "100", "1", 1), ""); strings.Count(got, `"items":`) != 1 || !strings.Contains(got, `"items":[]`) {
+			t.Errorf("%s of a venue without sales: %s", target, got)
 		}
 	}
 }
 
 func TestOnlyOwnSalesEndAWait(t *testing.T) {
-	for name, wrap := range sharedEngines {
-		synctest.Test(t, func(t *testing.T) {
-			s := newSharedServer(t, true, wrap)
-			key := s.key("hall")
-			next := regexp.MustCompile(`"next":"([^"]+)"`).FindStringSubmatch(s.send(key, "GET", "/v1/feed?", ""))[1]
-			wait := func(meanwhile func()) (string, time.Duration) {
-				began := time.Now()
-				ended := make(chan string)
-				go func() { ended <- s.send(key, "GET", "/v1/feed?wait_seconds=20&after="+next, "") }()
-				synctest.Wait()
-				meanwhile()
-				return <-ended, time.Since(began)
-			}
-			if got, took := wait(s.neighborSells); took != 20*time.Second || !strings.Contains(got, `{"items":[],"next":"`+next+`","more":false}`) {
-				t.Errorf("%s: the neighbor sells: after %v: %s", name, took, got)
-			}
-			if got, took := wait(func() { s.sell(s.ids["event_id"]) }); took >= 20*time.Second || !strings.Contains(got, s.ids["event_id"]) {
-				t.Errorf("%s: the organizer sells: after %v: %s", name, took, got)
-			}
-		})
-	}
+	synctest.Test(t, func(t *testing.T) {
+		s := newSharedServer(t, true)
+		key := s.key("hall")
+		next := regexp.MustCompile(`"next":"([^"]+)"`).FindStringSubmatch(s.send(key, "GET", "/v1/feed?", ""))[1]
+		wait := func(meanwhile func()) (string, time.Duration) {
+			began := time.Now()
+			ended := make(chan string)
+			go func() { ended <- s.send(key, "GET", "/v1/feed?wait_seconds=20&after="+next, "") }()
+			synctest.Wait()
+			meanwhile()
+			return <-ended, time.Since(began)
+		}
+		if got, took := wait(s.neighborSells); took != 20*time.Second || !strings.Contains(got, `{"items":[],"next":"`+next+`","more":false}`) {
+			t.Errorf("the neighbor sells: after %v: %s", took, got)
+		}
+		if got, took := wait(func() { s.sell(s.ids["event_id"]) }); took >= 20*time.Second || !strings.Contains(got, s.ids["event_id"]) {
+			t.Errorf("the organizer sells: after %v: %s", took, got)
+		}
+	})
 }

@@ -130,26 +130,9 @@ func (a *API) bookingLayout(ctx context.Context, r exportRequest[engine.BookingQ
 }
 
 // bookingPage returns one page of the bookings that match q and are in the caller's scope.
-func (a *API) bookingPage(ctx context.Context, q engine.BookingQuery) (page engine.BookingPage, err error) {
+func (a *API) bookingPage(ctx context.Context, q engine.BookingQuery) (engine.BookingPage, error) {
 	q.Scope = scope.Of(ctx)
-	list := scope.List[engine.Booking]{
-		Covers: func(b *engine.Booking) bool { return scope.Covers(q.Scope, b.HolderID, b.EventID, b.Items) },
-		Read: func(after string, limit int) ([]engine.Booking, string, error) {
-			q.After = after
-			q.Limit = limit
-			batch, err := a.Backend.Bookings(ctx, q)
-			page.Incomplete = page.Incomplete || batch.Incomplete
-			return batch.Items, batch.Next, err
-		},
-		Show: response.Booking,
-	}
-
-	// list.Page reads beyond the end of the page, so that it returns a cursor only if more bookings follow. An export (q.Scan is set)
-	// would have to restart its scan after reading too far. It therefore uses list.Fill, which stops at the end of the page.
-	read := list.Page
-	if q.Scan != nil {
-		read = list.Fill
-	}
-	page.Items, page.Next, err = read(ctx, q.After, q.Limit)
+	page, err := a.Backend.Bookings(ctx, q)
+	page.Items = response.List(page.Items, response.Booking)
 	return page, err
 }

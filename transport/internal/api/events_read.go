@@ -54,11 +54,7 @@ func (a *API) wantEvents(c *Request) *response.Wanted {
 			return nil, response.State{}, err
 		}
 		state := pageState(&page, filter.Own)
-		items := make([]engine.Event, len(page.Items)) // never null in JSON
-		for i, e := range page.Items {
-			items[i] = response.Event(e)
-		}
-		page.Items = items
+		page.Items = response.List(page.Items, response.Event)
 		body, err := response.Marshal(page)
 		return body, state, err
 	}

@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"net/http"
 	"net/url"
@@ -82,11 +83,10 @@ func (a *API) getFeed(ctx context.Context, r listRequest[engine.FeedQuery]) (Res
 	}}, nil
 }
 
-// feed asks the engine for a page, through scope.Feed, which limits the page to what the caller may see. When the server stops, waiting
-// callers get engine.ErrClosed.
+// feed asks the engine for a page. When the server stops, waiting callers get engine.ErrClosed.
 func (a *API) feed(ctx context.Context, query engine.FeedQuery) (engine.FeedPage, error) {
 	if query.Wait == 0 {
-		return scope.Feed(ctx, a.Backend.Feed, query)
+		return a.ownFeedPage(ctx, query)
 	}
 
 	// Wait for the page in a context that is cancelled if the server stops.
@@ -101,7 +101,7 @@ func (a *API) feed(ctx context.Context, query engine.FeedQuery) (engine.FeedPage
 		case <-waiting.Done():
 		}
 	}()
-	page, err := scope.Feed(waiting, a.Backend.Feed, query)
+	page, err := a.ownFeedPage(waiting, query)
 	cancel()
 	<-ended
 
@@ -120,4 +120,25 @@ func (a *API) feed(ctx context.Context, query engine.FeedQuery) (engine.FeedPage
 		return engine.FeedPage{}, err
 	}
 	return page, nil
+}
+
+// ownFeedPage reads the next page. For a caller with a limited scope, it skips the pages that are empty before the feed's end. Their
+// items were replaced by later changes, and may have been other callers' bookings, which must not end this caller's long poll.
+func (a *API) ownFeedPage(ctx context.Context, q engine.FeedQuery) (engine.FeedPage, error) {
+	callersCursor := q.After
+	deadline := time.Now().Add(q.Wait)
+	for {
+		page, err := a.Backend.Feed(ctx, q)
+		if err != nil || scope.Unlimited(q.Scope) || len(page.Items) > 0 || !page.More {
+			return page, err
+		}
+		if page.Next == q.After { // no progress
+			return engine.FeedPage{Next: cmp.Or(callersCursor, page.Next)}, nil
+		}
+		if err := ctx.Err(); err != nil {
+			return engine.FeedPage{}, err
+		}
+		q.After = page.Next
+		q.Wait = max(time.Until(deadline), 0)
+	}
 }

@@ -60,20 +60,10 @@ func holdsInScope(c *Request, q engine.HoldQuery) error {
 }
 
 // listHolds returns one page of the holds that match q and are in the caller's scope.
-func (a *API) listHolds(ctx context.Context, q engine.HoldQuery) (page engine.HoldPage, err error) {
+func (a *API) listHolds(ctx context.Context, q engine.HoldQuery) (engine.HoldPage, error) {
 	q.Scope = scope.Of(ctx)
-	list := scope.List[engine.Hold]{
-		Covers: func(h *engine.Hold) bool { return scope.Covers(q.Scope, h.HolderID, h.EventID, h.Items) },
-		Read: func(after string, limit int) ([]engine.Hold, string, error) {
-			q.After = after
-			q.Limit = limit
-			batch, err := a.Engine.Holds(ctx, q)
-			page.Incomplete = page.Incomplete || batch.Incomplete
-			return batch.Items, batch.Next, err
-		},
-		Show: response.Hold,
-	}
-	page.Items, page.Next, err = list.Page(ctx, q.After, q.Limit)
+	page, err := a.Engine.Holds(ctx, q)
+	page.Items = response.List(page.Items, response.Hold)
 	return page, err
 }
 

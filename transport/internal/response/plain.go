@@ -51,6 +51,15 @@ func NeverNull[T any](list []T) []T {
 	return list
 }
 
+// List returns a copy of list, never nil, with each item as show returns it.
+func List[T any](list []T, show func(T) T) []T {
+	shown := make([]T, len(list))
+	for i, item := range list {
+		shown[i] = show(item)
+	}
+	return shown
+}
+
 // Booking returns a booking as JSON shows it: times in UTC, and no list null.
 func Booking(b engine.Booking) engine.Booking {
 	b.SeatIDs = NeverNull(b.SeatIDs)

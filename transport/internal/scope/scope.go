@@ -19,7 +19,7 @@ import (
 // ignore. A name in braces, such as {event_id}, is a wildcard of the route's path.
 
 // None is for a route whose permission alone decides: its subject is public, belongs to no event and no holder, or is a list
-// that the engine limits to the caller (list.go).
+// that the engine limits to the caller.
 func None[In any](*dispatch.Request, In) error { return nil }
 
 // Event checks {event_id}.
