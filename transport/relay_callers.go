@@ -14,7 +14,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/gateway/relay"
@@ -244,12 +243,9 @@ func (c relayedCallers) Policy(ctx context.Context, r link.PolicyRequest) (link.
 	// A lineage is the history of a cluster's restores from backup. The gateway sends the lineages that it knows, and Meet compares
 	// them with this cluster's. If one of them shows that a restored cluster has replaced this cluster, the engine stops selling, and
 	// the policy reports that.
-	var lineage serving.Lineage
-	if c.backend.Engine != nil {
-		lineage = c.backend.Node.Meet(r.Restored[:min(len(r.Restored), link.MaxRestored)]...)
-		if why, ok := errors.AsType[*engine.OtherClusterError](c.backend.Engine.Ready()); ok && !why.ReplacedAt.IsZero() {
-			return link.Policy{Lineage: &lineage, Replaced: true, NotReady: problem.Trimmed(why)}, nil
-		}
+	lineage := c.backend.Node.Meet(r.Restored[:min(len(r.Restored), link.MaxRestored)]...)
+	if why, ok := errors.AsType[*engine.OtherClusterError](c.backend.Engine.Ready()); ok && !why.ReplacedAt.IsZero() {
+		return link.Policy{Lineage: &lineage, Replaced: true, NotReady: problem.Trimmed(why)}, nil
 	}
 
 	// Describe how this server authenticates, and which origins its venues allow.

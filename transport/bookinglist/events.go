@@ -22,16 +22,8 @@ import (
 // name none. The user can also map a performance to an event, or to Skip, which leaves its lines out. A question (r.Ask) stops the
 // import until the user answers it.
 
-// Engine is the part of *engine.Engine that [EventsOf] uses.
-type Engine interface {
-	// Event returns an event.
-	Event(ctx context.Context, eventID string) (engine.Event, error)
-	// SeatMap returns an event's seats, with its chart.
-	SeatMap(ctx context.Context, eventID string, minVersion uint64) (*engine.SeatMap, error)
-}
-
 // EventsOf returns an [Options.Event] that reads from an engine.
-func EventsOf(ctx context.Context, e Engine) func(eventID string) (engine.Event, *chart.Chart, error) {
+func EventsOf(ctx context.Context, e *engine.Engine) func(eventID string) (engine.Event, *chart.Chart, error) {
 	return func(eventID string) (engine.Event, *chart.Chart, error) {
 		event, err := e.Event(ctx, eventID)
 		if err != nil {

@@ -23,7 +23,7 @@ import (
 
 func (a *API) bookingRoutes() []Route {
 	return []Route{
-		dispatch.Define("POST", "/v1/bookings", access.Buy, mayBook, bookReader(a.Backend.Node.TrustsCaller), a.book, bookReply).ForRenewalLinks(),
+		dispatch.Define("POST", "/v1/bookings", access.Buy, mayBook, readBook, a.book, bookReply).ForRenewalLinks(),
 		dispatch.Define("GET", "/v1/bookings", access.ReadOwn, bookingsInScope, readBookingQuery, a.listBookings, dispatch.AsIs).Costly().ForRenewalLinks(),
 		dispatch.Define("GET", "/v1/bookings/{booking_id}", access.ReadOwn, scope.Booking, readBookingID, a.Engine.BookingByID, revisionReply).ForOrderLinks(),
 		dispatch.Define("DELETE", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readCancelAll, a.Engine.CancelBooking, bookingReply),
@@ -82,23 +82,10 @@ func holdToBook(c *Request, r bookRequest) error {
 	// The hold is unknown, but the request may be a late retry. In that case the booking shows whether it is in scope.
 	// Holds are forgotten after a day, but a shop may retry its booking later. The booking then tells whose hold it was.
 	b, err := c.Backend.Engine.BookingOfHold(c.Context(), r.HoldID)
-	if err == nil && !scope.Covers(c.Caller.Identity, b.HolderID, b.EventID, b.Items) {
+	if err == nil && !engine.InScope(c.Caller.Identity, b.HolderID, b.EventID, b.Items) {
 		return engine.ErrUnknownHold
 	}
 	return err
-}
-
-// bookReader returns the decoder of POST /v1/bookings. With some payment methods, Usher collects no money itself, and believes the caller
-// that the buyer has paid. The decoder marks such a request for the audit log. trusts reports whether a method is of that kind.
-func bookReader(trusts func(method string) bool) func(*Request) bookRequest {
-	return func(c *Request) bookRequest {
-		r := readBook(c)
-		r.prepaid = trusts(r.PaymentMethod)
-		if r.prepaid {
-			c.Uses(dispatch.ExternalPayment)
-		}
-		return r
-	}
 }
 
 // readBook decodes the hold to book, the details of the order, and the payment.
@@ -113,7 +100,13 @@ func readBook(c *Request) bookRequest {
 	r.PaymentOptions = body.Raw("payment")
 	// The payment's method is Usher's field. The payment provider reads all other fields, and refuses unknown ones too.
 	r.PaymentMethod = body.Inner("payment", r.PaymentOptions).Text("method")
-	return bookRequest{BookRequest: r, holderID: body.OptionalText("holder_id")}
+
+	// With some methods, Usher collects no money itself, and believes the caller that the buyer has paid. The audit log records that.
+	prepaid := c.Backend.Node.TrustsCaller(r.PaymentMethod)
+	if prepaid {
+		c.Uses(dispatch.ExternalPayment)
+	}
+	return bookRequest{BookRequest: r, holderID: body.OptionalText("holder_id"), prepaid: prepaid}
 }
 
 // booked is the result of POST /v1/bookings: the booking, or the hold while its payment is pending. The payment then

@@ -26,9 +26,7 @@ func readDispute(c *Request) ledger.DisputeRequest {
 		Status:    request.Choice(body, "status", payment.DisputeOpen, payment.DisputeWon, payment.DisputeLost),
 		PaymentID: body.OptionalText("payment_id"), Reason: body.OptionalText("reason"),
 	}
-	if body.Has("amount") {
-		r.Amount = new(request.Money(body.Object("amount")))
-	}
+	r.Amount = optionalMoney(body, "amount")
 	return r
 }
 

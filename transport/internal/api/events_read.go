@@ -105,7 +105,7 @@ func settingsTag(e *engine.Event) string {
 	if e.SettingsVersion > 1 {
 		tag += "." + response.Itoa(uint64(e.SettingsVersion))
 	}
-	if e.Status != engine.EventOpen && e.Status != "" {
+	if e.Status != engine.EventOpen {
 		tag += "." + string(e.Status)
 	}
 	if e.HasVouchers { // adding vouchers does not advance SettingsVersion

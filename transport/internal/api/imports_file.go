@@ -63,7 +63,7 @@ func (a *API) readBookingFile(c *Request) bookingFile {
 	options.Charset = charsetOf(c)
 	options.Sheet = about.Sheet
 	options.Columns = about.Columns
-	lookUp := bookinglist.EventsOf(c.Context(), a.Backend)
+	lookUp := bookinglist.EventsOf(c.Context(), a.Engine)
 	options.Event = func(id string) (engine.Event, *chart.Chart, error) {
 		if err := scope.CheckEvents(c.Caller.Identity, id); err != nil {
 			return engine.Event{}, nil, err

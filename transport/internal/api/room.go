@@ -30,10 +30,8 @@ func (a *API) roomRoutes() []Route {
 		dispatch.Define("GET", path+"/entrants", access.See, scope.None, readLineOnly, a.entrants, dispatch.AsIs).Long(),
 		dispatch.Define("GET", "/v1/events/{event_id}/onsale", access.Read, scope.Event, dispatch.ReadID("event_id"), a.onSale, dispatch.OK),
 		dispatch.Define("GET", "/v1/events/{event_id}/onsale/summary", access.Read, scope.Event, readSummaryQuery, a.Backend.Office.SaleSummary, dispatch.OK).Costly(),
-		a.cached(path+"/progress", func(c *Request) *response.Wanted {
-			return a.wantProgress(a.Engine.Rooms().Progress, c.Path("event_id"), c.Line())
-		}),
-		drawChunkRoute(a.Backend.Node.DrawChunk),
+		a.cached(path+"/progress", a.wantProgress),
+		dispatch.Public(DrawChunkPath, access.See, a.drawChunk),
 		dispatch.Define("POST", path+"/health", access.Run, scope.Event, readHealthReport, dispatch.WithoutResult(a.Engine.Rooms().ReportHealth), dispatch.NoContent).Unaudited(),
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"strconv"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/progress"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
@@ -38,26 +37,24 @@ const DrawChunkPath = "/v1/events/{event_id}/room/draw/{draw_id}/{chunk}"
 
 var drawChunkHeader = http.Header{"Cache-Control": {response.Immutable}}
 
-// drawChunkRoute returns the route for the chunks of a draw. It does not use the cache: a chunk takes microseconds to build, and
-// keeping thousands would evict seat maps and charts.
-func drawChunkRoute(read func(ctx context.Context, eventID, drawID string, chunk int) ([]byte, error)) Route {
-	return dispatch.Public(DrawChunkPath, access.See, func(c *Request) (Response, error) {
-		if err := c.Decoded(); err != nil {
-			return Response{}, err
-		}
-		chunk, _ := strconv.Atoi(c.Path("chunk"))
-		if strconv.Itoa(chunk) != c.Path("chunk") { // caches would keep every spelling
-			return Response{}, problem.BadField("chunk", "must be a whole number without leading zeros")
-		}
-		data, err := read(c.Context(), c.Path("event_id"), c.Path("draw_id"), chunk)
-		switch {
-		case err != nil:
-			return Response{}, err
-		case len(data) == 0:
-			return Response{}, &problem.Problem{Kind: problem.NotFound, Detail: "the waiting room has no such draw, or the draw has no such chunk"}
-		}
-		return Response{Status: http.StatusOK, Type: "application/octet-stream", Header: drawChunkHeader, Body: data}, nil
-	})
+// drawChunk responds with a chunk of a draw. It does not use the cache: a chunk takes microseconds to build, and keeping thousands
+// would evict seat maps and charts.
+func (a *API) drawChunk(c *Request) (Response, error) {
+	if err := c.Decoded(); err != nil {
+		return Response{}, err
+	}
+	chunk, _ := strconv.Atoi(c.Path("chunk"))
+	if strconv.Itoa(chunk) != c.Path("chunk") { // caches would keep every spelling
+		return Response{}, problem.BadField("chunk", "must be a whole number without leading zeros")
+	}
+	data, err := a.Backend.Node.DrawChunk(c.Context(), c.Path("event_id"), c.Path("draw_id"), chunk)
+	switch {
+	case err != nil:
+		return Response{}, err
+	case len(data) == 0:
+		return Response{}, &problem.Problem{Kind: problem.NotFound, Detail: "the waiting room has no such draw, or the draw has no such chunk"}
+	}
+	return Response{Status: http.StatusOK, Type: "application/octet-stream", Header: drawChunkHeader, Body: data}, nil
 }
 
 // entrants streams the draw's entrants as CSV.
@@ -67,13 +64,13 @@ func (a *API) entrants(ctx context.Context, eventID string) (Response, error) {
 	return a.download("entrants", "text/csv; charset=utf-8", header, func(w io.Writer) error { return a.Backend.WriteEntrants(ctx, eventID, w) }), nil
 }
 
-type progressReader = func(ctx context.Context, eventID string) (*progress.Document, error)
-
 // wantProgress describes a line's progress document to the response cache, which calls Now to find the current version, and Read
 // if it has no body for that version. The engine gives all callers the same document for a second.
-func (a *API) wantProgress(read progressReader, eventID, lineID string) *response.Wanted {
+func (a *API) wantProgress(c *Request) *response.Wanted {
+	eventID := c.Path("event_id")
+	lineID := c.Line()
 	latest := func(ctx context.Context) (*progress.Document, response.State, error) {
-		document, err := read(engine.WithLine(ctx, lineID), eventID)
+		document, err := a.Engine.Rooms().Progress(engine.WithLine(ctx, lineID), eventID)
 		if err != nil {
 			return nil, response.State{}, err
 		}

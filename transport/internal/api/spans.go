@@ -19,17 +19,13 @@ import (
 func (a *API) spanRoutes() []Route {
 	const path = "/v1/events/{event_id}/series/availability"
 	return []Route{
-		dispatch.Define("GET", path, access.See, scope.None, readSpan, a.availability, dispatch.OK).Costly().Then(shareWithVisitors),
+		dispatch.Define("GET", path, access.See, scope.None, readSpan, a.Engine.Spans().Availability, dispatch.OK).Costly().Then(shareWithVisitors),
 	}
 }
 
 func readSpan(c *Request) engine.SpanQuery {
 	c.Consistency()
 	return engine.SpanQuery{EventID: c.Path("event_id"), Through: c.Query().Text("through")}
-}
-
-func (a *API) availability(ctx context.Context, span engine.SpanQuery) (engine.Availability, error) {
-	return a.Engine.Spans().Availability(ctx, span)
 }
 
 // wantSpanSeats describes the seat map of a span to the response cache. It rejects the options that only one event's map has.

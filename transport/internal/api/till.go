@@ -100,14 +100,6 @@ func parseTime(refuse func(field, problem string), field, text string) time.Time
 
 func tillClosed(c till.Closing) Response { return dispatch.Created("", c) }
 
-// newestClosings returns the first limit items of a list that has the newest first. A limit of 0 means all.
-func newestClosings[T any](list []T, limit int) []T {
-	if limit > 0 && len(list) > limit {
-		return list[:limit]
-	}
-	return list
-}
-
 // report responds with the report of a till, as JSON or as a sheet.
 func (t tills) report(ctx context.Context, q tillQuery) (Response, error) {
 	// The limit applies to the report's entries. A sheet of totals needs none of them.
@@ -126,7 +118,10 @@ func (t tills) report(ctx context.Context, q tillQuery) (Response, error) {
 func (t tills) closings(ctx context.Context, q tillQuery) (Response, error) {
 	all, err := t.Closings(ctx, q.Seller)
 	endsTooLate := func(c till.Closing) bool { return !q.To.IsZero() && c.To.After(q.To) }
-	all = newestClosings(slices.DeleteFunc(all, endsTooLate), q.limit)
+	all = slices.DeleteFunc(all, endsTooLate)
+	if q.limit > 0 && len(all) > q.limit {
+		all = all[:q.limit]
+	}
 	if err != nil || !q.IsSheet() {
 		return dispatch.Items(all), err
 	}

@@ -93,7 +93,7 @@ func (c *conn) followableHold(ctx context.Context, holdID string) (engine.Hold, 
 		return engine.Hold{}, err
 	}
 	hold, err := c.server.backend.HoldByID(ctx, holdID)
-	if err == nil && !scope.Covers(scope.Of(ctx), hold.HolderID, hold.EventID, hold.Items) {
+	if err == nil && !engine.InScope(scope.Of(ctx), hold.HolderID, hold.EventID, hold.Items) {
 		err = engine.ErrUnknownHold
 	}
 	return hold, err

@@ -72,7 +72,7 @@ func (c *conn) followableEntry(ctx context.Context, entryID string) (engine.Wait
 		return engine.WaitlistEntry{}, err
 	}
 	entry, err := c.server.backend.Engine.WaitlistEntry(ctx, entryID)
-	if err == nil && !scope.Covers(scope.Of(ctx), entry.HolderID, entry.EventID, nil) {
+	if err == nil && !engine.InScope(scope.Of(ctx), entry.HolderID, entry.EventID, nil) {
 		err = engine.ErrUnknownEntry
 	}
 	return entry, err

@@ -24,11 +24,6 @@ func Unlimited(caller *access.Identity) bool {
 	return caller.Role != access.Buyer && !caller.Limited()
 }
 
-// Covers reports whether a hold, a booking or an entry of a waiting list is in scope.
-func Covers(caller *access.Identity, holderID, eventID string, items []engine.HoldItem) bool {
-	return engine.InScope(caller, holderID, eventID, items)
-}
-
 // CheckEvents returns ErrUnknownEvent if one of the events is out of scope.
 func CheckEvents(caller *access.Identity, eventIDs ...string) error {
 	for _, id := range eventIDs {

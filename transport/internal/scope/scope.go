@@ -56,7 +56,7 @@ func HoldByID(r *dispatch.Request, holdID string) error {
 		return nil
 	}
 	h, err := r.Backend.HoldByID(r.Context(), holdID)
-	if err == nil && !Covers(r.Caller.Identity, h.HolderID, h.EventID, h.Items) {
+	if err == nil && !engine.InScope(r.Caller.Identity, h.HolderID, h.EventID, h.Items) {
 		return engine.ErrUnknownHold
 	}
 	if h.Status == engine.HoldBooked {
@@ -77,7 +77,7 @@ func checkBooking(r *dispatch.Request) error {
 	if err != nil {
 		return err
 	}
-	if !actsFor(r, b.HolderID) || !Covers(r.Caller.Identity, b.HolderID, b.EventID, b.Items) {
+	if !actsFor(r, b.HolderID) || !engine.InScope(r.Caller.Identity, b.HolderID, b.EventID, b.Items) {
 		return engine.ErrUnknownBooking
 	}
 	return nil
@@ -91,7 +91,7 @@ func checkWaitlistEntry(r *dispatch.Request) error {
 	if err != nil {
 		return err
 	}
-	if !actsFor(r, w.HolderID) || !Covers(r.Caller.Identity, w.HolderID, w.EventID, nil) {
+	if !actsFor(r, w.HolderID) || !engine.InScope(r.Caller.Identity, w.HolderID, w.EventID, nil) {
 		return engine.ErrUnknownEntry
 	}
 	return nil
