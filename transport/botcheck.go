@@ -20,7 +20,7 @@ const CheckHeader = botcheck.Header // "Usher-Check"
 // passes a verification service chosen by the operator.
 //
 // Callers with a shop's API key are exempt. If the application authenticates callers itself (Config.Callers), callers to whom it gives
-// full access are exempt too. Config.Engine must have been made by [View].
+// full access are exempt too.
 type PeopleCheck struct {
 	// Join and Hold select the operations that require a challenge.
 	Join, Hold bool

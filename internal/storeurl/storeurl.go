@@ -4,8 +4,6 @@
 //	file:///D:/backups/usher (on Windows)
 //	s3://bucket/prefix?region=eu-central-1
 //	s3://bucket/prefix?endpoint=https://s3.example.com&path-style=false
-//
-// It links both stores. An application that needs only one imports filestore or s3store.
 package storeurl
 
 import (
@@ -31,16 +29,7 @@ type Location struct {
 	S3  *s3store.Config // without credentials, which Open takes from the environment
 }
 
-// Open returns the store at a URL. It does not contact the store.
-func Open(ctx context.Context, rawURL string) (objectstore.Store, error) {
-	l, err := Parse(rawURL)
-	if err != nil {
-		return nil, err
-	}
-	return l.Open(ctx)
-}
-
-// Open returns the store at a location.
+// Open returns the store at a location. It does not contact the store.
 func (l Location) Open(ctx context.Context) (objectstore.Store, error) {
 	if l.S3 == nil {
 		return filestore.New(l.Dir), nil

@@ -153,7 +153,7 @@ func (s *seaweed) createBucket(t *testing.T, bucket string) {
 func (s *seaweed) location(path string) string { return "s3://" + path + "?endpoint=" + s.URL }
 
 func (s *seaweed) open(t *testing.T, path string) objectstore.Store {
-	return must(storeurl.Open(t.Context(), s.location(path)))
+	return must(must(storeurl.Parse(s.location(path))).Open(t.Context()))
 }
 
 // reservePorts returns n ports of 127.0.0.1 that no other program is given until the test ends.
