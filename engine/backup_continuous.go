@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/core/input"
@@ -138,8 +137,8 @@ type BackupStatus struct {
 	Conflict bool `json:"conflict"`
 	// Error says what is failing now; empty if nothing is.
 	Error string `json:"error,omitempty"`
-
-	gaps *[]BackupGap // a pointer, so that the struct stays comparable
+	// Gaps are the known ones within the retention time, the oldest first.
+	Gaps []BackupGap `json:"gaps,omitempty"`
 }
 
 // BackupGap is a period to which the cluster cannot be restored. It arises if objects in the store are corrupt or missing, or after a
@@ -149,19 +148,10 @@ type BackupGap struct {
 	To   time.Time `json:"to,omitzero"` // zero while the gap is open: new snapshots are still being uploaded
 }
 
-// Gaps returns the known gaps within the retention time, the oldest first. In JSON they are the field "gaps".
-func (s BackupStatus) Gaps() []BackupGap {
-	if s.gaps == nil {
-		return nil
-	}
-	return slices.Clone(*s.gaps)
-}
-
-// backupStatusJSON is a BackupStatus without its methods, and with the lag in seconds and the gaps.
+// backupStatusJSON is a BackupStatus without its methods, and with the lag in seconds.
 type backupStatusJSON struct {
 	*plainBackupStatus
-	LagSeconds float64      `json:"lag_seconds"`
-	Gaps       *[]BackupGap `json:"gaps,omitempty"`
+	LagSeconds float64 `json:"lag_seconds"`
 }
 
 // plainBackupStatus has the fields of BackupStatus but not its methods, so that encoding it does not call MarshalJSON again.
@@ -169,14 +159,13 @@ type plainBackupStatus BackupStatus
 
 // MarshalJSON writes Lag as lag_seconds.
 func (s BackupStatus) MarshalJSON() ([]byte, error) {
-	return json.Marshal(backupStatusJSON{(*plainBackupStatus)(&s), s.Lag.Round(time.Millisecond).Seconds(), s.gaps})
+	return json.Marshal(backupStatusJSON{(*plainBackupStatus)(&s), s.Lag.Round(time.Millisecond).Seconds()})
 }
 
 // UnmarshalJSON reads what MarshalJSON wrote.
 func (s *BackupStatus) UnmarshalJSON(text []byte) error {
 	j := backupStatusJSON{plainBackupStatus: (*plainBackupStatus)(s)}
 	err := json.Unmarshal(text, &j)
-	s.gaps = j.Gaps
 	s.Lag = time.Duration(j.LagSeconds * float64(time.Second)).Round(time.Millisecond)
 	return err
 }
@@ -193,7 +182,7 @@ func (eng *Engine) BackupStatus() BackupStatus {
 		LastSnapshot: s.LastSnapshot, Conflict: s.Conflict, Error: s.Error,
 	}
 	if len(s.Gaps) > 0 {
-		status.gaps = new(convert(s.Gaps, func(g continuous.Gap) BackupGap { return BackupGap(g) }))
+		status.Gaps = convert(s.Gaps, func(g continuous.Gap) BackupGap { return BackupGap(g) })
 	}
 	return status
 }

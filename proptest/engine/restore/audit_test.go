@@ -61,7 +61,7 @@ func TestDamageIsRepairedAndReported(t *testing.T) {
 					for _, f := range must(metrics.Gather())(t) {
 						values[strings.TrimPrefix(f.GetName(), "usher_backup_")] = f.Metric[0].GetCounter().GetValue() + f.Metric[0].GetGauge().GetValue()
 					}
-					gaps := s.BackupStatus().Gaps()
+					gaps := s.BackupStatus().Gaps
 					if (len(gaps) > 0) != want.gap || (values["gaps_total"] > 0) != want.gap || (values["gap_seconds"] > 0) != want.gap || want.repair && values["repairs_total"] != 1 {
 						t.Errorf("gaps %v, %v counted, %v repairs; want %+v", gaps, values["gaps_total"], values["repairs_total"], want)
 					}
@@ -78,8 +78,8 @@ func TestDamageIsRepairedAndReported(t *testing.T) {
 					noError(t, s.Close())
 					s.open()
 					flush(t, s.Engine)
-					if !slices.Equal(s.BackupStatus().Gaps(), gaps) {
-						t.Errorf("after a restart the gaps are %v, want %v", s.BackupStatus().Gaps(), gaps)
+					if !slices.Equal(s.BackupStatus().Gaps, gaps) {
+						t.Errorf("after a restart the gaps are %v, want %v", s.BackupStatus().Gaps, gaps)
 					}
 				})
 			})
@@ -100,13 +100,13 @@ func TestOpenGapIsNotRestorable(t *testing.T) {
 		s.sell()
 		enginetest.Eventually(t, "an open gap", func() bool {
 			st := s.BackupStatus()
-			return !st.Restorable && st.Lag >= time.Second && st.Gaps()[0].To.IsZero()
+			return !st.Restorable && st.Lag >= time.Second && st.Gaps[0].To.IsZero()
 		})
 		s.store.SetFault(nil)
 		flush(t, s.Engine)
 		wantBookings(t, engine.BackupSource{Store: s.store}, 2)
 		s.nextCheckpoint(5 * time.Hour)
-		enginetest.Eventually(t, "the gap to leave the retention time", func() bool { return len(s.BackupStatus().Gaps())+len(s.store.Names("gaps/")) == 0 })
+		enginetest.Eventually(t, "the gap to leave the retention time", func() bool { return len(s.BackupStatus().Gaps)+len(s.store.Names("gaps/")) == 0 })
 	})
 }
 
@@ -147,7 +147,7 @@ func TestShipperHandsOver(t *testing.T) {
 			r, err := engine.VerifyFrom(t.Context(), engine.BackupSource{Store: store})
 			return err == nil && totals(r).Bookings == uint64(round+1) && !slices.ContainsFunc(nodes, func(e *engine.Engine) bool {
 				st := e.BackupStatus()
-				return st.Shipper == "" || nodeNumber(st.Shipper) != only || st.Error != "" || st.Lag > 0 || other == broken && st.Gaps() != nil
+				return st.Shipper == "" || nodeNumber(st.Shipper) != only || st.Error != "" || st.Lag > 0 || other == broken && st.Gaps != nil
 			})
 		})
 	}

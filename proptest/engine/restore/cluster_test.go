@@ -268,7 +268,7 @@ func TestLongOutageBeginsANewRun(t *testing.T) {
 	if r := wantBookings(t, engine.BackupSource{Store: s.store}, 1); totals(r).Holds != s.sold-1 || len(r.Warnings) > 0 {
 		t.Errorf("the latest cut has %d holds, want %d; warnings: %q", totals(r).Holds, s.sold-1, r.Warnings)
 	}
-	if gaps := s.BackupStatus().Gaps(); len(gaps) != 1 || gaps[0].From.After(during) || !gaps[0].To.After(during) {
+	if gaps := s.BackupStatus().Gaps; len(gaps) != 1 || gaps[0].From.After(during) || !gaps[0].To.After(during) {
 		t.Errorf("the gaps are %v, want one around %v", gaps, during)
 	}
 	r := wantBookings(t, engine.BackupSource{Store: s.store, At: during}, 1)

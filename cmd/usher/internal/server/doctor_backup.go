@@ -53,7 +53,7 @@ func checkContinuousBackup(id string, f *nodeFacts) transport.Finding {
 	}
 	const repair = "Check the store, its credentials and --backup-to on every node. The backup catches up once a node can write to the store."
 	const findCause = "The log of the node that shipped has the cause. Make sure that nothing else changes or deletes objects there."
-	gaps := backup.Gaps()
+	gaps := backup.Gaps
 	if len(gaps) > 0 {
 		status += " It has gaps, which cannot be restored: " + listGaps(gaps) + "."
 	}

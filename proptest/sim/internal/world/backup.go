@@ -138,7 +138,7 @@ func startBucket() {
 }
 
 func inGap(status engine.BackupStatus, at time.Time) bool {
-	return slices.ContainsFunc(status.Gaps(), func(g engine.BackupGap) bool { return !at.Before(g.From) && at.Before(g.To) })
+	return slices.ContainsFunc(status.Gaps, func(g engine.BackupGap) bool { return !at.Before(g.From) && at.Before(g.To) })
 }
 
 // checkPromises checks that the backup can restore the latest moment, and each of these moments that its status claims to cover.
@@ -148,7 +148,7 @@ func checkPromises(ctx context.Context, store *storetest.Memory, status engine.B
 			count("moment in a gap")
 		} else if at.IsZero() || !at.Before(status.Oldest) {
 			if _, err := engine.VerifyFrom(ctx, engine.BackupSource{Store: store, At: at}); err != nil {
-				return fmt.Errorf("the backup has the gaps %v, but a restore to %v fails: %w", status.Gaps(), at, err)
+				return fmt.Errorf("the backup has the gaps %v, but a restore to %v fails: %w", status.Gaps, at, err)
 			}
 		}
 	}
