@@ -65,9 +65,12 @@ func TestEmbeddedGateway(t *testing.T) {
 func TestInvalidGatewayConfig(t *testing.T) {
 	node := []string{"http://node1:8080"}
 	for want, c := range map[string]gateway.Config{
-		"Upstreams is empty":  {},
-		`"node1:8080"`:        {Upstreams: []string{"node1:8080"}},
-		"Config.Key":          {Upstreams: node, Key: "usk_x\n"},
+		"Upstreams is empty": {},
+		`"node1:8080"`:       {Upstreams: []string{"node1:8080"}},
+		"Config.Key":         {Upstreams: node, Key: "usk_x\n"},
+		"Server.Intercept": {Upstreams: node, Server: transport.Config{Intercept: func(context.Context, transport.Call, func(context.Context) (any, error)) (any, error) {
+			return nil, nil
+		}}},
 		"Server.TrustCallers": {Upstreams: node, Server: transport.Config{TrustCallers: true}},
 		"AllowedOrigins":      {Upstreams: node, Server: transport.Config{AllowedOrigins: []string{"shop"}}},
 	} {

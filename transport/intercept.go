@@ -10,8 +10,11 @@ import (
 // Call is an operation that a client has asked for; see Config.Intercept.
 type Call struct {
 	// Name is the method and the path as the API reference shows them, such as "DELETE /v1/reservations/{hold_id}". HEAD counts as GET.
+	// For a websocket's frame it is the message's name in asyncapi.json: "subscribeEvent", "subscribeSettings", "subscribeHolder",
+	// "subscribeHold", "subscribeEntry", "subscribeTicket" or "focus".
 	Name string
-	// IDs has the values of the path's wildcards, by names such as "hold_id". Changing them has no effect.
+	// IDs has the values of the path's wildcards, by names such as "hold_id". For a frame it has the IDs that the frame names, and
+	// always "event_id". Changing them has no effect.
 	IDs map[string]string
 	// Query has the parameters of the URL, such as dry_run. Changing them has no effect.
 	Query url.Values

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
@@ -114,10 +115,13 @@ const nearEvents = 10
 func (s *Server) shownEvent(r *http.Request) (engine.Event, bool) {
 	// The page's URL can name an event, or a venue. A venue's page shows no event.
 	if id := r.URL.Query().Get("event"); id != "" {
+		if !s.mayPreload(r, dispatch.Call{Name: "GET /v1/events/{event_id}", IDs: map[string]string{"event_id": id}}) {
+			return engine.Event{}, false
+		}
 		event, err := s.reader.Event(r.Context(), id)
 		return event, err == nil
 	}
-	if r.URL.Query().Get("venue") != "" {
+	if r.URL.Query().Get("venue") != "" || !s.mayPreload(r, dispatch.Call{Name: "GET /v1/events"}) {
 		return engine.Event{}, false
 	}
 
@@ -145,6 +149,11 @@ func (s *Server) shownEvent(r *http.Request) (engine.Event, bool) {
 		return engine.Event{}, false
 	}
 	return all.Items[0], true
+}
+
+// mayPreload asks the interceptor about a read whose result would show in the page's headers.
+func (s *Server) mayPreload(r *http.Request, read dispatch.Call) bool {
+	return s.pipeline.Intercept.Allow(r.Context(), read) == nil
 }
 
 // isPast reports whether an event's sale has ended, or it began over a day ago. It must agree with isPast in web/static/app.js.

@@ -92,10 +92,12 @@ func aBookingFile(w *rightsWorld) asked {
 	return asked{path: "/v1/bookings/import-file", body: fmt.Sprintf("order,event_id,seat_id\n%s,%s,%s\n", w.holder, w.event, w.seat()), headers: []string{"Content-Type: text/csv"}}
 }
 
-func newRightsWorld(t *testing.T) *rightsWorld { return newRightsWorldOf(t, 2000) }
+func newRightsWorld(t *testing.T, options ...option) *rightsWorld {
+	return newRightsWorldOf(t, 2000, options...)
+}
 
 // newRightsWorldOf is for tests that make so many requests that they need more seats.
-func newRightsWorldOf(t *testing.T, seats int) *rightsWorld {
+func newRightsWorldOf(t *testing.T, seats int, options ...option) *rightsWorld {
 	secret := must(signed.ParseSecret("whsec_" + strings.Repeat("MTIz", 11)))
 	mailbox := new(enginetest.Mailbox)
 	h := newServer(t, noEvent, withClock, withCounter, func(s *setup) { s.engine.Mail = mailbox }, provider("external", must(payment.NewExternal(secret))), config(func(c *Config) {
@@ -104,7 +106,11 @@ func newRightsWorldOf(t *testing.T, seats int) *rightsWorld {
 		c.Limits.Callers.RecipientMails = -1
 		c.Limits.Callers.AddressMails = -1
 		c.Limits.Callers.RecipientCodes = -1
-	}))
+	}), func(s *setup) {
+		for _, set := range options {
+			set(s)
+		}
+	})
 	w := &rightsWorld{T: t, e: h.engine, clock: h.clock, mailbox: mailbox, secret: secret, seats: seats, made: 100}
 	w.h = h.unchecked() // other tests check responses against the description, which takes most of the time
 	w.port = h.apiPort()

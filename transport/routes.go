@@ -41,7 +41,7 @@ func (s *Server) addRoutes(page, console http.Handler) {
 		s.pipeline.Add(s.calls.BatchRoute())
 	}
 	if s.calls != nil {
-		s.pipeline.Add(takeover(link.Path, access.Ask, s.identified(s.openLink)))
+		s.pipeline.Add(dispatch.Public(link.Path, access.Ask, takeover(s.identified(s.openLink))).Long())
 	}
 
 	// A gateway forwards all routes collected so far to its upstream. A node serves them itself, and adds the routes for the console's
@@ -64,12 +64,12 @@ func (s *Server) addRoutes(page, console http.Handler) {
 	if s.onlyDocs {
 		page = apidocs.Handler()
 	}
-	s.page = dispatch.NewResource(takeover("page", access.See, s.servePage(page)))
+	s.page = dispatch.NewResource(dispatch.Files("page", access.See, takeover(s.servePage(page))).Long())
 	if console != nil { // a server that rejects all calls until it has a key serves it too, since that key can be made there
-		s.console = dispatch.NewResource(takeover("page", access.See, func(w http.ResponseWriter, r *http.Request) error {
+		s.console = dispatch.NewResource(dispatch.Files("page", access.See, takeover(func(w http.ResponseWriter, r *http.Request) error {
 			console.ServeHTTP(w, r)
 			return nil
-		}).EvenIfClosed())
+		})).Long().EvenIfClosed())
 	}
 
 	// Create the metrics of the route for claims now, for each class of status, so that dashboards have them before the first claim.
@@ -101,12 +101,10 @@ const livePath = "/v1/live"
 // handler serves a request itself. If it returns an error, it has written nothing, and that error becomes the response.
 type handler func(w http.ResponseWriter, r *http.Request) error
 
-// takeover makes a public route whose handler writes the response itself, or takes the connection over for a websocket. The request's
-// context has the caller. Long marks the route as one that can stream.
-func takeover(pattern string, permission access.Right, h handler) dispatch.Route {
-	return dispatch.Public(pattern, permission, func(c *dispatch.Request) (dispatch.Response, error) {
-		return dispatch.Response{Stream: h}, nil
-	}).Long()
+// takeover lets h write the response of a Long route itself, or take the connection over for a websocket. The request's context has
+// the caller.
+func takeover(h handler) func(*dispatch.Request) (dispatch.Response, error) {
+	return func(*dispatch.Request) (dispatch.Response, error) { return dispatch.Response{Stream: h}, nil }
 }
 
 // outsideAPI reports whether a request without a route is for a path that is not under /v1.

@@ -182,6 +182,7 @@ func (s *Server) assemble(cfg *Config) error {
 	if err != nil {
 		return err
 	}
+	s.live.Intercept = s.pipeline.Intercept
 	s.relay = s.newRelay(cfg, b)
 	s.addRoutes(cfg.Page, cfg.Console)
 

@@ -253,6 +253,46 @@ func TestEmbeddingMaps(t *testing.T) {
 	}
 }
 
+func TestEmbeddingIntercept(t *testing.T) {
+	e := enginetest.Open(t)
+	hall := enginetest.Hall(t, e)
+	api, err := transport.New(transport.Config{
+		Engine: transport.View(e),
+		Intercept: func(ctx context.Context, c transport.Call, next func(context.Context) (any, error)) (any, error) {
+			if c.Name == "DELETE /v1/events/{event_id}" {
+				return nil, fmt.Errorf("%w: %s stays on record", engine.ErrForbidden, c.IDs["event_id"])
+			}
+			if claim, ok := c.Request.(*engine.HoldRequest); ok {
+				claim.TTL = 2 * time.Minute
+			}
+			result, err := next(ctx)
+			if hold, ok := result.(*engine.Hold); ok {
+				log.Println(c.Name, hold.HoldID)
+			}
+			return result, err
+		},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer api.Close()
+	send := func(method, path, body string) int {
+		r := httptest.NewRequest(method, "http://localhost"+path, strings.NewReader(body))
+		r.RemoteAddr = "127.0.0.1:50000"
+		answer := httptest.NewRecorder()
+		api.Handler().ServeHTTP(answer, r)
+		return answer.Code
+	}
+	if got := send("DELETE", "/v1/events/"+hall, ""); got != http.StatusForbidden {
+		t.Errorf("deleting the event: %d", got)
+	}
+	send("POST", "/v1/reservations", `{"event_id":"`+hall+`","seat_ids":["A-1"],"holder_id":"ada"}`)
+	holds, err := e.Holds(t.Context(), engine.HoldQuery{EventID: hall, HolderID: "ada"})
+	if err != nil || len(holds.Items) != 1 || holds.Items[0].ExpiresAt.Sub(holds.Items[0].HeldAt) != 2*time.Minute {
+		t.Errorf("the holds are %+v: %v", holds, err)
+	}
+}
+
 func TestEmbeddingCallers(t *testing.T) {
 	e := enginetest.Open(t)
 	hall := enginetest.Hall(t, e)

@@ -3,7 +3,6 @@ package api
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/usherhq/usher/engine"
@@ -29,7 +28,25 @@ type bookingFile struct {
 
 	dryRun   bool
 	override bool
+
+	intercepted *engine.ImportRequest // the whole file, as an interceptor has left it; nil without one
 }
+
+// request returns the import of the bookings from index from up to to.
+func (f *bookingFile) request(from, to int) engine.ImportRequest {
+	if f.intercepted != nil {
+		r := *f.intercepted
+		r.Items = r.Items[from:to]
+		return r
+	}
+	r := engine.ImportRequest{DryRun: f.dryRun, Override: f.override, Items: make([]engine.ImportItem, to-from)}
+	for i := range r.Items {
+		r.Items[i] = f.Bookings[from+i].ImportItem
+	}
+	return r
+}
+
+var errRowsChanged = errors.New("usher: Config.Intercept has changed the number of bookings in a file, so the results would not match its rows")
 
 // readBookingFile decodes an upload, and converts the rows of its spreadsheet to bookings.
 func (a *API) readBookingFile(c *Request) bookingFile {
@@ -94,6 +111,9 @@ func fileInScope(c *Request, r bookingFile) error {
 
 // importFile imports the bookings of a file. Its response also lists the problems that were found in reading the file.
 func (a *API) importFile(ctx context.Context, file bookingFile) (*importedFile, error) {
+	if file.intercepted != nil && len(file.intercepted.Items) != len(file.Bookings) {
+		return nil, errRowsChanged
+	}
 	out := &importedFile{
 		Sheet:    file.Sheet,
 		Sheets:   file.Sheets,
@@ -110,19 +130,17 @@ func (a *API) importFile(ctx context.Context, file bookingFile) (*importedFile, 
 	}
 
 	// Import the bookings in batches of the engine's maximum size. If a later batch fails, the earlier batches stay imported.
-	for batch := range slices.Chunk(file.Bookings, engine.MaxImport) {
-		call := engine.ImportRequest{DryRun: file.dryRun, Override: file.override, Items: make([]engine.ImportItem, len(batch))}
-		for i := range batch {
-			call.Items[i] = batch[i].ImportItem
-		}
+	for from := 0; from < len(file.Bookings); from += engine.MaxImport {
+		to := min(from+engine.MaxImport, len(file.Bookings))
+		call := file.request(from, to)
 		results, err := a.importAll(ctx, call)
 		if err != nil {
 			p := *problem.Of(err)
-			p.Partial = len(out.Items) > 0 && !file.dryRun
+			p.Partial = len(out.Items) > 0 && !call.DryRun
 			return nil, &p
 		}
 		for i, result := range results {
-			b := &batch[i]
+			b := &file.Bookings[from+i]
 			if !file.override {
 				result.Warning = "" // the file's own warnings already say this, once for all bookings
 			}

@@ -37,15 +37,21 @@ func (a *API) withdrawInvitation(ctx context.Context, r invitationOf) (dispatch.
 	return dispatch.None{}, a.Engine.Rooms().WithdrawInvitation(ctx, r.event, r.code)
 }
 
+// newInvitations is a request that adds a list of invitations.
+type newInvitations struct {
+	codeListUpload[engine.Invitation]
+	request engine.InviteRequest
+}
+
 // readInvitations decodes an uploaded list of invitations. The query's ?seats= is the limit for invitations that have none of
 // their own.
-func readInvitations(c *Request) codeListUpload[engine.Invitation] {
+func readInvitations(c *Request) newInvitations {
 	seats := int(c.Query().Integer("seats", 1, engine.MaxInvitationSeats))
 	r := readCodeList(c, codelist.Invitations)
 	for i := range r.Items {
 		r.Items[i].Seats = cmp.Or(r.Items[i].Seats, seats)
 	}
-	return r
+	return newInvitations{r, engine.InviteRequest{EventID: r.EventID, List: r.Items, IdempotencyKey: r.Key}}
 }
 
 // invited is the response to a list of invitations.
@@ -56,8 +62,8 @@ type invited struct {
 }
 
 // invite adds invitations, with the list's codes or with generated ones.
-func (a *API) invite(ctx context.Context, r codeListUpload[engine.Invitation]) (invited, error) {
-	got, err := a.Engine.Rooms().Invite(ctx, engine.InviteRequest{EventID: r.EventID, List: r.Items, IdempotencyKey: r.Key})
+func (a *API) invite(ctx context.Context, r newInvitations) (invited, error) {
+	got, err := a.Engine.Rooms().Invite(ctx, r.request)
 	return invited{got, r.Reading, r.Warnings}, r.Explain(err) // Explain adds the location in the file
 }
 

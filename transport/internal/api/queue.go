@@ -35,7 +35,7 @@ func (a *API) queueRoutes() []Route {
 		dispatch.Define("DELETE", PositionPath, access.Buy, scope.QueueTicket, readLeave, dispatch.WithoutResult(a.Engine.LeaveQueue), dispatch.NoContent),
 		dispatch.Define("PUT", PositionPath+"/request", access.Buy, scope.QueueTicket, readNewRequest, a.setRequest, positionReply),
 		dispatch.Define("DELETE", PositionPath+"/request", access.Buy, scope.QueueTicket, readWithdrawal, a.setRequest, positionReply),
-		dispatch.Define("POST", "/v1/admissions", access.Run, admissionInScope, readAdmission, a.verifyAdmission, dispatch.OK).Unaudited(),
+		dispatch.Define("POST", "/v1/admissions", access.Run, admissionInScope, readAdmission, a.Engine.Rooms().VerifyAdmission, admissionReply).Unaudited(),
 	}
 }
 
@@ -260,12 +260,11 @@ type verified struct {
 	engine.VerifiedAdmission
 }
 
-// verifyAdmission tells a shop that uses Usher's waiting room whether an admission is valid now. It checks the room's current state in the
+// admissionReply tells a shop that uses Usher's waiting room whether an admission is valid now. The engine checks the room's current state in the
 // log, instead of relying on what the token says. If the request has the flag start, the admission's session begins.
-func (a *API) verifyAdmission(ctx context.Context, r engine.VerifyRequest) (verified, error) {
-	v, err := a.Engine.Rooms().VerifyAdmission(ctx, r)
+func admissionReply(v engine.VerifiedAdmission) Response {
 	v.ExpiresAt = v.ExpiresAt.UTC()
 	v.ServerTime = v.ServerTime.UTC()
 	v.SessionEndsAt = v.SessionEndsAt.UTC()
-	return verified{true, v}, err
+	return dispatch.OK(verified{true, v})
 }

@@ -44,15 +44,14 @@ func (a *API) seriesRoutes() []Route {
 			r.Block = new(readBlock(c))
 		}),
 		change("POST", "/vouchers", access.Make, func(c *Request, r *seriesChange) {
-			r.file = a.readNewVouchers(c).voucherList
-			r.AddVouchers = &engine.VoucherAddition{EventID: r.file.EventID, List: r.file.Items, IdempotencyKey: r.file.Key}
+			vouchers := a.readNewVouchers(c)
+			r.file = vouchers.voucherList
+			r.AddVouchers = &vouchers.request
 		}).Long(),
 		change("POST", "/vouchers/withdraw", access.Make, func(c *Request, r *seriesChange) {
-			r.file = readOldVouchers(c)
-			r.WithdrawVouchers = &engine.VoucherWithdrawal{EventID: r.file.EventID, IdempotencyKey: r.file.Key}
-			for _, v := range r.file.Items {
-				r.WithdrawVouchers.Codes = append(r.WithdrawVouchers.Codes, v.Code)
-			}
+			vouchers := readOldVouchers(c)
+			r.file = vouchers.voucherList
+			r.WithdrawVouchers = &vouchers.request
 		}).Long(),
 		dispatch.Define("POST", "/v1/events/{event_id}/copy", access.Make, scope.Event, readEventCopy, a.Engine.CopyEvent, eventCreated).Costly(),
 	}

@@ -56,6 +56,7 @@ type voucherList = codeListUpload[pricing.CodedVoucher]
 // newVouchers is a request that adds a list of vouchers.
 type newVouchers struct {
 	voucherList
+	request   engine.VoucherAddition
 	dryRun    bool
 	unchecked bool // the dry run only reads the list, which may still lack its discounts
 }
@@ -87,11 +88,25 @@ func (a *API) readNewVouchers(c *Request) newVouchers {
 		ValidUntil: q.Text("valid_until"), Tickets: q.Text("tickets"), TicketsPerUse: q.Text("tickets_per_use"), Scope: q.Text("scope"), Dates: readDateOrder(c),
 	}
 	list := readCodeList(c, codelist.Vouchers(defaults, currency))
-	return newVouchers{voucherList: list, dryRun: dryRun, unchecked: unchecked}
+	addition := engine.VoucherAddition{EventID: list.EventID, List: list.Items, IdempotencyKey: list.Key}
+	return newVouchers{voucherList: list, request: addition, dryRun: dryRun, unchecked: unchecked}
+}
+
+// oldVouchers is a request that withdraws a list of vouchers.
+type oldVouchers struct {
+	voucherList
+	request engine.VoucherWithdrawal
 }
 
 // readOldVouchers decodes a list of vouchers to withdraw, of which only the codes matter.
-func readOldVouchers(c *Request) voucherList { return readCodeList(c, codelist.VoucherCodes()) }
+func readOldVouchers(c *Request) oldVouchers {
+	list := readCodeList(c, codelist.VoucherCodes())
+	codes := make([]string, len(list.Items))
+	for i := range codes {
+		codes[i] = list.Items[i].Code
+	}
+	return oldVouchers{list, engine.VoucherWithdrawal{EventID: list.EventID, Codes: codes, IdempotencyKey: list.Key}}
+}
 
 // addedVouchers is the response to a list of new vouchers.
 type addedVouchers struct {
@@ -111,7 +126,7 @@ func (a *API) addVouchers(ctx context.Context, r newVouchers) (addedVouchers, er
 	if r.dryRun {
 		return a.previewVouchers(ctx, r)
 	}
-	got, err := a.Engine.AddVouchers(ctx, engine.VoucherAddition{EventID: r.EventID, List: r.Items, IdempotencyKey: r.Key})
+	got, err := a.Engine.AddVouchers(ctx, r.request)
 	got.Warnings = append(got.Warnings, r.Warnings...)
 	return addedVouchers{AddedVouchers: got, Reading: r.Reading}, r.Explain(err)
 }
@@ -121,7 +136,7 @@ func (a *API) previewVouchers(ctx context.Context, r newVouchers) (out addedVouc
 	if r.unchecked {
 		_, err = a.Backend.Event(ctx, r.EventID) // only checks that the event exists
 	} else {
-		out.Warnings, err = a.Engine.PreviewVouchers(ctx, engine.VoucherAddition{EventID: r.EventID, List: r.Items})
+		out.Warnings, err = a.Engine.PreviewVouchers(ctx, engine.VoucherAddition{EventID: r.request.EventID, List: r.request.List})
 	}
 	out.Warnings = response.NeverNull(append(out.Warnings, r.Warnings...))
 	out.Made = []pricing.CodedVoucher{} // the vouchers with generated codes, of which a dry run has none
@@ -143,13 +158,9 @@ type withdrawn struct {
 	Warnings  []chart.Problem `json:"warnings,omitempty"`
 }
 
-func (a *API) withdrawVouchers(ctx context.Context, r voucherList) (withdrawn, error) {
-	codes := make([]string, len(r.Items))
-	for i := range codes {
-		codes[i] = r.Items[i].Code
-	}
-	n, err := a.Engine.WithdrawVouchers(ctx, engine.VoucherWithdrawal{EventID: r.EventID, Codes: codes, IdempotencyKey: r.Key})
-	return withdrawn{n, len(codes) - n, r.Warnings}, err
+func (a *API) withdrawVouchers(ctx context.Context, r oldVouchers) (withdrawn, error) {
+	n, err := a.Engine.WithdrawVouchers(ctx, r.request)
+	return withdrawn{n, len(r.request.Codes) - n, r.Warnings}, err
 }
 
 func readVoucherCode(c *Request) engine.VoucherWithdrawal {

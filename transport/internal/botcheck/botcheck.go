@@ -132,6 +132,14 @@ func With(ctx context.Context, solution string, response http.Header) context.Co
 // has sent a solution.
 func InContext(ctx context.Context) bool { return ctx.Value(exchangeKey{}) != nil }
 
+// SolutionIn returns the solution that With has put into ctx, or "".
+func SolutionIn(ctx context.Context) string {
+	if sent, ok := ctx.Value(exchangeKey{}).(*exchange); ok {
+		return sent.solution
+	}
+	return ""
+}
+
 // Asks reports whether the caller must solve a challenge for this action. A shop's server, which has a key, need not.
 func (c *Checker) Asks(caller engine.Caller, action Action) bool {
 	if c == nil || !slices.Contains(c.asks, action) {

@@ -100,7 +100,8 @@ func (r *Request) failAudit(entry uint32, err error) {
 	}
 	const applied = false // the engine's method has not reported a success
 	audit := r.Backend.Keys
-	status := problem.Of(err).Status
+	doc, err := problemOf(err)
+	status := doc.Status
 	if Outcome(http.MethodPost, applied, status, err) == engine.OutcomeNotApplied {
 		audit.Reject(entry, status)
 	} else {

@@ -103,7 +103,7 @@ func (r *Request) checkCondition() error {
 	return err
 }
 
-// Route is one call that clients can make. Only Define, Public and Relayed make routes.
+// Route is one call that clients can make. Only Define, Public, Files and Relayed make routes.
 type Route struct {
 	Method  string
 	Pattern string       // a path, in which {name} stands for one segment
@@ -124,7 +124,18 @@ type Route struct {
 const Signed access.Right = "signed"
 
 // Public makes a GET route that is open to everybody, and so has no scope. It panics for a permission that needs a key.
+// Config.Intercept runs around all of handle, so that no cached response passes it.
 func Public(pattern string, permission access.Right, handle func(*Request) (Response, error)) Route {
+	return Files(pattern, permission, func(r *Request) (Response, error) {
+		if r.pipeline.Intercept == nil {
+			return handle(r)
+		}
+		return intercepted(r, None{}, func(context.Context, None) (Response, error) { return handle(r) })
+	})
+}
+
+// Files is like Public, but for static files, which are no operation of the engine and so are not intercepted.
+func Files(pattern string, permission access.Right, handle func(*Request) (Response, error)) Route {
 	if !access.Nobody.May(permission) {
 		panic("dispatch: GET " + pattern + " is not public: use Define")
 	}

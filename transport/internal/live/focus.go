@@ -28,6 +28,9 @@ func (c *conn) focus(req clientFrame) error {
 	if err != nil {
 		return err
 	}
+	if err := c.allow(ctx, req, req.eventID); err != nil {
+		return err
+	}
 	if err := viewer.Look(*req.sight); err != nil {
 		return err
 	}

@@ -30,6 +30,11 @@ func (s *holderSub) detach() { s.hub.release(s) }
 // holds c.following.
 func (c *conn) subscribeHolder(ctx context.Context, req clientFrame) error {
 	holderID, err := c.followableHolder(ctx, req)
+	if err == nil {
+		canonical := req
+		canonical.holderID = holderID
+		err = c.allow(ctx, canonical, req.eventID)
+	}
 	if err != nil {
 		return err
 	}

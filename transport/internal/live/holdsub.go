@@ -31,6 +31,9 @@ func (c *conn) subscribeHold(ctx context.Context, req clientFrame) error {
 		return c.followUpstream(ctx, req) // a gateway has no holds
 	}
 	hold, err := c.followableHold(ctx, req.holdID)
+	if err == nil {
+		err = c.allow(ctx, req, hold.EventID)
+	}
 	if err != nil {
 		return err
 	}

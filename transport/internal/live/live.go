@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/calls"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/limits"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -21,7 +22,7 @@ import (
 // one waiting room. A gateway is a Server that mirrors a node, its upstream, instead of having an engine.
 
 // Server owns all websockets, and the hubs of the events and waiting rooms that they follow. Its methods are safe for concurrent
-// use. Set Timing and Tunnels before the first websocket opens.
+// use. Set Timing, Tunnels and Intercept before the first websocket opens.
 type Server struct {
 	backend *backend.Backend // the engine, or a gateway's mirrors
 	calls   *calls.Server    // serves API calls that arrive over websockets; nil if there are none
@@ -31,6 +32,8 @@ type Server struct {
 	metrics *metrics
 	Timing  timing
 	Tunnels Tunnels // forwards subscriptions to a gateway's upstream; nil on a node
+	// Intercept is asked about each subscription and focus. It may be nil.
+	Intercept dispatch.Interceptor
 
 	// All websockets share these components. Each has its own synchronization.
 	slots       *slots        // decides who may open a websocket

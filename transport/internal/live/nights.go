@@ -33,6 +33,10 @@ func (c *conn) subscribeNights(ctx context.Context, req clientFrame) error {
 		}
 	}
 
+	if err := c.allow(ctx, req, req.nights.EventID); err != nil {
+		return err
+	}
+
 	// If the gateway's upstream refuses the map to visitors, it may still serve this caller, so forward the caller's own subscription.
 	mapHub, err := server.attachNights(ctx, req.nights)
 	if err != nil && server.maySeeMoreUpstream(ctx) && isRefusal(err) {

@@ -39,6 +39,9 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 	if err == nil && !scope.Of(ctx).Reaches(status.EventID) {
 		err = engine.ErrUnknownTicket
 	}
+	if err == nil {
+		err = c.allow(ctx, req, status.EventID)
+	}
 	if err != nil {
 		releaseTicket(line, number)
 		return err

@@ -110,6 +110,9 @@ func (c *conn) subscribeEvent(ctx context.Context, req clientFrame) error {
 	if c.mayExistUpstream(ctx, req.eventID, err) {
 		return c.subscribeUpstream(ctx, req)
 	}
+	if err == nil {
+		err = c.allow(ctx, req, req.eventID)
+	}
 	if err != nil {
 		return err
 	}

@@ -31,6 +31,9 @@ func (c *conn) subscribeEntry(ctx context.Context, req clientFrame) error {
 		return c.followUpstream(ctx, req) // a gateway has no waiting lists
 	}
 	entry, err := c.followableEntry(ctx, req.entryID)
+	if err == nil {
+		err = c.allow(ctx, req, entry.EventID)
+	}
 	if err != nil {
 		return err
 	}

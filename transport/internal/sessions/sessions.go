@@ -129,6 +129,9 @@ type linkRequest struct {
 	origin string // the address that precedes /console in the link
 }
 
+// Exposed implements [dispatch.Exposer].
+func (r *linkRequest) Exposed() any { return &r.NewLink }
+
 // readLink decodes a request for a one-time sign-in link. guessed is the console's address if neither the request nor the
 // configuration gives one. The request needs no idempotency key: a link that was made twice expires unused.
 func (s *Service) readLink(c *dispatch.Request, guessed string) linkRequest {

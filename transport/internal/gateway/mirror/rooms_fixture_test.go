@@ -22,7 +22,7 @@ const onePoll = time.Second / pollsPerSecond
 func resultViaJSON[T any](v T, err error) (T, error) { return viaJSON(v), err }
 
 func sourceOf(e *engine.Engine) RoomSource {
-	return NewRoomSource(backend.Of(e))
+	return NewRoomSource(backend.Of(e), anyTicket)
 }
 
 // roomLink carries calls to an upstream that can be replaced, and counts them.
@@ -157,3 +157,5 @@ func (w *roomWorld) same(subs ...subscription) {
 		}))
 	}
 }
+
+func anyTicket(context.Context, string) error { return nil }

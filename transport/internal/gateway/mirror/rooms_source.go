@@ -92,11 +92,16 @@ type ProgressRequest struct {
 // tickets instead.
 type ProgressResponse = serving.LineUpdate
 
-// NewRoomSource returns the RoomSource of a node.
-func NewRoomSource(b *backend.Backend) RoomSource { return nodeRooms{b} }
+// NewRoomSource returns the RoomSource of a node. allow is asked before each read of a ticket.
+func NewRoomSource(b *backend.Backend, allow func(ctx context.Context, ticket string) error) RoomSource {
+	return nodeRooms{b, allow}
+}
 
 // nodeRooms is the RoomSource of a node, which reads from the node's engine.
-type nodeRooms struct{ b *backend.Backend }
+type nodeRooms struct {
+	b     *backend.Backend
+	allow func(ctx context.Context, ticket string) error
+}
 
 func (s nodeRooms) Positions(ctx context.Context, req PositionsRequest) (PositionsResponse, error) {
 	if len(req.Tickets) > maxBatch {
@@ -163,6 +168,9 @@ func (s nodeRooms) retry(ctx context.Context, tickets []string, positions []*Fou
 // find reads one position. updates caches the state that each waiting room had before the first of its positions was read, so a
 // position is never older than the version that it is sent with.
 func (s nodeRooms) find(ctx context.Context, ticket string, updates map[serving.Line[engine.Place]]serving.LineUpdate) (*FoundPosition, error) {
+	if err := s.allow(ctx, ticket); err != nil {
+		return nil, err
+	}
 	line, number, err := s.b.Line(ctx, ticket)
 	if err != nil {
 		return nil, err
@@ -183,6 +191,9 @@ func (s nodeRooms) find(ctx context.Context, ticket string, updates map[serving.
 }
 
 func (s nodeRooms) Progress(ctx context.Context, req ProgressRequest) (ProgressResponse, error) {
+	if err := s.allow(ctx, req.Ticket); err != nil {
+		return ProgressResponse{}, err
+	}
 	line, _, err := s.b.Line(ctx, req.Ticket)
 	if err != nil {
 		return ProgressResponse{}, err

@@ -41,7 +41,7 @@ func (r replica) Line(ctx context.Context, ticket string) (serving.Line[engine.P
 func (w *roomWorld) replica(catchUp time.Duration, lacks string) RoomSource {
 	b := backend.Of(w.engine)
 	b.Reader = replica{b.Reader, catchUp, lacks}
-	return NewRoomSource(b)
+	return NewRoomSource(b, anyTicket)
 }
 
 func TestUnknownTicketsDoNotHoldUpABatch(t *testing.T) {

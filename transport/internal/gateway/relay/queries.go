@@ -7,7 +7,9 @@ import (
 	"fmt"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/transport/internal/api"
 	"github.com/usherhq/usher/transport/internal/backend"
+	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/gateway/link"
 	"github.com/usherhq/usher/transport/internal/gateway/mirror"
 	"github.com/usherhq/usher/transport/internal/problem"
@@ -28,12 +30,37 @@ func (s *Server) queries(seats mirror.SeatSource, callers Callers) map[string]qu
 		return p, err
 	})
 	define(all, link.CatchUp, func(ctx context.Context, none struct{}) (struct{}, error) { return none, s.CatchUp(ctx) })
-	define(all, mirror.SeatsQuery, seats.Seats)
-	define(all, mirror.ChartQuery, seats.Chart)
-	define(all, mirror.HeatQuery, seats.Heat)
+	define(all, mirror.SeatsQuery, ofEvent(s, api.SeatsPath, func(r mirror.SeatsRequest) string { return r.EventID }, seats.Seats))
+	define(all, mirror.ChartQuery, ofEvent(s, api.SeatsPath, func(r mirror.ChartRequest) string { return r.EventID }, seats.Chart))
+	define(all, mirror.HeatQuery, ofEvent(s, "/v1/events/{event_id}/heat", func(r mirror.HeatRequest) string { return r.EventID }, seats.Heat))
 	define(all, mirror.PositionsQuery, s.Lines.Positions)
 	define(all, mirror.ProgressQuery, s.Lines.Progress)
 	return all
+}
+
+// ofEvent returns serve behind the interceptor, which sees the query as a read of pattern.
+func ofEvent[Request, Result any](s *Server, pattern string, eventOf func(Request) string,
+	serve func(context.Context, Request) (Result, error)) func(context.Context, Request) (Result, error) {
+	return func(ctx context.Context, r Request) (none Result, _ error) {
+		if err := s.allowMirror(ctx, pattern, "event_id", eventOf(r)); err != nil {
+			return none, err
+		}
+		return serve(ctx, r)
+	}
+}
+
+func (s *Server) allowTicket(ctx context.Context, ticket string) error {
+	return s.allowMirror(ctx, api.PositionPath, "ticket", ticket)
+}
+
+// allowMirror asks the interceptor about a read for a gateway's mirror. The caller is a visitor, since the gateway shows the result
+// to anybody who asks for it.
+func (s *Server) allowMirror(ctx context.Context, pattern, name, id string) error {
+	if s.Pipeline.Intercept == nil {
+		return nil
+	}
+	read := dispatch.Call{Name: "GET " + pattern, IDs: map[string]string{name: id}}
+	return s.Pipeline.Intercept.Allow(engine.WithCaller(ctx, engine.BuyerCaller("")), read)
 }
 
 // define adds a query to all. It wraps serve so that the request is decoded from JSON, and the result is encoded.

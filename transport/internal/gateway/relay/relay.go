@@ -78,7 +78,7 @@ type Server struct {
 func New(c Config) *Server {
 	s := &Server{Config: c, Links: prometheus.NewGauge(prometheus.GaugeOpts{Name: "usher_gateway_links", Help: "Gateways that are connected to this process."})}
 	if s.Lines == nil {
-		s.Lines = mirror.NewRoomSource(c.Backend)
+		s.Lines = mirror.NewRoomSource(c.Backend, s.allowTicket)
 		s.CatchUp = s.catchUp
 	}
 	s.stopping, s.stop = context.WithCancel(context.Background())
