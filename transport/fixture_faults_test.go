@@ -35,7 +35,8 @@ func withFaults(s *setup) {
 	s.config.Intercept = f.operation
 	s.replace = func(b *backend.Backend) {
 		f.Reader, f.Sales = b.Reader, b.Sales
-		b.Reader, b.Sales = f, f
+		b.Reader = f
+		b.Sales = f
 	}
 }
 

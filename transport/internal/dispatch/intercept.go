@@ -177,7 +177,8 @@ func (op *operation) finish(result any, err error) error {
 
 // store makes the interceptor's result the operation's.
 func (op *operation) store(result any) error {
-	want, got := exposed(op.out), reflect.ValueOf(result)
+	want := exposed(op.out)
+	got := reflect.ValueOf(result)
 	succeeded := op.ran && op.err == nil
 	switch {
 	case result == nil && !succeeded:
