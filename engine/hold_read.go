@@ -16,6 +16,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/renewal"
 	"github.com/usherhq/usher/internal/saga"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/group"
@@ -361,7 +362,7 @@ func (e *instance) findHold(ctx context.Context, holdID string, invalid ...error
 	}
 
 	// Accept it, unless it has ended.
-	if pending.State == inventory.HoldHeld {
+	if pending.State == inventory.HoldHeld && !serving.PutOffAccepting(ctx, holdID) {
 		err = acceptHold(ctx, ref, n, caller.Holder)
 	}
 	if errors.Is(err, ErrHoldExpired) || errors.Is(err, ErrHoldReleased) { // it has ended since it was read

@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
@@ -63,10 +64,21 @@ func intercepted[In, Out any](r *Request, in In, call func(context.Context, In) 
 	return out, err
 }
 
+// beginPeek keeps the checks that precede an interceptor from accepting a waiting room's offer, since they read the hold.
+func (r *Request) beginPeek() {
+	if r.pipeline.Intercept != nil {
+		r.ctx, r.peek = serving.WithPeek(r.Context())
+	}
+}
+
 // intercept runs the request's operation inside the interceptor. If-Match is checked inside too, since it reads from the engine.
 func (r *Request) intercept(in, out any, do func() error) error {
 	if err := r.takeTurnIfCostlyWrite(); err != nil {
 		return err
+	}
+	var offer string
+	if r.peek != nil {
+		offer = r.peek.End()
 	}
 	outer := r.Context()
 	_, mayStream := out.(*Response)
@@ -77,6 +89,11 @@ func (r *Request) intercept(in, out any, do func() error) error {
 		r.ctx = ctx
 		if mayStream {
 			r.ctx = streamContext{outer, context.WithoutCancel(ctx)}
+		}
+		if offer != "" { // accept it now, as the checks do without an interceptor
+			if _, err := r.Backend.HoldByID(r.ctx, offer); err != nil {
+				return err
+			}
 		}
 		if err := r.checkCondition(); err != nil {
 			return err

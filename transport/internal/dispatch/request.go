@@ -12,6 +12,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/internal/timing"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/limits"
@@ -78,6 +79,8 @@ type Request struct {
 	input input     // the state of decoding the query and the body
 	cause error     // for the log: the cause of an internal error, or of a response that was cut off
 	audit auditNote // what the request's entry in the audit log will say
+
+	peek *serving.Peek // lasts until the interceptor is called; nil without one
 
 	conditional bool // the handler has to check If-Match before it calls the engine
 	mayRepeat   bool // If-Match has failed, perhaps because an earlier attempt of this write was applied

@@ -26,6 +26,7 @@ func Define[In, Out any](method, pattern string, permission access.Right, scope 
 	return newRoute(method, pattern, permission, scope != nil, func(r *Request) (Response, error) {
 		// Decode the request. read may take over the check of If-Match.
 		r.conditional = method != http.MethodGet
+		r.beginPeek()
 		in := read(r)
 
 		// Run the checks, and then call the engine. The first error skips the remaining steps.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
@@ -30,10 +31,7 @@ func (c *conn) subscribeHold(ctx context.Context, req clientFrame) error {
 	if c.server.Tunnels != nil {
 		return c.followUpstream(ctx, req) // a gateway has no holds
 	}
-	hold, err := c.followableHold(ctx, req.holdID)
-	if err == nil {
-		err = c.allow(ctx, req, hold.EventID)
-	}
+	hold, err := c.allowedHold(ctx, req)
 	if err != nil {
 		return err
 	}
@@ -88,6 +86,21 @@ func paymentDiffers(sent, now *engine.HoldPayment) bool {
 	}
 	return sent.Status != now.Status || sent.Method != now.Method || sent.Reason != now.Reason ||
 		sent.Late != now.Late || sent.BookingID != now.BookingID
+}
+
+// allowedHold returns the hold that req names, if the client may follow it and the interceptor agrees. Only then does the read accept a
+// waiting room's offer.
+func (c *conn) allowedHold(ctx context.Context, req clientFrame) (engine.Hold, error) {
+	peeking, peek := serving.WithPeek(ctx)
+	hold, err := c.followableHold(peeking, req.holdID)
+	offer := peek.End()
+	if err == nil {
+		err = c.allow(ctx, req, hold.EventID)
+	}
+	if err != nil || offer == "" {
+		return hold, err
+	}
+	return c.server.backend.HoldByID(ctx, offer)
 }
 
 // followableHold returns a hold that the client may follow. A hold outside the caller's scope is reported as unknown.

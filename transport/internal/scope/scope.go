@@ -50,7 +50,7 @@ func Hold[In any](r *dispatch.Request, _ In) error { return HoldByID(r, r.Path("
 //
 // The result is still true when the route then uses the hold, because a hold's events never change, and its holder changes in only one
 // case. A waiting room can make a hold for a buyer, and that hold gets its holder when the buyer accepts it. The buyer's first read
-// counts as accepting, so the change happens in the read below, before the comparison.
+// counts as accepting, so the read below shows the buyer as the holder, even if an interceptor has yet to allow that.
 func HoldByID(r *dispatch.Request, holdID string) error {
 	if Unlimited(r.Caller.Identity) {
 		return nil
