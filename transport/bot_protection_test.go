@@ -58,6 +58,28 @@ func TestChallenge(t *testing.T) {
 	claim(h, "eve", "s12", eve, solve(claim(h, "eve", "s12", eve))).is(201)
 }
 
+// TestClaimsUseTheirBatchsSolution: also those that are not decided together, but go through their route.
+func TestClaimsUseTheirBatchsSolution(t *testing.T) {
+	protected := config(func(c *Config) { c.People = PeopleCheck{Hold: true} })
+	for name, server := range map[string]func(*testing.T) *testServer{
+		"intercepted": func(t *testing.T) *testServer { return newServer(t, protected, answering(nil)) },
+		"behind middleware": func(t *testing.T) *testServer {
+			h := newServer(t, protected, routedCalls)
+			return h.serve(http.HandlerFunc(h.server.Handler().ServeHTTP))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := server(t)
+			solution := solve(h.reserve("s1"))
+			h.inBatch("POST", "/v1/reservations", reservation("s1")).fails(403, "check_required")
+			h.inBatch("POST", "/v1/reservations", reservation("s1"), solution).is(201)
+
+			ownHeader := frameOf(1, "POST", "/v1/reservations", reservation("s2"), CheckHeader+": wrong")
+			h.batch([]string{ownHeader}, solution)[0].fails(403, "check_required")
+		})
+	}
+}
+
 // TestVerifier has a service that accepts each response once, as real ones do, and that fails for a while.
 func TestVerifier(t *testing.T) {
 	var used sync.Map

@@ -169,13 +169,6 @@ func TestInterceptorSeesTheEnginesErrors(t *testing.T) {
 	newServer(t, answering(map[string]answer{"POST /v1/reservations": failsWith(taken)})).reserve("s1").fails(409, "seats_unavailable")
 }
 
-func TestInterceptedClaimsUseTheirBatchsSolution(t *testing.T) {
-	h := newServer(t, answering(nil), config(func(c *Config) { c.People = PeopleCheck{Hold: true} }))
-	solution := solve(h.reserve("s1"))
-	h.inBatch("POST", "/v1/reservations", reservation("s1")).fails(403, "check_required")
-	h.inBatch("POST", "/v1/reservations", reservation("s1"), solution).is(201)
-}
-
 func TestPendingPaymentIsNoBookingForAnInterceptor(t *testing.T) {
 	h := newServer(t, withFaults, around("POST /v1/bookings", func(ctx context.Context, _ Call, next nextStep) (any, error) {
 		result, err := next(ctx)

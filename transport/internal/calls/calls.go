@@ -62,8 +62,8 @@ func (s *Server) do(ctx context.Context, c *Call, backlog func() <-chan struct{}
 	x.begin(c)
 	x.Backlog = backlog
 	x.Span = span
-	x.InheritsSolution = s.Pipeline.Intercept != nil && s.isQuickClaim(c) // as it would on the fast path
-	x.Method = strings.Clone(c.Method)                                    // routes may keep strings, and these strings share the frame's memory
+	x.InheritsSolution = c.Method == http.MethodPost && c.target == api.ClaimPath // as on the fast path
+	x.Method = strings.Clone(c.Method)                                            // routes may keep strings, and these strings share the frame's memory
 	if !x.SetTarget(strings.Clone(c.target)) || x.URL.Host != "" {
 		return s.Refuse(c, problem.BadField("call", badRoute))
 	}

@@ -25,12 +25,8 @@ import (
 // IsClaim reports whether a call can take the fast path of Decide. All other calls must be served by Do, and so must
 // the claims that an interceptor is to see, since it may block.
 func (s *Server) IsClaim(c *Call) bool {
-	return s.Pipeline.Intercept == nil && s.isQuickClaim(c)
-}
-
-func (s *Server) isQuickClaim(c *Call) bool {
 	isDirect := c.Mount == nil || c.Mount.directClaims
-	return isDirect && c.err == nil && s.API.Engine != nil && api.IsQuickClaim(c.Method, c.target, &c.header, c.body)
+	return isDirect && c.err == nil && s.API.Engine != nil && s.Pipeline.Intercept == nil && api.IsQuickClaim(c.Method, c.target, &c.header, c.body)
 }
 
 // claims are claims that came together. The engine decides them at once, and each gets its answer as soon as it is decided.

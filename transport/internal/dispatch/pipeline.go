@@ -214,7 +214,7 @@ func (p *Pipeline) Admit(r *Request, needs access.Right) error {
 // this request's own replaces it, even if that is empty, unless r.InheritsSolution.
 func (r *Request) addBotSolutionToContext() {
 	solution := r.Header.Values(botcheck.Header)
-	if r.InheritsSolution {
+	if len(solution) == 0 && r.InheritsSolution {
 		solution = []string{botcheck.SolutionIn(r.ctx)}
 	}
 	if len(solution) > 0 || botcheck.InContext(r.ctx) {
