@@ -143,11 +143,11 @@ func readResale(ctx context.Context, ref *catalog.Event, booking uint32, reader 
 	}
 	err = txn.WithNights(ctx, ref, booking, nil, func(v txn.View) error {
 		resale = Resale{BookingID: v.BookingID(booking), Items: []ResaleItem{}}
-		nights := bookings.NightsOf(v, booking)
-		for _, night := range nights {
+		namesNights := billing.ExtentOf(v, booking) != billing.OneEvent
+		for _, night := range bookings.NightsOf(v, booking) {
 			for _, listed := range v.Office.Resales(night.No, night.Booking) {
 				item := resaleItem(night.Event, &listed.Resale, night.Inventory().Booking(night.Booking))
-				if len(nights) > 1 {
+				if namesNights {
 					item.EventID = night.ID
 				}
 				resale.Items = append(resale.Items, item)

@@ -116,3 +116,21 @@ func TestEachNightHasItsOwnResaleSetting(t *testing.T) {
 		t.Errorf("the calendar has resale_closed %v, want %v", closed, want)
 	}
 }
+
+// TestListingsNameANightThatWasCancelledAlone has a booking of one night of a series. Cancelling that night makes it a booking of nights.
+func TestListingsNameANightThatWasCancelledAlone(t *testing.T) {
+	t.Parallel()
+	h := newNightsHouse(t, engine.Config{}, 2, "A-1")
+	ctx, night := t.Context(), h.ids[0]
+	hold := must(h.e.Hold(ctx, engine.HoldRequest{EventID: night, SeatIDs: []string{"A-2", "A-3"}, HolderID: "bob"}))(t)
+	id := must(h.e.Book(ctx, engine.BookRequest{HoldID: hold.HoldID, PaymentMethod: "sandbox"}))(t).BookingID
+
+	listed := must(h.e.GiveBack(ctx, engine.ResaleRequest{BookingID: id, SeatIDs: []string{"A-2"}}))(t)
+	if got := listed.Items[0].EventID; got != "" {
+		t.Errorf("the listing of an ordinary booking names the event %q", got)
+	}
+	must(h.e.CancelBooking(ctx, engine.CancelRequest{BookingID: id, EventIDs: []string{night}}))(t)
+	if got := must(h.e.Resale(ctx, id))(t).Items[0].EventID; got != night {
+		t.Errorf("the listing names the event %q, want %q", got, night)
+	}
+}
