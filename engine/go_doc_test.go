@@ -89,7 +89,8 @@ func readDoc(t *testing.T, dir string) *doc.Package {
 
 // A conversion ignores tags, so the compiler does not check them.
 func TestEventSpecHasTheStoredJSON(t *testing.T) {
-	public, stored := reflect.TypeFor[EventSpec](), reflect.TypeFor[settings.Spec]()
+	public := reflect.TypeFor[EventSpec]()
+	stored := reflect.TypeFor[settings.Spec]()
 	for i := range public.NumField() {
 		if got, want := public.Field(i), stored.Field(i); got.Tag != want.Tag {
 			t.Errorf("EventSpec.%s has the tag %s, but is stored with %s", got.Name, got.Tag, want.Tag)

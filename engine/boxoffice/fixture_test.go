@@ -54,11 +54,6 @@ func buy(t testing.TB, e *engine.Engine, eventID string, seats ...string) engine
 	return must(e.Book(t.Context(), engine.BookRequest{HoldID: hold.HoldID, PaymentMethod: "sandbox"}))(t)
 }
 
-// change changes an event's settings.
-func change(t *testing.T, e *engine.Engine, id string, how func(*engine.EventSpec)) (engine.Event, error) {
-	return e.ChangeEvent(t.Context(), engine.EventChange{EventID: id, Change: func(s *engine.EventSpec) error { how(s); return nil }})
-}
-
 // newReports returns a service like that of Office.Reports, with a cache of its own.
 func newReports(e *engine.Engine) *report.Service {
 	inside := backstage.Of[engine.Booking](e)
