@@ -121,7 +121,8 @@ func TestEachNightHasItsOwnResaleSetting(t *testing.T) {
 func TestListingsNameANightThatWasCancelledAlone(t *testing.T) {
 	t.Parallel()
 	h := newNightsHouse(t, engine.Config{}, 2, "A-1")
-	ctx, night := t.Context(), h.ids[0]
+	ctx := t.Context()
+	night := h.ids[0]
 	hold := must(h.e.Hold(ctx, engine.HoldRequest{EventID: night, SeatIDs: []string{"A-2", "A-3"}, HolderID: "bob"}))(t)
 	id := must(h.e.Book(ctx, engine.BookRequest{HoldID: hold.HoldID, PaymentMethod: "sandbox"}))(t).BookingID
 
