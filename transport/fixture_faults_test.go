@@ -190,7 +190,7 @@ func (f *faultyEngine) SeatMap(ctx context.Context, id string, minVersion uint64
 
 func (f *faultyEngine) Line(ctx context.Context, ticket string) (serving.Line[engine.Place], uint32, error) {
 	line, n, err := f.Reader.Line(ctx, ticket)
-	return faultyLine{line, f}, n, err
+	return faultyLine{line, f}, n, cmp.Or(f.enter(ctx, "Line", nil), err)
 }
 
 // faultyLine has the methods "View" and "Place". The stub of Place gets the real result as its request.

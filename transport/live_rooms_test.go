@@ -125,6 +125,7 @@ func TestTicketsThatAreOverOrUnknown(t *testing.T) {
 		c.follow(1, "ticket", tickets[0]).field("state", "expired").field("reason", "not_used")
 		c.follow(2, "ticket", tickets[29])
 		h.faults.fail("Place", engine.ErrUnknownTicket) // the engine has forgotten the ticket
+		h.faults.fail("Line", engine.ErrUnknownTicket)  // which a gateway learns from this call
 		c.next("queue").fields(fields{"state": "left", "reason": live.ReasonUnknown, "ticket": tickets[29]}).lacks(`"server_time":"0001`)
 		for id, ticket := range []string{tickets[0], tickets[29], "tick_99"} {
 			c.unsubscribe(id, "ticket", ticket)

@@ -22,6 +22,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/usherhq/usher/transport/internal/api"
+	"github.com/usherhq/usher/transport/internal/botcheck"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
@@ -58,12 +59,12 @@ func (s *Server) do(ctx context.Context, c *Call, backlog func() <-chan struct{}
 	if c.err != nil {
 		return s.Refuse(c, nil)
 	}
+	c.inheritSolution(ctx)
 	x := &exchange{server: s, ctx: ctx}
 	x.begin(c)
 	x.Backlog = backlog
 	x.Span = span
-	x.InheritsSolution = c.Method == http.MethodPost && c.target == api.ClaimPath // as on the fast path
-	x.Method = strings.Clone(c.Method)                                            // routes may keep strings, and these strings share the frame's memory
+	x.Method = strings.Clone(c.Method) // routes may keep strings, and these strings share the frame's memory
 	if !x.SetTarget(strings.Clone(c.target)) || x.URL.Host != "" {
 		return s.Refuse(c, problem.BadField("call", badRoute))
 	}
@@ -83,6 +84,18 @@ func (s *Server) do(ctx context.Context, c *Call, backlog func() <-chan struct{}
 		return s.Refuse(c, err)
 	}
 	return x.frame
+}
+
+// inheritSolution gives a claim its batch's solution to a bot challenge, which the fast path finds in ctx. As a header of the call, it
+// also reaches the node from a gateway.
+func (c *Call) inheritSolution(ctx context.Context) {
+	isClaim := c.Method == http.MethodPost && c.target == api.ClaimPath
+	if !isClaim || c.header.Values(botcheck.Header) != nil {
+		return
+	}
+	if solution := botcheck.SolutionIn(ctx); solution != "" {
+		c.header.Add(botcheck.Header, solution)
+	}
 }
 
 // Refuse responds to a call with an error instead of making it. If the call itself is invalid, the response says that.

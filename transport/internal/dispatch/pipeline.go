@@ -211,12 +211,9 @@ func (p *Pipeline) Admit(r *Request, needs access.Right) error {
 
 // addBotSolutionToContext puts the client's solution to a bot challenge, which arrives in a header, into the request's context.
 // The routes that are protected against bots verify it there. If the context already has the solution of an enclosing request,
-// this request's own replaces it, even if that is empty, unless r.InheritsSolution.
+// this request's own replaces it, even if that is empty.
 func (r *Request) addBotSolutionToContext() {
 	solution := r.Header.Values(botcheck.Header)
-	if len(solution) == 0 && r.InheritsSolution {
-		solution = []string{botcheck.SolutionIn(r.ctx)}
-	}
 	if len(solution) > 0 || botcheck.InContext(r.ctx) {
 		r.ctx = botcheck.With(r.ctx, request.First(solution), r.ResponseHeader())
 	}

@@ -43,8 +43,6 @@ type Request struct {
 	// SubjectFound says that what the path names is known to exist and to be in the caller's scope (the venues, events and bookings that
 	// the caller may touch). The pipeline then skips its own check, Config.Subject.
 	SubjectFound bool
-	// InheritsSolution lets a call without a solution to a bot challenge use the one that its batch or websocket has sent.
-	InheritsSolution bool
 	// Backlog returns a channel while the client is behind with reading earlier responses, and otherwise nil. Reads wait until the
 	// channel is closed. Backlog itself may be nil.
 	Backlog func() <-chan struct{}
