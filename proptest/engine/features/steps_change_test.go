@@ -112,8 +112,8 @@ func (w *world) replaceHold(old *order, admission string) {
 	by := buyer(old.holder)
 	atCounter := property.OneIn(w, 4) != old.terms[n].counter
 	sameWaivers := true
-	r.AtCounter = atCounter || property.OneIn(w, 2)
-	if atCounter { // it does nothing for a buyer
+	r.AtCounter = atCounter
+	if atCounter {
 		by = staff
 		r.AdmissionToken = ""
 		bought.desk = (desk{true, where(old.terms[n].waived, n.prices.hasFee)})
