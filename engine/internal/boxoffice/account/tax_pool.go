@@ -29,6 +29,8 @@ func (b *bucket) isLike(other *bucket) bool {
 	return b.Fee == other.Fee && slices.EqualFunc(b.Rates, other.Rates, func(x, y tax.Item) bool { return x.Key == y.Key })
 }
 
+func (b *bucket) isEmpty() bool { return b.Gross == 0 && len(b.Rates) == 0 }
+
 // addItems adds items of a price list.
 func (p *Pool) addItems(c Charges, items []pricing.Line) {
 	for _, item := range items {
@@ -59,7 +61,8 @@ func poolOfNight(c Charges, tickets []Ticket) (p Pool) {
 // add adds another pool (sign 1), or subtracts it (sign -1).
 func (p *Pool) add(other Pool, sign int64) {
 	for _, from := range other {
-		i := slices.IndexFunc(*p, func(b bucket) bool { return b.isLike(&from) })
+		// A bucket that has just been emptied has lost its rates, and must not pass for an untaxed one.
+		i := slices.IndexFunc(*p, func(b bucket) bool { return !b.isEmpty() && b.isLike(&from) })
 		if i < 0 {
 			i = len(*p)
 			*p = append(*p, bucket{Fee: from.Fee})
@@ -68,7 +71,7 @@ func (p *Pool) add(other Pool, sign int64) {
 	}
 
 	// Drop the buckets that have become empty.
-	*p = slices.DeleteFunc(*p, func(b bucket) bool { return b.Gross == 0 && len(b.Rates) == 0 })
+	*p = slices.DeleteFunc(*p, func(b bucket) bool { return b.isEmpty() })
 }
 
 // times returns a copy of the pool (sign 1), or its negative (sign -1).
