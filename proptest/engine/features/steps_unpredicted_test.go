@@ -130,10 +130,10 @@ func (w *world) cancelAny(b engine.Booking) error {
 	return failure(w.e.CancelBooking(staff, r))
 }
 
-// moveAny moves a ticket that has neither a channel nor a door, since the auditor will not know its new id.
+// moveAny moves a ticket that has no channel, no door and no voucher of another night, since the auditor will not know its new id.
 func (w *world) moveAny(b engine.Booking) error {
 	t, ok := pick(w, b.Tickets)
-	if known := w.codes[t.TicketID]; !ok || known != nil && (known.channel != "" || isInside(known)) {
+	if known := w.codes[t.TicketID]; !ok || known != nil && (known.channel != "" || isInside(known) || known.arrived()) {
 		return errSkipped
 	}
 	to := map[string]string{t.TicketID: property.Pick(w, hall...).name}
