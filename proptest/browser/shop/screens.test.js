@@ -167,7 +167,7 @@ test('the time until a seat can be chosen on a slow phone’s network', async (t
 
 test('a lost connection is shown, and the buyer goes on when Usher is back', async (t) => {
   const kim = await Buyer.start(t);
-  kim.expected.push(/net::ERR_CONNECTION_(REFUSED|RESET)|WebSocket connection|status of 503/);
+  kim.expected.push(/net::ERR_CONNECTION_(REFUSED|RESET)|WebSocket connection|status of (426|503)/); // 426: the client asks why a websocket has failed
   await shop.open(kim, 'Kim', DERBY);
   await kim.choose('west-1-8-1');
   await shop.stop();
