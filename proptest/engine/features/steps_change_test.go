@@ -113,6 +113,7 @@ func (w *world) replaceHold(old *order, admission string) {
 	atCounter := property.OneIn(w, 4) != old.terms[n].counter
 	sameWaivers := true
 	r.AtCounter = atCounter
+	r.Override = !atCounter && property.OneIn(w, 2) // it does nothing without AtCounter
 	if atCounter {
 		by = staff
 		r.AdmissionToken = ""
