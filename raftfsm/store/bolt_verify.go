@@ -9,6 +9,7 @@ import (
 	"io"
 	"math"
 	"os"
+	"slices"
 
 	"github.com/usherhq/usher/raftfsm/disk"
 )
@@ -70,7 +71,15 @@ type boltFile struct {
 func verifyBolt(path string, schema boltSchema) error {
 	return readBolt(path, func(f *boltFile) error {
 		f.seen = make([]bool, f.meta.Pages)
-		return errors.Join(f.verifyFreelist(), f.verifyBuckets(schema))
+		if err := errors.Join(f.verifyFreelist(), f.verifyBuckets(schema)); err != nil {
+			return err
+		}
+
+		// A pointer that leads into its own subtree uses no page twice, but leaves some out.
+		if i := slices.Index(f.seen[boltMetaPages:], false); i >= 0 {
+			return fmt.Errorf("page %d is neither in use nor free", boltMetaPages+i)
+		}
+		return nil
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -97,6 +98,36 @@ func flipLogAndVote(t *testing.T, stride int) {
 			})
 		}
 	})
+}
+
+// TestBoltRootOnAnotherPage: a flipped bit can make one leaf the root of the log's bucket. That is a valid tree, but only part of the log.
+func TestBoltRootOnAnotherPage(t *testing.T) {
+	dir := t.TempDir()
+	s := mustOpen(t, dir, Bolt)
+	mustStore(t, NewSealedLog(s.Log, nil, nil), testkit.Entries(1, 8, 1000))
+	noError(t, s.Close())
+	want, err := logAndVote(t, dir, Bolt)
+	noError(t, err)
+	data, err := os.ReadFile(s.LogPath)
+	noError(t, err)
+
+	refusals := 0
+	for _, name := range regexp.MustCompile("logs").FindAllIndex(data, -1) { // the bucket's value, which begins with its root, follows
+		for page := range len(data) / os.Getpagesize() {
+			changed := bytes.Clone(data)
+			changed[name[1]] = byte(page)
+			noError(t, os.WriteFile(s.LogPath, changed, 0o600))
+			got, err := logAndVote(t, dir, Bolt)
+			if errors.Is(err, disk.ErrDamaged) {
+				refusals++
+			} else if got != want {
+				t.Errorf("with the root on page %d: %v\n%s\nwant %s", page, err, got, want)
+			}
+		}
+	}
+	if refusals == 0 {
+		t.Error("no change has reached the root")
+	}
 }
 
 // TestTornAppendIsDropped loses each subset of the sectors of the last append.
