@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file starts and ends subscriptions to queue tickets. The subscribers of one waiting room's queue (a serving.Line[engine.Place]) share
+// The subscribers of one waiting room's queue (a serving.Line) share
 // a roomHub, the goroutine that polls that queue. Each subscription holds a reference to the hub: the first reference starts
 // it, and releasing the last one stops it. Server.mu guards the map of hubs and their reference counts.
 //

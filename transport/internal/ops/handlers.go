@@ -16,9 +16,6 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
-// This file builds the HTTP handlers of the operations listener: read for a request that returns JSON, and write for a change,
-// which is audited.
-
 // OperatorHeader must be set, to any value, in each request that changes something. A browser does not let a page of another origin add a
 // header without the server's consent, so such a page cannot make changes.
 const OperatorHeader = "Usher-Operator"
