@@ -6,6 +6,12 @@ import { readFileSync, writeFileSync } from 'node:fs';
 /** The websocket, and what payment providers call. Calls with `servers` are left out too: they are on the operations listener. */
 const NOT_FOR_BACKENDS = ['live', 'relay', 'paymentNotice'];
 
+/** The calls that clients put into batches. Each is small and quick, and is a read or has an idempotency key, so it can be sent again. */
+const COMBINED = [
+  'reserve', 'release', 'extend', 'changeHold', 'book', 'cancel', 'cancelAll', 'checkIn', 'joinQueue',
+  'reservation', 'holds', 'fence', 'booking', 'checkin', 'queue',
+];
+
 const whole = JSON.parse(readFileSync('transport/apidocs/openapi.json', 'utf8'), (key, value) => {
   if (key === 'example' || key === 'examples') return undefined;
   if (key === 'responses') return Object.fromEntries(Object.entries(value).filter(([status]) => status.startsWith('2')));
@@ -17,6 +23,7 @@ const whole = JSON.parse(readFileSync('transport/apidocs/openapi.json', 'utf8'),
 const paths = {};
 for (const [path, item] of Object.entries(whole.paths)) {
   for (const [verb, operation] of Object.entries(item)) {
+    if (COMBINED.includes(operation.operationId)) operation['x-combined'] = true;
     if (!operation.servers && !NOT_FOR_BACKENDS.includes(operation.operationId)) (paths[path] ??= {})[verb] = operation;
   }
 }
