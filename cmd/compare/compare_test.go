@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -32,17 +33,25 @@ func TestPlan(t *testing.T) {
 	}
 }
 
-func TestHeadlineLeadsWithSockets(t *testing.T) {
+// Usher's and Valkey's median rates are equal here, although Usher is faster in most pairs.
+func TestHeadlineHasTheMedianOfThePairsRatios(t *testing.T) {
 	p, err := newPlan(normal).only([]string{"readme", "real"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	round := map[string]load.Figures{}
-	for i, l := range p.loads(normal) {
-		round[l.Name] = load.Figures{PerSecond: float64(i + 1)}
+	sales := p.rows[slices.IndexFunc(p.rows, func(r row) bool { return r.id == "sales-64" })]
+	var r results
+	for _, pair := range [][2]float64{{200, 100}, {400, 200}, {100, 400}} {
+		r.Rounds = append(r.Rounds, map[string]load.Figures{
+			sales.usher.Name:          {PerSecond: pair[0], P50: 1, P99: 3, Costs: map[string]float64{load.CPU: 50, load.ClientCPU: 20}},
+			sales.rivals[0].load.Name: {PerSecond: pair[1]},
+		})
 	}
-	got := (&results{Rounds: []map[string]load.Figures{round}}).markdown(p)
-	for _, want := range []string{"without replicas", "|---|\n| Over a socket: named seats, batched | 1 /s | 2 /s | 3 /s |\n", "| As a library: named seats, batched |"} {
+	got := r.markdown(p)
+	for _, want := range []string{
+		"|---|\n| Sales, 64 callers | 200 /s | 200 /s | 2 × (0.25–2) |  |  |\n\n",
+		"| Sales, 64 callers: Usher | 200 /s (100–400) | 1 ms | 3 ms | 50 µs | 20 µs |\n",
+	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("no %q in\n%s", want, got)
 		}
@@ -91,17 +100,22 @@ func TestMarkdown(t *testing.T) {
 	}
 }
 
-// TestCommand runs two rows for a moment, and writes them again from their file.
+// TestCommand runs three rows for a moment, and writes them again from their file.
 func TestCommand(t *testing.T) {
 	dir := t.TempDir()
 	file, out := filepath.Join(dir, "run.json"), filepath.Join(dir, "out")
-	f := flags{Rounds: 1, Quick: true, Only: []string{"map", "one"}, SkipMissing: true, Data: os.TempDir(), JSON: file, Out: out}
+	f := flags{Rounds: 1, Quick: true, Only: []string{"map", "one", "sales-1"}, SkipMissing: true, Data: os.TempDir(), JSON: file, Out: out, Profile: dir}
 	var text, progress, again bytes.Buffer
 	if err := f.run(t.Context(), &text, &progress); err != nil {
 		t.Fatalf("%v\n%s", err, &progress)
 	}
 	if !strings.Contains(text.String(), "| library: one caller's claim, median | ") {
 		t.Errorf("no row in\n%s", &text)
+	}
+	for _, of := range []string{"leader", "client"} {
+		if profile, err := os.ReadFile(filepath.Join(dir, "sales-1-caller-usher", "cpu."+of+".pprof")); len(profile) == 0 {
+			t.Errorf("no profile of the %s: %v", of, err)
+		}
 	}
 	saved, err := os.ReadFile(filepath.Join(out, "compare.md"))
 	if err != nil || string(saved) != text.String() {

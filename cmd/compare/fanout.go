@@ -7,14 +7,14 @@ import "github.com/usherhq/usher/cmd/compare/internal/load"
 // fanOutRow returns the report's row for fan-out: how cheaply a gateway and the centrifuge library deliver each change to many
 // websockets. Clients and server share the machine, so the rate counts deliveries per second of the server's CPU time.
 //
-// The row also compares the memory of a websocket, and as a headline row it is measured for longer than others. Its goal is that
-// the gateway reaches 1.5 times the rate of centrifuge with default settings.
+// The row also compares the memory of a websocket, and it is measured for longer than others. Its goal is that the gateway reaches
+// 1.5 times the rate of centrifuge with default settings.
 func fanOutRow() row {
 	const watchers = 10_000
 	const withDefaults, tunedForMemory = false, true
 	const seats = 2_000 // few, because a stadium's 18 MB chart would count as websocket memory
 	return row{
-		id: "fanout", work: "deliveries to 10,000 websockets, per CPU second", headline: true, memoryOf: "websocket",
+		id: "fanout", work: "deliveries to 10,000 websockets, per CPU second", long: true, memoryOf: "websocket",
 		usher: load.GatewayFanOut("Usher, gateway, deliveries per CPU second", watchers, seats),
 		rivals: []rival{
 			{name: "centrifuge", load: load.CentrifugeFanOut("centrifuge, deliveries per CPU second", watchers, withDefaults), goal: 1.5},

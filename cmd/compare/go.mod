@@ -38,6 +38,7 @@ require (
 	github.com/jackc/pgservicefile v0.0.0-20240606120523-5a60cdf6a761 // indirect
 	github.com/maypok86/otter/v2 v2.4.0 // indirect
 	github.com/munnerz/goautoneg v0.0.0-20191010083416-a7dc8b61c822 // indirect
+	github.com/oapi-codegen/nullable v1.2.0 // indirect
 	github.com/prometheus/client_golang v1.25.0 // indirect
 	github.com/prometheus/client_model v0.6.3 // indirect
 	github.com/prometheus/common v0.72.1 // indirect
@@ -58,6 +59,9 @@ require (
 require (
 	github.com/dustin/go-humanize v1.0.1
 	github.com/usherhq/usher v0.0.0
+	github.com/usherhq/usher/transport/client v0.0.0
 )
 
 replace github.com/usherhq/usher => ../..
+
+replace github.com/usherhq/usher/transport/client => ../../transport/client

@@ -3,17 +3,17 @@
 // Command compare measures Usher beside Redis, Valkey, PostgreSQL, etcd, nginx and centrifuge, in turns on the same machine, and writes tables and
 // pictures. It is a module of its own, so that applications that embed the engine inherit none of its libraries. From a checkout:
 //
-//	go -C cmd/compare run .                      # everything, three rounds, in about twenty minutes
-//	go -C cmd/compare run . --quick              # one short round
-//	go -C cmd/compare run . --only real,map      # two rows
-//	go -C cmd/compare run . --only readme        # the table of the README
-//	go -C cmd/compare run . --against OLD_USHER  # this checkout beside a release
+//	go -C cmd/compare run .                           # everything, three rounds, in about half an hour
+//	go -C cmd/compare run . --quick                   # one short round
+//	go -C cmd/compare run . --only real,map           # two rows
+//	go -C cmd/compare run . --only readme --rounds 5  # the table of the README
+//	go -C cmd/compare run . --against OLD_USHER       # this checkout beside a release
 //
 // It needs Linux. The other programs must be installed. Without them it says how to get them.
 //
-// A load is one measurement of one system, and a round runs every load once. plan.go, real.go, trips.go, stays.go and release.go
-// list the loads. Package load implements them, with real.lua and real.sql as the realistic claim for Redis and PostgreSQL. Package
-// process starts and stops programs, and package report makes tables and pictures.
+// A load is one measurement of one system, and a round runs every load once. headline.go, plan.go, real.go, trips.go, stays.go and
+// release.go list the loads. Package load implements them, with real.lua, book.lua and real.sql as the other systems' side of a claim
+// and a booking. Package process starts and stops programs, and package report makes tables and pictures.
 package main
 
 import (
@@ -35,7 +35,7 @@ import (
 )
 
 type flags struct {
-	Only        []string `placeholder:"ID" help:"Measure only these: ${ids}; readme stands for all rows of real claims. With --against: ${benchmarks}."`
+	Only        []string `placeholder:"ID" help:"Measure only these: ${ids}; readme stands for the README's rows of sales and claims. With --against: ${benchmarks}."`
 	Against     []string `placeholder:"FILE" type:"path" help:"Compare with this older usher instead of other systems. With five rounds or more, fail if something takes clearly more CPU time. Further binaries make only plain claims, and are not judged."`
 	Rounds      int      `default:"3" placeholder:"N" help:"How often everything is measured. The tables have medians (${default})."`
 	Quick       bool     `help:"One round, with short measurements."`
@@ -44,6 +44,7 @@ type flags struct {
 	JSON        string   `name:"json" placeholder:"FILE" help:"Write all results here."`
 	From        []string `placeholder:"FILE" help:"Measure nothing: take the rounds from files that --json wrote."`
 	Usher       string   `placeholder:"FILE" help:"The usher binary to measure. Default: built from this checkout."`
+	Profile     string   `placeholder:"DIR" type:"path" help:"In the README's rows, save CPU profiles of Usher's nodes and its client here, from the last round."`
 	Programs    []string `placeholder:"DIR" help:"Directories with the other programs, searched before PATH."`
 	SkipMissing bool     `help:"Leave out what needs a program that is not installed."`
 	Data        string   `default:"/var/tmp" placeholder:"DIR" help:"A directory on the disk to measure. All data in it is temporary (${default})."`
@@ -148,7 +149,7 @@ func (f *flags) measure(ctx context.Context, loads []timedLoad, progress io.Writ
 	if version, err := lab.Version("usher", "--version"); err == nil {
 		r.Usher = strings.TrimSpace(version)
 	}
-	run := runner{lab: lab, loads: without(loads, missing), progress: progress}
+	run := runner{lab: lab, loads: without(loads, missing), progress: progress, profiles: f.Profile}
 	for n := range rounds {
 		round, err := run.round(ctx, n)
 		if err != nil {

@@ -32,8 +32,8 @@ type row struct {
 	usher  *load.Load
 	value  value // what is compared; the default is the rate
 	rivals []rival
-	// headline rows are measured for longer.
-	headline bool
+	// A long row is measured for longer than others.
+	long bool
 	// maxBytes is the most memory that a queue ticket may take. It is 0 if the row does not measure a waiting room.
 	maxBytes float64
 	// memoryOf names the thing, such as "websocket", whose memory the row's loads measure. It is empty if they measure none.
@@ -65,8 +65,8 @@ type picture struct {
 	work      string // what is counted each second
 	x         string // with its unit
 	curves    []curve
-	// The points of a headline picture are measured as long as headline rows.
-	headline bool
+	// The points of a long picture are measured as long as long rows.
+	long bool
 }
 
 // curve is one system in a picture.
@@ -126,7 +126,7 @@ func newPlan(size size) *plan {
 	redis := redisCallers(4096)
 	http := usherAPI("http", "Usher, HTTP, 64 connections, 1 replica")
 	return &plan{
-		rows: slices.Concat(realRows(), tripRows(), stayRows(), []row{
+		rows: slices.Concat(headlineRows(), realRows(), tripRows(), stayRows(), []row{
 			{
 				id: "claims", work: "library: claims of 4,096 callers", usher: usherCallers(4096, 3),
 				rivals: []rival{{name: "Redis, pipelined by 128", load: redis, goal: 2}},
@@ -217,7 +217,7 @@ func (p *plan) only(ids []string) (*plan, error) {
 
 	// The id "readme" stands for all rows of the README's table.
 	if i := slices.Index(ids, "readme"); i >= 0 {
-		readme := &plan{rows: realRows()}
+		readme := &plan{rows: headlineRows()}
 		ids = slices.Concat(ids[:i], ids[i+1:], strings.Split(readme.ids(), ", "))
 		ids = slices.Compact(slices.Sorted(slices.Values(ids)))
 	}
@@ -258,18 +258,18 @@ func (p *plan) loads(size size) (all []timedLoad) {
 			all = append(all, timedLoad{l, d})
 		}
 	}
-	forHeadline := 3 * time.Second
+	forLong := 3 * time.Second
 	forRow := 2 * time.Second
 	forPicture := time.Second
 	if size == quick {
-		forHeadline = time.Second
+		forLong = time.Second
 		forRow = time.Second
 		forPicture = 500 * time.Millisecond
 	}
 	for _, r := range p.rows {
 		d := forRow
-		if r.headline {
-			d = forHeadline
+		if r.long {
+			d = forLong
 		}
 		add(r.usher, d)
 		for _, o := range r.rivals {
@@ -278,8 +278,8 @@ func (p *plan) loads(size size) (all []timedLoad) {
 	}
 	for _, picture := range p.pictures {
 		d := forPicture
-		if picture.headline {
-			d = forHeadline
+		if picture.long {
+			d = forLong
 		}
 		for _, curve := range picture.curves {
 			for _, at := range curve.points {

@@ -6,14 +6,11 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/cmd/compare/internal/load"
-	"github.com/usherhq/usher/cmd/compare/internal/report"
 )
 
-// This file defines the rows of the README's performance table. A row compares a load of Usher, which is one measurement, with the
-// loads of its rivals, Redis and PostgreSQL. A "real" claim has all the features of a real on-sale: a pair of seats, a waiting
-// room admission, a ticket type, a per-holder limit and an idempotency key.
-
-// realRows returns the rows that compare real claims. The rows in which every system is behind a socket come first.
+// realRows returns the rows that compare real claims with Redis and PostgreSQL, which have no replicas. A real claim has a pair of
+// seats, a waiting room admission, a ticket type, a per-holder limit and an idempotency key. The rows in which every system is
+// behind a socket come first.
 func realRows() []row {
 	const socket, library = "Over a socket", "As a library"
 	batch := way{where: socket, how: "batched", bench: overSocket("batch"), batched: true}
@@ -88,34 +85,10 @@ func (w way) row(id string, best bool, goal float64) row {
 	}
 	work := w.where + ": " + what + ", " + w.how
 	return row{
-		id: id, work: work, headline: true, usher: w.bench.Load("Usher, real claims. " + work),
+		id: id, work: work, long: true, usher: w.bench.Load("Usher, real claims. " + work),
 		rivals: []rival{
 			{name: redisName, load: redis.Redis(redisName + ", real claims, " + what), goal: goal},
 			{name: postgresName, load: postgres.Postgres(postgresName + ", real claims, " + what)},
 		},
 	}
-}
-
-// realTable returns the table of the README, or "" if the plan has none of its rows.
-func (r *results) realTable(p *plan) string {
-	var rows [][]string
-	for _, real := range realRows() {
-		if !slices.ContainsFunc(p.rows, func(o row) bool { return o.id == real.id }) {
-			continue
-		}
-		cells := []string{real.work}
-		redis, postgres := real.rivals[0], real.rivals[1]
-		for _, l := range []*load.Load{real.usher, redis.load, postgres.load} {
-			cell := "not measured"
-			if rate := r.spread(l, perSecond).Median; rate > 0 {
-				cell = report.Number(rate) + " /s"
-			}
-			cells = append(cells, cell)
-		}
-		rows = append(rows, cells)
-	}
-	if rows == nil {
-		return ""
-	}
-	return report.Table([]string{"Successful real claims", "Usher, three replicas", "Redis, no replicas", "PostgreSQL, no replicas"}, rows) + "\n"
 }

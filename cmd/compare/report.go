@@ -25,12 +25,12 @@ import (
 func (r *results) markdown(p *plan) string {
 	var b strings.Builder
 	b.WriteString(r.heading(r.systems()))
-	b.WriteString("Redis and PostgreSQL are single nodes without replicas, behind a loopback socket. Usher commits on three replicas unless a row " +
-		"says otherwise. As a library, it has no socket between itself and its callers. In the rows that name a number of nodes, every " +
-		"server is a process of its own, and the CPU time is that of all servers. Elsewhere it includes Usher's clients.\n\n")
+	b.WriteString("Usher commits on three replicas unless a row says otherwise. Valkey has two replicas and WAIT 1. Redis and PostgreSQL have " +
+		"none unless their names say so. As a library, Usher has no socket between itself and its callers. In the rows of usher bench, " +
+		"the servers' CPU time includes the clients.\n\n")
 
 	// The table of the README comes first, and then the comparison of Usher with each rival.
-	b.WriteString(r.realTable(p))
+	b.WriteString(r.headlineTable(p))
 	if rows := r.compared(p); len(rows) > 0 {
 		b.WriteString(report.Table([]string{"work", "Usher", "beside it", "ratio", "goal"}, rows))
 		b.WriteByte('\n')
@@ -42,11 +42,11 @@ func (r *results) markdown(p *plan) string {
 		if s := r.spread(l.Load, perSecond); s.Median > 0 {
 			rows = append(rows, []string{
 				l.Name, s.Text(" /s"), optionalText(r.spread(l.Load, p50), " ms"), optionalText(r.spread(l.Load, p99), " ms"),
-				optionalText(r.spread(l.Load, cost(load.CPU)), " µs"),
+				optionalText(r.spread(l.Load, cost(load.CPU)), " µs"), optionalText(r.spread(l.Load, cost(load.ClientCPU)), " µs"),
 			})
 		}
 	}
-	b.WriteString(report.Table([]string{"measured", "a second", "p50", "p99", "CPU time of a claim"}, rows))
+	b.WriteString(report.Table([]string{"measured", "a second", "p50", "p99", "servers' CPU time", "client's CPU time"}, rows))
 	return b.String()
 }
 

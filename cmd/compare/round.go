@@ -7,7 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/usherhq/usher/cmd/compare/internal/load"
@@ -29,6 +31,7 @@ type runner struct {
 	lab      *process.Lab // starts the servers, in a temporary directory
 	loads    []timedLoad
 	progress io.Writer
+	profiles string  // the directory for CPU profiles, or ""
 	failed   []error // an error for each load that has failed
 }
 
@@ -70,5 +73,13 @@ func (r *runner) measure(ctx context.Context, l timedLoad) (f load.Figures, err 
 		return load.Figures{}, err
 	}
 	defer func() { err = errors.Join(err, remove()) }()
+	if r.profiles != "" {
+		lab.Profiles = filepath.Join(r.profiles, fileName(l.Name))
+	}
 	return l.Measure(ctx, lab, l.time)
+}
+
+// fileName turns a name such as "Claims, 4,096 callers: Usher" into claims-4096-callers-usher.
+func fileName(name string) string {
+	return strings.NewReplacer(",", "", ":", "", " ", "-").Replace(strings.ToLower(name))
 }

@@ -41,7 +41,7 @@ func stayRow(id, how string, over load.Transport, usher, postgres load.Stays, go
 	}
 	work := what + ", " + how
 	return row{
-		id: id, work: work, headline: true, usher: usher.Usher("Usher, "+work, over),
+		id: id, work: work, long: true, usher: usher.Usher("Usher, "+work, over),
 		rivals: []rival{{name: rivalName, load: postgres.Postgres(rivalName + ", " + what), goal: goal}},
 	}
 }

@@ -37,22 +37,18 @@ func tripRows() []row {
 	// steady returns a row that compares one percentile of the latency, while claims arrive at steadyRate.
 	steady := func(id, work string, v value, goal float64) row {
 		return row{
-			id: id, work: fmt.Sprintf("3 nodes: %s real claims a second, %s", report.Number(steadyRate), work), headline: true, value: v,
+			id: id, work: fmt.Sprintf("3 nodes: %s real claims a second, %s", report.Number(steadyRate), work), long: true, value: v,
 			usher:  usherOffered(steadyRate),
 			rivals: []rival{{name: replicatedValkey, load: valkeyOffered(steadyRate), goal: goal}, {name: replicatedRedis, load: steadyRedis}},
 		}
 	}
 	return []row{
 		{
-			id: "replicated", work: "3 nodes: real claims of 64 clients at the leader", headline: true,
-			usher:  three.Usher("Usher, 3 nodes, 64 clients at the leader", load.Cluster{}),
-			rivals: []rival{{name: replicatedValkey, load: valkey, goal: 1.2}, {name: replicatedRedis, load: redis}},
-		}, {
-			id: "replicated-spread", work: "3 nodes: real claims of 64 clients at all nodes", headline: true,
+			id: "replicated-spread", work: "3 nodes: real claims of 64 clients at all nodes", long: true,
 			usher:  three.Usher("Usher, 3 nodes, 64 clients at all nodes", load.Cluster{Spread: true}),
-			rivals: []rival{{name: replicatedValkey, load: valkey}},
+			rivals: []rival{{name: replicatedValkey, load: valkey}, {name: replicatedRedis, load: redis}},
 		}, {
-			id: "one-node", work: "1 node: real claims of 64 clients", headline: true,
+			id: "one-node", work: "1 node: real claims of 64 clients", long: true,
 			usher:  one.Usher("Usher, 1 node, 64 clients", load.Cluster{}),
 			rivals: []rival{{name: "Redis alone", load: one.Redis("Redis alone, 64 clients", "redis-server"), goal: 1.1}},
 		},
@@ -73,8 +69,8 @@ func latencyPicture() picture {
 	}
 	return picture{
 		id: "latency", title: "Real claims that arrive at random, timed from when each was due", work: "claims", x: "thousands of claims offered a second",
-		headline: true,
-		curves:   []curve{offers("Usher, 3 nodes", ofUsher, usherOffered), offers(replicatedValkey, ofRedis, valkeyOffered)},
+		long:   true,
+		curves: []curve{offers("Usher, 3 nodes", ofUsher, usherOffered), offers(replicatedValkey, ofRedis, valkeyOffered)},
 	}
 }
 

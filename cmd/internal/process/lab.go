@@ -24,6 +24,8 @@ type Lab struct {
 	Dir     string   // the working directory, on the disk to measure
 	Usher   string   // the path of the program "usher"; if empty, it is searched for like any other
 	Folders []string // directories in which to look for programs before PATH
+	// Profiles is the directory in which the measurement should save CPU profiles, or "" for none.
+	Profiles string
 
 	// These fields are set in the copy of the lab that Run hands to its function.
 	fail      context.CancelCauseFunc // ends the measurement with an error

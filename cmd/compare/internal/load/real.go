@@ -59,6 +59,7 @@ type response struct {
 	hold    int64  // the hold's id, from a counter, so it is also the fencing token
 	expires int64  // Unix milliseconds
 	seats   []int
+	booking string // the id of the booking, if the hold was booked
 }
 
 // Reasons for a refusal, as the Lua script and the SQL function return them.

@@ -129,8 +129,12 @@ func (r *redisInventory) claim(ctx context.Context, connection int, claims []cla
 	for i := range claims {
 		commands[i] = r.command(client, &claims[i], now, expires)
 	}
-	responses := make([]response, len(claims))
-	for i, result := range client.DoMulti(ctx, commands...) {
+	return parseResponses(client.DoMulti(ctx, commands...))
+}
+
+func parseResponses(results []rueidis.RedisResult) ([]response, error) {
+	responses := make([]response, len(results))
+	for i, result := range results {
 		text, err := result.ToString()
 		if err != nil {
 			return nil, fmt.Errorf("the Lua script: %w", err)

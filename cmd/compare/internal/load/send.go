@@ -3,8 +3,8 @@
 package load
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -12,7 +12,7 @@ import (
 
 // send is the client loop that the workloads share. It makes the claims in order, over several connections at once, and begins no
 // claim after the deadline. Each connection repeatedly takes the next batch of claims, sends it with the function claim, and waits
-// for the responses. send returns the response and the latency of each claim that was made.
+// for the responses. send returns the response and the latency of each claim that was made, and one of the errors.
 func send[Claim, Response any](
 	ctx context.Context, connections, batch int, claim func(ctx context.Context, connection int, claims []Claim) ([]Response, error),
 	claims []Claim, deadline time.Time,
@@ -48,5 +48,5 @@ func send[Claim, Response any](
 
 	// Every batch that was taken has been sent, so the claims that were made are a prefix of claims.
 	made := min(int(next.Load()), len(claims))
-	return responses[:made], took[:made], errors.Join(errs...)
+	return responses[:made], took[:made], cmp.Or(errs...)
 }

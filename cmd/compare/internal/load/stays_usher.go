@@ -135,12 +135,12 @@ func roomIn(status int, body []byte) (int, error) {
 // taken reads each night's seat map from the leader, and returns the rooms that are not free.
 func (u *usherHotel) taken(ctx context.Context) (taken []roomNight, _ error) {
 	for night, id := range u.nights {
-		rooms, err := takenSeats(ctx, "http://"+u.addr+"/v1/events/"+id+"/seats?format=packed&consistency=leader", "", u.Rooms)
+		rooms, err := seatStates(ctx, "http://"+u.addr+"/v1/events/"+id+"/seats?format=packed&consistency=leader", "", u.Rooms)
 		if err != nil {
 			return nil, err
 		}
 		for room := range rooms {
-			if rooms[room] {
+			if rooms[room] != seatFree {
 				taken = append(taken, roomNight{room, night})
 			}
 		}

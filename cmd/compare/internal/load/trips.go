@@ -92,17 +92,21 @@ func (t RoundTrips) sell(ctx context.Context, s seller, claims []claim, d time.D
 	return f, t.audit(ctx, s, claims, slices.Concat(early, responses))
 }
 
-// audit waits until each server agrees with the responses. A replica may be a moment behind.
+// audit waits until each server agrees with the responses.
 func (t RoundTrips) audit(ctx context.Context, s seller, claims []claim, responses []response) error {
-	for i, server := range s.servers {
-		err := process.Await(ctx, server.Name, func(ctx context.Context) error {
-			free, err := s.free(ctx, i)
-			if err != nil {
-				return err
-			}
-			return t.real().audit(claims, responses, free)
-		})
+	return awaitEach(ctx, s.servers, func(ctx context.Context, server int) error {
+		free, err := s.free(ctx, server)
 		if err != nil {
+			return err
+		}
+		return t.real().audit(claims, responses, free)
+	})
+}
+
+// awaitEach repeats a check of each server until it passes, because a replica may be a moment behind.
+func awaitEach(ctx context.Context, servers process.Tier, check func(ctx context.Context, server int) error) error {
+	for i, server := range servers {
+		if err := process.Await(ctx, server.Name, func(ctx context.Context) error { return check(ctx, i) }); err != nil {
 			return err
 		}
 	}

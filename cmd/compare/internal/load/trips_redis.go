@@ -27,17 +27,11 @@ func (t RoundTrips) Redis(name, program string) *Load {
 	measure := func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
 		var group redisGroup
 		defer group.disconnect()
-		for range t.Servers {
-			if err := group.add(ctx, lab, program, t.real()); err != nil {
-				return Figures{}, err
-			}
-		}
 		claims := t.claims(d)
-		s, err := group.prepare(ctx, claims)
-		if err != nil {
+		if err := group.open(ctx, lab, program, t.Servers, t.real(), claims); err != nil {
 			return Figures{}, err
 		}
-		return t.sell(ctx, s, claims, d)
+		return t.sell(ctx, group.seller(claims), claims, d)
 	}
 	return &Load{Name: name, Programs: []string{program}, measure: measure}
 }
@@ -46,6 +40,24 @@ func (t RoundTrips) Redis(name, program string) *Load {
 type redisGroup struct {
 	servers process.Tier
 	copies  []*redisInventory // a client for each server, in the same order
+}
+
+// open starts n servers, and stores the buyers' admissions in all of them, so that no replication is left for the measurement.
+func (g *redisGroup) open(ctx context.Context, lab *process.Lab, program string, n int, r Real, claims []claim) error {
+	for range n {
+		if err := g.add(ctx, lab, program, r); err != nil {
+			return err
+		}
+	}
+	for _, replica := range g.copies[1:] {
+		if err := process.Await(ctx, "a replica", replica.following); err != nil {
+			return err
+		}
+	}
+	if err := g.copies[0].admit(ctx, claims, time.Now().Add(buyer.AdmissionTime)); err != nil {
+		return err
+	}
+	return process.Await(ctx, "the replicas", g.caughtUp)
 }
 
 // add starts a server, and connects a client to it. The first server is the primary, and each later one is a replica. r configures
@@ -70,31 +82,16 @@ func (g *redisGroup) disconnect() {
 	}
 }
 
-// prepare stores the buyers' admissions from the waiting room, and encodes their claims. It returns a seller, which is all that
-// RoundTrips.sell needs to measure: where to connect, the bytes to send, and functions to read a response and to list a server's free
-// seats.
-func (g *redisGroup) prepare(ctx context.Context, claims []claim) (seller, error) {
+// free returns the seats of event 0 that are free in one server's copy.
+func (g *redisGroup) free(ctx context.Context, server int) ([]int, error) {
+	return g.copies[server].free(ctx, 0)
+}
+
+// seller encodes the claims for clients that call only the primary.
+func (g *redisGroup) seller(claims []claim) seller {
 	primary := g.copies[0]
 	replicated := len(g.copies) > 1
-
-	// Wait for the replicas, and store the admissions in all servers, so that no replication is left for the measurement.
-	for _, replica := range g.copies[1:] {
-		if err := process.Await(ctx, "a replica", replica.following); err != nil {
-			return seller{}, err
-		}
-	}
-	if err := primary.admit(ctx, claims, time.Now().Add(buyer.AdmissionTime)); err != nil {
-		return seller{}, err
-	}
-	if err := process.Await(ctx, "the replicas", g.caughtUp); err != nil {
-		return seller{}, err
-	}
-
-	// The clients call only the primary. All claims are for event 0.
-	s := seller{
-		servers: g.servers, addrs: g.servers[:1].Addrs(), read: readScriptReply,
-		free: func(ctx context.Context, server int) ([]int, error) { return g.copies[server].free(ctx, 0) },
-	}
+	s := seller{servers: g.servers, addrs: g.servers[:1].Addrs(), read: readScriptReply, free: g.free}
 	if replicated {
 		s.read = readReplicatedReply
 	}
@@ -107,7 +104,7 @@ func (g *redisGroup) prepare(ctx context.Context, claims []claim) (seller, error
 		}
 		s.requests = append(s.requests, request)
 	}
-	return s, nil
+	return s
 }
 
 // following returns nil once a replica has received its initial copy of the data, and is writing to its own append-only file

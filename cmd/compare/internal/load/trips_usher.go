@@ -56,11 +56,6 @@ func (t RoundTrips) Usher(name string, c Cluster) *Load {
 
 		// A seller is what t.sell needs to measure: the addresses, the encoded requests, and how to read the results.
 		s := seller{servers: nodes, addrs: nodes.Addrs(), requests: sale.requests(claims), read: readHold, free: sale.free}
-		// An audit without claims waits until every node shows all seats as free. The audit reads the seat maps with the shop's API
-		// key, so it also waits until that key has been replicated to every node.
-		if err := t.audit(ctx, s, nil, nil); err != nil {
-			return Figures{}, err
-		}
 		if !c.Spread {
 			leader, err := findLeader(ctx, nodes)
 			if err != nil {
@@ -125,26 +120,36 @@ func (u *usherSale) open(ctx context.Context, lab *process.Lab, claims []claim) 
 		return err
 	}
 	u.shop, err = createKey(ctx, lab, leader, "shop")
-	return err
+	if err != nil {
+		return err
+	}
+
+	// Reading a node's map shows that the event and the key have reached it.
+	return awaitEach(ctx, u.nodes, func(ctx context.Context, node int) error {
+		_, err := u.states(ctx, node)
+		return err
+	})
 }
 
 // admit lets the claims' holders join the waiting room until all are admitted. Joining again returns a holder's current status.
 func (u *usherSale) admit(ctx context.Context, addr string, claims []claim) error {
-	conn, err := dialUsher(ctx, addr, InBatches)
+	const connections, maxBatch = 4, 1000
+	ctx, disconnect := context.WithCancel(ctx)
+	defer disconnect()
+	conns, err := dialBatches(ctx, addr, "", connections)
 	if err != nil {
 		return err
 	}
-	defer conn.Close()
+	join := func(_ context.Context, conn int, batch []*claim) ([]struct{}, error) {
+		return nil, u.join(conns[conn], batch)
+	}
 	var waiting []*claim
 	for i := range claims {
 		waiting = append(waiting, &claims[i])
 	}
 	return process.Await(ctx, "the waiting room", func(context.Context) error {
-		const maxBatch = 1000
-		for batch := range slices.Chunk(waiting, maxBatch) {
-			if err := u.join(conn, batch); err != nil {
-				return err
-			}
+		if _, _, err := send(ctx, connections, maxBatch, join, waiting, time.Now().Add(buyer.AdmissionTime)); err != nil {
+			return err
 		}
 		waiting = slices.DeleteFunc(waiting, func(c *claim) bool { return c.admission != "" })
 		if len(waiting) > 0 {
@@ -179,37 +184,49 @@ func (u *usherSale) requests(claims []claim) (all [][]byte) {
 	return all
 }
 
-// free reads the map of one node's own replica.
+// states reads the map of one node's own replica.
+func (u *usherSale) states(ctx context.Context, node int) ([]byte, error) {
+	return seatStates(ctx, "http://"+u.nodes[node].Addr+"/v1/events/"+u.event+"/seats?format=packed", u.shop.Secret, u.seats)
+}
+
 func (u *usherSale) free(ctx context.Context, node int) (free []int, _ error) {
-	taken, err := takenSeats(ctx, "http://"+u.nodes[node].Addr+"/v1/events/"+u.event+"/seats?format=packed", u.shop.Secret, u.seats)
-	for seat := range taken {
-		if !taken[seat] {
+	states, err := u.states(ctx, node)
+	for seat, state := range states {
+		if state == seatFree {
 			free = append(free, seat)
 		}
 	}
 	return free, err
 }
 
+func (u *usherSale) booked(ctx context.Context, node int) (int, error) {
+	states, err := u.states(ctx, node)
+	return bytes.Count(states, []byte{seatBooked}), err
+}
+
 // readHold reads the HTTP response to a claim, and returns the seats of the hold. Any other response is returned as a refusal.
-func readHold(in *bufio.Reader) (got response, _ error) {
+func readHold(in *bufio.Reader) (response, error) {
 	created, size, err := readHead(in)
 	if err != nil {
 		return response{}, err
 	}
-
-	// Pick the seat ids out of the body, without parsing the JSON.
 	body, err := take(in, size)
 	if err != nil {
 		return response{}, err
 	}
+	return parseSeats(created, body), nil
+}
+
+// parseSeats picks the seat ids out of a hold or a booking, without parsing the JSON. Any other body is returned as a refusal.
+func parseSeats(created bool, body []byte) (got response) {
 	for id := range bytes.SplitSeq(between(body, `"seat_ids":["`, `"]`), []byte(`","`)) {
 		seat, err := strconv.Atoi(string(id))
 		if err != nil || !created {
-			return response{refused: fmt.Sprintf("%.300q", body)}, nil
+			return response{refused: fmt.Sprintf("%.300q", body)}
 		}
 		got.seats = append(got.seats, seat)
 	}
-	return got, nil
+	return got
 }
 
 // readHead reads the head of an HTTP response up to its empty line. It returns whether the status is 201, and the size of the body.

@@ -30,8 +30,8 @@ type UsherBench struct {
 	Binary string
 }
 
-// CPU is the key in Figures.Costs for the CPU time of one claim, in microseconds, summed over all servers. For a built-in
-// benchmark, it includes the clients.
+// CPU is the key in Figures.Costs for the CPU time of one claim or sale, in microseconds, summed over all servers. For a
+// built-in benchmark, it includes the clients.
 const CPU = "cpu"
 
 // Load returns the measurement.

@@ -35,6 +35,8 @@ type usherConn struct {
 	over   Transport
 	in     *bufio.Reader   // nil with OverWebsocket
 	socket *websocket.Conn // nil without OverWebsocket
+	// headers are added to each HTTP request, as whole lines.
+	headers string
 
 	// These buffers are reused for each request and response.
 	request  []byte
@@ -75,8 +77,23 @@ func dialUsher(ctx context.Context, addr string, over Transport) (*usherConn, er
 	return c, err
 }
 
+// dialBatches returns n connections for batches, which are closed when ctx ends. The secret of their API key may be "".
+func dialBatches(ctx context.Context, addr, secret string, n int) (conns []*usherConn, _ error) {
+	for range n {
+		conn, err := dialUsher(ctx, addr, InBatches)
+		if err != nil {
+			return nil, err
+		}
+		if secret != "" {
+			conn.headers = "Authorization: Bearer " + secret + "\r\n"
+		}
+		conns = append(conns, conn)
+	}
+	return conns, nil
+}
+
 type (
-	// bodyWriter appends the body of call i.
+	// bodyWriter appends the body of call i. In a batch or on a websocket, further fields of the call's envelope may follow it.
 	bodyWriter func(to []byte, i int) []byte
 	// responseReader takes the response to call i. body is valid until it returns.
 	responseReader func(i, status int, body []byte) error
@@ -153,8 +170,8 @@ func (c *usherConn) postBatch(path string, n int, write bodyWriter, read respons
 
 // roundTrip posts c.request, and reads the response's body into c.response.
 func (c *usherConn) roundTrip(path string) (status int, _ error) {
-	const head = "POST %s HTTP/1.1\r\nHost: %s\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
-	if _, err := fmt.Fprintf(c.out, head, path, c.RemoteAddr(), len(c.request), c.request); err != nil {
+	const head = "POST %s HTTP/1.1\r\nHost: %s\r\n%sContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
+	if _, err := fmt.Fprintf(c.out, head, path, c.RemoteAddr(), c.headers, len(c.request), c.request); err != nil {
 		return 0, err
 	}
 	res, err := http.ReadResponse(c.in, nil)

@@ -111,8 +111,14 @@ func postEvent(ctx context.Context, addr, spec string) (string, error) {
 	return event.EventID, err
 }
 
-// takenSeats reads a packed map, which has two bits for each seat. They are 0 if the seat is free.
-func takenSeats(ctx context.Context, url, secret string, seats int) ([]bool, error) {
+// The states of a seat in a packed map.
+const (
+	seatFree   = 0
+	seatBooked = 2
+)
+
+// seatStates reads a packed map, which has two bits for each seat.
+func seatStates(ctx context.Context, url, secret string, seats int) ([]byte, error) {
 	packed, err := process.Call(ctx, http.MethodGet, url, secret, "")
 	if err != nil {
 		return nil, err
@@ -120,10 +126,10 @@ func takenSeats(ctx context.Context, url, secret string, seats int) ([]bool, err
 	if len(packed) != packedBytes(seats) {
 		return nil, fmt.Errorf("%s has %d bytes", url, len(packed))
 	}
-	taken := make([]bool, seats)
-	for seat := range taken {
+	states := make([]byte, seats)
+	for seat := range states {
 		shift := 2 * (seat % 4) // four seats share a byte, the first in its lowest bits
-		taken[seat] = packed[seat/4]>>shift&0b11 != 0
+		states[seat] = packed[seat/4] >> shift & 0b11
 	}
-	return taken, nil
+	return states, nil
 }

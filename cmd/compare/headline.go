@@ -1,0 +1,100 @@
+//go:build linux
+
+package main
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/dustin/go-humanize"
+
+	"github.com/usherhq/usher/cmd/compare/internal/load"
+	"github.com/usherhq/usher/cmd/compare/internal/report"
+)
+
+// The rivals of the headline rows.
+const (
+	valkeyEach     = "Valkey, a WAIT for each call"
+	valkeyCombined = "Valkey, one WAIT for many calls"
+)
+
+// headlineRows returns the rows of the README: what a shop's backend gets from three nodes, and from Valkey with two replicas.
+func headlineRows() []row {
+	sales := purchase{id: "sales", label: "Sales", book: true}
+	claims := purchase{id: "client", label: "Claims"}
+	const noGoal = 0
+
+	// The arguments are the callers, the event's seats, and the goals against valkeyEach and valkeyCombined. Admitting buyers takes
+	// longer than serving them, so an event has no more than last for about two seconds on two cores.
+	return []row{
+		sales.row(1, 15_000, noGoal, noGoal),
+		sales.row(64, 90_000, 1, noGoal),
+		sales.row(512, 150_000, 1.5, noGoal),
+		batchedSalesRow(150_000, 1.2),
+		claims.row(1, 15_000, noGoal, noGoal),
+		claims.row(512, 240_000, 2, 1.1),
+		claims.row(4096, 240_000, 2, 1.1),
+	}
+}
+
+// purchase is what each buyer of a headline row does.
+type purchase struct {
+	id, label string // the beginnings of the rows' ids and labels
+	book      bool   // the hold is booked too
+}
+
+// row returns the row in which callers share Usher's Go client, or a client of Valkey.
+func (p purchase) row(callers, seats int, goalEach, goalCombined float64) row {
+	work := fmt.Sprintf("%s, %s callers", p.label, humanize.Comma(int64(callers)))
+	if callers == 1 {
+		work = p.label + ", 1 caller"
+	}
+	b := load.Backend{Seats: seats, Callers: callers, Batch: 1, Book: p.book}
+	r := row{
+		id: fmt.Sprint(p.id, "-", callers), work: work, usher: b.Usher(work + ": Usher"),
+		rivals: []rival{{name: valkeyEach, load: b.Valkey(work+": "+valkeyEach, false), goal: goalEach}},
+	}
+	if callers > 1 {
+		r.rivals = append(r.rivals, rival{name: valkeyCombined, load: b.Valkey(work+": "+valkeyCombined, true), goal: goalCombined})
+	}
+	return r
+}
+
+// batchedSalesRow returns the row in which the backend itself makes batches of claims and of bookings. Valkey gets each batch as a
+// pipeline with one WAIT.
+func batchedSalesRow(seats int, goal float64) row {
+	const work = "Sales, batched"
+	b := load.Backend{Seats: seats, Callers: 2, Batch: 1000, Book: true}
+	return row{
+		id: "sales-batched", work: work, usher: b.Usher(work + ": Usher"),
+		rivals: []rival{{name: valkeyCombined, load: b.Valkey(work+": "+valkeyCombined, false), goal: goal}},
+	}
+}
+
+// headlineTable returns the table of the README, or "" if none of its rows is in the plan and was measured. A ratio is the median of
+// the rounds' ratios, so it can differ from the ratio of the medians beside it.
+func (r *results) headlineTable(p *plan) string {
+	var table [][]string
+	for _, headline := range headlineRows() {
+		planned := slices.ContainsFunc(p.rows, func(o row) bool { return o.id == headline.id })
+		ours := r.spread(headline.usher, perSecond).Median
+		if planned && ours > 0 {
+			cells := []string{headline.work, report.Number(ours) + " /s"}
+			table = append(table, slices.Concat(cells, r.rivalCells(headline, valkeyEach), r.rivalCells(headline, valkeyCombined)))
+		}
+	}
+	if table == nil {
+		return ""
+	}
+	return report.Table([]string{"Work", "Usher", valkeyEach, "Ratio", valkeyCombined, "Ratio"}, table) + "\n"
+}
+
+// rivalCells returns the rate of the named rival, and Usher's ratio to it. Both are empty if it was not measured in this row.
+func (r *results) rivalCells(of row, name string) []string {
+	for _, o := range of.rivals {
+		if theirs, ratios := r.against(of, o); o.name == name && theirs.Median > 0 {
+			return []string{report.Number(theirs.Median) + " /s", ratios.Text(" ×")}
+		}
+	}
+	return []string{"", ""}
+}
