@@ -62,7 +62,7 @@ type rootCmd struct {
 	Bench    struct {
 		Claims   bench.ClaimsCmd   `cmd:"" help:"Measure how many seat claims per second this machine handles."`
 		API      bench.APICmd      `cmd:"" name:"api" help:"Measure claims through the API: HTTP requests, batches, and calls over a websocket."`
-		Checkout bench.CheckoutCmd `cmd:"" help:"Measure bookings through the whole checkout, against an instant payment provider."`
+		Checkout bench.CheckoutCmd `cmd:"" help:"Measure checkouts in the engine, without the API, against an instant payment provider."`
 		Lease    bench.LeaseCmd    `cmd:"" help:"Measure short leases of random seats, with renewals and with holders who come back too late."`
 		Queue    bench.QueueCmd    `cmd:"" help:"Measure a waiting room: joins, the draw, and position queries."`
 		Onsale   bench.OnsaleCmd   `cmd:"" help:"Simulate an on-sale from the first arrival to sold out, with and without a waiting room."`

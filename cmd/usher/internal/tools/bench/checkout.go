@@ -14,8 +14,8 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// CheckoutCmd is usher bench checkout. It measures complete sales: hold, authorization, booking and capture, each through the Raft
-// log.
+// CheckoutCmd is usher bench checkout. It measures sales in the engine, without the API: hold, authorization, booking and capture,
+// each through the Raft log.
 type CheckoutCmd struct {
 	engineFlags
 
@@ -29,6 +29,8 @@ type CheckoutCmd struct {
 // Help says what is measured, and how to read it.
 func (*CheckoutCmd) Help() string {
 	return `Each caller holds a seat and pays for it, with the engine's Hold and Book. Each booking has an order with a name for the seat and an e-mail address of its own, unless --no-order is given. The whole checkout goes through the log: the checkout is written, the payment authorized, the seat booked, the money captured, the capture written. The payment provider is a sandbox in this process, which responds at once unless --delay says otherwise. All events are in one series, so in one group and one log.
+
+The callers use the engine as a library. A sale through the API costs more, because it also needs HTTP, JSON, the check of a key and, if it is prepaid, an audit entry. cmd/compare in Usher's source measures such sales.
 
 A booking counts once Book has returned it. p50, p99 and max are the latencies of Book alone. "captured" counts the checkouts whose capture is in the log; its time includes the wait for the last of them, at most 60 s. cpu_us_per_sale is the CPU time of the whole process for each captured sale, so it includes all replicas, the callers and the provider. log_entries_per_booking counts all entries of the log, also those of holds. It can be below 1, as many commands share an entry.
 
