@@ -1,11 +1,17 @@
 // Tests @usherhq/usher/backend, as it is packed, against a real server. tsc checks the package's types with this file.
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
 import { createHmac } from 'node:crypto';
-import { test } from 'node:test';
+import { subscribe } from 'node:diagnostics_channel';
+import { once } from 'node:events';
+import { mkdtempSync } from 'node:fs';
+import type { ClientRequest } from 'node:http';
+import { createInterface } from 'node:readline';
+import { test, type TestContext } from 'node:test';
 import { UsherError as PageError } from '@usherhq/usher';
 import { Backend, UsherError, buyerToken, verifyWebhook, type Booking, type Buyer } from '@usherhq/usher/backend';
 
-const { USHER_SERVER: base = '', ADMIN_KEY: key } = process.env;
+const { USHER_SERVER: base = '', ADMIN_KEY: key, USHER = '' } = process.env;
 const event_id = 'metalist:2030-05-01:19:30';
 const usher = new Backend({ base, key });
 
@@ -35,6 +41,67 @@ async function sold(): Promise<Booking> {
   assert('booked_at' in paid);
   return paid;
 }
+
+/** The paths of all requests over node:http. */
+const paths: string[] = [];
+subscribe('http.client.request.start', (message) => paths.push((message as { request: ClientRequest }).request.path));
+const batches = () => paths.splice(0).filter((path) => path === '/v1/batch').length;
+
+/** Starts another server, which has the event hall:2030-05-01 with the seats S0 to S299, and takes external payments. */
+async function serve(t: TestContext, ...flags: string[]) {
+  const args = ['serve', '--data', mkdtempSync('data-'), '--listen', '127.0.0.1:0', '--admin-listen', '127.0.0.1:0', '--payments', 'external', ...flags];
+  const server = spawn(USHER, args, { stdio: ['ignore', 'pipe', 'ignore'] });
+  t.after(() => server.kill('SIGKILL'));
+  const [said] = await once(createInterface(server.stdout), 'line');
+  const client = new Backend({ base: said.match(/serving (http:\S*)/)[1] });
+  await client.putChart('hall', `seat_id,section,row,number\n${upTo(300).map((i) => `S${i},stalls,A,${i + 1}\n`).join('')}`);
+  await client.createEvent({ chart_id: 'hall', venue_id: 'hall', event_date: '2030-05-01' });
+  return client;
+}
+const upTo = (n: number) => [...Array(n).keys()];
+const claim = (seat: number, holder_id: string) => ({ event_id: 'hall:2030-05-01', seat_ids: [`S${seat}`], holder_id });
+
+for (const flags of [[], ['--no-calls']]) {
+  test(`concurrent calls get their own results from usher serve ${flags}`, async (t) => {
+    const client = await serve(t, ...flags);
+    batches();
+    const results = await Promise.all(upTo(300).map(async (i) => {
+      const holder_id = `Åsa ${i}`;
+      const options = { idempotencyKey: `order-${i}`, headers: { 'Usher-Holder': holder_id, 'X-Request-Id': `request-${i}` } };
+      const hold = await client.reserve(claim(i % 200, holder_id), options).catch((error: UsherError) => error);
+      if (hold instanceof UsherError) {
+        assert.deepEqual([hold.code, hold.outcome, hold.conflicts[0].seat_id, hold.requestId], ['seats_unavailable', 'not_applied', `S${i % 200}`, `request-${i}`]);
+        return [];
+      }
+      assert.equal((await client.reserve(claim(i % 200, holder_id), options)).hold_id, hold.hold_id);
+      const paid = await client.book({ hold_id: hold.hold_id, payment: { method: 'external', reference: `paid-${i}` } }, options);
+      assert('booked_at' in paid);
+      assert.equal((await client.booking(paid.booking_id, { headers: options.headers })).holder_id, holder_id);
+      await assert.rejects(client.booking(paid.booking_id, { headers: { 'Usher-Holder': 'bob' } }), { code: 'unknown_booking' });
+      return paid.seat_ids;
+    }));
+    assert.deepEqual(results.flat().sort(), upTo(200).map((i) => `S${i}`).sort());
+    const sent = batches();
+    assert(flags.length > 0 ? sent <= 2 : sent >= 5, `${sent} batches`); // each slot may try one
+  });
+}
+
+test('a call without a body or an answer has the same result in a batch', async (t) => {
+  const client = await serve(t);
+  const holds = await Promise.all(upTo(10).map((i) => client.reserve(claim(i, 'ada'))));
+  batches();
+  assert.deepEqual(await Promise.all(holds.map(({ hold_id, fencing_token }) => client.release(hold_id, { fencing_token }))), Array(10).fill(undefined));
+  assert(batches() > 0);
+  assert.deepEqual((await client.holds({ holder_id: 'ada' })).items, []);
+});
+
+test("a call with a buyer's token does not get the rights of the key beside it", async () => {
+  const shop = await usher.createKey({ name: 'node-tokens', role: 'shop' });
+  const headers = { Authorization: `Bearer ${buyerToken(shop, { holder_id: 'mallory', events: [event_id] })}` };
+  const { booking_id } = await sold();
+  const results = await Promise.allSettled(upTo(10).map((i) => usher.booking(booking_id, i % 2 ? { headers } : {})));
+  assert.deepEqual(results.map((result) => result.status), upTo(10).map((i) => (i % 2 ? 'rejected' : 'fulfilled')));
+});
 
 test('a refusal has its code and its fields, and is not tried again', async () => {
   const wanted = wish();

@@ -9,6 +9,7 @@ import ts from 'typescript';
 
 const HEAD = '// Made by `.ci/run generate`. Do not edit.\n\n';
 const JSON_TYPE = 'application/json';
+/** The hand-written files that the package's types are made from. Those that they import are only checked. */
 const HAND_WRITTEN = ['connection', 'token', 'webhook'].map((name) => `transport/web/backend/${name}.js`);
 
 const [file, folder] = process.argv.slice(2);
@@ -34,7 +35,7 @@ function method(verb, path, operation) {
   const hasOtherForms = !isFile && answers.some((content) => Object.keys(content ?? {}).length > 1);
 
   const target = ids.length > 0 ? `\`${path.replace(/{(\w+)}/g, (_, id) => `\${segment('${id}', ${id})}`)}\`` : `'${path}'`;
-  const call = [bodies && 'body', keyed && 'keyed: true', fileType && `fileType: '${fileType}'`].filter(Boolean).join(', ');
+  const call = [bodies && 'body', keyed && 'keyed: true', fileType && `fileType: '${fileType}'`, operation['x-combined'] && `combined: '${name}'`].filter(Boolean).join(', ');
   const sent = isFile ? `download(${target}, o)` : `call('${verb}', ${target}, o${call && `, { ${call} }`})`;
   const code = `  async ${name}(${[...ids, ...(bodies ? ['body'] : []), 'o'].join(', ')}) { return this.${sent}; }`;
 
@@ -56,10 +57,11 @@ function handWritten() {
     target: ts.ScriptTarget.ES2024, module: ts.ModuleKind.ESNext, moduleResolution: ts.ModuleResolutionKind.Bundler,
     types: ['node'], typeRoots: [fileURLToPath(new URL('../node_modules/@types', import.meta.url))],
   });
+  const sources = program.getSourceFiles().filter((source) => !source.isDeclarationFile);
+  const faults = sources.flatMap((source) => [...program.getSyntacticDiagnostics(source), ...program.getSemanticDiagnostics(source)]);
+  if (faults.length > 0) throw new Error(ts.formatDiagnostics(faults, ts.createCompilerHost({})));
   return HAND_WRITTEN.map((name) => {
     const source = program.getSourceFile(name);
-    const faults = [...program.getSyntacticDiagnostics(source), ...program.getSemanticDiagnostics(source)];
-    if (faults.length > 0) throw new Error(ts.formatDiagnostics(faults, ts.createCompilerHost({})));
     let text;
     program.emit(source, (_, emitted) => (text = emitted));
     return text

@@ -35,26 +35,26 @@ export class Backend extends Connection {
   async addSeriesVouchers(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/series/vouchers`, o, { body, keyed: true, fileType: 'text/csv' }); }
   async withdrawSeriesVouchers(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/series/vouchers/withdraw`, o, { body, keyed: true, fileType: 'text/csv' }); }
   async copyEvent(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/copy`, o, { body, keyed: true }); }
-  async reserve(body, o) { return this.call('POST', '/v1/reservations', o, { body, keyed: true }); }
-  async holds(o) { return this.call('GET', '/v1/reservations', o); }
+  async reserve(body, o) { return this.call('POST', '/v1/reservations', o, { body, keyed: true, combined: 'reserve' }); }
+  async holds(o) { return this.call('GET', '/v1/reservations', o, { combined: 'holds' }); }
   async quote(body, o) { return this.call('POST', '/v1/quotes', o, { body }); }
-  async reservation(hold_id, o) { return this.call('GET', `/v1/reservations/${segment('hold_id', hold_id)}`, o); }
-  async changeHold(hold_id, body, o) { return this.call('PATCH', `/v1/reservations/${segment('hold_id', hold_id)}`, o, { body, keyed: true }); }
-  async release(hold_id, o) { return this.call('DELETE', `/v1/reservations/${segment('hold_id', hold_id)}`, o, { keyed: true }); }
+  async reservation(hold_id, o) { return this.call('GET', `/v1/reservations/${segment('hold_id', hold_id)}`, o, { combined: 'reservation' }); }
+  async changeHold(hold_id, body, o) { return this.call('PATCH', `/v1/reservations/${segment('hold_id', hold_id)}`, o, { body, keyed: true, combined: 'changeHold' }); }
+  async release(hold_id, o) { return this.call('DELETE', `/v1/reservations/${segment('hold_id', hold_id)}`, o, { keyed: true, combined: 'release' }); }
   async cancelPayment(hold_id, o) { return this.call('DELETE', `/v1/reservations/${segment('hold_id', hold_id)}/payment`, o); }
-  async extend(hold_id, body, o) { return this.call('POST', `/v1/reservations/${segment('hold_id', hold_id)}/extend`, o, { body, keyed: true }); }
+  async extend(hold_id, body, o) { return this.call('POST', `/v1/reservations/${segment('hold_id', hold_id)}/extend`, o, { body, keyed: true, combined: 'extend' }); }
   async acceptHold(hold_id, body, o) { return this.call('POST', `/v1/reservations/${segment('hold_id', hold_id)}/accept`, o, { body, keyed: true }); }
-  async fence(hold_id, o) { return this.call('GET', `/v1/reservations/${segment('hold_id', hold_id)}/fence`, o); }
-  async book(body, o) { return this.call('POST', '/v1/bookings', o, { body, keyed: true }); }
+  async fence(hold_id, o) { return this.call('GET', `/v1/reservations/${segment('hold_id', hold_id)}/fence`, o, { combined: 'fence' }); }
+  async book(body, o) { return this.call('POST', '/v1/bookings', o, { body, keyed: true, combined: 'book' }); }
   async bookings(o) { return this.call('GET', '/v1/bookings', o); }
   async importBookings(body, o) { return this.call('POST', '/v1/bookings/import', o, { body, keyed: true }); }
   async importBookingFile(body, o) { return this.call('POST', '/v1/bookings/import-file', o, { body, keyed: true, fileType: 'text/csv' }); }
-  async booking(booking_id, o) { return this.call('GET', `/v1/bookings/${segment('booking_id', booking_id)}`, o); }
+  async booking(booking_id, o) { return this.call('GET', `/v1/bookings/${segment('booking_id', booking_id)}`, o, { combined: 'booking' }); }
   async correctOrder(booking_id, body, o) { return this.call('PATCH', `/v1/bookings/${segment('booking_id', booking_id)}`, o, { body, keyed: true }); }
-  async cancelAll(booking_id, o) { return this.call('DELETE', `/v1/bookings/${segment('booking_id', booking_id)}`, o, { keyed: true }); }
+  async cancelAll(booking_id, o) { return this.call('DELETE', `/v1/bookings/${segment('booking_id', booking_id)}`, o, { keyed: true, combined: 'cancelAll' }); }
   async bookingHistory(booking_id, o) { return this.call('GET', `/v1/bookings/${segment('booking_id', booking_id)}/history`, o); }
   async reissueTickets(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/reissue`, o, { body, keyed: true }); }
-  async cancel(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/cancel`, o, { body, keyed: true }); }
+  async cancel(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/cancel`, o, { body, keyed: true, combined: 'cancel' }); }
   async previewCancel(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/cancel/preview`, o, { body }); }
   async payOut(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/payout`, o, { body, keyed: true }); }
   async refundKept(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/refund`, o, { body, keyed: true }); }
@@ -83,8 +83,8 @@ export class Backend extends Connection {
   async guests(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/tickets`, o); }
   async doorList(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/door-list`, o); }
   async checkins(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/checkins`, o); }
-  async checkIn(body, o) { return this.call('POST', '/v1/checkins', o, { body, keyed: true }); }
-  async checkin(checkin_id, o) { return this.call('GET', `/v1/checkins/${segment('checkin_id', checkin_id)}`, o); }
+  async checkIn(body, o) { return this.call('POST', '/v1/checkins', o, { body, keyed: true, combined: 'checkIn' }); }
+  async checkin(checkin_id, o) { return this.call('GET', `/v1/checkins/${segment('checkin_id', checkin_id)}`, o, { combined: 'checkin' }); }
   async undoCheckin(checkin_id, o) { return this.call('DELETE', `/v1/checkins/${segment('checkin_id', checkin_id)}`, o); }
   async eventReport(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/report`, o); }
   async venueReport(venue_id, o) { return this.call('GET', `/v1/venues/${segment('venue_id', venue_id)}/report`, o); }
@@ -98,8 +98,8 @@ export class Backend extends Connection {
   async giveBack(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/resale`, o, { body, keyed: true }); }
   async resale(booking_id, o) { return this.call('GET', `/v1/bookings/${segment('booking_id', booking_id)}/resale`, o); }
   async takeBack(booking_id, o) { return this.call('DELETE', `/v1/bookings/${segment('booking_id', booking_id)}/resale`, o, { keyed: true }); }
-  async joinQueue(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/queue`, o, { body, keyed: true }); }
-  async queue(ticket, o) { return this.call('GET', `/v1/queue/${segment('ticket', ticket)}`, o); }
+  async joinQueue(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/queue`, o, { body, keyed: true, combined: 'joinQueue' }); }
+  async queue(ticket, o) { return this.call('GET', `/v1/queue/${segment('ticket', ticket)}`, o, { combined: 'queue' }); }
   async leaveQueue(ticket, o) { return this.call('DELETE', `/v1/queue/${segment('ticket', ticket)}`, o, { keyed: true }); }
   async setRequest(ticket, body, o) { return this.call('PUT', `/v1/queue/${segment('ticket', ticket)}/request`, o, { body, keyed: true }); }
   async withdrawRequest(ticket, o) { return this.call('DELETE', `/v1/queue/${segment('ticket', ticket)}/request`, o, { keyed: true }); }

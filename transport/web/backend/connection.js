@@ -1,14 +1,17 @@
-import { Buffer } from 'node:buffer';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { UsherError, newKey } from '@usherhq/usher';
+import { UsherError } from '@usherhq/usher';
+import { newCall } from './call.js';
+import { Cluster } from './cluster.js';
+import { isFromProxy } from './results.js';
+import { pause } from './signals.js';
 
 /**
  * @typedef {object} BackendOptions
- * @property {string} base      the server's URL, such as `https://tickets.example.com`
+ * @property {string|readonly string[]} base  the server's URL, such as `https://tickets.example.com`, or those of a cluster's nodes, in an array or separated by commas
  * @property {string} [key]     an API key's `secret`; not needed for a server without keys
- * @property {number} [attempts]  the maximum number of attempts per call, including the first; default 5
+ * @property {number} [attempts]  the maximum number of attempts per call, including the first; default 5, and one more for each further server
  * @property {number} [timeout]   milliseconds per attempt, in addition to a call's `wait_seconds`; default 20,000
- * @property {typeof fetch} [fetch]  replaces the global `fetch`
+ * @property {typeof fetch} [fetch]  sends all requests, such as through a proxy. By default, only downloads use the global `fetch`, and other calls `node:http`
+ * @property {boolean} [combine]  whether concurrent calls are sent in batches; default true, but false with `fetch`, which may add credentials to each call
  */
 
 /**
@@ -27,20 +30,22 @@ const NOT_RETRIED = new Set(['payment_failed', 'payment_in_progress']);
 /** If the server asks for a longer wait than this, in milliseconds, the caller gets the error instead. */
 const LONGEST_WAIT = 30_000;
 
-/** A day, in milliseconds. A timer for Infinity would fire at once. */
-const LONGEST_TIMEOUT = 86_400_000;
-
-/** The state that all calls share: the URL, the key, and the retry policy. */
+/** The state that all calls share: the servers, the key, and the retry policy. */
 export class Connection {
-  #options;
+  #cluster;
+  #attempts;
+  #timeout;
 
   /** @param {BackendOptions} options */
-  constructor({ base, key, attempts = 5, timeout = 20_000, fetch = (...a) => globalThis.fetch(...a), ...unknown }) {
+  constructor({ base, key, attempts, timeout = 20_000, fetch, combine = !fetch, ...unknown }) {
     const [stray] = Object.keys(unknown);
     if (stray) throw new TypeError(`usher: unknown option ${stray}; use base for the server's URL, and key for the API key`);
-    if (!/^https?:\/\/[^/]/i.test(base) || !URL.canParse(base)) throw new TypeError('usher: base must be the URL of the server, such as "https://tickets.example.com"');
+    const bases = basesOf(base);
     if (key && !(typeof key === 'string' && /^[!-~]+$/.test(key.trim()))) throw new TypeError('usher: key must be the secret of an API key, without spaces, such as "usk_…"');
-    this.#options = { base: base.trim().replace(/\/+$/, ''), key: key?.trim(), attempts, timeout, fetch };
+    if (typeof combine !== 'boolean') throw new TypeError('usher: combine must be true or false');
+    this.#cluster = new Cluster(bases, { key: key?.trim(), fetch, combine });
+    this.#attempts = attempts ?? 4 + bases.length;
+    this.#timeout = timeout;
   }
 
   /**
@@ -52,127 +57,100 @@ export class Connection {
    * @returns {Promise<Response>} with a status of 2xx, or 304 after `If-None-Match`
    */
   async download(path, options = {}) {
-    return this.#send('GET', path, { ...options, headers: { Accept: '*/*', ...options.headers } }, {}, async (response) => abortable(response, options.signal));
+    const response = await this.call('GET', path, { ...options, headers: { Accept: '*/*', ...options.headers } }, { streamed: true });
+    return abortable(response, options.signal);
   }
 
   /**
-   * Makes a call whose response is JSON or empty.
+   * Retries a call until it succeeds, or until another attempt would be unsafe or pointless.
    *
    * @internal
    * @param {string} method
    * @param {string} path
    * @param {WriteOptions & Record<string, unknown>} [options]
-   * @param {{body?: unknown, keyed?: boolean, fileType?: string}} [call]  `keyed`: it accepts an Idempotency-Key; `fileType`: the content type of a text or binary body
+   * @param {import('./call.js').Operation} [operation]
+   * @returns {Promise<any>}
    */
-  async call(method, path, options = {}, call = {}) {
-    return this.#send(method, path, options, call, async (response) => (response.status === 204 || response.status === 304 ? undefined : response.json()));
-  }
-
-  /**
-   * @template T
-   * @param {string} method
-   * @param {string} path
-   * @param {WriteOptions & Record<string, unknown>} options
-   * @param {{body?: unknown, keyed?: boolean, fileType?: string}} call
-   * @param {(response: Response) => Promise<T>} receive  runs within the attempt, so a truncated response counts as lost
-   */
-  async #send(method, path, { signal, attempts = this.#options.attempts, timeout = this.#options.timeout, headers, idempotencyKey, ...query }, call, receive) {
-    if (!path.startsWith('/')) throw new TypeError('usher: a path must begin with a slash, such as "/v1/bookings"');
-    if (idempotencyKey !== undefined && !call.keyed) throw new TypeError(`usher: ${method} ${path} does not accept an idempotencyKey`);
-    if (!(timeout >= 1 && timeout <= LONGEST_TIMEOUT)) throw new TypeError(`usher: timeout must be from 1 to ${LONGEST_TIMEOUT} milliseconds`);
-    const url = this.#options.base + withQuery(path, query);
-    const request = this.#request(method, headers, idempotencyKey, call);
-    const limit = Number(timeout) + 1000 * (Number(query.wait_seconds) || 0);
-    let inDoubt = false;
+  async call(method, path, options = {}, operation = {}) {
+    const call = newCall(method, path, options, operation, this.#timeout);
+    const { signal, attempts = this.#attempts } = options;
+    const cluster = this.#cluster;
+    let server = cluster.current;
+    let inDoubt = false; // an attempt may have been applied, or may still be
     for (let tries = 1; ; tries++) {
-      const result = await this.#try(url, request, limit, signal, receive);
-      if (!(result instanceof UsherError)) return result;
-      const error = result;
-      error.idempotencyKey = request.headers.get('Idempotency-Key') ?? '';
-      if (inDoubt && error.outcome === 'not_applied' && turnedAway(error)) error.outcome = 'unknown';
-      if (method === 'GET') error.outcome = null;
-      inDoubt = error.outcome === 'unknown';
-      const safe = method === 'GET' || call.keyed || error.outcome === 'not_applied';
-      const helps = (error.retryable || (inDoubt && error.status !== 401)) && !NOT_RETRIED.has(error.code) && error.retryAfter <= LONGEST_WAIT;
-      if (!(safe && helps && tries < attempts)) throw error;
-      // Add jitter, so that backends do not all retry at the same moment.
-      await sleep(Math.max(error.retryAfter, Math.random() * Math.min(8000, 125 * 2 ** tries)), undefined, { signal }).catch(() => signal?.throwIfAborted());
-    }
-  }
-
-  /**
-   * @param {string} method
-   * @param {Record<string, string>|undefined} given  the caller's headers
-   * @param {string|undefined} idempotencyKey
-   * @param {{body?: unknown, keyed?: boolean, fileType?: string}} call
-   */
-  #request(method, given, idempotencyKey, { body, keyed, fileType }) {
-    const isFile = fileType && (typeof body === 'string' || body instanceof Uint8Array);
-    const headers = new Headers({ Accept: 'application/json' });
-    if (this.#options.key) headers.set('Authorization', `Bearer ${this.#options.key}`);
-    if (body !== undefined) headers.set('Content-Type', isFile ? fileType : 'application/json');
-    if (keyed) headers.set('Idempotency-Key', idempotencyKey ?? newKey());
-    for (const [name, value] of Object.entries(given ?? {})) headers.set(name, /^usher-(holder|reason)$/i.test(name) ? headerText(value) : value);
-    return { method, headers, body: isFile ? /** @type {BodyInit} */ (body) : JSON.stringify(body) };
-  }
-
-  /**
-   * @template T
-   * @param {string} url
-   * @param {RequestInit} request
-   * @param {number} limit  milliseconds
-   * @param {AbortSignal|undefined} signal
-   * @param {(response: Response) => Promise<T>} receive
-   * @returns {Promise<T|UsherError>}
-   */
-  async #try(url, request, limit, signal, receive) {
-    signal?.throwIfAborted();
-    const { fetch } = this.#options;
-    const stop = new AbortController();
-    const abort = () => stop.abort();
-    const timer = setTimeout(abort, limit);
-    signal?.addEventListener('abort', abort);
-    try {
-      const response = await fetch(url, { ...request, signal: stop.signal, redirect: 'manual' }); // following would turn a POST into a GET
-      return response.ok || response.status === 304 ? await receive(response) : await errorOf(response, this.#options.base);
-    } catch (cause) {
       signal?.throwIfAborted();
-      if (cause instanceof SyntaxError) return new UsherError({ code: 'bad_answer', outcome: 'unknown', detail: 'the response was not JSON: is base the URL of an Usher server?', cause });
-      const [code, detail] = stop.signal.aborted ? ['timeout', 'the server did not respond in time'] : ['network', 'the server could not be reached'];
-      return new UsherError({ code, detail, retryable: true, outcome: 'unknown', cause });
-    } finally {
-      clearTimeout(timer);
-      signal?.removeEventListener('abort', abort);
+      const { value, failure } = await cluster.attempt(server, call);
+      if (!failure) return value;
+      signal?.throwIfAborted();
+
+      const other = cluster.afterFailure(server, failure);
+      const atOnce = other !== undefined && tries < cluster.size;
+      const wait = atOnce ? 0 : failure.retryAfter ?? 0;
+      const outcome = outcomeOf(call, failure, inDoubt);
+      inDoubt = outcome === 'unknown' || outcome === 'applied';
+      if (!(tries < attempts && wait <= LONGEST_WAIT && mayRetry(call, failure, inDoubt))) throw errorOf(call, failure, outcome, server.base);
+
+      // The batch may have caused these, by its size or through another call.
+      if (failure.status === 500 || failure.code === 'overloaded') call.combined = undefined;
+      // Jitter keeps backends from all retrying at the same moment. If the client moves during the wait, the call goes with it.
+      const { current } = cluster;
+      if (!atOnce) await pause(Math.max(wait, Math.random() * Math.min(8000, 125 * 2 ** tries)), signal);
+      server = other && cluster.current === current ? other : cluster.current;
     }
   }
 }
 
+/** Returns the servers' URLs, without trailing slashes or repetitions. @param {string|readonly string[]} base */
+function basesOf(base) {
+  const bases = (Array.isArray(base) ? base : String(base).split(',')).map((each) => String(each).trim().replace(/\/+$/, ''));
+  const isValid = bases.length > 0 && bases.every((each) => /^https?:\/\/[^/]/i.test(each) && URL.canParse(each));
+  if (!isValid) throw new TypeError('usher: base must be the URL of the server, such as "https://tickets.example.com", or a list of such URLs');
+  return [...new Set(bases)];
+}
+
 /**
- * Reports whether an attempt was rejected by a proxy, or before Usher checked its idempotency key. Such a response says nothing about
- * an earlier attempt whose response was lost.
+ * Returns the outcome of all attempts so far. A rejection does not settle an earlier attempt, which a paused node can still apply,
+ * unless the server remembers the rejection under the idempotency key.
  *
- * @param {UsherError} error
+ * @param {import('./call.js').Call} call
+ * @param {import('./results.js').Failure} failure  of the last attempt
+ * @param {boolean} inDoubt  before the last attempt
+ * @returns {UsherError['outcome']}
  */
-const turnedAway = (error) => error.retryable || error.status === 401 || error.code.startsWith('http_');
+function outcomeOf(call, failure, inDoubt) {
+  if (call.method === 'GET') return null;
+  const turnedAway = failure.retryable || isFromProxy(failure) || [401, 403, 404].includes(failure.status ?? 0);
+  const remembered = failure.code === 'payment_failed' || (call.prepaid && !turnedAway);
+  return inDoubt && failure.outcome !== 'applied' && !remembered ? 'unknown' : failure.outcome ?? null;
+}
+
+/**
+ * Reports whether another attempt is safe, and may have another result.
+ *
+ * @param {import('./call.js').Call} call
+ * @param {import('./results.js').Failure} failure  of the last attempt
+ * @param {boolean} inDoubt  after the last attempt
+ */
+function mayRetry(call, failure, inDoubt) {
+  const safe = call.repeatable || failure.outcome === 'not_applied';
+  const mayResolveDoubt = inDoubt && failure.status !== 401 && (failure.outcome === 'unknown' || isFromProxy(failure));
+  return safe && (failure.retryable || mayResolveDoubt) && !NOT_RETRIED.has(failure.code);
+}
+
+/**
+ * @param {import('./call.js').Call} call
+ * @param {import('./results.js').Failure} failure
+ * @param {UsherError['outcome']} outcome
+ * @param {string} base  of the server that failed; it has a mounted server's path
+ */
+function errorOf(call, failure, outcome, base) {
+  const help = failure.help?.startsWith('/') ? base + failure.help.replace(/^.*(?=\/docs\/)/, '') : failure.help;
+  return new UsherError({ ...failure, outcome, help, idempotencyKey: call.headers['idempotency-key'] });
+}
 
 /** Returns a response whose body fails when the signal aborts. @param {Response} response @param {AbortSignal|undefined} signal */
 function abortable(response, signal) {
   return signal && response.body ? new Response(response.body.pipeThrough(new TransformStream(), { signal }), response) : response;
-}
-
-/** If the response came from a proxy instead of Usher, only the status is used. @param {Response} response @param {string} base */
-async function errorOf(response, base) {
-  const { status } = response;
-  const body = await response.json().catch(() => null);
-  const problem = typeof body?.code === 'string' ? body : { code: `http_${status}`, retryable: [429, 502, 503, 504].includes(status) };
-  return new UsherError({
-    outcome: status < 500 ? 'not_applied' : 'unknown',
-    ...problem,
-    status,
-    help: problem.help?.startsWith('/') ? base + problem.help.replace(/^.*(?=\/docs\/)/, '') : problem.help, // base has a mounted server's path
-    retryAfter: 1000 * (Number(response.headers.get('Retry-After')) || 0),
-    requestId: response.headers.get('X-Request-Id') ?? '',
-  });
 }
 
 /**
@@ -184,28 +162,4 @@ async function errorOf(response, base) {
 export function segment(name, id) {
   if (typeof id !== 'string' || /^\.{0,2}$/.test(id)) throw new TypeError(`usher: ${name} must be an id, not ${JSON.stringify(id)}`);
   return encodeURIComponent(id).replaceAll('%3A', ':');
-}
-
-/** Headers are ASCII, so other text is encoded as in RFC 8187. @param {string} text */
-function headerText(text) {
-  if (/^([!-~]([ -~]*[!-~])?)?$/.test(text) && !/^utf-8'/i.test(text)) return text;
-  return `UTF-8''${Buffer.from(text).toString('hex').replace(/../g, '%$&')}`;
-}
-
-/**
- * Adds parameters to a path, which may have some already. An empty one is sent, and the server rejects it, because omitting an empty
- * `holder_id` would make the call apply to all holders.
- *
- * @param {string} path @param {Record<string, unknown>} query
- */
-function withQuery(path, query) {
-  const pairs = new URLSearchParams();
-  for (const [name, value] of Object.entries(query)) {
-    if (value === undefined) continue;
-    if (value instanceof Date) pairs.append(name, value.toISOString());
-    else if (Array.isArray(value)) for (const each of value) pairs.append(name, String(each));
-    else if (value && typeof value === 'object') for (const [key, each] of Object.entries(value)) pairs.append(`${name}[${key}]`, each);
-    else pairs.append(name, String(value ?? ''));
-  }
-  return pairs.size > 0 ? `${path}${path.includes('?') ? '&' : '?'}${pairs}` : path;
 }

@@ -4,10 +4,10 @@ import type { Api, Operations } from "@usherhq/usher";
 
 export { UsherError } from "@usherhq/usher";
 
-/** The state that all calls share: the URL, the key, and the retry policy. */
+/** The state that all calls share: the servers, the key, and the retry policy. */
 declare class Connection {
     /** @param {BackendOptions} options */
-    constructor({ base, key, attempts, timeout, fetch, ...unknown }: BackendOptions);
+    constructor({ base, key, attempts, timeout, fetch, combine, ...unknown }: BackendOptions);
     /**
      * Requests a response that is not JSON, or whose headers you need: `download('/v1/bookings', { event_id, format: 'csv' })`. The
      * timeout applies only until the response begins.
@@ -19,16 +19,18 @@ declare class Connection {
     download(path: string, options?: CallOptions & Record<string, unknown>): Promise<Response>;
 }
 export type BackendOptions = {
-    /** the server's URL, such as `https://tickets.example.com` */
-    base: string;
+    /** the server's URL, such as `https://tickets.example.com`, or those of a cluster's nodes, in an array or separated by commas */
+    base: string | readonly string[];
     /** an API key's `secret`; not needed for a server without keys */
     key?: string | undefined;
-    /** the maximum number of attempts per call, including the first; default 5 */
+    /** the maximum number of attempts per call, including the first; default 5, and one more for each further server */
     attempts?: number | undefined;
     /** milliseconds per attempt, in addition to a call's `wait_seconds`; default 20,000 */
     timeout?: number | undefined;
-    /** replaces the global `fetch` */
+    /** sends all requests, such as through a proxy. By default, only downloads use the global `fetch`, and other calls `node:http` */
     fetch?: typeof fetch | undefined;
+    /** whether concurrent calls are sent in batches; default true, but false with `fetch`, which may add credentials to each call */
+    combine?: boolean | undefined;
 };
 export type CallOptions = {
     /** aborts the call, which then rejects with the signal's reason. A write may have taken effect */
