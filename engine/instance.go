@@ -22,6 +22,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/queue"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/watch"
+	"github.com/usherhq/usher/internal/auditlog"
 	"github.com/usherhq/usher/internal/guard"
 	"github.com/usherhq/usher/raftfsm/backup/continuous"
 	"github.com/usherhq/usher/raftfsm/disk"
@@ -45,6 +46,7 @@ type instance struct {
 	catalog  *catalog.Catalog    // finds events by id, with their settings and charts
 	warmer   *catalog.Warmer
 	access   *access.Access    // API keys and tokens
+	filer    *auditlog.Filer   // files the audit entries that commands carry
 	events   *events.Manager   // creates, changes and deletes events
 	erasures *erasures.Service // erases personal data
 	router   *claims.Router    // chooses the mode of claims with ModeAuto

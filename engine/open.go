@@ -32,6 +32,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/watch"
 	"github.com/usherhq/usher/engine/internal/testhook"
 	"github.com/usherhq/usher/engine/report"
+	"github.com/usherhq/usher/internal/auditlog"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/jobs"
@@ -123,10 +124,11 @@ func (e *instance) createServices(alarms prometheus.Counter) {
 
 	// These services authenticate callers, coordinate reservations over several events (bundles), erase personal data, and choose
 	// the mode in which a claim competes for seats.
-	e.access = access.New(e.ctx, e.replicas, e.check, cfg.Clock.Wall)
+	e.filer = auditlog.NewFiler(e.ctx, e.replicas)
+	e.access = access.New(e.ctx, e.replicas, e.filer, e.check, cfg.Clock.Wall)
 	e.access.RequireAudience(cfg.TokenAudience)
 	e.bundles = claims.NewCoordinator(e.ctx, e.replicas, cfg.Logger)
-	e.erasures = &erasures.Service{Replicas: e.replicas, Within: cmp.Or(cfg.EraseWithin, raftfsm.EraseWithin), Logger: cfg.Logger}
+	e.erasures = &erasures.Service{Replicas: e.replicas, Filer: e.filer, Within: cmp.Or(cfg.EraseWithin, raftfsm.EraseWithin), Logger: cfg.Logger}
 	e.heat = watch.NewHeat()
 	e.router = &claims.Router{Clock: cfg.Clock, Table: cfg.Router}
 
@@ -246,6 +248,7 @@ func (e *instance) startJobs() {
 		return jobs.Never
 	})
 	e.jobs.Every(queue.SampleEvery, e.queues.Sample)
+	e.filer.WatchOutboxes(e.jobs)
 
 	// These jobs stop as soon as the engine does.
 	e.payments.Refunds.Watch(e.leaderJobs)
@@ -267,6 +270,7 @@ func (e *instance) startJobs() {
 		renewals.Start(term, e.catalog, g.No())
 		e.events.KeepReconciled(term, g.No())
 		e.outbox.Start(term, g)
+		e.filer.KeepTrimmed(term, g.No())
 	})
 }
 

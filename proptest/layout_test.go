@@ -26,7 +26,8 @@ var layers = map[string]int{
 // helpers gives each package of the root internal/ the top directory whose rules it follows: it may import what that directory may, and
 // be imported from there and above.
 var helpers = map[string]string{
-	"charset": "transport", "errcode": "engine", "fakestripe": "engine", "guard": "engine", "jsonread": "engine", "keyboard": "engine",
+	"auditlog": "engine",
+	"charset":  "transport", "errcode": "engine", "fakestripe": "engine", "guard": "engine", "jsonread": "engine", "keyboard": "engine",
 	"saga": "engine", "serving": "engine", "storeurl": "engine", "timing": "engine",
 }
 

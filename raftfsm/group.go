@@ -28,6 +28,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/syserr"
 	"github.com/usherhq/usher/raftfsm/telemetry"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/audit"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/waitroom"
 )
@@ -510,6 +511,12 @@ func (g *Group) ViewOffice(f func(*boxoffice.Office)) error {
 // ViewDirectory is like View, for the directory in group 0.
 func (g *Group) ViewDirectory(f func(*directory.Directory)) error {
 	return g.fsm.View(func(m machine.Machine) { f(m.(*machine.Directory).Dir) })
+}
+
+// AuditOutbox returns a copy of the outbox of a shard group.
+func (g *Group) AuditOutbox() (outbox audit.Outbox, err error) {
+	err = g.fsm.View(func(m machine.Machine) { outbox = m.(*machine.Seats).AuditOutbox() })
+	return outbox, err
 }
 
 // HasRevocation reports whether this replica of a shard group has applied the revocation in the command c, such as that of an API key.

@@ -2,19 +2,18 @@ package access
 
 import (
 	"context"
-	"encoding/json"
 	"net/http"
 	"time"
-	"unicode/utf8"
 
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/internal/auditlog"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file is the audit log of operators' actions. Each action is recorded twice: Begin stores it before it runs, and End or Reject
-// adds its result. The records are JSON texts in the directory, the Raft group (number 0) that holds the cluster's shared data.
+// This file is the audit log of operators' actions. Begin stores an action before it runs, and End or Reject adds its result. Carry
+// saves both commands for frequent actions. The records are JSON texts in the directory.
 
-// AuditEntry records an operator's action. It is stored before the action runs, so no action can go unrecorded.
+// AuditEntry records an operator's action. It is stored before the action runs or together with its change, so no action can go unrecorded.
 type AuditEntry struct {
 	Number uint32    `json:"number"` // counts from 1
 	At     time.Time `json:"at"`
@@ -41,34 +40,15 @@ type AuditEntry struct {
 }
 
 // A record is what the log stores, as JSON, about an action or about its result.
-type record directory.AuditRecord
-
-// maxText is how long a text in an entry may be, in bytes. Longer ones are cut.
-const maxText = 1024
+type record = directory.AuditRecord
 
 // Begin records an action that an operator is about to take, and returns its number for End or Reject. It can return consensus errors,
 // in which case the action must not be taken.
 func (acc *Access) Begin(ctx context.Context, entry AuditEntry) (number uint32, err error) {
 	a := serviceOf(acc)
 
-	// Build the record. For a call in a session, KeyID holds the session's id, and the key behind the session is looked up.
-	action := record{KeyID: entry.KeyID, Name: entry.Name, Address: entry.Address, Action: entry.Action, Reason: entry.Reason, Holder: entry.HolderID, Privilege: entry.Privilege, Note: entry.Note}
-	if IsSessionID(entry.KeyID) {
-		action.Session = entry.KeyID
-		action.KeyID = ""
-		if s, _ := a.session(entry.KeyID); s != nil { // an error is ignored: if the directory cannot be read, the write below fails too
-			action.KeyID = s.KeyID
-			action.Venues = organizerOf(s.Venues)
-		}
-	}
-	share := a.shareOf(action)
-	if len(action.Venues) > maxText {
-		action.Venues = "" // a truncated list would understate the session's scope
-	}
-	text, err := action.text()
-	if err != nil {
-		return 0, err
-	}
+	begin := a.beginCommand(&entry)
+	a.flushBriefly(ctx) // so that the numbers follow the order of this node's requests
 	if err := ctx.Err(); err != nil {
 		return 0, replicas.NotApplied(err)
 	}
@@ -77,12 +57,50 @@ func (acc *Access) Begin(ctx context.Context, entry AuditEntry) (number uint32, 
 	// entry without a result would be retained as if its action had changed something.
 	detached, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTimeout)
 	defer cancel()
-	res, err := a.propose(detached, &directory.BeginAudit{Share: share, Routine: entry.Privilege != "", Action: string(text)})
+	res, err := a.propose(detached, &begin)
 	if err == nil && ctx.Err() != nil {
 		a.Reject(res.Number, statusCallerGone)
 		return 0, replicas.NotApplied(ctx.Err())
 	}
 	return res.Number, err
+}
+
+// Carry is like Begin, but stores nothing: the action's own command must carry the entry. It returns nil if the action needs Begin,
+// as during an upgrade. Only package transport calls it.
+func (acc *Access) Carry(entry AuditEntry) *auditlog.Entry {
+	a := serviceOf(acc)
+	begin := a.beginCommand(&entry)
+	return a.filer.Begin(begin.Share, begin.Routine, begin.Action)
+}
+
+// beginCommand returns the command that stores an entry. For a call in a session, entry.KeyID holds the session's id, and the key
+// behind the session is looked up.
+func (a *service) beginCommand(entry *AuditEntry) directory.BeginAudit {
+	action := record{KeyID: entry.KeyID, Name: entry.Name, Address: entry.Address, Action: entry.Action, Reason: entry.Reason, Holder: entry.HolderID, Privilege: entry.Privilege, Note: entry.Note}
+	if IsSessionID(entry.KeyID) {
+		action.Session = entry.KeyID
+		action.KeyID = ""
+		if s, _ := a.session(entry.KeyID); s != nil { // an error is ignored: a node that cannot read the directory stops
+			action.KeyID = s.KeyID
+			action.Venues = organizerOf(s.Venues)
+		}
+	}
+	share := a.shareOf(action)
+	if len(action.Venues) > directory.MaxAuditText {
+		action.Venues = "" // a truncated list would understate the session's scope
+	}
+	return directory.BeginAudit{Share: share, Routine: entry.Privilege != "", Action: action.Text()}
+}
+
+// flushBriefly waits up to replicas.StaleWait until the carried entries that have ended on this node are filed.
+func (a *service) flushBriefly(ctx context.Context) {
+	if !a.filer.HasUnfiled() {
+		return
+	}
+	replicas.Pause(ctx)
+	ctx, cancel := context.WithTimeout(ctx, replicas.StaleWait)
+	defer cancel()
+	_ = a.filer.Flush(ctx) // they are filed later, or from their groups' outboxes
 }
 
 const (
@@ -143,39 +161,13 @@ func (acc *Access) Reject(number uint32, status int) {
 func (a *service) end(number uint32, rejected bool, result record) {
 	ctx, cancel := context.WithTimeout(a.life, recordTimeout)
 	defer cancel()
-	text, _ := result.text() // a number and a string can always be encoded
-	_, _ = a.propose(ctx, &directory.EndAudit{Number: number, Rejected: rejected, Result: string(text)})
+	_, _ = a.propose(ctx, &directory.EndAudit{Number: number, Rejected: rejected, Result: result.Text()})
 }
 
-// AwaitEnds waits up to a second for pending End records to be stored. The engine calls it before it closes.
+// AwaitEnds waits briefly for pending results to be stored. The engine calls it before it closes.
 func (acc *Access) AwaitEnds() {
+	serviceOf(acc).flushBriefly(context.Background())
 	for end := time.Now().Add(time.Second); serviceOf(acc).ending.Load() > 0 && time.Now().Before(end); {
 		time.Sleep(time.Millisecond)
 	}
-}
-
-// text encodes the record as JSON. Some characters take six times their bytes there, so the limit on each field is halved until the
-// result fits.
-func (r record) text() ([]byte, error) {
-	for max := maxText; ; max /= 2 {
-		r.Action = truncate(r.Action, max)
-		r.Reason = truncate(r.Reason, max)
-		r.Made = truncate(r.Made, max)
-		r.Holder = truncate(r.Holder, max)
-		text, err := json.Marshal(r)
-		if err != nil || len(text) <= directory.MaxAuditRecord || max == 0 {
-			return text, err
-		}
-	}
-}
-
-// truncate cuts a string to at most max bytes, at a character boundary.
-func truncate(text string, max int) string {
-	if len(text) <= max {
-		return text
-	}
-	for max > 0 && !utf8.RuneStart(text[max]) {
-		max--
-	}
-	return text[:max]
 }

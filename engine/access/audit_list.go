@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
@@ -53,6 +54,9 @@ func (acc *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
 	if err := a.ready(ctx); err != nil {
 		return page, err
 	}
+	if err := a.collectCarried(ctx); err != nil {
+		return page, err
+	}
 	if err := a.replicas.AwaitFreshness(ctx, directoryGroup); err != nil {
 		return page, err
 	}
@@ -79,6 +83,31 @@ func (acc *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
 		page.Items = append(page.Items, entry)
 	}
 	return page, nil
+}
+
+// collectCarried files the entries that commands have carried, as far as the consistency level of ctx demands. The levels that need
+// no quorum still show the log while a group or the directory is down.
+func (a *service) collectCarried(ctx context.Context) error {
+	level := replicas.LevelOf(ctx)
+	if level == replicas.Local {
+		return nil
+	}
+	for group := 1; group < a.replicas.Groups(); group++ {
+		if err := a.replicas.AwaitFreshness(ctx, group); err != nil {
+			return err
+		}
+	}
+
+	limit := replicas.ElectionWait
+	if level == replicas.Stale {
+		limit = replicas.StaleWait
+	}
+	bounded, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	if err := a.filer.Collect(bounded, func() { replicas.Pause(ctx) }); err != nil && level != replicas.Stale {
+		return err
+	}
+	return replicas.Resume(ctx)
 }
 
 // isOnEarlierPage reports whether an entry is at least as new as the cursor, the previous page's last entry.

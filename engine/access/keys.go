@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/internal/auditlog"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
@@ -41,6 +42,7 @@ type service struct {
 	// The engine provides these fields before the first call.
 	life      context.Context // ends when the engine is closed
 	replicas  cluster
+	filer     *auditlog.Filer
 	ready     func(context.Context) error // returns nil while the engine is open
 	now       func() time.Time
 	post      postFunc                                   // nil: the engine sends no mail
@@ -74,6 +76,7 @@ func serviceOf(acc *Access) (s *service) {
 // cluster is what Access needs of the engine's replicas, a [replicas.Set].
 type cluster interface {
 	Alone() bool
+	Groups() int
 	Reader(group int) *raftfsm.Group
 	AwaitFreshness(ctx context.Context, group int) error
 	CatchUp(ctx context.Context, group int, l replicas.Level) error
@@ -83,8 +86,8 @@ type cluster interface {
 }
 
 // New returns the Access of an engine. Only package engine calls it.
-func New(life context.Context, set cluster, ready func(context.Context) error, now func() time.Time) *Access {
-	a := &service{life: life, replicas: set, ready: ready, now: now}
+func New(life context.Context, set cluster, filer *auditlog.Filer, ready func(context.Context) error, now func() time.Time) *Access {
+	a := &service{life: life, replicas: set, filer: filer, ready: ready, now: now}
 	a.impl = a
 	return &a.Access
 }

@@ -90,7 +90,7 @@ func (p Person) session(now time.Time) (*directory.Session, error) {
 		return nil, err
 	}
 	return &directory.Session{
-		ID: sessionPrefix + newID(), Name: k.Name, Role: k.Role, Venues: k.Venues, Subject: truncate(p.Subject, directory.MaxKeyText), Created: now.UnixMilli(),
+		ID: sessionPrefix + newID(), Name: k.Name, Role: k.Role, Venues: k.Venues, Subject: directory.Truncate(p.Subject, directory.MaxKeyText), Created: now.UnixMilli(),
 	}, nil
 }
 

@@ -9,7 +9,7 @@ import "github.com/usherhq/usher/shard"
 // Buffer is an Envelope (a command with its optional prefixes) that has built-in memory for the most frequent commands, so that
 // these need no allocation. Cmd may point into the Buffer, so copy only the Envelope, never the Buffer.
 type Buffer struct {
-	// encoded is the command as Prepare has encoded it. It stays empty for a hold without Terms. AppendTo reads this field for every
+	// encoded is the command as Prepare has encoded it. It stays empty for a quickHold. AppendTo reads this field for every
 	// command, so it comes first, where it shares a cache line with the Envelope.
 	encoded []byte
 	Envelope
@@ -50,11 +50,11 @@ func (b *Buffer) Clear() {
 const encodedKept = 512
 
 // Prepare reports whether the command may be proposed: it is within its limits, and may have its prefixes. It encodes on the
-// caller's goroutine, so that the goroutine that builds entries only has to copy. A hold without Terms (pricing) is only
+// caller's goroutine, so that the goroutine that builds entries only has to copy. A quickHold is only
 // validated, because it is as quick to encode as to copy.
 func (b *Buffer) Prepare() bool {
 	b.encoded = b.encoded[:0]
-	if h, ok := b.Cmd.(*shard.Hold); ok && b.Terms == nil {
+	if h := quickHold(&b.Envelope); h != nil {
 		return holdFits(h) && prefixesFit(&b.Envelope)
 	}
 	enc := encoders.Get().(*encoder)

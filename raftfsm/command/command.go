@@ -22,8 +22,7 @@ import (
 // A truncated command would be misread by every replica, and would halt them all. The limits are those of the state machine,
 // which rejects larger values anyway.
 func Encode(buf []byte, e *Envelope) (_ []byte, fits bool) {
-	// A hold without terms is the most frequent command, and needs no encoder.
-	if h, ok := e.Cmd.(*shard.Hold); ok && e.Terms == nil {
+	if h := quickHold(e); h != nil {
 		buf = appendKeys(buf, e)
 		buf = appendAdmission(buf, e)
 		return appendHold(buf, h), holdFits(h) && prefixesFit(e)
@@ -33,8 +32,16 @@ func Encode(buf []byte, e *Envelope) (_ []byte, fits bool) {
 	return enc.encode(buf, e)
 }
 
-// Aliases of the state machines' types. An Envelope is a command with its optional prefixes in the log: the caller's API key, a
-// former key, the terms (pricing) of a claim, and an admission from a waiting room.
+// quickHold returns the command if it is a hold without terms or an audit entry. That is the most frequent command, and needs no encoder.
+func quickHold(e *Envelope) *shard.Hold {
+	if h, ok := e.Cmd.(*shard.Hold); ok && e.Terms == nil && e.Audit == nil {
+		return h
+	}
+	return nil
+}
+
+// Aliases of the state machines' types. An Envelope is a command with its optional prefixes in the log: an audit entry, the caller's
+// API key, a former key, the terms (pricing) of a claim, and an admission from a waiting room.
 //
 // Idempotency keys are hashed together with their caller. The former key is the hash that the request's idempotency key had if an
 // earlier attempt was sent without an API key. It lets the retry find that attempt's result.
@@ -68,16 +75,19 @@ func AppendCommand(buf []byte, e *Envelope) []byte {
 	return buf
 }
 
-// encode is the general case of Encode. Prefixes precede the op, in this order: API key, former key, terms, admission.
+// encode is the general case of Encode. Prefixes precede the op, in this order: audit entry, API key, former key, terms, admission.
 func (enc *encoder) encode(buf []byte, e *Envelope) (_ []byte, fits bool) {
 	if e.Cmd == nil {
 		return buf, false
 	}
-	var termsErr, err error
+	var auditErr, termsErr, err error
 	start := len(buf)
 	op := e.Cmd.Op()
 
 	// Write the prefixes.
+	if e.Audit != nil {
+		buf, auditErr = enc.fields.Encode(append(buf, opcode.PrefixAudit), e.Audit, opcode.PrefixAudit)
+	}
 	buf = appendKeys(buf, e)
 	if e.Terms != nil {
 		buf, termsErr = enc.fields.EncodeNested(append(buf, opcode.PrefixTerms), e.Terms, maxTerms)
@@ -93,7 +103,7 @@ func (enc *encoder) encode(buf []byte, e *Envelope) (_ []byte, fits bool) {
 		buf, err = enc.fields.Encode(append(buf, op.Number), e.Cmd, op.Number)
 	}
 
-	withinLimits := termsErr == nil && err == nil && len(buf)-start <= MaxCommand
+	withinLimits := auditErr == nil && termsErr == nil && err == nil && len(buf)-start <= MaxCommand
 	return buf, withinLimits && !op.SnapshotOnly && prefixesFit(e)
 }
 

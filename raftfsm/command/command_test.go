@@ -79,7 +79,7 @@ func TestSinceFollowsFields(t *testing.T) {
 // TestForwarded checks that leaders accept all commands from other nodes, except those that only leaders propose, and only in groups
 // that can apply them.
 func TestForwarded(t *testing.T) {
-	own := []string{"Expire", "Tick", "Checksum", "Admit", "CreateCluster", "Membership", "AuditChunk", "AuditEntries", "Deletion", "StoredFootprint", "Tombstones", "Skip", "Erasure", "ChartVersion", "Draft", "SetAncestry", "Isolate"}
+	own := []string{"Expire", "Tick", "Checksum", "Admit", "CreateCluster", "Membership", "AuditChunk", "AuditEntries", "AuditOrigin", "Deletion", "StoredFootprint", "Tombstones", "Skip", "Erasure", "ChartVersion", "Draft", "SetAncestry", "Isolate"}
 	for _, op := range opcode.All() {
 		c := op.New()
 		name := reflect.TypeOf(c).Elem().Name()
@@ -159,7 +159,7 @@ func TestFrequentCommandsAllocateNothing(t *testing.T) {
 		default:
 			continue
 		}
-		if b, ok := e.Cmd.(*shard.Book); ok && b.Parts != nil {
+		if b, ok := e.Cmd.(*shard.Book); ok && b.Parts != nil || e.Audit != nil { // the state keeps an audit entry
 			continue
 		}
 		var r Reader

@@ -17,6 +17,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/wire"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/apikey"
+	"github.com/usherhq/usher/shard/audit"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/group"
@@ -33,6 +34,7 @@ func checksum(b []byte) uint32 { return crc32.Checksum(b, castagnoli) }
 
 // everyCommand returns a command of each kind, with all fields set.
 func everyCommand() []Envelope {
+	carried := audit.Entry{ID: audit.ID{Origin: 1, Sequence: 2}, At: 3, Share: 4, Routine: true, Action: "{}"}
 	key := inventory.Key{Hash: [16]byte{1, 2}, Print: [32]byte{3, 4}}
 	create := shard.CreateEvent{
 		ID: "wembley:2024-08-16:19:30", Chart: [32]byte{5}, Epoch: [16]byte{6}, Secret: [32]byte{7},
@@ -236,6 +238,11 @@ func everyCommand() []Envelope {
 		},
 		{Cmd: &directory.Isolate{Provisional: true}},
 		{Cmd: &waitroom.Admit{Limit: 9, Shared: true, Entropy: waitroom.Entropy{1, 31: 2}}},
+		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{2}, Holder: []byte("ann")}, APIKey: 3, Audit: &carried},
+		{Cmd: &audit.Trim{End: 1}},
+		{Cmd: &directory.FileAudit{Entries: []directory.AuditFiling{{Entry: carried, Rejected: true, Result: "{}"}}}},
+		{Cmd: &directory.AuditOrigin{Origin: 1, Filed: []directory.SequenceRange{{First: 2, Last: 3}}}},
+		{Cmd: &directory.AuditEntries{Last: 2, Entries: []*directory.AuditEntry{{Number: 1, Pending: true, ID: carried.ID, Action: "{}"}}}},
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/wire"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/apikey"
+	"github.com/usherhq/usher/shard/audit"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/opcode"
@@ -160,9 +161,10 @@ func (r *Reader) next(b *Buffer, claim *claimMemory) bool {
 
 // prefixes reads the prefixes of a command into e, and returns the op number that follows them. claim is memory to reuse, or nil.
 func (r *Reader) prefixes(e *Envelope, claim *claimMemory) (number uint8) {
-	if e.FormerKey != nil || e.Terms != nil { // checking first is cheaper than always writing the pointers
+	if e.FormerKey != nil || e.Terms != nil || e.Audit != nil { // checking first is cheaper than always writing the pointers
 		e.FormerKey = nil
 		e.Terms = nil
+		e.Audit = nil
 	}
 	e.Admission = waitroom.TicketRef{}
 	e.APIKey = 0
@@ -171,6 +173,11 @@ func (r *Reader) prefixes(e *Envelope, claim *claimMemory) (number uint8) {
 	// which an earlier attempt may have been recorded. The admission is the queue ticket with which a waiting room has let the
 	// buyer in.
 	number = r.U8()
+	if number == opcode.PrefixAudit {
+		e.Audit = new(audit.Entry) // the group's outbox keeps it
+		r.decode(e.Audit, number)
+		number = r.U8()
+	}
 	if number == opcode.PrefixAPIKey {
 		e.APIKey = apikey.ID(r.U32()) | apikey.ID(r.U32())<<32
 		number = r.U8()
@@ -275,7 +282,7 @@ func (r *Reader) empty(number uint8, office bool, claim *claimMemory) Command {
 }
 
 // decode reads the fields of c, unless reading has failed.
-func (r *Reader) decode(c Command, number uint8) {
+func (r *Reader) decode(c fields.Value, number uint8) {
 	if r.Err == nil {
 		rest, err := r.fields.Decode(r.Buf, c, number)
 		r.Buf = rest

@@ -7,12 +7,13 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/audit"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/opcode"
 )
 
 // This file has the commands of the audit log, which records what operators do. BeginAudit adds an entry before an action runs,
-// and EndAudit adds its result. audit_store.go stores the entries.
+// and EndAudit adds its result. Frequent actions use FileAudit instead. audit_store.go stores the entries.
 //
 // The log is kept in the directory, the replicated state of group 0. Its memory is bounded, and divided into pools for different
 // kinds of action. A share is one caller's entries in a pool. A full pool drops entries from its largest share, so that nobody can
@@ -41,11 +42,7 @@ func (c *BeginAudit) Fields(f *fields.Fields) {
 }
 
 func (c *BeginAudit) apply(d *Directory, now int64, out *shard.Result) {
-	d.audit.last++
-	e := AuditEntry{Number: d.audit.last, At: now, Share: c.Share, Action: c.Action}
-	if c.Routine {
-		e.Pool = AuditRoutine
-	}
+	e := d.audit.next(now, c.Share, c.Routine, c.Action)
 	d.audit.entries.Begin(e)
 	out.Number = e.Number
 }
@@ -103,10 +100,17 @@ type AuditEntries struct {
 // auditEntriesInCommand keeps an AuditEntries within opcode.MaxBytes.
 const auditEntriesInCommand = 12
 
-// This op (a type number of the log) occurs only in snapshots, which store the directory as a list of commands.
-var opAuditEntries = opcode.Define[AuditEntries](opcode.Op{Number: 75, Since: shard.IsolationVersion, SnapshotOnly: true})
+var (
+	opAuditEntries        = opcode.Define[AuditEntries](opcode.Op{Number: 75, Since: shard.IsolationVersion, SnapshotOnly: true})
+	opAuditEntriesWithIDs = opcode.Define[AuditEntries](opcode.Op{Number: 94, Since: audit.CarriedVersion, SnapshotOnly: true})
+)
 
-func (*AuditEntries) Op() *opcode.Op { return opAuditEntries }
+func (c *AuditEntries) Op() *opcode.Op {
+	if slices.ContainsFunc(c.Entries, func(e *AuditEntry) bool { return e.ID != audit.ID{} }) {
+		return opAuditEntriesWithIDs
+	}
+	return opAuditEntries
+}
 
 func (c *AuditEntries) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Last)
@@ -122,7 +126,11 @@ func (c *AuditEntries) Fields(f *fields.Fields) {
 		f.Flags(&e.Pending)
 		fields.Blob(f, fields.Len16, &e.Action, MaxAuditRecord)
 		fields.Blob(f, fields.Len16, &e.Result, MaxAuditRecord)
+		if f.Variant() == opAuditEntriesWithIDs.Number {
+			e.ID.Fields(f)
+		}
 	})
+	f.Require(c.Op().Number == f.Variant(), "no audit entry has an ID")
 }
 
 // RestoreAuditEntries adds entries from a snapshot.
@@ -145,11 +153,22 @@ type auditLog struct {
 	last    uint32 // number of the newest entry or record; 0: there was none
 	entries auditStore
 	chunks  auditChunks
+	filed   filedIDs
+}
+
+// next returns a new entry with the next number.
+func (l *auditLog) next(at int64, share uint64, routine bool, action string) AuditEntry {
+	l.last++
+	e := AuditEntry{Number: l.last, At: at, Share: share, Action: action}
+	if routine {
+		e.Pool = AuditRoutine
+	}
+	return e
 }
 
 // AuditLog returns the audit log as it is now. It can be read while the directory changes.
 func (d *Directory) AuditLog() AuditLog {
-	return AuditLog{d.audit.last, d.audit.entries.Entries(), d.audit.chunks.freeze()}
+	return AuditLog{d.audit.last, d.audit.entries.Entries(), d.audit.chunks.freeze(), d.audit.filed.freeze()}
 }
 
 // AuditNotes returns the entries with a note (data that an action stores in its entry) about this seller and one of these venues.
@@ -162,7 +181,8 @@ func (d *Directory) AuditNotes(seller string, venues []string) []*AuditEntry {
 type AuditLog struct {
 	last    uint32 // the number of the newest entry
 	entries []*AuditEntry
-	chunks  []AuditChunk // records in the format of older releases
+	chunks  []AuditChunk     // records in the format of older releases
+	filed   []opcode.Command // the IDs of the filed entries
 }
 
 // Commands returns the commands that restore the log from a snapshot.
@@ -173,7 +193,7 @@ func (l AuditLog) Commands() (all []opcode.Command) {
 	for batch := range slices.Chunk(l.entries, auditEntriesInCommand) {
 		all = append(all, &AuditEntries{l.last, batch})
 	}
-	return all
+	return append(all, l.filed...)
 }
 
 // Newest returns the entries, the newest first. Each record in the older format (audit_chunks.go) becomes an entry of its own, with

@@ -7,12 +7,14 @@ import (
 	"slices"
 
 	"github.com/cespare/xxhash/v2"
+
+	"github.com/usherhq/usher/shard/audit"
 )
 
 // This file stores the entries of the audit log in bounded memory, so that nobody can push out the entries of others. It belongs
 // to the directory's state. Package access defines what an entry says.
 //
-// An entry is written before its action runs, and is pending until the result follows. Only then does it go to a pool, so
+// An entry that arrives without its result is pending until the result follows. Only then does it go to a pool, so
 // rejected calls never compete with changes. A share is one caller's entries in a pool. When a pool is full, its largest share
 // loses its oldest entry.
 
@@ -40,7 +42,8 @@ type AuditEntry struct {
 	At      int64  // unix ms of log time
 	Share   uint64 // identifies the caller: see AuditShareOf
 	Pool    AuditPool
-	Pending bool // it is not in its pool yet
+	Pending bool     // it is not in its pool yet
+	ID      audit.ID // only in a pending entry from FileAudit, whose result will come under this ID
 	Action  string
 	Result  string // empty if there is none
 }
@@ -91,14 +94,28 @@ type share struct {
 
 // Begin adds a pending entry. Its number must be higher than all before.
 func (l *auditStore) Begin(e AuditEntry) {
-	// Entries that have waited too long end without a result.
-	for len(l.pending) > 0 && l.pending[0].At+auditPendingFor <= e.At {
-		const rejected, noResult = false, ""
-		l.End(l.pending[0].Number, rejected, noResult)
-	}
+	l.expire(e.At)
 	e.Pending = true
 	l.pending = append(l.pending, &e)
 	l.notes.add(&e)
+}
+
+// expire ends the entries that have waited too long, without a result.
+func (l *auditStore) expire(now int64) {
+	for len(l.pending) > 0 && l.pending[0].At+auditPendingFor <= now {
+		const rejected, noResult = false, ""
+		l.End(l.pending[0].Number, rejected, noResult)
+	}
+}
+
+// pendingNumber returns the number of the pending entry with an ID, or 0.
+func (l *auditStore) pendingNumber(id audit.ID) uint32 {
+	for _, e := range slices.Backward(l.pending) { // the oldest are those of stopped nodes, whose results never come
+		if e.ID == id {
+			return e.Number
+		}
+	}
+	return 0
 }
 
 // End gives a pending entry its result. It does nothing for any other number.
@@ -108,15 +125,18 @@ func (l *auditStore) End(number uint32, rejected bool, result string) {
 		return
 	}
 
-	// Take the entry off the pending list.
 	entry := *l.pending[at]
 	l.notes.remove(&entry)
 	copy(l.pending[1:], l.pending[:at]) // close the hole from the front: most entries end in order, so few move
 	l.pending[0] = nil
 	l.pending = l.pending[1:]
+	l.addEnded(entry, rejected, result)
+}
 
-	// Put it into its pool, and evict entries until the pool fits again.
+// addEnded puts an entry with its result into its pool, and evicts entries until the pool fits again.
+func (l *auditStore) addEnded(entry AuditEntry, rejected bool, result string) {
 	entry.Pending = false
+	entry.ID = audit.ID{}
 	entry.Result = result
 	if rejected {
 		entry.Pool = AuditRejected

@@ -189,6 +189,8 @@ func restoreCommand(d *directory.Directory, h command.Head, c command.Command) e
 		}
 	case *directory.AuditEntries:
 		return d.RestoreAuditEntries(c)
+	case *directory.AuditOrigin:
+		return d.RestoreAuditOrigin(c)
 	case *directory.NameChart:
 		if !d.RestoreName(c) {
 			return fmt.Errorf("chart %s has no document", c.ChartID)

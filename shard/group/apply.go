@@ -3,6 +3,7 @@ package group
 import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/apikey"
+	"github.com/usherhq/usher/shard/audit"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/waitroom"
 )
@@ -21,6 +22,9 @@ import (
 // a seat that is taken, is a result like any other, and is in out.Err. Apply returns false only for an unknown type of command.
 func (g *Group) Apply(now int64, e *Envelope, out *Result) (known bool) {
 	out.Joined = nil // out is reused, and only a command of the waiting rooms sets this field
+	if e.Audit != nil {
+		g.outbox.Add(e.Audit)
+	}
 
 	// Reject the command if the API key of its caller has been revoked. The ID 0 means that the command names no key.
 	if e.APIKey != 0 && g.rejectIfRevoked(now, e, &out.Result) {
@@ -77,6 +81,9 @@ func (g *Group) dispatch(now int64, e *Envelope, out *Result) (known bool) {
 	case *apikey.RevokeExpiring:
 		out.Reset(now)
 		g.revoked.AddExpiring(now, cmd)
+	case *audit.Trim:
+		out.Reset(now)
+		g.outbox.Trim(cmd)
 	case *Accept: // a buyer takes the seats that a waiting room has held for them
 		out.Reset(now)
 		out.Err = g.accept(now, cmd, &out.Result)

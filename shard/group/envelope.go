@@ -3,6 +3,7 @@ package group
 import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/apikey"
+	"github.com/usherhq/usher/shard/audit"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
@@ -27,6 +28,8 @@ type Envelope struct {
 	Terms *boxoffice.Terms
 	// APIKey identifies the key of the caller, or is 0. The command is rejected if that key is revoked.
 	APIKey apikey.ID
+	// Audit, if not nil, goes into the group's outbox, whatever the command's result is.
+	Audit *audit.Entry
 }
 
 // Result is the result of a command of any kind.
@@ -40,14 +43,20 @@ type Result struct {
 // Applies reports whether a shard group can apply c.
 func Applies(c opcode.Command) bool {
 	switch c.(type) {
-	case shard.Command, waitroom.Command, boxoffice.Command, *apikey.Revoke, *apikey.RevokeExpiring, *Accept, *IndexHolders, *Erase, *Filler:
+	case shard.Command, waitroom.Command, boxoffice.Command, *apikey.Revoke, *apikey.RevokeExpiring, *audit.Trim,
+		*Accept, *IndexHolders, *Erase, *Filler:
 		return true
 	}
 	return false
 }
 
 // Since returns the cluster version that all nodes must have before the command is proposed.
-func (e *Envelope) Since() uint32 { return opcode.Since(e.Cmd) }
+func (e *Envelope) Since() uint32 {
+	if e.Audit != nil {
+		return max(opcode.Since(e.Cmd), audit.CarriedVersion)
+	}
+	return opcode.Since(e.Cmd)
+}
 
 // HasAdmission reports whether the command presents an admission.
 func (e *Envelope) HasAdmission() bool { return e.Admission != waitroom.TicketRef{} }

@@ -9,6 +9,7 @@ package group
 import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/apikey"
+	"github.com/usherhq/usher/shard/audit"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/waitroom"
 )
@@ -20,6 +21,7 @@ type Group struct {
 	Office *boxoffice.Office // their prices, orders and waiting lists
 
 	revoked apikey.Revoked // the API keys whose commands are rejected
+	outbox  audit.Outbox   // the audit entries that commands have carried
 }
 
 // New returns a group without events.
@@ -59,10 +61,13 @@ func (g *Group) Advance(stamp int64) int64 {
 // Now returns the time of the last entry, in unix ms.
 func (g *Group) Now() int64 { return g.State.Now() }
 
-// Digest returns a checksum of the state, by which replicas can be compared. Rooms, office and revoked keys add nothing to it while
-// they are empty, so that it equals the digest of releases that did not have them.
+// AuditOutbox returns a copy of the outbox. Read-only.
+func (g *Group) AuditOutbox() audit.Outbox { return g.outbox }
+
+// Digest returns a checksum of the state, by which replicas can be compared. Rooms, office, revoked keys and outbox add nothing to it
+// while they are unused, so that it equals the digest of releases that did not have them.
 func (g *Group) Digest() uint64 {
-	sum := g.State.Digest() + g.Office.Digest() + g.revoked.Digest()
+	sum := g.State.Digest() + g.Office.Digest() + g.revoked.Digest() + g.outbox.Digest()
 	if g.Rooms.Len() > 0 {
 		sum += g.Rooms.Digest()
 	}

@@ -9,20 +9,24 @@ import (
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/apikey"
+	"github.com/usherhq/usher/shard/audit"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file writes and reads the snapshot of a group. A snapshot has up to four sections, in this order: the seats, the revoked API
-// keys, the waiting rooms and the box office. Each of the last three is left out if it is empty, so that releases that do not know
-// it can still read such a snapshot.
+// This file writes and reads the snapshot of a group. A snapshot has up to five sections, in this order: the seats, the revoked API
+// keys, the outbox of audit entries, the waiting rooms and the box office. Each of the last four is left out if it is unused, so that
+// releases that do not know it can still read such a snapshot.
 
 // Freeze captures the present state. The result can be written later, while the group goes on applying commands.
 func (g *Group) Freeze() io.WriterTo {
 	snapshot := &frozen{state: g.State.Freeze()}
 	if !g.revoked.Empty() {
 		snapshot.sections = append(snapshot.sections, g.revoked)
+	}
+	if g.outbox.End() > 0 {
+		snapshot.sections = append(snapshot.sections, g.outbox)
 	}
 	switch {
 	case g.Rooms.Len() == 0: // no section
@@ -75,6 +79,13 @@ func (g *Group) Restore(r io.Reader, archive frame.Archive, archiveAfter int64) 
 			return err
 		}
 	}
+	var outbox audit.Outbox
+	if nextSectionIs(rest, audit.Magic) {
+		outbox, err = audit.Restore(rest)
+		if err != nil {
+			return err
+		}
+	}
 	rooms, err := restoreRooms(rest, seats)
 	if err != nil {
 		return err
@@ -87,6 +98,7 @@ func (g *Group) Restore(r io.Reader, archive frame.Archive, archiveAfter int64) 
 	// Assemble a new group, and verify that its sections agree with each other.
 	next := join(seats, rooms, office)
 	next.revoked = revoked
+	next.outbox = outbox
 	if err := cmp.Or(next.checkEvents(), next.checkOffers()); err != nil {
 		return fmt.Errorf("%w: %w", waitroom.ErrBadSnapshot, err)
 	}

@@ -71,6 +71,7 @@ const (
 	PrefixOffice    = 58 // the next byte is the number of a box office command
 	PrefixTerms     = 59 // the pricing terms of the following claim
 	PrefixAPIKey    = 71 // the API key of the following command's caller
+	PrefixAudit     = 76 // the entry in the audit log of the following command's request
 )
 
 // These tables are written only while packages are initialised.
@@ -89,7 +90,7 @@ func Define[T any, P interface {
 	if op.Office {
 		table = &officeOps
 	}
-	reserved := !op.Office && slices.Contains([]uint8{PrefixAdmission, PrefixFormerKey, PrefixOffice, PrefixTerms, PrefixAPIKey}, op.Number)
+	reserved := !op.Office && slices.Contains([]uint8{PrefixAdmission, PrefixFormerKey, PrefixOffice, PrefixTerms, PrefixAPIKey, PrefixAudit}, op.Number)
 	badNumber := table[op.Number] != nil || reserved || op.Number == 0
 	badVersion := op.Since == 0 || op.Since > Newest
 	if badNumber || badVersion {

@@ -23,11 +23,11 @@ import (
 
 func (a *API) bookingRoutes() []Route {
 	return []Route{
-		dispatch.Define("POST", "/v1/bookings", access.Buy, mayBook, readBook, a.book, bookReply).ForRenewalLinks(),
+		dispatch.Define("POST", "/v1/bookings", access.Buy, mayBook, readBook, a.book, bookReply).CarriesAudit().ForRenewalLinks(),
 		dispatch.Define("GET", "/v1/bookings", access.ReadOwn, bookingsInScope, readBookingQuery, a.listBookings, dispatch.AsIs).Costly().ForRenewalLinks(),
 		dispatch.Define("GET", "/v1/bookings/{booking_id}", access.ReadOwn, scope.Booking, readBookingID, a.Engine.BookingByID, revisionReply).ForOrderLinks(),
-		dispatch.Define("DELETE", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readCancelAll, a.Engine.CancelBooking, bookingReply),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel", access.Run, scope.Booking, readCancel, a.Engine.CancelBooking, bookingReply),
+		dispatch.Define("DELETE", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readCancelAll, a.Engine.CancelBooking, bookingReply).CarriesAudit(),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel", access.Run, scope.Booking, readCancel, a.Engine.CancelBooking, bookingReply).CarriesAudit(),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/payout", access.Run, scope.Booking, readPayout, a.Backend.Office.PayOut, bookingReply),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/tender", access.Run, scope.Booking, readTender, a.Backend.Office.CorrectTender, bookingReply),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/refund", access.Run, scope.Booking, readKeptRefund, a.Backend.Office.RefundKept, bookingReply),

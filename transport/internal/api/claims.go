@@ -24,7 +24,7 @@ import (
 // claimRoutes returns the route for claims. Its four steps follow, in the order in which they run: readClaim, claimInScope, hold and
 // HoldCreated. The caller has been authenticated, rate-limited and authorized before.
 func (a *API) claimRoutes() []Route {
-	return []Route{dispatch.Define("POST", ClaimPath, ClaimPermission, claimInScope, readClaim, a.hold, HoldCreated)}
+	return []Route{dispatch.Define("POST", ClaimPath, ClaimPermission, claimInScope, readClaim, a.hold, HoldCreated).CarriesAudit()}
 }
 
 // ClaimPath is where claims are posted.

@@ -35,7 +35,7 @@ func (a *API) doorRoutes() []Route {
 		dispatch.Define("GET", "/v1/events/{event_id}/door-list", access.ReadDoor, scope.Event, readDoorListQuery, a.Backend.Office.DoorList, dispatch.OK).Costly(),
 		dispatch.Define("GET", "/v1/events/{event_id}/checkins", access.ReadDoor, scope.Event, dispatch.ReadID("event_id"), a.Engine.Checkins, dispatch.OK),
 		// The engine checks the scope, since only it knows the night that a season pass is scanned for.
-		dispatch.Define("POST", "/v1/checkins", access.CheckIn, scope.None, readCheckin, a.Engine.CheckIn, checkinCreated),
+		dispatch.Define("POST", "/v1/checkins", access.CheckIn, scope.None, readCheckin, a.Engine.CheckIn, checkinCreated).CarriesAudit(),
 		dispatch.Define("GET", "/v1/checkins/{checkin_id}", access.CheckIn, a.checkinInScope, dispatch.ReadID("checkin_id"), a.Engine.CheckinByID, checkinReply),
 		dispatch.Define("DELETE", "/v1/checkins/{checkin_id}", access.CheckIn, a.checkinInScope, dispatch.ReadID("checkin_id"), a.Engine.UndoCheckin, checkinReply),
 	}

@@ -23,7 +23,7 @@ func (a *API) moveRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/move/preview", access.Run, moveInScope, unaudited(readMove), a.Engine.PreviewMove, dispatch.OK),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel/preview", access.Run, scope.Booking, unaudited(readCancel), a.Engine.PreviewCancel, dispatch.OK),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/move", access.Run, moveInScope, readMove, a.moveBooking, movedReply),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/move", access.Run, moveInScope, readMove, a.moveBooking, movedReply).CarriesAudit(),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/reissue", access.Run, scope.Booking, readReissue, a.Backend.Office.ReissueTickets, bookingReply),
 	}
 }

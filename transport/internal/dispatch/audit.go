@@ -8,6 +8,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/internal/auditlog"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -21,6 +22,11 @@ type auditNote struct {
 	reason    string // from the body; if it is "", the header's reason is used
 	privilege string // set by Uses
 	details   string // fields of the body, encoded as a query
+	mayCarry  bool   // see Route.CarriesAudit
+
+	// Once the entry is begun, one of these is set.
+	number  uint32
+	carried *auditlog.Entry
 }
 
 // ReasonHeader says why an operator does something, for the audit log. Bodies with a field for the reason need no header.
@@ -77,11 +83,42 @@ func needsOperator(permission access.Right) bool {
 	return permission != Signed && !access.Buyer.May(permission)
 }
 
-// beginAudit begins the request's entry in the audit log, and returns the entry's number. It returns 0 if the request is not audited.
-func (r *Request) beginAudit() (uint32, error) {
-	if !r.audit.enabled {
-		return 0, nil
+// beginAudit begins the request's entry in the audit log, if it is audited.
+func (r *Request) beginAudit() error {
+	if !r.audit.enabled || r.Backend.Keys == nil {
+		return nil
 	}
+	entry, err := r.auditEntry()
+	if err != nil {
+		return err
+	}
+	if r.audit.mayCarry {
+		r.audit.carried = r.Backend.Keys.Carry(entry)
+	}
+	if r.audit.carried != nil {
+		r.ctx = r.audit.carried.Context(r.Context())
+		return nil
+	}
+	r.audit.number, err = r.Backend.Keys.Begin(r.Context(), entry)
+	return err
+}
+
+// CarryAudit begins the entry of a decoded request that bypasses its route's handler. The caller attaches the entry to the request's
+// command, and ends it. The entry is nil if the request is not audited. If ok is false, the request must take the handler.
+func (r *Request) CarryAudit() (_ *auditlog.Entry, ok bool) {
+	if !r.audit.enabled || r.Backend.Keys == nil {
+		return nil, true
+	}
+	entry, err := r.auditEntry()
+	if err != nil {
+		return nil, false
+	}
+	carried := r.Backend.Keys.Carry(entry)
+	return carried, carried != nil
+}
+
+// auditEntry returns what the request's entry says.
+func (r *Request) auditEntry() (access.AuditEntry, error) {
 	target := r.URL
 	privilege := r.audit.privilege
 	if r.audit.details != "" {
@@ -90,38 +127,80 @@ func (r *Request) beginAudit() (uint32, error) {
 		privilege = "" // the entry is retained as a change, and not as a routine use
 	}
 	entry := access.AuditEntry{Action: r.Method + " " + target.RequestURI(), Reason: r.audit.reason, Privilege: privilege}
-	return BeginAudit(r.Context(), r.Backend.Keys, r.Header, entry)
+	return withCaller(r.Caller, r.Header, entry)
 }
 
-// failAudit completes the entry of a request that has failed with err. It does nothing for entry 0.
-func (r *Request) failAudit(entry uint32, err error) {
-	if entry == 0 {
+// endAudit completes the entry of a request that has succeeded.
+func (r *Request) endAudit(res *Response) {
+	r.Backend.Keys.End(r.audit.number, res.Status, res.Location)
+	r.audit.carried.End(res.Status, res.Location)
+	r.awaitAudit()
+}
+
+// failAudit completes the entry of a request that has failed with err.
+func (r *Request) failAudit(err error) {
+	if r.audit.number == 0 && r.audit.carried == nil {
 		return
 	}
-	const applied = false // the engine's method has not reported a success
-	audit := r.Backend.Keys
-	doc, err := problemOf(err)
-	status := doc.Status
-	if Outcome(http.MethodPost, applied, status, err) == engine.OutcomeNotApplied {
-		audit.Reject(entry, status)
+	status, rejected := auditResult(err)
+	if rejected {
+		r.Backend.Keys.Reject(r.audit.number, status)
 	} else {
-		audit.End(entry, status, "") // the change may have been made
+		r.Backend.Keys.End(r.audit.number, status, "")
 	}
+	FailAudit(r.audit.carried, err)
+	if status < http.StatusInternalServerError { // otherwise the cluster may be down, and the caller has waited enough
+		r.awaitAudit()
+	}
+}
+
+// awaitAudit waits until the request's carried entry is in a log.
+func (r *Request) awaitAudit() {
+	if !r.audit.carried.Stored() {
+		if t := r.held.turn; t != nil {
+			t.Pause()
+		}
+		r.audit.carried.Wait()
+	}
+}
+
+// FailAudit completes the carried entry of a request that has failed with err. It does not wait.
+func FailAudit(entry *auditlog.Entry, err error) {
+	if entry == nil {
+		return
+	}
+	if status, rejected := auditResult(err); rejected {
+		entry.Reject(status)
+	} else {
+		entry.End(status, "")
+	}
+}
+
+// auditResult returns the status of a failed request, and whether it has certainly changed nothing.
+func auditResult(err error) (status int, rejected bool) {
+	const applied = false // the engine's method has not reported a success
+	doc, err := problemOf(err)
+	return doc.Status, Outcome(http.MethodPost, applied, doc.Status, err) == engine.OutcomeNotApplied
 }
 
 // BeginAudit records what the caller in ctx is about to do, and returns the entry's number for [access.Access.End]. If e has no
 // reason, it gets the reason in the header. If audit is nil, nothing is recorded and the number is 0.
-func BeginAudit(ctx context.Context, audit *access.Access, h request.Header, e access.AuditEntry) (_ uint32, err error) {
+func BeginAudit(ctx context.Context, audit *access.Access, h request.Header, e access.AuditEntry) (uint32, error) {
 	if audit == nil {
 		return 0, nil
 	}
+	e, err := withCaller(engine.CallerFrom(ctx), h, e)
+	if err != nil {
+		return 0, err
+	}
+	return audit.Begin(ctx, e)
+}
+
+// withCaller completes an entry with its caller and, unless it has a reason, with the reason in the header.
+func withCaller(caller engine.Caller, h request.Header, e access.AuditEntry) (_ access.AuditEntry, err error) {
 	if e.Reason == "" {
 		e.Reason, err = readReason(h)
-		if err != nil {
-			return 0, err
-		}
 	}
-	caller := engine.CallerFrom(ctx)
 	e.HolderID = caller.Holder
 	if caller.Address.IsValid() {
 		e.Address = caller.Address.String()
@@ -129,7 +208,7 @@ func BeginAudit(ctx context.Context, audit *access.Access, h request.Header, e a
 	if identity := caller.Identity; identity != nil {
 		e.KeyID, e.Name = identity.KeyID, identity.Name
 	}
-	return audit.Begin(ctx, e)
+	return e, err
 }
 
 // readReason returns the reason in ReasonHeader. Characters outside ASCII are sent percent-encoded, as RFC 8187 text.

@@ -71,6 +71,7 @@ func (p *Pipeline) respond(r *Request) (Response, error) {
 	r.addTracingToContext()
 	r.addBotSolutionToContext()
 	r.audit.enabled = route.audited
+	r.audit.mayCarry = route.carriesAudit
 
 	// A request that is expensive to serve waits here until the server has capacity for it.
 	if err := r.waitForCapacity(route); err != nil {

@@ -30,7 +30,7 @@ func Define[In, Out any](method, pattern string, permission access.Right, scope 
 		in := read(r)
 
 		// Run the checks, and then call the engine. The first error skips the remaining steps.
-		auditEntry, err := r.afterRead()
+		err := r.afterRead()
 		if err == nil {
 			err = scope(r, in)
 		}
@@ -43,14 +43,14 @@ func Define[In, Out any](method, pattern string, permission access.Right, scope 
 			}
 		}
 		if err != nil {
-			r.failAudit(auditEntry, err)
+			r.failAudit(err)
 			return Response{}, err
 		}
 
 		// Build the response, and complete the entry in the audit log with its status.
 		r.applied = true
 		res := reply(out)
-		r.Backend.Keys.End(auditEntry, res.Status, res.Location)
+		r.endAudit(&res)
 		return res, nil
 	})
 }
@@ -70,20 +70,19 @@ func newRoute(method, pattern string, permission access.Right, hasScope bool, ha
 	return route
 }
 
-// afterRead returns an error if the decoded request is invalid or has been denied. It begins the request's entry in the audit log
-// and returns the entry's number, or 0 if there is none. The entry precedes the scope check, so that the log shows rejected attempts too.
-func (r *Request) afterRead() (auditEntry uint32, err error) {
+// afterRead returns an error if the decoded request is invalid or has been denied. It begins the request's entry in the audit log.
+// The entry precedes the scope check, so that the log shows rejected attempts too.
+func (r *Request) afterRead() error {
 	// Invalid input is not audited. A denied request is, although its unread body makes it invalid as well.
 	if err := r.Decoded(); err != nil && r.input.denied == nil {
-		return 0, err
+		return err
 	}
 	// If a large body has needed a turn on a CPU to be parsed, give that turn up, unless the write is costly too.
 	r.endParsingTurn()
-	auditEntry, err = r.beginAudit()
-	if err != nil {
-		return 0, err
+	if err := r.beginAudit(); err != nil {
+		return err
 	}
-	return auditEntry, r.input.denied
+	return r.input.denied
 }
 
 // beforeCall checks the request's If-Match header, and makes a costly write wait for a turn on a CPU.
@@ -112,12 +111,13 @@ type Route struct {
 	// IsProviderWebhook marks a provider's webhook. Its signature authenticates the sender, and pages of other origins may not call it.
 	IsProviderWebhook bool
 
-	streams    bool                           // the request or the response can be a long stream
-	costly     bool                           // a call can take milliseconds of CPU
-	audited    bool                           // calls are recorded in the audit log
-	exemptions exemptions                     // exceptions to the usual checks of the caller
-	etag       func(*Request) (string, error) // returns the current ETag of a GET route; may be nil
-	handle     func(*Request) (Response, error)
+	streams      bool                           // the request or the response can be a long stream
+	costly       bool                           // a call can take milliseconds of CPU
+	audited      bool                           // calls are recorded in the audit log
+	carriesAudit bool                           // see CarriesAudit
+	exemptions   exemptions                     // exceptions to the usual checks of the caller
+	etag         func(*Request) (string, error) // returns the current ETag of a GET route; may be nil
+	handle       func(*Request) (Response, error)
 }
 
 // Signed is the permission of a route that verifies the sender's signature itself. In a batch or over a websocket, only
@@ -203,6 +203,13 @@ func (t Route) ForRenewalLinks() Route {
 // small, constant cost.
 func (t Route) Costly() Route {
 	t.costly = true
+	return t
+}
+
+// CarriesAudit lets a frequent call's own command carry its entry in the audit log, which saves two commands in the directory. The
+// engine's method must make its first change with a single command in a group of events, proposed with the request's context.
+func (t Route) CarriesAudit() Route {
+	t.carriesAudit = true
 	return t
 }
 

@@ -50,6 +50,7 @@ func (r *Request) respondAndSend(respond func(*Request) (Response, error)) (err 
 
 // release returns the request's share of the budget, and its response's buffer to the pool.
 func (r *Request) release() {
+	r.audit.carried.End(http.StatusInternalServerError, "") // only a panic has left it open
 	r.releaseGrants()
 	if r.Response.buffer != nil {
 		buffers.Put(r.Response.buffer)

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/internal/auditlog"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard/boxoffice"
 )
@@ -23,6 +24,15 @@ import (
 
 // redactAtOnce is how many redactions are in flight, so that they share log entries.
 const redactAtOnce = 16
+
+// emptyOutbox moves the audit entries that a group has into the directory, where redactAudit finds them.
+func (r *run) emptyOutbox(ctx context.Context, group int) error {
+	outbox, err := r.auditOutbox(ctx, group)
+	if err != nil {
+		return err
+	}
+	return auditlog.Logs{ViewDirectory: r.viewDirectory, Commit: r.commit}.Empty(ctx, group, outbox)
+}
 
 // redactAudit removes the person from the audit log. The entries stay, with their key, action and status.
 func (r *run) redactAudit(ctx context.Context) error {

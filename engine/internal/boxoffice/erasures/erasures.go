@@ -22,6 +22,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/internal/auditlog"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
@@ -43,6 +44,7 @@ const Wait = 10 * time.Second
 // Service begins erasures, and applies them.
 type Service struct {
 	Replicas *replicas.Set
+	Filer    *auditlog.Filer
 	Within   time.Duration // from the request to the deadline
 	Logger   *slog.Logger
 

@@ -6,6 +6,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard/audit"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/waitroom"
 )
@@ -24,6 +25,14 @@ func (s *Service) viewOffice(group int, f func(*boxoffice.Office)) error {
 
 func (s *Service) viewRooms(group int, f func(*waitroom.Rooms)) error {
 	return s.Replicas.Reader(group).ViewRooms(f)
+}
+
+// auditOutbox first lets the nodes file their results, since only its result says which booking an entry has made.
+func (s *Service) auditOutbox(ctx context.Context, group int) (audit.Outbox, error) {
+	ctx, cancel := context.WithTimeout(ctx, replicas.ElectionWait)
+	defer cancel()
+	_ = s.Filer.Collect(ctx, func() {}) // the outbox has whatever this fails to file
+	return s.Replicas.Reader(group).AuditOutbox()
 }
 
 func (*Service) isRestore() bool { return false }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"slices"
@@ -15,6 +14,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/machine"
+	"github.com/usherhq/usher/shard/audit"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/opcode"
@@ -135,11 +135,10 @@ func (r *restored) revoke(c *directory.RevokeKey) {
 
 // audit adds a call that the restore has repeated to the audit log.
 func (r *restored) audit(call, reason string) {
-	// Strings and numbers can always be encoded.
-	action, _ := json.Marshal(directory.AuditRecord{Name: "restore", Action: call, Reason: reason})
-	result, _ := json.Marshal(directory.AuditRecord{Status: http.StatusOK})
-	begun := r.apply(directoryGroup, &directory.BeginAudit{Action: string(action)})
-	r.apply(directoryGroup, &directory.EndAudit{Number: begun.Number, Result: string(result)})
+	action := directory.AuditRecord{Name: "restore", Action: call, Reason: reason}
+	result := directory.AuditRecord{Status: http.StatusOK}
+	begun := r.apply(directoryGroup, &directory.BeginAudit{Action: action.Text()})
+	r.apply(directoryGroup, &directory.EndAudit{Number: begun.Number, Result: result.Text()})
 }
 
 // erase stores an erasure and its notes in the restored directory, and applies it to all groups.
@@ -208,6 +207,10 @@ func (r *restored) viewOffice(group int, f func(*boxoffice.Office)) error {
 func (r *restored) viewRooms(group int, f func(*waitroom.Rooms)) error {
 	f(r.machines[group].(*machine.Seats).Rooms)
 	return nil
+}
+
+func (r *restored) auditOutbox(_ context.Context, group int) (audit.Outbox, error) {
+	return r.machines[group].(*machine.Seats).AuditOutbox(), nil
 }
 
 // pin and pinRoom do nothing: no sale waits for a restore.

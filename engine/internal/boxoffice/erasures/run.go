@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/audit"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/waitroom"
@@ -28,6 +29,7 @@ type cluster interface {
 	viewDirectory(func(*directory.Directory)) error
 	viewOffice(group int, f func(*boxoffice.Office)) error
 	viewRooms(group int, f func(*waitroom.Rooms)) error
+	auditOutbox(ctx context.Context, group int) (audit.Outbox, error)
 	// pin and pinRoom keep an event or a waiting room in memory until release is called.
 	pin(at eventRef) (release func())
 	pinRoom(group int, room uint32) (release func())
@@ -120,6 +122,9 @@ func (r *run) eraseState(ctx context.Context) error {
 	for g := 1; g < len(r.Until); g++ {
 		if errs[g] == nil {
 			errs[g] = r.eraseGroup(ctx, g, events[g])
+		}
+		if errs[g] == nil {
+			errs[g] = r.emptyOutbox(ctx, g)
 		}
 		if errs[g] != nil {
 			errs[g] = fmt.Errorf("group %d: %w", g, errs[g])

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/usherhq/usher/internal/auditlog"
 	"github.com/usherhq/usher/internal/timing"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
@@ -66,9 +67,15 @@ func (s *Set) ProposeFull(ctx context.Context, group int, r *propose.Request, re
 }
 
 // Decide runs a command as Propose does, but does not copy the result. The result is in the request that Decide returns, which the
-// caller must free. That may be another request than r.
+// caller must free. That may be another request than r. The command carries the API key and the audit entry in ctx.
 func (s *Set) Decide(ctx context.Context, group int, r *propose.Request, retryable bool) (*propose.Request, error) {
 	r.APIKey = s.APIKey(ctx)
+	var entry *auditlog.Entry
+	if s.Has(group) { // the directory has no outbox
+		entry = auditlog.From(ctx)
+	}
+	entry.Attach(&r.Envelope)
+
 	// Measure the time that the call spends waiting for the log.
 	ctx, wait := s.BeginWait(ctx, timing.Log, group)
 	err := s.proposeOnce(ctx, group, r)
@@ -76,6 +83,9 @@ func (s *Set) Decide(ctx context.Context, group int, r *propose.Request, retryab
 		r, err = s.retry(ctx, group, r, retryable, err)
 	}
 	wait.End(err)
+	if err == nil {
+		entry.Observe(&r.Result.Result)
+	}
 	return r, err
 }
 

@@ -1,0 +1,97 @@
+// Package auditlog records frequent requests in the audit log without commands of their own. The log is in the directory, while a
+// request's change is in the log of another group, and its result is known only to the node that serves it. So an entry goes two ways:
+//
+//  1. The request's command carries the action, and its group keeps a copy in an outbox. No change is made without its entry.
+//  2. After the request, the serving node's [Filer] files action and result in the directory, together with those of other requests.
+//
+// The directory makes one entry of all copies with the same ID, so each step may be repeated. A group's leader trims the outbox, and
+// first files the copies that the directory lacks, such as those of a node that has stopped. A reader of the log does not wait for
+// that: see [Filer.Collect].
+package auditlog
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/audit"
+)
+
+// Entry is the entry of a request in flight. End or Reject must be called, and only the first such call counts. The methods may be
+// called from any goroutine, and on nil, which stands for a request that is not audited.
+type Entry struct {
+	action audit.Entry
+	filer  *Filer
+	stored atomic.Bool // a group's outbox has had a copy
+	ended  atomic.Bool
+}
+
+type entryKey struct{}
+
+// Context returns a context whose commands carry the entry, if they are proposed one at a time.
+func (e *Entry) Context(ctx context.Context) context.Context {
+	if e == nil {
+		return ctx
+	}
+	return context.WithValue(ctx, entryKey{}, e)
+}
+
+// From returns the entry in a context, or nil.
+func From(ctx context.Context) *Entry {
+	e, _ := ctx.Value(entryKey{}).(*Entry)
+	return e
+}
+
+// Attach makes a command for a group of events carry the entry, unless an earlier command has stored it.
+func (e *Entry) Attach(to *command.Envelope) {
+	if !e.Stored() {
+		to.Audit = &e.action
+	}
+}
+
+// Observe takes the result of a command that was given to Attach. A rejection or a replay proves nothing, because the leader may
+// have decided it without the log.
+func (e *Entry) Observe(result *shard.Result) {
+	if e != nil && result.Err == nil && !result.Replayed {
+		e.stored.Store(true)
+	}
+}
+
+// Stored reports whether the entry is known to be in a log, or is nil.
+func (e *Entry) Stored() bool { return e == nil || e.stored.Load() }
+
+// End adds the result of a request that may have changed something: the response's status, and the path of the created resource, if
+// any. It does not wait.
+func (e *Entry) End(status int, made string) {
+	const rejected = false
+	e.end(rejected, directory.AuditRecord{Status: status, Made: made})
+}
+
+// Reject adds the result of a request that has changed nothing. It does not wait.
+func (e *Entry) Reject(status int) {
+	const rejected = true
+	e.end(rejected, directory.AuditRecord{Status: status})
+}
+
+func (e *Entry) end(rejected bool, result directory.AuditRecord) {
+	if e != nil && !e.ended.Swap(true) {
+		e.filer.add(directory.AuditFiling{Entry: e.action, Rejected: rejected, Result: result.Text()})
+	}
+}
+
+// waitLimit outlasts an election in the directory.
+const waitLimit = 5 * time.Second
+
+// Wait waits until an entry that has ended is in a log, so that it survives this node. After waitLimit it returns anyway, and the
+// entry is filed later.
+func (e *Entry) Wait() {
+	if e.Stored() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), waitLimit)
+	defer cancel()
+	_ = e.filer.Flush(ctx)
+}

@@ -1,0 +1,157 @@
+package auditlog
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/outcome"
+	"github.com/usherhq/usher/shard/audit"
+)
+
+const (
+	// linger is how long ended entries collect before they are filed, unless somebody waits for them.
+	linger = 25 * time.Millisecond
+	// No entry is begun while a node's unfiled entries, or a group's outbox, have this many bytes.
+	maxBacklog = 8 << 20
+	maxOutbox  = 32 << 20
+)
+
+const directoryGroup = 0
+
+// Cluster is the replicas of an engine.
+type Cluster interface {
+	Groups() int
+	Reader(group int) *raftfsm.Group
+	Supports(version uint32) bool
+	CommitMany(ctx context.Context, group int, commands []command.Command) (accepted int, _ error)
+	AwaitWrites(ctx context.Context, group int) error
+}
+
+// Filer begins the entries of one engine, and files them in bulk once they have ended.
+type Filer struct {
+	life    context.Context // ends when the engine is closed
+	cluster Cluster
+	origin  uint64
+
+	begun      atomic.Uint64 // the last sequence number
+	backlog    atomic.Int64  // the bytes in queue; changed under mu
+	outboxFull atomic.Bool
+	hurry      chan struct{} // ends the linger; capacity 1
+
+	mu       sync.Mutex
+	queue    []directory.AuditFiling // ended, and not known to be filed; run is running if, and only if, there are any
+	filed    uint64                  // how many entries have left the queue
+	progress chan struct{}           // closed and replaced when filed grows
+}
+
+// NewFiler returns a Filer that works until life ends.
+func NewFiler(life context.Context, cluster Cluster) *Filer {
+	return &Filer{life: life, cluster: cluster, origin: max(rand.Uint64(), 1), hurry: make(chan struct{}, 1), progress: make(chan struct{})}
+}
+
+// Begin returns the entry of a request, with the fields of directory.BeginAudit. It writes nothing. It returns nil if the entry must
+// be written to the directory before the request runs: some nodes are not upgraded, the action is long, or filing has fallen behind.
+func (f *Filer) Begin(share uint64, routine bool, action string) *Entry {
+	isBehind := f.backlog.Load() >= maxBacklog || f.outboxFull.Load()
+	if isBehind || len(action) > audit.MaxAction || !f.cluster.Supports(audit.CarriedVersion) {
+		return nil
+	}
+	id := audit.ID{Origin: f.origin, Sequence: f.begun.Add(1)}
+	now := f.cluster.Reader(directoryGroup).Now()
+	return &Entry{filer: f, action: audit.Entry{ID: id, At: now, Share: share, Routine: routine, Action: action}}
+}
+
+func (f *Filer) add(ended directory.AuditFiling) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.queue = append(f.queue, ended)
+	f.backlog.Add(int64(ended.Size()))
+	if len(f.queue) == 1 {
+		go f.run()
+	}
+}
+
+// run files the queue until it is empty, or the engine is closed.
+func (f *Filer) run() {
+	for hurry := f.hurry; f.pause(hurry); {
+		f.mu.Lock()
+		batch := slices.Clip(f.queue)
+		f.mu.Unlock()
+
+		if _, err := f.cluster.CommitMany(f.life, directoryGroup, directory.FileAudits(batch)); err != nil {
+			hurry = nil // back off, whoever waits
+			continue
+		}
+		if isEmpty := f.dequeue(len(batch)); isEmpty {
+			return
+		}
+		hurry = f.hurry
+	}
+}
+
+// pause waits for linger or for hurry. It returns false if the engine is closed.
+func (f *Filer) pause(hurry <-chan struct{}) bool {
+	select {
+	case <-time.After(linger):
+	case <-hurry:
+	case <-f.life.Done():
+	}
+	return f.life.Err() == nil
+}
+
+// dequeue removes the first entries of the queue, which have been filed.
+func (f *Filer) dequeue(count int) (isEmpty bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	bytes := 0
+	for i := range count {
+		bytes += f.queue[i].Size()
+	}
+	f.backlog.Add(int64(-bytes))
+
+	// The proposer may still read an attempt that was abandoned, so the queue's memory is not reused.
+	f.queue = append([]directory.AuditFiling(nil), f.queue[count:]...)
+	f.filed += uint64(count)
+	close(f.progress)
+	f.progress = make(chan struct{})
+	return len(f.queue) == 0
+}
+
+// HasUnfiled reports whether Flush would wait.
+func (f *Filer) HasUnfiled() bool { return f.backlog.Load() > 0 }
+
+// Flush waits until the entries that have ended so far are filed. Errors: ErrNoQuorum if ctx ends first, and ErrClosed.
+func (f *Filer) Flush(ctx context.Context) error {
+	f.mu.Lock()
+	wanted := f.filed + uint64(len(f.queue))
+	f.mu.Unlock()
+	for {
+		f.mu.Lock()
+		isFiled := f.filed >= wanted
+		progress := f.progress
+		f.mu.Unlock()
+		if isFiled {
+			return nil
+		}
+
+		select {
+		case f.hurry <- struct{}{}:
+		default:
+		}
+		select {
+		case <-progress:
+		case <-ctx.Done():
+			return fmt.Errorf("%w: entries of the audit log are not stored yet: %w", outcome.ErrNoQuorum, ctx.Err())
+		case <-f.life.Done():
+			return outcome.ErrClosed
+		}
+	}
+}
