@@ -16,6 +16,9 @@ paths:
         - **Calls run concurrently**, in no particular order. Results are returned in the order of the calls. If a call depends on
           the result of another, send it in the next batch. To get several seats atomically, request them in one
           [reservation](/docs/api/reservations#hold-seats).
+        - **Slow calls.** The response waits for the slowest call. With `Accept: application/x-ndjson`, a batch that takes more than
+          25 ms responds in that format instead: one [result](#answer) per line, in any order, at most 25 ms after its call has ended. Give each call an `id`.
+          A faster batch still responds with JSON, so check `Content-Type`.
         - **Retries.** If the response is lost, resend the batch with the same `idempotency_key` in each call. An idempotency key
           for the batch as a whole is rejected.
         - **Holder.** A `Usher-Holder` header on the batch applies to all its calls.

@@ -37,7 +37,7 @@ const BatchPath = "/v1/batch"
 
 // BatchRoute returns POST /v1/batch: many independent calls in one request. Each needs its own permission and scope.
 func (s *Server) BatchRoute() dispatch.Route {
-	return dispatch.Define("POST", BatchPath, access.Ask, scope.None, s.readBatch, runBatch, batchReply).Long()
+	return dispatch.Define("POST", BatchPath, access.Ask, scope.None, s.readBatch, runBatch, (*batch).reply).Long()
 }
 
 func (s *Server) readBatch(r *dispatch.Request) *batch {
@@ -58,18 +58,21 @@ type batch struct {
 	memory    *limits.Grant // the caller's memory for the calls in flight and the responses; nil if there are only claims
 	begun     time.Time
 	answers   []Frame               // in the order of the calls
+	answered  []atomic.Bool         // by call: its response is in answers
+	late      <-chan struct{}       // nil, unless the responses are streamed; closed when all calls have ended
 	bytes     atomic.Int64          // the total size of the large responses so far
 	full      atomic.Pointer[error] // why no more responses can be kept; nil until then
 }
 
-// runBatch makes all calls, and returns their responses.
-func runBatch(ctx context.Context, b *batch) ([]Frame, error) {
+// runBatch makes all calls. It returns when they have ended, or earlier if their responses are to be streamed.
+func runBatch(ctx context.Context, b *batch) (*batch, error) {
 	if b.server.BatchCaller != nil {
 		ctx = b.server.BatchCaller(b.request)
 	}
 	texts := b.texts
 	b.begun = time.Now()
 	b.answers = make([]Frame, len(texts))
+	b.answered = make([]atomic.Bool, len(texts))
 
 	// Decode the calls, and separate the claims from the other calls.
 	calls := make([]*Call, len(texts))
@@ -108,7 +111,7 @@ func runBatch(ctx context.Context, b *batch) ([]Frame, error) {
 	var pending sync.WaitGroup
 	pending.Add(len(claims))
 	b.server.Decide(ctx, claims, func(i int, frame Frame) {
-		b.answers[claimIndexes[i]] = frame
+		b.answer(claimIndexes[i], frame)
 		pending.Done()
 	})
 
@@ -118,12 +121,12 @@ func runBatch(ctx context.Context, b *batch) ([]Frame, error) {
 		pending.Go(func() {
 			for n := next.Add(1); n <= int64(len(otherIndexes)); n = next.Add(1) {
 				i := otherIndexes[n-1]
-				b.answers[i] = b.do(ctx, calls[i])
+				b.answer(i, b.do(ctx, calls[i]))
 			}
 		})
 	}
-	pending.Wait()
-	return b.answers, nil
+	b.await(&pending)
+	return b, nil
 }
 
 // callIDs returns the request ids of a batch's n calls, each followed by a space: the batch's id, a dot and the call's index. They are

@@ -84,6 +84,9 @@ func (r *Request) WaitsForFeed() {
 // returns.
 func (r *Request) send() error {
 	res := &r.Response
+	if res.KeepsGrants {
+		return r.Conn.Send()
+	}
 	budget := &r.pipeline.Budget
 	resultBytes := r.held.turn.end()
 	r.releaseGrants()

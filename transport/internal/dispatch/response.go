@@ -25,6 +25,8 @@ type Response struct {
 	// Stream takes the connection over, for a download or a websocket. Only the main listener supports it. It sets its own
 	// headers. An error that it returns before it has written anything becomes the response.
 	Stream func(w http.ResponseWriter, r *http.Request) error
+	// KeepsGrants is for a Stream that sends the results of work that is still going on. The request's memory stays charged until it returns.
+	KeepsGrants bool
 
 	buffer *buffer // the pooled memory that Body was appended to; may be nil
 }
