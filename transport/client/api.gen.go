@@ -9193,7 +9193,7 @@ func (c *Client) AdminDoctor(ctx context.Context, options ...Option) (*Checkup, 
 
 // AdminDropMessages calls POST /v1/admin/hooks/drop: drop dead-lettered messages.
 func (c *Client) AdminDropMessages(ctx context.Context, body FailedMessageChoice, options ...Option) (*MessageCount, error) {
-	return answer[MessageCount](ctx, c, call{method: "POST", path: "/v1/admin/hooks/drop", body: body}, options)
+	return answer[MessageCount](ctx, c, call{method: "POST", path: "/v1/admin/hooks/drop", body: &body}, options)
 }
 
 // AdminFailedMessages calls GET /v1/admin/hooks/failed: list dead-lettered messages.
@@ -9206,12 +9206,12 @@ func (p AdminFailedMessagesParams) apply(c *call) error { return c.addQuery(p) }
 
 // AdminRetryMessages calls POST /v1/admin/hooks/retry: resend dead-lettered messages.
 func (c *Client) AdminRetryMessages(ctx context.Context, body FailedMessageChoice, options ...Option) (*MessageCount, error) {
-	return answer[MessageCount](ctx, c, call{method: "POST", path: "/v1/admin/hooks/retry", body: body}, options)
+	return answer[MessageCount](ctx, c, call{method: "POST", path: "/v1/admin/hooks/retry", body: &body}, options)
 }
 
 // AdminEndPayment calls POST /v1/admin/payments/end: resolve a payment manually.
 func (c *Client) AdminEndPayment(ctx context.Context, body EndPaymentRequest, options ...Option) (*Payment, error) {
-	return answer[Payment](ctx, c, call{method: "POST", path: "/v1/admin/payments/end", body: body}, options)
+	return answer[Payment](ctx, c, call{method: "POST", path: "/v1/admin/payments/end", body: &body}, options)
 }
 
 // AdminOpenPayments calls GET /v1/admin/payments/open: list open payments.
@@ -9224,7 +9224,7 @@ func (p AdminOpenPaymentsParams) apply(c *call) error { return c.addQuery(p) }
 
 // VerifyAdmission calls POST /v1/admissions: verify an admission.
 func (c *Client) VerifyAdmission(ctx context.Context, body VerifyRequest, options ...Option) (*VerifiedAdmission, error) {
-	return answer[VerifiedAdmission](ctx, c, call{method: "POST", path: "/v1/admissions", keyed: true, body: body}, options)
+	return answer[VerifiedAdmission](ctx, c, call{method: "POST", path: "/v1/admissions", keyed: true, body: &body}, options)
 }
 
 // Audit calls GET /v1/audit: read the audit log.
@@ -9237,7 +9237,7 @@ func (p AuditParams) apply(c *call) error { return c.addQuery(p) }
 
 // Batch calls POST /v1/batch: send a batch.
 func (c *Client) Batch(ctx context.Context, body Batch, options ...Option) (*BatchAnswer, error) {
-	return answer[BatchAnswer](ctx, c, call{method: "POST", path: "/v1/batch", body: body}, options)
+	return answer[BatchAnswer](ctx, c, call{method: "POST", path: "/v1/batch", body: &body}, options)
 }
 
 // Bookings calls GET /v1/bookings: list bookings.
@@ -9251,12 +9251,12 @@ func (p BookingsParams) apply(c *call) error { return c.addQuery(p) }
 // Book calls POST /v1/bookings: pay for a hold.
 // It returns the Booking when it is done, or only the Hold while it goes on.
 func (c *Client) Book(ctx context.Context, body BookRequest, options ...Option) (*Booking, *Hold, error) {
-	return doneOrPending[Booking, Hold](ctx, c, call{method: "POST", path: "/v1/bookings", keyed: true, body: body}, options)
+	return doneOrPending[Booking, Hold](ctx, c, call{method: "POST", path: "/v1/bookings", keyed: true, combined: true, body: &body}, options)
 }
 
 // ImportBookings calls POST /v1/bookings/import: import bookings.
 func (c *Client) ImportBookings(ctx context.Context, body ImportRequest, options ...Option) (*Imported, error) {
-	return answer[Imported](ctx, c, call{method: "POST", path: "/v1/bookings/import", keyed: true, body: body}, options)
+	return answer[Imported](ctx, c, call{method: "POST", path: "/v1/bookings/import", keyed: true, body: &body}, options)
 }
 
 // ImportBookingFile calls POST /v1/bookings/import-file: import a file of bookings.
@@ -9270,7 +9270,7 @@ func (p ImportBookingFileParams) apply(c *call) error { return c.addQuery(p) }
 // CancelAll calls DELETE /v1/bookings/{booking_id}: cancel a booking.
 // It takes [CancelAllParams] as an option.
 func (c *Client) CancelAll(ctx context.Context, bookingID string, options ...Option) (*Booking, error) {
-	return answer[Booking](ctx, c, call{method: "DELETE", path: "/v1/bookings/{booking_id}", ids: []string{bookingID}, keyed: true}, options)
+	return answer[Booking](ctx, c, call{method: "DELETE", path: "/v1/bookings/{booking_id}", ids: []string{bookingID}, keyed: true, combined: true}, options)
 }
 
 func (p CancelAllParams) apply(c *call) error { return c.addQuery(p) }
@@ -9278,20 +9278,20 @@ func (p CancelAllParams) apply(c *call) error { return c.addQuery(p) }
 // Booking calls GET /v1/bookings/{booking_id}: read a booking.
 // It takes [BookingParams] as an option.
 func (c *Client) Booking(ctx context.Context, bookingID string, options ...Option) (*Booking, error) {
-	return answer[Booking](ctx, c, call{method: "GET", path: "/v1/bookings/{booking_id}", ids: []string{bookingID}}, options)
+	return answer[Booking](ctx, c, call{method: "GET", path: "/v1/bookings/{booking_id}", ids: []string{bookingID}, combined: true}, options)
 }
 
 func (p BookingParams) apply(c *call) error { return c.addQuery(p) }
 
 // CorrectOrder calls PATCH /v1/bookings/{booking_id}: update order details.
 func (c *Client) CorrectOrder(ctx context.Context, bookingID string, body OrderChange, options ...Option) (*Booking, error) {
-	return answer[Booking](ctx, c, call{method: "PATCH", path: "/v1/bookings/{booking_id}", ids: []string{bookingID}, keyed: true, body: body}, options)
+	return answer[Booking](ctx, c, call{method: "PATCH", path: "/v1/bookings/{booking_id}", ids: []string{bookingID}, keyed: true, body: &body}, options)
 }
 
 // Cancel calls POST /v1/bookings/{booking_id}/cancel: cancel some seats.
 // It takes [CancelParams] as an option.
 func (c *Client) Cancel(ctx context.Context, bookingID string, body CancelRequest, options ...Option) (*Booking, error) {
-	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/cancel", ids: []string{bookingID}, keyed: true, body: body}, options)
+	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/cancel", ids: []string{bookingID}, keyed: true, combined: true, body: &body}, options)
 }
 
 func (p CancelParams) apply(c *call) error { return c.addQuery(p) }
@@ -9299,14 +9299,14 @@ func (p CancelParams) apply(c *call) error { return c.addQuery(p) }
 // PreviewCancel calls POST /v1/bookings/{booking_id}/cancel/preview: preview a cancellation.
 // It takes [PreviewCancelParams] as an option.
 func (c *Client) PreviewCancel(ctx context.Context, bookingID string, body CancelRequest, options ...Option) (*ChangePreview, error) {
-	return answer[ChangePreview](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/cancel/preview", ids: []string{bookingID}, body: body}, options)
+	return answer[ChangePreview](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/cancel/preview", ids: []string{bookingID}, body: &body}, options)
 }
 
 func (p PreviewCancelParams) apply(c *call) error { return c.addQuery(p) }
 
 // RecordDispute calls POST /v1/bookings/{booking_id}/disputes: record a chargeback.
 func (c *Client) RecordDispute(ctx context.Context, bookingID string, body DisputeRequest, options ...Option) (*Booking, error) {
-	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/disputes", ids: []string{bookingID}, keyed: true, body: body}, options)
+	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/disputes", ids: []string{bookingID}, keyed: true, body: &body}, options)
 }
 
 // BookingHistory calls GET /v1/bookings/{booking_id}/history: read a booking's history.
@@ -9333,7 +9333,7 @@ func (c *Client) ResendMail(ctx context.Context, bookingID string, options ...Op
 // MoveBooking calls POST /v1/bookings/{booking_id}/move: move a booking to other seats.
 // It takes [MoveBookingParams] as an option.
 func (c *Client) MoveBooking(ctx context.Context, bookingID string, body MoveRequest, options ...Option) (*Booking, error) {
-	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/move", ids: []string{bookingID}, keyed: true, body: body}, options)
+	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/move", ids: []string{bookingID}, keyed: true, body: &body}, options)
 }
 
 func (p MoveBookingParams) apply(c *call) error { return c.addQuery(p) }
@@ -9341,25 +9341,25 @@ func (p MoveBookingParams) apply(c *call) error { return c.addQuery(p) }
 // PreviewMove calls POST /v1/bookings/{booking_id}/move/preview: preview a move.
 // It takes [PreviewMoveParams] as an option.
 func (c *Client) PreviewMove(ctx context.Context, bookingID string, body MoveRequest, options ...Option) (*ChangePreview, error) {
-	return answer[ChangePreview](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/move/preview", ids: []string{bookingID}, body: body}, options)
+	return answer[ChangePreview](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/move/preview", ids: []string{bookingID}, body: &body}, options)
 }
 
 func (p PreviewMoveParams) apply(c *call) error { return c.addQuery(p) }
 
 // PayOut calls POST /v1/bookings/{booking_id}/payout: record a payout.
 func (c *Client) PayOut(ctx context.Context, bookingID string, body PayoutRequest, options ...Option) (*Booking, error) {
-	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/payout", ids: []string{bookingID}, keyed: true, body: body}, options)
+	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/payout", ids: []string{bookingID}, keyed: true, body: &body}, options)
 }
 
 // RefundKept calls POST /v1/bookings/{booking_id}/refund: refund kept money.
 func (c *Client) RefundKept(ctx context.Context, bookingID string, body KeptRefundRequest, options ...Option) (*Booking, error) {
-	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/refund", ids: []string{bookingID}, keyed: true, body: body}, options)
+	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/refund", ids: []string{bookingID}, keyed: true, body: &body}, options)
 }
 
 // ReissueTickets calls POST /v1/bookings/{booking_id}/reissue: reissue tickets.
 // It takes [ReissueTicketsParams] as an option.
 func (c *Client) ReissueTickets(ctx context.Context, bookingID string, body ReissueRequest, options ...Option) (*Booking, error) {
-	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/reissue", ids: []string{bookingID}, keyed: true, body: body}, options)
+	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/reissue", ids: []string{bookingID}, keyed: true, body: &body}, options)
 }
 
 func (p ReissueTicketsParams) apply(c *call) error { return c.addQuery(p) }
@@ -9383,14 +9383,14 @@ func (p ResaleParams) apply(c *call) error { return c.addQuery(p) }
 // GiveBack calls POST /v1/bookings/{booking_id}/resale: offer tickets for resale.
 // It takes [GiveBackParams] as an option.
 func (c *Client) GiveBack(ctx context.Context, bookingID string, body CancelRequest, options ...Option) (*Resale, error) {
-	return answer[Resale](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/resale", ids: []string{bookingID}, keyed: true, body: body}, options)
+	return answer[Resale](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/resale", ids: []string{bookingID}, keyed: true, body: &body}, options)
 }
 
 func (p GiveBackParams) apply(c *call) error { return c.addQuery(p) }
 
 // CorrectTender calls POST /v1/bookings/{booking_id}/tender: correct cash to card.
 func (c *Client) CorrectTender(ctx context.Context, bookingID string, body TenderRequest, options ...Option) (*Booking, error) {
-	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/tender", ids: []string{bookingID}, keyed: true, body: body}, options)
+	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/tender", ids: []string{bookingID}, keyed: true, body: &body}, options)
 }
 
 // Tickets calls GET /v1/bookings/{booking_id}/tickets: get the tickets of a booking.
@@ -9433,7 +9433,7 @@ func (p ChartParams) apply(c *call) error { return c.addQuery(p) }
 // PutChart calls PUT /v1/charts/{chart_id}: store a chart.
 // It takes [PutChartParams] as an option.
 func (c *Client) PutChart(ctx context.Context, chartID string, body Chart, options ...Option) (*ChartReport, error) {
-	return answer[ChartReport](ctx, c, call{method: "PUT", path: "/v1/charts/{chart_id}", ids: []string{chartID}, keyed: true, body: body}, options)
+	return answer[ChartReport](ctx, c, call{method: "PUT", path: "/v1/charts/{chart_id}", ids: []string{chartID}, keyed: true, body: &body}, options)
 }
 
 // PutChartFile is [Client.PutChart] with the bytes of a file.
@@ -9458,7 +9458,7 @@ func (c *Client) Draft(ctx context.Context, chartID string, options ...Option) (
 
 // SaveDraft calls PUT /v1/charts/{chart_id}/draft: save a draft.
 func (c *Client) SaveDraft(ctx context.Context, chartID string, body DraftSave, options ...Option) (*Draft, error) {
-	return answer[Draft](ctx, c, call{method: "PUT", path: "/v1/charts/{chart_id}/draft", ids: []string{chartID}, keyed: true, body: body}, options)
+	return answer[Draft](ctx, c, call{method: "PUT", path: "/v1/charts/{chart_id}/draft", ids: []string{chartID}, keyed: true, body: &body}, options)
 }
 
 // ChartVersions calls GET /v1/charts/{chart_id}/versions: list a chart's versions.
@@ -9471,7 +9471,7 @@ func (p ChartVersionsParams) apply(c *call) error { return c.addQuery(p) }
 
 // CheckIn calls POST /v1/checkins: check a ticket in.
 func (c *Client) CheckIn(ctx context.Context, body CheckinRequest, options ...Option) (*Checkin, error) {
-	return answer[Checkin](ctx, c, call{method: "POST", path: "/v1/checkins", keyed: true, body: body}, options)
+	return answer[Checkin](ctx, c, call{method: "POST", path: "/v1/checkins", keyed: true, combined: true, body: &body}, options)
 }
 
 // UndoCheckin calls DELETE /v1/checkins/{checkin_id}: undo a check-in.
@@ -9485,7 +9485,7 @@ func (p UndoCheckinParams) apply(c *call) error { return c.addQuery(p) }
 // Checkin calls GET /v1/checkins/{checkin_id}: read a check-in.
 // It takes [CheckinParams] as an option.
 func (c *Client) Checkin(ctx context.Context, checkinID string, options ...Option) (*Checkin, error) {
-	return answer[Checkin](ctx, c, call{method: "GET", path: "/v1/checkins/{checkin_id}", ids: []string{checkinID}}, options)
+	return answer[Checkin](ctx, c, call{method: "GET", path: "/v1/checkins/{checkin_id}", ids: []string{checkinID}, combined: true}, options)
 }
 
 func (p CheckinParams) apply(c *call) error { return c.addQuery(p) }
@@ -9498,7 +9498,7 @@ func (c *Client) Counter(ctx context.Context, options ...Option) (*Counter, erro
 // QuoteAtCounter calls POST /v1/counter/quotes: price a selection at the counter.
 // It takes [QuoteAtCounterParams] as an option.
 func (c *Client) QuoteAtCounter(ctx context.Context, body QuoteRequest, options ...Option) (*Quote, error) {
-	return answer[Quote](ctx, c, call{method: "POST", path: "/v1/counter/quotes", body: body}, options)
+	return answer[Quote](ctx, c, call{method: "POST", path: "/v1/counter/quotes", body: &body}, options)
 }
 
 func (p QuoteAtCounterParams) apply(c *call) error { return c.addQuery(p) }
@@ -9506,7 +9506,7 @@ func (p QuoteAtCounterParams) apply(c *call) error { return c.addQuery(p) }
 // ReserveAtCounter calls POST /v1/counter/reservations: hold seats at the counter.
 // It takes [ReserveAtCounterParams] as an option.
 func (c *Client) ReserveAtCounter(ctx context.Context, body HoldRequest, options ...Option) (*Hold, error) {
-	return answer[Hold](ctx, c, call{method: "POST", path: "/v1/counter/reservations", keyed: true, body: body}, options)
+	return answer[Hold](ctx, c, call{method: "POST", path: "/v1/counter/reservations", keyed: true, body: &body}, options)
 }
 
 func (p ReserveAtCounterParams) apply(c *call) error { return c.addQuery(p) }
@@ -9514,7 +9514,7 @@ func (p ReserveAtCounterParams) apply(c *call) error { return c.addQuery(p) }
 // ChangeHoldAtCounter calls PATCH /v1/counter/reservations/{hold_id}: change a hold at the counter.
 // It takes [ChangeHoldAtCounterParams] as an option.
 func (c *Client) ChangeHoldAtCounter(ctx context.Context, holdID string, body HoldChange, options ...Option) (*Hold, error) {
-	return answer[Hold](ctx, c, call{method: "PATCH", path: "/v1/counter/reservations/{hold_id}", ids: []string{holdID}, keyed: true, body: body}, options)
+	return answer[Hold](ctx, c, call{method: "PATCH", path: "/v1/counter/reservations/{hold_id}", ids: []string{holdID}, keyed: true, body: &body}, options)
 }
 
 func (p ChangeHoldAtCounterParams) apply(c *call) error { return c.addQuery(p) }
@@ -9537,7 +9537,7 @@ func (p DraftsParams) apply(c *call) error { return c.addQuery(p) }
 
 // Erase calls POST /v1/erasures: erase personal data.
 func (c *Client) Erase(ctx context.Context, body EraseRequest, options ...Option) (*Erasure, error) {
-	return answer[Erasure](ctx, c, call{method: "POST", path: "/v1/erasures", keyed: true, body: body}, options)
+	return answer[Erasure](ctx, c, call{method: "POST", path: "/v1/erasures", keyed: true, body: &body}, options)
 }
 
 // Erasure calls GET /v1/erasures/{erasure_id}: read an erasure.
@@ -9558,7 +9558,7 @@ func (p EventsParams) apply(c *call) error { return c.addQuery(p) }
 
 // CreateEvent calls POST /v1/events: create an event.
 func (c *Client) CreateEvent(ctx context.Context, body EventSpec, options ...Option) (*Event, error) {
-	return answer[Event](ctx, c, call{method: "POST", path: "/v1/events", keyed: true, body: body}, options)
+	return answer[Event](ctx, c, call{method: "POST", path: "/v1/events", keyed: true, body: &body}, options)
 }
 
 // DeleteEvent calls DELETE /v1/events/{event_id}: delete an event.
@@ -9576,7 +9576,7 @@ func (p EventParams) apply(c *call) error { return c.addQuery(p) }
 
 // ChangeEvent calls PATCH /v1/events/{event_id}: change an event.
 func (c *Client) ChangeEvent(ctx context.Context, eventID string, body EventChange, options ...Option) (*Event, error) {
-	return answer[Event](ctx, c, call{method: "PATCH", path: "/v1/events/{event_id}", ids: []string{eventID}, keyed: true, body: body}, options)
+	return answer[Event](ctx, c, call{method: "PATCH", path: "/v1/events/{event_id}", ids: []string{eventID}, keyed: true, body: &body}, options)
 }
 
 // Attendance calls GET /v1/events/{event_id}/attendance: read an event's attendance.
@@ -9594,17 +9594,17 @@ func (c *Client) Blocks(ctx context.Context, eventID string, options ...Option) 
 
 // CancelEvent calls POST /v1/events/{event_id}/cancel: cancel an event.
 func (c *Client) CancelEvent(ctx context.Context, eventID string, body CancelEventRequest, options ...Option) (*Event, error) {
-	return answer[Event](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/cancel", ids: []string{eventID}, body: body}, options)
+	return answer[Event](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/cancel", ids: []string{eventID}, body: &body}, options)
 }
 
 // ChannelAccess calls POST /v1/events/{event_id}/channel: look up a buyer's channel.
 func (c *Client) ChannelAccess(ctx context.Context, eventID string, body ChannelRequest, options ...Option) (*ChannelAccess, error) {
-	return answer[ChannelAccess](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/channel", ids: []string{eventID}, body: body}, options)
+	return answer[ChannelAccess](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/channel", ids: []string{eventID}, body: &body}, options)
 }
 
 // MoveToChart calls POST /v1/events/{event_id}/chart: move an event to another chart.
 func (c *Client) MoveToChart(ctx context.Context, eventID string, body ChartMove, options ...Option) (*Event, error) {
-	return answer[Event](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/chart", ids: []string{eventID}, keyed: true, body: body}, options)
+	return answer[Event](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/chart", ids: []string{eventID}, keyed: true, body: &body}, options)
 }
 
 // Checkins calls GET /v1/events/{event_id}/checkins: count check-ins.
@@ -9617,7 +9617,7 @@ func (p CheckinsParams) apply(c *call) error { return c.addQuery(p) }
 
 // CopyEvent calls POST /v1/events/{event_id}/copy: copy an event.
 func (c *Client) CopyEvent(ctx context.Context, eventID string, body EventCopy, options ...Option) (*Event, error) {
-	return answer[Event](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/copy", ids: []string{eventID}, keyed: true, body: body}, options)
+	return answer[Event](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/copy", ids: []string{eventID}, keyed: true, body: &body}, options)
 }
 
 // DoorList calls GET /v1/events/{event_id}/door-list: keep a scanner's list current.
@@ -9677,7 +9677,7 @@ func (c *Client) DeletePackage(ctx context.Context, eventID string, name string,
 
 // PutPackage calls PUT /v1/events/{event_id}/packages/{name}: create or replace a package.
 func (c *Client) PutPackage(ctx context.Context, eventID string, name string, body PackageSpec, options ...Option) (*Package, error) {
-	return answer[Package](ctx, c, call{method: "PUT", path: "/v1/events/{event_id}/packages/{name}", ids: []string{eventID, name}, body: body}, options)
+	return answer[Package](ctx, c, call{method: "PUT", path: "/v1/events/{event_id}/packages/{name}", ids: []string{eventID, name}, body: &body}, options)
 }
 
 // Renewals calls GET /v1/events/{event_id}/packages/{name}/renewals: read the renewal report.
@@ -9690,7 +9690,7 @@ func (p RenewalsParams) apply(c *call) error { return c.addQuery(p) }
 
 // StartRenewals calls POST /v1/events/{event_id}/packages/{name}/renewals: start renewals.
 func (c *Client) StartRenewals(ctx context.Context, eventID string, name string, body RenewalRequest, options ...Option) (*RenewalReport, error) {
-	return answer[RenewalReport](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/packages/{name}/renewals", ids: []string{eventID, name}, keyed: true, body: body}, options)
+	return answer[RenewalReport](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/packages/{name}/renewals", ids: []string{eventID, name}, keyed: true, body: &body}, options)
 }
 
 // PackageSeatList calls GET /v1/events/{event_id}/packages/{name}/seats: read a package's seats.
@@ -9703,12 +9703,12 @@ func (p PackageSeatListParams) apply(c *call) error { return c.addQuery(p) }
 
 // PackageChannelSeats calls POST /v1/events/{event_id}/packages/{name}/seats: read a package's seats for a channel.
 func (c *Client) PackageChannelSeats(ctx context.Context, eventID string, name string, body PackageChannelRequest, options ...Option) (*PackageSeats, error) {
-	return answer[PackageSeats](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/packages/{name}/seats", ids: []string{eventID, name}, body: body}, options)
+	return answer[PackageSeats](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/packages/{name}/seats", ids: []string{eventID, name}, body: &body}, options)
 }
 
 // JoinQueue calls POST /v1/events/{event_id}/queue: join the queue.
 func (c *Client) JoinQueue(ctx context.Context, eventID string, body JoinRequest, options ...Option) (*Place, error) {
-	return answer[Place](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/queue", ids: []string{eventID}, keyed: true, body: body}, options)
+	return answer[Place](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/queue", ids: []string{eventID}, keyed: true, combined: true, body: &body}, options)
 }
 
 // EventReport calls GET /v1/events/{event_id}/report: read an event's sales.
@@ -9730,7 +9730,7 @@ func (p RoomParams) apply(c *call) error { return c.addQuery(p) }
 // SetRoom calls PATCH /v1/events/{event_id}/room: change the settings.
 // It takes [SetRoomParams] as an option.
 func (c *Client) SetRoom(ctx context.Context, eventID string, body RoomChange, options ...Option) (*Room, error) {
-	return answer[Room](ctx, c, call{method: "PATCH", path: "/v1/events/{event_id}/room", ids: []string{eventID}, keyed: true, body: body}, options)
+	return answer[Room](ctx, c, call{method: "PATCH", path: "/v1/events/{event_id}/room", ids: []string{eventID}, keyed: true, body: &body}, options)
 }
 
 func (p SetRoomParams) apply(c *call) error { return c.addQuery(p) }
@@ -9768,7 +9768,7 @@ func (p EntrantsParams) apply(c *call) error { return c.addQuery(p) }
 
 // ReportHealth calls POST /v1/events/{event_id}/room/health: report the shop's health.
 func (c *Client) ReportHealth(ctx context.Context, eventID string, body HealthReport, options ...Option) error {
-	return noAnswer(ctx, c, call{method: "POST", path: "/v1/events/{event_id}/room/health", ids: []string{eventID}, keyed: true, body: body}, options)
+	return noAnswer(ctx, c, call{method: "POST", path: "/v1/events/{event_id}/room/health", ids: []string{eventID}, keyed: true, body: &body}, options)
 }
 
 // Invitations calls GET /v1/events/{event_id}/room/invitations: list the invitations.
@@ -9782,7 +9782,7 @@ func (p InvitationsParams) apply(c *call) error { return c.addQuery(p) }
 // Invite calls POST /v1/events/{event_id}/room/invitations: add invitations.
 // It takes [InviteParams] as an option.
 func (c *Client) Invite(ctx context.Context, eventID string, body InviteRequest, options ...Option) (*Invited, error) {
-	return answer[Invited](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/room/invitations", ids: []string{eventID}, keyed: true, body: body}, options)
+	return answer[Invited](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/room/invitations", ids: []string{eventID}, keyed: true, body: &body}, options)
 }
 
 // InviteFile is [Client.Invite] with the bytes of a file.
@@ -9823,7 +9823,7 @@ func (p SeatListParams) apply(c *call) error { return c.addQuery(p) }
 
 // Block calls POST /v1/events/{event_id}/seats: block seats.
 func (c *Client) Block(ctx context.Context, eventID string, body BlockRequest, options ...Option) (*BlockResult, error) {
-	return answer[BlockResult](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/seats", ids: []string{eventID}, keyed: true, body: body}, options)
+	return answer[BlockResult](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/seats", ids: []string{eventID}, keyed: true, body: &body}, options)
 }
 
 // Calendar calls GET /v1/events/{event_id}/series: read the calendar.
@@ -9837,7 +9837,7 @@ func (p CalendarParams) apply(c *call) error { return c.addQuery(p) }
 // ChangeSeries calls PATCH /v1/events/{event_id}/series: change several nights.
 // It takes [ChangeSeriesParams] as an option.
 func (c *Client) ChangeSeries(ctx context.Context, eventID string, body EventChange, options ...Option) (*SeriesResult, error) {
-	return answer[SeriesResult](ctx, c, call{method: "PATCH", path: "/v1/events/{event_id}/series", ids: []string{eventID}, keyed: true, body: body}, options)
+	return answer[SeriesResult](ctx, c, call{method: "PATCH", path: "/v1/events/{event_id}/series", ids: []string{eventID}, keyed: true, body: &body}, options)
 }
 
 func (p ChangeSeriesParams) apply(c *call) error { return c.addQuery(p) }
@@ -9853,7 +9853,7 @@ func (p AvailabilityParams) apply(c *call) error { return c.addQuery(p) }
 // BlockInSeries calls POST /v1/events/{event_id}/series/seats: block seats on several nights.
 // It takes [BlockInSeriesParams] as an option.
 func (c *Client) BlockInSeries(ctx context.Context, eventID string, body BlockRequest, options ...Option) (*SeriesResult, error) {
-	return answer[SeriesResult](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/series/seats", ids: []string{eventID}, keyed: true, body: body}, options)
+	return answer[SeriesResult](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/series/seats", ids: []string{eventID}, keyed: true, body: &body}, options)
 }
 
 func (p BlockInSeriesParams) apply(c *call) error { return c.addQuery(p) }
@@ -9861,7 +9861,7 @@ func (p BlockInSeriesParams) apply(c *call) error { return c.addQuery(p) }
 // AddSeriesVouchers calls POST /v1/events/{event_id}/series/vouchers: add vouchers to several nights.
 // It takes [AddSeriesVouchersParams] as an option.
 func (c *Client) AddSeriesVouchers(ctx context.Context, eventID string, body NewVouchers, options ...Option) (*SeriesResult, error) {
-	return answer[SeriesResult](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/series/vouchers", ids: []string{eventID}, keyed: true, body: body}, options)
+	return answer[SeriesResult](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/series/vouchers", ids: []string{eventID}, keyed: true, body: &body}, options)
 }
 
 // AddSeriesVouchersFile is [Client.AddSeriesVouchers] with the bytes of a file.
@@ -9874,7 +9874,7 @@ func (p AddSeriesVouchersParams) apply(c *call) error { return c.addQuery(p) }
 // WithdrawSeriesVouchers calls POST /v1/events/{event_id}/series/vouchers/withdraw: withdraw vouchers from several nights.
 // It takes [WithdrawSeriesVouchersParams] as an option.
 func (c *Client) WithdrawSeriesVouchers(ctx context.Context, eventID string, body WithdrawSeriesVouchersRequest, options ...Option) (*SeriesResult, error) {
-	return answer[SeriesResult](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/series/vouchers/withdraw", ids: []string{eventID}, keyed: true, body: body}, options)
+	return answer[SeriesResult](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/series/vouchers/withdraw", ids: []string{eventID}, keyed: true, body: &body}, options)
 }
 
 // WithdrawSeriesVouchersFile is [Client.WithdrawSeriesVouchers] with the bytes of a file.
@@ -9908,7 +9908,7 @@ func (p VouchersParams) apply(c *call) error { return c.addQuery(p) }
 // AddVouchers calls POST /v1/events/{event_id}/vouchers: add vouchers.
 // It takes [AddVouchersParams] as an option.
 func (c *Client) AddVouchers(ctx context.Context, eventID string, body NewVouchers, options ...Option) (*AddVouchersResult, error) {
-	return answer[AddVouchersResult](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/vouchers", ids: []string{eventID}, keyed: true, body: body}, options)
+	return answer[AddVouchersResult](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/vouchers", ids: []string{eventID}, keyed: true, body: &body}, options)
 }
 
 // AddVouchersFile is [Client.AddVouchers] with the bytes of a file.
@@ -9921,7 +9921,7 @@ func (p AddVouchersParams) apply(c *call) error { return c.addQuery(p) }
 // WithdrawVouchers calls POST /v1/events/{event_id}/vouchers/withdraw: withdraw many vouchers.
 // It takes [WithdrawVouchersParams] as an option.
 func (c *Client) WithdrawVouchers(ctx context.Context, eventID string, body WithdrawVouchersRequest, options ...Option) (*WithdrawVouchersResult, error) {
-	return answer[WithdrawVouchersResult](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/vouchers/withdraw", ids: []string{eventID}, keyed: true, body: body}, options)
+	return answer[WithdrawVouchersResult](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/vouchers/withdraw", ids: []string{eventID}, keyed: true, body: &body}, options)
 }
 
 // WithdrawVouchersFile is [Client.WithdrawVouchers] with the bytes of a file.
@@ -9946,7 +9946,7 @@ func (p WaitlistParams) apply(c *call) error { return c.addQuery(p) }
 
 // JoinWaitlist calls POST /v1/events/{event_id}/waitlist: join the waiting list.
 func (c *Client) JoinWaitlist(ctx context.Context, eventID string, body WaitRequest, options ...Option) (*WaitlistEntry, error) {
-	return answer[WaitlistEntry](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/waitlist", ids: []string{eventID}, keyed: true, body: body}, options)
+	return answer[WaitlistEntry](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/waitlist", ids: []string{eventID}, keyed: true, body: &body}, options)
 }
 
 // Feed calls GET /v1/feed: follow the feed.
@@ -9959,22 +9959,22 @@ func (p FeedParams) apply(c *call) error { return c.addQuery(p) }
 
 // GuestToken calls POST /v1/guests: get a guest's token.
 func (c *Client) GuestToken(ctx context.Context, body GuestRequest, options ...Option) (*GuestToken, error) {
-	return answer[GuestToken](ctx, c, call{method: "POST", path: "/v1/guests", body: body}, options)
+	return answer[GuestToken](ctx, c, call{method: "POST", path: "/v1/guests", body: &body}, options)
 }
 
 // SendGuestCode calls POST /v1/guests/codes: send a confirmation code.
 func (c *Client) SendGuestCode(ctx context.Context, body GuestCodeRequest, options ...Option) (*GuestChallenge, error) {
-	return answer[GuestChallenge](ctx, c, call{method: "POST", path: "/v1/guests/codes", body: body}, options)
+	return answer[GuestChallenge](ctx, c, call{method: "POST", path: "/v1/guests/codes", body: &body}, options)
 }
 
 // OpenLink calls POST /v1/guests/links: open a mailed link.
 func (c *Client) OpenLink(ctx context.Context, body MailedLink, options ...Option) (*LinkToken, error) {
-	return answer[LinkToken](ctx, c, call{method: "POST", path: "/v1/guests/links", body: body}, options)
+	return answer[LinkToken](ctx, c, call{method: "POST", path: "/v1/guests/links", body: &body}, options)
 }
 
 // RotateGuestSecret calls POST /v1/guests/secret/rotate: rotate the guests' secret.
 func (c *Client) RotateGuestSecret(ctx context.Context, body GuestSecretRotation, options ...Option) (*GuestSecret, error) {
-	return answer[GuestSecret](ctx, c, call{method: "POST", path: "/v1/guests/secret/rotate", keyed: true, body: body}, options)
+	return answer[GuestSecret](ctx, c, call{method: "POST", path: "/v1/guests/secret/rotate", keyed: true, body: &body}, options)
 }
 
 // Keys calls GET /v1/keys: list the keys.
@@ -9984,7 +9984,7 @@ func (c *Client) Keys(ctx context.Context, options ...Option) (*KeysResult, erro
 
 // CreateKey calls POST /v1/keys: create a key.
 func (c *Client) CreateKey(ctx context.Context, body KeyRequest, options ...Option) (*NewKey, error) {
-	return answer[NewKey](ctx, c, call{method: "POST", path: "/v1/keys", body: body}, options)
+	return answer[NewKey](ctx, c, call{method: "POST", path: "/v1/keys", body: &body}, options)
 }
 
 // RevokeKey calls DELETE /v1/keys/{key_id}: revoke a key.
@@ -10018,7 +10018,7 @@ func (c *Client) LeaveQueue(ctx context.Context, ticket string, options ...Optio
 // Queue calls GET /v1/queue/{ticket}: read a place.
 // It takes [QueueParams] as an option.
 func (c *Client) Queue(ctx context.Context, ticket string, options ...Option) (*Place, error) {
-	return answer[Place](ctx, c, call{method: "GET", path: "/v1/queue/{ticket}", ids: []string{ticket}}, options)
+	return answer[Place](ctx, c, call{method: "GET", path: "/v1/queue/{ticket}", ids: []string{ticket}, combined: true}, options)
 }
 
 func (p QueueParams) apply(c *call) error { return c.addQuery(p) }
@@ -10030,31 +10030,31 @@ func (c *Client) WithdrawRequest(ctx context.Context, ticket string, options ...
 
 // SetRequest calls PUT /v1/queue/{ticket}/request: set a request.
 func (c *Client) SetRequest(ctx context.Context, ticket string, body QueueRequest, options ...Option) (*Place, error) {
-	return answer[Place](ctx, c, call{method: "PUT", path: "/v1/queue/{ticket}/request", ids: []string{ticket}, keyed: true, body: body}, options)
+	return answer[Place](ctx, c, call{method: "PUT", path: "/v1/queue/{ticket}/request", ids: []string{ticket}, keyed: true, body: &body}, options)
 }
 
 // Quote calls POST /v1/quotes: price a selection.
 func (c *Client) Quote(ctx context.Context, body QuoteRequest, options ...Option) (*Quote, error) {
-	return answer[Quote](ctx, c, call{method: "POST", path: "/v1/quotes", body: body}, options)
+	return answer[Quote](ctx, c, call{method: "POST", path: "/v1/quotes", body: &body}, options)
 }
 
 // Holds calls GET /v1/reservations: list a holder's holds.
 // It takes [HoldsParams] as an option.
 func (c *Client) Holds(ctx context.Context, options ...Option) (*HoldPage, error) {
-	return answer[HoldPage](ctx, c, call{method: "GET", path: "/v1/reservations"}, options)
+	return answer[HoldPage](ctx, c, call{method: "GET", path: "/v1/reservations", combined: true}, options)
 }
 
 func (p HoldsParams) apply(c *call) error { return c.addQuery(p) }
 
 // Reserve calls POST /v1/reservations: hold seats.
 func (c *Client) Reserve(ctx context.Context, body HoldRequest, options ...Option) (*Hold, error) {
-	return answer[Hold](ctx, c, call{method: "POST", path: "/v1/reservations", keyed: true, body: body}, options)
+	return answer[Hold](ctx, c, call{method: "POST", path: "/v1/reservations", keyed: true, combined: true, body: &body}, options)
 }
 
 // Release calls DELETE /v1/reservations/{hold_id}: release a hold.
 // It takes [ReleaseParams] as an option.
 func (c *Client) Release(ctx context.Context, holdID string, options ...Option) error {
-	return noAnswer(ctx, c, call{method: "DELETE", path: "/v1/reservations/{hold_id}", ids: []string{holdID}, keyed: true}, options)
+	return noAnswer(ctx, c, call{method: "DELETE", path: "/v1/reservations/{hold_id}", ids: []string{holdID}, keyed: true, combined: true}, options)
 }
 
 func (p ReleaseParams) apply(c *call) error { return c.addQuery(p) }
@@ -10062,30 +10062,30 @@ func (p ReleaseParams) apply(c *call) error { return c.addQuery(p) }
 // Reservation calls GET /v1/reservations/{hold_id}: read a hold.
 // It takes [ReservationParams] as an option.
 func (c *Client) Reservation(ctx context.Context, holdID string, options ...Option) (*Hold, error) {
-	return answer[Hold](ctx, c, call{method: "GET", path: "/v1/reservations/{hold_id}", ids: []string{holdID}}, options)
+	return answer[Hold](ctx, c, call{method: "GET", path: "/v1/reservations/{hold_id}", ids: []string{holdID}, combined: true}, options)
 }
 
 func (p ReservationParams) apply(c *call) error { return c.addQuery(p) }
 
 // ChangeHold calls PATCH /v1/reservations/{hold_id}: change a hold.
 func (c *Client) ChangeHold(ctx context.Context, holdID string, body HoldChange, options ...Option) (*Hold, error) {
-	return answer[Hold](ctx, c, call{method: "PATCH", path: "/v1/reservations/{hold_id}", ids: []string{holdID}, keyed: true, body: body}, options)
+	return answer[Hold](ctx, c, call{method: "PATCH", path: "/v1/reservations/{hold_id}", ids: []string{holdID}, keyed: true, combined: true, body: &body}, options)
 }
 
 // AcceptHold calls POST /v1/reservations/{hold_id}/accept: accept a hold.
 func (c *Client) AcceptHold(ctx context.Context, holdID string, body AcceptRequest, options ...Option) (*Hold, error) {
-	return answer[Hold](ctx, c, call{method: "POST", path: "/v1/reservations/{hold_id}/accept", ids: []string{holdID}, keyed: true, body: body}, options)
+	return answer[Hold](ctx, c, call{method: "POST", path: "/v1/reservations/{hold_id}/accept", ids: []string{holdID}, keyed: true, body: &body}, options)
 }
 
 // Extend calls POST /v1/reservations/{hold_id}/extend: extend a hold.
 func (c *Client) Extend(ctx context.Context, holdID string, body ExtendRequest, options ...Option) (*Hold, error) {
-	return answer[Hold](ctx, c, call{method: "POST", path: "/v1/reservations/{hold_id}/extend", ids: []string{holdID}, keyed: true, body: body}, options)
+	return answer[Hold](ctx, c, call{method: "POST", path: "/v1/reservations/{hold_id}/extend", ids: []string{holdID}, keyed: true, combined: true, body: &body}, options)
 }
 
 // Fence calls GET /v1/reservations/{hold_id}/fence: check a fencing token.
 // It takes [FenceParams] as an option.
 func (c *Client) Fence(ctx context.Context, holdID string, options ...Option) (*Fence, error) {
-	return answer[Fence](ctx, c, call{method: "GET", path: "/v1/reservations/{hold_id}/fence", ids: []string{holdID}}, options)
+	return answer[Fence](ctx, c, call{method: "GET", path: "/v1/reservations/{hold_id}/fence", ids: []string{holdID}, combined: true}, options)
 }
 
 func (p FenceParams) apply(c *call) error { return c.addQuery(p) }
@@ -10102,7 +10102,7 @@ func (c *Client) Sessions(ctx context.Context, options ...Option) (*SessionsResu
 
 // CreateSignInLink calls POST /v1/sessions: create a one-time link.
 func (c *Client) CreateSignInLink(ctx context.Context, body SignInLinkRequest, options ...Option) (*SignInLink, error) {
-	return answer[SignInLink](ctx, c, call{method: "POST", path: "/v1/sessions", body: body}, options)
+	return answer[SignInLink](ctx, c, call{method: "POST", path: "/v1/sessions", body: &body}, options)
 }
 
 // RevokeSession calls DELETE /v1/sessions/{session_id}: revoke a session.
@@ -10122,12 +10122,12 @@ func (c *Client) SignInOptions(ctx context.Context, options ...Option) (*SignInO
 
 // SignIn calls POST /v1/sign-in: sign in.
 func (c *Client) SignIn(ctx context.Context, body SignInRequest, options ...Option) (*Session, error) {
-	return answer[Session](ctx, c, call{method: "POST", path: "/v1/sign-in", body: body}, options)
+	return answer[Session](ctx, c, call{method: "POST", path: "/v1/sign-in", body: &body}, options)
 }
 
 // MailSignInLink calls POST /v1/sign-in/mail: ask for a link by mail.
 func (c *Client) MailSignInLink(ctx context.Context, body SignInMailRequest, options ...Option) (*MailSignInLinkResult, error) {
-	return answer[MailSignInLinkResult](ctx, c, call{method: "POST", path: "/v1/sign-in/mail", body: body}, options)
+	return answer[MailSignInLinkResult](ctx, c, call{method: "POST", path: "/v1/sign-in/mail", body: &body}, options)
 }
 
 // BeginSignIn calls POST /v1/sign-in/oidc: go to the identity provider.
@@ -10142,7 +10142,7 @@ func (c *Client) Staff(ctx context.Context, options ...Option) (*StaffResult, er
 
 // AddStaff calls POST /v1/staff: add a member of staff.
 func (c *Client) AddStaff(ctx context.Context, body StaffRequest, options ...Option) (*StaffMember, error) {
-	return answer[StaffMember](ctx, c, call{method: "POST", path: "/v1/staff", keyed: true, body: body}, options)
+	return answer[StaffMember](ctx, c, call{method: "POST", path: "/v1/staff", keyed: true, body: &body}, options)
 }
 
 // RemoveStaff calls DELETE /v1/staff/{staff_id}: remove a member of staff.
@@ -10152,7 +10152,7 @@ func (c *Client) RemoveStaff(ctx context.Context, staffID string, options ...Opt
 
 // ChangeStaff calls PATCH /v1/staff/{staff_id}: change a member of staff.
 func (c *Client) ChangeStaff(ctx context.Context, staffID string, body StaffChange, options ...Option) (*StaffMember, error) {
-	return answer[StaffMember](ctx, c, call{method: "PATCH", path: "/v1/staff/{staff_id}", ids: []string{staffID}, body: body}, options)
+	return answer[StaffMember](ctx, c, call{method: "PATCH", path: "/v1/staff/{staff_id}", ids: []string{staffID}, body: &body}, options)
 }
 
 // TicketCode calls GET /v1/tickets/{ticket}/code: get a ticket's QR code.
@@ -10174,7 +10174,7 @@ func (p TillClosingsParams) apply(c *call) error { return c.addQuery(p) }
 
 // CloseTill calls POST /v1/till/closings: close a till.
 func (c *Client) CloseTill(ctx context.Context, body TillClosingRequest, options ...Option) (*TillClosing, error) {
-	return answer[TillClosing](ctx, c, call{method: "POST", path: "/v1/till/closings", body: body}, options)
+	return answer[TillClosing](ctx, c, call{method: "POST", path: "/v1/till/closings", body: &body}, options)
 }
 
 // TillReport calls GET /v1/till/report: read a till's report.
@@ -10203,7 +10203,7 @@ func (p VenueProfileParams) apply(c *call) error { return c.addQuery(p) }
 
 // SetVenueProfile calls PUT /v1/venues/{venue_id}: set a venue's profile.
 func (c *Client) SetVenueProfile(ctx context.Context, venueID string, body VenueProfileRequest, options ...Option) (*VenueProfile, error) {
-	return answer[VenueProfile](ctx, c, call{method: "PUT", path: "/v1/venues/{venue_id}", ids: []string{venueID}, body: body}, options)
+	return answer[VenueProfile](ctx, c, call{method: "PUT", path: "/v1/venues/{venue_id}", ids: []string{venueID}, body: &body}, options)
 }
 
 // DeleteVenueLogo calls DELETE /v1/venues/{venue_id}/logo: remove a venue's logo.
@@ -10227,7 +10227,7 @@ func (c *Client) SetVenueLogo(ctx context.Context, venueID string, file []byte, 
 
 // SendOrderLinks calls POST /v1/venues/{venue_id}/order-links: find my tickets.
 func (c *Client) SendOrderLinks(ctx context.Context, venueID string, body OrderLinksRequest, options ...Option) (*SendOrderLinksResult, error) {
-	return answer[SendOrderLinksResult](ctx, c, call{method: "POST", path: "/v1/venues/{venue_id}/order-links", ids: []string{venueID}, body: body}, options)
+	return answer[SendOrderLinksResult](ctx, c, call{method: "POST", path: "/v1/venues/{venue_id}/order-links", ids: []string{venueID}, body: &body}, options)
 }
 
 // VenueOrigins calls GET /v1/venues/{venue_id}/origins: list the allowed origins.
@@ -10240,12 +10240,12 @@ func (p VenueOriginsParams) apply(c *call) error { return c.addQuery(p) }
 
 // SetVenueOrigins calls PUT /v1/venues/{venue_id}/origins: set the allowed origins.
 func (c *Client) SetVenueOrigins(ctx context.Context, venueID string, body SetVenueOriginsRequest, options ...Option) (*VenueOrigins, error) {
-	return answer[VenueOrigins](ctx, c, call{method: "PUT", path: "/v1/venues/{venue_id}/origins", ids: []string{venueID}, body: body}, options)
+	return answer[VenueOrigins](ctx, c, call{method: "PUT", path: "/v1/venues/{venue_id}/origins", ids: []string{venueID}, body: &body}, options)
 }
 
 // SetVenueQuota calls PATCH /v1/venues/{venue_id}/quota: set a venue's quotas.
 func (c *Client) SetVenueQuota(ctx context.Context, venueID string, body QuotaChange, options ...Option) (*VenueUsage, error) {
-	return answer[VenueUsage](ctx, c, call{method: "PATCH", path: "/v1/venues/{venue_id}/quota", ids: []string{venueID}, body: body}, options)
+	return answer[VenueUsage](ctx, c, call{method: "PATCH", path: "/v1/venues/{venue_id}/quota", ids: []string{venueID}, body: &body}, options)
 }
 
 // VenueReport calls GET /v1/venues/{venue_id}/report: read a venue's sales.
@@ -10274,7 +10274,7 @@ func (p VenueWebhooksParams) apply(c *call) error { return c.addQuery(p) }
 
 // CreateVenueWebhook calls POST /v1/venues/{venue_id}/webhooks: create a webhook.
 func (c *Client) CreateVenueWebhook(ctx context.Context, venueID string, body CreateVenueWebhookRequest, options ...Option) (*VenueWebhook, error) {
-	return answer[VenueWebhook](ctx, c, call{method: "POST", path: "/v1/venues/{venue_id}/webhooks", ids: []string{venueID}, keyed: true, body: body}, options)
+	return answer[VenueWebhook](ctx, c, call{method: "POST", path: "/v1/venues/{venue_id}/webhooks", ids: []string{venueID}, keyed: true, body: &body}, options)
 }
 
 // DeleteVenueWebhook calls DELETE /v1/venues/{venue_id}/webhooks/{webhook_id}: delete a webhook.
@@ -10292,7 +10292,7 @@ func (p VenueWebhookParams) apply(c *call) error { return c.addQuery(p) }
 
 // ChangeVenueWebhook calls PATCH /v1/venues/{venue_id}/webhooks/{webhook_id}: change a webhook.
 func (c *Client) ChangeVenueWebhook(ctx context.Context, venueID string, webhookID string, body ChangeVenueWebhookRequest, options ...Option) (*VenueWebhook, error) {
-	return answer[VenueWebhook](ctx, c, call{method: "PATCH", path: "/v1/venues/{venue_id}/webhooks/{webhook_id}", ids: []string{venueID, webhookID}, body: body}, options)
+	return answer[VenueWebhook](ctx, c, call{method: "PATCH", path: "/v1/venues/{venue_id}/webhooks/{webhook_id}", ids: []string{venueID, webhookID}, body: &body}, options)
 }
 
 // DeadLetters calls GET /v1/venues/{venue_id}/webhooks/{webhook_id}/dead-letters: list a webhook's dead letters.
@@ -10305,17 +10305,17 @@ func (p DeadLettersParams) apply(c *call) error { return c.addQuery(p) }
 
 // DropDeadLetters calls POST /v1/venues/{venue_id}/webhooks/{webhook_id}/dead-letters/drop: drop dead letters.
 func (c *Client) DropDeadLetters(ctx context.Context, venueID string, webhookID string, body DeadLetterChoice, options ...Option) (*DropDeadLettersResult, error) {
-	return answer[DropDeadLettersResult](ctx, c, call{method: "POST", path: "/v1/venues/{venue_id}/webhooks/{webhook_id}/dead-letters/drop", ids: []string{venueID, webhookID}, body: body}, options)
+	return answer[DropDeadLettersResult](ctx, c, call{method: "POST", path: "/v1/venues/{venue_id}/webhooks/{webhook_id}/dead-letters/drop", ids: []string{venueID, webhookID}, body: &body}, options)
 }
 
 // RetryDeadLetters calls POST /v1/venues/{venue_id}/webhooks/{webhook_id}/dead-letters/retry: retry dead letters.
 func (c *Client) RetryDeadLetters(ctx context.Context, venueID string, webhookID string, body DeadLetterChoice, options ...Option) (*RetryDeadLettersResult, error) {
-	return answer[RetryDeadLettersResult](ctx, c, call{method: "POST", path: "/v1/venues/{venue_id}/webhooks/{webhook_id}/dead-letters/retry", ids: []string{venueID, webhookID}, body: body}, options)
+	return answer[RetryDeadLettersResult](ctx, c, call{method: "POST", path: "/v1/venues/{venue_id}/webhooks/{webhook_id}/dead-letters/retry", ids: []string{venueID, webhookID}, body: &body}, options)
 }
 
 // RotateVenueWebhookSecret calls POST /v1/venues/{venue_id}/webhooks/{webhook_id}/rotate-secret: rotate a webhook's secret.
 func (c *Client) RotateVenueWebhookSecret(ctx context.Context, venueID string, webhookID string, body RotateVenueWebhookSecretRequest, options ...Option) (*VenueWebhook, error) {
-	return answer[VenueWebhook](ctx, c, call{method: "POST", path: "/v1/venues/{venue_id}/webhooks/{webhook_id}/rotate-secret", ids: []string{venueID, webhookID}, keyed: true, body: body}, options)
+	return answer[VenueWebhook](ctx, c, call{method: "POST", path: "/v1/venues/{venue_id}/webhooks/{webhook_id}/rotate-secret", ids: []string{venueID, webhookID}, keyed: true, body: &body}, options)
 }
 
 // WaitlistEntries calls GET /v1/waitlist: find a holder's entry.
@@ -10344,5 +10344,5 @@ func (p WaitlistEntryParams) apply(c *call) error { return c.addQuery(p) }
 
 // ChangeWaitlistEntry calls PUT /v1/waitlist/{entry_id}/tickets: set ticket types and a voucher.
 func (c *Client) ChangeWaitlistEntry(ctx context.Context, entryID string, body OfferTickets, options ...Option) (*WaitlistEntry, error) {
-	return answer[WaitlistEntry](ctx, c, call{method: "PUT", path: "/v1/waitlist/{entry_id}/tickets", ids: []string{entryID}, keyed: true, body: body}, options)
+	return answer[WaitlistEntry](ctx, c, call{method: "PUT", path: "/v1/waitlist/{entry_id}/tickets", ids: []string{entryID}, keyed: true, body: &body}, options)
 }

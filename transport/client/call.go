@@ -2,22 +2,22 @@ package client
 
 import (
 	"bytes"
+	"context"
 	"crypto/rand"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"net/http"
 	"net/url"
-	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 )
 
-// This file builds the HTTP request of one API call. The generated methods of Client fill in a call, and the caller's Options then
-// adjust it.
-
-const keyHeader = "Idempotency-Key"
+const (
+	keyHeader = "Idempotency-Key"
+	jsonType  = "application/json"
+)
 
 // Option modifies one call. The options are [IdempotencyKey], [Header], and the call's query parameters, such as
 // [FeedParams].
@@ -44,7 +44,12 @@ func (h header) apply(c *call) error {
 	case !isPrintable(h.value):
 		return fmt.Errorf("usher: the header %s must be printable ASCII", h.name)
 	}
-	c.header.Set(h.name, h.value)
+	if h.name == keyHeader {
+		c.key = strings.TrimSpace(h.value) // HTTP would trim it but a batch would not, and a retry may take the other way
+		return nil
+	}
+	c.headers = slices.DeleteFunc(c.headers, func(earlier header) bool { return earlier.name == h.name })
+	c.headers = append(c.headers, h)
 	return nil
 }
 
@@ -54,20 +59,34 @@ func needsEncoding(value string) bool {
 }
 
 func isPrintable(text string) bool {
-	return !strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r > '~' })
+	for i := range len(text) {
+		if text[i] < ' ' || text[i] > '~' {
+			return false
+		}
+	}
+	return true
 }
 
 // call is one API call, including its retries.
 type call struct {
+	// The generated method sets these.
 	method, path string
 	ids          []string // one for each {name} in path
 	keyed        bool     // it accepts an Idempotency-Key
+	combined     bool     // it may travel in a batch; cleared when that turns out to be unwise
 	streamed     bool     // the caller reads the response's body itself
 	body         any      // is sent as JSON, unless there is a fileType
 	file         []byte   // the body of an upload
 	fileType     string   // the Content-Type of file; empty unless the call is an upload
-	query        url.Values
-	header       http.Header
+
+	// The options and prepare set these, which all attempts share.
+	query   url.Values
+	headers []header // the caller's, without the idempotency key
+	key     string
+	target  string // path and query
+	payload []byte
+
+	inDoubt bool // an earlier attempt may have been applied, or may still be
 }
 
 // addQuery adds the fields of a struct that are set, under their names in JSON.
@@ -81,6 +100,9 @@ func (c *call) addQuery(params any) error {
 	d.UseNumber()
 	if err := d.Decode(&fields); err != nil {
 		return err
+	}
+	if c.query == nil {
+		c.query = url.Values{}
 	}
 	for name, value := range fields {
 		switch value := value.(type) {
@@ -105,59 +127,91 @@ func (c *call) wait() time.Duration {
 	return time.Duration(seconds) * time.Second
 }
 
-var placeholder = regexp.MustCompile(`\{\w+\}`)
-
-// request returns what each attempt sends.
-func (c *call) request(config Config, options []Option) (*http.Request, error) {
-	// Put the IDs into the path.
-	path := c.path
-	for _, id := range c.ids {
-		name := placeholder.FindString(path)
-		if id == "" || id == "." || id == ".." { // these would address a different route
-			return nil, fmt.Errorf("usher: %s must be an id, not %q", strings.Trim(name, "{}"), id)
-		}
-		path = strings.Replace(path, name, url.PathEscape(id), 1)
-	}
-	if c.query == nil {
-		c.query = url.Values{}
-	}
-
-	// Set the default headers. A write gets a random idempotency key, which all its attempts share.
-	c.header = http.Header{}
-	if !c.streamed {
-		c.header.Set("Accept", "application/json")
-	}
-	if config.Key != "" {
-		c.header.Set("Authorization", "Bearer "+config.Key)
-	}
-	if c.keyed {
-		c.header.Set(keyHeader, rand.Text())
-	}
-
-	// Encode the body.
-	body := c.file
-	if c.fileType != "" {
-		c.header.Set("Content-Type", c.fileType)
-	} else if c.body != nil {
-		var err error
-		body, err = json.Marshal(c.body)
-		if err != nil {
-			return nil, fmt.Errorf("usher: %w", err)
-		}
-		c.header.Set("Content-Type", "application/json")
-	}
-
-	// Apply the options last, so that they override the defaults.
+// prepare applies the options, and encodes the call.
+func (c *call) prepare(options []Option) (err error) {
+	const unset = "\x00" // no option can give this key
+	c.key = unset
 	for _, option := range options {
 		if err := option.apply(c); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	request, err := http.NewRequest(c.method, config.Server+path, bytes.NewReader(body))
-	if err != nil {
-		return nil, fmt.Errorf("usher: %w", err)
+	if !c.keyed {
+		c.key = ""
+	} else if c.key == unset {
+		c.key = rand.Text()
 	}
-	request.URL.RawQuery = c.query.Encode()
-	maps.Copy(request.Header, c.header)
-	return request, nil
+
+	c.target, err = c.filledPath()
+	if err != nil {
+		return err
+	}
+	if len(c.query) > 0 {
+		c.target += "?" + c.query.Encode()
+	}
+
+	c.payload = c.file
+	if c.body != nil {
+		c.payload, err = marshal(c.body)
+	}
+	if err != nil {
+		return fmt.Errorf("usher: %w", err)
+	}
+	c.combined = c.combined && c.suitsBatch()
+	return nil
+}
+
+// filledPath returns the path with the call's ids.
+func (c *call) filledPath() (string, error) {
+	filled, rest := "", c.path
+	for _, id := range c.ids {
+		before, placeholder, _ := strings.Cut(rest, "{")
+		name, after, _ := strings.Cut(placeholder, "}")
+		if id == "" || id == "." || id == ".." { // these would address a different route
+			return "", fmt.Errorf("usher: %s must be an id, not %q", name, id)
+		}
+		filled += before + url.PathEscape(id)
+		rest = after
+	}
+	return filled + rest, nil
+}
+
+// repeatable reports whether the call takes effect at most once, however often it is sent.
+func (c *call) repeatable() bool { return c.method == http.MethodGet || c.keyed }
+
+// payment returns how a booking or a move is paid, or nil.
+func (c *call) payment() *PaymentRequest {
+	switch body := c.body.(type) {
+	case *BookRequest:
+		return &body.Payment
+	case *MoveRequest:
+		return body.Payment
+	}
+	return nil
+}
+
+// isPrepaid reports whether the call is a booking or a move for which the shop has taken the money.
+func (c *call) isPrepaid() bool {
+	payment := c.payment()
+	return payment != nil && payment.Method == "external"
+}
+
+// request returns the call as an HTTP request of its own.
+func (c *call) request(ctx context.Context, to *server) *http.Request {
+	request := to.newRequest(ctx, c.method, c.target, c.payload)
+	if !c.streamed {
+		request.Header.Set("Accept", jsonType)
+	}
+	if c.keyed {
+		request.Header.Set(keyHeader, c.key)
+	}
+	if c.fileType != "" {
+		request.Header.Set("Content-Type", c.fileType)
+	} else if c.body != nil {
+		request.Header.Set("Content-Type", jsonType)
+	}
+	for _, h := range c.headers {
+		request.Header.Set(h.name, h.value)
+	}
+	return request
 }

@@ -216,7 +216,7 @@ func TestFiles(t *testing.T) {
 		response.Body.Close()
 	}
 	chart := must(usher.Chart(t.Context(), "hall"))
-	if report := must(usher.PutChart(t.Context(), "hall", *chart, client.PutChartParams{DryRun: true})); report.Seats != 100 {
+	if report := must(usher.PutChart(t.Context(), "hall", *chart, client.PutChartParams{DryRun: true})); report.Seats != 300 {
 		t.Errorf("the chart that was read is stored as %+v", report)
 	}
 }

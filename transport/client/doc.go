@@ -6,8 +6,11 @@
 // [VerifyWebhook] verifies the webhooks that Usher sends to the shop. Package gate, in this module, puts a waiting room in
 // front of a website.
 //
+// A client sends concurrent calls together in batches, and goes on to another server of its list when one fails. Neither needs a setting.
+//
 // An optional field is omitted when it has its zero value. Where the zero value is meaningful, the field is a pointer.
 // In an update, such as [EventChange], null removes a setting, so those fields use package nullable.
 //
-// `.ci/run generate` generates api.gen.go from the OpenAPI description. Start reading at client.go.
+// `.ci/run generate` generates api.gen.go and codec.gen.go from the OpenAPI description. Start reading at client.go. A call then passes
+// retry.go, which asks cluster.go for a server, and combine.go, from where it leaves alone (request.go) or with others (batch.go).
 package client

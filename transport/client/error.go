@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -15,7 +14,7 @@ import (
 // client's own: "network", "timeout", "bad_answer", or a code like "http_502" if the response did not come from Usher.
 //
 // After a failed write, check Outcome. If it is [ProblemOutcomeUnknown], retry the call with the same [IdempotencyKey]
-// within 24 hours.
+// within 24 hours. The outcome is also unknown if the last attempt was refused while an earlier one may still take effect.
 type Error struct {
 	Problem                      // Status is 0 if there was no response
 	IdempotencyKey string        // of the write; "" if it had none
@@ -44,25 +43,50 @@ func Code(err error) string {
 // of completes e with the idempotency key of its call, and returns e. It clears Outcome for a read, since only writes have an
 // outcome.
 func (e *Error) of(k *call) *Error {
-	e.IdempotencyKey = k.header.Get(keyHeader)
+	e.IdempotencyKey = k.key
 	if k.method == http.MethodGet {
 		e.Outcome = ""
 	}
 	return e
 }
 
-// turnedAway reports whether an attempt was rejected by a proxy, or before Usher checked its idempotency key. Such a
-// response says nothing about an earlier attempt whose response was lost.
-func (e *Error) turnedAway() bool {
-	return e.Retryable || e.Status == http.StatusUnauthorized || strings.HasPrefix(e.Code, proxyPrefix)
+// ended completes e with the reason why its caller has stopped waiting, and returns e.
+func (e *Error) ended(ctx context.Context) *Error {
+	e.Err = ctx.Err()
+	return e
+}
+
+// settles reports whether a refusal also holds for the call's earlier attempts. The server remembers only two kinds under the idempotency
+// key: a declined payment, and the rejection of a prepaid request. After any other, a node that was paused can still apply an earlier attempt.
+func (e *Error) settles(k *call) bool {
+	// These come before the server looks at the key.
+	noAccess := e.Status == http.StatusUnauthorized || e.Status == http.StatusForbidden || e.Status == http.StatusNotFound
+	turnedAway := e.Retryable || noAccess || e.fromProxy()
+	return e.Code == "payment_failed" || k.isPrepaid() && !turnedAway
+}
+
+// blamesServer reports whether other calls to the same server would probably fail too.
+func (e *Error) blamesServer() bool {
+	switch e.Code {
+	case "network", "timeout", "no_quorum", "starting", "closing", "halted":
+		return true
+	}
+	return e.fromProxy() && isUnreachable(e.Status)
+}
+
+// isUnreachable reports whether a proxy's status means that it has no server.
+func isUnreachable(status int) bool {
+	return status == http.StatusBadGateway || status == http.StatusServiceUnavailable || status == http.StatusGatewayTimeout
 }
 
 // proxyPrefix plus the status is the code for a response that did not come from Usher.
 const proxyPrefix = "http_"
 
+func (e *Error) fromProxy() bool { return strings.HasPrefix(e.Code, proxyPrefix) }
+
 // noAnswerError returns the error for an attempt that got no response. ctx is the attempt's context.
-func noAnswerError(ctx context.Context, err error) *Error {
-	p := Problem{Code: "network", Detail: "no response was received", Retryable: true, Outcome: ProblemOutcomeUnknown}
+func noAnswerError(ctx context.Context, err error, outcome ProblemOutcome) *Error {
+	p := Problem{Code: "network", Detail: "no response was received", Retryable: true, Outcome: outcome}
 	if errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
 		p.Code = "timeout"
 		p.Detail = "the server did not respond in time"
@@ -70,14 +94,19 @@ func noAnswerError(ctx context.Context, err error) *Error {
 	return &Error{Problem: p, Err: err}
 }
 
+// badAnswerError returns the error for a successful response that is not the expected JSON. It cannot be Usher's, so the outcome is unknown.
+func badAnswerError(status int, err error) *Error {
+	p := Problem{Code: "bad_answer", Status: status, Detail: "the response did not come from Usher", Outcome: ProblemOutcomeUnknown}
+	return &Error{Problem: p, Err: err}
+}
+
 // errorOf parses an error response. If it came from a proxy instead of Usher, only the status is used.
-func errorOf(response *http.Response, body []byte, server string) *Error {
-	status := response.StatusCode
-	var p Problem
-	if json.Unmarshal(body, &p) != nil || p.Code == "" {
-		unreachable := status >= http.StatusBadGateway && status <= http.StatusGatewayTimeout // 502, 503 or 504
-		busy := status == http.StatusTooManyRequests || unreachable
-		p = Problem{Code: fmt.Sprint(proxyPrefix, status), Detail: http.StatusText(status), Retryable: busy}
+func errorOf(r reply, server string) *Error {
+	status := r.status
+	p, err := unmarshal[Problem](r.body)
+	if err != nil || p.Code == "" {
+		busy := status == http.StatusTooManyRequests || isUnreachable(status)
+		p = &Problem{Code: fmt.Sprint(proxyPrefix, status), Detail: http.StatusText(status), Retryable: busy}
 	}
 	p.Status = status
 
@@ -92,6 +121,6 @@ func errorOf(response *http.Response, body []byte, server string) *Error {
 		docsPath := p.Help[max(0, strings.LastIndex(p.Help, "/docs/")):]
 		p.Help = server + docsPath
 	}
-	seconds, _ := strconv.Atoi(response.Header.Get("Retry-After")) // 0 without it
-	return &Error{Problem: p, RequestID: response.Header.Get("X-Request-Id"), RetryAfter: time.Duration(seconds) * time.Second}
+	seconds, _ := strconv.Atoi(r.retryAfter) // 0 without it
+	return &Error{Problem: *p, RequestID: r.requestID, RetryAfter: time.Duration(seconds) * time.Second}
 }

@@ -60,7 +60,7 @@ func TestMain(m *testing.M) {
 	adminKey = must(usher.CreateKey(ctx, client.KeyRequest{Name: "tests", Role: "admin"})).Secret
 	usher = must(client.New(client.Config{Server: server + "/", Key: adminKey + "\n"}))
 	chart := "section,row,number,category\n"
-	for number := 1; number <= 100; number++ {
+	for number := 1; number <= 300; number++ {
 		chart += fmt.Sprintf("A,1,%d,stalls\n", number)
 	}
 	must(usher.PutChartFile(ctx, "hall", []byte(chart)))
@@ -75,7 +75,7 @@ func serve(dir, hook string) (stop func()) {
 		log.Panic(err)
 	}
 	cmd := exec.Command(*program, "serve", "--data", filepath.Join(dir, "data"), "--listen", "127.0.0.1:0", "--admin-listen", "127.0.0.1:0",
-		"--hook", hook, "--hook-secret-file", secretFile, "--log-level", "error")
+		"--payments", "sandbox,external", "--hook", hook, "--hook-secret-file", secretFile, "--log-level", "error")
 	cmd.Stderr = os.Stderr
 	said := bufio.NewScanner(must(cmd.StdoutPipe()))
 	if err := cmd.Start(); err != nil {

@@ -1,0 +1,268 @@
+package client
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/transport/client/internal/wire"
+)
+
+// linesType is the format in which the server answers a slow batch: each call on a line of its own, as soon as it has ended.
+const linesType = "application/x-ndjson"
+
+var errMissingAnswers = errors.New("it does not answer all calls of the batch")
+
+// batch is one request to POST /v1/batch. A call's id is its index.
+type batch struct {
+	passengers []*passenger
+	size       int          // at least that of the body, in bytes
+	unsettled  atomic.Int32 // passengers
+
+	ctx    context.Context // belongs to no caller
+	cancel context.CancelFunc
+}
+
+func newBatch(passengers []*passenger, size int) *batch {
+	b := &batch{passengers: passengers, size: size}
+	b.unsettled.Store(int32(len(passengers)))
+	b.ctx, b.cancel = context.WithCancel(context.Background())
+	for _, p := range passengers {
+		p.batch = b
+	}
+	return b
+}
+
+// settle gives a passenger its result, unless it has one or its caller has left.
+func (b *batch) settle(p *passenger, r result) {
+	if p.settled.Swap(true) {
+		return
+	}
+	b.unsettled.Add(-1)
+	p.result = r
+	close(p.done)
+}
+
+// abandon lets a passenger's caller leave, and reports false if its result has come first. The last caller to leave ends the request.
+func (b *batch) abandon(p *passenger) bool {
+	if p.settled.Swap(true) {
+		return false
+	}
+	if b.unsettled.Add(-1) == 0 {
+		b.cancel()
+	}
+	return true
+}
+
+// sendBatch sends a batch, and settles all its passengers. slot may be nil.
+func (s *server) sendBatch(b *batch, slot *time.Timer) {
+	defer b.cancel()
+	if len(b.passengers) == 1 {
+		b.settle(b.passengers[0], result{slot: slot}) // if its caller has left, the slot's timer passes it on
+		return
+	}
+	defer s.release(slot)
+	failure := s.exchangeBatch(b)
+	if failure == nil {
+		s.queue.letCallersIn(len(b.passengers))
+		return
+	}
+
+	pause, sendAlone := fallbackFor(failure)
+	if pause > 0 && b.ctx.Err() == nil {
+		s.queue.pause(allPaths, pause)
+	}
+	for _, p := range b.passengers {
+		if sendAlone {
+			b.settle(p, result{})
+		} else {
+			own := *failure
+			b.settle(p, result{failure: &own})
+		}
+	}
+}
+
+// fallbackFor returns how long to do without batches after one has failed as a whole. sendAlone means that none of its calls was made, and
+// that each may succeed as a request of its own.
+func fallbackFor(failure *Error) (pause time.Duration, sendAlone bool) {
+	status := failure.Status
+	switch {
+	case status == http.StatusTooManyRequests:
+		return 0, false
+	case status/100 == 3 || status/100 == 4 || status == http.StatusNotImplemented:
+		return refusedPause, true
+	case failure.Code == "bad_answer":
+		return refusedPause, false
+	case failure.Code == "overloaded": // a small request needs no memory from the caller's share
+		return failedPause, failure.Outcome == ProblemOutcomeNotApplied
+	}
+	return failedPause, false
+}
+
+// exchangeBatch sends a batch, and settles the passengers that get an answer. It returns the failure of the others.
+func (s *server) exchangeBatch(b *batch) *Error {
+	const repeatable = true
+	x := s.begin(b.ctx, s.cluster.config.Timeout, repeatable)
+	defer x.cancel(nil)
+	defer x.stopTimers()
+	request := s.newRequest(x.ctx, http.MethodPost, "/v1/batch", b.encode())
+	request.Header.Set("Content-Type", jsonType)
+	request.Header.Set("Accept", linesType+", "+jsonType)
+	response, err := s.cluster.http.Do(request)
+	if err != nil {
+		return x.failure(err)
+	}
+	defer response.Body.Close()
+
+	switch {
+	case response.StatusCode/100 != 2:
+		r, _ := readReply(response) // the status is enough
+		return errorOf(r, s.url)
+	case strings.HasPrefix(response.Header.Get("Content-Type"), linesType):
+		err = b.readLines(response.Body)
+	default:
+		err = b.readWhole(response)
+	}
+	if err != nil {
+		return x.failure(err)
+	}
+	if b.unsettled.Load() > 0 {
+		failure := badAnswerError(response.StatusCode, errMissingAnswers)
+		failure.Retryable = true // as a request of its own
+		return failure
+	}
+	return nil
+}
+
+// size returns about how many bytes the call takes in a batch: more, unless its headers need escapes.
+func (c *call) size() int {
+	size := len(`{"id":999,"call":"DELETE ","idempotency_key":"","headers":{},"body":},`) + len(c.target) + len(c.key) + len(c.payload)
+	for _, h := range c.headers {
+		size += len(`"":"",`) + len(h.name) + len(h.value)
+	}
+	return size
+}
+
+func (b *batch) encode() []byte {
+	e := &wire.Encoder{Text: make([]byte, 0, b.size+len(`{"calls":[]}`))}
+	e.Put(`{"calls":[`)
+	for id, p := range b.passengers {
+		if id > 0 {
+			e.Put(",")
+		}
+		p.call.encode(id, e)
+	}
+	e.Put("]}")
+	return e.Text
+}
+
+// encode appends the call as an element of a batch.
+func (c *call) encode(id int, e *wire.Encoder) {
+	e.Put(`{"id":`)
+	wire.WriteInt(&id, e)
+	e.Put(`,"call":"`)
+	e.Put(c.method)
+	e.Put(" ")
+	e.Put(c.target) // escaped for a URL, which is enough for JSON
+	e.Put(`"`)
+	if c.keyed {
+		e.Put(`,"idempotency_key":`)
+		e.String(c.key)
+	}
+	if len(c.headers) > 0 {
+		e.Put(`,"headers":{`)
+		for _, h := range c.headers {
+			e.Field(`"`)
+			e.Put(h.name)
+			e.Put(`":`)
+			e.String(h.value)
+		}
+		e.Put("}")
+	}
+	if c.body != nil {
+		e.Put(`,"body":`)
+		e.Text = append(e.Text, c.payload...)
+	}
+	e.Put("}")
+}
+
+// readLines settles a passenger for each line, as it arrives.
+func (b *batch) readLines(body io.Reader) error {
+	lines := bufio.NewReaderSize(body, 32<<10)
+	for {
+		line, err := lines.ReadString('\n')
+		if err == io.EOF && b.unsettled.Load() > 0 { // a proxy has cut it off
+			return io.ErrUnexpectedEOF
+		} else if err == io.EOF {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		b.readAnswer(wire.NewDecoder(line))
+	}
+}
+
+// readWhole settles the passengers from {"answers":[…]}.
+func (b *batch) readWhole(response *http.Response) error {
+	r, err := readReply(response)
+	if err != nil {
+		return err
+	}
+	d := wire.NewDecoder(r.body)
+	for name := range d.Fields() {
+		if name != "answers" {
+			d.Raw()
+			continue
+		}
+		for range d.Elements() {
+			b.readAnswer(d)
+		}
+	}
+	return nil
+}
+
+// readAnswer settles the passenger that an answer is for. It ignores an answer that is malformed.
+func (b *batch) readAnswer(d *wire.Decoder) {
+	id := -1
+	var r reply
+	var headers string
+	for name := range d.Fields() {
+		switch name {
+		case "id":
+			wire.ReadInt(&id, d)
+		case "status":
+			wire.ReadInt(&r.status, d)
+		case "headers":
+			headers = d.Raw()
+		case "body":
+			r.body = strings.Clone(d.Raw()) // or one id that the caller keeps would keep the whole batch in memory
+		default:
+			d.Raw()
+		}
+	}
+	if d.Failed() || id < 0 || id >= len(b.passengers) || r.status == 0 {
+		return
+	}
+	if r.status/100 != 2 {
+		r.readHeaders(wire.NewDecoder(strings.Clone(headers)))
+	}
+	b.settle(b.passengers[id], result{reply: r})
+}
+
+func (r *reply) readHeaders(d *wire.Decoder) {
+	for name := range d.Fields() {
+		switch name {
+		case "X-Request-Id":
+			wire.ReadString(&r.requestID, d)
+		case "Retry-After":
+			wire.ReadString(&r.retryAfter, d)
+		default:
+			d.Raw()
+		}
+	}
+}

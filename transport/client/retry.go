@@ -1,0 +1,79 @@
+package client
+
+import (
+	"context"
+	"math/rand/v2"
+	"net/http"
+	"time"
+)
+
+// longestWait is the longest Retry-After that the client waits for. A longer one returns the error to the caller.
+const longestWait = 30 * time.Second
+
+// send retries a call until it succeeds, or until another attempt would be unsafe or pointless.
+func (c *cluster) send(ctx context.Context, k *call, options []Option) (reply, error) {
+	if err := k.prepare(options); err != nil {
+		return reply{}, err
+	}
+	s := c.current.Load()
+	for tries := 1; ; tries++ {
+		r, failure := s.try(ctx, k)
+		if failure == nil {
+			return r, nil
+		}
+		attempted := failure.Outcome
+		k.account(failure)
+		if ctx.Err() != nil { // the caller has given up, which says nothing about the server
+			return reply{}, failure.ended(ctx)
+		}
+		next := c.after(s, failure)
+		if !mayRetry(k, failure, attempted) || tries >= c.config.Attempts {
+			return reply{}, failure
+		}
+
+		// The first round through the servers needs no backoff.
+		if next == s || tries >= len(c.servers) {
+			select {
+			case <-time.After(backoff(tries, failure)):
+			case <-ctx.Done():
+				return reply{}, failure.ended(ctx)
+			}
+		}
+		s = next
+	}
+}
+
+// backoff returns a random time, so that backends do not all retry at the same moment. Its upper bound doubles with each attempt, from
+// 250 ms to 8 s.
+func backoff(tries int, failure *Error) time.Duration {
+	return max(failure.RetryAfter, rand.N(125*time.Millisecond<<min(tries, 6)))
+}
+
+// account turns the failure of an attempt into that of the whole call, and remembers whether the call is in doubt.
+func (c *call) account(failure *Error) {
+	if c.inDoubt && failure.Outcome == ProblemOutcomeNotApplied && !failure.settles(c) {
+		failure.Outcome = ProblemOutcomeUnknown
+	}
+	c.inDoubt = failure.Outcome != ProblemOutcomeNotApplied
+	failure.of(c)
+}
+
+// mayRetry reports whether another attempt after this failure is safe, and may have another result. attempted is the outcome of the last
+// attempt alone.
+func mayRetry(k *call, failure *Error, attempted ProblemOutcome) bool {
+	safe := k.repeatable() || failure.Outcome == ProblemOutcomeNotApplied
+	switch {
+	case !safe: // without an idempotency key, the write could be applied twice
+		return false
+	case failure.Code == "payment_failed" || failure.Code == "payment_in_progress": // the buyer decides what happens next
+		return false
+	case failure.RetryAfter > longestWait:
+		return false
+	case failure.Retryable:
+		return true
+	case failure.Outcome != ProblemOutcomeUnknown || failure.Status == http.StatusUnauthorized:
+		return false
+	}
+	// A retry reveals an unknown outcome. Usher would only repeat a refusal, but a proxy may have found its server by then.
+	return attempted == ProblemOutcomeUnknown || failure.fromProxy()
+}
