@@ -12,6 +12,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/usherhq/usher/engine/guest"
+	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/boxoffice/isolation"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
@@ -133,8 +134,9 @@ type Config struct {
 	// then see every event as quiet.
 	HeatOff bool
 
-	inMemory bool            // set by enginetest: the engine has no data directory
-	tuning   *raftfsm.Tuning // set by the simulator
+	inMemory  bool            // set by enginetest: the engine has no data directory
+	tuning    *raftfsm.Tuning // set by the simulator
+	stateless map[string]bool // set by guarded, which hides the providers' types
 }
 
 // Validate returns the [InvalidError] with which [Open] would refuse the configuration, or nil. It opens no file and no port, so
@@ -241,6 +243,7 @@ func (c *Config) guarded(alarm func(), barrier *isolation.Barrier) *guard.Guard 
 
 	// Each provider also gets a gate, which stops its calls if the engine runs on an isolated copy of the data, as for a
 	// rehearsal.
+	c.stateless = checkout.StatelessMethods(c.Payments)
 	providers := make(map[string]payment.Provider, len(c.Payments))
 	for method, p := range c.Payments {
 		providers[method] = g.Provider(method, p, barrier.GateFor(p))

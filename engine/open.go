@@ -150,7 +150,7 @@ func (e *instance) createServices(alarms prometheus.Counter) {
 	// These services take payments and send mail.
 	e.payments = checkout.New(checkout.Config{
 		Jobs: e.jobs, Replicas: e.replicas, Bundles: e.bundles, Catalog: e.catalog, Engine: e, ReserveAgain: e.reserveAgain,
-		Providers: cfg.Payments, Logger: cfg.Logger, Wall: cfg.Clock.Wall, Alarms: alarms,
+		Providers: cfg.Payments, Stateless: cfg.stateless, Logger: cfg.Logger, Wall: cfg.Clock.Wall, Alarms: alarms,
 	})
 	e.mail = e.newMailing()
 	if cfg.Mail != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/command/commandtest"
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
@@ -188,4 +189,14 @@ func TestOpenCheckoutsAreCounted(t *testing.T) {
 func (m *world) held(event, hold uint32) bool {
 	st, _, ok := m.State.Event(event).HoldState(hold)
 	return ok && st == inventory.HoldHeld
+}
+
+func TestSessionEndsWithAPrepaidBooking(t *testing.T) {
+	m, hold := shopping(t)
+	pay := commandtest.Pay(0, hold.Number).Cmd.(*shard.Pay)
+	res := m.ok(group.Envelope{Cmd: &boxoffice.PayPrepaid{PayOrder: boxoffice.PayOrder{Pay: *pay}, Payment: []byte("p1")}})
+	if res.Checkout != shard.CheckoutCaptured || res.Number != 1 {
+		t.Errorf("%+v", res)
+	}
+	m.stands(1, waitroom.Finished)
 }

@@ -54,6 +54,8 @@ func (g *Group) applyToOffice(now int64, c boxoffice.Command, out *shard.Result)
 		g.deleteEvent(now, c, out)
 	case *boxoffice.ChangeEvent:
 		g.changeEvent(now, c, out)
+	case *boxoffice.PayPrepaid:
+		g.payPrepaid(now, c, out)
 	default:
 		g.Office.Apply(now, c, out)
 	}

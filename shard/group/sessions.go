@@ -1,6 +1,9 @@
 package group
 
-import "github.com/usherhq/usher/shard"
+import (
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
 
 // A buyer whom a waiting room has admitted shops in a session, which begins with their first claim and finishes when all its holds
 // are booked. This file checks the session before a claim, and tells the room about the holds and bookings that follow.
@@ -75,6 +78,14 @@ func (g *Group) applyToSeats(now int64, c shard.Command, out *shard.Result) {
 		}
 	default:
 		g.State.Apply(now, c, out)
+	}
+}
+
+// payPrepaid applies a prepaid booking, and tells the rooms of it.
+func (g *Group) payPrepaid(now int64, c *boxoffice.PayPrepaid, out *shard.Result) {
+	g.Office.Apply(now, c, out)
+	if g.Rooms.Len() > 0 && isNew(out) && sold(out.Checkout) {
+		g.noteBooking(now, c.Pay.Event, c.Pay.Hold)
 	}
 }
 

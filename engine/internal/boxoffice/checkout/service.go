@@ -48,6 +48,7 @@ type Config struct {
 	Catalog   *catalog.Catalog
 	Engine    replicas.Owner              // waiting calls return when it ends
 	Providers map[string]payment.Provider // by method
+	Stateless map[string]bool             // the result of StatelessMethods, from before the providers were guarded
 	Logger    *slog.Logger
 	Wall      func() time.Time
 	Alarms    prometheus.Counter
