@@ -96,6 +96,8 @@ func fill(v reflect.Value, random *rand.Rand, text string) {
 		}
 	case kind == reflect.String:
 		v.SetString([]string{"a", "b,", "A-11", text[:random.IntN(len(text)+1)]}[random.IntN(4)])
+	case kind == reflect.Interface:
+		v.Set(reflect.ValueOf([]any{text, true, 1.5}[random.IntN(3)]))
 	case kind == reflect.Bool:
 		v.SetBool(true)
 	case v.CanInt():

@@ -9,17 +9,22 @@ import (
 	"fmt"
 	"io"
 	"strconv"
+	"sync"
 
 	"github.com/go-json-experiment/json/jsontext"
 )
 
 var errSyntax = errors.New("not valid JSON")
 
+var decoders = sync.Pool{New: func() any { return new(jsontext.Decoder) }}
+
 // Members splits a JSON object into its members. Decoding into a struct would accept duplicate
-// fields, and names in another case.
+// fields, and names in another case. The values are parts of raw.
 func Members(raw json.RawMessage) (map[string]json.RawMessage, error) {
 	// The loop finds duplicates itself, to name them. Callers check the text of the values that they use.
-	in := jsontext.NewDecoder(bytes.NewBuffer(raw), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	in := decoders.Get().(*jsontext.Decoder)
+	defer decoders.Put(in)
+	in.Reset(bytes.NewBuffer(raw), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 	if first, err := in.ReadToken(); err != nil || first.Kind() != '{' {
 		return nil, errors.New("not a JSON object")
 	}
@@ -43,7 +48,8 @@ func Members(raw json.RawMessage) (map[string]json.RawMessage, error) {
 		if _, twice := members[name]; twice {
 			return nil, fmt.Errorf("%s is given twice", name)
 		}
-		members[name] = bytes.Clone(value)
+		end := int(in.InputOffset())
+		members[name] = raw[end-len(value) : end : end]
 	}
 	if _, err := in.ReadToken(); err != io.EOF {
 		return nil, errors.New("there is more text after the object")
@@ -51,13 +57,14 @@ func Members(raw json.RawMessage) (map[string]json.RawMessage, error) {
 	return members, nil
 }
 
-// Text reads a JSON string. ok is false for anything else, including null.
+// Text reads a value of Members as a string. ok is false for anything else, including null.
 func Text(value json.RawMessage) (text string, ok bool) {
 	if len(value) == 0 || value[0] != '"' {
 		return "", false
 	}
-	err := json.Unmarshal(value, &text)
-	return text, err == nil
+	var short [64]byte
+	unquoted, _ := jsontext.AppendUnquote(short[:0], value) // the only error left is invalid UTF-8, which becomes U+FFFD
+	return string(unquoted), true
 }
 
 // WholeNumber reads a whole JSON number from 0. ok is false for anything else, including null.
