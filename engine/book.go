@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/group"
@@ -19,7 +20,7 @@ import (
 )
 
 // Book does not talk to the payment provider itself. It writes a checkout to the log, and then waits while the group's leader takes the
-// checkout through its steps.
+// checkout through its steps. Only a payment that the caller has taken itself needs no steps: its one command also books the hold.
 
 // Book pays for a hold and turns it into a booking. The checkout enters the log before the provider gets a request, and
 // the group's leader executes it in this order: authorize the payment, book the seats, capture the payment. A payment
@@ -39,19 +40,18 @@ import (
 // ErrTokenRequired (for a lease), *AlreadyBookedError, ErrUnknownHold, *InvalidError, idempotency errors, and consensus
 // errors. See ErrRemembered for payments that the caller has taken itself.
 func (eng *Engine) Book(ctx context.Context, r BookRequest) (Booking, error) {
-	e := instanceOf(eng)
-	options, err := e.paymentOptions(ctx, r.PaymentMethod, r.PaymentOptions, r.Receipt)
-	if err != nil {
-		return Booking{}, err
-	}
-	r.PaymentOptions = options
-	b, err := e.book(ctx, &r)
+	return instanceOf(eng).beginBooking(ctx, nil, r).finish(ctx)
+}
 
-	// A rejected request may be the retry of a request that has booked the hold. A closed engine or a nil context cannot check that.
-	if replicas.IsRejection(err) && e.check(ctx) == nil {
-		return e.bookedBefore(ctx, &r, err)
-	}
-	return b, err
+// bookingsTogether implements serving.Bookings.
+type bookingsTogether struct {
+	e *instance
+	replicas.Together
+}
+
+func (b *bookingsTogether) Begin(ctx context.Context, r BookRequest) func() (Booking, error) {
+	a := b.e.beginBooking(ctx, &b.Together, r)
+	return func() (Booking, error) { return a.finish(ctx) }
 }
 
 // BookRequest pays for a hold and turns it into a booking.
@@ -67,23 +67,49 @@ type BookRequest struct {
 	OrderDetails   // stored with the booking
 }
 
-// book runs a request that is new, or is a retry with its idempotency key.
-func (e *instance) book(ctx context.Context, r *BookRequest) (Booking, error) {
-	a, err := e.newAttempt(ctx, r)
-	if err != nil {
-		return Booking{}, err
+// beginBooking checks a request, and hands its command to with, which may be nil.
+func (e *instance) beginBooking(ctx context.Context, with *replicas.Together, r BookRequest) *attempt {
+	a := &attempt{e: e, r: r}
+	a.r.PaymentOptions, a.failure = e.paymentOptions(ctx, r.PaymentMethod, r.PaymentOptions, r.Receipt)
+	if a.failure == nil {
+		a.failure = a.buildCommand(ctx)
+	}
+	if a.failure != nil {
+		return a
 	}
 
 	// Check the hold on this node's replica, where a retry may also find its first result.
-	if err := a.checkHold(ctx); err != nil {
-		return a.rejected(ctx, err)
+	a.rejection = a.checkHold(ctx)
+	if a.rejection == nil && !a.stored.Replayed {
+		a.proposal = a.request.Begin(ctx, with, a.command(ctx))
 	}
-	if a.stored.Replayed {
+	return a
+}
+
+// finish waits for the attempt's outcome, and returns the result of Book.
+func (a *attempt) finish(ctx context.Context) (Booking, error) {
+	b, err := a.outcome(ctx)
+
+	// A rejected request may be the retry of a request that has booked the hold. A closed engine or a nil context cannot check that.
+	if replicas.IsRejection(err) && a.e.check(ctx) == nil {
+		return a.e.bookedBefore(ctx, &a.r, err)
+	}
+	return b, err
+}
+
+// outcome returns the result of a request that is new, or is a retry with its idempotency key.
+func (a *attempt) outcome(ctx context.Context) (Booking, error) {
+	switch {
+	case a.failure != nil:
+		return Booking{}, a.failure
+	case a.rejection != nil:
+		return a.rejected(ctx, a.rejection)
+	case a.stored.Replayed:
 		return a.respond(ctx, &a.stored)
 	}
 
-	// Start the checkout, and wait for its end.
-	res, err := a.propose(ctx)
+	res, err := a.proposal.Result(ctx)
+	err = cmp.Or(err, res.Err)
 	switch {
 	case err != nil && OutcomeOf(err) == OutcomeUnknown && ctx.Err() != nil:
 		// The caller left before the log had a result.
@@ -92,6 +118,9 @@ func (e *instance) book(ctx context.Context, r *BookRequest) (Booking, error) {
 		return a.rejected(ctx, err)
 	case res.Replayed && res.Checkout == 0:
 		// The result names no open checkout, so the checkout of an earlier attempt has ended already.
+		return a.respond(ctx, &res)
+	case res.Checkout == shard.CheckoutCaptured:
+		a.e.payments.CountConfirmed()
 		return a.respond(ctx, &res)
 	}
 
@@ -103,6 +132,7 @@ func (e *instance) book(ctx context.Context, r *BookRequest) (Booking, error) {
 // not from its command.
 type attempt struct {
 	e   *instance
+	r   BookRequest    // with the Receipt converted to PaymentOptions
 	ref *catalog.Event // the hold's event, or its first event
 
 	// These fields are built from the request.
@@ -116,6 +146,11 @@ type attempt struct {
 	stored     shard.Result // the log's earlier result for this request, if its Replayed is set
 	multiEvent bool         // the hold spans several events
 	subscriber string       // for the renewal of a season ticket, the holder whose earlier details have completed the order
+
+	// beginBooking leaves one of these to finish, unless it has found a stored result.
+	failure   error // the request cannot be turned into a command
+	rejection error // why checkHold has failed
+	proposal  replicas.Proposal
 }
 
 // checkHold looks up the result of a retry. For a new request, it rejects a hold that has ended, completes and checks the order, and
@@ -181,16 +216,16 @@ func (a *attempt) replay(s *shard.State, now int64, out *shard.Result) bool {
 	return s.Replay(now, a.ref.No, &a.cmd.Key, out)
 }
 
-// propose writes the checkout to the log. The idempotency key makes all retries one checkout.
-func (a *attempt) propose(ctx context.Context) (shard.Result, error) {
-	// A checkout with order details needs the command PayOrder. Pay also carries request.Former, the hash of an earlier attempt that
-	// was sent without an API key. PayOrder has no need for it, because order details were introduced after API keys.
-	if !a.order.IsZero() {
-		return a.e.replicas.Commit(ctx, a.ref.Group, &boxoffice.PayOrder{Pay: a.cmd, Order: a.order, CopiedFrom: a.subscriber})
+// command returns the command that begins the checkout. Its idempotency key makes all retries one checkout.
+func (a *attempt) command(ctx context.Context) command.Command {
+	pay := &boxoffice.PayPrepaid{PayOrder: boxoffice.PayOrder{Pay: a.cmd, Order: a.order, CopiedFrom: a.subscriber}}
+	switch {
+	case a.e.payments.ConfirmAhead(ctx, a.ref, pay):
+		return pay
+	case a.order.IsZero():
+		return &pay.Pay
 	}
-	const retryable = true
-	res, err := a.request.Propose(ctx, new(a.cmd), retryable)
-	return res, cmp.Or(err, res.Err)
+	return &pay.PayOrder
 }
 
 // CancelPayment gives up a hold's payment that waits for the buyer, so that the hold can be paid in another way. It returns before

@@ -18,29 +18,32 @@ import (
 // An attempt is one call of Engine.Book. Its checks run in txn.Confirm, which catches up with the leader and repeats a check that has
 // failed on this node's copy of the event.
 
-// newAttempt checks a request, and builds its command, except for the amount. Some errors are kept in a.invalid and not returned,
+// buildCommand checks the request, and builds its command, except for the amount. Some errors are kept in a.invalid and not returned,
 // because a retry must get its first result even if the request is no longer valid.
-func (e *instance) newAttempt(ctx context.Context, r *BookRequest) (*attempt, error) {
+func (a *attempt) buildCommand(ctx context.Context) error {
+	e, r := a.e, &a.r
 	ref, hold, _, err := e.findHold(ctx, r.HoldID)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	token, err := fencingToken(ctx, ref, hold, r.FencingToken, r.FencingTokens)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	a := &attempt{e: e, ref: ref, keyed: r.IdempotencyKey != "", cmd: shard.Pay{
+	a.ref = ref
+	a.keyed = r.IdempotencyKey != ""
+	a.cmd = shard.Pay{
 		Event: ref.No, Hold: hold, Token: token, Method: []byte(r.PaymentMethod), Options: r.PaymentOptions, Grace: e.cfg.PaymentGrace.Milliseconds(),
-	}}
+	}
 
 	// Check the payment method and the seller.
 	a.invalid = e.checkPayment(ctx, r.PaymentMethod, r.PaymentOptions)
 	if a.invalid != nil && !a.keyed {
-		return nil, a.invalid
+		return a.invalid
 	}
 	a.cmd.Seller, err = checkout.Seller(identityFrom(ctx), "seller", r.Seller)
 	if err != nil {
-		return nil, err
+		return err
 	}
 
 	// Hash the idempotency key. A payment is prepaid if the caller has taken the money itself. The caller refunds it after a
@@ -49,7 +52,7 @@ func (e *instance) newAttempt(ctx context.Context, r *BookRequest) (*attempt, er
 	prepaid := a.invalid == nil && e.payments.TrustsCaller(r.PaymentMethod)
 	a.request, err = key.Request(ref, prepaid)
 	if err != nil {
-		return nil, err
+		return err
 	}
 
 	// Convert the order. If that fails, go on without the attendees' names, so that a retry can still find its first result.
@@ -58,7 +61,7 @@ func (e *instance) newAttempt(ctx context.Context, r *BookRequest) (*attempt, er
 	if orderErr != nil {
 		a.order, err = billing.ConvertOrder(ctx, e.catalog, details.WithoutNames(), nil)
 		if err != nil {
-			return nil, cmp.Or(a.invalid, err)
+			return cmp.Or(a.invalid, err)
 		}
 		a.invalid = cmp.Or(a.invalid, orderErr)
 	}
@@ -73,7 +76,7 @@ func (e *instance) newAttempt(ctx context.Context, r *BookRequest) (*attempt, er
 		a.request.Key = key.Random(ref)
 	}
 	a.cmd.Key = a.request.Key
-	return a, nil
+	return nil
 }
 
 // setFingerprint completes the idempotency key with a hash of the request, which tells a retry from another request with the same key.

@@ -94,32 +94,11 @@ func (eng *Engine) Snapshot(group int) error {
 // Waited returns how many of a group's checkouts have a caller waiting on this node.
 func (eng *Engine) Waited(group int) int { return instanceOf(eng).payments.Waited(group) }
 
-// BookOver is Book, with a call of happens after Book has read the hold.
+// BookOver is Book, with a call of happens after Book has read the hold, and before its payment begins.
 func (eng *Engine) BookOver(ctx context.Context, r BookRequest, happens func()) (Booking, error) {
-	a, err := instanceOf(eng).newAttempt(ctx, &r)
-	if err != nil {
-		return Booking{}, err
-	}
-	err = a.checkHold(ctx)
+	a := instanceOf(eng).beginBooking(ctx, nil, r)
 	happens()
-	return a.rejected(ctx, err)
-}
-
-// BookAround is a first Book, with a call of happens just before its payment begins.
-func (eng *Engine) BookAround(ctx context.Context, r BookRequest, happens func()) (Booking, error) {
-	a, err := instanceOf(eng).newAttempt(ctx, &r)
-	if err != nil {
-		return Booking{}, err
-	}
-	if err := a.checkHold(ctx); err != nil {
-		return Booking{}, err
-	}
-	happens()
-	res, err := a.propose(ctx)
-	if err != nil {
-		return Booking{}, err
-	}
-	return a.awaitOutcome(ctx, res.Number)
+	return a.outcome(ctx)
 }
 
 // Forgotten reports whether a checkout is no longer in its group's log.

@@ -173,7 +173,7 @@ func TestRenewalPaidDuringItsErasure(t *testing.T) {
 				if when == "after the read" {
 					setEmail("ada@example.org")
 					close(shop.proceed)
-					b, err = c.e.BookAround(t.Context(), pay, erase)
+					b, err = c.e.BookOver(t.Context(), pay, erase)
 				} else {
 					setEmail("") // so the search for checkouts misses the order, as it does if the payment begins after it
 					var paying sync.WaitGroup

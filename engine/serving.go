@@ -19,6 +19,7 @@ var _ serving.Node[Place] = servingNode{}
 
 func init() {
 	serving.Bind = func(eng any) any { return servingNode{instanceOf(eng.(*Engine))} }
+	serving.BindBookings = func(eng any) any { return &bookingsTogether{e: instanceOf(eng.(*Engine))} }
 }
 
 func (s servingNode) Published(ctx context.Context, eventID string) (bool, error) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
@@ -21,9 +22,12 @@ import (
 // ForOrderLinks and ForRenewalLinks also open a route to the limited tokens in the links that buyers get to their order, or to the
 // renewal of their season ticket.
 
+// BookingPath is where holds are booked.
+const BookingPath = "/v1/bookings"
+
 func (a *API) bookingRoutes() []Route {
 	return []Route{
-		dispatch.Define("POST", "/v1/bookings", access.Buy, mayBook, readBook, a.book, bookReply).CarriesAudit().ForRenewalLinks(),
+		dispatch.Define("POST", BookingPath, access.Buy, mayBook, readBook, a.book, bookReply).CarriesAudit().ForRenewalLinks(),
 		dispatch.Define("GET", "/v1/bookings", access.ReadOwn, bookingsInScope, readBookingQuery, a.listBookings, dispatch.AsIs).Costly().ForRenewalLinks(),
 		dispatch.Define("GET", "/v1/bookings/{booking_id}", access.ReadOwn, scope.Booking, readBookingID, a.Engine.BookingByID, revisionReply).ForOrderLinks(),
 		dispatch.Define("DELETE", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readCancelAll, a.Engine.CancelBooking, bookingReply).CarriesAudit(),
@@ -34,7 +38,13 @@ func (a *API) bookingRoutes() []Route {
 	}
 }
 
-func bookingReply(b engine.Booking) Response { return dispatch.OK(response.Booking(b)) }
+func bookingReply(b engine.Booking) Response {
+	return renderBooking(http.StatusOK, "", response.Booking(b))
+}
+
+func renderBooking(status int, location string, b engine.Booking) Response {
+	return dispatch.Rendered(status, location, func(to []byte) []byte { return response.AppendBooking(to, &b) })
+}
 
 // revisionReply responds with the booking and its revision, which a client can send back as if_revision to make a change
 // conditional.
@@ -48,8 +58,9 @@ func revisionReply(b engine.Booking) Response {
 // bookRequest is the decoded form of POST /v1/bookings.
 type bookRequest struct {
 	engine.BookRequest
-	holderID string // if not empty, the hold must belong to this holder
-	prepaid  bool   // the payment method believes the caller that the buyer has paid
+	holderID string                                               // if not empty, the hold must belong to this holder
+	prepaid  bool                                                 // the payment method believes the caller that the buyer has paid
+	with     serving.Bookings[engine.BookRequest, engine.Booking] // nil for a booking that is decided alone
 }
 
 // mayBook is the scope check of POST /v1/bookings. The route is open to buyers, and the engine does not check who uses the options that
@@ -106,7 +117,7 @@ func readBook(c *Request) bookRequest {
 	if prepaid {
 		c.Uses(dispatch.ExternalPayment)
 	}
-	return bookRequest{BookRequest: r, holderID: body.OptionalText("holder_id"), prepaid: prepaid}
+	return bookRequest{BookRequest: r, holderID: body.OptionalText("holder_id"), prepaid: prepaid, with: c.Bookings}
 }
 
 // booked is the result of POST /v1/bookings: the booking, or the hold while its payment is pending. The payment then
@@ -124,7 +135,19 @@ func (a *API) book(ctx context.Context, r bookRequest) (booked, error) {
 			return booked{}, err
 		}
 	}
-	b, err := a.Backend.Book(ctx, r.BookRequest)
+	if r.with == nil {
+		b, err := a.Backend.Book(ctx, r.BookRequest)
+		return a.afterBook(ctx, &r, b, err)
+	}
+	finish := r.with.Begin(ctx, r.BookRequest)
+	return dispatch.Suspend(func() (booked, error) {
+		b, err := finish()
+		return a.afterBook(ctx, &r, b, err)
+	})
+}
+
+// afterBook converts the results of Engine.Book.
+func (a *API) afterBook(ctx context.Context, r *bookRequest, b engine.Booking, err error) (booked, error) {
 	if errors.Is(err, engine.ErrPaymentPending) {
 		return booked{holdID: r.HoldID, hold: a.payingHold(ctx, r.HoldID, err)}, nil
 	}
@@ -183,7 +206,7 @@ func (a *API) payingHold(ctx context.Context, holdID string, cause error) any {
 // bookReply responds 201 with the booking, or 202 with the hold that is being paid.
 func bookReply(b booked) Response {
 	if b.holdID == "" {
-		return dispatch.Created("/v1/bookings/"+b.booking.BookingID, b.booking)
+		return renderBooking(http.StatusCreated, BookingPath+"/"+b.booking.BookingID, b.booking)
 	}
 	return Response{
 		Status:   http.StatusAccepted,

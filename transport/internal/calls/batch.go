@@ -21,14 +21,14 @@ import (
 )
 
 // This file serves POST /v1/batch, whose body is a list of calls: API requests written as JSON. The claims among them go to the
-// engine together. A few goroutines serve the other calls. The responses, called frames, are returned in the order of the calls.
+// engine together, and so do the bookings. A few goroutines serve the other calls. The responses, called frames, are returned in the order of the calls.
 
 // The limits of a batch.
 const (
 	maxBatch       = 1000    // calls
 	maxBatchBytes  = 8 << 20 // of the request
 	maxAnswerBytes = 64 << 20
-	batchAtOnce    = 64               // calls that are in flight; claims that are decided together are not counted
+	batchAtOnce    = 64               // calls that are in flight; claims and bookings that are decided together are not counted
 	batchTime      = 20 * time.Second // a call must begin within this time, because the whole response may take only a minute
 )
 
@@ -74,11 +74,11 @@ func runBatch(ctx context.Context, b *batch) (*batch, error) {
 	b.answers = make([]Frame, len(texts))
 	b.answered = make([]atomic.Bool, len(texts))
 
-	// Decode the calls, and separate the claims from the other calls.
+	// Decode the calls, and separate the claims and the bookings from the other calls.
 	calls := make([]*Call, len(texts))
 	claims := make([]*Call, 0, len(texts))
 	claimIndexes := make([]int, 0, len(texts))
-	otherIndexes := []int(nil)
+	var bookingIndexes, otherIndexes []int
 	ids := callIDs(b.request.RequestID(), len(texts))
 	base := b.request.BasePath()
 	var mount *Mount
@@ -91,19 +91,27 @@ func runBatch(ctx context.Context, b *batch) (*batch, error) {
 		calls[i] = readCall(request.ReadPart(text), b.inherited, id)
 		calls[i].Base = base
 		calls[i].Mount = mount
-		if b.server.IsClaim(calls[i]) {
+		calls[i].relayed = b.relayed
+		switch {
+		case b.server.IsClaim(calls[i]):
 			claims, claimIndexes = append(claims, calls[i]), append(claimIndexes, i)
-		} else {
+		case b.server.isBooking(calls[i]):
+			bookingIndexes = append(bookingIndexes, i)
+		default:
 			otherIndexes = append(otherIndexes, i)
 		}
 	}
 
-	// Reserve memory for the other calls before any call has an effect.
-	workers := min(len(otherIndexes), batchAtOnce)
-	if workers > 0 {
+	// Reserve memory for the calls other than claims before any call has an effect. If the bookings cannot all be in flight, they
+	// take turns with the other calls.
+	if others := len(texts) - len(claims); others > 0 {
 		b.memory = b.request.Memory()
-		if err := b.memory.Grow(workers*CallCost + len(otherIndexes)*limits.SmallFrame); err != nil {
+		if err := b.memory.Grow(min(others, batchAtOnce)*CallCost + others*limits.SmallFrame); err != nil {
 			return nil, err
+		}
+		inFlight := len(bookingIndexes) + min(len(otherIndexes), batchAtOnce)
+		if more := inFlight - batchAtOnce; more > 0 && !b.memory.GrowWithinHalf(more*CallCost) {
+			otherIndexes, bookingIndexes = append(otherIndexes, bookingIndexes...), nil
 		}
 	}
 
@@ -115,9 +123,13 @@ func runBatch(ctx context.Context, b *batch) (*batch, error) {
 		pending.Done()
 	})
 
+	if len(bookingIndexes) > 0 {
+		pending.Go(func() { b.bookTogether(ctx, calls, bookingIndexes) })
+	}
+
 	// Meanwhile, each worker takes the next of the other calls until none is left.
 	var next atomic.Int64
-	for range workers {
+	for range min(len(otherIndexes), batchAtOnce) {
 		pending.Go(func() {
 			for n := next.Add(1); n <= int64(len(otherIndexes)); n = next.Add(1) {
 				i := otherIndexes[n-1]
@@ -144,14 +156,16 @@ func callIDs(batch string, n int) string {
 	return ids.String()
 }
 
-// do serves one call that is not a claim, and counts its response against the batch's limits.
+// do serves one call by itself.
 func (b *batch) do(ctx context.Context, c *Call) Frame {
 	if err := b.mayBegin(ctx); err != nil {
 		return b.server.Refuse(c, err)
 	}
-	c.relayed = b.relayed
-	frame := b.server.Do(ctx, c, nil)
+	return b.count(c, b.server.Do(ctx, c, nil))
+}
 
+// count counts a call's response against the batch's limits, and returns the response to send.
+func (b *batch) count(c *Call, frame Frame) Frame {
 	// Counted returns the bytes of a large response, which count against the caller's memory. It returns nil for a small response, whose
 	// memory runBatch has already reserved.
 	if counted := frame.Counted(); counted != nil {

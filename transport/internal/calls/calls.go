@@ -6,7 +6,7 @@
 //	exchange  carries one call through the pipeline, and encodes its response
 //	response  the encoded response, which shares a long body with the cache
 //	claims    lets the engine decide claims together, which are nearly all calls during an on-sale
-//	batch     POST /v1/batch
+//	batch     POST /v1/batch, whose bookings are decided together as well
 //	mount     sends calls through the router and middleware of an application that has mounted the API
 //
 // Package live has the websockets. It decides how many calls may be in flight there.
@@ -64,26 +64,34 @@ func (s *Server) do(ctx context.Context, c *Call, backlog func() <-chan struct{}
 	x.begin(c)
 	x.Backlog = backlog
 	x.Span = span
+	x.serve(c)
+	return x.frame
+}
+
+// serve takes a call that has begun through the pipeline, which leaves the response in x.frame.
+func (x *exchange) serve(c *Call) {
+	s := x.server
 	x.Method = strings.Clone(c.Method) // routes may keep strings, and these strings share the frame's memory
 	if !x.SetTarget(strings.Clone(c.target)) || x.URL.Host != "" {
-		return s.Refuse(c, problem.BadField("call", badRoute))
+		x.frame = s.Refuse(c, problem.BadField("call", badRoute))
+		return
 	}
 	matched := s.Pipeline.Match(&x.Request)
 	if c.relayed && slices.ContainsFunc(s.NodeOnly, func(t dispatch.Route) bool { return t.Pattern == x.Resource.Pattern }) {
-		return s.Refuse(c, &problem.Problem{Kind: problem.NotFound, Detail: "no resource at " + x.URL.Path})
+		x.frame = s.Refuse(c, &problem.Problem{Kind: problem.NotFound, Detail: "no resource at " + x.URL.Path})
+		return
 	}
 	if c.Mount == nil || !matched { // the application's own routes are no business of a call
 		s.Pipeline.Serve(&x.Request)
-		return x.frame
+		return
 	}
-	err := c.Mount.pass(ctx, x.Method, x.URL.RequestURI(), c.body, func(w http.ResponseWriter) {
+	err := c.Mount.pass(x.ctx, x.Method, x.URL.RequestURI(), c.body, func(w http.ResponseWriter) {
 		x.echo = w
 		s.Pipeline.Serve(&x.Request)
 	})
 	if err != nil {
-		return s.Refuse(c, err)
+		x.frame = s.Refuse(c, err)
 	}
-	return x.frame
 }
 
 // inheritSolution gives a claim its batch's solution to a bot challenge, which the fast path finds in ctx. As a header of the call, it

@@ -6,6 +6,7 @@ import (
 	"context"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -66,21 +67,11 @@ func (x *exchange) CanStream() error {
 //	{"id":7,"status":201,"headers":{"Location":"…","X-Request-Id":"…"},"body":{…}}
 func (x *exchange) Send() error {
 	res := &x.Response
-	h := http.Header{}
 	res.MoveBelow(x.base) // puts the base path before the response's links
-	x.CopyHeaders(h)
-	media, _, _ := strings.Cut(cmp.Or(res.Type, h.Get("Content-Type")), ";")
+	media, _, _ := strings.Cut(cmp.Or(res.Type, x.header("Content-Type")), ";")
 	isJSON := media == response.TypeJSON || media == problem.Type
 	if media != "" && !isJSON {
 		return &problem.Problem{Kind: problem.OnlyHTTP, Detail: "the response is " + media + ", not JSON: make this call over HTTP"}
-	}
-
-	// Keep only the headers that matter to the caller.
-	shown := map[string]string{observe.IDHeader: x.ID}
-	for _, name := range ResponseHeaders {
-		if values := h.Values(name); len(values) > 0 {
-			shown[name] = strings.Join(values, ", ")
-		}
 	}
 
 	// Copy a short body into the frame's text. Refer to a long body instead, unless it is a problem or its buffer will be reused.
@@ -94,7 +85,7 @@ func (x *exchange) Send() error {
 		x.frame.Body = body
 	}
 	to := appendHead(make([]byte, 0, len(copied)+256), x.id, res.Status)
-	to = response.AppendValue(to, `,"headers":`, shown)
+	to = x.appendHeaders(to)
 	if len(body) > 0 {
 		to = append(append(to, `,"body":`...), copied...)
 	}
@@ -109,6 +100,42 @@ func (x *exchange) Send() error {
 		_, _ = x.echo.Write(body) // the client gets the frame in any case
 	}
 	return nil
+}
+
+// header returns the values of one of the response's headers, joined by commas.
+func (x *exchange) header(name string) (value string) {
+	for _, h := range x.Headers() { // the later one prevails
+		if len(h) == 0 {
+			continue
+		}
+		if values := h.Values(name); len(values) > 0 {
+			value = strings.Join(values, ", ")
+		}
+	}
+	return value
+}
+
+// shownHeaders is ResponseHeaders in the order of a response.
+var shownHeaders = slices.Sorted(slices.Values(ResponseHeaders))
+
+// appendHeaders appends the field headers.
+func (x *exchange) appendHeaders(to []byte) []byte {
+	to = append(to, `,"headers":{`...)
+	for _, name := range shownHeaders {
+		value := x.header(name)
+		switch name {
+		case "Location":
+			value = cmp.Or(x.Response.Location, value)
+		case observe.IDHeader:
+			value = cmp.Or(value, x.ID)
+		}
+		if value != "" {
+			to = response.AppendString(to, "", name)
+			to = append(response.AppendString(to, ":", value), ',')
+		}
+	}
+	to[len(to)-1] = '}' // replaces a comma, since every call has an id
+	return to
 }
 
 // appendHead begins a response.

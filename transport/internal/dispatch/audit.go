@@ -103,20 +103,6 @@ func (r *Request) beginAudit() error {
 	return err
 }
 
-// CarryAudit begins the entry of a decoded request that bypasses its route's handler. The caller attaches the entry to the request's
-// command, and ends it. The entry is nil if the request is not audited. If ok is false, the request must take the handler.
-func (r *Request) CarryAudit() (_ *auditlog.Entry, ok bool) {
-	if !r.audit.enabled || r.Backend.Keys == nil {
-		return nil, true
-	}
-	entry, err := r.auditEntry()
-	if err != nil {
-		return nil, false
-	}
-	carried := r.Backend.Keys.Carry(entry)
-	return carried, carried != nil
-}
-
 // auditEntry returns what the request's entry says.
 func (r *Request) auditEntry() (access.AuditEntry, error) {
 	target := r.URL
@@ -145,10 +131,11 @@ func (r *Request) failAudit(err error) {
 	status, rejected := auditResult(err)
 	if rejected {
 		r.Backend.Keys.Reject(r.audit.number, status)
+		r.audit.carried.Reject(status)
 	} else {
 		r.Backend.Keys.End(r.audit.number, status, "")
+		r.audit.carried.End(status, "")
 	}
-	FailAudit(r.audit.carried, err)
 	if status < http.StatusInternalServerError { // otherwise the cluster may be down, and the caller has waited enough
 		r.awaitAudit()
 	}
@@ -161,18 +148,6 @@ func (r *Request) awaitAudit() {
 			t.Pause()
 		}
 		r.audit.carried.Wait()
-	}
-}
-
-// FailAudit completes the carried entry of a request that has failed with err. It does not wait.
-func FailAudit(entry *auditlog.Entry, err error) {
-	if entry == nil {
-		return
-	}
-	if status, rejected := auditResult(err); rejected {
-		entry.Reject(status)
-	} else {
-		entry.End(status, "")
 	}
 }
 

@@ -26,17 +26,21 @@ import (
 
 // Serve serves one request and sends its response. [Pipeline.Match] must have looked up the request's path.
 func (p *Pipeline) Serve(r *Request) {
-	start := time.Now()
+	r.began = time.Now()
 	p.StartSpan(r) // for tracing
+	p.complete(r, p.respond)
+}
 
-	// Run calls respond and sends the result to the client, whether that is a response, an error or a panic.
-	p.Run(r, p.respond)
-
-	// The response has been sent. Report it to the server's hook, and then to the metrics, the trace and the log.
+// complete sends the result of respond to the client. It then reports the request to the server's hook, the metrics, the trace and the log.
+func (p *Pipeline) complete(r *Request, respond func(*Request) (Response, error)) {
+	p.Run(r, respond)
+	if r.rest != nil {
+		return
+	}
 	if p.Served != nil {
 		p.Served(r)
 	}
-	p.End(r, time.Since(start))
+	p.End(r, time.Since(r.began))
 }
 
 // respond finds the request's route, checks that the caller may use the route, and returns the response of the route's handler.

@@ -46,6 +46,8 @@ type Request struct {
 	// Backlog returns a channel while the client is behind with reading earlier responses, and otherwise nil. Reads wait until the
 	// channel is closed. Backlog itself may be nil.
 	Backlog func() <-chan struct{}
+	// Bookings, if not nil, decides a booking together with the others of its batch. The adapter must then call [Pipeline.Resume].
+	Bookings serving.Bookings[engine.BookRequest, engine.Booking]
 
 	// The pipeline sets these fields, unless the adapter has done so.
 
@@ -64,12 +66,14 @@ type Request struct {
 	Sent     int   // the status that was sent; 0 until then
 
 	pipeline      *Pipeline
-	ctx           context.Context   // read it with Context
-	callerChanged bool              // Caller has changed, and ctx still carries the old caller
-	params        [maxParams]string // the values of the path's wildcards, in the order of Resource.Params
-	redirect      string            // the clean form of a path that contains "//" or ".."
-	header        http.Header       // the response headers that are sent after a failure too; may be nil
-	held          grants            // what the request has taken from the server's budget
+	began         time.Time
+	rest          func(*Request) (Response, error) // set while the request is suspended
+	ctx           context.Context                  // read it with Context
+	callerChanged bool                             // Caller has changed, and ctx still carries the old caller
+	params        [maxParams]string                // the values of the path's wildcards, in the order of Resource.Params
+	redirect      string                           // the clean form of a path that contains "//" or ".."
+	header        http.Header                      // the response headers that are sent after a failure too; may be nil
+	held          grants                           // what the request has taken from the server's budget
 
 	upload      bool // the body is read by Upload or UploadJSON
 	costlyWrite bool // the write can take milliseconds of CPU, and so must wait for its turn on a CPU

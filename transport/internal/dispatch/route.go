@@ -42,17 +42,27 @@ func Define[In, Out any](method, pattern string, permission access.Right, scope 
 				out, err = call(r.Context(), in)
 			}
 		}
-		if err != nil {
-			r.failAudit(err)
-			return Response{}, err
+		if rest, ok := err.(suspension[Out]); ok {
+			r.rest = func(r *Request) (Response, error) {
+				out, err := rest()
+				return conclude(r, out, err, reply)
+			}
+			return Response{}, nil
 		}
-
-		// Build the response, and complete the entry in the audit log with its status.
-		r.applied = true
-		res := reply(out)
-		r.endAudit(&res)
-		return res, nil
+		return conclude(r, out, err, reply)
 	})
+}
+
+// conclude builds the response to a call's result, and completes the entry in the audit log with its status.
+func conclude[Out any](r *Request, out Out, err error, reply func(Out) Response) (Response, error) {
+	if err != nil {
+		r.failAudit(err)
+		return Response{}, err
+	}
+	r.applied = true
+	res := reply(out)
+	r.endAudit(&res)
+	return res, nil
 }
 
 // newRoute checks the arguments of Define, and builds the route.

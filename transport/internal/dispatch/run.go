@@ -36,7 +36,7 @@ func (r *Request) respondAndSend(respond func(*Request) (Response, error)) (err 
 	}()
 
 	r.Response, err = respond(r)
-	if err != nil {
+	if err != nil || r.rest != nil {
 		return err
 	}
 	if err := r.reserveForEncoding(); err != nil {
@@ -50,6 +50,9 @@ func (r *Request) respondAndSend(respond func(*Request) (Response, error)) (err 
 
 // release returns the request's share of the budget, and its response's buffer to the pool.
 func (r *Request) release() {
+	if r.rest != nil {
+		return
+	}
 	r.audit.carried.End(http.StatusInternalServerError, "") // only a panic has left it open
 	r.releaseGrants()
 	if r.Response.buffer != nil {

@@ -58,25 +58,21 @@ func (s *Set) ProposeFull(ctx context.Context, group int, r *propose.Request, re
 	if err != nil {
 		return command.Result{}, err
 	}
+	return takeResult(r), nil
+}
 
-	// Copy the result out of the request, whose memory is reused.
+// takeResult copies the result out of a request, and frees the request.
+func takeResult(r *propose.Request) command.Result {
 	res := r.Result
 	res.Conflicts = append([]inventory.Conflict(nil), res.Conflicts...)
 	r.Free()
-	return res, nil
+	return res
 }
 
 // Decide runs a command as Propose does, but does not copy the result. The result is in the request that Decide returns, which the
 // caller must free. That may be another request than r. The command carries the API key and the audit entry in ctx.
 func (s *Set) Decide(ctx context.Context, group int, r *propose.Request, retryable bool) (*propose.Request, error) {
-	r.APIKey = s.APIKey(ctx)
-	var entry *auditlog.Entry
-	if s.Has(group) { // the directory has no outbox
-		entry = auditlog.From(ctx)
-	}
-	entry.Attach(&r.Envelope)
-
-	// Measure the time that the call spends waiting for the log.
+	entry := s.addCaller(ctx, group, r)
 	ctx, wait := s.BeginWait(ctx, timing.Log, group)
 	err := s.proposeOnce(ctx, group, r)
 	if err != nil {
@@ -87,6 +83,16 @@ func (s *Set) Decide(ctx context.Context, group int, r *propose.Request, retryab
 		entry.Observe(&r.Result.Result)
 	}
 	return r, err
+}
+
+// addCaller makes a command carry the API key and the audit entry in ctx. It returns that entry, which may be nil.
+func (s *Set) addCaller(ctx context.Context, group int, r *propose.Request) (entry *auditlog.Entry) {
+	r.APIKey = s.APIKey(ctx)
+	if s.Has(group) { // the directory has no outbox
+		entry = auditlog.From(ctx)
+	}
+	entry.Attach(&r.Envelope)
+	return entry
 }
 
 // retry continues Decide after the first attempt has failed with err.
@@ -146,15 +152,21 @@ func (s *Set) proposeOnce(ctx context.Context, group int, r *propose.Request) (e
 			return NotApplied(s.owner.Err())
 		}
 	}
-
-	// Two rejections by the log are returned as errors, since they do not decide the request.
-	if err == nil && r.Result.Err == apikey.ErrRevoked {
-		return NotApplied(apikey.ErrRevoked) // an earlier attempt may have succeeded before the key was revoked
+	if err != nil {
+		return err
 	}
-	if err == nil && r.Result.Err == boxoffice.ErrOffering {
+	return undecided(r)
+}
+
+// undecided returns an error for the two rejections by the log that do not decide a request.
+func undecided(r *propose.Request) error {
+	switch r.Result.Err {
+	case apikey.ErrRevoked:
+		return NotApplied(apikey.ErrRevoked) // an earlier attempt may have succeeded before the key was revoked
+	case boxoffice.ErrOffering:
 		return errOffering
 	}
-	return err
+	return nil
 }
 
 // isAudit reports whether a command writes to the audit log. Such commands pass the barrier, because an operator may have to remove a

@@ -30,12 +30,21 @@ type Request struct {
 // Propose sends a command that carries the request's key through the Raft log that holds the event, and returns its result. If retryable
 // is set, the command is proposed again when its outcome is unknown.
 func (r *Request) Propose(ctx context.Context, cmd command.Command, retryable bool) (shard.Result, error) {
+	return r.Event.Replicas.Propose(ctx, r.Event.Group, r.proposal(cmd), retryable)
+}
+
+// Begin is Propose in two steps, for a command that is safe to retry. with may be nil.
+func (r *Request) Begin(ctx context.Context, with *replicas.Together, cmd command.Command) replicas.Proposal {
+	return r.Event.Replicas.Begin(ctx, with, r.Event.Group, r.proposal(cmd))
+}
+
+func (r *Request) proposal(cmd command.Command) *propose.Request {
 	proposal := propose.NewRequest()
 	proposal.Cmd = cmd
 	if _, key := proposal.RequestKey(); key != nil { // only some commands can have a former key
 		proposal.FormerKey = r.Former
 	}
-	return r.Event.Replicas.Propose(ctx, r.Event.Group, proposal, retryable)
+	return proposal
 }
 
 // Recall reports whether this replica has a result for the request's key, and if so writes it to result. If the key was used for

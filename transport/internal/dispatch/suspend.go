@@ -1,0 +1,20 @@
+package dispatch
+
+// suspension is the error by which a route's call asks for Suspend.
+type suspension[Out any] func() (Out, error)
+
+func (suspension[Out]) Error() string { return "dispatch: the call is suspended" }
+
+// Suspend is returned by a route's call that will get its result from rest. [Pipeline.Serve] then returns without a response, and
+// [Pipeline.Resume] continues the request. Only a request with Bookings may be suspended.
+func Suspend[Out any](rest func() (Out, error)) (none Out, _ error) {
+	return none, suspension[Out](rest)
+}
+
+// Resume completes a request that Serve has left suspended. It does nothing for any other request.
+func (p *Pipeline) Resume(r *Request) {
+	if rest := r.rest; rest != nil {
+		r.rest = nil
+		p.complete(r, rest)
+	}
+}
