@@ -6,7 +6,9 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/usherhq/usher/cmd/internal/buyer"
@@ -46,9 +48,12 @@ func (b Backend) Usher(name string) *Load {
 	return &Load{Name: name, Programs: []string{"usher"}, measure: measure}
 }
 
-// throughClient serves each buyer as an application does, with the methods of the Go client.
+// throughClient serves each buyer as an application does, with the methods of the Go client. The client knows all nodes. It stays
+// with the first of its list, so that is the leader, as Valkey's client is given the primary.
 func (b Backend) throughClient(_ context.Context, sale *usherSale, leader *process.Process) (serveFunc, error) {
-	usher, err := client.New(client.Config{Server: "http://" + leader.Addr, Key: sale.shop.Secret})
+	followers := slices.DeleteFunc(sale.nodes.Addrs(), func(addr string) bool { return addr == leader.Addr })
+	servers := "http://" + leader.Addr + ",http://" + strings.Join(followers, ",http://")
+	usher, err := client.New(client.Config{Server: servers, Key: sale.shop.Secret})
 	if err != nil {
 		return nil, err
 	}

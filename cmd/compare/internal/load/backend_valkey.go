@@ -23,7 +23,7 @@ const feedKey = "feed"
 
 // Valkey returns the measurement of a primary with two replicas, which run real.lua and book.lua. A caller sends its commands and
 // WAIT 1 in one round trip, on a connection from the client's pool, so that they are on two disks, as in Usher. With combined, the
-// commands of concurrent callers share a round trip and its WAIT instead, which no client library does by itself.
+// commands of concurrent callers share a round trip and its WAIT instead, which rueidis does not do by itself.
 func (b Backend) Valkey(name string, combined bool) *Load {
 	const program = "valkey-server"
 	measure := func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
