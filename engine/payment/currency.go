@@ -1,7 +1,8 @@
 package payment
 
 import (
-	"fmt"
+	"bytes"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -62,19 +63,21 @@ func (m Money) String() string {
 	if m.Currency == "" {
 		return strconv.FormatInt(m.Amount, 10)
 	}
-	digits := Decimals(m.Currency)
+	decimals := Decimals(m.Currency)
+	var buffer [24]byte
+	digits, negative := bytes.CutPrefix(strconv.AppendInt(buffer[:0], m.Amount, 10), []byte("-"))
 	sign := ""
-	text := strconv.FormatInt(m.Amount, 10)
-	if m.Amount < 0 {
+	if negative {
 		sign = "-"
-		text = text[1:]
 	}
-	if digits == 0 {
-		return sign + text + " " + m.Currency
+	if decimals == 0 {
+		return sign + string(digits) + " " + m.Currency
 	}
 
 	// Pad with zeros so that a digit precedes the decimal point, and insert the point.
-	text = fmt.Sprintf("%0*s", digits+1, text)
-	at := len(text) - digits
-	return sign + text[:at] + "." + text[at:] + " " + m.Currency
+	for len(digits) <= decimals {
+		digits = slices.Insert(digits, 0, '0')
+	}
+	at := len(digits) - decimals
+	return sign + string(digits[:at]) + "." + string(digits[at:]) + " " + m.Currency
 }

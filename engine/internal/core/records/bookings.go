@@ -3,6 +3,7 @@ package records
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
@@ -68,6 +69,7 @@ func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, re
 		if err := w.scan(ctx, g, q.Limit+1-len(p.items)); err != nil {
 			return false, err
 		}
+		p.items = slices.Grow(p.items, len(w.found))
 		for _, at := range w.found {
 			event, err := c.ByNumber(ctx, at.group, at.event)
 			if err == nil {

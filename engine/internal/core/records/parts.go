@@ -150,11 +150,14 @@ type Ref struct {
 func WholeBooking(ctx context.Context, b Ref) (Ref, error) {
 	event := b.Event
 	set := b.Event.Replicas
-	var info inventory.BookingInfo
+	var hold uint32
 	var bundle shard.BundleInfo
 	if err := txn.Event(set, event.Group, event.No, func(s *shard.State) {
-		info, _ = s.Event(event.No).BookingInfo(b.Number)
-		bundle, _ = s.Bundle(info.Bundle)
+		if ev := s.Event(event.No); b.Number > 0 && b.Number <= ev.Bookings() {
+			record := ev.Booking(b.Number)
+			hold = record.Hold
+			bundle, _ = s.Bundle(record.Bundle)
+		}
 	}); err != nil || bundle.Number == 0 {
 		return b, err
 	}
@@ -169,7 +172,7 @@ func WholeBooking(ctx context.Context, b Ref) (Ref, error) {
 			}
 			// If the home has lost data, another bundle may have got this number.
 			isPart := func(p shard.Part) bool {
-				return int(p.Group) == event.Group && p.Event == event.No && p.Hold == info.Hold
+				return int(p.Group) == event.Group && p.Event == event.No && p.Hold == hold
 			}
 			if !slices.ContainsFunc(bundle.Parts, isPart) || bundle.Parts[0].Booking == 0 {
 				return inventory.ErrUnknownBooking

@@ -17,7 +17,7 @@ import (
 func Attendees(f Format, to io.Writer, event *engine.Event) (Writer[boxoffice.Guest], error) {
 	switch f.Media {
 	case response.TypeCSV, response.TypeXLSX:
-		return newRows(f, to, attendeeColumns, func(g *boxoffice.Guest) ([][]any, error) { return attendeeRows(g, event), nil })
+		return newRows(f, to, attendeeColumns, func(s *sheet, g *boxoffice.Guest) error { return attendeeRow(s, g, event) })
 	case response.TypeHTML:
 		return htmlPage{to}, pageHead.Execute(to, event)
 	}
@@ -30,14 +30,14 @@ var attendeeColumns = []string{
 	"ticket_type", "name", "order_reference", "checked_in_local", "booking_code",
 }
 
-func attendeeRows(g *boxoffice.Guest, event *engine.Event) [][]any {
+func attendeeRow(s *sheet, g *boxoffice.Guest, event *engine.Event) error {
 	at := ""
 	local := ""
 	if g.CheckedInAt != nil {
 		at = g.CheckedInAt.UTC().Format(time.RFC3339)
 		local = engine.FormatTime(event.Local(*g.CheckedInAt))
 	}
-	return [][]any{{g.TicketID, g.Section, g.Row, g.Number, g.SeatID, g.AreaID, g.Category, g.HolderID, g.BookingID, at, g.Door, g.TicketType, g.Name, g.OrderReference, local, g.BookingCode}}
+	return s.row(g.TicketID, g.Section, g.Row, g.Number, g.SeatID, g.AreaID, g.Category, g.HolderID, g.BookingID, at, g.Door, g.TicketType, g.Name, g.OrderReference, local, g.BookingCode)
 }
 
 // htmlPage writes the list as an HTML table with a box to tick for each ticket. Printers repeat the table's head on each sheet.

@@ -34,24 +34,16 @@ func Bookings(f Format, to io.Writer, s Selection) (Writer[engine.Booking], erro
 		return NDJSON[engine.Booking](to), nil
 	}
 	times := newVenueTimes(s)
-	return newRows(f, to, ticketColumns, func(b *engine.Booking) ([][]any, error) { return ticketRows(b, s.EventID, times) })
+	return newRows(f, to, ticketColumns, func(out *sheet, b *engine.Booking) error { return ticketRows(out, b, s.EventID, times) })
 }
 
-// ticketRows returns a row for each of a booking's tickets, limited to one event unless eventID is "". Only the first row holds the
+// ticketRows writes a row for each of a booking's tickets, limited to one event unless eventID is "". Only the first row holds the
 // booking's money, so that the columns can be added up.
-func ticketRows(b *engine.Booking, eventID string, times venueTimes) (all [][]any, _ error) {
+func ticketRows(s *sheet, b *engine.Booking, eventID string, times venueTimes) error {
 	tickets := b.Tickets
-	if eventID != "" {
-		tickets = slices.DeleteFunc(slices.Clone(tickets), func(t engine.Ticket) bool { return t.EventID != eventID })
-	}
-
-	// The money cells stay empty if the booking has no ledger.
-	share := ledgerOf(b, eventID)
-	money := make([]any, len(totalColumns)+3) // the totals, for_resale, booking_fee and voucher
-	currency := ""
-	if share != nil {
-		money = moneyCells(share, b.Ledger.TermsOf(eventID))
-		currency = share.Currency
+	isElsewhere := func(t engine.Ticket) bool { return t.EventID != eventID }
+	if eventID != "" && slices.ContainsFunc(tickets, isElsewhere) {
+		tickets = slices.DeleteFunc(slices.Clone(tickets), isElsewhere)
 	}
 
 	// A booking without tickets still gets a row, for its money.
@@ -59,43 +51,58 @@ func ticketRows(b *engine.Booking, eventID string, times venueTimes) (all [][]an
 		tickets = []engine.Ticket{{EventID: cmp.Or(eventID, b.EventID)}}
 	}
 
-	// Write the rows, in the order of ticketColumns. slices.Concat copies the cells, so clearing the booking's money after
-	// the first row empties it only in the following rows.
-	checkout := []any{b.Code, b.BuyerName, strings.Join(b.AcceptedTerms, " "), timeCell(b.TermsAcceptedAt)}
-	ledgerSums := append(taxOfLedger(share).cells(forApplications), transferred(share))
-	for i := range tickets {
-		t := &tickets[i]
-		local, err := times.cells(t.EventID, &b.BookedAt, b.CancelledAt, t.CheckedInAt)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, slices.Concat(ticketCells(b, t, currency), money, local, checkout, taxOfTicket(t).cells(forApplications), ledgerSums, []any{b.Package}))
-		clear(ledgerSums)
-		clear(money)
-	}
-	return all, nil
-}
-
-// ticketCells returns the first cells of a ticket's row, up to the column seller. currency is used if the ticket has no price.
-func ticketCells(b *engine.Booking, t *engine.Ticket, currency string) []any {
-	var price, priceText, imported any
-	if t.Price != nil {
-		priceText = t.Price.String()
-		price = *t.Price
-		currency = t.Price.Currency
+	// Format once what all rows share.
+	share := ledgerOf(b, eventID)
+	texts := bookingTexts{bookedAt: timeCell(&b.BookedAt), cancelledAt: timeCell(b.CancelledAt), metadata: metadataCell(b.Metadata)}
+	if share != nil {
+		texts.currency = share.Currency
 	}
 	if b.Imported {
-		imported = "true"
+		texts.imported = "true"
 	}
+	terms := strings.Join(b.AcceptedTerms, " ")
+	termsAt := timeCell(b.TermsAcceptedAt)
+
+	// Write the rows, in the order of ticketColumns.
+	for i := range tickets {
+		t := &tickets[i]
+		zone, err := times.zone(t.EventID)
+		if err != nil {
+			return err
+		}
+		addTicket(s, b, t, &texts)
+		addMoney(s, share, b, eventID)
+		s.add(localText(&b.BookedAt, zone), localText(b.CancelledAt, zone), localText(t.CheckedInAt, zone), b.Code, b.BuyerName, terms, termsAt)
+		taxOfTicket(t).addTo(s, forApplications)
+		addTaxAndTransferred(s, share)
+		if err := s.row(b.Package); err != nil {
+			return err
+		}
+		share = nil
+	}
+	return nil
+}
+
+// bookingTexts are cells that are the same in all rows of a booking.
+type bookingTexts struct {
+	bookedAt, cancelledAt, metadata, imported string
+	currency                                  string // for a ticket without a price
+}
+
+// addTicket adds the first cells of a ticket's row, up to the column seller.
+func addTicket(s *sheet, b *engine.Booking, t *engine.Ticket, texts *bookingTexts) {
 	status := b.Status
 	if nightStatus(b, t.EventID) != "" { // marked as cancelled, so that an import of this file skips the row
 		status = engine.BookingCancelled
 	}
-	return []any{
-		b.BookingID, t.EventID, b.HolderID, status, b.PaymentStatus, b.PaymentMethod, b.PaymentID, timeCell(&b.BookedAt), timeCell(b.CancelledAt),
-		t.TicketID, t.SeatID, t.AreaID, t.Section, t.Row, t.Number, t.Category, price, currency, priceText,
-		t.TicketType, cmp.Or(t.Name, b.Names[t.SeatID]), b.OrderReference, b.Email, metadataCell(b.Metadata), imported, timeCell(t.CheckedInAt), b.Seller,
+	s.add(b.BookingID, t.EventID, b.HolderID, status, b.PaymentStatus, b.PaymentMethod, b.PaymentID, texts.bookedAt, texts.cancelledAt)
+	s.add(t.TicketID, t.SeatID, t.AreaID, t.Section, t.Row, t.Number, t.Category)
+	if t.Price != nil {
+		s.add(*t.Price, t.Price.Currency, t.Price.String())
+	} else {
+		s.add(nil, texts.currency, nil)
 	}
+	s.add(t.TicketType, cmp.Or(t.Name, b.Names[t.SeatID]), b.OrderReference, b.Email, texts.metadata, texts.imported, timeCell(t.CheckedInAt), b.Seller)
 }
 
 // nightStatus returns how a booking for several events (its nights) has ended in one of them, for example by a cancellation or an
@@ -107,9 +114,16 @@ func nightStatus(b *engine.Booking, eventID string) engine.ItemStatus {
 	return ""
 }
 
-// moneyCells returns the cells for totalColumns, for_resale, booking_fee and voucher.
-func moneyCells(l *ledger.Ledger, terms ledger.Terms) []any {
-	return append(totals(l), engine.Money{Amount: l.ForResale, Currency: l.Currency}, engine.Money{Amount: terms.BookingFees, Currency: l.Currency}, terms.Voucher)
+// addMoney adds the cells for totalColumns, for_resale, booking_fee and voucher. They are empty if share is nil.
+func addMoney(s *sheet, share *ledger.Ledger, b *engine.Booking, eventID string) {
+	if share == nil {
+		s.skip(len(totalColumns) + 3)
+		return
+	}
+	terms := b.Ledger.TermsOf(eventID)
+	addTotals(s, share)
+	addAmounts(s, share.Currency, share.ForResale, terms.BookingFees)
+	s.add(terms.Voucher)
 }
 
 func metadataCell(fields map[string]any) string {

@@ -11,24 +11,29 @@ import (
 // This file exports ledgers. A booking's ledger lists its payments, refunds and other movements of money as entries, and has their
 // totals.
 
-// totalColumns names the cells that the function totals returns. owed is the refunds that the shop or an earlier system has yet to pay
+// totalColumns names the cells that the function addTotals adds. owed is the refunds that the shop or an earlier system has yet to pay
 // out, and kept is the money that was paid for cancelled tickets and not refunded.
 var totalColumns = []string{"paid", "refunded", "charged_back", "net", "owed", "kept"}
 
-func totals(l *ledger.Ledger) (cells []any) {
-	for _, amount := range [...]int64{l.Paid, l.Refunded, l.ChargedBack, l.Net, l.Owed, l.Kept} {
-		cells = append(cells, engine.Money{Amount: amount, Currency: l.Currency})
-	}
-	return cells
+func addTotals(s *sheet, l *ledger.Ledger) {
+	addAmounts(s, l.Currency, l.Paid, l.Refunded, l.ChargedBack, l.Net, l.Owed, l.Kept)
 }
 
-// transferred returns the cell for the money that has moved into a ledger because tickets were exchanged for another event. The cell is
-// empty if l is nil.
-func transferred(l *ledger.Ledger) any {
-	if l == nil {
-		return nil
+func addAmounts(s *sheet, currency string, amounts ...int64) {
+	for _, amount := range amounts {
+		s.add(engine.Money{Amount: amount, Currency: currency})
 	}
-	return engine.Money{Amount: l.Transferred, Currency: l.Currency}
+}
+
+// addTaxAndTransferred adds the cells for taxColumns, and one for the money that has moved into a ledger because tickets were
+// exchanged for another event. They are empty if l is nil.
+func addTaxAndTransferred(s *sheet, l *ledger.Ledger) {
+	taxOfLedger(l).addTo(s, forApplications)
+	if l == nil {
+		s.skip(1)
+		return
+	}
+	addAmounts(s, l.Currency, l.Transferred)
 }
 
 // ledgerOf returns a booking's ledger or, unless event is empty, only that event's share of it. The result may be nil.
@@ -48,24 +53,31 @@ var entryColumns = slices.Concat([]string{
 // has what it adds to the totals, so that any selection of rows can be added up.
 func Ledgers(f Format, to io.Writer, s Selection) (Writer[engine.Booking], error) {
 	times := newVenueTimes(s)
-	return newRows(f, to, entryColumns, func(b *engine.Booking) (all [][]any, _ error) {
+	return newRows(f, to, entryColumns, func(out *sheet, b *engine.Booking) error {
 		share := ledgerOf(b, s.EventID)
 		if share == nil {
-			return nil, nil
+			return nil
 		}
-		for i, entry := range share.Entries {
-			local, err := times.cells(entry.EventID, &entry.At, &entry.PaidOutAt)
+		for i := range share.Entries {
+			entry := &share.Entries[i]
+			zone, err := times.zone(entry.EventID)
 			if err != nil {
-				return nil, err
+				return err
 			}
 
 			// A ledger of this entry alone has, as its totals, what the entry adds to the booking's totals.
 			single := ledger.New(share.Currency, share.Entries[i:i+1])
-			all = append(all, slices.Concat([]any{
+			out.add(
 				b.BookingID, entry.EventID, b.OrderReference, timeCell(&entry.At), entry.Type, entry.Reason, entry.State, entry.Method, entry.PaymentID, entry.Seller, entry.Voucher,
 				timeCell(&entry.PaidOutAt), entry.PaidOutBy, share.Currency, engine.Money{Amount: entry.Amount, Currency: share.Currency},
-			}, totals(single), local, []any{entry.PaidOutWith}, taxOfLedger(single).cells(forApplications), []any{transferred(single)}))
+			)
+			addTotals(out, single)
+			out.add(localText(&entry.At, zone), localText(&entry.PaidOutAt, zone), entry.PaidOutWith)
+			addTaxAndTransferred(out, single)
+			if err := out.row(); err != nil {
+				return err
+			}
 		}
-		return all, nil
+		return nil
 	})
 }

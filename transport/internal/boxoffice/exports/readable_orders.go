@@ -40,7 +40,7 @@ var orderHeadings = slices.Concat(
 // Orders begins a sheet with a row for each ticket, and returns a writer for bookings. If eventID is set, the sheet shows only that
 // event's tickets and money.
 func (n *Names) Orders(f Format, to io.Writer, eventID string) (Writer[engine.Booking], error) {
-	return newRows(f, to, orderHeadings, func(b *engine.Booking) (all [][]any, _ error) {
+	return newRows(f, to, orderHeadings, func(s *sheet, b *engine.Booking) error {
 		fees := n.feesOf(b)
 
 		// List the events to show: the selected event, or else all events of the booking.
@@ -51,14 +51,16 @@ func (n *Names) Orders(f Format, to io.Writer, eventID string) (Writer[engine.Bo
 			}
 		}
 		for _, id := range events {
-			all = append(all, n.orderRows(b, id, fees)...)
+			if err := n.orderRows(s, b, id, fees); err != nil {
+				return err
+			}
 		}
-		return all, n.err
+		return nil
 	})
 }
 
-// orderRows returns a booking's rows in one event. Only the first has the money, so that the columns can be added up.
-func (n *Names) orderRows(booking *engine.Booking, eventID string, fees map[string]int64) (all [][]any) {
+// orderRows writes a booking's rows in one event. Only the first has the money, so that the columns can be added up.
+func (n *Names) orderRows(s *sheet, booking *engine.Booking, eventID string, fees map[string]int64) error {
 	// Compute the cells that belong to the booking as a whole.
 	event := n.event(eventID)
 	share := cmp.Or(ledgerOf(booking, eventID), &ledger.Ledger{})
@@ -70,32 +72,49 @@ func (n *Names) orderRows(booking *engine.Booking, eventID string, fees map[stri
 	methods := paymentMethodsCell(share)
 	order := []any{booking.Code, booking.BuyerName, booking.Email, orderStatus(booking, eventID, event, share), event.name, event.when}
 	details := detailsCell(booking.Metadata)
-	tax := taxOfLedger(share).cells(forPeople)
+	tax := taxOfLedger(share)
 
-	// add appends the row of one ticket, and then clears the booking's sums for the following rows.
-	add := func(t *engine.Ticket, place []any) {
+	// write writes the row of one ticket, and then clears the booking's sums for the following rows.
+	write := func(t *engine.Ticket, place []any) error {
 		var price any
 		if t.Price != nil {
 			price = *t.Price
 		}
-		all = append(all, slices.Concat(order, place, []any{t.Name, price}, money, []any{
-			voucher, methods, booking.Seller,
-			localCell(&booking.BookedAt, event.zone), localCell(booking.CancelledAt, event.zone), localCell(t.CheckedInAt, event.zone), event.zone.String(), booking.OrderReference, details,
-		}, taxOfTicket(t).cells(forPeople), tax))
-		clear(tax)
+		s.add(order...)
+		s.add(place...)
+		s.add(t.Name, price)
+		s.add(money...)
+		s.add(voucher, methods, booking.Seller, localCell(&booking.BookedAt, event.zone), localCell(booking.CancelledAt, event.zone))
+		s.add(localCell(t.CheckedInAt, event.zone), event.zone.String(), booking.OrderReference, details)
+		taxOfTicket(t).addTo(s, forPeople)
+		tax.addTo(s, forPeople)
+		tax = taxed{}
 		clear(money[1:]) // keep the currency, which also applies to each ticket's price
+		return n.endRow(s)
 	}
 
-	// Add the event's tickets. A booking without any still gets one row, for its money.
+	// Write the event's tickets. A booking without any still gets one row, for its money.
+	hasTickets := false
 	for i := range booking.Tickets {
 		if t := &booking.Tickets[i]; t.EventID == eventID {
-			add(t, n.place(t))
+			hasTickets = true
+			if err := write(t, n.place(t)); err != nil {
+				return err
+			}
 		}
 	}
-	if len(all) == 0 {
-		add(&engine.Ticket{}, make([]any, len(placeHeadings)))
+	if !hasTickets {
+		return write(&engine.Ticket{}, make([]any, len(placeHeadings)))
 	}
-	return all
+	return nil
+}
+
+// endRow writes the current row, unless a name could not be looked up.
+func (n *Names) endRow(s *sheet) error {
+	if n.err != nil {
+		return n.err
+	}
+	return s.row()
 }
 
 // paymentMethodsCell names the methods of a ledger's payments, each once.
@@ -131,7 +150,7 @@ var ledgerHeadings = slices.Concat(
 // Ledgers begins a sheet with a row for each ledger entry, and returns a writer for bookings. If eventID is set, the sheet shows
 // only that event's entries.
 func (n *Names) Ledgers(f Format, to io.Writer, eventID string) (Writer[engine.Booking], error) {
-	return newRows(f, to, ledgerHeadings, func(b *engine.Booking) (all [][]any, _ error) {
+	return newRows(f, to, ledgerHeadings, func(s *sheet, b *engine.Booking) error {
 		share := cmp.Or(ledgerOf(b, eventID), &ledger.Ledger{})
 		for i, entry := range share.Entries {
 			event := n.event(entry.EventID)
@@ -151,14 +170,16 @@ func (n *Names) Ledgers(f Format, to io.Writer, eventID string) (Writer[engine.B
 
 			// A ledger of this entry alone has, as its totals, what the entry adds to the booking's totals.
 			single := ledger.New(share.Currency, share.Entries[i:i+1])
-			all = append(all, slices.Concat([]any{
-				localCell(&entry.At, event.zone), b.Code, b.BuyerName, event.name, event.when, entryName(&entry), state,
-				methodName(cmp.Or(entry.PaidOutWith, entry.Method)), by, engine.Money{Amount: entry.Amount, Currency: share.Currency},
-			}, readableMoney(single), []any{
-				entry.Voucher, localCell(&entry.PaidOutAt, event.zone), event.zone.String(), b.OrderReference, entry.PaymentID,
-			}, taxOfLedger(single).cells(forPeople)))
+			s.add(localCell(&entry.At, event.zone), b.Code, b.BuyerName, event.name, event.when, entryName(&entry), state)
+			s.add(methodName(cmp.Or(entry.PaidOutWith, entry.Method)), by, engine.Money{Amount: entry.Amount, Currency: share.Currency})
+			s.add(readableMoney(single)...)
+			s.add(entry.Voucher, localCell(&entry.PaidOutAt, event.zone), event.zone.String(), b.OrderReference, entry.PaymentID)
+			taxOfLedger(single).addTo(s, forPeople)
+			if err := n.endRow(s); err != nil {
+				return err
+			}
 		}
-		return all, n.err
+		return nil
 	})
 }
 
@@ -166,10 +187,11 @@ var attendeeHeadings = slices.Concat([]string{"Name on ticket", "Buyer", "Order"
 
 // Attendees begins a sheet with a row for each attendee, and returns a writer for them. It omits ticket IDs, since they grant entry.
 func (n *Names) Attendees(f Format, to io.Writer) (Writer[boxoffice.Guest], error) {
-	return newRows(f, to, attendeeHeadings, func(g *boxoffice.Guest) ([][]any, error) {
+	return newRows(f, to, attendeeHeadings, func(s *sheet, g *boxoffice.Guest) error {
 		zone := n.event(g.EventID).zone
-		row := slices.Concat([]any{g.Name, n.order(g.BookingID).buyer, g.BookingCode}, n.place(&g.Ticket),
-			[]any{localCell(g.CheckedInAt, zone), g.Door, zone.String(), g.OrderReference})
-		return [][]any{row}, n.err
+		s.add(g.Name, n.order(g.BookingID).buyer, g.BookingCode)
+		s.add(n.place(&g.Ticket)...)
+		s.add(localCell(g.CheckedInAt, zone), g.Door, zone.String(), g.OrderReference)
+		return n.endRow(s)
 	})
 }

@@ -16,7 +16,7 @@ var renewalColumns = []string{
 // Renewals begins a sheet with a row for each subscriber, and returns a writer for them. A renewal offers a subscriber of last
 // season the same places again. The column "missed" lists the places that could not be held for them, with the reasons.
 func Renewals(f Format, to io.Writer) (Writer[renewal.Item], error) {
-	return newRows(f, to, renewalColumns, func(it *renewal.Item) ([][]any, error) {
+	return newRows(f, to, renewalColumns, func(s *sheet, it *renewal.Item) error {
 		var areas, missed []string
 		for _, a := range it.Areas {
 			areas = append(areas, fmt.Sprintf("%s: %d", a.AreaID, a.Quantity))
@@ -32,10 +32,10 @@ func Renewals(f Format, to io.Writer) (Writer[renewal.Item], error) {
 		if it.TypesDropped {
 			dropped = "true"
 		}
-		return [][]any{{
+		return s.row(
 			it.FromBookingID, it.FromCode, it.HolderID, it.BuyerName, it.Email, it.Status, it.EventID,
 			strings.Join(it.SeatIDs, ", "), strings.Join(areas, ", "), strings.Join(missed, ", "), dropped,
 			it.HoldID, amount, currency, timeCell(&it.ExpiresAt), it.BookingID, it.Link,
-		}}, nil
+		)
 	})
 }

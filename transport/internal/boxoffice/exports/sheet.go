@@ -1,15 +1,12 @@
 package exports
 
 import (
-	"encoding/csv"
-	"fmt"
 	"io"
-	"strconv"
+	"reflect"
 	"strings"
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
@@ -26,37 +23,77 @@ type Format struct {
 // IsSheet reports whether the format has rows and columns.
 func (f Format) IsSheet() bool { return f.Media == response.TypeCSV || f.Media == response.TypeXLSX }
 
-// sheet writes rows for a spreadsheet. A cell is a string, which never becomes a formula, an engine.Money, a count, a
-// time.Time in the zone to show, or nil if it is empty.
-type sheet interface {
-	row(cells []any) error
+// sheet writes rows for a spreadsheet, cell by cell.
+type sheet struct {
+	cells  encoder
+	column int // of the next cell, from 0
+}
+
+// encoder writes the cells of a sheet in one file format. It gets the cells of a row in order, without the empty ones.
+type encoder interface {
+	text(column int, s string)
+	money(column int, m engine.Money)
+	count(column int, n count)
+	time(column int, t time.Time)
+	endRow(columns int) error
 	Close() error
 }
 
 // newSheet begins a sheet with the names of its columns.
-func newSheet(f Format, to io.Writer, columns []string) (s sheet, err error) {
+func newSheet(f Format, to io.Writer, columns []string) (s *sheet, err error) {
+	s = new(sheet)
 	if f.Media == response.TypeXLSX {
-		s, err = newWorkbook(to, f.Readable, columns)
+		s.cells, err = newWorkbook(to, f.Readable, columns)
 	} else {
-		s = csvSheet{csv.NewWriter(to), f.Readable}
-		if f.BOM || f.Readable {
-			_, err = io.WriteString(to, "\ufeff")
-		}
+		s.cells, err = newCSV(to, f)
 	}
 	if err != nil {
 		return nil, err
 	}
-	head := make([]any, len(columns))
-	for i, name := range columns {
-		head[i] = name
+	for _, name := range columns {
+		s.add(name)
 	}
-	return s, s.row(head)
+	return s, s.row()
 }
 
-// csvSheet writes money in minor units, which read the same in every language, unless it is readable.
-type csvSheet struct {
-	to       *csv.Writer
-	readable bool
+// add appends cells to the current row. A cell is a string of any type, which never becomes a formula, an engine.Money, a count, a
+// time.Time in the zone to show, or nil if it is empty.
+//
+// The arguments must not escape, as they would through package fmt: every cell of an export would then be an allocation.
+func (s *sheet) add(cells ...any) {
+	for _, cell := range cells {
+		switch typed := cell.(type) {
+		case nil:
+		case string:
+			s.addText(typed)
+		case engine.Money:
+			s.cells.money(s.column, typed)
+		case count:
+			s.cells.count(s.column, typed)
+		case time.Time:
+			s.cells.time(s.column, typed)
+		default:
+			s.addText(reflect.ValueOf(cell).String())
+		}
+		s.column++
+	}
+}
+
+func (s *sheet) addText(text string) {
+	if text != "" {
+		s.cells.text(s.column, text)
+	}
+}
+
+// skip appends n empty cells to the current row.
+func (s *sheet) skip(n int) { s.column += n }
+
+// row adds the last cells of the current row, and writes the row.
+func (s *sheet) row(cells ...any) error {
+	s.add(cells...)
+	columns := s.column
+	s.column = 0
+	return s.cells.endRow(columns)
 }
 
 // majorUnits returns an amount such as 208.33, with as many decimals as its currency has.
@@ -65,66 +102,38 @@ func majorUnits(m engine.Money) string {
 	return number
 }
 
-func (s csvSheet) row(cells []any) error {
-	record := make([]string, len(cells))
-	for i, cell := range cells {
-		switch cell := cell.(type) {
-		case nil:
-		case engine.Money:
-			record[i] = strconv.FormatInt(cell.Amount, 10)
-			if s.readable {
-				record[i] = majorUnits(cell)
-			}
-		case time.Time:
-			record[i] = cell.Format("2006-01-02 15:04")
-		default:
-			record[i] = spreadsheet.EscapeFormula(fmt.Sprint(cell))
-		}
-	}
-	return s.to.Write(record)
-}
-
-func (s csvSheet) Close() error {
-	s.to.Flush()
-	return s.to.Error()
-}
-
 // rowWriter is a Writer that turns each item into rows of a sheet.
 type rowWriter[T any] struct {
-	sheet
-	itemRows func(*T) ([][]any, error)
+	sheet    *sheet
+	itemRows func(*sheet, *T) error
 }
 
-func newRows[T any](f Format, to io.Writer, columns []string, itemRows func(*T) ([][]any, error)) (Writer[T], error) {
+func newRows[T any](f Format, to io.Writer, columns []string, itemRows func(*sheet, *T) error) (Writer[T], error) {
 	s, err := newSheet(f, to, columns)
 	return rowWriter[T]{s, itemRows}, err
 }
 
 func (r rowWriter[T]) Write(page []T) error {
 	for i := range page {
-		rows, err := r.itemRows(&page[i])
-		if err != nil {
+		if err := r.itemRows(r.sheet, &page[i]); err != nil {
 			return err
-		}
-		for _, cells := range rows {
-			if err := r.row(cells); err != nil {
-				return err
-			}
 		}
 	}
 	return nil
 }
+
+func (r rowWriter[T]) Close() error { return r.sheet.cells.Close() }
 
 // count is a cell that a workbook stores as a number.
 type count int
 
 // Rows writes a whole sheet. A cell is a string, which never becomes a formula, an engine.Money, or nil.
 func Rows(f Format, to io.Writer, columns []string, rows [][]any) error {
-	return rowsOf(f, to, columns, rows, func(cells *[]any) ([][]any, error) { return [][]any{*cells}, nil })
+	return rowsOf(f, to, columns, rows, func(s *sheet, cells *[]any) error { return s.row(*cells...) })
 }
 
 // rowsOf writes a whole sheet, with the rows of each item.
-func rowsOf[T any](f Format, to io.Writer, columns []string, items []T, itemRows func(*T) ([][]any, error)) error {
+func rowsOf[T any](f Format, to io.Writer, columns []string, items []T, itemRows func(*sheet, *T) error) error {
 	open := func(w io.Writer) (Writer[T], error) { return newRows(f, w, columns, itemRows) }
 	return Pages(to, open, func(string) ([]T, string, error) { return items, "", nil })
 }

@@ -3,6 +3,8 @@ package exports
 import (
 	"bytes"
 	"encoding/csv"
+	"encoding/xml"
+	"fmt"
 	"io"
 	"slices"
 	"strconv"
@@ -117,13 +119,48 @@ func TestWorkbookHasTypedCells(t *testing.T) {
 
 // TestWorkbookKeepsTextThatLooksEscaped: Excel would show _x0020_ as a space.
 func TestWorkbookKeepsTextThatLooksEscaped(t *testing.T) {
-	var file bytes.Buffer
-	w := &workbook{sheet: &file}
-	if err := w.row([]any{"Order_x0020_x0049_D, book_x1"}); err != nil {
-		t.Fatal(err)
+	got := string(appendCellText(nil, "Order_x0020_x0049_D, book_x1"))
+	if want := "Order_x005F_x0020_x005F_x0049_D, book_x1"; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
-	if want := ">Order_x005F_x0020_x005F_x0049_D, book_x1<"; !strings.Contains(file.String(), want) {
-		t.Errorf("%s is not in %s", want, &file)
+}
+
+// FuzzText compares both formats' shortcuts with the standard library, and checks that no text becomes a formula.
+func FuzzText(f *testing.F) {
+	for _, text := range []string{
+		"", "plain", "=1+1", "  @x", "＝1", "a;-b", "a\t=b", "a\r@b", "a,b", `say "x"`, " lead", "\u00a0lead", `\.`, "a\r\n+b", "\t", "<&'>", "\x00\x7f\xff", "Zoë",
+		"_x0041_", strings.Repeat("é", maxCell+1), strings.Repeat("é", maxCell-1),
+	} {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		var got, want bytes.Buffer
+		if err := Rows(Format{Media: response.TypeCSV}, &got, []string{"a"}, [][]any{{nil, text, ledger.Type(text), nil}}); err != nil {
+			t.Fatal(err)
+		}
+		safe := spreadsheet.EscapeFormula(text)
+		if err := csv.NewWriter(&want).WriteAll([][]string{{"a"}, {"", safe, safe, ""}}); err != nil || got.String() != want.String() {
+			t.Errorf("the CSV is %q, want %q (%v)", &got, &want, err)
+		}
+
+		want.Reset()
+		_ = xml.EscapeText(&want, looksEscaped.ReplaceAll(fmt.Appendf(nil, "%.*s", maxCell, text), []byte("_x005F$0")))
+		if got := appendCellText(nil, text); string(got) != want.String() {
+			t.Errorf("the XML is %q, want %q", got, &want)
+		}
+	})
+}
+
+func TestCellsAreNotAllocated(t *testing.T) {
+	for _, media := range []string{response.TypeCSV, response.TypeXLSX} {
+		s, err := newSheet(Format{Media: media}, io.Discard, []string{"a"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		b := sales()[0]
+		if n := testing.AllocsPerRun(50, func() { _ = s.row(b.OrderReference, b.Status, nil, count(len(b.Tickets)), b.EventID) }); n > 0 {
+			t.Errorf("%s: a row takes %v allocations", media, n)
+		}
 	}
 }
 

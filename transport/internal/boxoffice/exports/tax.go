@@ -56,28 +56,33 @@ func (t taxed) rates() []tax.Item {
 	return t.tax.Rates
 }
 
-// The values of the argument of taxed.cells.
+// The values of the argument of taxed.addTo.
 const (
 	forPeople       = true
 	forApplications = false
 )
 
-// cells returns the cells for taxColumns. An amount without tax fills them too, so that the columns can be added up. The breakdown
+// addTo adds the cells for taxColumns. An amount without tax fills them too, so that the columns can be added up. The breakdown
 // by rate is text if readable is true, and otherwise JSON.
-func (t taxed) cells(readable bool) []any {
+func (t taxed) addTo(s *sheet, readable bool) {
 	switch {
 	case t.currency == "":
-		return make([]any, len(taxColumns))
+		s.skip(len(taxColumns))
 	case len(t.rates()) == 0:
-		return []any{t.money(0), t.money(t.gross), nil}
-	case !readable:
-		return []any{t.money(t.tax.Amount), t.money(t.tax.Net), jsonCell(t.tax.Rates)}
+		s.add(t.money(0), t.money(t.gross), nil)
+	case readable:
+		s.add(t.money(t.tax.Amount), t.money(t.tax.Net), t.ratesText())
+	default:
+		s.add(t.money(t.tax.Amount), t.money(t.tax.Net), jsonCell(t.tax.Rates))
 	}
+}
+
+func (t taxed) ratesText() string {
 	var rates []string
 	for _, it := range t.tax.Rates {
 		rates = append(rates, fmt.Sprintf("%s: %s on %s", report.TaxKey(it.Key), majorUnits(t.money(it.Amount)), majorUnits(t.money(it.Base))))
 	}
-	return []any{t.money(t.tax.Amount), t.money(t.tax.Net), strings.Join(rates, ", ")}
+	return strings.Join(rates, ", ")
 }
 
 // maxRateColumns is how many tax rates can have columns of their own. A report by tax has a row for each rate, so without a limit
@@ -101,28 +106,28 @@ func (s taxedSheet[T]) write(f Format, to io.Writer, items []T) error {
 	if f.Readable {
 		taxHeads, rates = s.headings(items)
 	}
-	return rowsOf(f, to, slices.Concat(s.columns, taxHeads, s.lastColumns), items, func(item *T) ([][]any, error) {
+	return rowsOf(f, to, slices.Concat(s.columns, taxHeads, s.lastColumns), items, func(out *sheet, item *T) error {
 		row, err := s.row(item)
 		if err != nil {
-			return nil, err
+			return err
 		}
 
 		// Insert the tax cells between the row's first cells and its remaining cells.
-		cells := slices.Clone(row[:len(s.columns)])
+		out.add(row[:len(s.columns)]...)
 		amount := s.amount(item)
 		if taxHeads != nil {
-			cells = append(cells, amount.cells(f.Readable)...)
+			amount.addTo(out, f.Readable)
 		}
 
 		// Each rate has two cells, its base and its tax. They are empty if the item has no tax at that rate.
 		for _, rate := range rates {
 			if at := slices.IndexFunc(amount.rates(), func(it tax.Item) bool { return it.Key == rate }); at >= 0 {
-				cells = append(cells, amount.money(amount.tax.Rates[at].Base), amount.money(amount.tax.Rates[at].Amount))
+				out.add(amount.money(amount.tax.Rates[at].Base), amount.money(amount.tax.Rates[at].Amount))
 			} else {
-				cells = append(cells, nil, nil)
+				out.skip(2)
 			}
 		}
-		return [][]any{append(cells, row[len(s.columns):]...)}, nil
+		return out.row(row[len(s.columns):]...)
 	})
 }
 

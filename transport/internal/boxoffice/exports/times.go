@@ -14,7 +14,7 @@ type Selection struct {
 	Event func(id string) (engine.Event, error)
 }
 
-// venueTimes writes times as the clocks of each event's venue show them.
+// venueTimes knows the time zone of each event's venue.
 type venueTimes struct {
 	lookUp func(id string) (engine.Event, error)
 	zones  map[string]*time.Location
@@ -24,34 +24,35 @@ func newVenueTimes(s Selection) venueTimes {
 	return venueTimes{s.Event, map[string]*time.Location{}}
 }
 
-// cells returns a cell for each time. It is empty for a time that is nil or zero.
-func (v venueTimes) cells(eventID string, times ...*time.Time) ([]any, error) {
-	zone := v.zones[eventID]
-	if zone == nil {
-		event, err := v.lookUp(eventID)
-		switch {
-		case errors.Is(err, engine.ErrUnknownEvent): // a buyer may have tickets for an event that is no longer published
-			zone = time.UTC
-		case err != nil:
-			return nil, err
-		default:
-			zone = event.Local(time.Time{}).Location()
-		}
-		v.zones[eventID] = zone
+// zone returns the time zone of an event.
+func (v venueTimes) zone(eventID string) (*time.Location, error) {
+	if zone := v.zones[eventID]; zone != nil {
+		return zone, nil
 	}
-	cells := make([]any, len(times))
-	for i, t := range times {
-		if t != nil && !t.IsZero() {
-			cells[i] = engine.FormatTime(t.In(zone))
-		}
+	event, err := v.lookUp(eventID)
+	switch {
+	case errors.Is(err, engine.ErrUnknownEvent): // a buyer may have tickets for an event that is no longer published
+		v.zones[eventID] = time.UTC
+	case err != nil:
+		return nil, err
+	default:
+		v.zones[eventID] = event.Local(time.Time{}).Location()
 	}
-	return cells, nil
+	return v.zones[eventID], nil
 }
 
-// timeCell returns a time for programs to read.
-func timeCell(t *time.Time) any {
+// localText returns a time as the clocks of a zone show it, or "" for a time that is nil or zero.
+func localText(t *time.Time, zone *time.Location) string {
 	if t == nil || t.IsZero() {
-		return nil
+		return ""
+	}
+	return engine.FormatTime(t.In(zone))
+}
+
+// timeCell returns a time for programs to read, or "" for a time that is nil or zero.
+func timeCell(t *time.Time) string {
+	if t == nil || t.IsZero() {
+		return ""
 	}
 	return t.Format(time.RFC3339Nano)
 }

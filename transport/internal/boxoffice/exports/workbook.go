@@ -7,7 +7,11 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"strconv"
+	"strings"
 	"time"
+
+	"github.com/klauspost/compress/flate"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/payment"
@@ -16,11 +20,12 @@ import (
 // workbook streams an Office Open XML workbook (ECMA-376) with one sheet. Its cells have types, so that no spreadsheet guesses
 // an encoding or a separator, takes 007 for a number, or runs a formula. Money is in major units.
 type workbook struct {
-	zip   *zip.Writer
-	sheet io.Writer    // the archive's last file, to which rows are appended
-	rows  int          // written so far
-	bold  bool         // whether the header row is bold
-	buf   bytes.Buffer // the XML of the current row
+	zip    *zip.Writer
+	sheet  io.Writer // the archive's last file, to which rows are appended
+	bold   bool      // whether the header row is bold
+	rows   int       // begun so far
+	number string    // rows, as text
+	buf    []byte    // the XML of the current row
 }
 
 const (
@@ -66,6 +71,13 @@ var styleByDecimals = map[int]string{2: ` s="1"`, 3: ` s="2"`}
 // newWorkbook writes the fixed files of the archive, and the start of the sheet. readable adds formatting for people.
 func newWorkbook(to io.Writer, readable bool, columns []string) (_ *workbook, err error) {
 	w := &workbook{zip: zip.NewWriter(to), bold: readable}
+
+	// The fastest level takes a sixth of the default's time. The archive's files are written in turn, and so share one compressor.
+	compressor, _ := flate.NewWriter(nil, flate.BestSpeed) // the level is a valid one
+	w.zip.RegisterCompressor(zip.Deflate, func(file io.Writer) (io.WriteCloser, error) {
+		compressor.Reset(file)
+		return compressor, nil
+	})
 	for _, entry := range workbookEntries {
 		w.sheet, err = w.zip.Create(entry[0])
 		if err != nil {
@@ -76,59 +88,102 @@ func newWorkbook(to io.Writer, readable bool, columns []string) (_ *workbook, er
 		}
 	}
 	if readable { // the headings stay in view, and a time fits its column, which would otherwise show ####
-		w.buf.WriteString(`<sheetViews><sheetView workbookViewId="0"><pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/></sheetView></sheetViews>`)
-		fmt.Fprintf(&w.buf, `<cols><col min="1" max="%d" width="18" customWidth="1"/></cols>`, len(columns))
+		w.write(`<sheetViews><sheetView workbookViewId="0"><pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/></sheetView></sheetViews>`)
+		w.buf = fmt.Appendf(w.buf, `<cols><col min="1" max="%d" width="18" customWidth="1"/></cols>`, len(columns))
 	}
-	w.buf.WriteString(`<sheetData>`)
-	_, err = w.buf.WriteTo(w.sheet)
-	return w, err
+	w.write(`<sheetData>`)
+	w.beginRow()
+	return w, nil
 }
 
-func (w *workbook) row(cells []any) error {
+func (w *workbook) write(xml string) { w.buf = append(w.buf, xml...) }
+
+func (w *workbook) beginRow() {
 	w.rows++
-	w.buf.Reset()
-	fmt.Fprintf(&w.buf, `<row r="%d">`, w.rows)
-	for i, cell := range cells {
-		if cell == nil || cell == "" {
-			continue
-		}
-		fmt.Fprintf(&w.buf, `<c r="%s%d"`, columnName(i), w.rows)
-		w.endCell(cell)
-	}
-	w.buf.WriteString(`</row>`)
-	_, err := w.buf.WriteTo(w.sheet)
+	w.number = strconv.Itoa(w.rows)
+	w.write(`<row r="`)
+	w.write(w.number)
+	w.write(`">`)
+}
+
+func (w *workbook) endRow(int) error {
+	w.write(`</row>`)
+	_, err := w.sheet.Write(w.buf)
+	w.buf = w.buf[:0]
+	w.beginRow() // after the last row, this is never written
 	return err
 }
 
-// endCell writes a cell's style and value.
-func (w *workbook) endCell(cell any) {
-	switch cell := cell.(type) {
-	case engine.Money:
-		fmt.Fprintf(&w.buf, `%s><v>%s</v></c>`, styleByDecimals[payment.Decimals(cell.Currency)], majorUnits(cell))
-	case count:
-		fmt.Fprintf(&w.buf, `><v>%d</v></c>`, cell)
-	case time.Time:
-		const unixEpoch = 25569 // a spreadsheet counts days from 1899-12-30, and knows no zones
-		_, offset := cell.Zone()
-		localDays := float64(cell.Unix()+int64(offset)) / (24 * 60 * 60)
-		fmt.Fprintf(&w.buf, `%s><v>%.10f</v></c>`, timeStyle, unixEpoch+localDays)
-	default:
-		if w.bold && w.rows == 1 {
-			w.buf.WriteString(boldStyle)
-		}
-		w.buf.WriteString(` t="inlineStr"><is><t xml:space="preserve">`)
-		text := looksEscaped.ReplaceAll(fmt.Appendf(nil, "%.*s", maxCell, cell), []byte("_x005F$0"))
-		_ = xml.EscapeText(&w.buf, text) // a buffer does not fail
-		w.buf.WriteString(`</t></is></c>`)
-	}
+// beginCell writes a cell's start tag up to its attribute style, which may be empty.
+func (w *workbook) beginCell(column int, style string) {
+	w.write(`<c r="`)
+	w.buf = appendColumnName(w.buf, column)
+	w.write(w.number)
+	w.write(`"`)
+	w.write(style)
 }
 
-// columnName returns A for 0, Z for 25, and AA for 26.
-func columnName(i int) string {
-	if i < 0 {
-		return ""
+// appendColumnName appends A for 0, Z for 25, and AA for 26.
+func appendColumnName(to []byte, i int) []byte {
+	if i >= 26 {
+		to = appendColumnName(to, i/26-1)
 	}
-	return columnName(i/26-1) + string(rune('A'+i%26))
+	return append(to, byte('A'+i%26))
+}
+
+func (w *workbook) numberCell(column int, style, value string) {
+	w.beginCell(column, style)
+	w.write(`><v>`)
+	w.write(value)
+	w.write(`</v></c>`)
+}
+
+func (w *workbook) money(column int, m engine.Money) {
+	w.numberCell(column, styleByDecimals[payment.Decimals(m.Currency)], majorUnits(m))
+}
+
+func (w *workbook) count(column int, n count) { w.numberCell(column, "", strconv.Itoa(int(n))) }
+
+func (w *workbook) time(column int, t time.Time) {
+	const unixEpoch = 25569 // a spreadsheet counts days from 1899-12-30, and knows no zones
+	_, offset := t.Zone()
+	localDays := float64(t.Unix()+int64(offset)) / (24 * 60 * 60)
+	w.numberCell(column, timeStyle, strconv.FormatFloat(unixEpoch+localDays, 'f', 10, 64))
+}
+
+func (w *workbook) text(column int, s string) {
+	style := ""
+	if w.bold && w.rows == 1 {
+		style = boldStyle
+	}
+	w.beginCell(column, style)
+	w.write(` t="inlineStr"><is><t xml:space="preserve">`)
+	w.buf = appendCellText(w.buf, s)
+	w.write(`</t></is></c>`)
+}
+
+// escapedInXML marks the bytes that xml.EscapeText may change.
+var escapedInXML = func() (is [256]bool) {
+	for c := range is {
+		is[c] = c < ' ' || c > '~' || strings.ContainsRune(`"'&<>`, rune(c))
+	}
+	return is
+}()
+
+// appendCellText appends s as XML, cut to the length that a cell can hold.
+func appendCellText(to []byte, s string) []byte {
+	if len(s) > maxCell {
+		s = fmt.Sprintf("%.*s", maxCell, s)
+	}
+	if strings.Contains(s, "_x") {
+		s = looksEscaped.ReplaceAllString(s, "_x005F$0")
+	}
+	if !hasAny(s, &escapedInXML) {
+		return append(to, s...)
+	}
+	out := bytes.NewBuffer(to)
+	_ = xml.EscapeText(out, []byte(s)) // a buffer does not fail
+	return out.Bytes()
 }
 
 func (w *workbook) Close() error {
