@@ -73,14 +73,37 @@ func (a *API) getFeed(ctx context.Context, r listRequest[engine.FeedQuery]) (Res
 		next.Set("news", "true")
 	}
 	header := http.Header{problem.NextHeader: {page.Next}, "Link": {"</v1/feed?" + next.Encode() + `>; rel="next"`}}
-	if r.media == response.TypeJSON {
-		return Response{Status: http.StatusOK, Header: header, Value: page}, nil
+	return Response{Status: http.StatusOK, Header: header, Type: r.media, Value: page, Encode: func() ([]byte, error) { return encodeFeed(&page, r.media) }}, nil
+}
+
+// feedItemJSON encodes as an engine.FeedItem does, in less than half the time: encoding/json scans and copies whatever a MarshalJSON
+// method returns.
+type feedItemJSON struct {
+	*plainFeedItem
+	Data any `json:"data"` // hides Booking
+}
+
+type plainFeedItem engine.FeedItem
+
+// encodeFeed returns a page as JSON, or its items as NDJSON.
+func encodeFeed(page *engine.FeedPage, media string) ([]byte, error) {
+	items := make([]feedItemJSON, len(page.Items))
+	for i := range page.Items {
+		it := &page.Items[i]
+		items[i] = feedItemJSON{(*plainFeedItem)(it), it.News}
+		if it.News == nil {
+			items[i].Data = &it.Booking
+		}
 	}
-	return Response{Status: http.StatusOK, Header: header, Type: r.media, Value: page, Encode: func() ([]byte, error) {
-		var lines bytes.Buffer
-		err := exports.NDJSON[engine.FeedItem](&lines).Write(page.Items)
-		return lines.Bytes(), err
-	}}, nil
+	if media == response.TypeJSON {
+		return response.Marshal(struct {
+			Items []feedItemJSON `json:"items"`
+			*engine.FeedPage
+		}{items, page})
+	}
+	var lines bytes.Buffer
+	err := exports.NDJSON[feedItemJSON](&lines).Write(items)
+	return lines.Bytes(), err
 }
 
 // feed asks the engine for a page. When the server stops, waiting callers get engine.ErrClosed.
