@@ -90,8 +90,7 @@ func (a *API) wantNightsSeats(req *seatsRequest, subject string, read nightsRead
 		if req.packed { // the binary format has only seats, so the standing areas go into a header
 			state.Areas = freePlaces(seatMap.Areas)
 		}
-		body, err := a.renderSeats(req, seatMap)
-		return body, state, err
+		return a.renderSeats(req, seatMap, state)
 	}
 	return want
 }

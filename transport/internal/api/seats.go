@@ -175,22 +175,24 @@ func (a *API) readSeats(ctx context.Context, req *seatsRequest) ([]byte, respons
 		return nil, state, err
 	}
 	m.Stale = state.Stale
-	body, err := a.renderSeats(req, m)
-	return body, state, err
+	return a.renderSeats(req, m, state)
 }
 
-// renderSeats returns a map in the format of the request.
-func (a *API) renderSeats(req *seatsRequest, m *engine.SeatMap) ([]byte, error) {
-	const withAreas, withoutAreas = true, false // whether the JSON also lists the standing areas
-	switch {
-	case req.packed:
-		return m.Packed, nil
-	case req.section == "":
-		return a.texts.Render(m, 0, uint32(m.Seats), withAreas), nil
+// renderSeats returns a map in the format of the request, and its state with the body's cuts.
+func (a *API) renderSeats(req *seatsRequest, m *engine.SeatMap, state response.State) (body []byte, _ response.State, _ error) {
+	if req.packed {
+		return m.Packed, state, nil
 	}
-	from, to, found := m.Chart.SectionRange(req.section)
-	if !found {
-		return nil, &problem.Problem{Kind: problem.UnknownSection, Detail: fmt.Sprintf("the event's chart has no section %q", req.section)}
+	from := uint32(0)
+	to := uint32(m.Seats)
+	isWhole := req.section == "" // only the whole map lists the standing areas
+	if !isWhole {
+		var found bool
+		from, to, found = m.Chart.SectionRange(req.section)
+		if !found {
+			return nil, state, &problem.Problem{Kind: problem.UnknownSection, Detail: fmt.Sprintf("the event's chart has no section %q", req.section)}
+		}
 	}
-	return a.texts.Render(m, from, to, withoutAreas), nil
+	body, state.Cuts = a.texts.Render(m, from, to, isWhole)
+	return body, state, nil
 }

@@ -39,6 +39,8 @@ type Entry struct {
 	tried atomic.Bool                        // a client has asked for a compressed form before
 	coded [len(codings)]atomic.Pointer[Form] // by index in codings; nil until the form is made
 	code  sync.Mutex                         // held while the body is compressed
+	// pieces are those of the latest body of this representation that has been compressed with gzip; nil if there was none.
+	pieces atomic.Pointer[[]piece]
 
 	// Guarded by cache.mu.
 	size    int
@@ -103,11 +105,22 @@ func (c *Cache) keep(e *Entry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if old := c.entries[e.want.Name]; old != nil {
+		e.pieces.Store(old.pieces.Load())
 		c.drop(old)
 	}
 	e.element = c.recent.PushFront(e)
 	c.entries[e.want.Name] = e
-	c.grow(e, len(e.plain.Body)+len(e.want.Name)+2*headerSize)
+	c.grow(e, len(e.plain.Body)+e.piecesSize()+len(e.want.Name)+2*headerSize)
+}
+
+// piecesSize returns the bytes of e.pieces.
+func (e *Entry) piecesSize() (n int) {
+	if pieces := e.pieces.Load(); pieces != nil {
+		for _, p := range *pieces {
+			n += len(p.deflated)
+		}
+	}
+	return n
 }
 
 // grow adds n bytes to an entry's size, and drops old entries to make room for them. The caller holds mu.
@@ -157,12 +170,16 @@ func (e *Entry) in(coding string) *Form {
 		return f
 	}
 	f := e.plain
-	if body := codings[i].encode(e.plain.Body); len(body) < len(e.plain.Body) {
+	inherited := e.piecesSize()
+	body := e.compress(coding)
+	grown := e.piecesSize() - inherited
+	if len(body) < len(e.plain.Body) {
 		f = e.form(coding, body)
-		e.cache.mu.Lock()
-		e.cache.grow(e, len(body)+headerSize)
-		e.cache.mu.Unlock()
+		grown += len(body) + headerSize
 	}
+	e.cache.mu.Lock()
+	e.cache.grow(e, grown)
+	e.cache.mu.Unlock()
 	e.coded[i].Store(f)
 	return f
 }

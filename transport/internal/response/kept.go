@@ -73,10 +73,14 @@ type State struct {
 	Stale   time.Duration // the time since this node last heard from a leader; 0 if it has one
 	Private bool          // not everybody may see the resource
 
-	// The remaining fields only carry values to the response's headers. They do not decide whether a response is current.
+	// The remaining fields only carry values to the response. They do not decide whether a response is current.
 	Uniform bool   // engine.Event.Uniform, if the resource is an event
 	Type    string // Content-Type, if that depends on the content; only Wanted.Read sets it
 	Areas   string // the header Usher-Areas, for the packed seat map of a package of events; only Wanted.Read sets it
+
+	// Cuts are ascending offsets that divide a long body into pieces, of which most stay the same from one version to the next. gzip
+	// then compresses only the others again. Only Wanted.Read sets it.
+	Cuts []int
 }
 
 // Values of Cache-Control.

@@ -24,8 +24,9 @@ type chartText struct {
 // maxTexts bounds the charts kept. The texts of eight stadiums take less than 100 MB.
 const maxTexts = 8
 
-// Render returns the JSON of the seats from ≤ i < to. If areas is true, it adds the event's standing areas.
-func (t *SeatTexts) Render(seatMap *engine.SeatMap, from, to uint32, areas bool) []byte {
+// Render returns the JSON of the seats from ≤ i < to. If areas is true, it adds the event's standing areas. cuts is for
+// State.Cuts.
+func (t *SeatTexts) Render(seatMap *engine.SeatMap, from, to uint32, areas bool) (body []byte, cuts []int) {
 	return t.forChart(seatMap.Chart).render(seatMap, from, to, areas)
 }
 
@@ -61,6 +62,9 @@ type seatText struct {
 // statusText is the rest of a seat's JSON, by status.
 var statusText = [4]string{`available"},`, `held"},`, `booked"},`, `blocked"},`}
 
+// seatsBetweenCuts makes a piece of about 50 kB, which is more than the 32 kB that gzip looks back.
+const seatsBetweenCuts = 512
+
 func newSeatText(index *chart.Index) *seatText {
 	const usualSeatSize = 104 // bytes
 	t := &seatText{text: make([]byte, 0, usualSeatSize*index.Len()), ends: make([]uint32, 0, index.Len())}
@@ -78,7 +82,7 @@ func newSeatText(index *chart.Index) *seatText {
 }
 
 // render returns the JSON of the seats from ≤ i < to, with the event's standing areas if areas is true.
-func (t *seatText) render(seatMap *engine.SeatMap, from, to uint32, areas bool) []byte {
+func (t *seatText) render(seatMap *engine.SeatMap, from, to uint32, areas bool) (b []byte, cuts []int) {
 	// Estimate the size, so that the buffer need not grow.
 	start := uint32(0)
 	if from > 0 {
@@ -92,7 +96,7 @@ func (t *seatText) render(seatMap *engine.SeatMap, from, to uint32, areas bool) 
 	if seatMap.Versions != nil {
 		size += int(to-from) * len(`,"version":1234567`)
 	}
-	b := AppendString(make([]byte, 0, size), `{"event_id":`, seatMap.EventID)
+	b = AppendString(make([]byte, 0, size), `{"event_id":`, seatMap.EventID)
 	b = AppendString(b, `,"epoch":`, seatMap.Epoch)
 	b = AppendUint(b, `,"version":`, seatMap.Version)
 	if seatMap.Stale > 0 {
@@ -102,6 +106,9 @@ func (t *seatText) render(seatMap *engine.SeatMap, from, to uint32, areas bool) 
 
 	// Each seat is its prepared text, followed by its status. A version goes before the closing brace.
 	for i := from; i < to; i++ {
+		if i > from && (i-from)%seatsBetweenCuts == 0 {
+			cuts = append(cuts, len(b))
+		}
 		b = append(b, t.text[start:t.ends[i]]...)
 		b = append(b, statusText[seatMap.Status(int(i))]...)
 		if seatMap.Versions != nil {
@@ -113,7 +120,7 @@ func (t *seatText) render(seatMap *engine.SeatMap, from, to uint32, areas bool) 
 	if areas && len(seatMap.Areas) > 0 {
 		b = AppendValue(b, `,"areas":`, areasOf(seatMap))
 	}
-	return append(b, '}')
+	return append(b, '}'), cuts
 }
 
 // areaText is a standing area in the JSON of an event's seats.

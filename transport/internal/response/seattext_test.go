@@ -1,7 +1,12 @@
 package response
 
 import (
+	"bytes"
+	"compress/gzip"
+	"context"
+	"encoding/json"
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 
@@ -26,6 +31,49 @@ func hallOf(n int) *chart.Chart {
 	return c
 }
 
+// TestOnlyChangedPiecesAreCompressedAgain changes seats on both sides of a cut, and at both ends of the map.
+func TestOnlyChangedPiecesAreCompressedAgain(t *testing.T) {
+	const n = 6 * seatsBetweenCuts
+	m := &engine.SeatMap{EventID: "hall", Seats: n, Packed: make([]byte, n/4), Chart: chart.NewIndex(hallOf(n))}
+	want := new(resource).want("map", true)
+	want.Now = func(context.Context) (State, error) { return State{Version: m.Version}, nil }
+	want.Read = func(context.Context) ([]byte, State, error) {
+		body, cuts := new(SeatTexts).Render(m, 0, n, true)
+		return body, State{Version: m.Version, Cuts: cuts}, nil
+	}
+	c := NewCache(1 << 20)
+	get(t, c, want, Gzip)
+	for _, seat := range []int{0, 2*seatsBetweenCuts - 1, 2 * seatsBetweenCuts, n - 1} {
+		m.Packed[seat/4] |= byte(1+seat%3) << (2 * (seat % 4))
+		m.Version++
+		before := c.entries["map"].pieces.Load()
+		plain := get(t, c, want, "").Body
+		var got struct{ Seats []struct{ Status string } }
+		if err := json.Unmarshal(plain, &got); err != nil || len(got.Seats) != n {
+			t.Fatalf("%d seats, %v", len(got.Seats), err)
+		}
+		for i, s := range got.Seats {
+			if !strings.HasPrefix(statusText[m.Status(i)], s.Status+`"`) {
+				t.Fatalf("seat %d is %s", i, s.Status)
+			}
+		}
+
+		z, err := gzip.NewReader(bytes.NewReader(get(t, c, want, Gzip).Body))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if unzipped, err := io.ReadAll(z); err != nil || !bytes.Equal(unzipped, plain) {
+			t.Fatalf("after seat %d, gzip gives other bytes: %v", seat, err)
+		}
+		for i, p := range *c.entries["map"].pieces.Load() {
+			changed := i == 0 || i == seat/seatsBetweenCuts // the first piece has the version
+			if reused := &p.deflated[0] == &(*before)[i].deflated[0]; reused == changed {
+				t.Errorf("after seat %d, piece %d is reused: %v", seat, i, reused)
+			}
+		}
+	}
+}
+
 func BenchmarkRenderSeats(b *testing.B) {
 	const n = 90_000
 	x := chart.NewIndex(hallOf(n))
@@ -39,7 +87,8 @@ func BenchmarkRenderSeats(b *testing.B) {
 	b.Run("version", func(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {
-			b.SetBytes(int64(len(text.render(m, 0, n, true))))
+			body, _ := text.render(m, 0, n, true)
+			b.SetBytes(int64(len(body)))
 		}
 	})
 }
