@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/usherhq/usher/engine/internal/core/claims"
 	"github.com/usherhq/usher/engine/internal/core/input"
@@ -208,10 +209,20 @@ func (c *claim) claimSameSeats(ctx context.Context, h *Hold) (err error) {
 // sameTries is the most searches that claimSameSeats makes.
 const sameTries = 3
 
+// searchMemory holds the seat sets of one findSameSeats. Allocating them would take longer than the search.
+type searchMemory struct {
+	freeInAll, freeInOne seating.SeatSet
+	buffers              seating.Buffers
+}
+
+var searchMemories = sync.Pool{New: func() any { return new(searchMemory) }}
+
 // findSameSeats returns the best seats that this node's replicas show as free in all events of the claim.
 func (c *claim) findSameSeats(ctx context.Context) ([]uint32, error) {
+	m := searchMemories.Get().(*searchMemory)
+	defer searchMemories.Put(m)
+
 	// Intersect the free seats of the events, and find their strictest policy on orphans, which are single seats left isolated.
-	var freeInAll []uint64 // a bit for each seat
 	var plan *seating.Plan
 	policy := seating.OrphansAllow
 	for i := range c.parts {
@@ -222,14 +233,16 @@ func (c *claim) findSameSeats(ctx context.Context) ([]uint32, error) {
 		}
 		if err := txn.Local(ctx, ref, func(v txn.View) error {
 			event := v.Inventory()
-			free := event.FreeIn(nil, c.reach(v, item)) // Seats that are reserved for others, as in a presale, do not count as free.
+			reach := c.reach(v, item) // Seats that are reserved for others, as in a presale, do not count as free.
 			policy = max(policy, event.Rules().Orphans, item.Orphans)
 			plan = event.Plan()
 			if i == 0 {
-				freeInAll = free
+				m.freeInAll = event.FreeIn(m.freeInAll, reach)
+				return nil
 			}
-			for word := range freeInAll {
-				freeInAll[word] &= free[word]
+			m.freeInOne = event.FreeIn(m.freeInOne, reach)
+			for word := range m.freeInAll {
+				m.freeInAll[word] &= m.freeInOne[word]
 			}
 			return nil
 		}); err != nil {
@@ -241,7 +254,7 @@ func (c *claim) findSameSeats(ctx context.Context) ([]uint32, error) {
 	if plan == nil {
 		return nil, ErrNoPlan
 	}
-	seats, ok := plan.FindBest(c.parts[0].item.Best, freeInAll, policy, nil)
+	seats, ok := plan.FindBest(c.parts[0].item.Best, m.freeInAll, policy, &m.buffers)
 	if !ok {
 		return nil, &SeatsUnavailableError{EventID: c.parts[0].ref.ID}
 	}
