@@ -255,7 +255,7 @@ const MaxAlternatives = 10
 
 // Alternatives proposes up to max groups of as many seats as seatIDs has. Each group is adjacent in one row, in the
 // price category of the first wanted seat; the nearest groups come first. All were free at one moment on the local
-// replica, and none is reserved. It scans every seat, so call it when a buyer asks, not for every rejection.
+// replica, and none is reserved. It scans every seat if few are free, so call it when a buyer asks, not for every rejection.
 func (eng *Engine) Alternatives(ctx context.Context, eventID string, seatIDs []string, max int) ([][]string, error) {
 	e := instanceOf(eng)
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))

@@ -107,6 +107,8 @@ func TestGrownChart(t *testing.T) {
 		g := NewGrown(NewIndex(venue("first")))
 		for step := range rapid.IntRange(1, 5).Draw(t, "steps") {
 			before := g.Index()
+			checkCategoryRuns(t, before)
+			checkCategoryRuns(t, before.Shown())
 			to := venue(fmt.Sprint(step))
 			x := NewIndex(to)
 			renamed := map[string]string{}
@@ -211,4 +213,21 @@ func isTarget(renamed map[string]string, id string) bool {
 		}
 	}
 	return false
+}
+
+func checkCategoryRuns(t *rapid.T, x *Index) {
+	seat := uint32(0)
+	for from, to := range x.CategoryRuns() {
+		if from != seat || to <= from {
+			t.Fatalf("the run %d to %d begins after %d seats", from, to, seat)
+		}
+		for ; seat < to; seat++ {
+			if x.Category(seat) != x.Category(from) {
+				t.Fatalf("the run %d to %d has two categories", from, to)
+			}
+		}
+	}
+	if int(seat) != x.Len() {
+		t.Fatalf("the runs have %d of %d seats", seat, x.Len())
+	}
 }

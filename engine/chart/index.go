@@ -1,8 +1,10 @@
 package chart
 
 import (
+	"iter"
 	"math"
 	"sort"
+	"sync"
 )
 
 // Index numbers a chart's seats 0…Len()−1 in chart order and finds them by id. It is built once per chart, never changes, and is safe for concurrent
@@ -14,6 +16,11 @@ type Index struct {
 	rows     []rowSpan       // ascending; empty rows are left out
 	sections map[string]span // the seats of each section, by name
 	areas    map[string]int  // the index of each standing area, by id
+
+	categoryEnds []uint32 // where each run of CategoryRuns ends; ascending
+
+	extentsOnce sync.Once
+	extents     []RowExtent // made by the first call of RowExtents
 
 	// numbered is usually nil. Grown.Index sets it for an event that has moved to another chart, whose seats keep their old numbers
 	// instead of being numbered in chart order. rows and sections are then empty, and Shown returns the index in chart order.
@@ -43,6 +50,7 @@ func NewIndex(c *Chart) *Index {
 		x.addSection(i)
 	}
 	x.find = newSeatTable(x.seats)
+	x.categoryEnds = categoryEnds(x.seats)
 	for i := range c.Areas {
 		if _, taken := x.areas[c.Areas[i].AreaID]; !taken {
 			x.areas[c.Areas[i].AreaID] = i
@@ -95,6 +103,29 @@ func (x *Index) Seat(i uint32) *Seat { return x.seats[i] }
 // Category returns the name of seat i's category.
 func (x *Index) Category(i uint32) string { return x.seats[i].Category }
 
+// CategoryRuns divides all seats, in order, into runs from ≤ i < to that have one category. Neighbours mostly share a category, so
+// this is much faster than a visit to each seat.
+func (x *Index) CategoryRuns() iter.Seq2[uint32, uint32] {
+	return func(yield func(from, to uint32) bool) {
+		from := uint32(0)
+		for _, to := range x.categoryEnds {
+			if !yield(from, to) {
+				return
+			}
+			from = to
+		}
+	}
+}
+
+func categoryEnds(seats []*Seat) (ends []uint32) {
+	for i, seat := range seats {
+		if i+1 == len(seats) || seats[i+1].Category != seat.Category {
+			ends = append(ends, uint32(i+1))
+		}
+	}
+	return ends
+}
+
 // Section returns the name of seat i's section.
 func (x *Index) Section(i uint32) string {
 	if x.numbered != nil {
@@ -126,6 +157,38 @@ func (x *Index) SoldWhole(i uint32) bool {
 func (x *Index) RowRange(i uint32) (from, to uint32) {
 	r := x.rowOf(i)
 	return r.from, r.to
+}
+
+// RowExtent is a row, with the seats From ≤ i < To, and the smallest rectangle that contains their coordinates.
+type RowExtent struct {
+	From, To               uint32
+	MinX, MinY, MaxX, MaxY float64
+}
+
+// RowExtents returns the rows that have seats, in chart order. The caller must not change them. Like RowRange, it must be called on
+// the index that Shown returns.
+func (x *Index) RowExtents() []RowExtent {
+	x.extentsOnce.Do(func() {
+		x.extents = make([]RowExtent, len(x.rows))
+		for r, row := range x.rows {
+			extent := RowExtent{row.from, row.to, math.Inf(1), math.Inf(1), math.Inf(-1), math.Inf(-1)}
+			for i := row.from; i < row.to; i++ {
+				seatX, seatY := x.Coordinates(i)
+				extent = RowExtent{row.from, row.to, min(extent.MinX, seatX), min(extent.MinY, seatY), max(extent.MaxX, seatX), max(extent.MaxY, seatY)}
+			}
+			x.extents[r] = extent
+		}
+	})
+	return x.extents
+}
+
+// Coordinates returns the X and Y of seat i, or zeros if it has none. Every stored chart has them.
+func (x *Index) Coordinates(i uint32) (float64, float64) {
+	seat := x.seats[i]
+	if seat.X == nil || seat.Y == nil {
+		return 0, 0
+	}
+	return *seat.X, *seat.Y
 }
 
 // SectionRange returns the seats of a section, from ≤ i < to, or false if the chart has no such section. In chart order a section's seats are always consecutive.

@@ -35,6 +35,7 @@ func (g *Grown) Index() *Index {
 		s := &g.GoneSeats[i]
 		x.seats[s.Number] = &Seat{SeatID: s.SeatID, Number: s.Label, Category: s.Category}
 	}
+	x.categoryEnds = categoryEnds(x.seats)
 
 	// Build a chart whose categories, sections and areas are in the order of their numbers.
 	x.chart = &Chart{

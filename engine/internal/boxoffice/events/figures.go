@@ -2,6 +2,8 @@ package events
 
 import (
 	"context"
+	"encoding/binary"
+	"math/bits"
 	"slices"
 	"sort"
 	"time"
@@ -83,22 +85,8 @@ func FiguresByCategory(x *chart.Index, packed []byte, areas []onsale.Places) (al
 	for _, c := range x.Chart().Categories {
 		category(c.Name)
 	}
-	var c *onsale.Category
-	for i := range uint32(x.Len()) {
-		if name := x.Category(i); c == nil || c.Name != name { // saves a lookup: neighbouring seats mostly share a category
-			c = category(name)
-		}
-		c.Total++
-		switch inventory.Status(packed[i/4] >> (2 * (i % 4)) & 3) { // two bits for each seat
-		case inventory.Available:
-			c.Free++
-		case inventory.Held:
-			c.Held++
-		case inventory.Booked:
-			c.Booked++
-		default:
-			c.Blocked++
-		}
+	for from, to := range x.CategoryRuns() {
+		addPlaces(&category(x.Category(from)).Places, countSeats(packed, from, to))
 	}
 
 	// Add the standing areas, and sum up all categories.
@@ -111,6 +99,28 @@ func FiguresByCategory(x *chart.Index, packed []byte, areas []onsale.Places) (al
 		addPlaces(&all, c.Places)
 	}
 	return all, append([]onsale.Category{}, slices.DeleteFunc(list, func(c onsale.Category) bool { return c.Total == 0 })...)
+}
+
+// countSeats counts the seats from ≤ i < to by status, 32 at a time. packed has two bits for each seat.
+func countSeats(packed []byte, from, to uint32) onsale.Places {
+	const seatsInWord = 32
+	const lowBits uint64 = 0x5555555555555555 // the low bit of each seat
+	var counts [4]int                         // by status
+	for first := from - from%seatsInWord; first < to; first += seatsInWord {
+		var bytes [8]byte // the map may end within the word
+		copy(bytes[:], packed[first/4:])
+		word := binary.LittleEndian.Uint64(bytes[:])
+		before := max(from, first) - first
+		after := first + seatsInWord - min(to, first+seatsInWord)
+		inRange := (lowBits << (2 * before)) & (lowBits >> (2 * after))
+		for status := range counts {
+			differs := word ^ uint64(status)*lowBits
+			counts[status] += bits.OnesCount64(inRange &^ (differs | differs>>1))
+		}
+	}
+	return onsale.Places{
+		Total: int(to - from), Free: counts[inventory.Available], Held: counts[inventory.Held], Booked: counts[inventory.Booked], Blocked: counts[inventory.Blocked],
+	}
 }
 
 func addPlaces(to *onsale.Places, p onsale.Places) {

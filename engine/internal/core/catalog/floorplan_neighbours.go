@@ -3,12 +3,13 @@ package catalog
 import (
 	"cmp"
 	"slices"
+	"sort"
 
 	"github.com/usherhq/usher/engine/chart"
 )
 
 // This file suggests alternatives to a buyer whose seats are taken: groups of adjacent free seats near the wanted ones. Neighbours
-// scans the chart row by row, and keeps the nearest groups.
+// searches row by row, keeps the nearest groups, and skips the rows that are farther away than all of these.
 
 // Neighbours returns the first seats of up to max groups of free seats. Each group has as many seats as were requested,
 // adjacent in one row and in the category of the first requested seat. The nearest groups come first, and those on
@@ -18,18 +19,22 @@ func Neighbours(x *chart.Index, apart []bool, free func(seat uint32) bool, wante
 
 	// Distances are measured from the centre of the wanted seats.
 	for _, i := range wanted {
-		seatX, seatY := coordinates(s.chart, i)
+		seatX, seatY := s.chart.Coordinates(i)
 		s.x += seatX / float64(len(wanted))
 		s.y += seatY / float64(len(wanted))
 	}
 
-	// Search each row. A table that is sold whole counts only if it has exactly the wanted size.
-	for i := uint32(0); i < uint32(x.Len()); {
-		from, to := x.RowRange(i)
-		if whole := x.SoldWhole(from); !whole || to-from == s.size {
-			s.row(from, to, whole)
+	// The order of the rows does not change the result. Those next to the wanted seat's row are likely to be near, and so let the
+	// search skip most others.
+	rows := x.RowExtents()
+	own := sort.Search(len(rows), func(i int) bool { return rows[i].To > wanted[0] })
+	for step := 0; own+step < len(rows) || step < own; step++ {
+		if own+step < len(rows) {
+			s.row(&rows[own+step])
 		}
-		i = to
+		if step < own {
+			s.row(&rows[own-1-step])
+		}
 	}
 	for _, g := range s.found {
 		first = append(first, g.first)
@@ -58,23 +63,33 @@ type seatGroup struct {
 	otherFloor bool
 }
 
-// compare orders groups from near to far. Another floor is farther than any seat of the wanted one, although it may lie right above.
+// compare orders groups from near to far, and then in chart order. Another floor is farther than any seat of the wanted one, although it may lie right above.
 func (g seatGroup) compare(h seatGroup) int {
 	switch {
 	case g.otherFloor == h.otherFloor:
-		return cmp.Compare(g.distance, h.distance)
+		return cmp.Or(cmp.Compare(g.distance, h.distance), cmp.Compare(g.first, h.first))
 	case g.otherFloor:
 		return 1
 	}
 	return -1
 }
 
-// row searches seats from…to-1, which are one row in order. The seats of a whole table are adjacent regardless of
-// position.
-func (s *neighbourSearch) row(from, to uint32, whole bool) {
-	together := uint32(0)                                         // the length of the run of suitable seats that ends at i
-	otherFloor := s.floor != "" && s.chart.Floor(from) != s.floor // Floor has to search, so it is only called if there are floors
-	for i := from; i < to; i++ {
+// row searches one row. A table that is sold whole counts only if it has exactly the wanted size, and its seats are adjacent
+// regardless of position.
+func (s *neighbourSearch) row(row *chart.RowExtent) {
+	otherFloor := s.floor != "" && s.chart.Floor(row.From) != s.floor // Floor has to search, so it is only called if there are floors
+	nearestX := min(max(s.x, row.MinX), row.MaxX)
+	nearestY := min(max(s.y, row.MinY), row.MaxY)
+	if s.isTooFar(seatGroup{row.From, s.distanceTo(nearestX, nearestY), otherFloor}) {
+		return
+	}
+	whole := s.chart.SoldWhole(row.From)
+	if whole && row.To-row.From != s.size {
+		return
+	}
+
+	together := uint32(0) // the length of the run of suitable seats that ends at i
+	for i := row.From; i < row.To; i++ {
 		if !s.free(i) || s.chart.Category(i) != s.category {
 			together = 0
 			continue
@@ -86,21 +101,29 @@ func (s *neighbourSearch) row(from, to uint32, whole bool) {
 		if together < s.size {
 			continue
 		}
-		g := s.group(i+1-s.size, otherFloor)
-		if len(s.found) == s.max && g.compare(s.found[s.max-1]) >= 0 {
-			continue
+		if g := s.group(i+1-s.size, otherFloor); !s.isTooFar(g) {
+			s.keep(g)
 		}
-		s.keep(g)
 	}
+}
+
+// isTooFar reports whether enough groups have been found that come before g.
+func (s *neighbourSearch) isTooFar(g seatGroup) bool {
+	return len(s.found) == s.max && g.compare(s.found[s.max-1]) > 0
 }
 
 // group returns the group that begins at a seat, with its distance.
 func (s *neighbourSearch) group(first uint32, otherFloor bool) seatGroup {
-	ax, ay := coordinates(s.chart, first)
-	bx, by := coordinates(s.chart, first+s.size-1)
-	dx := (ax+bx)/2 - s.x
-	dy := (ay+by)/2 - s.y
-	return seatGroup{first, float64(dx*dx) + float64(dy*dy), otherFloor} // float64() prevents FMA, so all CPUs round alike
+	ax, ay := s.chart.Coordinates(first)
+	bx, by := s.chart.Coordinates(first + s.size - 1)
+	return seatGroup{first, s.distanceTo((ax+bx)/2, (ay+by)/2), otherFloor}
+}
+
+// distanceTo returns the squared distance of a point from the centre of the wanted seats.
+func (s *neighbourSearch) distanceTo(x, y float64) float64 {
+	dx := x - s.x
+	dy := y - s.y
+	return float64(dx*dx) + float64(dy*dy) // float64() prevents FMA, so all CPUs round alike
 }
 
 // keep adds a group, unless it overlaps one that is at least as near, and drops the farther groups that it
@@ -111,17 +134,6 @@ func (s *neighbourSearch) keep(g seatGroup) {
 		return
 	}
 	s.found = append(slices.DeleteFunc(s.found, overlaps), g)
-	slices.SortFunc(s.found, func(a, b seatGroup) int {
-		return cmp.Or(a.compare(b), cmp.Compare(a.first, b.first))
-	})
+	slices.SortFunc(s.found, seatGroup.compare)
 	s.found = s.found[:min(len(s.found), s.max)]
-}
-
-// coordinates returns a seat's coordinates. Every stored chart has them.
-func coordinates(x *chart.Index, i uint32) (float64, float64) {
-	seat := x.Seat(i)
-	if seat.X == nil || seat.Y == nil {
-		return 0, 0
-	}
-	return *seat.X, *seat.Y
 }

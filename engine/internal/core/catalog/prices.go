@@ -54,8 +54,11 @@ func newPriceList(s *settings.Settings, c *chart.Index) *PriceList {
 		return p
 	}
 	p.Seats = make([]int64, c.Len())
-	for i := range p.Seats {
-		p.Seats[i] = s.Prices[c.Category(uint32(i))].Amount
+	for from, to := range c.CategoryRuns() {
+		amount := s.Prices[c.Category(from)].Amount
+		for seat := from; seat < to; seat++ {
+			p.Seats[seat] = amount
+		}
 	}
 	for id, price := range s.SeatPrices {
 		if n, ok := c.Find(id); ok {
