@@ -49,9 +49,9 @@ type bookingsTogether struct {
 	replicas.Together
 }
 
-func (b *bookingsTogether) Begin(ctx context.Context, r BookRequest) func() (Booking, error) {
+func (b *bookingsTogether) Begin(ctx context.Context, r BookRequest) (<-chan struct{}, func() (Booking, error)) {
 	a := b.e.beginBooking(ctx, &b.Together, r)
-	return func() (Booking, error) { return a.finish(ctx) }
+	return a.proposal.Decided(), func() (Booking, error) { return a.finish(ctx) }
 }
 
 // BookRequest pays for a hold and turns it into a booking.

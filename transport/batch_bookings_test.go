@@ -1,10 +1,13 @@
 package transport
 
 import (
+	"bufio"
 	"context"
+	"encoding/json"
 	"fmt"
 	"regexp"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -131,4 +134,31 @@ func TestPaymentsOfABatchWaitTogether(t *testing.T) {
 	if commands := h.logged("commands") - before; commands < 2*n {
 		t.Errorf("%d payments took only %d commands", n, commands)
 	}
+}
+
+// slowCheck is a provider that is slow to check a payment, which is before its booking can join the others.
+type slowCheck struct {
+	*payment.External
+	proceed <-chan struct{}
+}
+
+func (s slowCheck) Check(options json.RawMessage) error {
+	<-s.proceed
+	return s.External.Check(options)
+}
+
+func TestSlowBookingOfABatchDelaysNoOther(t *testing.T) {
+	proceed := make(chan struct{})
+	h := newServer(t, onlyNode, withExternal, provider("cash", slowCheck{payment.NewCounter("cash"), proceed})).mainPort()
+	response := h.postForLines(bookFrame(h.hold("s0"), "a", `{"method":"cash"}`), bookFrame(h.hold("s1"), "b", receipt("b")))
+	defer response.Body.Close()
+	lines := bufio.NewReader(response.Body)
+	awaitBooking := func(seat string) {
+		if line := must(lines.ReadString('\n')); !strings.Contains(line, `"status":201`) || !strings.Contains(line, seat) {
+			t.Errorf("want the booking of %s, got %s", seat, line)
+		}
+	}
+	awaitBooking(`"s1"`)
+	close(proceed)
+	awaitBooking(`"s0"`)
 }

@@ -2,13 +2,15 @@ package serving
 
 import "context"
 
-// Bookings decides the bookings of a batch together. Call Begin for each, from any goroutine, then Decide, and then each finish.
-// Request and Booking stand for engine.BookRequest and engine.Booking.
+// Bookings decides the bookings of a batch together. It is safe for concurrent use. Request and Booking stand for engine.BookRequest
+// and engine.Booking.
 type Bookings[Request, Booking any] interface {
-	// Begin checks a request. finish must be called once, and returns what Engine.Book would. Both may block.
-	Begin(ctx context.Context, r Request) (finish func() (Booking, error))
-	// Decide writes the bookings to their logs, and waits for the results or the end of ctx.
-	Decide(ctx context.Context)
+	// Begin checks a request, which may block. finish must be called once, after a Propose, and returns what Engine.Book would. It
+	// seldom blocks for a prepaid payment once decided is closed. Bookings that share a log entry share that channel, and one that takes
+	// no part in Propose has nil.
+	Begin(ctx context.Context, r Request) (decided <-chan struct{}, finish func() (Booking, error))
+	// Propose writes the bookings that have begun since its last call to their logs. It does not wait.
+	Propose(ctx context.Context)
 }
 
 // BindBookings returns empty Bookings of an *engine.Engine. Package engine sets it, and only NewBookings calls it.

@@ -139,8 +139,8 @@ func (a *API) book(ctx context.Context, r bookRequest) (booked, error) {
 		b, err := a.Backend.Book(ctx, r.BookRequest)
 		return a.afterBook(ctx, &r, b, err)
 	}
-	finish := r.with.Begin(ctx, r.BookRequest)
-	return dispatch.Suspend(func() (booked, error) {
+	decided, finish := r.with.Begin(ctx, r.BookRequest)
+	return dispatch.Suspend(decided, func() (booked, error) {
 		b, err := finish()
 		return a.afterBook(ctx, &r, b, err)
 	})

@@ -3,7 +3,10 @@ package calls
 import (
 	"context"
 	"net/http"
+	"sync"
+	"time"
 
+	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/api"
 )
@@ -15,23 +18,86 @@ func (s *Server) isBooking(c *Call) bool {
 	return isDirect && c.err == nil && c.Method == http.MethodPost && c.target == api.BookingPath
 }
 
-// bookTogether serves the calls at indexes, which are bookings. Each takes its ordinary route, which is suspended while one log entry
-// for each group decides them all.
+// proposeEvery is the longest that a booking which is ready waits for the others of its batch.
+const proposeEvery = 10 * time.Millisecond
+
+// bookings are the bookings of a batch. Each takes its ordinary route, which is suspended while one log entry decides many.
+type bookings struct {
+	*batch
+	ctx       context.Context
+	together  serving.Bookings[engine.BookRequest, engine.Booking]
+	calls     []*Call    // of the whole batch
+	indexes   []int      // of the bookings in calls
+	exchanges []exchange // one for each of indexes
+
+	mu    sync.Mutex
+	ready map[<-chan struct{}][]int // the exchanges that have begun since the last proposal, by what they await
+}
+
+// bookTogether serves the calls at indexes, which are bookings.
 func (b *batch) bookTogether(ctx context.Context, calls []*Call, indexes []int) {
-	bookings := serving.NewBookings(b.server.API.Engine)
-	exchanges := make([]exchange, len(indexes))
-	inTurn(len(indexes), func(k int) {
-		x, call := &exchanges[k], calls[indexes[k]]
-		x.server = b.server
-		x.ctx = ctx
-		x.begin(call)
-		x.Bookings = bookings
-		x.serve(call)
-	})
-	bookings.Decide(ctx)
-	inTurn(len(indexes), func(k int) {
-		x, i := &exchanges[k], indexes[k]
+	all := &bookings{
+		batch: b, ctx: ctx, together: serving.NewBookings(b.server.API.Engine),
+		calls: calls, indexes: indexes, exchanges: make([]exchange, len(indexes)),
+	}
+	begun := make(chan struct{})
+	go func() {
+		defer close(begun)
+		inTurn(len(indexes), all.begin)
+	}()
+
+	var finishing sync.WaitGroup
+	ticker := time.NewTicker(proposeEvery)
+	for isLast := false; !isLast; {
+		select {
+		case <-begun:
+			isLast = true
+		case <-ticker.C:
+		}
+		ready := all.takeReady() // first, so that Propose covers all of them
+		all.together.Propose(ctx)
+		for decided, which := range ready {
+			finishing.Go(func() { all.finish(decided, which) })
+		}
+	}
+	ticker.Stop()
+	finishing.Wait()
+}
+
+// begin serves booking k until it is suspended or refused.
+func (b *bookings) begin(k int) {
+	x, call := &b.exchanges[k], b.calls[b.indexes[k]]
+	x.server = b.server
+	x.ctx = b.ctx
+	x.begin(call)
+	x.Bookings = b.together
+	x.serve(call)
+
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.ready == nil {
+		b.ready = make(map[<-chan struct{}][]int)
+	}
+	until := x.SuspendedUntil()
+	b.ready[until] = append(b.ready[until], k)
+}
+
+func (b *bookings) takeReady() map[<-chan struct{}][]int {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	ready := b.ready
+	b.ready = nil
+	return ready
+}
+
+// finish responds to the bookings that await decided, which may be nil.
+func (b *bookings) finish(decided <-chan struct{}, which []int) {
+	if decided != nil {
+		<-decided
+	}
+	inTurn(len(which), func(n int) {
+		x, i := &b.exchanges[which[n]], b.indexes[which[n]]
 		b.server.Pipeline.Resume(&x.Request)
-		b.answers[i] = b.count(calls[i], x.frame)
+		b.answer(i, b.count(b.calls[i], x.frame))
 	})
 }

@@ -68,6 +68,7 @@ type Request struct {
 	pipeline      *Pipeline
 	began         time.Time
 	rest          func(*Request) (Response, error) // set while the request is suspended
+	until         <-chan struct{}                  // see SuspendedUntil
 	ctx           context.Context                  // read it with Context
 	callerChanged bool                             // Caller has changed, and ctx still carries the old caller
 	params        [maxParams]string                // the values of the path's wildcards, in the order of Resource.Params

@@ -42,9 +42,10 @@ func Define[In, Out any](method, pattern string, permission access.Right, scope 
 				out, err = call(r.Context(), in)
 			}
 		}
-		if rest, ok := err.(suspension[Out]); ok {
+		if suspended, ok := err.(*suspension[Out]); ok {
+			r.until = suspended.until
 			r.rest = func(r *Request) (Response, error) {
-				out, err := rest()
+				out, err := suspended.rest()
 				return conclude(r, out, err, reply)
 			}
 			return Response{}, nil

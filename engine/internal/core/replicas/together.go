@@ -11,17 +11,19 @@ import (
 )
 
 // Together makes the first attempt for the commands of several calls at once, so that they share log entries and no call needs a
-// goroutine while it waits. Call Begin for each command, from any goroutine, then Decide, and then each Result. The zero value is ready.
+// goroutine while it waits. A command that Begin has added leaves with the next Propose. The zero value is ready, and
+// safe for concurrent use.
 type Together struct {
 	mu     sync.Mutex
-	groups map[int]*sharedAttempt
+	groups map[int]*sharedAttempt // not proposed yet
 }
 
 // sharedAttempt is the part of a Together in one group.
 type sharedAttempt struct {
 	set      *Set
 	requests []*propose.Request
-	many     *Many // set by Decide
+	many     *Many
+	decided  chan struct{} // closed when many has its results
 }
 
 // Proposal is a command whose result has not been fetched. It must be safe to retry.
@@ -49,23 +51,40 @@ func (s *Set) Begin(ctx context.Context, t *Together, group int, r *propose.Requ
 		t.groups = make(map[int]*sharedAttempt)
 	}
 	if t.groups[group] == nil {
-		t.groups[group] = &sharedAttempt{set: s}
+		t.groups[group] = &sharedAttempt{set: s, decided: make(chan struct{})}
 	}
 	p.first = t.groups[group]
 	p.first.requests = append(p.first.requests, r)
 	return p
 }
 
-// Decide proposes the commands, and waits until each has a result or an error. It also waits until this process's replicas show the
-// results, which the calls will read back.
-func (t *Together) Decide(ctx context.Context) {
-	for group, a := range t.groups {
-		a.many = a.set.ProposeWithKeys(ctx, group, a.requests)
+// Propose proposes the commands that were added since its last call, and does not wait. If ctx ends, they fail.
+func (t *Together) Propose(ctx context.Context) {
+	t.mu.Lock()
+	groups := t.groups
+	t.groups = nil
+	t.mu.Unlock()
+	for group, a := range groups {
+		go a.run(ctx, group)
 	}
-	for group, a := range t.groups {
-		a.many.batch.Await(ctx, nil)
-		_ = a.set.AwaitWrites(ctx, group) // a call that reads back waits again, and gets the error then
+}
+
+func (a *sharedAttempt) run(ctx context.Context, group int) {
+	defer close(a.decided)
+	a.many = a.set.ProposeWithKeys(ctx, group, a.requests)
+	a.many.batch.Await(ctx, nil)
+
+	// Otherwise each call would block as it reads its result back. A call that does so gets the error then.
+	_ = a.set.AwaitWrites(ctx, group)
+}
+
+// Decided returns a channel that is closed when the first attempt is over. Commands that were proposed together have the same. It
+// is nil if Result makes that attempt.
+func (p *Proposal) Decided() <-chan struct{} {
+	if p.first == nil {
+		return nil
 	}
+	return p.first.decided
 }
 
 // Result returns what Set.Propose would, with the same retries. It must be called once.
@@ -75,6 +94,7 @@ func (p *Proposal) Result(ctx context.Context) (shard.Result, error) {
 		return p.set.Propose(ctx, p.group, p.request, retryable)
 	}
 	defer p.wait.End()
+	<-p.first.decided
 	r := p.request
 	err := p.first.many.Err(r)
 	if err == nil {
