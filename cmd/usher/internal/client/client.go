@@ -39,9 +39,12 @@ const (
 // ErrResponseTooLong means that a response is longer than MaxResponse. Ask for less.
 var ErrResponseTooLong = fmt.Errorf("it is longer than %d MiB", MaxResponse>>20)
 
-// API calls one server.
+// API calls one server, or one of a list.
 type API struct {
-	Base *url.URL
+	Base *url.URL // of the first server
+
+	list      *serverList // nil for one server
+	makesKeys bool        // a write gets a random idempotency key if there are several servers
 
 	client  *http.Client
 	hint    string      // ends the message about a response that Usher cannot have sent
@@ -80,11 +83,12 @@ func isHTTPAddress(u *url.URL) bool {
 }
 
 // Name returns the server's address for messages.
-func (a *API) Name() string { return WithoutUser(a.Base.String()) }
+func (a *API) Name() string { return WithoutUser(a.server().String()) }
 
 // Keyed returns a client whose requests have this Idempotency-Key.
 func (a *API) Keyed(key string) *API {
 	keyed := *a
+	keyed.makesKeys = false
 	keyed.header = a.header.Clone()
 	keyed.header.Set("Idempotency-Key", key)
 	return &keyed
@@ -113,14 +117,17 @@ func (a *API) Do(ctx context.Context, r Request, response any) (json.RawMessage,
 }
 
 // Call sends a request and returns the response's status and JSON. The error is a [*Problem] if the server sent one. Call
-// retries while the server is starting, for up to 10 s, or for up to 2 s if nothing listens yet.
-func (a *API) Call(ctx context.Context, r Request) (int, json.RawMessage, error) {
-	for start := time.Now(); ; {
-		req, err := a.request(ctx, r)
-		if err != nil {
-			return 0, nil, err
+// retries while the servers are starting, for up to 10 s, or for up to 2 s if nothing listens yet.
+func (a *API) Call(ctx context.Context, r Request) (status int, raw json.RawMessage, err error) {
+	send := func(ctx context.Context, one *API) error {
+		req, err := one.request(ctx, r)
+		if err == nil {
+			status, raw, err = one.roundTrip(req)
 		}
-		status, raw, err := a.roundTrip(req)
+		return err
+	}
+	for start := time.Now(); ; {
+		err = a.failOver(ctx, r.Method, send)
 		if time.Since(start) > a.retryFor(err) || !cli.Sleep(ctx, retryInterval) {
 			return status, raw, err
 		}
@@ -129,14 +136,17 @@ func (a *API) Call(ctx context.Context, r Request) (int, json.RawMessage, error)
 
 // retryFor returns for how long a request that ended with err is retried. The result is negative if it must not be retried.
 func (a *API) retryFor(err error) time.Duration {
-	isLocal := net.ParseIP(a.Base.Hostname()).IsLoopback() || a.Base.Hostname() == "localhost"
+	const never = -1
+	host := a.server().Hostname()
+	isLocal := net.ParseIP(host).IsLoopback() || host == "localhost"
 	switch {
+	case errors.As(err, new(doubt)): // another round would have another idempotency key
+		return never
 	case isStarting(err):
 		return startTimeout
 	case isLocal && syserr.ConnRefused(err):
 		return listenTimeout
 	}
-	const never = -1
 	return never
 }
 
@@ -182,11 +192,13 @@ func (a *API) roundTrip(req *http.Request) (int, json.RawMessage, error) {
 		if errors.As(err, new(x509.UnknownAuthorityError)) {
 			hint = "use --server-ca to trust the CA of its certificate: "
 		}
-		return 0, nil, fmt.Errorf("no response from %s: %s%w", a.Name(), hint, UnwrapURL(err))
+		return 0, nil, unreachable{fmt.Errorf("no response from %s: %s%w", a.Name(), hint, UnwrapURL(err))}
 	}
 	defer res.Body.Close()
 	raw, err := io.ReadAll(io.LimitReader(res.Body, MaxResponse+1))
-	if err == nil && len(raw) > MaxResponse {
+	if err != nil {
+		err = unreachable{err}
+	} else if len(raw) > MaxResponse {
 		err = ErrResponseTooLong
 	}
 	if err != nil {
@@ -201,9 +213,18 @@ func (a *API) roundTrip(req *http.Request) (int, json.RawMessage, error) {
 	case res.StatusCode == http.StatusNoContent:
 		return res.StatusCode, nil, nil
 	case res.StatusCode/100 != 2 || kind != "application/json":
-		return 0, nil, a.Unexpected(fmt.Sprintf("%s with %q", res.Status, kind))
+		return 0, nil, a.notUshers(res, kind)
 	}
 	return res.StatusCode, raw, nil
+}
+
+// notUshers returns the error for a response with a status or a media type that Usher does not send.
+func (a *API) notUshers(res *http.Response, kind string) error {
+	err := a.Unexpected(fmt.Sprintf("%s with %q", res.Status, kind))
+	if res.StatusCode >= http.StatusBadGateway && res.StatusCode <= http.StatusGatewayTimeout {
+		return unreachable{err}
+	}
+	return err
 }
 
 // Streaming is the HTTP client for long responses, such as backups. It limits how long a response takes to begin, but not how long
@@ -213,7 +234,15 @@ var Streaming = &http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnv
 
 // Open requests a response of any length, and returns its body, which the caller closes. A response of another media type is an
 // error, unless mediaType is empty.
-func (a *API) Open(ctx context.Context, path, mediaType string) (io.ReadCloser, error) {
+func (a *API) Open(ctx context.Context, path, mediaType string) (body io.ReadCloser, err error) {
+	err = a.failOver(ctx, http.MethodGet, func(ctx context.Context, one *API) (err error) {
+		body, err = one.openOnce(ctx, path, mediaType)
+		return err
+	})
+	return body, err
+}
+
+func (a *API) openOnce(ctx context.Context, path, mediaType string) (io.ReadCloser, error) {
 	req, err := a.request(ctx, Get(path))
 	if err != nil {
 		return nil, err
@@ -223,7 +252,7 @@ func (a *API) Open(ctx context.Context, path, mediaType string) (io.ReadCloser, 
 	}
 	res, err := Streaming.Do(req)
 	if err != nil {
-		return nil, fmt.Errorf("no response from %s: %w", a.Name(), UnwrapURL(err))
+		return nil, unreachable{fmt.Errorf("no response from %s: %w", a.Name(), UnwrapURL(err))}
 	}
 	kind, _, _ := mime.ParseMediaType(res.Header.Get("Content-Type"))
 	isWantedKind := mediaType == "" || kind == mediaType
@@ -233,7 +262,7 @@ func (a *API) Open(ctx context.Context, path, mediaType string) (io.ReadCloser, 
 	case kind == "application/problem+json":
 		err = a.explained(ProblemIn(res))
 	default:
-		err = a.Unexpected(fmt.Sprintf("%s with %q", res.Status, kind))
+		err = a.notUshers(res, kind)
 	}
 	return nil, errors.Join(err, res.Body.Close())
 }

@@ -46,10 +46,14 @@ type WriteFlags struct {
 // API returns a client that sends the idempotency key.
 func (f WriteFlags) API() (*API, error) {
 	a, err := f.ServerChange.API()
-	if err == nil && f.IdempotencyKey != "" {
-		a = a.Keyed(f.IdempotencyKey)
+	if err != nil {
+		return nil, err
 	}
-	return a, err
+	if f.IdempotencyKey != "" {
+		return a.Keyed(f.IdempotencyKey), nil
+	}
+	a.makesKeys = true
+	return a, nil
 }
 
 // AdminRead holds the flags of a command that shows one resource of the operations listener.
@@ -72,7 +76,7 @@ type AdminWrite struct {
 
 // ServerFlag holds the address of the API, and the credentials for it.
 type ServerFlag struct {
-	Server string `default:"http://127.0.0.1:8080" placeholder:"ADDR" help:"The server's address."`
+	Server string `default:"http://127.0.0.1:8080" placeholder:"ADDR" help:"The server's address, or those of a cluster's nodes, separated by commas."`
 	CAFlag
 	KeyFlag
 }
@@ -80,7 +84,7 @@ type ServerFlag struct {
 // API returns a client of the API.
 // Trust, from CAFlag, trusts the CA of --server-ca, and authenticate, from KeyFlag, makes the client send the API key of --key-file.
 func (f ServerFlag) API() (*API, error) {
-	a, err := At("--server", f.Server, DefaultServer)
+	a, err := AtAny("--server", f.Server, DefaultServer)
 	if err != nil {
 		return nil, err
 	}

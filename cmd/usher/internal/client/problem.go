@@ -28,6 +28,8 @@ type Problem struct {
 	RequestID string             `json:"-"`          // from the response's header
 }
 
+const mayBeDone = "it may have been done all the same"
+
 func (p *Problem) Error() string {
 	text := p.Detail
 	if text == "" {
@@ -38,7 +40,7 @@ func (p *Problem) Error() string {
 		text += "; request id " + p.RequestID
 	}
 	if p.Outcome == "unknown" {
-		text += "; it may have been done all the same"
+		text += "; " + mayBeDone
 	}
 	if p.Retryable {
 		text += "; try again"

@@ -24,6 +24,9 @@ func (c *Cmd) useCluster(ctx context.Context, config *gate.Config) error {
 	if err != nil {
 		return err
 	}
+	if api.HasSeveral() {
+		return errors.New("--server takes one address here, because visitors wait there too: name a load balancer or a gateway")
+	}
 	config.Server = api.Name()
 	config.EventID = c.Event
 	config.QueueURL = c.QueueURL

@@ -1,0 +1,219 @@
+package client
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptrace"
+	"net/url"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+)
+
+const (
+	// probePath is a cheap read that needs a majority, and no permission. A node that is paused or cut off does not answer it.
+	probePath    = "/v1/events?limit=1&consistency=linearizable"
+	probeTimeout = 10 * time.Second // longer than a node waits for a leader
+	// patience is how long a server may leave a request or a probe unanswered before the next server is probed too.
+	patience = time.Second
+)
+
+var errAbandoned = errors.New("it does not respond, and another server does")
+
+// serverList is the value of --server, if that names several nodes. Requests go to one of them until it fails.
+type serverList struct {
+	urls    []*url.URL
+	current atomic.Int64 // an index of urls
+	lastOK  atomic.Int64 // when the current server has last responded, in Unix nanoseconds
+}
+
+// AtAny is [At] for addresses that are separated by commas.
+func AtAny(flag, addrs, example string) (a *API, err error) {
+	var urls []*url.URL
+	for addr := range strings.SplitSeq(addrs, ",") {
+		one, err := At(flag, addr, example)
+		if err != nil {
+			return nil, err
+		}
+		if a == nil {
+			a = one
+		}
+		urls = append(urls, one.Base)
+	}
+	if len(urls) > 1 {
+		a.list = &serverList{urls: urls}
+	}
+	return a, nil
+}
+
+// HasSeveral reports whether the client has more than one server.
+func (a *API) HasSeveral() bool { return a.list != nil }
+
+// server returns the address that requests go to.
+func (a *API) server() *url.URL {
+	if a.list == nil {
+		return a.Base
+	}
+	return a.list.urls[a.list.current.Load()]
+}
+
+// onlyAt returns a client for one server of the list.
+func (a *API) onlyAt(index int) *API {
+	one := *a
+	one.list = nil
+	one.Base = a.list.urls[index]
+	return &one
+}
+
+// failOver makes a request with send at a server that passes the probe. After a network error or a 503 it goes on to the next, twice around
+// the list at most, unless that could apply a write twice. The context that send gets stays valid for a response's body.
+func (a *API) failOver(ctx context.Context, method string, send func(context.Context, *API) error) (err error) {
+	if a.list == nil {
+		return send(ctx, a)
+	}
+	isRead := method == http.MethodGet
+	if !isRead && a.makesKeys {
+		a = a.Keyed(rand.Text())
+	}
+	key := a.header.Get("Idempotency-Key")
+	repeatable := isRead || key != ""
+
+	list := a.list
+	index := int(list.current.Load())
+	inDoubt := false // an attempt may have been applied, or may still be
+	for range 2 * len(list.urls) {
+		if time.Since(time.Unix(0, list.lastOK.Load())) > patience {
+			index = a.firstHealthy(ctx, index)
+		}
+		list.current.Store(int64(index))
+		var sent int
+		sent, err = a.attempt(ctx, index, repeatable, send)
+		if !isRead && (sent > 1 || sent == 1 && mayHaveApplied(err)) {
+			inDoubt = true
+		}
+		if !isServersFault(err) {
+			list.lastOK.Store(time.Now().UnixNano())
+			break
+		}
+		list.lastOK.Store(0)
+		if ctx.Err() != nil || inDoubt && !repeatable {
+			break
+		}
+		index = (index + 1) % len(list.urls)
+	}
+	if err != nil && inDoubt {
+		return doubt{err, key}
+	}
+	return err
+}
+
+// attempt calls send for one server, and returns how often that server may have got the request: net/http itself repeats one with a key
+// if its connection breaks. attempt gives a repeatable request up if the server stops responding.
+func (a *API) attempt(ctx context.Context, index int, repeatable bool, send func(context.Context, *API) error) (sent int, err error) {
+	var connections atomic.Int64
+	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connections.Add(1) }})
+	sending, abandon := context.WithCancelCause(ctx)
+	watching, stopWatching := context.WithCancel(context.Background()) // without the trace, which the probes would trigger
+	defer stopWatching()
+	go func() {
+		for repeatable && cli.Sleep(watching, patience) {
+			if a.firstHealthy(watching, index) != index && watching.Err() == nil {
+				abandon(errAbandoned)
+			}
+		}
+	}()
+	err = send(sending, a.onlyAt(index))
+	return int(connections.Load()), err
+}
+
+// firstHealthy returns the server that passes the probe first, or start if none does. Each server of the list is probed, beginning with
+// start, when the one before it has failed or has been silent for some time.
+func (a *API) firstHealthy(ctx context.Context, start int) int {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	const failed = -1
+	n := len(a.list.urls)
+	results := make(chan int, n)
+	for begun, ended := 0, 0; ended < n; {
+		if begun < n {
+			index := (start + begun) % n
+			begun++
+			go func() {
+				if !a.onlyAt(index).passesProbe(ctx) {
+					index = failed
+				}
+				results <- index
+			}()
+		}
+		select {
+		case index := <-results:
+			if index != failed {
+				return index
+			}
+			ended++
+		case <-time.After(patience):
+		}
+	}
+	return start
+}
+
+// passesProbe reports whether the server responds without a server error. A refusal of the key shows that it is alive.
+func (a *API) passesProbe(ctx context.Context) bool {
+	req, err := a.request(ctx, Get(probePath))
+	if err != nil {
+		return false
+	}
+	res, err := a.client.Do(req)
+	if err != nil {
+		return false
+	}
+	defer res.Body.Close()
+	_, err = io.Copy(io.Discard, io.LimitReader(res.Body, MaxResponse)) // so that the connection is kept
+	return err == nil && res.StatusCode < http.StatusInternalServerError
+}
+
+// unreachable is the error of a request that has no response from Usher: none at all, part of one, or a proxy's 502, 503 or 504.
+type unreachable struct{ error }
+
+func (u unreachable) Unwrap() error { return u.error }
+
+// isServersFault reports whether another server may have another result.
+func isServersFault(err error) bool {
+	if p, ok := errors.AsType[*Problem](err); ok {
+		return p.Status == http.StatusServiceUnavailable
+	}
+	return errors.As(err, new(unreachable))
+}
+
+// mayHaveApplied reports whether a write that was sent may have taken effect despite err.
+func mayHaveApplied(err error) bool {
+	if p, ok := errors.AsType[*Problem](err); ok {
+		return p.Outcome == "unknown"
+	}
+	return errors.As(err, new(unreachable))
+}
+
+// doubt is the error of a write that may have been done. That holds after a refusal too, if an earlier attempt has had no response, because
+// a node that was paused can still apply that attempt.
+type doubt struct {
+	error
+	key string // the write's idempotency key; may be ""
+}
+
+func (d doubt) Unwrap() error { return d.error }
+
+func (d doubt) Error() string {
+	text := d.error.Error()
+	if !strings.Contains(text, mayBeDone) {
+		text += "; " + mayBeDone
+	}
+	if d.key != "" {
+		text += "; its idempotency key is " + d.key
+	}
+	return text
+}
