@@ -8,8 +8,12 @@ import (
 	"time"
 )
 
-// avoidTime is how long a failed server gets no calls that other servers are merely too busy for.
-const avoidTime = 10 * time.Second
+// How long a failed server is used only if all others have failed too. A silent one is avoided for longer, so that the 503s of an election
+// do not send calls back to the leader that has died.
+const (
+	avoidAfterError   = 2 * time.Second
+	avoidAfterSilence = 10 * time.Second
+)
 
 // cluster is a client's servers. All calls go to the current one until it fails, so that batches are full and reads see the caller's
 // writes.
@@ -19,16 +23,16 @@ type cluster struct {
 	servers []*server
 	current atomic.Pointer[server]
 
-	mu sync.Mutex // for changes of current, and for each server's failedAt
+	mu sync.Mutex // for changes of current, and for each server's avoidUntil
 }
 
 // server is one URL of a cluster.
 type server struct {
-	cluster  *cluster
-	url      string
-	failedAt time.Time // zero if it has never failed
-	queue    queue
-	health   health
+	cluster    *cluster
+	url        string
+	avoidUntil time.Time // zero if it has never failed
+	queue      queue
+	health     health
 }
 
 func newCluster(config Config, urls []string) *cluster {
@@ -47,32 +51,34 @@ func newCluster(config Config, urls []string) *cluster {
 // after returns the server for the attempt that follows a failure at s.
 func (c *cluster) after(s *server, failure *Error) *server {
 	switch {
+	case failure.blamesServer() && (failure.Status == 0 || failure.fromProxy()):
+		c.leave(s, avoidAfterSilence, nil)
 	case failure.blamesServer():
-		c.leave(s, nil)
+		c.leave(s, avoidAfterError, nil)
 	case failure.Status == http.StatusServiceUnavailable:
 		return c.neighbor(s)
 	}
 	return c.current.Load()
 }
 
-// leave records that s has failed. If it is the current server, successor replaces it or, if that is nil, the server whose last failure is
-// the oldest.
-func (c *cluster) leave(s, successor *server) {
+// leave records that s has failed. If it is the current server, successor replaces it or, if that is nil, the server that is avoided for the
+// shortest time, which can be s.
+func (c *cluster) leave(s *server, avoid time.Duration, successor *server) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	s.failedAt = time.Now()
+	s.avoidUntil = time.Now().Add(avoid)
 	if successor == nil {
-		successor = slices.MinFunc(c.servers, func(a, b *server) int { return a.failedAt.Compare(b.failedAt) })
+		successor = slices.MinFunc(c.servers, func(a, b *server) int { return a.avoidUntil.Compare(b.avoidUntil) })
 	}
 	c.current.CompareAndSwap(s, successor)
 }
 
-// neighbor returns the next server in the list that has not failed lately, or s if there is none.
+// neighbor returns the next server in the list that is not avoided, or s if there is none.
 func (c *cluster) neighbor(s *server) *server {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, other := range c.others(s) {
-		if time.Since(other.failedAt) > avoidTime {
+		if time.Now().After(other.avoidUntil) {
 			return other
 		}
 	}

@@ -45,6 +45,19 @@ func TestBatchGoesOnToTheNextServer(t *testing.T) {
 	a.wantRequests(t, claimRoute, 0)
 }
 
+func TestElectionSendsNoCallBackToTheDeadLeader(t *testing.T) {
+	dead, a, b := newFront(t), newFront(t), newFront(t)
+	dead.serve(breakOff)
+	for _, f := range []*front{a, b} {
+		f.serve(func(w http.ResponseWriter, r *http.Request) {
+			f.serve(f.real.ServeHTTP)
+			unavailable("no_quorum")(w, r)
+		})
+	}
+	succeed(t, claim(t.Context(), clientOf(dead, a, b))())
+	dead.wantRequests(t, claimRoute, 1)
+}
+
 func TestBusyServerIsKept(t *testing.T) {
 	a, b, last := newFront(t), newFront(t), newFront(t)
 	a.serve(unavailable("overloaded"))

@@ -76,7 +76,7 @@ func (s *server) isLost(maxAge time.Duration) bool {
 	h.checkedAt = time.Now()
 	h.lost = better != nil
 	if h.lost {
-		s.cluster.leave(s, better)
+		s.cluster.leave(s, avoidAfterSilence, better)
 	}
 	return h.lost
 }

@@ -32,14 +32,20 @@ func (c *cluster) send(ctx context.Context, k *call, options []Option) (reply, e
 		}
 
 		// The first round through the servers needs no backoff.
-		if next == s || tries >= len(c.servers) {
-			select {
-			case <-time.After(backoff(tries, failure)):
-			case <-ctx.Done():
-				return reply{}, failure.ended(ctx)
-			}
+		if next != s && tries < len(c.servers) {
+			s = next
+			continue
+		}
+		before := c.current.Load()
+		select {
+		case <-time.After(backoff(tries, failure)):
+		case <-ctx.Done():
+			return reply{}, failure.ended(ctx)
 		}
 		s = next
+		if now := c.current.Load(); now != before { // other calls have learned more meanwhile
+			s = now
+		}
 	}
 }
 
