@@ -56,7 +56,7 @@ fuzz() {
 
 fuzz_turn() {
 	local dir=$1 name=$2 time=${3:-30} binary=$WORK/fuzz/$1/fuzz.test
-	[ -x "$binary" ] || go test -tags slow -vet=off -c -fuzz=. -o "$binary" "./$dir"
+	[ -x "$binary" ] || go -C "$dir" test -tags slow -vet=off -c -fuzz=. -o "$binary" .
 	# By default, Go spends up to a minute on minimizing each new input.
 	(cd "$dir" && "$binary" -test.run '^$' -test.fuzz "^$name\$" -test.fuzztime "${time}s" -test.fuzzminimizetime 1x \
 		-test.fuzzcachedir "$CACHE/search/corpus/$dir") >"$WORK/fuzz.log" 2>&1 || only_time_was_up "$name" || { cat "$WORK/fuzz.log"; return 1; }

@@ -141,9 +141,10 @@ race() {
 
 # race_rest does the same for the layers above the log. The longest begin.
 race_rest() {
+	need_usher
 	use_race_detector
 	go_test /dev/null -race -parallel 2 $(raced_packages transport) $(raced_packages engine) $(raced_packages cmd)
-	(cd transport/client && go_test /dev/null -race ./gate)
+	(cd transport/client && go_test /dev/null -race ./gate && go_test /dev/null -race . -usher "$WORK/usher")
 }
 
 # benchmarks runs one iteration of each benchmark, to check that it works, not how fast it is.

@@ -39,6 +39,10 @@ type webhook struct {
 
 func TestMain(m *testing.M) {
 	flag.Parse()
+	if flag.Lookup("test.run").Value.String() == "^$" { // fuzzing needs no server, and each worker would start one
+		m.Run()
+		return
+	}
 	dir := must(os.MkdirTemp("", "usher-client-"))
 	defer os.RemoveAll(dir)
 	if *program == "" {
