@@ -54,7 +54,8 @@ func RarePaths() []string {
 		"added room retried", "admitted by an added room", "hold paid after a room was added", "second session refused",
 		"tour's limit enforced", "tour's limit added", "claim in a tour retried",
 		"line held by a guarantee", "promised seat refused", "last seats promised", "promise kept after a retry",
-		"kept money refunded", "ticket type sold out", "tax refunded", "backup gap", "moment in a gap", MeetAtNodes, MeetAtGateway, Rehearsal,
+		"kept money refunded", "ticket type sold out", "tax refunded", "audit entry from an outbox",
+		"backup gap", "moment in a gap", MeetAtNodes, MeetAtGateway, Rehearsal,
 	}
 	for _, k := range kinds {
 		paths = append(paths, string(k.kind))

@@ -108,6 +108,9 @@ func checkState(ctx context.Context, e *engine.Engine) error {
 			return err
 		}
 	}
+	if err := checkAuditLog(ctx, e); err != nil {
+		return err
+	}
 	ctx = engine.WithConsistency(ctx, engine.Stale) // the reads above have brought every group up to date
 	for _, b := range customers() {
 		got, err := e.BookingByID(ctx, b.booking.BookingID)

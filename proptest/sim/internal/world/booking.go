@@ -82,7 +82,7 @@ func (b *buyer) payWith(outcome string) bool {
 func (b *buyer) sendPayment(outcome string) (engine.Booking, callTimes, error) {
 	r := engine.BookRequest{HoldID: b.hold.HoldID, PaymentMethod: "bank", PaymentOptions: paymentOptions(outcome), IdempotencyKey: b.holder + "-book"}
 	r.Email = b.email()
-	booking, s, err := call(b.holder+" pays "+outcome, asBuyer(b, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.Book(ctx, r) }))
+	booking, s, err := call(b.holder+" pays "+outcome, asBuyer(b, audited(func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.Book(ctx, r) })))
 	b.booked = s
 	return booking, s, err
 }
@@ -160,7 +160,7 @@ func (b *buyer) changeTickets() {
 func (b *buyer) cancel(r engine.CancelRequest) (engine.Booking, callTimes) {
 	r.BookingID = b.booking.BookingID
 	b.countTaken(mayBeFreed)
-	response, s := mustCall(r.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.CancelBooking(ctx, r) })
+	response, s := mustCall(r.IdempotencyKey, audited(func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.CancelBooking(ctx, r) }))
 	eventByID(response.EventID).acknowledge(response.Version)
 	return response, s
 }
@@ -229,7 +229,7 @@ func (b *buyer) move() {
 	}
 	r := engine.MoveRequest{BookingID: b.booking.BookingID, Seats: map[string]string{from: to}, PaymentMethod: "bank", IdempotencyKey: b.holder + "-move"}
 	b.tryMove = func() (callTimes, error) {
-		moved, times, err := call(r.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.MoveBooking(ctx, r) })
+		moved, times, err := call(r.IdempotencyKey, audited(func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.MoveBooking(ctx, r) }))
 		expect(r.IdempotencyKey, err, engine.ErrSeatsUnavailable)
 		if err != nil {
 			return times, err

@@ -66,7 +66,7 @@ func (b *buyer) exchange(key string) {
 	b.tryMove = func() (callTimes, error) {
 		stopWatching := b.watchBooking(b.checkHasTwoTickets)
 		defer stopWatching()
-		moved, times, err := call(key, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.MoveBooking(ctx, r) })
+		moved, times, err := call(key, audited(func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.MoveBooking(ctx, r) }))
 		if isAny(err, engine.ErrSeatsUnavailable, engine.ErrTicketTypeSoldOut) {
 			count("exchange contested")
 			return times, err

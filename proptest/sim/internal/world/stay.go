@@ -185,7 +185,7 @@ func (b *buyer) changeStay(key string) {
 	b.tryMove = func() (callTimes, error) {
 		stopWatching := b.watchBooking(b.checkStayIsWhole)
 		defer stopWatching()
-		moved, times, err := call(key, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.MoveBooking(ctx, r) })
+		moved, times, err := call(key, audited(func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.MoveBooking(ctx, r) }))
 		if errors.Is(err, engine.ErrSeatsUnavailable) {
 			count("stay contested")
 			return times, err
