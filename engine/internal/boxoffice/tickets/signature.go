@@ -1,14 +1,16 @@
 package tickets
 
 import (
+	"bytes"
 	"crypto/ed25519"
 	"crypto/sha256"
+	"crypto/subtle"
 	"encoding/base64"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
-	"fmt"
-
-	"github.com/golang-jwt/jwt/v5"
+	"strings"
+	"sync/atomic"
 )
 
 // This file signs and verifies the text in a ticket's QR code, which scanners can also verify offline.
@@ -23,6 +25,20 @@ import (
 type SigningKey struct {
 	private ed25519.PrivateKey
 	id      string
+}
+
+// recentKeys caches keys by the first bytes of their secrets, since deriving one takes as long as a signature.
+var recentKeys [1024]atomic.Pointer[SigningKey]
+
+// signingKeyOf returns the key of a secret.
+func signingKeyOf(secret [32]byte) SigningKey {
+	slot := &recentKeys[int(binary.LittleEndian.Uint16(secret[:]))%len(recentKeys)]
+	k := slot.Load()
+	if k == nil || subtle.ConstantTimeCompare(k.private.Seed(), secret[:]) != 1 {
+		k = new(newSigningKey(secret))
+		slot.Store(k)
+	}
+	return *k
 }
 
 // newSigningKey derives the key from a secret.
@@ -75,10 +91,7 @@ func (k *SigningKey) Sign(payload Payload) (string, error) {
 		return "", err
 	}
 	text := base64.RawURLEncoding.EncodeToString(head) + "." + base64.RawURLEncoding.EncodeToString(body)
-	signature, err := jwt.SigningMethodEdDSA.Sign(text, k.private)
-	if err != nil {
-		return "", err
-	}
+	signature := ed25519.Sign(k.private, []byte(text))
 	return text + "." + base64.RawURLEncoding.EncodeToString(signature), nil
 }
 
@@ -87,18 +100,24 @@ var errForged = errors.New("the text is not signed with the event's key")
 
 // signedTicketID returns the ticket id in a signed text, without verifying the signature. Use Check for that.
 func signedTicketID(text string) (string, error) {
-	var payload jwt.RegisteredClaims
-	if _, _, err := jwt.NewParser().ParseUnverified(text, &payload); err != nil {
-		return "", fmt.Errorf("%w: %w", errForged, err)
+	_, rest, _ := strings.Cut(text, ".")
+	encoded, _, _ := strings.Cut(rest, ".")
+	payload, err := base64.RawURLEncoding.DecodeString(encoded)
+	id, isOurs := bytes.CutPrefix(payload, []byte(`{"jti":"`)) // as Sign begins it; an id needs no escapes
+	if err != nil || !isOurs {
+		return "", errForged
 	}
-	return payload.ID, nil
+	id, _, _ = bytes.Cut(id, []byte(`"`))
+	return string(id), nil
 }
 
-// Check returns errForged unless the key has signed the text.
+// Check returns errForged unless the key has signed the text. Signatures are deterministic, so it signs the text again and compares,
+// which takes less than half as long as a verification. The new signature must stay secret, since the caller has chosen the text.
 func (k *SigningKey) Check(text string) error {
-	_, err := jwt.NewParser(jwt.WithValidMethods([]string{"EdDSA"})).ParseWithClaims(text, &jwt.RegisteredClaims{}, func(*jwt.Token) (any, error) { return k.public(), nil })
-	if err != nil {
-		return fmt.Errorf("%w: %w", errForged, err)
+	end := strings.LastIndexByte(text, '.')
+	signature, err := base64.RawURLEncoding.DecodeString(text[end+1:])
+	if end < 0 || err != nil || subtle.ConstantTimeCompare(signature, ed25519.Sign(k.private, []byte(text[:end]))) != 1 {
+		return errForged
 	}
 	return nil
 }

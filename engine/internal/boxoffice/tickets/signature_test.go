@@ -21,10 +21,20 @@ func TestOnlyWhatTheKeyHasSignedIsAccepted(t *testing.T) {
 		"another event's key": other.Check(text),
 		"another seat":        key.Check(segments[0] + "." + encode(`{"jti":"tkt_1","seat":"A-2"}`) + "." + segments[2]),
 		"no signature":        key.Check(encode(`{"alg":"none"}`) + "." + segments[1] + "."),
+		"no dot":              key.Check(segments[2]),
 		"cut off":             key.Check(text[:len(text)-5]),
 	} {
 		if !errors.Is(err, errForged) {
 			t.Errorf("%s: %v", what, err)
+		}
+	}
+}
+
+func TestSecretsThatShareASlotKeepTheirKeys(t *testing.T) {
+	for _, last := range []byte{1, 2, 2, 1} {
+		secret := [32]byte{31: last}
+		if got, want := signingKeyOf(secret), newSigningKey(secret); got.JWK() != want.JWK() {
+			t.Errorf("secret %d has the key %v, want %v", last, got.JWK(), want.JWK())
 		}
 	}
 }

@@ -40,7 +40,7 @@ func Key(ctx context.Context, secrets *access.Access, eventID string) (SigningKe
 	if err == nil && !known {
 		err = fmt.Errorf("%w: %s", shard.ErrUnknownEvent, eventID)
 	}
-	return newSigningKey(secret), err
+	return signingKeyOf(secret), err
 }
 
 // Find verifies a signed ticket or a ticket's id, and returns the ticket with its event. The ticket may have ended.
