@@ -5,7 +5,9 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/internal/core/watch"
 	"github.com/usherhq/usher/internal/serving"
@@ -131,4 +133,27 @@ func (s servingNode) Meet(others ...serving.Lineage) serving.Lineage {
 		}
 	}
 	return s.e.replicas.Node().Lineage()
+}
+
+func (s servingNode) BookingOwner(ctx context.Context, bookingID string) (holderID string, eventIDs []string, _ error) {
+	ref, n, err := s.e.find(ctx, catalog.BookingID(bookingID))
+	if err != nil {
+		return "", nil, err
+	}
+	var isBundle bool
+	err = txn.Read(ctx, ref, func(v txn.View) (err error) {
+		holderID, isBundle, err = billing.HolderOf(v, n)
+		if err == nil && !isBundle && records.HidesBooking(identityFrom(ctx), v, n) {
+			return ErrUnknownBooking
+		}
+		return err
+	})
+	if err != nil {
+		return "", nil, err
+	}
+	if !isBundle {
+		return holderID, []string{ref.ID}, nil
+	}
+	b, err := readBooking(ctx, ref, n, txn.Fresh, currentState)
+	return b.HolderID, append(convert(b.Items, func(it HoldItem) string { return it.EventID }), b.EventID), err
 }

@@ -43,6 +43,9 @@ type Node[Place any] interface {
 	// ReservedTypes returns an event's setting of that name, which is shared and must not be changed. It reads only this replica,
 	// and returns nil for an event that is unknown there.
 	ReservedTypes(ctx context.Context, eventID string) map[string]eventspec.ReservedType
+	// BookingOwner is a cheap way to find out a booking's HolderID, and the EventID of the booking and of each of its items. It has the
+	// errors of Engine.BookingByID.
+	BookingOwner(ctx context.Context, bookingID string) (holderID string, eventIDs []string, err error)
 	// FindChart returns the SHA256 and Private of the ChartInfo that Engine.Chart returns, and the same errors. It does not read
 	// the document.
 	FindChart(ctx context.Context, chartID, sha256 string) (sum string, private bool, err error)

@@ -122,7 +122,7 @@ type moved struct {
 // movedReply responds 200 with the booking, or 202 while the payment is in progress.
 func movedReply(b moved) Response {
 	if b.Payment == nil {
-		return dispatch.OK(b)
+		return renderBooking(http.StatusOK, "", b.Booking)
 	}
 	return Response{Status: http.StatusAccepted, Header: http.Header{"Retry-After": {"1"}}, Value: b}
 }

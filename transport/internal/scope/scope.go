@@ -73,11 +73,11 @@ func checkBooking(r *dispatch.Request) error {
 	if Unlimited(r.Caller.Identity) && r.Caller.Holder == "" {
 		return nil
 	}
-	b, err := r.Backend.Engine.BookingByID(r.Context(), r.Path("booking_id"))
+	holderID, eventIDs, err := r.Backend.Node.BookingOwner(r.Context(), r.Path("booking_id"))
 	if err != nil {
 		return err
 	}
-	if !actsFor(r, b.HolderID) || !engine.InScope(r.Caller.Identity, b.HolderID, b.EventID, b.Items) {
+	if !actsFor(r, holderID) || !r.Caller.Identity.ActsFor(holderID) || CheckEvents(r.Caller.Identity, eventIDs...) != nil {
 		return engine.ErrUnknownBooking
 	}
 	return nil

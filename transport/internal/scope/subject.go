@@ -52,7 +52,7 @@ var subjects = map[string]func(r *dispatch.Request, id string) error{
 		if !Unlimited(r.Caller.Identity) {
 			return Booking(r, id)
 		}
-		_, err := r.Backend.Engine.BookingByID(r.Context(), id)
+		_, _, err := r.Backend.Node.BookingOwner(r.Context(), id)
 		return err
 	},
 	"entry_id": func(r *dispatch.Request, _ string) error { return WaitlistEntry(r, struct{}{}) },

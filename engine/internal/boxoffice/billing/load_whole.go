@@ -94,6 +94,17 @@ func Read(ctx context.Context, event *catalog.Event, n uint32, reader txn.Reader
 	return whole, nil
 }
 
+// HolderOf returns the holder of the booking that Read reads from record n, and whether the booking is a bundle. It loads nothing else.
+// The error is inventory.ErrUnknownBooking.
+func HolderOf(v txn.View, n uint32) (holderID string, isBundle bool, _ error) {
+	bundle, err := bundleToRead(v, n)
+	if err != nil {
+		return "", false, err
+	}
+	info, _ := v.Inventory().BookingInfo(n)
+	return info.Holder, bundle.Number != 0, nil
+}
+
 // bundleToRead returns the bundle of record n, which is zero for a booking with one event. The error is inventory.ErrUnknownBooking if
 // a booking cannot be read from that record.
 func bundleToRead(v txn.View, n uint32) (bundle shard.BundleInfo, _ error) {
