@@ -106,7 +106,7 @@ paths:
       summary: Read the audit log
       description: |
         Returns every change made by an operator, newest first, with the key, the time, and the reason given in the `Usher-Reason`
-        header or the body. Each entry is written before the change is made. [Security](/docs/operations/security#audit-log) says
+        header or the body. No change is made without its entry. [Security](/docs/operations/security#audit-log) says
         what is recorded, and for how long.
       parameters:
       - {name: key_id, in: query, description: 'Only changes made with this key and its sessions, or in the session with this id.', schema: {type: string}}

@@ -99,7 +99,7 @@ func actionsOn(bookingID string, entries []access.AuditEntry) (all []auditedActi
 }
 
 const (
-	// An audit entry is written just before its change, but by the leader of another Raft group, whose clock may differ by clockSkew.
+	// An audit entry is begun just before its change, but has the time of the directory, whose clock may differ by clockSkew.
 	clockSkew = 2 * time.Second
 	// longestCall is how long after its entry a change can be made.
 	longestCall = time.Minute
