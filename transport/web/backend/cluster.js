@@ -5,6 +5,9 @@ import { pause } from './signals.js';
 /** With these codes, a server is at fault whatever the call. */
 const FAULTS = new Set(['network', 'timeout', 'http_502', 'http_503', 'http_504', 'no_quorum', 'starting', 'closing', 'halted']);
 
+/** For this many milliseconds, a server that has failed gets no calls that another is merely too busy for. */
+const AVOID = 10_000;
+
 // The times of a check, in milliseconds.
 const CHECK_IN_USE = 5000; // between checks of a server that responds. A node that is cut off still answers reads, with old data
 const CHECK_IF_SLOW = 900; // the least time between checks that slow requests cause, of which each asks once a second
@@ -18,8 +21,7 @@ const LONGEST_CHECK = 10_000;
  */
 export class Cluster {
   #servers;
-  #failures = 0;
-  /** The number of each server's last failure. @type {Map<Server, number>} */
+  /** When each server last failed, by `performance.now`. @type {Map<Server, number>} */
   #lastFailure = new Map();
   /** When each server's last check began, by `performance.now`; Infinity during a check. @type {Map<Server, number>} */
   #lastCheck = new Map();
@@ -49,22 +51,19 @@ export class Cluster {
    */
   afterFailure(server, failure) {
     if (this.size === 1) return undefined;
-    if (!FAULTS.has(failure.code)) return failure.status === 503 ? this.#next(server) : undefined;
-    this.#leave(server, this.#next(server));
-    return this.current;
+    const others = this.#others(server);
+    const failedAt = (/** @type {Server} */ other) => this.#lastFailure.get(other) ?? -Infinity;
+    if (FAULTS.has(failure.code)) {
+      this.#leave(server, others.reduce((best, other) => (failedAt(other) < failedAt(best) ? other : best)));
+      return this.current;
+    }
+    return failure.status === 503 ? others.find((other) => performance.now() - failedAt(other) > AVOID) : undefined;
   }
 
   /** A late failure of a server that the client has already left does not move it again. @param {Server} server @param {Server} other */
   #leave(server, other) {
-    this.#failures++;
-    this.#lastFailure.set(server, this.#failures);
+    this.#lastFailure.set(server, performance.now());
     if (this.current === server) this.current = other;
-  }
-
-  /** @param {Server} server */
-  #next(server) {
-    const lastFailure = (/** @type {Server} */ other) => this.#lastFailure.get(other) ?? 0;
-    return this.#others(server).reduce((best, other) => (lastFailure(other) < lastFailure(best) ? other : best));
   }
 
   /** Returns the other servers, beginning with the one that follows in the list. @param {Server} server */

@@ -141,11 +141,11 @@ export class Combiner {
    * @param {Attempt[]} attempts @param {import('./results.js').Failure} failure
    */
   #refused(attempts, failure) {
-    const { status = 0, code } = failure;
+    const { status = 0, code, outcome } = failure;
     const unsupported = (status >= 300 && status < 500 && status !== 429) || status === 501;
-    if (status !== 429) this.#sendAloneFor(BATCH, unsupported ? AFTER_REFUSAL : AFTER_TROUBLE);
+    if (status !== 429) this.#sendAloneFor(BATCH, unsupported || code === 'bad_answer' ? AFTER_REFUSAL : AFTER_TROUBLE);
     for (const attempt of attempts) {
-      if (unsupported || code === 'overloaded') this.#server.sendAlone(attempt);
+      if (unsupported || (code === 'overloaded' && outcome === 'not_applied')) this.#server.sendAlone(attempt);
       else attempt.end({ failure });
     }
   }

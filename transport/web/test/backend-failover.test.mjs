@@ -63,6 +63,18 @@ test('an overloaded server loses only the call, and a rate limit or a rejection 
   assert.deepEqual(counts(servers), [4, 1, 1]);
 });
 
+test('a call that a server is too busy for avoids one that has failed lately', async (t) => {
+  const advance = clock(t);
+  const servers = [await mock(t, { answer: lost }), await mock(t, always(problem(503, 'overloaded')))];
+  const usher = clientOf(servers, { attempts: 3 });
+  await assert.rejects(usher.reserve(wish('ada')), { code: 'overloaded' });
+  assert.deepEqual(counts(servers), [1, 2]);
+  servers[0].answer = granted;
+  advance(10_001);
+  await usher.reserve(wish('ada'));
+  assert.deepEqual(counts(servers), [2, 3]);
+});
+
 test('each further server adds an attempt', async (t) => {
   t.mock.method(Math, 'random', () => 0);
   const servers = await three(t, ...Array(3).fill(always(problem(503, 'no_quorum', { help: '/docs/api/errors' }))));
