@@ -11,7 +11,7 @@ javascript() {
 	need_console
 	need_harness
 	$tools/.bin/eslint --config .ci/weblint/eslint.config.mjs --max-warnings 0 \
-		transport/{web,apidocs,examples} $CONSOLE_APP proptest/browser .ci/shop .ci/weblint/reference.mjs &
+		transport/{web,apidocs,examples} $CONSOLE_APP proptest/{browser,cluster} .ci/shop .ci/weblint/reference.mjs &
 	lint=$!
 	node $CONSOLE_APP/build.js "$WORK/console-dist" || rc=1 # for the types of the API
 	for project in $CONSOLE_APP $CONSOLE_APP/test .ci/weblint .ci/weblint/client.json proptest/browser; do

@@ -25,7 +25,7 @@ export default [
   js.configs.recommended,
   { languageOptions: { ecmaVersion: 2024, globals: globals.browser }, linterOptions: { reportUnusedDisableDirectives: 'error' }, rules },
   {
-    files: ['proptest/browser/**/*.js', 'transport/web/test/**/*.{js,mjs}', `${app}/**/*.js`, 'transport/examples/shop/{start,backend/*,launch/*}.js'],
+    files: ['proptest/browser/**/*.js', 'proptest/cluster/**/*.mjs', 'transport/web/test/**/*.{js,mjs}', `${app}/**/*.js`, 'transport/examples/shop/{start,backend/*,launch/*}.js'],
     languageOptions: { globals: globals.node },
   },
   ...typescript.config({

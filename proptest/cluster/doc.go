@@ -51,7 +51,7 @@
 // A shop's backend sells with a shipped client and 512 callers, while each node is killed and paused. No call fails, each result agrees with
 // the final state, and each booking is in the audit log. sellers_test.go says how a client in any language takes part.
 //
-//	TestGoClientSellsThroughFaults
+//	TestGoClientSellsThroughFaults, TestTypeScriptClientSellsThroughFaults
 //
 // A binary whose check-ins panic halts one group while buyers book in both. The test follows docs/operations/panics.md.
 //

@@ -56,6 +56,10 @@ func TestGoClientSellsThroughFaults(t *testing.T) {
 	sellThroughFaults(t, exec.Command(program))
 }
 
+func TestTypeScriptClientSellsThroughFaults(t *testing.T) {
+	sellThroughFaults(t, exec.Command("node", "testdata/seller/seller.mjs"))
+}
+
 // sellThroughFaults lets a seller sell while each node is killed, the leader is killed, and each node is paused. The client begins at the
 // first node and goes on in order, so that most faults hit the node that it uses.
 func sellThroughFaults(t *testing.T, program *exec.Cmd) {
