@@ -1,12 +1,15 @@
 import { Attempt } from './attempt.js';
+import { isFromProxy } from './results.js';
 import { Server } from './server.js';
 import { pause } from './signals.js';
 
 /** With these codes, a server is at fault whatever the call. */
 const FAULTS = new Set(['network', 'timeout', 'http_502', 'http_503', 'http_504', 'no_quorum', 'starting', 'closing', 'halted']);
 
-/** For this many milliseconds, a server that has failed gets no calls that another is merely too busy for. */
-const AVOID = 10_000;
+// For how many milliseconds a server that has failed is used only if all others have failed too. A silent one is avoided for longer, so
+// that the 503s of an election do not send calls back to the leader that has died.
+const AVOID_AFTER_ERROR = 2000;
+const AVOID_AFTER_SILENCE = 10_000;
 
 // The times of a check, in milliseconds.
 const CHECK_IN_USE = 5000; // between checks of a server that responds. A node that is cut off still answers reads, with old data
@@ -17,12 +20,12 @@ const LONGEST_CHECK = 10_000;
 
 /**
  * Chooses the server for each attempt. The client stays with a server until that fails, so that reads see the caller's writes. It then
- * moves to the server that failed longest ago.
+ * moves to the server that it avoids for the shortest time.
  */
 export class Cluster {
   #servers;
-  /** When each server last failed, by `performance.now`. @type {Map<Server, number>} */
-  #lastFailure = new Map();
+  /** By `performance.now`, for each server that has failed. @type {Map<Server, number>} */
+  #avoidUntil = new Map();
   /** When each server's last check began, by `performance.now`; Infinity during a check. @type {Map<Server, number>} */
   #lastCheck = new Map();
 
@@ -51,19 +54,30 @@ export class Cluster {
    */
   afterFailure(server, failure) {
     if (this.size === 1) return undefined;
-    const others = this.#others(server);
-    const failedAt = (/** @type {Server} */ other) => this.#lastFailure.get(other) ?? -Infinity;
     if (FAULTS.has(failure.code)) {
-      this.#leave(server, others.reduce((best, other) => (failedAt(other) < failedAt(best) ? other : best)));
-      return this.current;
+      const silent = !failure.status || isFromProxy(failure);
+      this.#leave(server, silent ? AVOID_AFTER_SILENCE : AVOID_AFTER_ERROR);
+      return this.current === server ? undefined : this.current;
     }
-    return failure.status === 503 ? others.find((other) => performance.now() - failedAt(other) > AVOID) : undefined;
+    return failure.status === 503 ? this.#others(server).find((other) => this.#avoidedUntil(other) < performance.now()) : undefined;
   }
 
-  /** A late failure of a server that the client has already left does not move it again. @param {Server} server @param {Server} other */
-  #leave(server, other) {
-    this.#lastFailure.set(server, performance.now());
-    if (this.current === server) this.current = other;
+  /**
+   * A late failure of a server that the client has already left does not move it again.
+   *
+   * @param {Server} server
+   * @param {number} avoid  milliseconds
+   * @param {Server} [successor]  by default the least avoided server, which can be the same one
+   */
+  #leave(server, avoid, successor) {
+    this.#avoidUntil.set(server, performance.now() + avoid);
+    if (this.current !== server) return;
+    this.current = successor ?? this.#servers.reduce((best, other) => (this.#avoidedUntil(other) < this.#avoidedUntil(best) ? other : best));
+  }
+
+  /** @param {Server} server */
+  #avoidedUntil(server) {
+    return this.#avoidUntil.get(server) ?? -Infinity;
   }
 
   /** Returns the other servers, beginning with the one that follows in the list. @param {Server} server */
@@ -93,7 +107,7 @@ export class Cluster {
     stop.abort();
     this.#lastCheck.set(server, began);
     if (!other) return;
-    this.#leave(server, other);
+    this.#leave(server, AVOID_AFTER_SILENCE, other);
     server.abandon();
   }
 

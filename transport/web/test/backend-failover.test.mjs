@@ -75,6 +75,15 @@ test('a call that a server is too busy for avoids one that has failed lately', a
   assert.deepEqual(counts(servers), [2, 3]);
 });
 
+test('the 503s of an election do not send a call back to the server that has died', async (t) => {
+  t.mock.method(Math, 'random', () => 0);
+  t.mock.method(performance, 'now', () => 0);
+  const electing = always(problem(503, 'no_quorum'));
+  const servers = await three(t, { answer: lost }, electing, electing);
+  await assert.rejects(clientOf(servers).reserve(wish('ada')), { code: 'no_quorum', outcome: 'unknown' });
+  assert.deepEqual([servers[0].calls.length, servers[1].calls.length + servers[2].calls.length], [1, 6]);
+});
+
 test('each further server adds an attempt', async (t) => {
   t.mock.method(Math, 'random', () => 0);
   const servers = await three(t, ...Array(3).fill(always(problem(503, 'no_quorum', { help: '/docs/api/errors' }))));
