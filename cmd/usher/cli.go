@@ -67,6 +67,7 @@ type rootCmd struct {
 		Queue    bench.QueueCmd    `cmd:"" help:"Measure a waiting room: joins, the draw, and position queries."`
 		Onsale   bench.OnsaleCmd   `cmd:"" help:"Simulate an on-sale from the first arrival to sold out, with and without a waiting room."`
 		Years    bench.YearsCmd    `cmd:"" help:"Build a node that has sold for ten years, and measure its starts, snapshots, restores and memory."`
+		Survey   bench.SurveyCmd   `cmd:"" help:"Measure the CPU time of each operation in a small shop and in a large one."`
 		Patterns bench.PatternsCmd `cmd:"" help:"Simulate the same flash sale of a stadium with each allocation pattern, and compare them."`
 		Crowd    crowd.Cmd         `cmd:"" help:"Play an on-sale over real sockets, against nodes and gateways in processes of their own."`
 		Load     crowd.PeopleCmd   `cmd:"" name:"crowd-load" hidden:"" help:"Run a load process of usher bench crowd."`

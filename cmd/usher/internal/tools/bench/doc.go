@@ -1,5 +1,5 @@
 // Package bench holds the benchmarks that run the engine in their own process: usher bench claims, api, checkout, lease, queue,
-// onsale, patterns and years. NAME.go defines the flags of each, and NAME_*.go the rest. Start at claims.go. real.go creates the
+// onsale, patterns, survey and years. NAME.go defines the flags of each, and NAME_*.go the rest. Start at claims.go. real.go creates the
 // events and buyers of --real.
 //
 // harness*.go is what they share. [runBenchmark] opens an engine, measures it, prints the report and judges it. A [stage] creates

@@ -134,11 +134,14 @@ func problems(e *engine.Engine) error {
 }
 
 // Profiled calls do, and writes a CPU profile of it if --cpuprofile is given.
-func (f *engineFlags) Profiled(do func() error) error {
-	if f.CPUProfile == "" {
+func (f *engineFlags) Profiled(do func() error) error { return profiled(f.CPUProfile, do) }
+
+// profiled calls do, and writes a CPU profile of it to path unless that is empty.
+func profiled(path string, do func() error) error {
+	if path == "" {
 		return do()
 	}
-	file, err := os.Create(f.CPUProfile)
+	file, err := os.Create(path)
 	if err != nil {
 		return err
 	}

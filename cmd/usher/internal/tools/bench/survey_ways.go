@@ -1,0 +1,211 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/gorilla/websocket"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport"
+)
+
+// call is one use of an operation, in the forms that the ways need.
+type call struct {
+	method, target, body string
+	inGo                 func(context.Context) error
+	traits
+}
+
+// newCall returns a call whose request is formatted as "METHOD TARGET", followed by a space and the JSON body if it has one.
+func newCall(inGo func(context.Context) error, format string, args ...any) call {
+	c := call{inGo: inGo}
+	method, rest, _ := strings.Cut(fmt.Sprintf(format, args...), " ")
+	c.method = method
+	c.target, c.body, _ = strings.Cut(rest, " ")
+	return c
+}
+
+// with binds a method of the library to its request.
+func with[Request, Result any](method func(context.Context, Request) (Result, error), r Request) func(context.Context) error {
+	return func(ctx context.Context) error { return errOf(method(ctx, r)) }
+}
+
+// withOnly is like with, for a method without a result.
+func withOnly[Request any](method func(context.Context, Request) error, r Request) func(context.Context) error {
+	return func(ctx context.Context) error { return method(ctx, r) }
+}
+
+func errOf[T any](_ T, err error) error { return err }
+
+// shownBytes is how much of a response is kept for an error message.
+const shownBytes = 500
+
+// check returns an error unless a response has the expected status. text is the beginning of the response.
+func (c *call) check(status int, text []byte) error {
+	expected := status/100 == 2
+	if c.is(refused) {
+		expected = status == http.StatusConflict
+	}
+	return Fault(!expected, "%s %s: status %d: %s", c.method, c.target, status, text)
+}
+
+// sender makes a round's calls in one way, and checks their outcomes.
+type sender func(context.Context, []call) error
+
+// shopServer serves an engine on loopback, and has a client with an admin's key for each way.
+type shopServer struct {
+	address string
+	header  http.Header
+	client  *http.Client
+	socket  *websocket.Conn
+	stop    func() error
+}
+
+func serveShop(ctx context.Context, e *engine.Engine) (*shopServer, error) {
+	key, err := e.Access().Create(ctx, access.NewKey{Name: "survey", Role: access.Admin})
+	if err != nil {
+		return nil, err
+	}
+	server, err := transport.New(transport.Config{Engine: transport.View(e)})
+	if err != nil {
+		return nil, err
+	}
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return nil, err
+	}
+	serving, cancel := context.WithCancel(ctx)
+	served := make(chan error, 1)
+	go func() { served <- server.Serve(serving, listener, nil) }()
+	s := &shopServer{
+		address: listener.Addr().String(),
+		header:  http.Header{"Authorization": {"Bearer " + key.Secret}},
+		client:  &http.Client{Transport: &http.Transport{DisableCompression: true}, Timeout: CallTimeout},
+		stop: func() error {
+			cancel()
+			return <-served
+		},
+	}
+	return s, nil
+}
+
+func (s *shopServer) close() error {
+	s.client.CloseIdleConnections()
+	if s.socket != nil {
+		_ = s.socket.Close() // all responses have been read
+	}
+	return s.stop()
+}
+
+// sender returns the sender of a value of --over.
+func (s *shopServer) sender(way string) sender {
+	switch way {
+	case "http":
+		return oneByOne(s.overHTTP)
+	case "websocket":
+		return s.overWebsocket
+	}
+	return oneByOne(inGo)
+}
+
+func oneByOne(send func(context.Context, *call) error) sender {
+	return func(ctx context.Context, calls []call) error {
+		for i := range calls {
+			if err := send(ctx, &calls[i]); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+}
+
+func inGo(ctx context.Context, c *call) error {
+	err := c.inGo(ctx)
+	if c.is(refused) {
+		return Fault(!errors.Is(err, engine.ErrSeatsUnavailable), "the seats were not refused: %v", err)
+	}
+	return err
+}
+
+func (s *shopServer) overHTTP(ctx context.Context, c *call) error {
+	r, err := http.NewRequestWithContext(ctx, c.method, "http://"+s.address+c.target, strings.NewReader(c.body))
+	if err != nil {
+		return err
+	}
+	r.Header = s.header.Clone()
+	if c.body != "" {
+		r.Header.Set("Content-Type", "application/json")
+	}
+	if c.is(gzipped) {
+		r.Header.Set("Accept-Encoding", "gzip")
+	}
+	res, err := s.client.Do(r)
+	if err != nil {
+		return err
+	}
+	defer res.Body.Close()
+	text, err := readBeginning(res.Body)
+	if err != nil {
+		return err
+	}
+	return c.check(res.StatusCode, text)
+}
+
+// readBeginning reads a whole response, and returns its first bytes.
+func readBeginning(r io.Reader) ([]byte, error) {
+	text, err := io.ReadAll(io.LimitReader(r, shownBytes))
+	if err != nil {
+		return nil, err
+	}
+	return text, errOf(io.Copy(io.Discard, r))
+}
+
+// overWebsocket sends all calls before it reads the first response.
+func (s *shopServer) overWebsocket(ctx context.Context, calls []call) error {
+	if s.socket == nil {
+		socket, _, err := new(websocket.Dialer).DialContext(ctx, "ws://"+s.address+"/v1/live", s.header)
+		if err != nil {
+			return err
+		}
+		s.socket = socket
+	}
+	for id, c := range calls {
+		frame := fmt.Appendf(nil, `{"id":%d,"call":"%s %s"`, id, c.method, c.target)
+		if c.body != "" {
+			frame = fmt.Appendf(frame, `,"body":%s`, c.body)
+		}
+		if err := s.socket.WriteMessage(websocket.TextMessage, append(frame, '}')); err != nil {
+			return err
+		}
+	}
+
+	if err := s.socket.SetReadDeadline(time.Now().Add(CallTimeout)); err != nil {
+		return err
+	}
+	for range calls {
+		_, frame, err := s.socket.NextReader()
+		if err != nil {
+			return err
+		}
+		text, err := readBeginning(frame)
+		if err != nil {
+			return err
+		}
+		id, status, _, ok := readResponse(text)
+		if !ok || id >= len(calls) {
+			return fmt.Errorf("not a response: %s", text)
+		}
+		if err := calls[id].check(status, text); err != nil {
+			return err
+		}
+	}
+	return nil
+}
