@@ -13,8 +13,10 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/boxoffice"
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/payment"
+	"github.com/usherhq/usher/engine/report"
 	"github.com/usherhq/usher/engine/till"
 )
 
@@ -279,4 +281,38 @@ func TestUnconfirmedClosingLosesToAnotherVenue(t *testing.T) {
 	if r := o.want(club, ""); !r.ClosedUntil.IsZero() {
 		t.Errorf("the club's till is closed until %v", r.ClosedUntil)
 	}
+}
+
+// TestLedgersOfASeller has enough bookings for the report to cache blocks, and a payout in a block that is cached without its seller.
+func TestLedgersOfASeller(t *testing.T) {
+	o := newTillOffice(t)
+	field := enginetest.Chart(enginetest.Layout{Seats: 30, Areas: []chart.Area{{AreaID: "pit", Name: "Pit", Category: "standing", Capacity: 600}}})
+	_, _, err := o.PutChart(t.Context(), "field", field)
+	o.ok(nil, err)
+	event := enginetest.Hall(t, o.Engine, func(s *engine.EventSpec) {
+		s.VenueID = "field"
+		s.ChartID = "field"
+	})
+	var sold []string
+	for i := range 600 {
+		seller := "bob"
+		if i == 300 {
+			seller = "Ann"
+		}
+		sold = append(sold, o.sell(o.as(seller), "cash", engine.HoldRequest{EventID: event, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}}))
+	}
+	wantLedgers := func(want ...string) {
+		t.Helper()
+		var got []string
+		o.ok(nil, boxoffice.Of(o.Engine).Reports().Ledgers(t.Context(), report.LedgerQuery{Seller: "ANN"}, func(s report.Share) { got = append(got, s.BookingID) }))
+		if !slices.Equal(got, want) {
+			t.Errorf("got the ledgers of %v, want %v", got, want)
+		}
+	}
+	wantLedgers(sold[300])
+	o.ok(o.CancelBooking(t.Context(), engine.CancelRequest{BookingID: sold[5]}))
+	wantLedgers(sold[300])
+	o.ok(boxoffice.Of(o.Engine).PayOut(o.as("ann"), boxoffice.PayoutRequest{BookingID: sold[5]}))
+	wantLedgers(sold[5], sold[300])
+	o.want(o.as("ann"), "", "cash EUR 1 3000 3000 0")
 }

@@ -96,6 +96,7 @@ type adder struct {
 	zone        *time.Location // of the event
 	currency    string         // of the event
 	lastMovedAt int64          // when money last moved, unix ms
+	sellers     sellerSet
 
 	// Tax is summed apart from the cells.
 	taxes   taxSums
@@ -175,6 +176,7 @@ func (a *adder) addBooking(b *booking) {
 		a.addTaxByVoucher(b, figures, hasOneVoucher)
 	}
 	a.lastMovedAt = max(a.lastMovedAt, lastMovement(b.ledger))
+	a.sellers |= sellersOf(b.ledger)
 }
 
 // addItem adds sums of the booking that is being added to an item. A heading names the item by its grouping, key and currency. If the

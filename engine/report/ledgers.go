@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/shard/spelling"
 )
 
 // This file gives callers the ledgers of individual bookings, for sums that no report has, such as those of package till. It uses each
@@ -19,6 +20,7 @@ import (
 type LedgerQuery struct {
 	VenueID string    // empty: all venues
 	Since   time.Time // only ledgers with an entry or a payout at this time or later; zero: all
+	Seller  string    // only ledgers in which this person, in any letter case, has taken or paid out money; empty: all
 }
 
 // Share is one event's share of a booking's ledger. Most bookings have one event, and so one share.
@@ -42,16 +44,19 @@ func (svc *Service) Ledgers(ctx context.Context, q LedgerQuery, fn func(Share)) 
 	}
 	ctx = replicas.OneRead(ctx)
 	since := q.Since.UnixMilli()
+	q.Seller = spelling.Caseless(q.Seller)
+	wanted := sellerBit(q.Seller)
 	return s.eachEvent(ctx, catalog.Filter{VenueID: q.VenueID}, func(t *tally) error {
-		// An event's cached tally knows when money last moved in each block of bookings, so older blocks are skipped unread.
-		if t.lastMovedAt < since {
+		// An event's cached tally knows when money last moved in each block of bookings, and who has moved any. Most blocks are
+		// therefore skipped unread.
+		if t.lastMovedAt < since || !t.sellers.mayHave(wanted) {
 			return nil
 		}
 		for i := 0; uint32(i)*blockSize < t.records; i++ {
-			if t.blocks != nil && t.blocks[i].lastMovedAt < since { // small events cache no blocks
+			if t.blocks != nil && (t.blocks[i].lastMovedAt < since || !t.blocks[i].sellers.mayHave(wanted)) { // small events cache no blocks
 				continue
 			}
-			if err := cmp.Or(ctx.Err(), s.sharesOf(ctx, t, i, since, fn)); err != nil {
+			if err := cmp.Or(ctx.Err(), s.sharesOf(ctx, t, i, &q, fn)); err != nil {
 				return err
 			}
 		}
@@ -59,8 +64,8 @@ func (svc *Service) Ledgers(ctx context.Context, q LedgerQuery, fn func(Share)) 
 	})
 }
 
-// sharesOf calls fn for each ledger in one block of an event's bookings that has moved money at or after since, in unix ms.
-func (s *service) sharesOf(ctx context.Context, t *tally, block int, since int64, fn func(Share)) error {
+// sharesOf calls fn for each ledger in one block of an event's bookings that q selects. q.Seller is caseless.
+func (s *service) sharesOf(ctx context.Context, t *tally, block int, q *LedgerQuery, fn func(Share)) error {
 	event, err := s.catalog.Event(ctx, t.id)
 	if err != nil {
 		return err
@@ -77,7 +82,7 @@ func (s *service) sharesOf(ctx context.Context, t *tally, block int, since int64
 
 	// Report the ledgers. A booking over several events has a Link to its first event, which knows the id of the whole booking.
 	for _, b := range bookings {
-		if b.ledger == nil || lastMovement(b.ledger) < since {
+		if b.ledger == nil || lastMovement(b.ledger) < q.Since.UnixMilli() || !hasSeller(b.ledger, q.Seller) {
 			continue
 		}
 		share := Share{EventID: event.ID, BookingID: event.BookingID(b.number), Ledger: b.ledger}

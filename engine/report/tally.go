@@ -67,6 +67,7 @@ type tally struct {
 	taxes       taxSums
 	repeats     repeats // the bookings that an earlier event counts too
 	lastMovedAt int64   // when money last moved, unix ms
+	sellers     sellerSet
 
 	movements [][]Movement // the sales of each second, by block
 
@@ -87,6 +88,7 @@ type block struct {
 	taxes       taxSums
 	repeats     repeats
 	lastMovedAt int64
+	sellers     sellerSet
 	hasLinks    bool // some of its bookings cover several events, and so depend on another event's ledger
 
 	movements []Movement
@@ -352,7 +354,7 @@ func (w *walk) addUp(ctx context.Context, s *service, i int, list []booking) (er
 		a.addBooking(&list[i])
 	}
 	w.blocks[i] = block{
-		cells: a.take(), taxes: a.taxes, repeats: a.repeats, lastMovedAt: a.lastMovedAt, hasLinks: hasLinks, movements: movementsOf(list),
+		cells: a.take(), taxes: a.taxes, repeats: a.repeats, lastMovedAt: a.lastMovedAt, sellers: a.sellers, hasLinks: hasLinks, movements: movementsOf(list),
 	}
 	return nil
 }
@@ -377,6 +379,7 @@ func (w *walk) finish(c *cache) *tally {
 			t.repeats.add(r, bookings)
 		}
 		t.lastMovedAt = max(t.lastMovedAt, b.lastMovedAt)
+		t.sellers |= b.sellers
 		t.movements = append(t.movements, b.movements)
 	}
 	t.cells = w.adder.take()

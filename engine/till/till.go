@@ -184,7 +184,7 @@ func (s *Service) sum(ctx context.Context, q Span, closings []record, limit int)
 	exchanges := make(map[exchange]Entry)
 	var memoryErr error
 	counted := 0 // the entries that were charged to the caller's memory budget
-	err := s.reports.Ledgers(ctx, report.LedgerQuery{Since: begins.earliest(venuesOf(ctx))}, func(share report.Share) {
+	err := s.reports.Ledgers(ctx, report.LedgerQuery{Since: begins.earliest(venuesOf(ctx)), Seller: q.Seller}, func(share report.Share) {
 		spanInVenue := Span{q.Seller, begins.in(access.VenueOf(share.EventID)), q.To}
 		r.addShare(share, spanInVenue, exchanges)
 		if len(r.Entries)/2 > limit { // trimming sorts the entries, so it waits until there are twice as many as needed
