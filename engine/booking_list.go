@@ -74,8 +74,7 @@ type BookingPage struct {
 // list of each event, and once in a holder's list; it always has all its items. The pages together contain every
 // booking that existed when the first page was read, none twice, and some newer ones.
 //
-// There is no index by holder: a holder's list over all events scans every booking. Errors: ErrUnknownEvent,
-// *InvalidError, read errors.
+// Errors: ErrUnknownEvent, *InvalidError, read errors.
 func (eng *Engine) Bookings(ctx context.Context, q BookingQuery) (BookingPage, error) {
 	e := instanceOf(eng)
 	query, err := q.check()

@@ -292,8 +292,7 @@ func addRenewalHold(ctx context.Context, item *renewal.Item, ref *catalog.Event,
 }
 
 // Holds lists a holder's active holds, including those being paid for. A multi-event hold is in the list of each event,
-// and once in the list of all events. There is no index by holder: the list of all events scans all holds, a few at a
-// time. Errors: ErrUnknownEvent, *InvalidError, read errors.
+// and once in the list of all events. Errors: ErrUnknownEvent, *InvalidError, read errors.
 func (eng *Engine) Holds(ctx context.Context, q HoldQuery) (_ HoldPage, err error) {
 	e := instanceOf(eng)
 	q.HolderID, err = input.Holder(q.HolderID)

@@ -106,6 +106,35 @@ func TestSearchPagesThroughManyEvents(t *testing.T) {
 	check("archived", engine.BookingQuery{Search: "smi", EventID: events[0]}, []string{"W-1202", "W-2"})
 }
 
+// Each look-up is made before a change too, so that the indexes have the old keys.
+func TestLookUpsFollowChanges(t *testing.T) {
+	h := newTheatre(t)
+	early, late := h.event("scala", "15:00"), h.event("scala", "19:00")
+	seats := must(h.Hold(h.ctx, engine.HoldRequest{EventID: early, HolderID: "cy", Best: &engine.BestRequest{Quantity: 1}}))(t).SeatIDs
+	booking := h.pay(h.hold(late, "ada", seats...), engine.OrderDetails{OrderReference: "W-1"})
+	check := func(when string, want int, queries ...engine.BookingQuery) {
+		t.Helper()
+		for _, q := range queries {
+			for _, q.EventID = range []string{"", late} {
+				if got := orderNumbers(t, h.Engine, q); len(got) != want {
+					t.Errorf("%s, %+v finds %q, want %d", when, q, got, want)
+				}
+			}
+		}
+	}
+	byHolder := []engine.BookingQuery{{HolderID: "ada"}, {HolderID: "ada", Newest: true}, {HolderID: "ada", Search: "w-1"}}
+	byDetails := []engine.BookingQuery{{Email: "ADA@example.org"}, {Name: "obrien"}, {Search: "O'Bri"}, {Search: "obrien mülle"}, {Search: "da@exam"}, {Search: "br"}}
+	check("at first", 1, byHolder...)
+	check("at first", 0, byDetails...)
+
+	must(h.ChangeBooking(h.ctx, engine.BookingChange{BookingID: booking.BookingID, Email: new("ada@example.org"), BuyerName: new("Ada Mueller-O’Brien")}))(t)
+	check("after the change", 1, byDetails...)
+
+	h.erase(engine.EraseRequest{HolderID: "ada"})
+	check("after the erasure", 0, slices.Concat(byHolder, byDetails)...)
+	check("after the erasure", 1, engine.BookingQuery{HolderID: h.read(booking).HolderID}, engine.BookingQuery{Search: "w-1"})
+}
+
 // BenchmarkSearch reads the first page of searches among 3,000 events, one of which has 50,000 bookings. It then measures claims beside them.
 func BenchmarkSearch(b *testing.B) {
 	e := enginetest.Open(b)

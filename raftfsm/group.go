@@ -508,6 +508,11 @@ func (g *Group) ViewOffice(f func(*boxoffice.Office)) error {
 	return g.fsm.View(func(m machine.Machine) { f(m.(*machine.Seats).Office) })
 }
 
+// LookUp is like ViewOffice, but f may also call the look-ups of the seats and the box office. Only one such call runs at a time.
+func (g *Group) LookUp(f func(*boxoffice.Office)) error {
+	return g.fsm.LookUp(func(m machine.Machine) { f(m.(*machine.Seats).Office) })
+}
+
 // ViewDirectory is like View, for the directory in group 0.
 func (g *Group) ViewDirectory(f func(*directory.Directory)) error {
 	return g.fsm.View(func(m machine.Machine) { f(m.(*machine.Directory).Dir) })

@@ -72,6 +72,7 @@ func (s *State) reload(no uint32) *inventory.Event {
 	// A parsed event has no callbacks, so connect it to the state again.
 	e.WatchHolds(s.holdEnded)
 	e.WatchBookings(s.bookingAmended)
+	e.WatchHolders(s.indexes.holds, s.indexes.bookings)
 	if _, ok := s.archive.watched[no]; ok {
 		e.WatchFreed(&s.freed)
 	}

@@ -127,6 +127,7 @@ func (s *State) shrinkFeed() {
 func (s *State) evict(no uint32, into *archivedEvent) {
 	s.archive.events[no] = into
 	s.events[no] = nil
+	s.indexes.forget(no)
 	s.archive.count++
 	s.archive.changes++
 	s.archive.last = max(s.archive.last, into.last)

@@ -27,12 +27,18 @@ func archiveEnded(tb testing.TB, s *State) int {
 // season returns the traffic of twelve events whose sales end one after the other.
 func season(tb testing.TB, seed uint64) *traffic {
 	tb.Helper()
+	return seasonEvery(tb, seed, 50_000)
+}
+
+// seasonEvery is like season, with the milliseconds between the ends of two sales.
+func seasonEvery(tb testing.TB, seed uint64, interval int64) *traffic {
+	tb.Helper()
 	s := New()
 	putChart(tb, s, 200)
 	now := s.Advance(start)
 	out := Result{}
 	for i := range int64(12) {
-		s.Apply(now, &CreateEvent{ID: fmt.Sprint("opera:", i), Chart: [32]byte{1}, OffsaleAt: start + 50_000*(i+1)}, &out)
+		s.Apply(now, &CreateEvent{ID: fmt.Sprint("opera:", i), Chart: [32]byte{1}, OffsaleAt: start + interval*(i+1)}, &out)
 		if out.Err != nil {
 			tb.Fatal(out.Err)
 		}

@@ -13,35 +13,41 @@ type BookingScan struct {
 	Holder string                 // empty for any holder
 	State  inventory.BookingState // 0 for any state
 	Parts  bool                   // also return the booking records of a bundle that callers do not otherwise see
-	Look   int                    // the largest number of bookings to scan; ScanBookings counts it down
-	Most   int                    // how many bookings to return, at most
+	Look   int                    // the budget of lookup.Search.After; ScanBookings counts it down
+	Most   int                    // how many bookings to return, at most; at least 1
 }
 
 // ScanBookings appends the numbers of the matching bookings. The scan is complete once After equals the
-// event's Bookings().
+// event's Bookings(). A look-up.
 func (s *State) ScanBookings(scan *BookingScan, buf []uint32) []uint32 {
 	e := s.Event(scan.Event)
 	if e == nil {
 		return buf
 	}
 	found := 0
-	for scan.After < e.Bookings() && scan.Look > 0 && found < scan.Most {
-		scan.After++
-		scan.Look--
-		if s.scanMatches(scan, e, scan.After) {
-			buf = append(buf, scan.After)
+	for n := range s.SearchBookings(scan.Holder).After(scan.Event, &scan.After, e.Bookings(), &scan.Look) {
+		if s.scanMatches(scan, e, n) {
+			buf = append(buf, n)
 			found++
+		}
+		if found == scan.Most {
+			break
 		}
 	}
 	return buf
 }
 
-// scanMatches reports whether a scan returns booking record n of its event e.
-func (s *State) scanMatches(scan *BookingScan, e *inventory.Event, n uint32) bool {
+// Selects reports whether booking record n of the scan's event e has the scan's state and holder.
+func (scan *BookingScan) Selects(e *inventory.Event, n uint32) bool {
 	if scan.State != 0 && e.Booking(n).State != scan.State {
 		return false
 	}
-	if scan.Holder != "" && string(e.BookingHolder(n)) != scan.Holder {
+	return scan.Holder == "" || string(e.BookingHolder(n)) == scan.Holder
+}
+
+// scanMatches reports whether a scan returns booking record n of its event e.
+func (s *State) scanMatches(scan *BookingScan, e *inventory.Event, n uint32) bool {
+	if !scan.Selects(e, n) {
 		return false
 	}
 	if scan.Parts && s.PaidFor(scan.Event, n) == 0 { // PaidFor is 0 for any record but an extra payment

@@ -15,6 +15,7 @@ func TestScanBookings(t *testing.T) {
 	w.ok(w.cancel(2))
 	w.ok(w.cancel(5))
 	holder := func() string { b, _ := w.event().BookingInfo(1); return b.Holder }()
+	w.s.SearchBookings(holder).Events() // fills the index, so that no scan pays for that
 	for what, c := range map[string]struct {
 		scan BookingScan
 		want []uint32
@@ -28,7 +29,7 @@ func TestScanBookings(t *testing.T) {
 		"those that stand":  {BookingScan{State: inventory.BookingBooked, Look: 10, Most: 3}, []uint32{1, 3, 4}, 4, 6},
 		"those cancelled":   {BookingScan{State: inventory.BookingCancelled, Look: 10, Most: 10}, []uint32{2, 5}, 6, 4},
 		"a holder's":        {BookingScan{Holder: holder, Look: 10, Most: 10}, []uint32{1, 2, 3, 4, 5, 6}, 6, 4},
-		"nobody's":          {BookingScan{Holder: holder + "x", Look: 10, Most: 10}, nil, 6, 4},
+		"nobody's":          {BookingScan{Holder: holder + "x", Look: 10, Most: 10}, nil, 6, 10},
 		"behind the last":   {BookingScan{After: 6, Look: 10, Most: 10}, nil, 6, 10},
 		"of no event":       {BookingScan{Event: 9, Look: 10, Most: 10}, nil, 0, 10},
 	} {

@@ -18,7 +18,7 @@ import (
 // memory, and the event's head (its settings and totals) and an index of its holders are stored beside it.
 
 // Check verifies every invariant of the whole state and returns the first violation. It reads everything, so it is for tests, for
-// `usher check`, and for the verification of a backup. It parses the archived events one after the other.
+// `usher check`, and for the verification of a backup. It parses the archived events one after the other. A look-up.
 func (s *State) Check() error {
 	c := &checker{State: s, deferred: make(map[uint32][]func() error)}
 	return c.check()
@@ -53,7 +53,7 @@ func (c *checker) about(event uint32, check func() error) error {
 // check runs all checks. checkEvents must follow the checks that may defer work to it, and checkFeed needs the positions that
 // checkEvents collects. checkEndings verifies the records of payments that operators have ended by hand.
 func (c *checker) check() error {
-	steps := []func() error{c.checkIDs, c.checkBundles, c.checkCheckouts, c.checkDisputes, c.checkEndings, c.checkEvents, c.checkFeed}
+	steps := []func() error{c.checkIDs, c.checkBundles, c.checkCheckouts, c.checkDisputes, c.checkEndings, c.checkEvents, c.checkFeed, c.indexes.check}
 	for _, step := range steps {
 		if err := step(); err != nil {
 			return err

@@ -117,6 +117,7 @@ func (s *State) DeleteEvent(now int64, event uint32, placement [16]byte, meta []
 	delete(s.byID, tombstone.ID())
 	delete(s.archive.watched, event) // the box office no longer waits for its seats to be freed
 	s.indexTombstone(tombstone)
+	s.indexes.forget(event)
 	s.scratch.Forget(event)                             // drops the cached searches for its seats
 	s.Notify(now, event, inventory.NewsEventDeleted, 0) // tells webhooks
 }

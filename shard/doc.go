@@ -23,6 +23,7 @@
 //	opcode     the registry of commands; package fields encodes them
 //	network    limits what the guests (buyers without an account) of one IP network may take
 //	table      records in copy-on-write pages; package frame writes them to snapshots
+//	lookup     the indexes that find holds, bookings and orders in all events
 //	spelling   matches differently spelled names, for searches
 //	ballast    lowers the cost of garbage collection in tests
 //
@@ -47,7 +48,8 @@
 // # Concurrency
 //
 // One goroutine writes. Methods that are documented as reads may run together with each other, but not
-// together with a write. The owner of the State holds the lock.
+// together with a write. A method that is documented as a look-up is a read that uses an index, and may
+// extend it. Only one look-up may run at a time. The owner of the State holds the locks.
 //
 // Start reading at [Hold], the claim of named seats.
 package shard

@@ -143,6 +143,7 @@ func (s *State) addEvent(e *inventory.Event) {
 	s.events = append(s.events, e)
 	e.WatchHolds(s.holdEnded)
 	e.WatchBookings(s.bookingAmended)
+	e.WatchHolders(s.indexes.holds, s.indexes.bookings)
 	s.writes.Note(e.No())
 	if e.Deleted() {
 		s.indexTombstone(e)

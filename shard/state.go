@@ -29,6 +29,8 @@ type State struct {
 
 	archive archive // keeps track of the evicted events
 
+	indexes indexes // find holds and bookings by their holders; derived
+
 	// These fields connect the seats to the group's waiting rooms and box office.
 	allowances Allowances                  // the limits of single holders; nil if there are none
 	tours      Tours                       // says which events share one limit per holder; nil if none do
@@ -65,7 +67,7 @@ type State struct {
 
 // New returns an empty state.
 func New() *State {
-	return &State{
+	s := &State{
 		gen:       1,
 		writes:    new(Writes),
 		byID:      make(map[string]uint32),
@@ -75,6 +77,8 @@ func New() *State {
 		disputes:  dispute.New(),
 		office:    noOffice{},
 	}
+	s.initIndexes()
+	return s
 }
 
 // Allowances says how many seats single holders may have. It is replicated by the same log as the state, and locked with

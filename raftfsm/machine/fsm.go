@@ -55,8 +55,9 @@ type FSM struct {
 	evicted   atomic.Pointer[evictedSet] // nil if no event is evicted
 	reloaded  uint64                     // how many bookings had been loaded back from the archive at the last evictReloaded
 
-	mu      sync.RWMutex // guards machine and its state
-	machine Machine
+	lookupMu sync.Mutex   // held by the one reader that may use the state's indexes; taken before mu
+	mu       sync.RWMutex // guards machine and its state
+	machine  Machine
 
 	// These fields are the working memory of the goroutine that applies the entries.
 	reader      command.Reader     // decodes the current entry
@@ -365,6 +366,13 @@ func (f *FSM) View(do func(Machine)) (err error) {
 	return nil
 }
 
+// LookUp is like View, but do may also call the state's look-ups, which extend its indexes.
+func (f *FSM) LookUp(do func(Machine)) error {
+	f.lookupMu.Lock()
+	defer f.lookupMu.Unlock()
+	return f.View(do)
+}
+
 // Change calls do with the machine under the write lock. It is for tests that make one replica slow, or different from the others.
 func (f *FSM) Change(do func(Machine)) {
 	f.mu.Lock()
@@ -385,6 +393,8 @@ func (f *FSM) Digest() (index, digest uint64) {
 
 // Check verifies every invariant of the machine.
 func (f *FSM) Check() (err error) {
+	f.lookupMu.Lock() // it reads the indexes
+	defer f.lookupMu.Unlock()
 	f.mu.RLock()
 	defer f.mu.RUnlock()
 	defer f.recoverArchive(&err)

@@ -52,11 +52,11 @@ func (c *header) Fields(f *fields.Fields) {
 	c.cancellation.list(f)
 }
 
-// newFile returns an empty file. The ledgers of terms and of paid tickets get callbacks, which keep the derived counts up to date.
+// newFile returns an empty file. The ledgers of terms, orders and paid tickets get callbacks, which keep what is derived up to date.
 func newFile(event uint32) *file {
 	f := &file{event: event}
 	f.terms.init(f.recountUse)
-	f.orders.init()
+	f.orders.init(f.reindexOrder)
 	f.paid.init(f.recount)
 	f.waitlist.init()
 	f.resale.init()

@@ -37,6 +37,8 @@ type Office struct {
 	mailed   mailCounts   // the mail that visitors have caused in the last day
 	series   seriesCounts // the uses of vouchers that count over a series; derived from the slots
 
+	orderIndexes orderIndexes // derived from the files
+
 	rescheduled ledger[rescheduleRecord] // the events that have moved within their series in the last day
 
 	// These fields tell the engine which events are new or have changed.
@@ -66,6 +68,7 @@ func New(seats *shard.State) *Office {
 	o.renewals.init()
 	o.mailed.init()
 	o.rescheduled = newReschedules()
+	o.initOrderIndexes()
 	seats.SetOffice(o)
 	seats.WatchBookings(o.recountBookingsUse)
 	return o

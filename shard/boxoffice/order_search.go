@@ -5,13 +5,15 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/spelling"
 )
 
 // This file finds bookings by their orders: the reference, e-mail address, names and metadata that a shop stores with them. Each
 // event has an inverted index from hashed words to bookings. A search takes the candidates for the query's rarest word, and compares
-// their orders with the query. It runs in bounded steps, because it holds the group's lock.
+// their orders with the query. It runs in bounded steps, because it holds the group's lock. SearchOrders tells which
+// events to ask.
 
 // OrderQuery finds bookings by their orders. All fields that are set must match. Case and whitespace are ignored.
 type OrderQuery struct {
@@ -20,13 +22,6 @@ type OrderQuery struct {
 	Name      string // each word of it must be in the same name, the buyer's or a ticket's, in any spelling: see package spelling
 	Key       string // the key of a metadata field that must have Value; if empty, metadata is ignored
 	Value     string // of the metadata field; numbers and bools as in JSON
-	// Reaches reports whether to search the event with this ID. If it is nil, all events are searched.
-	Reaches func(eventID string) bool
-	// After is the booking after which to start; the zero value starts at the beginning. FindOrders sets After to the last booking
-	// that it scanned, and sets Done when there are no more.
-	After  OrderAt
-	Done   bool
-	Budget int // the largest number of bookings to scan
 }
 
 // OrderAt is a booking that has an order.
@@ -37,57 +32,26 @@ func (q *OrderQuery) IsZero() bool {
 	return q.Reference == "" && q.Email == "" && q.Name == "" && q.Key == ""
 }
 
-// FindOrders appends the bookings that match, by event, oldest first. It stops when q.Budget is used up, and the caller calls again
-// until q.Done is set. Read-only.
-//
-// The sieve tells from small indexes whether an event that is evicted to disk can match. It can also make FindOrders return early,
-// so that the caller loads the event without the lock. If it is nil, all evicted events are parsed.
-func (o *Office) FindOrders(q *OrderQuery, sieve *Sieve, buf []OrderAt) []OrderAt {
+// FindOrders is like shard.State.ScanBookings, for the bookings whose orders match q. It ignores scan.Parts, because only a booking's
+// first record has an order. The event must exist. Read-only.
+func (o *Office) FindOrders(q *OrderQuery, scan *shard.BookingScan, buf []uint32) []uint32 {
+	e := o.seats.Event(scan.Event)
+	orders := &o.read(scan.Event).orders
 	name := spelling.NewQuery(q.Name)
-	needs := q.needs(name)
-	for ; int(q.After.Event) < len(o.slots); q.After = (OrderAt{Event: q.After.Event + 1}) {
-		if q.Budget <= 0 {
-			return buf
+	rarest := orders.words.rarest(q.needs(name))
+	for found := 0; scan.Look > 0 && found < scan.Most; scan.Look-- {
+		n := rarest.after(scan.After)
+		if n == 0 {
+			scan.After = e.Bookings()
+			break
 		}
-		q.Budget--
-		if q.Reaches != nil && !q.Reaches(o.seats.Facts(q.After.Event).ID) {
-			continue
-		}
-		switch sieve.Test(o, q.After.Event) {
-		case Skip:
-			continue
-		case Wait:
-			return buf
-		}
-		var done bool
-		buf, done = o.read(q.After.Event).orders.find(q, name, needs, buf)
-		if !done {
-			return buf
+		scan.After = n
+		if scan.Selects(e, n) && q.matches(&orders.get(orders.byBooking.get(n)).Order, name) {
+			buf = append(buf, n)
+			found++
 		}
 	}
-	q.Done = true
 	return buf
-}
-
-// find appends the matching bookings of the query's current event, and advances q.After and q.Budget. It scans at least one booking,
-// so that a search always makes progress. done is false if the budget ran out first.
-func (s *orders) find(q *OrderQuery, name spelling.Query, needs []anyOf, buf []OrderAt) (found []OrderAt, done bool) {
-	rarest := s.words.rarest(needs)
-	for first := true; ; first = false {
-		booking := rarest.after(q.After.Booking)
-		if booking == 0 {
-			return buf, true
-		}
-		if q.Budget <= 0 && !first {
-			return buf, false
-		}
-		q.Budget--
-		q.After.Booking = booking
-		record := s.get(s.byBooking.get(booking))
-		if q.matches(&record.Order, name) {
-			buf = append(buf, q.After)
-		}
-	}
 }
 
 // OrderMatches reports whether FindOrders would find a booking. Every booking matches a query that IsZero. Read-only.

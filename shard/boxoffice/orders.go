@@ -196,7 +196,7 @@ func (x recordNumbers) set(booking, n uint32) {
 	page[booking%numbersInPage] = n
 }
 
-func (s *orders) init() {
+func (s *orders) init(stored func(booking uint32)) {
 	s.byBooking = make(recordNumbers)
 	s.words = newWordIndex()
 	s.ledger = newLedger(frameOrders, func(n uint32, r *orderRecord) {
@@ -204,6 +204,7 @@ func (s *orders) init() {
 		for w := range r.Order.words {
 			s.words.add(w, r.Booking)
 		}
+		stored(r.Booking)
 	}, nil)
 }
 

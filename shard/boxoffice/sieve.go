@@ -35,7 +35,7 @@ type Sieve struct {
 	// These fields say what is searched for.
 	holder  string                    // empty for any holder
 	needs   []anyOf                   // an order must contain one word of each element
-	reaches func(eventID string) bool // whether an event is searched at all; nil for all events
+	reaches func(eventID string) bool // whether an event is searched at all
 
 	// These fields track the indexes.
 	matches map[frame.Stored]bool // whether each index that was read may match; an event that changes gets new indexes
@@ -59,14 +59,15 @@ type eventIn struct {
 	event  uint32
 }
 
-// NewSieve returns a sieve for the bookings of a holder that match a query. An empty holder or a zero query matches all.
-func NewSieve(holder string, q *OrderQuery) *Sieve {
-	return &Sieve{holder: holder, needs: q.needs(spelling.NewQuery(q.Name)), reaches: q.Reaches}
+// NewSieve returns a sieve for the bookings of a holder that match a query. An empty holder or a zero query matches all. reaches
+// reports whether the event with an ID is searched.
+func NewSieve(holder string, q *OrderQuery, reaches func(eventID string) bool) *Sieve {
+	return &Sieve{holder: holder, needs: q.needs(spelling.NewQuery(q.Name)), reaches: reaches}
 }
 
-// Test returns the verdict for an event. With a nil sieve that is Visit. Read-only.
+// Test returns the verdict for an event. Read-only.
 func (s *Sieve) Test(o *Office, event uint32) Verdict {
-	if s == nil || !o.Archived(event) {
+	if !o.Archived(event) {
 		return Visit
 	}
 	verdict := s.TestIndexes(o, event)
@@ -125,7 +126,7 @@ func (s *Sieve) indexesOf(o *Office, event uint32) (list []unreadIndex, canMatch
 func (s *Sieve) listIndexes(o *Office, first uint32) {
 	s.unread = nil
 	for event := first; event < min(first+indexesAtOnce, uint32(o.seats.Events())); event++ {
-		if event == first || s.reaches == nil || s.reaches(o.seats.Facts(event).ID) {
+		if event == first || s.reaches(o.seats.Facts(event).ID) {
 			indexes, _ := s.indexesOf(o, event)
 			s.unread = append(s.unread, indexes...)
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 
+	"github.com/usherhq/usher/shard/lookup"
 	"github.com/usherhq/usher/shard/seating"
 )
 
@@ -75,6 +76,8 @@ type Event struct {
 	freed          *[]uint32                   // see WatchFreed; may be nil
 	bookingAmended func(event, booking uint32) // see WatchBookings; may be nil
 	holdEnded      func(event, hold uint32)    // see WatchHolds; may be nil
+	holdIndex      *lookup.Index               // see WatchHolders; may be nil
+	bookingIndex   *lookup.Index               // see WatchHolders; may be nil
 }
 
 // Counts are the numbers of an event's seats by status. They add up to all its seats.

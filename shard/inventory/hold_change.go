@@ -98,6 +98,7 @@ func (e *Event) SetHoldHolder(n uint32, holder []byte) {
 	// Count the hold again, now for the new holder.
 	count(countUp)
 	e.sum += page.sum(slot, n)
+	e.holdIndex.Changed(e.no, n)
 }
 
 // SetBookingHolder gives booking n, 1 ≤ n ≤ Bookings(), another holder, of 1 to MaxHolderLen bytes.
@@ -119,4 +120,5 @@ func (e *Event) SetBookingHolder(n uint32, holder []byte) {
 	}
 	record.holderLen = uint16(len(holder))
 	e.sum += page.sum(slot, n)
+	e.bookingIndex.Changed(e.no, n)
 }

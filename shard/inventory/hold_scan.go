@@ -1,45 +1,29 @@
 package inventory
 
-import "math"
+import (
+	"iter"
+	"math"
+)
 
 // This file scans an event's holds for the active ones, which are in state HoldHeld. Holds are stored by number in pages, and
 // pages in blocks. A scan skips a page without active holds, and a block that was dropped, in one step.
 
-// HoldsOf appends to buf the numbers of a holder's active holds that have not expired at the time now. The scan begins with the
-// hold that follows the number after. Read-only.
-//
-// budget bounds the work: a page that is read costs holdsInPage, and a skipped page or block costs 1. HoldsOf returns the extended
-// buf, the last number that it scanned, from which a later call can resume, and the unused budget.
-func (e *Event) HoldsOf(holder string, now int64, after uint32, budget int, buf []uint32) (found []uint32, last uint32, left int) {
-	next := uint64(after) + 1 // 64 bits, because it can go beyond the highest hold number
-	for next <= uint64(e.lastHold) && budget > 0 {
-		blockNo, pageNo, slot := locateHold(uint32(next))
-		firstInPage := next - uint64(slot)
+// HoldsForgottenAtOnce is how many consecutive holds an event forgets together, beginning with hold 1.
+const HoldsForgottenAtOnce = holdsInPage
 
-		// Skip a dropped block.
-		block := e.holdBlocks[blockNo]
-		if block == nil {
-			next = (uint64(blockNo)+1)*holdsInBlock + 1
-			budget--
-			continue
-		}
-
-		// Whether this page is skipped or read, the scan goes on with the next page.
-		page := block.pages[pageNo]
-		next = firstInPage + holdsInPage
+// ActiveHolders yields the holders of the active holds among after+1…last, which must be holds that are forgotten together. Read-only.
+func (e *Event) ActiveHolders(after, last uint32) iter.Seq[[]byte] {
+	return func(yield func([]byte) bool) {
+		page, first := e.hold(after + 1)
 		if page == nil || page.active == 0 {
-			budget--
-			continue
+			return
 		}
-
-		budget -= holdsInPage
-		for ; slot < page.used; slot++ {
-			if page.state[slot] == HoldHeld && page.expires[slot] > now && string(page.holder(slot)) == holder {
-				buf = append(buf, uint32(firstInPage)+slot)
+		for slot := first; slot < first+last-after; slot++ {
+			if page.state[slot] == HoldHeld && !yield(page.holder(slot)) {
+				return
 			}
 		}
 	}
-	return buf, uint32(min(next-1, uint64(e.lastHold))), max(budget, 0)
 }
 
 // NextHeld returns the number of the first active hold after hold n, or 0 if there is none. Read-only.

@@ -89,6 +89,7 @@ func (e *Event) sweepPage(blockNo, pageNo uint32, now int64, limit int, out *Out
 			e.sum -= page.sum(slot, first+slot)
 		}
 		e.holdBlocks[blockNo].pages[pageNo] = nil
+		e.holdIndex.Changed(e.no, first)
 		done++
 	}
 	return done

@@ -1,5 +1,7 @@
 package inventory
 
+import "github.com/usherhq/usher/shard/lookup"
+
 // This file tells the rest of a group what has happened in an event. A group is the state machine of one Raft log: several events,
 // with their waiting lists and payments. An event knows nothing of waiting lists, payments or other events, so it calls back, or
 // leaves notes that the group collects. When Event.Own copies an event because a snapshot still reads it, the copy keeps the
@@ -10,6 +12,12 @@ func (e *Event) WatchHolds(ended func(event, hold uint32)) { e.holdEnded = ended
 
 // WatchBookings makes the event call amended after each change of a booking's record or of its seats.
 func (e *Event) WatchBookings(amended func(event, booking uint32)) { e.bookingAmended = amended }
+
+// WatchHolders makes the event tell its group's indexes when a hold or a booking gets another holder, and when holds are forgotten.
+func (e *Event) WatchHolders(holds, bookings *lookup.Index) {
+	e.holdIndex = holds
+	e.bookingIndex = bookings
+}
 
 // WatchFreed makes the event append its number to list whenever seats or places come back on sale, so that the box office can
 // offer them to the event's waiting list.

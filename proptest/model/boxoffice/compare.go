@@ -4,11 +4,15 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/usherhq/usher/raftfsm/machine"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/lookup"
+	"github.com/usherhq/usher/shard/spelling"
 )
 
 // This file compares a House's replicas with its model: bookings, check-ins and the waiting list after each step, and the money at the
@@ -66,7 +70,7 @@ func (h *House) compareBooking(o *boxoffice.Office, n uint32, b *booking) error 
 		}
 	}
 
-	if err := h.compareOrder(o, n, b); err != nil {
+	if err := errors.Join(h.compareOrder(o, n, b), checkIndexed(o, n)); err != nil {
 		return err
 	}
 	return h.compareResales(o, n, b)
@@ -81,16 +85,41 @@ func (h *House) compareOrder(o *boxoffice.Office, n uint32, b *booking) error {
 	if order.BuyerName != b.buyer || !slices.Equal(order.Terms, b.terms) || wrongDate {
 		return fmt.Errorf("its order is %+v, want the buyer %q and the terms %v", order, b.buyer, b.terms)
 	}
-	if b.buyer != "" && !slices.Contains(o.FindOrders(&boxoffice.OrderQuery{Name: b.buyer, Budget: 1000}, nil, nil), boxoffice.OrderAt{Booking: n}) {
+	if b.buyer != "" && !slices.Contains(findOrders(o, &boxoffice.OrderQuery{Name: b.buyer}), n) {
 		return fmt.Errorf("its buyer %q is not found", b.buyer)
 	}
 	if err := b.mail.compare(o.MailLog(0, n)); err != nil {
 		return err
 	}
 	if b.order != "" {
-		found := o.FindOrders(&boxoffice.OrderQuery{Reference: b.order, Budget: 1000}, nil, nil)
-		if !slices.Equal(found, []boxoffice.OrderAt{{Booking: n}}) {
+		if found := findOrders(o, &boxoffice.OrderQuery{Reference: b.order}); !slices.Equal(found, []uint32{n}) {
 			return fmt.Errorf("its order %q is found in %v", b.order, found)
+		}
+	}
+	return nil
+}
+
+// findOrders returns the bookings whose orders match, unless the group's index excludes the event.
+func findOrders(o *boxoffice.Office, q *boxoffice.OrderQuery) []uint32 {
+	if o.SearchOrders(q).Events().From(0) != 0 {
+		return nil
+	}
+	return o.FindOrders(q, &shard.BookingScan{Look: 1000, Most: 1000}, nil)
+}
+
+// checkIndexed checks that the group's indexes find booking n by its holder, and by each text of its order.
+func checkIndexed(o *boxoffice.Office, n uint32) error {
+	holder := string(o.Seats().Event(0).BookingHolder(n))
+	searches := map[string]lookup.Search{"holder " + holder: o.Seats().SearchBookings(holder)}
+	order := o.Order(0, n)
+	for text := range order.Texts {
+		searches["text "+text] = o.SearchTexts([]string{spelling.Fold(text)}, false)
+	}
+	for _, what := range slices.Sorted(maps.Keys(searches)) {
+		at := n
+		budget := math.MaxInt
+		if searches[what].Events().From(0) != 0 || !slices.Contains(slices.Collect(searches[what].Before(0, &at, &budget)), n) {
+			return fmt.Errorf("the index does not find it by its %s", what)
 		}
 	}
 	return nil

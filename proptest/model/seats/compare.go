@@ -3,6 +3,7 @@ package seats
 import (
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/usherhq/usher/shard"
@@ -58,7 +59,7 @@ func Compare(s *shard.State, m *Model) error {
 		return fmt.Errorf("something is due at %d, model %d", s.NextDue(), due)
 	}
 	for no, e := range m.Events {
-		if err := e.compare(s.Event(uint32(no))); err != nil {
+		if err := errors.Join(e.compare(s.Event(uint32(no))), e.compareLookUps(s, uint32(no))); err != nil {
 			return fmt.Errorf("event %s: %w", e.Create.ID, err)
 		}
 	}
@@ -77,6 +78,40 @@ func (e *ModelEvent) compare(g *inventory.Event) error {
 		if err := step(g); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// compareLookUps compares what the indexes find for the holders of the newest hold and of the first booking. That also fills the
+// indexes, whose other entries State.Check verifies after the next command.
+func (e *ModelEvent) compareLookUps(s *shard.State, no uint32) error {
+	if newest := e.Find(uint32(len(e.Holds))); newest != nil {
+		var want []uint32
+		for n := range uint32(len(e.Holds)) {
+			if h := e.Find(n + 1); h != nil && h.Holder == newest.Holder && h.State == inventory.HoldHeld {
+				want = append(want, n+1)
+			}
+		}
+		isExcluded := s.SearchHolds(newest.Holder).Events().From(no) != no
+		got, _ := s.ScanHolds(&shard.HoldScan{Event: no, Holder: newest.Holder, Look: math.MaxInt}, nil)
+		if !slices.Equal(got, want) || isExcluded && len(want) > 0 {
+			return fmt.Errorf("%q has the holds %v (event excluded: %v), model %v", newest.Holder, got, isExcluded, want)
+		}
+	}
+	if len(e.Bookings) == 0 {
+		return nil
+	}
+	holder := e.Bookings[0].Hold.Holder
+	var want []uint32
+	for i, b := range e.Bookings {
+		if b.Hold.Holder == holder {
+			want = append(want, uint32(i+1))
+		}
+	}
+	isExcluded := s.SearchBookings(holder).Events().From(no) != no
+	got := s.ScanBookings(&shard.BookingScan{Event: no, Holder: holder, Parts: true, Look: math.MaxInt, Most: math.MaxInt}, nil)
+	if !slices.Equal(got, want) || isExcluded {
+		return fmt.Errorf("%q has the bookings %v (event excluded: %v), model %v", holder, got, isExcluded, want)
 	}
 	return nil
 }

@@ -18,7 +18,7 @@ import (
 // code, a ticket or a seat, and newest first. [Search] makes a page from what the text names exactly (search_exact.go), and then
 // from a scan of the orders (search_scan.go).
 //
-// The scan has no index, so a sale costs nothing more for it. It holds a group's lock only to copy a few records.
+// The scan reads the bookings that a group's index cannot exclude. It holds the group's lock only to copy a few of them.
 //
 // Each booking has a rank, and a page holds the highest ranks below its cursor. A booking is located by its Raft group, its event's
 // number in that group, and its own number in that event. A group that has halted is left out, and the page is then marked as

@@ -144,7 +144,7 @@ func (s *searcher) addExact(ctx context.Context, r records.Ref) error {
 	// Rank the booking's first record, which is the only one that callers are shown.
 	at := locationOf(whole)
 	return txn.Event(s.catalog.Replicas, at.group, at.event, func(state *shard.State) {
-		if ev := state.Event(at.event); state.BookingIsShown(at.event, at.number) && s.hasHolderAndState(ev, at.number) {
+		if ev := state.Event(at.event); state.BookingIsShown(at.event, at.number) && s.HasHolderAndState(ev, at.number) {
 			s.exact[at] = rank{exact: 1, at: ev.Booking(at.number).BookedAt, location: at}
 		}
 	})

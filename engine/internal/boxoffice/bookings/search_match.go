@@ -67,10 +67,20 @@ func (ws words) areIn(o *boxoffice.Order) bool {
 		}
 		return missing == 0
 	}
-	if completes(o.BuyerName) || completes(o.Email) || completes(o.Reference) {
-		return true
+	for text := range o.Texts {
+		if completes(text) {
+			return true
+		}
 	}
-	return slices.ContainsFunc(o.Names, func(n boxoffice.SeatName) bool { return n.Name != o.BuyerName && completes(n.Name) })
+	return false
+}
+
+// joined returns the words without their punctuation. A folded text that contains a word has this form of it, apart from spaces.
+func (ws words) joined() (all []string) {
+	for _, w := range ws.all {
+		all = append(all, w.joined)
+	}
+	return all
 }
 
 // mayBeIn is a fast prefilter: it reports whether word is a subsequence of text, with each character folded separately. Folding

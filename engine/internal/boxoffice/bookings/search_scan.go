@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/lookup"
 )
 
 // This file scans the bookings of events for Search, newest first. A rank is a booking's sort key in the results. highest is the entry
@@ -83,16 +84,30 @@ func (s *searcher) highest(ctx context.Context, below rank, want int) ([]rank, e
 	return found.ranks, nil
 }
 
+// search returns the search that excludes bookings without the query's holder or, if it has none, without its text.
+func (s *searcher) search(o *boxoffice.Office) lookup.Search {
+	if s.HolderID != "" {
+		return o.Seats().SearchBookings(s.HolderID)
+	}
+	withLaterParts := s.onlyEvent != nil // see matchesFilters
+	return o.SearchTexts(s.words.joined(), withLaterParts)
+}
+
 // addSources adds the events of a group that can have results.
 func (s *searcher) addSources(group int) error {
 	g := s.catalog.Replicas.Reader(group)
 	var archived []*source // archived events whose indexes must be tested first
 	canUseIndexes := s.Text != "" || s.HolderID != ""
 
+	var events lookup.Events
+	if err := g.LookUp(func(o *boxoffice.Office) { events = s.search(o).Events() }); err != nil {
+		return err
+	}
+
 	// Read the events in batches, and release the group's lock in between.
-	for no, more := uint32(0), true; more; {
+	for no, more := events.From(0), true; more; {
 		if err := g.View(func(state *shard.State) {
-			for end := min(no+copiedAtOnce, uint32(state.Events())); no < end; no++ {
+			for left := copiedAtOnce; left > 0 && no < uint32(state.Events()); left-- {
 				switch facts := state.Facts(no); {
 				case facts.Deleted || !s.Scope.Reaches(facts.ID): // the caller cannot see it
 				case state.Archived(no) && state.HolderIndex(no) == nil: // it has no bookings
@@ -105,8 +120,9 @@ func (s *searcher) addSources(group int) error {
 					newest := ev.Booking(ev.Bookings())
 					s.sources = append(s.sources, sourceOf(group, no, sortTime(facts, newest.BookedAt)))
 				}
+				no = events.From(no + 1)
 			}
-			more = int(no) < state.Events()
+			more = no < uint32(state.Events())
 		}); err != nil {
 			return err
 		}
@@ -117,7 +133,7 @@ func (s *searcher) addSources(group int) error {
 // addArchived adds the archived events among candidates whose indexes contain the holder, and the whole words of the text. Loading
 // every archived event would take too long.
 func (s *searcher) addArchived(g *raftfsm.Group, candidates []*source) error {
-	sieve := boxoffice.NewSieve(s.HolderID, &boxoffice.OrderQuery{Name: s.Text, Reaches: s.Scope.Reaches})
+	sieve := boxoffice.NewSieve(s.HolderID, &boxoffice.OrderQuery{Name: s.Text}, s.Scope.Reaches)
 	for len(candidates) > 0 {
 		sieve.Load()
 		if err := g.ViewOffice(func(o *boxoffice.Office) {
@@ -149,23 +165,23 @@ type searchCandidate struct {
 // none.
 func (s *searcher) scan(ctx context.Context, src *source, below rank, found *topRanks) (first rank, _ error) {
 	defer s.catalog.Replicas.Reader(src.group).Pin(src.event)()
-	var excluded rank // the rank at which the scan stopped, because found had enough higher ranks
-	const notStarted = -1
-	for next := notStarted; next != 0; { // next is a booking number, which counts down
+	var excluded rank                                // the rank at which the scan stopped, because found had enough higher ranks
+	for next := uint32(math.MaxUint32); next != 0; { // next is a booking number, which counts down
 		// Under the lock, copy a batch of the bookings that pass the filters.
 		batch := s.buf[:0]
 		copyBatch := func(o *boxoffice.Office) {
 			facts := o.Seats().Facts(src.event)
 			ev := o.Seats().Event(src.event)
-			rankOf := func(n int) rank {
-				return rank{at: sortTime(facts, ev.Booking(uint32(n)).BookedAt), location: location{src.group, src.event, uint32(n)}}
+			rankOf := func(n uint32) rank {
+				return rank{at: sortTime(facts, ev.Booking(n).BookedAt), location: location{src.group, src.event, n}}
 			}
-			if next == notStarted || next > int(ev.Bookings()) { // the state may have been replaced between two locks
+			if next > ev.Bookings() { // the scan begins, or the state was replaced between two locks
 				// Begin at the newest booking that ranks lower than below. Bookings are numbered from 1.
-				next = sort.Search(int(ev.Bookings()), func(i int) bool { return rankOf(i+1).compare(below) >= 0 })
+				next = uint32(sort.Search(int(ev.Bookings()), func(i int) bool { return rankOf(uint32(i)+1).compare(below) >= 0 }))
 			}
-			for end := max(next-copiedAtOnce, 0); next > end; next-- {
-				c := searchCandidate{rank: rankOf(next)}
+			budget := records.ScanAtOnce
+			for n := range s.search(o).Before(src.event, &next, &budget) {
+				c := searchCandidate{rank: rankOf(n)}
 				if found.excludes(c.rank) {
 					excluded = c.rank
 					next = 0
@@ -174,11 +190,14 @@ func (s *searcher) scan(ctx context.Context, src *source, below rank, found *top
 				if s.matchesFilters(o, ev, &c) {
 					batch = append(batch, c)
 				}
+				if len(batch) == copiedAtOnce {
+					return
+				}
 			}
 		}
 		// replicas.Use is called only to make a long scan wait for its turn. The scan has no memory to report to it.
 		const keptBytes = 0
-		if err := cmp.Or(ctx.Err(), replicas.Use(ctx, keptBytes), s.catalog.Replicas.Reader(src.group).ViewOffice(copyBatch)); err != nil {
+		if err := cmp.Or(ctx.Err(), replicas.Use(ctx, keptBytes), s.catalog.Replicas.Reader(src.group).LookUp(copyBatch)); err != nil {
 			return first, err
 		}
 		s.buf = batch
@@ -215,7 +234,7 @@ func (s *searcher) addMatches(ctx context.Context, batch []searchCandidate, foun
 
 // matchesFilters applies the filters to a booking, and completes its candidate.
 func (s *searcher) matchesFilters(o *boxoffice.Office, ev *inventory.Event, c *searchCandidate) bool {
-	if !s.hasHolderAndState(ev, c.number) {
+	if !s.HasHolderAndState(ev, c.number) {
 		return false
 	}
 
@@ -233,14 +252,6 @@ func (s *searcher) matchesFilters(o *boxoffice.Office, ev *inventory.Event, c *s
 		c.order = o.Order(c.event, c.number).Order
 	}
 	return true
-}
-
-// hasHolderAndState reports whether a booking has the holder and the state that the query asks for, if it asks for any.
-func (s *searcher) hasHolderAndState(ev *inventory.Event, booking uint32) bool {
-	if s.State != 0 && ev.Booking(booking).State != s.State {
-		return false
-	}
-	return s.HolderID == "" || string(ev.BookingHolder(booking)) == s.HolderID
 }
 
 // mayOwe reports whether a booking could owe a refund. Most bookings have never had a refund, and this saves building their ledgers.

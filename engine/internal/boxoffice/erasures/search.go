@@ -14,8 +14,8 @@ import (
 )
 
 // This file finds a person's bookings, holds and waiting-list parties in one event, and erases them. eraseEvent is the entry point.
-// There is no index by person, so each kind of record is scanned, a few at a time, and a visit method decides about each record by its
-// number.
+// An erasure knows its subject only by a keyed hash, which no index has. So each kind of record is scanned, a few at a time, and a visit
+// method decides about each record by its number.
 //
 // Erasing replaces the holder id with a pseudonym, and removes names and addresses. A "run" is one attempt to apply an erasure. Its
 // method "owns" tests whether the erasure covers a record with some holder id and address, and its method "is" tests whether a text is

@@ -6,6 +6,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -83,10 +84,9 @@ const maxSearched = 2000
 func Named(v txn.View, name string, yield func(booking uint32) (more bool)) {
 	ev := v.Inventory()
 	for _, event := range eventsWithOrders(v) {
-		eventID := v.Seats().Facts(event).ID
-		q := boxoffice.OrderQuery{Name: name, After: boxoffice.OrderAt{Event: event}, Budget: maxSearched, Reaches: func(id string) bool { return id == eventID }}
-		for _, found := range v.Office.FindOrders(&q, nil, nil) {
-			n := recordOn(v, found)
+		scan := shard.BookingScan{Event: event, Look: maxSearched, Most: maxSearched}
+		for _, found := range v.Office.FindOrders(&boxoffice.OrderQuery{Name: name}, &scan, nil) {
+			n := recordOn(v, boxoffice.OrderAt{Event: event, Booking: found})
 			hasTickets := n != 0 && ev.Booking(n).State == inventory.BookingBooked && len(ev.BookingSeats(n)) > 0
 			if hasTickets && !yield(n) {
 				return

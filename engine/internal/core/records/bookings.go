@@ -15,6 +15,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/lookup"
 )
 
 // This file lists bookings page by page. It walks the groups and their events in order, and scans a bounded number of records under
@@ -61,8 +62,7 @@ func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, re
 	}
 
 	// Scan and read until the page is full and one more booking shows that there is a next page.
-	w.Order.Reaches = q.Scope.Reaches
-	w.sieve = boxoffice.NewSieve(q.HolderID, &w.Order)
+	w.sieve = boxoffice.NewSieve(q.HolderID, &w.Order, q.Scope.Reaches)
 	defer w.sieve.Close()
 	p := page[T]{read: read, limit: q.Limit, items: []T{}}
 	fillPage := func(g *raftfsm.Group) (more bool, _ error) {
@@ -99,10 +99,9 @@ func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, re
 type bookingWalk struct {
 	walk
 	BookingQuery
-	sieve  *boxoffice.Sieve // decides which evicted events can have a match, and loads them
-	found  []position       // the matches of the last scan
-	want   int              // how many a scan should find
-	orders int              // how many orders the last scan was allowed to check
+	sieve *boxoffice.Sieve // decides which evicted events can have a match, and loads them
+	found []position       // the matches of the last scan
+	want  int              // how many a scan should find
 }
 
 // scan sets found to the next bookings of a group, and advances past them.
@@ -115,16 +114,15 @@ func (w *bookingWalk) scan(ctx context.Context, g *raftfsm.Group, want int) erro
 		return w.scanSeat(ctx)
 	case w.Code != nil:
 		return w.scanCode(ctx, g)
-	case w.Order.IsZero():
-		return g.ViewOffice(w.scanBookings)
 	}
-	return g.ViewOffice(w.scanOrders)
+	return g.LookUp(w.scanBookings)
 }
 
 // scanBookings scans up to ScanAtOnce bookings. Visiting an event also uses one unit of that budget, since most events may have no
 // matching booking.
 func (w *bookingWalk) scanBookings(o *boxoffice.Office) {
 	s := o.Seats()
+	w.narrow(func() lookup.Search { return w.search(o) })
 	for budget := ScanAtOnce; budget > 0 && len(w.found) < w.want; budget-- {
 		if w.leaveGroup(s) {
 			return // the group has no more events, and the position is now in the next group
@@ -136,58 +134,61 @@ func (w *bookingWalk) scanBookings(o *boxoffice.Office) {
 		case boxoffice.Wait: // the event must be loaded outside the lock, which the next scan does first
 			return
 		case boxoffice.Skip: // the event has no match
-			w.at.event++
-			w.at.number = 0
-			continue
+			w.leaveEvent()
+		case boxoffice.Visit:
+			budget = w.scanEvent(o, budget)
 		}
+	}
+}
 
-		// Scan the event. ScanBookings updates After to where it has stopped, and Look to the budget that is left.
-		scan := shard.BookingScan{
-			Event: w.at.event, After: w.at.number, Holder: w.HolderID, State: w.State, Parts: w.onlyEvent != nil,
-			Look: budget, Most: w.want - len(w.found),
-		}
-		w.buf = s.ScanBookings(&scan, w.buf[:0])
-		for _, n := range w.buf {
+// search returns the search that selects the fewest records for the query.
+func (w *bookingWalk) search(o *boxoffice.Office) lookup.Search {
+	if w.Order.IsZero() {
+		return o.Seats().SearchBookings(w.HolderID)
+	}
+	return o.SearchOrders(&w.Order)
+}
+
+// scanEvent continues the scan of the current event, and returns what is left of the budget.
+func (w *bookingWalk) scanEvent(o *boxoffice.Office, budget int) (left int) {
+	scan := shard.BookingScan{
+		Event: w.at.event, After: w.at.number, Holder: w.HolderID, State: w.State, Parts: w.onlyEvent != nil,
+		Look: budget, Most: w.want - len(w.found),
+	}
+	ev := o.Seats().Event(w.at.event)
+	if w.Order.IsZero() {
+		w.buf = o.Seats().ScanBookings(&scan, w.buf[:0])
+	} else {
+		w.buf = o.FindOrders(&w.Order, &scan, w.buf[:0])
+	}
+	for _, n := range w.buf {
+		if w.mayInclude(ev, n) {
 			w.found = append(w.found, position{w.at.group, w.at.event, n})
 		}
-		budget = scan.Look
-		w.at.number = scan.After
-		if scan.After >= s.Event(w.at.event).Bookings() {
-			w.at.event++
-			w.at.number = 0
-		}
 	}
+	w.at.number = scan.After
+	if scan.After >= ev.Bookings() {
+		w.leaveEvent()
+	}
+	return scan.Look
 }
 
-// scanOrders scans up to ScanAtOnce orders. Its budget starts small and doubles with each call, because matches beyond the page are
-// wasted work.
-func (w *bookingWalk) scanOrders(o *boxoffice.Office) {
-	w.orders = min(max(2*w.orders, w.want), ScanAtOnce)
-	w.Order.After = boxoffice.OrderAt{Event: w.at.event, Booking: w.at.number}
-	w.Order.Budget = w.orders
-	w.Order.Done = false
-	for _, at := range o.FindOrders(&w.Order, w.sieve, nil) {
-		if w.selects(o, at) {
-			w.found = append(w.found, position{w.at.group, at.Event, at.Booking})
-		}
-	}
-	w.at.event, w.at.number = w.Order.After.Event, w.Order.After.Booking
-	if w.Order.Done {
-		w.at = position{group: w.at.group + 1}
-	}
-}
-
-// selects checks a booking that a search has found against the query's state, holder and event. A booking over several events (a bundle)
-// always passes the check of the event, because one of its other parts may be in the query's event.
+// selects checks a booking that was found by its code or seat against the query's state, holder and event.
 func (w *bookingWalk) selects(o *boxoffice.Office, at boxoffice.OrderAt) bool {
 	ev := o.Seats().Event(at.Event)
-	if w.State != 0 && ev.Booking(at.Booking).State != w.State {
-		return false
-	}
-	if w.HolderID != "" && string(ev.BookingHolder(at.Booking)) != w.HolderID {
-		return false
-	}
-	return w.EventID == "" || ev.ID() == w.EventID || ev.Booking(at.Booking).Bundle != 0
+	return w.HasHolderAndState(ev, at.Booking) && w.mayInclude(ev, at.Booking)
+}
+
+// HasHolderAndState reports whether a booking has the holder and the state that the query asks for, if it asks for any.
+func (q *BookingQuery) HasHolderAndState(ev *inventory.Event, booking uint32) bool {
+	scan := shard.BookingScan{Holder: q.HolderID, State: q.State}
+	return scan.Selects(ev, booking)
+}
+
+// mayInclude reports whether a booking may include the query's event. A booking over several events (a bundle) always may, because one
+// of its other parts can be in that event.
+func (w *bookingWalk) mayInclude(ev *inventory.Event, booking uint32) bool {
+	return w.EventID == "" || ev.ID() == w.EventID || ev.Booking(booking).Bundle != 0
 }
 
 // resume decodes the query's cursor. If this replica does not have its booking yet, resume waits until it has caught up.

@@ -10,6 +10,8 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/lookup"
 )
 
 // This file lists a holder's holds page by page. A walk goes through the groups and their events in order, in steps that each lock
@@ -22,8 +24,8 @@ type HoldQuery struct {
 	Scope                    *access.Identity
 }
 
-// Holds returns one page of a holder's active holds. There is no index by holder, so it scans the events in order: see walk. A hold over
-// several events is listed if the query names any of them. If the query names no event, the hold is listed only once.
+// Holds returns one page of a holder's active holds. A hold over several events is listed if the query names any of them. If the
+// query names no event, the hold is listed only once.
 func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Read[T]) (out Page[T], err error) {
 	w, err := newWalk(ctx, c, q.Scope, q.EventID)
 	if err != nil {
@@ -42,7 +44,7 @@ func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Rea
 	p := page[T]{read: read, limit: q.Limit, items: []T{}}
 	err = w.run(ctx, func(g *raftfsm.Group) (bool, error) {
 		at := w.at
-		if err := g.View(func(s *shard.State) { at.event = w.scanHolds(s, q.HolderID, g.Now()) }); err != nil {
+		if err := g.LookUp(func(o *boxoffice.Office) { at.event = w.scanHolds(o.Seats(), q.HolderID, g.Now()) }); err != nil {
 			return false, err
 		}
 		for _, hold := range w.buf {
@@ -87,6 +89,7 @@ func (w *walk) listedHold(ctx context.Context, at position) (r Ref, ok bool, err
 // and leaves its holds in w.buf.
 func (w *walk) scanHolds(s *shard.State, holder string, now int64) (event uint32) {
 	w.buf = w.buf[:0]
+	w.narrow(func() lookup.Search { return s.SearchHolds(holder) })
 	for budget := ScanAtOnce; budget > 0 && len(w.buf) == 0; budget-- {
 		if w.leaveGroup(s) {
 			break // the group has no more events, and the position is now in the next group
@@ -95,15 +98,14 @@ func (w *walk) scanHolds(s *shard.State, holder string, now int64) (event uint32
 			continue // the event is out of the caller's scope, and the position is now past it
 		}
 		event = w.at.event
-		if !s.Archived(event) { // an event that was evicted from memory has no holds
-			ev := s.Event(event)
-			w.buf, w.at.number, budget = ev.HoldsOf(holder, now, w.at.number, budget, w.buf)
-			if w.at.number < ev.LastHold() {
-				continue // the budget has run out within this event
-			}
+		scan := shard.HoldScan{Event: event, After: w.at.number, Holder: holder, Now: now, Look: budget}
+		var done bool
+		w.buf, done = s.ScanHolds(&scan, w.buf)
+		budget = scan.Look
+		w.at.number = scan.After
+		if done {
+			w.leaveEvent()
 		}
-		w.at.event = event + 1
-		w.at.number = 0
 	}
 	return event
 }

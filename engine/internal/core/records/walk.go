@@ -14,11 +14,12 @@ import (
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/lookup"
 )
 
 // This file walks the holds or bookings of many events, to fill one page of a list. The walk goes through the groups, which are
 // sets of events with one Raft log, then through each group's events, and then through each event's records by number. It proceeds
-// in short steps, so that no group is locked for long.
+// in short steps, so that no group is locked for long. The group's indexes let it skip the events and records that cannot match.
 
 // ScanAtOnce is how many records are scanned under one lock of a group's state, which takes about 100 µs.
 const ScanAtOnce = 4096
@@ -53,6 +54,8 @@ type walk struct {
 	onlyEvent *catalog.Event   // nil: all events
 	at        position         // the last position that was scanned
 	last      int              // the last group to scan
+	events    lookup.Events    // the events of group eventsOf that may have a match
+	eventsOf  int              // 0 until narrow has asked a group
 	buf       []uint32         // the record numbers that the last scan has found
 	partial   bool             // a group was left out, because its replica has halted after a fault
 }
@@ -104,9 +107,21 @@ func (w *walk) run(ctx context.Context, step func(*raftfsm.Group) (more bool, er
 	return nil
 }
 
-// leaveGroup moves on to the next group and returns true, if the current one has no more events to scan.
+// narrow limits the walk to the events of its current group in which a search may find something. It asks each group once.
+func (w *walk) narrow(search func() lookup.Search) {
+	if w.onlyEvent == nil && w.eventsOf != w.at.group {
+		w.events = search().Events()
+		w.eventsOf = w.at.group
+	}
+}
+
+// leaveGroup skips the events that narrow has excluded. It moves on to the next group and returns true, if the current one has no more
+// events to scan.
 func (w *walk) leaveGroup(s *shard.State) bool {
-	pastLastEvent := int(w.at.event) >= s.Events()
+	if next := w.events.From(w.at.event); next != w.at.event {
+		w.at = position{group: w.at.group, event: next}
+	}
+	pastLastEvent := w.at.event >= uint32(s.Events())
 	pastOnlyEvent := w.onlyEvent != nil && w.at.event != w.onlyEvent.No
 	done := pastLastEvent || pastOnlyEvent
 	if done {
@@ -119,11 +134,12 @@ func (w *walk) leaveGroup(s *shard.State) bool {
 func (w *walk) skipEvent(s *shard.State) bool {
 	skip := !w.scope.Reaches(s.Facts(w.at.event).ID)
 	if skip {
-		w.at.event++
-		w.at.number = 0
+		w.leaveEvent()
 	}
 	return skip
 }
+
+func (w *walk) leaveEvent() { w.at = position{group: w.at.group, event: w.at.event + 1} }
 
 // Read reads a record that a scan has found. ok is false if it does not belong in the list.
 type Read[T any] func(Ref) (item T, ok bool, err error)

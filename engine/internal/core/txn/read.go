@@ -141,6 +141,14 @@ func Event(set *replicas.Set, group int, event uint32, fn func(*shard.State)) er
 	return reader.View(fn)
 }
 
+// LookUp is like Event, for a function that calls the look-ups of the event's group.
+func LookUp(event *catalog.Event, fn func(*shard.State)) error {
+	reader := event.Replicas.Reader(event.Group)
+	unpin := reader.Pin(event.No)
+	defer unpin()
+	return reader.LookUp(func(o *boxoffice.Office) { fn(o.Seats()) })
+}
+
 // Group calls fn with a group's seats as this replica has them now. It is for reads that concern the whole group, or that do not
 // depend on an event's settings. An error means that the replica has stopped.
 func Group(set *replicas.Set, group int, fn func(*shard.State)) error {

@@ -11,10 +11,10 @@ import (
 // This file finds out when the holds, the bookings or the waiting list entry of some holders of an event have changed. A holder is the
 // buyer who owns such records.
 //
-// The state has no index by holder, because claims would have to maintain it. So a [Tracker] reads the state from outside, and
-// each poll reads only:
+// Claims tell nobody of their holders, because that would slow them down. So a [Tracker] reads the state from outside, and each poll
+// reads only:
 //
-//   - for all new holders together, one scan of the event's active holds and its bookings;
+//   - the holds and bookings of new holders, which the group's indexes find;
 //   - the holds, bookings and parties that are new since the last poll, and the bookings that the feed has had since;
 //   - the holds that a waiting room has offered, until they are accepted;
 //   - the active holds of followed holders, and their entries if the waiting list has changed.
@@ -135,7 +135,7 @@ func (t *Tracker) Poll(ctx context.Context, event *catalog.Event) (changed []Hol
 	// Mark the followers whose records may have changed as dirty. The steps are in holdings_scan.go. begin resets the tracker if the
 	// epoch is new, and the others make the reads that the top of this file lists.
 	steps := []func(context.Context, *catalog.Event) error{
-		t.begin, t.scanForNewcomers, t.scanNewRecords, t.findAccepted, t.readFeed, t.compareHolds, t.compareEntries,
+		t.begin, t.lookUpNewcomers, t.scanNewRecords, t.findAccepted, t.readFeed, t.compareHolds, t.compareEntries,
 	}
 	for _, step := range steps {
 		if err := step(ctx, event); err != nil {

@@ -1,6 +1,7 @@
 package watch
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -36,7 +37,7 @@ func inSteps(ctx context.Context, event *catalog.Event, step func(txn.View) (mor
 }
 
 // begin resets the tracker on the first poll, and after a restore from a backup, which gives the event a new epoch. Scans for new
-// records and for changes then start at the present.
+// records and for changes then start at the present. Only the active holds are scanned from the first, to find the pending ones.
 func (t *Tracker) begin(ctx context.Context, event *catalog.Event) error {
 	if t.epoch == event.Epoch {
 		return nil
@@ -44,7 +45,7 @@ func (t *Tracker) begin(ctx context.Context, event *catalog.Event) error {
 	var at position
 	var seq uint64
 	if err := inSteps(ctx, event, func(v txn.View) bool {
-		at = position{v.Inventory().LastHold(), v.Inventory().Bookings(), v.Office.LastParty(v.No)}
+		at = position{booking: v.Inventory().Bookings(), party: v.Office.LastParty(v.No)}
 		seq = v.Seats().FeedEnd()
 		return false
 	}); err != nil {
@@ -56,27 +57,61 @@ func (t *Tracker) begin(ctx context.Context, event *catalog.Event) error {
 	return nil
 }
 
-// scanForNewcomers scans the event's holds and bookings from the beginning, for the holders that are new since the last poll.
-func (t *Tracker) scanForNewcomers(ctx context.Context, event *catalog.Event) error {
-	if len(t.newcomers) == 0 {
-		return nil
+// lookUpNewcomers finds the holds and bookings of the holders that are new since the last poll. describe finds their parties.
+func (t *Tracker) lookUpNewcomers(ctx context.Context, event *catalog.Event) error {
+	left := slices.Collect(maps.Values(t.newcomers))
+	var at position // how far the records of left[0] have been found
+	step := func(s *shard.State) {
+		for budget := records.ScanAtOnce; budget > 0 && len(left) > 0; budget -= lookUpCost {
+			if t.lookUp(s, event.No, left[0], &at, &budget) {
+				left = left[1:]
+				at = position{}
+			}
+		}
 	}
-	at := position{party: t.at.party} // old parties need no scan, because the waiting list can be searched by holder
-	if err := inSteps(ctx, event, func(v txn.View) bool { return t.scan(v, t.newcomers, &at) }); err != nil {
-		return err
+	for len(left) > 0 {
+		if err := cmp.Or(ctx.Err(), txn.LookUp(event, step)); err != nil {
+			return err
+		}
 	}
-	t.newcomers = map[string]*follower{}
+	if len(t.newcomers) > 0 {
+		t.newcomers = map[string]*follower{}
+	}
 	return nil
+}
+
+// lookUpCost is how many records a scan reads in the time that it takes to ask the indexes of a large event for one holder.
+const lookUpCost = 128
+
+// lookUp notes a follower's holds and bookings after the position at, and advances at. done is false if the budget ran out first.
+func (t *Tracker) lookUp(s *shard.State, event uint32, f *follower, at *position, budget *int) (done bool) {
+	holds := shard.HoldScan{Event: event, After: at.hold, Holder: f.holder, Look: *budget}
+	found, hasAllHolds := s.ScanHolds(&holds, nil)
+	for _, n := range found {
+		if h, _ := s.Event(event).Hold(n); !h.Pending() {
+			t.noteHold(f, n)
+		}
+	}
+
+	bookings := shard.BookingScan{Event: event, After: at.booking, Holder: f.holder, Parts: true, Look: holds.Look, Most: records.ScanAtOnce}
+	for _, n := range s.ScanBookings(&bookings, nil) {
+		t.noteBooking(s, event, n)
+	}
+
+	*at = position{hold: holds.After, booking: bookings.After}
+	*budget = bookings.Look
+	return hasAllHolds && bookings.After >= s.Event(event).Bookings()
 }
 
 // scanNewRecords scans the records that are new since the last poll, for all followers.
 func (t *Tracker) scanNewRecords(ctx context.Context, event *catalog.Event) error {
-	return inSteps(ctx, event, func(v txn.View) bool { return t.scan(v, t.followers, &t.at) })
+	return inSteps(ctx, event, t.scan)
 }
 
-// scan reads up to ScanAtOnce of the records after the position at, and advances at. If a record's holder is in the map among, scan
-// notes the record for that follower. It returns true if there may be more records.
-func (t *Tracker) scan(v txn.View, among map[string]*follower, at *position) bool {
+// scan reads up to ScanAtOnce of the records after t.at, advances t.at, and notes each record for its follower. It returns true if
+// there may be more records.
+func (t *Tracker) scan(v txn.View) bool {
+	at := &t.at
 	ev := v.Inventory()
 	budget := records.ScanAtOnce
 
@@ -91,20 +126,20 @@ func (t *Tracker) scan(v txn.View, among map[string]*follower, at *position) boo
 		if h, _ := ev.Hold(at.hold); h.Pending() {
 			t.pending = insertOnce(t.pending, at.hold)
 		} else {
-			t.noteHold(among[string(h.Holder())], at.hold)
+			t.noteHold(t.followers[string(h.Holder())], at.hold)
 		}
 	}
 
 	// Scan the bookings, and then the parties.
 	for ; at.booking < ev.Bookings() && budget > 0; budget-- {
 		at.booking++
-		t.noteBooking(v, among, at.booking)
+		t.noteBooking(v.Seats(), v.No, at.booking)
 	}
 	const partyCost = 8 // a party counts as this many records
 	for ; at.party < v.Office.LastParty(v.No) && budget > 0; budget -= partyCost {
 		at.party++
-		if p, _ := v.Office.Party(v.No, at.party); among[p.Holder] != nil {
-			t.dirty[among[p.Holder]] = struct{}{}
+		if p, _ := v.Office.Party(v.No, at.party); t.followers[p.Holder] != nil {
+			t.dirty[t.followers[p.Holder]] = struct{}{}
 		}
 	}
 	return budget <= 0
@@ -145,11 +180,11 @@ func (t *Tracker) findAccepted(ctx context.Context, event *catalog.Event) error 
 	return err
 }
 
-// noteBooking adds a booking to its holder's list, if the holder is in among. It ignores a record that only stores an extra payment
+// noteBooking adds a booking to its holder's list, if the holder is followed. It ignores a record that only stores an extra payment
 // for another booking.
-func (t *Tracker) noteBooking(v txn.View, among map[string]*follower, n uint32) {
-	f := among[string(v.Inventory().BookingHolder(n))]
-	if f == nil || v.Seats().PaidFor(v.No, n) != 0 {
+func (t *Tracker) noteBooking(s *shard.State, event, n uint32) {
+	f := t.followers[string(s.Event(event).BookingHolder(n))]
+	if f == nil || s.PaidFor(event, n) != 0 {
 		return
 	}
 	var dropped uint32
@@ -201,7 +236,7 @@ func (t *Tracker) readFeed(ctx context.Context, event *catalog.Event) error {
 			if f := t.owners[c.Booking]; f != nil {
 				t.dirty[f] = struct{}{}
 			}
-			t.noteBooking(v, t.followers, c.Booking)
+			t.noteBooking(v.Seats(), v.No, c.Booking)
 		}
 		if len(changes) < comparedAtOnce {
 			t.seq = v.Seats().FeedEnd()

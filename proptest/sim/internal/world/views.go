@@ -27,7 +27,7 @@ func checkViews(ctx context.Context, e *engine.Engine) error {
 		}
 	}
 	for _, b := range customers() {
-		if err := b.checkSignedTickets(ctx, e); err != nil {
+		if err := errors.Join(b.checkSignedTickets(ctx, e), b.checkLookUp(ctx, e)); err != nil {
 			return err
 		}
 	}
@@ -122,6 +122,22 @@ func (b *buyer) checkSignedTickets(ctx context.Context, e *engine.Engine) error 
 		tickets = append(tickets, t.Ticket)
 	}
 	return b.compareTickets(tickets)
+}
+
+// checkLookUp checks that the list of the buyer's bookings, which an index finds, has the buyer's booking.
+func (b *buyer) checkLookUp(ctx context.Context, e *engine.Engine) error {
+	current, err := e.BookingOfHold(ctx, b.booking.BookingID) // an erasure has given it another holder, perhaps
+	if err != nil {
+		return err
+	}
+	page, err := e.Bookings(ctx, engine.BookingQuery{HolderID: current.HolderID, Limit: 1000})
+	if err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(page.Items, func(listed engine.Booking) bool { return listed.BookingID == b.booking.BookingID }) {
+		return fmt.Errorf("the list of %s lacks booking %s", b.holder, b.booking.BookingID)
+	}
+	return nil
 }
 
 // checkList checks that the event's list of bookings has every buyer with a ticket for the event.
