@@ -126,7 +126,7 @@ func (b *buyer) checkSignedTickets(ctx context.Context, e *engine.Engine) error 
 
 // checkLookUp checks that the list of the buyer's bookings, which an index finds, has the buyer's booking.
 func (b *buyer) checkLookUp(ctx context.Context, e *engine.Engine) error {
-	current, err := e.BookingOfHold(ctx, b.booking.BookingID) // an erasure has given it another holder, perhaps
+	current, err := e.BookingByID(ctx, b.booking.BookingID) // an erasure has given it another holder, perhaps
 	if err != nil {
 		return err
 	}
