@@ -31,6 +31,9 @@ const (
 // Recover returns the text that was in the code which a scanner has read, and the scanner's fault. It returns text itself if that
 // has no fault, or one that cannot be undone.
 func Recover(text string) (string, Fault) {
+	if strings.HasPrefix(text, header) && strings.Trim(text, alphabet) == "" { // nearly every scan, which then needs no map
+		return text, ""
+	}
 	for _, m := range mappings() {
 		if original, ok := m.undo(text); ok {
 			return original, m.fault
@@ -40,9 +43,7 @@ func Recover(text string) (string, Fault) {
 	// No known layout explains the text, but its beginning may still show what is wrong.
 	switch {
 	case strings.HasPrefix(text, header):
-		if strings.ContainsFunc(text, func(r rune) bool { return !strings.ContainsRune(alphabet, r) }) {
-			return text, WrongLayout
-		}
+		return text, WrongLayout
 	case len(text) > len(header) && strings.EqualFold(text[:len(header)], header): // on macOS, Shift does not undo Caps Lock
 		return text, CapsLock
 	case hasKeysOfHeader(text):
