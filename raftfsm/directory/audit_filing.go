@@ -47,7 +47,7 @@ const maxFilings = 1024
 // FileAudits divides copies among as few commands as they fit into, in their order.
 func FileAudits(filings []AuditFiling) (commands []opcode.Command) {
 	for len(filings) > 0 {
-		count, bytes := 0, 0
+		var count, bytes int
 		for count < min(len(filings), maxFilings) && bytes+filings[count].Size() <= opcode.MaxBytes {
 			bytes += filings[count].Size()
 			count++
