@@ -150,12 +150,12 @@ const (
 // measure returns the CPU time of one call: the median of several rounds, which together take about budget.
 func (s *shop) measure(op operation, send sender, budget time.Duration) (time.Duration, error) {
 	// The first call fills the caches, and the second shows how many calls fit into a round.
-	var once time.Duration
-	for range 2 {
-		var err error
-		if once, err = s.round(op, send, 1); err != nil {
-			return 0, err
-		}
+	if _, err := s.round(op, send, 1); err != nil {
+		return 0, err
+	}
+	once, err := s.round(op, send, 1)
+	if err != nil {
+		return 0, err
 	}
 	calls := 1
 	if !op.is(alone) {
