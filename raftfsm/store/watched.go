@@ -34,6 +34,10 @@ type WatchedLog struct {
 	hung    sync.Once             // calls onHang
 	failed  atomic.Pointer[error] // the first error of a write, or nil
 
+	// Only the goroutine watch uses these times since epoch.
+	checked time.Duration // of the last check
+	resumed time.Duration // of the first check after the process was last paused; 0 if it never was
+
 	stop chan struct{} // closed by Close
 	done chan struct{} // closed when the goroutine watch has ended
 	once sync.Once     // closes stop
@@ -187,16 +191,27 @@ func (w *WatchedLog) watch() {
 		case <-w.stop:
 			return
 		case <-tick.C:
-			w.checkHang("StoreLogs", w.storing.Load())
-			w.checkHang(w.oldestOther())
+			w.checkWrites()
 		}
 	}
+}
+
+// checkWrites checks the writes in flight. A long gap since the last check means that the whole process has been paused, as by SIGSTOP or
+// a hypervisor. That says nothing about the disk, so the writes' time starts again.
+func (w *WatchedLog) checkWrites() {
+	now := time.Since(w.epoch)
+	if now-w.checked > hangLimit/2 {
+		w.resumed = now
+	}
+	w.checked = now
+	w.checkHang("StoreLogs", w.storing.Load())
+	w.checkHang(w.oldestOther())
 }
 
 // checkHang reports a write that began at started, in nanoseconds since epoch, if it takes too long. 0 means that
 // there is none.
 func (w *WatchedLog) checkHang(what string, started int64) {
-	took := time.Since(w.epoch) - time.Duration(started)
+	took := w.checked - max(time.Duration(started), w.resumed)
 	if started == 0 || took <= hangLimit {
 		return
 	}

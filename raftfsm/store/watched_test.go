@@ -183,3 +183,21 @@ func TestWatchedLogObserve(t *testing.T) {
 		}
 	})
 }
+
+// TestPausedProcessIsNoHungDisk stands in for the watching goroutine, which a pause stops as well.
+func TestPausedProcessIsNoHungDisk(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		told := false
+		w := NewWatchedLog(&slowLog{}, func(error) { told = true })
+		testkit.Close(t, w)
+		defer w.begin("DeleteRange")()
+		time.Sleep(3 * hangLimit)
+		for check := range 12 {
+			w.checkWrites()
+			if want := check > 10; told != want {
+				t.Fatalf("%d s after the pause, told of a hang: %v", check, told)
+			}
+			time.Sleep(time.Second)
+		}
+	})
+}
