@@ -2,13 +2,17 @@ package client
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"io"
+	"math"
 	"net/http"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
+	"unsafe"
 
 	"github.com/usherhq/usher/transport/client/internal/wire"
 )
@@ -119,14 +123,16 @@ func (s *server) exchangeBatch(b *batch) *Error {
 	}
 	defer response.Body.Close()
 
+	buffer := responseBuffers.Get().(*bytes.Buffer)
+	defer recycle(buffer)
 	switch {
 	case response.StatusCode/100 != 2:
 		r, _ := readReply(response) // the status is enough
 		return errorOf(r, s.url)
 	case strings.HasPrefix(response.Header.Get("Content-Type"), linesType):
-		err = b.readLines(response.Body)
+		err = b.readLines(response.Body, buffer)
 	default:
-		err = b.readWhole(response)
+		err = b.readWhole(response.Body, buffer)
 	}
 	if err != nil {
 		return x.failure(err)
@@ -191,29 +197,42 @@ func (c *call) encode(id int, e *wire.Encoder) {
 	e.Put("}")
 }
 
-// readLines settles a passenger for each line, as it arrives.
-func (b *batch) readLines(body io.Reader) error {
-	lines := bufio.NewReaderSize(body, 32<<10)
-	for {
-		line, err := lines.ReadString('\n')
-		if err == io.EOF && b.unsettled.Load() > 0 { // a proxy has cut it off
-			return io.ErrUnexpectedEOF
-		} else if err == io.EOF {
-			return nil
-		} else if err != nil {
-			return err
-		}
-		b.readAnswer(wire.NewDecoder(line))
+// responseBuffers saves a quarter of a call's garbage. What is read from a buffer must be copied.
+var responseBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
+
+// recycle returns a buffer to responseBuffers, unless a rare long response has made it large.
+func recycle(buffer *bytes.Buffer) {
+	if buffer.Cap() <= 4<<20 {
+		buffer.Reset()
+		responseBuffers.Put(buffer)
 	}
 }
 
+// decoderOf returns a decoder that reads text in place, and so must not outlive it.
+func decoderOf(text []byte) *wire.Decoder {
+	return wire.NewDecoder(unsafe.String(unsafe.SliceData(text), len(text)))
+}
+
+// readLines settles a passenger for each line, as it arrives.
+func (b *batch) readLines(body io.Reader, buffer *bytes.Buffer) error {
+	buffer.Grow(64 << 10)
+	lines := bufio.NewScanner(body)
+	lines.Buffer(buffer.AvailableBuffer(), math.MaxInt)
+	for lines.Scan() {
+		b.readAnswer(decoderOf(lines.Bytes()))
+	}
+	if lines.Err() == nil && b.unsettled.Load() > 0 { // a proxy has cut it off
+		return io.ErrUnexpectedEOF
+	}
+	return lines.Err()
+}
+
 // readWhole settles the passengers from {"answers":[…]}.
-func (b *batch) readWhole(response *http.Response) error {
-	r, err := readReply(response)
-	if err != nil {
+func (b *batch) readWhole(body io.Reader, buffer *bytes.Buffer) error {
+	if _, err := buffer.ReadFrom(body); err != nil {
 		return err
 	}
-	d := wire.NewDecoder(r.body)
+	d := decoderOf(buffer.Bytes())
 	for name := range d.Fields() {
 		if name != "answers" {
 			d.Raw()
@@ -226,7 +245,8 @@ func (b *batch) readWhole(response *http.Response) error {
 	return nil
 }
 
-// readAnswer settles the passenger that an answer is for. It ignores an answer that is malformed.
+// readAnswer settles the passenger that an answer is for. It ignores an answer that is malformed, and keeps no part of
+// the decoder's text.
 func (b *batch) readAnswer(d *wire.Decoder) {
 	id := -1
 	var r reply
@@ -240,7 +260,7 @@ func (b *batch) readAnswer(d *wire.Decoder) {
 		case "headers":
 			headers = d.Raw()
 		case "body":
-			r.body = strings.Clone(d.Raw()) // or one id that the caller keeps would keep the whole batch in memory
+			r.body = strings.Clone(d.Raw())
 		default:
 			d.Raw()
 		}

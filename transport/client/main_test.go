@@ -39,7 +39,7 @@ type webhook struct {
 
 func TestMain(m *testing.M) {
 	flag.Parse()
-	if flag.Lookup("test.run").Value.String() == "^$" { // fuzzing needs no server, and each worker would start one
+	if flag.Lookup("test.fuzz").Value.String() != "" && flag.Lookup("test.run").Value.String() == "^$" { // fuzzing needs no server, and each worker would start one
 		m.Run()
 		return
 	}

@@ -6,7 +6,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptrace"
-	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -58,10 +57,9 @@ func isSuccess(k *call, status int) bool {
 
 // readReply reads a whole response. After an error, the reply has what has arrived.
 func readReply(response *http.Response) (reply, error) {
-	const trustedLength = 4 << 20 // bytes
-	var body strings.Builder
-	body.Grow(int(min(max(response.ContentLength, 0), trustedLength)))
-	_, err := io.CopyBuffer(&body, response.Body, make([]byte, min(max(body.Cap(), 1<<10), 32<<10)))
+	body := responseBuffers.Get().(*bytes.Buffer)
+	defer recycle(body)
+	_, err := body.ReadFrom(response.Body)
 	h := response.Header
 	return reply{status: response.StatusCode, body: body.String(), requestID: h.Get("X-Request-Id"), retryAfter: h.Get("Retry-After")}, err
 }
