@@ -203,7 +203,8 @@ func (s *seller) checkSales(api process.API) error {
 			return err
 		}
 		for _, b := range bookings {
-			o, r := s.orders[b.Holder], s.receipts[b.Holder]
+			o := s.orders[b.Holder]
+			r := s.receipts[b.Holder]
 			place := [2]string{event, strings.Join(b.SeatIDs, ",")}
 			if b.BookingID != r.BookingID || b.HoldID != r.HoldID || place != [2]string{o.EventID, o.SeatID} || sold[place] {
 				return fmt.Errorf("%s has the booking %+v, but the order was %+v and the receipt %+v", api.Base, b, o, r)

@@ -17,7 +17,8 @@ import (
 type canned string
 
 func (body canned) RoundTrip(r *http.Request) (*http.Response, error) {
-	status, text := http.StatusCreated, []byte(body)
+	status := http.StatusCreated
+	text := []byte(body)
 	if r.URL.Path == "/v1/batch" {
 		var sent bytes.Buffer
 		sent.Grow(int(r.ContentLength) + bytes.MinRead)

@@ -163,7 +163,8 @@ func (c *call) prepare(options []Option) (err error) {
 
 // filledPath returns the path with the call's ids.
 func (c *call) filledPath() (string, error) {
-	filled, rest := "", c.path
+	filled := ""
+	rest := c.path
 	for _, id := range c.ids {
 		before, placeholder, _ := strings.Cut(rest, "{")
 		name, after, _ := strings.Cut(placeholder, "}")

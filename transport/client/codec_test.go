@@ -46,7 +46,8 @@ func fill(v reflect.Value, random *rand.Rand, depth int) {
 	case reflect.Map:
 		v.Set(reflect.MakeMap(v.Type()))
 		for range random.IntN(3) {
-			key, element := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
+			key := reflect.New(v.Type().Key()).Elem()
+			element := reflect.New(v.Type().Elem()).Elem()
 			fill(key, random, depth+1)
 			fill(element, random, depth+1)
 			v.SetMapIndex(key, element)

@@ -150,7 +150,8 @@ func TestCancelledWhileQueuedIsNotSent(t *testing.T) {
 		cancel()
 	}()
 	err := claim(ctx, c)()
-	if wantError(t, err, "network", "not_applied"); !errors.Is(err, context.Canceled) {
+	wantError(t, err, "network", "not_applied")
+	if !errors.Is(err, context.Canceled) {
 		t.Error(err)
 	}
 	queued(0)

@@ -46,7 +46,9 @@ func TestBatchGoesOnToTheNextServer(t *testing.T) {
 }
 
 func TestElectionSendsNoCallBackToTheDeadLeader(t *testing.T) {
-	dead, a, b := newFront(t), newFront(t), newFront(t)
+	dead := newFront(t)
+	a := newFront(t)
+	b := newFront(t)
 	dead.serve(breakOff)
 	for _, f := range []*front{a, b} {
 		f.serve(func(w http.ResponseWriter, r *http.Request) {
@@ -59,7 +61,9 @@ func TestElectionSendsNoCallBackToTheDeadLeader(t *testing.T) {
 }
 
 func TestBusyServerIsKept(t *testing.T) {
-	a, b, last := newFront(t), newFront(t), newFront(t)
+	a := newFront(t)
+	b := newFront(t)
+	last := newFront(t)
 	a.serve(unavailable("overloaded"))
 	b.serve(unavailable("overloaded"))
 	c := clientOf(a, b, last)
@@ -71,7 +75,9 @@ func TestBusyServerIsKept(t *testing.T) {
 }
 
 func TestWriteWithoutKeyFailsOverOnlyIfUnsent(t *testing.T) {
-	down, breaks, up := newFront(t), newFront(t), newFront(t)
+	down := newFront(t)
+	breaks := newFront(t)
+	up := newFront(t)
 	down.Close()
 	breaks.serve(breakOff)
 	request := client.KeyRequest{Name: "unsent", Role: "door"}
@@ -81,7 +87,9 @@ func TestWriteWithoutKeyFailsOverOnlyIfUnsent(t *testing.T) {
 }
 
 func TestPausedServerIsLeft(t *testing.T) {
-	paused, alsoPaused, up := newFront(t), newFront(t), newFront(t)
+	paused := newFront(t)
+	alsoPaused := newFront(t)
+	up := newFront(t)
 	paused.serve(hang)
 	alsoPaused.serve(hang)
 	c := must(client.New(client.Config{Server: paused.URL + "," + alsoPaused.URL + "," + up.URL, Key: adminKey, Attempts: 2, Timeout: 1 << 50}))
@@ -126,7 +134,9 @@ func TestSlowCallStaysAtAHealthyServer(t *testing.T) {
 // The first server may still apply the request, as when it was paused.
 func TestRefusalAfterAnUnknownAttempt(t *testing.T) {
 	ctx := t.Context()
-	breaks, down, up := newFront(t), newFront(t), newFront(t)
+	breaks := newFront(t)
+	down := newFront(t)
+	up := newFront(t)
 	breaks.serve(breakOff)
 	down.Close()
 	wanted := wish()

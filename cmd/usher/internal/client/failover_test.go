@@ -87,7 +87,8 @@ func TestWriteGoesOnWithItsKey(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			failed, served := slices.Compact(first.seen()), second.seen()
+			failed := slices.Compact(first.seen())
+			served := second.seen()
 			if len(failed) != 1 || len(served) != 2 || failed[0] != served[0] || served[0] == served[1] || a.Name() != second.url {
 				t.Errorf("the first node got the keys %q, and the second %q; the client is at %s", failed, served, a.Name())
 			}
