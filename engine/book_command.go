@@ -21,7 +21,8 @@ import (
 // buildCommand checks the request, and builds its command, except for the amount. Some errors are kept in a.invalid and not returned,
 // because a retry must get its first result even if the request is no longer valid.
 func (a *attempt) buildCommand(ctx context.Context) error {
-	e, r := a.e, &a.r
+	e := a.e
+	r := &a.r
 	ref, hold, _, err := e.findHold(ctx, r.HoldID)
 	if err != nil {
 		return err

@@ -48,7 +48,8 @@ func TestPrepaidBookingsOfABatchAreOneCommandEachInOneEntry(t *testing.T) {
 		}
 		commands, entries := h.logged("commands"), h.logged("entries")
 		answers := h.batch(frames)
-		commands, entries = h.logged("commands")-commands, h.logged("entries")-entries
+		commands = h.logged("commands") - commands
+		entries = h.logged("entries") - entries
 		if commands != n || entries != 1 {
 			t.Errorf("%d bookings took %d commands in %d entries", n, commands, entries)
 		}
@@ -65,7 +66,10 @@ func TestPrepaidBookingsOfABatchAreOneCommandEachInOneEntry(t *testing.T) {
 
 func TestBookingsOfABatchFailAlone(t *testing.T) {
 	h := newServer(t, withExternal)
-	twice, wrong, released, rival := h.hold("s0"), h.hold("s1"), h.hold("s2"), h.hold("s3")
+	twice := h.hold("s0")
+	wrong := h.hold("s1")
+	released := h.hold("s2")
+	rival := h.hold("s3")
 	h.delete("/v1/reservations/" + released)
 	got := h.batch([]string{
 		bookFrame(twice, "a", receipt("a")), bookFrame(twice, "a", receipt("a")), bookFrame(twice, "a2", receipt("a")),

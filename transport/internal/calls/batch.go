@@ -111,7 +111,8 @@ func runBatch(ctx context.Context, b *batch) (*batch, error) {
 		}
 		inFlight := len(bookingIndexes) + min(len(otherIndexes), batchAtOnce)
 		if more := inFlight - batchAtOnce; more > 0 && !b.memory.GrowWithinHalf(more*CallCost) {
-			otherIndexes, bookingIndexes = append(otherIndexes, bookingIndexes...), nil
+			otherIndexes = append(otherIndexes, bookingIndexes...)
+			bookingIndexes = nil
 		}
 	}
 

@@ -66,7 +66,8 @@ func (b *batch) bookTogether(ctx context.Context, calls []*Call, indexes []int) 
 
 // begin serves booking k until it is suspended or refused.
 func (b *bookings) begin(k int) {
-	x, call := &b.exchanges[k], b.calls[b.indexes[k]]
+	x := &b.exchanges[k]
+	call := b.calls[b.indexes[k]]
 	x.server = b.server
 	x.ctx = b.ctx
 	x.begin(call)
@@ -96,7 +97,8 @@ func (b *bookings) finish(decided <-chan struct{}, which []int) {
 		<-decided
 	}
 	inTurn(len(which), func(n int) {
-		x, i := &b.exchanges[which[n]], b.indexes[which[n]]
+		x := &b.exchanges[which[n]]
+		i := b.indexes[which[n]]
 		b.server.Pipeline.Resume(&x.Request)
 		b.answer(i, b.count(b.calls[i], x.frame))
 	})
