@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -165,4 +166,26 @@ func TestSlowBookingOfABatchDelaysNoOther(t *testing.T) {
 	awaitBooking(`"s1"`)
 	close(proceed)
 	awaitBooking(`"s0"`)
+}
+
+func TestBookingsOfABatchKeepNoResponseBeyondTheBudget(t *testing.T) {
+	const places, calls = 1000, 60
+	h := newServer(t, onlyNode, withExternal, seats(places), config(func(c *Config) { c.Limits.RequestBytes = 3 << 20 }))
+	ids := make([]string, places)
+	for i := range ids {
+		ids[i] = fmt.Sprint("s", i)
+	}
+	frame := bookFrame(h.hold(ids...), "k", receipt("r"))
+	size, refused := 0, 0
+	for _, answer := range h.batch(slices.Repeat([]string{frame}, calls)) {
+		size += len(answer.body)
+		if answer.status != 201 {
+			answer.fails(503, "overloaded").field("outcome", "unknown")
+			refused++
+		}
+	}
+	if refused == 0 || refused == calls {
+		t.Errorf("%d of %d calls were refused, and the responses have %d bytes", refused, calls, size)
+	}
+	h.batch([]string{frame})[0].is(201)
 }

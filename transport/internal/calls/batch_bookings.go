@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/transport/internal/api"
+	"github.com/usherhq/usher/transport/internal/problem"
 )
 
 // isBooking reports whether a call is a booking that can be decided with others. Middleware and interceptors run around a whole call,
@@ -100,6 +101,18 @@ func (b *bookings) finish(decided <-chan struct{}, which []int) {
 		x := &b.exchanges[which[n]]
 		i := b.indexes[which[n]]
 		b.server.Pipeline.Resume(&x.Request)
-		b.answer(i, b.count(b.calls[i], x.frame))
+		b.answer(i, b.keepResponse(b.calls[i], x.frame))
+		*x = exchange{} // frees a response that was dropped
 	})
+}
+
+// keepResponse returns the response to send. A full batch stops other calls before they begin. Its bookings have all begun, so it drops
+// their large responses instead.
+func (b *bookings) keepResponse(c *Call, frame Frame) Frame {
+	if b.full.Load() != nil && frame.Counted() != nil {
+		return b.server.Refuse(c, &problem.Problem{
+			Kind: problem.Overloaded, Partial: true, Detail: "the batch has no room for this call's response: retry it in a smaller batch",
+		})
+	}
+	return b.count(c, frame)
 }
