@@ -54,6 +54,8 @@ func (s *Service) NoteCause(group int, cmd command.Command, span trace.SpanConte
 		about.event, about.hold = c.Event, c.Hold
 	case *boxoffice.PayOrder:
 		about.event, about.hold = c.Pay.Event, c.Pay.Hold
+	case *boxoffice.PayPrepaid: // it leaves some checkouts to their drivers
+		about.event, about.hold = c.Pay.Event, c.Pay.Hold
 	case *shard.Cancel:
 		about.event, about.booking = c.Event, c.Booking
 	case *shard.CancelSeats:
