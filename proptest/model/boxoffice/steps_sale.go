@@ -142,7 +142,7 @@ func (h *House) buy() error {
 
 func (h *House) pay() error { return h.payHold(h.someHold()) }
 
-// payHold begins the payment of a hold, at the price that it was made with, and mostly with an order.
+// payHold begins the payment of a hold, at the price that it was made with, and mostly with an order. Some payments are prepaid.
 func (h *House) payHold(n uint32) error {
 	if n == 0 {
 		return nil
@@ -150,6 +150,9 @@ func (h *House) payHold(n uint32) error {
 	b := h.holds[n]
 	c := &boxoffice.PayOrder{Pay: shard.Pay{Hold: n, Amount: total(b.tickets), Currency: euro, Method: []byte("bank"), Grace: minute, Key: h.NewKey()}}
 	c.Order = h.newOrder(b, !property.OneIn(h.Dice, 4))
+	if h.Keys%5 == 0 { // takes no random draw
+		return h.prepay(c)
+	}
 	if _, _, err := h.expect(nil, c); err != nil {
 		return err
 	}
