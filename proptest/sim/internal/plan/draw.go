@@ -149,6 +149,7 @@ func Draw(seed uint64) Plan {
 			p.Disaster = MeetAtGateway
 		}
 	}
+	p.Prepaid = r.IntN(2) == 0
 	return p
 }
 

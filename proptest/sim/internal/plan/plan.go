@@ -71,6 +71,8 @@ type Plan struct {
 	Keys bool
 	// Feed makes shops follow the feed of changed bookings during the sale. Otherwise only the final audit reads the feed.
 	Feed bool
+	// Prepaid lets some buyers pay at a shop that takes the money itself, and books alone or in batches.
+	Prepaid bool
 	// These add steps to the buyers of the other workloads.
 	Guests, Vouchers, Resale, Waitlist, Door bool
 	// Disaster says how a run with Backup ends: one machine gets a restore, and the others come back with their old disks.
@@ -150,6 +152,7 @@ func (p *Plan) settings() *flag.FlagSet {
 		s.DurationVar(v, name, *v, "")
 	}
 	s.BoolVar(&p.EarlyFaults, "early-faults", p.EarlyFaults, "")
+	s.BoolVar(&p.Prepaid, "prepaid", p.Prepaid, "")
 	for name, v := range p.features() {
 		s.BoolVar(v, name, *v, "")
 	}

@@ -50,6 +50,9 @@ func audit() {
 	}
 
 	// Check the optional workloads.
+	if script.Prepaid {
+		eventually("prepaid", func() error { return inspect(anyNode(), checkReceipts) })
+	}
 	if script.Room {
 		checkDraw()
 	}

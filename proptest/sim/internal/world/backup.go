@@ -15,7 +15,6 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
 	"github.com/usherhq/usher/engine/objectstore/storetest"
-	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 	"github.com/usherhq/usher/raftfsm"
@@ -181,7 +180,7 @@ func restore(from engine.BackupSource, check func(context.Context, *engine.Engin
 	report := n.restoreDisk(from, engine.RestoreOptions{Live: true})
 	n.process = n.NewProcess()
 	n.process.Go(func() {
-		c := engine.Config{Dir: n.dataDir(), Clock: n.process, Logger: slog.New(&logHandler{source: n.Name}), Payments: map[string]payment.Provider{"bank": bank}}
+		c := engine.Config{Dir: n.dataDir(), Clock: n.process, Logger: slog.New(&logHandler{source: n.Name}), Payments: providers()}
 		tune(&c, raftfsm.Tuning{FileSystem: n.fileSystem})
 		e, err := engine.Open(context.Background(), c)
 		if err != nil {

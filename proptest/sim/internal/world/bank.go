@@ -28,6 +28,17 @@ type provider struct {
 
 var bank = &provider{payment.NewSandbox(0), map[string]bool{}}
 
+// providers returns a node's payment methods.
+func providers() map[string]payment.Provider {
+	all := map[string]payment.Provider{"bank": bank}
+	if script.Prepaid {
+		external, err := payment.NewExternal()
+		must(err)
+		all[shopMethod] = external
+	}
+	return all
+}
+
 var errLost = errors.New("the connection to the provider was lost")
 
 // remote makes a call to the provider across the unreliable network. The call runs outside the node's process.
@@ -99,7 +110,7 @@ func checkMoney() error {
 			if err != nil {
 				return err
 			}
-			var paid int64
+			paid := b.keptByShop(booking)
 			for _, entry := range booking.Ledger.Entries {
 				paid += kept[entry.PaymentID]
 				delete(kept, entry.PaymentID)

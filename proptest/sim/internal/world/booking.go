@@ -80,6 +80,9 @@ func (b *buyer) payWith(outcome string) bool {
 }
 
 func (b *buyer) sendPayment(outcome string) (engine.Booking, callTimes, error) {
+	if script.Prepaid && outcome == "" && b.guestToken == "" && !kernel.OneIn(3) {
+		return b.payAtShop()
+	}
 	r := engine.BookRequest{HoldID: b.hold.HoldID, PaymentMethod: "bank", PaymentOptions: paymentOptions(outcome), IdempotencyKey: b.holder + "-book"}
 	r.Email = b.email()
 	booking, s, err := call(b.holder+" pays "+outcome, asBuyer(b, audited(func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.Book(ctx, r) })))

@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/disk"
@@ -132,7 +131,7 @@ var tune func(*engine.Config, raftfsm.Tuning)
 func (n *node) config(p *kernel.Process) engine.Config {
 	c := engine.Config{
 		Dir: n.dataDir(), Groups: script.Groups, LogStore: engine.LogStore(script.LogStore), Clock: p,
-		Logger: slog.New(&logHandler{source: n.Name, node: n}), Payments: map[string]payment.Provider{"bank": bank},
+		Logger: slog.New(&logHandler{source: n.Name, node: n}), Payments: providers(),
 		Cluster: &engine.Cluster{
 			NodeID: n.Name, Listener: listen(peerAddr(n.IP)), Insecure: true, BootstrapExpect: script.Nodes, Voters: script.Voters, ReplaceLost: true,
 		},
