@@ -176,7 +176,7 @@ func TestBookingsOfABatchKeepNoResponseBeyondTheBudget(t *testing.T) {
 		ids[i] = fmt.Sprint("s", i)
 	}
 	frame := bookFrame(h.hold(ids...), "k", receipt("r"))
-	size, refused := 0, 0
+	var size, refused int
 	for _, answer := range h.batch(slices.Repeat([]string{frame}, calls)) {
 		size += len(answer.body)
 		if answer.status != 201 {
