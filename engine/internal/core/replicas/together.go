@@ -39,7 +39,8 @@ type Proposal struct {
 // Begin adds a command to t, and does not block. If t is nil, or the command is traced or must wait for the cluster, Result proposes it.
 func (s *Set) Begin(ctx context.Context, t *Together, group int, r *propose.Request) Proposal {
 	p := Proposal{set: s, group: group, request: r}
-	if t == nil || s.Tracer.Sampled(ctx) || !s.Supports(r.Since()) || s.Reader(group).CheckBarrier() != nil {
+	minVersion := r.Since()
+	if t == nil || s.Tracer.Sampled(ctx) || !s.Supports(minVersion) || s.Reader(group).CheckBarrier() != nil {
 		return p
 	}
 	p.entry = s.addCaller(ctx, group, r)
