@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/core/replicas"
-	"github.com/usherhq/usher/internal/auditlog"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
@@ -65,12 +64,29 @@ func (acc *Access) Begin(ctx context.Context, entry AuditEntry) (number uint32, 
 	return res.Number, err
 }
 
-// Carry is like Begin, but stores nothing: the action's own command must carry the entry. It returns nil if the action needs Begin,
-// as during an upgrade. Only package transport calls it.
-func (acc *Access) Carry(entry AuditEntry) *auditlog.Entry {
+// Carried is the entry of an action whose own command stores it. End or Reject must be called, and only the first such call counts.
+type Carried interface {
+	// Context returns a context whose commands carry the entry.
+	Context(ctx context.Context) context.Context
+	// End adds the result, as [Access.End] does. It does not wait.
+	End(status int, made string)
+	// Reject adds the result of an action that has changed nothing. It does not wait.
+	Reject(status int)
+	// Stored reports whether the entry is known to be in a log.
+	Stored() bool
+	// Wait waits a few seconds at most until an entry that has ended is in a log.
+	Wait()
+}
+
+// Carry is like Begin, but stores nothing. It returns nil if the action needs Begin, as during an upgrade. Only package transport
+// calls it.
+func (acc *Access) Carry(entry AuditEntry) Carried {
 	a := serviceOf(acc)
 	begin := a.beginCommand(&entry)
-	return a.filer.Begin(begin.Share, begin.Routine, begin.Action)
+	if carried := a.filer.Begin(begin.Share, begin.Routine, begin.Action); carried != nil {
+		return carried
+	}
+	return nil
 }
 
 // beginCommand returns the command that stores an entry. For a call in a session, entry.KeyID holds the session's id, and the key

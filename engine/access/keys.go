@@ -42,7 +42,7 @@ type service struct {
 	// The engine provides these fields before the first call.
 	life      context.Context // ends when the engine is closed
 	replicas  cluster
-	filer     *auditlog.Filer
+	filer     filer
 	ready     func(context.Context) error // returns nil while the engine is open
 	now       func() time.Time
 	post      postFunc                                   // nil: the engine sends no mail
@@ -85,8 +85,16 @@ type cluster interface {
 	CommitInGroups(ctx context.Context, revocation command.Command) error
 }
 
+// filer is what Access needs of an [auditlog.Filer].
+type filer interface {
+	Begin(share uint64, routine bool, action string) *auditlog.Entry
+	HasUnfiled() bool
+	Flush(ctx context.Context) error
+	Collect(ctx context.Context, pause func()) error
+}
+
 // New returns the Access of an engine. Only package engine calls it.
-func New(life context.Context, set cluster, filer *auditlog.Filer, ready func(context.Context) error, now func() time.Time) *Access {
+func New(life context.Context, set cluster, filer filer, ready func(context.Context) error, now func() time.Time) *Access {
 	a := &service{life: life, replicas: set, filer: filer, ready: ready, now: now}
 	a.impl = a
 	return &a.Access

@@ -31,7 +31,7 @@ type Entry struct {
 
 type entryKey struct{}
 
-// Context returns a context whose commands carry the entry, if they are proposed one at a time.
+// Context returns a context whose commands carry the entry, except those of replicas.Many.
 func (e *Entry) Context(ctx context.Context) context.Context {
 	if e == nil {
 		return ctx

@@ -214,8 +214,8 @@ func batchReply(responses []Frame) dispatch.Response {
 	for _, frame := range responses {
 		size += frame.Len() - len(frame.Body) + 1
 	}
-	res := dispatch.Response{Status: http.StatusOK, Type: response.TypeJSON}
-	text := append(make([]byte, 0, size), `{"answers":[`...)
+	res, text := dispatch.WithBuffer(http.StatusOK, size)
+	text = append(text, `{"answers":[`...)
 	for _, frame := range responses {
 		text = append(text, frame.Text...)
 		if frame.Body != nil {

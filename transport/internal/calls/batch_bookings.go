@@ -3,6 +3,7 @@ package calls
 import (
 	"context"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -35,11 +36,16 @@ type bookings struct {
 	ready map[<-chan struct{}][]int // the exchanges that have begun since the last proposal, by what they await
 }
 
+// exchangePool has slices of exchanges, which finish has cleared.
+var exchangePool = sync.Pool{New: func() any { return new([]exchange) }}
+
 // bookTogether serves the calls at indexes, which are bookings.
 func (b *batch) bookTogether(ctx context.Context, calls []*Call, indexes []int) {
+	memory := exchangePool.Get().(*[]exchange)
+	*memory = slices.Grow((*memory)[:0], len(indexes))[:len(indexes)]
 	all := &bookings{
 		batch: b, ctx: ctx, together: serving.NewBookings(b.server.API.Engine),
-		calls: calls, indexes: indexes, exchanges: make([]exchange, len(indexes)),
+		calls: calls, indexes: indexes, exchanges: *memory,
 	}
 	begun := make(chan struct{})
 	go func() {
@@ -63,6 +69,7 @@ func (b *batch) bookTogether(ctx context.Context, calls []*Call, indexes []int) 
 	}
 	ticker.Stop()
 	finishing.Wait()
+	exchangePool.Put(memory)
 }
 
 // begin serves booking k until it is suspended or refused.

@@ -8,7 +8,6 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/internal/auditlog"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -26,7 +25,7 @@ type auditNote struct {
 
 	// Once the entry is begun, one of these is set.
 	number  uint32
-	carried *auditlog.Entry
+	carried access.Carried
 }
 
 // ReasonHeader says why an operator does something, for the audit log. Bodies with a field for the reason need no header.
@@ -118,25 +117,32 @@ func (r *Request) auditEntry() (access.AuditEntry, error) {
 
 // endAudit completes the entry of a request that has succeeded.
 func (r *Request) endAudit(res *Response) {
-	r.Backend.Keys.End(r.audit.number, res.Status, res.Location)
+	if r.audit.carried == nil {
+		r.Backend.Keys.End(r.audit.number, res.Status, res.Location)
+		return
+	}
 	r.audit.carried.End(res.Status, res.Location)
 	r.awaitAudit()
 }
 
 // failAudit completes the entry of a request that has failed with err.
 func (r *Request) failAudit(err error) {
-	if r.audit.number == 0 && r.audit.carried == nil {
+	carried := r.audit.carried
+	if r.audit.number == 0 && carried == nil {
 		return
 	}
 	status, rejected := auditResult(err)
-	if rejected {
+	switch {
+	case carried == nil && rejected:
 		r.Backend.Keys.Reject(r.audit.number, status)
-		r.audit.carried.Reject(status)
-	} else {
+	case carried == nil:
 		r.Backend.Keys.End(r.audit.number, status, "")
-		r.audit.carried.End(status, "")
+	case rejected:
+		carried.Reject(status)
+	default:
+		carried.End(status, "")
 	}
-	if status < http.StatusInternalServerError { // otherwise the cluster may be down, and the caller has waited enough
+	if carried != nil && status < http.StatusInternalServerError { // otherwise the cluster may be down, and the caller has waited enough
 		r.awaitAudit()
 	}
 }

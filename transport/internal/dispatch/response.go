@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"net/http"
+	"slices"
 	"strconv"
 	"sync"
 
@@ -31,14 +32,53 @@ type Response struct {
 	buffer *buffer // the pooled memory that Body was appended to; may be nil
 }
 
-type buffer [response.UsualSize]byte
+// buffer is memory for a response, which is reused once that has been sent.
+type buffer struct {
+	bytes []byte
+	pool  *sync.Pool
+}
 
-var buffers = sync.Pool{New: func() any { return new(buffer) }}
+// Longer buffers than maxPooled bytes are left to the garbage collector.
+const maxPooled = 2 << 20
+
+// Short and long responses have separate pools, so that a flood of short ones pins no long buffers.
+var shortBuffers, longBuffers sync.Pool
+
+// takeBuffer returns a pooled buffer with room for size bytes.
+func takeBuffer(size int) *buffer {
+	pool := &shortBuffers
+	if size > shortSize {
+		pool = &longBuffers
+	}
+	b, _ := pool.Get().(*buffer)
+	if b == nil {
+		b = &buffer{pool: pool}
+	}
+	b.bytes = slices.Grow(b.bytes[:0], size)
+	return b
+}
+
+func (b *buffer) free() {
+	if cap(b.bytes) <= maxPooled {
+		b.pool.Put(b)
+	}
+}
+
+// shortSize is enough for a hold or a booking of a few seats.
+const shortSize = 2 * response.UsualSize
 
 // Rendered returns a response with the JSON that render appends to a pooled buffer.
 func Rendered(status int, location string, render func([]byte) []byte) Response {
-	b := buffers.Get().(*buffer)
-	return Response{Status: status, Type: response.TypeJSON, Location: location, Body: append(render(b[:0]), '\n'), buffer: b}
+	res, to := WithBuffer(status, shortSize)
+	res.Location = location
+	res.Body = append(render(to), '\n')
+	return res
+}
+
+// WithBuffer returns a JSON response, and pooled memory of at least size bytes for its Body and Chunks.
+func WithBuffer(status, size int) (Response, []byte) {
+	b := takeBuffer(size)
+	return Response{Status: status, Type: response.TypeJSON, buffer: b}, b.bytes
 }
 
 // Pooled reports whether Body is reused after Send returns.

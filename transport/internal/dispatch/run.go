@@ -53,10 +53,12 @@ func (r *Request) release() {
 	if r.rest != nil {
 		return
 	}
-	r.audit.carried.End(http.StatusInternalServerError, "") // only a panic has left it open
+	if r.audit.carried != nil {
+		r.audit.carried.End(http.StatusInternalServerError, "") // only a panic has left it open
+	}
 	r.releaseGrants()
 	if r.Response.buffer != nil {
-		buffers.Put(r.Response.buffer)
+		r.Response.buffer.free()
 	}
 }
 

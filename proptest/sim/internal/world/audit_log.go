@@ -29,8 +29,11 @@ func audited[T any](f func(context.Context, *engine.Engine) (T, error)) func(con
 		attempt := new(auditedAttempt)
 		auditedAttempts[action] = attempt
 		entry := e.Access().Carry(access.AuditEntry{Action: action})
+		if entry == nil {
+			return f(ctx, e)
+		}
 		v, err := f(entry.Context(ctx), e)
-		attempt.stored = entry != nil && entry.Stored()
+		attempt.stored = entry.Stored()
 		switch {
 		case kernel.OneIn(4):
 		case err == nil:
