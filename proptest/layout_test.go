@@ -57,8 +57,8 @@ var soleImporter = map[string]string{
 	"go.opentelemetry.io/otel/exporters/": "cmd",
 }
 
-// websocketClient may import gorilla too: it plays browsers, which are outside of all layers.
-const websocketClient = module + "/cmd/usher/internal/tools/crowd"
+// websocketClients may import gorilla too: they play the API's callers, which are outside of all layers.
+var websocketClients = []string{module + "/cmd/usher/internal/tools/crowd", module + "/cmd/usher/internal/tools/bench"}
 
 // TestImportsPointDown checks that all imports follow the layers in docs/internals/architecture.md.
 func TestImportsPointDown(t *testing.T) {
@@ -105,7 +105,7 @@ func checkImport(t *testing.T, pkg, from, path string) {
 	case layers[from] == 0 && slices.ContainsFunc(forbiddenImports, func(no string) bool { return path == no || strings.HasPrefix(path, no+"/") }):
 		t.Errorf("%s imports %s: a state machine may use no clock, file, network or lock", pkg, path)
 	}
-	if pkg == websocketClient && path == "github.com/gorilla/websocket" {
+	if slices.Contains(websocketClients, pkg) && path == "github.com/gorilla/websocket" {
 		return
 	}
 	for prefix, keeper := range soleImporter {

@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// The traffic goes on while holders change, holds are forgotten, events leave memory and come back, and snapshots are installed.
+// The traffic goes on while holders change, holds are forgotten, events are evicted and loaded, and snapshots are installed.
 func TestLookUpsAgreeWithAScan(t *testing.T) {
 	w := seasonEvery(t, 5, 4*inventory.Retention)
 	w.s.SetArchive(&frametest.Archive{})

@@ -162,7 +162,7 @@ func (x *Index) RowRange(i uint32) (from, to uint32) {
 // RowExtent is a row, with the seats From ≤ i < To, and the smallest rectangle that contains their coordinates.
 type RowExtent struct {
 	From, To               uint32
-	MinX, MinY, MaxX, MaxY float64
+	MinX, MinY, MaxX, MaxY float64 // in the units of Seat.X and Seat.Y
 }
 
 // RowExtents returns the rows that have seats, in chart order. The caller must not change them. Like RowRange, it must be called on

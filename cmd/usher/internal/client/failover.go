@@ -19,8 +19,8 @@ const (
 	// probePath is a cheap read that needs a majority, and no permission. A node that is paused or cut off does not answer it.
 	probePath    = "/v1/events?limit=1&consistency=linearizable"
 	probeTimeout = 10 * time.Second // longer than a node waits for a leader
-	// patience is how long a server may leave a request or a probe unanswered before the next server is probed too.
-	patience = time.Second
+	// silenceTimeout is how long a server may leave a request or a probe unanswered before the next server is probed too.
+	silenceTimeout = time.Second
 )
 
 var errAbandoned = errors.New("it does not respond, and another server does")
@@ -87,7 +87,7 @@ func (a *API) failOver(ctx context.Context, method string, send func(context.Con
 	index := int(list.current.Load())
 	inDoubt := false // an attempt may have been applied, or may still be
 	for range 2 * len(list.urls) {
-		if time.Since(time.Unix(0, list.lastOK.Load())) > patience {
+		if time.Since(time.Unix(0, list.lastOK.Load())) > silenceTimeout {
 			index = a.firstHealthy(ctx, index)
 		}
 		list.current.Store(int64(index))
@@ -121,7 +121,7 @@ func (a *API) attempt(ctx context.Context, index int, repeatable bool, send func
 	watching, stopWatching := context.WithCancel(context.Background()) // without the trace, which the probes would trigger
 	defer stopWatching()
 	go func() {
-		for repeatable && cli.Sleep(watching, patience) {
+		for repeatable && cli.Sleep(watching, silenceTimeout) {
 			if a.firstHealthy(watching, index) != index && watching.Err() == nil {
 				abandon(errAbandoned)
 			}
@@ -156,7 +156,7 @@ func (a *API) firstHealthy(ctx context.Context, start int) int {
 				return index
 			}
 			ended++
-		case <-time.After(patience):
+		case <-time.After(silenceTimeout):
 		}
 	}
 	return start
