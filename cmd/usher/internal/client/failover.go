@@ -193,7 +193,7 @@ func isServersFault(err error) bool {
 // mayHaveApplied reports whether a write that was sent may have taken effect despite err.
 func mayHaveApplied(err error) bool {
 	if p, ok := errors.AsType[*Problem](err); ok {
-		return p.Outcome == "unknown"
+		return p.Outcome == "unknown" || p.Outcome == "applied"
 	}
 	return errors.As(err, new(unreachable))
 }

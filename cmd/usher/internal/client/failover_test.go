@@ -58,10 +58,14 @@ func breaksOff(*node, http.ResponseWriter) { panic(http.ErrAbortHandler) }
 func pauses(n *node, _ http.ResponseWriter) { n.paused.Store(true) }
 
 func refuses(status int, code string) func(*node, http.ResponseWriter) {
+	return fails(status, code, "not_applied")
+}
+
+func fails(status int, code, outcome string) func(*node, http.ResponseWriter) {
 	return func(_ *node, w http.ResponseWriter) {
 		w.Header().Set("Content-Type", "application/problem+json")
 		w.WriteHeader(status)
-		fmt.Fprintf(w, `{"status":%d,"code":%q,"outcome":"not_applied"}`, status, code)
+		fmt.Fprintf(w, `{"status":%d,"code":%q,"outcome":%q}`, status, code, outcome)
 	}
 }
 
@@ -118,6 +122,16 @@ func TestUnknownOutcomeIsReported(t *testing.T) {
 	_, err = Send(t.Context(), WriteFlags{IdempotencyKey: "order-7", ServerChange: servers}, Post("/v1/reservations", nil), nil)
 	if p, ok := errors.AsType[*Problem](err); !ok || p.Code != "seats_unavailable" || !strings.Contains(err.Error(), mayBeDone) || !strings.Contains(err.Error(), "order-7") {
 		t.Errorf("a refusal after a lost response: %v", err)
+	}
+}
+
+func TestAppliedWriteIsNotRepeatedWithoutAKey(t *testing.T) {
+	t.Parallel()
+	applying := newNode(t, fails(503, "no_quorum", "applied"))
+	up := newNode(t, succeeds)
+	_, err := Send(t.Context(), changeAt(applying.url, up.url), Post("/v1/keys", nil), nil)
+	if err == nil || !strings.Contains(err.Error(), mayBeDone) || len(up.seen()) > 0 {
+		t.Errorf("%v, and the second node got %q", err, up.seen())
 	}
 }
 
