@@ -26,11 +26,6 @@ export class Attempt {
     this.#cancelTimeout = afterOrOnAbort(call.limit, call.signal, () => this.giveUp());
   }
 
-  /** Whether the server may have received the call. */
-  get reached() {
-    return this.#flight?.exchange.reached ?? false;
-  }
-
   /** Moves the attempt to a request. An earlier request must have had no effect. @param {Flight} flight */
   board(flight) {
     this.#flight?.waiting.delete(this);
@@ -49,7 +44,10 @@ export class Attempt {
 
   /** Ends the attempt without a response. Its request is aborted unless other attempts wait for it. */
   giveUp() {
-    this.end(noAnswer('timeout', this.reached));
-    if (this.#flight?.waiting.size === 0) this.#flight.exchange.abort();
+    const flight = this.#flight;
+    // A batch that is still connecting will carry the call all the same, if it goes on for the others.
+    const mayArrive = flight !== undefined && (flight.exchange.reached || flight.waiting.size > 1);
+    this.end(noAnswer('timeout', mayArrive));
+    if (flight?.waiting.size === 0) flight.exchange.abort();
   }
 }

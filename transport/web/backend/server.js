@@ -95,8 +95,13 @@ export class Server {
   /** Ends every attempt that can safely be made at another server. The others keep their chance of a response. */
   abandon() {
     this.#combiner?.abandon();
-    for (const { waiting } of this.#flights) {
-      for (const attempt of waiting) if (attempt.call.repeatable || !attempt.reached) attempt.giveUp();
+    for (const { exchange, waiting } of this.#flights) {
+      if (exchange.reached) {
+        for (const attempt of waiting) if (attempt.call.repeatable) attempt.giveUp();
+      } else {
+        exchange.abort();
+        for (const attempt of waiting) attempt.end(noAnswer('timeout', false));
+      }
     }
   }
 

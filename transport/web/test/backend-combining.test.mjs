@@ -3,7 +3,7 @@ import { getEventListeners, once } from 'node:events';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { Backend, UsherError } from '../backend/index.js';
-import { burst, clock, granted, mock, never, problem, respond, wish } from './backend.mjs';
+import { burst, clock, granted, mock, never, problem, respond, slowLookups, wish } from './backend.mjs';
 
 const holders = (results) => results.map((result) => result.holder_id ?? result.code ?? result.name);
 const everybody = (n) => Array.from({ length: n }, (_, i) => `h${i}`);
@@ -156,6 +156,18 @@ test("a call's signal or timeout ends only that call of a batch", async (t) => {
   answer();
   assert.equal((await calls[4]).holder_id, 'h4');
   assert.equal(server.requests.length, 3);
+});
+
+test('a call that times out while its batch is connecting may still be applied', async (t) => {
+  const server = await mock(t);
+  const connect = slowLookups(t);
+  const usher = new Backend({ base: server.base.replace('127.0.0.1', 'localhost') });
+  const calls = burst(usher, 5, (i) => (i === 3 ? { timeout: 200, attempts: 1 } : {}));
+  const error = await calls[3];
+  connect();
+  await Promise.all(calls);
+  assert(server.calls.some((call) => call.body.holder_id === 'h3'));
+  assert.deepEqual([error.code, error.outcome], ['timeout', 'unknown']);
 });
 
 test('a batch is aborted with its last call, and a shared signal has one listener meanwhile', async (t) => {

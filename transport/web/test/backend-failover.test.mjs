@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { Backend } from '../backend/index.js';
-import { burst, clock, down, granted, mock, never, problem, wish } from './backend.mjs';
+import { burst, clock, down, granted, mock, never, problem, slowLookups, wish } from './backend.mjs';
 
 const three = (t, ...behaviors) => Promise.all([0, 1, 2].map((i) => mock(t, behaviors[i])));
 const clientOf = (servers, options = {}) => new Backend({ base: servers.map((server) => server.base ?? server), ...options });
@@ -144,6 +144,13 @@ test('a server that is cut off, and still answers reads, is left', async (t) => 
   advance(5000);
   while (servers[2].calls.length === 0) await usher.events();
   assert.equal(servers[1].calls.length, 0);
+});
+
+test('calls that have not reached a server when it is left have had no effect', async (t) => {
+  const [silent, refusing] = [await mock(t), await mock(t, always(problem(409, 'seats_unavailable')))];
+  slowLookups(t);
+  const errors = await Promise.all(burst(clientOf([silent.base.replace('127.0.0.1', 'localhost'), refusing]), 5));
+  assert.deepEqual(errors.map((error) => `${error.code} ${error.outcome}`), Array(5).fill('seats_unavailable not_applied'));
 });
 
 describe('while a request has no response', { concurrency: true }, () => {

@@ -1,4 +1,5 @@
 // Stand-ins for Usher on loopback, for the tests of the backend client.
+import dns from 'node:dns';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { connect } from 'node:net';
@@ -93,6 +94,15 @@ export async function down(t) {
   await once(socket, 'connect');
   t.after(() => socket.destroy());
   return `http://127.0.0.1:${socket.localPort}`;
+}
+
+/** Keeps connections to `localhost` from being made, until the returned function is called. */
+export function slowLookups(t) {
+  const { lookup } = dns;
+  let release;
+  const released = new Promise((resolve) => { release = resolve; });
+  t.mock.method(dns, 'lookup', (_, ...rest) => released.then(() => lookup('127.0.0.1', ...rest)));
+  return release;
 }
 
 /** Lets a test move the client's clock, which times its checks and how long it avoids batches. */
