@@ -78,7 +78,8 @@ func (e *Entry) Reject(status int) {
 
 func (e *Entry) end(rejected bool, result directory.AuditRecord) {
 	if e != nil && !e.ended.Swap(true) {
-		e.filer.add(directory.AuditFiling{Entry: e.action, Rejected: rejected, Result: result.Text()})
+		filing := directory.AuditFiling{Entry: e.action, Rejected: rejected, Result: result.Text()}
+		e.filer.add(queued{AuditFiling: filing, stored: e.Stored(), ended: time.Now()})
 	}
 }
 

@@ -47,9 +47,9 @@ type Filer struct {
 	hurry      chan struct{} // ends the linger; capacity 1
 
 	mu       sync.Mutex
-	queue    []directory.AuditFiling // ended, and not known to be filed; run is running if, and only if, there are any
-	filed    uint64                  // how many entries have left the queue
-	progress chan struct{}           // closed and replaced when filed grows
+	queue    []queued      // ended, and not known to be filed; run is running if, and only if, there are any
+	filed    uint64        // how many entries have left the queue
+	progress chan struct{} // closed and replaced when filed grows
 }
 
 // NewFiler returns a Filer that works until life ends.
@@ -69,7 +69,7 @@ func (f *Filer) Begin(share uint64, routine bool, action string) *Entry {
 	return &Entry{filer: f, action: audit.Entry{ID: id, At: now, Share: share, Routine: routine, Action: action}}
 }
 
-func (f *Filer) add(ended directory.AuditFiling) {
+func (f *Filer) add(ended queued) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.queue = append(f.queue, ended)
@@ -86,7 +86,7 @@ func (f *Filer) run() {
 		batch := slices.Clip(f.queue)
 		f.mu.Unlock()
 
-		if _, err := f.cluster.CommitMany(f.life, directoryGroup, directory.FileAudits(batch)); err != nil {
+		if _, err := f.cluster.CommitMany(f.life, directoryGroup, directory.FileAudits(filings(batch))); err != nil {
 			hurry = nil // back off, whoever waits
 			continue
 		}
@@ -117,8 +117,7 @@ func (f *Filer) dequeue(count int) (isEmpty bool) {
 	}
 	f.backlog.Add(int64(-bytes))
 
-	// The proposer may still read an attempt that was abandoned, so the queue's memory is not reused.
-	f.queue = append([]directory.AuditFiling(nil), f.queue[count:]...)
+	f.queue = append([]queued(nil), f.queue[count:]...) // releases the memory of a backlog
 	f.filed += uint64(count)
 	close(f.progress)
 	f.progress = make(chan struct{})

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -23,6 +24,7 @@ type fakeCluster struct {
 	mu                sync.Mutex
 	down              bool
 	commands, entries int
+	actions           []string
 }
 
 func (c *fakeCluster) Supports(version uint32) bool { return c.version >= version }
@@ -36,6 +38,9 @@ func (c *fakeCluster) CommitMany(_ context.Context, _ int, commands []command.Co
 	for _, cmd := range commands {
 		c.commands++
 		c.entries += len(cmd.(*directory.FileAudit).Entries)
+		for _, filing := range cmd.(*directory.FileAudit).Entries {
+			c.actions = append(c.actions, filing.Action)
+		}
 	}
 	return len(commands), nil
 }
@@ -86,6 +91,33 @@ func TestBacklogIsBoundedAndFiledAfterAnOutage(t *testing.T) {
 		c.mu.Unlock()
 		if err := f.Flush(t.Context()); err != nil || c.entries != ended || f.HasUnfiled() {
 			t.Errorf("%d of %d entries are filed: %v", c.entries, ended, err)
+		}
+	})
+}
+
+// An erasure may finish while a node is cut off. It finds the entries in outboxes, but not those that only this node has.
+func TestEntryThatNoLogHasLosesPersonalDataWhenLate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := &fakeCluster{version: audit.CarriedVersion, down: true}
+		f := NewFiler(t.Context(), c)
+		personal := directory.AuditRecord{Name: "shop", Action: "DELETE /v1/bookings/ann%40x.org?holder_id=ann", Holder: "ann", Reason: "ann is ill"}.Text()
+		end := func(stored bool) {
+			e := &Entry{filer: f, action: audit.Entry{Action: personal}}
+			e.stored.Store(stored)
+			e.End(http.StatusServiceUnavailable, "")
+		}
+		end(false)
+		end(true)
+		time.Sleep(2 * overdue)
+		end(false)
+
+		c.mu.Lock()
+		c.down = false
+		c.mu.Unlock()
+		err := f.Flush(t.Context())
+		want := []string{directory.AuditRecord{Name: "shop", Action: "DELETE /v1/bookings/-"}.Text(), personal, personal}
+		if err != nil || !slices.Equal(c.actions, want) || f.HasUnfiled() {
+			t.Errorf("filed %q: %v", c.actions, err)
 		}
 	})
 }
