@@ -23,14 +23,13 @@ func StatelessMethods(providers map[string]payment.Provider) map[string]bool {
 // ConfirmAhead asks a stateless provider about the payment of c.Pay, and reports whether it is complete. It then sets the other fields of
 // c, so that one command books the hold. Any other payment, such as one of the wrong amount, is left to its checkout's driver.
 func (s *Service) ConfirmAhead(ctx context.Context, ref *catalog.Event, c *boxoffice.PayPrepaid) bool {
-	method := string(c.Pay.Method)
-	if !s.Stateless[method] || !s.Replicas.Supports(boxoffice.PrepaidVersion) {
+	if !s.Stateless[string(c.Pay.Method)] || !s.Replicas.Supports(boxoffice.PrepaidVersion) {
 		return false
 	}
 	hold := ref.HoldID(c.Pay.Hold)
 	first := shard.CheckoutInfo{State: shard.CheckoutPaying, Amount: c.Pay.Amount, Currency: c.Pay.Currency, Options: c.Pay.Options}
 	charge := saga.Look(hold, &first).Charge
-	paid, err := s.Providers[method].Authorize(ctx, charge) // it contacts nobody, so it is no call for the metrics
+	paid, err := s.Providers[string(c.Pay.Method)].Authorize(ctx, charge) // it contacts nobody, so it is no call for the metrics
 	if err != nil || paid.Status != payment.Captured {
 		return false
 	}
