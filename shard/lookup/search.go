@@ -27,6 +27,9 @@ func (x *Index) Search(q Query) Search {
 const (
 	eventsAtOnce = 4096
 	keysAtOnce   = 2048
+	// eventCost is how many keys an event with records counts as. Each may take a filter, and so a call allocates at most one block
+	// for the small events of other callers.
+	eventCost = keysAtOnce / filtersInBlock
 )
 
 // Events returns the events that may have a match now. These include the archived events, and the events that are not completely
@@ -43,8 +46,10 @@ func (s Search) Events() Events {
 	}
 	budget := keysAtOnce
 	event := x.behind.from(0)
-	for visited := 0; event != noEvent && visited < eventsAtOnce; visited++ {
-		x.catchUp(event, &budget)
+	for visited := 0; event != noEvent && visited < eventsAtOnce && budget > 0; visited++ {
+		if x.catchUp(event, &budget) != nil {
+			budget -= eventCost
+		}
 		event = x.behind.from(event + 1)
 	}
 
