@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file is the audit log of operators' actions. Begin stores an action before it runs, and End or Reject adds its result. Carry
-// saves both commands for frequent actions. The records are JSON texts in the directory.
+// An action of an operator is stored by Begin before it runs, and End or Reject adds its result. Carry saves both commands for
+// frequent actions. The records are JSON texts in the directory.
 
 // AuditEntry records an operator's action. It is stored before the action runs or together with its change, so no action can go unrecorded.
 type AuditEntry struct {
