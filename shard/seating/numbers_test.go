@@ -123,9 +123,32 @@ func TestNumberedPlanComesBackAsItWas(t *testing.T) {
 	}
 }
 
+func TestNumberedPlanWithoutSeats(t *testing.T) {
+	s := &PlanSpec{Categories: 1, Areas: []PlanArea{{Capacity: 5}, {}}, Numbers: &Numbers{Memo: []byte("memo")}}
+	doc := s.Encode()
+	// Logs contain such documents, so these bytes must never change.
+	if got, want := hex.EncodeToString(doc), "03046d656d6f01000000020005000000"; got != want {
+		t.Fatalf("the document is %s, want %s", got, want)
+	}
+	p := planFrom(t, s)
+	if got := p.spec(); !reflect.DeepEqual(got, s) || p.Count() != 0 || p.Has(0) {
+		t.Errorf("got %+v, want %+v", got, s)
+	}
+	if seats, ok := p.FindBest(&Best{Quantity: 1}, SeatSet{}, OrphansAllow, &Buffers{}); ok {
+		t.Errorf("found %v", seats)
+	}
+	for n := range doc {
+		wantBadPlan(t, doc[:n], "cut after byte", n)
+	}
+
+	// Release 18 wrote this plan differently and rejected it, and so must a replay of its log.
+	wantBadPlan(t, slices.Concat([]byte{extendedVersion, 0, 0}, doc[1:6], []byte{0}, doc[6:]), "release", 18)
+}
+
 func TestPlanRefusesBadNumbers(t *testing.T) {
 	for i, n := range []Numbers{
 		{Count: 5, Runs: []Run{{0, 4}}},                 // a seat without a number
+		{},                                              // no seat with a number
 		{Count: 6, Runs: []Run{{0, 6}}},                 // a number without a seat
 		{Count: 5, Runs: []Run{{0, 3}, {2, 2}}},         // one number twice
 		{Count: 4, Runs: []Run{{0, 5}}},                 // a number out of range

@@ -28,10 +28,18 @@ import (
 //   - how many numbers there are; 0: the seats are numbered in the chart's order, and the next line is left out
 //   - the number of runs, for each run its first number and how many seats it has; the length of the memo, and the memo
 //   - the number of rows that are sold whole, and for each the position of its first seat
+//
+// A plan whose Numbers count no seat, because its event has only ever had areas, has seatlessVersion. Only the length of the memo and
+// the memo come after the version. Old logs have such plans with extendedVersion, where they read as having no Numbers. These were
+// rejected, and must stay so.
 const (
 	planVersion     = 1
 	extendedVersion = 2
+	seatlessVersion = 3
 )
+
+// SeatlessClusterVersion is the cluster version from which all nodes can decode a plan whose Numbers count no seat.
+const SeatlessClusterVersion = 19
 
 // These flags are in a seat's first byte, above its traits. Each says that a field follows.
 const (
@@ -68,7 +76,12 @@ func (s *PlanSpec) Encode() []byte {
 
 	// Write the version, and the fields of the extended version.
 	b[0] = planVersion
-	if whole := s.whole(); s.Numbers != nil || len(whole) > 0 {
+	whole := s.whole()
+	switch {
+	case s.Numbers != nil && s.Numbers.Count == 0:
+		b[0] = seatlessVersion
+		b = s.Numbers.appendMemo(b)
+	case s.Numbers != nil || len(whole) > 0:
 		b[0] = extendedVersion
 		b = s.Numbers.append(b)
 		b = binary.AppendUvarint(b, uint64(len(whole)))
@@ -112,6 +125,10 @@ func (n *Numbers) append(b []byte) []byte {
 	for _, r := range n.Runs {
 		b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(r.First)), uint64(r.Seats))
 	}
+	return n.appendMemo(b)
+}
+
+func (n *Numbers) appendMemo(b []byte) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(n.Memo))), n.Memo...)
 }
 
@@ -190,8 +207,10 @@ func (r *planReader) plan() *Plan {
 		if numbers == nil && whole == nil {
 			r.fail("nothing in it needs this version")
 		}
+	case seatlessVersion:
+		numbers, _ = newNumbering(&Numbers{Memo: r.memo()}) // only runs can be invalid
 	default:
-		r.fail("version %d, where %d and %d are known", v, planVersion, extendedVersion)
+		r.fail("version %d, where %d to %d are known", v, planVersion, seatlessVersion)
 	}
 
 	// Read the header, the areas and the seats.
@@ -259,15 +278,20 @@ func (r *planReader) numbers() *numbering {
 			r.fail("run %d is empty, or continues the one before it", i)
 		}
 	}
-	if size := r.length("bytes of a memo", math.MaxInt32, 1); size > 0 {
-		n.Memo = append([]byte(nil), r.rest[:size]...)
-		r.rest = r.rest[size:]
-	}
+	n.Memo = r.memo()
 	m, ok := newNumbering(n)
 	if !ok {
 		r.fail("two seats have one number, or one that is too high")
 	}
 	return m
+}
+
+// memo reads a copy of the memo, which is nil if it is empty.
+func (r *planReader) memo() []byte {
+	size := r.length("bytes of a memo", math.MaxInt32, 1)
+	memo := append([]byte(nil), r.rest[:size]...)
+	r.rest = r.rest[size:]
+	return memo
 }
 
 // seats reads n seats into the plan.

@@ -17,6 +17,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
 )
 
 // This file plans the move of an event to another chart, or seat map, while it may be on sale. Seats that stay keep their internal
@@ -53,6 +54,11 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 	}
 	if err := settings.RequirePrices(move.unpriced); err != nil {
 		return nil, nil, err
+	}
+	if move.index.Len() == 0 { // the event has never had a seat
+		if err := m.Replicas.Require(ctx, ref.Group, seating.SeatlessClusterVersion); err != nil {
+			return nil, nil, err
+		}
 	}
 
 	// Build the command.
