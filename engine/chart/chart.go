@@ -91,7 +91,7 @@ type Seat struct {
 type Area struct {
 	AreaID   string // same rules as for SeatID
 	Name     string
-	Capacity int // people, 1…MaxCapacity
+	Capacity int // people, 0…MaxCapacity
 	Category string
 	X, Y     *float64
 	Floor    string // see Section.Floor

@@ -160,8 +160,8 @@ func (v *checker) area(p Place, a *Area) {
 	v.text(p.of("name"), a.Name)
 	v.knownCategory(p.of("category"), a.Category)
 	v.position(p, a.X, a.Y)
-	if a.Capacity < 1 || a.Capacity > MaxCapacity {
-		v.note(p.of("capacity"), "capacity %d is not between 1 and %d", a.Capacity, MaxCapacity)
+	if a.Capacity < 0 || a.Capacity > MaxCapacity {
+		v.note(p.of("capacity"), "capacity %d is not between 0 and %d", a.Capacity, MaxCapacity)
 	}
 }
 

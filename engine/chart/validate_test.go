@@ -25,7 +25,7 @@ func TestValidate(t *testing.T) {
 		"signed colour":    {func(c *Chart) { c.Categories[0].Color = "#+12" }, []string{"categories[0].color: not a colour"}},
 		"section twice":    {func(c *Chart) { c.Sections = append(c.Sections, Section{Name: "S"}, Section{}) }, []string{"sections[1].name: already at sections[0].name", "sections[2].name: is empty"}},
 		"row twice":        {func(c *Chart) { c.Sections[0].Rows = append(c.Sections[0].Rows, Row{Name: "1"}) }, []string{"sections[0].rows[1].name: already at sections[0].rows[0]"}},
-		"capacity":         {func(c *Chart) { c.Areas[0].Capacity = 0 }, []string{"areas[0].capacity: 0 is not between 1 and 1000000"}},
+		"capacity":         {func(c *Chart) { c.Areas[0].Capacity = -1 }, []string{"areas[0].capacity: -1 is not between 0 and 1000000"}},
 		"capacity too big": {func(c *Chart) { c.Areas[0].Capacity = 1_000_001 }, []string{"areas[0].capacity: 1000001 is not"}},
 		"infinite":         {func(c *Chart) { seat(c, 0).X = v(math.Inf(1)); c.FocalPoints[0].Y = math.NaN() }, []string{"sections[0].rows[0].seats[0].x: finite", "focal_points[0].y: finite"}},
 		"far away":         {func(c *Chart) { c.Sections[0].Y = v(-1.1e9) }, []string{"sections[0].y: at most"}},

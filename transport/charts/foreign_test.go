@@ -113,9 +113,9 @@ func TestBadSeatsio(t *testing.T) {
 			"subChart.rows[0].seats[1].y: y is missing",
 		}},
 		"whole": {`{` + sioCategories + `,"subChart":{"tables":[{"label":"T","bookAsAWhole":true,"seats":[{"label":"1","categoryKey":1,"x":1,"y":1}]}],
-			"generalAdmissionAreas":[{"label":"GA","capacity":0,"categoryKey":1,"bookAsAWhole":true}]}}`, []string{
+			"generalAdmissionAreas":[{"label":"GA","capacity":-1,"categoryKey":1,"bookAsAWhole":true}]}}`, []string{
 			"subChart.generalAdmissionAreas[0].bookAsAWhole: only as a whole, but Usher sells it per person",
-			"subChart.generalAdmissionAreas[0].capacity: 0 is not between",
+			"subChart.generalAdmissionAreas[0].capacity: -1 is not between",
 		}},
 		"booths": {`{` + sioCategories + `,"subChart":{"booths":[{"label":"B","categoryKey":1},{"label":"B","categoryKey":9}]}}`, []string{
 			`subChart.booths[1].label: "B" is already the id at subChart.booths[0].label`,

@@ -151,8 +151,8 @@ func splitCategories(old, next *chart.Index, usedBefore map[string]bool, renamed
 		}
 	}
 	for i, a := range old.Areas() {
-		if b := next.Areas()[i]; a.Capacity > 0 && b.Capacity > 0 {
-			note(a.Category, b.Category)
+		if old.AreaPlace(uint32(i)) != chart.NoSeat && next.AreaPlace(uint32(i)) != chart.NoSeat {
+			note(a.Category, next.Areas()[i].Category)
 		}
 	}
 	return split
