@@ -111,9 +111,14 @@ type LimitError struct {
 	AtATime bool
 	// AllNights means that the limit is WaitingRoom.PerHolder, and that Has counts all events of the waiting room.
 	AllNights bool
+	// Product is set if the limit is one of Limits.PerProduct. Has then counts only that product.
+	Product string
 }
 
 func (e *LimitError) Error() string {
+	if e.Product != "" {
+		return fmt.Sprintf("usher: each holder may have %d of the product %s in %s, and this holder has %d", e.Limit, e.Product, e.EventID, e.Has)
+	}
 	if e.AllNights {
 		return fmt.Sprintf("usher: the limit for each holder is %d over all events that share the waiting room of %s, and this holder has %d", e.Limit, e.EventID, e.Has)
 	}

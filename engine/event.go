@@ -190,6 +190,7 @@ func eventOf(v txn.View, now time.Time) Event {
 	// Copy the settings that are pointers.
 	if s.Limits != nil {
 		ev.Limits = new(*s.Limits)
+		ev.Limits.PerProduct = maps.Clone(s.Limits.PerProduct)
 	}
 	if s.Checkout != nil {
 		ev.Checkout = new(*s.Checkout)

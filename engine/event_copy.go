@@ -137,7 +137,7 @@ func (c *eventCopier) prepare(ctx context.Context) (err error) {
 			c.leftOut++
 		}
 	}
-	if spec.Limits != nil && *spec.Limits == (Limits{}) {
+	if spec.Limits != nil && spec.Limits.IsEmpty() {
 		spec.Limits = nil
 	}
 	end := original.OffsaleAt

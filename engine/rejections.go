@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/queue"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -27,6 +28,8 @@ func rejection(ref *catalog.Event, res *shard.Result, ids []string) error {
 		return &PromisedError{EventID: ref.ID, Available: int(res.Count)}
 	case errors.Is(res.Err, inventory.ErrTourLimit): // This limit covers all events that share a waiting room.
 		return &LimitError{EventID: ref.ID, Limit: int(res.Number), Has: res.HolderSeats(), AllNights: true}
+	case errors.Is(res.Err, inventory.ErrProductLimit):
+		return productLimit(ref, res)
 	case errors.Is(res.Err, ErrLimitExceeded):
 		limit := int(res.Number) // Number is the limit of an invitation or of buyers here; 0 means Limits.PerHolder
 		if limit == 0 && ref.Settings.Limits != nil {
@@ -72,6 +75,16 @@ func unavailable(ref *catalog.Event, res *shard.Result, ids []string) *SeatsUnav
 		default:
 			out.Conflicts = append(out.Conflicts, SeatConflict{SeatID: ref.Chart.ID(c.Seat), Status: SeatStatus(c.Status)})
 		}
+	}
+	return out
+}
+
+// productLimit builds the error for a holder who would have too much of one product.
+func productLimit(ref *catalog.Event, res *shard.Result) error {
+	area, limit, _ := inventory.SplitCode(res.Number)
+	out := &LimitError{EventID: ref.ID, Limit: int(limit), Has: res.HolderSeats()}
+	if areas := ref.Chart.Areas(); int(area) < len(areas) { // the log may have chosen an area that is newer than ref
+		out.Product = settings.ProductOf(areas[area].AreaID)
 	}
 	return out
 }

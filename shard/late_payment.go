@@ -99,6 +99,7 @@ var whyNotGranted = map[error]string{
 	inventory.ErrSeatsUnavailable: "paid after the hold had ended, and others have its seats",
 	inventory.ErrPromised:         "paid after the hold had ended, and the free places are promised to other buyers",
 	inventory.ErrLimitExceeded:    "paid after the hold had ended, and the holder has as many seats as is allowed",
+	inventory.ErrProductLimit:     "paid after the hold had ended, and the holder has as much of a product as is allowed",
 }
 
 // findReplacement returns the new hold that the driver has reserved for an ended hold over several events. It returns 0 and a

@@ -1,6 +1,10 @@
 package shard
 
-import "github.com/usherhq/usher/shard/inventory"
+import (
+	"errors"
+
+	"github.com/usherhq/usher/shard/inventory"
+)
 
 // This file has the operations on holds that the commands of package boxoffice and of the waiting rooms use. An offer is a hold
 // that the system makes for somebody who waits, such as a party on a waiting list. An item is the request for seats in one event.
@@ -16,7 +20,7 @@ func (s *State) Offer(now int64, item inventory.Item, holder []byte, ttl int64, 
 		TTL: min(max(ttl, inventory.MinTTL), inventory.MaxLongTTL),
 	}
 	claim.apply(s, now, out)
-	if out.Err == inventory.ErrHeldLimit || out.Err == inventory.ErrTourLimit {
+	if errors.Is(out.Err, inventory.ErrLimitExceeded) {
 		out.Err = inventory.ErrLimitExceeded // a waiting list skips the party, whichever limit it has reached
 	}
 	if out.Err == nil && claim.Buyer {

@@ -131,3 +131,6 @@ const OriginsVersion = 18
 
 // SpansVersion is the cluster version with spans: consecutive events of a series that are sold together, such as a stay.
 const SpansVersion = 18
+
+// ProductsVersion is the cluster version with limits per holder for single products.
+const ProductsVersion = 19

@@ -3,6 +3,8 @@
 package eventspec
 
 import (
+	"cmp"
+
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/pricing"
@@ -35,6 +37,14 @@ type Limits struct {
 	// and to its idempotency keys. Anonymous guests stop at half the share. 0 means 5, and with 100 there is no bound. See
 	// guest.NetworkOf, and docs/reference/networks.md.
 	NetworkPercent int `json:"network_percent,omitempty"`
+	// PerProduct limits what one holder may have of a product, held plus booked: 1…1000. The product "air" is all items or areas whose
+	// ID is "air" or begins with "air.", also those that are added later.
+	PerProduct map[string]int `json:"per_product,omitempty"`
+}
+
+// IsEmpty reports whether no limit is set.
+func (l *Limits) IsEmpty() bool {
+	return cmp.Or(l.PerHolder, l.MinPerClaim, l.MaxPerClaim, l.MaxHoldSeconds, l.NetworkPercent, len(l.PerProduct)) == 0
 }
 
 // WaitingRoom configures the queue before an event.

@@ -79,7 +79,7 @@ var Numbered = map[uint16]error{
 	510: directory.ErrUnknownStaff, 511: directory.ErrStaffExists, 512: directory.ErrTooManyStaff,
 	520: boxoffice.ErrTypeNotOnSale, 521: boxoffice.ErrTypeSoldOut,
 	530: inventory.ErrNotAccepted, 531: waitroom.ErrNotWaiting, 532: waitroom.ErrTooManyChannels, 533: waitroom.ErrInUse,
-	590: inventory.ErrTourLimit, 591: inventory.ErrPromised,
+	590: inventory.ErrTourLimit, 591: inventory.ErrPromised, 592: inventory.ErrProductLimit,
 	560: network.ErrPlaces, 561: network.ErrKeys, 562: network.ErrParties, 563: network.ErrMail,
 }
 

@@ -48,6 +48,8 @@ type ChangeChart struct {
 	Offers *inventory.OfferRules
 	// Override lets the change remove places that a waiting room has promised to buyers.
 	Override bool
+	// Products replaces the limits of the event's products, whose areas may be others now.
+	Products *inventory.ProductLimits
 }
 
 // MergedCategory holds the numbers of a category before and after a chart change. Categories are numbered from 1.
@@ -123,6 +125,15 @@ func (c *ChangeChart) Fields(f *fields.Fields) {
 	})
 	fields.Optional(f, &c.Offers, (*inventory.OfferRules).Fields)
 	f.Bool(&c.Override)
+	fields.Optional(f, &c.Products, (*inventory.ProductLimits).Fields)
+}
+
+// MinVersion implements [opcode.Versioned].
+func (c *ChangeChart) MinVersion() uint32 {
+	if c.Products != nil {
+		return shard.ProductsVersion
+	}
+	return 0
 }
 
 // apply changes the chart. out.Count is the new version of the settings, as for ChangeEvent. The error is ErrChartChanged if
@@ -161,6 +172,7 @@ func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 		limits := e.HoldLimits()
 		into := c.mergedInto(e.Plan())
 		limits.Offers = c.Offers.After(limits.Offers, into)
+		limits.Products = c.Products
 		o.seats.Own(c.Event).SetHoldLimits(limits)
 		if len(c.Merged) > 0 {
 			o.write(c.Event).waitlist.merge(o.gen, into)

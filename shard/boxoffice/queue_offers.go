@@ -28,6 +28,7 @@ type QueueOffer struct {
 	Holder     []byte
 	Mark       network.Mark // the IP network of a buyer without an account; the caller has checked the network's limit
 	TTL        int64        // ms
+	Allowance  allowance    // of the buyer, for whom Holder only stands in
 
 	// OfferToQueue sets the remaining fields.
 	Hold         uint32
@@ -56,7 +57,7 @@ func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
 	key := e.KeyOf(q.Channel)
 	byLine := q.Channel != ""
 	reach, _ := e.ReachOf(now, key, byLine)
-	q.Hold, q.Work, err = wish.hold(e, reach, func(it inventory.Item, out *shard.Result) {
+	q.Hold, q.Work, err = wish.hold(e, reach, q.Allowance, func(it inventory.Item, out *shard.Result) {
 		it.Channel = key
 		o.seats.Apply(now, &shard.Claim{
 			Items: []inventory.Item{it}, Admitted: true, Buyer: true, ByLine: byLine, Holder: q.Holder, TTL: offerTTL(now, e, q.TTL),

@@ -7,8 +7,8 @@ import (
 
 // This file applies two rules of waiting rooms to changes of holds and bookings that have passed all other checks. A tour is a set
 // of events, or "nights", that share one limit on a holder's places (shard/tour.go). A guarantee promises places to admitted buyers,
-// so that others must not take them (shard/inventory/promises.go). A change of a booking with Override
-// is exempt from both rules.
+// so that others must not take them (shard/inventory/promises.go). The limits of products are checked
+// together with the tour's. A change of a booking with Override is exempt from all of these.
 //
 // General sale means the places that no channel keeps for its own buyers. inventory.People counts the seats and standing places in a
 // list.
@@ -64,10 +64,10 @@ func (c *ChangeNights) placeChanges(o *Office, now int64) (changes []placeChange
 	return changes
 }
 
-// refuseByRooms returns inventory.ErrTourLimit, inventory.ErrPromised or nil. mustPay means that the booking keeps its old places
+// refuseByRooms returns an error of refuseByLimits, inventory.ErrPromised or nil. mustPay means that the booking keeps its old places
 // beside the new places until a payment succeeds.
 func (o *Office) refuseByRooms(now int64, holder []byte, changes []placeChange, mustPay bool, out *shard.Result) error {
-	if err := o.refuseByTours(holder, changes, out); err != nil {
+	if err := o.refuseByLimits(holder, changes, out); err != nil {
 		return err
 	}
 	for _, c := range changes {
@@ -79,17 +79,21 @@ func (o *Office) refuseByRooms(now int64, holder []byte, changes []placeChange, 
 	return nil
 }
 
-// refuseByTours checks the tour's limit for each night that gains places.
-func (o *Office) refuseByTours(holder []byte, changes []placeChange, out *shard.Result) error {
+// refuseByLimits returns inventory.ErrTourLimit or inventory.ErrProductLimit if a night gains more places than its holder may have.
+func (o *Office) refuseByLimits(holder []byte, changes []placeChange, out *shard.Result) error {
 	var gains []shard.Gain
 	for _, c := range changes {
 		gains = append(gains, shard.Gain{Event: c.Event, Places: int(inventory.People(c.take)) - int(inventory.People(c.free))})
 	}
 	for i, c := range changes {
-		if c.Override || gains[i].Places <= 0 {
+		if c.Override {
 			continue
 		}
-		if err := o.seats.RefuseTour(c.Event, holder, &out.Outcome, gains...); err != nil {
+		err := o.seats.Event(c.Event).RefuseProducts(holder, c.take, c.free, &out.Outcome)
+		if err == nil && gains[i].Places > 0 {
+			err = o.seats.RefuseTour(c.Event, holder, &out.Outcome, gains...)
+		}
+		if err != nil {
 			out.Event = c.Event
 			return err
 		}
@@ -129,13 +133,13 @@ func (o *Office) keepsAside(r *moveRecord) bool {
 // roomsAllowPaid checks the two rules again once a move has been paid. keptAside says whether the new places stayed held during the
 // whole payment.
 //
-// The tour's limit is always checked: the held places did not count towards it, so the holder may have bought others meanwhile. The
+// The holder's limits are always checked: the held places did not count towards them, so the holder may have bought others meanwhile. The
 // guarantee is checked only if the places did not stay held, because they must then be taken from the free places again.
 func (o *Office) roomsAllowPaid(now int64, r *moveRecord, keptAside bool) bool {
 	changes := r.Nights.placeChanges(o, now)
 	holder := o.seats.Event(r.Event).BookingHolder(r.Booking)
 	if keptAside {
-		return o.refuseByTours(holder, changes, new(shard.Result)) == nil
+		return o.refuseByLimits(holder, changes, new(shard.Result)) == nil
 	}
 	const mustPay = false // it has been paid
 	return o.refuseByRooms(now, holder, changes, mustPay, new(shard.Result)) == nil

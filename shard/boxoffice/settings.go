@@ -82,10 +82,14 @@ func (c *ChangeEvent) Fields(f *fields.Fields) {
 	f.Bool(&c.Override)
 	f.I64(&c.UndoScansBefore)
 	fields.Optional(f, &c.Reschedule, (*Reschedule).list)
+	fields.Optional(f, &c.Limits.Products, (*inventory.ProductLimits).Fields)
 }
 
 // MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
 func (c *ChangeEvent) MinVersion() uint32 {
+	if c.Limits.Products != nil {
+		return shard.ProductsVersion
+	}
 	if c.Reschedule != nil {
 		return SeriesOrderVersion
 	}
@@ -159,11 +163,12 @@ func (c *LimitHolds) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 
-		// If the command has no rules for offers or for guests, the event keeps its stored rules. These are still correct, because
+		// If the command has no rules for offers, guests or products, the event keeps its stored rules. These are still correct, because
 		// they were derived from the same version of the settings.
 		limits := c.Limits
 		limits.Offers = cmp.Or(limits.Offers, e.HoldLimits().Offers)
 		limits.Guests = cmp.Or(limits.Guests, e.HoldLimits().Guests)
+		limits.Products = cmp.Or(limits.Products, e.HoldLimits().Products)
 		o.setLimits(e, limits)
 	})
 }

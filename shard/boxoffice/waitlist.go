@@ -141,6 +141,9 @@ func (c *JoinWaitlist) refuse(o *Office, now int64, e *inventory.Event, out *sha
 	if err := o.refuseWhileOffering(now, c.Event); err != nil {
 		return err
 	}
+	if err := c.Wish.refuseProducts(o.seats.Event(c.Event), c.Holder, &out.Outcome); err != nil {
+		return err
+	}
 	if o.suits(now, o.seats.Event(c.Event), &c.Wish, c.Holder) {
 		return ErrSeatsLeft
 	}

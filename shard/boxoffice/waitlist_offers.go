@@ -31,7 +31,7 @@ func (o *Office) offer(now int64, f *file, party uint32) error {
 	}
 
 	// Try the claims that would meet the criteria. The zero Reach stands for the seats of general sale.
-	hold, work, err := record.Wish.hold(e, inventory.Reach{}, func(it inventory.Item, out *shard.Result) {
+	hold, work, err := record.Wish.hold(e, inventory.Reach{}, allowanceOf(e, record.Holder), func(it inventory.Item, out *shard.Result) {
 		o.seats.Offer(now, it, record.Holder, offerTTL(now, e, record.Offer), out)
 	})
 	o.worked += work
@@ -47,7 +47,8 @@ func (o *Office) offer(now int64, f *file, party uint32) error {
 
 // suits reports whether there are free seats that meet a party's criteria. The caller must have ended the event's expired holds.
 func (o *Office) suits(now int64, e *inventory.Event, w *Wish, holder []byte) bool {
-	return slices.ContainsFunc(w.items(e, inventory.Reach{}), func(it inventory.Item) bool {
+	items, _ := w.items(e, inventory.Reach{}, allowanceOf(e, holder))
+	return slices.ContainsFunc(items, func(it inventory.Item) bool {
 		var out inventory.Outcome
 		t := inventory.Terms{TTL: inventory.MinTTL, Holder: holder, Admitted: true}
 		_, err := e.ChooseItem(now, &it, &t, nil, &o.scratch, &out)

@@ -113,23 +113,62 @@ func (w *Wish) canStand() bool { return w.Accessible+w.Companion == 0 }
 
 // Possible reports whether the criteria could be met if all seats were free.
 func (w *Wish) Possible(p *seating.Plan) bool {
+	return w.possibleInSeats(p) || slices.ContainsFunc(p.Areas(), func(a seating.PlanArea) bool {
+		return a.Capacity >= w.Quantity && w.acceptsArea(a)
+	})
+}
+
+// possibleInSeats reports whether numbered seats could meet the criteria if all were free.
+func (w *Wish) possibleInSeats(p *seating.Plan) bool {
 	all := seating.NewSeatSet(p.Count())
 	for seat := range p.Count() {
 		all.Add(seat)
 	}
 	return slices.ContainsFunc(w.choices(), func(choice uint32) bool {
-		if _, hasSeats := p.FindBest(w.bestIn(choice), all, seating.OrphansAllow, nil); hasSeats {
-			return true
-		}
-		return w.canStand() && slices.ContainsFunc(p.Areas(), func(a seating.PlanArea) bool {
-			return a.Capacity >= w.Quantity && w.accepts(choice, uint32(a.Category)+1)
-		})
+		_, hasSeats := p.FindBest(w.bestIn(choice), all, seating.OrphansAllow, nil)
+		return hasSeats
 	})
 }
 
+// acceptsArea reports whether places in an area would satisfy any choice.
+func (w *Wish) acceptsArea(a seating.PlanArea) bool {
+	return w.canStand() && slices.ContainsFunc(w.choices(), func(choice uint32) bool { return w.accepts(choice, uint32(a.Category)+1) })
+}
+
+// refuseProducts returns inventory.ErrProductLimit if the limits of products forbid a holder everything that meets the criteria, so
+// that the holder would wait in vain. The caller has ended expired holds. Read-only.
+func (w *Wish) refuseProducts(e *inventory.Event, holder []byte, out *inventory.Outcome) error {
+	if e.HoldLimits().Products == nil {
+		return nil
+	}
+	var forbidden []uint32
+	for i, a := range e.Plan().Areas() {
+		if !w.acceptsArea(a) {
+			continue
+		}
+		if e.ProductLeft(holder, uint32(i)) >= int(w.Quantity) {
+			return nil
+		}
+		forbidden = append(forbidden, inventory.AreaCode(uint32(i), w.Quantity))
+	}
+	if forbidden == nil || w.possibleInSeats(e.Plan()) {
+		return nil
+	}
+	return e.RefuseProducts(holder, forbidden[:1], nil, out)
+}
+
+// allowance returns inventory.Event.ProductLeft of an area, for the buyer whose criteria are being met.
+type allowance = func(area uint32) int
+
+// allowanceOf returns the allowance of a holder whose ID is known.
+func allowanceOf(e *inventory.Event, holder []byte) allowance {
+	return func(area uint32) int { return e.ProductLeft(holder, area) }
+}
+
 // items returns the claims that would meet the criteria, the best first. For each category, these are a search for its seats, and
-// then places in its first area that has enough. It leaves out claims that cannot succeed.
-func (w *Wish) items(e *inventory.Event, reach inventory.Reach) (items []inventory.Item) {
+// then places in its first area that has enough. It leaves out claims that cannot succeed. limited says whether it has passed over an
+// area only because of the buyer's allowance.
+func (w *Wish) items(e *inventory.Event, reach inventory.Reach, left allowance) (items []inventory.Item, limited bool) {
 	places := e.PlacesByArea(reach)
 	for _, choice := range w.choices() {
 		if e.SeatsIn(reach) >= w.Quantity {
@@ -137,26 +176,34 @@ func (w *Wish) items(e *inventory.Event, reach inventory.Reach) (items []invento
 		}
 		for i := 0; i < e.Areas() && w.canStand(); i++ {
 			if places[i] >= w.Quantity && w.accepts(choice, uint32(e.Plan().Areas()[i].Category)+1) {
+				if left(uint32(i)) < int(w.Quantity) {
+					limited = true
+					continue
+				}
 				items = append(items, inventory.Item{Event: e.No(), Seats: []uint32{inventory.AreaCode(uint32(i), w.Quantity)}})
 				break
 			}
 		}
 	}
-	return items
+	return items, limited
 }
 
 // hold tries the claims that would meet the criteria until one is granted, and returns its hold. work is the cost of the attempts,
 // in the unit of entryWork, the budget of a log entry.
-func (w *Wish) hold(e *inventory.Event, reach inventory.Reach, claim func(inventory.Item, *shard.Result)) (hold uint32, work int, err error) {
+func (w *Wish) hold(e *inventory.Event, reach inventory.Reach, left allowance, claim func(inventory.Item, *shard.Result)) (hold uint32, work int, err error) {
 	work = len(w.choices()) * (e.Areas() / talliedInWork)
 	err = inventory.ErrSeatsUnavailable
-	for _, it := range w.items(e, reach) {
+	items, limited := w.items(e, reach, left)
+	for _, it := range items {
 		work += w.work(e, &it)
 		var out shard.Result
 		claim(it, &out)
 		if err = out.Err; err != inventory.ErrSeatsUnavailable && err != inventory.ErrOrphanSeats {
 			return out.Number, work, err
 		}
+	}
+	if limited { // another buyer with the same criteria can get places
+		err = inventory.ErrLimitExceeded
 	}
 	return 0, work, err
 }

@@ -96,6 +96,7 @@ func (s seller) offerAt(now int64, turn *waitroom.Turn, attempt *boxoffice.Queue
 	if hasCategory := setCriteria(attempt, rules, turn); !hasCategory {
 		return waitroom.MissSeats
 	}
+	attempt.Allowance = func(area uint32) int { return event.ProductLeftByHash(entrantOf(*turn.Key), turn.Entrant, area) }
 	err := s.office.OfferToQueue(now, attempt)
 	switch {
 	case err == nil:

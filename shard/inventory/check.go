@@ -414,16 +414,11 @@ func (c *checker) rules() error {
 	if (stored == nil) != (want == nil) {
 		return errors.New("holders must be counted if, and only if, there is a limit")
 	}
-	if want == nil {
-		return nil
-	}
-	if len(stored.list) != len(want.list) || stored.index.len() != len(want.list) {
-		return fmt.Errorf("%d holders are counted, %d are indexed, %d have something", len(stored.list), stored.index.len(), len(want.list))
-	}
-	for _, entry := range want.list {
-		if n := stored.of(want.holder(entry)); n != entry.seats {
-			return fmt.Errorf("holder %q is counted with %d, has %d", want.holder(entry), n, entry.seats)
+	products := c.e.countProducts()
+	for product := range uint32(len(c.e.areas)) {
+		if err := c.e.products[product].check(products[product]); err != nil {
+			return fmt.Errorf("the product of area %d: %w", product, err)
 		}
 	}
-	return nil
+	return stored.check(want)
 }

@@ -30,7 +30,7 @@
 //	a hold's number, and so its fencing token, is above that of every earlier hold
 //	for each area held + booked ≤ capacity, and both are the sums over holds and bookings
 //	a seat of a channel is never available, and one of an ended channel is held or booked
-//	if the event limits holders, each one's count is the sum over its holds and bookings
+//	if the event limits holders, in all or for a product, each one's count is the sum over its holds and bookings
 //	each buyer's and each network's counts are those of its holds, and of its records in the idempotency table
 //	the digest's sums equal those recomputed from scratch
 //

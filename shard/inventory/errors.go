@@ -33,6 +33,7 @@ var (
 	ErrAdmissionRequired   = errors.New("usher: admission is required")
 	ErrLimitExceeded       = errors.New("usher: the holder would exceed the event's seat limit")
 	ErrTourLimit           = fmt.Errorf("%w, which counts all events of its waiting room", ErrLimitExceeded)
+	ErrProductLimit        = fmt.Errorf("%w for one product", ErrLimitExceeded)
 	ErrPromised            = errors.New("usher: the free places are promised to buyers whom the waiting room has admitted")
 	ErrOrphanSeats         = errors.New("usher: single seats would be left over")
 	ErrPartOfWhole         = errors.New("usher: a table or box is sold only as a whole")

@@ -67,6 +67,7 @@ type Event struct {
 	ringFrom     uint64                      // the ring holds only versions above this one
 	history      *history                    // replaced to invalidate cached searches
 	holders      *holderCounts               // what each holder has, held plus booked; nil without Rules.PerHolder
+	products     productCounts               // what each holder has of the products in HoldLimits.Products
 	allotted     *[MaxChannels + 1]allotment // the seats of each channel; may be nil if no seat has a channel
 	buyerSeats   tally                       // the seats and places that each buyer holds, by holderID
 	networkSeats tally                       // the seats and places that buyers without an account hold, by IP network

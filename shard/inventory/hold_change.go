@@ -47,6 +47,9 @@ func (e *Event) Accept(now int64, n uint32, terms *Terms, out *Outcome) error {
 	if err := e.RefuseLimit(terms, countPeople(hold.Seats), out); err != nil {
 		return err
 	}
+	if err := e.RefuseProducts(terms.Holder, hold.Seats, nil, out); err != nil {
+		return err
+	}
 	if err := e.RefuseBuyer(terms, countPeople(hold.Seats), out); err != nil {
 		return err
 	}

@@ -18,6 +18,8 @@ func (e *Event) RefuseAgain(now int64, seats []uint32, terms *Terms) error {
 		return ErrSeatsUnavailable
 	case e.refusePromisedSeats(now, seats, terms, &out) != nil:
 		return ErrPromised
+	case e.RefuseProducts(terms.Holder, seats, nil, &out) != nil:
+		return ErrProductLimit
 	}
 	return e.RefuseLimit(terms, countPeople(seats), &out)
 }

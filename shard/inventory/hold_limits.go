@@ -20,11 +20,12 @@ type HoldLimits struct {
 	Life       uint32 // seconds from a hold's grant to its latest expiry, for buyers and everybody else
 	BuyerSeats uint32 // seats and places that a buyer may hold at a time, if that is more than the buyer's default
 
-	// The remaining fields are newer. The first three need cluster version 17, and Guests needs version 18.
-	Types    *TypeLimits   // the limits of ticket types; nil, and never empty, if there are none
-	Presales *[]Presale    // the channels with a start of their own; nil, and never empty, if there are none
-	Offers   *OfferRules   // if nil, buyers who ask for seats in a waiting room get nothing
-	Guests   network.Rules // the limits of buyers without an account
+	// The remaining fields are newer. The first three need cluster version 17, Guests needs version 18, and Products version 19.
+	Types    *TypeLimits    // the limits of ticket types; nil, and never empty, if there are none
+	Presales *[]Presale     // the channels with a start of their own; nil, and never empty, if there are none
+	Offers   *OfferRules    // if nil, buyers who ask for seats in a waiting room get nothing
+	Guests   network.Rules  // the limits of buyers without an account
+	Products *ProductLimits // nil if no area has a limit for its product
 }
 
 // These limits apply to a buyer unless the event sets others.
@@ -44,7 +45,13 @@ const (
 func (e *Event) HoldLimits() HoldLimits { return e.limits }
 
 // SetHoldLimits replaces the event's limits on holds. Existing holds keep their seats and their expiry.
-func (e *Event) SetHoldLimits(l HoldLimits) { e.limits = l }
+func (e *Event) SetHoldLimits(l HoldLimits) {
+	countsStay := e.countsAlike(l.Products)
+	e.limits = l
+	if !countsStay {
+		e.products = e.countProducts()
+	}
+}
 
 // RefuseBuyer returns ErrHeldLimit if more seats and places, added to what a buyer holds, would exceed the buyer's limit.
 // out.Count is then what the buyer holds, and out.Number the limit. The caller has ended expired holds. Read-only.
@@ -165,10 +172,10 @@ func IsLong(ttl int64) bool { return ttl > MaxTTL }
 func (l *HoldLimits) Fields(f *fields.Fields) {
 	f.U32(&l.Life)
 	f.U32(&l.BuyerSeats)
-	l.ListNewer(f)
+	(*newerLimits)(l).Fields(f)
 }
 
-// ListNewer encodes or decodes only the fields that need cluster version 17 or later. An empty list is decoded as a nil pointer, so
+// ListNewer encodes or decodes only the fields that need cluster version 17 or 18. An empty list is decoded as a nil pointer, so
 // that HoldLimits can be compared with its zero value.
 func (l *HoldLimits) ListNewer(f *fields.Fields) {
 	types := l.types()
@@ -187,13 +194,16 @@ func (l *HoldLimits) ListNewer(f *fields.Fields) {
 
 // hasNewerLimits reports whether any field is set that needs cluster version 17 or later.
 func (l *HoldLimits) hasNewerLimits() bool {
-	return l.Types != nil || l.Presales != nil || l.Offers != nil || l.Guests != network.Rules{}
+	return l.Types != nil || l.Presales != nil || l.Offers != nil || l.Guests != network.Rules{} || l.Products != nil
 }
 
 // newerLimits wraps HoldLimits for package fields, so that only the newer fields are encoded.
 type newerLimits HoldLimits
 
-func (l *newerLimits) Fields(f *fields.Fields) { (*HoldLimits)(l).ListNewer(f) }
+func (l *newerLimits) Fields(f *fields.Fields) {
+	(*HoldLimits)(l).ListNewer(f)
+	fields.Optional(f, &l.Products, (*ProductLimits).Fields)
+}
 
 // types returns the limits of ticket types, or nil.
 func (l *HoldLimits) types() TypeLimits {

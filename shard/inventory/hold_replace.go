@@ -67,6 +67,9 @@ func (e *Event) RefuseReplacement(now int64, n uint32, item *Item, terms *Terms,
 	if err := e.refuseGrowth(hold, countPeople(item.Seats), terms, out); err != nil {
 		return err
 	}
+	if err := e.RefuseProducts(hold.Holder(), added, dropped, out); err != nil {
+		return err
+	}
 	if e.Guarantees(now) && !terms.Override {
 		more := e.generalAmong(added, terms.Channel) - e.GeneralOnReturn(n, held, dropped)
 		if err := e.RefusePromised(now, terms.Holder, more, out); err != nil {

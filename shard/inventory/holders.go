@@ -2,6 +2,9 @@ package inventory
 
 import (
 	"bytes"
+	"cmp"
+	"fmt"
+	"iter"
 	"math"
 
 	"github.com/usherhq/usher/shard/table"
@@ -129,27 +132,70 @@ func (h *holderCounts) addHashed(holder []byte, n uint32) {
 	}
 }
 
+// hashMore extends the view by hash by up to limit holders, and returns how many it added. h may be nil.
+func (h *holderCounts) hashMore(hash func(holder []byte) [16]byte, limit int) (done int) {
+	if h == nil {
+		return 0
+	}
+	if h.byHash == nil {
+		h.byHash = make(map[[16]byte]uint32)
+		h.hash = hash
+	}
+	for done < limit && int(h.hashed) < len(h.list) {
+		entry := h.list[h.hashed]
+		h.addHashed(h.holder(entry), entry.seats)
+		h.hashed++
+		done++
+	}
+	return done
+}
+
+// ofHash completes the view by hash, and returns the count of all holders whose hash is id. It returns 0 if h is nil.
+func (h *holderCounts) ofHash(hash func(holder []byte) [16]byte, id [16]byte) uint32 {
+	if h == nil {
+		return 0
+	}
+	h.hashMore(hash, math.MaxInt)
+	return h.byHash[id]
+}
+
+// check returns an error unless h has the same counts as want, which were computed from scratch. Either may be nil.
+func (h *holderCounts) check(want *holderCounts) error {
+	h = cmp.Or(h, new(holderCounts))
+	want = cmp.Or(want, new(holderCounts))
+	if len(h.list) != len(want.list) || h.index.len() != len(want.list) {
+		return fmt.Errorf("%d holders are counted, %d are indexed, %d have something", len(h.list), h.index.len(), len(want.list))
+	}
+	for _, entry := range want.list {
+		if n := h.of(want.holder(entry)); n != entry.seats {
+			return fmt.Errorf("holder %q is counted with %d, has %d", want.holder(entry), n, entry.seats)
+		}
+	}
+	return nil
+}
+
 // addToHolder counts seats that a holder has gained.
 func (e *Event) addToHolder(holder []byte, seats []uint32) {
-	if e.holders != nil {
-		e.holders.add(holder, int(countPeople(seats)))
+	if e.holders != nil || e.limits.Products != nil { // spares other claims the call
+		e.countFor(holder, countUp, seats)
 	}
 }
 
-// takeFromHolder subtracts seats from a holder's count. It is called for all seats that a holder gives back, so it also notes that
+// takeFromHolder subtracts seats from a holder's counts. It is called for all seats that a holder gives back, so it also notes that
 // they are on sale again.
 func (e *Event) takeFromHolder(holder []byte, seats []uint32) {
 	e.NoteFreed()
-	if e.holders != nil {
-		e.holders.add(holder, -int(countPeople(seats)))
-	}
+	e.countFor(holder, countDown, seats)
 }
 
-// countFor adds seats to a holder's count or subtracts them, without noting that anything is on sale again. sign is countUp or
+// countFor adds seats to a holder's counts or subtracts them, without noting that anything is on sale again. sign is countUp or
 // countDown.
 func (e *Event) countFor(holder []byte, sign int, seats []uint32) {
 	if e.holders != nil {
 		e.holders.add(holder, sign*int(countPeople(seats)))
+	}
+	if e.limits.Products != nil {
+		e.products.add(e.limits.Products, holder, sign, seats)
 	}
 }
 
@@ -162,19 +208,9 @@ func (e *Event) PlacesOf(holder []byte) uint32 { return e.holders.of(holder) }
 // HashHolders extends the view by hash by up to limit holders, at about 0.6 µs each, and returns how many it added. Once the view
 // covers all holders, the event keeps it current. So the call counts as a write, and hash must always be the same function.
 func (e *Event) HashHolders(hash func(holder []byte) [16]byte, limit int) (done int) {
-	counts := e.holders
-	if counts == nil {
-		return 0
-	}
-	if counts.byHash == nil {
-		counts.byHash = make(map[[16]byte]uint32)
-		counts.hash = hash
-	}
-	for done < limit && int(counts.hashed) < len(counts.list) {
-		entry := counts.list[counts.hashed]
-		counts.addHashed(counts.holder(entry), entry.seats)
-		counts.hashed++
-		done++
+	done = e.holders.hashMore(hash, limit)
+	for _, counts := range e.products { // the order does not affect the sum
+		done += counts.hashMore(hash, limit-done)
 	}
 	return done
 }
@@ -182,11 +218,7 @@ func (e *Event) HashHolders(hash func(holder []byte) [16]byte, limit int) (done 
 // SeatsByHash returns the seats and places of all holders whose hash is id. It first completes the view by hash, so it counts as a
 // write.
 func (e *Event) SeatsByHash(hash func(holder []byte) [16]byte, id [16]byte) uint32 {
-	if e.holders == nil {
-		return 0
-	}
-	e.HashHolders(hash, math.MaxInt)
-	return e.holders.byHash[id]
+	return e.holders.ofHash(hash, id)
 }
 
 // countHolders computes the counts from the holds and bookings. It returns nil if the event has no limit per holder.
@@ -195,18 +227,27 @@ func (e *Event) countHolders() *holderCounts {
 		return nil
 	}
 	counts := new(holderCounts)
-	for _, page := range e.holdPages() {
-		for slot := range page.used {
-			if page.state[slot] == HoldHeld {
-				counts.add(page.holder(slot), int(countPeople(page.seatsOf(slot))))
+	for holder, seats := range e.holdings() {
+		counts.add(holder, int(countPeople(seats)))
+	}
+	return counts
+}
+
+// holdings iterates over the holder and the seats of each hold that is held, and of each booking that is not cancelled.
+func (e *Event) holdings() iter.Seq2[[]byte, []uint32] {
+	return func(yield func([]byte, []uint32) bool) {
+		for _, page := range e.holdPages() {
+			for slot := range page.used {
+				if page.state[slot] == HoldHeld && !yield(page.holder(slot), page.seatsOf(slot)) {
+					return
+				}
+			}
+		}
+		for n := uint32(1); n <= e.lastBooking; n++ {
+			page, slot := e.booking(n)
+			if page.records[slot].State == BookingBooked && !yield(page.holder(slot), page.seatsOf(slot)) {
+				return
 			}
 		}
 	}
-	for n := uint32(1); n <= e.lastBooking; n++ {
-		page, slot := e.booking(n)
-		if page.records[slot].State == BookingBooked {
-			counts.add(page.holder(slot), int(countPeople(page.seatsOf(slot))))
-		}
-	}
-	return counts
 }

@@ -248,6 +248,7 @@ func (e *Event) finishRestore(f *frame.Reader) {
 	}
 
 	e.holders = e.countHolders()
+	e.products = e.countProducts()
 	e.buyerSeats = e.countBuyerSeats()
 	e.allotted = e.recountAllotted()
 	e.networkSeats = e.countNetworkSeats()

@@ -10,7 +10,7 @@ type Outcome struct {
 	// Number is the number of the hold or booking.
 	//
 	// If Err is ErrLimitExceeded, Number is instead the limit that was exceeded, such as 4 seats. The exception is the event's general
-	// limit, Rules.PerHolder: Number is then not set.
+	// limit, Rules.PerHolder: Number is then not set. With ErrProductLimit, Number is an AreaCode with the limit as its quantity.
 	Number uint32
 	// Token is the hold's fencing token, which grows with every grant.
 	Token uint64

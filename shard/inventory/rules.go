@@ -18,9 +18,14 @@ func (e *Event) refuseRules(now int64, terms *Terms, seats []uint32, scratch *Sc
 		return err
 	}
 
-	// The holder must stay within the event's limit. A buyer from the public has a further limit, and so has the network of a guest.
+	// The holder must stay within the event's limits. A buyer from the public has a further limit, and so has the network of a guest.
 	if err := e.RefuseLimit(terms, countPeople(seats), out); err != nil {
 		return err
+	}
+	if e.limits.Products != nil { // spares other claims the call
+		if err := e.RefuseProducts(terms.Holder, seats, nil, out); err != nil {
+			return err
+		}
 	}
 	if terms.Buyer {
 		if err := e.RefuseBuyer(terms, countPeople(seats), out); err != nil {

@@ -380,7 +380,7 @@ limit_exceeded:
   status: 409
   title: The holder would exceed the limit
   group: Seats
-  cause: 'The holder would exceed the seat limit set by the event''s `per_holder` or by the holder''s [invitation](/docs/reference/waiting-room#invitations). `has` counts the seats already held and booked. With `at_a_time`, the limit is on what a [buyer''s token may hold at a time](/docs/api/reservations#limits-on-holds), and `has` counts only those seats. With `all_nights`, it is the [limit of a tour](/docs/reference/room-limits#one-limit-for-a-tour), and `has` counts all its nights.'
+  cause: 'The holder would exceed the seat limit set by the event''s `per_holder` or by the holder''s [invitation](/docs/reference/waiting-room#invitations). `has` counts the seats already held and booked. With `at_a_time`, the limit is on what a [buyer''s token may hold at a time](/docs/api/reservations#limits-on-holds), and `has` counts only those seats. With `all_nights`, it is the [limit of a tour](/docs/reference/room-limits#one-limit-for-a-tour), and `has` counts all its nights. With `product`, it is the limit of that product in `per_product`, and `has` counts only its items.'
   do: 'Request fewer seats, or release some.'
   fields: {event_id: 'metalist:2030-05-01:19:30', limit: 6, has: 5}
 places_promised:

@@ -922,6 +922,11 @@ components:
             additionalProperties: false
             properties:
               per_holder: {oneOf: [{type: integer, format: int64, minimum: 1, maximum: 1000}, {type: 'null'}]}
+              per_product:
+                oneOf:
+                - type: object
+                  additionalProperties: {oneOf: [{type: integer, format: int64, minimum: 1, maximum: 1000}, {type: 'null'}]}
+                - {type: 'null'}
               min_per_claim: {oneOf: [{type: integer, format: int64, minimum: 1, maximum: 1000}, {type: 'null'}]}
               max_per_claim: {oneOf: [{type: integer, format: int64, minimum: 1, maximum: 1000}, {type: 'null'}]}
               max_hold_seconds: {oneOf: [{type: integer, format: int64, minimum: 1, maximum: 3888000}, {type: 'null'}]}
@@ -1093,6 +1098,10 @@ components:
       description: 'Requires at least one field. A claim or waiting list party outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`.'
       properties:
         per_holder: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'The maximum number of seats and places per holder, held and booked combined.'}
+        per_product:
+          type: object
+          description: 'The maximum number per holder of each named product, held and booked combined. The product `air` is all items or areas whose ID is `air` or begins with `air.`, also those that are added later.'
+          additionalProperties: {type: integer, format: int64, minimum: 1, maximum: 1000}
         min_per_claim: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'The minimum number of the event''s seats and places per reservation.'}
         max_per_claim: {type: integer, format: int64, minimum: 1, maximum: 1000, description: 'The maximum number per reservation.'}
         max_hold_seconds: {type: integer, format: int64, minimum: 1, maximum: 3888000, description: 'How long a hold can last in all, with extensions and payments. Without it, buyers'' tokens get two hours, and API keys have no limit. See [limits on holds](/docs/api/reservations#limits-on-holds).'}

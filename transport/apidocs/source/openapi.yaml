@@ -345,6 +345,7 @@ components:
             properties: {wanted: {type: string}, got: {type: string}}
         seat_ids: {type: array, items: {type: string}, description: 'The seats that are not in the chart, that would be left isolated, or that are needed to complete a table.'}
         has: {type: integer, format: int64, description: 'With `limit_exceeded`: how many seats and places the holder already has.'}
+        product: {type: string, description: 'With `limit_exceeded`: `limit` and `has` count only this product.'}
         all_nights: {type: boolean, description: 'With `limit_exceeded`: `limit` and `has` count all events of the waiting room.'}
         available: {type: integer, format: int64, description: 'With `places_promised`: how many places the request could have taken from general sale.'}
         at_a_time: {type: boolean, description: 'With `limit_exceeded`: the limit is on what a buyer''s token may hold at a time, so booked seats do not count.'}

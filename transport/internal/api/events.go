@@ -44,8 +44,8 @@ func (a *API) eventRoutes() []Route {
 // readSpec decodes the settings of a new event.
 func readSpec(c *Request) engine.EventSpec {
 	spec := request.EventSpec(c.BodyOf(request.MaxList))
-	if spec.Limits != nil && *spec.Limits == (engine.Limits{}) {
-		c.Body().Refuse("limits.per_holder", "is missing, and so are min_per_claim, max_per_claim, max_hold_seconds and network_percent: one of them is required")
+	if spec.Limits != nil && spec.Limits.IsEmpty() {
+		c.Body().Refuse("limits.per_holder", "is missing, and so are per_product, min_per_claim, max_per_claim, max_hold_seconds and network_percent: one of them is required")
 	}
 	spec.WithoutWaitingRoom = c.Body().Flag("without_waiting_room", false)
 	spec.IdempotencyKey = c.IdempotencyKey()

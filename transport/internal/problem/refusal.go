@@ -64,6 +64,9 @@ func withExtra(p *Problem) *Problem {
 		if limit.AtATime {
 			p.Extra["at_a_time"] = true
 		}
+		if limit.Product != "" {
+			p.Extra["product"] = limit.Product
+		}
 		if limit.AllNights {
 			p.Extra["all_nights"] = true
 		}

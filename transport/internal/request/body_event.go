@@ -108,6 +108,13 @@ func readLimits(body *Fields) *engine.Limits {
 		MaxHoldSeconds: int(body.OptionalInteger("max_hold_seconds", 1, int64(engine.MaxLongHold.Seconds()))),
 		NetworkPercent: int(body.OptionalInteger("network_percent", 1, 100)),
 	}
+	if body.Has("per_product") {
+		limits.PerProduct = map[string]int{}
+		products := body.Object("per_product")
+		for _, product := range products.Names() {
+			limits.PerProduct[product] = int(products.Integer(product, 1, maxPerHolder))
+		}
+	}
 	_ = body.Done()
 	return limits
 }

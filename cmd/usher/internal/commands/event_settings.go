@@ -27,6 +27,7 @@ type settingFlags struct {
 	Price          []string    `sep:"none" placeholder:"CATEGORY=AMOUNT" help:"Price of a category, e.g. 'Stalls=25.00 EUR'. A whole number is in minor units: 2500EUR. Repeatable. Each category needs one, unless the whole event is free."`
 	Orphans        string      `placeholder:"POLICY" help:"Whether a claim may leave a single free seat between others: allow, avoid or forbid. A new event without it allows that."`
 	PerHolder      int         `placeholder:"N" help:"How many seats and standing places one holder may have, 1 to 1000."`
+	PerProduct     []string    `env:"-" placeholder:"PRODUCT=N" help:"How many of a product one holder may have, e.g. air=1 for all items or areas named air or air.SIZE. 0 removes the limit. Repeatable."`
 	MaxHoldSeconds int         `placeholder:"N" help:"How long a hold can last in all, with extensions and payments. Without it: two hours for buyers' tokens, and no limit for keys."`
 	MinPerClaim    int         `placeholder:"N" help:"The fewest seats and places in one hold, 1 to 1000."`
 	MaxPerClaim    int         `placeholder:"N" help:"The most seats and places in one hold, 1 to 1000."`
@@ -86,10 +87,24 @@ func (f *settingFlags) addSettings(body object, eventDate string) error {
 	return cmp.Or(
 		addDisplayNames(body, "ticket_type_info", f.TypeName, "--type-name TYPE=NAME, e.g. 'child=Child under 14'"),
 		addDisplayNames(body, "fees", f.FeeName, "--fee-name FEE=NAME, e.g. 'service=Service fee'"),
+		f.addProductLimits(body),
 		f.addRelativeOffsale(body),
 		f.addChannels(body),
 		f.addPresales(body),
 	)
+}
+
+// addProductLimits adds --per-product. A 0 becomes null, which removes the limit in a change.
+func (f *settingFlags) addProductLimits(body object) error {
+	limits, err := cli.Counts(f.PerProduct, "--per-product PRODUCT=N, e.g. air=1")
+	for product, n := range limits {
+		entries := nestedObject(nestedObject(body, "limits"), "per_product")
+		entries[product] = n
+		if n == 0 {
+			entries[product] = nil
+		}
+	}
+	return err
 }
 
 // addRelativeOffsale adds --offsale-before or --offsale-after.

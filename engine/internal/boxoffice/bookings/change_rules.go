@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -121,6 +122,22 @@ func tourWarnings(v txn.View, holder []byte) []chart.Problem {
 	return []chart.Problem{{Where: "waiting_room.per_holder", Problem: fmt.Sprintf("overridden: the holder has %d seats over all nights, and may have %d", has, tour.Limit)}}
 }
 
+// productWarnings warns if a booking has a product of which its holder has more than the limit.
+func productWarnings(v txn.View, booking uint32) (warnings []chart.Problem) {
+	ev := v.Inventory()
+	for _, code := range ev.BookingSeats(booking) {
+		area, _, inArea := inventory.SplitCode(code)
+		if !inArea {
+			continue
+		}
+		if left := ev.ProductLeft(ev.BookingHolder(booking), area); left < 0 {
+			where := "limits.per_product." + settings.ProductOf(v.Chart.Areas()[area].AreaID)
+			warnings = append(warnings, chart.Problem{Where: where, Problem: fmt.Sprintf("overridden: the holder has %d more than is allowed", -left)})
+		}
+	}
+	return slices.Compact(warnings)
+}
+
 // warningsOf lists the rules that one night of the booking breaks.
 func warningsOf(v txn.View, r *Change) (all []chart.Problem, err error) {
 	ev := v.Inventory()
@@ -149,9 +166,9 @@ func warningsOf(v txn.View, r *Change) (all []chart.Problem, err error) {
 		}
 	}
 
-	// A change that takes seats may break the waiting room's guarantee of tickets, or its limit per holder.
+	// A change that takes seats may break the waiting room's guarantee of tickets, its limit per holder, or that of a product.
 	if r.Action == boxoffice.ActionTakeBack || r.Action == boxoffice.ActionExchange {
-		all = slices.Concat(all, v.BrokenPromises(), tourWarnings(v, ev.BookingHolder(r.Booking)))
+		all = slices.Concat(all, v.BrokenPromises(), tourWarnings(v, ev.BookingHolder(r.Booking)), productWarnings(v, r.Booking))
 	}
 	if r.Action == boxoffice.ActionTakeBack {
 		all = append(all, limitWarnings(v, ev.BookingHolder(r.Booking))...)

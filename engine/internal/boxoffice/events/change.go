@@ -85,8 +85,7 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 	cmd.OnsaleAt = next.Onsale()
 	cmd.Rules = next.Rules()
 	cmd.Priced = !ref.Settings.SamePrices(next)
-	cmd.Limits = holdLimits(next)
-	cmd.Limits.Offers = offerRules(next, ref.Chart)
+	cmd.Limits = limitsOn(next, ref.Chart)
 	room, err := m.planRoom(ctx, ref, next, change.Nights)
 	if err != nil {
 		return nil, err
@@ -125,6 +124,7 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 		warnings = append(warnings, next.GuestWarnings()...)
 	}
 	warnings = append(warnings, next.PresalePriceWarnings(&ref.Settings, m.Wall())...)
+	warnings = append(warnings, next.ProductWarnings(&ref.Settings, ref.Chart.Shown())...)
 	if cmd.Priced {
 		warnings = append(warnings, m.chargeWarnings(next)...)
 	}
@@ -163,7 +163,7 @@ func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*
 	if err := change(&spec); err != nil {
 		return nil, err
 	}
-	if spec.Limits != nil && *spec.Limits == (eventspec.Limits{}) {
+	if spec.Limits != nil && spec.Limits.IsEmpty() {
 		spec.Limits = nil // its last limit was removed
 	}
 	next, err := ref.Settings.Changed(&spec)
@@ -185,7 +185,7 @@ func (m *Manager) changed(ctx context.Context, ref *catalog.Event, change func(*
 // is not rejected because of a price that the current payment methods do not accept.
 func (m *Manager) checkChange(ctx context.Context, ref *catalog.Event, next *settings.Settings) error {
 	was := &ref.Settings
-	if err := m.ensureGuestSecret(ctx, next); err != nil {
+	if err := cmp.Or(m.awaitProducts(ctx, next), m.ensureGuestSecret(ctx, next)); err != nil {
 		return err
 	}
 	// An "orphan" is a single free seat that a claim would leave between taken seats. Preventing orphans needs the seating plan, which

@@ -79,6 +79,7 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 	}
 	cmd.Plan = plan.Sum
 	cmd.Offers = offerRules(next, newChart)
+	cmd.Products = next.ProductLimits(newChart)
 	cmd.SetRenamed(renamedPlaces(ref.Chart, newChart))
 	cmd.Merged = move.merged
 

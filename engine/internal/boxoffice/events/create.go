@@ -159,7 +159,7 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *sett
 		return nil, nil, err
 	}
 	priceWarnings := slices.Concat(set.PriceWarnings(index.Chart()), set.PresalePriceWarnings(nil, m.Wall()), m.chargeWarnings(set))
-	warnings := slices.Concat(priceWarnings, vouchers.WarningsOf(set.Vouchers), set.GuestWarnings(), set.GuaranteeWarnings(index))
+	warnings := slices.Concat(priceWarnings, vouchers.WarningsOf(set.Vouchers), set.GuestWarnings(), set.GuaranteeWarnings(index), set.ProductWarnings(nil, index))
 	return set, warnings, m.assignGroup(ctx, assignment, key)
 }
 
@@ -241,7 +241,7 @@ func (m *Manager) checkPossible(ctx context.Context, set *settings.Settings, by 
 	if err := m.checkCharges(set.Pricing()); err != nil {
 		return err
 	}
-	if err := cmp.Or(m.ensureGuestSecret(ctx, set), m.checkRoom(ctx, set, by)); err != nil {
+	if err := cmp.Or(m.awaitProducts(ctx, set), m.ensureGuestSecret(ctx, set), m.checkRoom(ctx, set, by)); err != nil {
 		return err
 	}
 	if err := m.checkOutsideSpans(ctx, set, by); err != nil {

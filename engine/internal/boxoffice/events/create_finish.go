@@ -38,19 +38,19 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 	// Complete the command that creates the event. Limits.Offers holds the rules by which a waiting room holds seats for the "requests"
 	// that buyers make while they wait. A guest is a buyer without an account.
 	create.Limits = holdLimits(&set)
-	if set.WaitingRoom == nil {
-		// Without a waiting room, no guest can be waiting for the event, so this rule is not needed yet. Clearing it leaves the limits
-		// of most events empty, and empty limits are not stored.
-		create.Limits.Guests.NoGuests = false
-	} else {
+	if set.WaitingRoom != nil || len(set.PerProduct()) > 0 { // other events need not decode their charts
 		x, err := m.Charts.Index(create.Chart)
 		if err != nil {
 			return err
 		}
-		create.Limits.Offers = offerRules(&set, x)
-		if len(create.Meta)+len(set.FirstChannels)+len(fields.Append(nil, &create.Limits)) > boxoffice.MaxCommand {
-			create.Limits.Offers = nil // the first request stores them with a command of their own
-		}
+		create.Limits = limitsOn(&set, x)
+	}
+	if set.WaitingRoom == nil {
+		// Without a waiting room, no guest can be waiting for the event, so this rule is not needed yet. Clearing it leaves the limits
+		// of most events empty, and empty limits are not stored.
+		create.Limits.Guests.NoGuests = false
+	} else if len(create.Meta)+len(set.FirstChannels)+len(fields.Append(nil, &create.Limits)) > boxoffice.MaxCommand {
+		create.Limits.Offers = nil // the first request stores them with a command of their own
 	}
 	// A deleted event's id can be used again, so the id alone is ambiguous. The activation therefore includes the placement's nonce, a
 	// value that is unique to this placement. The event also gets a unique epoch, by which clients tell its seat versions from those of

@@ -1,16 +1,36 @@
 package events
 
 import (
+	"context"
+
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// holdLimits returns the limits to store with an event, without the rules for offers, which depend on its chart.
+// holdLimits returns the limits to store with an event, without the rules for offers and products, which depend on its chart.
 func holdLimits(set *settings.Settings) inventory.HoldLimits {
 	l := set.LimitsToStore()
 	l.Guests = set.GuestRules()
 	return l
+}
+
+// limitsOn returns all limits to store with an event that has the chart x.
+func limitsOn(set *settings.Settings, x *chart.Index) inventory.HoldLimits {
+	l := holdLimits(set)
+	l.Offers = offerRules(set, x)
+	l.Products = set.ProductLimits(x)
+	return l
+}
+
+// awaitProducts returns an error if the settings limit products while some node is too old to enforce that. The commands' own gate is
+// not enough: a limit may have no areas yet, and any node may finish an event's creation.
+func (m *Manager) awaitProducts(ctx context.Context, set *settings.Settings) error {
+	if len(set.PerProduct()) == 0 {
+		return nil
+	}
+	return m.Replicas.AwaitVersion(ctx, shard.ProductsVersion)
 }
 
 // offerRules returns the rules by which an event's waiting room holds seats for requests, or nil if it has no room.

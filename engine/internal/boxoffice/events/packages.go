@@ -213,9 +213,8 @@ func (m *Manager) planPackage(ctx context.Context, ref *catalog.Event, name stri
 	setRounding(&next)
 	cmd := &boxoffice.ChangeEvent{
 		Event: ref.No, IfVersion: ref.Version, OnsaleAt: next.Onsale(), OffsaleAt: ref.Offsale, Rules: next.Rules(),
-		Priced: !ref.Settings.SamePrices(&next), Limits: holdLimits(&next),
+		Priced: !ref.Settings.SamePrices(&next), Limits: limitsOn(&next, ref.Chart),
 	}
-	cmd.Limits.Offers = offerRules(&next, ref.Chart)
 	cmd.Meta, err = next.Encode()
 	if err != nil {
 		return nil, err

@@ -48,7 +48,7 @@ func (s *Set) Commit(ctx context.Context, group int, cmd command.Command) (shard
 func (s *Set) ProposeFull(ctx context.Context, group int, r *propose.Request, retryable bool) (command.Result, error) {
 	// A node halts at a command that it does not know, so a new command waits until all nodes support it.
 	if minVersion := r.Since(); minVersion > opcode.Oldest {
-		if err := s.awaitVersion(ctx, minVersion); err != nil {
+		if err := s.AwaitVersion(ctx, minVersion); err != nil {
 			return command.Result{}, err
 		}
 	}

@@ -40,9 +40,9 @@ func (s *Set) supportsNow(ctx context.Context, want uint32) (bool, error) {
 	return s.Supports(want), nil
 }
 
-// awaitVersion waits up to ElectionWait until all nodes support the version want, since a cluster whose last node was just upgraded
+// AwaitVersion waits up to ElectionWait until all nodes support the version want, since a cluster whose last node was just upgraded
 // needs a moment. After that it returns an ErrOldNodes.
-func (s *Set) awaitVersion(ctx context.Context, want uint32) error {
+func (s *Set) AwaitVersion(ctx context.Context, want uint32) error {
 	for end := time.Now().Add(ElectionWait); ; {
 		if ok, err := s.supportsNow(ctx, want); ok || err != nil {
 			return err

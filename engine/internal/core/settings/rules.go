@@ -92,7 +92,7 @@ func (s *Settings) HoldLimits() (l inventory.HoldLimits) {
 
 // LimitsToStore returns the limits that are written to the log when the settings change. They are HoldLimits together with the limits of
 // ticket types and the presales, which are too costly to compute for each claim. The result leaves out the OfferRules, by which the log
-// holds seats for waiting buyers, because those depend on the chart.
+// holds seats for waiting buyers, and the ProductLimits, because those depend on the chart.
 func (s *Settings) LimitsToStore() inventory.HoldLimits {
 	l := s.HoldLimits()
 	if types := s.TypeLimits(); len(types) > 0 {
@@ -145,8 +145,8 @@ func checkLimits(l *eventspec.Limits) error {
 	if l == nil {
 		return nil
 	}
-	if *l == (eventspec.Limits{}) {
-		return input.Invalid("limits.per_holder", "is required, unless min_per_claim, max_per_claim, max_hold_seconds or network_percent is set")
+	if l.IsEmpty() {
+		return input.Invalid("limits.per_holder", "is required, unless per_product, min_per_claim, max_per_claim, max_hold_seconds or network_percent is set")
 	}
 	if l.MaxHoldSeconds != 0 {
 		if err := input.InRange("limits.max_hold_seconds", l.MaxHoldSeconds, 1, inventory.MaxLongTTL/1000); err != nil {
@@ -174,5 +174,5 @@ func checkLimits(l *eventspec.Limits) error {
 			return input.Invalid("limits.min_per_claim", "%d is more than %s, %d: nothing could be sold", l.MinPerClaim, f.name, f.v)
 		}
 	}
-	return nil
+	return checkProducts(l)
 }

@@ -1,0 +1,85 @@
+package settings
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/eventspec"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// ProductOf returns the product of an item or area: its ID up to the first dot.
+func ProductOf(areaID string) string {
+	product, _, _ := strings.Cut(areaID, ".")
+	return product
+}
+
+// PerProduct returns the limits per holder by product. Callers must not change them.
+func (s *Settings) PerProduct() map[string]int {
+	if s.Limits == nil {
+		return nil
+	}
+	return s.Limits.PerProduct
+}
+
+// ProductLimits returns the limits of products in the log's form, or nil if no area of the chart has one.
+func (s *Settings) ProductLimits(x *chart.Index) *inventory.ProductLimits {
+	var limits inventory.ProductLimits
+	firstArea := make(map[string]uint32)
+	for i, area := range x.Areas() {
+		product := ProductOf(area.AreaID)
+		places := s.PerProduct()[product]
+		if places == 0 {
+			continue
+		}
+		if _, seen := firstArea[product]; !seen {
+			firstArea[product] = uint32(i)
+		}
+		limits = append(limits, make(inventory.ProductLimits, i-len(limits))...) // the areas without a limit
+		limits = append(limits, inventory.ProductLimit{Product: firstArea[product], Places: uint32(places)})
+	}
+	if limits == nil {
+		return nil
+	}
+	return &limits
+}
+
+// ProductWarnings warns of new limits for products that the chart lacks, which may be misspelled. was is nil for a new event. An empty
+// chart gets no warning, because a stock's limits are often set before its first delivery.
+func (s *Settings) ProductWarnings(was *Settings, x *chart.Index) (warnings []chart.Problem) {
+	if len(s.PerProduct()) == 0 || x.Len()+len(x.Areas()) == 0 {
+		return nil
+	}
+	inChart := make(map[string]bool)
+	for _, area := range x.Areas() {
+		inChart[ProductOf(area.AreaID)] = true
+	}
+	for _, product := range input.SortedKeys(s.PerProduct()) {
+		isNew := was == nil || was.PerProduct()[product] == 0
+		if isNew && !inChart[product] {
+			warnings = append(warnings, chart.Problem{
+				Where:   "limits.per_product." + product,
+				Problem: fmt.Sprintf("limits nothing yet: no item or area is named %q or begins with %q", product, product+"."),
+			})
+		}
+	}
+	return warnings
+}
+
+// checkProducts rejects limits that are out of range, or whose names cannot be those of products.
+func checkProducts(l *eventspec.Limits) error {
+	for _, product := range input.SortedKeys(l.PerProduct) {
+		if err := input.CheckID("limits.per_product", product); err != nil {
+			return err
+		}
+		if ProductOf(product) != product {
+			return input.Invalid("limits.per_product", "%q has a dot: a product is an item's name up to its first dot, here %q", product, ProductOf(product))
+		}
+		if err := input.InRange("limits.per_product."+product, l.PerProduct[product], 1, maxPerHolder); err != nil {
+			return err
+		}
+	}
+	return nil
+}
