@@ -57,7 +57,7 @@ func (s *Set) AwaitVersion(ctx context.Context, want uint32) error {
 // Require returns once a group applies the rules of the version want. It is for a feature that needs the version although its
 // commands are old ones. The error is an ErrOldNodes while some nodes lack the version.
 func (s *Set) Require(ctx context.Context, group int, want uint32) error {
-	if err := s.awaitVersion(ctx, want); err != nil {
+	if err := s.AwaitVersion(ctx, want); err != nil {
 		return err
 	}
 	return s.Upgrade(ctx, group)
