@@ -187,9 +187,11 @@ func (a *attempt) checkHold(ctx context.Context) error {
 
 		// The renewal of a season ticket takes the buyer's details from last season's booking.
 		if info.Renewal {
-			if err := a.addSubscriber(ctx, info.Holder); err != nil {
+			subscriber, err := addSubscriber(ctx, a.ref, a.cmd.Hold, info.Holder, &a.order)
+			if err != nil {
 				return err
 			}
+			a.subscriber = cmp.Or(subscriber, a.subscriber)
 		}
 
 		var buf [1]records.Part
@@ -241,16 +243,13 @@ func (eng *Engine) CancelPayment(ctx context.Context, holdID string) error {
 	return e.payments.Cancel(ctx, ref, hold)
 }
 
-// addSubscriber is a step of an attempt to book a hold. If the hold is a renewal, it completes the order with the subscriber's
-// details from last season's booking. It reads that booking from a current replica, because a lagging replica may still have
-// personal data that was erased.
+// addSubscriber completes the order of a renewal with the subscriber's details from last season's booking, and returns holder if it has
+// done so. It reads that booking from a current replica, because a lagging replica may still have personal data that was erased.
 //
 // The data may still be erased between that read and the payment. The log detects that, since the command names the subscriber.
-func (a *attempt) addSubscriber(ctx context.Context, holder string) error {
-	ref := a.ref
-	hold := a.cmd.Hold
+func addSubscriber(ctx context.Context, ref *catalog.Event, hold uint32, holder string, order *boxoffice.Order) (copiedFrom string, _ error) {
 	if group.IsPseudonym(holder) {
-		return nil
+		return "", nil
 	}
 
 	// Find last season's booking. from stays nil if the hold is no renewal.
@@ -261,20 +260,20 @@ func (a *attempt) addSubscriber(ctx context.Context, holder string) error {
 		return nil, nil
 	})
 	if from == nil {
-		return err
+		return "", err
 	}
 	person, err := renewals.PersonOf(replicas.WithLevel(ctx, replicas.Linearizable), ref.Catalog, *from)
 	switch {
 	case errors.Is(err, ErrUnknownEvent), errors.Is(err, ErrUnknownBooking): // last season's event was deleted
-		return nil
+		return "", nil
 	case err != nil:
-		return err
+		return "", err
 	}
 
 	// Complete fills in the name, address and language that the order lacks. It returns false if the person was erased, or if the
 	// order has another address.
-	if person.Complete(&a.order) {
-		a.subscriber = holder
+	if person.Complete(order) {
+		return holder, nil
 	}
-	return nil
+	return "", nil
 }

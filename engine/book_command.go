@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
 )
 
 // An attempt is one call of Engine.Book. Its checks run in txn.Confirm, which catches up with the leader and repeats a check that has
@@ -58,7 +59,10 @@ func (a *attempt) buildCommand(ctx context.Context) error {
 
 	// Convert the order. If that fails, go on without the attendees' names, so that a retry can still find its first result.
 	details := (*billing.OrderDetails)(&r.OrderDetails)
-	orderErr := a.setOrder(ctx, details)
+	var orderErr error
+	if !details.IsZero() {
+		a.order, orderErr = orderOfHold(ctx, ref, hold, *details)
+	}
 	if orderErr != nil {
 		a.order, err = billing.ConvertOrder(ctx, e.catalog, details.WithoutNames(), nil)
 		if err != nil {
@@ -107,22 +111,20 @@ func (a *attempt) setFingerprint(key *txn.Key, r *BookRequest, namesResolved boo
 	key.SetNumberedFields(&a.request, asSent, numbered, namesResolved)
 }
 
-// setOrder converts the request's order details to a.order, matching the attendees' names to the hold's seats.
-func (a *attempt) setOrder(ctx context.Context, details *billing.OrderDetails) error {
-	if details.IsZero() {
-		return nil
-	}
-	return txn.Confirm(ctx, a.ref, func(ref *catalog.Event) error {
+// orderOfHold converts a request's order details, and matches the attendees' names to the hold's seats.
+func orderOfHold(ctx context.Context, ref *catalog.Event, hold uint32, details billing.OrderDetails) (order boxoffice.Order, err error) {
+	err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error {
 		// A hold's seats never change, so any replica that has the hold will do.
 		var buf [1]records.Part
-		_, parts, err := records.HoldParts(ctx, records.Ref{Event: ref, Number: a.cmd.Hold}, buf[:0])
+		_, parts, err := records.HoldParts(ctx, records.Ref{Event: ref, Number: hold}, buf[:0])
 		if err != nil {
 			return err
 		}
 		seats := convert(parts, func(p records.Part) billing.OrderSeats { return seatsToName(holdItem(p)) })
-		a.order, err = billing.ConvertOrder(ctx, a.e.catalog, details, seats)
+		order, err = billing.ConvertOrder(ctx, ref.Catalog, &details, seats)
 		return err
 	})
+	return order, err
 }
 
 // checkOrder rejects a buyer's order that lacks something which one of the hold's events asks for at checkout. Other callers may
@@ -165,13 +167,19 @@ func (a *attempt) partsToCheck(ctx context.Context, parts []records.Part) ([]rec
 
 // setAmount writes the hold's price to the command, with each part's share if there are several.
 func (a *attempt) setAmount(ctx context.Context, parts []records.Part) error {
-	amount, _, shares, err := billing.OfParts(ctx, parts)
-	for _, part := range parts {
-		err = cmp.Or(err, billing.RefuseUnpriced(ctx, part.Event, part.Hold, part.Seats))
-	}
+	amount, shares, err := amountToPay(ctx, parts)
 	a.cmd.Parts = shares
 	a.cmd.Amount = amount.Amount
 	a.cmd.Currency = [3]byte{}
 	copy(a.cmd.Currency[:], amount.Currency)
 	return err
+}
+
+// amountToPay returns the price of a hold, and the shares for shard.Pay.Parts.
+func amountToPay(ctx context.Context, parts []records.Part) (amount Money, shares []int64, err error) {
+	amount, _, shares, err = billing.OfParts(ctx, parts)
+	for _, part := range parts {
+		err = cmp.Or(err, billing.RefuseUnpriced(ctx, part.Event, part.Hold, part.Seats))
+	}
+	return amount, shares, err
 }

@@ -32,8 +32,13 @@ func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, checkou
 	if checkout.State != shard.CheckoutLapsed || !paid {
 		return nil
 	}
+	return e.replaceHold(ctx, ref, checkout.Hold, strconv.Itoa(int(checkout.Number)), settle)
+}
 
-	again, err := e.claimAgain(ctx, ref, checkout.Hold)
+// replaceHold claims the seats of an expired hold over several events again, and sets settle.Anew or settle.Gone. Calls with the same
+// name share their new hold.
+func (e *instance) replaceHold(ctx context.Context, ref *catalog.Event, expired uint32, name string, settle *shard.Settle) error {
+	again, err := e.claimAgain(ctx, ref, expired)
 	if errors.Is(err, ErrUnknownHold) {
 		settle.Gone = true // the seats cannot be reserved again, so the payment is refunded
 		return nil
@@ -45,7 +50,7 @@ func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, checkou
 	// Claim under one idempotency key after another. A key that an earlier call has used returns that call's hold, and is skipped
 	// if that hold has ended.
 	for try := 0; ; try++ {
-		key := txn.Key{Operation: "late money", Value: strconv.Itoa(int(checkout.Number)) + "." + strconv.Itoa(try)} // wording:keep. The same for every caller
+		key := txn.Key{Operation: "late money", Value: name + "." + strconv.Itoa(try)} // wording:keep. The same for every caller
 		again.key, _, err = key.For(ref, "")
 		if err != nil {
 			return err

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"math"
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
@@ -12,12 +11,13 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
 )
 
 // A retry of Book is also recognized by its payment, because an idempotency key may be missing, and lasts only a day. That matters for a
 // prepaid payment: the shop refunds it after a rejection, so a payment that has bought the seats must never get one.
 //
-// The log links a hold to its booking, but forgets a hold 24 hours after its end. After that, only a scan of the event's bookings finds it.
+// The log links a hold to its booking, but forgets a hold 24 hours after its end. After that, an index of the event's bookings finds it.
 
 // bookedBefore responds to a request that was rejected. If an earlier request with the same prepaid payment has booked the hold, the
 // response is that booking. Otherwise it is the rejection, which names the booking if the hold has one.
@@ -108,7 +108,7 @@ func (e *instance) replayBooking(ctx context.Context, ref *catalog.Event, n uint
 }
 
 // BookingOfHold returns the booking that a hold has become. For a caller with the permission to run sales, it also finds the booking
-// of a hold that HoldByID has forgotten, by a scan of the event's bookings. Errors: ErrUnknownHold, also if the hold was not booked
+// of a hold that HoldByID has forgotten. Errors: ErrUnknownHold, also if the hold was not booked
 // or the booking is outside the caller's scope; and read errors.
 func (eng *Engine) BookingOfHold(ctx context.Context, holdID string) (Booking, error) {
 	ref, hold, err := instanceOf(eng).find(ctx, catalog.HoldID(holdID))
@@ -122,7 +122,7 @@ func (eng *Engine) BookingOfHold(ctx context.Context, holdID string) (Booking, e
 }
 
 // readBookingOfHold returns the booking of a hold, and the booking's number. With asSold, it returns the booking as it was sold, and
-// not its current state. search allows the scan for a forgotten hold, which is too costly to offer to buyers. It returns ErrUnknownHold if
+// not its current state. search is as in findBookingOfHold. It returns ErrUnknownHold if
 // there is no booking that the caller may see.
 func readBookingOfHold(ctx context.Context, ref *catalog.Event, hold uint32, asSold, search bool) (number uint32, b Booking, err error) {
 	caller := identityFrom(ctx)
@@ -130,28 +130,9 @@ func readBookingOfHold(ctx context.Context, ref *catalog.Event, hold uint32, asS
 		return 0, b, ErrUnknownHold
 	}
 
-	// Take the booking's number from the hold, or else from its checkout. A payment that succeeds after the hold has expired books a
-	// new hold, and only the checkout links the old hold to that booking.
-	if err := txn.Read(ctx, ref, func(v txn.View) error {
-		info, known := v.Inventory().HoldInfo(hold)
-		late, _ := v.Seats().CheckoutOf(v.No, hold)
-		number = cmp.Or(info.Booking, late.Booking)
-		forgotten := !known && hold <= v.Inventory().LastHold()
-		maySearch := forgotten && search
-		if number == 0 && !maySearch {
-			return ErrUnknownHold
-		}
-		return nil
-	}); err != nil {
+	number, err = findBookingOfHold(ctx, ref, hold, search)
+	if err != nil {
 		return 0, b, err
-	}
-
-	// The hold has been forgotten.
-	if number == 0 {
-		number, err = searchBookingOfHold(ctx, ref, hold)
-		if err != nil {
-			return 0, b, err
-		}
 	}
 
 	// Read the booking. A booking outside the caller's scope must look like an unknown hold.
@@ -163,32 +144,30 @@ func readBookingOfHold(ctx context.Context, ref *catalog.Event, hold uint32, asS
 	return number, b, err
 }
 
-// bookingsPerScanStep is how many bookings a search reads at a time. Sales wait while a step holds the state's lock.
+// bookingsPerScanStep is how many bookings a search indexes at a time. Sales wait while a step holds the state's lock.
 const bookingsPerScanStep = 2048
 
-// searchBookingOfHold returns the number of the booking that was sold from a forgotten hold, or ErrUnknownHold. It begins with the
-// newest booking, since most retries are recent.
-func searchBookingOfHold(ctx context.Context, ref *catalog.Event, hold uint32) (found uint32, err error) {
-	next := uint32(math.MaxUint32) // the booking to check next; the first step lowers it to the newest
-
-	// step checks up to bookingsPerScanStep bookings, counting next down, and sets found at a match.
-	step := func(v txn.View) error {
-		next = min(next, v.Inventory().Bookings())
-		end := next - min(next, bookingsPerScanStep)
-		for ; next > end && found == 0; next-- {
-			// Moving a booking gives it a newer hold. The box office then remembers the hold from which it was sold.
-			current := v.Inventory().Booking(next).Hold
-			movedSince := current > hold && v.Office.SoldAs(v.No, next) == hold
-			if current == hold || movedSince {
-				found = next
-			}
+// findBookingOfHold returns the number of the booking that a hold has become, or ErrUnknownHold. search includes forgotten holds. The
+// first search of an event reads its bookings, which is too costly to offer to buyers.
+func findBookingOfHold(ctx context.Context, ref *catalog.Event, hold uint32, search bool) (found uint32, err error) {
+	err = txn.Read(ctx, ref, func(v txn.View) error {
+		found = v.Office.BookingOfHold(v.No, hold)
+		_, known := v.Inventory().Hold(hold)
+		maySearch := search && !known && hold <= v.Inventory().LastHold()
+		if found == 0 && !maySearch {
+			return ErrUnknownHold
 		}
 		return nil
+	})
+	if err != nil || found != 0 {
+		return found, err
 	}
 
-	for next > 0 && found == 0 {
-		// replicas.Use lets a server pause the scan between its steps.
-		if err := cmp.Or(replicas.Use(ctx, 0), txn.Local(ctx, ref, step)); err != nil {
+	reader := ref.Replicas.Reader(ref.Group)
+	defer reader.Pin(ref.No)()
+	for done := false; !done; {
+		step := func(o *boxoffice.Office) { found, done = o.FindSale(ref.No, hold, bookingsPerScanStep) }
+		if err := cmp.Or(replicas.Use(ctx, 0), reader.LookUp(step)); err != nil { // Use lets a server pause the search between its steps
 			return 0, err
 		}
 	}

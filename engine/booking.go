@@ -30,7 +30,7 @@ const (
 	PaymentRefunding   PaymentStatus = "refunding" // a partial or full refund is in progress, or the counter owes some of a full one
 	PaymentRefunded    PaymentStatus = "refunded"  // fully refunded
 	PaymentUncollected PaymentStatus = "uncollected"
-	PaymentElsewhere   PaymentStatus = "elsewhere"    // collected by another system; Usher cannot refund it
+	PaymentElsewhere   PaymentStatus = "elsewhere"    // collected by the caller of Confirm, or by another system; Usher cannot refund it
 	PaymentDisputed    PaymentStatus = "disputed"     // a chargeback is open, and refunds wait for its outcome
 	PaymentChargedBack PaymentStatus = "charged_back" // a chargeback was lost, and no refund is in progress
 )

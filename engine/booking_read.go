@@ -186,7 +186,7 @@ func bookingOf(v txn.View, n uint32) Booking {
 var paymentStatus = map[inventory.MoneyState]PaymentStatus{
 	inventory.MoneyTaken: PaymentCaptured, inventory.MoneyReserved: PaymentAuthorized, inventory.MoneyReturning: PaymentRefunding,
 	inventory.MoneyReturned: PaymentRefunded, inventory.MoneyUncollected: PaymentUncollected,
-	inventory.MoneyElsewhere: PaymentElsewhere,
+	inventory.MoneyElsewhere: PaymentElsewhere, inventory.MoneySettled: PaymentElsewhere,
 }
 
 var itemStatus = map[shard.NightEnd]ItemStatus{shard.NightCancelled: ItemCancelled, shard.NightCalledOff: ItemCancelled, shard.NightExchanged: ItemExchanged}

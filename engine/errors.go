@@ -61,9 +61,9 @@ var (
 	ErrIdempotencyFull = inventory.ErrIdempotencyFull
 	// ErrIdempotencyShare means that a buyer has used up its own share of that store. It is also an ErrIdempotencyFull.
 	ErrIdempotencyShare = inventory.ErrKeyShare
-	// ErrRemembered marks a rejection as final. The request said that the caller had already taken the money (see [payment.Believer]),
-	// so the log has stored the rejection, and every retry with the same idempotency key gets it too. No attempt of the request will
-	// take effect, so refund the money or use a new key. The error also matches its reason, such as ErrSeatsUnavailable.
+	// ErrRemembered marks a rejection as final. The request said that the caller had already taken the money (see [payment.Believer]
+	// and [Engine.Confirm]), so every retry gets the rejection too. No attempt of the request will take effect, so refund the money, or
+	// use a new key or hold. The error also matches its reason, such as ErrSeatsUnavailable.
 	ErrRemembered = inventory.ErrRemembered
 )
 
@@ -219,7 +219,7 @@ func OutcomeOf(err error) Outcome { return Outcome(outcome.Of(err)) }
 // field's name in the HTTP API, such as "seat_ids[3]", and its Problem says what is wrong. [invalid.FieldError] has the fields.
 type InvalidError = invalid.FieldError
 
-// AlreadyBookedError is the ErrAlreadyBooked of Book for a caller who may read the booking: the hold was booked with another
+// AlreadyBookedError is the ErrAlreadyBooked of Book and Confirm for a caller who may read the booking: the hold was booked with another
 // payment, or for another amount.
 type AlreadyBookedError struct {
 	BookingID  string

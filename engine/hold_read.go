@@ -62,6 +62,10 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 			return ErrUnknownHold
 		}
 
+		if late := v.Office.ConfirmedLate(v.No, n); late != 0 {
+			info.State = inventory.HoldBooked
+			info.Booking = late
+		}
 		paid, hasCheckout := checkoutOfHold(v, n, &info)
 		// The hold may have served to pay for moving an existing booking to other seats. Report the booking that was moved.
 		if moved := state.PaidFor(v.No, paid.Booking); moved != 0 {

@@ -90,16 +90,28 @@ func (c *Book) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// Sell the hold and the rest of its bundle, and publish the booking in the feed, the list of changed bookings that webhooks
-	// read.
 	e = s.own(c.Event) // the event for writing, copied if a snapshot shares it
-	n := s.sell(now, e, c.Hold, c.sale())
-	s.sellRest(now, e, c)
-	s.noteChangeAll(now, e, n, inventory.ChangeBooked, nil)
-	out.Number = n
+	const noFees = 0
+	out.Number = s.book(now, e, c, noFees, inventory.ChangeBooked, nil)
 	out.Token = e.Token(c.Hold)
 	out.Version = e.Version()
 	e.Remember(now, &c.Key, &out.Outcome)
+}
+
+// book sells c.Hold and the rest of its bundle, and returns the booking's number. Every sale of a hold ends here. It publishes the
+// records in the feed as kind, after change, which may be nil. fees are those of the booking as a whole, and are added to c.Amount.
+func (s *State) book(now int64, e *inventory.Event, c *Book, fees int64, kind inventory.ChangeKind, change func(*inventory.Booking)) uint32 {
+	c.Amount += fees
+	n := s.sell(now, e, c.Hold, c.sale())
+	s.sellRest(now, e, c)
+	s.noteChangeAll(now, e, n, kind, change)
+
+	// Only a split bundle, whose events can be changed independently, has a field for the fees.
+	if fees > 0 {
+		s.SplitBooking(c.Event, n)
+		s.changeBundle(e.Booking(n).Bundle, func(booked *bundle) { booked.split.Fees = fees })
+	}
+	return n
 }
 
 // sale returns what the booking's record stores about its payment.

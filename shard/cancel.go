@@ -206,7 +206,7 @@ func (s *State) cancelPayment(now int64, e *inventory.Event, n uint32, why Refun
 	left := s.refundable(e, n)
 
 	// The payment cannot be voided if another system took the money, or if the organizer keeps some of it. Refund the rest.
-	if b.Money == inventory.MoneyElsewhere || s.journaled(e, n, JournalKept) > 0 {
+	if b.Money.IsOutside() || s.journaled(e, n, JournalKept) > 0 {
 		s.refundRecord(now, e, n, left, why, money.EveryNight)
 		s.cancelWithBundle(now, e, n, inventory.ChangeCancelled)
 		return

@@ -237,7 +237,7 @@ func (c *checker) checkPaying(e *inventory.Event) error {
 // checkMoney verifies that booking n, whose record is b, agrees with its checkout.
 func (s *State) checkMoney(e *inventory.Event, n uint32, b *inventory.Booking) error {
 	refundFits := 0 <= b.Refunded && b.Refunded <= b.Amount
-	if b.Checkout > s.checkouts.Last || b.Money > inventory.MoneyElsewhere || !refundFits {
+	if b.Checkout > s.checkouts.Last || b.Money > inventory.MoneySettled || !refundFits {
 		return fmt.Errorf("its money is in state %d, its checkout is %d of %d, and %d of %d was refunded", b.Money, b.Checkout, s.checkouts.Last, b.Refunded, b.Amount)
 	}
 

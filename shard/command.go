@@ -86,6 +86,9 @@ func (r *Result) HoldLife() int { return int(r.Count) }
 // Declined reports whether the idempotency key of a Pay or Book belongs to a payment that was declined.
 func (r *Result) Declined() bool { return r.Count == 1 }
 
+// Late reports whether Confirm has booked a new hold in place of an expired one.
+func (r *Result) Late() bool { return r.Count == 1 }
+
 // PendingMove returns the number of the move that waits for its payment after a boxoffice.MoveBooking, or 0 if the move is complete.
 // A move gives a booking other seats.
 func (r *Result) PendingMove() uint32 { return r.Count }

@@ -10,15 +10,17 @@ import (
 
 // indexes find holds and bookings in all events of a state. They are derived, and only look-ups fill them.
 type indexes struct {
-	holds      *lookup.Index   // the active holds, by holder
-	bookings   *lookup.Index   // all booking records, by holder
-	ofBookings []*lookup.Index // bookings, and the indexes of the box office
+	holds      *lookup.Index         // the active holds, by holder
+	bookings   *lookup.Index         // all booking records, by holder
+	ofBookings []*lookup.Index       // bookings, and the indexes of the box office
+	sales      map[uint32]*saleIndex // by event
 }
 
 // holdersInFilter is the page size of the indexes by holder.
 const holdersInFilter = inventory.HoldsForgottenAtOnce
 
 func (s *State) initIndexes() {
+	s.indexes.sales = make(map[uint32]*saleIndex)
 	s.indexes.holds = lookup.New(lookup.Source{PageSize: holdersInFilter, Written: s.followWrites(), Last: s.lastHold, Keys: s.holdKeys})
 	s.indexes.bookings = s.NewBookingIndex(holdersInFilter, s.Archived, s.bookingKeys)
 }
@@ -126,6 +128,7 @@ func (s *State) ScanHolds(scan *HoldScan, buf []uint32) (found []uint32, done bo
 // forget drops an event that has been evicted or deleted.
 func (x *indexes) forget(event uint32) {
 	x.holds.Forget(event)
+	delete(x.sales, event)
 	for _, index := range x.ofBookings {
 		index.Forget(event)
 	}

@@ -53,17 +53,38 @@ func (s *State) grantAgain(t *transition) (hold uint32, why string) {
 	case !t.matches(): // the amount or the currency is not the one that was asked for
 		return 0, t.mismatch()
 	case !ok:
-		return 0, "paid long after the hold had ended"
+		return 0, forgottenHold
 	case h.Bundle() != 0:
 		return s.findReplacement(t, h)
 	}
 
-	// Check that the seats are free, and that the holder's limits, the voucher and the ticket types still allow the sale.
+	again, why := s.mayGrantAgain(t.now, e.No(), t.checkout.hold, t.checkout.channel)
+	if why != "" {
+		return 0, why
+	}
+	return s.regrant(t.now, &again, noBundle), ""
+}
+
+// regrant is a new hold on the seats of one that has ended.
+type regrant struct {
+	event uint32
+	seats []uint32
+	terms inventory.Terms
+}
+
+// mayGrantAgain checks that the seats of an ended hold are free, and that the holder's limits, the voucher and the ticket types still
+// allow their sale. Otherwise it returns the reason. channel is the one that some of the seats came from, or 0.
+func (s *State) mayGrantAgain(now int64, event, hold uint32, channel uint8) (_ regrant, why string) {
+	e := s.at(event)
+	h, known := e.Hold(hold)
+	if !known {
+		return regrant{}, forgottenHold
+	}
 	seats := slices.Clone(h.Seats())
-	again := inventory.Terms{TTL: inventory.MinTTL, Holder: bytes.Clone(h.Holder()), Lease: h.Lease(), Channel: t.checkout.channel}
+	again := inventory.Terms{TTL: inventory.MinTTL, Holder: bytes.Clone(h.Holder()), Lease: h.Lease(), Channel: channel}
 	again.MaxSeats = s.allowed(e, again.Holder)
 	if e.MustSweepFirst(seats) { // expired holds could affect the decision
-		e = s.endAllExpired(t.now, e)
+		e = s.endAllExpired(now, e)
 	}
 
 	// From SeasonsVersion on, a hold may have no seats, and exist only to pay for a change of a booking. The new seats may be held
@@ -71,26 +92,31 @@ func (s *State) grantAgain(t *transition) (hold uint32, why string) {
 	// left for the new hold.
 	paysForChange := len(seats) == 0 && s.version >= SeasonsVersion
 	isExempt := paysForChange && !e.HoldsUsedUp()
-	if err := e.RefuseAgain(t.now, seats, &again); err != nil && !isExempt {
-		return 0, whyNotGranted[err]
+	if err := e.RefuseAgain(now, seats, &again); err != nil && !isExempt {
+		return regrant{}, whyNotGranted[err]
 	}
-	if s.refuseSeatsInTour(e.No(), again.Holder, seats, new(inventory.Outcome)) != nil { // the limit per holder that several events share
-		return 0, whyNotGranted[inventory.ErrLimitExceeded]
+	if s.refuseSeatsInTour(event, again.Holder, seats, new(inventory.Outcome)) != nil { // the limit per holder that several events share
+		return regrant{}, whyNotGranted[inventory.ErrLimitExceeded]
 	}
-	if s.office.VoucherIsGone(e.No(), t.checkout.hold) {
-		return 0, "paid after the hold had ended, and others have used up its voucher"
+	if s.office.VoucherIsGone(event, hold) {
+		return regrant{}, "paid after the hold had ended, and others have used up its voucher"
 	}
-	if s.office.TypesAreGone(e.No(), t.checkout.hold) {
-		return 0, "paid after the hold had ended, and its ticket type is sold out"
+	if s.office.TypesAreGone(event, hold) {
+		return regrant{}, "paid after the hold had ended, and its ticket type is sold out"
 	}
-
-	// Grant the seats in a new hold, which the caller sells at once.
-	e = s.own(e.No())
-	s.endExpiredOn(e, t.now, seats)
-	var out inventory.Outcome
-	e.Grant(t.now, seats, &again, noBundle, &out)
-	return out.Number, ""
+	return regrant{event, seats, again}, ""
 }
+
+// regrant grants a hold that mayGrantAgain has allowed, and returns its number. The caller sells it at once.
+func (s *State) regrant(now int64, g *regrant, bundle uint32) uint32 {
+	e := s.own(g.event)
+	s.endExpiredOn(e, now, g.seats)
+	var out inventory.Outcome
+	e.Grant(now, g.seats, &g.terms, bundle, &out)
+	return out.Number
+}
+
+const forgottenHold = "paid long after the hold had ended"
 
 // whyNotGranted maps each error of RefuseAgain to the reason that the checkout records.
 var whyNotGranted = map[error]string{

@@ -101,7 +101,7 @@ func (s *State) AddNight(now int64, first Night, event uint32, currency [3]byte)
 		b.parts = append(b.parts, Part{Event: event, Hold: hold.Number, Booking: record})
 	})
 	s.noteChange(now, newEvent, record, inventory.ChangeMoved, func(added *inventory.Booking) {
-		if firstRecord.Money == inventory.MoneyElsewhere {
+		if firstRecord.Money.IsOutside() {
 			added.Money = firstRecord.Money
 		}
 	})

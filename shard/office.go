@@ -96,7 +96,11 @@ func (s *State) Once(now int64, event uint32, key *inventory.Key, out *Result, d
 func (s *State) Own(event uint32) *inventory.Event { return s.own(event) }
 
 // Sale is a hold that has become a booking.
-type Sale struct{ Event, Hold, Booking uint32 }
+type Sale struct {
+	Event, Hold, Booking uint32
+	Instead              uint32 // the expired hold that Confirm has replaced by Hold, or 0
+	seller               string // of a sale without a checkout
+}
 
 // TakeSales returns the sales since the last call, in order. They are valid until the next sale.
 func (s *State) TakeSales() []Sale {
@@ -105,12 +109,12 @@ func (s *State) TakeSales() []Sale {
 	return sales
 }
 
-// SellerOf returns Pay.Seller of a sale that TakeSales has just returned. Read-only.
+// SellerOf returns the seller of a sale that TakeSales has just returned. Read-only.
 func (s *State) SellerOf(sale Sale) string {
 	if r := s.checkouts.Get(s.at(sale.Event).Booking(sale.Booking).Checkout); r != nil {
 		return r.seller
 	}
-	return ""
+	return sale.seller
 }
 
 // sell books a hold, and returns the booking's number.
@@ -118,7 +122,7 @@ func (s *State) sell(now int64, e *inventory.Event, hold uint32, c *inventory.Sa
 	n := e.Sell(now, hold, c)
 	s.office.BookingChanged(e.No(), n)
 	if s.watchSales {
-		s.sales = append(s.sales, Sale{e.No(), hold, n})
+		s.sales = append(s.sales, Sale{Event: e.No(), Hold: hold, Booking: n})
 	}
 	return n
 }

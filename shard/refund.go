@@ -15,11 +15,11 @@ import (
 
 // addRefund records a refund of amount in the journal, queues it on the checkout of booking record n, behind any refund in progress,
 // and returns the checkout's number. It queues nothing, and returns false, if the amount is 0 or the booking is imported
-// (MoneyElsewhere): another system took that money, and so has to refund it.
+// or confirmed: another system took that money, and so has to refund it.
 func (s *State) addRefund(now int64, e *inventory.Event, n uint32, amount int64, why RefundReason, night uint8) (number uint32, ok bool) {
 	// The other system may have taken less than the tickets are worth here, so the refund is capped. A refund of money that the
 	// organizer had kept (RefundOfKept) is exempt, because refundable does not count kept money.
-	elsewhere := e.Booking(n).Money == inventory.MoneyElsewhere
+	elsewhere := e.Booking(n).Money.IsOutside()
 	if elsewhere && why != RefundOfKept {
 		amount = min(amount, s.refundable(e, n))
 	}
@@ -55,7 +55,7 @@ func (s *State) refundable(e *inventory.Event, n uint32) int64 {
 	left := s.PaidAmount(b) - s.Refunded(b)
 	if r := s.checkouts.Get(b.Checkout); r != nil {
 		left = r.refundable()
-	} else if b.Money == inventory.MoneyElsewhere {
+	} else if b.Money.IsOutside() {
 		left -= s.journaled(e, n, JournalRefund)
 	}
 	return max(left-s.journaled(e, n, JournalKept)-s.covered(e, n), 0)

@@ -77,7 +77,7 @@ func (s *State) RefundKept(now int64, event, payment uint32, amount int64) {
 
 	// The checkout may have been forgotten. For a bundle that is not split, rebuild it here, because only reviveCheckout works out
 	// how much of such a bundle was refunded.
-	if b := e.Booking(payment); b.Bundle != 0 && s.splitOf(b) == nil && s.checkouts.Get(b.Checkout) == nil {
+	if b := e.Booking(payment); b.Bundle != 0 && s.splitOf(b) == nil && s.checkouts.Get(b.Checkout) == nil && !b.Money.IsOutside() {
 		const owed = 0
 		n := s.reviveCheckout(now, e, payment, owed)
 		e.Amend(payment, func(b *inventory.Booking) { b.Checkout = n })

@@ -41,15 +41,17 @@ func (s *State) bookPaid(t *transition, hold uint32) {
 	booking := paid.book(hold, payment)
 	key := paid.pending.requestKey()
 	e := s.own(paid.event)
-	fees := s.bookingFees(e, booking)
-	booking.Amount += fees
-	paid.booking = s.sell(t.now, e, hold, booking.sale())
-	s.sellRest(t.now, e, booking)
-
-	// Advance the checkout, and publish the booking in the feed.
 	kind, money := inventory.ChangeBooked, inventory.MoneyReserved
 	if paid.taken {
 		kind, money = inventory.ChangeCaptured, inventory.MoneyTaken
+	}
+	paid.booking = s.book(t.now, e, booking, s.bookingFees(e, booking), kind, func(b *inventory.Booking) {
+		b.Money = money
+		b.Checkout = t.number
+	})
+
+	// Advance the checkout.
+	if paid.taken {
 		paid.finish(t.now, CheckoutCaptured)
 	} else {
 		paid.state = CheckoutBooked
@@ -57,17 +59,6 @@ func (s *State) bookPaid(t *transition, hold uint32) {
 		paid.endedAt = 0
 	}
 	s.putCheckout(t.number, *paid)
-	s.noteChangeAll(t.now, e, paid.booking, kind, func(b *inventory.Booking) {
-		b.Money = money
-		b.Checkout = t.number
-	})
-
-	// Fees for the booking as a whole are stored in its bundle. Only a split bundle, whose events can be changed independently, has
-	// a field for them.
-	if fees > 0 {
-		s.SplitBooking(paid.event, paid.booking)
-		s.changeBundle(e.Booking(paid.booking).Bundle, func(booked *bundle) { booked.split.Fees = fees })
-	}
 
 	// Remember the booking as the result of the buyer's request.
 	var answer inventory.Outcome

@@ -166,6 +166,7 @@ var rights = []right{
 	{call: "DELETE /v1/reservations/{hold_id}/payment", ask: hold("/payment", ""), want: "401 401   204 404 404   403 204 204 204   403 404 404", idle: true},
 	{call: "GET /v1/reservations/{hold_id}/fence", ask: hold("/fence?token=%d", ""), want: "401 401   403 403 403   403 200 200 200   403 404 404"},
 
+	{call: "POST /v1/reservations/{hold_id}/confirm", ask: hold("/confirm", `{"reference":"order-1"}`), want: "401 401   403 403 403   403 201 201 201   403 404 404"},
 	{call: "POST /v1/bookings", ask: pay(`{"method":"sandbox"}`), want: "401 401   201 404 404   403 201 201 201   403 404 404"},
 	{call: "POST /v1/bookings", about: "money that was taken elsewhere", ask: pay(`{"method":"external","reference":"cash"}`), want: "401 401   403 404 404   403 201 201 201   403 404 404"},
 	{call: "GET /v1/bookings", about: "of an event", ask: bookings("limit=1000&event_id={event}", ""), want: "401 401   200 200- 404   200 200 200 200   404 404 404"},

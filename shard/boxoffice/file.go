@@ -30,6 +30,7 @@ type file struct {
 	journal  entries     // what became of payments after the sale
 	sellers  sellers     // through whom bookings were sold
 	mail     mailLogs    // what buyers were told by mail
+	confirms confirms    // the holds that Confirm has refused, or booked after their expiry
 	ledgers  []anyLedger // the ledgers of the fields above, in the order in which a snapshot stores them
 
 	// These fields are derived, and are in no snapshot.
@@ -65,9 +66,10 @@ func newFile(event uint32) *file {
 	f.journal.init()
 	f.sellers.init()
 	f.mail.init()
+	f.confirms.init()
 	f.ledgers = []anyLedger{
 		f.terms.ledger, f.orders.ledger, f.paid.ledger, f.waitlist.ledger, f.resale.ledger, f.checkins.ledger, f.vouchers.ledger,
-		f.waitlist.rounds, f.journal.ledger, f.sellers.ledger, f.mail.ledger,
+		f.waitlist.rounds, f.journal.ledger, f.sellers.ledger, f.mail.ledger, f.confirms.ledger,
 	}
 	f.setHeader(header{})
 	return f
@@ -139,7 +141,7 @@ func (o *Office) checkFile(f *file) error {
 	err := errors.Join(
 		checkAll(f.ledgers), f.header.settings.check(e), f.header.cancellation.check(e), f.terms.check(e), f.orders.check(e), f.paid.check(e),
 		f.waitlist.check(e), f.resale.check(e, &f.paid), o.checkAwaiting(f, e), f.checkins.check(e), f.vouchers.check(),
-		f.journal.check(o.seats, e), f.sellers.check(e), f.mail.check(e), f.issued.check(), f.checkVoucherCounts(),
+		f.journal.check(o.seats, e), f.sellers.check(e), f.mail.check(e), f.confirms.check(e), f.issued.check(), f.checkVoucherCounts(),
 	)
 	if err != nil {
 		return fmt.Errorf("the file of event %s: %w", e.ID(), err)

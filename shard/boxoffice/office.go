@@ -1,6 +1,7 @@
 package boxoffice
 
 import (
+	"cmp"
 	"iter"
 	"maps"
 	"slices"
@@ -216,16 +217,16 @@ func (o *Office) After(now int64) {
 // inheritPaidTerms returns the hold that was paid for in a sale. Normally that is the sale's own hold. But a payment that succeeds after
 // its hold has ended is booked with a new hold, which is then given the terms (the ticket types and the voucher) of the paid hold.
 func (o *Office) inheritPaidTerms(now int64, e *inventory.Event, sale shard.Sale) (paidHold uint32) {
+	paidHold = cmp.Or(sale.Instead, sale.Hold)
 	checkout, known := o.seats.Checkout(e.Booking(sale.Booking).Checkout)
-	if !known || checkout.Hold == sale.Hold {
-		return sale.Hold
+	if known && e.Booking(sale.Booking).Bundle == 0 { // the checkout of a booking over several events names only the first event's hold
+		paidHold = checkout.Hold
 	}
-	if e.Booking(sale.Booking).Bundle != 0 { // the checkout of a booking over several events names only the first event's hold
-		return sale.Hold
+	if paidHold != sale.Hold {
+		paidTerms := o.PriceTerms(sale.Event, paidHold).HoldTerms
+		o.storeTerms(now, sale.Hold, &EventTerms{Event: sale.Event, HoldTerms: paidTerms, Instead: paidHold})
 	}
-	paidTerms := o.PriceTerms(sale.Event, checkout.Hold).HoldTerms
-	o.storeTerms(now, sale.Hold, &EventTerms{Event: sale.Event, HoldTerms: paidTerms, Instead: checkout.Hold})
-	return checkout.Hold
+	return paidHold
 }
 
 // NextDue returns a time, in unix ms, before which Step has nothing to do. Read-only.

@@ -336,6 +336,9 @@ func (o *Office) noteLateRenewal(sale shard.Sale) {
 		return
 	}
 	checkout, _ := o.seats.Checkout(o.seats.Event(sale.Event).Booking(sale.Booking).Checkout)
+	if sale.Instead != 0 {
+		checkout = shard.CheckoutInfo{Event: sale.Event, Hold: sale.Instead}
+	}
 	renewal := o.RenewalOfHold(sale.Event, checkout.Hold)
 	if renewal == nil {
 		return

@@ -56,6 +56,8 @@ func (g *Group) applyToOffice(now int64, c boxoffice.Command, out *shard.Result)
 		g.changeEvent(now, c, out)
 	case *boxoffice.PayPrepaid:
 		g.payPrepaid(now, c, out)
+	case *boxoffice.Confirm:
+		g.confirm(now, c, out)
 	default:
 		g.Office.Apply(now, c, out)
 	}

@@ -89,6 +89,14 @@ func (g *Group) payPrepaid(now int64, c *boxoffice.PayPrepaid, out *shard.Result
 	}
 }
 
+// confirm applies a confirmation, and tells the rooms of its booking.
+func (g *Group) confirm(now int64, c *boxoffice.Confirm, out *shard.Result) {
+	g.Office.Apply(now, c, out)
+	if g.Rooms.Len() > 0 && isNew(out) {
+		g.noteBooking(now, c.Event, c.Hold)
+	}
+}
+
 // partIsOpen reports whether this group's part of a bundle, which another group decides, may still be booked.
 func (g *Group) partIsOpen(t shard.Txn) bool {
 	b, ok := g.State.JoinedBundle(t)

@@ -71,7 +71,7 @@ func (e *Event) noteLotChange(areaNo uint32) {
 
 // TakePlaces deducts the places that a hold was just granted from the named channel's free places, as far as those suffice.
 func (e *Event) TakePlaces(channel string, hold uint32, seats []uint32) {
-	e.takeOfChannel(hold, seats, e.channelNamed(channel))
+	e.takeOfChannel(hold, seats, e.ChannelNamed(channel))
 }
 
 // takeOfChannel deducts the places that a hold was just granted from a channel's lots, as far as the lots suffice. It does nothing
@@ -111,7 +111,7 @@ func (e *Event) LotCount() int { return len(e.lots.list) }
 
 // ChannelPlaces returns the free places that an area keeps for the channel with this name. Read-only.
 func (e *Event) ChannelPlaces(area uint32, channel string) uint32 {
-	if no := e.channelNamed(channel); no != 0 {
+	if no := e.ChannelNamed(channel); no != 0 {
 		return e.channelPlaces(area, no)
 	}
 	return 0

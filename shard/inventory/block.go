@@ -58,7 +58,7 @@ func (e *Event) changeStatus(seats []uint32, from, to Status, reason string) (ch
 
 // CanAllot reports whether Allot can use this channel name and this hash of a key. No other channel may have the same key.
 func (e *Event) CanAllot(name []byte, hash [16]byte) bool {
-	no := e.channelNamed(string(name))
+	no := e.ChannelNamed(string(name))
 	keyOwner := e.channelOf(hash)
 	validName := len(name) > 0 && len(name) <= MaxChannelName
 	keyOfAnother := keyOwner != 0 && keyOwner != no

@@ -22,8 +22,12 @@ const (
 	MoneyReturning   MoneyState = 2 // a refund of some or all of it is in progress
 	MoneyReturned    MoneyState = 3 // refunded in full, or voided; after a void Refunded is 0
 	MoneyUncollected MoneyState = 4 // the provider could not collect it
-	MoneyElsewhere   MoneyState = 5 // another system has taken it, so Usher cannot refund it
+	MoneyElsewhere   MoneyState = 5 // another system has sold the booking, so Usher cannot refund it
+	MoneySettled     MoneyState = 6 // the caller has taken Usher's price for it, and makes the refunds
 )
+
+// IsOutside reports whether no checkout ever has the money, so that a refund is only recorded.
+func (m MoneyState) IsOutside() bool { return m == MoneyElsewhere || m == MoneySettled }
 
 // FeedEntry is a position in the feed, of a booking or of a notification.
 type FeedEntry struct {

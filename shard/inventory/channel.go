@@ -38,8 +38,8 @@ func (e *Event) channelOf(hash [16]byte) uint8 {
 	return 0
 }
 
-// channelNamed returns the number of the channel with this name, or 0 if there is none. It ignores ended channels.
-func (e *Event) channelNamed(name string) uint8 {
+// ChannelNamed returns the number of the channel with this name, or 0 if there is none. It ignores ended channels.
+func (e *Event) ChannelNamed(name string) uint8 {
 	for i := range e.channels {
 		if e.channels[i].name == name && !e.channels[i].ended() {
 			return uint8(i + 1)
@@ -58,7 +58,7 @@ func (e *Event) ChannelWithKey(hash [16]byte) string {
 
 // KeyOf returns the hash of the named channel's key, or zero if there is no such channel.
 func (e *Event) KeyOf(name string) (hash [16]byte) {
-	if no := e.channelNamed(name); no != 0 {
+	if no := e.ChannelNamed(name); no != 0 {
 		hash = e.channels[no-1].hash
 	}
 	return hash
@@ -110,7 +110,7 @@ func (e *Event) ChannelOfHold(n uint32) uint8 {
 	for _, code := range placesOnly(hold.Seats()) {
 		area, _, _ := SplitCode(code)
 		if places, name := e.lots.Of(n, area); places > 0 {
-			return e.channelNamed(name)
+			return e.ChannelNamed(name)
 		}
 	}
 	return 0

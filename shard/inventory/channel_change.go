@@ -75,7 +75,7 @@ func (e *Event) isValidChange(change *ChannelChange) bool {
 	if change.Name == "" || len(change.Name) > MaxChannelName {
 		return false
 	}
-	createsChannel := !change.End && e.channelNamed(change.Name) == 0
+	createsChannel := !change.End && e.ChannelNamed(change.Name) == 0
 	if createsChannel && change.Hash == [16]byte{} {
 		return false
 	}
@@ -138,7 +138,7 @@ func (e *Event) hasNumbersFor(changes ChannelChanges) bool {
 		if change.End {
 			continue // the channel keeps its number as an ended channel
 		}
-		no := e.channelNamed(change.Name)
+		no := e.ChannelNamed(change.Name)
 		isNew := no == 0
 		mayLoseTakenSeats := change.SetSeats && seats[no].Held+seats[no].Booked > 0
 		if isNew || mayLoseTakenSeats {
@@ -174,7 +174,7 @@ func (e *Event) ChangeChannels(changes ChannelChanges) {
 
 // allotRequired gives a channel the Seats of its change.
 func (e *Event) allotRequired(change *ChannelChange) {
-	no := e.channelNamed(change.Name)
+	no := e.ChannelNamed(change.Name)
 	if no == 0 || !change.SetSeats {
 		return
 	}
@@ -185,7 +185,7 @@ func (e *Event) allotRequired(change *ChannelChange) {
 
 // allotOptional gives a channel the seats in IfFree that are available, or that belong to a channel of its name.
 func (e *Event) allotOptional(change *ChannelChange) {
-	no := e.channelNamed(change.Name)
+	no := e.ChannelNamed(change.Name)
 	if no == 0 || !change.SetSeats {
 		return
 	}
@@ -207,7 +207,7 @@ func (c *ChannelChange) keeps(seat uint32) bool {
 
 // giveUp takes away the seats that a change does not leave to its channel, and ends the channel if the change says so.
 func (e *Event) giveUp(change *ChannelChange) {
-	no := e.channelNamed(change.Name)
+	no := e.ChannelNamed(change.Name)
 	mayLoseSeats := change.End || change.SetSeats
 	if no == 0 || !mayLoseSeats {
 		return
@@ -255,7 +255,7 @@ func (e *Event) keepFor(seat uint32, no uint8) {
 // numberFor returns the number of the named channel or, if there is no such channel, a spare number. It returns 0 if there is
 // neither.
 func (e *Event) numberFor(name string) uint8 {
-	if no := e.channelNamed(name); no != 0 {
+	if no := e.ChannelNamed(name); no != 0 {
 		return no
 	}
 	return e.spareNumber()

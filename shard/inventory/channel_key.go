@@ -21,7 +21,7 @@ func (e *Event) KeyFor(item *Item, names []string) [16]byte {
 
 	// The next is the first channel with free places in a wanted standing area.
 	for _, name := range names {
-		if no := e.channelNamed(name); no != 0 && e.hasPlacesFor(item.Seats, no) {
+		if no := e.ChannelNamed(name); no != 0 && e.hasPlacesFor(item.Seats, no) {
 			return e.channels[no-1].hash
 		}
 	}
@@ -38,7 +38,7 @@ func (e *Event) KeyFor(item *Item, names []string) [16]byte {
 func (e *Event) keyForSearch(item *Item, names []string) [16]byte {
 	var candidates []uint8
 	for _, name := range names {
-		if no := e.channelNamed(name); no != 0 {
+		if no := e.ChannelNamed(name); no != 0 {
 			candidates = append(candidates, no)
 		}
 	}
@@ -75,7 +75,7 @@ func (e *Event) KeyAt(now int64, item *Item, names []string) [16]byte {
 	beforeSale := now < e.onsale
 	var open []string
 	for _, name := range names {
-		reach, begun := e.reachAt(now, e.channelNamed(name), byLine)
+		reach, begun := e.reachAt(now, e.ChannelNamed(name), byLine)
 		if !begun {
 			continue
 		}

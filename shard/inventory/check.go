@@ -379,7 +379,7 @@ func (c *checker) lots() error {
 		return err
 	}
 	for _, lot := range e.lots.All() {
-		if lot.Channel != "" && !lot.Ended && e.channelNamed(lot.Channel) == 0 {
+		if lot.Channel != "" && !lot.Ended && e.ChannelNamed(lot.Channel) == 0 {
 			return fmt.Errorf("area %d keeps places for the channel %q, which has ended", lot.Area, lot.Channel)
 		}
 	}

@@ -78,7 +78,7 @@ type ChannelSale struct {
 
 // SaleOf returns the state of a channel's sale. Read-only.
 func (e *Event) SaleOf(channel string, now int64) ChannelSale {
-	no := e.channelNamed(channel)
+	no := e.ChannelNamed(channel)
 	if no == 0 {
 		return ChannelSale{Over: true, OpensAt: never, ChangesAt: never}
 	}

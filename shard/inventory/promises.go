@@ -100,7 +100,7 @@ func (e *Event) noteTaken(holder []byte, freeBefore uint32) {
 // GeneralAmong returns how many of the listed seats and places would come from the general sale. Standing places come from the
 // named channel first, if there is one. Read-only.
 func (e *Event) GeneralAmong(seats []uint32, channel string) int {
-	return e.generalAmong(seats, e.channelNamed(channel))
+	return e.generalAmong(seats, e.ChannelNamed(channel))
 }
 
 // generalAmong returns how many of the listed seats and places would come from the general sale, for a claim with this channel
@@ -165,7 +165,7 @@ func (e *Event) seatsAllottedBy(changes ChannelChanges) (allotted seating.SeatSe
 // releasedBy returns how many free seats and places a change puts on general sale, by ending its channel or replacing the channel's
 // seats. The seats in allotted stay off general sale, because a channel gets them.
 func (e *Event) releasedBy(change *ChannelChange, allotted seating.SeatSet) (places int) {
-	no := e.channelNamed(change.Name) // 0 for a new channel
+	no := e.ChannelNamed(change.Name) // 0 for a new channel
 	givesUpSeats := change.End || change.SetSeats
 	if no == 0 || !givesUpSeats {
 		return 0

@@ -177,7 +177,7 @@ func (e *Event) mayRestoreChannel(c *channel) bool {
 	if c.ended() {
 		return true
 	}
-	return e.channelOf(c.hash) == 0 && e.channelNamed(c.name) == 0
+	return e.channelOf(c.hash) == 0 && e.ChannelNamed(c.name) == 0
 }
 
 // readEras reads the eras after the first, which readHeader has already read. An era is the period between two restores from a backup.

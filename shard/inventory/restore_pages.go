@@ -259,7 +259,7 @@ func (r *Booking) readMoney(f *frame.Reader) {
 		return
 	}
 	badChange := r.Kind < ChangeBooked || r.Kind > lastChange || r.ChangedAt < 0
-	badMoney := r.Money > MoneyElsewhere || r.Refunded < 0 || r.Refunded > r.Amount
+	badMoney := r.Money > MoneySettled || r.Refunded < 0 || r.Refunded > r.Amount
 	if badChange || badMoney {
 		f.Fail("a booking whose money is in state %d, with %d of %d refunded, changed by %d at %d", r.Money, r.Refunded, r.Amount, r.Kind, r.ChangedAt)
 	}

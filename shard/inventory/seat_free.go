@@ -87,7 +87,7 @@ func (e *Event) Unavailable(now int64, seats []uint32, out *Outcome) error {
 // UnavailableIn appends to out.Conflicts the listed seats and places that are free neither on general sale nor in the named
 // channel. If there are any, it returns ErrSeatsUnavailable. Read-only.
 func (e *Event) UnavailableIn(channel string, now int64, seats []uint32, out *Outcome) error {
-	return e.conflicts(now, seats, Reach{Channel: e.channelNamed(channel)}, out)
+	return e.conflicts(now, seats, Reach{Channel: e.ChannelNamed(channel)}, out)
 }
 
 // HeldOf appends to conflicts the listed seats that are held or booked, and the areas that have fewer free places than the list

@@ -23,6 +23,9 @@ tags:
 
     ### External payments
 
+    If you take the money yourself, the simplest way is to [confirm the hold](#confirm-a-hold), which needs no payment method. Use
+    `external` to have Usher compare the amount, or to pay for a move.
+
     With `external`, the shop collects the payment first, and then books with its own payment `reference`. Send an
     `Idempotency-Key`, and retry after 401, 429 and 5xx, which tell nothing about earlier attempts. A retry with the same
     hold and `reference` returns the booking, also after its key has expired. Refund the buyer after a
@@ -300,6 +303,44 @@ tags:
     that names no holder is treated as an operator's, and sees all bookings of its key's venues. A
     [buyer's token](/docs/api/keys#buyer-tokens) always names its holder, and cannot cancel.
 paths:
+  /v1/reservations/{hold_id}/confirm:
+    post:
+      operationId: confirm
+      tags: [Bookings]
+      x-right: run
+      summary: Confirm a hold
+      description: |
+        Books a hold at its price, after you have taken the money yourself. It needs no payment method and no `Idempotency-Key`: the same
+        hold and `reference` return the same booking forever, with its current `status`. A hold that has expired within the last 24 hours
+        is booked if its places are still free and its holder's limits allow it. The booking then has another `hold_id`.
+
+        | response | what to do |
+        |---|---|
+        | 201 | deliver. The response has no tickets, ledger or order details: [read the booking](#read-a-booking) for those |
+        | 404, 409, 410 | refund the buyer. The rejection is final, so no delayed attempt can book the hold. `already_booked` means that another `reference` has |
+        | 400 | correct the request. Nothing has changed |
+        | 401, 429, 5xx, none | retry |
+
+        The booking's `payment_method` and `payment_status` are `elsewhere`. A cancellation calls no provider, and `owed` says what you
+        have to refund.
+      parameters:
+      - {$ref: '#/components/parameters/HoldID'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/ConfirmRequest'}
+            example: {reference: order-4711}
+      responses:
+        '201':
+          description: The hold is booked.
+          headers:
+            Location: {$ref: '#/components/headers/Location'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Booking'}
+              example: {booking_id: book_9x2m, code: 7K3QM-X9TD4, hold_id: hold_7f3k, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2], holder_id: ada, payment_id: order-4711, payment_method: elsewhere, payment_status: elsewhere, amount: {amount: 24000, currency: EUR}, status: booked, booked_at: '2026-12-24T10:02:11Z'}
+      x-errors: [unknown_hold, hold_expired, already_booked, stale_fencing_token, payment_in_progress, hold_not_accepted]
   /v1/bookings:
     post:
       operationId: book
@@ -1119,6 +1160,21 @@ components:
         accepted_terms: {type: array, maxItems: 64, items: {type: string, maxLength: 512}, description: 'The addresses of the [terms](#what-the-checkout-asks-for) that the buyer has accepted.'}
         language: {type: string, maxLength: 35, description: 'The language of the buyer''s [mail](/docs/api/mail), such as `de` or `fr-CH`.'}
         metadata: {$ref: '#/components/schemas/Metadata'}
+    ConfirmRequest:
+      type: object
+      additionalProperties: false
+      required: [reference]
+      properties:
+        reference: {type: string, minLength: 1, maxLength: 64, description: 'Your id of the payment or the order, in printable ASCII. It becomes the booking''s `payment_id`.'}
+        fencing_token: {type: integer, format: int64, minimum: 1, description: 'The hold''s fencing token (the first event''s, for a multi-event hold). Required only for leases.'}
+        seller: {type: string, maxLength: 128, description: 'Who sells, for the [ledger](#the-ledger). Defaults to the name of your key.'}
+        order_reference: {type: string, maxLength: 128, description: 'Your shop''s order number, by which staff can search.'}
+        names: {$ref: '#/components/schemas/SeatNames'}
+        email: {type: string, maxLength: 254}
+        buyer_name: {type: string, maxLength: 128}
+        accepted_terms: {type: array, maxItems: 64, items: {type: string, maxLength: 512}, description: 'The addresses of the [terms](#what-the-checkout-asks-for) that the buyer has accepted.'}
+        language: {type: string, maxLength: 35, description: 'The language of the buyer''s [mail](/docs/api/mail), such as `de` or `fr-CH`.'}
+        metadata: {$ref: '#/components/schemas/Metadata'}
     SeatNames:
       type: object
       description: 'Attendee names of up to 128 bytes, keyed by `seat_id`. For a standing place, send its number within the area, as in `pit#2`, or later its `ticket_id`. Responses use the `ticket_id`.'
@@ -1278,7 +1334,7 @@ components:
       properties:
         booking_id: {type: string}
         code: {type: string, description: 'A short [code](#booking-codes) for people, such as `7K3QM-X9TD4`. Every booking has one.'}
-        hold_id: {type: string, description: 'The hold that became this booking. It can change when the booking is moved.'}
+        hold_id: {type: string, description: 'The hold that became this booking. It can change when the booking is moved, and is a new one if the hold had expired.'}
         event_id: {$ref: '#/components/schemas/EventID'}
         seat_ids: {type: array, items: {type: string}, description: 'Excludes cancelled seats. A fully cancelled booking lists the last seats it had.'}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, description: 'Places in standing areas, if any.'}
@@ -1287,12 +1343,12 @@ components:
         package: {type: string, description: 'The [package](/docs/api/seasons) that was sold.'}
         through: {$ref: '#/components/schemas/EventID', description: 'Of a [span](/docs/reference/spans): its last event that has not ended.'}
         holder_id: {type: string}
-        payment_id: {type: string, description: 'The provider''s payment id. For `external`, the shop''s `reference`.'}
+        payment_id: {type: string, description: 'The provider''s payment id. For `external` and a [confirmation](#confirm-a-hold), the shop''s `reference`.'}
         payment_method: {type: string, description: 'As in the [request](#paymentrequest).'}
         payment_status:
           type: string
           enum: [authorized, captured, refunding, refunded, uncollected, elsewhere, disputed, charged_back]
-          description: 'The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. A `cash` or `card` payment is not `refunded` until the payout. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund. `disputed` means that a [chargeback](/docs/operations/payments#chargebacks) is open, and `charged_back` that one was lost.'
+          description: 'The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. A `cash` or `card` payment is not `refunded` until the payout. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that the booking was imported or [confirmed](#confirm-a-hold): another system collected the payment and must handle any refund. `disputed` means that a [chargeback](/docs/operations/payments#chargebacks) is open, and `charged_back` that one was lost.'
         amount: {$ref: '#/components/schemas/Money', description: 'The total paid, including payments for moves and for seats that were later cancelled. Absent if no seat has a price.'}
         tax: {$ref: '#/components/schemas/TaxBreakdown', description: 'The tax in `amount`. `ledger.tax` is what refunds have left of it. Absent if no tax was charged.'}
         refunded: {$ref: '#/components/schemas/Money', description: 'What providers have refunded. If you collected the sale''s payment yourself, it is the total of your own refunds instead, paid out or not: see `owed`. Absent if it is 0.'}

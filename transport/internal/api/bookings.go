@@ -28,6 +28,7 @@ const BookingPath = "/v1/bookings"
 func (a *API) bookingRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", BookingPath, access.Buy, mayBook, readBook, a.book, bookReply).CarriesAudit().ForRenewalLinks(),
+		dispatch.Define("POST", "/v1/reservations/{hold_id}/confirm", access.Run, mayConfirm, readConfirm, a.confirm, confirmReply).CarriesAudit(),
 		dispatch.Define("GET", "/v1/bookings", access.ReadOwn, bookingsInScope, readBookingQuery, a.listBookings, dispatch.AsIs).Costly().ForRenewalLinks(),
 		dispatch.Define("GET", "/v1/bookings/{booking_id}", access.ReadOwn, scope.Booking, readBookingID, a.Engine.BookingByID, revisionReply).ForOrderLinks(),
 		dispatch.Define("DELETE", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readCancelAll, a.Engine.CancelBooking, bookingReply).CarriesAudit(),
@@ -58,9 +59,9 @@ func revisionReply(b engine.Booking) Response {
 // bookRequest is the decoded form of POST /v1/bookings.
 type bookRequest struct {
 	engine.BookRequest
-	holderID string                                               // if not empty, the hold must belong to this holder
-	prepaid  bool                                                 // the payment method believes the caller that the buyer has paid
-	with     serving.Bookings[engine.BookRequest, engine.Booking] // nil for a booking that is decided alone
+	holderID string                                                                      // if not empty, the hold must belong to this holder
+	prepaid  bool                                                                        // the payment method believes the caller that the buyer has paid
+	with     serving.Bookings[engine.BookRequest, engine.ConfirmRequest, engine.Booking] // nil for a booking that is decided alone
 }
 
 // mayBook is the scope check of POST /v1/bookings. The route is open to buyers, and the engine does not check who uses the options that
@@ -85,14 +86,18 @@ func holdToBook(c *Request, r bookRequest) error {
 			return err
 		}
 	}
-	err := scope.HoldByID(c, r.HoldID)
+	return holdOrItsBooking(c, r.HoldID)
+}
+
+// holdOrItsBooking returns an error unless a hold is in the caller's scope, even if it has been forgotten.
+func holdOrItsBooking(c *Request, holdID string) error {
+	err := scope.HoldByID(c, holdID)
 	if !errors.Is(err, engine.ErrUnknownHold) {
 		return err
 	}
 
-	// The hold is unknown, but the request may be a late retry. In that case the booking shows whether it is in scope.
 	// Holds are forgotten after a day, but a shop may retry its booking later. The booking then tells whose hold it was.
-	b, err := c.Backend.Engine.BookingOfHold(c.Context(), r.HoldID)
+	b, err := c.Backend.Engine.BookingOfHold(c.Context(), holdID)
 	if err == nil && !engine.InScope(c.Caller.Identity, b.HolderID, b.EventID, b.Items) {
 		return engine.ErrUnknownHold
 	}

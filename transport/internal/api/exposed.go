@@ -3,6 +3,7 @@ package api
 // These methods implement [dispatch.Exposer] for the requests and results that hold more than the engine's own.
 
 func (r *bookRequest) Exposed() any      { return &r.BookRequest }
+func (r *confirmRequest) Exposed() any   { return &r.ConfirmRequest }
 func (r *joinRequest) Exposed() any      { return &r.JoinRequest }
 func (r *roomChange) Exposed() any       { return &r.RoomChange }
 func (r *seriesChange) Exposed() any     { return &r.SeriesChange }

@@ -13,11 +13,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// isBooking reports whether a call is a booking that can be decided with others. Middleware and interceptors run around a whole call,
-// which therefore cannot be suspended.
+// isBooking reports whether a call is a booking or a confirmation that can be decided with others. Middleware and interceptors run around a
+// whole call, which therefore cannot be suspended.
 func (s *Server) isBooking(c *Call) bool {
 	isDirect := c.Mount == nil && s.API.Engine != nil && s.Pipeline.Intercept == nil
-	return isDirect && c.err == nil && c.Method == http.MethodPost && c.target == api.BookingPath
+	return isDirect && c.err == nil && c.Method == http.MethodPost && (c.target == api.BookingPath || api.IsConfirmPath(c.target))
 }
 
 // proposeEvery is the longest that a booking which is ready waits for the others of its batch.
@@ -27,7 +27,7 @@ const proposeEvery = 10 * time.Millisecond
 type bookings struct {
 	*batch
 	ctx       context.Context
-	together  serving.Bookings[engine.BookRequest, engine.Booking]
+	together  serving.Bookings[engine.BookRequest, engine.ConfirmRequest, engine.Booking]
 	calls     []*Call    // of the whole batch
 	indexes   []int      // of the bookings in calls
 	exchanges []exchange // one for each of indexes

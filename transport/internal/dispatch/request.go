@@ -47,7 +47,7 @@ type Request struct {
 	// channel is closed. Backlog itself may be nil.
 	Backlog func() <-chan struct{}
 	// Bookings, if not nil, decides a booking together with the others of its batch. The adapter must then call [Pipeline.Resume].
-	Bookings serving.Bookings[engine.BookRequest, engine.Booking]
+	Bookings serving.Bookings[engine.BookRequest, engine.ConfirmRequest, engine.Booking]
 
 	// The pipeline sets these fields, unless the adapter has done so.
 

@@ -199,7 +199,7 @@ func (b *Booking) Journaled(p *Payment) (refunded, kept int64) {
 func (p *Payment) imported() bool { return p.Money == inventory.MoneyElsewhere }
 
 // byHand reports whether staff or a shop must pay the payment's refunds out, because no provider has the money.
-func (p *Payment) byHand() bool { return p.ByShop || p.imported() }
+func (p *Payment) byHand() bool { return p.ByShop || p.Money.IsOutside() }
 
 // IsBooked reports whether the night still belongs to a booking that is not cancelled. The night must be loaded.
 func (n *Night) IsBooked() bool { return n.End == 0 && !n.Cancelled }

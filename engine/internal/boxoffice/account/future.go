@@ -268,7 +268,7 @@ func (f *future) apportion(r money.Request, why shard.RefundReason, payments []*
 		switch {
 		case r.Keep:
 			entry.Kind = shard.JournalKept
-		case p.imported(): // no provider is involved, so the refund is complete at once
+		case p.Money.IsOutside(): // no provider is involved, so the refund is complete at once
 			p.Refunded += share.Amount
 		default:
 			p.Refunding += share.Amount

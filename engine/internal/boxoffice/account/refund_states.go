@@ -51,7 +51,7 @@ func (b *Booking) newRefunds(earlier row) refunds {
 	}
 	// Early releases could not record that a shop had paid a refund out, so the refund is assumed to be paid. For an imported booking
 	// it is listed as owed.
-	r.add(earlier, p.imported())
+	r.add(earlier, p.Money.IsOutside())
 	return r
 }
 

@@ -216,7 +216,7 @@ func (k *books) sortByTime() {
 
 // combinedState returns the state to show for two payments together: the one that comes first in the list below.
 func combinedState(a, b inventory.MoneyState) inventory.MoneyState {
-	for _, state := range [...]inventory.MoneyState{inventory.MoneyReturning, inventory.MoneyReserved, inventory.MoneyElsewhere, inventory.MoneyTaken} {
+	for _, state := range [...]inventory.MoneyState{inventory.MoneyReturning, inventory.MoneyReserved, inventory.MoneyElsewhere, inventory.MoneySettled, inventory.MoneyTaken} {
 		if a == state || b == state {
 			return state
 		}

@@ -111,6 +111,18 @@ func OfHold(ctx context.Context, event *catalog.Event, hold uint32, seats []uint
 	return s, err
 }
 
+// PlainAmount returns the price of a hold of one event, if that is the sum of its places' list prices. Its cost does not grow with the
+// quantity in an area. ok is false if the hold needs OfHold.
+func PlainAmount(v txn.View, hold uint32, seats []uint32) (amount payment.Money, ok bool) {
+	terms := v.Office.PriceTerms(v.No, hold)
+	list, err := v.PricesAt(terms.Hold)
+	hasTerms := len(terms.Types) > 0 || terms.Voucher != "" || terms.Package != nil
+	if err != nil || hasTerms {
+		return amount, false
+	}
+	return list.Sum(seats)
+}
+
 // RefuseUnpriced returns an *invalid.FieldError if a hold has a place that had no price when it was held.
 func RefuseUnpriced(ctx context.Context, event *catalog.Event, hold uint32, seats []uint32) error {
 	list, err := event.PricesAt(hold)

@@ -161,14 +161,14 @@ func loadPayment(v txn.View, b *account.Booking, n uint32, bundle *shard.BundleI
 	}
 
 	// Work out how much was refunded. For most payments, the record stores that total. There are two exceptions, for which it is
-	// computed. An imported booking stores no total. In a bundle that is not split, the stored total stops growing at the first night's
+	// computed. An imported or confirmed booking stores no total. In a bundle that is not split, the total stops at the first night's
 	// share. disputes.Covered is subtracted because a lost chargeback has replaced those refunds, so they were never made.
 	journaled, kept := b.Journaled(&payment)
 	isCapped := bundle.Number != 0 && !bundle.IsSplit()
 	switch {
-	case record.Money == inventory.MoneyElsewhere && payment.Cancelled:
+	case record.Money.IsOutside() && payment.Cancelled:
 		payment.Refunded = payment.Entry.Amount - kept
-	case record.Money == inventory.MoneyElsewhere:
+	case record.Money.IsOutside():
 		payment.Refunded = journaled
 	case isCapped && record.Money == inventory.MoneyReturned:
 		payment.Refunded = max(payment.Entry.Amount-disputes.Covered, 0)

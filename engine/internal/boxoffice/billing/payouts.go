@@ -49,8 +49,8 @@ func Owes(v txn.View, n uint32) bool {
 	record := v.Inventory().Booking(n)
 	refunds := shard.JournalSum(journal, shard.JournalRefund)
 	undisputed := v.Seats().Disputes().Totals(dispute.Payment{Event: v.No, Booking: n}) == dispute.Totals{}
-	isFullyRefundedImport := record.Money == inventory.MoneyElsewhere && refunds == record.Amount
-	hasAllRefunds := refunds == v.Seats().Refunded(record) || isFullyRefundedImport
+	isRefundedOutside := record.Money.IsOutside() && refunds == record.Amount
+	hasAllRefunds := refunds == v.Seats().Refunded(record) || isRefundedOutside
 	if undisputed && refunds > 0 && hasAllRefunds { // no ledger is needed
 		return refunds > shard.JournalSum(journal, shard.JournalPayout)
 	}

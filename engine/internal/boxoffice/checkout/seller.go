@@ -39,7 +39,7 @@ func Seller(caller *access.Identity, field, stated string) (string, error) {
 func CollectedByShop(providers map[string]payment.Provider, method string) bool {
 	p, configured := providers[method]
 	if !configured {
-		return method == "external" || method == "cash" || method == "card"
+		return method == "external" || method == "cash" || method == "card" || method == shard.SettledMethod
 	}
 	_, isPrepaid := p.(payment.Believer)
 	return isPrepaid

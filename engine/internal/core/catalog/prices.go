@@ -169,3 +169,22 @@ func (ref *Event) CurrencyInUse() (currency string, err error) {
 	}
 	return list.Currency, nil
 }
+
+// Sum returns the price of seats and places in a claim without terms. ok is false if that needs a bill, or if a place may lack a price.
+func (p *PriceList) Sum(codes []uint32) (total pricing.Money, ok bool) {
+	if p.NeedsTerms || len(p.Unpriced) > 0 {
+		return total, false
+	}
+	if p.Currency == "" {
+		return total, true
+	}
+	total.Currency = p.Currency
+	for _, code := range codes {
+		if area, quantity, isArea := inventory.SplitCode(code); isArea {
+			total.Amount += int64(quantity) * p.Prices[p.Chart.Areas()[area].Category].Amount
+		} else {
+			total.Amount += p.Seats[code]
+		}
+	}
+	return total, true
+}

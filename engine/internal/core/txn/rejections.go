@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"strings"
 
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard"
@@ -90,7 +91,15 @@ func RegisterRejections(errs ...error) {
 	}
 }
 
-// remembered is a rejection that was read from the log. errors.Is and errors.As find each of its causes.
+// Final returns a rejection that also matches inventory.ErrRemembered, and any other error unchanged.
+func Final(err error) error {
+	if !replicas.IsRejection(err) {
+		return err
+	}
+	return &remembered{text: err.Error(), causes: []error{err, inventory.ErrRemembered}}
+}
+
+// remembered is a rejection that is final. errors.Is and errors.As find each of its causes.
 type remembered struct {
 	text   string
 	causes []error

@@ -129,7 +129,7 @@ type batch struct {
 	engine   *engine.Engine
 	closes   time.Duration
 	size     int
-	bookings serving.Bookings[engine.BookRequest, engine.Booking]
+	bookings serving.Bookings[engine.BookRequest, engine.ConfirmRequest, engine.Booking]
 }
 
 var lastBatch *batch // nil before the first

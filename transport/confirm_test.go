@@ -1,0 +1,84 @@
+package transport
+
+import (
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func (h *testServer) confirm(hold, reference string, headers ...string) reply {
+	h.Helper()
+	return h.post("/v1/reservations/"+hold+"/confirm", fmt.Sprintf(`{"reference":%q}`, reference), headers...)
+}
+
+func confirmFrame(hold, reference string) string {
+	return fmt.Sprintf(`{"call":"POST /v1/reservations/%s/confirm","body":{"reference":%q}}`, hold, reference)
+}
+
+func TestConfirmOverHTTP(t *testing.T) {
+	t.Parallel()
+	h := newServer(t, withClock)
+	hold, late, lost := h.hold("s0"), h.hold("s1"), h.hold("s2")
+	h.post("/v1/reservations/"+hold+"/confirm", `{}`).invalid("reference")
+	first := h.confirm(hold, "order-1").is(201).fields(fields{"payment_id": "order-1", "payment_status": "elsewhere", "amount.amount": 5000})
+	h.get(first.location()).count("tickets", 1).field("ledger.entries.0.method", "elsewhere")
+
+	h.clock.Advance(time.Hour)
+	h.hold("s2")
+	h.confirm(late, "order-2").is(201).field("seat_ids.0", "s1")
+	h.confirm(lost, "order-3").fails(410, "hold_expired").field("retryable", false)
+
+	// Only its booking tells whose a forgotten hold was.
+	h.clock.Advance(time.Hour)
+	h.forgetHolds(testEventID)
+	h.get("/v1/reservations/"+hold).fails(404, "unknown_hold")
+	own, other := h.keyOf("box-office", "hall"), h.keyOf("box-office", "club")
+	h.confirm(hold, "order-1", own).is(201).equals(string(first.body))
+	h.confirm(hold, "order-4", own).fails(409, "already_booked").field("booking_id", first.str("booking_id"))
+	h.confirm(hold, "order-1", other).fails(404, "unknown_hold")
+	h.delete(first.location(), own).is(200).fields(fields{"owed.amount": 5000, "payment_status": "elsewhere"})
+}
+
+func TestConfirmationsOfABatchShareOneEntry(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const n = 3 * 64
+		h := newServer(t, seats(n), withLogMetrics)
+		frames := make([]string, n)
+		for i := range frames {
+			frames[i] = confirmFrame(h.hold(fmt.Sprint("s", i)), fmt.Sprint("r", i))
+		}
+		commands, entries := h.logged("commands"), h.logged("entries")
+		answers := h.batch(frames)
+		commands = h.logged("commands") - commands
+		entries = h.logged("entries") - entries
+		if commands != n || entries != 1 {
+			t.Errorf("%d confirmations took %d commands in %d entries", n, commands, entries)
+		}
+
+		audited := h.get("/v1/audit?limit=1000").count("items", n)
+		for i, retry := range h.batch(frames) {
+			first := answers[i].is(201).fields(fields{"payment_id": fmt.Sprint("r", i), "seat_ids.0": fmt.Sprint("s", i)})
+			retry.is(201).equals(string(first.body))
+			audited.occurs(first.location(), 1)
+		}
+	})
+}
+
+func TestConfirmationsOfABatchFailAlone(t *testing.T) {
+	t.Parallel()
+	h := newServer(t)
+	twice, rival := h.hold("s0"), h.hold("s1")
+	got := h.batch([]string{
+		confirmFrame(twice, "a"), confirmFrame(twice, "a"), confirmFrame("hold_none", "b"), confirmFrame(h.hold("s2"), ""),
+		confirmFrame(rival, "c"), confirmFrame(rival, "d"),
+	})
+	got[1].is(201).equals(string(got[0].is(201).body))
+	got[2].fails(404, "unknown_hold")
+	got[3].invalid("reference")
+	winner, loser := got[4], got[5]
+	if loser.status == 201 {
+		winner, loser = loser, winner
+	}
+	loser.fails(409, "already_booked").field("booking_id", winner.is(201).str("booking_id"))
+}
