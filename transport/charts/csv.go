@@ -86,6 +86,7 @@ type sheetReader struct {
 	underHeading    bool   // no column names the sections; headings do
 	sectionInNumber bool   // seat numbers include the section too, such as Stalls A12
 	ignored         string // the headers of unrecognized columns, for messages
+	onlyAreas       bool   // the sheet has counts, and neither rows nor seat numbers
 	rowInNumber     bool   // no column names the rows; seat numbers include them, such as A12
 
 	// From the lines read so far:

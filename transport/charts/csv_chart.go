@@ -1,6 +1,7 @@
 package charts
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -56,11 +57,23 @@ func (in *sheetReader) makeID(line int, labels ...string) string {
 // area reads a line of standing room, which has a number of places but neither a row nor a seat number. It returns
 // false if the line is something else.
 func (in *sheetReader) area(row spreadsheet.Row) bool {
-	count := in.countOf(row)
-	if count == 0 || in.cell(row, colRow) != "" || in.cell(row, colNumber) != "" {
+	isArea := in.onlyAreas || in.cell(row, colCount) != ""
+	if !isArea || in.cell(row, colRow) != "" || in.cell(row, colNumber) != "" {
 		return false
 	}
-	name := strings.Clone(in.sectionOf(row))
+	count, err := row.Whole(in.at[colCount])
+	if err != nil {
+		in.noteCell(row.Number, in.at[colCount], "the capacity of a standing area: %v", err)
+	}
+	name := in.sectionOf(row)
+	if in.onlyAreas && len(in.sectionAt) == 0 {
+		name = cmp.Or(in.cell(row, colSeatID), in.cell(row, colCategory))
+	}
+	if in.onlyAreas && name == "" {
+		in.addProblem(row.Number, "the standing area has no name. If the line is a total, remove it")
+		return true
+	}
+	name = strings.Clone(name)
 	area := chart.Area{AreaID: strings.Clone(in.cell(row, colSeatID)), Name: name, Capacity: count, Category: in.category(row), Floor: in.floorOf(row, name)}
 	in.noteDisplayName(row, colCategoryShown, area.Category)
 	if row.Cell(in.viewAt) != "" {

@@ -28,6 +28,9 @@ func guessColumns(t *spreadsheet.Sheet) map[string]string {
 	// Find the columns for the seat's number and row.
 	number := g.best(colNumber)
 	row := g.best(colRow)
+	if row < 0 && g.areaNames(number) {
+		return g.mapping
+	}
 	if row >= 0 && number >= 0 && g.isRedundantRow(row, number) {
 		g.set(row, spreadsheet.Ignore)
 	}
@@ -128,6 +131,23 @@ func (g *columnGuess) isRedundantRow(row, number int) bool {
 		return false
 	}
 	return seat.row == g.Columns[row].First || g.compound(row).rank == rankKey
+}
+
+// areaNames finds the column that names the areas of a sheet with counts, and without rows or sections. That may be number, the column
+// that was taken for seat numbers, if its header is as vague as "name". It reports whether it has found one.
+func (g *columnGuess) areaNames(number int) bool {
+	if !g.Has(colCount) || g.Has(colSection, colFloor) {
+		return false
+	}
+	if number < 0 {
+		return g.best(colSection) >= 0
+	}
+	c := &g.Columns[number]
+	namesSeats := !c.Weak || c.Mapped() || isNumbers(c.First) || namesRow(c.First)
+	if !namesSeats {
+		g.set(number, columnNames[colSection])
+	}
+	return !namesSeats
 }
 
 // candidates returns the columns that could have one of the fields, the best first.

@@ -37,6 +37,7 @@ func (in *sheetReader) header() bool {
 	if id := in.at[colSeatID]; id >= 0 && !table.Has(colNumber, colCount) && namesRow(table.Columns[id].First) {
 		in.at[colNumber] = id
 	}
+	in.onlyAreas = listsOnlyAreas(table)
 
 	// Keep a few of the unrecognized headers, for hints in messages.
 	var ignored []string
@@ -54,6 +55,12 @@ func (in *sheetReader) header() bool {
 	in.takeQuestions()
 	in.checkColumns()
 	return len(in.problems) == 0
+}
+
+// listsOnlyAreas reports whether a sheet has counts, and no column with rows or seat numbers. One without text does not count.
+func listsOnlyAreas(t *spreadsheet.Sheet) bool {
+	isFilled := func(field column) bool { return t.Has(field) && t.Columns[t.At(field)].First != "" }
+	return isFilled(colCount) && !isFilled(colRow) && !isFilled(colNumber)
 }
 
 // takeQuestions moves the sheet's questions, such as those about ambiguous columns, to the chart's problems.
@@ -99,7 +106,7 @@ func (in *sheetReader) checkColumns() {
 		}
 		in.warn(line, "columns %s all give a seat's location: they were combined into the section name", spreadsheet.ListNames(names))
 	}
-	if in.at[colSection] < 0 {
+	if in.at[colSection] < 0 && !in.onlyAreas {
 		in.findHeadings()
 	}
 
@@ -112,6 +119,8 @@ func (in *sheetReader) checkColumns() {
 
 	// Seats need numbers: a count of seats is not enough. Without a row column, the numbers may name the rows.
 	switch {
+	case in.onlyAreas:
+		in.warn(line, "there is no row or seat column: each line is a standing area")
 	case in.at[colNumber] < 0 && in.at[colCount] >= 0:
 		in.noteCount(in.at[colCount])
 	case in.at[colNumber] < 0:
@@ -119,7 +128,7 @@ func (in *sheetReader) checkColumns() {
 	case in.at[colRow] < 0:
 		in.findRows()
 	}
-	if in.at[colSection] < 0 && !in.underHeading && !in.sectionInNumber {
+	if in.at[colSection] < 0 && !in.underHeading && !in.sectionInNumber && !in.onlyAreas {
 		in.warn(line, "there is no section column: all seats are in %q", defaultSection)
 	}
 	if in.at[colCategory] < 0 {

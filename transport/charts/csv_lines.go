@@ -126,8 +126,8 @@ func (in *sheetReader) isNoSeat(row spreadsheet.Row) bool {
 	number := in.numberOf(row)
 	category := in.cell(row, colCategory)
 
-	// A line with a category is always a seat or an area.
-	if category != "" {
+	// A line with a category is always a seat or an area. So is one with a count, if no seats exist that it could be the sum of.
+	if category != "" || in.onlyAreas && in.cell(row, colCount) != "" {
 		in.underHeadings(row)
 		return false
 	}

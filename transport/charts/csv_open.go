@@ -74,7 +74,8 @@ var looseLayout = &spreadsheet.Layout{
 	Fields: looseFields(),
 	IsHeader: func(has []bool, _ int) bool {
 		hasSeat := has[colNumber] || has[colSeatID]
-		return hasSeat && has[colX] == has[colY] // an x without a y is probably a mark in a line of data
+		hasArea := has[colSection] && has[colCount]
+		return (hasSeat || hasArea) && has[colX] == has[colY] // an x without a y is probably a mark in a line of data
 	},
 	Keys: layout.Keys, Group: layout.Group, Risks: layout.Risks, FirstSheet: true,
 }

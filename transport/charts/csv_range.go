@@ -197,15 +197,11 @@ func looksLikeSeveralRows(cell string) bool {
 
 // countOf returns how many seats a row of the table says that it has, 0 if it does not say.
 func (in *sheetReader) countOf(row spreadsheet.Row) int {
-	if in.at[colCount] < 0 {
+	if in.cell(row, colCount) == "" {
 		return 0
 	}
-	cell, _, _ := strings.Cut(in.cell(row, colCount), ".0") // some data sets write whole numbers as 24.0
-	if !isDigits(cell) {
-		return 0
-	}
-	count, _ := strconv.Atoi(cell) // if it is too large, Atoi returns the largest int
-	return count
+	count, _ := row.Whole(in.at[colCount]) // the count only confirms the seats, so one that cannot be read says nothing
+	return max(count, 0)
 }
 
 // skipTo leaves out every second seat if that gives the expected count. Rows often have only odd or only even numbers
@@ -324,6 +320,10 @@ func prefixOfRange(id, first, last string) (string, bool) {
 // checkNumbers notes a problem if the table has only one number for each row, in a column such as "Seats" or beside a
 // count. Such a number says how many seats there are, not which.
 func (in *sheetReader) checkNumbers() {
+	if in.onlyAreas {
+		return
+	}
+
 	// Find the column that may hold counts. If some lines name one seat but give a count above 1, it is the count column. Otherwise it
 	// is the number column, if its header is ambiguous (Weak), as "Seats" is.
 	at := in.at[colNumber]

@@ -191,6 +191,30 @@ func TestStandingRoom(t *testing.T) {
 	checkRefused(t, "section,row,seat,capacity,category\nPit,,,2000000,x\nPit,,,5,y\n", "csv", `line 3: duplicates seat "Pit" at line 2`, "line 2: capacity 2000000 is not between")
 }
 
+func TestListOfAreas(t *testing.T) {
+	for data, want := range map[string]string{
+		"section,capacity,category\nFloor,300,std\nBalcony,0,vip\n":                 "Floor 300 std, Balcony 0 vip",
+		"The Club\n\nAREA;CAPACITY\nFloor;1.200\n\nBalcony;40,0\nTotal;1.240\n":     "Floor 1200 Standard, Balcony 40 Standard",
+		"section,row,seat,capacity\nFloor,,,300\n":                                  "Floor 300 Standard",
+		"name,capacity,category\nFloor,300,std\n":                                   "Floor 300 std",
+		"name,capacity\nFloor,300\n":                                                "Floor 300 Standard",
+		"room,capacity,category\nStudio,12,std\n":                                   "Studio 12 std",
+		"category,quantity\nVIP,20\nGeneral,\"2,050\"\n":                            "VIP 20 VIP, General 2050 General",
+		"section,row,seat,capacity,category\nS,1,1,,x\nPit,,,2.050,x\nLawn,,,0,x\n": "Pit 2050 x, Lawn 0 x",
+	} {
+		var got []string
+		for _, a := range mustRead(t, []byte(data)).Chart.Areas {
+			got = append(got, fmt.Sprint(a.Name, " ", a.Capacity, " ", a.Category))
+		}
+		if strings.Join(got, ", ") != want {
+			t.Errorf("%q gives %q, want %s", data, got, want)
+		}
+	}
+	checkRefused(t, "section;capacity;category\nA;2.000;x\nB;;x\nC;2,5;x\n;9;x\nD;-1;x\n", "csv",
+		"line 2: may be 2 or 2000", `line 3: "" is not a whole number`, `line 4: "2,5" is not a whole number`, "line 5: has no name", "line 6: capacity -1 is not between")
+	checkRefused(t, "section,capacity\n"+numbered("Pitch %d,1\n", chart.MaxAreas+1), "csv", "line 2050: a chart may have 2048 areas")
+}
+
 func TestMarksInAnyWords(t *testing.T) {
 	r := mustRead(t, []byte("section,row,number,category,Wheelchair,Begleitperson,Vue réduite\n"+
 		"S,A,1,x,x,,\nS,A,2,x,nein,ja,0\nS,A,3,x,FALSE,no,Oui\nS,A,4,x,✓,-,1\nS,A,5,x,companion,,sí\nS,A,6,x,Rollstuhl,wahr,\n"))

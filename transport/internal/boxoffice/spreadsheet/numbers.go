@@ -1,6 +1,8 @@
 package spreadsheet
 
 import (
+	"fmt"
+	"math"
 	"regexp"
 	"strconv"
 	"strings"
@@ -99,6 +101,41 @@ func Count(cell string, limit int) (n int, ok bool) {
 	}
 	n, err := strconv.Atoi(norm.NFKC.String(cell))
 	return n, err == nil && 1 <= n && n <= limit
+}
+
+// signedForm matches an optional sign, and a number with its separators.
+var signedForm = regexp.MustCompile(`^([-+−]?) ?([0-9](?:[0-9.,' ]*[0-9])?)$`)
+
+// Whole reads a cell as a whole number, which may have a sign, thousands separators and zero decimals. It refuses 12.000, which is
+// 12 in some exports and 12,000 in others. The error begins with the cell's text.
+func (r Row) Whole(at int) (int, error) {
+	cell := r.Cell(at)
+	if n, err := strconv.ParseInt(cell, 10, 32); err == nil {
+		return int(n), nil
+	}
+	text, exact := PlainNumber(cell)
+	groups := signedForm.FindStringSubmatch(text)
+	if groups == nil {
+		return 0, fmt.Errorf("%s is not a whole number", Quote(cell))
+	}
+	sign, number := groups[1], groups[2]
+
+	// Find the decimal mark. Where it is unknown, a separator is one of thousands, or the number would have a fraction.
+	mark := decimalMark(number)
+	if exact || r.Type(at).Number {
+		mark = '.'
+	}
+	if i := strings.IndexAny(number, ".,"); mark == 0 && i >= 0 && number[i+1:] == "000" {
+		return 0, fmt.Errorf("%s may be %s or %s000: write it without a separator", Quote(cell), number[:i], number[:i])
+	}
+	n, excess, ok := minorUnits(number, mark, 0)
+	if !ok || excess > 0 || n > math.MaxInt32 {
+		return 0, fmt.Errorf("%s is not a whole number of at most %d", Quote(cell), math.MaxInt32)
+	}
+	if sign != "" && sign != "+" {
+		n = -n
+	}
+	return int(n), nil
 }
 
 // otherMark returns a comma for a point, and a point for a comma.
