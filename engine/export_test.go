@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/boxoffice/events"
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
@@ -106,6 +107,13 @@ func (eng *Engine) Forgotten(group int, checkout uint32) bool {
 	known := true
 	err := instanceOf(eng).replicas.Reader(group).View(func(s *shard.State) { _, known = s.Checkout(checkout) })
 	return err == nil && !known
+}
+
+// PutUnchecked stores a chart without validating it, as a release with other limits may have.
+func (eng *Engine) PutUnchecked(ctx context.Context, chartID string, c *chart.Chart) error {
+	canonical := c.Encode()
+	_, err := instanceOf(eng).charts.Put(ctx, &directory.NameChart{ChartID: chartID, Sum: chart.Sum(canonical), Dated: true}, uint32(c.Seats()), canonical)
+	return err
 }
 
 // SpoilPlan gives new events on a chart another seating plan, with an aisle before each seat of the first

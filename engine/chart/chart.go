@@ -5,6 +5,8 @@ import "slices"
 // Limits of a valid chart.
 const (
 	MaxSeats    = 1_000_000 // seats in one chart: far more than any stadium has, and a seat number still fits in four bytes
+	MaxAreas    = 2_048     // standing areas in one chart: the log has 11 bits for an area's number
+	MaxGroups   = 65_535    // sections in one chart, and categories: the log has 16 bits for their numbers
 	MaxCapacity = 1_000_000 // people in one standing area
 	MaxWhole    = 1_000     // seats in a row that is sold as a whole: the maximum size of a claim
 	MaxID       = 64        // bytes of a seat_id or area_id

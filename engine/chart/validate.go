@@ -92,6 +92,10 @@ func (v *checker) whole(c *Chart) {
 		v.note(Place{}, "has %d seats; at most %d can be sold", n, MaxSeats)
 	case n == 0 && len(c.Areas) == 0:
 		v.note(Place{}, "has no seat and no area")
+	case len(c.Areas) > MaxAreas:
+		v.note(Place{}, "has %d areas; at most %d can be sold", len(c.Areas), MaxAreas)
+	case max(len(c.Sections), len(c.Categories)) > MaxGroups:
+		v.note(Place{}, "has %d sections and %d categories; at most %d of each can be sold", len(c.Sections), len(c.Categories), MaxGroups)
 	}
 }
 

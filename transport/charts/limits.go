@@ -6,12 +6,11 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// The limits of an imported chart, besides chart.MaxSeats. Ranges and inherited labels let a short document describe a huge
+// The limits of an imported chart, besides those of package chart. Ranges and inherited labels let a short document describe a huge
 // chart, so the document's length bounds nothing. The largest stadiums have some 500 sections and 6,000 rows.
 const (
 	maxSections   = 20_000
 	maxRows       = 200_000
-	maxAreas      = 20_000
 	maxCategories = 10_000
 	maxLabel      = 1024     // bytes of a name or an id, before it is checked or changed
 	maxTexts      = 64 << 20 // bytes of all ids, names and views; a text that several seats share counts for each
@@ -38,7 +37,7 @@ func (t *tally) excess(c *chart.Chart) string {
 		count, limit int
 		what         string
 	}{
-		{t.seats, chart.MaxSeats, "seats"}, {t.rows, maxRows, "rows"}, {len(c.Sections), maxSections, "sections"}, {len(c.Areas), maxAreas, "areas"},
+		{t.seats, chart.MaxSeats, "seats"}, {t.rows, maxRows, "rows"}, {len(c.Sections), maxSections, "sections"}, {len(c.Areas), chart.MaxAreas, "areas"},
 		{len(c.Categories), maxCategories, "categories"}, {t.texts, maxTexts, "bytes of ids, names and views"},
 	} {
 		if l.count > l.limit {

@@ -217,7 +217,7 @@ func readIfText(r *jsonread.Reader) (text string) {
 }
 
 func readSioArea(r *jsonread.Reader, a *sioArea) {
-	r.Count("areas", maxAreas)
+	r.Count("areas", chart.MaxAreas)
 	a.path = r.Where()
 	a.look = readSeatsioShape(r)
 	jsonread.Object(r, sioAreaFields, a)

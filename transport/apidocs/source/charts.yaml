@@ -538,7 +538,7 @@ components:
         area_id: {type: string, description: Same format as a `seat_id`.}
         name: {type: string}
         category: {type: string, description: One of `categories`.}
-        capacity: {type: integer, format: int64, minimum: 1, maximum: 1000000, description: The number of people it can hold.}
+        capacity: {type: integer, format: int64, minimum: 0, maximum: 1000000, description: The number of people it can hold.}
         floor: {type: string, description: 'The same as for a section.'}
         x: {type: number, description: The position of its center.}
         y: {type: number}
@@ -566,7 +566,7 @@ components:
               x: {type: number}
               y: {type: number}
               rows: {type: array, items: {$ref: '#/components/schemas/CompactRow'}}
-        areas: {type: array, items: {$ref: '#/components/schemas/ChartArea'}}
+        areas: {type: array, items: {$ref: '#/components/schemas/ChartArea'}, description: 'At most 2,048.'}
         focal_points:
           type: array
           items:

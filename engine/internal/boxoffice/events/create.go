@@ -158,6 +158,10 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *sett
 	if err != nil {
 		return nil, nil, err
 	}
+	if assignment.Create.Plan == (catalog.ChartSum{}) { // an earlier release has stored the chart
+		return nil, nil, input.Invalid("chart_id", "%s is too large to be sold: upload it with at most %d areas, %d sections and as many categories",
+			set.ChartID, chart.MaxAreas, chart.MaxGroups)
+	}
 	priceWarnings := slices.Concat(set.PriceWarnings(index.Chart()), set.PresalePriceWarnings(nil, m.Wall()), m.chargeWarnings(set))
 	warnings := slices.Concat(priceWarnings, vouchers.WarningsOf(set.Vouchers), set.GuestWarnings(), set.GuaranteeWarnings(index), set.ProductWarnings(nil, index))
 	return set, warnings, m.assignGroup(ctx, assignment, key)

@@ -161,7 +161,10 @@ func splitCategories(old, next *chart.Index, usedBefore map[string]bool, renamed
 func categoriesInUse(x *chart.Index) map[string]bool {
 	names := make(map[string]bool)
 	for _, c := range x.Shown().Chart().Contents().Categories {
-		names[c.Name] = c.Seats+c.Standing > 0
+		names[c.Name] = c.Seats > 0
+	}
+	for _, a := range x.Shown().Areas() { // also without places: it may get some later
+		names[a.Category] = true
 	}
 	return names
 }

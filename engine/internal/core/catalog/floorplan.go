@@ -105,6 +105,11 @@ func grownPlan(g *chart.Grown) *seating.PlanSpec {
 	return spec
 }
 
+// Every valid chart fits a plan: otherwise a length is negative, which does not compile.
+var _ [seating.MaxPlanAreas - chart.MaxAreas][seating.MaxPlanGroups - chart.MaxGroups]struct{}
+
+// tooLargeForPlan can be true for a chart that an earlier release has stored, and for one with the areas, sections and categories of an
+// event's earlier charts.
 func tooLargeForPlan(c *chart.Chart) bool {
 	return len(c.Categories) > seating.MaxPlanGroups || len(c.Sections) > seating.MaxPlanGroups || len(c.Areas) > seating.MaxPlanAreas
 }

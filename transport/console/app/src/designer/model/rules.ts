@@ -4,7 +4,7 @@ export const LIMITS = {
   seats: 1_000_000,
   rows: 200_000,
   sections: 20_000,
-  areas: 20_000,
+  areas: 2_048,
   categories: 10_000,
   drawings: 20_000,
   /** Of all polygons and lines together. */

@@ -57,7 +57,7 @@ export function whatIs(problem: DesignProblem): string {
     case 'bad-image': return t('An image needs an address that begins with https:// or /, or a PNG, JPEG or WebP file.');
     case 'bad-id': return t('An id is invalid or used twice. Delete what is marked, and draw it again.');
     case 'bad-position': return t('It lies too far out.');
-    case 'bad-capacity': return t('Its capacity must be a whole number from 1 to {n}.', { n: MAX_CAPACITY });
+    case 'bad-capacity': return t('Its capacity must be a whole number from 0 to {n}.', { n: MAX_CAPACITY });
     case 'bad-drawing': return t('It is incomplete, or has a setting that its kind of drawing cannot have.');
     case 'no-owner': return problem.other === 'table' ? t('This table top has no chairs any more. Delete it.') : t('This shape has lost its section or standing area. Delete it.');
     case 'no-floor': return t('It has no name, which buyers need to choose it.');

@@ -49,7 +49,7 @@ export function areaProblems({ areas, categories }: Design, chart: Chart): Desig
     !isId(area.area_id) && error('bad-id', theArea(area)),
     !isText(area.name) && error('bad-text', theArea(area)),
     !known.has(area.category) && error('no-category', theArea(area)),
-    !(Number.isInteger(area.capacity) && area.capacity >= 1 && area.capacity <= MAX_CAPACITY) && error('bad-capacity', theArea(area)),
+    !(Number.isInteger(area.capacity) && area.capacity >= 0 && area.capacity <= MAX_CAPACITY) && error('bad-capacity', theArea(area)),
     away.has(area.area_id) && error('bad-position', theArea(area)),
     area.name === '' && warning('no-area-name', theArea(area)),
   ));

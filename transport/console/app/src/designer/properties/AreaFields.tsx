@@ -15,7 +15,7 @@ export function AreaFields({ areas }: { areas: Area[] }) {
     <Group title={only ? t('Standing area') : t('Standing areas')}>
       {only && <LiveText label={t('Area name')} required value={only.name} edit={(design, selection, name) => setAreaFields(design, withOwners(design, selection), { name })} />}
       <div class="designer-pairs">
-        <LiveNumber label={t('Capacity')} min={1} max={MAX_CAPACITY} value={common(areas, (area) => area.capacity)} edit={(design, selection, capacity) => setAreaFields(design, withOwners(design, selection), { capacity })} />
+        <LiveNumber label={t('Capacity')} min={0} max={MAX_CAPACITY} value={common(areas, (area) => area.capacity)} edit={(design, selection, capacity) => setAreaFields(design, withOwners(design, selection), { capacity })} />
         <FloorField parts={areas} />
       </div>
       {only && <TextField label={t('Area ID')} readOnly value={only.area_id} onChange={() => {}} />}
