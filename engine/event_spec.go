@@ -10,16 +10,19 @@ import (
 )
 
 // EventSpec describes a new event: a venue, a date and, if the venue has several events a day, a time. The
-// event's id is venue_id:event_date[:show_time]. VenueID and EventDate are required, and ChartID unless it is standalone.
+// event's id is venue_id:event_date[:show_time][~space]. VenueID and EventDate are required, and ChartID unless it is standalone.
 type EventSpec struct {
 	VenueID   string `json:"venue_id"`
 	EventDate string `json:"event_date"`          // YYYY-MM-DD, a real date
 	ShowTime  string `json:"show_time,omitempty"` // HH:MM, 24 hours; empty for a hotel night
-	Timezone  string `json:"timezone,omitempty"`  // IANA name; empty means that of the venue's other events, or UTC for its first
-	ChartID   string `json:"chart_id"`
-	Name      string `json:"name,omitempty"`
-	// IDSuffix, 2…99, is appended to the event's id after an underscore; 0 means none. A postponed or cancelled event keeps its id, so
-	// another event at its old date and time needs a suffix.
+	// Space names a screen, a room or a vehicle of the venue, in the alphabet of VenueID. Events in different spaces can start at the
+	// same time. Empty is a space too. If it is changed, the event's id stays.
+	Space    string `json:"space,omitempty"`
+	Timezone string `json:"timezone,omitempty"` // IANA name; empty means that of the venue's other events, or UTC for its first
+	ChartID  string `json:"chart_id"`
+	Name     string `json:"name,omitempty"`
+	// IDSuffix, 2…99, follows the time in the event's id after an underscore; 0 means none. A postponed or cancelled event keeps its id, so
+	// another event at its old date and time needs a suffix. With a suffix, an event can also start with one that has another chart.
 	IDSuffix int `json:"id_suffix,omitempty"`
 	// Unpublished hides the event from all callers but staff with an API key for it: see access.Identity.IsStaffOf. For the others
 	// its id is unknown. They keep the holds, bookings and tickets that they already have.

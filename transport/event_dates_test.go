@@ -76,3 +76,55 @@ func TestAnotherEventTakesAFreedDate(t *testing.T) {
 	h.post("/v1/events", `{"venue_id":"a_b","chart_id":"studio","event_date":"2099-05-10","id_suffix":2}`).is(201)
 	h.get("/v1/events?venue_id=a_b&to=2099-05-10").field("items.0.event_id", "a_b:2099-05-10_2")
 }
+
+func TestParallelEvents(t *testing.T) {
+	h := openStudio(t, "")
+	const small, inSmall = studioEvent + "~small_2", studioSpec + `,"space":"small_2"}`
+	h.post("/v1/events", studioSpec+`,"space":"a b"}`).invalid("space")
+	h.post("/v1/events", inSmall).is(201).fields(fields{"event_id": "studio:2099-05-10:19:30~small_2", "space": "small_2"})
+	h.post("/v1/events", inSmall).fails(409, "event_exists")
+	for _, id := range []string{"studio:2099-05-10:19:30", "studio:2099-05-10:19:30~small_2"} {
+		h.pay(h.claim(id, "ada", `"seat_ids":["old-1"]`).is(201).str("hold_id")).is(201)
+	}
+
+	// A copy keeps the space unless it names one.
+	h.post(small+"/copy", `{"event_date":"2099-05-11"}`).is(201).field("event_id", "studio:2099-05-11:19:30~small_2")
+	h.post(small+"/copy", `{"event_date":"2099-05-11","space":"roof"}`).is(201).field("event_id", "studio:2099-05-11:19:30~roof")
+	h.get("/v1/events?venue_id=studio&from=2099-05-11").fields(fields{"items.0.space": "roof", "items.1.space": "small_2"})
+
+	// An event can move to any free space and time, and keeps its id.
+	h.patch(small, `{"event_date":"2099-05-11"}`).fails(409, "event_exists")
+	h.patch(small, `{"space":null}`).fails(409, "event_exists")
+	h.patch(studioEvent, `{"event_date":"2099-05-11"}`).is(200)
+	h.patch(small, `{"space":"roof"}`).is(200).fields(fields{"event_id": "studio:2099-05-10:19:30~small_2", "space": "roof"})
+	h.post("/v1/events", studioSpec+`,"space":"roof"}`).fails(409, "event_exists")
+	h.post("/v1/events", inSmall).fails(409, "event_exists").has("id_suffix 2")
+	h.post("/v1/events", studioSpec+`,"space":"small_2","id_suffix":2}`).is(201).field("event_id", "studio:2099-05-10:19:30_2~small_2")
+}
+
+func TestSuffixPutsAnotherChartBesideAnEvent(t *testing.T) {
+	h := openStudio(t, "")
+	h.put("/v1/charts/annex", studioChart).is(201)
+	const inAnnex = `{"venue_id":"studio","chart_id":"annex","event_date":"2099-05-10","show_time":"19:30"`
+	h.post("/v1/events", inAnnex+"}").fails(409, "event_exists")
+	h.post("/v1/events", inAnnex+`,"id_suffix":2}`).is(201)
+	h.post("/v1/events", inAnnex+`,"id_suffix":3}`).fails(409, "event_exists")
+}
+
+func TestSpanHasNoParallelEvents(t *testing.T) {
+	h := openStudio(t, `,"series":"run"`)
+	const first, beside = "studio:2099-05-10:19:30", "studio:2099-05-10:19:30~b"
+	const second, third = "studio:2099-05-11:19:30", "studio:2099-05-12:19:30"
+	for _, change := range []string{`{"event_date":"2099-05-10","space":"b"}`, `{"event_date":"2099-05-11"}`, `{"event_date":"2099-05-12"}`} {
+		h.post(studioEvent+"/copy", change).is(201)
+	}
+	stay := func(from, through string) reply {
+		return h.claim(from, "ada", `"seat_ids":["old-1"],"through":"`+through+`"`)
+	}
+	h.get(studioEvent+"/series").fields(fields{"items.1.event_id": beside, "items.1.space": "b"})
+	stay(first, beside).invalid("through")
+	stay(first, second).invalid("through")
+	h.patch("/v1/events/"+beside, `{"show_time":"19:45"}`).is(200) // a late start does not make it another night
+	stay(first, second).invalid("through")
+	stay(second, third).is(201)
+}

@@ -41,6 +41,7 @@ type CalendarEntry struct {
 	VenueID     string                `json:"venue_id"`
 	EventDate   string                `json:"event_date"`
 	ShowTime    string                `json:"show_time,omitempty"`
+	Space       string                `json:"space,omitempty"`
 	StartsAt    time.Time             `json:"starts_at"`             // as in engine.Event
 	Unpublished bool                  `json:"unpublished,omitempty"` // as in engine.EventSpec
 	Status      engine.CalendarStatus `json:"status"`
@@ -117,7 +118,10 @@ func isListed(n catalog.DatedNight, q *CalendarQuery) bool {
 // calendarEntry describes one night. It does not load an event that sells no more, since that may be archived.
 func (e *instance) calendarEntry(ctx context.Context, night catalog.DatedNight) (CalendarEntry, error) {
 	now := e.Wall().UnixMilli()
-	entry := CalendarEntry{EventID: night.ID, VenueID: night.Venue(), EventDate: night.EventDate, ShowTime: night.ShowTime, StartsAt: night.StartsAt, Unpublished: night.Unpublished}
+	entry := CalendarEntry{
+		EventID: night.ID, VenueID: night.Venue(), EventDate: night.EventDate, ShowTime: night.ShowTime, Space: night.Space(),
+		StartsAt: night.StartsAt, Unpublished: night.Unpublished,
+	}
 	if night.Cancelled {
 		entry.Status = engine.CalendarCancelled
 		return entry, nil

@@ -58,7 +58,7 @@ type performance struct {
 }
 
 // eventIDForm matches the id of one of Usher's events, such as club:2030-05-01:19:30. Its groups are the date and the optional time.
-var eventIDForm = regexp.MustCompile(`^[^: ]+:(\d{4}-\d\d-\d\d)(?::(\d\d:\d\d))?(?:_\d\d?)?$`)
+var eventIDForm = regexp.MustCompile(`^[^: ]+:(\d{4}-\d\d-\d\d)(?::(\d\d:\d\d))?(?:_\d\d?)?(?:~[\w.-]+)?$`)
 
 // maxPerformances is how many events a file can name.
 const maxPerformances = 2000

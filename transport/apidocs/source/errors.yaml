@@ -251,8 +251,8 @@ event_exists:
   status: 409
   title: The event already exists
   group: Events and charts
-  cause: 'An event with this venue, date and time already exists.'
-  do: 'To correct its settings, [update the event](/docs/api/events#change-an-event). If this was a retry, send the original `Idempotency-Key`. If that event was postponed or cancelled, give the new one an `id_suffix`.'
+  cause: 'An event with this venue, space, date and time already exists.'
+  do: 'To correct its settings, [update the event](/docs/api/events#change-an-event). If this was a retry, send the original `Idempotency-Key`. If that event was postponed or cancelled, give the new one an `id_suffix`. If both are to take place, give the new one a `space`.'
 event_deleted:
   status: 409
   title: The event has been deleted since
@@ -506,7 +506,7 @@ no_seating_plan:
   status: 409
   title: Best-available search is not supported for this event
   group: Seats
-  cause: 'The request needs `best` or substitute seats, but the event''s chart is too large to search, or was stored by a release without this search.'
+  cause: 'The request needs `best` or substitute seats, but an earlier release created the event without this search, or on a chart that is too large for it.'
   do: 'Request specific seats with `seat_ids`.'
 channel_key_refused:
   status: 403

@@ -767,6 +767,7 @@ components:
         venue_id: {type: string, description: 'Your own id for the venue: 1 to 64 characters from `A-Z a-z 0-9 . _ -`.'}
         event_date: {type: string, format: date, description: 'For example, `2030-05-01`.'}
         show_time: {type: string, description: 'The start time, such as `19:30`. It is part of the id, so a venue can have several events per day. Omit it for a hotel night.'}
+        space: {type: string, description: 'A screen, room or vehicle, in the form of a `venue_id`. [Events in different spaces](/docs/reference/times-and-names#parallel-events) can start at the same time. It is part of the id, as in `rex:2030-05-01:20:00~screen-2`.'}
         timezone: {type: string, description: 'The time zone of `event_date` and `show_time`, such as `Europe/Berlin`. Defaults to that of the venue''s other events, and is required if they differ. A venue''s first event defaults to UTC. See [when clocks change](/docs/reference/times-and-names#when-clocks-change).'}
         id_suffix: {type: integer, format: int64, minimum: 2, maximum: 99, description: 'Is appended to the id, as in `hall:2030-05-01:19:30_2`. A postponed or cancelled event keeps its id, so another event at its old date and time needs a suffix.'}
         chart_id: {type: string, description: 'The seat map. Required, except with `waiting_room.standalone`.'}
@@ -851,6 +852,7 @@ components:
         timezone: {type: string, description: The corrected time zone.}
         waiting_room: {type: object, additionalProperties: true, description: 'A [WaitingRoom](#waitingroom) for an event that has none, or else the fields to change.'}
         show_time: {oneOf: [{type: string}, {type: 'null'}]}
+        space: {oneOf: [{type: string}, {type: 'null'}]}
         name: {oneOf: [{type: string}, {type: 'null'}]}
         unpublished: {oneOf: [{type: boolean}, {type: 'null'}]}
         onsale_at: {oneOf: [{type: string}, {type: 'null'}]}
@@ -1145,6 +1147,7 @@ components:
         venue_id: {type: string}
         event_date: {type: string, format: date}
         show_time: {type: string}
+        space: {type: string}
         timezone: {type: string}
         starts_at: {type: string, format: date-time, description: 'The beginning of `event_date` in `timezone` if the event has no `show_time`.'}
         chart_id: {type: string, description: Empty for a standalone waiting room.}

@@ -20,7 +20,7 @@ info:
     ## Conventions
 
     **Identifiers.** An event id has the form `venue_id:event_date[:show_time]`, such as `metalist:2030-05-01:19:30`. A hotel night
-    has no time: `grand-hotel:2030-05-01`. The same `seat_id` on a different night is a different seat.
+    has no time: `grand-hotel:2030-05-01`. A `space` follows a tilde: `rex:2030-05-01:20:00~screen-2`. The same `seat_id` on a different night is a different seat.
 
     **Bodies** are UTF-8 JSON, and are parsed strictly. An unknown, duplicate or wrongly typed field is rejected, with its path in
     `field` (`seat_ids[3]`). Unknown query parameters are rejected too. This reference marks optional fields with a question mark.
@@ -275,7 +275,7 @@ components:
     Epoch: {description: "The event's epoch.", schema: {type: string}}
     Stale: {description: 'Seconds since the node last heard from a leader. Absent while it has one.', schema: {type: integer}}
   schemas:
-    EventID: {type: string, description: 'The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.'}
+    EventID: {type: string, description: 'The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.'}
     Money:
       title: Money
       externalDocs: {url: /docs/api/#conventions}

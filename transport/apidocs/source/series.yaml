@@ -288,6 +288,7 @@ components:
         venue_id: {type: string}
         event_date: {type: string, format: date}
         show_time: {type: string}
+        space: {type: string}
         starts_at: {type: string, format: date-time}
         unpublished: {type: boolean}
         status: {type: string, enum: [upcoming, on_sale, sold_out, sale_over, cancelled], description: '`upcoming` is before `onsale_at`.'}

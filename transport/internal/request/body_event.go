@@ -25,6 +25,7 @@ func EventSpec(body *Fields) engine.EventSpec {
 		VenueID:     body.Text("venue_id"),
 		EventDate:   body.Text("event_date"),
 		ShowTime:    body.OptionalText("show_time"),
+		Space:       body.OptionalText("space"),
 		Timezone:    body.OptionalText("timezone"),
 		ChartID:     readChartID(body),
 		Name:        body.TextOrEmpty("name"),

@@ -15,7 +15,7 @@ import (
 // into them, and the settings that it names are decoded again, with the same checks as for a new event.
 
 // settingNames are the fields that EventSpec reads. TestSettingNames compares them with engine.EventSpec.
-var settingNames = strings.Fields(`venue_id event_date show_time timezone chart_id name id_suffix unpublished series onsale_at offsale_at
+var settingNames = strings.Fields(`venue_id event_date show_time space timezone chart_id name id_suffix unpublished series onsale_at offsale_at
 	offsale_before_seconds hold_seconds prices
 	ticket_types channel_prices seat_prices fees taxes vouchers ticket_rules reserved_types ticket_type_info keep_after_decline cancel_on_dispute resale
 	checkout guest_checkout confirm_email mail_to strategy orphans limits pair_companions channels waiting_room`)

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { expandChart } from '../static/client/chart.js';
 import { stageOf } from '../static/client/stage.js';
-import { Settings, fateWords } from '../static/event/settings.js';
+import { Settings, fateWords, plannedAs } from '../static/event/settings.js';
 import { Live } from '../static/usher.js';
 import { Socket } from './encode.mjs';
 import { EVENT, fails, hold, newBuyer } from './purchase.mjs';
@@ -104,6 +104,13 @@ test('a limited type that the messages leave out is polled', async (t) => {
   server.event = early('sold_out', 0);
   await pass(130);
   assert.deepEqual([event.ticket_type_states.early.status, changes.length], ['sold_out', 1]);
+});
+
+test('an id tells the date, the time and the space that an event was created with', () => {
+  const parts = (id) => Object.values(plannedAs(id)).slice(1);
+  assert.deepEqual(parts('a_2:2030-05-01'), ['a_2', '2030-05-01', '', undefined]);
+  assert.deepEqual(parts('inn:2030-05-01~20'), ['inn', '2030-05-01', '', '20']);
+  assert.deepEqual(parts('rex:2030-05-01:20:00_2~screen_3'), ['rex', '2030-05-01', '20:00', 'screen_3']);
 });
 
 test('a postponed event says from when, and an old answer changes nothing', async () => {

@@ -16,7 +16,7 @@ import (
 )
 
 // This file implements usher event copy, which copies an event to many dates. event_copy_plan.go lists the copies to make, and this
-// file creates them. A copy is identified by its slot: its venue, date and show time. The command can be run again after an
+// file creates them. A copy is identified by its slot: its venue, date, show time and space. The command can be run again after an
 // interruption, and then skips the copies that exist.
 
 // eventCopyCmd calls POST /v1/events/{event_id}/copy for each new event.
@@ -152,7 +152,7 @@ func (c *eventCopyCmd) checkSeriesOf(copies []plannedCopy, existing map[string]*
 	}
 	for _, next := range copies {
 		if other, taken := seriesAt[next.slot()]; taken && other != next.series {
-			return fmt.Errorf("the series %s needs %s, which belongs to %s: a venue has one event at a time, so give each vehicle its own venue id",
+			return fmt.Errorf("the series %s needs %s, which belongs to %s: a space has one event at a time, so give each vehicle its own --space",
 				next.series, next.slot(), cmp.Or(other, "no series"))
 		}
 		seriesAt[next.slot()] = next.series
@@ -233,7 +233,7 @@ func (c *eventCopyCmd) print(t *cli.Term, e *engine.Event, raw json.RawMessage) 
 
 // slotOf returns the slot that an event occupies now. After a postponement, the slot differs from the id.
 func slotOf(e *engine.Event) string {
-	return plannedCopy{venue: e.VenueID, date: e.EventDate, showTime: e.ShowTime}.slot()
+	return plannedCopy{venue: e.VenueID, date: e.EventDate, showTime: e.ShowTime, space: e.Space}.slot()
 }
 
 // hasCode reports whether err is an error response of the API with this code.

@@ -30,12 +30,14 @@ const (
 type plannedCopy struct {
 	source                string // the id of the event that it copies
 	venue, date, showTime string
+	space                 string
 	series                string // set only with --whole-series; otherwise --series or the source's series applies
 }
 
-// slot returns the venue, date and time in the form of an event's id.
+// slot returns the venue, date, time and space in the form of an event's id.
 func (p plannedCopy) slot() string {
-	return strings.TrimSuffix(p.venue+":"+p.date+":"+p.showTime, ":")
+	start := strings.TrimSuffix(p.venue+":"+p.date+":"+p.showTime, ":")
+	return strings.TrimSuffix(start+"~"+p.space, "~")
 }
 
 // plan returns the copies in the order of their starts. body holds the settings that they all get.
@@ -75,8 +77,9 @@ func (c *eventCopyCmd) plan(ctx context.Context, body object) (copies []plannedC
 		for _, showTime := range times {
 			for _, source := range sources {
 				next := plannedCopy{source: source.EventID, venue: settingOr(body, "venue_id", source.VenueID), date: date, showTime: showTime}
+				next.space = settingOr(body, "space", source.Space)
 				if c.WholeSeries {
-					next.series = c.seriesAt(&named, date, showTime)
+					next.series = c.seriesAt(&named, date, showTime, settingOr(body, "space", named.Space))
 					offset := clockOf(source.EventDate, source.ShowTime).Sub(clockOf(named.EventDate, named.ShowTime))
 					hasShowTime := source.ShowTime != ""
 					next.moveBy(offset, hasShowTime)
@@ -121,7 +124,7 @@ func (c *eventCopyCmd) sources(ctx context.Context, named *engine.Event, times [
 	}
 	var sources []engine.Event
 	for _, n := range page.Items {
-		sources = append(sources, engine.Event{EventID: n.EventID, VenueID: n.VenueID, EventDate: n.EventDate, ShowTime: n.ShowTime})
+		sources = append(sources, engine.Event{EventID: n.EventID, VenueID: n.VenueID, EventDate: n.EventDate, ShowTime: n.ShowTime, Space: n.Space})
 	}
 	return sources, nil
 }
@@ -129,13 +132,18 @@ func (c *eventCopyCmd) sources(ctx context.Context, named *engine.Event, times [
 // startInSeriesID matches the date and time that seriesAt appends to a series id.
 var startInSeriesID = regexp.MustCompile(`-\d{4}-\d\d-\d\d(-\d{4})?$`)
 
-// seriesAt returns the id of the series for one copy of the whole series, e.g. line7-2030-05-04-0800. date and showTime are the
-// start of the named event's copy. They replace any date and time at the end of the original id.
-func (c *eventCopyCmd) seriesAt(named *engine.Event, date, showTime string) string {
-	if date == named.EventDate && showTime == named.ShowTime && c.Series == "" {
+// seriesAt returns the id of the series for one copy of the whole series, e.g. line7-2030-05-04-0800. date, showTime and space
+// are those of the named event's copy. The first two replace any date and time at the end of the original id. A new space comes before
+// them, so that vehicles that leave together do not share a series.
+func (c *eventCopyCmd) seriesAt(named *engine.Event, date, showTime, space string) string {
+	if date == named.EventDate && showTime == named.ShowTime && space == named.Space && c.Series == "" {
 		return named.Series // the dates include the original series, whose events exist and will be skipped
 	}
-	stem := cmp.Or(c.Series, startInSeriesID.ReplaceAllString(named.Series, ""))
+	stem := startInSeriesID.ReplaceAllString(named.Series, "")
+	if space != named.Space {
+		stem += "-" + space
+	}
+	stem = cmp.Or(c.Series, stem)
 	return strings.TrimSuffix(stem+"-"+date+"-"+strings.ReplaceAll(showTime, ":", ""), "-")
 }
 

@@ -22,7 +22,7 @@ type eventCreateCmd struct {
 	ChartID     string `placeholder:"ID" help:"Id of the seat map. See usher chart import. Required, except with --room-standalone."`
 	Series      string `placeholder:"ID" help:"Id that joins events to a series, e.g. the nights of a tour."`
 	Strategy    string `placeholder:"NAME" help:"Allocation pattern for claims that do not name one: direct, skip_locked, optimistic, lease, queue or auto (direct)."`
-	IDSuffix    int    `env:"-" placeholder:"N" help:"Append _N to the event's id, 2 to 99. Needed at the old date and time of a postponed or cancelled event."`
+	IDSuffix    int    `env:"-" placeholder:"N" help:"Append _N to the time in the event's id, 2 to 99. Needed at the old date and time of a postponed or cancelled event."`
 	Unpublished bool   `env:"-" help:"Hide the event from everybody without a key for it, until usher event change --publish."`
 	settingFlags
 	WaitingRoom        string `placeholder:"MAX,PER-MINUTE" help:"Put a waiting room in front of the sale. It admits at most MAX people at once, and PER-MINUTE new ones a minute, e.g. 5000,1200."`

@@ -19,6 +19,7 @@ import (
 type settingFlags struct {
 	Name           string      `help:"Name of the event, as buyers see it."`
 	ShowTime       string      `placeholder:"HH:MM" help:"The time of the show at the venue. Needed if the venue has several on that day."`
+	Space          string      `env:"-" placeholder:"ID" help:"The screen, room or vehicle, e.g. screen-2. Events in different spaces of a venue can start at the same time."`
 	OnsaleAt       string      `placeholder:"TIME" help:"When sales begin, e.g. '2026-12-01 10:00' in the event's time zone, or 2026-12-01T09:00:00Z. A new event without it is on sale at once."`
 	OffsaleAt      string      `placeholder:"TIME" help:"When sales end, in the same form. Seats held at that time can still be paid. Without it, sales end with the event's day."`
 	OffsaleBefore  *cli.Period `env:"-" placeholder:"DURATION" help:"End sales so long before the start, also if that moves: 15m, 2h or 1d. 0 is the start itself."`
@@ -55,7 +56,7 @@ func (f *settingFlags) addSettings(body object, eventDate string) error {
 	addGiven(body, object{
 		"name": f.Name, "event_date": eventDate, "show_time": f.ShowTime, "onsale_at": f.OnsaleAt, "offsale_at": f.OffsaleAt, "orphans": f.Orphans,
 	})
-	addGiven(body, object{"hold_seconds": f.HoldSeconds, "mail_to": f.MailTo, "resale": f.Resale})
+	addGiven(body, object{"space": f.Space, "hold_seconds": f.HoldSeconds, "mail_to": f.MailTo, "resale": f.Resale})
 	for name, on := range map[string]*bool{"guest_checkout": f.GuestCheckout, "confirm_email": f.ConfirmEmail, "pair_companions": f.PairCompanions} {
 		if on != nil {
 			body[name] = *on

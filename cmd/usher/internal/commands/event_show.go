@@ -87,6 +87,9 @@ func printEvent(t *cli.Term, e *engine.Event) {
 		return
 	}
 	t.Field("date", cli.When(e)+" in "+e.Timezone)
+	if e.Space != "" {
+		t.Field("space", e.Space)
+	}
 	t.Field("sale", saleWords(e, time.Now()))
 	if e.OffsaleBeforeSeconds != nil && e.OffsaleAt != nil {
 		t.Field("sale ends", cli.Time(e.Local(*e.OffsaleAt))+", which moves with the start")

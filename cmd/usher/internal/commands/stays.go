@@ -75,7 +75,8 @@ func stretchesOf(b *engine.Booking) (all []stretch) {
 // isDayAfter reports whether the event id equals the id earlier, except that its date is one day later. A night can be exchanged
 // for any event of the series, so after an exchange this is the only evidence that two nights are consecutive.
 func isDayAfter(earlier, id string) bool {
-	date := strings.Split(earlier, ":")[1]
+	_, date, _ := strings.Cut(earlier, ":")
+	date = date[:min(len(date), len(time.DateOnly))]
 	day, err := time.Parse(time.DateOnly, date)
 	return err == nil && id == strings.Replace(earlier, ":"+date, ":"+day.AddDate(0, 0, 1).Format(time.DateOnly), 1)
 }

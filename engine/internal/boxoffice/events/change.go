@@ -204,7 +204,7 @@ func (m *Manager) checkChange(ctx context.Context, ref *catalog.Event, next *set
 		}
 	}
 
-	// EventID derives an id from the settings' venue, date and time. If it differs, the event moves, and its new time must be free.
+	// EventID derives an id from the settings' venue, date, time and space. If it differs, the event moves, and its new time must be free.
 	if next.EventID() == was.EventID() {
 		return nil
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file checks an event's date and sale times: it warns about changes, and rejects two events at one venue and time. Unique
+// This file checks an event's date and sale times: it warns about changes, and rejects two events in one space of a venue at one time. Unique
 // ids do not ensure that, because a postponed event keeps the id with its original date.
 //
 // "Offsale" is the end of an event's sale, in unix ms, or 0 if it has none. A "slot" is a venue, date and time, in the form in which
@@ -96,9 +96,17 @@ func sameTime(a, b *time.Time) bool {
 	return a.Equal(*b)
 }
 
-// checkTimeIsFree returns ErrEventExists if an event other than ownID takes place at the venue, date and time of these settings.
+// spaceVersion is the cluster version from which all nodes can read an id with a space, and keep the space when they change settings.
+const spaceVersion = 19
+
+// checkTimeIsFree returns ErrEventExists if an event other than ownID takes place at the venue, space, date and time of these settings.
 // Cancelled events do not count. It reads this node's replicas, so it can miss a concurrent change.
 func checkTimeIsFree(ctx context.Context, c *catalog.Catalog, s *settings.Settings, ownID string) error {
+	if s.Space != "" {
+		if err := c.Replicas.Require(ctx, directoryGroup, spaceVersion); err != nil {
+			return err
+		}
+	}
 	candidates, err := eventsPossiblyAt(c, s)
 	if err != nil {
 		return err
@@ -114,7 +122,7 @@ func checkTimeIsFree(ctx context.Context, c *catalog.Catalog, s *settings.Settin
 		if err != nil {
 			return err
 		}
-		if other.Settings.Slot() != s.Slot() {
+		if !other.Settings.Clashes(s) {
 			continue
 		}
 		cancelled, err := other.Cancellation()
@@ -122,7 +130,7 @@ func checkTimeIsFree(ctx context.Context, c *catalog.Catalog, s *settings.Settin
 			return err
 		}
 		if cancelled.At == 0 {
-			return fmt.Errorf("%w: %s takes place at that date and time. Choose another date or show_time", shard.ErrEventExists, id)
+			return fmt.Errorf("%w: %s takes place at that date and time. Choose another date, show_time or space", shard.ErrEventExists, id)
 		}
 	}
 	return nil
@@ -197,6 +205,9 @@ func existsError(ctx context.Context, c *catalog.Catalog, id string) error {
 		fate := ""
 		if ref.Settings.EventID() != id {
 			fate = "moved to " + ref.Settings.When()
+			if ref.Settings.Space != "" {
+				fate += " in " + ref.Settings.Space
+			}
 		} else if cancelled, _ := ref.Cancellation(); cancelled.At != 0 {
 			fate = "cancelled"
 		}
@@ -205,5 +216,5 @@ func existsError(ctx context.Context, c *catalog.Catalog, id string) error {
 				shard.ErrEventExists, id, fate, max(ref.Settings.IDSuffix, 1)+1)
 		}
 	}
-	return fmt.Errorf("%w: %s. To correct its settings, change it. Another event on that day needs a different show_time", shard.ErrEventExists, id)
+	return fmt.Errorf("%w: %s. To correct its settings, change it. Another event on that day needs a different show_time or space", shard.ErrEventExists, id)
 }

@@ -118,12 +118,13 @@ type Summary struct {
 	delay       int32 // seconds from the event's position in its series to StartsAt
 	Packages    map[string]settings.Package
 
-	chart unique.Handle[chartVersion] // many events share one
+	place unique.Handle[place] // many events share one
 }
 
-type chartVersion struct {
-	id  string
-	sum [32]byte
+// place is an event's space, and the version of its chart.
+type place struct {
+	space, chartID string
+	chartSum       [32]byte
 }
 
 // rank returns the rank of the event with this summary, which must be in a series.
@@ -133,9 +134,12 @@ func (s *Summary) rank(id string) rank {
 
 // Chart returns the id and the SHA-256 of the event's chart.
 func (s *Summary) Chart() (id string, sum [32]byte) {
-	v := s.chart.Value()
-	return v.id, v.sum
+	v := s.place.Value()
+	return v.chartID, v.chartSum
 }
+
+// Space returns the space of the venue that the event takes place in; it may be empty.
+func (s *Summary) Space() string { return s.place.Value().space }
 
 // Summary returns an event's summary. Its settings are decoded once for each version, and an archived event stays on disk.
 func (c *Catalog) Summary(l *Listing) (*Summary, error) {
@@ -171,6 +175,7 @@ func summarize(l *Listing, meta []byte, chart [32]byte) *Summary {
 	var set struct {
 		EventDate   string                      `json:"event_date"`
 		ShowTime    string                      `json:"show_time"`
+		Space       string                      `json:"space"`
 		Timezone    string                      `json:"timezone"`
 		StartsAt    time.Time                   `json:"starts_at"`
 		ChartID     string                      `json:"chart_id"`
@@ -182,7 +187,7 @@ func summarize(l *Listing, meta []byte, chart [32]byte) *Summary {
 	s := &Summary{
 		EventDate: sharedSubstring(l.ID, set.EventDate), ShowTime: sharedSubstring(l.ID, set.ShowTime), StartsAt: set.StartsAt,
 		LowerName: strings.ToLower(set.Name), FoldedName: spelling.Fold(set.Name), Unpublished: set.Unpublished, Corrupt: err != nil,
-		Packages: set.Packages, chart: unique.Make(chartVersion{set.ChartID, chart}),
+		Packages: set.Packages, place: unique.Make(place{set.Space, set.ChartID, chart}),
 	}
 	if l.Series != "" {
 		r := rankOf(l.ID, set.EventDate, set.ShowTime, set.Timezone, set.StartsAt)

@@ -61,9 +61,10 @@ func rankOf(id, date, showTime, timezone string, startsAt time.Time) rank {
 	return r
 }
 
-// timeInID returns the date and the show time, if any, that an event was created with. An id is venue:date[:time][_suffix].
+// timeInID returns the date and the show time, if any, that an event was created with. An id is venue:date[:time][_suffix][~space].
 func timeInID(id string) (date, showTime string) {
 	_, at, _ := strings.Cut(id, ":")
+	at, _, _ = strings.Cut(at, "~")
 	at, _, _ = strings.Cut(at, "_")
 	date, showTime, _ = strings.Cut(at, ":")
 	return date, showTime
@@ -100,6 +101,8 @@ func (r rank) isBetween(first, last rank) bool {
 type ranked struct {
 	*Listing
 	rank rank
+	// parallel is 1 + the index of the last earlier event that takes place at the same venue and time, or 0 if there is none.
+	parallel int
 }
 
 // seriesOrder holds the events of a series in their order, also those that are still being created. It is immutable.
@@ -227,11 +230,41 @@ func (c *Catalog) sortSeries(x *index, s Series, from string) (*seriesOrder, err
 		if err != nil {
 			return nil, err
 		}
-		order.events = append(order.events, ranked{l, summary.rank(l.ID)})
+		order.events = append(order.events, ranked{Listing: l, rank: summary.rank(l.ID)})
 	}
 	slices.SortFunc(order.events, func(a, b ranked) int { return a.rank.compare(b.rank) })
 	if !slices.IsSortedFunc(order.events, func(a, b ranked) int { return cmp.Compare(a.rank.start, b.rank.start) }) {
 		order.overtaking = slices.DeleteFunc(slices.Clone(order.events), func(e ranked) bool { return !e.rank.rescheduled })
 	}
+	order.linkParallel()
 	return order, nil
+}
+
+// linkParallel sets the field parallel of all events. Two events of a venue are parallel if they start together, or if they were
+// planned for the same time in different spaces. Cancelled events do not count. All summaries must have been read.
+func (o *seriesOrder) linkParallel() {
+	type moment struct {
+		venue string
+		at    int64
+	}
+	lastStarting := make(map[moment]int, len(o.events))
+	previous := 0 // as in ranked.parallel
+	for i := range o.events {
+		e := &o.events[i]
+		if e.Cancelled {
+			continue
+		}
+		start := moment{e.Venue(), e.rank.start}
+		e.parallel = lastStarting[start]
+		if previous > 0 && e.isPlannedBeside(&o.events[previous-1]) {
+			e.parallel = previous
+		}
+		previous = i + 1
+		lastStarting[start] = previous
+	}
+}
+
+func (e *ranked) isPlannedBeside(other *ranked) bool {
+	samePlan := e.rank.position == other.rank.position && e.Venue() == other.Venue()
+	return samePlan && e.summary.Load().Space() != other.summary.Load().Space()
 }

@@ -168,6 +168,14 @@ func (c *Catalog) listSpan(first, last *Event, caughtUp bool) ([]ranked, error) 
 		return nil, errUnlisted
 	}
 
+	// Parallel events are alternatives: a stay must not get both as two of its nights.
+	for i := range span {
+		if other := span[i].parallel - 1; other >= from {
+			return nil, input.Invalid("through", "makes a span of %s and %s, which take place at the same time. Give each space a series of its own",
+				order.events[other].ID, span[i].ID)
+		}
+	}
+
 	// A late leg and a slot that was moved within its day look alike, so a span that either now falls into is not sold.
 	for _, other := range order.overtaking {
 		isOutside := other.rank.compare(first.rank) < 0 || other.rank.compare(last.rank) > 0

@@ -72,6 +72,7 @@ func fromSpec(spec *Spec, old *Settings) (*Settings, error) {
 	return s, cmp.Or(
 		input.InRange("hold_seconds", s.HoldSeconds, 1, 3600),
 		input.InRange("id_suffix", cmp.Or(s.IDSuffix, 2), 2, 99), // 0 means no suffix
+		input.CheckOptionalID("space", s.Space),
 		CheckMode("strategy", s.Strategy),
 		input.CheckPrintable("name", s.Name, MaxName),
 		input.CheckOptionalText("Idempotency-Key", s.IdempotencyKey),
@@ -131,21 +132,33 @@ func Read(eventID string, meta []byte) (s Settings, err error) {
 	return s, nil
 }
 
-// EventID returns the id of an event that is created with these settings.
+// EventID returns the id of an event that is created with these settings: venue_id:event_date[:show_time][_id_suffix][~space]. The
+// space comes last because it may contain underscores.
 func (s *Settings) EventID() string {
-	if s.IDSuffix == 0 {
-		return s.Slot()
+	id := s.Slot()
+	if s.IDSuffix != 0 {
+		id += fmt.Sprint("_", s.IDSuffix)
 	}
-	return fmt.Sprint(s.Slot(), "_", s.IDSuffix)
+	if s.Space != "" {
+		id += "~" + s.Space
+	}
+	return id
 }
 
-// Slot returns venue_id:event_date[:show_time], which names a venue at a time. Only one event can take place in a slot.
+// Slot returns venue_id:event_date[:show_time], which names a venue at a time.
 func (s *Settings) Slot() string {
 	id := s.VenueID + ":" + s.EventDate
 	if s.ShowTime != "" {
 		id += ":" + s.ShowTime
 	}
 	return id
+}
+
+// Clashes reports whether two events would take the same space at the same time. Between events on different charts, a suffix counts
+// as a space of its own.
+func (s *Settings) Clashes(other *Settings) bool {
+	isNumberedApart := s.IDSuffix != other.IDSuffix && s.ChartID != other.ChartID
+	return s.Slot() == other.Slot() && s.Space == other.Space && !isNumberedApart
 }
 
 // DeepCopy returns a copy of the spec that shares no memory with the settings. The caller may change the copy while concurrent

@@ -13,6 +13,7 @@ type Spec struct {
 	VenueID                   string                   `json:"venue_id"`
 	EventDate                 string                   `json:"event_date"`
 	ShowTime                  string                   `json:"show_time,omitempty"`
+	Space                     string                   `json:"space,omitempty"`
 	Timezone                  string                   `json:"timezone,omitempty"`
 	ChartID                   string                   `json:"chart_id"`
 	Name                      string                   `json:"name,omitempty"`

@@ -115,7 +115,13 @@ export function changeWords(words, before, now, { keeps, warned, repriced }) {
  */
 export function fateWords(words, event) {
   if (event.status === 'cancelled') return words.text('event.cancelled');
-  const [, date, ...time] = event.event_id.replace(/_\d+$/, '').split(':'); // the id keeps the date that the event was created with
-  if (!event.event_date || (date === event.event_date && time.join(':') === (event.show_time ?? ''))) return '';
-  return words.text('event.moved_from', { date: words.when({ ...event, event_date: date, show_time: time.join(':') }) });
+  const { event_date, show_time } = plannedAs(event.event_id);
+  if (!event.event_date || (event_date === event.event_date && show_time === (event.show_time ?? ''))) return '';
+  return words.text('event.moved_from', { date: words.when({ ...event, event_date, show_time, space: undefined }) });
+}
+
+/** Returns what an event was created with, which its id keeps: `venue:date[:time][_suffix][~space]`. @param {string} event_id */
+export function plannedAs(event_id) {
+  const [, venue_id, event_date, show_time = '', space] = /^([^:]*):?([\d-]*)(?::(\d\d:\d\d))?[^~]*(?:~(.*))?$/s.exec(event_id) ?? [];
+  return { event_id, venue_id, event_date, show_time, space };
 }

@@ -70,7 +70,7 @@ export class Copies {
       const byTicket = (value) => Object.fromEntries(tickets.map((t) => [t.ticket_id, value(t, t.ticket_id)]));
       const copy = /** @type {Copy} */ ({
         booking: { ...pick(booking, 'booking_id code status buyer_name'), tickets },
-        event: pick(event, 'event_id venue_id name event_date show_time starts_at offsale_at status ticket_type_info'),
+        event: pick(event, 'event_id venue_id name event_date show_time space starts_at offsale_at status ticket_type_info'),
         venue: visit.venue ?? before?.venue,
         codes: byTicket((_, id) => (typeof wallet.codes.of(id) === 'string' ? before?.codes[id] : wallet.codes.of(id))),
         names: byTicket((t, id) => (visit.chart ? { ...namesOf(visit, t), i: -1 } : before?.names[id])),

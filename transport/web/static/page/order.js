@@ -1,4 +1,5 @@
 import { readChart } from '../event/chart.js';
+import { plannedAs } from '../event/settings.js';
 import { KeptGuests } from '../guests/keptguests.js';
 import { isSeason } from '../tickets/wallet.js';
 import { Usher, UsherError } from '../usher.js';
@@ -88,8 +89,8 @@ export class Order {
   #readEvent(event_id) {
     return this.usher.event(event_id).catch((error) => {
       if (error.code !== 'unknown_event') throw error;
-      const [venue_id, event_date, ...time] = event_id.replace(/_\d+$/, '').split(':');
-      return { event_id, venue_id, event_date, show_time: time.join(':'), starts_at: event_date, ...this.#nightOf(event_id)?.event, unpublished: true };
+      const planned = plannedAs(event_id);
+      return { ...planned, starts_at: planned.event_date, ...this.#nightOf(event_id)?.event, unpublished: true };
     });
   }
 

@@ -1,6 +1,6 @@
 import { fold } from '../elements/controls.js';
 import { h } from '../elements/dom.js';
-import { fateWords } from '../event/settings.js';
+import { fateWords, plannedAs } from '../event/settings.js';
 import { isComing } from '../page/programme.js';
 import { whereIs } from '../tickets/card.js';
 import { refundsOf, refundWords } from '../tickets/receipt.js';
@@ -154,6 +154,6 @@ const passOf = (passes, { ticket_id }) => passes.find((pass) => pass.ticket_ids.
 
 /** Returns what an id tells of a night, for one that the calendar lacks because it is unpublished. @param {string} event_id */
 function plannedNight(event_id) {
-  const [, event_date, ...time] = event_id.replace(/_\d+$/, '').split(':');
-  return { event_id, event_date, show_time: time.join(':'), starts_at: `${event_date}T23:59Z` };
+  const planned = plannedAs(event_id);
+  return { ...planned, starts_at: `${planned.event_date}T23:59Z` };
 }

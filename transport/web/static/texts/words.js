@@ -234,14 +234,15 @@ export class Words {
 
   // ---- events
 
-  /** Returns an event's date in its own time zone, with its time if it has one: a hotel night has none. @param {Partial<Omit<import('../usher.js').EventInfo, 'status'>>} event */
+  /** Returns an event's date in its own time zone, with its time and its space if it has them. @param {Partial<Omit<import('../usher.js').EventInfo, 'status'>>} event */
   when(event) {
     // The venue's date and time need no zone, which this browser may not know.
     const starts = new Date(event.event_date ? `${event.event_date}T${event.show_time || '00:00'}Z` : event.starts_at ?? NaN);
     if (Number.isNaN(starts.getTime())) return event.event_id;
     /** @type {Intl.DateTimeFormatOptions} */
     const time = event.show_time ? { hour: 'numeric', minute: '2-digit' } : {};
-    return new Intl.DateTimeFormat(this.#locales, { weekday: 'short', day: 'numeric', month: 'short', year: 'numeric', ...time, timeZone: event.event_date ? 'UTC' : event.timezone || 'UTC' }).format(starts);
+    const format = new Intl.DateTimeFormat(this.#locales, { weekday: 'short', day: 'numeric', month: 'short', year: 'numeric', ...time, timeZone: event.event_date ? 'UTC' : event.timezone || 'UTC' });
+    return event.space ? this.facts([format.format(starts), event.space]) : format.format(starts);
   }
 
   /** Returns an event's name and date, for a list of events. @param {import('../usher.js').EventInfo} event */

@@ -18,7 +18,7 @@ import { meantBy, idFromName, type Named } from '../venues/naming';
 import { SlotTable, useCreation } from './Creation';
 import { MAX_SLOTS } from './dates';
 import { DatesField, newDates, slotsOf } from './DatesField';
-import { TimeZoneField } from './fields';
+import { SpaceField, TimeZoneField } from './fields';
 import { CheckoutCard, OnlineCard } from './OnlineFields';
 import { copyOf, newPlan, specOf, type Plan } from './plan';
 import { BasicFields, CopyFields, editingOf, PriceFields, RoomFields, SaleFields, SeriesField, TypeDateFields } from './PlanFields';
@@ -118,6 +118,7 @@ function PlanForm({ first, venues, firstVenue }: Start) {
           <Card title={t('Event')}>
             <BasicFields {...{ plan, change }} />
             <VenueField venues={venues} value={venue} onChange={setTypedVenue} />
+            <SpaceField {...editingOf({ plan, change })} />
             {first.source && <CopyFields {...{ plan, change }} source={first.source} />}
           </Card>
           <Card title={t('When')}>

@@ -7,7 +7,7 @@ import { Button, Card, CheckField, Facts, Notice, NumberField, SelectField, Text
 import { placesOf } from './counts';
 import { SettingsForm } from './draft';
 import type { Editing } from './editable';
-import { DateFields, LimitFields, ResaleField, SaleBeginsField, SaleEndFields, SaleEndsField } from './fields';
+import { DateFields, LimitFields, ResaleField, SaleBeginsField, SaleEndFields, SaleEndsField, SpaceField } from './fields';
 import { MoveDialog } from './MoveDialog';
 import { CheckoutCard, OnlineCard } from './OnlineFields';
 import { Presales } from './Presales';
@@ -36,6 +36,7 @@ export function Settings(tab: EventTabProps) {
                 <NameField {...editing} />
                 <DateFields {...editing} />
                 <small class="muted">{t('All times are those of {zone}. Tickets stay valid if the date changes.', { zone: event.timezone.replaceAll('_', ' ') })}</small>
+                <SpaceField {...editing} />
               </Card>
               <OnlineCard {...editing} venueId={event.venue_id} hasOrders={placesOf(event).sold > 0} />
             </div>

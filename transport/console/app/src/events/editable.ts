@@ -22,10 +22,10 @@ export function mapTypeDates(types: Record<string, TypeInfo>, change: (time: str
 /** Times are local, and maps are never absent, so that emptying one patches only the entries that the form has seen. */
 export function editable(event: Partial<Api['Event']>) {
   const local = (moment?: string) => moment && localTimeOf(moment, event.timezone);
-  const { name, event_date, show_time, hold_seconds, orphans, pair_companions, keep_after_decline, cancel_on_dispute, resale, unpublished, guest_checkout, confirm_email, mail_to } = event;
+  const { name, event_date, show_time, space, hold_seconds, orphans, pair_companions, keep_after_decline, cancel_on_dispute, resale, unpublished, guest_checkout, confirm_email, mail_to } = event;
   const { prices = {}, ticket_types = {}, channel_prices = {}, seat_prices = {}, fees = {}, taxes = {}, ticket_rules = {}, reserved_types = {}, ticket_type_info = {}, limits = {}, checkout = {} } = event;
   return {
-    name, event_date, show_time, hold_seconds, orphans, pair_companions, keep_after_decline, cancel_on_dispute, resale, unpublished, guest_checkout, confirm_email, mail_to,
+    name, event_date, show_time, space, hold_seconds, orphans, pair_companions, keep_after_decline, cancel_on_dispute, resale, unpublished, guest_checkout, confirm_email, mail_to,
     prices, ticket_types, channel_prices, seat_prices, fees, taxes, ticket_rules, reserved_types, limits, checkout,
     ticket_type_info: mapTypeDates(ticket_type_info, local),
     presales: mapValues(event.presales, ({ from, until, all_seats }): Presale => ({ from: local(from)!, until: local(until ?? undefined), all_seats: all_seats ?? undefined })),

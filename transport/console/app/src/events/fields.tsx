@@ -76,6 +76,11 @@ export function DateFields({ value, set }: Editing) {
   );
 }
 
+export function SpaceField({ value, set }: Editing) {
+  const hint = t('Only if the venue has several events at the same time, such as screen-2.');
+  return <TextField label={t('Screen, room or vehicle')} name="space" format="id" hint={hint} value={value.space ?? ''} onChange={(space) => set({ space: space || undefined })} />;
+}
+
 export function SaleBeginsField({ value, set }: Editing) {
   return <TextField label={t('Sale begins')} name="onsale_at" type="datetime-local" hint={t('Empty: at once.')} value={value.onsale_at ?? ''} onChange={(at) => set({ onsale_at: at || undefined })} />;
 }

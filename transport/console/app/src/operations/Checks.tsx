@@ -40,7 +40,7 @@ const findingText = ({ text }: Api['Finding']) => inStaffWords(text.replace(/--(
 
 /** A finding that ends with a list of events' ids gets their names, as links. */
 function FindingText({ finding }: { finding: Api['Finding'] }) {
-  const [, text, list] = /^(.*:) ((?:[\w.-]+:\d{4}-[\d:_-]+(?:, )?)+(?:\d+ more)?)\.$/.exec(finding.text) ?? [];
+  const [, text, list] = /^(.*:) ((?:[\w.-]+:\d{4}-[\d:_-]+(?:~[\w.-]+)?(?:, )?)+(?:\d+ more)?)\.$/.exec(finding.text) ?? [];
   if (!list) return <p>{findingText(finding)}</p>;
   return (
     <>

@@ -35,7 +35,8 @@ export interface Order extends Venue {
 export async function readTimeline(booking: Api['Booking']): Promise<string[]> {
   const ids = eventIdsOf(booking).sort();
   if (!booking.through || !booking.items?.some((item) => item.status === 'exchanged')) return ids;
-  const query = { from: ids[0].split(':')[1], to: ids.at(-1)!.split(':')[1], unpublished: true, limit: 1000 };
+  const dateIn = (id: string) => id.split(':')[1].slice(0, 'YYYY-MM-DD'.length);
+  const query = { from: dateIn(ids[0]), to: dateIn(ids.at(-1)!), unpublished: true, limit: 1000 };
   const read = () => call('GET', '/v1/events/{event_id}/series', { path: { event_id: booking.event_id }, query });
   const { items } = await recently(`series ${ids[0]} ${query.to}`, read);
   return [...new Set([...ids, ...items.map((night) => night.event_id)])].sort();

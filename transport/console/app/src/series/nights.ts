@@ -5,7 +5,7 @@ import type { Api, Result } from '../api/types';
 import { eventStart } from '../text/format';
 
 export type Night = Result<'GET', '/v1/events/{event_id}/series'>['items'][number];
-export type Dated = Pick<Night, 'event_id' | 'event_date' | 'show_time' | 'name'>;
+export type Dated = Pick<Night, 'event_id' | 'event_date' | 'show_time' | 'space' | 'name'>;
 
 /** Loads the nights of an event's series from a date, or else those that are still to come; none if it has no series. */
 export function useNights({ event_id, series }: Pick<Api['Event'], 'event_id' | 'series'>, from?: string): Load<Night[]> {
@@ -20,7 +20,7 @@ export function useNights({ event_id, series }: Pick<Api['Event'], 'event_id' | 
   }, [event_id, series, from]);
 }
 
-export const nightStart = ({ event_date, show_time }: Dated) => eventStart({ event_date, show_time, starts_at: `${event_date}T${show_time}Z`, timezone: 'UTC' });
+export const nightStart = ({ event_date, show_time, space }: Dated) => eventStart({ event_date, show_time, space, starts_at: `${event_date}T${show_time}Z`, timezone: 'UTC' });
 
 /** Adds the name where it tells nights apart, as with a club's matches. */
 export const nightLabel = (night: Dated, all: Dated[]) => (night.name && all.some(({ name }) => name && name !== night.name) ? `${nightStart(night)} · ${night.name}` : nightStart(night));

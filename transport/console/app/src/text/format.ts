@@ -68,15 +68,17 @@ export const lookUp = { venueName: (id: string) => id };
 
 export const eventName = (event: Pick<Api['Event'], 'name' | 'event_id'>) => event.name || t('Event at {venue}', { venue: lookUp.venueName(event.event_id.split(':')[0]) });
 
-/** Returns when an event begins, in its own time zone. */
-export function eventStart(event: Pick<Api['Event'], 'event_date' | 'show_time' | 'starts_at' | 'timezone'>): string {
-  if (!event.show_time) return formatDay(event.event_date);
-  return formatMoment(event.starts_at, { weekday: 'short', day: 'numeric', month: 'short', year: 'numeric', hour: 'numeric', minute: '2-digit', timeZone: event.timezone });
+/** Returns when an event begins, in its own time zone. Its space follows, to tell parallel events apart. */
+export function eventStart(event: Pick<Api['Event'], 'event_date' | 'show_time' | 'space' | 'starts_at' | 'timezone'>): string {
+  const start = event.show_time
+    ? formatMoment(event.starts_at, { weekday: 'short', day: 'numeric', month: 'short', year: 'numeric', hour: 'numeric', minute: '2-digit', timeZone: event.timezone })
+    : formatDay(event.event_date);
+  return event.space ? `${start} (${event.space})` : start;
 }
 
 /** Returns the date and time with which an event was created, for when it cannot be read. It may have been postponed since. */
 export function startInId(eventId: string): string {
-  const [, day, time] = /:(\d{4}-\d\d-\d\d)(?::(\d\d:\d\d))?$/.exec(eventId) ?? [];
+  const [, day, time, space] = /:(\d{4}-\d\d-\d\d)(?::(\d\d:\d\d))?(?:_\d+)?(?:~(.+))?$/.exec(eventId) ?? [];
   const starts_at = `${day}T${time ?? '00:00'}Z`;
-  return !day || Number.isNaN(Date.parse(starts_at)) ? '' : eventStart({ event_date: day, show_time: time, starts_at, timezone: 'UTC' });
+  return !day || Number.isNaN(Date.parse(starts_at)) ? '' : eventStart({ event_date: day, show_time: time, space, starts_at, timezone: 'UTC' });
 }

@@ -19,7 +19,7 @@ const TERMS = new Map(Object.entries({ booking: 'order', bookings: 'orders', boo
 const QUOTED = /("(?:[^"\\]|\\.)*"|“[^”]*”)/;
 /** Advice that only the command line or the API can follow. It reaches from the last punctuation to the end of its sentence. */
 const ADVICE = /(?:^|[,;:.] )(?:(?![,;:.] ).)*?(?<!\S)(?:--[a-z]|\?\w+=|\/v1\/).*?(?=\. |\.?$)/g;
-const EVENT_ID = /(?:(?:the )?event )?[\w.-]+:\d{4}-\d\d-\d\d(?::\d\d:\d\d)?/g;
+const EVENT_ID = /(?:(?:the )?event )?[\w.-]+:\d{4}-\d\d-\d\d(?::\d\d:\d\d)?(?:_\d+)?(?:~[\w.-]*[\w-])?/g;
 const GUEST_ID = /(?:(?:the )?holder )?usher-guest-[\w-]+/g;
 const PENDING_ID = /(?:(?:the )?holder )?usher-queue-\w+/g;
 const OTHER_ID = /:? ?\b(?:[a-z]{2,5}_(?=[a-z]*\d)[0-9a-z]{12,}|counter-[0-9a-f-]{20,})/g;
