@@ -118,8 +118,8 @@ type Config struct {
 	// MiB, or a tenth of the file system if that is less; negative turns the check off.
 	DiskReserve int64
 	// ArchiveAfter is how long after the end of its sale an event stays in memory. Afterwards it is read from Dir
-	// on demand, and behaves the same. 0 means 30 days, negative means forever. An event whose
-	// sale has no end stays.
+	// on demand, and behaves the same. 0 means 30 days, negative means forever. An event whose sale has no end, such
+	// as a stock, stays, but its bookings leave memory this long after their last change.
 	ArchiveAfter time.Duration
 	// Backup, if not nil, ships every change to an object store, from which RestoreFrom restores any moment.
 	Backup *ContinuousBackup

@@ -48,7 +48,8 @@ func (g *Group) startArchiving() {
 	}
 }
 
-// archiveEnded is the job that evicts the events whose sale ended more than Config.ArchiveAfter ago.
+// archiveEnded is the job that evicts the events whose sale ended more than Config.ArchiveAfter ago, and equally old bookings of
+// the events whose sale has no end.
 func (g *Group) archiveEnded() time.Duration {
 	switch n, err := g.fsm.ArchiveEnded(g.clock.Now()); {
 	case err != nil:

@@ -108,7 +108,7 @@ type Config struct {
 	// happens before a write fails.
 	DiskReserve int64
 	// ArchiveAfter is how long after the end of its sale an event stays in memory. Then it is read from disk when somebody
-	// asks for it. 0 means 30 days, negative means forever.
+	// asks for it. 0 means 30 days, negative means forever. If the sale has no end, it counts for each booking from its last change.
 	ArchiveAfter time.Duration
 	// EraseWithin is how long personal data that was removed from a booking may stay in the node's files. 0 means 24 hours.
 	EraseWithin time.Duration

@@ -19,7 +19,8 @@ import (
 // command's result nor the digest, the hash by which replicas compare their states, depends on what is archived. So each replica
 // decides for itself what to evict.
 //
-// archive_evict.go evicts events, and archive_snapshot.go copies their blocks to snapshots and back.
+// archive_evict.go evicts events, and archive_snapshot.go copies their blocks to snapshots and back. An event whose sale has no end
+// stays in memory, and archive_pages.go evicts its old bookings.
 //
 // Events are known by their number, no, in their group (the events that share one Raft log).
 
@@ -30,6 +31,9 @@ type archive struct {
 	events []*archivedEvent // by event number, and nil for an event in memory; it may be shorter than State.events
 	count  int              // how many events are archived
 	last   uint64           // no archived booking has a later position in the feed
+
+	runs    map[uint32][]positionRun // the evicted feed positions of events in memory, by event number
+	runsEnd uint64                   // no run has a later position
 
 	watched map[uint32]struct{} // the events that report when seats come back on sale, archived or not
 
@@ -246,5 +250,5 @@ func (s *State) AppendStored(list []frame.Stored) []frame.Stored {
 			list = append(list, a.head, a.body, a.holders)
 		}
 	}
-	return list
+	return s.appendStoredPages(list)
 }

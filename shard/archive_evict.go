@@ -60,15 +60,7 @@ func evictable(e *inventory.Event, endedBefore int64) bool {
 	if at := e.OffsaleAt(); at == 0 || at > endedBefore {
 		return false // the sale has no end, or had not ended by then
 	}
-	if e.Due() != never || e.ActiveHolds() > 0 {
-		return false // the event has timed work or holds
-	}
-	for n := uint32(1); n <= e.Bookings(); n++ {
-		if m := e.Booking(n).Money; m == inventory.MoneyReserved || m == inventory.MoneyReturning {
-			return false
-		}
-	}
-	return true
+	return e.Due() == never && e.ActiveHolds() == 0 && !e.AwaitsMoney()
 }
 
 // Store writes the event to an archive.
@@ -127,6 +119,7 @@ func (s *State) shrinkFeed() {
 func (s *State) evict(no uint32, into *archivedEvent) {
 	s.archive.events[no] = into
 	s.events[no] = nil
+	delete(s.archive.runs, no)
 	s.indexes.forget(no)
 	s.archive.count++
 	s.archive.changes++

@@ -49,7 +49,7 @@ func (s *State) DigestOf(no uint32) uint64 {
 	return s.events[no].Digest()
 }
 
-// CancelledBookings counts the cancelled bookings of event no, which must exist, without reading the archive.
+// CancelledBookings counts the cancelled bookings of event no, which must exist. It does not load an archived event.
 func (s *State) CancelledBookings(no uint32) uint32 {
 	if a := s.archive.get(no); a != nil {
 		return a.cancelled

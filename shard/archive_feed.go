@@ -90,10 +90,7 @@ func (p *PastChanges) collect(load func(pastSource) (any, error)) {
 	// Visit the events in the order of their earliest change, so that the rest can be skipped once the page is full.
 	slices.SortFunc(sources, func(x, y pastSource) int { return cmp.Compare(x.first, y.first) })
 	for _, from := range sources {
-		before := uint64(math.MaxUint64) // only changes before this position can still get on the page
-		if len(p.found) == limit {
-			before = p.found[limit-1].Seq
-		}
+		before := endOfPage(p.found, limit)
 		if from.first > before {
 			return // all changes of this event and the next ones come later
 		}
@@ -110,9 +107,23 @@ func (p *PastChanges) collect(load func(pastSource) (any, error)) {
 				p.found = append(p.found, b.Entry(from.no, n))
 			}
 		}
-		slices.SortFunc(p.found, func(x, y inventory.FeedEntry) int { return cmp.Compare(x.Seq, y.Seq) })
-		p.found = p.found[:min(len(p.found), limit)]
+		p.found = firstChanges(p.found, limit)
 	}
+}
+
+// endOfPage returns the position before which a change must lie to get on a page of limit changes that has the ascending changes in
+// found.
+func endOfPage(found []inventory.FeedEntry, limit int) uint64 {
+	if len(found) == limit {
+		return found[limit-1].Seq
+	}
+	return math.MaxUint64
+}
+
+// firstChanges sorts changes, and returns up to limit of the first.
+func firstChanges(changes []inventory.FeedEntry, limit int) []inventory.FeedEntry {
+	slices.SortFunc(changes, func(x, y inventory.FeedEntry) int { return cmp.Compare(x.Seq, y.Seq) })
+	return changes[:min(len(changes), limit)]
 }
 
 // entries returns the first changes of archived bookings after seq, at most limit, in order. It parses the events itself if Load has

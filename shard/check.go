@@ -24,7 +24,8 @@ func (s *State) Check() error {
 	return c.check()
 }
 
-// CheckLive verifies the invariants without reading the archive. It skips the archived events, and the records that refer to them.
+// CheckLive verifies the invariants of the events in memory, with their evicted pages. It skips the archived events, and the records
+// that refer to them.
 func (s *State) CheckLive() error { return (&checker{State: s}).check() }
 
 // checker is one run of Check or CheckLive.

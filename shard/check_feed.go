@@ -2,6 +2,7 @@ package shard
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/usherhq/usher/shard/inventory"
@@ -78,7 +79,7 @@ func (c *checker) checkSubscribers() error {
 	return nil
 }
 
-// checkOrder verifies that feed.order is ascending, and lists every booking that is in memory.
+// checkOrder verifies that feed.order is ascending, and that it and the runs list every booking of the events in memory.
 func (s *State) checkOrder() error {
 	missing := 0
 	for _, e := range s.events {
@@ -96,6 +97,13 @@ func (s *State) checkOrder() error {
 		last = p.seq
 		if s.isNewestPosition(p) {
 			missing--
+		}
+	}
+	for no := range uint32(len(s.events)) {
+		for p := range s.archive.positionsInRuns(no, 0, math.MaxUint64) {
+			if s.isNewestPosition(p) {
+				missing--
+			}
 		}
 	}
 	if missing != 0 {

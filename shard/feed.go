@@ -25,7 +25,8 @@ type feed struct {
 	past          *PastEra       // the earlier eras
 	key           FeedKey        // hides Seq from readers; may be zero
 	subscribers   []subscriber   // the readers whose positions are stored, oldest first; replaced, never changed in place
-	order         []feedPosition // the positions of the bookings in memory, ascending; some may be stale
+	order         []feedPosition // the positions of the events in memory, ascending, without those in archive.runs; some may be stale
+	dropped       int            // how many positions were cut off the start of order, and may still take memory
 	notifications notifications
 }
 
@@ -142,11 +143,11 @@ func (s *State) FeedOf(events EventSet, seq uint64, limit int, buf []inventory.F
 }
 
 // FeedWith appends up to limit changes of some events after seq, in order. It merges three sorted lists: the bookings in memory, the
-// bookings of archived events, which the reader may have loaded into past beforehand, and the notifications.
+// evicted bookings, and the notifications. The reader may have loaded the changes of archived events into past beforehand.
 func (s *State) FeedWith(past *PastChanges, events EventSet, seq uint64, limit int, buf []inventory.FeedEntry) []inventory.FeedEntry {
 	end := len(buf) + limit // the length of buf when the page is full
 	notifications := s.feed.notifications.after(seq)
-	archived := past.entries(s, events, seq, limit)
+	archived := s.withChangesInRuns(past.entries(s, events, seq, limit), events, seq, limit)
 
 	// mergeUpTo moves the entries before a position from the fronts of archived and notifications to buf, the lowest Seq first,
 	// until the page is full. It drops the notifications that are superseded or about other events.
@@ -238,7 +239,8 @@ func (s *State) appendPosition(e *inventory.Event, booking uint32) {
 	f := &s.feed
 	const minLength = 256 // a shorter order is not worth compacting
 	if len(f.order) >= minLength && len(f.order) == cap(f.order) {
-		f.order = slices.DeleteFunc(f.order, func(p feedPosition) bool { return !s.isNewestPosition(p) })
+		isStale := func(p feedPosition) bool { return !s.events[p.event].IsEvicted(p.booking) && !s.isNewestPosition(p) }
+		f.order = slices.DeleteFunc(f.order, isStale) // which reads no evicted page
 		f.order = slices.Grow(f.order, len(f.order)+minLength)
 	}
 	f.order = append(f.order, feedPosition{f.seq, e.No(), booking})

@@ -15,8 +15,9 @@ import (
 //
 // The archive stores events on disk, as compressed blocks. Restore moves an event there if its sale ended at least endedFor ms
 // before the state's time. It does so right after reading each event, so that the old events are never all in memory at once. Events
-// that the snapshot already stores as blocks are only copied. All events stay in memory if endedFor is negative or archive is nil;
-// with a nil archive, the snapshot must have no blocks.
+// that the snapshot already stores as blocks are only copied. Pages of bookings that are as old go there too, if their event's sale
+// has no end. Everything stays in memory if endedFor is negative or archive is nil; with a nil archive, the snapshot must have no
+// blocks.
 func Restore(r io.Reader, archive frame.Archive, endedFor int64) (*State, error) {
 	// f.Read moves to the next frame and returns its kind, and f.Done checks that a frame was read to its end. The reader keeps its
 	// first error in f.Err, so errors need no check after each call.
@@ -149,6 +150,9 @@ func (s *State) readEvents(f *frame.Reader, endedFor int64) (kind frame.Kind, ha
 	endedBefore := s.now - endedFor
 	if endedFor < 0 || s.archive.to == nil {
 		endedBefore = 0 // no sale ends this early, so nothing is archived
+	} else {
+		f.Archive = s.archive.to
+		f.OldBefore = endedBefore
 	}
 	for kind = f.Read(); f.Err == nil; {
 		switch kind {

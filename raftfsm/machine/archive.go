@@ -25,8 +25,12 @@ import (
 // written.
 const evictAtOnce = 64
 
-// ArchiveEnded evicts the events whose sales ended long enough before now, in unix ms, with all that belongs to them. It also
-// frees what reads have left in memory. It returns how many events it archived.
+// pagesAtOnce is how many pages of old bookings are archived together.
+const pagesAtOnce = 128
+
+// ArchiveEnded evicts the events whose sales ended long enough before now, in unix ms, with all that belongs to them, and
+// the equally old bookings of events whose sale has no end. It also frees what reads have left in memory. It returns how many events
+// it archived.
 func (f *FSM) ArchiveEnded(now int64) (done int, err error) {
 	// Two calls at once would store the same events, and the slower would return while events are left.
 	f.archiveMu.Lock()
@@ -56,10 +60,17 @@ func (f *FSM) ArchiveEnded(now int64) (done int, err error) {
 	removeFiles := func(m *Seats, list []boxoffice.Eviction) int { return m.Office.Evict(list) }
 	_, filesErr := archiveAll(f, chooseFiles, removeFiles)
 
-	// The waiting rooms of evicted events go last.
+	// The waiting rooms of evicted events follow too.
 	chooseRooms := func(m *Seats) []waitroom.Eviction { return m.Rooms.EvictableRooms(m.State.Archived, evictAtOnce) }
 	removeRooms := func(m *Seats, list []waitroom.Eviction) int { return m.Rooms.Evict(list, m.State.Archived) }
 	_, roomsErr := archiveAll(f, chooseRooms, removeRooms)
+
+	// An event whose sale has no end stays, and loses only its old pages.
+	choosePages := func(m *Seats) []frame.PageEviction {
+		return m.Office.EvictablePages(m.archiving.endedBefore(now), pagesAtOnce)
+	}
+	removePages := func(m *Seats, list []frame.PageEviction) int { return m.State.EvictPages(list) }
+	_, pagesErr := archiveAll(f, choosePages, removePages)
 
 	// Announce all events that are now in the archive.
 	var archived []uint32
@@ -71,15 +82,15 @@ func (f *FSM) ArchiveEnded(now int64) (done int, err error) {
 	if len(archived) > 0 && f.onEvicted != nil {
 		f.onEvicted(archived) // the engine then drops what it has cached about these events
 	}
-	return done, cmp.Or(eventsErr, filesErr, roomsErr, viewErr)
+	return done, cmp.Or(eventsErr, filesErr, roomsErr, pagesErr, viewErr)
 }
 
 // Archiving says where and when the ended events of a group are evicted.
 type Archiving struct {
 	Dir   string        // the directory for the archive; if empty, evicted events are compressed and stay in memory
-	After time.Duration // how long after the end of its sale an event stays in memory; if negative, forever
+	After time.Duration // how long after the end of its sale an event stays in memory, or a booking after its last change if there is no end; if negative, forever
 	// OnParse is called whenever an evicted event, its box office records or its waiting room are parsed for a read or a command.
-	// pinned is true if they are parsed in advance, without the FSM's lock. OnParse may be nil.
+	// pinned is true if they are parsed in advance, without the FSM's lock. Pages do not count. OnParse may be nil.
 	OnParse func(pinned bool)
 
 	// shared says that Dir is the system's directory for temporary files, which other processes use too. The archive then gets a

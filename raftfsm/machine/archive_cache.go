@@ -23,6 +23,10 @@ const (
 	// events of one booking, and for a season of a large stadium.
 	linkedKept  = 2 * shard.MaxItems
 	linkedBytes = 256 << 20
+	// pagesKept and pageBytes limit the pages of old bookings, so that a scan of these displaces no event. The newest page stays
+	// regardless of its size.
+	pagesKept = 64
+	pageBytes = 4 << 20
 )
 
 // parseCache is an LRU cache of the decoded values of one archive. It is safe for concurrent use.
@@ -44,6 +48,7 @@ type parsed struct {
 	// The cache's mu guards the remaining fields.
 	size   int  // the length of the encoded data, in bytes
 	linked bool // the value is a linked one; see frame.Linked
+	page   bool // the value is a frame.Page
 	used   bool // the entry was read since the last forgetIdle
 	pins   int  // how many readers have pinned the entry; it is not evicted while there are any
 }
@@ -83,9 +88,6 @@ func (c *parseCache) pin(from frame.Stored, parse func([]byte) (any, error)) (re
 // reported to onParse.
 func (c *parseCache) fill(entry *parsed, parse func([]byte) (any, error), pinned bool) {
 	entry.once.Do(func() {
-		if c.onParse != nil {
-			c.onParse(pinned)
-		}
 		var data []byte
 		data, entry.err = entry.from.Load()
 		if entry.err == nil {
@@ -93,12 +95,17 @@ func (c *parseCache) fill(entry *parsed, parse func([]byte) (any, error), pinned
 		}
 		value, ok := entry.value.(frame.Linked)
 		linked := ok && entry.err == nil && value.IsLinked()
+		_, page := entry.value.(frame.Page)
+		if c.onParse != nil && !page {
+			c.onParse(pinned)
+		}
 
 		// Now that the size is known, make room for the value.
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		entry.size = len(data)
 		entry.linked = linked
+		entry.page = page
 		if entry.err != nil {
 			c.list = slices.DeleteFunc(c.list, func(other *parsed) bool { return other == entry })
 		}
@@ -127,10 +134,15 @@ func (c *parseCache) touch(from frame.Stored, pins int) *parsed {
 
 // shrink evicts the oldest values until the rest fit within the limits. The caller holds mu.
 func (c *parseCache) shrink() {
-	var linked, others struct{ values, bytes int }
+	var linked, pages, others struct{ values, bytes int }
 
 	// Go from the newest value to the oldest. Linked values have a budget of their own, and use the common one after that.
 	c.list = slices.DeleteFunc(c.list, func(entry *parsed) bool {
+		if entry.page {
+			pages.values++
+			pages.bytes += entry.size
+			return pages.values > pagesKept || pages.values > 1 && pages.bytes > pageBytes
+		}
 		fitsLinkedBudget := linked.values < linkedKept && linked.bytes+entry.size <= linkedBytes
 		if entry.linked && fitsLinkedBudget {
 			linked.values++

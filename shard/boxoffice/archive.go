@@ -122,7 +122,7 @@ func (a *archivedFile) parse(data []byte) (*file, error) {
 
 	// Pages are copy-on-write, by generation. Generation 0 is older than any office's, so a command copies a page before changing
 	// it.
-	f, _ := readFile(r, 0)
+	f, _ := readFile(r, 0, func(uint32) *inventory.Event { return nil })
 	if r.Err == nil && f.digest() != a.digest {
 		r.Fail("the digest is %016x, recomputed %016x", a.digest, f.digest())
 	}
@@ -233,6 +233,11 @@ func (o *Office) AppendStored(list []frame.Stored) []frame.Stored {
 	for _, s := range o.slots {
 		if s.archived != nil {
 			list = append(list, s.archived.stored, s.archived.header, s.archived.words)
+		}
+	}
+	for f := range o.inMemory() {
+		for _, records := range f.ledgers {
+			list = records.appendStored(list)
 		}
 	}
 	return list

@@ -183,7 +183,7 @@ func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 // noteRenamed moves the bookings of renamed seats to the end of the feed.
 func (c *ChangeChart) noteRenamed(o *Office, now int64, e *inventory.Event) {
 	hasRenamed := len(c.Renamed) > 0 || c.RenamedMany || len(c.RenamedBits) > 0 || c.RenamedShift > 0
-	if !hasRenamed && len(c.Merged) == 0 && c.Offers == nil && !c.Override {
+	if !hasRenamed {
 		return // spares the scan of all bookings
 	}
 	for booking := uint32(1); booking <= e.Bookings(); booking++ {

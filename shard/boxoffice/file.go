@@ -58,6 +58,7 @@ func newFile(event uint32) *file {
 	f := &file{event: event}
 	f.terms.init(f.recountUse)
 	f.orders.init(f.reindexOrder)
+	f.orders.watchEvictions(f.evictWords)
 	f.paid.init(f.recount)
 	f.waitlist.init()
 	f.resale.init()
@@ -120,8 +121,9 @@ func (z *frozenFile) write(w *frame.Writer) {
 	}
 }
 
-// readFile reads a file whose first frame has already been read, and returns it with the kind of the next frame.
-func readFile(r *frame.Reader, gen uint64) (*file, frame.Kind) {
+// readFile reads a file whose first frame has already been read, and returns it with the kind of the next frame. If withEvictedPages
+// returns the file's event, the old pages of the ledgers are evicted as they are read.
+func readFile(r *frame.Reader, gen uint64, withEvictedPages func(event uint32) *inventory.Event) (*file, frame.Kind) {
 	f := newFile(r.U32())
 	var head header
 	if err := fields.Read(r.Str(maxRecord), &head); err != nil {
@@ -129,7 +131,7 @@ func readFile(r *frame.Reader, gen uint64) (*file, frame.Kind) {
 	}
 	r.Done()
 	f.setHeader(head)
-	return f, readAll(r, r.Read(), f.ledgers, gen)
+	return f, readAll(r, r.Read(), f.ledgers, gen, withEvictedPages(f.event))
 }
 
 // checkFile verifies the invariants of a file.

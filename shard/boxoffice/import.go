@@ -169,7 +169,17 @@ func (o *Office) Known(event uint32, b *ImportedBooking) (booking uint32, what u
 // imported returns the booking that was imported with this reference, or 0 if there is none. It takes the candidates from the search
 // index, which holds hashes of normalized texts, and compares their references exactly.
 func (s *orders) imported(reference string) uint32 {
-	for _, booking := range s.words.find(newWord(ofReference, joined(reference))) {
+	needs := []anyOf{{newWord(ofReference, joined(reference))}}
+	inMemory := s.words.rarest(needs)
+	for after := uint32(0); after < s.lastImported; {
+		booking, mayMatch := s.words.next(needs, inMemory, after)
+		if booking == 0 {
+			break
+		}
+		after = booking
+		if !mayMatch {
+			continue
+		}
 		if r := s.of(booking); r.Imported && r.Order.Reference == reference {
 			return booking
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/table"
 )
 
@@ -49,6 +50,8 @@ type ledger[R any] interface {
 	put(gen uint64, n uint32, r R)
 	// all returns the records that are still stored, in the order of their numbers.
 	all() iter.Seq2[uint32, *R]
+	// watchEvictions sets the function to call for each record of a page that has been evicted.
+	watchEvictions(evicted func(*R))
 }
 
 // anyLedger is a ledger of any kind.
@@ -60,14 +63,19 @@ type anyLedger interface {
 	freeze() anyLedger
 	// write writes the ledger to a snapshot, unless it never had a record.
 	write(f *frame.Writer)
-	// read reads the ledger, whose first frame has already been read, and returns the kind of the next frame.
-	read(f *frame.Reader, gen uint64) frame.Kind
+	// read reads the ledger, whose first frame has already been read, and returns the kind of the next frame. Unless e is nil, it
+	// evicts the pages that oldPages would yield.
+	read(f *frame.Reader, gen uint64, e *inventory.Event) frame.Kind
 	frameKind() frame.Kind
 	// verify checks the table, and that no record has changed since it was stored.
 	verify() error
 	due() int64 // nothing can be forgotten earlier, unix ms
 	// forget drops records that need no longer be kept. limit bounds the work, and done is how much of it was used.
 	forget(now int64, limit int) (done int)
+	// oldPages yields the evictions of the pages that can follow the evicted bookings of the ledger's event.
+	oldPages(e *inventory.Event) iter.Seq[frame.PageEviction]
+	// appendStored appends the blocks of the evicted pages.
+	appendStored(list []frame.Stored) []frame.Stored
 }
 
 // pagedLedger implements ledger with a table.Table.
@@ -76,6 +84,7 @@ type pagedLedger[R any, P record[R]] struct {
 	table   table.Table[cell[R, P], *cell[R, P]]
 	index   func(n uint32, r *R) // called for each record that is stored or read from a snapshot, perhaps repeatedly
 	unindex func(n uint32, r *R) // called for each record that is forgotten; may be nil
+	evicted func(r *R)           // see watchEvictions; may be nil
 	hasher  *hasher[R, P]        // reused once the ledger has more than fewRecords
 }
 
@@ -104,12 +113,14 @@ const maxHasherBytes = 1 << 10
 func (s *hasher[R, P]) cell(n uint32, r R) cell[R, P] {
 	s.record = r // encoding takes a pointer, and a pointer to r would move r to the heap
 	s.buf = s.fields.Append(s.buf[:0], P(&s.record))
-	sum := frame.MixBytes(uint64(n)^frame.K3, s.buf)
+	sum := recordSum(n, s.buf)
 	if cap(s.buf) > maxHasherBytes {
 		*s = hasher[R, P]{}
 	}
 	return cell[R, P]{r, sum}
 }
+
+func recordSum(n uint32, encoded []byte) uint64 { return frame.MixBytes(uint64(n)^frame.K3, encoded) }
 
 // Sum returns the record's share of the digest.
 func (c *cell[R, P]) Sum(uint32) uint64 { return c.sum }
@@ -190,13 +201,18 @@ func (l *pagedLedger[R, P]) write(f *frame.Writer) {
 	table.Write(&l.table, f, l.kind)
 }
 
-func (l *pagedLedger[R, P]) read(f *frame.Reader, gen uint64) frame.Kind {
+func (l *pagedLedger[R, P]) read(f *frame.Reader, gen uint64, e *inventory.Event) frame.Kind {
 	l.table.Last = f.U32()
 	if f.Err == nil && l.table.Last == 0 {
 		f.Fail("an empty ledger")
 	}
 	f.Done()
-	return table.Read(&l.table, f, l.kind, gen, func(n uint32, c *cell[R, P]) {
+	pageNo := uint32(0) // the page that is being read
+	next := table.Read(&l.table, f, l.kind, gen, func(n uint32, c *cell[R, P]) {
+		if beginsPage := (n-1)%table.RecordsInPage == 0; beginsPage {
+			l.evictRead(f, e, pageNo)
+			pageNo = (n - 1) / table.RecordsInPage
+		}
 		var r R
 		if err := fields.Read(f.Str(maxRecord), P(&r)); err != nil {
 			f.Fail("record %d of kind %d: %v", n, l.kind, err)
@@ -205,6 +221,8 @@ func (l *pagedLedger[R, P]) read(f *frame.Reader, gen uint64) frame.Kind {
 		*c = l.cell(n, r)
 		l.index(n, &c.r)
 	})
+	l.evictRead(f, e, pageNo)
+	return next
 }
 
 func (l *pagedLedger[R, P]) verify() error {
@@ -251,11 +269,11 @@ func freezeAll(ledgers []anyLedger) []anyLedger {
 }
 
 // readAll reads the ledgers that come next in a snapshot; empty ledgers are not stored. kind is the kind of the frame that has
-// already been read. The result is the kind of the frame after the ledgers.
-func readAll(r *frame.Reader, kind frame.Kind, ledgers []anyLedger, gen uint64) frame.Kind {
+// already been read. The result is the kind of the frame after the ledgers. e is as for anyLedger.read.
+func readAll(r *frame.Reader, kind frame.Kind, ledgers []anyLedger, gen uint64, e *inventory.Event) frame.Kind {
 	for _, each := range ledgers {
 		if r.Err == nil && each.frameKind() == kind {
-			kind = each.read(r, gen)
+			kind = each.read(r, gen, e)
 		}
 	}
 	return kind

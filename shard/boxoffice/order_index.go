@@ -20,8 +20,22 @@ const (
 )
 
 func (o *Office) initOrderIndexes() {
-	o.orderIndexes.words = o.seats.NewBookingIndex(ordersInWordFilter, o.Archived, o.wordKeys)
+	o.orderIndexes.words = o.seats.NewBookingIndex(ordersInWordFilter, o.hasEvictedOrders, o.wordKeys)
 	o.orderIndexes.fragments = o.seats.NewBookingIndex(ordersInFragmentFilter, o.Archived, o.fragmentKeys)
+}
+
+// hasEvictedOrders reports whether any of an event's orders have left memory. The index of words then leaves the event out, and so
+// every search asks the event's own index.
+func (o *Office) hasEvictedOrders(event uint32) bool {
+	return o.Archived(event) || len(o.read(event).orders.words.evicted) > 0
+}
+
+// evictWords is called for each order of a page that has been evicted.
+func (f *file) evictWords(r *orderRecord) {
+	f.orders.words.evict(r)
+	if f.office != nil {
+		f.office.orderIndexes.words.Forget(f.event)
+	}
 }
 
 // reindexOrder is called after a booking's order was stored.

@@ -38,15 +38,16 @@ func (o *Office) FindOrders(q *OrderQuery, scan *shard.BookingScan, buf []uint32
 	e := o.seats.Event(scan.Event)
 	orders := &o.read(scan.Event).orders
 	name := spelling.NewQuery(q.Name)
-	rarest := orders.words.rarest(q.needs(name))
+	needs := q.needs(name)
+	rarest := orders.words.rarest(needs)
 	for found := 0; scan.Look > 0 && found < scan.Most; scan.Look-- {
-		n := rarest.after(scan.After)
+		n, mayMatch := orders.words.next(needs, rarest, scan.After)
 		if n == 0 {
 			scan.After = e.Bookings()
 			break
 		}
 		scan.After = n
-		if scan.Selects(e, n) && q.matches(&orders.get(orders.byBooking.get(n)).Order, name) {
+		if mayMatch && scan.Selects(e, n) && q.matches(&orders.get(orders.byBooking.get(n)).Order, name) {
 			buf = append(buf, n)
 			found++
 		}
@@ -181,10 +182,13 @@ func (c candidates) after(booking uint32) (next uint32) {
 type wordIndex struct {
 	single map[word]uint32
 	lists  map[word][]uint32
+
+	evicted []evictedWords // the words of the orders whose pages were evicted, which the maps then lack
+	most    int            // the most words that evict has seen in the present maps
 }
 
 func newWordIndex() wordIndex {
-	return wordIndex{make(map[word]uint32), make(map[word][]uint32)}
+	return wordIndex{single: make(map[word]uint32), lists: make(map[word][]uint32)}
 }
 
 func (x *wordIndex) find(w word) []uint32 {
@@ -231,16 +235,16 @@ func (x *wordIndex) add(w word, n uint32) {
 }
 
 func (x *wordIndex) remove(w word, n uint32) {
-	list := x.find(w)
-	at, known := slices.BinarySearch(list, n)
-	if !known {
-		return
+	x.removeFromMaps(w, n)
+	if at, element := locateWord(w, n); at < len(x.evicted) {
+		x.evicted[at] = without(x.evicted[at], element)
 	}
-	delete(x.single, w)
-	list = slices.Delete(list, at, at+1)
-	if len(list) > 0 {
-		x.lists[w] = list
+}
+
+func (x *wordIndex) removeFromMaps(w word, n uint32) {
+	if x.single[w] == n {
+		delete(x.single, w)
 	} else {
-		delete(x.lists, w)
+		removeFrom(x.lists, w, n)
 	}
 }

@@ -170,8 +170,9 @@ func (r *orderRecord) keptUntil() int64 { return never }
 // orders stores the orders of an event's bookings.
 type orders struct {
 	ledger[orderRecord]
-	byBooking recordNumbers
-	words     wordIndex
+	byBooking    recordNumbers
+	words        wordIndex
+	lastImported uint32 // no later booking was imported
 }
 
 // recordNumbers maps bookings to the numbers of their records, or to 0. Bookings are numbered in order, so pages take less memory
@@ -203,6 +204,9 @@ func (s *orders) init(stored func(booking uint32)) {
 		s.byBooking.set(r.Booking, n)
 		for w := range r.Order.words {
 			s.words.add(w, r.Booking)
+		}
+		if r.Imported {
+			s.lastImported = max(s.lastImported, r.Booking)
 		}
 		stored(r.Booking)
 	}, nil)

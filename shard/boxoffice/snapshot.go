@@ -128,7 +128,8 @@ func Restore(from io.Reader, seats *shard.State) (*Office, error) {
 
 	// Read the group's ledgers, and then the files.
 	o := New(seats)
-	kind := readAll(r, r.Read(), o.ofGroup(), o.gen)
+	r.Archive = seats.ArchiveTo()
+	kind := readAll(r, r.Read(), o.ofGroup(), o.gen, nil)
 	beginsFile := func(k frame.Kind) bool { return k == frameFile || k == frameEvicted }
 	for r.Err == nil && beginsFile(kind) {
 		if kind == frameFile {
@@ -158,7 +159,7 @@ func Restore(from io.Reader, seats *shard.State) (*Office, error) {
 
 // restoreFile reads and checks a file whose first frame has already been read, and returns the kind of the next frame.
 func (o *Office) restoreFile(r *frame.Reader) frame.Kind {
-	f, next := readFile(r, o.gen)
+	f, next := readFile(r, o.gen, o.withEvictedPages)
 	if r.Err != nil {
 		return 0
 	}
@@ -208,8 +209,8 @@ func (o *Office) Check() error {
 	return o.checkInMemory(withHistory)
 }
 
-// CheckLive verifies the invariants without reading the archive. It skips the archived files, and the records that refer to archived
-// events.
+// CheckLive verifies the invariants of the files in memory, with their evicted pages. It skips the archived files, and the records
+// that refer to archived events.
 func (o *Office) CheckLive() error {
 	const withHistory = false
 	return o.checkInMemory(withHistory)

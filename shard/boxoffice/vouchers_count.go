@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"maps"
+	"slices"
 
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -130,11 +131,11 @@ func (o *Office) countVouchers(f *file) *voucherCounts {
 	}
 	c := newVoucherCounts()
 	e := o.seats.Event(f.event)
-	for _, records := range f.terms.byVoucher {
-		for _, n := range records {
-			r := f.terms.get(n)
-			c.set(n, r, f.useOf(e, r))
-		}
+	records := slices.Concat(slices.Collect(maps.Values(f.terms.byVoucher))...)
+	slices.Sort(records) // so that each evicted page is loaded once
+	for _, n := range records {
+		r := f.terms.get(n)
+		c.set(n, r, f.useOf(e, r))
 	}
 	return c
 }

@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// This file defines the archive: the store on disk to which a replica evicts the data of ended events, so that they take no memory.
+// This file defines the archive: the store on disk to which a replica evicts ended events and pages of old bookings from memory.
 // The state machines use it only through these interfaces. Their reads have no way to return an error, so a failure to read the
 // archive is a panic with an *ArchiveError.
 //
@@ -71,13 +71,17 @@ func NewLoader[T any](from Stored, parse func(data []byte) (T, error)) Loader {
 }
 
 // Encode calls writeFrames with a Writer, and returns the frames as bytes. It appends an empty frame of the kind end, because a
-// reader finds the end of a section only by reading the next frame.
+// reader finds the end of a section only by reading the next frame. It panics with an *ArchiveError if writeFrames could not read a
+// block.
 func Encode(end Kind, writeFrames func(*Writer)) []byte {
 	var data bytes.Buffer
 	f := NewWriter(&data)
 	writeFrames(f)
 	f.Begin(end)
 	f.End()
+	if f.Err != nil {
+		panic(f.Err)
+	}
 	return data.Bytes()
 }
 

@@ -15,16 +15,21 @@ import (
 type Reader struct {
 	Version uint16 // the snapshot's version; the package that reads the header sets it for the packages that read the rest
 	Err     error
-	r       io.Reader
-	limit   uint32 // the maximum size of a payload in bytes
-	bad     error  // the error that Err wraps
-	off     int64  // offset of the current frame
-	next    int64  // offset of the next frame
-	kind    Kind   // the kind of the current frame
-	last    uint64 // the last frame given to InOrder: its kind in the high 32 bits, and its number in the low
-	buf     []byte // unread rest of the payload
-	all     []byte // the whole payload and its CRC
-	block   []byte // the buffer of Block
+
+	// A restore sets these fields to evict pages while it reads them: see EvictNow.
+	Archive   Archive // nil if all pages stay in memory
+	OldBefore int64   // a page of bookings is evicted if none has changed after this time, in unix ms
+
+	r     io.Reader
+	limit uint32 // the maximum size of a payload in bytes
+	bad   error  // the error that Err wraps
+	off   int64  // offset of the current frame
+	next  int64  // offset of the next frame
+	kind  Kind   // the kind of the current frame
+	last  uint64 // the last frame given to InOrder: its kind in the high 32 bits, and its number in the low
+	buf   []byte // unread rest of the payload
+	all   []byte // the whole payload and its CRC
+	block []byte // the buffer of Block
 }
 
 // NewReader returns a reader of frames with payloads of at most limit bytes. Its errors wrap bad. It never

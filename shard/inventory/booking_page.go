@@ -25,7 +25,11 @@ const bookingsInPage = table.RecordsInPage
 
 // booking returns the page of booking n, 1 ≤ n ≤ lastBooking, for reading, and the booking's slot.
 func (e *Event) booking(n uint32) (*bookingPage, uint32) {
-	return e.bookingPages[(n-1)/bookingsInPage], (n - 1) % bookingsInPage
+	page := e.bookingPages[(n-1)/bookingsInPage]
+	if page == nil {
+		page = e.loadBookings((n - 1) / bookingsInPage)
+	}
+	return page, (n - 1) % bookingsInPage
 }
 
 // ownBooking returns the page of booking n for writing, and the booking's slot. For the newest booking, it adds a page if needed.
@@ -36,6 +40,10 @@ func (e *Event) ownBooking(n uint32) (*bookingPage, uint32) {
 		e.bookingPages = append(e.bookingPages, e.newBookingPage())
 	}
 	page := e.bookingPages[pageNo]
+	if page == nil {
+		page = e.loadBookings(pageNo)
+		e.evictedPages[pageNo] = nil
+	}
 	if page.gen != e.gen {
 		copied := *page
 		copied.gen = e.gen
@@ -49,7 +57,7 @@ func (e *Event) ownBooking(n uint32) (*bookingPage, uint32) {
 // newBookingPage returns an empty page with a little more room than the last one has used, so that its lists rarely grow.
 func (e *Event) newBookingPage() *bookingPage {
 	page := &bookingPage{gen: e.gen}
-	if n := len(e.bookingPages); n > 0 {
+	if n := len(e.bookingPages); n > 0 && e.bookingPages[n-1] != nil {
 		last := e.bookingPages[n-1]
 		page.text = make([]byte, 0, len(last.text)*17/16)
 		page.seats = make([]uint32, 0, len(last.seats))

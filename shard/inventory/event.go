@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 
+	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/lookup"
 	"github.com/usherhq/usher/shard/seating"
 )
@@ -56,10 +57,14 @@ type Event struct {
 	channels     []channel // sets of seats for buyers with an access key; channel n is at index n-1
 	seatPages    []*seatPage
 	holdBlocks   []*holdBlock
-	bookingPages []*bookingPage
+	bookingPages []*bookingPage         // nil for an evicted page
 	keys         keyTable               // the remembered results of idempotent commands
 	reasons      map[uint32]*reasonPage // why seats are blocked, by the number of their page
 	lots         Lots                   // the standing places that are off general sale
+
+	// These fields say what this replica has evicted; see booking_evict.go.
+	evictedPages []frame.Stored // by the number of the page, and nil for a page in memory; it may be shorter than bookingPages
+	evictedUpTo  uint64         // see EvictedUpTo
 
 	// These indexes are derived from the contents.
 	nextEnd      int64                       // no block or allotment of seats ends before this time
@@ -159,6 +164,7 @@ func (e *Event) clone(gen uint64) *Event {
 	copied.seatPages = append([]*seatPage(nil), e.seatPages...)
 	copied.holdBlocks = append([]*holdBlock(nil), e.holdBlocks...)
 	copied.bookingPages = append([]*bookingPage(nil), e.bookingPages...)
+	copied.evictedPages = append([]frame.Stored(nil), e.evictedPages...)
 	copied.keys.pages = append([]keyPage(nil), e.keys.pages...)
 	copied.areas = append([]area(nil), e.areas...)
 	copied.channels = append([]channel(nil), e.channels...)

@@ -212,8 +212,21 @@ func (e *Event) readBookings(f *frame.Reader) {
 		return
 	}
 
-	page := &bookingPage{gen: e.gen, used: used, records: make([]Booking, table.PageSize(pageNo == 0, used))}
+	page := readBookingPage(f, pageNo == 0, used)
+	page.gen = e.gen
 	e.bookingPages = append(e.bookingPages, page)
+	for slot := uint32(0); slot < used && f.Err == nil; slot++ {
+		e.wantSeats(f, page.seatsOf(slot))
+		e.sum += page.sum(slot, earlier+slot+1)
+	}
+	if f.Archive != nil && e.isOld(page, f.OldBefore) {
+		f.EvictNow(page.eviction(pageNo, func() *Event { return e }))
+	}
+}
+
+// readBookingPage reads the used records of a page of bookings.
+func readBookingPage(f *frame.Reader, isFirst bool, used uint32) *bookingPage {
+	page := &bookingPage{used: used, records: make([]Booking, table.PageSize(isFirst, used))}
 	for slot := uint32(0); slot < used && f.Err == nil; slot++ {
 		record := &page.records[slot]
 		record.State = BookingState(f.U8())
@@ -225,10 +238,6 @@ func (e *Event) readBookings(f *frame.Reader) {
 		seats := f.U32s(seating.MaxSeatsPerHold)
 		holder := f.Str(MaxHolderLen)
 		payment := f.Str(MaxPaymentLen)
-		e.wantSeats(f, seats)
-		if f.Err != nil {
-			return
-		}
 
 		// The seats and texts go into lists that the whole page shares.
 		record.seatsAt = uint32(len(page.seats))
@@ -243,8 +252,8 @@ func (e *Event) readBookings(f *frame.Reader) {
 		if VersionHasFeed(f.Version) {
 			record.readMoney(f)
 		}
-		e.sum += page.sum(slot, earlier+slot+1)
 	}
+	return page
 }
 
 // readMoney reads a booking's last change in the feed, and the state of its money.

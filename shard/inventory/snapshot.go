@@ -29,7 +29,11 @@ func (e *Event) WriteBody(f *frame.Writer) {
 		page.write(f, first)
 	}
 	for pageNo, page := range e.bookingPages {
-		page.write(f, uint32(pageNo))
+		if page == nil {
+			frame.CopyFrames(f, e.evictedPages[pageNo], e.id)
+		} else {
+			page.write(f, uint32(pageNo))
+		}
 	}
 	e.keys.write(f)
 	e.writeLimits(f)

@@ -48,6 +48,10 @@ type Table[R any, P record[R]] struct {
 	Last  uint32 // number of the newest record, or 0 if there never was one
 	Sum   uint64 // sum of the records' shares of the digest
 	Due   int64  // no page may be dropped before this time
+
+	// Decode reads record n of an evicted page, as the record's Write has written it. Readers call it concurrently. It may be nil
+	// unless pages are evicted.
+	Decode func(f *frame.Reader, n uint32, r *R)
 }
 
 // recordPage stores up to RecordsInPage consecutive records.
@@ -56,6 +60,8 @@ type recordPage[R any] struct {
 	used uint32 // the number of records in use
 	Due  int64  // when the page may be dropped, or forever while it is not full; derived from the records
 	Recs []R    // its length is given by PageSize
+
+	stored frame.Stored // set in place of Recs if the page is evicted; gen is then 0, which no owner has
 }
 
 // PageSize returns the capacity of a page that holds used records. The first page of a table grows by doubling, because most events
@@ -90,6 +96,9 @@ func (t *Table[R, P]) Get(n uint32) P {
 	if page == nil {
 		return nil
 	}
+	if page.stored != nil {
+		page = load(page, t.Decode)
+	}
 	return &page.Recs[(n-1)%RecordsInPage]
 }
 
@@ -121,9 +130,9 @@ func own[R any, P record[R]](t *Table[R, P], n uint32, gen uint64) *recordPage[R
 	pageNo := (n - 1) / RecordsInPage
 	page := t.Pages.At(pageNo)
 	if page.gen != gen {
-		copied := *page
+		copied := *readable(t, page)
 		copied.gen = gen
-		copied.Recs = slices.Clone(page.Recs)
+		copied.Recs = slices.Clone(copied.Recs)
 		page = &copied
 		t.Pages.Set(pageNo, page)
 	}
@@ -201,6 +210,7 @@ func Forget[R any, P record[R]](t *Table[R, P], now int64, limit int, dropped fu
 func (t *Table[R, P]) All() iter.Seq2[uint32, P] {
 	return func(yield func(uint32, P) bool) {
 		for pageNo, page := range t.Pages.all() {
+			page = readable(t, page)
 			for i := range page.used {
 				if !yield(pageNo*RecordsInPage+i+1, &page.Recs[i]) {
 					return
@@ -220,7 +230,7 @@ func Check[R any, P record[R]](t *Table[R, P]) error {
 		return fmt.Errorf("digest sum is %x, recomputed %x", t.Sum, sum)
 	}
 	for pageNo, page := range t.Pages.all() {
-		if at := droppableAt[R, P](page); page.Due != at || t.Due > at {
+		if at := droppableAt[R, P](readable(t, page)); page.Due != at || t.Due > at {
 			return fmt.Errorf("page %d may be dropped at %d, but is due at %d, and the table at %d", pageNo, at, page.Due, t.Due)
 		}
 	}
@@ -230,14 +240,22 @@ func Check[R any, P record[R]](t *Table[R, P]) error {
 // Write writes one frame for each page.
 func Write[R any, P record[R]](t *Table[R, P], f *frame.Writer, kind frame.Kind) {
 	for pageNo, page := range t.Pages.all() {
-		f.Begin(kind)
-		f.U32(pageNo)
-		f.U32(page.used)
-		for i := range page.used {
-			P(&page.Recs[i]).Write(f)
+		if page.stored != nil {
+			frame.CopyFrames(f, page.stored, frame.PageOwner)
+		} else {
+			writePage[R, P](page, pageNo, f, kind)
 		}
-		f.End()
 	}
+}
+
+func writePage[R any, P record[R]](page *recordPage[R], pageNo uint32, f *frame.Writer, kind frame.Kind) {
+	f.Begin(kind)
+	f.U32(pageNo)
+	f.U32(page.used)
+	for i := range page.used {
+		P(&page.Recs[i]).Write(f)
+	}
+	f.End()
 }
 
 // Read reads the pages of a table from a snapshot, calling read for each record. t.Last must be set. It returns the kind of the next

@@ -169,5 +169,21 @@ func (h *House) archive() error {
 		}
 	}
 	h.Seen["archived"] += h.Second.Office.Evict(files)
-	return nil
+	return h.evictPages()
+}
+
+// evictPages lets the second replica evict the old bookings of an event whose sale has no end.
+func (h *House) evictPages() error {
+	for {
+		pages := h.Second.Office.EvictablePages(h.now, 2)
+		for i := range pages {
+			if err := pages[i].Store(h.Second.State.ArchiveTo()); err != nil {
+				return err
+			}
+		}
+		if len(pages) == 0 {
+			return nil
+		}
+		h.Seen["page evicted"] += h.Second.State.EvictPages(pages)
+	}
 }

@@ -15,7 +15,7 @@ import (
 // erased on request must also be gone from the disk.
 type DiskFlags struct {
 	DiskReserve  reserve    `placeholder:"SIZE" help:"Free space to keep on the data directory's disk, e.g. 2GiB; 0 for none. With less, the node warns and lets other nodes lead (512MiB, or a tenth of the disk if that is less)."`
-	ArchiveAfter period     `placeholder:"TIME" help:"How long after the end of its sale an event stays in memory, e.g. 30d or 12h; off: forever. Afterwards it is read from the data directory (30d)."`
+	ArchiveAfter period     `placeholder:"TIME" help:"How long after the end of its sale an event stays in memory, and a stock's booking after its last change, e.g. 30d or 12h; off: forever. Afterwards it is read from the data directory (30d)."`
 	EraseWithin  cli.Period `placeholder:"TIME" help:"How long erased personal data may stay in the data directory, e.g. 6h or 7d. Give all nodes the same value (24h)."`
 }
 
