@@ -108,7 +108,7 @@ func checkParty(v txn.View, r *WaitRequest, wish *boxoffice.Wish) error {
 	if err := cmp.Or(checkClaimSize(v.Event, r.Quantity), checkCompanions(v.Event, r.Accessible, r.Companion)); err != nil {
 		return err
 	}
-	if plan := v.Inventory().Plan(); plan == nil || wish.Possible(plan) {
+	if ev := v.Inventory(); ev.Plan() == nil || wish.Possible(ev) {
 		return nil
 	}
 	what := "has"

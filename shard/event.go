@@ -287,7 +287,7 @@ func lacking(e *inventory.Event, plan *seating.Plan, forResale []uint32) (confli
 		switch {
 		case !inArea && !plan.Has(code):
 			conflicts = append(conflicts, inventory.Conflict{Seat: code, Status: inventory.Booked})
-		case inArea && e.Area(int(no)).Booked+places > plan.Areas()[no].Capacity:
+		case inArea && e.Area(int(no)).Booked+places > e.CapacityIn(plan, no):
 			conflicts = append(conflicts, inventory.Conflict{Seat: inventory.AreaCode(no, 0), Status: inventory.Booked})
 		}
 	}

@@ -56,7 +56,7 @@ var Numbered = map[uint16]error{
 	200: boxoffice.ErrSettingsChanged, 201: boxoffice.ErrTooManySettings, 202: boxoffice.ErrVoucherUsedUp, 203: inventory.ErrChannelsClash,
 	204: inventory.ErrPartOfWhole,
 	210: boxoffice.ErrEventCancelled,
-	220: boxoffice.ErrChartChanged,
+	220: boxoffice.ErrChartChanged, 221: boxoffice.ErrCountChanged,
 	240: boxoffice.ErrBookingChanged,
 	250: boxoffice.ErrSeatsLeft, 251: boxoffice.ErrAlreadyWaiting, 252: boxoffice.ErrWaitlistFull, 253: boxoffice.ErrUnknownParty,
 	254: boxoffice.ErrNotForResale,

@@ -19,6 +19,7 @@ var encodings = []struct {
 	hex     string
 }{
 	{&Step{Limit: 4096}, "8020"},
+	{&Adjust{Nights: []AdjustNight{{1, 2, []AdjustLine{{AreaDelta{3, -4}, true, 5}}}}, Reason: "a", By: "b", Override: true, Key: inventory.Key{Hash: [16]byte{6}}}, "0101020103070105016101620106"},
 	{&CancelEvent{Event: 1, Reason: "ill", Refund: true}, "0103696c6c01"},
 	{&EndEvents{Events: []uint32{1, 2}}, "020102"},
 	{&StartRenewals{Event: 1, Campaign: Campaign{Package: "a", Nights: []uint32{1, 2}, FromGroup: 3, FromEvent: 4, FromPackage: "b", Channel: "c", Deadline: 5}}, "0100000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000001610201020304016201630a"},

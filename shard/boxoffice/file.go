@@ -20,18 +20,19 @@ type file struct {
 	header    header // changed only by setHeader
 	headerSum uint64 // the header's contribution to the digest
 
-	terms    terms       // the ticket types and vouchers of holds and bookings
-	orders   orders      // what shops store with bookings
-	paid     paid        // the changed tickets and extra payments of bookings
-	waitlist waitlist    // the parties who wait for seats
-	resale   resale      // the seats that buyers have given back
-	checkins checkins    // the scans at the doors
-	vouchers vouchers    // the event's voucher list
-	journal  entries     // what became of payments after the sale
-	sellers  sellers     // through whom bookings were sold
-	mail     mailLogs    // what buyers were told by mail
-	confirms confirms    // the holds that Confirm has refused, or booked after their expiry
-	ledgers  []anyLedger // the ledgers of the fields above, in the order in which a snapshot stores them
+	terms       terms       // the ticket types and vouchers of holds and bookings
+	orders      orders      // what shops store with bookings
+	paid        paid        // the changed tickets and extra payments of bookings
+	waitlist    waitlist    // the parties who wait for seats
+	resale      resale      // the seats that buyers have given back
+	checkins    checkins    // the scans at the doors
+	vouchers    vouchers    // the event's voucher list
+	journal     entries     // what became of payments after the sale
+	sellers     sellers     // through whom bookings were sold
+	mail        mailLogs    // what buyers were told by mail
+	confirms    confirms    // the holds that Confirm has refused, or booked after their expiry
+	adjustments adjustments // the deliveries and write-offs of areas
+	ledgers     []anyLedger // the ledgers of the fields above, in the order in which a snapshot stores them
 
 	// These fields are derived, and are in no snapshot.
 	office *Office        // nil unless the file is in memory
@@ -67,10 +68,11 @@ func newFile(event uint32) *file {
 	f.journal.init()
 	f.sellers.init()
 	f.mail.init()
+	f.adjustments.init()
 	f.confirms.init()
 	f.ledgers = []anyLedger{
 		f.terms.ledger, f.orders.ledger, f.paid.ledger, f.waitlist.ledger, f.resale.ledger, f.checkins.ledger, f.vouchers.ledger,
-		f.waitlist.rounds, f.journal.ledger, f.sellers.ledger, f.mail.ledger, f.confirms.ledger,
+		f.waitlist.rounds, f.journal.ledger, f.sellers.ledger, f.mail.ledger, f.adjustments.ledger, f.confirms.ledger,
 	}
 	f.setHeader(header{})
 	return f
@@ -143,7 +145,7 @@ func (o *Office) checkFile(f *file) error {
 	err := errors.Join(
 		checkAll(f.ledgers), f.header.settings.check(e), f.header.cancellation.check(e), f.terms.check(e), f.orders.check(e), f.paid.check(e),
 		f.waitlist.check(e), f.resale.check(e, &f.paid), o.checkAwaiting(f, e), f.checkins.check(e), f.vouchers.check(),
-		f.journal.check(o.seats, e), f.sellers.check(e), f.mail.check(e), f.confirms.check(e), f.issued.check(), f.checkVoucherCounts(),
+		f.journal.check(o.seats, e), f.sellers.check(e), f.mail.check(e), f.adjustments.check(e), f.confirms.check(e), f.issued.check(), f.checkVoucherCounts(),
 	)
 	if err != nil {
 		return fmt.Errorf("the file of event %s: %w", e.ID(), err)

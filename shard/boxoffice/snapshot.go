@@ -40,6 +40,7 @@ const (
 	frameJournal      frame.Kind = 55
 	frameSellers      frame.Kind = 56
 	frameMail         frame.Kind = 57
+	frameAdjustments  frame.Kind = 100
 	frameConfirms     frame.Kind = 104
 	frameTrailer      frame.Kind = 255
 )

@@ -111,11 +111,14 @@ func (w *Wish) bestIn(choice uint32) *seating.Best {
 // canStand reports whether places in a standing area will do, which has no accessible or companion seats.
 func (w *Wish) canStand() bool { return w.Accessible+w.Companion == 0 }
 
-// Possible reports whether the criteria could be met if all seats were free.
-func (w *Wish) Possible(p *seating.Plan) bool {
-	return w.possibleInSeats(p) || slices.ContainsFunc(p.Areas(), func(a seating.PlanArea) bool {
-		return a.Capacity >= w.Quantity && w.acceptsArea(a)
-	})
+// Possible reports whether the criteria could be met if all seats were free. The event must have a plan.
+func (w *Wish) Possible(e *inventory.Event) bool {
+	for no, a := range e.Plan().Areas() {
+		if e.Area(no).Capacity >= w.Quantity && w.acceptsArea(a) {
+			return true
+		}
+	}
+	return w.possibleInSeats(e.Plan())
 }
 
 // possibleInSeats reports whether numbered seats could meet the criteria if all were free.

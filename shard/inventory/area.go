@@ -14,6 +14,7 @@ type area struct {
 	held     uint32
 	booked   uint32
 	kept     uint32 // derived: free places that are blocked or kept for a channel; see lots.go
+	added    int32  // derived: capacity less the plan's; see Resize
 	version  uint64 // the event's version at the area's last change; 0 means it never changed
 }
 

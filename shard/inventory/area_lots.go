@@ -92,7 +92,7 @@ func (e *Event) takeOfChannel(hold uint32, seats []uint32, channel uint8) {
 func (e *Event) returnToChannel(hold uint32, had, left []uint32) {
 	for _, code := range placesOnly(had) {
 		areaNo, _, _ := SplitCode(code)
-		e.lots.Keep(hold, areaNo, placesIn(left, areaNo))
+		e.lots.Keep(hold, areaNo, PlacesIn(left, areaNo))
 		e.areas[areaNo].kept = e.lots.Kept(areaNo)
 	}
 }

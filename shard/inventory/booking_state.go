@@ -69,7 +69,11 @@ const (
 	NewsEventDeleted   ChangeKind = 68
 	NewsAdmitted       ChangeKind = 69 // a queue ticket with a contact
 	NewsRenewal        ChangeKind = 70 // seats are held for a subscriber; only mail reads it
+	NewsStockChanged   ChangeKind = 71 // areas were resized
 )
+
+// StockSubject is FeedEntry.About of NewsStockChanged, which must not supersede the news about the event itself.
+const StockSubject = 1<<32 - 1
 
 // IsNews reports whether the kind is that of a notification, and not of a booking's change.
 func (k ChangeKind) IsNews() bool { return k >= NewsEventChanged }

@@ -33,8 +33,8 @@ func (e *Event) RefuseChart(plan *seating.Plan, out *Outcome) error {
 		}
 	}
 	for i := range e.areas {
-		if a := &e.areas[i]; a.held+a.booked > plan.Areas()[i].Capacity {
-			out.Conflicts = append(out.Conflicts, Conflict{Seat: AreaCode(uint32(i), a.free()), Status: Booked})
+		if a := &e.areas[i]; a.held+a.booked > e.CapacityIn(plan, uint32(i)) {
+			out.Conflicts = append(out.Conflicts, Conflict{Seat: AreaCode(uint32(i), min(a.free(), MaxOnHand)), Status: Booked})
 		}
 	}
 	if len(out.Conflicts) > 0 {
@@ -73,14 +73,15 @@ func (e *Event) ChangeChart(change *ChartChange) {
 	e.seatPages = pages
 
 	// Resize the standing areas, and add the new ones.
-	for i, planned := range change.Plan.Areas() {
-		if i == len(e.areas) {
+	for no := range uint32(len(change.Plan.Areas())) {
+		capacity := e.CapacityIn(change.Plan, no)
+		if int(no) == len(e.areas) {
 			e.areas = append(e.areas, area{})
 		}
-		stored := &e.areas[i]
-		e.lots.Shrink(uint32(i), planned.Capacity-stored.held-stored.booked) // blocked and allotted places do not keep an area from shrinking
-		stored.capacity = planned.Capacity
-		stored.kept = e.lots.Kept(uint32(i))
+		stored := &e.areas[no]
+		e.lots.Shrink(no, capacity-stored.held-stored.booked) // blocked and allotted places do not keep an area from shrinking
+		e.setCapacity(no, capacity, change.Plan)
+		stored.kept = e.lots.Kept(no)
 	}
 
 	e.chart = change.Chart

@@ -78,7 +78,11 @@ func (a *area) sum(no uint32) uint64 {
 	if a.version == 0 {
 		return 0
 	}
-	return frame.Mix(frame.Mix(uint64(areaBit|no), uint64(a.held)<<32|uint64(a.booked)), a.version)
+	h := frame.Mix(frame.Mix(uint64(areaBit|no), uint64(a.held)<<32|uint64(a.booked)), a.version)
+	if a.added != 0 {
+		h = frame.Mix(h, uint64(a.added)^frame.K3)
+	}
+	return h
 }
 
 // sum returns the hash of the channel with this number.

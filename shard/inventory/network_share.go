@@ -34,11 +34,16 @@ func (e *Event) NetworkShare() network.Share {
 	return e.limits.Guests.Share(e.totalPlaces(), leastPlaces)
 }
 
-// totalPlaces returns the event's capacity: its seats and standing places, whatever their status.
+// totalPlaces returns the event's capacity: its seats and standing places, whatever their status. Deliveries add up without end, so an area
+// that they have enlarged counts without what it has sold.
 func (e *Event) totalPlaces() uint32 {
 	capacity := e.SeatsInChart()
 	for i := range e.areas {
-		capacity += e.areas[i].capacity
+		a := &e.areas[i]
+		capacity += a.capacity
+		if a.added > 0 {
+			capacity -= a.booked
+		}
 	}
 	return capacity
 }

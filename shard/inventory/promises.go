@@ -123,7 +123,7 @@ func (e *Event) GeneralOnReturn(hold uint32, has, dropped []uint32) (places int)
 	for _, code := range dropped {
 		if area, quantity, inArea := SplitCode(code); inArea {
 			ofChannel, _ := e.lots.Of(hold, area)
-			places += int(min(quantity, placesIn(has, area)-ofChannel)) // a hold gives up a channel's places last
+			places += int(min(quantity, PlacesIn(has, area)-ofChannel)) // a hold gives up a channel's places last
 		} else if e.statusWhenFree(code) == Available {
 			places++
 		}
@@ -200,12 +200,13 @@ func (e *Event) GeneralLostToChart(plan *seating.Plan) int {
 	}
 
 	// Add the standing places that each area's new capacity leaves after those that are held, booked or off general sale.
-	for i, next := range plan.Areas() {
+	for i := range plan.Areas() {
+		capacity := e.CapacityIn(plan, uint32(i))
 		used := uint32(0)
 		if i < len(e.areas) {
 			used = e.areas[i].capacity - e.areas[i].free()
 		}
-		freeAfter += next.Capacity - min(next.Capacity, used)
+		freeAfter += capacity - min(capacity, used)
 	}
 	return int(e.FreePlaces()) - int(freeAfter)
 }

@@ -131,23 +131,7 @@ func (e *Event) readRules(f *frame.Reader, plans PlanFinder) {
 		return
 	}
 
-	// The plan supplies the areas' capacities, and the snapshot their counts.
-	e.areas = newAreas(e.plan)
-	if n := f.U32(); int(n) != len(e.areas) {
-		f.Fail("event %q has %d areas, its plan %d", e.id, n, len(e.areas))
-		return
-	}
-	for i := range e.areas {
-		a := &e.areas[i]
-		a.held = f.U32()
-		a.booked = f.U32()
-		a.version = f.U64()
-		if uint64(a.held)+uint64(a.booked) > uint64(a.capacity) || a.version > e.version {
-			f.Fail("event %q: area %d: %+v", e.id, i, *a)
-			return
-		}
-		e.sum += a.sum(uint32(i))
-	}
+	e.readAreas(f)
 
 	// A channel is a set of seats for buyers who know its secret, of which the hash is stored.
 	n := f.U32()
@@ -165,6 +149,36 @@ func (e *Event) readRules(f *frame.Reader, plans PlanFinder) {
 		}
 		e.channels = append(e.channels, c)
 		e.sum += c.sum(uint8(i + 1))
+	}
+}
+
+// readAreas reads the counts of the plan's areas.
+func (e *Event) readAreas(f *frame.Reader) {
+	e.areas = newAreas(e.plan)
+	count := f.U32()
+	resized := count&resizedAreas != 0
+	count &^= resizedAreas
+	if int(count) != len(e.areas) {
+		f.Fail("event %q has %d areas, its plan %d", e.id, count, len(e.areas))
+		return
+	}
+	for i := range count {
+		a := &e.areas[i]
+		a.held = f.U32()
+		a.booked = f.U32()
+		a.version = f.U64()
+		e.sum += a.sum(i)
+		if resized {
+			e.setCapacity(i, f.U32(), e.plan)
+		}
+		badResize := a.added != 0 && (a.version == 0 || a.capacity > MaxCapacity)
+		if uint64(a.held)+uint64(a.booked) > uint64(a.capacity) || a.version > e.version || badResize {
+			f.Fail("event %q: area %d: %+v", e.id, i, *a)
+			return
+		}
+	}
+	if resized && !e.isResized() {
+		f.Fail("event %q has the capacities of its plan, and stores them", e.id)
 	}
 }
 

@@ -99,8 +99,8 @@ func seatsOnly(seats []uint32) []uint32 {
 // placesOnly returns the area codes of a list.
 func placesOnly(seats []uint32) []uint32 { return seats[len(seatsOnly(seats)):] }
 
-// placesIn returns how many places of an area a list has.
-func placesIn(seats []uint32, area uint32) uint32 {
+// PlacesIn returns how many places of an area a list has.
+func PlacesIn(seats []uint32, area uint32) uint32 {
 	for _, code := range placesOnly(seats) {
 		if areaNo, quantity, _ := SplitCode(code); areaNo == area {
 			return quantity

@@ -93,12 +93,7 @@ func (e *Event) writeHeader(f *frame.Writer) {
 	f.U32(e.rules.PerHolder)
 	f.U8(uint8(e.rules.Orphans))
 	f.Flag(e.rules.Gated)
-	f.U32(uint32(len(e.areas)))
-	for i := range e.areas {
-		f.U32(e.areas[i].held)
-		f.U32(e.areas[i].booked)
-		f.U64(e.areas[i].version)
-	}
+	e.writeAreas(f)
 	f.U32(uint32(len(e.channels)))
 	for i := range e.channels {
 		f.Raw(e.channels[i].hash[:])
@@ -113,6 +108,27 @@ func (e *Event) writeHeader(f *frame.Writer) {
 		f.I64(e.OffsaleAt())
 	}
 	f.End()
+}
+
+// resizedAreas is a flag in the number of a header's areas. It says that each area is followed by its capacity, which is otherwise the plan's.
+const resizedAreas = 1 << 31
+
+// writeAreas writes the counts of the standing areas into the header.
+func (e *Event) writeAreas(f *frame.Writer) {
+	count := uint32(len(e.areas))
+	resized := e.isResized()
+	if resized {
+		count |= resizedAreas
+	}
+	f.U32(count)
+	for i := range e.areas {
+		f.U32(e.areas[i].held)
+		f.U32(e.areas[i].booked)
+		f.U64(e.areas[i].version)
+		if resized {
+			f.U32(e.areas[i].capacity)
+		}
+	}
 }
 
 // writeReasons writes the blocked seats that have a reason, ascending, into the header.
