@@ -51,6 +51,8 @@ type SeatsUnavailableError struct {
 
 func (e *SeatsUnavailableError) Error() string {
 	switch {
+	case e.isOfStock():
+		return e.outOfStock().Error()
 	case len(e.Conflicts) == 0 && len(e.Areas) > 0:
 		return fmt.Sprintf("usher: area %s of %s has too few free places: %d", e.Areas[0].AreaID, e.EventID, e.Areas[0].Left)
 	case len(e.Conflicts) == 0:
@@ -62,8 +64,32 @@ func (e *SeatsUnavailableError) Error() string {
 		len(e.Conflicts), e.EventID, e.Conflicts[0].SeatID, e.Conflicts[0].Status)
 }
 
-// Is makes errors.Is(err, ErrSeatsUnavailable) true.
-func (e *SeatsUnavailableError) Is(target error) bool { return target == ErrSeatsUnavailable }
+// Is makes errors.Is true for ErrSeatsUnavailable and, if the event is a stock, for ErrOutOfStock.
+func (e *SeatsUnavailableError) Is(target error) bool {
+	return target == ErrSeatsUnavailable || target == ErrOutOfStock && e.isOfStock()
+}
+
+// As makes errors.As find an *OutOfStockError if the event is a stock.
+func (e *SeatsUnavailableError) As(target any) bool {
+	short, wanted := target.(**OutOfStockError)
+	if !wanted || !e.isOfStock() {
+		return false
+	}
+	*short = e.outOfStock()
+	return true
+}
+
+func (e *SeatsUnavailableError) isOfStock() bool {
+	return len(e.Areas) > 0 && settings.IsStockID(e.EventID)
+}
+
+func (e *SeatsUnavailableError) outOfStock() *OutOfStockError {
+	short := &OutOfStockError{StockID: e.EventID, Left: make(Counts, len(e.Areas))}
+	for _, a := range e.Areas {
+		short.Left[a.AreaID] = a.Left
+	}
+	return short
+}
 
 // AreaConflict is an area with too few free places.
 type AreaConflict struct {

@@ -49,6 +49,11 @@
 //     waiting, and [Engine.ReleaseMany] ends many holds.
 //   - [Engine.HoldByID] and [Engine.Holds] read holds, and [Engine.ChangeHold] changes one. [Engine.Fence] checks its fencing token.
 //
+// # Counted stock
+//
+//   - [Engine.Stock] returns a stock of counted items, or the room types of a night. [Stock.Adjust] records a delivery, [Stock.Hold]
+//     claims a basket, and [Stock.Levels] says what is left.
+//
 // # Seats
 //
 //   - [Engine.WatchAll] follows the seats of all events, from the positions that [Engine.Cursors] returns. [Engine.WatchHolders] follows

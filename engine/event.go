@@ -49,12 +49,13 @@ type SeatCounts struct {
 // Event is an event as the local replica has it.
 type Event struct {
 	EventID          string                `json:"event_id"`
+	StockID          string                `json:"stock_id,omitempty"` // equals EventID if the event is a Stock, which has no date or start
 	VenueID          string                `json:"venue_id"`
 	EventDate        string                `json:"event_date"`
 	ShowTime         string                `json:"show_time,omitempty"`
 	Space            string                `json:"space,omitempty"` // as in EventSpec
 	Timezone         string                `json:"timezone"`
-	StartsAt         time.Time             `json:"starts_at"` // UTC; without a ShowTime, the beginning of EventDate in Timezone
+	StartsAt         time.Time             `json:"starts_at,omitzero"` // UTC; without a ShowTime, the beginning of EventDate in Timezone
 	ChartID          string                `json:"chart_id"`
 	ChartSHA256      string                `json:"chart_sha256"` // hex; an event keeps its chart until Engine.ChangeChart
 	Name             string                `json:"name,omitempty"`
@@ -178,7 +179,7 @@ func eventOf(v txn.View, now time.Time) Event {
 	counts := seats.Counts()
 	removed := seats.Seats() - seats.SeatsInChart() // the log counts seats that a new chart lacks as blocked
 	ev := Event{
-		EventID: v.ID, VenueID: s.VenueID, EventDate: s.EventDate, ShowTime: s.ShowTime, Space: s.Space, Timezone: s.Timezone,
+		EventID: v.ID, StockID: s.StockID, VenueID: s.VenueID, EventDate: s.EventDate, ShowTime: s.ShowTime, Space: s.Space, Timezone: s.Timezone,
 		StartsAt: s.StartsAt, ChartID: s.ChartID, ChartSHA256: v.ChartSHA, Name: s.Name, Series: s.Series, OffsaleAt: localtime.Optional(v.Offsale),
 		HoldSeconds: s.HoldSeconds, Prices: maps.Clone(s.Prices), Unpublished: s.Unpublished, HasVouchers: vouchers.Any(v), Resale: s.Resale,
 		KeepAfterDecline: s.KeepAfterDecline, CancelOnDispute: s.CancelOnDispute, Strategy: s.Strategy, Orphans: s.Orphans, WaitingRoom: s.WaitingRoom,

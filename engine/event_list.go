@@ -35,6 +35,7 @@ type EventFilter struct {
 	Unpublished bool // only unpublished events
 	Descending  bool // reverses the order
 
+	Stocks      bool   // lists stocks, by id, in place of events. From and To do not apply
 	ChartID     string // only events on any version of this chart
 	ChartSHA256 string // only events on this version of a chart, in hex
 }
@@ -180,7 +181,7 @@ func (f *EventFilter) check() error {
 
 // catalogFilter returns the part of a checked filter that needs no settings.
 func catalogFilter(f *EventFilter) catalog.Filter {
-	return catalog.Filter{Series: f.Series, VenueID: f.VenueID, From: f.From, To: f.To, After: f.After, Descending: f.Descending}
+	return catalog.Filter{Series: f.Series, VenueID: f.VenueID, From: f.From, To: f.To, After: f.After, Descending: f.Descending, Stocks: f.Stocks}
 }
 
 // filterFinds reports whether an event has the filter's Query in its id or name.

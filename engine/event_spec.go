@@ -20,7 +20,10 @@ type EventSpec struct {
 	Space    string `json:"space,omitempty"`
 	Timezone string `json:"timezone,omitempty"` // IANA name; empty means that of the venue's other events, or UTC for its first
 	ChartID  string `json:"chart_id"`
-	Name     string `json:"name,omitempty"`
+	// StockID makes the event a [Stock] with this id, which has no date, chart or series. VenueID may then be empty. Prices are by item,
+	// and add these items.
+	StockID string `json:"stock_id,omitempty"`
+	Name    string `json:"name,omitempty"`
 	// IDSuffix, 2…99, follows the time in the event's id after an underscore; 0 means none. A postponed or cancelled event keeps its id, so
 	// another event at its old date and time needs a suffix. With a suffix, an event can also start with one that has another chart.
 	IDSuffix int `json:"id_suffix,omitempty"`

@@ -41,7 +41,8 @@ type FeedItem struct {
 	Booking Booking   `json:"data"`
 	// News is set instead of Booking for event notifications, which readers must opt in to, and is the item's data in
 	// JSON. It is the current *Event for event.changed, event.cancelled and event.ended, and a *DeletedEvent for event.deleted.
-	// Only an event's latest such change is kept. For queue.admitted it is a *QueueAdmission.
+	// Only an event's latest such change is kept. For queue.admitted it is a *QueueAdmission, and for stock.changed the
+	// current *StockLevels.
 	News any `json:"-"`
 	// EventID is the event that the item is about; for a booking its first one.
 	EventID string `json:"-"`
@@ -249,6 +250,10 @@ func describeChange(ctx context.Context, e *instance, entry *webhooks.Entry) (*F
 			return nil, err
 		}
 		item.News = &a.QueueAdmission
+	case entry.Kind == inventory.NewsStockChanged:
+		levels := StockLevels{StockID: ref.ID}
+		levels.Items, err = readLevels(ctx, ref, txn.AsIs)
+		item.News = &levels
 	case entry.About == 0: // The news names no queue ticket or waiting party, so it is about the event itself.
 		var ev Event
 		ev, err = e.describe(ctx, ref, txn.AsIs, omitChannelCounts)

@@ -39,6 +39,12 @@ func TestOperationFingerprints(t *testing.T) {
 	want(err, "change hold", h.HoldID, "0", `[["C-2"],null,[{"Type":"","SeatID":"C-2","AreaID":"","Count":0}],null,false,""]`)
 	noError(t, e.Release(ctx, engine.ReleaseRequest{HoldID: changed.HoldID}))
 
+	must(e.Stock("shop").Apply(ctx, engine.Adjustment{IdempotencyKey: "k", Counts: engine.Counts{"b": 1, "a": 2}, Reason: "r"}))(t)
+	adjusted := goldenSum("shop", "adjust", "shop", "k")
+	if _, same := e.KnowsKey("shop", inventory.Key{Hash: [16]byte(adjusted[:]), Print: goldenSum(`{"counts":{"a":2,"b":1},"reason":"r"}`)}); !same {
+		t.Error("adjust: the key or its fingerprint has changed")
+	}
+
 	id := book(t, e, hold(t, e, event, "A-1", "A-2", "A-3", "A-4")).BookingID
 	_, err = e.CancelBooking(ctx, engine.CancelRequest{BookingID: id, SeatIDs: []string{"A-4", "A-3"}, IdempotencyKey: "k"})
 	want(err, "cancel", id, "2", "3")

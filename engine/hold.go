@@ -20,6 +20,7 @@ func (eng *Engine) Hold(ctx context.Context, r HoldRequest) (h Hold, err error) 
 		return h, err
 	}
 
+	r.expandCounts()
 	c := singleClaims.Get().(*claim)
 	err = c.hold(ctx, e, &r, &h)
 	switch {

@@ -107,6 +107,7 @@ func (call *holdCall) start() *claims.Batch {
 		return nil
 	}
 	call.resolveCallers()
+	call.expandCounts()
 
 	// Take the requests a slab at a time. Within a slab, prepare each run of requests for the same event as one block.
 	for first := 0; first < len(call.rs); first += maxSlab {
@@ -125,6 +126,21 @@ func (call *holdCall) start() *claims.Batch {
 		call.propose(b)
 	}
 	return call.last
+}
+
+// expandCounts converts the requests that have Counts, in a copy, because the caller owns the list.
+func (call *holdCall) expandCounts() {
+	isCopy := false
+	for i := range call.rs {
+		if call.rs[i].Counts == nil {
+			continue
+		}
+		if !isCopy {
+			call.rs = slices.Clone(call.rs)
+			isCopy = true
+		}
+		call.rs[i].expandCounts()
+	}
 }
 
 // blockLen returns how many requests at the start of rs are for the same event, but at most claims.BlockSize.

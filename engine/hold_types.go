@@ -34,6 +34,7 @@ type HoldRequest struct {
 	EventID  string
 	SeatIDs  []string      // no seat twice; with Areas 1…MaxSeatsPerHold in all
 	Areas    []AreaRequest // places in areas, besides the seats
+	Counts   Counts        // the short form of Areas: units of a stock's items, or rooms by type
 	Best     *BestRequest  // instead of SeatIDs
 	HolderID string        // 1–128 characters: see CanonicalHolderID
 	TTL      time.Duration // 1 s…1 h, or MaxLongHold with the permission to run sales, in whole milliseconds; 0 means the event's HoldSeconds, or 30 s if Mode is ModeLease. Limits may shorten it
@@ -331,6 +332,14 @@ const (
 	ItemCancelled ItemStatus = "cancelled" // by staff, or with its event
 	ItemExchanged ItemStatus = "exchanged" // for another night
 )
+
+// expandCounts moves Counts to Areas, which is all that a claim reads.
+func (r *HoldRequest) expandCounts() {
+	if len(r.Counts) > 0 {
+		r.Areas = append(r.Counts.Areas(), r.Areas...)
+		r.Counts = nil
+	}
+}
 
 // items returns what the request asks of each event. A request without Items counts as a single item. The function is inlined, so
 // the slice for that item needs no allocation.

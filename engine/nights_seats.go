@@ -167,6 +167,9 @@ func readNightsStock(ctx context.Context, pkg *catalog.Package, channel channelC
 				seats[i] = night.FreeIn(nil, stock.reaches[i])
 				places[i] = night.PlacesByArea(stock.reaches[i])
 			}
+			if !versionOnly && i == 0 {
+				stock.areas = areaCounts(ref, night)
+			}
 		}
 		return nil
 	})
@@ -182,14 +185,14 @@ func readNightsStock(ctx context.Context, pkg *catalog.Package, channel channelC
 	for i := range pkg.Nights {
 		pkg.Intersect(stock.seats, i, seats[i])
 	}
-	stock.areas = fewestPlaces(pkg, places)
+	stock.areas = fewestPlaces(pkg, stock.areas, places)
 	return stock, nil
 }
 
 // fewestPlaces returns the areas of the first night, each with the fewest free places of any night. places holds the free places by
 // night, and then by the area's number on that night.
-func fewestPlaces(pkg *catalog.Package, places [][]uint32) (areas []AreaCount) {
-	for _, area := range pkg.Nights[0].Chart.Shown().Areas() {
+func fewestPlaces(pkg *catalog.Package, ofFirst []AreaCount, places [][]uint32) (areas []AreaCount) {
+	for _, area := range ofFirst {
 		if !pkg.Sells("", area.AreaID) {
 			areas = append(areas, AreaCount{AreaID: area.AreaID, Capacity: area.Capacity, Blocked: area.Capacity})
 			continue

@@ -52,6 +52,10 @@ func (b *itemBuilder) build(it *inventory.Item) (people int, err error) {
 		it.IfGone = inventory.GoneRefuse // A search for the best seats has no substitutes.
 	}
 	switch {
+	case people == 0 && b.ref.Settings.IsStock():
+		return 0, b.invalid("counts", "is required")
+	case people > MaxSeatsPerHold && b.ref.Settings.IsStock():
+		return 0, b.invalid("counts", "%d units, at most %d are allowed", people, MaxSeatsPerHold)
 	case people == 0:
 		return 0, b.invalid("seat_ids", "is required, unless the request has best or areas")
 	case people > MaxSeatsPerHold:
@@ -122,9 +126,13 @@ func areaCodes(ref *catalog.Event, wanted []AreaRequest, maxQuantity int, path s
 		no, ok := ref.Chart.FindArea(a.AreaID)
 		switch {
 		case !ok:
-			return nil, fmt.Errorf("%w: %s", ErrUnknownArea, a.AreaID)
+			return nil, ref.UnknownArea(a.AreaID)
 		case a.Quantity < 1 || a.Quantity > maxQuantity:
-			return nil, input.Invalid(fmt.Sprintf("%sareas[%d].quantity", path, i), "%d is not between 1 and %d", a.Quantity, maxQuantity)
+			field := fmt.Sprintf("areas[%d].quantity", i)
+			if ref.Settings.IsStock() {
+				field = "counts." + a.AreaID
+			}
+			return nil, input.Invalid(path+field, "%d is not between 1 and %d", a.Quantity, maxQuantity)
 		}
 		areas = append(areas, inventory.AreaCode(uint32(no), uint32(a.Quantity)))
 	}

@@ -119,7 +119,7 @@ func (eng *Engine) SeatVersions(ctx context.Context, eventID string, minVersion 
 func (e *instance) seatMap(ctx context.Context, eventID string, minVersion uint64, readMore func(*catalog.Event, *SeatMap, *inventory.Event)) (*SeatMap, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err == nil && minVersion > 0 {
-		err = e.awaitVersion(ctx, ref, minVersion)
+		err = e.AwaitVersion(ctx, ref, minVersion)
 	}
 	if err != nil {
 		return nil, err
@@ -145,8 +145,8 @@ func (e *instance) seatMap(ctx context.Context, eventID string, minVersion uint6
 	return result, nil
 }
 
-// awaitVersion waits until the seats of an event have reached a version on this replica.
-func (e *instance) awaitVersion(ctx context.Context, ref *catalog.Event, version uint64) error {
+// AwaitVersion waits until the seats of an event have reached a version on this replica.
+func (e *instance) AwaitVersion(ctx context.Context, ref *catalog.Event, version uint64) error {
 	watcher := e.watch(ref, 0)
 	defer watcher.close()
 	for {

@@ -83,15 +83,18 @@ func (c *cache) resize(eventID string, e *entry, size int) {
 }
 
 // layoutOf returns the layout of an event's chart. Layouts are cached by the hash of the chart, and all are dropped when there are too
-// many.
-func (c *cache) layoutOf(event *catalog.Event) *layout {
+// many. An event with resized areas has a layout of its own.
+func (c *cache) layoutOf(event *catalog.Event, resized map[string]int) *layout {
+	if len(resized) > 0 {
+		return newLayout(event, resized)
+	}
 	c.mu.Lock()
 	l := c.layouts[event.ChartSum]
 	c.mu.Unlock()
 	if l != nil {
 		return l
 	}
-	l = newLayout(event)
+	l = newLayout(event, nil)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.layouts == nil || len(c.layouts) == maxLayouts {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 )
 
 // This file extracts from a chart what reports need of it, so that they can list a category or a section even if it has sold nothing.
@@ -20,8 +21,20 @@ type zone struct {
 	capacity  int
 }
 
+// resizedAreas returns the capacities of the areas that adjustments have changed, by id.
+func resizedAreas(v txn.View) map[string]int {
+	resized := make(map[string]int)
+	for no := range v.Head().Areas() {
+		area := v.Chart.Areas()[no]
+		if capacity := int(v.Head().Area(no).Capacity); capacity != area.Capacity {
+			resized[area.AreaID] = capacity
+		}
+	}
+	return resized
+}
+
 // newLayout counts the places in each section and each category of an event's chart.
-func newLayout(event *catalog.Event) *layout {
+func newLayout(event *catalog.Event, resized map[string]int) *layout {
 	chart := event.Chart.Shown().Chart()
 	l := &layout{zones: make(map[By][]zone)}
 	ofCategory := make(map[string]int)
@@ -42,6 +55,9 @@ func newLayout(event *catalog.Event) *layout {
 		l.capacity += seats
 	}
 	for _, area := range chart.Areas {
+		if capacity, ok := resized[area.AreaID]; ok {
+			area.Capacity = capacity
+		}
 		add(BySection, area.AreaID, area.Name, area.Capacity)
 		ofCategory[area.Category] += area.Capacity
 		l.capacity += area.Capacity

@@ -105,6 +105,7 @@ type basis struct {
 
 // walk makes an event's next tally.
 type walk struct {
+	resized map[string]int // see resizedAreas
 	tally
 	ref      *catalog.Event // the event that is added up
 	outdated []bool         // by block
@@ -139,6 +140,9 @@ func (s *service) newTally(ctx context.Context, ref *catalog.Event, old *tally, 
 			}
 			read, err = w.readNext(v)
 			done = caughtUp && w.left == 0
+			if done {
+				w.resized = resizedAreas(v)
+			}
 			if done && following {
 				w.stamp = stampOf(v.Office, v.No)
 			}
@@ -365,7 +369,7 @@ func (w *walk) finish(c *cache) *tally {
 	t.title = w.ref.Settings.Title()
 	t.id = w.ref.ID
 	t.currency = w.ref.Prices.Currency
-	t.layout = c.layoutOf(w.ref)
+	t.layout = c.layoutOf(w.ref, w.resized)
 	t.key = catalog.Key{Group: w.ref.Group, No: w.ref.No}
 	t.types = w.ref.Settings.TicketTypeInfo
 	for _, b := range t.blocks {

@@ -171,7 +171,7 @@ func (c *candidates) byID(id string) (*candidate, error) {
 func areaIn(v txn.View, id string) (uint32, error) {
 	no, ok := v.Chart.FindArea(id)
 	if !ok {
-		return 0, fmt.Errorf("%w: %s", inventory.ErrUnknownArea, id)
+		return 0, v.UnknownArea(id)
 	}
 	return inventory.AreaCode(uint32(no), 1), nil
 }

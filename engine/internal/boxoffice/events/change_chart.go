@@ -6,12 +6,14 @@ import (
 	"crypto/rand"
 	"errors"
 	"strings"
+	"sync"
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
@@ -36,6 +38,8 @@ type Move struct {
 	Override                   bool
 	// Upload replaces ChartID with a chart that is not stored. Only a preview can use it.
 	Upload *chart.Index
+	// Items replaces ChartID for a stock, which keeps its items and gets these too, unless it has them.
+	Items []string
 }
 
 // PlanChart writes a chart and its seating plan to an event's group. It returns the command that moves the event to that
@@ -70,7 +74,8 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 	// Priced makes the state machine keep a copy of the old settings and chart, for the sales that were made with them. That is needed
 	// if prices change. It is also needed if seats are renamed in a series, because a season pass identifies its seat by the id that
 	// the seat had when it was sold.
-	changesPrices := !ref.Settings.SamePrices(next) || !sameCategories(ref.Chart, newChart)
+	onlyAddsItems := len(to.Items) > 0 && ref.Settings.HasPrices() // no sale can depend on their prices yet
+	changesPrices := !onlyAddsItems && (!ref.Settings.SamePrices(next) || !sameCategories(ref.Chart, newChart))
 	renamesSeatsInSeries := move.renames && ref.Settings.Series != ""
 	cmd.Priced = changesPrices || renamesSeatsInSeries
 	cmd.Meta, err = next.Encode()
@@ -117,7 +122,7 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 	if err := ref.Settings.NeedSeats("chart_id"); err != nil {
 		return nil, err
 	}
-	sum, shown, err := m.destination(ctx, to)
+	sum, shown, err := m.destination(ctx, ref, to)
 	if err != nil {
 		return nil, err
 	}
@@ -140,6 +145,9 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 		return nil, err
 	case grown == nil:
 		return nil, input.Invalid("chart_id", "has too many sections, categories or areas, counted together with those of the event's earlier charts")
+	}
+	if err := checkRemovedAreas(ctx, ref, grown); err != nil {
+		return nil, err
 	}
 	merged := mergedCategories(ref.Chart, grown, to.RenamedCategories)
 	if len(merged) > boxoffice.MaxMerged {
@@ -165,6 +173,20 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 	return move, nil
 }
 
+// checkRemovedAreas rejects a chart that lacks an area whose places have all come from adjustments. The log sees a removal only as a
+// capacity that falls to 0 in the plan, so it would keep these places.
+func checkRemovedAreas(ctx context.Context, ref *catalog.Event, next *chart.Index) error {
+	return txn.Local(ctx, ref, func(v txn.View) error {
+		for no, a := range ref.Chart.Areas() {
+			isRemoved := next.AreaPlace(uint32(no)) == chart.NoSeat
+			if places := v.Head().Area(no).Capacity; isRemoved && a.Capacity == 0 && places > 0 {
+				return input.Invalid("chart_id", "lacks the area %s, which has %d places from adjustments: adjust it to 0 first", a.AreaID, places)
+			}
+		}
+		return nil
+	})
+}
+
 // mergedCategories lists the categories that were renamed to an existing name, and so got its number. Numbers count from 1.
 func mergedCategories(old, next *chart.Index, renamed map[string]string) (merged []boxoffice.MergedCategory) {
 	numbers := make(map[string]uint32)
@@ -180,11 +202,17 @@ func mergedCategories(old, next *chart.Index, renamed map[string]string) (merged
 }
 
 // destination returns the chart of a move.
-func (m *Manager) destination(ctx context.Context, to Move) (sum [32]byte, x *chart.Index, err error) {
-	if to.Upload != nil {
+func (m *Manager) destination(ctx context.Context, ref *catalog.Event, to Move) (sum [32]byte, x *chart.Index, err error) {
+	switch {
+	case len(to.Items) > 0:
+		sum, err = m.putItems(ctx, "counts", ref.Chart.Areas(), to.Items)
+	case ref.Settings.IsStock():
+		err = input.Invalid("chart_id", "is not possible for a stock: an adjustment adds items")
+	case to.Upload != nil:
 		return sum, to.Upload, nil
+	default:
+		sum, err = m.Catalog.ChartForEvent(ctx, to.ChartID, to.SHA256)
 	}
-	sum, err = m.Catalog.ChartForEvent(ctx, to.ChartID, to.SHA256)
 	if err == nil {
 		x, err = m.Charts.Index(sum)
 	}
@@ -215,7 +243,17 @@ func renamedPlaces(old, next *chart.Index) (codes []uint32) {
 // lockPlanning waits until no other chart change of the caller's organizer is being planned. A new plan takes as much memory as its
 // chart, before any quota can count it.
 func (m *Manager) lockPlanning(ctx context.Context) (done func(), err error) {
-	v, _ := m.planning.LoadOrStore(strings.Join(m.Venues(ctx), ","), make(chan struct{}, 1))
+	return awaitTurn(ctx, &m.planning, strings.Join(m.Venues(ctx), ","))
+}
+
+// LockItems waits until no other caller of this node adds items to a stock of the same venue.
+func (m *Manager) LockItems(ctx context.Context, stock *catalog.Event) (done func(), err error) {
+	return awaitTurn(ctx, &m.addingItems, stock.Settings.VenueID)
+}
+
+// awaitTurn takes the lock with this name, which it creates on first use.
+func awaitTurn(ctx context.Context, locks *sync.Map, name string) (done func(), err error) {
+	v, _ := locks.LoadOrStore(name, make(chan struct{}, 1))
 	turn := v.(chan struct{})
 	if err := replicas.Acquire(ctx, turn); err != nil {
 		return nil, replicas.NotApplied(err)

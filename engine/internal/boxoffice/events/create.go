@@ -28,6 +28,7 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -53,7 +54,8 @@ type Manager struct {
 	Venues    func(context.Context) []string // returns the venues of a request's caller; empty for a caller with all venues
 	Providers map[string]payment.Provider    // by method: at least one must accept each price of an event
 
-	planning sync.Map // a lock for each list of venues, so that an organizer plans one chart change at a time
+	planning    sync.Map // a lock for each list of venues, so that an organizer plans one chart change at a time
+	addingItems sync.Map // a lock for each venue: see LockItems
 }
 
 // Create checks an event's settings and places the event in the directory, which makes its id unique. Finish does the rest,
@@ -65,7 +67,7 @@ func (m *Manager) Create(ctx context.Context, spec *settings.Spec, key txn.Key) 
 		return nil, nil, err
 	}
 	created, warnings, err := m.create(ctx, set, spec, key)
-	if set.IsStandalone() && errors.Is(err, directory.ErrUnknownChart) { // a deletion has dropped the empty chart as unused
+	if set.ChartID == "" && errors.Is(err, directory.ErrUnknownChart) { // a deletion has dropped the generated chart as unused
 		created, warnings, err = m.create(ctx, set, spec, key)
 	}
 
@@ -167,20 +169,18 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *sett
 	return set, warnings, m.assignGroup(ctx, assignment, key)
 }
 
-// chartOf returns the chart of a new event. A standalone event gets an empty one, so that nothing else needs a case for it.
+// chartOf returns the chart of a new event. A standalone event gets an empty one, so that nothing else needs a case for it. A stock
+// begins with the items that it has prices for.
 func (m *Manager) chartOf(ctx context.Context, set *settings.Settings) (catalog.ChartSum, error) {
-	if !set.IsStandalone() {
+	if set.ChartID != "" {
 		return m.Catalog.ChartForEvent(ctx, set.ChartID, "")
 	}
-	canonical := new(chart.Chart).Encode()
-	empty := m.Charts.Pack(chart.Sum(canonical), 0, canonical)
-	if err := m.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
-		return empty.Sum, err
+	if set.IsStock() {
+		if err := m.Replicas.AwaitVersion(ctx, boxoffice.StockVersion); err != nil {
+			return catalog.ChartSum{}, err
+		}
 	}
-	if err := m.Charts.Send(ctx, directoryGroup, empty); err != nil {
-		return empty.Sum, err
-	}
-	return empty.Sum, m.Replicas.AwaitWrites(ctx, directoryGroup)
+	return m.putItems(ctx, "prices", nil, input.SortedKeys(set.Prices))
 }
 
 // assignGroup commits a placement: the directory's record of a new event and its group. It is safe to retry: a second placement with the
@@ -247,6 +247,9 @@ func (m *Manager) checkPossible(ctx context.Context, set *settings.Settings, by 
 	}
 	if err := cmp.Or(m.awaitProducts(ctx, set), m.ensureGuestSecret(ctx, set), m.checkRoom(ctx, set, by)); err != nil {
 		return err
+	}
+	if set.IsStock() {
+		return nil
 	}
 	if err := m.checkOutsideSpans(ctx, set, by); err != nil {
 		return err

@@ -24,7 +24,7 @@ func (m *Manager) newSettings(ctx context.Context, spec settings.Spec, key txn.K
 		return nil, input.Invalid("without_waiting_room", "cannot be combined with waiting_room")
 	}
 	needsRoom := spec.Series != "" && spec.WaitingRoom == nil && !spec.WithoutWaitingRoom
-	if spec.Timezone != "" && !needsRoom {
+	if spec.StockID != "" || spec.Timezone != "" && !needsRoom {
 		return settings.New(&spec)
 	}
 	if err := m.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
@@ -90,7 +90,7 @@ func RequireOneZone(zones []string) error {
 const zoneWitnesses = 20
 
 // ZonesOf returns the distinct time zones of the events that a venue has created last, as this node's replicas have them. Cancelled
-// events count only if there are no others, since their zone cannot be corrected. Standalone waiting rooms take place nowhere, and
+// events count only if there are no others, since their zone cannot be corrected. Stocks and standalone waiting rooms take place nowhere, and
 // never count.
 func (m *Manager) ZonesOf(venue string) (zones []string, _ error) {
 	var newest []*directory.Listed
@@ -108,7 +108,7 @@ func (m *Manager) ZonesOf(venue string) (zones []string, _ error) {
 		switch {
 		case err != nil:
 			return nil, err
-		case other == nil || other.IsStandalone():
+		case other == nil || !other.TakesPlace():
 		case other.cancelled:
 			ofCancelled = append(ofCancelled, other.Timezone)
 		default:

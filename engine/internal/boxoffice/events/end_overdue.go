@@ -45,10 +45,10 @@ type lastDay struct {
 	version uint32
 }
 
-// endOfDay returns the zero time for a standalone waiting room, whose date only names it, and for corrupt settings.
+// endOfDay returns the zero time for an event that does not take place on a day, and for corrupt settings.
 func endOfDay(meta []byte) time.Time {
 	s, err := settings.Read("", meta)
-	if err != nil || s.IsStandalone() {
+	if err != nil || !s.TakesPlace() {
 		return time.Time{}
 	}
 	return s.EndOfDay()

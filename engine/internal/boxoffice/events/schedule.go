@@ -201,6 +201,9 @@ func eventsListedAt(c *catalog.Catalog, s *settings.Settings) (ids []string, _ e
 
 // existsError returns the error for a new event whose id is taken.
 func existsError(ctx context.Context, c *catalog.Catalog, id string) error {
+	if settings.IsStockID(id) {
+		return fmt.Errorf("%w: the stock %s. To correct its settings, change it", shard.ErrEventExists, id)
+	}
 	if ref, err := c.Event(ctx, id); err == nil {
 		fate := ""
 		if ref.Settings.EventID() != id {

@@ -89,7 +89,11 @@ func lostPlaces(v txn.View, next *chart.Index) []blocks {
 	lost := make([]blocks, ev.Areas())
 	capacityLeft := make([]int, ev.Areas())
 	for i := range capacityLeft {
-		capacityLeft[i] = max(next.Areas()[i].Capacity-int(ev.Area(i).Held+ev.Area(i).Booked), 0)
+		area := ev.Area(i)
+		resizedBy := int(area.Capacity) - int(ev.Plan().Areas()[i].Capacity)
+		if next.AreaPlace(uint32(i)) != chart.NoSeat {
+			capacityLeft[i] = max(next.Areas()[i].Capacity+resizedBy-int(area.Held+area.Booked), 0)
+		}
 	}
 	for _, lot := range ev.Lots() {
 		if inForce(lot.Label, v.Now) {

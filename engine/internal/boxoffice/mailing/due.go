@@ -66,7 +66,7 @@ func (b *booking) linkSubject() string { return guests.OrderSubject(b.stored.Ema
 // isFollowed reports whether the buyer of booking n gets mail. The order must have an address. A booking over several events gets its
 // mail through its first part, so the result is false for the later parts, which BookingIsShown rejects.
 func isFollowed(v txn.View, n uint32) bool {
-	if !v.Seats().BookingIsShown(v.No, n) || v.Office.Order(v.No, n).Email == "" {
+	if v.Settings.IsStock() || !v.Seats().BookingIsShown(v.No, n) || v.Office.Order(v.No, n).Email == "" {
 		return false
 	}
 	log := v.Office.MailLog(v.No, n)

@@ -103,7 +103,7 @@ func (s *Service) Message(ctx context.Context, entry *webhooks.Entry) (*webhooks
 func classify(o *boxoffice.Office, entry *webhooks.Entry) (relevant, laterPart bool) {
 	seats := o.Seats()
 	switch {
-	case entry.Kind == inventory.NewsEventDeleted:
+	case entry.Kind == inventory.NewsEventDeleted, entry.Kind == inventory.NewsStockChanged:
 		return false, false
 	case seats.NewestPosition(&entry.FeedEntry) != entry.Seq: // a newer entry has replaced this one
 		return false, false

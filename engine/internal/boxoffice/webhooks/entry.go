@@ -98,6 +98,7 @@ var typeNames = map[inventory.ChangeKind]string{
 	inventory.NewsEventCancelled: "event.cancelled",
 	inventory.NewsEventEnded:     "event.ended",
 	inventory.NewsEventDeleted:   "event.deleted",
+	inventory.NewsStockChanged:   "stock.changed",
 	inventory.NewsOffered:        "waitlist.offered",
 	inventory.NewsAdmitted:       "queue.admitted",
 }

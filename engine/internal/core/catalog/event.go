@@ -3,6 +3,7 @@ package catalog
 import (
 	"context"
 	"encoding/binary"
+	"fmt"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -215,3 +216,19 @@ func (ref *Event) HeatKey() heat.Key {
 
 // Preload parses an evicted event without its group's lock, for the reads that follow: see raftfsm.Group.Preload.
 func (ref *Event) Preload() { ref.Replicas.Reader(ref.Group).Preload(ref.No) }
+
+// ErrUnknownItem is the inventory.ErrUnknownArea of a stock.
+var ErrUnknownItem error = unknownItem{}
+
+type unknownItem struct{}
+
+func (unknownItem) Error() string { return "usher: no such item" }
+func (unknownItem) Unwrap() error { return inventory.ErrUnknownArea }
+
+// UnknownArea returns the error for an area that the event lacks.
+func (ref *Event) UnknownArea(id string) error {
+	if ref.Settings.IsStock() {
+		return fmt.Errorf("%w: %s", ErrUnknownItem, id)
+	}
+	return fmt.Errorf("%w: %s", inventory.ErrUnknownArea, id)
+}

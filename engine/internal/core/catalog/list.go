@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
@@ -19,6 +20,7 @@ type Filter struct {
 	From, To        string // YYYY-MM-DD, inclusive
 	After           string // the Listing.Key after which the list continues
 	Descending      bool
+	Stocks          bool // selects stocks, which are otherwise left out
 }
 
 // Selects reports whether a filter without After selects an event.
@@ -33,6 +35,9 @@ func (f Filter) matchesSeriesAndVenue(series, venue string) bool {
 }
 
 func (f Filter) matchesDate(date string) bool {
+	if isStock := date == ""; isStock || f.Stocks {
+		return isStock == f.Stocks
+	}
 	tooEarly := date < f.From
 	tooLate := f.To != "" && date > f.To
 	return !tooEarly && !tooLate
@@ -71,7 +76,7 @@ func (x *index) list(f Filter) iter.Seq[*Listing] {
 	start := &Listing{Listed: &directory.Listed{ID: f.VenueID, Series: f.Series}, Key: f.firstKey()}
 	return func(yield func(*Listing) bool) {
 		for _, l := range x.halted {
-			if f.matchesSeriesAndVenue(l.Series, l.Venue()) && !yield(l) {
+			if f.matchesSeriesAndVenue(l.Series, l.Venue()) && settings.IsStockID(l.ID) == f.Stocks && !yield(l) {
 				return
 			}
 		}
@@ -91,11 +96,19 @@ func (x *index) list(f Filter) iter.Seq[*Listing] {
 
 // firstKey returns the key at which a list begins, in its direction.
 func (f Filter) firstKey() string {
-	if !f.Descending {
-		return max(f.After, f.From)
-	}
-	const afterAll = "\xff" // sorts after every key, and after the rest of a key that begins with a date
+	const (
+		afterAll    = "\xff" // sorts after every key, and after the rest of a key that begins with a date
+		afterStocks = "0"    // a stock has no date, so its key begins with '!'
+	)
+	first := max(f.From, afterStocks)
 	last := f.To + afterAll
+	if f.Stocks {
+		first = ""
+		last = afterStocks
+	}
+	if !f.Descending {
+		return max(f.After, first)
+	}
 	if f.After != "" {
 		return min(f.After, last)
 	}

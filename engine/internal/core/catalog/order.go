@@ -62,7 +62,11 @@ func rankOf(id, date, showTime, timezone string, startsAt time.Time) rank {
 }
 
 // timeInID returns the date and the show time, if any, that an event was created with. An id is venue:date[:time][_suffix][~space].
+// Both are empty for a stock.
 func timeInID(id string) (date, showTime string) {
+	if settings.IsStockID(id) {
+		return "", ""
+	}
 	_, at, _ := strings.Cut(id, ":")
 	at, _, _ = strings.Cut(at, "~")
 	at, _, _ = strings.Cut(at, "_")

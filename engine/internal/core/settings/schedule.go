@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -27,7 +28,12 @@ func (s *Settings) MovedFrom(old *Settings) bool {
 }
 
 // Title returns the event's name and its present date, which differs from the date in its id after a postponement.
-func (s *Settings) Title() string { return strings.TrimPrefix(s.Name+", "+s.When(), ", ") }
+func (s *Settings) Title() string {
+	if s.IsStock() {
+		return cmp.Or(s.Name, s.StockID)
+	}
+	return strings.TrimPrefix(s.Name+", "+s.When(), ", ")
+}
 
 // starts returns the moments at which the event may start, in the venue's zone. Usually there is one. There are two if daylight saving
 // repeats the show time, and an error if it skips the show time. An event without a show time starts at the first moment of its day.
@@ -141,7 +147,7 @@ func (s *Settings) EndOfDay() time.Time {
 // DefaultOffsale returns the end of the sale for an event that sets none, in unix ms: the end of the event's day, even if that has
 // passed. It rejects a sale that would begin only after it.
 func (s *Settings) DefaultOffsale() (int64, error) {
-	if s.IsStandalone() { // the event is only a waiting room, and its date means nothing
+	if !s.TakesPlace() {
 		return 0, nil
 	}
 	end := s.EndOfDay()
@@ -175,7 +181,7 @@ func (s *Settings) missedAt() time.Time {
 // buyer is still paying.
 func (s *Settings) Outlasts(now int64) func(expires int64) bool {
 	missed := s.missedAt().UnixMilli()
-	return func(expires int64) bool { return expires > missed && inventory.IsLong(expires-now) }
+	return func(expires int64) bool { return !s.IsStock() && expires > missed && inventory.IsLong(expires-now) }
 }
 
 // EndsAfter is how long after its start an event has ended.

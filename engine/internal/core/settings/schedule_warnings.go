@@ -31,8 +31,8 @@ func (s Schedule) saleOver(now time.Time) bool { return s.Offsale != 0 && s.Offs
 // Warnings lists the likely errors in an event's dates. old is the schedule before a change, or the zero value for a new event.
 // Only what the change affects is listed.
 func (s Schedule) Warnings(old Schedule, now time.Time) (all []chart.Problem) {
-	if s.IsStandalone() {
-		return nil // the event is only a waiting room, and its date only serves as a name
+	if !s.TakesPlace() {
+		return nil
 	}
 	warn := func(field, problem string) {
 		if problem != "" {

@@ -63,10 +63,7 @@ func fromSpec(spec *Spec, old *Settings) (*Settings, error) {
 	s.Strategy = cmp.Or(s.Strategy, eventspec.ModeDirect)
 
 	// The venue and the start come first, since the later checks need them.
-	if err := cmp.Or(input.CheckID("venue_id", s.VenueID), s.fillStandalone(old), input.CheckOptionalID("series", s.Series)); err != nil {
-		return nil, err
-	}
-	if err := s.setStart(old); err != nil {
+	if err := s.fillVenueAndStart(old); err != nil {
 		return nil, err
 	}
 	return s, cmp.Or(
@@ -88,6 +85,20 @@ func fromSpec(spec *Spec, old *Settings) (*Settings, error) {
 		s.fillTypeLimits(),
 		s.fillPresales(spec.Channels, old),
 	)
+}
+
+// fillVenueAndStart checks where and when the event takes place. old is nil for a new event.
+func (s *Settings) fillVenueAndStart(old *Settings) error {
+	switch {
+	case old != nil && old.StockID != s.StockID:
+		return input.Invalid("stock_id", "cannot be changed")
+	case s.IsStock():
+		return s.fillStock()
+	}
+	if err := cmp.Or(input.CheckID("venue_id", s.VenueID), s.fillStandalone(old), input.CheckOptionalID("series", s.Series)); err != nil {
+		return err
+	}
+	return s.setStart(old)
 }
 
 // Encode returns the settings as the log stores them.
@@ -135,6 +146,9 @@ func Read(eventID string, meta []byte) (s Settings, err error) {
 // EventID returns the id of an event that is created with these settings: venue_id:event_date[:show_time][_id_suffix][~space]. The
 // space comes last because it may contain underscores.
 func (s *Settings) EventID() string {
+	if s.IsStock() {
+		return s.StockID
+	}
 	id := s.Slot()
 	if s.IDSuffix != 0 {
 		id += fmt.Sprint("_", s.IDSuffix)

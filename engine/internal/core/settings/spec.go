@@ -16,6 +16,7 @@ type Spec struct {
 	Space                     string                   `json:"space,omitempty"`
 	Timezone                  string                   `json:"timezone,omitempty"`
 	ChartID                   string                   `json:"chart_id"`
+	StockID                   string                   `json:"stock_id,omitempty"`
 	Name                      string                   `json:"name,omitempty"`
 	IDSuffix                  int                      `json:"id_suffix,omitempty"`
 	Unpublished               bool                     `json:"unpublished,omitempty"`
