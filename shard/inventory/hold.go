@@ -40,9 +40,9 @@ func (e *Event) Refuse(now int64, seats []uint32, terms *Terms, key *Key, scratc
 		return err
 	}
 
-	// Even free seats can be refused by a rule: a limit per holder or per buyer, a table that is sold only whole, or a ban on
-	// orphans, which are single free seats that the claim would leave behind.
-	rulesApply := e.rules.needWholeEvent() || e.hasWhole() || terms.Buyer
+	// Even free seats can be refused by a rule: a limit per holder, product or buyer, a table that is sold only whole, or a ban
+	// on orphans, which are single free seats that the claim would leave behind.
+	rulesApply := e.rules.needWholeEvent() || e.hasWhole() || terms.Buyer || e.limits.Products != nil
 	if rulesApply {
 		if err := e.refuseRules(now, terms, seats, scratch, out); err != nil {
 			return err
