@@ -22,7 +22,8 @@ type CancelRequest struct {
 	BookingID      string
 	SeatIDs        []string      // seats still booked
 	Areas          []AreaRequest // how many places in each area. Unused tickets go first, from the last one
-	IdempotencyKey string
+	Counts         Counts        // the short form of Areas; nil, or not empty
+	IdempotencyKey string        // required for a part of a stock's booking
 	TicketIDs      []string
 	Tickets        []TicketRequest // more places of areas, by ticket type; the empty type means tickets without one
 
@@ -35,6 +36,9 @@ type CancelRequest struct {
 	// cancellation does not refund the withheld money; boxoffice.Office.RefundKept does.
 	Keep    *Money
 	KeepAll bool
+	// WriteOff takes the cancelled units out of the stock in the same step, so that nobody gets them. The history of adjustments lists
+	// that. The booking must have no numbered seats, and be of one stock, event or series.
+	WriteOff bool
 	// IfRevision is the Booking.Revision that the caller has seen. If the booking has another one, nothing is changed, and the error
 	// is ErrBookingChanged. Empty: any.
 	IfRevision string
@@ -45,13 +49,18 @@ type CancelRequest struct {
 // is not an error. If the remaining tickets break a ticket rule, Booking.Warnings says so.
 //
 // Errors: *InvalidError (also for a part of a booking over events of different series, or of a table that is sold as a whole),
-// ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, *invalid.UnknownSeatError, ErrUnknownArea. If the error comes after the seats were
-// freed, its outcome is OutcomeApplied.
+// ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, *invalid.UnknownSeatError, ErrUnknownArea, ErrUnknownItem. If the error comes
+// after the seats were freed, its outcome is OutcomeApplied.
 func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, error) {
 	e := instanceOf(eng)
 	ref, change, err := e.findCancellation(ctx, &r)
 	if err != nil {
 		return Booking{}, err
+	}
+	if ref.Settings.IsStock() && !change.Selection.IsAll() {
+		if err := requireReturnKey(r.IdempotencyKey); err != nil {
+			return Booking{}, err
+		}
 	}
 	booking := change.Booking
 
@@ -81,23 +90,23 @@ func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking,
 // cancelWhole returns the command that cancels a whole booking.
 func cancelWhole(ctx context.Context, ref *catalog.Event, change *bookings.Change, key inventory.Key) (command.Command, error) {
 	if change.Keep == nil && !change.KeepAll { // the log refunds all that is left, so the booking need not be read
-		return &shard.CancelSeats{Event: ref.No, Booking: change.Booking, Key: key}, nil
+		return withWriteOff(ctx, ref, change, &shard.CancelSeats{Event: ref.No, Booking: change.Booking, Key: key})
 	}
 	plan, err := bookings.PlanCancellation(ctx, ref, txn.AsIs, change, key)
 	if err != nil {
 		return nil, err
 	}
-	return plan.Command, nil
+	return withWriteOff(ctx, ref, change, plan.Command)
 }
 
 // findCancellation returns the booking's event, and the request as a change of its tickets.
 func (e *instance) findCancellation(ctx context.Context, r *CancelRequest) (ref *catalog.Event, change *bookings.Change, err error) {
 	change = &bookings.Change{
-		Action: boxoffice.ActionCancel, Selection: selectTickets(r.TicketIDs, r.SeatIDs, r.Areas, r.Tickets),
-		IfRevision: r.IfRevision, Override: r.Override, Keep: r.Keep, KeepAll: r.KeepAll, EventIDs: r.EventIDs,
+		Action: boxoffice.ActionCancel, Selection: selectTickets(r.TicketIDs, r.SeatIDs, append(r.Counts.Areas(), r.Areas...), r.Tickets),
+		IfRevision: r.IfRevision, Override: r.Override, Keep: r.Keep, KeepAll: r.KeepAll, EventIDs: r.EventIDs, WriteOff: r.WriteOff,
 	}
 	change.Resolve = resolver(&change.Selection)
-	ref, change.Booking, err = e.find(ctx, catalog.BookingID(r.BookingID), change.Selection.Check())
+	ref, change.Booking, err = e.find(ctx, catalog.BookingID(r.BookingID), r.checkCounts(), change.Selection.Check())
 	return ref, change, err
 }
 
@@ -107,6 +116,12 @@ func (eng *Engine) PreviewCancel(ctx context.Context, r CancelRequest) (ledger.P
 	ref, change, err := e.findCancellation(ctx, &r)
 	if err != nil {
 		return ledger.Preview{}, err
+	}
+
+	if change.WriteOff {
+		if err := txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return checkWriteOff(ctx, ref, change) }); err != nil {
+			return ledger.Preview{}, err
+		}
 	}
 
 	// Preview chosen tickets or nights as a change, unless they turn out to be the whole booking.

@@ -104,7 +104,7 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, change *b
 		if err := e.refuseNeedlessPayment(change); err != nil {
 			return nil, err
 		}
-		return plan.Command, nil
+		return withWriteOff(ctx, ref, change, plan.Command)
 	case predicted.Err != nil: // Taken seats are a more useful error than the missing payment.
 		return nil, e.nameAddedNightsInTheWay(ctx, ref, change, changeRejection(ctx, ref, &predicted))
 	case !namesMethod:

@@ -801,6 +801,8 @@ paths:
 
         If any seat is not part of the booking, the request fails with 400 [`bad_request`](/docs/api/errors#bad_request) and nothing
         is cancelled. Use `event_ids` to cancel [nights](#nights-of-a-booking).
+
+        For a stock, `counts` names the units that are [returned](/docs/reference/stock#returns), and `"restock": false` writes them off.
       parameters:
       - {$ref: '#/components/parameters/BookingID'}
       - {$ref: '#/components/parameters/OfHolder'}
@@ -834,7 +836,7 @@ paths:
                 status: booked
                 booked_at: '2026-12-24T10:02:11Z'
                 version: 64
-      x-errors: [unknown_booking, unknown_seat, unknown_area, ticket_ended, booking_changed, refund_too_high, idempotency_mismatch]
+      x-errors: [unknown_booking, unknown_seat, unknown_area, unknown_item, ticket_ended, booking_changed, refund_too_high, idempotency_mismatch]
   /v1/bookings/{booking_id}/cancel/preview:
     post:
       operationId: previewCancel
@@ -861,7 +863,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/ChangePreview'}
               example: {currency: EUR, due: 0, refund: 12000, kept: 0, fees: 0}
-      x-errors: [unknown_booking, unknown_seat, unknown_area, ticket_ended, booking_changed, refund_too_high]
+      x-errors: [unknown_booking, unknown_seat, unknown_area, unknown_item, ticket_ended, booking_changed, refund_too_high]
   /v1/bookings/{booking_id}/payout:
     post:
       operationId: payOut
@@ -1580,10 +1582,16 @@ components:
       properties:
         seat_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000, description: The seats to select. They must belong to this booking.}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, minItems: 1, description: 'The number of places per area. With `ticket_types`, the rest are tickets without a type.'}
+        counts:
+          type: object
+          minProperties: 1
+          description: 'For a cancellation: the short form of `areas`, as units by item. A part of a stock''s booking needs an `Idempotency-Key`.'
+          additionalProperties: {type: integer, format: int64, minimum: 1, maximum: 1000}
         ticket_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000, description: More tickets to select.}
         event_ids: {type: array, items: {$ref: '#/components/schemas/EventID'}, minItems: 1, maxItems: 64, description: 'The [nights](#nights-of-a-booking) that are meant. Alone, it selects all their tickets.'}
         override: {type: boolean, default: false, description: 'For staff: allows a change that breaks [a rule](/docs/api/bookings#changing-tickets).'}
         if_revision: {type: string, minLength: 1, description: 'For a cancellation: the `revision` that the booking [must have](/docs/api/bookings#conditional-changes).'}
         keep: {$ref: '#/components/schemas/Money', description: 'For a cancellation: how much of the refund to keep, such as a cancellation fee.'}
         refund: {type: boolean, default: true, description: 'For a cancellation: `false` keeps all of the refund.'}
+        restock: {type: boolean, default: true, description: 'For a cancellation: `false` [writes the units off](/docs/reference/stock#returns) in the same step, so that nobody gets them. Not for a booking with numbered seats.'}
         holder_id: {type: string, minLength: 1, maxLength: 128, description: 'An alternative to the query parameter.'}

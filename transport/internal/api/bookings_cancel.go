@@ -24,6 +24,8 @@ func readCancel(c *Request) engine.CancelRequest {
 	selection, body := readSelection(c)
 	r := engine.CancelRequest{BookingID: selection.BookingID, SeatIDs: selection.SeatIDs, Areas: selection.Areas, TicketIDs: selection.TicketIDs, Tickets: selection.Tickets, Override: selection.Override, IdempotencyKey: selection.IdempotencyKey}
 	r.EventIDs = selection.EventIDs
+	r.Counts = request.Counts(body, "counts", 1)
+	r.WriteOff = !body.Flag("restock", true)
 	r.IfRevision = body.OptionalText("if_revision")
 	r.Keep = optionalMoney(body, "keep")
 	r.KeepAll = !body.Flag("refund", true)

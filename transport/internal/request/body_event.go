@@ -109,15 +109,22 @@ func readLimits(body *Fields) *engine.Limits {
 		MaxHoldSeconds: int(body.OptionalInteger("max_hold_seconds", 1, int64(engine.MaxLongHold.Seconds()))),
 		NetworkPercent: int(body.OptionalInteger("network_percent", 1, 100)),
 	}
-	if body.Has("per_product") {
-		limits.PerProduct = map[string]int{}
-		products := body.Object("per_product")
-		for _, product := range products.Names() {
-			limits.PerProduct[product] = int(products.Integer(product, 1, maxPerHolder))
-		}
-	}
+	limits.PerProduct = Counts(body, "per_product", 1)
 	_ = body.Done()
 	return limits
+}
+
+// Counts reads a number for each item. It returns nil if the field is not given.
+func Counts(body *Fields, name string, least int64) engine.Counts {
+	if !body.Has(name) {
+		return nil
+	}
+	counts := engine.Counts{}
+	items := body.Object(name)
+	for _, item := range items.Names() {
+		counts[item] = int(items.Integer(item, least, engine.MaxOnHand))
+	}
+	return counts
 }
 
 // readChannel reads a sales channel: its key, the seats or sections that it sells, and its presale.

@@ -248,8 +248,10 @@ func (c *bookingsChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 
 type bookingsCancelCmd struct {
 	someSeats
-	Keep     string `xor:"keep" env:"-" placeholder:"AMOUNT" help:"Keep this much of the refund, e.g. 5.00EUR as a cancellation fee."`
-	NoRefund bool   `xor:"keep" env:"-" help:"Keep all of the money."`
+	Item      []string `env:"-" placeholder:"ITEM=N" help:"Only these units of a stock's booking, e.g. socks=1. Repeatable."`
+	NoRestock bool     `env:"-" help:"Write the units off, e.g. because they are damaged, instead of putting them on sale again."`
+	Keep      string   `xor:"keep" env:"-" placeholder:"AMOUNT" help:"Keep this much of the refund, e.g. 5.00EUR as a cancellation fee."`
+	NoRefund  bool     `xor:"keep" env:"-" help:"Keep all of the money."`
 	dryRunFlag
 	client.WriteFlags
 }
@@ -260,6 +262,15 @@ func (c *bookingsCancelCmd) Run(ctx context.Context, t *cli.Term) error {
 	body, err := c.body()
 	if err != nil {
 		return err
+	}
+
+	counts, err := cli.Counts(c.Item, "--item ITEM=N, e.g. socks=1")
+	if err != nil {
+		return err
+	}
+	addGiven(body, object{"counts": counts})
+	if c.NoRestock {
+		body["restock"] = false
 	}
 
 	// An amount that was typed without a currency gets the booking's currency.

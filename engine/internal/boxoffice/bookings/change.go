@@ -52,6 +52,8 @@ type Change struct {
 	// In a cancellation, the organizer keeps the amount Keep instead of refunding it, or everything with KeepAll.
 	Keep    *payment.Money
 	KeepAll bool
+	// WriteOff means that the cancelled places leave their areas. The engine sees to that, not PlanChange.
+	WriteOff bool
 
 	// These fields describe an exchange. The maps' keys are seat ids or ticket ids. In Seats, an area's id stands for one place.
 	Seats   map[string]string // the new seat of each ticket

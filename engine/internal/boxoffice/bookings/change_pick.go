@@ -117,7 +117,10 @@ func (c *candidates) pickNamed() error {
 	}
 	for _, code := range c.Selection.Places {
 		quantity := int(inventory.People([]uint32{code}))
-		if _, ok := c.take(boxoffice.TicketPlace(code), quantity, nil); !ok {
+		taken, ok := c.take(boxoffice.TicketPlace(code), quantity, nil)
+		if _, _, inArea := inventory.SplitCode(code); !ok && inArea {
+			return fmt.Errorf("%w: the request names %d of %s, and there are only %d", c.missing, quantity, c.PlaceID(code), len(taken))
+		} else if !ok {
 			return fmt.Errorf("%w: %s", c.missing, c.PlaceID(code))
 		}
 	}

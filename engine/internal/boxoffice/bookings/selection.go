@@ -78,6 +78,9 @@ func (r *Change) KeyFields(bookingID string, numbered bool) []string {
 	for _, id := range slices.Sorted(slices.Values(r.EventIDs)) {
 		fields = append(fields, "night "+id)
 	}
+	if r.WriteOff {
+		fields = append(fields, "write-off")
+	}
 	if r.Override {
 		fields = append(fields, "override")
 	}

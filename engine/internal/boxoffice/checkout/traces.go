@@ -64,6 +64,8 @@ func (s *Service) NoteCause(group int, cmd command.Command, span trace.SpanConte
 		about.event, about.booking = c.Event, c.Booking
 	case *boxoffice.ChangeNights:
 		about.event, about.booking = c.Event, c.Booking
+	case *boxoffice.WriteOff:
+		about.event, about.booking, _ = c.Subject()
 	default:
 		return
 	}

@@ -1,0 +1,73 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
+	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// Return takes back some units of one of the stock's bookings, and puts them on sale again. key is the idempotency key, which is required
+// and lasts 24 hours. It is [Engine.CancelBooking] with CancelRequest.Counts, which can also write the units off, and lists the errors.
+// The error for more units than the booking has left is ErrNotOfBooking.
+func (s *Stock) Return(ctx context.Context, key, bookingID string, counts Counts) (Booking, error) {
+	if err := cmp.Or(requireReturnKey(key), input.Required("counts", len(counts) > 0)); err != nil {
+		return Booking{}, err
+	}
+	return s.eng.CancelBooking(ctx, CancelRequest{BookingID: bookingID, Counts: counts, EventIDs: []string{s.id}, IdempotencyKey: key})
+}
+
+// requireReturnKey rejects a return without an idempotency key. Units have no identity, so its retry would return more of them.
+func requireReturnKey(key string) error {
+	if key == "" {
+		return input.Invalid("Idempotency-Key", "is required to return a part of a booking, so that a retry does not return more")
+	}
+	return nil
+}
+
+// checkCounts rejects a cancellation whose Counts name no unit, because without them it would mean the whole booking.
+func (r *CancelRequest) checkCounts() error {
+	if r.Counts != nil && len(r.Counts) == 0 {
+		return input.Invalid("counts", "must not be empty; omit it to cancel the whole booking")
+	}
+	return checkCounts("counts", r.Counts, 1)
+}
+
+// withWriteOff returns the command that commits a planned change: cmd itself, unless the change writes its places off.
+func withWriteOff(ctx context.Context, ref *catalog.Event, change *bookings.Change, cmd command.Command) (command.Command, error) {
+	if !change.WriteOff {
+		return cmd, nil
+	}
+	by, err := checkout.Seller(identityFrom(ctx), "by", "")
+	writeOff := &boxoffice.WriteOff{Reason: "written off from " + ref.BookingID(change.Booking), By: by}
+	writeOff.Whole, _ = cmd.(*shard.CancelSeats)
+	writeOff.Tickets, _ = cmd.(*boxoffice.ChangeTickets)
+	writeOff.Nights, _ = cmd.(*boxoffice.ChangeNights)
+	return writeOff, cmp.Or(err, checkWriteOff(ctx, ref, change))
+}
+
+// checkWriteOff returns an error if a change writes off places that one command cannot take out of their areas.
+func checkWriteOff(ctx context.Context, ref *catalog.Event, change *bookings.Change) error {
+	if !change.WriteOff {
+		return nil
+	}
+	return txn.WithNights(ctx, ref, change.Booking, nil, func(v txn.View) error {
+		switch {
+		case !v.Seats().BookingIsShown(v.No, change.Booking):
+			return ErrUnknownBooking
+		case billing.ExtentOf(v, change.Booking) == billing.UnrelatedEvents: // whether they share a group is chance
+			return input.Invalid("restock", "cannot be false for a booking over several stocks, or over events that are not in one series")
+		case !v.Office.MayWriteOff(v.No, change.Booking):
+			return input.Invalid("restock", "cannot be false for a booking with numbered seats: cancel it, and block the seats")
+		}
+		return nil
+	})
+}
