@@ -40,6 +40,7 @@ var suites = []suite{
 	{"blocks", "model/boxoffice", "BlocksFromSeeds", 400, 20},
 	{"caps", "model/boxoffice", "CapsFromSeeds", 200, 10},
 	{"tour", "model/boxoffice", "TourFromSeeds", 200, 10},
+	{"stock", "model/boxoffice", "StockFromSeeds", 200, 10},
 	{"guarantee", "model/boxoffice", "GuaranteeFromSeeds", 200, 10},
 	{"added", "model/boxoffice", "AddedRoomsFromSeeds", 200, 20},
 	{"features", "engine/features", "FeaturesFromSeeds|TaxesFromSeeds|FeaturesWhileAnEventIsCancelled", 60, 1},

@@ -32,6 +32,12 @@
 // and cancelled. A [GuaranteeHouse] keeps its own account of a room's promises: without an override, the free places always cover
 // them. Begin with rooms.go.
 //
+// # Stock
+//
+// A [StockHouse] has two events with counted items and no seats. It mixes deliveries, stocktakes, new items, baskets, confirmations,
+// exchanges, returns, write-offs, blocks, limits of products, a waiting list and retries. After each step, every item's free, held, sold
+// and blocked units must be the model's, and add up to its deliveries less its write-offs. Begin with stock.go.
+//
 // # Added rooms
 //
 // A [Rush] has nights that get a waiting room during their sale. Changes are planned at one time and reach the log at another, or twice,

@@ -152,10 +152,14 @@ func (p *twins[M]) PutChart(now int64, seats, originalSeats uint32, capacities .
 	if originalSeats > 0 {
 		spec.Numbers = seating.NumbersOf(originalSeats, numbers)
 	}
+	return p.putPlan(now, fmt.Append(nil, "chart ", seats, capacities), &spec)
+}
 
-	// Store the chart, for which any distinct text will do, and the seating plan. Each fits one chunk, and is known by its hash.
+// putPlan stores a chart, for which any distinct text will do, and its seating plan. Each fits one chunk, and is known by its hash.
+func (p *twins[M]) putPlan(now int64, text []byte, spec *seating.PlanSpec) (chart, plan [32]byte, err error) {
+	seats := uint32(len(spec.Seats))
 	var sums [2][32]byte
-	for i, doc := range [][]byte{fmt.Append(nil, "chart ", seats, capacities), spec.Encode()} {
+	for i, doc := range [][]byte{text, spec.Encode()} {
 		sums[i] = sha256.Sum256(doc)
 		if _, err := p.Expect(now, nil, &shard.ChartChunk{Sum: sums[i], Blob: sums[i], Seats: seats, Size: uint32(len(doc)), Data: doc}); err != nil {
 			return chart, plan, err
