@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -33,7 +34,7 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 	// Check that the events can be sold together, and to this caller.
 	paidTogether := len(c.parts) > 1 && !r.AnyOf // With AnyOf, the events are alternatives, and only one is granted.
 	if paidTogether {
-		if err := c.checkOneCurrency(); err != nil {
+		if err := cmp.Or(c.checkOneCurrency(), c.checkStocksFollow()); err != nil {
 			return err
 		}
 	}
@@ -86,6 +87,15 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 	// A response lists its seats in the chart's order, except that the simplest claims get them back in the order of the request.
 	if c.isSimple(r) {
 		c.rememberSeatOrder(r.SeatIDs)
+	}
+	return nil
+}
+
+// checkStocksFollow rejects a claim for tickets that begins with a stock. A booking's first event has its order, and mails its tickets.
+func (c *claim) checkStocksFollow() error {
+	event := slices.IndexFunc(c.parts, func(p claimPart) bool { return !p.ref.Settings.IsStock() })
+	if event > 0 {
+		return input.Invalid("items[0]", "is a stock, and a claim with tickets must begin with an event: put items[%d] first", event)
 	}
 	return nil
 }

@@ -56,6 +56,9 @@ func (eng *Engine) CopyEvent(ctx context.Context, r EventCopy) (Event, error) {
 	if err != nil {
 		return Event{}, err
 	}
+	if source.Settings.IsStock() {
+		return Event{}, input.Invalid("event_id", "is a stock, which cannot be copied: an adjustment creates another")
+	}
 	if r.IfVersion != 0 && r.IfVersion != source.Version {
 		return Event{}, ErrSettingsChanged
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/internal/guard"
@@ -86,7 +87,7 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 	if err != nil {
 		return order, err
 	}
-	for _, id := range eventIDs {
+	for _, id := range slices.DeleteFunc(eventIDs, settings.IsStockID) {
 		event, err := e.catalog.Event(ctx, id)
 		// A later event of a cancelled booking can have been deleted, if the booking was never completed there.
 		mayBeDeleted := id != ref.Event.ID && booking.Status == BookingCancelled

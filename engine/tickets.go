@@ -41,6 +41,9 @@ type TicketKey struct {
 func (eng *Engine) TicketKeys(ctx context.Context, eventID string) ([]TicketKey, error) {
 	e := instanceOf(eng)
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
+	if err == nil {
+		err = ref.Settings.NeedTickets("event_id")
+	}
 	if err != nil {
 		return nil, err
 	}

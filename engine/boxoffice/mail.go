@@ -46,6 +46,9 @@ func (o *Office) MailLog(ctx context.Context, bookingID string) (mail.Log, error
 func (o *Office) ResendMail(ctx context.Context, r mail.Resend) (mail.Log, error) {
 	e := instanceOf(o)
 	ref, n, err := e.Find(ctx, catalog.BookingID(r.BookingID))
+	if err == nil {
+		err = ref.Settings.NeedTickets("booking_id")
+	}
 	if err != nil {
 		return mail.Log{}, err
 	}

@@ -40,6 +40,9 @@ func (o *Office) ReissueTickets(ctx context.Context, r ReissueRequest) (engine.B
 	e := instanceOf(o)
 	named := bookings.Selection{TicketIDs: r.TicketIDs}
 	ref, n, err := e.Find(ctx, catalog.BookingID(r.BookingID), named.Check())
+	if err == nil {
+		err = ref.Settings.NeedTickets("booking_id")
+	}
 	if err != nil {
 		return engine.Booking{}, err
 	}

@@ -65,6 +65,9 @@ func eventsWithOrders(v txn.View) []uint32 {
 func EventToList(eventID, cursor string) catalog.Target {
 	return func(ctx context.Context, c *catalog.Catalog) (*catalog.Event, uint32, error) {
 		ref, _, err := catalog.EventID(eventID)(ctx, c)
+		if err == nil {
+			err = ref.Settings.NeedTickets("event_id")
+		}
 		if err != nil || cursor != "" || ref.Settings.Series == "" {
 			return ref, 0, err
 		}

@@ -16,6 +16,14 @@ func (s *Settings) IsStock() bool { return s.StockID != "" }
 // TakesPlace reports whether the event happens on a day. A stock has no date, and that of a standalone waiting room only names it.
 func (s *Settings) TakesPlace() bool { return !s.IsStock() && !s.IsStandalone() }
 
+// NeedTickets returns the error for a field that names a stock or its booking in a call about tickets, and otherwise nil.
+func (s *Settings) NeedTickets(field string) error {
+	if s.IsStock() {
+		return input.Invalid(field, "is of the stock %s, which has no tickets", s.StockID)
+	}
+	return nil
+}
+
 // IsStockID reports whether an id has the form of a stock's, VENUE or VENUE:NAME, and not that of an event with a date. Both begin with
 // the venue, so scopes and quotas need no look-up.
 func IsStockID(id string) bool {
