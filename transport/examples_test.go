@@ -30,12 +30,12 @@ func newShop(t *testing.T) *testServer {
 // httpExample is a request in the documentation: its first line, its headers and its body.
 var httpExample = regexp.MustCompile("(?s)```http\n([A-Z]+) (\\S+)\n(.*?)```")
 
-// TestExamplesOfASale sends the examples of the pages about charts, drafts, events, reservations, bookings and batches to a server
-// with the event that the README creates. All must succeed.
+// TestExamplesOfASale sends the examples of the pages about charts, drafts, events, stock, reservations, bookings and batches to a
+// server with the event that the README creates. All must succeed.
 func TestExamplesOfASale(t *testing.T) {
 	t.Parallel()
 	h := newShop(t)
-	for _, page := range []string{"charts", "drafts", "events", "reservations", "bookings", "batch"} {
+	for _, page := range []string{"charts", "drafts", "events", "stock", "reservations", "bookings", "batch"} {
 		text := must(os.ReadFile("../docs/api/" + page + ".md"))
 		examples := httpExample.FindAllStringSubmatch(string(text), -1)
 		if len(examples) == 0 {

@@ -10,7 +10,7 @@ import (
 // Call is an operation that a client has asked for; see Config.Intercept.
 type Call struct {
 	// Name is the method and the path as the API reference shows them, such as "DELETE /v1/reservations/{hold_id}". HEAD counts as GET.
-	// For a websocket's frame it is the message's name in asyncapi.json: "subscribeEvent", "subscribeSettings", "subscribeHolder",
+	// For a websocket's frame it is the message's name in asyncapi.json: "subscribeEvent", "subscribeStock", "subscribeSettings", "subscribeHolder",
 	// "subscribeHold", "subscribeEntry", "subscribeTicket" or "focus".
 	Name string
 	// IDs has the values of the path's wildcards, by names such as "hold_id". For a frame it has the IDs that the frame names, and

@@ -10,9 +10,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
-// MapHandler serves only what a public seat map needs, below /v1/: the reads of an event, its chart, its seats and its venue, and the
-// websocket with subscriptions to seats and settings. Every caller is an anonymous visitor, whatever credentials it sends, so the
-// handler needs neither keys nor Config.Callers. All other requests get 404.
+// MapHandler serves only what a public seat map needs, below /v1/: the reads of an event, its chart, its seats and its venue, a
+// stock's levels, and the websocket with subscriptions to seats, counts and settings. Every caller is an anonymous visitor, whatever
+// credentials it sends, so the handler needs neither keys nor Config.Callers. All other requests get 404.
 func (s *Server) MapHandler() http.Handler { return http.HandlerFunc(s.serveMaps) }
 
 // mapReads lists the resources that MapHandler serves.
@@ -21,6 +21,7 @@ var mapReads = map[string]bool{
 	"/v1/caller":                 true,
 	"/v1/charts/{chart_id}":      true,
 	"/v1/events/{event_id}":      true,
+	api.StockPath:                true,
 	api.SeatsPath:                true,
 	"/v1/events/{event_id}/heat": true,
 	"/v1/events/{event_id}/series/availability":   true,

@@ -132,6 +132,12 @@ var rights = []right{
 	{call: "POST /v1/events/{event_id}/series/vouchers/withdraw", ask: forTheRun((*rightsWorld).oldVouchers), want: "401 401   403 403 403   403 403 200 200   403 403 404", only: "http"},
 	{call: "POST /v1/events/{event_id}/copy", ask: (*rightsWorld).eventCopy, want: "401 401   403 403 403   403 403 201 201   403 403 404"},
 
+	{call: "GET /v1/stocks", ask: func(*rightsWorld) asked { return asked{path: "/v1/stocks", shows: hallStock} }, want: "401 401   403 403 403   200 200 200 200   200- 200- 200-"},
+	{call: "GET /v1/stocks/{stock_id}", ask: path("/v1/stocks/" + hallStock), want: everybody},
+	{call: "GET /v1/stocks/{stock_id}/adjustments", ask: path("/v1/stocks/" + hallStock + "/adjustments"), want: "401 401   403 403 403   200 200 200 200   403 403 403"},
+	{call: "POST /v1/stocks/{stock_id}/adjustments", ask: delivery("stocks"), want: fmt.Sprintf(venueShops, 200)},
+	{call: "POST /v1/events/{event_id}/adjustments", ask: delivery("events"), want: "401 401   403 403 403   403 403 200 200   403 403 404"},
+
 	{call: "GET /v1/events/{event_id}/packages", ask: event("/packages"), want: everybody},
 	{call: "PUT /v1/events/{event_id}/packages/{name}", ask: (*rightsWorld).newPackage, want: "401 401 403 403 403 403 403 200 200 403 403 404"},
 	{call: "DELETE /v1/events/{event_id}/packages/{name}", ask: ofPackage("", ""), want: "401 401 403 403 403 403 403 204 204 403 403 404"},
@@ -142,6 +148,7 @@ var rights = []right{
 
 	{call: "POST /v1/reservations", ask: (*rightsWorld).claim, want: "401 401   201 403 404   403 201 201 201   403 404 404"},
 	{call: "POST /v1/reservations", about: "the header names the holder", ask: (*rightsWorld).claimByHeader, want: "401 401   201 403 404   403 201 201 201   403 404 404"},
+	{call: "POST /v1/reservations", about: "of a stock", ask: (*rightsWorld).claimCounts, want: "401 401   201 403 404   403 201 201 201   403 404 404"},
 	{call: "POST /v1/reservations", about: "the best seat", ask: (*rightsWorld).claimBest, want: "401 401   201 403 404   403 201 201 201   403 404 404"},
 	{call: "POST /v1/reservations", about: "one of the events is another venue's", ask: (*rightsWorld).claimBoth, want: "401 401   404 403 404   403 404 404 201   403 404 404"},
 	{call: "POST /v1/reservations", about: "a ticket for staff", ask: (*rightsWorld).claimForStaff, want: "401 401   400 403 404   403 201 201 201   403 404 404"},
@@ -336,6 +343,7 @@ var socketRights = map[string]struct {
 	want  string
 }{
 	"subscribeEvent": {func(w *rightsWorld) string { return fmt.Sprintf(`{"id":7,"subscribe":{"event_id":%q}}`, w.event) }, allOK},
+	"subscribeStock": {func(*rightsWorld) string { return fmt.Sprintf(`{"id":7,"subscribe":{"stock_id":%q}}`, hallStock) }, allOK},
 	"focus": {func(w *rightsWorld) string {
 		return fmt.Sprintf(`{"id":7,"focus":{"event_id":%q,"section":"S1"}}`, w.event)
 	}, allOK},

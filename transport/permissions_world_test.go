@@ -132,6 +132,7 @@ func newRightsWorldOf(t *testing.T, seats int, options ...option) *rightsWorld {
 	w.invited = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "23:00", WaitingRoom: &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 60, InvitedOnly: true}})
 	w.full = w.create(engine.EventSpec{VenueID: "hall", ShowTime: "20:30", ChartID: "small"})
 	must(w.e.Block(t.Context(), engine.BlockRequest{EventID: w.full, SeatIDs: []string{"s0", "s1"}}))
+	must(w.e.Stock(hallStock).Adjust(t.Context(), "first", engine.Counts{"caps": 100_000}))
 	first := w.joinRoom(w.queued, "first").Ticket
 	w.joinRoom(w.drawn, "first")
 	w.holder = "first"
@@ -259,6 +260,7 @@ func (w *rightsWorld) state() string {
 		note(w.e.SeatVersion(ctx, id))
 		note(w.e.Checkins(ctx, id))
 	}
+	note(w.e.SeatVersion(ctx, hallStock))
 	issued, err := boxoffice.Of(w.e).GuestToken(ctx, guest.Request{EventID: w.event})
 	note(strings.Split(issued.Token, ".")[0], err) // the header names the secret's revision
 	note(w.e.Admin().Quotas().Usage(ctx, "other"))
@@ -471,6 +473,21 @@ func (w *rightsWorld) erasure() asked {
 
 func (w *rightsWorld) block() asked {
 	return asked{path: "/v1/events/" + w.event + "/seats", body: fmt.Sprintf(`{"action":"block","seat_ids":[%q]}`, w.seat())}
+}
+
+const hallStock = "hall:merch"
+
+// delivery asks to adjust hallStock, as one of "stocks" or "events".
+func delivery(collection string) func(*rightsWorld) asked {
+	return func(w *rightsWorld) asked {
+		w.made++
+		key := fmt.Sprint("Idempotency-Key: delivery-", w.made)
+		return asked{path: "/v1/" + collection + "/" + hallStock + "/adjustments", body: `{"counts":{"caps":1}}`, headers: []string{key}}
+	}
+}
+
+func (w *rightsWorld) claimCounts() asked {
+	return asked{path: "/v1/reservations", body: fmt.Sprintf(`{"stock_id":%q,"counts":{"caps":1},"holder_id":%q}`, hallStock, w.holder)}
 }
 
 func (w *rightsWorld) claim() asked {

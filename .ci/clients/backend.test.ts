@@ -216,3 +216,19 @@ test('a webhook is taken only with a fresh signature of the secret', () => {
   assert.throws(() => verifyWebhook(secret('a'), signed('a'), JSON.parse(body)), /Parsed JSON/);
   assert.throws(() => verifyWebhook('', signed('a'), body), /secret must be/);
 });
+
+test('a stock is delivered once, and refuses what is short', async () => {
+  const { items } = await unlucky(lost).client.adjustStock('shop', { counts: { 'air.42': 1, socks: 50 } });
+  assert.equal(items.socks.on_hand, 50);
+  batches();
+  await Promise.all(upTo(50).map(() => usher.adjustStock('shop', { counts: { socks: 1 } })));
+  assert(batches() > 0);
+
+  const basket = { stock_id: 'shop', counts: { 'air.42': 1, socks: 2 }, holder_id: 'ada' };
+  await usher.reserve(basket);
+  const refusal = await usher.reserve(basket).catch((error) => error);
+  assert(refusal instanceof UsherError);
+  assert.equal(refusal.code, 'out_of_stock');
+  assert.deepEqual(refusal.counts_left, { 'air.42': 0 });
+  assert.equal((await usher.stock('shop')).items.socks.free, 98);
+});

@@ -923,6 +923,11 @@ const (
 	StaffMemberRoleViewer    StaffMemberRole = "viewer"
 )
 
+// Defines values for StockItemType.
+const (
+	StockItemTypeStockChanged StockItemType = "stock.changed"
+)
+
 // Defines values for TenderRequestMethod.
 const (
 	TenderRequestMethodCard TenderRequestMethod = "card"
@@ -1147,6 +1152,50 @@ type AddVouchersResult struct {
 
 	// WithoutDiscount With `unchecked`: how many of them still need a `percent` or an `amount`.
 	WithoutDiscount *int64 `json:"without_discount,omitempty"`
+}
+
+// Adjustment Needs `counts` or `set`, with at most 2,048 items.
+type Adjustment struct {
+	// Counts The units to add. A negative number removes units.
+	Counts Counts `json:"counts,omitzero"`
+
+	// IfOnHand The `on_hand` that each item must have now. Otherwise the response is 409 `count_changed`.
+	IfOnHand Counts `json:"if_on_hand,omitzero"`
+
+	// Override Also removes units that the waiting room has promised.
+	Override bool `json:"override,omitzero"`
+
+	// Prices The prices of the items that this adjustment creates, which a stock with prices requires.
+	Prices map[string]Money `json:"prices,omitzero"`
+
+	// Reason At most 255 bytes, for the list of adjustments and the audit log.
+	Reason string `json:"reason,omitzero"`
+
+	// Set For a stocktake: the new `on_hand` of items that are not in `counts`. Each needs `if_on_hand`.
+	Set Counts `json:"set,omitzero"`
+
+	// Through For an event of a series: the last night to change, of at most 64. Only with `counts`.
+	Through EventID `json:"through,omitzero"`
+}
+
+// AdjustmentPage defines model for AdjustmentPage.
+type AdjustmentPage struct {
+	Items []AdjustmentRecord `json:"items"`
+
+	// Next Pass this as `after` to get the next page. Absent on the last page.
+	Next string `json:"next,omitzero"`
+}
+
+// AdjustmentRecord defines model for AdjustmentRecord.
+type AdjustmentRecord struct {
+	At time.Time `json:"at"`
+
+	// By The name of the key or person that made it.
+	By string `json:"by,omitzero"`
+
+	// Counts The changes that were applied, also by a stocktake.
+	Counts Counts `json:"counts"`
+	Reason string `json:"reason,omitzero"`
 }
 
 // AdmissionItem A notification that it is a holder's turn in a ballot, for readers that have opted in.
@@ -1407,7 +1456,7 @@ type BestRequestNear struct {
 
 // BlockList defines model for BlockList.
 type BlockList struct {
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID          `json:"event_id"`
 	Items   []BlockListItems `json:"items"`
 	Version int64            `json:"version"`
@@ -1474,7 +1523,7 @@ type BlockResult struct {
 	// Changed How many seats changed state.
 	Changed int64 `json:"changed"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 	Version int64   `json:"version"`
 
@@ -1542,10 +1591,10 @@ type Booking struct {
 	Disputes []Dispute `json:"disputes,omitzero"`
 	Email    string    `json:"email,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
-	// HoldID The hold that became this booking. It can change when the booking is moved.
+	// HoldID The hold that became this booking. It can change when the booking is moved, and is a new one if the hold had expired.
 	HoldID   string `json:"hold_id"`
 	HolderID string `json:"holder_id"`
 
@@ -1577,13 +1626,13 @@ type Booking struct {
 	// Payment The in-progress payment for the price difference. Only in the 202 response to a move.
 	Payment *HoldPayment `json:"payment,omitempty"`
 
-	// PaymentID The provider's payment id. For `external`, the shop's `reference`.
+	// PaymentID The provider's payment id. For `external` and a confirmation, the shop's `reference`.
 	PaymentID string `json:"payment_id"`
 
 	// PaymentMethod As in the request.
 	PaymentMethod string `json:"payment_method,omitzero"`
 
-	// PaymentStatus The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. A `cash` or `card` payment is not `refunded` until the payout. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund. `disputed` means that a chargeback is open, and `charged_back` that one was lost.
+	// PaymentStatus The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. A `cash` or `card` payment is not `refunded` until the payout. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that the booking was imported or confirmed: another system collected the payment and must handle any refund. `disputed` means that a chargeback is open, and `charged_back` that one was lost.
 	PaymentStatus BookingPaymentStatus `json:"payment_status,omitzero"`
 
 	// Refunded What providers have refunded. If you collected the sale's payment yourself, it is the total of your own refunds instead, paid out or not: see `owed`. Absent if it is 0.
@@ -1624,7 +1673,7 @@ type Booking struct {
 	Warnings []Warning `json:"warnings,omitzero"`
 }
 
-// BookingPaymentStatus The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. A `cash` or `card` payment is not `refunded` until the payout. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund. `disputed` means that a chargeback is open, and `charged_back` that one was lost.
+// BookingPaymentStatus The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. A `cash` or `card` payment is not `refunded` until the payout. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that the booking was imported or confirmed: another system collected the payment and must handle any refund. `disputed` means that a chargeback is open, and `charged_back` that one was lost.
 type BookingPaymentStatus string
 
 // BookingStatus defines model for Booking.Status.
@@ -1637,7 +1686,7 @@ type BookingHistory struct {
 	// Ended The places of the tickets that were cancelled or resold, or are for resale.
 	Ended []HistoryPlace `json:"ended"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
 	// Items Oldest first.
@@ -1689,6 +1738,7 @@ type CalendarEntry struct {
 	// ResaleClosed The night allows no listings for resale at the moment. Absent when false.
 	ResaleClosed bool      `json:"resale_closed,omitzero"`
 	ShowTime     string    `json:"show_time,omitzero"`
+	Space        string    `json:"space,omitzero"`
 	StartsAt     time.Time `json:"starts_at"`
 
 	// Status `upcoming` is before `onsale_at`.
@@ -1772,6 +1822,9 @@ type CancelRequest struct {
 	// Areas The number of places per area. With `ticket_types`, the rest are tickets without a type.
 	Areas []AreaRequest `json:"areas,omitzero"`
 
+	// Counts For a cancellation: the short form of `areas`, as units by item. A part of a stock's booking needs an `Idempotency-Key`.
+	Counts map[string]int64 `json:"counts,omitzero"`
+
 	// EventIDs The nights that are meant. Alone, it selects all their tickets.
 	EventIDs []EventID `json:"event_ids,omitzero"`
 
@@ -1789,6 +1842,9 @@ type CancelRequest struct {
 
 	// Refund For a cancellation: `false` keeps all of the refund.
 	Refund *bool `json:"refund,omitempty"`
+
+	// Restock For a cancellation: `false` writes the units off in the same step, so that nobody gets them. Not for a booking with numbered seats.
+	Restock *bool `json:"restock,omitempty"`
 
 	// SeatIDs The seats to select. They must belong to this booking.
 	SeatIDs []string `json:"seat_ids,omitzero"`
@@ -2378,7 +2434,7 @@ type Checkin struct {
 	CheckinID   string    `json:"checkin_id"`
 	Door        string    `json:"door,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
 	// Exit The holder has left.
@@ -2416,7 +2472,7 @@ type CheckinCounts struct {
 	CheckedIn int                  `json:"checked_in"`
 	Doors     []CheckinCountsDoors `json:"doors"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
 	// Inside How many of these have not left.
@@ -2524,6 +2580,35 @@ type CodedVoucher struct {
 	ValidUntil string `json:"valid_until,omitzero"`
 }
 
+// ConfirmRequest defines model for ConfirmRequest.
+type ConfirmRequest struct {
+	// AcceptedTerms The addresses of the terms that the buyer has accepted.
+	AcceptedTerms []string `json:"accepted_terms,omitzero"`
+	BuyerName     string   `json:"buyer_name,omitzero"`
+	Email         string   `json:"email,omitzero"`
+
+	// FencingToken The hold's fencing token (the first event's, for a multi-event hold). Required only for leases.
+	FencingToken int64 `json:"fencing_token,omitzero"`
+
+	// Language The language of the buyer's mail, such as `de` or `fr-CH`.
+	Language string `json:"language,omitzero"`
+
+	// Metadata Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata, `names` and `accepted_terms` together can be at most 32 KB.
+	Metadata Metadata `json:"metadata,omitzero"`
+
+	// Names Attendee names of up to 128 bytes, keyed by `seat_id`. For a standing place, send its number within the area, as in `pit#2`, or later its `ticket_id`. Responses use the `ticket_id`.
+	Names SeatNames `json:"names,omitzero"`
+
+	// OrderReference Your shop's order number, by which staff can search.
+	OrderReference string `json:"order_reference,omitzero"`
+
+	// Reference Your id of the payment or the order, in printable ASCII. It becomes the booking's `payment_id`.
+	Reference string `json:"reference"`
+
+	// Seller Who sells, for the ledger. Defaults to the name of your key.
+	Seller string `json:"seller,omitzero"`
+}
+
 // Consistency defines model for Consistency.
 type Consistency string
 
@@ -2534,6 +2619,9 @@ type Counter struct {
 
 // CounterPaymentMethods defines model for Counter.PaymentMethods.
 type CounterPaymentMethods string
+
+// Counts A number of units for each item or area: `{"air.42":1,"socks":2}`.
+type Counts map[string]int64
 
 // CreateVenueWebhookRequest defines model for CreateVenueWebhookRequest.
 type CreateVenueWebhookRequest struct {
@@ -2555,7 +2643,7 @@ type DeadLetter struct {
 	// BookingID Absent for an event notification.
 	BookingID string `json:"booking_id,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
 	// FailedAt When the message was dead-lettered.
@@ -2593,7 +2681,7 @@ type DeadLetterPage struct {
 
 // DeletedEvent defines model for DeletedEvent.
 type DeletedEvent struct {
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 	VenueID string  `json:"venue_id"`
 }
@@ -2633,7 +2721,7 @@ type Dispute struct {
 	Covered   *Money `json:"covered,omitempty"`
 	DisputeID string `json:"dispute_id"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
 	// OpenedAt When Usher learned of the dispute.
@@ -2746,7 +2834,7 @@ type DoorTicket struct {
 	// CheckedInAt The time of the first entry.
 	CheckedInAt time.Time `json:"checked_in_at,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
 	// LastScan The newest entry or exit.
@@ -2958,7 +3046,7 @@ type Event struct {
 	// Channels Each channel's seats, keyed by name. Because events are public, this appears only in responses to creating or updating the event.
 	Channels map[string]EventChannels `json:"channels,omitzero"`
 
-	// ChartID Empty for a standalone waiting room.
+	// ChartID Empty for a stock or a standalone waiting room.
 	ChartID string `json:"chart_id"`
 
 	// ChartMove Only after a dry run of a move to another chart.
@@ -2976,10 +3064,12 @@ type Event struct {
 	DryRun bool `json:"dry_run,omitzero"`
 
 	// Epoch Changes only when the event is restored from a backup. Versions from different epochs are not comparable.
-	Epoch     string `json:"epoch"`
+	Epoch string `json:"epoch"`
+
+	// EventDate Such as `2030-05-01`. Empty for a stock.
 	EventDate string `json:"event_date"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID       EventID        `json:"event_id"`
 	Fees          map[string]Fee `json:"fees,omitzero"`
 	GuestCheckout bool           `json:"guest_checkout,omitzero"`
@@ -3030,15 +3120,19 @@ type Event struct {
 	// SettingsVersion Starts at 1 and increases with each change to the settings above. Sales do not affect it.
 	SettingsVersion int64  `json:"settings_version"`
 	ShowTime        string `json:"show_time,omitzero"`
+	Space           string `json:"space,omitzero"`
 
 	// Stale True while the node has no leader, absent otherwise.
 	Stale bool `json:"stale,omitzero"`
 
-	// StartsAt The beginning of `event_date` in `timezone` if the event has no `show_time`.
-	StartsAt time.Time `json:"starts_at"`
+	// StartsAt The beginning of `event_date` in `timezone` if the event has no `show_time`. Absent for a stock.
+	StartsAt time.Time `json:"starts_at,omitzero"`
 
 	// Status `ended` means that the event started at least 24 h ago and its sale is over.
-	Status         EventStatus               `json:"status"`
+	Status EventStatus `json:"status"`
+
+	// StockID Only for a stock, whose `event_id` is the same.
+	StockID        StockID                   `json:"stock_id,omitzero"`
 	Strategy       EventStrategy             `json:"strategy"`
 	Taxes          map[string]TaxRate        `json:"taxes,omitzero"`
 	TicketRules    map[string]TicketRule     `json:"ticket_rules,omitzero"`
@@ -3168,6 +3262,7 @@ type EventChange struct {
 	ReservedTypes  nullable.Nullable[map[string]*map[string]any] `json:"reserved_types,omitempty"`
 	SeatPrices     nullable.Nullable[map[string]*map[string]any] `json:"seat_prices,omitempty"`
 	ShowTime       nullable.Nullable[string]                     `json:"show_time,omitempty"`
+	Space          nullable.Nullable[string]                     `json:"space,omitempty"`
 	Taxes          nullable.Nullable[map[string]*map[string]any] `json:"taxes,omitempty"`
 	TicketRules    nullable.Nullable[map[string]*map[string]any] `json:"ticket_rules,omitempty"`
 	TicketTypeInfo nullable.Nullable[map[string]*map[string]any] `json:"ticket_type_info,omitempty"`
@@ -3204,11 +3299,12 @@ type EventChangeCheckout struct {
 
 // EventChangeLimits defines model for EventChange.Limits.
 type EventChangeLimits struct {
-	MaxHoldSeconds nullable.Nullable[int64] `json:"max_hold_seconds,omitempty"`
-	MaxPerClaim    nullable.Nullable[int64] `json:"max_per_claim,omitempty"`
-	MinPerClaim    nullable.Nullable[int64] `json:"min_per_claim,omitempty"`
-	NetworkPercent nullable.Nullable[int64] `json:"network_percent,omitempty"`
-	PerHolder      nullable.Nullable[int64] `json:"per_holder,omitempty"`
+	MaxHoldSeconds nullable.Nullable[int64]             `json:"max_hold_seconds,omitempty"`
+	MaxPerClaim    nullable.Nullable[int64]             `json:"max_per_claim,omitempty"`
+	MinPerClaim    nullable.Nullable[int64]             `json:"min_per_claim,omitempty"`
+	NetworkPercent nullable.Nullable[int64]             `json:"network_percent,omitempty"`
+	PerHolder      nullable.Nullable[int64]             `json:"per_holder,omitempty"`
+	PerProduct     nullable.Nullable[map[string]*int64] `json:"per_product,omitempty"`
 }
 
 // EventChangeMailTo defines model for EventChange.MailTo.
@@ -3234,7 +3330,7 @@ type EventCopy struct {
 	AdditionalProperties map[string]any `json:"-"`
 }
 
-// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 type EventID = string
 
 // EventMovePreview What moving an event to an uploaded chart would do now. Seats are matched by `seat_id`, and quotas are not checked. Each list has at most 5,000 entries.
@@ -3295,7 +3391,7 @@ type EventPage struct {
 	Next string `json:"next,omitzero"`
 }
 
-// EventSpec defines model for EventSpec.
+// EventSpec An event needs `venue_id` and `event_date`, and a stock only `stock_id`.
 type EventSpec struct {
 	// CancelOnDispute Cancels a booking as soon as a chargeback of it is `open`, or only once it is `lost`, unless one of the booking's events has begun. By default, its tickets stay valid.
 	CancelOnDispute EventSpecCancelOnDispute `json:"cancel_on_dispute,omitzero"`
@@ -3316,7 +3412,7 @@ type EventSpec struct {
 	ConfirmEmail bool `json:"confirm_email,omitzero"`
 
 	// EventDate For example, `2030-05-01`.
-	EventDate string `json:"event_date"`
+	EventDate string `json:"event_date,omitzero"`
 
 	// Fees Up to 20 additional charges, keyed by name: `{"service":{"per":"ticket","amount":{"amount":150,"currency":"EUR"}}}`.
 	Fees map[string]Fee `json:"fees,omitzero"`
@@ -3375,6 +3471,12 @@ type EventSpec struct {
 	// ShowTime The start time, such as `19:30`. It is part of the id, so a venue can have several events per day. Omit it for a hotel night.
 	ShowTime string `json:"show_time,omitzero"`
 
+	// Space A screen, room or vehicle, in the form of a `venue_id`. Events in different spaces can start at the same time. It is part of the id, as in `rex:2030-05-01:20:00~screen-2`.
+	Space string `json:"space,omitzero"`
+
+	// StockID Creates a stock without items, in place of `venue_id`, `event_date` and `chart_id`.
+	StockID StockID `json:"stock_id,omitzero"`
+
 	// Strategy The default `mode` for reservations.
 	Strategy EventSpecStrategy `json:"strategy,omitzero"`
 
@@ -3397,7 +3499,7 @@ type EventSpec struct {
 	Unpublished bool `json:"unpublished,omitzero"`
 
 	// VenueID Your own id for the venue: 1 to 64 characters from `A-Z a-z 0-9 . _ -`.
-	VenueID string `json:"venue_id"`
+	VenueID string `json:"venue_id,omitzero"`
 
 	// Vouchers Discount codes: `{"SUMMER":{"percent":10,"uses":100}}`. Case and surrounding spaces are ignored. An event is returned without its codes: see the voucher list.
 	Vouchers map[string]Voucher `json:"vouchers,omitzero"`
@@ -3467,7 +3569,7 @@ type FailedMailPage struct {
 type FailedMessage struct {
 	BookingID string `json:"booking_id"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
 	// Hook The receiver's zero-based position among the `--hook` flags.
@@ -3513,7 +3615,7 @@ type FailedRefund struct {
 	// CheckoutID The hold id, with a suffix such as `.1` or `:5000` if the hold has more than one payment or refund.
 	CheckoutID string `json:"checkout_id"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID  EventID   `json:"event_id"`
 	FailedAt time.Time `json:"failed_at"`
 	HoldID   string    `json:"hold_id"`
@@ -3579,7 +3681,7 @@ type FeedPage struct {
 
 // Fence defines model for Fence.
 type Fence struct {
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
 	// ExpiresAt Absent once the hold is booked.
@@ -3714,7 +3816,7 @@ type Guest struct {
 	// Door Where the ticket was checked in.
 	Door string `json:"door,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID  EventID `json:"event_id"`
 	HolderID string  `json:"holder_id"`
 
@@ -3824,7 +3926,7 @@ type HeatReport struct {
 	// Chance From 0 to 1.
 	Chance float64 `json:"chance"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
 	// HalfLifeSeconds The time after which an attempt's weight halves.
@@ -3902,7 +4004,7 @@ type HistoryItemType string
 type HistoryPlace struct {
 	AreaID string `json:"area_id,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 	SeatID  string  `json:"seat_id,omitzero"`
 }
@@ -3918,7 +4020,7 @@ type Hold struct {
 	// BookingID Set once the hold is booked.
 	BookingID string `json:"booking_id,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
 	// ExpiresAt When the hold expires or ended. Absent once it is booked.
@@ -3994,6 +4096,9 @@ type HoldChange struct {
 	// ChannelKey Unlocks the seats of a channel that the change adds. A hold has seats of at most one channel.
 	ChannelKey string `json:"channel_key,omitzero"`
 
+	// Counts In place of `areas`: all units that the hold is to have. An item that is left out, or is 0, is given back.
+	Counts Counts `json:"counts,omitzero"`
+
 	// FencingToken The hold's fencing token. Required only for leases.
 	FencingToken int64 `json:"fencing_token,omitzero"`
 
@@ -4020,7 +4125,7 @@ type HoldChange struct {
 type HoldItem struct {
 	Areas []AreaRequest `json:"areas,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID      EventID  `json:"event_id"`
 	FencingToken int64    `json:"fencing_token"`
 	SeatIDs      []string `json:"seat_ids"`
@@ -4087,7 +4192,10 @@ type HoldRequest struct {
 	// ChannelKey Unlocks the seats of a channel. The claim can include other seats too.
 	ChannelKey string `json:"channel_key,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// Counts In place of `areas`: 1 to 1,000 units of each item or area.
+	Counts Counts `json:"counts,omitzero"`
+
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id,omitzero"`
 
 	// Expected The expected version of every seat in `seat_ids`. Cannot be combined with `areas`, `best` or substitutes.
@@ -4122,6 +4230,9 @@ type HoldRequest struct {
 
 	// Seats Use instead of `seat_ids` to give seats a ticket type.
 	Seats []SeatRequest `json:"seats,omitzero"`
+
+	// StockID In place of `event_id`, for a stock.
+	StockID StockID `json:"stock_id,omitzero"`
 
 	// Through Holds the seats on every event of the series from `event_id` through this one: a span of up to 64 events. Cannot be combined with `package`, `items`, `expected` or `if_version`.
 	Through EventID `json:"through,omitzero"`
@@ -4165,7 +4276,7 @@ type ImportItem struct {
 	BuyerName string    `json:"buyer_name,omitzero"`
 	Email     string    `json:"email,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
 	// HolderID Defaults to the `email`, or to the `order_reference` if there is no email.
@@ -4358,12 +4469,18 @@ type ItemRequest struct {
 	Best       *BestRequest  `json:"best,omitempty"`
 	ChannelKey string        `json:"channel_key,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
-	EventID   EventID       `json:"event_id"`
+	// Counts In place of `areas`: 1 to 1,000 units of each item or area.
+	Counts Counts `json:"counts,omitzero"`
+
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
+	EventID   EventID       `json:"event_id,omitzero"`
 	Expected  []SeatVersion `json:"expected,omitzero"`
 	IfVersion *int64        `json:"if_version,omitempty"`
 	SeatIDs   []string      `json:"seat_ids,omitzero"`
 	Seats     []SeatRequest `json:"seats,omitzero"`
+
+	// StockID In place of `event_id`, for a stock.
+	StockID StockID `json:"stock_id,omitzero"`
 
 	// TicketTypes The number of places per ticket type: `{"child":1}`. The rest have no type.
 	TicketTypes TicketCounts `json:"ticket_types,omitzero"`
@@ -4499,7 +4616,7 @@ type LedgerEntry struct {
 	// At When the payment was made, or the refund became due.
 	At time.Time `json:"at,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
 	// Method The payment method, or `imported`.
@@ -4557,6 +4674,22 @@ type LedgerRefunds struct {
 	Succeeded *int64 `json:"succeeded,omitempty"`
 }
 
+// Level defines model for Level.
+type Level struct {
+	// Blocked Blocked, or kept for a channel.
+	Blocked int64 `json:"blocked"`
+
+	// Free Can be held now.
+	Free int64 `json:"free"`
+	Held int64 `json:"held"`
+
+	// OnHand `free` + `held` + `blocked`. Units that are sold but not yet shipped are not in it.
+	OnHand int64 `json:"on_hand"`
+
+	// Sold All units ever sold, less those returned.
+	Sold int64 `json:"sold"`
+}
+
 // Limits Requires at least one field. A claim or waiting list party outside `min_per_claim` and `max_per_claim` gets 409 `claim_size`.
 type Limits struct {
 	// MaxHoldSeconds How long a hold can last in all, with extensions and payments. Without it, buyers' tokens get two hours, and API keys have no limit. See limits on holds.
@@ -4573,6 +4706,9 @@ type Limits struct {
 
 	// PerHolder The maximum number of seats and places per holder, held and booked combined.
 	PerHolder int64 `json:"per_holder,omitzero"`
+
+	// PerProduct The maximum number per holder of each named product, held and booked combined. The product `air` is all items or areas whose ID is `air` or begins with `air.`, also those that are added later.
+	PerProduct map[string]int64 `json:"per_product,omitzero"`
 }
 
 // LinkToken defines model for LinkToken.
@@ -4964,7 +5100,7 @@ type OnSale struct {
 	// Categories The categories that have places, in chart order.
 	Categories []OnSaleCategory `json:"categories"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
 	// LastDay How the attempts to buy have ended: in `recent` during the last 5 minutes, and in `last_day` during the last 24 hours, each less at most a minute. The payment of a booking for several events counts for one of them. A payment that the buyer has abandoned until the hold expired does not count.
@@ -5047,7 +5183,7 @@ type OpenPayment struct {
 	// CheckoutID The hold id, with a suffix such as `.1` or `:5000` if the hold has more than one payment or refund.
 	CheckoutID string `json:"checkout_id"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 	HoldID  string  `json:"hold_id"`
 	Method  string  `json:"method"`
@@ -5166,7 +5302,7 @@ type PackageList struct {
 type PackageNight struct {
 	EventDate string `json:"event_date"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID  EventID   `json:"event_id"`
 	Name     string    `json:"name,omitzero"`
 	ShowTime string    `json:"show_time,omitzero"`
@@ -5205,7 +5341,7 @@ type PackageSeats struct {
 	Areas []PackageArea `json:"areas"`
 	Epoch string        `json:"epoch"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
 	// Packed Two bits per seat, in base64.
@@ -5270,7 +5406,7 @@ type Payment struct {
 	// CheckoutID The hold id, with a suffix such as `.1` or `:5000` if the hold has more than one payment or refund.
 	CheckoutID string `json:"checkout_id"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 	HoldID  string  `json:"hold_id"`
 	Method  string  `json:"method"`
@@ -5495,7 +5631,7 @@ type Price struct {
 type PriceDiscounts struct {
 	Amount Money `json:"amount"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id,omitzero"`
 
 	// Voucher The code. A viewer gets `(hidden)`.
@@ -5506,7 +5642,7 @@ type PriceDiscounts struct {
 type PriceFees struct {
 	Amount Money `json:"amount"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id,omitzero"`
 	Name    string  `json:"name"`
 
@@ -5521,7 +5657,7 @@ type PriceFees struct {
 type PricePlaces struct {
 	AreaID string `json:"area_id,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id,omitzero"`
 	Price   Money   `json:"price"`
 	SeatID  string  `json:"seat_id,omitzero"`
@@ -5576,6 +5712,9 @@ type Problem struct {
 
 	// Conflicts The conflicting seats.
 	Conflicts []ProblemConflicts `json:"conflicts,omitzero"`
+
+	// CountsLeft With `out_of_stock`: how many units are left of each item that is short.
+	CountsLeft Counts `json:"counts_left,omitzero"`
 
 	// DeclineCode With `payment_declined`: the reason, if the buyer can act on it.
 	DeclineCode string `json:"decline_code,omitzero"`
@@ -5640,6 +5779,9 @@ type Problem struct {
 	// OffsaleAt When the sale ended.
 	OffsaleAt time.Time `json:"offsale_at,omitzero"`
 
+	// OnHand With `count_changed`: what is on hand now.
+	OnHand Counts `json:"on_hand,omitzero"`
+
 	// Outcome For writes: whether the write took effect.
 	Outcome ProblemOutcome `json:"outcome,omitzero"`
 
@@ -5654,6 +5796,9 @@ type Problem struct {
 
 	// ProblemsTotal The total number of errors, if `problems` is grouped or truncated.
 	ProblemsTotal *int64 `json:"problems_total,omitempty"`
+
+	// Product With `limit_exceeded`: `limit` and `has` count only this product.
+	Product string `json:"product,omitzero"`
 
 	// Quantity With `claim_size`: how many seats and places were requested.
 	Quantity *int64 `json:"quantity,omitempty"`
@@ -5898,7 +6043,7 @@ type ProgressLane struct {
 
 // ProgressNight defines model for ProgressNight.
 type ProgressNight struct {
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
 	// NothingLeft Nothing is free for this line at the moment.
@@ -6037,7 +6182,7 @@ type Quote struct {
 	Amount *Money        `json:"amount,omitempty"`
 	Areas  []AreaRequest `json:"areas,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
 	// EventIDs For a package or a span: the nights that are priced.
@@ -6050,7 +6195,7 @@ type Quote struct {
 	// SeatIDs In the order of the chart.
 	SeatIDs []string `json:"seat_ids"`
 
-	// Through The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// Through The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	Through EventID `json:"through,omitzero"`
 }
 
@@ -6062,8 +6207,11 @@ type QuoteRequest struct {
 	// ChannelKey Without it, seats of a channel are quoted at the general prices.
 	ChannelKey string `json:"channel_key,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
-	EventID EventID `json:"event_id"`
+	// Counts In place of `areas`: 1 to 1,000 units of each item or area.
+	Counts Counts `json:"counts,omitzero"`
+
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
+	EventID EventID `json:"event_id,omitzero"`
 
 	// HolderID Optional. The `Admission-Token` must then be this holder's.
 	HolderID string `json:"holder_id,omitzero"`
@@ -6074,7 +6222,10 @@ type QuoteRequest struct {
 	SeatIDs []string            `json:"seat_ids,omitzero"`
 	Seats   []SeatRequest       `json:"seats,omitzero"`
 
-	// Through The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// StockID In place of `event_id`, for a stock.
+	StockID StockID `json:"stock_id,omitzero"`
+
+	// Through The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	Through EventID `json:"through,omitzero"`
 
 	// TicketTypes The number of places per ticket type: `{"child":1}`. The rest have no type.
@@ -6708,7 +6859,7 @@ type SeatList struct {
 	// Epoch As in the event.
 	Epoch string `json:"epoch"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 	Seats   []Seat  `json:"seats"`
 
@@ -6927,7 +7078,7 @@ type SignedTicket struct {
 	// CheckedInAt Absent if the ticket is not checked in.
 	CheckedInAt time.Time `json:"checked_in_at,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
 	// Name The attendee's name, from the booking's `names`.
@@ -7017,6 +7168,30 @@ type StaffResult struct {
 	Items []StaffMember `json:"items"`
 }
 
+// StockID A `venue_id`, or a `venue_id`, a colon and a name that begins with a letter: `shop` or `shop:outlet`.
+type StockID = string
+
+// StockItem A notification that a stock was adjusted, for readers that have opted in.
+type StockItem struct {
+	// Data The current levels.
+	Data      StockLevels   `json:"data"`
+	ID        string        `json:"id"`
+	Timestamp time.Time     `json:"timestamp"`
+	Type      StockItemType `json:"type"`
+}
+
+// StockItemType defines model for StockItem.Type.
+type StockItemType string
+
+// StockLevels defines model for StockLevels.
+type StockLevels struct {
+	// Items Keyed by item.
+	Items map[string]Level `json:"items"`
+
+	// StockID Or the `event_id`, for an event's areas.
+	StockID string `json:"stock_id"`
+}
+
 // Substitution defines model for Substitution.
 type Substitution struct {
 	// Got Its substitute.
@@ -7090,7 +7265,7 @@ type Ticket struct {
 	// CheckedInAt When the ticket was checked in.
 	CheckedInAt time.Time `json:"checked_in_at,omitzero"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
 	// Name The attendee's name, from the booking's `names`.
@@ -7290,7 +7465,7 @@ type TillEntry struct {
 	BookingID string    `json:"booking_id"`
 	Currency  string    `json:"currency"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 	Method  string  `json:"method"`
 
@@ -7463,7 +7638,7 @@ type VerifiedAdmission struct {
 	// Entrant As in the place.
 	Entrant string `json:"entrant"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
 	// ExpiresAt When the session ends, or the deadline for starting it.
@@ -7490,7 +7665,7 @@ type VerifyRequest struct {
 	// AdmissionToken The `usher_token` parameter from the buyer's redirect URL.
 	AdmissionToken string `json:"admission_token"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
 	// HolderID Rejects a token issued to a different holder. By default, any holder's token is accepted.
@@ -7683,7 +7858,7 @@ type WaitlistEntry struct {
 	Email     string                `json:"email,omitzero"`
 	EntryID   string                `json:"entry_id"`
 
-	// EventID The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore.
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 
 	// HoldID The hold that was offered.
@@ -8746,6 +8921,41 @@ type FenceParams struct {
 	Token int64 `form:"token" json:"token"`
 }
 
+// StocksParams defines parameters for Stocks.
+type StocksParams struct {
+	VenueID string `form:"venue_id" json:"venue_id,omitzero"`
+
+	// Q A case-insensitive substring of the name or id.
+	Q string `form:"q" json:"q,omitzero"`
+
+	// Limit The page size.
+	Limit int `form:"limit" json:"limit,omitzero"`
+
+	// After The `next` cursor from the previous page.
+	After string `form:"after" json:"after,omitzero"`
+
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
+// StockParams defines parameters for Stock.
+type StockParams struct {
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
+// StockAdjustmentsParams defines parameters for StockAdjustments.
+type StockAdjustmentsParams struct {
+	// Limit The page size.
+	Limit int `form:"limit" json:"limit,omitzero"`
+
+	// After The `next` cursor from the previous page.
+	After string `form:"after" json:"after,omitzero"`
+
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
 // TicketCodeParams defines parameters for TicketCode.
 type TicketCodeParams struct {
 	// Format An alternative to the `Accept` header.
@@ -9579,6 +9789,11 @@ func (c *Client) ChangeEvent(ctx context.Context, eventID string, body EventChan
 	return answer[Event](ctx, c, call{method: "PATCH", path: "/v1/events/{event_id}", ids: []string{eventID}, keyed: true, body: &body}, options)
 }
 
+// AdjustEvent calls POST /v1/events/{event_id}/adjustments: adjust an event's areas.
+func (c *Client) AdjustEvent(ctx context.Context, eventID string, body Adjustment, options ...Option) (*StockLevels, error) {
+	return answer[StockLevels](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/adjustments", ids: []string{eventID}, keyed: true, body: &body}, options)
+}
+
 // Attendance calls GET /v1/events/{event_id}/attendance: read an event's attendance.
 // It takes [AttendanceParams] as an option.
 func (c *Client) Attendance(ctx context.Context, eventID string, options ...Option) (*Attendance, error) {
@@ -10077,6 +10292,11 @@ func (c *Client) AcceptHold(ctx context.Context, holdID string, body AcceptReque
 	return answer[Hold](ctx, c, call{method: "POST", path: "/v1/reservations/{hold_id}/accept", ids: []string{holdID}, keyed: true, body: &body}, options)
 }
 
+// Confirm calls POST /v1/reservations/{hold_id}/confirm: confirm a hold.
+func (c *Client) Confirm(ctx context.Context, holdID string, body ConfirmRequest, options ...Option) (*Booking, error) {
+	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/reservations/{hold_id}/confirm", ids: []string{holdID}, combined: true, body: &body}, options)
+}
+
 // Extend calls POST /v1/reservations/{hold_id}/extend: extend a hold.
 func (c *Client) Extend(ctx context.Context, holdID string, body ExtendRequest, options ...Option) (*Hold, error) {
 	return answer[Hold](ctx, c, call{method: "POST", path: "/v1/reservations/{hold_id}/extend", ids: []string{holdID}, keyed: true, combined: true, body: &body}, options)
@@ -10153,6 +10373,35 @@ func (c *Client) RemoveStaff(ctx context.Context, staffID string, options ...Opt
 // ChangeStaff calls PATCH /v1/staff/{staff_id}: change a member of staff.
 func (c *Client) ChangeStaff(ctx context.Context, staffID string, body StaffChange, options ...Option) (*StaffMember, error) {
 	return answer[StaffMember](ctx, c, call{method: "PATCH", path: "/v1/staff/{staff_id}", ids: []string{staffID}, body: &body}, options)
+}
+
+// Stocks calls GET /v1/stocks: list stocks.
+// It takes [StocksParams] as an option.
+func (c *Client) Stocks(ctx context.Context, options ...Option) (*EventPage, error) {
+	return answer[EventPage](ctx, c, call{method: "GET", path: "/v1/stocks"}, options)
+}
+
+func (p StocksParams) apply(c *call) error { return c.addQuery(p) }
+
+// Stock calls GET /v1/stocks/{stock_id}: read the levels.
+// It takes [StockParams] as an option.
+func (c *Client) Stock(ctx context.Context, stockID string, options ...Option) (*StockLevels, error) {
+	return answer[StockLevels](ctx, c, call{method: "GET", path: "/v1/stocks/{stock_id}", ids: []string{stockID}}, options)
+}
+
+func (p StockParams) apply(c *call) error { return c.addQuery(p) }
+
+// StockAdjustments calls GET /v1/stocks/{stock_id}/adjustments: list adjustments.
+// It takes [StockAdjustmentsParams] as an option.
+func (c *Client) StockAdjustments(ctx context.Context, stockID string, options ...Option) (*AdjustmentPage, error) {
+	return answer[AdjustmentPage](ctx, c, call{method: "GET", path: "/v1/stocks/{stock_id}/adjustments", ids: []string{stockID}}, options)
+}
+
+func (p StockAdjustmentsParams) apply(c *call) error { return c.addQuery(p) }
+
+// AdjustStock calls POST /v1/stocks/{stock_id}/adjustments: adjust a stock.
+func (c *Client) AdjustStock(ctx context.Context, stockID string, body Adjustment, options ...Option) (*StockLevels, error) {
+	return answer[StockLevels](ctx, c, call{method: "POST", path: "/v1/stocks/{stock_id}/adjustments", ids: []string{stockID}, keyed: true, combined: true, body: &body}, options)
 }
 
 // TicketCode calls GET /v1/tickets/{ticket}/code: get a ticket's QR code.

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Change is a feed item or a webhook payload. One of Booking, Event, Offer and Admission is set, to its current state. None is set
+// Change is a feed item or a webhook payload. One of Booking, Event, Offer, Admission and Stock is set, to its current state. None is set
 // for a notification type that this package does not know.
 type Change struct {
 	ID        string          `json:"id"`   // the same in the feed and in webhooks, and for every delivery of the change
@@ -18,6 +18,7 @@ type Change struct {
 	Event     *Event          `json:"-"` // for the types "event.…"
 	Offer     *WaitlistEntry  `json:"-"` // for "waitlist.offered"
 	Admission *QueueAdmission `json:"-"` // for "queue.admitted"
+	Stock     *StockLevels    `json:"-"` // for "stock.changed"
 }
 
 func (c *Change) UnmarshalJSON(text []byte) error {
@@ -35,6 +36,8 @@ func (c *Change) UnmarshalJSON(text []byte) error {
 		return json.Unmarshal(c.Data, &c.Offer)
 	case c.Type == "queue.admitted":
 		return json.Unmarshal(c.Data, &c.Admission)
+	case c.Type == "stock.changed":
+		return json.Unmarshal(c.Data, &c.Stock)
 	}
 	return nil
 }

@@ -63,6 +63,10 @@ func (v *CancelRequest) encode(e *wire.Encoder) {
 		e.Field(`"areas":`)
 		wire.WriteList(&v.Areas, e, (*AreaRequest).encode)
 	}
+	if v.Counts != nil {
+		e.Field(`"counts":`)
+		wire.WriteMap(&v.Counts, e, wire.WriteInt)
+	}
 	if v.EventIDs != nil {
 		e.Field(`"event_ids":`)
 		wire.WriteList(&v.EventIDs, e, wire.WriteString)
@@ -86,6 +90,10 @@ func (v *CancelRequest) encode(e *wire.Encoder) {
 	if v.Refund != nil {
 		e.Field(`"refund":`)
 		wire.WritePointer(&v.Refund, e, wire.WriteBool)
+	}
+	if v.Restock != nil {
+		e.Field(`"restock":`)
+		wire.WritePointer(&v.Restock, e, wire.WriteBool)
 	}
 	if v.SeatIDs != nil {
 		e.Field(`"seat_ids":`)
@@ -192,6 +200,10 @@ func (v *HoldRequest) encode(e *wire.Encoder) {
 		e.Field(`"channel_key":`)
 		wire.WriteString(&v.ChannelKey, e)
 	}
+	if v.Counts != nil {
+		e.Field(`"counts":`)
+		wire.WriteMap(&v.Counts, e, wire.WriteInt)
+	}
 	if v.EventID != "" {
 		e.Field(`"event_id":`)
 		wire.WriteString(&v.EventID, e)
@@ -240,6 +252,10 @@ func (v *HoldRequest) encode(e *wire.Encoder) {
 		e.Field(`"seats":`)
 		wire.WriteList(&v.Seats, e, (*SeatRequest).encode)
 	}
+	if v.StockID != "" {
+		e.Field(`"stock_id":`)
+		wire.WriteString(&v.StockID, e)
+	}
 	if v.Through != "" {
 		e.Field(`"through":`)
 		wire.WriteString(&v.Through, e)
@@ -281,6 +297,10 @@ func (v *HoldChange) encode(e *wire.Encoder) {
 		e.Field(`"channel_key":`)
 		wire.WriteString(&v.ChannelKey, e)
 	}
+	if v.Counts != nil {
+		e.Field(`"counts":`)
+		wire.WriteMap(&v.Counts, e, wire.WriteInt)
+	}
 	if v.FencingToken != 0 {
 		e.Field(`"fencing_token":`)
 		wire.WriteInt(&v.FencingToken, e)
@@ -312,6 +332,49 @@ func (v *HoldChange) encode(e *wire.Encoder) {
 	e.Put("}")
 }
 
+func (v *ConfirmRequest) encode(e *wire.Encoder) {
+	e.Put("{")
+	if v.AcceptedTerms != nil {
+		e.Field(`"accepted_terms":`)
+		wire.WriteList(&v.AcceptedTerms, e, wire.WriteString)
+	}
+	if v.BuyerName != "" {
+		e.Field(`"buyer_name":`)
+		wire.WriteString(&v.BuyerName, e)
+	}
+	if v.Email != "" {
+		e.Field(`"email":`)
+		wire.WriteString(&v.Email, e)
+	}
+	if v.FencingToken != 0 {
+		e.Field(`"fencing_token":`)
+		wire.WriteInt(&v.FencingToken, e)
+	}
+	if v.Language != "" {
+		e.Field(`"language":`)
+		wire.WriteString(&v.Language, e)
+	}
+	if v.Metadata != nil {
+		e.Field(`"metadata":`)
+		wire.WriteMap(&v.Metadata, e, wire.WriteAny)
+	}
+	if v.Names != nil {
+		e.Field(`"names":`)
+		wire.WriteMap(&v.Names, e, wire.WriteString)
+	}
+	if v.OrderReference != "" {
+		e.Field(`"order_reference":`)
+		wire.WriteString(&v.OrderReference, e)
+	}
+	e.Field(`"reference":`)
+	wire.WriteString(&v.Reference, e)
+	if v.Seller != "" {
+		e.Field(`"seller":`)
+		wire.WriteString(&v.Seller, e)
+	}
+	e.Put("}")
+}
+
 func (v *ExtendRequest) encode(e *wire.Encoder) {
 	e.Put("{")
 	if v.FencingToken != 0 {
@@ -324,6 +387,39 @@ func (v *ExtendRequest) encode(e *wire.Encoder) {
 	}
 	e.Field(`"ttl_seconds":`)
 	wire.WriteInt(&v.TTLSeconds, e)
+	e.Put("}")
+}
+
+func (v *Adjustment) encode(e *wire.Encoder) {
+	e.Put("{")
+	if v.Counts != nil {
+		e.Field(`"counts":`)
+		wire.WriteMap(&v.Counts, e, wire.WriteInt)
+	}
+	if v.IfOnHand != nil {
+		e.Field(`"if_on_hand":`)
+		wire.WriteMap(&v.IfOnHand, e, wire.WriteInt)
+	}
+	if v.Override {
+		e.Field(`"override":`)
+		wire.WriteBool(&v.Override, e)
+	}
+	if v.Prices != nil {
+		e.Field(`"prices":`)
+		wire.WriteMap(&v.Prices, e, (*Money).encode)
+	}
+	if v.Reason != "" {
+		e.Field(`"reason":`)
+		wire.WriteString(&v.Reason, e)
+	}
+	if v.Set != nil {
+		e.Field(`"set":`)
+		wire.WriteMap(&v.Set, e, wire.WriteInt)
+	}
+	if v.Through != "" {
+		e.Field(`"through":`)
+		wire.WriteString(&v.Through, e)
+	}
 	e.Put("}")
 }
 
@@ -485,8 +581,14 @@ func (v *ItemRequest) encode(e *wire.Encoder) {
 		e.Field(`"channel_key":`)
 		wire.WriteString(&v.ChannelKey, e)
 	}
-	e.Field(`"event_id":`)
-	wire.WriteString(&v.EventID, e)
+	if v.Counts != nil {
+		e.Field(`"counts":`)
+		wire.WriteMap(&v.Counts, e, wire.WriteInt)
+	}
+	if v.EventID != "" {
+		e.Field(`"event_id":`)
+		wire.WriteString(&v.EventID, e)
+	}
 	if v.Expected != nil {
 		e.Field(`"expected":`)
 		wire.WriteList(&v.Expected, e, (*SeatVersion).encode)
@@ -502,6 +604,10 @@ func (v *ItemRequest) encode(e *wire.Encoder) {
 	if v.Seats != nil {
 		e.Field(`"seats":`)
 		wire.WriteList(&v.Seats, e, (*SeatRequest).encode)
+	}
+	if v.StockID != "" {
+		e.Field(`"stock_id":`)
+		wire.WriteString(&v.StockID, e)
 	}
 	if v.TicketTypes != nil {
 		e.Field(`"ticket_types":`)
@@ -554,6 +660,8 @@ func (v *Problem) decode(d *wire.Decoder) {
 			wire.ReadList(&v.Columns, d, (*FileColumn).decode)
 		case "conflicts":
 			wire.ReadList(&v.Conflicts, d, (*ProblemConflicts).decode)
+		case "counts_left":
+			wire.ReadMap(&v.CountsLeft, d, wire.ReadInt)
 		case "decline_code":
 			wire.ReadString(&v.DeclineCode, d)
 		case "detail":
@@ -596,6 +704,8 @@ func (v *Problem) decode(d *wire.Decoder) {
 			wire.ReadList(&v.Needs, d, wire.ReadString)
 		case "offsale_at":
 			wire.ReadTime(&v.OffsaleAt, d)
+		case "on_hand":
+			wire.ReadMap(&v.OnHand, d, wire.ReadInt)
 		case "outcome":
 			wire.ReadString(&v.Outcome, d)
 		case "paid":
@@ -606,6 +716,8 @@ func (v *Problem) decode(d *wire.Decoder) {
 			wire.ReadList(&v.Problems, d, (*ProblemProblems).decode)
 		case "problems_total":
 			wire.ReadPointer(&v.ProblemsTotal, d, wire.ReadInt)
+		case "product":
+			wire.ReadString(&v.Product, d)
 		case "quantity":
 			wire.ReadPointer(&v.Quantity, d, wire.ReadInt)
 		case "questions":
@@ -952,6 +1064,19 @@ func (v *Fence) decode(d *wire.Decoder) {
 			wire.ReadString(&v.Status, d)
 		case "valid":
 			wire.ReadBool(&v.Valid, d)
+		default:
+			d.Unknown(name)
+		}
+	}
+}
+
+func (v *StockLevels) decode(d *wire.Decoder) {
+	for name := range d.Fields() {
+		switch name {
+		case "items":
+			wire.ReadMap(&v.Items, d, (*Level).decode)
+		case "stock_id":
+			wire.ReadString(&v.StockID, d)
 		default:
 			d.Unknown(name)
 		}
@@ -1366,6 +1491,25 @@ func (v *QueueRequest) decode(d *wire.Decoder) {
 			wire.ReadInt(&v.Quantity, d)
 		case "ticket_types":
 			wire.ReadMap(&v.TicketTypes, d, wire.ReadInt)
+		default:
+			d.Unknown(name)
+		}
+	}
+}
+
+func (v *Level) decode(d *wire.Decoder) {
+	for name := range d.Fields() {
+		switch name {
+		case "blocked":
+			wire.ReadInt(&v.Blocked, d)
+		case "free":
+			wire.ReadInt(&v.Free, d)
+		case "held":
+			wire.ReadInt(&v.Held, d)
+		case "on_hand":
+			wire.ReadInt(&v.OnHand, d)
+		case "sold":
+			wire.ReadInt(&v.Sold, d)
 		default:
 			d.Unknown(name)
 		}

@@ -8,7 +8,7 @@ const NOT_FOR_BACKENDS = ['live', 'relay', 'paymentNotice'];
 
 /** The calls that clients put into batches. Each is small and quick, and is a read or has an idempotency key, so it can be sent again. */
 const COMBINED = [
-  'reserve', 'release', 'extend', 'changeHold', 'book', 'cancel', 'cancelAll', 'checkIn', 'joinQueue',
+  'reserve', 'release', 'extend', 'changeHold', 'book', 'confirm', 'cancel', 'cancelAll', 'checkIn', 'joinQueue', 'adjustStock',
   'reservation', 'holds', 'fence', 'booking', 'checkin', 'queue',
 ];
 

@@ -5,7 +5,7 @@ info:
   version: v1
   license: {name: Apache-2.0, url: 'https://www.apache.org/licenses/LICENSE-2.0'}
   description: |
-    A single websocket at `/v1/live`, on any node or gateway, streams changes to seats, an event's settings, a holder's tickets, holds and
+    A single websocket at `/v1/live`, on any node or gateway, streams changes to seats, a stock's counts, an event's settings, a holder's tickets, holds and
     waiting room places. It also accepts [API calls](#calls). [The JavaScript client](/docs/reference/javascript-client#live-updates) implements everything on this page,
     so read on only if you are writing your own client. The protocol is also described in [AsyncAPI 3](/asyncapi.json).
 
@@ -51,6 +51,19 @@ info:
 
     Each map counts as one subscription of its websocket. One that nobody follows yet also needs room in your share of a
     [budget](/docs/reference/limits#live-maps), or the response is `overloaded`.
+
+    ## Counts of a stock
+
+    A subscription to a [stock](/docs/api/stock) gives the free units by item. A frame with your `id` has all items, and replaces what you
+    have. It comes first, and again after a new item, a restore or dropped frames. Other frames have only the items that have changed.
+
+    ```text
+    → {"id":1,"subscribe":{"stock_id":"shop"}}
+    ← {"id":1,"stock_id":"shop","counts":{"air.42":3000,"socks":50}}
+    ← {"stock_id":"shop","counts":{"socks":48}}
+    ```
+
+    The frames are JSON in both subprotocols. After a reconnect, subscribe again. `stale` and `fresh` name the stock in `event_id`.
 
     ## Update rate
 
@@ -116,7 +129,7 @@ info:
 
     ## Keys and tokens
 
-    Even after [keys](/docs/api/keys) are created, anyone can open the websocket and subscribe to seats, settings and heat. To hold seats, or
+    Even after [keys](/docs/api/keys) are created, anyone can open the websocket and subscribe to seats, counts, settings and heat. To hold seats, or
     to subscribe to a hold, a holder or a waiting room place, authenticate by sending a key or buyer token in an [`auth`](#authenticate)
     frame. Server-side clients can instead send the `Authorization` header in the handshake.
 
@@ -191,6 +204,7 @@ channels:
     bindings: {ws: {method: GET}}
     messages:
       subscribeEvent: {$ref: '#/components/messages/subscribeEvent'}
+      subscribeStock: {$ref: '#/components/messages/subscribeStock'}
       subscribeSettings: {$ref: '#/components/messages/subscribeSettings'}
       subscribeHolder: {$ref: '#/components/messages/subscribeHolder'}
       subscribeHold: {$ref: '#/components/messages/subscribeHold'}
@@ -210,6 +224,7 @@ channels:
       recovered: {$ref: '#/components/messages/recovered'}
       delta: {$ref: '#/components/messages/delta'}
       areas: {$ref: '#/components/messages/areas'}
+      counts: {$ref: '#/components/messages/counts'}
       binary: {$ref: '#/components/messages/binary'}
       stale: {$ref: '#/components/messages/stale'}
       fresh: {$ref: '#/components/messages/fresh'}
@@ -233,6 +248,7 @@ operations:
     channel: {$ref: '#/channels/live'}
     messages:
     - {$ref: '#/channels/live/messages/subscribeEvent'}
+    - {$ref: '#/channels/live/messages/subscribeStock'}
     - {$ref: '#/channels/live/messages/subscribeSettings'}
     - {$ref: '#/channels/live/messages/subscribeHolder'}
     - {$ref: '#/channels/live/messages/subscribeHold'}
@@ -253,6 +269,7 @@ operations:
     - {$ref: '#/channels/live/messages/delta'}
     - {$ref: '#/channels/live/messages/areas'}
     - {$ref: '#/channels/live/messages/binary'}
+    - {$ref: '#/channels/live/messages/counts'}
     - {$ref: '#/channels/live/messages/stale'}
     - {$ref: '#/channels/live/messages/fresh'}
     - {$ref: '#/channels/live/messages/settings'}
@@ -359,6 +376,22 @@ components:
                   version: {type: integer, format: int64}
               heat: {type: boolean, default: false, description: 'Also send the seats'' [heat](#heat).'}
       examples: [{name: again, payload: {id: 1, subscribe: {event_id: 'metalist:2030-05-01:19:30', since: {epoch: 0b2c63ec5ad843c7a2ddc4f6a4d7b4a1, version: 7}}}}]
+    subscribeStock:
+      title: Subscribe to a stock
+      summary: 'The server responds with the `counts` of all items, and then sends [those that change](#counts-of-a-stock).'
+      payload:
+        type: object
+        additionalProperties: false
+        required: [id, subscribe]
+        properties:
+          id: {$ref: '#/components/schemas/ID'}
+          subscribe:
+            type: object
+            additionalProperties: false
+            required: [stock_id]
+            properties:
+              stock_id: {$ref: 'openapi.yaml#/components/schemas/StockID'}
+      examples: [{name: stock, payload: {id: 1, subscribe: {stock_id: shop}}}]
     subscribeSettings:
       title: Subscribe to an event's settings
       summary: 'The server responds with a `settings` frame, and sends another when [prices, dates or rules change](#prices-dates-and-cancellations), the status of a ticket type changes, or the event is cancelled.'
@@ -429,7 +462,7 @@ components:
       examples: [{name: ticket, payload: {id: 3, subscribe: {ticket: tick_9x2m}}}]
     unsubscribe:
       title: Unsubscribe
-      summary: 'Ends the subscription to one event, topic, hold, entry or ticket. The server responds with `ok`.'
+      summary: 'Ends the subscription to one event, stock, topic, hold, entry or ticket. The server responds with `ok`.'
       payload:
         type: object
         additionalProperties: false
@@ -445,6 +478,7 @@ components:
               holder_id: {type: string, description: As in the subscription.}
               through: {type: string, description: As in the subscription.}
               package: {type: string, description: As in the subscription.}
+              stock_id: {type: string}
               hold_id: {type: string}
               entry_id: {type: string}
               ticket: {type: string}
@@ -662,6 +696,17 @@ components:
               to: {type: integer, format: int64}
               areas: {$ref: '#/components/schemas/FreePlaces'}
       examples: [{name: pit, payload: {areas: {event_id: 'hall:2030-05-01', from: 6, to: 7, areas: [[0, 119]]}}}]
+    counts:
+      title: Free units
+      summary: 'The [counts of a stock](#counts-of-a-stock): all items if the frame has an `id`, and otherwise the changed ones.'
+      payload:
+        type: object
+        required: [stock_id, counts]
+        properties:
+          id: {$ref: '#/components/schemas/ID'}
+          stock_id: {type: string}
+          counts: {$ref: 'openapi.yaml#/components/schemas/Counts'}
+      examples: [{name: socks, payload: {stock_id: shop, counts: {socks: 48}}}]
     binary:
       title: Seats in a binary frame
       summary: 'With `usher.v1.bin`, [binary frames](#binary-frames) replace `snapshot` and `delta`.'

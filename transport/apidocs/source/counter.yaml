@@ -74,7 +74,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Hold'}
               example: {hold_id: hold_7f3k, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2], holder_id: counter-8f3a, status: held, fencing_token: 7, expires_at: '2026-12-24T10:08:00Z', server_time: '2026-12-24T10:00:00Z', version: 31}
-      x-errors: [seats_unavailable, places_promised, version_conflict, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, no_seating_plan, holds_exhausted, channel_key_refused, unknown_package, not_in_package, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, unknown_event, unknown_seat, unknown_area, idempotency_mismatch]
+      x-errors: [seats_unavailable, places_promised, version_conflict, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, no_seating_plan, holds_exhausted, channel_key_refused, unknown_package, not_in_package, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, unknown_event, unknown_seat, unknown_area, unknown_item, out_of_stock, idempotency_mismatch]
   /v1/counter/reservations/{hold_id}:
     patch:
       operationId: changeHoldAtCounter
@@ -104,7 +104,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Hold'}
               example: {hold_id: hold_9q2m, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2, west-1-1-3], holder_id: counter-8f3a, status: held, fencing_token: 9, held_at: '2026-12-24T10:00:00Z', expires_at: '2026-12-24T10:08:00Z', server_time: '2026-12-24T10:02:10Z', version: 44}
-      x-errors: [not_changeable, prices_changed, seats_unavailable, places_promised, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, no_seating_plan, holds_exhausted, channel_key_refused, unknown_package, not_in_package, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, unknown_hold, unknown_event, unknown_seat, unknown_area, hold_expired, already_booked, stale_fencing_token, payment_in_progress, idempotency_mismatch, hold_not_accepted]
+      x-errors: [not_changeable, prices_changed, seats_unavailable, places_promised, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, no_seating_plan, holds_exhausted, channel_key_refused, unknown_package, not_in_package, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, unknown_hold, unknown_event, unknown_seat, unknown_area, unknown_item, out_of_stock, hold_expired, already_booked, stale_fencing_token, payment_in_progress, idempotency_mismatch, hold_not_accepted]
   /v1/counter/quotes:
     post:
       operationId: quoteAtCounter
@@ -129,7 +129,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Quote'}
               example: {event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1], amount: {amount: 4500, currency: EUR}, price: {places: [{seat_id: west-1-1-1, price: {amount: 4500, currency: EUR}}]}}
-      x-errors: [seats_unavailable, claim_size, no_seating_plan, channel_key_refused, unknown_package, not_in_package, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, unknown_event, unknown_seat, unknown_area]
+      x-errors: [seats_unavailable, claim_size, no_seating_plan, channel_key_refused, unknown_package, not_in_package, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, unknown_event, unknown_seat, unknown_area, unknown_item, out_of_stock]
   /v1/till/report:
     get:
       operationId: tillReport

@@ -353,6 +353,12 @@ unknown_area:
   group: Events and charts
   cause: 'The event''s chart has no such standing area.'
   do: 'Use ids from the `areas` of the [event](/docs/api/events#read-an-event).'
+unknown_item:
+  status: 404
+  title: No such item
+  group: Events and charts
+  cause: 'The stock has no item of this name. Names are case-sensitive.'
+  do: 'Use a name from the stock''s [levels](/docs/api/stock#read-the-levels), or create the item with a delivery.'
 version_not_reached:
   status: 503
   title: The version has not been reached
@@ -369,6 +375,20 @@ seats_unavailable:
   cause: 'A seat is taken or is not for sale. `conflicts` lists the unavailable seats; it is empty if no seats match `best`. For a span, `event_ids` lists the [events that are in the way](/docs/reference/spans#refusals).'
   do: 'Offer the buyer the seats in `alternatives`, or let Usher choose by using `"mode":"skip_locked"` or `best`. If `retryable` is true, a multi-event reservation may still release a seat, so retry immediately.'
   fields: {event_id: 'metalist:2030-05-01:19:30', version: 31, conflicts: [{seat_id: west-1-1-1, status: held}], alternatives: [[west-1-1-3, west-1-1-4]]}
+out_of_stock:
+  status: 409
+  title: Too few units are left
+  group: Seats
+  cause: 'A claim or an adjustment wants more units than are free. `counts_left` names each item that is short.'
+  do: 'Offer the buyer what is left. Held units may come back when their holds expire.'
+  fields: {event_id: shop, counts_left: {air.42: 0}}
+count_changed:
+  status: 409
+  title: The count has changed since it was read
+  group: Seats
+  cause: 'Units were sold, returned or adjusted during a stocktake, so `if_on_hand` does not match. `on_hand` has the current numbers.'
+  do: 'Count again, or correct your count by what has changed. Then send the current `on_hand`.'
+  fields: {event_id: shop, on_hand: {socks: 48}}
 version_conflict:
   status: 409
   title: The seats have changed since they were read

@@ -762,8 +762,9 @@ components:
     EventSpec:
       type: object
       additionalProperties: false
-      required: [venue_id, event_date]
+      description: 'An event needs `venue_id` and `event_date`, and a stock only `stock_id`.'
       properties:
+        stock_id: {$ref: '#/components/schemas/StockID', description: 'Creates a [stock](/docs/api/stock) without items, in place of `venue_id`, `event_date` and `chart_id`.'}
         venue_id: {type: string, description: 'Your own id for the venue: 1 to 64 characters from `A-Z a-z 0-9 . _ -`.'}
         event_date: {type: string, format: date, description: 'For example, `2030-05-01`.'}
         show_time: {type: string, description: 'The start time, such as `19:30`. It is part of the id, so a venue can have several events per day. Omit it for a hotel night.'}
@@ -1141,16 +1142,17 @@ components:
     Event:
       type: object
       description: 'Settings are returned [as they were given](#create-an-event). Omitted settings have their default value or are absent.'
-      required: [event_id, venue_id, event_date, timezone, starts_at, chart_id, chart_sha256, hold_seconds, strategy, created_at, settings_version, epoch, version, seats, status]
+      required: [event_id, venue_id, event_date, timezone, chart_id, chart_sha256, hold_seconds, strategy, created_at, settings_version, epoch, version, seats, status]
       properties:
         event_id: {$ref: '#/components/schemas/EventID'}
+        stock_id: {$ref: '#/components/schemas/StockID', description: 'Only for a [stock](/docs/api/stock), whose `event_id` is the same.'}
         venue_id: {type: string}
-        event_date: {type: string, format: date}
+        event_date: {type: string, description: 'Such as `2030-05-01`. Empty for a stock.'}
         show_time: {type: string}
         space: {type: string}
         timezone: {type: string}
-        starts_at: {type: string, format: date-time, description: 'The beginning of `event_date` in `timezone` if the event has no `show_time`.'}
-        chart_id: {type: string, description: Empty for a standalone waiting room.}
+        starts_at: {type: string, format: date-time, description: 'The beginning of `event_date` in `timezone` if the event has no `show_time`. Absent for a stock.'}
+        chart_id: {type: string, description: Empty for a stock or a standalone waiting room.}
         chart_sha256: {type: string, description: 'Identifies the event''s chart, for [`GET /v1/charts/{chart_id}?sha256=`](/docs/api/charts#read-a-chart).'}
         name: {type: string}
         unpublished: {type: boolean}

@@ -29,6 +29,7 @@ tags:
     | `event.cancelled` | the event; its bookings follow individually |
     | `event.ended` | the event, a day after its start |
     | `event.deleted` | the [ids](#deletedevent) of the event and its venue. A later event may have the same id |
+    | `stock.changed` | the [levels](/docs/api/stock#stocklevels) of a stock, or of an event's areas, after an adjustment. Holds and sales do not cause it |
     | `waitlist.offered` | the [entry](/docs/api/waiting-list#waitlistentry) of a party that was offered seats |
     | `queue.admitted` | the [admission](#queueadmission) of a holder who joined a [ballot](/docs/guides/ballot) with an `email`, while it lasts |
 
@@ -83,7 +84,7 @@ paths:
                 next: AQEAAB7f
                 more: false
             application/x-ndjson:
-              schema: {oneOf: [{$ref: '#/components/schemas/FeedItem'}, {$ref: '#/components/schemas/NewsItem'}, {$ref: '#/components/schemas/OfferItem'}, {$ref: '#/components/schemas/DeletionItem'}, {$ref: '#/components/schemas/AdmissionItem'}]}
+              schema: {oneOf: [{$ref: '#/components/schemas/FeedItem'}, {$ref: '#/components/schemas/NewsItem'}, {$ref: '#/components/schemas/OfferItem'}, {$ref: '#/components/schemas/DeletionItem'}, {$ref: '#/components/schemas/AdmissionItem'}, {$ref: '#/components/schemas/StockItem'}]}
       x-errors: [forbidden, not_acceptable, feed_reset]
   /v1/webhooks/{method}:
     post:
@@ -162,7 +163,7 @@ components:
       type: object
       required: [items, next, more]
       properties:
-        items: {type: array, items: {oneOf: [{$ref: '#/components/schemas/FeedItem'}, {$ref: '#/components/schemas/NewsItem'}, {$ref: '#/components/schemas/OfferItem'}, {$ref: '#/components/schemas/DeletionItem'}, {$ref: '#/components/schemas/AdmissionItem'}]}}
+        items: {type: array, items: {oneOf: [{$ref: '#/components/schemas/FeedItem'}, {$ref: '#/components/schemas/NewsItem'}, {$ref: '#/components/schemas/OfferItem'}, {$ref: '#/components/schemas/DeletionItem'}, {$ref: '#/components/schemas/AdmissionItem'}, {$ref: '#/components/schemas/StockItem'}]}}
         next: {type: string, description: 'The cursor to pass as the next `after`. Store it together with the items, and treat it as opaque.'}
         incomplete: {type: boolean, description: 'Present if changes are held back because a [group has halted](/docs/operations/panics) or has no leader. None is lost: they follow `next` once the group has resumed.'}
         more: {type: boolean, description: 'More changes are available, so continue without waiting.'}
@@ -201,6 +202,15 @@ components:
         type: {type: string, enum: [queue.admitted]}
         timestamp: {type: string, format: date-time}
         data: {$ref: '#/components/schemas/QueueAdmission'}
+    StockItem:
+      type: object
+      description: A notification that a stock was adjusted, for readers that have opted in.
+      required: [id, type, timestamp, data]
+      properties:
+        id: {type: string}
+        type: {type: string, enum: [stock.changed]}
+        timestamp: {type: string, format: date-time}
+        data: {$ref: '#/components/schemas/StockLevels', description: The current levels.}
     QueueAdmission:
       type: object
       description: The current state of an admission. It has neither the queue ticket nor the admission token, which are secrets.
@@ -236,9 +246,9 @@ components:
       description: 'A [FeedItem](#feeditem) whose `id` is in the header.'
       required: [type, timestamp, data]
       properties:
-        type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.disputed, booking.checked_in, booking.changed, booking.imported, booking.resale, event.changed, event.cancelled, event.ended, event.deleted, waitlist.offered, queue.admitted], description: 'The [type of the latest change](#feed-and-webhooks).'}
+        type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.disputed, booking.checked_in, booking.changed, booking.imported, booking.resale, event.changed, event.cancelled, event.ended, event.deleted, waitlist.offered, queue.admitted, stock.changed], description: 'The [type of the latest change](#feed-and-webhooks).'}
         timestamp: {type: string, format: date-time, description: When it changed.}
-        data: {description: 'The current state of the booking or, for a notification, of the event, waiting list entry or admission.', oneOf: [{$ref: '#/components/schemas/Booking'}, {$ref: '#/components/schemas/Event'}, {$ref: '#/components/schemas/WaitlistEntry'}, {$ref: '#/components/schemas/DeletedEvent'}, {$ref: '#/components/schemas/QueueAdmission'}]}
+        data: {description: 'The current state of the booking or, for a notification, of the event, waiting list entry, admission or stock.', oneOf: [{$ref: '#/components/schemas/Booking'}, {$ref: '#/components/schemas/Event'}, {$ref: '#/components/schemas/WaitlistEntry'}, {$ref: '#/components/schemas/DeletedEvent'}, {$ref: '#/components/schemas/QueueAdmission'}, {$ref: '#/components/schemas/StockLevels'}]}
     NoticeResult:
       type: object
       required: [known, repeated]

@@ -185,7 +185,7 @@ tags:
 servers:
 - {url: 'http://127.0.0.1:8080', description: A node on this machine}
 
-x-pages: [charts, drafts, events, series, reservations, bookings, seasons, counter, door, reports, waiting-list, waiting-room, feed, guests, mail, integrations, batch, keys, sessions, staff, venues, erasures, admin, operations]
+x-pages: [charts, drafts, events, series, stock, reservations, bookings, seasons, counter, door, reports, waiting-list, waiting-room, feed, guests, mail, integrations, batch, keys, sessions, staff, venues, erasures, admin, operations]
 
 paths:
   /v1/live:
@@ -361,6 +361,8 @@ components:
         decline_code: {type: string, description: 'With `payment_declined`: the reason, if [the buyer can act on it](/docs/operations/payments#decline-codes).'}
         ticket_type: {type: string, description: 'With `tickets_missing`: the ticket type that cannot be sold on its own. With `ticket_type_sold_out` or `ticket_type_not_on_sale`: the one that is unavailable.'}
         left: {type: integer, format: int64, description: 'With `ticket_type_sold_out`: how many more tickets of the type can be had.'}
+        counts_left: {$ref: '#/components/schemas/Counts', description: 'With `out_of_stock`: how many units are left of each item that is short.'}
+        on_hand: {$ref: '#/components/schemas/Counts', description: 'With `count_changed`: what is on hand now.'}
         from: {type: string, format: date-time, description: 'With `ticket_type_not_on_sale`: when the type goes on sale.'}
         until: {type: string, format: date-time, description: 'With `ticket_type_not_on_sale`: when its sale ended.'}
         needs: {type: array, items: {type: string}, description: 'With `tickets_missing`: the ticket types, one of which is required. Absent if any type that can be sold on its own qualifies.'}

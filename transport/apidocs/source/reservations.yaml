@@ -22,6 +22,7 @@ tags:
     | [to require an admission](#require-an-admission) | `"mode":"queue"`, and an `Admission-Token` | nothing without a token |
     | [the best available seats](#best-available) | `"best":{"quantity":4,"category":"premium"}` | adjacent seats, nearest to the stage or to `near` |
     | [general admission](#general-admission) | `"areas":[{"area_id":"pit","quantity":3}]` | places in a standing area, with or without seats |
+    | [counted stock](#counted-stock) | `"stock_id":"shop","counts":{"air.42":1,"socks":2}` | all units of the basket, or none |
     | [multiple events](#multiple-events) | `"items":[{"event_id":…,"seat_ids":[…]},…]` | all items or none, any one item, or the same seats at every event |
     | [Usher to choose the mode](#automatic-mode) | `"mode":"auto"` | one of the above, based on contention and on the request |
 
@@ -111,6 +112,16 @@ tags:
 
     {"event_id": "club:2030-05-01:21:00",
      "areas": [{"area_id": "pit", "quantity": 3}], "holder_id": "ada"}
+    ```
+
+    ### Counted stock
+
+    `counts` is the short form of `areas`, and `stock_id` takes the place of `event_id`. `counts` also works for an event's areas, with
+    `through`, in `items`, in a [quote](#price-a-selection) and in a [change](#change-a-hold). If a [stock](/docs/api/stock) has too few units,
+    the response is 409 [`out_of_stock`](/docs/api/errors#out_of_stock), with `counts_left` for each item that is short.
+
+    ```json
+    {"stock_id": "shop", "counts": {"air.42": 1, "socks": 2}, "holder_id": "ada"}
     ```
 
     ### Multiple events
@@ -263,6 +274,8 @@ paths:
       - unknown_event
       - unknown_seat
       - unknown_area
+      - unknown_item
+      - out_of_stock
       - idempotency_mismatch
     get:
       operationId: holds
@@ -330,7 +343,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Quote'}
               example: {event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2], amount: {amount: 9000, currency: EUR}, price: {places: [{seat_id: west-1-1-1, price: {amount: 4500, currency: EUR}}, {seat_id: west-1-1-2, price: {amount: 4500, currency: EUR}}]}}
-      x-errors: [check_required, guest_checkout_off, confirmation_required, seats_unavailable, claim_size, no_seating_plan, channel_key_refused, unknown_package, not_in_package, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_event, unknown_seat, unknown_area, companion_needs_accessible]
+      x-errors: [check_required, guest_checkout_off, confirmation_required, seats_unavailable, claim_size, no_seating_plan, channel_key_refused, unknown_package, not_in_package, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_event, unknown_seat, unknown_area, unknown_item, out_of_stock, companion_needs_accessible]
   /v1/reservations/{hold_id}:
     get:
       operationId: reservation
@@ -403,7 +416,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Hold'}
               example: {hold_id: hold_9q2m, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-1-1, west-1-1-2, west-1-1-3], holder_id: ada, status: held, fencing_token: 9, held_at: '2026-12-24T10:00:00Z', expires_at: '2026-12-24T10:08:00Z', server_time: '2026-12-24T10:02:10Z', version: 44}
-      x-errors: [check_required, guest_checkout_off, confirmation_required, not_changeable, prices_changed, seats_unavailable, places_promised, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, no_seating_plan, holds_exhausted, channel_key_refused, unknown_package, not_in_package, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_hold, unknown_event, unknown_seat, unknown_area, hold_expired, already_booked, stale_fencing_token, payment_in_progress, idempotency_mismatch, companion_needs_accessible, hold_not_accepted]
+      x-errors: [check_required, guest_checkout_off, confirmation_required, not_changeable, prices_changed, seats_unavailable, places_promised, limit_exceeded, claim_size, sold_whole, event_cancelled, orphan_seats, not_on_sale, no_seating_plan, holds_exhausted, channel_key_refused, unknown_package, not_in_package, unknown_voucher, voucher_used_up, voucher_expired, voucher_too_small, tickets_missing, ticket_type_sold_out, ticket_type_not_on_sale, settings_changed, admission_required, admission_invalid, admission_foreign, admission_expired, admission_replayed, unknown_hold, unknown_event, unknown_seat, unknown_area, unknown_item, out_of_stock, hold_expired, already_booked, stale_fencing_token, payment_in_progress, idempotency_mismatch, companion_needs_accessible, hold_not_accepted]
     delete:
       operationId: release
       tags: [Reservations]
@@ -574,6 +587,8 @@ components:
       additionalProperties: false
       properties:
         event_id: {$ref: '#/components/schemas/EventID'}
+        stock_id: {$ref: '#/components/schemas/StockID', description: 'In place of `event_id`, for a [stock](/docs/api/stock).'}
+        counts: {$ref: '#/components/schemas/Counts', description: 'In place of `areas`: 1 to 1,000 units of each item or area.'}
         seat_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000, description: 'The seats to hold, without duplicates. A claim can have at most 1,000 seats and places in total.'}
         seats: {type: array, items: {$ref: '#/components/schemas/SeatRequest'}, minItems: 1, maxItems: 1000, description: 'Use instead of `seat_ids` to give seats a ticket type.'}
         ticket_types: {$ref: '#/components/schemas/TicketCounts', description: 'Applies to `best` or, if there is no `best`, to the single entry in `areas`.'}
@@ -600,9 +615,10 @@ components:
       type: object
       description: One event's part of a multi-event claim. Its fields are the same as in a single-event request.
       additionalProperties: false
-      required: [event_id]
       properties:
         event_id: {$ref: '#/components/schemas/EventID'}
+        stock_id: {$ref: '#/components/schemas/StockID', description: 'In place of `event_id`, for a [stock](/docs/api/stock).'}
+        counts: {$ref: '#/components/schemas/Counts', description: 'In place of `areas`: 1 to 1,000 units of each item or area.'}
         seat_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000}
         seats: {type: array, items: {$ref: '#/components/schemas/SeatRequest'}, minItems: 1, maxItems: 1000}
         ticket_types: {$ref: '#/components/schemas/TicketCounts'}
@@ -724,9 +740,10 @@ components:
       type: object
       description: 'The fields mean what they do in a [reservation](#hold-seats).'
       additionalProperties: false
-      required: [event_id]
       properties:
         event_id: {$ref: '#/components/schemas/EventID'}
+        stock_id: {$ref: '#/components/schemas/StockID', description: 'In place of `event_id`, for a [stock](/docs/api/stock).'}
+        counts: {$ref: '#/components/schemas/Counts', description: 'In place of `areas`: 1 to 1,000 units of each item or area.'}
         seat_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000}
         seats: {type: array, items: {$ref: '#/components/schemas/SeatRequest'}, minItems: 1, maxItems: 1000}
         ticket_types: {$ref: '#/components/schemas/TicketCounts'}
@@ -760,6 +777,7 @@ components:
         seats: {type: array, items: {$ref: '#/components/schemas/SeatRequest'}, maxItems: 1000, description: 'Instead of `seat_ids`: all seats, each with the ticket type that it is to have.'}
         best: {$ref: '#/components/schemas/BestRequest', description: 'Adds the best available seats. The search includes the seats that the change drops, so with an empty `seat_ids` it reseats the whole party.'}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, description: 'All standing places that the hold is to have. An area without `ticket_types` keeps its types.'}
+        counts: {$ref: '#/components/schemas/Counts', description: 'In place of `areas`: all units that the hold is to have. An item that is left out, or is 0, is given back.'}
         voucher: {type: string, maxLength: 128, description: 'The code of a voucher. An empty string removes the hold''s voucher.'}
         reprice: {type: boolean, default: false, description: 'Takes the current prices, even if they have risen since the hold was made.'}
         override: {type: boolean, default: false, description: 'Only at the counter: also takes places that the waiting room has [promised](/docs/reference/room-limits#what-respects-a-promise).'}

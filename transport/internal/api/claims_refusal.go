@@ -14,18 +14,26 @@ import (
 // refused at once, only some get alternatives. Most suggestions would be taken a moment later anyway.
 
 // Refusal returns the error for the client of a claim that the engine has rejected with err. To an error about taken seats it adds the
-// list of alternatives, which is empty if search is false or if none are found. Any other error is returned unchanged.
+// list of alternatives, which is empty if search is false or if none are found. A stock has none. Any other error is returned unchanged.
 func (a *API) Refusal(ctx context.Context, claim engine.HoldRequest, err error, search bool) error {
 	var taken *engine.SeatsUnavailableError
 	if !errors.As(err, &taken) {
 		return err
 	}
 
+	kind := problem.SeatsTaken
+	if errors.Is(err, engine.ErrOutOfStock) {
+		kind = problem.OutOfStock
+	}
+
 	// Most refusals of a rush get no alternatives. Their JSON is written directly, which is faster than encoding a map.
 	if !search {
 		if document, ok := response.AppendTaken(nil, err); ok {
-			return &problem.Problem{Kind: problem.SeatsTaken, Detail: problem.Trimmed(err), Cause: err, Document: document}
+			return &problem.Problem{Kind: kind, Detail: problem.Trimmed(err), Cause: err, Document: document}
 		}
+	}
+	if kind == problem.OutOfStock {
+		return err
 	}
 
 	alternatives := [][]string{} // never null in JSON

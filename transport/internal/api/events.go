@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"net/http"
@@ -53,7 +54,7 @@ func readSpec(c *Request) engine.EventSpec {
 }
 
 func specInScope(c *Request, spec engine.EventSpec) error {
-	return scope.CheckVenues(c.Caller.Identity, spec.VenueID)
+	return scope.CheckVenues(c.Caller.Identity, cmp.Or(spec.StockID, spec.VenueID))
 }
 
 func readEventDeletion(c *Request) engine.EventDeletion {

@@ -15,6 +15,7 @@ func (r *dryRunnable[T]) Exposed() any   { return &r.request }
 func (r *listRequest[Q]) Exposed() any   { return &r.query }
 func (r *exportRequest[Q]) Exposed() any { return &r.query }
 func (r *reportRequest[Q]) Exposed() any { return &r.query }
+func (r *ofStock[T]) Exposed() any       { return &r.request }
 func (r *tillQuery) Exposed() any        { return &r.Span }
 
 // Exposed makes one request of the whole file. Without an interceptor, only a batch at a time is copied.

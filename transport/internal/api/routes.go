@@ -33,7 +33,7 @@ func New(c Config) *API {
 // coreRoutes returns the routes for seats, holds, bookings and waiting rooms.
 func (a *API) coreRoutes() []Route {
 	return slices.Concat(
-		a.chartRoutes(), a.eventRoutes(), a.seatRoutes(), a.blockRoutes(), a.heatRoutes(),
+		a.chartRoutes(), a.eventRoutes(), a.seatRoutes(), a.blockRoutes(), a.heatRoutes(), a.stockRoutes(),
 		a.claimRoutes(), a.reservationRoutes(), a.bookingRoutes(), a.feedRoutes(),
 		a.queueRoutes(), a.roomRoutes(), a.invitationRoutes(), a.guestRoutes(), a.networkRoutes(),
 	)

@@ -12,11 +12,15 @@ import (
 // but public routes normally allow caching. If the route is public and about an event, it is wrapped so that the response is marked
 // private unless the event is published. Any other route is returned unchanged.
 func (a *API) guardUnpublished(route Route) Route {
-	if route.Needs != access.See || !strings.Contains(route.Pattern, "{event_id}") {
+	wildcard := "event_id"
+	if route.Pattern == StockPath {
+		wildcard = "stock_id"
+	}
+	if route.Needs != access.See || !strings.Contains(route.Pattern, "{"+wildcard+"}") {
 		return route
 	}
 	return route.Then(func(c *Request, res Response) (Response, error) {
-		published, err := a.Backend.Published(c.Context(), c.Path("event_id"))
+		published, err := a.Backend.Published(c.Context(), c.Path(wildcard))
 		if published || err != nil {
 			return res, err
 		}

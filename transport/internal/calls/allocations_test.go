@@ -26,3 +26,21 @@ func TestRequestIDsCostClaimsNoAllocation(t *testing.T) {
 		t.Errorf("%.2f allocations for each claim, and %.2f with a new id", given, random)
 	}
 }
+
+func TestBasketIsReadWithNoMoreAllocationsThanSeats(t *testing.T) {
+	allocations := func(frame string) float64 {
+		text := ReadCall(request.ReadObject(frame), nil).body
+		return testing.AllocsPerRun(100, func() {
+			body := request.ReadObject(text)
+			body.Share()
+			request.Reservation(body, func() string { return body.Text("holder_id") })
+			if err := body.Done(); err != nil {
+				t.Fatal(err)
+			}
+			body.Free()
+		})
+	}
+	if seats, basket := allocations(plainFrame), allocations(basketFrame); basket > seats {
+		t.Errorf("%.0f allocations for two seats, and %.0f for three items", seats, basket)
+	}
+}

@@ -108,7 +108,7 @@ func FuzzFrame(f *testing.F) {
 		`{"id":1,"call":"POST /v1/reservations","body":{"event_id":"e","seat_ids":["s"],"holder_id":"b","mode":"auto"}}`,
 		`{"id":01,"call":"POST /v1/reservations","body":{"event_id":"e","seat_ids":["s",],"holder_id":"b","ttl_seconds":3601}}`,
 		`{"id":9007199254740992,"call":"POST /v1/reservations","body":{"event_id":"e","event_id":"e","seat_ids":["s"],"holder_id":"b","ttl_seconds":1.5}}`,
-		realFrame, strings.Replace(realFrame, `"headers":{`, `"headers":{"usher-holder":"bob",`, 1),
+		basketFrame, realFrame, strings.Replace(realFrame, `"headers":{`, `"headers":{"usher-holder":"bob",`, 1),
 		strings.Replace(realFrame, `"headers":{`, `"headers":{"Idempotency-Key":"twice","admission-token":"",`, 1),
 		strings.Replace(realFrame, `"headers":{`, `"headers":{"Content-Encoding":"gzip","Origin":"https://shop.example",`, 1),
 		`{"id":1,"call":"POST /v1/reservations","headers":{"Usher-Holder":"UTF-8''%C3%85sa"},"body":{"items":[{"event_id":"e","best":{"quantity":2}}]}}`,
@@ -138,6 +138,8 @@ func FuzzFrame(f *testing.F) {
 
 const plainFrame = `{"id":7,"call":"POST /v1/reservations","body":{"event_id":"hall:2027-05-01","seat_ids":["A-11","A-12"],"holder_id":"ann"},"idempotency_key":"order-1"}`
 
+const basketFrame = `{"id":7,"call":"POST /v1/reservations","body":{"stock_id":"shop","counts":{"socks":2,"air.42":1,"caps":1},"holder_id":"ann"},"idempotency_key":"order-1"}`
+
 var realFrame = `{"id":7,"call":"POST /v1/reservations","idempotency_key":"order-1","headers":{"Admission-Token":"` + strings.Repeat("t", 200) +
 	`"},"body":{"event_id":"hall:2027-05-01","seats":[{"seat_id":"A-11"},{"seat_id":"A-12","ticket_type":"child"}],"holder_id":"ann"}}`
 
@@ -155,7 +157,7 @@ func BenchmarkClaims(b *testing.B) {
 	for _, x := range []struct {
 		name, frame string
 		err         error
-	}{{"granted", plainFrame, nil}, {"taken", plainFrame, refusals[6]}, {"real", realFrame, nil}} {
+	}{{"granted", plainFrame, nil}, {"taken", plainFrame, refusals[6]}, {"real", realFrame, nil}, {"basket", basketFrame, nil}} {
 		b.Run(x.name, func(b *testing.B) {
 			s := serverOf(decided{err: x.err})
 			frame := []byte(x.frame)

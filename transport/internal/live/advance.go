@@ -192,6 +192,7 @@ func (h *hub) updateAreas(update seatUpdate) {
 	changed := update.sinceHub.Areas
 	if update.snapshot != nil {
 		h.areas = AllAreas(update.snapshot)
+		h.items = update.snapshot.Areas
 		changed = update.sinceSnapshot.Areas
 	}
 	if h.areas == nil {
@@ -239,7 +240,7 @@ func (h *hub) sendMissedChanges(subs []*seatSub, missed engine.Delta) {
 	}
 
 	// A broadcast encodes its message once, and shares the bytes among the subscriptions.
-	delta := deltaBroadcast(h.eventID, missed)
+	delta := deltaBroadcast(h.eventID, h.items, missed)
 	allAreas := areasBroadcast(h.eventID, h.version, h.areas)
 	for _, s := range subs {
 		// The "recovered" frame responds to the subscription, and tells the browser to keep its seat map.
@@ -262,7 +263,7 @@ func (h *hub) sendSnapshot(subs []*seatSub, seatMap *engine.SeatMap, sinceSnapsh
 	if h.nights != nil {
 		snapshot.includeSeatCount(seatMap) // a gateway that relays a map of several nights needs the count
 	}
-	delta := deltaBroadcast(h.eventID, sinceSnapshot)
+	delta := deltaBroadcast(h.eventID, h.items, sinceSnapshot)
 	for _, s := range subs {
 		snapshot.send(s)
 		if !delta.isEmpty {

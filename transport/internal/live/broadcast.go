@@ -20,19 +20,26 @@ type broadcast struct {
 	text   func(id uint64) []byte // encodes the frame for a JSON client
 	binary func(id uint64) []byte // encodes the seats for a binary client
 	areas  func() []byte          // encodes the standing areas for a binary client; returns nil if there are none
+	counts func(id uint64) []byte // encodes the areas by name for a subscriber to a stock; returns nil if there is nothing to send
 
 	frames map[encoding]frame // the encodings that have been built
 }
 
-// encoding identifies one frame of a broadcast: the text or binary frame for a subscription id, or the text frame with
-// the areas, which follows a binary frame.
+// encoding identifies one frame of a broadcast: the text or binary frame for a subscription id, the text frame with
+// the areas, which follows a binary frame, or the text frame with a stock's counts.
 type encoding struct {
-	binary, areas bool
-	id            uint64
+	binary, areas, counts bool
+	id                    uint64
 }
 
-// deltaBroadcast returns a broadcast of the changes between two versions.
-func deltaBroadcast(eventID string, delta engine.Delta) *broadcast {
+// deltaBroadcast returns a broadcast of the changes between two versions. items names the event's areas.
+func deltaBroadcast(eventID string, items []engine.AreaCount, delta engine.Delta) *broadcast {
+	counts := func(uint64) []byte {
+		if len(delta.Areas) == 0 {
+			return nil
+		}
+		return countsFrame(nil, eventID, items, delta.Areas)
+	}
 	return &broadcast{
 		label:       "delta",
 		textLacksID: true,
@@ -40,6 +47,7 @@ func deltaBroadcast(eventID string, delta engine.Delta) *broadcast {
 		text:        func(uint64) []byte { return AppendJSONDelta(nil, eventID, delta) },
 		binary:      func(id uint64) []byte { return AppendBinDelta(nil, id, delta) },
 		areas:       func() []byte { return AreasFrame(eventID, &delta.From, delta.To, delta.Areas) },
+		counts:      counts,
 		frames:      map[encoding]frame{},
 	}
 }
@@ -55,6 +63,7 @@ func snapshotBroadcast(seatMap *engine.SeatMap) *broadcast {
 			return AppendBinSnapshot(slices.Grow([]byte(nil), len(seatMap.Packed)+headerRoom), id, seatMap)
 		},
 		areas:  func() []byte { return AreasFrame(seatMap.EventID, nil, seatMap.Version, AllAreas(seatMap)) },
+		counts: func(id uint64) []byte { return countsFrame(&id, seatMap.EventID, seatMap.Areas, AllAreas(seatMap)) },
 		frames: map[encoding]frame{},
 	}
 }
@@ -75,27 +84,34 @@ func areasBroadcast(eventID string, version uint64, areas []engine.AreaFree) *br
 
 // send queues the message for a subscription, in its client's protocol.
 func (b *broadcast) send(s *seatSub) {
-	if s.conn.binary {
+	wantsCounts := s.subject == subjectCounts
+	if s.conn.binary && !wantsCounts {
 		b.sendEncoding(s, encoding{binary: true, id: s.id}, func() frame { return binaryFrame(b.label, b.binary(s.id)) })
 		b.sendAreas(s)
 		return
 	}
-	key := encoding{id: s.id}
+	key := encoding{counts: wantsCounts, id: s.id}
 	if b.textLacksID {
 		key.id = 0
 	}
-	b.sendEncoding(s, key, func() frame { return textFrame(b.label, b.text(key.id)) })
+	encode := b.text
+	if wantsCounts {
+		encode = b.counts
+	}
+	b.sendEncoding(s, key, func() frame { return b.frameOf(encode(key.id)) })
 }
 
 // sendAreas queues the text frame with the message's areas, if it has any.
 func (b *broadcast) sendAreas(s *seatSub) {
-	b.sendEncoding(s, encoding{areas: true}, func() frame {
-		text := b.areas()
-		if text == nil {
-			return frame{}
-		}
-		return textFrame(b.label, text)
-	})
+	b.sendEncoding(s, encoding{areas: true}, func() frame { return b.frameOf(b.areas()) })
+}
+
+// frameOf returns a text frame, which has no message if text is nil.
+func (b *broadcast) frameOf(text []byte) frame {
+	if text == nil {
+		return frame{}
+	}
+	return textFrame(b.label, text)
 }
 
 // sendEncoding queues one encoding of the message. It calls build only the first time, and sends nothing if build

@@ -49,6 +49,7 @@ const (
 	topicSeats    topic = ""
 	topicSettings topic = "settings"
 	topicHolder   topic = "holder"
+	topicCounts   topic = "counts" // clients ask for it by naming a stock_id
 )
 
 // parseRequest reads a client's frame. The returned id is nil if the frame's id could not be read.
@@ -99,22 +100,27 @@ func (req *clientFrame) readSubject(body *request.Fields, verb string) {
 	// The request must name exactly one thing.
 	fields := body.Object(verb)
 	req.eventID = fields.OptionalText("event_id")
+	stockID := fields.OptionalText("stock_id")
 	req.holdID = fields.OptionalText("hold_id")
 	req.entryID = fields.OptionalText("entry_id")
 	req.ticket = fields.OptionalText("ticket")
 	named := 0
-	for _, name := range []string{req.eventID, req.holdID, req.entryID, req.ticket} {
+	for _, name := range []string{req.eventID, stockID, req.holdID, req.entryID, req.ticket} {
 		if name != "" {
 			named++
 		}
 	}
 	if named != 1 {
-		body.Refuse(verb, "must name exactly one of event_id, hold_id, entry_id and ticket")
+		body.Refuse(verb, "must name exactly one of event_id, stock_id, hold_id, entry_id and ticket")
 	}
 
 	// An event has several topics, and its seats have further options.
 	if req.eventID != "" {
 		req.readTopic(fields)
+	}
+	if stockID != "" {
+		req.eventID = stockID
+		req.topic = topicCounts
 	}
 	isAboutSeats := req.eventID != "" && req.topic == topicSeats
 	if isAboutSeats {
@@ -171,6 +177,8 @@ func (req *clientFrame) subject() subject {
 		return subjectHolder
 	case req.topic == topicSettings:
 		return subjectSettings
+	case req.topic == topicCounts:
+		return subjectCounts
 	}
 	return subjectSeats
 }

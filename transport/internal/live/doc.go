@@ -1,5 +1,5 @@
-// Package live pushes changes to browsers and shops over websockets: changes to an event's seats and settings, a holder, a hold, a
-// waiting list entry or a queue ticket.
+// Package live pushes changes to browsers and shops over websockets: changes to an event's seats and settings, a stock's counts, a holder, a
+// hold, a waiting list entry or a queue ticket.
 //
 // A client subscribes to what it wants to follow. Each event and each waiting room with subscribers has a hub: one goroutine that
 // reads each change once, and queues a frame for every subscriber. A subscriber to seats gets a snapshot and then deltas. Each

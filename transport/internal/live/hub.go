@@ -36,6 +36,7 @@ type hub struct {
 	epoch     string                // versions are comparable only within one epoch; a restore from a backup changes it
 	version   uint64                // up to which the hub has read the seat changes
 	areas     []engine.AreaFree     // the free places of all standing areas at version; nil while unknown
+	items     []engine.AreaCount    // the areas of the last snapshot, only for their IDs, which stay the same within an epoch
 	turns     turns                 // the followers, which take turns at getting deltas (changes of seats) under load
 	deltas    map[uint64]*broadcast // cached deltas that end at version, by the version at which they begin
 	newcomers []*seatSub            // not followers yet: they need a snapshot, or the changes since their version

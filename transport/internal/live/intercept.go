@@ -10,6 +10,7 @@ import (
 // frameNames has the names that asyncapi.json gives the frames which subscribe.
 var frameNames = [len(subjectLabels)]string{
 	subjectSeats:    "subscribeEvent",
+	subjectCounts:   "subscribeStock",
 	subjectSettings: "subscribeSettings",
 	subjectHolder:   "subscribeHolder",
 	subjectHold:     "subscribeHold",

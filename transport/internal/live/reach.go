@@ -17,7 +17,7 @@ type Reach struct {
 // refuse returns an error if a request other than a call is out of reach.
 func (r Reach) refuse(req *clientFrame) error {
 	if r.MapsOnly && (req.token != "" || req.subject().isPrivate()) {
-		return &problem.Problem{Kind: problem.Forbidden, Detail: "this websocket serves only the seats and settings of published events"}
+		return &problem.Problem{Kind: problem.Forbidden, Detail: "this websocket serves only the seats, counts and settings of published events"}
 	}
 	return nil
 }

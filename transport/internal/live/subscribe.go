@@ -103,7 +103,7 @@ func (c *conn) subscribe(req clientFrame) error {
 	return c.subscribeEvent(ctx, req)
 }
 
-// subscribeEvent starts a subscription to an event's seats or settings.
+// subscribeEvent starts a subscription to an event's seats, counts or settings.
 func (c *conn) subscribeEvent(ctx context.Context, req clientFrame) error {
 	// Reading the version also checks that the event exists, and that the caller may see it.
 	cursor, err := c.server.backend.SeatVersion(ctx, req.eventID)

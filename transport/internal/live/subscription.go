@@ -8,7 +8,7 @@ import (
 // A subscription is a client's request, over one websocket, to be told whenever one thing changes. Each kind has a type
 // of its own, which embeds sub:
 //
-//	seatSub      the seat map of an event, a span or a package
+//	seatSub      the seat map of an event, a span or a package, or a stock's counts
 //	settingsSub  an event's settings, such as its prices and date
 //	holderSub    the list of a holder's holds, bookings and waiting list entries in an event
 //	holdSub      one hold
@@ -53,6 +53,7 @@ type subject uint8
 
 const (
 	subjectSeats subject = iota
+	subjectCounts
 	subjectSettings
 	subjectHolder
 	subjectHold
@@ -63,6 +64,7 @@ const (
 // subjectLabels maps each subject to its label in the metric of subscriptions.
 var subjectLabels = [...]string{
 	subjectSeats:    "event",
+	subjectCounts:   "stock",
 	subjectSettings: "settings",
 	subjectHolder:   "holder",
 	subjectHold:     "hold",
@@ -71,7 +73,9 @@ var subjectLabels = [...]string{
 }
 
 // isPrivate reports whether the subject belongs to one buyer, so that following it depends on the caller's credentials.
-func (s subject) isPrivate() bool { return s != subjectSeats && s != subjectSettings }
+func (s subject) isPrivate() bool {
+	return s != subjectSeats && s != subjectCounts && s != subjectSettings
+}
 
 // eventSub holds what the two public kinds, seatSub and settingsSub, share. The hub checks their caller again while the
 // event is unpublished.
@@ -81,7 +85,8 @@ type eventSub struct {
 	caller context.Context // carries the caller who subscribed
 }
 
-// seatSub is a subscription to a seat map. Its client gets a snapshot of all seats, and then deltas.
+// seatSub is a subscription to a seat map. Its client gets a snapshot of all seats, and then deltas. With subjectCounts, they
+// have only the areas, by name.
 type seatSub struct {
 	// A broadcast reads only follower and the first fields of sub. In this order they share a cache line.
 	follower

@@ -124,10 +124,14 @@ func (c *conn) handOver(s *eventSub, from resumePoint, why error) bool {
 	hasSeatMap := from.sent.Epoch != ""
 	req := clientFrame{id: s.id, eventID: eventID, handedOver: hasSeatMap}
 	fields := map[string]any{"event_id": eventID}
-	if s.subject == subjectSettings {
+	switch s.subject {
+	case subjectSettings:
 		req.topic = topicSettings
 		fields["topic"] = topicSettings
-	} else {
+	case subjectCounts: // the client gets all counts again
+		req.topic = topicCounts
+		fields = map[string]any{"stock_id": eventID}
+	default:
 		fields["heat"] = from.wantsHeat
 		if hasSeatMap {
 			fields["since"] = map[string]any{"epoch": from.sent.Epoch, "version": from.sent.Version}

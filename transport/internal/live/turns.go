@@ -79,7 +79,7 @@ func (h *hub) sendBacklog(s *seatSub, when urgency) bool {
 		// Followers with the same version share one encoded delta.
 		delta := h.deltas[s.version]
 		if delta == nil {
-			delta = deltaBroadcast(h.eventID, h.turns.backlog.delta(s.version, h.version))
+			delta = deltaBroadcast(h.eventID, h.items, h.turns.backlog.delta(s.version, h.version))
 			h.deltas[s.version] = delta
 			delta.deferred = true
 		}

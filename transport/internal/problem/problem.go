@@ -79,6 +79,7 @@ var (
 	Internal        = Kind(errcode.Internal)
 	UnknownSection  = Kind(errcode.Of(engine.ErrUnknownSection))
 	SeatsTaken      = Kind(errcode.Of(engine.ErrSeatsUnavailable))
+	OutOfStock      = Kind(errcode.Of(engine.ErrOutOfStock))
 	Overloaded      = Kind(errcode.Of(engine.ErrOverloaded))
 	Unauthenticated = Kind(errcode.Of(access.ErrUnauthenticated))
 	Forbidden       = Kind(errcode.Of(engine.ErrForbidden))

@@ -13,6 +13,8 @@ import (
 // withExtra completes the problem document for an error of the engine, p.Cause. A typed error carries details, such as the seats
 // that are taken, which become additional members of the JSON. The first case that matches counts.
 func withExtra(p *Problem) *Problem {
+	var short *engine.OutOfStockError
+	var recounted *engine.CountChangedError
 	var taken *engine.SeatsUnavailableError
 	var unknownSeat *invalid.UnknownSeatError
 	var changed *engine.VersionConflictError
@@ -50,6 +52,10 @@ func withExtra(p *Problem) *Problem {
 		p.Extra = map[string]any{"reason": passRefused.Reason}
 	case errors.As(err, &checkedIn):
 		p.Extra = map[string]any{"checkin_id": checkedIn.Checkin.CheckinID, "event_id": checkedIn.Checkin.EventID, "checked_in_at": checkedIn.Checkin.CheckedInAt.UTC(), "door": checkedIn.Checkin.Door}
+	case errors.As(err, &short): // the field "left" is a number in other problems, and clients decode all problems into one type
+		p.Extra = map[string]any{"event_id": short.StockID, "counts_left": short.Left}
+	case errors.As(err, &recounted):
+		p.Extra = map[string]any{"event_id": recounted.StockID, "on_hand": recounted.OnHand}
 	case errors.As(err, &taken):
 		p.Extra = unavailable(taken)
 		if span, ok := errors.AsType[*engine.SpanUnavailableError](err); ok {

@@ -21,13 +21,19 @@ const (
 
 // EventSpec reads the settings of an event.
 func EventSpec(body *Fields) engine.EventSpec {
+	// A stock needs no venue, date or chart. The engine decides which of them it may have.
+	readRequired := body.Text
+	if body.Has("stock_id") {
+		readRequired = body.TextOrEmpty
+	}
 	spec := engine.EventSpec{
-		VenueID:     body.Text("venue_id"),
-		EventDate:   body.Text("event_date"),
+		VenueID:     readRequired("venue_id"),
+		EventDate:   readRequired("event_date"),
 		ShowTime:    body.OptionalText("show_time"),
 		Space:       body.OptionalText("space"),
 		Timezone:    body.OptionalText("timezone"),
 		ChartID:     readChartID(body),
+		StockID:     body.OptionalText("stock_id"),
 		Name:        body.TextOrEmpty("name"),
 		IDSuffix:    int(body.OptionalInteger("id_suffix", 2, 99)),
 		Unpublished: body.Flag("unpublished", false),
@@ -84,10 +90,10 @@ func readSaleTime(body *Fields, name, timezone string) (at *time.Time, local str
 	return &t, ""
 }
 
-// readChartID reads chart_id, which is required unless the event has a waiting room. A standalone waiting room needs no chart, so in
-// that case the engine decides whether the ID may be missing.
+// readChartID reads chart_id, which is required unless the event is a stock or has a waiting room. A standalone waiting room needs no
+// chart, so in that case the engine decides whether the ID may be missing.
 func readChartID(body *Fields) string {
-	if body.Has("waiting_room") {
+	if body.Has("waiting_room") || body.Has("stock_id") {
 		return body.TextOrEmpty("chart_id")
 	}
 	return body.Text("chart_id")

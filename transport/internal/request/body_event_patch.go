@@ -2,6 +2,7 @@ package request
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"maps"
 	"slices"
@@ -15,7 +16,7 @@ import (
 // into them, and the settings that it names are decoded again, with the same checks as for a new event.
 
 // settingNames are the fields that EventSpec reads. TestSettingNames compares them with engine.EventSpec.
-var settingNames = strings.Fields(`venue_id event_date show_time space timezone chart_id name id_suffix unpublished series onsale_at offsale_at
+var settingNames = strings.Fields(`venue_id event_date show_time space timezone chart_id stock_id name id_suffix unpublished series onsale_at offsale_at
 	offsale_before_seconds hold_seconds prices
 	ticket_types channel_prices seat_prices fees taxes vouchers ticket_rules reserved_types ticket_type_info keep_after_decline cancel_on_dispute resale
 	checkout guest_checkout confirm_email mail_to strategy orphans limits pair_companions channels waiting_room`)
@@ -50,7 +51,9 @@ func (d EventDocument) Apply(spec *engine.EventSpec) error {
 
 	// Build a body for a new event from the required settings and those that the patch names.
 	toCheck := EventDocument{"venue_id": spec.VenueID, "event_date": spec.EventDate, "chart_id": spec.ChartID, "timezone": spec.Timezone}
-	if spec.ChartID == "" {
+	if spec.StockID != "" {
+		toCheck = EventDocument{"stock_id": spec.StockID, "timezone": cmp.Or(spec.Timezone, "UTC")}
+	} else if spec.ChartID == "" {
 		toCheck["waiting_room"] = settings["waiting_room"] // it says that the event needs no chart
 	}
 	for name := range d {

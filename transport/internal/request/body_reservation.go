@@ -25,7 +25,7 @@ var (
 )
 
 // ofOneEvent names the fields that are about one event. If a request has items, these fields are in each item.
-var ofOneEvent = []string{"event_id", "seat_ids", "seats", "best", "areas", "ticket_types", "voucher", "expected", "if_version", "channel_key"}
+var ofOneEvent = []string{"event_id", "stock_id", "seat_ids", "seats", "best", "areas", "counts", "ticket_types", "voucher", "expected", "if_version", "channel_key"}
 
 // Reservation reads a claim. claimant reads its holder.
 func Reservation(body *Fields, claimant func() string) engine.HoldRequest {
@@ -64,9 +64,10 @@ func Reservation(body *Fields, claimant func() string) engine.HoldRequest {
 func Quote(body *Fields) engine.QuoteRequest {
 	body.Forbid("is not for a quote, which prices the places of one event, a package or a span", "items", "expected", "if_version")
 	var item engine.ItemRequest
-	onlyVoucher := body.Has("voucher") && !slices.ContainsFunc([]string{"seat_ids", "seats", "best", "areas"}, body.Has)
+	onlyVoucher := body.Has("voucher") && !slices.ContainsFunc([]string{"seat_ids", "seats", "best", "areas", "counts"}, body.Has)
 	if onlyVoucher {
-		item.EventID, item.Voucher = body.Text("event_id"), body.Text("voucher")
+		item.EventID = readEventID(body)
+		item.Voucher = body.Text("voucher")
 	} else {
 		item = readItem(body)
 	}
@@ -80,8 +81,8 @@ func Quote(body *Fields) engine.QuoteRequest {
 // removes its voucher.
 func HoldChange(body *Fields) (change engine.HoldChange) {
 	// The request must change something. waive_fees counts as a change, although only the route for sales at the counter reads it.
-	if !slices.ContainsFunc([]string{"seat_ids", "seats", "best", "areas", "voucher", "reprice", "waive_fees"}, body.Has) {
-		body.Refuse("seat_ids", "is missing: a change needs seat_ids, seats, best, areas, voucher or reprice")
+	if !slices.ContainsFunc([]string{"seat_ids", "seats", "best", "areas", "counts", "voucher", "reprice", "waive_fees"}, body.Has) {
+		body.Refuse("seat_ids", "is missing: a change needs seat_ids, seats, best, areas, counts, voucher or reprice")
 	}
 	switch {
 	case body.Has("seats"):
@@ -95,6 +96,10 @@ func HoldChange(body *Fields) (change engine.HoldChange) {
 		}
 	case body.Has("seat_ids"):
 		change.SeatIDs = new(body.Texts("seat_ids"))
+	}
+
+	if body.Has("counts") {
+		change.Areas = new(readBasket(body, 0))
 	}
 
 	// The ticket types of areas and of the best seats go into the same list as the types of named seats.
@@ -141,7 +146,8 @@ func objectsOrNone[T any](body *Fields, name string, read func(*Fields) T) []T {
 // readItem reads what is wanted of one event: seats by id or the best free ones, with or without places in areas, or
 // only places in areas.
 func readItem(body *Fields) engine.ItemRequest {
-	item := engine.ItemRequest{EventID: body.Text("event_id")}
+	item := engine.ItemRequest{EventID: readEventID(body)}
+	hasCounts := body.Has("counts")
 	switch {
 	case body.Has("best"):
 		body.Forbid("cannot be used with best", "seat_ids", "seats", "expected")
@@ -153,14 +159,18 @@ func readItem(body *Fields) engine.ItemRequest {
 			body.Refuse("seats", "cannot be combined with seat_ids")
 		}
 		readSeats(body, &item)
-	case body.Has("seat_ids") || !body.Has("areas"):
+	case body.Has("seat_ids") || !(hasCounts || body.Has("areas")):
 		item.SeatIDs = body.Texts("seat_ids")
 	}
-	item.Areas = OptionalObjects(body, "areas", func(area *Fields) engine.AreaRequest {
-		a := Area(area)
-		item.Tickets = append(item.Tickets, readTicketTypes(area, a.AreaID)...)
-		return a
-	})
+	if hasCounts {
+		item.Areas = readBasket(body, 1)
+	} else {
+		item.Areas = OptionalObjects(body, "areas", func(area *Fields) engine.AreaRequest {
+			a := Area(area)
+			item.Tickets = append(item.Tickets, readTicketTypes(area, a.AreaID)...)
+			return a
+		})
+	}
 	item.Tickets = append(item.Tickets, readTicketTypes(body, "")...)
 	item.Voucher = body.OptionalText("voucher")
 	item.Expected = OptionalObjects(body, "expected", readExpected)

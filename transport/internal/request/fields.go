@@ -92,7 +92,7 @@ func readObject(text string) (_ *Fields, withinLimits bool) {
 	d := documents.Get().(*document)
 	d.size = len(text)
 	f := d.object(nil, "body", noIndex)
-	return f, f.split(text, skipSpace(text, 0))
+	return f, f.split(text, skipSpace(text, 0), maxMembers)
 }
 
 // object adds an empty object to the document. parent, name and index say where the object is, for error messages.
@@ -134,8 +134,8 @@ func (f *Fields) keep(piece string) string {
 	return strings.Clone(piece)
 }
 
-// split finds the members of the object that begins at text[at]. It returns false if it has stopped at a limit.
-func (f *Fields) split(text string, at int) bool {
+// split finds the members of the object that begins at text[at], up to limit. It returns false if it has stopped at that or another limit.
+func (f *Fields) split(text string, at, limit int) bool {
 	if c := byteAt(text, at); c != '{' {
 		f.fail(f.path(), "must be an object, not "+jsonread.Kind(c))
 		_, levels := skipValue(text, at)
@@ -163,8 +163,8 @@ func (f *Fields) split(text string, at int) bool {
 		doc.members = append(doc.members, member{name: name, raw: text[valueStart:end], firstEnd: uint16(firstEnd), ends: uint16(len(doc.ends) - firstEnd)})
 		f.names |= nameBit(name)
 		f.members = doc.members[first:]
-		if len(f.members) > maxMembers {
-			f.fail(f.path(), fmt.Sprintf("has more than %d fields", maxMembers))
+		if len(f.members) > limit {
+			f.fail(f.path(), fmt.Sprintf("has more than %d fields", limit))
 			return false
 		}
 		at, more = skipSeparator(text, end)
@@ -396,17 +396,22 @@ func (f *Fields) TimeIn(name, timezone string) *time.Time {
 }
 
 // Object returns an object that must be given.
-func (f *Fields) Object(name string) *Fields {
-	return f.inner(name, noIndex, f.take(name, fieldRequired))
+func (f *Fields) Object(name string) *Fields { return f.wideObject(name, maxMembers) }
+
+// wideObject is like Object, with another limit on the object's fields.
+func (f *Fields) wideObject(name string, limit int) *Fields {
+	return f.inner(name, noIndex, f.take(name, fieldRequired), limit)
 }
 
 // Inner reads raw, which Raw or Any has returned, as the object in field name of f. If raw is nil, the object is empty.
-func (f *Fields) Inner(name string, raw []byte) *Fields { return f.inner(name, noIndex, string(raw)) }
+func (f *Fields) Inner(name string, raw []byte) *Fields {
+	return f.inner(name, noIndex, string(raw), maxMembers)
+}
 
-func (f *Fields) inner(name string, index int, raw string) *Fields {
+func (f *Fields) inner(name string, index int, raw string, limit int) *Fields {
 	inner := f.doc.object(f, name, index)
 	if raw != "" {
-		inner.split(raw, 0)
+		inner.split(raw, 0, limit)
 	}
 	return inner
 }

@@ -62,7 +62,7 @@ func Objects[T any](f *Fields, name string, read func(*Fields) T) []T {
 		d := f.doc
 		objectsBefore := len(d.objects)
 		membersBefore := len(d.members)
-		inner := f.inner(name, i, raw)
+		inner := f.inner(name, i, raw, maxMembers)
 		list = append(list, read(inner))
 		_ = inner.Done() // f's Done returns this error too
 

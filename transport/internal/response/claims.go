@@ -191,11 +191,14 @@ func appendMoney(to []byte, m engine.Money) []byte {
 	return append(AppendString(to, `,"currency":`, m.Currency), '}')
 }
 
-// AppendTaken appends the problem document of a claim whose seats are taken, without a search for others. It returns
-// false for all other errors. It writes the same bytes as package problem, in a tenth of the time: during an on-sale
-// most claims get this response.
+// AppendTaken appends the problem document of a claim whose seats are taken, without a search for others, or whose stock is short. It
+// returns false for all other errors. It writes the same JSON as package problem, in a tenth of the time: during an on-sale most claims
+// get this response.
 func AppendTaken(to []byte, err error) ([]byte, bool) {
 	taken, ok := err.(*engine.SeatsUnavailableError) // not errors.As: a wrapping error may mean that the write had an effect
+	if ok && taken.Is(engine.ErrOutOfStock) {
+		return appendOutOfStock(to, taken), true
+	}
 	if !ok || len(taken.Areas) > 0 || len(taken.Suggested) > 0 {
 		return to, false
 	}
@@ -209,4 +212,18 @@ func AppendTaken(to []byte, err error) ([]byte, bool) {
 	to = strconv.AppendBool(append(to, `,"help":"`+problem.Help+`seats_unavailable","outcome":"not_applied","retryable":`...), taken.Undecided)
 	to = append(to, `,"status":409,"title":"Seats are not available","type":"about:blank","version":`...)
 	return append(AppendUint(to, "", taken.Version), '}'), true
+}
+
+func appendOutOfStock(to []byte, short *engine.SeatsUnavailableError) []byte {
+	to = append(to, `{"code":"out_of_stock","counts_left":`...)
+	separator := "{"
+	for _, item := range short.Areas {
+		to = AppendInt(AppendString(to, separator, item.AreaID), ":", item.Left)
+		separator = ","
+	}
+	to = AppendString(to, `},"detail":`, problem.Trimmed(short))
+	to = AppendString(to, `,"event_id":`, short.EventID)
+	to = strconv.AppendBool(append(to, `,"help":"`+problem.Help+`out_of_stock","outcome":"not_applied","retryable":`...), short.Undecided)
+	to = AppendString(to, `,"status":409,"title":`, problem.OutOfStock.Title)
+	return append(to, `,"type":"about:blank"}`...)
 }

@@ -34,11 +34,11 @@ func CheckEvents(caller *access.Identity, eventIDs ...string) error {
 	return nil
 }
 
-// CheckVenues returns ErrForbidden if one of the venues is out of scope.
+// CheckVenues returns ErrForbidden if one of the venues is out of scope. A stock's ID stands for its venue.
 func CheckVenues(caller *access.Identity, venueIDs ...string) error {
 	for _, id := range venueIDs {
 		if !caller.Reaches(id) {
-			return fmt.Errorf("%w: the key is not for the venue %q", engine.ErrForbidden, id)
+			return fmt.Errorf("%w: the key is not for the venue %q", engine.ErrForbidden, access.VenueOf(id))
 		}
 	}
 	return nil

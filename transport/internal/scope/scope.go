@@ -27,6 +27,12 @@ func Event[In any](r *dispatch.Request, _ In) error {
 	return CheckEvents(r.Caller.Identity, r.Path("event_id"))
 }
 
+// Stock checks {stock_id}. A key for other venues gets ErrForbidden, which tells it why it cannot create that stock. The result
+// depends only on the ID, so it does not show whether the stock exists.
+func Stock[In any](r *dispatch.Request, _ In) error {
+	return CheckVenues(r.Caller.Identity, r.Path("stock_id"))
+}
+
 // Venue checks {venue_id}.
 func Venue[In any](r *dispatch.Request, _ In) error {
 	return CheckVenues(r.Caller.Identity, r.Path("venue_id"))

@@ -38,6 +38,7 @@ var subjects = map[string]func(r *dispatch.Request, id string) error{
 		return err
 	},
 	"venue_id": func(r *dispatch.Request, id string) error { return CheckVenues(r.Caller.Identity, id) },
+	"stock_id": func(r *dispatch.Request, id string) error { return CheckVenues(r.Caller.Identity, id) }, // it need not exist yet
 	"webhook_id": func(r *dispatch.Request, id string) error {
 		return r.Backend.Integrations.CheckWebhook(r.Context(), integration.Ref{VenueID: r.Path("venue_id"), WebhookID: id})
 	},

@@ -35,6 +35,11 @@ export class Backend extends Connection {
   async addSeriesVouchers(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/series/vouchers`, o, { body, keyed: true, fileType: 'text/csv' }); }
   async withdrawSeriesVouchers(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/series/vouchers/withdraw`, o, { body, keyed: true, fileType: 'text/csv' }); }
   async copyEvent(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/copy`, o, { body, keyed: true }); }
+  async adjustStock(stock_id, body, o) { return this.call('POST', `/v1/stocks/${segment('stock_id', stock_id)}/adjustments`, o, { body, keyed: true, combined: 'adjustStock' }); }
+  async stockAdjustments(stock_id, o) { return this.call('GET', `/v1/stocks/${segment('stock_id', stock_id)}/adjustments`, o); }
+  async stock(stock_id, o) { return this.call('GET', `/v1/stocks/${segment('stock_id', stock_id)}`, o); }
+  async stocks(o) { return this.call('GET', '/v1/stocks', o); }
+  async adjustEvent(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/adjustments`, o, { body, keyed: true }); }
   async reserve(body, o) { return this.call('POST', '/v1/reservations', o, { body, keyed: true, combined: 'reserve' }); }
   async holds(o) { return this.call('GET', '/v1/reservations', o, { combined: 'holds' }); }
   async quote(body, o) { return this.call('POST', '/v1/quotes', o, { body }); }
@@ -45,6 +50,7 @@ export class Backend extends Connection {
   async extend(hold_id, body, o) { return this.call('POST', `/v1/reservations/${segment('hold_id', hold_id)}/extend`, o, { body, keyed: true, combined: 'extend' }); }
   async acceptHold(hold_id, body, o) { return this.call('POST', `/v1/reservations/${segment('hold_id', hold_id)}/accept`, o, { body, keyed: true }); }
   async fence(hold_id, o) { return this.call('GET', `/v1/reservations/${segment('hold_id', hold_id)}/fence`, o, { combined: 'fence' }); }
+  async confirm(hold_id, body, o) { return this.call('POST', `/v1/reservations/${segment('hold_id', hold_id)}/confirm`, o, { body, combined: 'confirm' }); }
   async book(body, o) { return this.call('POST', '/v1/bookings', o, { body, keyed: true, combined: 'book' }); }
   async bookings(o) { return this.call('GET', '/v1/bookings', o); }
   async importBookings(body, o) { return this.call('POST', '/v1/bookings/import', o, { body, keyed: true }); }

@@ -159,6 +159,16 @@ export class Backend extends Connection {
     withdrawSeriesVouchers(event_id: string, body: { items: CodedVoucher[]; } | string | Uint8Array, o?: WriteOptions & Query<"withdrawSeriesVouchers">): Promise<SeriesResult>;
     /** Copy an event: `POST /v1/events/{event_id}/copy` */
     copyEvent(event_id: string, body: EventCopy, o?: WriteOptions): Promise<Event>;
+    /** Adjust a stock: `POST /v1/stocks/{stock_id}/adjustments` */
+    adjustStock(stock_id: string, body: Adjustment, o?: WriteOptions): Promise<StockLevels>;
+    /** List adjustments: `GET /v1/stocks/{stock_id}/adjustments` */
+    stockAdjustments(stock_id: string, o?: CallOptions & Query<"stockAdjustments">): Promise<AdjustmentPage>;
+    /** Read the levels: `GET /v1/stocks/{stock_id}` */
+    stock(stock_id: string, o?: CallOptions & Query<"stock">): Promise<StockLevels>;
+    /** List stocks: `GET /v1/stocks` */
+    stocks(o?: CallOptions & Query<"stocks">): Promise<EventPage>;
+    /** Adjust an event's areas: `POST /v1/events/{event_id}/adjustments` */
+    adjustEvent(event_id: string, body: Adjustment, o?: WriteOptions): Promise<StockLevels>;
     /** Hold seats: `POST /v1/reservations` */
     reserve(body: HoldRequest, o?: WriteOptions): Promise<Hold>;
     /** List a holder's holds: `GET /v1/reservations` */
@@ -179,6 +189,8 @@ export class Backend extends Connection {
     acceptHold(hold_id: string, body: AcceptRequest, o?: WriteOptions): Promise<Hold>;
     /** Check a fencing token: `GET /v1/reservations/{hold_id}/fence` */
     fence(hold_id: string, o: CallOptions & Query<"fence">): Promise<Fence>;
+    /** Confirm a hold: `POST /v1/reservations/{hold_id}/confirm` */
+    confirm(hold_id: string, body: ConfirmRequest, o?: CallOptions): Promise<Booking>;
     /** Pay for a hold: `POST /v1/bookings` */
     book(body: BookRequest, o?: WriteOptions): Promise<Booking | Hold>;
     /** List bookings: `GET /v1/bookings` */
@@ -450,6 +462,9 @@ export class Backend extends Connection {
 }
 
 export type AcceptRequest = Api["AcceptRequest"];
+export type Adjustment = Api["Adjustment"];
+export type AdjustmentPage = Api["AdjustmentPage"];
+export type AdjustmentRecord = Api["AdjustmentRecord"];
 export type AdmissionItem = Api["AdmissionItem"];
 export type Answer = Api["Answer"];
 export type Area = Api["Area"];
@@ -510,7 +525,9 @@ export type ClusterView = Api["ClusterView"];
 export type CodedVoucher = Api["CodedVoucher"];
 export type CompactChart = Api["CompactChart"];
 export type CompactRow = Api["CompactRow"];
+export type ConfirmRequest = Api["ConfirmRequest"];
 export type Counter = Api["Counter"];
+export type Counts = Api["Counts"];
 export type DeadLetter = Api["DeadLetter"];
 export type DeadLetterChoice = Api["DeadLetterChoice"];
 export type DeadLetterPage = Api["DeadLetterPage"];
@@ -592,6 +609,7 @@ export type KeyRequest = Api["KeyRequest"];
 export type Ledger = Api["Ledger"];
 export type LedgerEntry = Api["LedgerEntry"];
 export type LedgerRefunds = Api["LedgerRefunds"];
+export type Level = Api["Level"];
 export type Limits = Api["Limits"];
 export type LinkToken = Api["LinkToken"];
 export type ListedChart = Api["ListedChart"];
@@ -695,6 +713,9 @@ export type SpanOffer = Api["SpanOffer"];
 export type StaffChange = Api["StaffChange"];
 export type StaffMember = Api["StaffMember"];
 export type StaffRequest = Api["StaffRequest"];
+export type StockID = Api["StockID"];
+export type StockItem = Api["StockItem"];
+export type StockLevels = Api["StockLevels"];
 export type Substitution = Api["Substitution"];
 export type TaxBreakdown = Api["TaxBreakdown"];
 export type TaxItem = Api["TaxItem"];

@@ -291,3 +291,20 @@ test('a party on a waiting list hears of its offer', () => {
   newest().say({ waitlist: { entry_id: 'wait_1', status: 'offered', hold_id: 'hold_1' } });
   assert.deepEqual(heard, [['waiting', undefined], ['offered', 'hold_1']]);
 });
+
+test('the counts of a stock are merged, and replaced by each frame with an id', () => {
+  const { live } = setup();
+  const heard = [];
+  const watch = live.watchCounts('shop', (counts) => heard.push(counts));
+  const s = newest();
+  s.open();
+  s.say({ stock_id: 'shop', counts: { socks: 51 } }); // of an earlier subscription
+  s.say({ id: 1, stock_id: 'shop', counts: { caps: 3, socks: 50 } });
+  s.say({ stock_id: 'other', counts: { socks: 1 } });
+  s.say({ stock_id: 'shop', counts: { socks: 48 } });
+  s.say({ id: 1, stock_id: 'shop', counts: { air: 7 } });
+  live.watchCounts('shop', (counts) => heard.push(counts)).close();
+  assert.deepEqual(heard, [{ caps: 3, socks: 50 }, { caps: 3, socks: 48 }, { air: 7 }, { air: 7 }]);
+  watch.close();
+  assert.deepEqual(s.sent, [{ id: 1, subscribe: { stock_id: 'shop' } }, { id: 1, unsubscribe: { stock_id: 'shop' } }]);
+});

@@ -385,6 +385,70 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/stocks/{stock_id}/adjustments": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["stockAdjustments"];
+        put?: never;
+        post: operations["adjustStock"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/stocks/{stock_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["stock"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/stocks": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get: operations["stocks"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/events/{event_id}/adjustments": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post: operations["adjustEvent"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/reservations": {
         parameters: {
             query?: never;
@@ -491,6 +555,22 @@ export interface paths {
         get: operations["fence"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/reservations/{hold_id}/confirm": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post: operations["confirm"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2518,7 +2598,7 @@ export interface webhooks {
 }
 export interface components {
     schemas: {
-        /** The event id: `venue_id:event_date[:show_time]`, and any `id_suffix` after an underscore. */
+        /** The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`. */
         EventID: string;
         /** Money */
         Money: {
@@ -2592,6 +2672,8 @@ export interface components {
             seat_ids?: string[];
             /** With `limit_exceeded`: how many seats and places the holder already has. */
             has?: number;
+            /** With `limit_exceeded`: `limit` and `has` count only this product. */
+            product?: string;
             /** With `limit_exceeded`: `limit` and `has` count all events of the waiting room. */
             all_nights?: boolean;
             /** With `places_promised`: how many places the request could have taken from general sale. */
@@ -2622,6 +2704,10 @@ export interface components {
             ticket_type?: string;
             /** With `ticket_type_sold_out`: how many more tickets of the type can be had. */
             left?: number;
+            /** With `out_of_stock`: how many units are left of each item that is short. */
+            counts_left?: components["schemas"]["Counts"];
+            /** With `count_changed`: what is on hand now. */
+            on_hand?: components["schemas"]["Counts"];
             /** With `ticket_type_not_on_sale`: when the type goes on sale. */
             from?: string;
             /** With `ticket_type_not_on_sale`: when its sale ended. */
@@ -2967,6 +3053,7 @@ export interface components {
                 y?: number;
                 rows: components["schemas"]["CompactRow"][];
             }[];
+            /** At most 2,048. */
             areas: components["schemas"]["ChartArea"][];
             focal_points?: {
                 x?: number;
@@ -3147,13 +3234,18 @@ export interface components {
             /** Pass this as `after` to get the next page. Absent on the last page. */
             next?: string;
         };
+        /** An event needs `venue_id` and `event_date`, and a stock only `stock_id`. */
         EventSpec: {
+            /** Creates a stock without items, in place of `venue_id`, `event_date` and `chart_id`. */
+            stock_id?: components["schemas"]["StockID"];
             /** Your own id for the venue: 1 to 64 characters from `A-Z a-z 0-9 . _ -`. */
-            venue_id: string;
+            venue_id?: string;
             /** For example, `2030-05-01`. */
-            event_date: string;
+            event_date?: string;
             /** The start time, such as `19:30`. It is part of the id, so a venue can have several events per day. Omit it for a hotel night. */
             show_time?: string;
+            /** A screen, room or vehicle, in the form of a `venue_id`. Events in different spaces can start at the same time. It is part of the id, as in `rex:2030-05-01:20:00~screen-2`. */
+            space?: string;
             /** The time zone of `event_date` and `show_time`, such as `Europe/Berlin`. Defaults to that of the venue's other events, and is required if they differ. A venue's first event defaults to UTC. See when clocks change. */
             timezone?: string;
             /** Is appended to the id, as in `hall:2030-05-01:19:30_2`. A postponed or cancelled event keeps its id, so another event at its old date and time needs a suffix. */
@@ -3290,6 +3382,7 @@ export interface components {
                 [key: string]: unknown;
             };
             show_time?: string | null;
+            space?: string | null;
             name?: string | null;
             unpublished?: boolean | null;
             onsale_at?: string | null;
@@ -3363,6 +3456,9 @@ export interface components {
             orphans?: ("allow" | "avoid" | "forbid") | null;
             limits?: {
                 per_holder?: number | null;
+                per_product?: {
+                    [key: string]: number | null;
+                } | null;
                 min_per_claim?: number | null;
                 max_per_claim?: number | null;
                 max_hold_seconds?: number | null;
@@ -3567,6 +3663,10 @@ export interface components {
         Limits: {
             /** The maximum number of seats and places per holder, held and booked combined. */
             per_holder?: number;
+            /** The maximum number per holder of each named product, held and booked combined. The product `air` is all items or areas whose ID is `air` or begins with `air.`, also those that are added later. */
+            per_product?: {
+                [key: string]: number;
+            };
             /** The minimum number of the event's seats and places per reservation. */
             min_per_claim?: number;
             /** The maximum number per reservation. */
@@ -3639,13 +3739,17 @@ export interface components {
         /** Settings are returned as they were given. Omitted settings have their default value or are absent. */
         Event: {
             event_id: components["schemas"]["EventID"];
+            /** Only for a stock, whose `event_id` is the same. */
+            stock_id?: components["schemas"]["StockID"];
             venue_id: string;
+            /** Such as `2030-05-01`. Empty for a stock. */
             event_date: string;
             show_time?: string;
+            space?: string;
             timezone: string;
-            /** The beginning of `event_date` in `timezone` if the event has no `show_time`. */
-            starts_at: string;
-            /** Empty for a standalone waiting room. */
+            /** The beginning of `event_date` in `timezone` if the event has no `show_time`. Absent for a stock. */
+            starts_at?: string;
+            /** Empty for a stock or a standalone waiting room. */
             chart_id: string;
             /** Identifies the event's chart, for `GET /v1/charts/{chart_id}?sha256=`. */
             chart_sha256: string;
@@ -3939,6 +4043,7 @@ export interface components {
             venue_id: string;
             event_date: string;
             show_time?: string;
+            space?: string;
             starts_at: string;
             unpublished?: boolean;
             /**
@@ -4055,6 +4160,66 @@ export interface components {
         } & {
             [key: string]: unknown;
         };
+        /** A `venue_id`, or a `venue_id`, a colon and a name that begins with a letter: `shop` or `shop:outlet`. */
+        StockID: string;
+        /** A number of units for each item or area: `{"air.42":1,"socks":2}`. */
+        Counts: {
+            [key: string]: number;
+        };
+        /** Needs `counts` or `set`, with at most 2,048 items. */
+        Adjustment: {
+            /** The units to add. A negative number removes units. */
+            counts?: components["schemas"]["Counts"];
+            /** For a stocktake: the new `on_hand` of items that are not in `counts`. Each needs `if_on_hand`. */
+            set?: components["schemas"]["Counts"];
+            /** The `on_hand` that each item must have now. Otherwise the response is 409 `count_changed`. */
+            if_on_hand?: components["schemas"]["Counts"];
+            /** At most 255 bytes, for the list of adjustments and the audit log. */
+            reason?: string;
+            /** The prices of the items that this adjustment creates, which a stock with prices requires. */
+            prices?: {
+                [key: string]: components["schemas"]["Money"];
+            };
+            /** For an event of a series: the last night to change, of at most 64. Only with `counts`. */
+            through?: components["schemas"]["EventID"];
+            /**
+             * Also removes units that the waiting room has promised.
+             * @default false
+             */
+            override?: boolean;
+        };
+        StockLevels: {
+            /** Or the `event_id`, for an event's areas. */
+            stock_id: string;
+            /** Keyed by item. */
+            items: {
+                [key: string]: components["schemas"]["Level"];
+            };
+        };
+        Level: {
+            /** Can be held now. */
+            free: number;
+            held: number;
+            /** All units ever sold, less those returned. */
+            sold: number;
+            /** Blocked, or kept for a channel. */
+            blocked: number;
+            /** `free` + `held` + `blocked`. Units that are sold but not yet shipped are not in it. */
+            on_hand: number;
+        };
+        AdjustmentPage: {
+            items: components["schemas"]["AdjustmentRecord"][];
+            /** Pass this as `after` to get the next page. Absent on the last page. */
+            next?: string;
+        };
+        AdjustmentRecord: {
+            at: string;
+            /** The changes that were applied, also by a stocktake. */
+            counts: components["schemas"]["Counts"];
+            reason?: string;
+            /** The name of the key or person that made it. */
+            by?: string;
+        };
         HoldPage: {
             items: components["schemas"]["Hold"][];
             /** Pass this as `after` to get the next page. Absent on the last page. */
@@ -4064,6 +4229,10 @@ export interface components {
         };
         HoldRequest: {
             event_id?: components["schemas"]["EventID"];
+            /** In place of `event_id`, for a stock. */
+            stock_id?: components["schemas"]["StockID"];
+            /** In place of `areas`: 1 to 1,000 units of each item or area. */
+            counts?: components["schemas"]["Counts"];
             /** The seats to hold, without duplicates. A claim can have at most 1,000 seats and places in total. */
             seat_ids?: string[];
             /** Use instead of `seat_ids` to give seats a ticket type. */
@@ -4126,7 +4295,11 @@ export interface components {
         };
         /** One event's part of a multi-event claim. Its fields are the same as in a single-event request. */
         ItemRequest: {
-            event_id: components["schemas"]["EventID"];
+            event_id?: components["schemas"]["EventID"];
+            /** In place of `event_id`, for a stock. */
+            stock_id?: components["schemas"]["StockID"];
+            /** In place of `areas`: 1 to 1,000 units of each item or area. */
+            counts?: components["schemas"]["Counts"];
             seat_ids?: string[];
             seats?: components["schemas"]["SeatRequest"][];
             ticket_types?: components["schemas"]["TicketCounts"];
@@ -4248,7 +4421,11 @@ export interface components {
         };
         /** The fields mean what they do in a reservation. */
         QuoteRequest: {
-            event_id: components["schemas"]["EventID"];
+            event_id?: components["schemas"]["EventID"];
+            /** In place of `event_id`, for a stock. */
+            stock_id?: components["schemas"]["StockID"];
+            /** In place of `areas`: 1 to 1,000 units of each item or area. */
+            counts?: components["schemas"]["Counts"];
             seat_ids?: string[];
             seats?: components["schemas"]["SeatRequest"][];
             ticket_types?: components["schemas"]["TicketCounts"];
@@ -4291,6 +4468,8 @@ export interface components {
             best?: components["schemas"]["BestRequest"];
             /** All standing places that the hold is to have. An area without `ticket_types` keeps its types. */
             areas?: components["schemas"]["AreaRequest"][];
+            /** In place of `areas`: all units that the hold is to have. An item that is left out, or is 0, is given back. */
+            counts?: components["schemas"]["Counts"];
             /** The code of a voucher. An empty string removes the hold's voucher. */
             voucher?: string;
             /**
@@ -4427,6 +4606,24 @@ export interface components {
             /** Who sells, for the ledger, such as a till. Only staff may state it. Defaults to the name of your key. */
             seller?: string;
             /** Your shop's order number. It does not have to be unique. */
+            order_reference?: string;
+            names?: components["schemas"]["SeatNames"];
+            email?: string;
+            buyer_name?: string;
+            /** The addresses of the terms that the buyer has accepted. */
+            accepted_terms?: string[];
+            /** The language of the buyer's mail, such as `de` or `fr-CH`. */
+            language?: string;
+            metadata?: components["schemas"]["Metadata"];
+        };
+        ConfirmRequest: {
+            /** Your id of the payment or the order, in printable ASCII. It becomes the booking's `payment_id`. */
+            reference: string;
+            /** The hold's fencing token (the first event's, for a multi-event hold). Required only for leases. */
+            fencing_token?: number;
+            /** Who sells, for the ledger. Defaults to the name of your key. */
+            seller?: string;
+            /** Your shop's order number, by which staff can search. */
             order_reference?: string;
             names?: components["schemas"]["SeatNames"];
             email?: string;
@@ -4637,7 +4834,7 @@ export interface components {
             booking_id: string;
             /** A short code for people, such as `7K3QM-X9TD4`. Every booking has one. */
             code?: string;
-            /** The hold that became this booking. It can change when the booking is moved. */
+            /** The hold that became this booking. It can change when the booking is moved, and is a new one if the hold had expired. */
             hold_id: string;
             event_id: components["schemas"]["EventID"];
             /** Excludes cancelled seats. A fully cancelled booking lists the last seats it had. */
@@ -4653,12 +4850,12 @@ export interface components {
             /** Of a span: its last event that has not ended. */
             through?: components["schemas"]["EventID"];
             holder_id: string;
-            /** The provider's payment id. For `external`, the shop's `reference`. */
+            /** The provider's payment id. For `external` and a confirmation, the shop's `reference`. */
             payment_id: string;
             /** As in the request. */
             payment_method?: string;
             /**
-             * The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. A `cash` or `card` payment is not `refunded` until the payout. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that another system collected the payment and must handle any refund. `disputed` means that a chargeback is open, and `charged_back` that one was lost.
+             * The payment is `authorized` and being captured, is `captured`, is being refunded, or is fully refunded. A `cash` or `card` payment is not `refunded` until the payout. `uncollected` means that the capture failed and the booking was cancelled. `elsewhere` means that the booking was imported or confirmed: another system collected the payment and must handle any refund. `disputed` means that a chargeback is open, and `charged_back` that one was lost.
              */
             payment_status?: "authorized" | "captured" | "refunding" | "refunded" | "uncollected" | "elsewhere" | "disputed" | "charged_back";
             /** The total paid, including payments for moves and for seats that were later cancelled. Absent if no seat has a price. */
@@ -4974,6 +5171,10 @@ export interface components {
             seat_ids?: string[];
             /** The number of places per area. With `ticket_types`, the rest are tickets without a type. */
             areas?: components["schemas"]["AreaRequest"][];
+            /** For a cancellation: the short form of `areas`, as units by item. A part of a stock's booking needs an `Idempotency-Key`. */
+            counts?: {
+                [key: string]: number;
+            };
             /** More tickets to select. */
             ticket_ids?: string[];
             /** The nights that are meant. Alone, it selects all their tickets. */
@@ -4992,6 +5193,11 @@ export interface components {
              * @default true
              */
             refund?: boolean;
+            /**
+             * For a cancellation: `false` writes the units off in the same step, so that nobody gets them. Not for a booking with numbered seats.
+             * @default true
+             */
+            restock?: boolean;
             /** An alternative to the query parameter. */
             holder_id?: string;
         };
@@ -6306,7 +6512,7 @@ export interface components {
             at?: string;
         };
         FeedPage: {
-            items: (components["schemas"]["FeedItem"] | components["schemas"]["NewsItem"] | components["schemas"]["OfferItem"] | components["schemas"]["DeletionItem"] | components["schemas"]["AdmissionItem"])[];
+            items: (components["schemas"]["FeedItem"] | components["schemas"]["NewsItem"] | components["schemas"]["OfferItem"] | components["schemas"]["DeletionItem"] | components["schemas"]["AdmissionItem"] | components["schemas"]["StockItem"])[];
             /** The cursor to pass as the next `after`. Store it together with the items, and treat it as opaque. */
             next: string;
             /** Present if changes are held back because a group has halted or has no leader. None is lost: they follow `next` once the group has resumed. */
@@ -6349,6 +6555,14 @@ export interface components {
             timestamp: string;
             data: components["schemas"]["QueueAdmission"];
         };
+        /** A notification that a stock was adjusted, for readers that have opted in. */
+        StockItem: {
+            id: string;
+            type: "stock.changed";
+            timestamp: string;
+            /** The current levels. */
+            data: components["schemas"]["StockLevels"];
+        };
         /** The current state of an admission. It has neither the queue ticket nor the admission token, which are secrets. */
         QueueAdmission: {
             /** The event of the hold, or else the first wanted one that had something left. */
@@ -6385,11 +6599,11 @@ export interface components {
             /**
              * The type of the latest change.
              */
-            type: "booking.created" | "booking.captured" | "booking.seats_cancelled" | "booking.moved" | "booking.cancelled" | "booking.refunded" | "booking.uncollected" | "booking.disputed" | "booking.checked_in" | "booking.changed" | "booking.imported" | "booking.resale" | "event.changed" | "event.cancelled" | "event.ended" | "event.deleted" | "waitlist.offered" | "queue.admitted";
+            type: "booking.created" | "booking.captured" | "booking.seats_cancelled" | "booking.moved" | "booking.cancelled" | "booking.refunded" | "booking.uncollected" | "booking.disputed" | "booking.checked_in" | "booking.changed" | "booking.imported" | "booking.resale" | "event.changed" | "event.cancelled" | "event.ended" | "event.deleted" | "waitlist.offered" | "queue.admitted" | "stock.changed";
             /** When it changed. */
             timestamp: string;
-            /** The current state of the booking or, for a notification, of the event, waiting list entry or admission. */
-            data: components["schemas"]["Booking"] | components["schemas"]["Event"] | components["schemas"]["WaitlistEntry"] | components["schemas"]["DeletedEvent"] | components["schemas"]["QueueAdmission"];
+            /** The current state of the booking or, for a notification, of the event, waiting list entry, admission or stock. */
+            data: components["schemas"]["Booking"] | components["schemas"]["Event"] | components["schemas"]["WaitlistEntry"] | components["schemas"]["DeletedEvent"] | components["schemas"]["QueueAdmission"] | components["schemas"]["StockLevels"];
         };
         NoticeResult: {
             /** The payment belongs to this server. */
@@ -7414,6 +7628,9 @@ export interface components {
         NightsShowTime: string;
         /** Changes nothing, and shows what would happen. Quotas are not checked. */
         NightsDryRun: boolean;
+        StockID: components["schemas"]["StockID"];
+        /** Identifies the change, so that a retry does not apply it again. */
+        RequiredKey: string;
         /** The solution to a challenge, if one was issued. It is valid for ten minutes, for the same holder and event. */
         CheckAnswer: string;
         /** The token from the waiting room, if the event has one. */
@@ -8193,6 +8410,93 @@ export interface operations {
         requestBody?: never;
         responses: never;
     };
+    stockAdjustments: {
+        parameters: {
+            query?: {
+                /** The page size. */
+                limit?: number;
+                /** The `next` cursor from the previous page. */
+                after?: string;
+                /** The consistency level of the read. */
+                consistency?: components["parameters"]["Consistency"];
+            };
+            header?: never;
+            path: {
+                stock_id: components["parameters"]["StockID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    adjustStock: {
+        parameters: {
+            query?: never;
+            header: {
+                /** Identifies the change, so that a retry does not apply it again. */
+                "Idempotency-Key": components["parameters"]["RequiredKey"];
+            };
+            path: {
+                stock_id: components["parameters"]["StockID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    stock: {
+        parameters: {
+            query?: {
+                /** The consistency level of the read. */
+                consistency?: components["parameters"]["Consistency"];
+            };
+            header?: {
+                /** The `ETag` of an earlier response. If nothing has changed since, the response is 304 with no body. */
+                "If-None-Match"?: components["parameters"]["IfNoneMatch"];
+            };
+            path: {
+                stock_id: components["parameters"]["StockID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    stocks: {
+        parameters: {
+            query?: {
+                venue_id?: string;
+                /** A case-insensitive substring of the name or id. */
+                q?: string;
+                /** The page size. */
+                limit?: number;
+                /** The `next` cursor from the previous page. */
+                after?: string;
+                /** The consistency level of the read. */
+                consistency?: components["parameters"]["Consistency"];
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    adjustEvent: {
+        parameters: {
+            query?: never;
+            header: {
+                /** Identifies the change, so that a retry does not apply it again. */
+                "Idempotency-Key": components["parameters"]["RequiredKey"];
+            };
+            path: {
+                event_id: components["schemas"]["EventID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
     holds: {
         parameters: {
             query?: {
@@ -8351,6 +8655,18 @@ export interface operations {
                 /** The hold's `fencing_token` (the first event's, for a multi-event hold). */
                 token: number;
             };
+            header?: never;
+            path: {
+                hold_id: components["parameters"]["HoldID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    confirm: {
+        parameters: {
+            query?: never;
             header?: never;
             path: {
                 hold_id: components["parameters"]["HoldID"];

@@ -1,1 +1,1 @@
-export { $topic_Topic as Topic, $topic_SideTopic as SideTopic, $topic_TicketTopic as TicketTopic, $topic_EventTopic as EventTopic } from '../usher.js';
+export { $topic_Topic as Topic, $topic_SideTopic as SideTopic, $topic_CountsTopic as CountsTopic, $topic_TicketTopic as TicketTopic, $topic_EventTopic as EventTopic } from '../usher.js';

@@ -6,7 +6,7 @@ import { PackedMap } from './packed.js';
 import { Priorities } from './priority.js';
 import { Standby } from './standby.js';
 import { UsherError } from './errors.js';
-import { EventTopic, SideTopic, TicketTopic, Topic } from './topic.js';
+import { CountsTopic, EventTopic, SideTopic, TicketTopic, Topic } from './topic.js';
 
 /**
  * The callbacks of `watchEvent`. All are optional.
@@ -299,7 +299,22 @@ export class Live {
     return this.#watchSide(new SideTopic(eventId, { topic: 'holder', holder_id: holderId }), onHolder, onError);
   }
 
-  /** @param {SideTopic} wanted @param {(body: any) => void} onMessage @param {(error: Refusal) => void} [onError] */
+  /**
+   * Subscribes to the free units of a stock's items.
+   *
+   *     usher.live().watchCounts('shop', (counts) => show(counts.socks));
+   *
+   * @param {string} stockId
+   * @param {(counts: Readonly<Record<string, number>>) => void} onCounts  gets all items: immediately, after each reconnect, and at each change
+   * @param {(error: Refusal) => void} [onError]  called if the stock does not exist
+   * @returns {Watch}
+   */
+  watchCounts(stockId, onCounts, onError) {
+    check('watchCounts(stockId, onCounts, onError)', [stockId, TEXT], [onCounts, FUNCTION], [onError, maybe(FUNCTION)]);
+    return this.#watchSide(new CountsTopic(stockId), onCounts, onError);
+  }
+
+  /** @param {SideTopic|CountsTopic} wanted @param {(body: any) => void} onMessage @param {(error: Refusal) => void} [onError] */
   #watchSide(wanted, onMessage, onError) {
     const topic = this.#topic(wanted.name, () => wanted);
     if (topic.last) onMessage(topic.last);
@@ -715,6 +730,7 @@ export class Live {
     else if (hold) (this.byId.get(id) ?? this.topics.get(`hold ${hold.hold_id}`))?.handle(hold);
     else if (waitlist) (this.byId.get(id) ?? this.topics.get(`entry ${waitlist.entry_id}`))?.handle(waitlist);
     else if (settings) this.topics.get(`settings ${settings.event_id}`)?.handle(settings);
+    else if (message.counts) this.topics.get(`stock ${message.stock_id}`)?.handle(message);
     else if (holder) this.byId.get(id)?.handle(holder);
     else if (queue) for (const topic of this.#tickets(id, queue)) topic.handle(queue);
     else if (announcement) for (const topic of this.#allTickets) topic.announce(announcement);

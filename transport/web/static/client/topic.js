@@ -11,7 +11,7 @@ import { CROWD } from './progress.js';
 
 /** One subscription on the websocket, with the handlers ("watchers") that share it. Live keeps it across reconnects. */
 export class Topic {
-  /** @param {"event_id"|"hold_id"|"entry_id"|"ticket"} field @param {string} value */
+  /** @param {"event_id"|"stock_id"|"hold_id"|"entry_id"|"ticket"} field @param {string} value */
   constructor(field, value) {
     this.field = field;
     this.value = value;
@@ -98,6 +98,24 @@ export class SideTopic extends Topic {
   handle(body) {
     this.last = body;
     super.handle(body);
+  }
+}
+
+/** The free units of a stock's items. */
+export class CountsTopic extends Topic {
+  /** @param {string} stockId */
+  constructor(stockId) {
+    super('stock_id', stockId);
+    this.public = true;
+    /** @type {Record<string, number>|null} */
+    this.last = null;
+  }
+
+  /** @param {{id?: number, counts: Record<string, number>}} frame  has all items if it has an id, and otherwise the changed ones */
+  handle({ id, counts }) {
+    if (!id && this.awaiting) return; // of an earlier subscription
+    this.last = id ? counts : { ...this.last, ...counts };
+    super.handle(this.last);
   }
 }
 

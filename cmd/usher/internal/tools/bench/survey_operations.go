@@ -47,7 +47,7 @@ func (t traits) isOffered(way string) bool {
 
 // operations has the reads first, since writes leave cancelled bookings behind, which make the small shop larger. A new route of the
 // API needs a row here, or an excuse in survey_test.go.
-var operations = slices.Concat(eventReads, bookingReads, queueReads, changedReads, holdWrites, bookingWrites, eventWrites)
+var operations = slices.Concat(eventReads, bookingReads, queueReads, changedReads, stockCalls, holdWrites, bookingWrites, eventWrites)
 
 var eventReads = []operation{
 	{"who am I", notInGo, func(*shop) call { return newCall(nil, "GET /v1/caller") }},
@@ -203,6 +203,22 @@ var changedReads = []operation{
 	{"venue report, changed", alone, func(s *shop) call {
 		s.changed()
 		return newCall(with(s.office.Reports().Venue, report.VenueQuery{VenueID: "hall"}), "GET /v1/venues/hall/report")
+	}},
+}
+
+var stockCalls = []operation{
+	{"list stocks", growing, func(s *shop) call { return newCall(with(s.Events, engine.EventFilter{Stocks: true}), "GET /v1/stocks") }},
+	{"list 100 adjustments", 0, func(s *shop) call {
+		return newCall(with(s.Stock(stockID).Adjustments, engine.AdjustmentQuery{Limit: 100}), "GET /v1/stocks/%s/adjustments?limit=100", stockID)
+	}},
+	{"stock levels", growing, func(s *shop) call {
+		return newCall(func(ctx context.Context) error { return errOf(s.Stock(stockID).Levels(ctx)) }, "GET /v1/stocks/%s", stockID)
+	}},
+	{"adjust a stock", 0, func(s *shop) call { return s.adjust("stocks") }},
+	{"adjust an area", 0, func(s *shop) call { return s.adjust("events") }},
+	{"claim counts", 0, func(s *shop) call {
+		r := engine.HoldRequest{EventID: stockID, Counts: engine.Counts{"item-0": 1, "item-1": 2}, HolderID: s.visitor()}
+		return newCall(with(s.Hold, r), `POST /v1/reservations {"stock_id":%q,"holder_id":%q,"counts":%s}`, stockID, r.HolderID, asJSON(r.Counts))
 	}},
 }
 
@@ -372,6 +388,14 @@ func (s *shop) claim(desk string, r engine.HoldRequest) call {
 		fields += fmt.Sprintf(`,"through":%q`, r.Through)
 	}
 	return newCall(with(s.Hold, r), `POST /v1%s/reservations {"event_id":%q,"holder_id":%q,%s}`, desk, r.EventID, r.HolderID, fields)
+}
+
+// adjust delivers one unit, through the route of "stocks" or of "events".
+func (s *shop) adjust(collection string) call {
+	r := engine.Adjustment{IdempotencyKey: s.unique("delivery"), Counts: engine.Counts{"item-0": 1}}
+	c := newCall(with(s.Stock(stockID).Apply, r), `POST /v1/%s/%s/adjustments {"counts":%s}`, collection, stockID, asJSON(r.Counts))
+	c.key = r.IdempotencyKey
+	return c
 }
 
 func (s *shop) quote(desk string, r engine.QuoteRequest) call {

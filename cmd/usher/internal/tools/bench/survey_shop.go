@@ -87,6 +87,7 @@ func newShop(ctx context.Context, e *engine.Engine, size shopSize) (*shop, error
 	s.fillHall(random)
 	s.fillInn(size, random)
 	s.fillQueue(size.waiting)
+	s.fillStock(size.events)
 	concurrently(size.events, func(i int) {
 		spec := eventSpec("club", dateOf(i/5))
 		spec.ShowTime = fmt.Sprintf("1%d:00", i%5)
@@ -153,6 +154,19 @@ func (s *shop) fillQueue(n int) {
 		do(s, s.AddVouchers, s.newVouchers(s.queue, min(n, atOnce)))
 		do(s, s.Rooms().Invite, engine.InviteRequest{EventID: s.invited, List: make([]engine.Invitation, min(n, atOnce))})
 	}
+}
+
+const stockID = "merch"
+
+// fillStock creates a stock of n items, and then adjusts it n times.
+func (s *shop) fillStock(n int) {
+	counts := engine.Counts{}
+	for item := range n {
+		counts[fmt.Sprint("item-", item)] = 100_000
+	}
+	stock := s.Stock(stockID)
+	do(s, stock.Apply, engine.Adjustment{IdempotencyKey: "first", Counts: counts})
+	concurrently(n, func(int) { s.note(s.adjust("stocks").inGo(s.ctx)) })
 }
 
 // do calls a method of the library, outside the measured time.

@@ -20,6 +20,7 @@ import (
 // call is one use of an operation, in the forms that the ways need.
 type call struct {
 	method, target, body string
+	key                  string // for a call that needs an idempotency key
 	inGo                 func(context.Context) error
 	traits
 }
@@ -144,6 +145,9 @@ func (s *shopServer) overHTTP(ctx context.Context, c *call) error {
 	if c.body != "" {
 		r.Header.Set("Content-Type", "application/json")
 	}
+	if c.key != "" {
+		r.Header.Set("Idempotency-Key", c.key)
+	}
 	if c.is(gzipped) {
 		r.Header.Set("Accept-Encoding", "gzip")
 	}
@@ -181,6 +185,9 @@ func (s *shopServer) overWebsocket(ctx context.Context, calls []call) error {
 		frame := fmt.Appendf(nil, `{"id":%d,"call":"%s %s"`, id, c.method, c.target)
 		if c.body != "" {
 			frame = fmt.Appendf(frame, `,"body":%s`, c.body)
+		}
+		if c.key != "" {
+			frame = fmt.Appendf(frame, `,"idempotency_key":%q`, c.key)
 		}
 		if err := s.socket.WriteMessage(websocket.TextMessage, append(frame, '}')); err != nil {
 			return err

@@ -30,7 +30,7 @@ async function nextEvents(q: string, signal: AbortSignal): Promise<Event[]> {
     ...events.map(async (event_id) => (await call('GET', '/v1/events', { query: { q: event_id, limit: MAX_EVENTS }, signal })).items.filter((event) => event.event_id === event_id && eventName(event).toLowerCase().includes(q.toLowerCase()))),
   ]);
   const byId = new Map(lists.flat().filter((event) => event.status !== 'cancelled' && !isStandalone(event)).map((event) => [event.event_id, event]));
-  return [...byId.values()].sort((a, b) => Date.parse(a.starts_at) - Date.parse(b.starts_at));
+  return [...byId.values()].sort((a, b) => Date.parse(a.starts_at!) - Date.parse(b.starts_at!));
 }
 
 function Events({ title, events, onRemove }: { title: string; events: Event[]; onRemove?: (event: Event) => Promise<void> }) {

@@ -18,7 +18,7 @@ async function removeUnneeded() {
   const kept = new Set<string>();
   for (const { event, countedAt = 0 } of kits) {
     const lastScan = scans.value.findLast(({ eventId }) => eventId === event.event_id)?.at ?? 0;
-    const isOver = Date.now() > Math.max(Date.parse(event.starts_at), countedAt, lastScan) + OVER_AFTER;
+    const isOver = Date.now() > Math.max(Date.parse(event.starts_at!), countedAt, lastScan) + OVER_AFTER;
     // `prompt` is set while the console asks the user to sign in.
     if (isOver || prompt.value || (caller.value && !mayScanFor(event.event_id))) await removeList(event.event_id);
     else kept.add(event.event_id);

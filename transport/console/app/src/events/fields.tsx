@@ -123,7 +123,7 @@ export function ResaleField({ value: { resale = 'always' }, set }: Editing) {
 }
 
 export function LimitFields({ value: { limits, guest_checkout }, set }: Editing) {
-  const field = (key: keyof Api['Limits'], label: string) => (
+  const field = (key: Exclude<keyof Api['Limits'], 'per_product'>, label: string) => (
     <NumberField label={label} name={`limits.${key}`} min={1} max={1000} placeholder={t('No limit')} value={limits[key]} onChange={(n) => set({ limits: { ...limits, [key]: n } })} />
   );
   return (

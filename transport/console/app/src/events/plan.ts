@@ -34,7 +34,7 @@ export function newPlan(timezone: string, chart?: ChosenChart): Plan {
 export function copyOf(source: Api['Event'], chart?: ChosenChart): Plan {
   const settings = editable(source);
   const seconds = source.offsale_before_seconds;
-  const minutes = Math.round((Date.parse(source.starts_at) - Date.parse(source.offsale_at ?? '')) / 60_000);
+  const minutes = Math.round((Date.parse(source.starts_at!) - Date.parse(source.offsale_at ?? '')) / 60_000);
   const relative = minutes >= 0 && minutes <= 24 * 60 && settings.offsale_at !== `${addDays(source.event_date, 1)}T00:00`;
   return {
     ...newPlan(source.timezone, chart),
@@ -78,5 +78,5 @@ export function copyBody({ source, keys, withoutBlocks, withoutVouchers }: Plan,
   const { series, strategy, waiting_room } = source!;
   const was = { ...editable(source!), presales: undefined, series, strategy, waiting_room };
   const channels = merged(mapValues(source!.presales, () => ({ presale: null })), mapValues(keys, (key) => ({ key })));
-  return { ...merged(spec, diff(was, spec)), channels, event_date: spec.event_date, copy_blocks: !withoutBlocks, copy_vouchers: !withoutVouchers };
+  return { ...merged(spec, diff(was, spec)), channels, event_date: spec.event_date!, copy_blocks: !withoutBlocks, copy_vouchers: !withoutVouchers };
 }

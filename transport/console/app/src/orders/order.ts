@@ -50,7 +50,7 @@ async function loadOrder(booking_id: string, signal: AbortSignal): Promise<Order
     const event = await (booking.package || booking.through ? recently(`event ${event_id} ${booking_id} ${booking.revision}`, read) : read()); // up to 64 for each poll
     return { event, chart: await loadChart(event) };
   }));
-  parts.sort((a, b) => Date.parse(a.event.starts_at) - Date.parse(b.event.starts_at));
+  parts.sort((a, b) => Date.parse(a.event.starts_at!) - Date.parse(b.event.starts_at!));
   const timeline = await readTimeline(booking);
   return { ...parts.find((part) => part.event.event_id === booking.event_id)!, booking, timeline, tickets: booking.tickets ?? [], resale: resale.items, parts: new Map(parts.map((part) => [part.event.event_id, part])) };
 }

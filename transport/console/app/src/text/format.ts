@@ -71,7 +71,7 @@ export const eventName = (event: Pick<Api['Event'], 'name' | 'event_id'>) => eve
 /** Returns when an event begins, in its own time zone. Its space follows, to tell parallel events apart. */
 export function eventStart(event: Pick<Api['Event'], 'event_date' | 'show_time' | 'space' | 'starts_at' | 'timezone'>): string {
   const start = event.show_time
-    ? formatMoment(event.starts_at, { weekday: 'short', day: 'numeric', month: 'short', year: 'numeric', hour: 'numeric', minute: '2-digit', timeZone: event.timezone })
+    ? formatMoment(event.starts_at!, { weekday: 'short', day: 'numeric', month: 'short', year: 'numeric', hour: 'numeric', minute: '2-digit', timeZone: event.timezone })
     : formatDay(event.event_date);
   return event.space ? `${start} (${event.space})` : start;
 }

@@ -1,0 +1,106 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/response"
+	"github.com/usherhq/usher/transport/internal/scope"
+)
+
+// StockPath is the pattern of a stock's levels.
+const StockPath = "/v1/stocks/{stock_id}"
+
+// stockRoutes returns the routes for counts. All else about a stock is served by the routes of events.
+//
+// Levels are public, because an event shows the same numbers for its areas. An adjustment needs the permission to make events: it
+// changes a capacity, and can create the stock, its items and their prices.
+func (a *API) stockRoutes() []Route {
+	return []Route{
+		dispatch.Define("GET", "/v1/stocks", access.Read, scope.None, readStockFilter, a.stocks, dispatch.OK).Costly(),
+		a.cached(StockPath, a.wantLevels),
+		dispatch.Define("GET", StockPath+"/adjustments", access.Read, scope.Stock, readAdjustmentQuery, a.adjustments, dispatch.OK).Costly(),
+		dispatch.Define("POST", StockPath+"/adjustments", access.Make, scope.Stock, readAdjustment("stock_id"), a.adjust, dispatch.OK).Costly(),
+		dispatch.Define("POST", "/v1/events/{event_id}/adjustments", access.Make, scope.Event, readAdjustment("event_id"), a.adjust, dispatch.OK).Costly(),
+	}
+}
+
+// ofStock is a request of the engine, with the stock that the path names.
+type ofStock[T any] struct {
+	stockID string
+	request T
+}
+
+// readAdjustment returns the decoder for a path that names the stock or the event in this wildcard.
+func readAdjustment(wildcard string) func(*Request) ofStock[engine.Adjustment] {
+	return func(c *Request) ofStock[engine.Adjustment] {
+		adjustment := request.Adjustment(c.BodyOf(request.MaxList))
+		adjustment.IdempotencyKey = c.IdempotencyKey()
+		c.Because(adjustment.Reason)
+		return ofStock[engine.Adjustment]{c.Path(wildcard), adjustment}
+	}
+}
+
+func (a *API) adjust(ctx context.Context, r ofStock[engine.Adjustment]) (engine.StockLevels, error) {
+	levels, err := a.Engine.Stock(r.stockID).Apply(ctx, r.request)
+	return engine.StockLevels{StockID: r.stockID, Items: levels}, err
+}
+
+func readAdjustmentQuery(c *Request) (r ofStock[engine.AdjustmentQuery]) {
+	r.stockID = dispatch.ReadID("stock_id")(c)
+	r.request.After, r.request.Limit = c.Query().Page()
+	return r
+}
+
+func (a *API) adjustments(ctx context.Context, r ofStock[engine.AdjustmentQuery]) (engine.AdjustmentPage, error) {
+	return a.Engine.Stock(r.stockID).Adjustments(ctx, r.request)
+}
+
+func readStockFilter(c *Request) engine.EventFilter {
+	q := c.Query()
+	c.Consistency()
+	filter := engine.EventFilter{Stocks: true, Own: true, VenueID: q.Text("venue_id"), Query: q.TextOrEmpty("q")}
+	filter.After, filter.Limit = q.Page()
+	return filter
+}
+
+func (a *API) stocks(ctx context.Context, filter engine.EventFilter) (engine.EventPage, error) {
+	page, err := a.Backend.Events(ctx, filter)
+	page.Items = response.List(page.Items, response.Event)
+	return page, err
+}
+
+// wantLevels describes a stock's levels to the cache. Every change of a level advances the version, and a new item begins an epoch.
+func (a *API) wantLevels(c *Request) *response.Wanted {
+	stockID := dispatch.ReadID("stock_id")(c)
+	level := engine.ConsistencyFrom(c.Context())
+	want := eventsWanted(fmt.Sprint("stock ", level, " ", stockID), level)
+	want.Long = true // for up to 2,048 items
+	want.Now = func(ctx context.Context) (response.State, error) { return a.eventState(ctx, stockID, level) }
+	want.Read = func(ctx context.Context) ([]byte, response.State, error) {
+		// The state is read first, so that the levels are never older than their ETag.
+		state, err := a.eventState(ctx, stockID, engine.Stale)
+		if err != nil {
+			return nil, state, err
+		}
+		levels, err := a.Engine.Stock(stockID).Levels(ctx)
+		if err != nil {
+			return nil, state, err
+		}
+		body, err := response.Marshal(engine.StockLevels{StockID: stockID, Items: levels})
+		return body, state, err
+	}
+	want.Head = func(h http.Header, state response.State) {
+		stale := ""
+		if state.Stale > 0 {
+			stale = ".stale"
+		}
+		h.Set("ETag", `"`+state.Name+"."+response.Itoa(state.Version)+".stock"+stale+`"`)
+	}
+	return want
+}
