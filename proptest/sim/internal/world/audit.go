@@ -111,7 +111,7 @@ func checkState(ctx context.Context, e *engine.Engine) error {
 			return err
 		}
 	}
-	if err := checkAuditLog(ctx, e); err != nil {
+	if err := errors.Join(checkAuditLog(ctx, e), checkOldStock(ctx, e)); err != nil {
 		return err
 	}
 	ctx = engine.WithConsistency(ctx, engine.Stale) // the reads above have brought every group up to date

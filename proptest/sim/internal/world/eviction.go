@@ -82,6 +82,7 @@ func sellPastEvents() {
 	for i := range pastStays * len(innPast) {
 		wg.Go(func() { newBuyer().buyPastStay(seatCount - 1 - i) })
 	}
+	wg.Go(sellOldStock)
 	wg.Wait()
 	skipHoliday()
 }
@@ -184,10 +185,13 @@ func (n *node) noteEvicted(group int, m machine.Machine) {
 	for _, no := range seats.State.ArchivedEvents() {
 		ids = append(ids, seats.State.Facts(no).ID)
 	}
+	if no, ok := seats.State.Find(oldStock); ok && seats.State.Event(no).IsEvicted(1) {
+		ids = append(ids, oldStock)
+	}
 	evicted[replica{n.Name, group}] = ids
 }
 
-// isEvicted reports whether any node has evicted an event.
+// isEvicted reports whether any node has evicted an event, or the bookings of the old stock.
 func isEvicted(eventID string) bool {
 	for _, ids := range evicted {
 		if slices.Contains(ids, eventID) {

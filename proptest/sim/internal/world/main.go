@@ -136,6 +136,7 @@ func startClients(clients *sync.WaitGroup) {
 	start(script.Guests, runGreedyNetwork)
 	start(script.Keys, rotateKeys)
 	start(script.Eviction, changePastBookings)
+	start(script.Eviction, changeOldStock)
 	start(script.Eviction && script.Packages, renew)
 	for _, s := range feedShops {
 		start(script.Feed, s.followFeed)

@@ -54,7 +54,9 @@ func (s *shop) maySee(b engine.Booking) bool {
 func (s *shop) store(change engine.FeedItem) {
 	b := change.Booking
 	kernel.Trace("%s: change %s: %s is %s with %d tickets", s.name, change.ID, b.BookingID, b.Status, len(b.Tickets))
-	checkWhole(s.name, b)
+	if b.EventID != oldStock {
+		checkWhole(s.name, b)
+	}
 	if !s.maySee(b) {
 		fail("isolation", "%s has a booking of another organizer: %s %v", s.name, b.EventID, b.Items)
 	}
@@ -74,6 +76,12 @@ func (s *shop) check() error {
 			return fmt.Errorf("in %s: %w", s.name, err)
 		}
 		delete(unknown, b.booking.BookingID)
+	}
+	for _, o := range sockOrders {
+		if err := o.compare(s.bookings[o.bookingID].Booking); err != nil && s.scope == nil {
+			return fmt.Errorf("in %s: %w", s.name, err)
+		}
+		delete(unknown, o.bookingID)
 	}
 	for _, id := range slices.Sorted(maps.Keys(unknown)) {
 		if b := unknown[id].Booking; b.Status != engine.BookingCancelled {
