@@ -67,6 +67,8 @@ type Booking struct {
 	// Through is the last night of a span, not counting nights that were cancelled or exchanged. It is empty if the booking was neither
 	// sold as a span nor extended to one. The Items and Tickets of a span are ordered by date.
 	Through string `json:"through,omitempty"`
+	// Units lists what [Engine.Assign] has given the booking, such as its rooms, by their first nights. It is empty in the result of Book.
+	Units []AssignedUnit `json:"units,omitempty"`
 
 	// Tax is the tax in Amount; nil if there is none. Ledger.Tax is what refunds have left of it.
 	Tax *tax.Breakdown `json:"tax,omitempty"`

@@ -31,6 +31,7 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 	var b Booking
 	var order boxoffice.OrderInfo
 	var first *catalog.Event
+	var units []unitsOfNight
 	caller := identityFrom(ctx)
 
 	// Visit the nights in order. The first gives the booking's own fields, and each adds its tickets. The booking keeps its series
@@ -43,6 +44,7 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 				return ErrUnknownBooking
 			}
 			first = v.Event
+			units = nil
 			order = v.Office.Order(v.No, night.Record)
 			b = bookingOf(v, night.Record)
 		} else if v.Group != first.Group || !first.SameSeries(v.Event) {
@@ -52,6 +54,9 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 		if night.Sold || !asSold { // A night that was added later is not part of the sale.
 			listTickets := asSold || b.Status == BookingBooked
 			addTickets(&b, v, money, i, &order.Order, listTickets)
+		}
+		if names := v.Office.Units(v.No, night.Record); len(names) > 0 {
+			units = append(units, unitsOfNight{v.Event, names})
 		}
 		return nil
 	})
@@ -86,6 +91,7 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 		b.Through = first.ID // This marks a stay, even one that was sold as a single night. addItems finds its last event.
 	}
 	addItems(&b, whole.Booking, whole.Items)
+	b.Units = assignedUnits(units)
 	statement := whole.Statement()
 	billing.HideInLedger(statement.Ledger, caller)
 	b.PaymentMethod = sale.Entry.Method

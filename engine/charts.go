@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard/seating"
 )
 
 // Storing a chart under an existing id adds a version, identified by the SHA-256 of its canonical JSON. Events keep the version that they
@@ -60,6 +61,11 @@ func (eng *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart)
 	// the chart id. The log rejects the id of another venue's chart, and ForeignChart converts that error to ErrForbidden.
 	if err := e.catalog.CheckPage(ctx, chartID); err != nil {
 		return info, false, err
+	}
+	if c.HasUnits() {
+		if err := e.replicas.AwaitVersion(ctx, seating.UnitsClusterVersion); err != nil {
+			return info, false, err
+		}
 	}
 	cmd.Sum = sum
 	created, err = e.charts.Put(ctx, cmd, uint32(c.Seats()), canonical)

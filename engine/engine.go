@@ -97,6 +97,7 @@
 //   - [Engine.PutPackage] defines a season ticket. See also [Engine.Packages], [Engine.PackageNights], [Engine.PackageSeats] and
 //     [Engine.DeletePackage].
 //   - [Engine.Spans] says what is free throughout a stay or a journey, and [HoldRequest.Through] claims it.
+//     [Engine.Assign] gives a stay its rooms at arrival.
 //   - [Engine.CopyEvent] adds a night to a series, and [Engine.ChangeSeries] changes many.
 //
 // # Sold-out events

@@ -80,3 +80,14 @@ func TestOperationFingerprints(t *testing.T) {
 		t.Errorf("a move to a version: %v; its fingerprint is the same: %v", err, same)
 	}
 }
+
+func TestAssignFingerprint(t *testing.T) {
+	t.Parallel()
+	n := openLodge(t, "101")
+	id := n.bookDoubles(0, 0, 1)
+	must(n.Assign(engine.WithCaller(t.Context(), engine.Caller{Name: "shop"}), engine.AssignRequest{BookingID: id, Units: []string{"101"}, IdempotencyKey: "k"}))(t)
+	hash := goldenSum("shop", "assign", n.ids[0], "k")
+	if known, same := n.KnowsKey(n.ids[0], inventory.Key{Hash: [16]byte(hash[:]), Print: goldenSum(`["` + id + `",true,["101"]]`)}); !known || !same {
+		t.Errorf("the key's hash is the same: %v; its fingerprint: %v", known, same)
+	}
+}

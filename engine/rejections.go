@@ -46,6 +46,8 @@ func rejection(ref *catalog.Event, res *shard.Result, ids []string) error {
 		return &OrphanError{EventID: ref.ID, SeatIDs: conflictIDs(ref, res)}
 	case errors.Is(res.Err, ErrPartOfWhole):
 		return &PartOfWholeError{EventID: ref.ID, SeatIDs: conflictIDs(ref, res)}
+	case errors.Is(res.Err, ErrUnitUnavailable), errors.Is(res.Err, ErrTooFewUnits):
+		return unitError(ref, res)
 	case errors.Is(res.Err, ErrSaleOver):
 		return saleOver(ref, res.Now)
 	}

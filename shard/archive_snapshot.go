@@ -180,7 +180,7 @@ func (s *State) readSummary(f *frame.Reader) eventSummary {
 		f.Fail("event %s: its chart is missing", stored.ID)
 	}
 	if planSum != [32]byte{} {
-		if _, err := s.plan(planSum); err != nil {
+		if _, err := s.Plan(planSum); err != nil {
 			f.Fail("event %s: its plan: %v", stored.ID, err)
 		}
 	}

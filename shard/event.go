@@ -166,15 +166,16 @@ func (s *State) planFor(sum [32]byte, seats uint32) (*seating.Plan, error) {
 	if sum == [32]byte{} {
 		return nil, nil
 	}
-	p, err := s.plan(sum)
+	p, err := s.Plan(sum)
 	if err == nil && p.Count() != seats {
 		return nil, seating.ErrBadPlan
 	}
 	return p, err
 }
 
-// plan returns the plan with this checksum. It decodes the plan on first use, from a document that is stored like a chart.
-func (s *State) plan(sum [32]byte) (*seating.Plan, error) {
+// Plan returns the plan with this checksum. It decodes the plan on first use, from a document that is stored like a chart, and so
+// counts as a write.
+func (s *State) Plan(sum [32]byte) (*seating.Plan, error) {
 	p := s.plans[sum]
 	if p == nil {
 		doc := s.Charts.Get(sum)
@@ -243,7 +244,7 @@ func (s *State) ChangeChart(now int64, event uint32, c *inventory.ChartChange, f
 	if chart == nil || !chart.Complete() {
 		return ErrUnknownChart
 	}
-	plan, err := s.plan(c.Sum)
+	plan, err := s.Plan(c.Sum)
 	if err != nil {
 		return err
 	}

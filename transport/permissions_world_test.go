@@ -273,7 +273,7 @@ func (w *rightsWorld) state() string {
 	}
 	if w.booking != "" {
 		b, err := w.e.BookingByID(ctx, w.booking)
-		note([]any{b.Status, b.Email, b.PaymentMethod, b.Tickets, b.Disputes, b.Ledger != nil && b.Ledger.Owed > 0}, err)
+		note([]any{b.Status, b.Email, b.PaymentMethod, b.Tickets, b.Units, b.Disputes, b.Ledger != nil && b.Ledger.Owed > 0}, err)
 		log, err := boxoffice.Of(w.e).MailLog(ctx, w.booking)
 		note(len(log.Items), err)
 	}

@@ -7,6 +7,7 @@ const (
 	MaxSeats    = 1_000_000 // seats in one chart: far more than any stadium has, and a seat number still fits in four bytes
 	MaxAreas    = 2_048     // standing areas in one chart: the log has 11 bits for an area's number
 	MaxGroups   = 65_535    // sections in one chart, and categories: the log has 16 bits for their numbers
+	MaxUnits    = 10_000    // units in one chart
 	MaxCapacity = 1_000_000 // people in one standing area
 	MaxWhole    = 1_000     // seats in a row that is sold as a whole: the maximum size of a claim
 	MaxID       = 64        // bytes of a seat_id or area_id
@@ -97,6 +98,9 @@ type Area struct {
 	Category string
 	X, Y     *float64
 	Floor    string // see Section.Floor
+	// Units names the area's places, such as the rooms of one type, so that they can be assigned to bookings. The names follow the rules
+	// for SeatID, and are unique among the chart's units. There are none, or at least Capacity.
+	Units []string
 }
 
 // Point is a position on the chart: X grows to the right, Y down.
@@ -107,6 +111,11 @@ func (c *Chart) HasWhole() bool {
 	return slices.ContainsFunc(c.Sections, func(s Section) bool {
 		return slices.ContainsFunc(s.Rows, func(r Row) bool { return r.Whole })
 	})
+}
+
+// HasUnits reports whether any area of the chart has units.
+func (c *Chart) HasUnits() bool {
+	return slices.ContainsFunc(c.Areas, func(a Area) bool { return len(a.Units) > 0 })
 }
 
 // Seats returns the number of seats in the chart.

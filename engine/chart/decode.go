@@ -91,6 +91,7 @@ var (
 		jsonread.Need("name", func(r *jsonread.Reader, a *Area) { a.Name = r.Text() }),
 		jsonread.Need("capacity", func(r *jsonread.Reader, a *Area) { a.Capacity = r.Whole() }),
 		jsonread.Need("category", func(r *jsonread.Reader, a *Area) { a.Category = r.Text() }),
+		jsonread.May("units", func(r *jsonread.Reader, a *Area) { a.Units = jsonread.List(r, readUnit) }),
 		jsonread.May("floor", func(r *jsonread.Reader, a *Area) { a.Floor = r.Name() }),
 		jsonread.May("x", func(r *jsonread.Reader, a *Area) { a.X = r.Number() }),
 		jsonread.May("y", func(r *jsonread.Reader, a *Area) { a.Y = r.Number() }),
@@ -106,6 +107,7 @@ func readSection(r *jsonread.Reader, s *Section)   { jsonread.Object(r, sectionF
 func readRow(r *jsonread.Reader, w *Row)           { jsonread.Object(r, rowFields, w) }
 func readSeat(r *jsonread.Reader, s *Seat)         { jsonread.Object(r, seatFields, s) }
 func readArea(r *jsonread.Reader, a *Area)         { jsonread.Object(r, areaFields, a) }
+func readUnit(r *jsonread.Reader, name *string)    { *name = r.Name() }
 func readPoint(r *jsonread.Reader, p *Point)       { jsonread.Object(r, pointFields, p) }
 
 // readRowKind reads the name of a kind of row. It notes an unknown name as a problem, and then returns RowOrdinary.

@@ -86,6 +86,16 @@ func (e *encoder) area(a *Area) {
 	e.optional("floor", a.Floor)
 	e.coordinate("x", a.X)
 	e.coordinate("y", a.Y)
+	if len(a.Units) == 0 {
+		return
+	}
+	e.key("units")
+	e.open('[')
+	for _, name := range a.Units {
+		e.comma()
+		e.quote(name)
+	}
+	e.close(']')
 }
 
 // points writes a list of points, or nothing if the list is empty.

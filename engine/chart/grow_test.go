@@ -3,6 +3,7 @@ package chart
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -164,7 +165,7 @@ func checkGrown(t *rapid.T, before, x, to *Index, renamed map[string]string) {
 		}
 	}
 	for position, a := range to.Areas() {
-		if n, ok := x.FindArea(a.AreaID); !ok || x.AreaPlace(uint32(n)) != uint32(position) || x.Areas()[n] != a {
+		if n, ok := x.FindArea(a.AreaID); !ok || x.AreaPlace(uint32(n)) != uint32(position) || !reflect.DeepEqual(x.Areas()[n], a) {
 			t.Fatalf("area %s has number %d, %v", a.AreaID, n, ok)
 		}
 	}

@@ -58,6 +58,7 @@ func (c *Chart) check(name func(Place) string, categoriesRead bool) []Problem {
 
 	// Check the rules that involve several elements.
 	v.floors(c)
+	v.units(c)
 	v.drawings(c)
 	v.whole(c)
 
@@ -166,6 +167,27 @@ func (v *checker) area(p Place, a *Area) {
 	v.position(p, a.X, a.Y)
 	if a.Capacity < 0 || a.Capacity > MaxCapacity {
 		v.note(p.of("capacity"), "capacity %d is not between 0 and %d", a.Capacity, MaxCapacity)
+	}
+}
+
+// units checks the units of all areas. They have a namespace of their own, since no claim names them.
+func (v *checker) units(c *Chart) {
+	taken := make(map[string]Place)
+	for i, a := range c.Areas {
+		p := Place{Kind: AnArea, I: i}
+		if len(a.Units) > 0 && a.Capacity > len(a.Units) {
+			v.note(p.of("capacity"), "capacity %d is above the area's %d units", a.Capacity, len(a.Units))
+		}
+		for _, name := range a.Units {
+			if IsID(name) {
+				v.unique(p.of("units"), "unit", name, taken)
+			} else {
+				v.note(p.of("units"), "%s is not a valid unit: use 1–%d of the characters A-Z a-z 0-9 . _ -", quoteShort(name), MaxID)
+			}
+		}
+	}
+	if len(taken) > MaxUnits {
+		v.note(Place{}, "has %d units; at most %d can be assigned", len(taken), MaxUnits)
 	}
 }
 

@@ -26,6 +26,7 @@ type Item struct {
 	Reason string    `json:"reason,omitempty"` // as it was given
 	Door   string    `json:"door,omitempty"`   // of a scan
 	Places []Place   `json:"places,omitempty"` // the tickets that it is about, if that is known
+	Units  []string  `json:"units,omitempty"`  // only Assigned has them
 	// WaivedFees are the names of the fees that staff have waived, ascending. Only Booked has them.
 	WaivedFees []string `json:"waived_fees,omitempty"`
 
@@ -72,4 +73,6 @@ const (
 	DisputeWon      Type = "dispute_won"
 	DisputeLost     Type = "dispute_lost"
 	EventCancelled  Type = "event_cancelled"
+	Assigned        Type = "assigned" // Units, such as rooms, in place of any earlier ones
+	Unassigned      Type = "unassigned"
 )

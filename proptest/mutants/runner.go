@@ -48,6 +48,7 @@ var suites = []suite{
 	{"seasons", "engine/features", "SeasonsFromSeeds", 60, 1},
 	{"spans", "engine/features", "SpansFromSeeds", 60, 1},
 	{"views", "engine/features", "ViewsFromSeeds", 40, 1},
+	{"units", "engine/units", "UnitsFromSeeds", 30, 2},
 	{"claims", "engine/claims", "ClaimsAgainstModel|LostClaimsStayOutOfTheLog", 60, 4},
 }
 

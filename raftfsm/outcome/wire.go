@@ -81,6 +81,7 @@ var Numbered = map[uint16]error{
 	530: inventory.ErrNotAccepted, 531: waitroom.ErrNotWaiting, 532: waitroom.ErrTooManyChannels, 533: waitroom.ErrInUse,
 	590: inventory.ErrTourLimit, 591: inventory.ErrPromised, 592: inventory.ErrProductLimit,
 	560: network.ErrPlaces, 561: network.ErrKeys, 562: network.ErrParties, 563: network.ErrMail,
+	720: boxoffice.ErrNotCurrentNight, 721: boxoffice.ErrUnitUnavailable, 722: boxoffice.ErrTooFewUnits,
 }
 
 // byNumber lists the keys of Numbered in the order in which Number tries them. Errors that wrap another error come first, because

@@ -109,7 +109,7 @@ func (c *Adjust) apply(o *Office, now int64, out *shard.Result) {
 //	inventory.ErrSeatsUnavailable  the code's quantity is how many places can be taken
 //	inventory.ErrLimitExceeded     the area would grow beyond its limits
 //
-// Other errors are inventory.ErrPromised, ErrSettingsChanged and ErrEventCancelled. Read-only.
+// Other errors are ErrTooFewUnits with the area in out.Number, inventory.ErrPromised, ErrSettingsChanged and ErrEventCancelled. Read-only.
 func (c *Adjust) Refuse(o *Office, now int64, out *shard.Result) error {
 	for i := range c.Nights {
 		if err := c.refuseNight(o, now, i, out); err != nil {
@@ -148,6 +148,10 @@ func (c *Adjust) refuseNight(o *Office, now int64, index int, out *shard.Result)
 		if line.Delta > 0 && !e.Area(int(line.Area)).MayGrowBy(line.Delta) {
 			out.Conflicts = append(out.Conflicts, inventory.Conflict{Seat: inventory.AreaCode(line.Area, 0)})
 			return inventory.ErrLimitExceeded
+		}
+		if units := e.Plan().UnitsIn(line.Area); units > 0 && int64(e.Area(int(line.Area)).Capacity)+line.Delta > int64(units) {
+			out.Number = line.Area
+			return ErrTooFewUnits
 		}
 	}
 

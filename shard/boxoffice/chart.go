@@ -151,6 +151,7 @@ func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 			out.Err = ErrChartChanged
 		case c.IfVersion != 0 && c.IfVersion != history.version():
 			out.Err = ErrSettingsChanged
+		case c.refusesUnits(o, now, out): // it has set out.Err
 		// If prices change, keep saves the present settings for the existing holds, and fails if there is no room.
 		case c.Priced && !history.keep(e):
 			out.Err = ErrTooManySettings
@@ -167,6 +168,7 @@ func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 		e.ChangeSettings(c.Meta, e.OnsaleAt(), e.OffsaleAt(), e.Rules())
 		out.Count = o.noteNewSettings(now, c.Event, history)
 		c.noteRenamed(o, now, e)
+		o.dropRemovedUnits(now, e)
 
 		// Offers.After carries the former names of categories over to the new rules, so that a waiting buyer's request stays valid.
 		limits := e.HoldLimits()
@@ -178,6 +180,14 @@ func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 			o.write(c.Event).waitlist.merge(o.gen, into)
 		}
 	})
+}
+
+// refusesUnits reports whether the new plan's units do not suit the event, and then sets out.Err.
+func (c *ChangeChart) refusesUnits(o *Office, now int64, out *shard.Result) bool {
+	if plan, err := o.seats.Plan(c.Plan); err == nil { // State.ChangeChart reports a bad plan
+		out.Err = o.refuseUnits(now, c.Event, plan, out)
+	}
+	return out.Err != nil
 }
 
 // noteRenamed moves the bookings of renamed seats to the end of the feed.
@@ -225,9 +235,12 @@ func planHasCategory(plan *seating.Plan, category uint32) bool {
 }
 
 // RefuseChart returns why the state of an event's sale keeps it from moving to a plan now, and sets out.Conflicts. Read-only.
-func (o *Office) RefuseChart(event uint32, plan *seating.Plan, out *shard.Result) error {
+func (o *Office) RefuseChart(now int64, event uint32, plan *seating.Plan, out *shard.Result) error {
 	if o.IsCancelled(event) {
 		return ErrEventCancelled
+	}
+	if err := o.refuseUnits(now, event, plan, out); err != nil {
+		return err
 	}
 	return o.seats.RefuseChart(event, plan, o.ForResale(event), out)
 }

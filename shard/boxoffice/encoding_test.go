@@ -22,6 +22,8 @@ var encodings = []struct {
 	{&Adjust{Nights: []AdjustNight{{1, 2, []AdjustLine{{AreaDelta{3, -4}, true, 5}}}}, Reason: "a", By: "b", Override: true, Key: inventory.Key{Hash: [16]byte{6}}}, "0101020103070105016101620106"},
 	{&CancelEvent{Event: 1, Reason: "ill", Refund: true}, "0103696c6c01"},
 	{&EndEvents{Events: []uint32{1, 2}}, "020102"},
+	{&Assign{Event: 1, Booking: 2, Revision: 3, Previous: &UnitNight{4, 5}, Nights: []UnitNight{{6, 7}}, Named: true, Units: []string{"u"}}, "01020301040a01060e01010175"},
+	{&ChangeNights{Span: []UnitNight{{1, 2}}}, strings.Repeat("00", 66) + "010104"},
 	{&StartRenewals{Event: 1, Campaign: Campaign{Package: "a", Nights: []uint32{1, 2}, FromGroup: 3, FromEvent: 4, FromPackage: "b", Channel: "c", Deadline: 5}}, "0100000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000001610201020304016201630a"},
 	{&Renew{Campaign: 1, Round: 2, Status: CampaignDone, Terms: Terms{[]EventTerms{{Event: 3}}}, Subscribers: []Subscriber{
 		{Subscription{4, 5, 6}, []byte("a"), []WantedPlace{{MissedPlace{"b", true, MissUnpriced, 7}, []uint32{8}, "c"}}, true},

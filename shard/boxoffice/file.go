@@ -32,6 +32,7 @@ type file struct {
 	mail        mailLogs    // what buyers were told by mail
 	confirms    confirms    // the holds that Confirm has refused, or booked after their expiry
 	adjustments adjustments // the deliveries and write-offs of areas
+	assignments assignments // the units of bookings
 	ledgers     []anyLedger // the ledgers of the fields above, in the order in which a snapshot stores them
 
 	// These fields are derived, and are in no snapshot.
@@ -69,10 +70,11 @@ func newFile(event uint32) *file {
 	f.sellers.init()
 	f.mail.init()
 	f.adjustments.init()
+	f.assignments.init()
 	f.confirms.init()
 	f.ledgers = []anyLedger{
 		f.terms.ledger, f.orders.ledger, f.paid.ledger, f.waitlist.ledger, f.resale.ledger, f.checkins.ledger, f.vouchers.ledger,
-		f.waitlist.rounds, f.journal.ledger, f.sellers.ledger, f.mail.ledger, f.adjustments.ledger, f.confirms.ledger,
+		f.waitlist.rounds, f.journal.ledger, f.sellers.ledger, f.mail.ledger, f.adjustments.ledger, f.assignments.ledger, f.confirms.ledger,
 	}
 	f.setHeader(header{})
 	return f
@@ -146,6 +148,7 @@ func (o *Office) checkFile(f *file) error {
 		checkAll(f.ledgers), f.header.settings.check(e), f.header.cancellation.check(e), f.terms.check(e), f.orders.check(e), f.paid.check(e),
 		f.waitlist.check(e), f.resale.check(e, &f.paid), o.checkAwaiting(f, e), f.checkins.check(e), f.vouchers.check(),
 		f.journal.check(o.seats, e), f.sellers.check(e), f.mail.check(e), f.adjustments.check(e), f.confirms.check(e), f.issued.check(), f.checkVoucherCounts(),
+		f.assignments.check(e),
 	)
 	if err != nil {
 		return fmt.Errorf("the file of event %s: %w", e.ID(), err)

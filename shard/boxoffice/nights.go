@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
+	"github.com/usherhq/usher/shard/seating"
 )
 
 // This file changes a booking of several events, or "nights", such as a season ticket or a hotel stay. Such a booking is a "bundle"
@@ -43,6 +44,8 @@ type ChangeNights struct {
 	Stay     *Stay // set if a span is extended, shortened or shifted
 
 	Order *OrderSeen // set if Stay adds nights: the span that they were listed from
+
+	Span []UnitNight // set if Stay adds nights that have units: all nights from the stay's new first through its new last
 }
 
 var opChangeNights = opcode.Define[ChangeNights](opcode.Op{Number: 228, Since: shard.SeasonsVersion, Office: true})
@@ -56,6 +59,9 @@ func (c *ChangeNights) RequestKey() (uint32, *inventory.Key) { return c.Event, &
 func (c *ChangeNights) MinVersion() uint32 {
 	if c.Order != nil {
 		return SeriesOrderVersion
+	}
+	if len(c.Span) > 0 {
+		return seating.UnitsClusterVersion
 	}
 	return 0
 }
@@ -77,6 +83,7 @@ func (c *ChangeNights) Fields(f *fields.Fields) {
 	f.U32(&c.Revision)
 	fields.Optional(f, &c.Stay, (*Stay).list)
 	fields.Optional(f, &c.Order, (*OrderSeen).list)
+	listUnitNights(f, &c.Span)
 }
 
 // listNight encodes or decodes a change, preceded by its length so that it can get further fields.
@@ -305,6 +312,7 @@ func (c *ChangeNights) carryOut(o *Office, now int64, extra uint32, aside []uint
 	}
 	if c.Stay != nil {
 		c.changeStay(o, now, extra, aside)
+		c.extendUnits(o, now)
 		return
 	}
 

@@ -51,6 +51,8 @@ type Office struct {
 	worked int // work spent on offering seats to waiting lists
 	swept  int // what BeforeQueueOffers has ended or forgotten
 
+	amended []shard.Part // the booking records that may have lost units; empty between commands
+
 	// scratch is reused by searches for seats.
 	scratch inventory.Scratch
 }
@@ -71,7 +73,7 @@ func New(seats *shard.State) *Office {
 	o.rescheduled = newReschedules()
 	o.initOrderIndexes()
 	seats.SetOffice(o)
-	seats.WatchBookings(o.recountBookingsUse)
+	seats.WatchBookings(o.bookingAmended)
 	return o
 }
 
@@ -211,6 +213,7 @@ func (o *Office) After(now int64) {
 	o.callOffSales(now, tooLate) // refunds the sales for cancelled events
 	o.followPayments(now)        // continues the exchanges and resales whose payments have changed
 	o.followQueues(now)          // wakes the waiting lists that a waiting room had held up
+	o.dropLostUnits(now)         // frees the rooms of the places that bookings have lost
 	o.serveFreed(now)            // offers the freed seats to waiting lists
 }
 

@@ -41,6 +41,7 @@ const (
 	frameSellers      frame.Kind = 56
 	frameMail         frame.Kind = 57
 	frameAdjustments  frame.Kind = 100
+	frameAssignments  frame.Kind = 101
 	frameConfirms     frame.Kind = 104
 	frameTrailer      frame.Kind = 255
 )

@@ -56,8 +56,9 @@ const (
 	ChangeImported    ChangeKind = 10
 	ChangeResale      ChangeKind = 11 // tickets were put up for resale, or withdrawn from it
 	ChangeDisputed    ChangeKind = 15 // a dispute has opened, has closed, or has replaced a refund
+	ChangeAssigned    ChangeKind = 16 // it has got units, such as rooms, or other ones, or none
 
-	lastChange = ChangeDisputed
+	lastChange = ChangeAssigned
 )
 
 // The kinds of notifications, which are not about one booking. The numbers are in snapshots and never change.

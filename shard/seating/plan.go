@@ -25,6 +25,7 @@ type Plan struct {
 	categories, sections uint16 // how many there are
 	focal                point  // the best seats are near this point, unless a request names another
 	areas                []PlanArea
+	units                units
 	numbers              *numbering // nil if each seat's number is its position
 	whole                []Run      // rows that are sold whole, by the positions of their seats, ascending
 	inWhole              SeatSet    // the seats of these rows; nil if there are none
@@ -72,6 +73,7 @@ type PlanSpec struct {
 	Categories, Sections uint16 // how many there are
 	Seats                []PlanSeat
 	Areas                []PlanArea
+	Units                []Unit
 	FocalX, FocalY       int32 // the best seats are near this point, unless a request names another
 	// Numbers gives the Seats their numbers in an event whose chart has changed. Areas, Categories and Sections are then in the
 	// order of their numbers too, and include any that were taken out of the chart.

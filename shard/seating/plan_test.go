@@ -12,7 +12,7 @@ import (
 
 // spec returns the PlanSpec that describes the plan.
 func (p *Plan) spec() *PlanSpec {
-	s := &PlanSpec{Categories: p.categories, Sections: p.sections, Areas: p.areas, FocalX: p.focal.x, FocalY: p.focal.y, Numbers: p.Numbers()}
+	s := &PlanSpec{Categories: p.categories, Sections: p.sections, Areas: p.areas, Units: p.Units(), FocalX: p.focal.x, FocalY: p.focal.y, Numbers: p.Numbers()}
 	for seat := range p.Seats() {
 		s.Seats = append(s.Seats, p.Seat(seat))
 	}

@@ -32,10 +32,14 @@ import (
 // A plan whose Numbers count no seat, because its event has only ever had areas, has seatlessVersion. Only the length of the memo and
 // the memo come after the version. Old logs have such plans with extendedVersion, where they read as having no Numbers. These were
 // rejected, and must stay so.
+//
+// A plan with units begins with unitsVersion, their number, and for each its area, the length of its name, and the name. A document of
+// one of the other versions follows.
 const (
 	planVersion     = 1
 	extendedVersion = 2
 	seatlessVersion = 3
+	unitsVersion    = 4
 )
 
 // SeatlessClusterVersion is the cluster version from which all nodes can decode a plan whose Numbers count no seat.
@@ -102,7 +106,7 @@ func (s *PlanSpec) Encode() []byte {
 	for i := range s.Seats {
 		b = last.append(b, &s.Seats[i], i == 0)
 	}
-	return b
+	return withUnits(b, s.Units)
 }
 
 // whole returns the positions of the first seats of rows that are sold whole.
@@ -196,6 +200,8 @@ func (r *planReader) fail(format string, args ...any) {
 
 // plan reads the whole document. The result is valid only if r.err is nil.
 func (r *planReader) plan() *Plan {
+	units := r.units()
+
 	// Read the version, and the fields of the extended version.
 	var numbers *numbering
 	var whole []Run
@@ -215,7 +221,7 @@ func (r *planReader) plan() *Plan {
 
 	// Read the header, the areas and the seats.
 	p := &Plan{
-		numbers: numbers, whole: whole,
+		numbers: numbers, whole: whole, units: units,
 		categories: uint16(r.number("categories", MaxPlanGroups)), sections: uint16(r.number("sections", MaxPlanGroups)),
 		focal: point{int32(r.number("focal x", MaxCoordinate)), int32(r.number("focal y", MaxCoordinate))},
 	}
@@ -236,7 +242,8 @@ func (r *planReader) plan() *Plan {
 		return p
 	}
 
-	// Check the extended fields against the seats.
+	// Check the extended fields against the areas and the seats.
+	r.checkUnits(p)
 	for _, row := range whole {
 		if row.First >= uint32(seats) || p.traits[row.First]&isRow == 0 {
 			r.fail("no row begins with seat %d", row.First)

@@ -40,6 +40,7 @@ type compactArea struct {
 	Category string `json:"category"`
 	Floor    string `json:"floor,omitempty"`
 	compactPoint
+	Units []string `json:"units,omitempty"`
 }
 
 type compactSection struct {
@@ -99,7 +100,7 @@ func Compact(canonical []byte) []byte {
 		out.Sections = append(out.Sections, section)
 	}
 	for _, a := range c.Areas {
-		out.Areas = append(out.Areas, compactArea{a.AreaID, a.Name, a.Capacity, a.Category, a.Floor, compactPoint{a.X, a.Y}})
+		out.Areas = append(out.Areas, compactArea{a.AreaID, a.Name, a.Capacity, a.Category, a.Floor, compactPoint{a.X, a.Y}, a.Units})
 	}
 	for _, p := range c.FocalPoints {
 		out.FocalPoints = append(out.FocalPoints, compactPoint{&p.X, &p.Y})

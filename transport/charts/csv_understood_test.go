@@ -2,6 +2,7 @@ package charts
 
 import (
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -184,7 +185,7 @@ func TestStandingRoom(t *testing.T) {
 	for i, a := range r.Chart.Areas {
 		a.X = nil
 		a.Y = nil
-		if a != want[i] {
+		if !reflect.DeepEqual(a, want[i]) {
 			t.Errorf("%+v", a)
 		}
 	}

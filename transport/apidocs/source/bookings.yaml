@@ -1344,6 +1344,7 @@ components:
         series: {type: string, description: 'Set if the booking''s [nights](#nights-of-a-booking) can change alone, or be exchanged.'}
         package: {type: string, description: 'The [package](/docs/api/seasons) that was sold.'}
         through: {$ref: '#/components/schemas/EventID', description: 'Of a [span](/docs/reference/spans): its last event that has not ended.'}
+        units: {type: array, items: {$ref: '#/components/schemas/AssignedUnit'}, description: 'Its [assigned](/docs/api/series#assign-rooms) rooms, by their first nights.'}
         holder_id: {type: string}
         payment_id: {type: string, description: 'The provider''s payment id. For `external` and a [confirmation](#confirm-a-hold), the shop''s `reference`.'}
         payment_method: {type: string, description: 'As in the [request](#paymentrequest).'}
@@ -1456,19 +1457,34 @@ components:
         event_id: {$ref: '#/components/schemas/EventID'}
         items: {type: array, items: {$ref: '#/components/schemas/HistoryItem'}, description: Oldest first.}
         ended: {type: array, items: {$ref: '#/components/schemas/HistoryPlace'}, description: 'The places of the tickets that were cancelled or resold, or are for resale.'}
+    AssignRequest:
+      type: object
+      description: At most one of the fields may be set.
+      additionalProperties: false
+      properties:
+        units: {type: array, minItems: 1, maxItems: 1000, items: {type: string}, description: 'The stay gets exactly these. They may be fewer than its places.'}
+        exclude: {type: array, maxItems: 1000, items: {type: string}, description: 'The stay gets any units but these, and leaves those of them that it has.'}
+        unassign: {type: boolean, default: false, description: The stay gives back all its units.}
+    AssignedUnit:
+      type: object
+      required: [unit, event_ids]
+      properties:
+        unit: {type: string}
+        event_ids: {type: array, items: {$ref: '#/components/schemas/EventID'}, description: 'The nights on which the booking has it, by date, including past ones.'}
     HistoryItem:
       type: object
       required: [type, at]
       properties:
         type:
           type: string
-          enum: [booked, imported, changed, moved, reissued, tickets_cancelled, cancelled, returned, paid_out, kept_refunded, tender_corrected, listed, withdrawn, resold, checked_in, checked_out, scanned_twice, disputed, dispute_won, dispute_lost, event_cancelled]
+          enum: [booked, imported, changed, moved, reissued, tickets_cancelled, cancelled, returned, paid_out, kept_refunded, tender_corrected, listed, withdrawn, resold, checked_in, checked_out, scanned_twice, disputed, dispute_won, dispute_lost, event_cancelled, assigned, unassigned]
           description: '`changed` is about the order details, and `moved` about seats or ticket types. `returned` is the refund of a payment for a move that was not made. `listed` and `withdrawn` are about resale. `scanned_twice` means that a door that was offline has admitted a ticket that was in already.'
         at: {type: string, format: date-time}
         by: {type: string, description: 'A seller, or the name of a key or a person.'}
         reason: {type: string, description: 'The `Usher-Reason` of the call, or the reason for a dispute or for the event''s cancellation.'}
         door: {type: string, description: Of a scan.}
         places: {type: array, items: {$ref: '#/components/schemas/HistoryPlace'}, description: 'For a reissue, a resale or a scan: the places that its tickets have now.'}
+        units: {type: array, items: {type: string}, description: 'For `assigned`: all units that the booking then had.'}
         waived_fees: {type: array, items: {type: string}, description: 'For `booked`: the names of the fees that staff have waived. The [audit log](/docs/operations/security#audit-log) says who did.'}
         method: {type: string, description: 'The payment method that the amounts are about, if it is only one.'}
         paid: {$ref: '#/components/schemas/Money'}

@@ -299,7 +299,7 @@ paths:
                 version: 31
                 seats: {total: 39616, available: 39590, held: 4, booked: 21, blocked: 1}
                 status: open
-      x-errors: [unknown_event, unknown_chart, seats_unavailable, places_promised, settings_changed, too_many_changes, quota_exceeded, idempotency_mismatch]
+      x-errors: [unit_unavailable, too_few_units, unknown_event, unknown_chart, seats_unavailable, places_promised, settings_changed, too_many_changes, quota_exceeded, idempotency_mismatch]
 components:
   schemas:
     ChartPage:
@@ -539,6 +539,7 @@ components:
         name: {type: string}
         category: {type: string, description: One of `categories`.}
         capacity: {type: integer, format: int64, minimum: 0, maximum: 1000000, description: The number of people it can hold.}
+        units: {type: array, items: {type: string}, description: 'Names its places, such as the [rooms of one type](/docs/reference/spans#room-types): none, or at least `capacity`. Same format as a `seat_id`, and unique among the chart''s units.'}
         floor: {type: string, description: 'The same as for a section.'}
         x: {type: number, description: The position of its center.}
         y: {type: number}

@@ -450,6 +450,24 @@ companion_needs_accessible:
   group: Seats
   cause: 'The event has `pair_companions`, and the buyer asks for a companion seat without an accessible seat.'
   do: 'Add an accessible seat, or choose other seats. Staff can sell it alone at the counter.'
+not_current_night:
+  status: 409
+  title: The stay does not include the current night
+  group: Seats
+  cause: 'The stay has not begun, is over or cancelled, or has no place in an area with `units` on the [current night](/docs/reference/spans#the-current-night).'
+  do: 'Assign the room at arrival. Until then, keep the guest''s preference in `metadata`.'
+unit_unavailable:
+  status: 409
+  title: The unit is not available
+  group: Seats
+  cause: 'Another booking has a [unit](/docs/reference/spans#room-types) that the request names, or all free units are excluded. Or a new chart would rename, move or remove an assigned unit.'
+  do: 'Name another unit or none, or move the other guest first.'
+too_few_units:
+  status: 409
+  title: The area would have more places than units
+  group: Seats
+  cause: 'An adjustment, or a new chart together with earlier adjustments, would give an area more places than it has [units](/docs/reference/spans#room-types).'
+  do: 'Add the units to the chart first, or lower the count.'
 orphan_seats:
   status: 409
   title: Single seats would be left isolated

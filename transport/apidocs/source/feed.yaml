@@ -18,6 +18,7 @@ tags:
     | `booking.changed` | its [order details](/docs/api/bookings#order-details) were updated or [erased](/docs/api/erasures), a payout was recorded, its ledger was corrected, or tickets were reissued or got other types or labels |
     | `booking.imported` | it was imported from [another system](/docs/api/bookings#import-bookings). Webhooks skip this type [by default](/docs/reference/feed#imported-bookings) |
     | `booking.resale` | tickets were [listed for resale](/docs/api/waiting-list#offer-tickets-for-resale), or withdrawn from it |
+    | `booking.assigned` | it has got [rooms](/docs/reference/spans#room-types), other ones, or none; see `units` |
     | `booking.checked_in` | one of its [tickets](/docs/api/door) was checked in, or a check-in was undone; see each ticket's `checked_in_at` |
 
     Event notifications, which are not about a single booking, are opt-in. Enable them with `?news=true`, or with `--hook-news` for
@@ -172,7 +173,7 @@ components:
       required: [id, type, timestamp, data]
       properties:
         id: {type: string, description: 'Identifies the change, is the same for all readers, and does not occur in other installations. A booking''s ids increase in bytewise order, unless the server is restored from a backup.'}
-        type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.disputed, booking.checked_in, booking.changed, booking.imported, booking.resale], description: 'The [type of the latest change](#feed-and-webhooks).'}
+        type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.disputed, booking.assigned, booking.checked_in, booking.changed, booking.imported, booking.resale], description: 'The [type of the latest change](#feed-and-webhooks).'}
         timestamp: {type: string, format: date-time, description: When it changed.}
         data: {$ref: '#/components/schemas/Booking', description: 'The current state of the booking. A multi-event booking is a single feed item, with its parts in `items`.'}
     NewsItem:
@@ -246,7 +247,7 @@ components:
       description: 'A [FeedItem](#feeditem) whose `id` is in the header.'
       required: [type, timestamp, data]
       properties:
-        type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.disputed, booking.checked_in, booking.changed, booking.imported, booking.resale, event.changed, event.cancelled, event.ended, event.deleted, waitlist.offered, queue.admitted, stock.changed], description: 'The [type of the latest change](#feed-and-webhooks).'}
+        type: {type: string, enum: [booking.created, booking.captured, booking.seats_cancelled, booking.moved, booking.cancelled, booking.refunded, booking.uncollected, booking.disputed, booking.assigned, booking.checked_in, booking.changed, booking.imported, booking.resale, event.changed, event.cancelled, event.ended, event.deleted, waitlist.offered, queue.admitted, stock.changed], description: 'The [type of the latest change](#feed-and-webhooks).'}
         timestamp: {type: string, format: date-time, description: When it changed.}
         data: {description: 'The current state of the booking or, for a notification, of the event, waiting list entry, admission or stock.', oneOf: [{$ref: '#/components/schemas/Booking'}, {$ref: '#/components/schemas/Event'}, {$ref: '#/components/schemas/WaitlistEntry'}, {$ref: '#/components/schemas/DeletedEvent'}, {$ref: '#/components/schemas/QueueAdmission'}, {$ref: '#/components/schemas/StockLevels'}]}
     NoticeResult:

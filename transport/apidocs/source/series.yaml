@@ -91,6 +91,52 @@ paths:
                 categories: {premium: {left: 10, amount: {amount: 12000, currency: EUR}}}
                 areas: {}
       x-errors: [unknown_event, not_on_sale, event_cancelled]
+  /v1/bookings/{booking_id}/assign:
+    post:
+      operationId: assign
+      tags: [Series]
+      x-right: run
+      summary: Assign rooms
+      description: |
+        Sets the [units](/docs/reference/spans#room-types) of a stay that includes the current night, until its departure or its next gap.
+        With `{}`, the stay keeps the units that it has, and each of its other places gets a free one. There always is one.
+      parameters:
+      - {$ref: '#/components/parameters/BookingID'}
+      - {$ref: '#/components/parameters/OfHolder'}
+      - {$ref: '#/components/parameters/Holder'}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/AssignRequest'}
+            example: {units: ['101']}
+      responses:
+        '200':
+          description: The booking, with its units.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Booking'}
+      x-errors: [unknown_booking, not_current_night, unit_unavailable, booking_changed, idempotency_mismatch]
+  /v1/events/{event_id}/units:
+    get:
+      operationId: units
+      tags: [Series]
+      x-right: read
+      summary: List the rooms of a night
+      description: |
+        Returns each [unit](/docs/reference/spans#room-types) of the event with the booking that has it, and the bookings that still lack units.
+      parameters:
+      - {$ref: '#/components/parameters/EventID'}
+      - {$ref: '#/components/parameters/Consistency'}
+      responses:
+        '200':
+          description: The units.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/NightUnits'}
+              example: {event_id: 'metalist:2030-05-01:19:30', units: [], unassigned: []}
+      x-errors: [unknown_event]
   /v1/events/{event_id}/series/seats:
     post:
       operationId: blockInSeries
@@ -306,6 +352,29 @@ components:
       properties:
         name: {type: string}
         left: {type: integer, format: int64, description: The seats and places on general sale.}
+    NightUnits:
+      type: object
+      required: [event_id, units, unassigned]
+      properties:
+        event_id: {$ref: '#/components/schemas/EventID'}
+        ends_at: {type: string, format: date-time, description: 'When the next night becomes the [current one](/docs/reference/spans#the-current-night). Absent if the event has no units.'}
+        units: {type: array, items: {$ref: '#/components/schemas/Unit'}, description: In chart order.}
+        unassigned: {type: array, items: {$ref: '#/components/schemas/Unassigned'}, description: In the order of their sale.}
+    Unit:
+      type: object
+      required: [unit, area_id]
+      properties:
+        unit: {type: string}
+        area_id: {type: string}
+        booking_id: {type: string, description: Absent if the unit is free.}
+    Unassigned:
+      type: object
+      description: The places of a booking in one area that have no unit yet.
+      required: [booking_id, area_id, quantity]
+      properties:
+        booking_id: {type: string}
+        area_id: {type: string}
+        quantity: {type: integer, format: int64}
     Availability:
       type: object
       required: [event_id, through, events, status, categories, areas]

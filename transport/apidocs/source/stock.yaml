@@ -140,7 +140,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/StockLevels'}
               example: {stock_id: 'club:2030-05-01:21:00', items: {pit: {free: 220, held: 0, sold: 0, blocked: 0, on_hand: 220}}}
-      x-errors: [unknown_event, unknown_item, unknown_area, out_of_stock, count_changed, places_promised, event_cancelled, quota_exceeded, idempotency_mismatch]
+      x-errors: [unknown_event, unknown_item, unknown_area, out_of_stock, count_changed, too_few_units, places_promised, event_cancelled, quota_exceeded, idempotency_mismatch]
 components:
   parameters:
     StockID:

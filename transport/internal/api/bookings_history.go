@@ -24,7 +24,7 @@ const maxActions = 1000
 // names of staff.
 func (a *API) historyRoutes() []Route {
 	return []Route{
-		dispatch.Define("GET", "/v1/bookings/{booking_id}/history", access.Read, scope.Booking, readHistoryID, a.bookingHistory, dispatch.OK).Costly(),
+		dispatch.Define("GET", "/v1/bookings/{booking_id}/history", access.Read, scope.Booking, readStaffID("booking_id"), a.bookingHistory, dispatch.OK).Costly(),
 	}
 }
 
@@ -42,14 +42,16 @@ func (a *API) bookingHistory(ctx context.Context, bookingID string) (history.His
 	return h, err
 }
 
-// readHistoryID returns the booking's ID. It rejects a request in which a proxy names a buyer, because a server that trusts its callers
-// would otherwise take that buyer for staff. ActFor("") sets c.Caller.Holder to the buyer whom the request's header or token names, if
-// there is one.
-func readHistoryID(c *Request) string {
-	if c.ActFor("") && c.Caller.Holder != "" {
-		c.Reject(&problem.Problem{Kind: problem.Forbidden, Detail: "a history is for staff, but " + dispatch.HolderHeader + " names a buyer"})
+// readStaffID returns a decoder for an ID in the path. It rejects a request in which a proxy names a buyer, because a server that trusts
+// its callers would otherwise take that buyer for staff. ActFor("") sets c.Caller.Holder to the buyer whom the request's header or token
+// names, if there is one.
+func readStaffID(name string) func(*Request) string {
+	return func(c *Request) string {
+		if c.ActFor("") && c.Caller.Holder != "" {
+			c.Reject(&problem.Problem{Kind: problem.Forbidden, Detail: "this read is for staff, but " + dispatch.HolderHeader + " names a buyer"})
+		}
+		return dispatch.ReadID(name)(c)
 	}
-	return dispatch.ReadID("booking_id")(c)
 }
 
 // auditedCall says what a route does to a booking.
@@ -70,6 +72,7 @@ var auditedCalls = map[string]auditedCall{
 	"POST /cancel":   {cancellations, history.TicketsCancelled},
 	"POST /move":     {[]history.Type{history.Moved}, history.Moved},
 	"POST /reissue":  {[]history.Type{history.Reissued}, history.Reissued},
+	"POST /assign":   {itemTypes: []history.Type{history.Assigned, history.Unassigned}},
 	"POST /payout":   {itemTypes: []history.Type{history.PaidOut}},
 	"POST /refund":   {itemTypes: []history.Type{history.KeptRefunded}},
 	"POST /tender":   {itemTypes: []history.Type{history.TenderCorrected}},

@@ -44,7 +44,7 @@ func (a *API) boxOfficeRoutes() []Route {
 	return slices.Concat(
 		a.venueRoutes(), a.seriesRoutes(), a.draftRoutes(), a.voucherRoutes(), a.importRoutes(), a.counterRoutes(), a.webhookRoutes(),
 		a.orderRoutes(), a.moveRoutes(), a.disputeRoutes(), a.historyRoutes(), a.waitlistRoutes(), a.resaleRoutes(),
-		a.doorRoutes(), a.reportRoutes(), a.mailRoutes(), a.packageRoutes(), a.spanRoutes(), a.renewalRoutes(),
+		a.doorRoutes(), a.reportRoutes(), a.mailRoutes(), a.packageRoutes(), a.spanRoutes(), a.unitRoutes(), a.renewalRoutes(),
 	)
 }
 

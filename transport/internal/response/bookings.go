@@ -43,6 +43,9 @@ func AppendBooking(to []byte, b *engine.Booking) []byte {
 	to = appendNonempty(to, `,"series":`, b.Series)
 	to = appendNonempty(to, `,"package":`, b.Package)
 	to = appendNonempty(to, `,"through":`, b.Through)
+	if len(b.Units) > 0 {
+		to = AppendValue(to, `,"units":`, b.Units)
+	}
 	if b.Tax != nil {
 		to = appendTax(append(to, `,"tax":`...), b.Tax)
 	}

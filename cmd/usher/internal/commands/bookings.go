@@ -28,6 +28,7 @@ type BookingsCmd struct {
 	Change         bookingsChangeCmd         `cmd:"" help:"Correct a booking's order number, names, e-mail or metadata."`
 	History        bookingsHistoryCmd        `cmd:"" help:"Show what has happened to a booking, by whom and why."`
 	Move           bookingsMoveCmd           `cmd:"" help:"Give tickets other seats, types or another night, and charge or refund the difference."`
+	Assign         bookingsAssignCmd         `cmd:"" help:"Give a stay its rooms at arrival, move it to others, or take them back."`
 	Reissue        bookingsReissueCmd        `cmd:"" help:"Give tickets new codes and end the old ones, e.g. after a phone was lost."`
 	Cancel         bookingsCancelCmd         `cmd:"" help:"Cancel a booking or some of its seats or nights, and refund them."`
 	Ledger         bookingsLedgerCmd         `cmd:"" help:"Show what was paid, refunded and kept for a booking."`
@@ -319,6 +320,8 @@ func printBooking(t *cli.Term, b *engine.Booking) {
 	for _, d := range b.Disputes {
 		t.Field("dispute", cli.Joined(d.DisputeID, string(d.Status), cli.MoneyText(&d.Amount), d.Reason))
 	}
+
+	printUnits(t, b)
 
 	// Print the tickets. Through, the last event of a stay, is set only for stays.
 	if b.Through != "" {

@@ -25,7 +25,7 @@ func (c *bookingsHistoryCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(client.BookingPath(id)+"/history"), func(t *cli.Term, h *history.History) {
 		table := cli.Table{Header: "TIME\tWHAT\tSEATS\tPAID\tREFUNDED\tOWED\tKEPT\tBY\tREASON"}
 		for _, it := range h.Items {
-			var places []string
+			places := it.Units
 			for _, p := range it.Places {
 				places = append(places, cmp.Or(p.SeatID, p.AreaID))
 			}

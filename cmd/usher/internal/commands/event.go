@@ -7,6 +7,7 @@ type EventCmd struct {
 	List             eventListCmd         `cmd:"" help:"List events, and how much of each is sold."`
 	Calendar         eventCalendarCmd     `cmd:"" help:"List the nights of a series, with what is left and the lowest price."`
 	Availability     eventAvailabilityCmd `cmd:"" help:"Show what is free throughout a span of a series, and what it costs."`
+	Units            eventUnitsCmd        `cmd:"" help:"Show which stay has which room on a night, and which stays have none."`
 	Show             eventShowCmd         `cmd:"" help:"Show an event: status, seats, prices, and the progress of refunds."`
 	Change           eventChangeCmd       `cmd:"" help:"Change an event's settings, such as prices or its date."`
 	Chart            eventChartCmd        `cmd:"" help:"Switch an event to another chart, to add, remove or rename seats."`

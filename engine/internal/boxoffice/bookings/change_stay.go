@@ -69,6 +69,7 @@ func planStay(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error) 
 	cmd.Revision = v.Office.RevisionOfNights(v.No, r.Booking)
 	if len(r.Stay.added) > 0 {
 		cmd.Order = r.Stay.order
+		cmd.Span = unitNights(r.Stay.span)
 	}
 	change := billing.StayChange{Command: cmd}
 	for _, night := range dropped {

@@ -242,6 +242,16 @@ func (t *timeline) addTickets(v txn.View, booking uint32) error {
 		}
 	}
 
+	for _, assignment := range v.Office.Assignments(v.No, booking) {
+		switch {
+		case assignment.At == 0: // it follows from another night, or from another change
+		case len(assignment.Units) == 0:
+			t.logged(history.Unassigned, assignment.At)
+		default:
+			t.logged(history.Assigned, assignment.At).Units = slices.Clone(assignment.Units)
+		}
+	}
+
 	// The event's cancellation is shown only if it affected this booking.
 	end := v.Seats().NightOf(v.No, booking).End
 	cancellation := v.Office.Cancellation(v.No)

@@ -65,7 +65,7 @@ func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move)
 			res.Err = boxoffice.ErrSettingsChanged // the plan was built from ref's chart, which may be outdated
 			return nil
 		}
-		res.Err = v.Office.RefuseChart(v.No, plan, &res)
+		res.Err = v.Office.RefuseChart(v.Now, v.No, plan, &res)
 		if ev := v.Inventory(); res.Err == nil && ev.Guarantees(v.Now) && !to.Override {
 			// The waiting room has guaranteed tickets to some buyers, so enough places must stay on general sale.
 			res.Err = ev.RefusePromised(v.Now, nil, ev.GeneralLostToChart(plan), &res.Outcome)

@@ -93,6 +93,7 @@ var typeNames = map[inventory.ChangeKind]string{
 	inventory.ChangeImported:    "booking.imported",
 	inventory.ChangeResale:      "booking.resale",
 	inventory.ChangeDisputed:    "booking.disputed",
+	inventory.ChangeAssigned:    "booking.assigned",
 
 	inventory.NewsEventChanged:   "event.changed",
 	inventory.NewsEventCancelled: "event.cancelled",

@@ -34,6 +34,7 @@ func FloorPlan(x *chart.Index) *seating.PlanSpec {
 	for i := range c.Areas {
 		m.spec.Areas = append(m.spec.Areas, seating.PlanArea{Capacity: uint32(c.Areas[i].Capacity), Category: m.category[c.Areas[i].Category]})
 	}
+	m.spec.Units = UnitsOf(x)
 	m.spec.FocalX, m.spec.FocalY = m.scale.convert(m.scale.focus())
 	return m.spec
 }
@@ -93,6 +94,7 @@ func grownPlan(g *chart.Grown) *seating.PlanSpec {
 	}
 	spec.Categories = uint16(len(c.Categories))
 	spec.Sections = uint16(len(c.Sections))
+	spec.Units = UnitsOf(x)
 	spec.Areas = nil
 	for i := range c.Areas {
 		spec.Areas = append(spec.Areas, seating.PlanArea{Capacity: uint32(c.Areas[i].Capacity), Category: categories[c.Areas[i].Category]})
@@ -103,6 +105,16 @@ func grownPlan(g *chart.Grown) *seating.PlanSpec {
 	spec.Numbers = seating.NumbersOf(count, seats)
 	spec.Numbers.Memo = g.Memo()
 	return spec
+}
+
+// UnitsOf returns the units of a chart as its plan lists them.
+func UnitsOf(x *chart.Index) (units []seating.Unit) {
+	for no, area := range x.Areas() {
+		for _, name := range area.Units {
+			units = append(units, seating.Unit{Name: name, Area: uint32(no)})
+		}
+	}
+	return units
 }
 
 // Every valid chart fits a plan: otherwise a length is negative, which does not compile.

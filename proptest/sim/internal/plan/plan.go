@@ -52,7 +52,7 @@ type Plan struct {
 	// season's packages are renewed.
 	Packages bool
 	// Spans adds a series of five nights that is also sold in spans of consecutive nights, like hotel stays. Buyers extend,
-	// shorten and shift their stays.
+	// shorten and shift their stays. A second series is sold by room type, and assigns its rooms.
 	Spans bool
 	// Eviction adds past events, which each node moves from memory to disk at a different time, and late refunds for these events. It
 	// cannot be combined with EarlyFaults.

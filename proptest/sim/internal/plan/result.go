@@ -43,7 +43,7 @@ func RarePaths() []string {
 		"multi-group rejection", "payment declined", "capture failed", "provider response lost", "move", "partial refund", "draw verified",
 		"exchange", "exchange paid", "exchange declined", "exchange contested", "exchange retried", "exchange with a voucher", "night cancelled",
 		"span sold", "span contested", "stay extended", "stay shortened", "stay shifted", "stay contested", "stay's payment declined",
-		"stay's change retried", "stay changed after eviction",
+		"stay's change retried", "stay changed after eviction", "unit assigned", "assignment retried", "assignment after eviction",
 		"turn forgotten", "admission", "webhook repeated", "claim through gateway", "watcher resumed", "watcher stale", "restore to a moment", "erasure verified",
 		"mail deferred", "mail repeated after a lost reply", "mail repeated after a failover", "postponement mailed",
 		"request changed", "nothing fitted", "offer in a presale", "offer after a failover", "offer accepted", "offer booked", "offer expired",

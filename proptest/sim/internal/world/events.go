@@ -129,6 +129,7 @@ func createEvents() {
 	}
 	if script.Spans {
 		createInn()
+		createLodge()
 	}
 	if script.Eviction {
 		sellPastEvents()
@@ -183,7 +184,7 @@ func createEvent(change func(*engine.EventSpec)) *event {
 	return events[len(events)-1]
 }
 
-// createUnaudited creates an event that its workload checks itself. It must get no bookings.
+// createUnaudited creates an event that its workload checks itself. Its bookings must all end cancelled.
 func createUnaudited(spec engine.EventSpec) (id string) {
 	created, _ := mustCall("create "+spec.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Event, error) {
 		return e.CreateEvent(ctx, spec)

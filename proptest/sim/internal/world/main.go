@@ -127,6 +127,7 @@ func startClients(clients *sync.WaitGroup) {
 	start(hasGate(), runGate)
 	start(script.Requests, runAskers)
 	start(script.AddedRoom, runRushes)
+	start(script.Spans, runLodge)
 	start(script.Tour, runTour)
 	start(script.Guarantee, runGuarantee)
 	start(script.Mail, postpone)

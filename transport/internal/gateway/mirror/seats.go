@@ -178,7 +178,7 @@ func (m *Seats) SeatVersions(ctx context.Context, eventID string, minVersion uin
 func (m *Seats) seatMap(ctx context.Context, eventID string, minVersion uint64, withVersions bool) (*engine.SeatMap, error) {
 	_, st, err := m.find(ctx, eventID)
 	if err == nil && st.table.version.Load() < minVersion {
-		st, err = m.awaitVersion(engine.WithConsistency(ctx, engine.Local), eventID, minVersion)
+		st, err = m.AwaitVersion(engine.WithConsistency(ctx, engine.Local), eventID, minVersion)
 	}
 	if err != nil {
 		return nil, err
@@ -188,8 +188,8 @@ func (m *Seats) seatMap(ctx context.Context, eventID string, minVersion uint64, 
 	return seats, nil
 }
 
-// awaitVersion waits until the event's copy has reached a version, and returns its state.
-func (m *Seats) awaitVersion(ctx context.Context, eventID string, version uint64) (*state, error) {
+// AwaitVersion waits until the event's copy has reached a version, and returns its state.
+func (m *Seats) AwaitVersion(ctx context.Context, eventID string, version uint64) (*state, error) {
 	w, err := m.Signals(ctx, eventID, "")
 	if err != nil {
 		return nil, err

@@ -93,6 +93,7 @@ var eventReads = []operation{
 		gap := s.gaps.next()
 		return newCall(with(s.Spans().Availability, engine.SpanQuery{EventID: gap.first, Through: gap.last}), "GET /v1/events/%s/series/availability?through=%s", gap.first, gap.last)
 	}},
+	{"rooms of a night", growing, func(s *shop) call { return newCall(with(s.Spans().Units, s.lodge), "GET /v1/events/%s/units", s.lodge) }},
 	{"list packages", 0, func(s *shop) call { return newCall(with(s.Packages, s.inn[0]), "GET /v1/events/%s/packages", s.inn[0]) }},
 	{"map of a package", growing, func(s *shop) call {
 		return newCall(with(s.PackageSeats, engine.PackageSeatsQuery{EventID: s.inn[0], Name: "weekend"}), "GET /v1/events/%s/packages/weekend/seats", s.inn[0])
@@ -287,6 +288,11 @@ var bookingWrites = []operation{
 	{"reissue tickets", 0, func(s *shop) call {
 		id := s.bought(s.work).BookingID
 		return newCall(with(s.office.ReissueTickets, boxoffice.ReissueRequest{BookingID: id}), "POST /v1/bookings/%s/reissue {}", id)
+	}},
+	{"assign any room", growing, func(s *shop) call {
+		id := s.lodgers.next()
+		do(s, s.Assign, engine.AssignRequest{BookingID: id, Unassign: true})
+		return newCall(with(s.Assign, engine.AssignRequest{BookingID: id}), "POST /v1/bookings/%s/assign {}", id)
 	}},
 	{"pay out a refund", 0, func(s *shop) call {
 		id := do(s, s.CancelBooking, engine.CancelRequest{BookingID: s.bought(s.work).BookingID}).BookingID

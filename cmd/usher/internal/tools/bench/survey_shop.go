@@ -44,10 +44,12 @@ type shop struct {
 	queue      string   // an event of the hall with a waiting room
 	invited    string   // an event of the club whose waiting room needs an invitation
 	inn        []string // the inn's nights, in order
+	lodge      string   // a night that is sold out by room type
 
 	bookings ring[engine.Booking] // of the event sold
 	pairs    ring[[]string]       // adjacent seats that are free in both events
 	gaps     ring[stay]           // free stays
+	lodgers  ring[string]         // the bookings of the lodge
 	tickets  ring[string]         // of people in the queue
 
 	serial atomic.Int64 // the last number that unique has returned
@@ -86,6 +88,7 @@ func newShop(ctx context.Context, e *engine.Engine, size shopSize) (*shop, error
 	}
 	s.fillHall(random)
 	s.fillInn(size, random)
+	s.fillLodge(size.rooms)
 	s.fillQueue(size.waiting)
 	s.fillStock(size.events)
 	concurrently(size.events, func(i int) {
@@ -135,6 +138,20 @@ func (s *shop) fillInn(size shopSize, random *rand.Rand) {
 	gaps := s.gaps.items
 	random.Shuffle(len(gaps), func(i, j int) { gaps[i], gaps[j] = gaps[j], gaps[i] })
 	concurrently(len(stays), func(i int) { do(s, s.Hold, stays[i].claim(s.unique("guest"))) })
+}
+
+func (s *shop) fillLodge(rooms int) {
+	area := chart.Area{AreaID: "double", Name: "Double", Category: "seat", Capacity: rooms}
+	for room := range rooms {
+		area.Units = append(area.Units, strconv.Itoa(room))
+	}
+	s.note(s.putChart("lodge", &chart.Chart{Categories: []chart.Category{{Name: "seat"}}, Areas: []chart.Area{area}})(s.ctx))
+	s.lodge = do(s, s.CreateEvent, eventSpec("lodge", dateOf(0))).EventID
+	s.lodgers.items = make([]string, rooms)
+	concurrently(rooms, func(i int) {
+		hold := do(s, s.Hold, engine.HoldRequest{EventID: s.lodge, Areas: []engine.AreaRequest{{AreaID: "double", Quantity: 1}}, HolderID: s.unique("lodger")})
+		s.lodgers.items[i] = do(s, s.Book, s.order(hold)).BookingID
+	})
 }
 
 // fillQueue creates an event whose waiting room admits almost nobody, with n people and vouchers, and another with n

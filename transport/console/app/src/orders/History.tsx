@@ -21,6 +21,7 @@ function titleOf({ type, door, at }: Item, { ledger, through }: Api['Booking']):
     listed: t('Listed for resale'), withdrawn: t('Withdrawn from resale'), resold: t('Resold'), checked_in: door ? t('Checked in at {door}', { door }) : t('Checked in'),
     checked_out: door ? t('Left at {door}', { door }) : t('Left'), scanned_twice: door ? t('Admitted a second time at {door}', { door }) : t('Admitted a second time'),
     disputed: t('Payment disputed'), dispute_won: t('Dispute won'), dispute_lost: t('Dispute lost'), event_cancelled: t('Event cancelled'),
+    assigned: t('Room assigned'), unassigned: t('Room taken back'),
   };
   return titles[type] ?? type;
 }

@@ -28,6 +28,9 @@ function sentenceFor(error: UsherError): string | undefined {
 
     case 'unknown_event': return t('This event does not exist, or it is not at one of your venues.');
     case 'event_exists': return t('The venue already has an event at this date and time. Choose another time.');
+    case 'not_current_night': return t('This stay has no room to assign tonight.');
+    case 'unit_unavailable': return t('A room that this needs is assigned to a guest.');
+    case 'too_few_units': return t('An area would have more places than rooms.');
     case 'event_deleted': return t('This event has been deleted.');
     case 'event_in_use': return t('This event has orders, recent payments or baskets with other events, so it cannot be deleted. Cancel it instead.');
     case 'event_cancelled': return t('This event is cancelled.');

@@ -71,7 +71,7 @@ export function copyInto(design: Design, source: Design, selection: Selection, m
     else sections.push(withCopies({ ...named, key: newKey(), rows: [] }, rows.get(section)!, shaped, copier));
   }
   const grown = mapSections(design, (section) => homes.get(section) ?? section);
-  const areas = picked.areas.map((area) => ({ ...area, area_id: copier.keyFor(area.area_id, newId), name: areaNames.take(area.name) }));
+  const areas = picked.areas.map(({ units: _unique, ...area }) => ({ ...area, area_id: copier.keyFor(area.area_id, newId), name: areaNames.take(area.name) }));
   const drawings = source.drawings.filter(({ key, owner }) => selection.has(key) || copier.keys.has(owner)).map((drawing) => copier.drawing(drawing));
 
   const copied = new Set([...selection, ...shapedAreas].flatMap((key) => copier.keys.get(key) ?? []));

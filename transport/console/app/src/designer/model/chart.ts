@@ -113,7 +113,7 @@ export function toChart(design: Design): Chart {
     name: design.name,
     categories: design.categories.map(({ name, display_name, color = '' }) => ({ name, ...withoutEmpty({ display_name }), color })),
     sections: inOrderOfFloors(design.sections, design.floors).map((section) => publishedSection(section, unit)),
-    areas: areas.map(({ area_id, name, capacity, category, floor, x, y }) => ({ area_id, name, capacity, category, ...withoutEmpty({ floor }), ...scaled({ x, y }, scale) })),
+    areas: areas.map(({ area_id, name, capacity, category, floor, x, y, units }) => ({ area_id, name, capacity, category, ...withoutEmpty({ floor }), ...(units && { units }), ...scaled({ x, y }, scale) })),
     ...(design.focalPoints.length > 0 && { focal_points: design.focalPoints.map((point) => scaled(point, scale)) }),
     ...(drawings.length > 0 && { drawings }),
   };

@@ -1,0 +1,40 @@
+package catalog
+
+import (
+	"context"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/localtime"
+)
+
+// A night ends between these hours of the next day, on the venue's clock.
+const (
+	earliestEndOfNight = 4
+	latestEndOfNight   = 12
+)
+
+// NightEnds returns when the event stops being the current night of its series, in unix ms: with its sale, but in the next morning.
+// Guests arrive after a sale that ends at midnight, and nobody can be kept waiting for a sale that goes on for days.
+func (ref *Event) NightEnds() int64 {
+	day, _ := time.Parse(time.DateOnly, ref.Settings.EventDate)
+	nextDayAt := func(hour int) int64 {
+		return time.Date(day.Year(), day.Month(), day.Day()+1, hour, 0, 0, 0, localtime.Zone(ref.Settings.Timezone)).UnixMilli()
+	}
+	return min(max(ref.Offsale, nextDayAt(earliestEndOfNight)), nextDayAt(latestEndOfNight))
+}
+
+// Previous returns the event before ref in its series, as this node's replicas have it, or nil.
+func (ref *Event) Previous(ctx context.Context) (*Event, error) {
+	if ref.Settings.Series == "" {
+		return nil, nil
+	}
+	order, err := ref.Catalog.orderFrom(ref.Series(), ref.Settings.EventDate)
+	if err != nil {
+		return nil, err
+	}
+	previous, _ := order.neighbours(ref.rank)
+	if previous == nil {
+		return nil, nil
+	}
+	return ref.Catalog.eventOf(ctx, previous)
+}
