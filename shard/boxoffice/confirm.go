@@ -168,7 +168,7 @@ func (t *confirms) of(hold uint32) *confirmRecord { return t.get(t.byHold.Get(ui
 
 func (t *confirms) check(e *inventory.Event) error {
 	for n, r := range t.all() {
-		if r.Hold > e.LastHold() || r.Booking > e.Bookings() || t.of(r.Hold) != r {
+		if r.Hold > e.LastHold() || r.Booking > e.Bookings() || t.byHold.Get(uint64(r.Hold)) != n {
 			return fmt.Errorf("confirmation %d is of hold %d and booking %d", n, r.Hold, r.Booking)
 		}
 	}
