@@ -216,7 +216,7 @@ func (h *House) Thaw() error {
 		if got := h.paidFor(n); got != owed {
 			return fmt.Errorf("%d are paid for booking %d, want %d", got, n, owed)
 		}
-		want += owed
+		want += owed - h.keptByShop(n)
 	}
 	if kept := h.provider.kept(); kept != want {
 		return fmt.Errorf("the tickets have cost %d, and %d were kept", want, kept)
@@ -228,9 +228,17 @@ func (h *House) Thaw() error {
 // to other seats, which have records of their own.
 func (h *House) paidFor(n uint32) (sum int64) {
 	for _, record := range append(h.First.State.ExtraPayments(0, n), n) {
-		if b := h.event().Booking(record); b.Money != inventory.MoneyElsewhere {
+		if b := h.event().Booking(record); !b.Money.IsOutside() {
 			sum += b.Amount - b.Refunded
 		}
 	}
-	return sum
+	return sum + h.keptByShop(n)
+}
+
+// keptByShop returns what the shop that has confirmed booking n has not been told to refund.
+func (h *House) keptByShop(n uint32) int64 {
+	if h.event().Booking(n).Money != inventory.MoneySettled {
+		return 0
+	}
+	return h.First.State.RefundableOf(0, n)
 }

@@ -8,8 +8,9 @@
 // A [House] mixes sales with vouchers, imports, moves, resale, the waiting list and the queue before it, check-ins, erasures, and
 // changes of prices, of the chart and of the end of the sale, up to a cancellation. Its second replica archives the event as soon as it
 // can. The model knows each ticket, with its price, its name and whether somebody has come in with it. A simulated provider takes and
-// returns the money, and sometimes declines or fails. A prepaid booking must equal the two commands that it stands for. At the end all
-// payments are completed. Then the money that was kept must be what the model's tickets have cost: no cent and no seat is lost or doubled.
+// returns the money, and sometimes declines or fails. A prepaid booking must equal the two commands that it stands for, and a
+// confirmation must keep its outcome. At the end all payments are completed. Then the money that was kept must be what the model's
+// tickets have cost: no cent and no seat is lost or doubled.
 //
 // Which seats are free, and when holds end, is tested by package seats, and is read from the replica here.
 //

@@ -72,7 +72,7 @@ func (h *House) Actions() map[string]func() error {
 		"check in": h.checkIn, "undo": h.undoCheckIn, "join": h.join, "leave": h.leave, "queue": h.moveQueue, "upgrade": h.upgrade,
 		"change prices": h.changePrices, "change chart": h.changeChart, "end or go on": h.endOrReopenSale, "cancel the event": h.cancelEvent,
 		"change a voucher": h.changeVoucher, "a party's voucher": h.setPartyVoucher, "time passes": h.wait, "restart": h.Restart,
-		"erase": h.erase, "mail": h.sendMail, "buy again": h.buy, "join too": h.join, "join again": h.join,
+		"confirm": h.confirm, "erase": h.erase, "mail": h.sendMail, "buy again": h.buy, "join too": h.join, "join again": h.join,
 		"a party's voucher too": h.setPartyVoucher, "a party's voucher again": h.setPartyVoucher,
 	}
 }

@@ -23,7 +23,7 @@ func TestOfficeFromSeeds(t *testing.T) {
 		boxoffice.ErrVoucherUsedUp.Error(), boxoffice.ErrTooManyVouchers.Error(), boxoffice.ErrAlreadyCheckedIn.Error(), boxoffice.ErrTicketEnded.Error(),
 		boxoffice.ErrVoucherExpired.Error(), boxoffice.ErrVoucherTooSmall.Error(), "offered with the voucher", "offered without the voucher", "offered again",
 		"resold at the capture", "for resale again", "booking erased", "party erased", "mail accepted", "mail rejected", "mail without an address",
-		"prepaid", "prepaid after a failure", "prepaid left to the driver",
+		"prepaid", "prepaid after a failure", "prepaid left to the driver", "confirmed", "confirmed late", "confirmation refused",
 		boxoffice.ErrEventCancelled.Error(), boxoffice.ErrSettingsChanged.Error(), shard.ErrPaymentOpen.Error(),
 	)
 	property.Seeds(t, 6, 200, reach, func(d property.Dice) (property.Tally, error) {

@@ -40,6 +40,8 @@ type model struct {
 	parties  map[uint32]*party   // the parties that still wait, by number
 	checkins []checkin           // entries and exits that count, in order; their tickets may have ended
 	queue    queue               // the waiting room, which can delay offers
+
+	confirmations []confirmation
 }
 
 func newModel() model {

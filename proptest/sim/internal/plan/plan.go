@@ -73,6 +73,8 @@ type Plan struct {
 	Feed bool
 	// Prepaid lets some buyers pay at a shop that takes the money itself, and books alone or in batches.
 	Prepaid bool
+	// Confirm lets the shop of Prepaid confirm holds too, also expired ones.
+	Confirm bool
 	// These add steps to the buyers of the other workloads.
 	Guests, Vouchers, Resale, Waitlist, Door bool
 	// Disaster says how a run with Backup ends: one machine gets a restore, and the others come back with their old disks.
@@ -153,6 +155,7 @@ func (p *Plan) settings() *flag.FlagSet {
 	}
 	s.BoolVar(&p.EarlyFaults, "early-faults", p.EarlyFaults, "")
 	s.BoolVar(&p.Prepaid, "prepaid", p.Prepaid, "")
+	s.BoolVar(&p.Confirm, "confirm", p.Confirm, "")
 	for name, v := range p.features() {
 		s.BoolVar(v, name, *v, "")
 	}

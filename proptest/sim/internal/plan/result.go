@@ -55,6 +55,7 @@ func RarePaths() []string {
 		"added room retried", "admitted by an added room", "hold paid after a room was added", "second session refused",
 		"tour's limit enforced", "tour's limit added", "claim in a tour retried",
 		"prepaid booking", "prepaid without a key", "prepaid retried", "bookings in one batch", "wrong amount refunded", "rival payment refunded",
+		"hold confirmed", "expired hold confirmed", "expired hold refused", "confirmation retried after eviction",
 		"line held by a guarantee", "promised seat refused", "last seats promised", "promise kept after a retry",
 		"kept money refunded", "ticket type sold out", "tax refunded", "audit entry from an outbox",
 		"backup gap", "moment in a gap", MeetAtNodes, MeetAtGateway, Rehearsal,

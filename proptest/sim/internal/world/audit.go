@@ -38,6 +38,8 @@ func audit() {
 		}
 	}
 
+	retryConfirmations()
+
 	// Check each seat's history, each node's state, the money, and what shops can read.
 	checkLinearizability()
 	for _, n := range members() {
@@ -166,7 +168,7 @@ func (ev *event) expectedMap() (want []engine.SeatStatus, standing map[engine.Se
 	return want, standing
 }
 
-// compare checks a seat map against what the buyers have. The area "lawn" gets only short holds, which must have expired.
+// compare checks a seat map against what the buyers have. The short holds on the lawn must have expired.
 func (ev *event) compare(m *engine.SeatMap) error {
 	want, standing := ev.expectedMap()
 	for no, status := range want {

@@ -95,6 +95,8 @@ func runBuyers() {
 func (b *buyer) shop(ev *event) {
 	var held bool
 	switch {
+	case script.Prepaid && script.Confirm && kernel.OneIn(10):
+		b.confirmLate()
 	case script.Choices && kernel.OneIn(8):
 		held = b.claimAnyOf()
 	case script.Choices && kernel.OneIn(10):

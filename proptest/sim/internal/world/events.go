@@ -110,7 +110,7 @@ func createEvents() {
 		Seats: seatCount, PerRow: seatsPerRow,
 		Areas: []chart.Area{
 			{AreaID: "pit", Name: "Pit", Category: "standing", Capacity: pitCapacity},
-			{AreaID: "lawn", Name: "Lawn", Category: "standing", Capacity: 10_000}, // only for probes and other short holds
+			{AreaID: "lawn", Name: "Lawn", Category: "standing", Capacity: 10_000}, // only for probes, other short holds and late confirmations
 			{AreaID: "terrace", Name: "Terrace", Category: "standing", Capacity: cancelledBuyers},
 		},
 		Seat: func(i int, s *chart.Seat) { s.Category = categoryOf(i) },

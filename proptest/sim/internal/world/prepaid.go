@@ -15,6 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/internal/serving"
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
+	"github.com/usherhq/usher/shard"
 )
 
 // shopMethod is the payment method of a shop that takes the money itself, and refunds it as soon as its booking is rejected.
@@ -22,8 +23,9 @@ const shopMethod = "external"
 
 // receipt is one payment that the shop has taken.
 type receipt struct {
-	buyer   *buyer
-	request engine.BookRequest
+	buyer    *buyer
+	request  engine.BookRequest
+	confirms bool // the shop sends the hold and the reference to Confirm, in place of Book
 
 	// The final response sets one of these.
 	booking   engine.Booking
@@ -47,6 +49,8 @@ func (b *buyer) payAtShop() (engine.Booking, callTimes, error) {
 			taken[0].request.IdempotencyKey = ""
 			count("prepaid without a key")
 		}
+		// The buyers of an event that is being cancelled have no status, and might find no tickets to read.
+		taken[0].confirms = script.Confirm && kernel.OneIn(2) && b.status == engine.SeatHeld
 		var tills sync.WaitGroup
 		for _, r := range taken {
 			tills.Go(func() {
@@ -59,7 +63,7 @@ func (b *buyer) payAtShop() (engine.Booking, callTimes, error) {
 
 		if i := slices.IndexFunc(taken, func(r *receipt) bool { return r.rejection == nil }); i >= 0 {
 			count("prepaid booking")
-			return taken[i].booking, b.booked, nil
+			return taken[i].whole(), b.booked, nil
 		}
 		if err := taken[0].rejection; !errors.Is(err, engine.ErrPaymentOpen) {
 			return engine.Booking{}, b.booked, err
@@ -96,12 +100,17 @@ func (r *receipt) confirm() {
 
 	if kernel.OneIn(2) {
 		think()
-		again, err := r.send()
-		if again.BookingID != r.booking.BookingID {
-			fail("prepaid", "%s has got %q (%v), but its retry got %q (%v)", paid.Reference, r.booking.BookingID, r.rejection, again.BookingID, err)
-		}
-		count("prepaid retried")
+		r.checkRetry()
 	}
+}
+
+// checkRetry sends the payment again, and expects the same booking, or none.
+func (r *receipt) checkRetry() {
+	again, err := r.send()
+	if again.BookingID != r.booking.BookingID {
+		fail("prepaid", "%s has got %q (%v), but its retry got %q (%v)", r.request.Receipt.Reference, r.booking.BookingID, r.rejection, again.BookingID, err)
+	}
+	count("prepaid retried")
 }
 
 // send makes each attempt either alone at a random node, or in a batch.
@@ -113,8 +122,11 @@ func (r *receipt) send() (engine.Booking, error) {
 			n = lastBatch.node
 		}
 		booking, err := attempt(n, asBuyer(r.buyer, audited(func(ctx context.Context, e *engine.Engine) (engine.Booking, error) {
-			if inBatch {
-				return batchAt(n, e).book(ctx, r.request)
+			switch {
+			case inBatch:
+				return batchAt(n, e).book(ctx, r)
+			case r.confirms:
+				return e.Confirm(ctx, r.confirmation())
 			}
 			return e.Book(ctx, r.request)
 		})))
@@ -122,6 +134,13 @@ func (r *receipt) send() (engine.Booking, error) {
 	})
 	return booking, err
 }
+
+func (r *receipt) confirmation() engine.ConfirmRequest {
+	return engine.ConfirmRequest{HoldID: r.request.HoldID, Reference: r.request.Receipt.Reference, OrderDetails: r.request.OrderDetails}
+}
+
+// isOfShop reports whether a booking's payment method is that of a receipt.
+func isOfShop(method string) bool { return method == shopMethod || method == shard.SettledMethod }
 
 // batch is the bookings that reach one node within a moment.
 type batch struct {
@@ -145,12 +164,17 @@ func batchAt(n *node, e *engine.Engine) *batch {
 }
 
 // book makes one booking of the batch. The call that wakes first proposes all that have begun.
-func (b *batch) book(ctx context.Context, r engine.BookRequest) (engine.Booking, error) {
+func (b *batch) book(ctx context.Context, r *receipt) (engine.Booking, error) {
 	b.size++
 	if b.size == 2 {
 		count("bookings in one batch")
 	}
-	_, finish := b.bookings.Begin(ctx, r)
+	var finish func() (engine.Booking, error)
+	if r.confirms {
+		_, finish = b.bookings.BeginConfirm(ctx, r.confirmation())
+	} else {
+		_, finish = b.bookings.Begin(ctx, r.request)
+	}
 	time.Sleep(b.closes - kernel.Now())
 
 	shared, cancel := context.WithTimeout(context.Background(), script.Timeout)
@@ -167,7 +191,7 @@ func (b *buyer) keptByShop(booking engine.Booking) (kept int64) {
 		}
 	}
 	for _, entry := range booking.Ledger.Entries {
-		if entry.Method == shopMethod && entry.Type == ledger.Refund {
+		if isOfShop(entry.Method) && entry.Type == ledger.Refund {
 			kept -= entry.Amount
 		}
 	}
@@ -183,7 +207,7 @@ func checkReceipts(ctx context.Context, e *engine.Engine) error {
 			return err
 		}
 		for _, b := range page.Items {
-			if b.PaymentMethod == shopMethod && !slices.Contains(bought[b.PaymentID], b.BookingID) {
+			if isOfShop(b.PaymentMethod) && !slices.Contains(bought[b.PaymentID], b.BookingID) {
 				bought[b.PaymentID] = append(bought[b.PaymentID], b.BookingID)
 			}
 		}
