@@ -232,3 +232,10 @@ test('a stock is delivered once, and refuses what is short', async () => {
   assert.deepEqual(refusal.counts_left, { 'air.42': 0 });
   assert.equal((await usher.stock('shop')).items.socks.free, 98);
 });
+
+test('a confirmation is retried without a key, and its rejection is final', async () => {
+  await usher.adjustStock('kiosk', { counts: { socks: 1 } });
+  const { hold_id } = await usher.reserve({ stock_id: 'kiosk', counts: { socks: 1 }, holder_id: 'ada' });
+  assert.equal((await unlucky(lost).client.confirm(hold_id, { reference: 'order-1' })).payment_id, 'order-1');
+  await assert.rejects(unlucky(lost).client.confirm(hold_id, { reference: 'order-2' }), { code: 'already_booked', outcome: 'not_applied' });
+});

@@ -178,7 +178,10 @@ func (c *call) filledPath() (string, error) {
 }
 
 // repeatable reports whether the call takes effect at most once, however often it is sent.
-func (c *call) repeatable() bool { return c.method == http.MethodGet || c.keyed }
+func (c *call) repeatable() bool { return c.method == http.MethodGet || c.keyed || c.isConfirmation() }
+
+// isConfirmation reports whether the call confirms a hold. Its hold and reference do the work of an idempotency key.
+func (c *call) isConfirmation() bool { return c.path == "/v1/reservations/{hold_id}/confirm" }
 
 // payment returns how a booking or a move is paid, or nil.
 func (c *call) payment() *PaymentRequest {
@@ -191,10 +194,10 @@ func (c *call) payment() *PaymentRequest {
 	return nil
 }
 
-// isPrepaid reports whether the call is a booking or a move for which the shop has taken the money.
+// isPrepaid reports whether the call is a confirmation, or a booking or a move for which the shop has taken the money.
 func (c *call) isPrepaid() bool {
 	payment := c.payment()
-	return payment != nil && payment.Method == "external"
+	return c.isConfirmation() || payment != nil && payment.Method == "external"
 }
 
 // request returns the call as an HTTP request of its own.

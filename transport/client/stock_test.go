@@ -31,3 +31,19 @@ func TestStockIsDeliveredOnceAndRefusesWhatIsShort(t *testing.T) {
 		t.Errorf("the notification is %+v: %v", change, err)
 	}
 }
+
+func TestConfirmationIsRetriedWithoutAKey(t *testing.T) {
+	ctx := t.Context()
+	must(usher.AdjustStock(ctx, "kiosk", client.Adjustment{Counts: client.Counts{"socks": 1}}))
+	hold := must(usher.Reserve(ctx, client.HoldRequest{StockID: "kiosk", Counts: client.Counts{"socks": 1}, HolderID: "ada"}))
+	retrying, _ := unlucky(lost)
+	booking := must(retrying.Confirm(ctx, hold.HoldID, client.ConfirmRequest{Reference: "order-1"}))
+	if booking.PaymentID != "order-1" {
+		t.Errorf("after a retry, the booking is %+v", booking)
+	}
+
+	// The rejection also holds for the attempt whose response was lost.
+	retrying, _ = unlucky(lost)
+	_, err := retrying.Confirm(ctx, hold.HoldID, client.ConfirmRequest{Reference: "order-2"})
+	wantError(t, err, "already_booked", client.ProblemOutcomeNotApplied)
+}

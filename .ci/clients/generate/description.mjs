@@ -6,7 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 /** The websocket, and what payment providers call. Calls with `servers` are left out too: they are on the operations listener. */
 const NOT_FOR_BACKENDS = ['live', 'relay', 'paymentNotice'];
 
-/** The calls that clients put into batches. Each is small and quick, and is a read or has an idempotency key, so it can be sent again. */
+/** The calls that clients put into batches. Each is small and quick, and can be sent again: it is a read, has an idempotency key, or needs none. */
 const COMBINED = [
   'reserve', 'release', 'extend', 'changeHold', 'book', 'confirm', 'cancel', 'cancelAll', 'checkIn', 'joinQueue', 'adjustStock',
   'reservation', 'holds', 'fence', 'booking', 'checkin', 'queue',

@@ -49,7 +49,8 @@ export function newCall(method, path, options, { body, keyed = false, fileType, 
   for (const [name, value] of Object.entries(given ?? {})) setHeader(headers, name, /^usher-(holder|reason)$/i.test(name) ? headerText(value) : value);
 
   const isFile = fileType !== undefined && (typeof body === 'string' || body instanceof Uint8Array);
-  const prepaid = body?.payment?.method === 'external';
+  const confirms = combined === 'confirm'; // its hold and reference do the work of an idempotency key
+  const prepaid = confirms || body?.payment?.method === 'external';
   const mayBeSlow = query.wait_seconds !== undefined || (combined === 'book' && !prepaid);
   return {
     method,
@@ -59,7 +60,7 @@ export function newCall(method, path, options, { body, keyed = false, fileType, 
     type: isFile ? fileType : 'application/json',
     limit: Number(timeout) + 1000 * (Number(query.wait_seconds) || 0),
     signal,
-    repeatable: method === 'GET' || keyed,
+    repeatable: method === 'GET' || keyed || confirms,
     prepaid,
     streamed,
     combined: mayBeSlow ? undefined : combined,
