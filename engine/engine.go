@@ -10,6 +10,7 @@
 //   - [Engine.Hold] claims seats for a buyer, all or none, and keeps them for some minutes.
 //   - [Engine.Extend] gives a hold more time, and [Engine.Release] puts its seats back on sale.
 //   - [Engine.Book] takes the payment for a hold, and turns the hold into a booking, with a ticket for each seat.
+//   - [Engine.Confirm] books a hold whose money the application has taken itself.
 //   - [Engine.BookingByID] reads a booking, and [Engine.CancelBooking] cancels and refunds it.
 //
 // The shortest sale is this:

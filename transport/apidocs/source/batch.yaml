@@ -2,7 +2,7 @@ tags:
 - name: Batches
   description: |
     A batch sends many calls in one request, at a fraction of the cost of sending them individually. The
-    [claims](/docs/api/reservations#high-claim-rates) in a batch are decided together, and so are its bookings.
+    [claims](/docs/api/reservations#high-claim-rates) in a batch are decided together, and so are its bookings and confirmations.
 paths:
   /v1/batch:
     post:

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -23,6 +24,7 @@ import (
 // response.
 type BookingsCmd struct {
 	Create         bookingsCreateCmd         `cmd:"" help:"Book a hold, e.g. when its invoice was paid."`
+	Confirm        bookingsConfirmCmd        `cmd:"" help:"Book a hold whose money you have taken yourself, without a payment method."`
 	List           bookingsListCmd           `cmd:"" help:"Find bookings by code, event, holder, order number, name, e-mail or metadata."`
 	Show           bookingsShowCmd           `cmd:"" help:"Show a booking: order, payment and tickets."`
 	Change         bookingsChangeCmd         `cmd:"" help:"Correct a booking's order number, names, e-mail or metadata."`
@@ -144,6 +146,23 @@ func (c *bookingsCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 		}
 		printBooking(t, b)
 	})
+}
+
+type bookingsConfirmCmd struct {
+	Hold      string `arg:"" placeholder:"HOLD" help:"The hold (hold_…). It may have expired, if its places are still free."`
+	Reference string `arg:"" placeholder:"REFERENCE" help:"Your id of the payment, e.g. 'invoice 4711'. With the same one, the command is safe to repeat."`
+	orderFlags
+	client.WriteFlags
+}
+
+// Run confirms the hold.
+func (c *bookingsConfirmCmd) Run(ctx context.Context, t *cli.Term) error {
+	body, err := c.order()
+	if err != nil {
+		return err
+	}
+	body["reference"] = c.Reference
+	return client.Show(ctx, t, c, client.Post("/v1/reservations/"+url.PathEscape(c.Hold)+"/confirm", body), printBooking)
 }
 
 type bookingsListCmd struct {

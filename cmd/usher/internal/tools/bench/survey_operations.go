@@ -270,6 +270,10 @@ var holdWrites = []operation{
 
 var bookingWrites = []operation{
 	{"book", 0, func(s *shop) call { return s.book(s.held(s.work)) }},
+	{"confirm", 0, func(s *shop) call {
+		r := engine.ConfirmRequest{HoldID: s.held(s.work).HoldID, Reference: "order-1"}
+		return newCall(with(s.Confirm, r), `POST /v1/reservations/%s/confirm {"reference":%q}`, r.HoldID, r.Reference)
+	}},
 	{"book a stay", 0, func(s *shop) call { return s.book(do(s, s.Hold, s.gaps.next().claim(s.visitor()))) }},
 	{"cancel", 0, func(s *shop) call {
 		id := s.bought(s.work).BookingID
