@@ -43,7 +43,8 @@ type Booking struct {
 	EventID       string        `json:"event_id"`
 	SeatIDs       []string      `json:"seat_ids"` // without cancelled seats
 	Areas         []AreaRequest `json:"areas,omitempty"`
-	Items         []HoldItem    `json:"items,omitempty"` // one for each event, if there are several; the three fields above are those of the first that has not ended
+	Counts        Counts        `json:"counts,omitempty"` // of a stock: Areas, by item. Its units have no Tickets
+	Items         []HoldItem    `json:"items,omitempty"`  // one for each event, if there are several; the four fields above are those of the first that has not ended
 	HolderID      string        `json:"holder_id"`
 	PaymentID     string        `json:"payment_id"`               // the provider's id
 	PaymentMethod string        `json:"payment_method,omitempty"` // as in BookRequest
@@ -94,12 +95,15 @@ type OrderDetails struct {
 	Language       string            `json:"language,omitempty"`        // of the buyer's mail, as a BCP 47 tag such as de-AT; empty: the venue's
 }
 
-// Revision returns a hash, like an ETag, of the booking's status, tickets, check-ins, order details and sums. The progress of a
-// capture or a refund does not change it. It is for a booking that BookingByID has returned: see CancelRequest.IfRevision.
+// Revision returns a hash, like an ETag, of the booking's status, tickets or counts, check-ins, order details and sums. The progress
+// of a capture or a refund does not change it. It is for a booking that BookingByID has returned: see CancelRequest.IfRevision.
 func (b *Booking) Revision() string {
 	decisive := []any{b.BookingID, b.Status, b.OrderDetails}
 	for _, t := range b.Tickets {
 		decisive = append(decisive, t.TicketID, t.Price, t.CheckedInAt != nil)
+	}
+	if b.Counts != nil {
+		decisive = append(decisive, b.Counts)
 	}
 	if l := b.Ledger; l != nil {
 		decisive = append(decisive, l.Paid, l.Refunded, l.Kept, l.ChargedBack, l.ForResale)

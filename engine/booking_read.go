@@ -170,7 +170,7 @@ func bookingOf(v txn.View, n uint32) Booking {
 	seats, areas := placesOf(ref, info.Seats)
 	b := Booking{
 		BookingID: ref.BookingID(info.Number), Code: ref.BookingCode(info.Number), HoldID: ref.HoldID(info.Hold), EventID: ref.ID,
-		SeatIDs: seats, Areas: areas, HolderID: info.Holder, Status: BookingBooked, BookedAt: unixMilli(info.BookedAt),
+		SeatIDs: seats, Areas: areas, Counts: countsOf(ref.ID, areas), HolderID: info.Holder, Status: BookingBooked, BookedAt: unixMilli(info.BookedAt),
 	}
 	b.PaymentMethod, b.PaymentID, _ = strings.Cut(info.Payment, ":")
 	if info.State == inventory.BookingCancelled {
@@ -216,6 +216,7 @@ func addItems(b *Booking, money *account.Booking, parts []records.Part) {
 			b.EventID = b.Items[i].EventID
 			b.SeatIDs = b.Items[i].SeatIDs
 			b.Areas = b.Items[i].Areas
+			b.Counts = countsOf(b.EventID, b.Areas)
 			return
 		}
 	}

@@ -213,6 +213,14 @@ func (c *claim) setPrice(ctx context.Context, part *claimPart, res *shard.Result
 		return nil
 	}
 
+	// A stock's hold has no price for each unit, so it needs a bill only for fees and taxes.
+	if atListPrices && h.Counts != nil {
+		if sum, ok := list.Sum(granted.Seats); ok {
+			h.Amount = sum
+			return nil
+		}
+	}
+
 	// All other holds need a full bill.
 	sale, err := c.bill(ctx, part, atListPrices, granted)
 	if sale.Bill != nil {

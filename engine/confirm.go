@@ -241,6 +241,7 @@ func (c *confirmation) sold(res *shard.Result) Booking {
 		Amount: billing.Money(c.cmd.Amount, c.cmd.Currency), Status: BookingBooked, BookedAt: unixMilli(res.Now),
 	}
 	b.SeatIDs, b.Areas = placesOf(ref, c.seats)
+	b.Counts = countsOf(ref.ID, b.Areas)
 	return b
 }
 
@@ -257,8 +258,8 @@ func (c *confirmation) read(ctx context.Context, n uint32) (Booking, error) {
 		return Booking{}, &AlreadyBookedError{BookingID: b.BookingID, remembered: true}
 	}
 	return Booking{
-		BookingID: b.BookingID, Code: b.Code, HoldID: b.HoldID, EventID: b.EventID, SeatIDs: b.SeatIDs, Areas: b.Areas, Items: b.Items,
-		HolderID: b.HolderID, PaymentID: b.PaymentID, PaymentMethod: b.PaymentMethod, PaymentStatus: b.PaymentStatus,
+		BookingID: b.BookingID, Code: b.Code, HoldID: b.HoldID, EventID: b.EventID, SeatIDs: b.SeatIDs, Areas: b.Areas, Counts: b.Counts,
+		Items: b.Items, HolderID: b.HolderID, PaymentID: b.PaymentID, PaymentMethod: b.PaymentMethod, PaymentStatus: b.PaymentStatus,
 		Amount: b.Amount, Status: b.Status, BookedAt: b.BookedAt, CancelledAt: b.CancelledAt, Package: b.Package, Through: b.Through,
 	}, nil
 }

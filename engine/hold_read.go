@@ -194,6 +194,7 @@ func setHold(h *Hold, ref *catalog.Event, info *inventory.HoldInfo, token, versi
 		h.SeatIDs, h.Areas = placesOf(ref, info.Seats)
 	}
 	h.EventID = ref.ID
+	h.Counts = countsOf(ref.ID, h.Areas)
 	h.HolderID = info.Holder
 	h.Status = holdStatus[info.State]
 	h.FencingToken = token

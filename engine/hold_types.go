@@ -174,6 +174,7 @@ type Hold struct {
 	EventID      string        `json:"event_id"`
 	SeatIDs      []string      `json:"seat_ids"`
 	Areas        []AreaRequest `json:"areas,omitempty"`
+	Counts       Counts        `json:"counts,omitempty"` // of a stock: Areas, by item
 	HolderID     string        `json:"holder_id"`
 	Status       HoldStatus    `json:"status"`
 	FencingToken uint64        `json:"fencing_token"` // grows with every grant of the event; below 2^53
@@ -271,7 +272,15 @@ type holdPrice struct {
 
 // Price returns the breakdown of the hold's Amount; nil if none of its events has prices. The hold's SeatIDs must be as
 // the engine returned them. The lines of a package or a span are sums over its nights.
+//
+// A stock's breakdown has no Places, and is nil without fees, discounts and taxes.
 func (h *Hold) Price() *pricing.Price {
+	if p := h.price.known; p != nil && h.Counts != nil && len(h.Items) == 0 {
+		if len(p.Fees) == 0 && len(p.Discounts) == 0 && p.Tax == nil {
+			return nil
+		}
+		return &pricing.Price{Places: []pricing.PlacePrice{}, Fees: p.Fees, Discounts: p.Discounts, Tax: p.Tax}
+	}
 	ref, _ := h.price.usual.(*catalog.Event)
 	if h.price.known != nil || ref == nil {
 		return h.price.known

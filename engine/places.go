@@ -290,3 +290,15 @@ func appendPlaces(ids []string, ref *catalog.Event, codes []uint32) (_ []string,
 	}
 	return ids, areas
 }
+
+// countsOf returns the places of a hold or a booking as Counts if its event is a stock, and otherwise nil.
+func countsOf(eventID string, areas []AreaRequest) Counts {
+	if len(areas) == 0 || !settings.IsStockID(eventID) {
+		return nil
+	}
+	counts := make(Counts, len(areas))
+	for _, a := range areas {
+		counts[a.AreaID] = a.Quantity
+	}
+	return counts
+}

@@ -127,6 +127,7 @@ func (e *instance) ticket(text string, t *boxoffice.TicketRef) catalog.Target {
 // addTickets adds the attendees' names of one night to a booking and, if withTickets is true, that night's tickets. index is the night's
 // index in money.Nights, and v is the view of its event.
 func addTickets(booking *Booking, v txn.View, money *account.Booking, index int, order *boxoffice.Order, withTickets bool) {
+	withTickets = withTickets && !v.Settings.IsStock()
 	if !withTickets && len(order.Names) == 0 {
 		return
 	}

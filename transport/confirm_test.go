@@ -5,6 +5,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/usherhq/usher/engine"
 )
 
 func (h *testServer) confirm(hold, reference string, headers ...string) reply {
@@ -81,4 +83,15 @@ func TestConfirmationsOfABatchFailAlone(t *testing.T) {
 		winner, loser = loser, winner
 	}
 	loser.fails(409, "already_booked").field("booking_id", winner.is(201).str("booking_id"))
+}
+
+func TestStockBookingHasCountsAndARowForEachUnit(t *testing.T) {
+	t.Parallel()
+	h := newServer(t)
+	must(h.engine.Stock("shop").Adjust(h.Context(), "delivery", engine.Counts{"socks": 9}))
+	held := h.post("/v1/reservations", `{"event_id":"shop","holder_id":"ann","areas":[{"area_id":"socks","quantity":3}]}`).is(201).field("counts.socks", 3)
+	h.get(held.location()).field("counts.socks", 3)
+	sold := h.confirm(held.str("hold_id"), "order-1").is(201).field("counts.socks", 3)
+	h.get(sold.location()).field("counts.socks", 3).occurs("ticket", 0)
+	h.get("/v1/bookings?event_id=shop&format=csv").is(200).occurs("socks", 3)
 }

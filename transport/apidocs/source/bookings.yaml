@@ -1340,6 +1340,7 @@ components:
         event_id: {$ref: '#/components/schemas/EventID'}
         seat_ids: {type: array, items: {type: string}, description: 'Excludes cancelled seats. A fully cancelled booking lists the last seats it had.'}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, description: 'Places in standing areas, if any.'}
+        counts: {type: object, additionalProperties: {type: integer, format: int64}, description: 'Of a stock: `areas` by item. Its units have no `tickets`.'}
         items: {type: array, items: {$ref: '#/components/schemas/HoldItem'}, description: 'The per-event parts of a multi-event booking. Also present for a single event if the request used `fencing_tokens`.'}
         series: {type: string, description: 'Set if the booking''s [nights](#nights-of-a-booking) can change alone, or be exchanged.'}
         package: {type: string, description: 'The [package](/docs/api/seasons) that was sold.'}

@@ -810,6 +810,7 @@ components:
         event_id: {$ref: '#/components/schemas/EventID'}
         seat_ids: {type: array, items: {type: string}}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, description: 'Places in standing areas, if any.'}
+        counts: {type: object, additionalProperties: {type: integer, format: int64}, description: 'Of a stock: `areas` by item. Its `price` lists no places.'}
         holder_id: {type: string}
         status: {type: string, enum: [held, paying, booked, released, expired]}
         fencing_token: {type: integer, format: int64, description: 'Increases with every grant in the event. [Other systems](#check-a-fencing-token) can use it to detect a stale holder.'}

@@ -10,6 +10,7 @@ func AppendBooking(to []byte, b *engine.Booking) []byte {
 	to = AppendString(to, `,"hold_id":`, b.HoldID)
 	to = AppendString(to, `,"event_id":`, b.EventID)
 	to = appendPlaces(to, b.SeatIDs, b.Areas)
+	to = appendCounts(to, b.Counts)
 	if len(b.Items) > 0 {
 		to = appendItems(append(to, `,"items":`...), b.Items)
 	}

@@ -1,6 +1,7 @@
 package response
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/usherhq/usher/engine"
@@ -24,6 +25,7 @@ func appendGranted(to []byte, hold *engine.Hold, price *pricing.Price) []byte {
 	to = AppendString(to, `{"hold_id":`, hold.HoldID)
 	to = AppendString(to, `,"event_id":`, hold.EventID)
 	to = appendPlaces(to, hold.SeatIDs, hold.Areas)
+	to = appendCounts(to, hold.Counts)
 	to = AppendString(to, `,"holder_id":`, hold.HolderID)
 	to = AppendString(to, `,"status":`, string(hold.Status))
 	to = AppendUint(to, `,"fencing_token":`, hold.FencingToken)
@@ -79,6 +81,24 @@ func appendPlaces(to []byte, seatIDs []string, areas []engine.AreaRequest) []byt
 		}
 		to = CloseList(to)
 	}
+	return to
+}
+
+// appendCounts appends the field counts, sorted by item, unless there are none.
+func appendCounts(to []byte, counts engine.Counts) []byte {
+	if len(counts) == 0 {
+		return to
+	}
+	items := make([]string, 0, 8)
+	for item := range counts {
+		items = append(items, item)
+	}
+	slices.Sort(items)
+	to = append(to, `,"counts":{`...)
+	for _, item := range items {
+		to = append(AppendInt(AppendString(to, "", item), ":", counts[item]), ',')
+	}
+	to[len(to)-1] = '}'
 	return to
 }
 

@@ -19,6 +19,7 @@ type granted struct {
 	EventID         string                `json:"event_id"`
 	SeatIDs         []string              `json:"seat_ids"`
 	Areas           []engine.AreaRequest  `json:"areas,omitempty"`
+	Counts          engine.Counts         `json:"counts,omitempty"`
 	HolderID        string                `json:"holder_id"`
 	Status          engine.HoldStatus     `json:"status"`
 	FencingToken    uint64                `json:"fencing_token"`

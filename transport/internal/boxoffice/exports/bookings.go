@@ -46,6 +46,14 @@ func ticketRows(s *sheet, b *engine.Booking, eventID string, times venueTimes) e
 		tickets = slices.DeleteFunc(slices.Clone(tickets), isElsewhere)
 	}
 
+	// A stock's units have no tickets, but each has a row.
+	if b.Counts != nil && b.Status == engine.BookingBooked && cmp.Or(eventID, b.EventID) == b.EventID {
+		tickets = slices.Clip(tickets)
+		for _, a := range b.Areas {
+			tickets = append(tickets, slices.Repeat([]engine.Ticket{{EventID: b.EventID, AreaID: a.AreaID}}, a.Quantity)...)
+		}
+	}
+
 	// A booking without tickets still gets a row, for its money.
 	if len(tickets) == 0 {
 		tickets = []engine.Ticket{{EventID: cmp.Or(eventID, b.EventID)}}
