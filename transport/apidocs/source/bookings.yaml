@@ -317,7 +317,7 @@ paths:
         | response | what to do |
         |---|---|
         | 201 | deliver. The response has no tickets, ledger or order details: [read the booking](#read-a-booking) for those |
-        | 404, 409, 410 | refund the buyer. The rejection is final, so no delayed attempt can book the hold. `already_booked` means that another `reference` has |
+        | 404, 409, 410 | refund the buyer. The rejection is final, so no delayed attempt can book the hold. `already_booked` means that another `reference` has. A key that does not cover the hold's venue also gets 404, which tells nothing |
         | 400 | correct the request. Nothing has changed |
         | 401, 429, 5xx, none | retry |
 

@@ -76,8 +76,10 @@ info:
     | store a chart, waiting room requests | is accepted but not needed |
 
     A retry gets the original status and ids whatever has changed since: seats that were renamed or removed, prices, vouchers, ticket
-    types, a moved booking, a cancelled event. A booking, an event or an entry in the response is shown as it is at the retry. The keys of
-    an event end when it is deleted.
+    types, a moved booking, a cancelled event. A booking, an event or an entry in the response is shown as it is at the retry, except
+    that `POST /v1/bookings` keeps its first `status` and `payment_status`, even after a cancellation. A retried claim says
+    `held`, even if the hold has ended. Read the booking or the hold before you act on its status. The keys of an event end when it
+    is deleted.
 
     Rejections are not remembered, because the same request may succeed later. The exceptions are a declined payment and
     [prepaid requests](#prepaid-requests).
@@ -104,7 +106,7 @@ info:
 
     A booking with the same hold, method and `reference` as an earlier one gets that booking, with any key or none, and however old it is.
     If the earlier request is still in flight, it waits for the result. It changes nothing, even if its order details differ. As with
-    every retry, `status` is `booked`, so read the booking to learn whether it was cancelled since.
+    every retry of this call, `status` is `booked`, so read the booking to learn whether it was cancelled since.
 
     Likewise, a move whose method and `reference` have already bought it gets the booking, as long as that has the new tickets. If the
     first attempt was paid but could not be made, the ledger has its refund, and a retry is rejected too. Within a booking, a `reference` with an
