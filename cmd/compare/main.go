@@ -11,9 +11,9 @@
 //
 // It needs Linux. The other programs must be installed. Without them it says how to get them.
 //
-// A load is one measurement of one system, and a round runs every load once. headline.go, plan.go, real.go, trips.go, stays.go and
-// release.go list the loads. Package load implements them, with real.lua, book.lua and real.sql as the other systems' side of a claim
-// and a booking. Package process starts and stops programs, and package report makes tables and pictures.
+// A load is one measurement of one system, and a round runs every load once. headline.go, plan.go, real.go, trips.go, stays.go,
+// stock.go and release.go list the loads. Package load implements them, with its Lua and SQL files as the other systems' side of a
+// claim and a booking. Package process starts and stops programs, and package report makes tables and pictures.
 package main
 
 import (

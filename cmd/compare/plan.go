@@ -126,7 +126,7 @@ func newPlan(size size) *plan {
 	redis := redisCallers(4096)
 	http := usherAPI("http", "Usher, HTTP, 64 connections, 1 replica")
 	return &plan{
-		rows: slices.Concat(headlineRows(), realRows(), tripRows(), stayRows(), []row{
+		rows: slices.Concat(headlineRows(), stockRows(), realRows(), tripRows(), stayRows(), []row{
 			{
 				id: "claims", work: "library: claims of 4,096 callers", usher: usherCallers(4096, 3),
 				rivals: []rival{{name: "Redis, pipelined by 128", load: redis, goal: 2}},

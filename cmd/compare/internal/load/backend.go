@@ -52,15 +52,24 @@ func (b Backend) real() Real { return Real{Seats: b.Seats, Connections: 1} }
 // claims returns the claims of the only event.
 func (b Backend) claims() []claim { return b.real().claims(0) }
 
-// sell warms up, measures for d, and then checks that every server has exactly what the callers were told.
+// sell measures for d, and then checks that every server has exactly what the callers were told.
 func (b Backend) sell(ctx context.Context, lab *process.Lab, s shop, claims []claim, d time.Duration) (Figures, error) {
+	f, responses, err := b.run(ctx, lab, s, claims, d)
+	if err != nil {
+		return Figures{}, err
+	}
+	return f, b.audit(ctx, s, claims, responses)
+}
+
+// run warms up, and measures for d. The responses include those of the warm-up.
+func (b Backend) run(ctx context.Context, lab *process.Lab, s shop, claims []claim, d time.Duration) (Figures, []response, error) {
 	// The calls get a context that is never cancelled, because thousands of goroutines would contend for one that can be. The end of
 	// ctx stops the servers, and so fails the calls.
 	calls := context.WithoutCancel(ctx)
 	warm := warmUp * b.Callers * b.Batch
 	early, _, err := send(calls, b.Callers, b.Batch, s.serve, claims[:warm], time.Now().Add(time.Minute))
 	if err != nil {
-		return Figures{}, err
+		return Figures{}, nil, err
 	}
 	runtime.GC() // of what the preparation left
 
@@ -70,10 +79,7 @@ func (b Backend) sell(ctx context.Context, lab *process.Lab, s shop, claims []cl
 		f, timed, err = b.measure(calls, s, claims[len(early):], d)
 		return err
 	})
-	if err != nil {
-		return Figures{}, err
-	}
-	return f, b.audit(ctx, s, claims, slices.Concat(early, timed))
+	return f, slices.Concat(early, timed), err
 }
 
 // measure serves buyers for d. A latency is that of a whole claim or sale.
@@ -132,15 +138,21 @@ func (b Backend) bookedSeats(responses []response) (seats int, _ error) {
 	if !b.Book {
 		return 0, nil
 	}
+	for _, got := range responses {
+		seats += len(got.seats)
+	}
+	return seats, checkOwnBookings(responses)
+}
+
+func checkOwnBookings(responses []response) error {
 	seen := make(map[string]bool, len(responses))
 	for _, got := range responses {
 		if got.booking == "" || seen[got.booking] {
-			return 0, fmt.Errorf("a sale has no booking of its own: %+v", got)
+			return fmt.Errorf("a sale has no booking of its own: %+v", got)
 		}
 		seen[got.booking] = true
-		seats += len(got.seats)
 	}
-	return seats, nil
+	return nil
 }
 
 // profiled calls do. If dir is set and the servers are Usher's, it records CPU profiles there: cpu.client.pprof of this process,

@@ -48,12 +48,17 @@ func (b Backend) Usher(name string) *Load {
 	return &Load{Name: name, Programs: []string{"usher"}, measure: measure}
 }
 
-// throughClient serves each buyer as an application does, with the methods of the Go client. The client knows all nodes. It stays
-// with the first of its list, so that is the leader, as Valkey's client is given the primary.
-func (b Backend) throughClient(_ context.Context, sale *usherSale, leader *process.Process) (serveFunc, error) {
-	followers := slices.DeleteFunc(sale.nodes.Addrs(), func(addr string) bool { return addr == leader.Addr })
+// newClient returns a Go client that knows all nodes. It stays with the first of its list, so that is the leader, as Valkey's client
+// is given the primary.
+func newClient(nodes process.Tier, leader *process.Process, secret string) (*client.Client, error) {
+	followers := slices.DeleteFunc(nodes.Addrs(), func(addr string) bool { return addr == leader.Addr })
 	servers := "http://" + leader.Addr + ",http://" + strings.Join(followers, ",http://")
-	usher, err := client.New(client.Config{Server: servers, Key: sale.shop.Secret})
+	return client.New(client.Config{Server: servers, Key: secret})
+}
+
+// throughClient serves each buyer as an application does, with the methods of the Go client.
+func (b Backend) throughClient(_ context.Context, sale *usherSale, leader *process.Process) (serveFunc, error) {
+	usher, err := newClient(sale.nodes, leader, sale.shop.Secret)
 	if err != nil {
 		return nil, err
 	}

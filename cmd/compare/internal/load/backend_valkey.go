@@ -63,19 +63,22 @@ type runFunc func(ctx context.Context, commands []rueidis.Completed) ([]rueidis.
 func newValkeyBackend(ctx context.Context, b Backend, group *redisGroup) (_ *valkeyBackend, err error) {
 	v := &valkeyBackend{Backend: b, primary: group.copies[0]}
 	v.run = v.replicated
-	setup := v.primary.clients[0]
-	v.bookScript, err = setup.Do(ctx, setup.B().ScriptLoad().Script(bookLua).Build()).ToString()
+	v.bookScript, err = loadScript(ctx, v.primary.clients[0], bookLua)
 	if err != nil {
 		return nil, err
 	}
+	v.client, err = group.backendClient(b.Callers)
+	return v, err
+}
 
+// backendClient returns a client of the primary for the callers to share.
+func (g *redisGroup) backendClient(callers int) (rueidis.Client, error) {
 	// The pool is as large as the library's default, but the default buffers would take a gigabyte for it.
 	const mostConnections, buffer = 1024, 32 << 10
-	v.client, err = rueidis.NewClient(rueidis.ClientOption{
-		InitAddress: group.servers[:1].Addrs(), ForceSingleClient: true, DisableCache: true, DisableRetry: true,
-		BlockingPoolSize: min(b.Callers, mostConnections), ReadBufferEachConn: buffer, WriteBufferEachConn: buffer,
+	return rueidis.NewClient(rueidis.ClientOption{
+		InitAddress: g.servers[:1].Addrs(), ForceSingleClient: true, DisableCache: true, DisableRetry: true,
+		BlockingPoolSize: min(callers, mostConnections), ReadBufferEachConn: buffer, WriteBufferEachConn: buffer,
 	})
-	return v, err
 }
 
 func (v *valkeyBackend) serve(ctx context.Context, _ int, claims []claim) ([]response, error) {
@@ -122,10 +125,14 @@ func (v *valkeyBackend) book(ctx context.Context, claims []claim, responses []re
 	return nil
 }
 
-// replicated sends the commands and WAIT 1 as one pipeline.
 func (v *valkeyBackend) replicated(ctx context.Context, commands []rueidis.Completed) ([]rueidis.RedisResult, error) {
-	wait := v.client.B().Wait().Numreplicas(1).Timeout(0).Build()
-	results := v.client.DoMulti(ctx, append(commands, wait)...)
+	return doReplicated(ctx, v.client, commands)
+}
+
+// doReplicated sends the commands and WAIT 1 as one pipeline.
+func doReplicated(ctx context.Context, client rueidis.Client, commands []rueidis.Completed) ([]rueidis.RedisResult, error) {
+	wait := client.B().Wait().Numreplicas(1).Timeout(0).Build()
+	results := client.DoMulti(ctx, append(commands, wait)...)
 	replicas, err := results[len(commands)].AsInt64()
 	if err == nil && replicas == 0 {
 		err = errors.New("no replica has the write")

@@ -36,7 +36,8 @@ type claim struct {
 	admission string // the buyer's token from the waiting room
 	key       string // the idempotency key
 	quantity  int
-	seats     []int // the wanted seats, or nil to ask for the best available
+	seats     []int  // the wanted seats, or nil to ask for the best available
+	basket    []line // in a [Drop], in place of seats
 }
 
 // request returns what the claim asks for, as "event/holder/quantity/seat/seat". The system stores this text with the idempotency

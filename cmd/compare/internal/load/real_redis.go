@@ -74,9 +74,13 @@ func (r *redisInventory) connect(ctx context.Context, addr string) (err error) {
 		}
 		r.clients = append(r.clients, c)
 	}
-	c := r.clients[0]
-	r.script, err = c.Do(ctx, c.B().ScriptLoad().Script(realLua).Build()).ToString()
+	r.script, err = loadScript(ctx, r.clients[0], realLua)
 	return err
+}
+
+// loadScript returns the SHA-1 by which the server knows the script.
+func loadScript(ctx context.Context, c rueidis.Client, script string) (string, error) {
+	return c.Do(ctx, c.B().ScriptLoad().Script(script).Build()).ToString()
 }
 
 func (r *redisInventory) disconnect() {

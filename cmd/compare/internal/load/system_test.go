@@ -39,6 +39,8 @@ func TestSystems(t *testing.T) {
 		Backend{Seats: 600, Callers: 16, Batch: 1, Book: true}.Valkey("Valkey, combined sales", true),
 		Stays{Rooms: 10, Nights: 30, Connections: 4, Batch: 2 * rivalEvery}.Postgres("PostgreSQL, stays"),
 		Stays{Rooms: 10, Nights: 30, Connections: 4, Batch: 1, Search: true}.Postgres("PostgreSQL, stays in any room"),
+		Drop{Buyers: 600, Callers: 16, Batch: 1}.Postgres("PostgreSQL, a drop"),
+		Drop{Buyers: 600, Callers: 2, Batch: 16}.Valkey("Valkey, a drop"),
 		EtcdClaims("etcd", 1, 4),
 		EtcdClaims("three of etcd", 3, 20),
 		NginxFile("nginx", 90_000, false),

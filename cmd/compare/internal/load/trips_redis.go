@@ -44,6 +44,17 @@ type redisGroup struct {
 
 // open starts n servers, and stores the buyers' admissions in all of them, so that no replication is left for the measurement.
 func (g *redisGroup) open(ctx context.Context, lab *process.Lab, program string, n int, r Real, claims []claim) error {
+	if err := g.start(ctx, lab, program, n, r); err != nil {
+		return err
+	}
+	if err := g.copies[0].admit(ctx, claims, time.Now().Add(buyer.AdmissionTime)); err != nil {
+		return err
+	}
+	return process.Await(ctx, "the replicas", g.caughtUp)
+}
+
+// start starts n servers, and waits until the replicas follow the primary.
+func (g *redisGroup) start(ctx context.Context, lab *process.Lab, program string, n int, r Real) error {
 	for range n {
 		if err := g.add(ctx, lab, program, r); err != nil {
 			return err
@@ -54,10 +65,7 @@ func (g *redisGroup) open(ctx context.Context, lab *process.Lab, program string,
 			return err
 		}
 	}
-	if err := g.copies[0].admit(ctx, claims, time.Now().Add(buyer.AdmissionTime)); err != nil {
-		return err
-	}
-	return process.Await(ctx, "the replicas", g.caughtUp)
+	return nil
 }
 
 // add starts a server, and connects a client to it. The first server is the primary, and each later one is a replica. r configures

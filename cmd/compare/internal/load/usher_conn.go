@@ -106,7 +106,7 @@ func (c *usherConn) post(path string, n int, write bodyWriter, read responseRead
 	case OverWebsocket:
 		return c.postFrames(path, n, write, read)
 	case InBatches:
-		return c.postBatch(path, n, write, read)
+		return c.postBatch(func(int) string { return path }, n, write, read)
 	}
 	for i := range n {
 		c.request = write(c.request[:0], i)
@@ -145,11 +145,11 @@ func (c *usherConn) postFrames(path string, n int, write bodyWriter, read respon
 	return nil
 }
 
-// postBatch sends the n calls in one request to /v1/batch, and splits its response at each answerStart.
-func (c *usherConn) postBatch(path string, n int, write bodyWriter, read responseReader) error {
+// postBatch sends the n calls in one request to /v1/batch, and splits its response at each answerStart. Call i goes to path(i).
+func (c *usherConn) postBatch(path func(i int) string, n int, write bodyWriter, read responseReader) error {
 	c.request = append(c.request[:0], `{"calls":[`...)
 	for i := range n {
-		c.request = append(appendCall(c.request, path, i, write), ',')
+		c.request = append(appendCall(c.request, path(i), i, write), ',')
 	}
 	c.request = append(bytes.TrimSuffix(c.request, []byte(",")), "]}"...)
 	status, err := c.roundTrip("/v1/batch")
