@@ -79,6 +79,15 @@ acme() {
 	go_test "$RAN" . -usher "$WORK/usher"
 }
 
+# orders kills the shop of the guide "Keep your own database in step" at each step, on SQLite and on PostgreSQL. Most cases wait for
+# a hold to expire, so many run at a time.
+orders() {
+	need_usher
+	need_postgres
+	cd transport/examples/orders
+	go_test "$RAN" . -parallel 12 -usher "$WORK/usher"
+}
+
 # compare tests the command that measures Usher beside other systems, and measures one row with each of them.
 compare() {
 	need_usher
