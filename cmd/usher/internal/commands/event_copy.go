@@ -225,6 +225,8 @@ func (c *eventCopyCmd) print(t *cli.Term, e *engine.Event, raw json.RawMessage) 
 		return t.RawJSON(raw)
 	case isStandalone(e):
 		t.Line("event %s %s: %s", e.EventID, created, standaloneWords)
+	case e.Seats.Total == 0:
+		t.Line("event %s %s: %s, %s", e.EventID, created, sizeWords(e), saleWords(e, time.Now()))
 	default:
 		t.Line("event %s %s: %d seats, %d of them blocked, %s", e.EventID, created, e.Seats.Total, e.Seats.Blocked, saleWords(e, time.Now()))
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
@@ -63,7 +64,7 @@ func (c *eventCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 			return
 		}
 		// The event is shown as the server understood it, so that an error is noticed before anybody buys.
-		t.Printf("event %s created: %d seats, starts %s, %s\n", e.EventID, e.Seats.Total, cli.Time(e.Local(e.StartsAt)), saleWords(e, time.Now()))
+		t.Printf("event %s created: %s, starts %s, %s\n", e.EventID, sizeWords(e), cli.Time(e.Local(e.StartsAt)), saleWords(e, time.Now()))
 		if e.WaitingRoom != nil && body["waiting_room"] == nil {
 			t.Line("joins the waiting room of series %s", e.Series)
 		}
@@ -71,6 +72,18 @@ func (c *eventCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 		t.Printf("seat map %s/?event=%s\n", server.Name(), e.EventID)
 		t.Printf("%s/v1/events/%s\n", server.Name(), e.EventID)
 	})
+}
+
+// sizeWords counts an event's seats or, if it has none, the places in its areas.
+func sizeWords(e *engine.Event) string {
+	if e.Seats.Total > 0 {
+		return fmt.Sprintf("%d seats", e.Seats.Total)
+	}
+	places := 0
+	for _, a := range e.Areas {
+		places += a.Capacity
+	}
+	return cli.Counted(places, "standing place")
 }
 
 // body returns the body of the request: --settings, overridden by the other flags.
