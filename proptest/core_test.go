@@ -14,7 +14,7 @@ var (
 	}
 	boxOffice = []string{
 		"engine/boxoffice", "engine/internal/boxoffice", "engine/draft", "engine/integration", "engine/ledger", "engine/payment/stripe",
-		"engine/report", "internal/saga", "engine/till", "transport/internal/boxoffice", "transport/bookinglist", "transport/charts",
+		"engine/report", "internal/saga", "engine/till", "transport/internal/boxoffice", "transport/bookinglist", "transport/charts", "transport/countlist",
 	}
 	userInterfaces = []string{"transport/web", "transport/console"}
 

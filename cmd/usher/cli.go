@@ -44,6 +44,7 @@ type rootCmd struct {
 	Demo     demo.Cmd             `cmd:"" help:"Try Usher: sell out a stadium to a simulated crowd, kill one of three nodes, and audit the result."`
 	Chart    commands.ChartCmd    `cmd:"" help:"Seat maps."`
 	Event    commands.EventCmd    `cmd:"" help:"Events."`
+	Stock    commands.StockCmd    `cmd:"" help:"Counted stock: levels, deliveries and stocktakes."`
 	Packages commands.PackagesCmd `cmd:"" help:"Season tickets, and their renewals."`
 	Holds    commands.HoldsCmd    `cmd:"" help:"Holds: seats that are reserved but not yet paid."`
 	Bookings commands.BookingsCmd `cmd:"" help:"Bookings."`
