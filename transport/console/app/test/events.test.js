@@ -35,6 +35,18 @@ test('an event is created unpublished, published and postponed', async (t) => {
   await shop.sees('No events yet');
 });
 
+test('an event on another screen starts at the same time', async (t) => {
+  const server = await Server.start(t);
+  await createEvent(server);
+  const admin = await Person.arrive(t, server);
+  await admin.open(`/events/new?copy=${HAMLET}`);
+  await admin.fill({ Date: '2030-05-01', 'Screen, room or vehicle': 'studio' });
+  await admin.press('Create event');
+  await admin.sees('The event is created.');
+  await admin.sees('(studio)');
+  assert.deepEqual(await eventIds(server), [HAMLET, `${HAMLET}~studio`]);
+});
+
 test('a new event has the time zone of its venue, and not that of the browser', async (t) => {
   const server = await Server.start(t);
   await createEvent(server, { timezone: 'America/Los_Angeles' });

@@ -16,6 +16,7 @@ const OVERRIDABLE = new Set([
   'POST /v1/counter/reservations',
   'POST /v1/events/{event_id}/seats',
   'POST /v1/events/{event_id}/chart',
+  'POST /v1/stocks/{stock_id}/adjustments',
   'PATCH /v1/events/{event_id}',
   'POST /v1/bookings/{booking_id}/move',
 ]);

@@ -47,6 +47,7 @@ const MAX_CACHED = 4;
 type Charted = Pick<Api['Event'], 'chart_id' | 'chart_sha256'>;
 
 export function loadChart({ chart_id, chart_sha256 }: Charted): Promise<NamedChart> {
+  if (!chart_id) return Promise.resolve(named(readChart({}))); // a stock has none
   const key = `${chart_id} ${chart_sha256}`;
   const loading = recent.get(key) ?? usher.chart(chart_id, { sha256: chart_sha256, attempts: 3 }).then((json) => named(readChart(json)));
   recent.delete(key);

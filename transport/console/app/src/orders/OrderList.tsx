@@ -12,7 +12,7 @@ import { eventName, eventStart, formatDateTime, formatMoney, startInId } from '.
 import { plural, t } from '../text/t';
 import { ActionButton, Empty, Notice, PagedTable, SearchField, SelectField, type Column } from '../ui';
 import { StayOf, stayPlaces } from './stay';
-import { buyerOf, isGuest, OrderStatus, shortPlaces, validEventIds } from './words';
+import { buyerOf, isGuest, isOfStock, itemsText, OrderStatus, shortPlaces, validEventIds } from './words';
 
 const FILTERS = { all: {}, valid: { status: 'booked' }, cancelled: { status: 'cancelled' }, owed: { owed: true } } satisfies Record<string, Query<'GET', '/v1/bookings'>>;
 
@@ -99,7 +99,7 @@ export function OrderList({ event, children }: { event?: Api['Event']; children?
 }
 
 function columnsFor(event: Api['Event'] | undefined): Column<Api['Booking']>[] {
-  const places = (b: Api['Booking']) => (b.through ? stayPlaces(b, event?.event_id) : shortPlaces(b.tickets?.filter((ticket) => (!event && !b.package) || ticket.event_id === (event ?? b).event_id) ?? []));
+  const places = (b: Api['Booking']) => (b.through ? stayPlaces(b, event?.event_id) : isOfStock(b) ? itemsText(b) : shortPlaces(b.tickets?.filter((ticket) => (!event && !b.package) || ticket.event_id === (event ?? b).event_id) ?? []));
   const eventOf = (b: Api['Booking']) => (b.through ? <StayOf booking={b} datesOnly={Boolean(event)} /> : !event && <EventOf booking={b} />);
   return [
     { title: t('Order'), cell: (b) => <><Link className="orders-code" href={orderPath(b.booking_id)}>{b.code}</Link><small class="orders-line">{b.order_reference}</small></> },

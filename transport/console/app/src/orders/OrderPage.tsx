@@ -29,7 +29,7 @@ import { reissuable, ReissueDialog } from './ReissueDialog';
 import { ResaleDialog, resellable } from './ResaleDialog';
 import { runsOf, StayTickets, stayWords } from './stay';
 import { StayDialog } from './StayDialog';
-import { money, OrderStatus, validEventIds } from './words';
+import { itemsText, money, OrderStatus, validEventIds } from './words';
 
 interface Open {
   Dialog: ComponentType<ChangeProps>;
@@ -77,11 +77,12 @@ export function OrderPage({ bookingId }: { bookingId: string }) {
   const subtitle = (
     <>
       <Link href={eventPath(event.event_id, 'orders')}>{booking.package ? <PackageName event={event} name={booking.package} /> : stay?.name ?? eventName(event)}</Link>
-      <span aria-hidden>·</span><span>{stay?.when ?? (byNight ? plural('{n} date', '{n} dates', valid.length) : eventStart(event))}</span><OrderStatus booking={booking} />
+      {!event.stock_id && <><span aria-hidden>·</span><span>{stay?.when ?? (byNight ? plural('{n} date', '{n} dates', valid.length) : eventStart(event))}</span></>}
+      <OrderStatus booking={booking} />
     </>
   );
   return (
-    <Page title={t('Order {code}', { code: booking.code ?? '' })} subtitle={subtitle} actions={may('run') && <Actions order={current} opener={opener} />}>
+    <Page title={t('Order {code}', { code: booking.code ?? '' })} subtitle={subtitle} actions={may('run') && !event.stock_id && <Actions order={current} opener={opener} />}>
       <Loaded load={load}>{() => null}</Loaded>
       {[...current.parts.values()].filter((part) => part.event.status === 'cancelled').map((part) => (
         <Notice key={part.event.event_id} tone="warn">{t('{event} on {date} is cancelled.', { event: eventName(part.event), date: eventStart(part.event) })} <q>{part.event.cancel_reason}</q></Notice>
@@ -98,9 +99,10 @@ export function OrderPage({ bookingId }: { bookingId: string }) {
           <Payment order={order} />
         </div>
         <div class="stack orders-main">
-          {stay ? <StayTickets order={order} /> : !byNight && <Tickets order={current} />}
+          {event.stock_id && <Card title={t('Items')}><p>{itemsText(booking)}</p></Card>}
+          {stay ? <StayTickets order={order} /> : !byNight && !event.stock_id && <Tickets order={current} />}
           {booking.series && order.parts.size > 1 && <Nights order={order} action={nightButton} />}
-          <OrderMail order={order} sender={opener(SendDialog)} />
+          {!event.stock_id && <OrderMail order={order} sender={opener(SendDialog)} />}
           <Resale order={order} onChange={close} />
           <Ledger order={order} actions={may('run') && <Corrections order={order} opener={opener} />} />
           <History order={order} />

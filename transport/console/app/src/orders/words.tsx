@@ -75,3 +75,9 @@ export function OrderStatus({ booking }: { booking: Api['Booking'] }) {
     </span>
   );
 }
+
+/** Reports whether an order is of a stock. An event's id has a date after its first colon. */
+export const isOfStock = (booking: Api['Booking']) => !/^[^:]*:\d/.test(booking.event_id);
+
+/** Lists what an order of a stock has in place of tickets. */
+export const itemsText = ({ areas = [] }: Api['Booking']) => areas.map(({ area_id, quantity }) => `${quantity} × ${area_id}`).join(', ');

@@ -1,4 +1,5 @@
 import { useEffect, useRef } from 'preact/hooks';
+import { Redirect } from 'wouter-preact';
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import { EventStatus } from '../events/EventStatus';
@@ -9,7 +10,7 @@ import { t } from '../text/t';
 import { Loaded, Page, Tabs } from '../ui';
 import { venueName } from '../venues/known';
 import { NotFound, NotOffered } from './NotFound';
-import { eventPath } from './paths';
+import { eventPath, stockPath } from './paths';
 import { eventTabs } from './screens';
 
 /** The heading and the tabs of an event. The event is read again for each tab, and every ten seconds. */
@@ -22,6 +23,7 @@ export function EventPage({ eventId, tab }: { eventId: string; tab: string }) {
     shownTab.current = tab;
   }, [tab, reload]);
   if (event && !worksFor(event.venue_id)) return <NotFound />;
+  if (event?.stock_id) return <Redirect replace to={stockPath(event.stock_id)} />;
 
   const tabs = eventTabs(event);
   const Screen = tabs.find((one) => one.tab === tab)?.Screen;

@@ -8,4 +8,5 @@ export const owedOrdersPath = (eventId?: string) => `${eventId ? eventPath(event
 export const chartPath = (chartId: string) => `/charts/${segment(chartId)}`;
 export const designPath = (chartId: string) => `${chartPath(chartId)}/design`;
 export const venuePath = (venueId: string) => `/venues/${segment(venueId)}`;
+export const stockPath = (stockId: string) => `/stocks/${segment(stockId)}`;
 export const doorPath = (eventId: string) => `/door/${segment(eventId)}`;

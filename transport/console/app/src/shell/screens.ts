@@ -1,5 +1,5 @@
 // Every screen, with the permission that it needs. What a person may not use is neither listed nor routed to.
-import { CalendarDays, ChartColumn, Landmark, LayoutGrid, ReceiptText, ScanLine, Wallet, Wrench, type LucideIcon } from 'lucide-preact';
+import { Boxes, CalendarDays, ChartColumn, Landmark, LayoutGrid, ReceiptText, ScanLine, Wallet, Wrench, type LucideIcon } from 'lucide-preact';
 import type { ComponentType } from 'preact';
 import type { Api } from '../api/types';
 import { Charts } from '../charts/Charts';
@@ -20,6 +20,7 @@ import { EventReport } from '../reports/EventReport';
 import { Reports } from '../reports/Reports';
 import { Series } from '../series/Series';
 import { hasWholeVenues, may, type Permission } from '../session/caller';
+import { Stocks } from '../stocks/Stocks';
 import { t } from '../text/t';
 import { Venues } from '../venues/Venues';
 
@@ -41,6 +42,7 @@ export function sections(): Section[] {
     { path: '/till', label: t('Till'), icon: Wallet, needs: 'run', ofVenues: true, Screen: Till },
     { path: '/reports', label: t('Reports'), icon: ChartColumn, needs: 'read', ofVenues: true, Screen: Reports },
     { path: '/door', label: t('Door'), icon: ScanLine, needs: 'check-in', Screen: Door },
+    { path: '/stocks', label: t('Stock'), icon: Boxes, needs: 'read', Screen: Stocks },
     { path: '/charts', label: t('Charts'), icon: LayoutGrid, needs: 'make', ofVenues: true, Screen: Charts },
     { path: '/venues', label: t('Venues'), icon: Landmark, needs: 'make', ofVenues: true, Screen: Venues },
     { path: '/operations', label: t('Operations'), icon: Wrench, needs: 'govern', Screen: Operations },

@@ -27,10 +27,10 @@ function sentenceFor(error: UsherError): string | undefined {
     case 'quota_exceeded': return t('This would exceed a quota of the venue. Delete events or charts that you no longer need, or ask an admin to raise it.');
 
     case 'unknown_event': return t('This event does not exist, or it is not at one of your venues.');
-    case 'event_exists': return t('The venue already has an event at this date and time. Choose another time.');
     case 'not_current_night': return t('This stay has no room to assign tonight.');
     case 'unit_unavailable': return t('A room that this needs is assigned to a guest.');
     case 'too_few_units': return t('An area would have more places than rooms.');
+    case 'event_exists': return t('The venue already has an event at this date and time. Choose another time, or another screen, room or vehicle.');
     case 'event_deleted': return t('This event has been deleted.');
     case 'event_in_use': return t('This event has orders, recent payments or baskets with other events, so it cannot be deleted. Cancel it instead.');
     case 'event_cancelled': return t('This event is cancelled.');
@@ -44,6 +44,9 @@ function sentenceFor(error: UsherError): string | undefined {
     case 'not_in_package': return t('The package is not sold for some of these places.');
 
     case 'seats_unavailable': return t('Some of these places are not available.');
+    case 'out_of_stock': return t('Too few units are free. Units that are held, blocked or sold cannot be removed.');
+    case 'count_changed': return t('The count has changed since you opened this form, so nothing was saved. Close it, and count again.');
+    case 'unknown_item': return t('The stock has no such item.');
     case 'no_seating_plan': return t('This chart cannot be searched for the best seats. Name the seats instead.');
     case 'limit_exceeded':
       if ('all_nights' in error && error.all_nights) return plural('A buyer can have at most {n} ticket for all dates of the queue.', 'A buyer can have at most {n} tickets for all dates of the queue.', limit);

@@ -66,10 +66,11 @@ export function localTimeOf(moment: Moment, timeZone?: string): string {
 /** The console replaces this. The designer's element, which shares this module, knows no venues. */
 export const lookUp = { venueName: (id: string) => id };
 
-export const eventName = (event: Pick<Api['Event'], 'name' | 'event_id'>) => event.name || t('Event at {venue}', { venue: lookUp.venueName(event.event_id.split(':')[0]) });
+export const eventName = (event: Pick<Api['Event'], 'name' | 'event_id' | 'stock_id'>) => event.name || event.stock_id || t('Event at {venue}', { venue: lookUp.venueName(event.event_id.split(':')[0]) });
 
-/** Returns when an event begins, in its own time zone. Its space follows, to tell parallel events apart. */
+/** Returns when an event begins, in its own time zone. Its space follows, to tell parallel events apart. A stock has no start. */
 export function eventStart(event: Pick<Api['Event'], 'event_date' | 'show_time' | 'space' | 'starts_at' | 'timezone'>): string {
+  if (!event.event_date) return '';
   const start = event.show_time
     ? formatMoment(event.starts_at!, { weekday: 'short', day: 'numeric', month: 'short', year: 'numeric', hour: 'numeric', minute: '2-digit', timeZone: event.timezone })
     : formatDay(event.event_date);
