@@ -22,7 +22,7 @@ function screens(event_id, booking_id, ticket_id) {
     { link: 'Till', path: '/till', roles: from('box-office'), call: ['POST', '/v1/till/closings', { to: new Date().toISOString(), counts: [] }] },
     { link: 'Reports', path: '/reports', roles: from('viewer'), call: ['GET', '/v1/venues/playhouse/report'] },
     { link: 'Door', path: '/door', roles: SCANNERS, call: ['POST', '/v1/checkins', { event_id, ticket: ticket_id }, { 'Idempotency-Key': 'scan' }], refusedAs: [409] },
-    { link: 'Stock', path: '/stocks', roles: from('viewer'), call: ['GET', '/v1/stocks'] },
+    { link: 'Stock', path: '/stocks', roles: from('viewer'), call: ['GET', `/v1/stocks/${event_id}/adjustments`] },
     { link: 'Charts', path: '/charts', roles: from('shop'), call: ['PUT', '/v1/charts/playhouse', PLAYHOUSE] },
     { link: 'Venues', path: '/venues', roles: from('shop'), call: ['PUT', '/v1/venues/playhouse', { name: 'Playhouse' }] },
     { link: 'Operations', path: '/operations', roles: ['admin'], call: ['GET', '/v1/admin/cluster'] },
