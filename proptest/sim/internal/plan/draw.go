@@ -151,6 +151,7 @@ func Draw(seed uint64) Plan {
 	}
 	p.Prepaid = r.IntN(2) == 0
 	p.Confirm = p.Prepaid && r.IntN(3) > 0
+	p.Stock = r.IntN(2) == 0
 	return p
 }
 

@@ -75,6 +75,8 @@ type Plan struct {
 	Prepaid bool
 	// Confirm lets the shop of Prepaid confirm holds too, also expired ones.
 	Confirm bool
+	// Stock adds a stock with deliveries, stocktakes, a limit for one product, returns and write-offs.
+	Stock bool
 	// These add steps to the buyers of the other workloads.
 	Guests, Vouchers, Resale, Waitlist, Door bool
 	// Disaster says how a run with Backup ends: one machine gets a restore, and the others come back with their old disks.
@@ -154,6 +156,7 @@ func (p *Plan) settings() *flag.FlagSet {
 		s.DurationVar(v, name, *v, "")
 	}
 	s.BoolVar(&p.EarlyFaults, "early-faults", p.EarlyFaults, "")
+	s.BoolVar(&p.Stock, "stock", p.Stock, "")
 	s.BoolVar(&p.Prepaid, "prepaid", p.Prepaid, "")
 	s.BoolVar(&p.Confirm, "confirm", p.Confirm, "")
 	for name, v := range p.features() {

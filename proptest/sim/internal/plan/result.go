@@ -56,6 +56,8 @@ func RarePaths() []string {
 		"tour's limit enforced", "tour's limit added", "claim in a tour retried",
 		"prepaid booking", "prepaid without a key", "prepaid retried", "bookings in one batch", "wrong amount refunded", "rival payment refunded",
 		"hold confirmed", "expired hold confirmed", "expired hold refused", "confirmation retried after eviction",
+		"adjustment retried", "adjustment after eviction", "stocktake", "out of stock", "product's limit enforced", "return retried",
+		"unit written off", "return after eviction",
 		"line held by a guarantee", "promised seat refused", "last seats promised", "promise kept after a retry",
 		"kept money refunded", "ticket type sold out", "tax refunded", "audit entry from an outbox",
 		"backup gap", "moment in a gap", MeetAtNodes, MeetAtGateway, Rehearsal,

@@ -126,7 +126,7 @@ func checkState(ctx context.Context, e *engine.Engine) error {
 			return err
 		}
 	}
-	return errors.Join(checkRevocations(ctx, e), enginetest.Check(e))
+	return errors.Join(checkStock(ctx, e), checkRevocations(ctx, e), enginetest.Check(e))
 }
 
 // seatsIn returns the sorted ids of the seats that a hold or booking with these parts has in one event.

@@ -131,6 +131,9 @@ func createEvents() {
 		createInn()
 		createLodge()
 	}
+	if script.Stock {
+		openStock()
+	}
 	if script.Eviction {
 		sellPastEvents()
 	}
@@ -184,7 +187,7 @@ func createEvent(change func(*engine.EventSpec)) *event {
 	return events[len(events)-1]
 }
 
-// createUnaudited creates an event that its workload checks itself. Its bookings must all end cancelled.
+// createUnaudited creates an event that its workload checks itself. Its bookings must all end cancelled, unless shop.store skips them.
 func createUnaudited(spec engine.EventSpec) (id string) {
 	created, _ := mustCall("create "+spec.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Event, error) {
 		return e.CreateEvent(ctx, spec)

@@ -185,8 +185,10 @@ func (n *node) noteEvicted(group int, m machine.Machine) {
 	for _, no := range seats.State.ArchivedEvents() {
 		ids = append(ids, seats.State.Facts(no).ID)
 	}
-	if no, ok := seats.State.Find(oldStock); ok && seats.State.Event(no).IsEvicted(1) {
-		ids = append(ids, oldStock)
+	for _, stock := range []string{oldStock, stockID} { // a stock is evicted page by page
+		if no, ok := seats.State.Find(stock); ok && seats.State.Event(no).IsEvicted(1) {
+			ids = append(ids, stock)
+		}
 	}
 	evicted[replica{n.Name, group}] = ids
 }

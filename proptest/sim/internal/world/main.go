@@ -130,6 +130,7 @@ func startClients(clients *sync.WaitGroup) {
 	start(script.Spans, runLodge)
 	start(script.Tour, runTour)
 	start(script.Guarantee, runGuarantee)
+	start(script.Stock, runStock)
 	start(script.Mail, postpone)
 	start(script.Gateway, startWatchers)
 	start(script.Cancellation, cancelEvent)

@@ -53,6 +53,9 @@ func (s *shop) maySee(b engine.Booking) bool {
 // store checks a change, and keeps it unless it has arrived late.
 func (s *shop) store(change engine.FeedItem) {
 	b := change.Booking
+	if b.EventID == stockID && s.maySee(b) { // its workload checks the stock
+		return
+	}
 	kernel.Trace("%s: change %s: %s is %s with %d tickets", s.name, change.ID, b.BookingID, b.Status, len(b.Tickets))
 	if b.EventID != oldStock {
 		checkWhole(s.name, b)
