@@ -120,19 +120,6 @@ func readLimits(body *Fields) *engine.Limits {
 	return limits
 }
 
-// Counts reads a number for each item. It returns nil if the field is not given.
-func Counts(body *Fields, name string, least int64) engine.Counts {
-	if !body.Has(name) {
-		return nil
-	}
-	counts := engine.Counts{}
-	items := body.Object(name)
-	for _, item := range items.Names() {
-		counts[item] = int(items.Integer(item, least, engine.MaxOnHand))
-	}
-	return counts
-}
-
 // readChannel reads a sales channel: its key, the seats or sections that it sells, and its presale.
 func readChannel(body *Fields) engine.Channel {
 	channel := engine.Channel{Key: body.OptionalText("key")}

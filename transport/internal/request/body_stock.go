@@ -10,9 +10,9 @@ import (
 // Adjustment reads a change of counts. The engine checks which fields go together.
 func Adjustment(body *Fields) engine.Adjustment {
 	a := engine.Adjustment{
-		Counts:   readCounts(body, "counts", -engine.MaxOnHand),
-		Set:      readCounts(body, "set", 0),
-		IfOnHand: readCounts(body, "if_on_hand", 0),
+		Counts:   Counts(body, "counts", -engine.MaxOnHand),
+		Set:      Counts(body, "set", 0),
+		IfOnHand: Counts(body, "if_on_hand", 0),
 		Reason:   body.TextOrEmpty("reason"),
 		Through:  body.OptionalText("through"),
 		Override: body.Flag("override", false),
@@ -23,8 +23,8 @@ func Adjustment(body *Fields) engine.Adjustment {
 	return a
 }
 
-// readCounts reads a number for each item. It returns nil if the field is not given.
-func readCounts(body *Fields, name string, least int64) engine.Counts {
+// Counts reads a number for each item. It returns nil if the field is not given.
+func Counts(body *Fields, name string, least int64) engine.Counts {
 	if !body.Has(name) {
 		return nil
 	}
