@@ -303,7 +303,13 @@ func (c *bookingsCancelCmd) Run(ctx context.Context, t *cli.Term) error {
 	if c.DryRun {
 		return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/cancel/preview", body), printPreview)
 	}
-	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/cancel", body), printBooking)
+	cancel := func() error {
+		return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/cancel", body), printBooking)
+	}
+	if len(c.Item)+len(c.Area) > 0 {
+		return countOnce(&c.WriteFlags, cancel)
+	}
+	return cancel()
 }
 
 // printBooking prints a line for each known detail of a booking, and a line for each ticket. A stay over consecutive events gets

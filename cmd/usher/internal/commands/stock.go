@@ -2,11 +2,8 @@ package commands
 
 import (
 	"context"
-	"crypto/rand"
-	"errors"
 	"fmt"
 	"maps"
-	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -90,20 +87,13 @@ type stockAdjustCmd struct {
 	adjustFlags
 }
 
-// Run makes one adjustment. Without --idempotency-key it makes up a key, and names it if the adjustment may have been applied.
+// Run makes one adjustment.
 func (c *stockAdjustCmd) Run(ctx context.Context, t *cli.Term) error {
 	counts, err := cli.Counts(c.Changes, "ITEM=N, e.g. socks=50 or socks=-2")
 	if err != nil {
 		return err
 	}
-	if c.IdempotencyKey == "" {
-		c.IdempotencyKey = rand.Text()
-	}
-	err = c.adjust(ctx, t, c.stockArg, engine.Adjustment{Counts: counts})
-	if p, ok := errors.AsType[*client.Problem](err); err == nil || ok && p.Status < http.StatusInternalServerError {
-		return err
-	}
-	return fmt.Errorf("%w. To have it counted only once, retry with --idempotency-key %s", err, cli.ShellQuoted(c.IdempotencyKey))
+	return countOnce(&c.WriteFlags, func() error { return c.adjust(ctx, t, c.stockArg, engine.Adjustment{Counts: counts}) })
 }
 
 // adjustFlags are the flags of the commands that make an adjustment. --reason goes into the stock's history too.
