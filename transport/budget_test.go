@@ -31,7 +31,7 @@ func subjectsOf(h *testServer) *strings.Replacer {
 	queued := must(h.engine.CreateEvent(h.Context(), engine.EventSpec{VenueID: "hall", EventDate: "2030-08-01", ChartID: "hall", WaitingRoom: &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 1}}))
 	place := must(h.engine.Join(h.Context(), engine.JoinRequest{EventID: queued.EventID, HolderID: "ada"}))
 	return strings.NewReplacer("{event_id}", testEventID, "{hold_id}", h.hold("s1"), "{booking_id}", strings.TrimPrefix(h.book("s2"), "/v1/bookings/"),
-		"{chart_id}", "hall", "{venue_id}", "hall", "{method}", "sandbox", "{webhook_id}", idleWebhook(h.T, h.engine, "hall"),
+		"{chart_id}", "hall", "{venue_id}", "hall", "{stock_id}", "hall", "{method}", "sandbox", "{webhook_id}", idleWebhook(h.T, h.engine, "hall"),
 		"{entry_id}", waitingParty(h, "ada"), "{staff_id}", doorStaff(h.T, h.engine, "ada"), "{ticket}", place.Ticket, "{name}", "season")
 }
 

@@ -66,10 +66,12 @@ func TestEveryErrorHasItsCode(t *testing.T) {
 			Areas: []engine.AreaVersion{{AreaID: "pit", Version: 7}}}, 409, "version_conflict",
 			fields{"event_id": "e", "version": 9, "conflicts": "[map[seat_id:a status:held version:8]]", "areas": "[map[area_id:pit version:7]]"}},
 		{"Hold", &engine.VersionConflictError{EventID: "e"}, 409, "version_conflict", fields{"conflicts": "[]", "areas": nil}},
-		{"Hold", &engine.SeatsUnavailableError{EventID: "e", Version: 9, Undecided: true, Conflicts: []engine.SeatConflict{{SeatID: "s1", Status: engine.SeatHeld}},
+		{"Hold", &engine.SeatsUnavailableError{EventID: testEventID, Version: 9, Undecided: true, Conflicts: []engine.SeatConflict{{SeatID: "s1", Status: engine.SeatHeld}},
 			Areas: []engine.AreaConflict{{AreaID: "pit", Left: 1}}, Suggested: []engine.Substitution{{Wanted: "s1", Got: "s2"}}}, 409, "seats_unavailable",
 			fields{"retryable": true, "version": 9, "conflicts": "[map[seat_id:s1 status:held]]", "areas": "[map[area_id:pit left:1]]",
 				"suggested": "[map[got:s2 wanted:s1]]", "alternatives": "[[s1] [s11] [s3]]"}},
+		{"Hold", &engine.SeatsUnavailableError{EventID: "shop", Undecided: true, Areas: []engine.AreaConflict{{AreaID: "socks", Left: 1}}}, 409, "out_of_stock",
+			fields{"retryable": true, "counts_left": "map[socks:1]", "alternatives": nil}},
 		{"Hold", &engine.SeatsUnavailableError{EventID: "e"}, 409, "seats_unavailable", fields{"conflicts": "[]", "areas": nil, "suggested": nil, "alternatives": "[]"}},
 
 		{"Book", engine.ErrHoldExpired, 410, "hold_expired", nil},

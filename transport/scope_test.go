@@ -53,8 +53,10 @@ func scopedObjects(t *testing.T, e *engine.Engine, venue string) map[string]stri
 	organizer := engine.Caller{Identity: &access.Identity{Role: access.Shop, Venues: []string{venue}}}
 	erasure, err := e.Admin().Erase(engine.WithCaller(ctx, organizer), engine.EraseRequest{HolderID: "nobody"})
 	check(err)
+	_, err = e.Stock(venue).Adjust(ctx, "first", engine.Counts{"socks": 50})
+	check(err)
 	return map[string]string{
-		"venue_id": venue, "chart_id": venue, "event_id": event, "hold_id": hold.HoldID, "booking_id": booking.BookingID,
+		"stock_id": venue, "venue_id": venue, "chart_id": venue, "event_id": event, "hold_id": hold.HoldID, "booking_id": booking.BookingID,
 		"entry_id": entry.EntryID, "checkin_id": checkin.CheckinID, "code": "SEASON-1", "webhook_id": idleWebhook(t, e, venue),
 		"ticket": place.Ticket, "ticket in a body": tickets[1].Signed, "erasure_id": erasure.ErasureID, "session_id": "ses_aaaaaaaaaaaa", "staff_id": "stf_aaaaaaaaaaaa",
 		"name": "season", "from_event_id": event, "network_id": "net_00000001",

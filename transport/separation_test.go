@@ -83,6 +83,9 @@ func (s *sharedServer) send(key, method, target, body string) (text string) {
 		w := httptest.NewRecorder()
 		r.Header.Set("Authorization", "Bearer "+key)
 		r.Header.Set(RequestIDHeader, "same")
+		if method == "POST" && strings.Contains(target, "/adjustments") {
+			r.Header.Set("Idempotency-Key", "required")
+		}
 		s.server.Handler().ServeHTTP(w, r)
 		if w.Code == http.StatusAccepted { // the body has the progress of a job that has just begun; later reads have its result
 			return text + "202"

@@ -2,6 +2,7 @@ package transport
 
 import (
 	"fmt"
+	"net/url"
 	"strings"
 	"testing"
 
@@ -223,4 +224,29 @@ func TestCountsOfAnUnpublishedStockAreForStaff(t *testing.T) {
 		h.adjust(`{"counts":{"socks":1}}`, key).is(200)
 		staff.skipTo("counts.socks", 51)
 	})
+}
+
+// TestEveryCallOfAnEventTakesAStock asks about a stock with a sale, in each route that names an event. A call that makes no sense for a
+// stock may be rejected, but not for the ID.
+func TestEveryCallOfAnEventTakesAStock(t *testing.T) {
+	w := newRightsWorld(t)
+	hold := must(w.e.Stock(hallStock).Hold(t.Context(), "", "ada", engine.Counts{"caps": 2}))
+	sale := must(w.e.Confirm(t.Context(), engine.ConfirmRequest{HoldID: hold.HoldID, Reference: "order"}))
+	for _, row := range rights {
+		method, _, _ := strings.Cut(row.call, " ")
+		w.nextHolder()
+		r := row.ask(w)
+		toStock := strings.NewReplacer(w.event, hallStock, url.QueryEscape(w.event), hallStock).Replace
+		if named := r.path + r.body; toStock(named) == named || strings.Contains(named, w.event+":") {
+			continue
+		}
+		r.path = toStock(r.path)
+		r.body = toStock(r.body)
+		got := w.overHTTP(w.as("admin"), method, r)
+		got.require(got.status < 500 && got.code() != "unknown_event", "%s %s", row.call, row.about)
+	}
+	for _, format := range []string{"csv", "xlsx", "ndjson"} {
+		w.h.get("/v1/bookings?event_id="+hallStock+"&format="+format, w.as("shop")).is(200)
+	}
+	w.h.get("/v1/bookings?format=csv&event_id="+hallStock, w.as("shop")).has(sale.BookingID)
 }

@@ -217,7 +217,7 @@ test('a webhook is taken only with a fresh signature of the secret', () => {
   assert.throws(() => verifyWebhook('', signed('a'), body), /secret must be/);
 });
 
-test('a stock is delivered once, and refuses what is short', async () => {
+test('a stock is delivered once, sold once, and refuses what is short', async () => {
   const { items } = await unlucky(lost).client.adjustStock('shop', { counts: { 'air.42': 1, socks: 50 } });
   assert.equal(items.socks.on_hand, 50);
   batches();
@@ -225,7 +225,9 @@ test('a stock is delivered once, and refuses what is short', async () => {
   assert(batches() > 0);
 
   const basket = { stock_id: 'shop', counts: { 'air.42': 1, socks: 2 }, holder_id: 'ada' };
-  await usher.reserve(basket);
+  const { hold_id } = await usher.reserve(basket);
+  const sale = await unlucky(lost, brokenOff).client.confirm(hold_id, { reference: 'order-7' });
+  assert.deepEqual(sale.counts, basket.counts);
   const refusal = await usher.reserve(basket).catch((error) => error);
   assert(refusal instanceof UsherError);
   assert.equal(refusal.code, 'out_of_stock');

@@ -418,6 +418,7 @@ const (
 
 // Defines values for HistoryItemType.
 const (
+	HistoryItemTypeAssigned         HistoryItemType = "assigned"
 	HistoryItemTypeBooked           HistoryItemType = "booked"
 	HistoryItemTypeCancelled        HistoryItemType = "cancelled"
 	HistoryItemTypeChanged          HistoryItemType = "changed"
@@ -438,6 +439,7 @@ const (
 	HistoryItemTypeScannedTwice     HistoryItemType = "scanned_twice"
 	HistoryItemTypeTenderCorrected  HistoryItemType = "tender_corrected"
 	HistoryItemTypeTicketsCancelled HistoryItemType = "tickets_cancelled"
+	HistoryItemTypeUnassigned       HistoryItemType = "unassigned"
 	HistoryItemTypeWithdrawn        HistoryItemType = "withdrawn"
 )
 
@@ -1258,6 +1260,25 @@ type AreaRequest struct {
 	TicketTypes TicketCounts `json:"ticket_types,omitzero"`
 }
 
+// AssignRequest At most one of the fields may be set.
+type AssignRequest struct {
+	// Exclude The stay gets any units but these, and leaves those of them that it has.
+	Exclude []string `json:"exclude,omitzero"`
+
+	// Unassign The stay gives back all its units.
+	Unassign bool `json:"unassign,omitzero"`
+
+	// Units The stay gets exactly these. They may be fewer than its places.
+	Units []string `json:"units,omitzero"`
+}
+
+// AssignedUnit defines model for AssignedUnit.
+type AssignedUnit struct {
+	// EventIDs The nights on which the booking has it, by date, including past ones.
+	EventIDs []EventID `json:"event_ids"`
+	Unit     string    `json:"unit"`
+}
+
 // Attendance defines model for Attendance.
 type Attendance struct {
 	// By As in the request.
@@ -1587,6 +1608,9 @@ type Booking struct {
 	// Code A short code for people, such as `7K3QM-X9TD4`. Every booking has one.
 	Code string `json:"code,omitzero"`
 
+	// Counts Of a stock: `areas` by item. Its units have no `tickets`.
+	Counts map[string]int64 `json:"counts,omitzero"`
+
 	// Disputes The chargebacks of the booking's payments, if any.
 	Disputes []Dispute `json:"disputes,omitzero"`
 	Email    string    `json:"email,omitzero"`
@@ -1665,6 +1689,9 @@ type Booking struct {
 
 	// ToReturn What is owed to the buyer and is not in `refunded`, such as the refunds of an imported booking. Absent if it is 0.
 	ToReturn *Money `json:"to_return,omitempty"`
+
+	// Units Its assigned rooms, by their first nights.
+	Units []AssignedUnit `json:"units,omitzero"`
 
 	// Version The event's version after this change. Absent in reads.
 	Version *int64 `json:"version,omitempty"`
@@ -2049,6 +2076,9 @@ type ChartArea struct {
 	// Floor The same as for a section.
 	Floor string `json:"floor,omitzero"`
 	Name  string `json:"name"`
+
+	// Units Names its places, such as the rooms of one type: none, or at least `capacity`. Same format as a `seat_id`, and unique among the chart's units.
+	Units []string `json:"units,omitzero"`
 
 	// X The position of its center.
 	X *float64 `json:"x,omitempty"`
@@ -3993,6 +4023,9 @@ type HistoryItem struct {
 	// Type `changed` is about the order details, and `moved` about seats or ticket types. `returned` is the refund of a payment for a move that was not made. `listed` and `withdrawn` are about resale. `scanned_twice` means that a door that was offline has admitted a ticket that was in already.
 	Type HistoryItemType `json:"type"`
 
+	// Units For `assigned`: all units that the booking then had.
+	Units []string `json:"units,omitzero"`
+
 	// WaivedFees For `booked`: the names of the fees that staff have waived. The audit log says who did.
 	WaivedFees []string `json:"waived_fees,omitzero"`
 }
@@ -4019,6 +4052,9 @@ type Hold struct {
 
 	// BookingID Set once the hold is booked.
 	BookingID string `json:"booking_id,omitzero"`
+
+	// Counts Of a stock: `areas` by item. Its `price` lists no places.
+	Counts map[string]int64 `json:"counts,omitzero"`
 
 	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
@@ -5008,6 +5044,21 @@ type NightResultReason string
 
 // NightResultStatus A dry run has `would_change` or `unchanged` in place of `applied`.
 type NightResultStatus string
+
+// NightUnits defines model for NightUnits.
+type NightUnits struct {
+	// EndsAt When the next night becomes the current one. Absent if the event has no units.
+	EndsAt time.Time `json:"ends_at,omitzero"`
+
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
+	EventID EventID `json:"event_id"`
+
+	// Unassigned In the order of their sale.
+	Unassigned []Unassigned `json:"unassigned"`
+
+	// Units In chart order.
+	Units []Unit `json:"units"`
+}
 
 // NodeView defines model for NodeView.
 type NodeView struct {
@@ -7522,6 +7573,22 @@ type TillReport struct {
 	To          time.Time    `json:"to"`
 }
 
+// Unassigned The places of a booking in one area that have no unit yet.
+type Unassigned struct {
+	AreaID    string `json:"area_id"`
+	BookingID string `json:"booking_id"`
+	Quantity  int64  `json:"quantity"`
+}
+
+// Unit defines model for Unit.
+type Unit struct {
+	AreaID string `json:"area_id"`
+
+	// BookingID Absent if the unit is free.
+	BookingID string `json:"booking_id,omitzero"`
+	Unit      string `json:"unit"`
+}
+
 // VenueOrigins defines model for VenueOrigins.
 type VenueOrigins struct {
 	Origins []string `json:"origins"`
@@ -8077,6 +8144,12 @@ type BookingParams struct {
 
 	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
+// AssignParams defines parameters for Assign.
+type AssignParams struct {
+	// HolderID Restricts the request to this holder's bookings. See booking ownership.
+	HolderID *string `form:"holder_id,omitempty" json:"holder_id,omitempty"`
 }
 
 // CancelParams defines parameters for Cancel.
@@ -8762,6 +8835,12 @@ type GuestsParams struct {
 	// Readable Writes CSV or XLSX for people: with the console's headings, names in place of ids, amounts such as 208.33, and the venue's times. Its columns may change in any release.
 	Readable bool `form:"readable" json:"readable,omitzero"`
 
+	// Consistency The consistency level of the read.
+	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
+}
+
+// UnitsParams defines parameters for Units.
+type UnitsParams struct {
 	// Consistency The consistency level of the read.
 	Consistency Consistency `form:"consistency" json:"consistency,omitzero"`
 }
@@ -9498,6 +9577,14 @@ func (c *Client) CorrectOrder(ctx context.Context, bookingID string, body OrderC
 	return answer[Booking](ctx, c, call{method: "PATCH", path: "/v1/bookings/{booking_id}", ids: []string{bookingID}, keyed: true, body: &body}, options)
 }
 
+// Assign calls POST /v1/bookings/{booking_id}/assign: assign rooms.
+// It takes [AssignParams] as an option.
+func (c *Client) Assign(ctx context.Context, bookingID string, body AssignRequest, options ...Option) (*Booking, error) {
+	return answer[Booking](ctx, c, call{method: "POST", path: "/v1/bookings/{booking_id}/assign", ids: []string{bookingID}, keyed: true, body: &body}, options)
+}
+
+func (p AssignParams) apply(c *call) error { return c.addQuery(p) }
+
 // Cancel calls POST /v1/bookings/{booking_id}/cancel: cancel some seats.
 // It takes [CancelParams] as an option.
 func (c *Client) Cancel(ctx context.Context, bookingID string, body CancelRequest, options ...Option) (*Booking, error) {
@@ -10111,6 +10198,14 @@ func (c *Client) Guests(ctx context.Context, eventID string, options ...Option) 
 }
 
 func (p GuestsParams) apply(c *call) error { return c.addQuery(p) }
+
+// Units calls GET /v1/events/{event_id}/units: list the rooms of a night.
+// It takes [UnitsParams] as an option.
+func (c *Client) Units(ctx context.Context, eventID string, options ...Option) (*NightUnits, error) {
+	return answer[NightUnits](ctx, c, call{method: "GET", path: "/v1/events/{event_id}/units", ids: []string{eventID}}, options)
+}
+
+func (p UnitsParams) apply(c *call) error { return c.addQuery(p) }
 
 // Vouchers calls GET /v1/events/{event_id}/vouchers: list the vouchers.
 // It takes [VouchersParams] as an option.

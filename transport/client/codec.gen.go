@@ -781,6 +781,8 @@ func (v *Booking) decode(d *wire.Decoder) {
 			wire.ReadTime(&v.CancelledAt, d)
 		case "code":
 			wire.ReadString(&v.Code, d)
+		case "counts":
+			wire.ReadMap(&v.Counts, d, wire.ReadInt)
 		case "disputes":
 			wire.ReadList(&v.Disputes, d, (*Dispute).decode)
 		case "email":
@@ -839,6 +841,8 @@ func (v *Booking) decode(d *wire.Decoder) {
 			wire.ReadList(&v.Tickets, d, (*Ticket).decode)
 		case "to_return":
 			wire.ReadPointer(&v.ToReturn, d, (*Money).decode)
+		case "units":
+			wire.ReadList(&v.Units, d, (*AssignedUnit).decode)
 		case "version":
 			wire.ReadPointer(&v.Version, d, wire.ReadInt)
 		case "warnings":
@@ -858,6 +862,8 @@ func (v *Hold) decode(d *wire.Decoder) {
 			wire.ReadList(&v.Areas, d, (*AreaRequest).decode)
 		case "booking_id":
 			wire.ReadString(&v.BookingID, d)
+		case "counts":
+			wire.ReadMap(&v.Counts, d, wire.ReadInt)
 		case "event_id":
 			wire.ReadString(&v.EventID, d)
 		case "expires_at":
@@ -1397,6 +1403,19 @@ func (v *Ticket) decode(d *wire.Decoder) {
 			wire.ReadString(&v.TicketID, d)
 		case "ticket_type":
 			wire.ReadString(&v.TicketType, d)
+		default:
+			d.Unknown(name)
+		}
+	}
+}
+
+func (v *AssignedUnit) decode(d *wire.Decoder) {
+	for name := range d.Fields() {
+		switch name {
+		case "event_ids":
+			wire.ReadList(&v.EventIDs, d, wire.ReadString)
+		case "unit":
+			wire.ReadString(&v.Unit, d)
 		default:
 			d.Unknown(name)
 		}

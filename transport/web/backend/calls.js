@@ -31,6 +31,8 @@ export class Backend extends Connection {
   async calendar(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/series`, o); }
   async changeSeries(event_id, body, o) { return this.call('PATCH', `/v1/events/${segment('event_id', event_id)}/series`, o, { body, keyed: true }); }
   async availability(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/series/availability`, o); }
+  async assign(booking_id, body, o) { return this.call('POST', `/v1/bookings/${segment('booking_id', booking_id)}/assign`, o, { body, keyed: true }); }
+  async units(event_id, o) { return this.call('GET', `/v1/events/${segment('event_id', event_id)}/units`, o); }
   async blockInSeries(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/series/seats`, o, { body, keyed: true }); }
   async addSeriesVouchers(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/series/vouchers`, o, { body, keyed: true, fileType: 'text/csv' }); }
   async withdrawSeriesVouchers(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/series/vouchers/withdraw`, o, { body, keyed: true, fileType: 'text/csv' }); }

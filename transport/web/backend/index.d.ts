@@ -151,6 +151,10 @@ export class Backend extends Connection {
     changeSeries(event_id: string, body: EventChange, o?: WriteOptions & Query<"changeSeries">): Promise<SeriesResult>;
     /** Read what is free throughout a span: `GET /v1/events/{event_id}/series/availability` */
     availability(event_id: string, o: CallOptions & Query<"availability">): Promise<Availability>;
+    /** Assign rooms: `POST /v1/bookings/{booking_id}/assign` */
+    assign(booking_id: string, body: AssignRequest, o?: WriteOptions & Query<"assign">): Promise<Booking>;
+    /** List the rooms of a night: `GET /v1/events/{event_id}/units` */
+    units(event_id: string, o?: CallOptions & Query<"units">): Promise<NightUnits>;
     /** Block seats on several nights: `POST /v1/events/{event_id}/series/seats` */
     blockInSeries(event_id: string, body: BlockRequest, o?: WriteOptions & Query<"blockInSeries">): Promise<SeriesResult>;
     /** Add vouchers to several nights: `POST /v1/events/{event_id}/series/vouchers` */
@@ -470,6 +474,8 @@ export type Answer = Api["Answer"];
 export type Area = Api["Area"];
 export type AreaMove = Api["AreaMove"];
 export type AreaRequest = Api["AreaRequest"];
+export type AssignRequest = Api["AssignRequest"];
+export type AssignedUnit = Api["AssignedUnit"];
 export type Attendance = Api["Attendance"];
 export type AttendanceItem = Api["AttendanceItem"];
 export type AttendanceTotal = Api["AttendanceTotal"];
@@ -630,6 +636,7 @@ export type NewVouchers = Api["NewVouchers"];
 export type NewsItem = Api["NewsItem"];
 export type NextStep = Api["NextStep"];
 export type NightResult = Api["NightResult"];
+export type NightUnits = Api["NightUnits"];
 export type NodeView = Api["NodeView"];
 export type OfferItem = Api["OfferItem"];
 export type OfferTickets = Api["OfferTickets"];
@@ -736,6 +743,8 @@ export type TillCount = Api["TillCount"];
 export type TillEntry = Api["TillEntry"];
 export type TillItem = Api["TillItem"];
 export type TillReport = Api["TillReport"];
+export type Unassigned = Api["Unassigned"];
+export type Unit = Api["Unit"];
 export type VenueOrigins = Api["VenueOrigins"];
 export type VenuePage = Api["VenuePage"];
 export type VenueProfile = Api["VenueProfile"];

@@ -530,6 +530,8 @@ export interface components {
 			category: string;
 			/** The number of people it can hold. */
 			capacity: number;
+			/** Names its places, such as the rooms of one type: none, or at least `capacity`. Same format as a `seat_id`, and unique among the chart's units. */
+			units?: string[];
 			/** The same as for a section. */
 			floor?: string;
 			/** The position of its center. */
@@ -1570,6 +1572,27 @@ export interface components {
 			/** The seats and places on general sale. */
 			left: number;
 		};
+		NightUnits: {
+			event_id: components["schemas"]["EventID"];
+			/** When the next night becomes the current one. Absent if the event has no units. */
+			ends_at?: string;
+			/** In chart order. */
+			units: components["schemas"]["Unit"][];
+			/** In the order of their sale. */
+			unassigned: components["schemas"]["Unassigned"][];
+		};
+		Unit: {
+			unit: string;
+			area_id: string;
+			/** Absent if the unit is free. */
+			booking_id?: string;
+		};
+		/** The places of a booking in one area that have no unit yet. */
+		Unassigned: {
+			booking_id: string;
+			area_id: string;
+			quantity: number;
+		};
 		Availability: {
 			event_id: string;
 			through: string;
@@ -2011,6 +2034,10 @@ export interface components {
 			seat_ids: string[];
 			/** Places in standing areas, if any. */
 			areas?: components["schemas"]["AreaRequest"][];
+			/** Of a stock: `areas` by item. Its `price` lists no places. */
+			counts?: {
+				[key: string]: number;
+			};
 			holder_id: string;
 			status: "held" | "paying" | "booked" | "released" | "expired";
 			/** Increases with every grant in the event. Other systems can use it to detect a stale holder. */
@@ -2341,6 +2368,10 @@ export interface components {
 			seat_ids: string[];
 			/** Places in standing areas, if any. */
 			areas?: components["schemas"]["AreaRequest"][];
+			/** Of a stock: `areas` by item. Its units have no `tickets`. */
+			counts?: {
+				[key: string]: number;
+			};
 			/** The per-event parts of a multi-event booking. Also present for a single event if the request used `fencing_tokens`. */
 			items?: components["schemas"]["HoldItem"][];
 			/** Set if the booking's nights can change alone, or be exchanged. */
@@ -2349,6 +2380,8 @@ export interface components {
 			package?: string;
 			/** Of a span: its last event that has not ended. */
 			through?: components["schemas"]["EventID"];
+			/** Its assigned rooms, by their first nights. */
+			units?: components["schemas"]["AssignedUnit"][];
 			holder_id: string;
 			/** The provider's payment id. For `external` and a confirmation, the shop's `reference`. */
 			payment_id: string;
@@ -2516,11 +2549,28 @@ export interface components {
 			/** The places of the tickets that were cancelled or resold, or are for resale. */
 			ended: components["schemas"]["HistoryPlace"][];
 		};
+		/** At most one of the fields may be set. */
+		AssignRequest: {
+			/** The stay gets exactly these. They may be fewer than its places. */
+			units?: string[];
+			/** The stay gets any units but these, and leaves those of them that it has. */
+			exclude?: string[];
+			/**
+			 * The stay gives back all its units.
+			 * @default false
+			 */
+			unassign?: boolean;
+		};
+		AssignedUnit: {
+			unit: string;
+			/** The nights on which the booking has it, by date, including past ones. */
+			event_ids: components["schemas"]["EventID"][];
+		};
 		HistoryItem: {
 			/**
 			 * `changed` is about the order details, and `moved` about seats or ticket types. `returned` is the refund of a payment for a move that was not made. `listed` and `withdrawn` are about resale. `scanned_twice` means that a door that was offline has admitted a ticket that was in already.
 			 */
-			type: "booked" | "imported" | "changed" | "moved" | "reissued" | "tickets_cancelled" | "cancelled" | "returned" | "paid_out" | "kept_refunded" | "tender_corrected" | "listed" | "withdrawn" | "resold" | "checked_in" | "checked_out" | "scanned_twice" | "disputed" | "dispute_won" | "dispute_lost" | "event_cancelled";
+			type: "booked" | "imported" | "changed" | "moved" | "reissued" | "tickets_cancelled" | "cancelled" | "returned" | "paid_out" | "kept_refunded" | "tender_corrected" | "listed" | "withdrawn" | "resold" | "checked_in" | "checked_out" | "scanned_twice" | "disputed" | "dispute_won" | "dispute_lost" | "event_cancelled" | "assigned" | "unassigned";
 			at: string;
 			/** A seller, or the name of a key or a person. */
 			by?: string;
@@ -2530,6 +2580,8 @@ export interface components {
 			door?: string;
 			/** For a reissue, a resale or a scan: the places that its tickets have now. */
 			places?: components["schemas"]["HistoryPlace"][];
+			/** For `assigned`: all units that the booking then had. */
+			units?: string[];
 			/** For `booked`: the names of the fees that staff have waived. The audit log says who did. */
 			waived_fees?: string[];
 			/** The payment method that the amounts are about, if it is only one. */
@@ -4026,7 +4078,7 @@ export interface components {
 			/**
 			 * The type of the latest change.
 			 */
-			type: "booking.created" | "booking.captured" | "booking.seats_cancelled" | "booking.moved" | "booking.cancelled" | "booking.refunded" | "booking.uncollected" | "booking.disputed" | "booking.checked_in" | "booking.changed" | "booking.imported" | "booking.resale";
+			type: "booking.created" | "booking.captured" | "booking.seats_cancelled" | "booking.moved" | "booking.cancelled" | "booking.refunded" | "booking.uncollected" | "booking.disputed" | "booking.assigned" | "booking.checked_in" | "booking.changed" | "booking.imported" | "booking.resale";
 			/** When it changed. */
 			timestamp: string;
 			/** The current state of the booking. A multi-event booking is a single feed item, with its parts in `items`. */
@@ -4099,7 +4151,7 @@ export interface components {
 			/**
 			 * The type of the latest change.
 			 */
-			type: "booking.created" | "booking.captured" | "booking.seats_cancelled" | "booking.moved" | "booking.cancelled" | "booking.refunded" | "booking.uncollected" | "booking.disputed" | "booking.checked_in" | "booking.changed" | "booking.imported" | "booking.resale" | "event.changed" | "event.cancelled" | "event.ended" | "event.deleted" | "waitlist.offered" | "queue.admitted" | "stock.changed";
+			type: "booking.created" | "booking.captured" | "booking.seats_cancelled" | "booking.moved" | "booking.cancelled" | "booking.refunded" | "booking.uncollected" | "booking.disputed" | "booking.assigned" | "booking.checked_in" | "booking.changed" | "booking.imported" | "booking.resale" | "event.changed" | "event.cancelled" | "event.ended" | "event.deleted" | "waitlist.offered" | "queue.admitted" | "stock.changed";
 			/** When it changed. */
 			timestamp: string;
 			/** The current state of the booking or, for a notification, of the event, waiting list entry, admission or stock. */
@@ -5768,6 +5820,41 @@ export interface operations {
 			query: {
 				/** The last event of the span, which may be the first. */
 				through: string;
+				/** The consistency level of the read. */
+				consistency?: components["parameters"]["Consistency"];
+			};
+			header?: never;
+			path: {
+				event_id: components["parameters"]["EventID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	assign: {
+		parameters: {
+			query?: {
+				/** Restricts the request to this holder's bookings. See booking ownership. */
+				holder_id?: components["parameters"]["OfHolder"];
+			};
+			header?: {
+				/** The holder that the request acts for, set by a proxy that authenticates its callers. If the request also names a holder, the two must match. */
+				"Usher-Holder"?: components["parameters"]["Holder"];
+				/** Makes the request safe to retry. */
+				"Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
+			};
+			path: {
+				booking_id: components["parameters"]["BookingID"];
+			};
+			cookie?: never;
+		};
+		requestBody?: never;
+		responses: never;
+	};
+	units: {
+		parameters: {
+			query?: {
 				/** The consistency level of the read. */
 				consistency?: components["parameters"]["Consistency"];
 			};
