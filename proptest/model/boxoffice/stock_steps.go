@@ -19,7 +19,7 @@ func (h *StockHouse) Actions() map[string]func() error {
 		"adjust": h.adjust, "adjust too": h.adjust, "add an item": h.addItem, "limits": h.changeLimits, "block": h.block,
 		"claim": h.claim, "claim too": h.claim, "claim again": h.claim, "change a hold": h.changeHold, "release": h.release,
 		"confirm": h.confirm, "confirm too": h.confirm, "exchange": h.exchange, "return": h.giveBack, "return too": h.giveBack,
-		"join": h.join, "retry": h.retry, "time passes": h.wait, "restart": h.Restart,
+		"join": h.join, "join too": h.join, "retry": h.retry, "time passes": h.wait, "restart": h.Restart,
 	}
 }
 
@@ -153,12 +153,26 @@ func (h *StockHouse) changeHold() error {
 		return nil
 	}
 	basket := h.basket(0)
+	if property.OneIn(h.Dice, 2) {
+		basket = h.otherSizes(o.lines[0])
+	}
 	want := h.predict(0, o.holder, basket.plus(-1, o.lines[0]))
 	want.short = nil // they include the hold's own units, which the model of seats tests
 	return h.run("change", want, &boxoffice.ChangeHold{Hold: o.hold, Seats: basket.codes(), Key: h.NewKey()}, func(out *shard.Result) {
 		o.hold = out.Number
 		o.lines[0] = basket
 	})
+}
+
+// otherSizes moves the units of a basket to the other item of their product, if the first night has one.
+func (h *StockHouse) otherSizes(basket units) (moved units) {
+	for item, n := range basket {
+		if other := (item + products) % stockItems; other < h.nights[0].items {
+			item = other
+		}
+		moved[item] += n
+	}
+	return moved
 }
 
 func (h *StockHouse) release() error {
@@ -301,6 +315,9 @@ func (h *StockHouse) takeBack(o *stockOrder, returned [stockNights]units) {
 // join puts a party on the first night's waiting list.
 func (h *StockHouse) join() error {
 	p := stockParty{holder: h.holder(), item: h.Roll(h.nights[0].items+1) - 1, quantity: 1 + h.Roll(2)}
+	if len(h.waiting) > 0 && !property.OneIn(h.Dice, 3) { // parties with the same criteria share a queue
+		p.item, p.quantity = h.waiting[0].item, h.waiting[0].quantity
+	}
 	isWaiting := slices.ContainsFunc(h.waiting, func(other stockParty) bool { return other.holder == p.holder })
 	hasOffer := slices.ContainsFunc(h.orders, func(o *stockOrder) bool { return o.holder == p.holder && o.isOffer && o.state == orderHeld })
 	isAllowed := func(choice units) bool { return h.refuseProduct(0, p.holder, choice).err == nil }
