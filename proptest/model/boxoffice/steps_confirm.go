@@ -26,10 +26,15 @@ func (h *House) confirm() error {
 	if err := h.retryConfirmations(); err != nil {
 		return err
 	}
+	if property.OneIn(h.Dice, 3) { // few holds are being paid otherwise
+		if err := h.pay(); err != nil {
+			return err
+		}
+	}
 	unconfirmed := slices.DeleteFunc(slices.Sorted(maps.Keys(h.holds)), func(n uint32) bool {
 		return slices.ContainsFunc(h.confirmations, func(c confirmation) bool { return c.cmd.Hold == n })
 	})
-	if len(unconfirmed) == 0 || h.First.State.Version() < boxoffice.ConfirmVersion {
+	if len(unconfirmed) == 0 || h.First.State.Version() < shard.TicketsVersion { // only the journal has the refunds
 		return nil
 	}
 	n := property.Pick(h.Dice, unconfirmed...)
@@ -53,6 +58,9 @@ func (h *House) confirm() error {
 	h.confirmations = append(h.confirmations, confirmation{c, out.Number, cmp.Or(want, inventory.ErrAlreadyBooked)})
 	if want != nil {
 		h.Seen["confirmation refused"]++
+		if paying, _ := h.First.State.CheckoutOf(0, n); paying.State == shard.CheckoutPaying { // the refusal must outlast its cause
+			return errors.Join(h.report(&paying, failed), h.retryConfirmations())
+		}
 		return h.follow()
 	}
 

@@ -36,9 +36,8 @@ func audit() {
 		case b.hold.HoldID != "" && b.request.HolderID != "" && kernel.OneIn(16):
 			b.retryLate()
 		}
+		b.retryConfirmations()
 	}
-
-	retryConfirmations()
 
 	// Check each seat's history, each node's state, the money, and what shops can read.
 	checkLinearizability()

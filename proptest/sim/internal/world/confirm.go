@@ -71,13 +71,13 @@ func (r *receipt) whole() engine.Booking {
 	})
 }
 
-// retryConfirmations sends each confirmation once more, after all that has happened to its booking, its event and the nodes.
-func retryConfirmations() {
+// retryConfirmations sends the buyer's confirmations once more, after all that has happened to the booking, its event and the nodes.
+func (b *buyer) retryConfirmations() {
 	for _, r := range receipts {
-		if !r.confirms {
+		if r.buyer != b || !r.confirms {
 			continue
 		}
-		if isEvicted(r.buyer.hold.EventID) {
+		if isEvicted(b.hold.EventID) {
 			count("confirmation retried after eviction")
 		}
 		r.checkRetry()

@@ -153,6 +153,7 @@ func changePastBookings() {
 // changeLate changes a booking of a past event during the sale, when some nodes may have evicted that event.
 func (b *buyer) changeLate() {
 	time.Sleep(kernel.Between(script.Length/6, script.Length))
+	b.retryConfirmations()
 	b.changedLate = true
 	wasEvicted := isEvicted(b.booking.EventID)
 	counter := "refund after eviction"

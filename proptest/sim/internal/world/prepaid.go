@@ -50,7 +50,7 @@ func (b *buyer) payAtShop() (engine.Booking, callTimes, error) {
 			count("prepaid without a key")
 		}
 		// The buyers of an event that is being cancelled have no status, and might find no tickets to read.
-		taken[0].confirms = script.Confirm && kernel.OneIn(2) && b.status == engine.SeatHeld
+		taken[0].confirms = script.Confirm && (beforeHoliday || kernel.OneIn(2)) && b.status == engine.SeatHeld
 		var tills sync.WaitGroup
 		for _, r := range taken {
 			tills.Go(func() {
