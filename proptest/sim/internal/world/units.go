@@ -72,7 +72,9 @@ func runLodge() {
 			if l.booking == "" {
 				l.arrive(lodgeNights[0])
 			}
-			time.Sleep(kernel.Between(0, script.Length/4))
+			saleStart := saleEnd - script.Length
+			time.Sleep(max(saleStart+nearFault()-kernel.Now(), kernel.Between(0, time.Second)))
+			l.assignAny()
 			l.stayOn()
 			l.leave()
 		}
@@ -98,6 +100,9 @@ func (l *lodger) arrive(tonight string) {
 
 // assignAny must give the lodger the room that it has, or else one that no other lodger has.
 func (l *lodger) assignAny() {
+	if isEvicted(lodgePast) {
+		count("assignment after eviction")
+	}
 	r := engine.AssignRequest{BookingID: l.booking, IdempotencyKey: l.key()}
 	b, times := mustCall(r.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.Assign(ctx, r) })
 	room := roomOn(b, lodgeNights[0])
@@ -121,7 +126,7 @@ func roomOn(b engine.Booking, night string) string {
 	return ""
 }
 
-// stayOn extends the stay, which must keep its room, and asks for a room again.
+// stayOn extends the stay, which must keep its room.
 func (l *lodger) stayOn() {
 	last := lodgeNights[1]
 	r := engine.MoveRequest{BookingID: l.booking, Through: last, IdempotencyKey: l.key()}
@@ -132,10 +137,6 @@ func (l *lodger) stayOn() {
 	if roomOn(b, last) != l.room || !slices.Contains(list.Units, engine.Unit{Unit: l.room, AreaID: "double", BookingID: l.booking}) {
 		fail("units", "%s had the room %s, but the longer stay has %v, and its last night %v", l.name, l.room, b.Units, list.Units)
 	}
-	if isEvicted(b.EventID) {
-		count("assignment after eviction")
-	}
-	l.assignAny()
 }
 
 func (l *lodger) leave() {
