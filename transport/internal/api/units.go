@@ -11,7 +11,7 @@ import (
 func (a *API) unitRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/assign", access.Run, scope.Booking, readAssign, a.Engine.Assign, bookingReply),
-		dispatch.Define("GET", "/v1/events/{event_id}/units", access.Read, scope.None, readStaffID("event_id"), a.Engine.Spans().Units, dispatch.OK).Costly(),
+		dispatch.Define("GET", "/v1/events/{event_id}/units", access.Read, scope.Event, readStaffID("event_id"), a.Engine.Spans().Units, dispatch.OK).Costly(),
 	}
 }
 
