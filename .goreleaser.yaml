@@ -32,7 +32,7 @@ nfpms:
   - file_name_template: *name
     formats: [deb, rpm]
     description: |-
-      Seat inventory engine
+      Inventory engine
       Usher sells each seat exactly once. It is a single binary with no external database.
     homepage: https://github.com/usherhq/usher
     maintainer: The Usher authors
