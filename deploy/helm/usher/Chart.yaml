@@ -1,6 +1,6 @@
 apiVersion: v2
 name: usher
-description: A Raft-replicated seat-inventory engine, with gateways, a continuous backup and monitoring
+description: A Raft-replicated inventory engine, with gateways, a continuous backup and monitoring
 type: application
 version: 0.1.0
 # The default tag of the image.
