@@ -135,6 +135,14 @@ func (s servingNode) Meet(others ...serving.Lineage) serving.Lineage {
 	return s.e.replicas.Node().Lineage()
 }
 
+func (s servingNode) HoldEvent(ctx context.Context, holdID string) (string, error) {
+	ref, _, err := s.e.find(ctx, catalog.HoldID(holdID))
+	if err != nil {
+		return "", err
+	}
+	return ref.ID, nil
+}
+
 func (s servingNode) BookingOwner(ctx context.Context, bookingID string) (holderID string, eventIDs []string, _ error) {
 	ref, n, err := s.e.find(ctx, catalog.BookingID(bookingID))
 	if err != nil {

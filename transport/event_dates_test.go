@@ -121,7 +121,7 @@ func TestSpanHasNoParallelEvents(t *testing.T) {
 	stay := func(from, through string) reply {
 		return h.claim(from, "ada", `"seat_ids":["old-1"],"through":"`+through+`"`)
 	}
-	h.get(studioEvent+"/series").fields(fields{"items.1.event_id": beside, "items.1.space": "b"})
+	h.get(studioEvent + "/series").fields(fields{"items.1.event_id": beside, "items.1.space": "b"})
 	stay(first, beside).invalid("through")
 	stay(first, second).invalid("through")
 	h.patch("/v1/events/"+beside, `{"show_time":"19:45"}`).is(200) // a late start does not make it another night

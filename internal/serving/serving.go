@@ -43,6 +43,9 @@ type Node[Place any] interface {
 	// ReservedTypes returns an event's setting of that name, which is shared and must not be changed. It reads only this replica,
 	// and returns nil for an event that is unknown there.
 	ReservedTypes(ctx context.Context, eventID string) map[string]eventspec.ReservedType
+	// HoldEvent returns the event, or the first event, for which a hold's id was issued, also if the hold has been forgotten. It reads
+	// no state. The error for any other id is engine.ErrUnknownHold.
+	HoldEvent(ctx context.Context, holdID string) (eventID string, err error)
 	// BookingOwner is a cheap way to find out a booking's HolderID, and the EventID of the booking and of each of its items. It has the
 	// errors of Engine.BookingByID.
 	BookingOwner(ctx context.Context, bookingID string) (holderID string, eventIDs []string, err error)

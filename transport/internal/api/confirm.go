@@ -10,6 +10,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/response"
+	"github.com/usherhq/usher/transport/internal/scope"
 )
 
 // IsConfirmPath reports whether a request's target has the form of POST /v1/reservations/{hold_id}/confirm.
@@ -24,7 +25,7 @@ type confirmRequest struct {
 }
 
 func readConfirm(c *Request) confirmRequest {
-	c.SubjectFound = true // a retry may name a hold that has been forgotten, so mayConfirm decides
+	scope.IssuedHold(c)
 	body := c.Body()
 	c.IdempotencyKey() // checked, but not used: the hold identifies the call
 	r := engine.ConfirmRequest{HoldID: c.Path("hold_id"), Reference: body.Text("reference"), Seller: body.OptionalText("seller")}

@@ -60,6 +60,18 @@ var subjects = map[string]func(r *dispatch.Request, id string) error{
 	"ticket":   checkQueueTicket,
 }
 
+// IssuedHold takes the place of Subject for a route whose {hold_id} may name a hold that has been forgotten.
+func IssuedHold(r *dispatch.Request) {
+	r.SubjectFound = true
+	eventID, err := r.Backend.Node.HoldEvent(r.Context(), r.Path("hold_id"))
+	switch {
+	case isForbiddenOrMissing(err):
+		r.Deny(err)
+	case err == nil && CheckEvents(r.Caller.Identity, eventID) != nil:
+		r.Deny(engine.ErrUnknownHold)
+	}
+}
+
 func isForbiddenOrMissing(err error) bool {
 	if err == nil {
 		return false
