@@ -119,7 +119,7 @@ type Config struct {
 	DiskReserve int64
 	// ArchiveAfter is how long after the end of its sale an event stays in memory. Afterwards it is read from Dir
 	// on demand, and behaves the same. 0 means 30 days, negative means forever. An event whose sale has no end, such
-	// as a stock, stays, but its bookings leave memory this long after their last change.
+	// as a stock, stays, but its bookings are evicted this long after their last change.
 	ArchiveAfter time.Duration
 	// Backup, if not nil, ships every change to an object store, from which RestoreFrom restores any moment.
 	Backup *ContinuousBackup

@@ -126,7 +126,7 @@ func (c *confirmation) prepare(ctx context.Context, details *billing.OrderDetail
 		if info.Renewal {
 			subscriber = info.Holder
 		}
-		if info.Bundle == 0 {
+		if layout.HasOnePart() {
 			amount, isPlain = billing.PlainAmount(v, hold, info.Seats)
 		}
 		if record, _ := v.Inventory().Hold(hold); isPlain && !record.Pending() {

@@ -20,7 +20,7 @@ func confirmHold(t testing.TB, e *engine.Engine, h engine.Hold, reference string
 	return e.Confirm(t.Context(), engine.ConfirmRequest{HoldID: h.HoldID, Reference: reference})
 }
 
-// wantFinal checks that a confirmation is rejected for good.
+// wantFinal checks that a confirmation is rejected permanently.
 func wantFinal(t *testing.T, e *engine.Engine, h engine.Hold, reference string, want error) {
 	t.Helper()
 	_, err := confirmHold(t, e, h, reference)
@@ -84,6 +84,24 @@ func TestConfirmIsSafeToRetryForever(t *testing.T) {
 	}
 }
 
+func TestConfirmAfterARestore(t *testing.T) {
+	t.Parallel()
+	e, id := open(t, engine.Config{Groups: 1})
+	sold := hold(t, e, id, "A-1")
+	booking := must(confirmHold(t, e, sold, "order-1"))(t)
+	held := hold(t, e, id, "A-2")
+	backup := backupOf(t, e)
+	lost := hold(t, e, id, "A-3")
+
+	restored, _ := restore(t, backup, engine.RestoreOptions{})
+	wantConfirmed(t, restored, sold, booking)
+	must(confirmHold(t, restored, held, "order-2"))(t)
+
+	// The id of a hold that the backup lacks must not lead to another buyer's hold.
+	hold(t, restored, id, "A-4")
+	wantFinal(t, restored, lost, "order-3", engine.ErrUnknownHold)
+}
+
 func TestConfirmRetryOfAnEvictedEvent(t *testing.T) {
 	t.Parallel()
 	y := openYears(t, t.TempDir(), enginetest.NewClock(firstNight))
@@ -118,7 +136,8 @@ func TestConfirmedBookingIsRefundedByTheShop(t *testing.T) {
 			t.Errorf("after cancellation %d: %+v, %+v", i, b, b.Ledger)
 		}
 	}
-	if b = must(boxoffice.Of(e).PayOut(t.Context(), boxoffice.PayoutRequest{BookingID: b.BookingID}))(t); b.Owed != nil {
+	b = must(boxoffice.Of(e).PayOut(t.Context(), boxoffice.PayoutRequest{BookingID: b.BookingID}))(t)
+	if b.Owed != nil {
 		t.Errorf("after the payout: %+v", b.Ledger)
 	}
 }
@@ -127,7 +146,10 @@ func TestConfirmTakesAnExpiredHoldAgain(t *testing.T) {
 	t.Parallel()
 	clock := enginetest.NewClock(firstNight)
 	e, id := open(t, engine.Config{Groups: 1, Clock: clock})
-	free, freedAgain, taken, old := hold(t, e, id, "A-1"), hold(t, e, id, "A-2"), hold(t, e, id, "A-3", "A-4"), hold(t, e, id, "A-5")
+	free := hold(t, e, id, "A-1")
+	freedAgain := hold(t, e, id, "A-2")
+	taken := hold(t, e, id, "A-3", "A-4")
+	old := hold(t, e, id, "A-5")
 	clock.Advance(time.Hour)
 	enginetest.Drain(t, e)
 	must(e.ChangeEvent(t.Context(), engine.EventChange{EventID: id, Change: func(s *engine.EventSpec) error {
@@ -202,7 +224,9 @@ func TestConfirmOverSeveralGroups(t *testing.T) {
 		items := []engine.ItemRequest{{EventID: byGroup[1], SeatIDs: []string{seat}}, {EventID: byGroup[2], SeatIDs: []string{seat}}}
 		return claim(t, e, engine.HoldRequest{HolderID: "ada", Items: items})
 	}
-	onTime, late, lost := both("A-1"), both("A-2"), both("A-3")
+	onTime := both("A-1")
+	late := both("A-2")
+	lost := both("A-3")
 	must(confirmHold(t, e, onTime, "order-1"))(t)
 	clock.Advance(time.Hour)
 	enginetest.Drain(t, e)

@@ -9,7 +9,7 @@ import (
 )
 
 // A shop takes a delivery, sells a basket through its own checkout, and takes a part of it back. The strings after ctx are idempotency keys.
-func ExampleStock() {
+func ExampleEngine_Stock() {
 	e, _, done := openExample(engine.Config{})
 	defer done()
 	ctx := context.Background()

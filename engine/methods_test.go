@@ -294,7 +294,8 @@ func TestErrorsCount(t *testing.T) {
 	got := errors.Join(
 		&engine.SeatsUnavailableError{EventID: "e", Conflicts: []engine.SeatConflict{a}},
 		&engine.SeatsUnavailableError{EventID: "e", Conflicts: []engine.SeatConflict{a, b}},
-		&engine.SeatsUnavailableError{EventID: "e", Areas: []engine.AreaConflict{{AreaID: "pit", Left: 1}}},
+		&engine.SeatsUnavailableError{EventID: "hall:2040-01-01", Areas: []engine.AreaConflict{{AreaID: "pit", Left: 1}}},
+		&engine.SeatsUnavailableError{EventID: "shop", Areas: []engine.AreaConflict{{AreaID: "socks", Left: 1}, {AreaID: "cap"}}},
 		&engine.VersionConflictError{EventID: "e", Seats: make([]engine.SeatAt, 1)},
 		&engine.VersionConflictError{EventID: "e", Seats: make([]engine.SeatAt, 2)},
 		&engine.LimitError{EventID: "e", Limit: 6, Has: 5},

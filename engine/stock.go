@@ -87,15 +87,15 @@ func readLevels(ctx context.Context, ref *catalog.Event, reader txn.Reader) (lev
 	err = reader.ViewHead(ctx, ref, func(v txn.View) error {
 		levels = make(Levels, v.Head().Areas())
 		for _, a := range v.Chart.Shown().Areas() {
-			levels.add(v, a.AreaID)
+			addLevel(levels, v, a.AreaID)
 		}
 		return nil
 	})
 	return levels, err
 }
 
-// add reads the level of an item, if the event has it.
-func (l Levels) add(v txn.View, item string) {
+// addLevel reads the level of an item into l, if the event has it.
+func addLevel(l Levels, v txn.View, item string) {
 	if no, found := v.Chart.FindArea(item); found {
 		a := v.Head().Area(no)
 		l[item] = Level{Free: int(a.Free()), Held: int(a.Held), Sold: int(a.Booked), Blocked: int(a.Blocked), OnHand: int(a.OnHand())}

@@ -84,7 +84,7 @@ func (s *Stock) Apply(ctx context.Context, a Adjustment) (Levels, error) {
 			return txn.Get(ctx, ref, func(v txn.View) (Levels, error) {
 				levels := make(Levels, len(adjuster.items))
 				for _, item := range adjuster.items {
-					levels.add(v, item)
+					addLevel(levels, v, item)
 				}
 				return levels, nil
 			})

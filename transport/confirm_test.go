@@ -21,7 +21,9 @@ func confirmFrame(hold, reference string) string {
 func TestConfirmOverHTTP(t *testing.T) {
 	t.Parallel()
 	h := newServer(t, withClock)
-	hold, late, lost := h.hold("s0"), h.hold("s1"), h.hold("s2")
+	hold := h.hold("s0")
+	late := h.hold("s1")
+	lost := h.hold("s2")
 	h.post("/v1/reservations/"+hold+"/confirm", `{}`).invalid("reference")
 	first := h.confirm(hold, "order-1").is(201).fields(fields{"payment_id": "order-1", "payment_status": "elsewhere", "amount.amount": 5000})
 	h.get(first.location()).count("tickets", 1).field("ledger.entries.0.method", "elsewhere")
@@ -40,6 +42,37 @@ func TestConfirmOverHTTP(t *testing.T) {
 	h.confirm(hold, "order-4", own).fails(409, "already_booked").field("booking_id", first.str("booking_id"))
 	h.confirm(hold, "order-1", other).fails(404, "unknown_hold")
 	h.delete(first.location(), own).is(200).fields(fields{"owed.amount": 5000, "payment_status": "elsewhere"})
+}
+
+func TestConfirmStoresTheOrder(t *testing.T) {
+	onNodeAndGateway(t, func(t *testing.T, h *testServer) {
+		h.patch(testEvent, `{"checkout":{"terms_url":"`+termsURL+`"}}`).is(200)
+		sold := h.post("/v1/reservations/"+h.hold("s0")+"/confirm", `{"reference":"pay-1","order_reference":"order-1","seller":"Web shop",
+			"email":"ada@example.org","buyer_name":"Ada Müller","language":"de","names":{"s0":"Bo"},"metadata":{"crm":12},
+			"accepted_terms":["`+termsURL+`"]}`).is(201)
+		h.get(sold.location()).is(200).fields(fields{
+			"payment_id": "pay-1", "order_reference": "order-1", "ledger.entries.0.seller": "Web shop", "email": "ada@example.org",
+			"buyer_name": "Ada Müller", "language": "de", "names.s0": "Bo", "metadata.crm": 12, "accepted_terms.0": termsURL,
+		})
+	})
+}
+
+func TestConfirmALease(t *testing.T) {
+	t.Parallel()
+	h := newServer(t)
+	lease := h.claim(testEventID, "ann", `"seat_ids":["s3"],"mode":"lease","ttl_seconds":60`).is(201)
+	body := `{"reference":"order-1","fencing_token":` + lease.str("fencing_token") + `}`
+	h.post(lease.location()+"/confirm", body).is(201).field("seat_ids.0", "s3")
+}
+
+func TestConfirmIsRetriedInAnotherWay(t *testing.T) {
+	onNodeAndGateway(t, func(t *testing.T, h *testServer) {
+		for i, call := range h.nestedWays() {
+			hold := h.hold(fmt.Sprint("s", i))
+			first := call("POST", "/v1/reservations/"+hold+"/confirm", `{"reference":"order-1"}`).is(201)
+			h.confirm(hold, "order-1").is(201).field("booking_id", first.str("booking_id"))
+		}
+	})
 }
 
 func TestConfirmationsOfABatchShareOneEntry(t *testing.T) {

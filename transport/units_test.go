@@ -50,6 +50,19 @@ func TestAssignOverHTTP(t *testing.T) {
 	assign(`{"units":["101"],"unassign":true}`).invalid("unassign")
 	assign(`{"unassign":true}`).is(200)
 	h.get(booking+"/history").is(200).field("items.1.type", "assigned").field("items.2.units.0", "102").field("items.3.type", "unassigned")
+	assign(`{"units":["102"]}`).is(200).field("units.0.unit", "102")
 	h.delete(booking).is(200)
 	assign(`{}`).fails(409, "not_current_night")
+}
+
+func TestAreaHasNoMorePlacesThanUnits(t *testing.T) {
+	t.Parallel()
+	h := newServer(t)
+	h.put("/v1/charts/inn", `{"categories":[{"name":"Room"}],
+		"areas":[{"area_id":"double","name":"Double","category":"Room","capacity":1,"units":["101","102"]}]}`).is(201)
+	night := h.post("/v1/events", `{"venue_id":"hall","chart_id":"inn","event_date":"2040-01-01"}`).is(201).str("event_id")
+	adjustments := "/v1/stocks/" + night + "/adjustments"
+	h.post(adjustments, `{"counts":{"double":2}}`, "Idempotency-Key: two").fails(409, "too_few_units")
+	h.post(adjustments, `{"counts":{"double":1}}`, "Idempotency-Key: one").is(200)
+	h.claim(night, "ada", `"areas":[{"area_id":"double","quantity":2}]`).is(201)
 }

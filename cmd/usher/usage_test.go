@@ -12,7 +12,7 @@ import (
 // If a command line is nearly right, the error suggests the right one.
 func TestWhatWasMeant(t *testing.T) {
 	for line, want := range map[string]string{
-		"import hall.csv":                "unexpected argument import, did you mean usher chart import or usher bookings import? (see usher --help)",
+		"import hall.csv":                "unexpected argument import, did you mean usher chart import or usher stock import or usher bookings import? (see usher --help)",
 		"check usher-data":               "unexpected argument usher-data, did you mean --data usher-data? (see usher check --help)",
 		"event create hall":              "unexpected argument hall (see usher event create --help)",
 		"demo --duration 10":             `--duration: want a time with its unit, e.g. 30s or 10m, not "10" (see usher demo --help)`,

@@ -24,7 +24,7 @@ func (o *Office) initOrderIndexes() {
 	o.orderIndexes.fragments = o.seats.NewBookingIndex(ordersInFragmentFilter, o.Archived, o.fragmentKeys)
 }
 
-// hasEvictedOrders reports whether any of an event's orders have left memory. The index of words then leaves the event out, and so
+// hasEvictedOrders reports whether any of an event's orders are evicted. The index of words then leaves the event out, and so
 // every search asks the event's own index.
 func (o *Office) hasEvictedOrders(event uint32) bool {
 	return o.Archived(event) || len(o.read(event).orders.words.evicted) > 0

@@ -33,7 +33,8 @@ func (x evictedWords) matches(needs []anyOf) (slots uint64) {
 		if i > 0 {
 			withAny &= slots
 		}
-		if slots = withAny; slots == 0 {
+		slots = withAny
+		if slots == 0 {
 			break
 		}
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // WriteOff makes a cancellation, and takes the places that it frees out of their areas. Both happen in one command, because a waiting
-// list is served after each command, and would get a damaged unit.
+// list is served after each command, and would get a broken unit.
 type WriteOff struct {
 	// Exactly one of these is the cancellation.
 	Whole   *shard.CancelSeats // without Seats

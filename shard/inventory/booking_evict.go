@@ -6,7 +6,7 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// An event whose sale has no end is never evicted as a whole, so its old bookings leave memory by the page. An evicted page is a block
+// An event whose sale has no end is never evicted as a whole, so its old bookings are evicted by the page. An evicted page is a block
 // of the archive that holds the page's frame, as a snapshot has it. Reads parse the block through the archive's cache, and a write
 // brings the page back into memory.
 

@@ -124,7 +124,8 @@ func (e *Event) countProducts() (counts productCounts) {
 // a changed number then needs no scan of the bookings.
 func (e *Event) countsAlike(other *ProductLimits) bool {
 	for i := range e.areas {
-		before, after := e.limits.Products.of(uint32(i)), other.of(uint32(i))
+		before := e.limits.Products.of(uint32(i))
+		after := other.of(uint32(i))
 		alike := before.Product == after.Product && (before.Places == 0) == (after.Places == 0)
 		if !alike && e.areas[i].held+e.areas[i].booked > 0 {
 			return false

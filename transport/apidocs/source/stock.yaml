@@ -47,7 +47,7 @@ paths:
                 items:
                   air.42: {free: 3000, held: 0, sold: 0, blocked: 0, on_hand: 3000}
                   socks: {free: 50, held: 0, sold: 0, blocked: 0, on_hand: 50}
-      x-errors: [unknown_event, unknown_item, unknown_area, out_of_stock, count_changed, places_promised, event_cancelled, event_deleted, quota_exceeded, idempotency_mismatch]
+      x-errors: [unknown_event, unknown_item, unknown_area, out_of_stock, count_changed, too_few_units, places_promised, event_cancelled, event_deleted, quota_exceeded, idempotency_mismatch]
     get:
       operationId: stockAdjustments
       tags: [Stock]

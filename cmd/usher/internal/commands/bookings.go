@@ -269,7 +269,7 @@ func (c *bookingsChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 type bookingsCancelCmd struct {
 	someSeats
 	Item      []string `env:"-" placeholder:"ITEM=N" help:"Only these units of a stock's booking, e.g. socks=1. Repeatable."`
-	NoRestock bool     `env:"-" help:"Write the units off, e.g. because they are damaged, instead of putting them on sale again."`
+	NoRestock bool     `env:"-" help:"Write the units off, e.g. because they are broken, instead of putting them on sale again."`
 	Keep      string   `xor:"keep" env:"-" placeholder:"AMOUNT" help:"Keep this much of the refund, e.g. 5.00EUR as a cancellation fee."`
 	NoRefund  bool     `xor:"keep" env:"-" help:"Keep all of the money."`
 	dryRunFlag

@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -68,7 +69,7 @@ func remainingNights(v txn.View, booking uint32) ([]Night, error) {
 	if !v.Seats().BookingIsShown(v.No, booking) {
 		return nil, inventory.ErrUnknownBooking
 	}
-	if bundle := v.Bundle(booking); bundle.Number != 0 && !bundle.InOneGroup() {
+	if records.CrossesGroups(v, booking) {
 		return nil, input.Invalid("booking_id", "has events that are not in one series. Book a stay by itself to assign its units")
 	}
 	nights := NightsOf(v, booking)

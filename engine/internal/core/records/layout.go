@@ -47,6 +47,9 @@ func OfBundle(first *catalog.Event, b *shard.BundleInfo) Layout {
 	return Layout{own: Part{Event: first}, bundle: *b}
 }
 
+// HasOnePart reports whether Parts would return only the record that was read.
+func (l *Layout) HasOnePart() bool { return len(l.bundle.Parts) == 0 }
+
 // DropEnded leaves out the nights that were cancelled or exchanged. If all have ended, the first remains.
 func (l *Layout) DropEnded() {
 	l.bundle.Parts = slices.DeleteFunc(slices.Clone(l.bundle.Parts), func(p shard.Part) bool { return p.End != 0 })
@@ -88,6 +91,12 @@ func homeOf(group int, b *shard.BundleInfo) Home {
 func (h Home) Read(set *replicas.Set) (b shard.BundleInfo, err error) {
 	err = txn.Group(set, h.Group, func(s *shard.State) { b, _ = s.Bundle(h.bundle) })
 	return b, err
+}
+
+// CrossesGroups reports whether the booking that record n belongs to has parts in other groups.
+func CrossesGroups(v txn.View, n uint32) bool {
+	b := v.Bundle(n)
+	return b.Number != 0 && !b.InOneGroup()
 }
 
 // LosesOtherEvents reports whether the cancellation of v's event would also cancel the other events of the booking that record n

@@ -37,7 +37,7 @@ type Part struct {
 // Parts returns the parts of a hold or a booking, in order. If there is only one, it is appended to buf, and nothing is read. A caller
 // that needs the parts' bookings uses BookedParts, which waits for them.
 func Parts(ctx context.Context, l *Layout, buf []Part) ([]Part, error) {
-	if len(l.bundle.Parts) == 0 {
+	if l.HasOnePart() {
 		return append(buf, l.own), nil
 	}
 	return readParts(ctx, l.own.Event, &l.bundle)

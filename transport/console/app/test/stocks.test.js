@@ -27,7 +27,7 @@ test('a stock shows its levels and its history, is adjusted, and is in no list o
   await shop.inspectAlsoNarrow('stock');
 
   await shop.openDialog('Adjust…');
-  await shop.fill({ Item: 'socks', 'What happened': 'Units were lost or damaged', Units: '49', Reason: 'Moths' });
+  await shop.fill({ Item: 'socks', 'What happened': 'Units were lost or broken', Units: '49', Reason: 'Moths' });
   await shop.press('Adjust');
   await shop.sees('Too few units are free');
   await shop.inspectAlsoNarrow('stock-adjust');

@@ -40,7 +40,7 @@ export function AdjustDialog({ stock_id, levels, items, onAdjusted, onClose }: P
     <Dialog title={t('Adjust the stock')} onClose={onClose}>
       <Form submit={t('Adjust')} onSubmit={submit}>
         <SelectField label={t('Item')} value={item} onChange={setItem} options={items.map((name) => [name, name])} />
-        <SelectField<Kind> label={t('What happened')} value={kind} onChange={setKind} options={[['delivery', t('Units arrived')], ['write-off', t('Units were lost or damaged')], ['stocktake', t('I counted the units')]]} />
+        <SelectField<Kind> label={t('What happened')} value={kind} onChange={setKind} options={[['delivery', t('Units arrived')], ['write-off', t('Units were lost or broken')], ['stocktake', t('I counted the units')]]} />
         <NumberField
           label={t('Units')} required min={isStocktake ? 0 : 1} max={MAX_UNITS} value={units} onChange={setUnits}
           hint={isStocktake ? t('{n} should be on hand. Leave out units that are sold but not yet shipped.', { n: on_hand }) : undefined}
