@@ -65,7 +65,7 @@ func TestAdmissionForged(t *testing.T) {
 	}
 }
 
-// TestAdmissionClaims: an admission works forevery kind of claim, until the session ends.
+// TestAdmissionClaims: an admission works for every kind of claim, until the session ends.
 func TestAdmissionClaims(t *testing.T) {
 	t.Parallel()
 	e, ids := openHouse(t, engine.Config{Groups: 3}, engine.EventSpec{WaitingRoom: waitingRoom(nil)}, engine.EventSpec{})

@@ -48,7 +48,7 @@ for (const lang of LANGUAGES) {
     }
   });
 
-  test(`${lang} has a text forevery error code`, async () => {
+  test(`${lang} has a text for every error code`, async () => {
     const words = await loadWords(lang);
     const own = new Set(Object.values(texts));
     for (const code of CODES) assert.ok(own.has(words.explain(new UsherError({ code, status: 409 }))), `transport has the code ${code}: say in static/texts what a buyer is to read`);

@@ -690,6 +690,8 @@ export default {
   'error.unknown_event': 'Diese Veranstaltung gibt es hier nicht. Vielleicht ist der Link veraltet.',
   'error.unknown_seat': 'Einen dieser Plätze gibt es bei dieser Veranstaltung nicht.',
   'error.unknown_area': 'Einen dieser Bereiche gibt es bei dieser Veranstaltung nicht.',
+  'error.unknown_item': 'Einer dieser Artikel wird nicht angeboten.',
+  'error.out_of_stock': 'Davon ist nicht mehr genug übrig.',
   'error.unknown_section': 'Diesen Block gibt es bei dieser Veranstaltung nicht.',
   'error.settings_changed': 'Die Veranstaltung wurde gerade geändert. Bitte versuchen Sie es gleich noch einmal.',
 

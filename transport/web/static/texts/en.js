@@ -719,6 +719,8 @@ export default {
   'error.unknown_event': 'This event could not be found. The link may be out of date.',
   'error.unknown_seat': 'One of these seats does not exist at this event.',
   'error.unknown_area': 'One of these areas does not exist at this event.',
+  'error.unknown_item': 'One of these items is not on offer.',
+  'error.out_of_stock': 'There is not enough of this left.',
   'error.unknown_section': 'This section does not exist at this event.',
   'error.settings_changed': 'The event has just changed. Please try again in a moment.',
 

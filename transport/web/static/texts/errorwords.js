@@ -14,11 +14,11 @@ const PAGE_FAULTS = new Set([
   'unsupported_media_type', 'upgrade_required', 'webhook_exists',
   'identity_provider_failed', 'too_many_sessions', 'unknown_session', 'chart_replaced', 'draft_changed', 'unknown_draft',
   'staff_exists', 'too_many_staff', 'unknown_staff', 'hold_not_accepted', 'too_many_lines',
-  'not_current_night', 'too_few_units', 'unit_unavailable',
+  'count_changed', 'not_current_night', 'too_few_units', 'unit_unavailable',
 ]);
 
 /** Errors that are a normal part of buying, and are not logged. */
-const ORDINARY = new Set(['seats_unavailable', 'limit_exceeded', 'places_promised', 'not_extendable', 'prices_changed', 'tickets_missing', 'ticket_type_sold_out', 'ticket_type_not_on_sale', 'unknown_voucher', 'voucher_used_up', 'voucher_expired', 'voucher_too_small', 'claim_size', 'sold_whole', 'companion_needs_accessible', 'not_waiting', 'event_cancelled', 'orphan_seats', 'not_on_sale', 'hold_expired', 'payment_declined', 'payment_failed', 'amount_mismatch', 'payment_in_progress', 'network', 'timeout', 'room_full', 'room_closed', 'network_limit', 'invitation_required', 'invitation_invalid', 'invitation_used', 'code_invalid']);
+const ORDINARY = new Set(['seats_unavailable', 'out_of_stock', 'limit_exceeded', 'places_promised', 'not_extendable', 'prices_changed', 'tickets_missing', 'ticket_type_sold_out', 'ticket_type_not_on_sale', 'unknown_voucher', 'voucher_used_up', 'voucher_expired', 'voucher_too_small', 'claim_size', 'sold_whole', 'companion_needs_accessible', 'not_waiting', 'event_cancelled', 'orphan_seats', 'not_on_sale', 'hold_expired', 'payment_declined', 'payment_failed', 'amount_mismatch', 'payment_in_progress', 'network', 'timeout', 'room_full', 'room_closed', 'network_limit', 'invitation_required', 'invitation_invalid', 'invitation_used', 'code_invalid']);
 
 /** @type {WeakSet<UsherError>} */
 const logged = new WeakSet();

@@ -690,6 +690,8 @@ export default {
   'error.unknown_event': 'No encontramos este evento. Puede que el enlace sea antiguo.',
   'error.unknown_seat': 'Uno de estos asientos no existe en este evento.',
   'error.unknown_area': 'Una de estas zonas no existe en este evento.',
+  'error.unknown_item': 'Uno de estos artículos no está a la venta.',
+  'error.out_of_stock': 'No quedan suficientes unidades.',
   'error.unknown_section': 'Este sector no existe en este evento.',
   'error.settings_changed': 'El evento acaba de cambiar. Inténtelo de nuevo en un momento.',
 

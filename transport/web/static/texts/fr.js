@@ -690,6 +690,8 @@ export default {
   'error.unknown_event': 'Cet événement est introuvable. Le lien est peut-être ancien.',
   'error.unknown_seat': 'L’une de ces places n’existe pas pour cet événement.',
   'error.unknown_area': 'L’une de ces zones n’existe pas pour cet événement.',
+  'error.unknown_item': 'L’un de ces articles n’est pas proposé.',
+  'error.out_of_stock': 'Il n’en reste pas assez.',
   'error.unknown_section': 'Ce bloc n’existe pas pour cet événement.',
   'error.settings_changed': 'L’événement vient d’être modifié. Veuillez réessayer dans un instant.',
 
