@@ -162,6 +162,7 @@ func TestConfirmTakesAnExpiredHoldAgain(t *testing.T) {
 	for i, h := range []engine.Hold{free, freedAgain} {
 		b := must(confirmHold(t, e, h, fmt.Sprint("order-", i)))(t)
 		wantConfirmed(t, e, h, b)
+		wantIs(t, "the release of a sold hold", e.Release(t.Context(), engine.ReleaseRequest{HoldID: h.HoldID}), engine.ErrAlreadyBooked)
 		if now := readHold(t, e, h.HoldID); now.Status != engine.HoldBooked || now.BookingID != b.BookingID {
 			t.Errorf("%+v", now)
 		}

@@ -176,6 +176,9 @@ func (c *Release) apply(s *State, now int64, out *Result) {
 	case h.State() == inventory.HoldBooked:
 		out.Err = inventory.ErrAlreadyBooked
 		return
+	case h.Expires() <= now && s.office.ConfirmedLate(c.Event, c.Hold) != 0: // its seats were sold under a new hold
+		out.Err = inventory.ErrAlreadyBooked
+		return
 	}
 
 	// End the hold, unless it has ended before.

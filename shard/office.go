@@ -36,6 +36,8 @@ type Office interface {
 
 	// TypesAreGone reports whether too few tickets are left of the ticket types that an ended hold had.
 	TypesAreGone(event, hold uint32) bool
+	// ConfirmedLate returns the booking that a confirmation has made of an expired hold, or 0.
+	ConfirmedLate(event, hold uint32) uint32
 	// HoldEnded is called when a hold is booked, released or has expired.
 	HoldEnded(event, hold uint32)
 	// BookingChanged is called when a booking is made or cancelled.
@@ -52,6 +54,7 @@ func (noOffice) PaymentsOf(_, _ uint32) []uint32    { return nil }
 func (noOffice) Resells(_, _ uint32) bool           { return false }
 func (noOffice) VoucherIsGone(_, _ uint32) bool     { return false }
 func (noOffice) TypesAreGone(_, _ uint32) bool      { return false }
+func (noOffice) ConfirmedLate(_, _ uint32) uint32   { return 0 }
 func (noOffice) HoldEnded(_, _ uint32)              {}
 func (noOffice) BookingChanged(_, _ uint32)         {}
 func (noOffice) Record(uint32, JournalEntry)        {}

@@ -313,6 +313,7 @@ paths:
         Books a hold at its price, after you have taken the money yourself. It needs no payment method and no `Idempotency-Key`: the same
         hold and `reference` return the same booking forever, with its current `status`. A hold that has expired within the last 24 hours
         is booked if its places are still free and its holder's limits allow it. The booking then has another `hold_id`.
+        Releasing an expired hold does not prevent that, so only the response to a confirmation tells whether to refund.
 
         | response | what to do |
         |---|---|
