@@ -60,7 +60,7 @@ var layout = &spreadsheet.Layout{
 		},
 		{
 			Header:  regexp.MustCompile(`\b(packs?|cases?|cartons?|box(es)?|unit|uom|einheit|vpe)\b`),
-			Matters: spreadsheet.Varies, Could: "say how many units one count stands for",
+			Matters: mayBeAPack, Could: "say how many units one count stands for",
 		},
 		{
 			Header:  regexp.MustCompile(`\b(warehouse|location|store|shop|date|night|lager|filiale|datum|entrepot|almacen)\b`),
@@ -68,6 +68,14 @@ var layout = &spreadsheet.Layout{
 		},
 	},
 	Harmless: "unit price, unit cost, price per unit, cost per unit",
+}
+
+// singleUnit matches the names of one unit, as spreadsheet.Phrase returns them.
+var singleUnit = regexp.MustCompile(`^(1|ea|each|pcs?|pce|pieces?|units?|pairs?|st|stk|stuck|paar|paires?|unites?|uds?|unidad(es)?|piezas?|par(es)?)?$`)
+
+// mayBeAPack reports whether a cell leaves open how many units a count stands for. A pack of 12 does so even if all lines have it.
+func mayBeAPack(cell, first string) bool {
+	return spreadsheet.Varies(cell, first) || !singleUnit.MatchString(spreadsheet.Phrase(cell))
 }
 
 // Read reads CSV, XLSX or ODS. If the file's content is the reason for an error, that is an *unclear.Error with all that is wrong.

@@ -20,6 +20,7 @@ func TestFilesAsPeopleBringThem(t *testing.T) {
 		"clean":          {file: "item,count\nair.42,1200\nsocks,-2\n"},
 		"title and sum":  {file: "\ufeffLieferschein 17;\r\n\r\nARTIKELNUMMER;MENGE\r\nair.42;1.200\r\n;\r\nsocks;−2,00\r\nSumme;1.198\r\n"},
 		"more columns":   {file: "Name\tSKU\tUnit price\tQty\nAir Max\tair.42\t99.00\t1 200\nSocks\tsocks\t5.00\t-2\n"},
+		"single units":   {file: "item,count,unit,pack\nair.42,1200,Stk.,1\nsocks,-2,Stk.,1\n"},
 		"letter case":    {file: "item,count\nair.42,+1000\nAIR.42,200\nSocks,-2\n"},
 		"size in a cell": {"product,size,qty\nair,42,\"1,200\"\nsocks,,-2\n", map[string]string{"size": "item_suffix"}},
 		"own headers":    {"what,how many\nair.42,1200\nsocks,-2\n", map[string]string{"what": "item", "how many": "count"}},
@@ -60,6 +61,8 @@ func TestRefusalsNameTheirCause(t *testing.T) {
 		head + tooMany.String():                    "line 2050: a stock can have at most 2048 items",
 		"item,size,count\nair,42,1\n":              "part of an item's name",
 		"item,store,count\na,north,1\nb,south,2\n": "which stock or night",
+		"item,count,pack\na,5,12\nb,2,12\n":        "how many units",
+		"item,count,unit\na,5,carton\n":            "how many units",
 		"item,expected,count\na,1,1\nb,,2\n":       `line 3: column "expected"`,
 	} {
 		_, err := Read(t.Context(), []byte(file), Options{Stocktake: true})
