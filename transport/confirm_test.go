@@ -57,6 +57,24 @@ func TestConfirmStoresTheOrder(t *testing.T) {
 	})
 }
 
+// A proxy that lets buyers reach their holds and the levels also lets them reach the paths below these.
+func TestBuyerWhomAProxyNamesCannotConfirmOrAdjust(t *testing.T) {
+	onNodeAndGateway(t, func(t *testing.T, h *testServer) {
+		const buyer = "Usher-Holder: ada"
+		h.adjust(`{"counts":{"socks":5}}`).is(200)
+		hold := h.post("/v1/reservations", basket(`{"socks":2}`), buyer).is(201).str("hold_id")
+
+		h.confirm(hold, "unpaid", buyer).fails(403, "forbidden")
+		h.post("/v1/batch", `{"calls":[`+confirmFrame(hold, "unpaid")+`]}`, buyer).is(200).has(`"forbidden"`)
+		h.adjust(`{"counts":{"socks":-1}}`, buyer).fails(403, "forbidden")
+		h.post("/v1/events/shop/adjustments", `{"counts":{"socks":-1}}`, buyer, "Idempotency-Key: loss").fails(403, "forbidden")
+		h.get(shopStock+"/adjustments", buyer).fails(403, "forbidden")
+
+		h.get(shopStock+"?consistency=linearizable", buyer).is(200).fields(fields{"items.socks.free": 3, "items.socks.held": 2})
+		h.confirm(hold, "order-1").is(201)
+	})
+}
+
 func TestConfirmALease(t *testing.T) {
 	t.Parallel()
 	h := newServer(t)

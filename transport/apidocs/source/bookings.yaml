@@ -319,7 +319,7 @@ paths:
         |---|---|
         | 201 | deliver. The response has no tickets, ledger or order details: [read the booking](#read-a-booking) for those |
         | 404, 409, 410 | refund the buyer. The rejection is final, so no delayed attempt can book the hold. `already_booked` means that another `reference` has. A key that does not cover the hold's venue also gets 404, which tells nothing |
-        | 400 | correct the request. Nothing has changed |
+        | 400, 403 | correct the request. Nothing has changed. A buyer cannot confirm, so a request with `Usher-Holder` gets 403 |
         | 401, 429, 5xx, none | retry |
 
         The booking's `payment_method` and `payment_status` are `elsewhere`. A cancellation calls no provider, and `owed` says what you

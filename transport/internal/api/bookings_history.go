@@ -42,15 +42,19 @@ func (a *API) bookingHistory(ctx context.Context, bookingID string) (history.His
 	return h, err
 }
 
-// readStaffID returns a decoder for an ID in the path. It rejects a request in which a proxy names a buyer, because a server that trusts
-// its callers would otherwise take that buyer for staff. ActFor("") sets c.Caller.Holder to the buyer whom the request's header or token
-// names, if there is one.
+// readStaffID returns a decoder for an ID in the path of a call that only staff may make.
 func readStaffID(name string) func(*Request) string {
 	return func(c *Request) string {
-		if c.ActFor("") && c.Caller.Holder != "" {
-			c.Reject(&problem.Problem{Kind: problem.Forbidden, Detail: "this read is for staff, but " + dispatch.HolderHeader + " names a buyer"})
-		}
+		rejectBuyer(c)
 		return dispatch.ReadID(name)(c)
+	}
+}
+
+// rejectBuyer rejects a request in which a proxy names a buyer, because a server that trusts its callers would otherwise take that buyer
+// for staff. ActFor("") sets c.Caller.Holder to the buyer whom the request's header or token names, if there is one.
+func rejectBuyer(c *Request) {
+	if c.ActFor("") && c.Caller.Holder != "" {
+		c.Reject(&problem.Problem{Kind: problem.Forbidden, Detail: "this call is for staff, but " + dispatch.HolderHeader + " names a buyer"})
 	}
 }
 

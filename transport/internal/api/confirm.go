@@ -26,6 +26,7 @@ type confirmRequest struct {
 
 func readConfirm(c *Request) confirmRequest {
 	scope.IssuedHold(c)
+	rejectBuyer(c)
 	body := c.Body()
 	c.IdempotencyKey() // checked, but not used: the hold identifies the call
 	r := engine.ConfirmRequest{HoldID: c.Path("hold_id"), Reference: body.Text("reference"), Seller: body.OptionalText("seller")}

@@ -39,6 +39,7 @@ type ofStock[T any] struct {
 // readAdjustment returns the decoder for a path that names the stock or the event in this wildcard.
 func readAdjustment(wildcard string) func(*Request) ofStock[engine.Adjustment] {
 	return func(c *Request) ofStock[engine.Adjustment] {
+		rejectBuyer(c)
 		adjustment := request.Adjustment(c.BodyOf(request.MaxList))
 		adjustment.IdempotencyKey = c.IdempotencyKey()
 		c.Because(adjustment.Reason)
@@ -52,7 +53,7 @@ func (a *API) adjust(ctx context.Context, r ofStock[engine.Adjustment]) (engine.
 }
 
 func readAdjustmentQuery(c *Request) (r ofStock[engine.AdjustmentQuery]) {
-	r.stockID = dispatch.ReadID("stock_id")(c)
+	r.stockID = readStaffID("stock_id")(c)
 	r.request.After, r.request.Limit = c.Query().Page()
 	return r
 }
