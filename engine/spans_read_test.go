@@ -291,3 +291,35 @@ func TestSpanIsReplayedAfterANightIsUnpublished(t *testing.T) {
 	}}))(t)
 	n.same("the retry", must(n.Hold(ctx, r))(t).HoldID, first.HoldID)
 }
+
+func TestRefusedSpanNamesNoUnpublishedEvent(t *testing.T) {
+	t.Parallel()
+	for name, isMoved := range map[string]bool{"parallel": false, "moved into the span": true} {
+		t.Run(name, func(t *testing.T) {
+			n := openInn(t, 3, func(_ int, s *engine.EventSpec) { s.ShowTime = "20:00" })
+			spec := engine.EventSpec{
+				VenueID: "inn", ChartID: "inn", Series: "inn", EventDate: firstNight.AddDate(0, 0, 2).Format(time.DateOnly),
+				ShowTime: "20:00", Space: "secret", Unpublished: true,
+			}
+			if isMoved {
+				spec.ShowTime = "22:00"
+			}
+			secret := must(n.CreateEvent(t.Context(), spec))(t).EventID
+			r := n.stay(0, 2)
+			if isMoved {
+				r = n.stay(0, 1)
+				must(n.ChangeEvent(t.Context(), engine.EventChange{EventID: secret, Change: func(s *engine.EventSpec) error {
+					s.ShowTime = "19:00"
+					return nil
+				}}))(t)
+			}
+
+			if _, err := n.Hold(asBuyer(t, "ada"), r); !errors.Is(err, engine.ErrNotOnSale) || strings.Contains(err.Error(), secret) {
+				t.Errorf("a buyer is told: %v", err)
+			}
+			if _, err := n.Hold(t.Context(), r); err == nil || !strings.Contains(err.Error(), secret) {
+				t.Errorf("staff are told: %v", err)
+			}
+		})
+	}
+}

@@ -33,6 +33,9 @@ const (
 // errUnlisted means that this node's list of a series lacks an event of a span, or has it as still being created.
 var errUnlisted = errors.New("usher: an event of the span is not listed yet")
 
+// errUnpublished stands for any refusal that would name an event which the caller may not see.
+var errUnpublished = fmt.Errorf("%w: an event of the span is not published", inventory.ErrNotOnSale)
+
 // Span returns the span between two events that the caller may see. It does not check that the span is on sale. It needs only each
 // night's settings, so the seats and bookings of an evicted event stay on disk. Errors: shard.ErrUnknownEvent, *invalid.Error about the
 // field "through", inventory.ErrNotOnSale if an event between the two is unpublished, and read errors.
@@ -79,7 +82,7 @@ func (c *Catalog) readSpan(ctx context.Context, first *Event, lastID string, cau
 	if err := checkEnds(first, last); err != nil {
 		return nil, err
 	}
-	listings, err := c.listSpan(first, last, caughtUp)
+	listings, err := c.listSpan(c.Identity(ctx), first, last, caughtUp)
 	if err != nil {
 		return nil, err
 	}
@@ -97,7 +100,7 @@ func (c *Catalog) readSpan(ctx context.Context, first *Event, lastID string, cau
 			return nil, err
 		}
 		if ref.Settings.Unpublished && !c.Identity(ctx).IsStaffOf(ref.ID) {
-			return nil, fmt.Errorf("%w: an event of the span is not published", inventory.ErrNotOnSale)
+			return nil, errUnpublished
 		}
 		if closed == nil && !l.sells(now) {
 			closed = ref
@@ -116,7 +119,7 @@ func (c *Catalog) CachedSpan(first *Event, lastID string) *Package {
 	if last == nil || checkEnds(first, last) != nil {
 		return nil
 	}
-	listings, err := c.listSpan(first, last, mayLag)
+	listings, err := c.listSpan(nil, first, last, mayLag) // no caller sees the error
 	if err != nil {
 		return nil
 	}
@@ -150,7 +153,7 @@ func checkEnds(first, last *Event) error {
 
 // listSpan returns the events from first through last, or errUnlisted. Callers must not change the list. An event that is still being
 // created gives errUnlisted until the replicas have caught up. From then on it is listed, and loading it completes its creation.
-func (c *Catalog) listSpan(first, last *Event, caughtUp bool) ([]ranked, error) {
+func (c *Catalog) listSpan(caller *access.Identity, first, last *Event, caughtUp bool) ([]ranked, error) {
 	order, err := c.orderFrom(first.Series(), first.Settings.EventDate)
 	if err != nil {
 		return nil, err
@@ -171,6 +174,9 @@ func (c *Catalog) listSpan(first, last *Event, caughtUp bool) ([]ranked, error) 
 	// Parallel events are alternatives: a stay must not get both as two of its nights.
 	for i := range span {
 		if other := span[i].parallel - 1; other >= from {
+			if order.events[other].isHiddenFrom(caller) || span[i].isHiddenFrom(caller) {
+				return nil, errUnpublished
+			}
 			return nil, input.Invalid("through", "makes a span of %s and %s, which take place at the same time. Give each space a series of its own",
 				order.events[other].ID, span[i].ID)
 		}
@@ -180,10 +186,18 @@ func (c *Catalog) listSpan(first, last *Event, caughtUp bool) ([]ranked, error) 
 	for _, other := range order.overtaking {
 		isOutside := other.rank.compare(first.rank) < 0 || other.rank.compare(last.rank) > 0
 		if isOutside && !other.Cancelled && other.rank.isBetween(first.rank, last.rank) {
+			if other.isHiddenFrom(caller) {
+				return nil, errUnpublished
+			}
 			return nil, input.Invalid("through", "makes a span that lacks %s, which was moved into its time. If the trip is late, change show_time of its later legs too", other.ID)
 		}
 	}
 	return span, nil
+}
+
+// isHiddenFrom reports whether an event is unpublished, and the caller not among its staff. sortSeries has read its summary.
+func (e *ranked) isHiddenFrom(caller *access.Identity) bool {
+	return e.summary.Load().Unpublished && !caller.IsStaffOf(e.ID)
 }
 
 // SpanOf returns the span with exactly these events of one series. There must be at least one.
