@@ -136,3 +136,19 @@ func TestCountsStayWithinUnits(t *testing.T) {
 		}
 	}
 }
+
+func TestReplacementOfACancelledNightIsCurrent(t *testing.T) {
+	t.Parallel()
+	n := openLodge(t, "101", "102")
+	ctx := t.Context()
+	must(n.CancelEvent(ctx, engine.EventCancellation{EventID: n.ids[1], Reason: "by mistake"}))(t)
+	s := engine.EventSpec{VenueID: "lodge", ChartID: "lodge", Series: "lodge", EventDate: firstNight.AddDate(0, 0, 2).Format(time.DateOnly), IDSuffix: 2}
+	n.ids[1] = must(n.CreateEvent(ctx, s))(t).EventID
+
+	stay := n.bookDoubles(1, 2, 1)
+	if _, err := n.Assign(ctx, engine.AssignRequest{BookingID: stay}); !errors.Is(err, engine.ErrNotCurrentNight) {
+		t.Errorf("an assignment on the night before: %v", err)
+	}
+	n.endNight(0)
+	n.hasUnits(n.assign(stay), "101×2")
+}

@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/core/localtime"
@@ -23,7 +24,8 @@ func (ref *Event) NightEnds() int64 {
 	return min(max(ref.Offsale, nextDayAt(earliestEndOfNight)), nextDayAt(latestEndOfNight))
 }
 
-// Previous returns the event before ref in its series, as this node's replicas have it, or nil.
+// Previous returns the night before ref in its series, as this node's replicas have it, or nil. A cancelled event of the same date does
+// not count: ref replaces it, and would otherwise be over before it became the current night.
 func (ref *Event) Previous(ctx context.Context) (*Event, error) {
 	if ref.Settings.Series == "" {
 		return nil, nil
@@ -32,9 +34,12 @@ func (ref *Event) Previous(ctx context.Context) (*Event, error) {
 	if err != nil {
 		return nil, err
 	}
-	previous, _ := order.neighbours(ref.rank)
-	if previous == nil {
-		return nil, nil
+	index, _ := order.search(ref.rank)
+	for _, e := range slices.Backward(order.events[:index]) {
+		isReplaced := e.Cancelled && e.summary.Load().EventDate == ref.Settings.EventDate
+		if e.Active && e.ID != ref.ID && !isReplaced {
+			return ref.Catalog.eventOf(ctx, e.Listing)
+		}
 	}
-	return ref.Catalog.eventOf(ctx, previous)
+	return nil, nil
 }
