@@ -152,3 +152,14 @@ func TestReplacementOfACancelledNightIsCurrent(t *testing.T) {
 	n.endNight(0)
 	n.hasUnits(n.assign(stay), "101×2")
 }
+
+func TestChartPreviewCountsAdjustments(t *testing.T) {
+	t.Parallel()
+	n := openLodge(t, "101", "102")
+	ctx := t.Context()
+	must(n.Stock(n.ids[0]).Adjust(ctx, "leak", engine.Counts{"double": -1}))(t)
+	putChart(t, n.Engine, "lodge", lodgeChart(3, "101", "102", "103"))
+	move := engine.ChartChange{EventID: n.ids[0], ChartID: "lodge"}
+	n.same("the places in the preview", must(n.PreviewChartChange(ctx, move))(t).Standing, 2)
+	n.same("the places after the move", must(n.ChangeChart(ctx, move))(t).Areas[0].Capacity, 2)
+}

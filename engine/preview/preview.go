@@ -27,7 +27,7 @@ type Refunds struct {
 // ChartChange is what moving an event to another chart would do. A renamed seat is neither added nor removed.
 type ChartChange struct {
 	Seats        int `json:"seats"`    // of the new chart
-	Standing     int `json:"standing"` // places in its areas
+	Standing     int `json:"standing"` // places in its areas, with the event's adjustments
 	AddedSeats   int `json:"added_seats"`
 	RemovedSeats int `json:"removed_seats"`
 	// Relabeled lists the present ids of the held, booked and listed seats whose section, row or number would change.

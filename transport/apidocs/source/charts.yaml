@@ -380,7 +380,7 @@ components:
       required: [seats, standing, added_seats, removed_seats]
       properties:
         seats: {type: integer, format: int64, description: Of the new chart.}
-        standing: {type: integer, format: int64, description: Places in its areas.}
+        standing: {type: integer, format: int64, description: 'Places in its areas, with the event''s adjustments.'}
         added_seats: {type: integer, format: int64}
         removed_seats: {type: integer, format: int64}
         relabeled: {type: array, items: {type: string}, description: 'The present ids of held, booked and listed seats whose section, row or number would change. Absent if there are none.'}

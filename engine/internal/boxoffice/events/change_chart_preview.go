@@ -43,9 +43,6 @@ func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move)
 	shown := move.index.Shown()
 	p.Seats = shown.Len()
 	p.Warnings = append(p.Warnings, m.chargeWarnings(move.next)...)
-	for _, a := range shown.Areas() {
-		p.Standing += a.Capacity
-	}
 	var relabeled []uint32
 	for seat := range uint32(ref.Chart.Len()) {
 		switch {
@@ -71,6 +68,7 @@ func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move)
 			res.Err = ev.RefusePromised(v.Now, nil, ev.GeneralLostToChart(plan), &res.Outcome)
 		}
 		res.Version = v.Inventory().Version()
+		p.Standing = standingIn(v.Inventory(), plan)
 		forResale := v.Office.ForResale(v.No) // their tickets can be taken back
 		for _, seat := range relabeled {
 			_, isForResale := slices.BinarySearch(forResale, seat)
@@ -82,4 +80,12 @@ func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move)
 		return nil
 	})
 	return p, res, err
+}
+
+// standingIn counts the places that an event's areas would have in a plan. Adjustments outlast the move, so the chart alone cannot tell.
+func standingIn(ev *inventory.Event, plan *seating.Plan) (places int) {
+	for area := range plan.Areas() {
+		places += int(ev.CapacityIn(plan, uint32(area)))
+	}
+	return places
 }
