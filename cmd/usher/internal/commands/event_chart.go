@@ -56,7 +56,11 @@ func (c *eventChartCmd) Run(ctx context.Context, t *cli.Term) (err error) {
 		return client.Show(ctx, t, c, request, printChartMove)
 	}
 	return client.Show(ctx, t, c, request, func(t *cli.Term, e *engine.Event) {
-		t.Printf("event %s has chart %s: %d seats, %d of them free\n", e.EventID, e.ChartID, e.Seats.Total, e.Seats.Available)
+		if e.Seats.Total == 0 {
+			t.Printf("event %s has chart %s: %s\n", e.EventID, e.ChartID, sizeWords(e))
+		} else {
+			t.Printf("event %s has chart %s: %d seats, %d of them free\n", e.EventID, e.ChartID, e.Seats.Total, e.Seats.Available)
+		}
 		printPrices(t, e.Prices)
 		printWarnings(t, e, c.Price)
 	})
