@@ -2250,7 +2250,7 @@ type ChartMovePreview struct {
 	// Seats Of the new chart.
 	Seats int64 `json:"seats"`
 
-	// Standing Places in its areas.
+	// Standing Places in its areas, with the event's adjustments.
 	Standing int64 `json:"standing"`
 }
 

@@ -657,6 +657,8 @@ export type TextKey =
   | 'error.unknown_event'
   | 'error.unknown_seat'
   | 'error.unknown_area'
+  | 'error.unknown_item'
+  | 'error.out_of_stock'
   | 'error.unknown_section'
   | 'error.settings_changed'
   | 'error.hold_expired'

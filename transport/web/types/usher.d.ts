@@ -359,7 +359,7 @@ export interface components {
 		ChartMovePreview: {
 			/** Of the new chart. */
 			seats: number;
-			/** Places in its areas. */
+			/** Places in its areas, with the event's adjustments. */
 			standing: number;
 			added_seats: number;
 			removed_seats: number;
