@@ -45,7 +45,7 @@ func TestHolderHasABuyersPermissions(t *testing.T) { checkBuyerForm(t, onlyHolde
 // checkBuyerForm makes every call, for the caller's own objects and for another's. It expects what a buyer's token gets.
 func checkBuyerForm(t *testing.T, form func(string) engine.Caller, through ...string) {
 	t.Parallel()
-	w := newRightsWorld(t)
+	w := newRightsWorldOf(t, 1000*len(through))
 	h := newServer(t, onEngine(w.e), byUser(form))
 	w.h = h.unchecked()
 	w.port = h.apiPort()
