@@ -130,8 +130,12 @@ type entries struct {
 }
 
 func (t *entries) init() {
-	t.byPayment = make(map[uint32][]uint32)
-	t.ledger = newLedger(frameJournal, func(n uint32, r *JournalRecord) { addTo(t.byPayment, r.Payment, n) }, nil)
+	t.ledger = newLedger(frameJournal, func(n uint32, r *JournalRecord) {
+		if t.byPayment == nil {
+			t.byPayment = make(map[uint32][]uint32)
+		}
+		addTo(t.byPayment, r.Payment, n)
+	}, nil)
 }
 
 func (t *entries) of(payment uint32) iter.Seq[*shard.JournalEntry] {

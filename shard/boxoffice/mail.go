@@ -229,7 +229,6 @@ type mailLogs struct {
 }
 
 func (s *mailLogs) init() {
-	s.byBooking = make(recordNumbers)
 	s.ledger = newLedger(frameMail, func(n uint32, r *MailLog) { s.byBooking.set(r.Booking, n) }, nil)
 }
 

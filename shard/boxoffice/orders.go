@@ -188,17 +188,19 @@ func (x recordNumbers) get(booking uint32) uint32 {
 	return 0
 }
 
-func (x recordNumbers) set(booking, n uint32) {
-	page := x[booking/numbersInPage]
+func (x *recordNumbers) set(booking, n uint32) {
+	if *x == nil {
+		*x = make(recordNumbers)
+	}
+	page := (*x)[booking/numbersInPage]
 	if page == nil {
 		page = new([numbersInPage]uint32)
-		x[booking/numbersInPage] = page
+		(*x)[booking/numbersInPage] = page
 	}
 	page[booking%numbersInPage] = n
 }
 
 func (s *orders) init(stored func(booking uint32)) {
-	s.byBooking = make(recordNumbers)
 	s.words = newWordIndex()
 	s.ledger = newLedger(frameOrders, func(n uint32, r *orderRecord) {
 		s.byBooking.set(r.Booking, n)

@@ -165,9 +165,11 @@ type paid struct {
 
 // init creates the table. changed is called for each record that is stored or read from a snapshot.
 func (m *paid) init(changed func(booking uint32)) {
-	m.byBooking = make(map[uint32]uint32)
-	m.byPayment = make(map[uint32]uint32)
 	m.ledger = newLedger(framePaid, func(n uint32, r *paidRecord) {
+		if m.byBooking == nil {
+			m.byBooking = make(map[uint32]uint32)
+			m.byPayment = make(map[uint32]uint32)
+		}
 		m.byBooking[r.Booking] = n
 		for _, extra := range r.Payments {
 			m.byPayment[extra] = r.Booking

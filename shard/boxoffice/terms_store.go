@@ -133,7 +133,6 @@ type terms struct {
 
 // init takes the function to call for each record that is stored or read.
 func (t *terms) init(changed func(n uint32, r *termsRecord)) {
-	t.byVoucher = make(map[string][]uint32)
 	t.ledger = newLedger(frameTerms, func(n uint32, r *termsRecord) {
 		t.note(n, r)
 		changed(n, r)
@@ -155,6 +154,9 @@ func (t *terms) note(n uint32, r *termsRecord) {
 	}
 	t.byHold.Set(uint64(r.Hold), n)
 	if m.Voucher != "" {
+		if t.byVoucher == nil {
+			t.byVoucher = make(map[string][]uint32)
+		}
 		addTo(t.byVoucher, m.Voucher, n)
 	}
 }

@@ -115,8 +115,10 @@ type vouchers struct {
 }
 
 func (l *vouchers) init() {
-	l.byCode = make(map[string]uint32)
 	l.ledger = newLedger(frameVouchers, func(n uint32, v *Voucher) {
+		if l.byCode == nil {
+			l.byCode = make(map[string]uint32)
+		}
 		if v.Code != "" {
 			l.byCode[v.Code] = n
 		}

@@ -2,6 +2,7 @@ package inventory
 
 import (
 	"iter"
+	"slices"
 
 	"github.com/usherhq/usher/shard/network"
 )
@@ -38,11 +39,27 @@ type holdPage struct {
 	flags   [holdsInPage]HoldFlags
 }
 
-// holdBlock groups 64 pages. A nil page was dropped, or has no holds yet.
+// holdBlock groups up to 64 pages.
 type holdBlock struct {
 	gen   uint64
-	due   int64 // unix ms; none of its pages needs a sweep earlier
-	pages [pagesInBlock]*holdPage
+	due   int64       // unix ms; none of its pages needs a sweep earlier
+	pages []*holdPage // grows as needed, because most events are small; nil for a dropped page
+}
+
+// page returns a page for reading, or nil if it was dropped or has no holds yet. The block may be nil.
+func (k *holdBlock) page(pageNo uint32) *holdPage {
+	if k == nil || pageNo >= uint32(len(k.pages)) {
+		return nil
+	}
+	return k.pages[pageNo]
+}
+
+// addPage stores a page that the block lacks. The block must not be frozen.
+func (k *holdBlock) addPage(pageNo uint32, page *holdPage) {
+	for uint32(len(k.pages)) <= pageNo {
+		k.pages = append(k.pages, nil)
+	}
+	k.pages[pageNo] = page
 }
 
 const (
@@ -66,10 +83,10 @@ func firstHoldOf(blockNo, pageNo uint32) uint32 { return blockNo*holdsInBlock + 
 // dropped.
 func (e *Event) hold(n uint32) (*holdPage, uint32) {
 	blockNo, pageNo, slot := locateHold(n)
-	if n == 0 || n > e.lastHold || e.holdBlocks[blockNo] == nil || e.holdBlocks[blockNo].pages[pageNo] == nil {
+	if n == 0 || n > e.lastHold {
 		return nil, 0
 	}
-	return e.holdBlocks[blockNo].pages[pageNo], slot
+	return e.holdBlocks[blockNo].page(pageNo), slot
 }
 
 // holdPages iterates over the pages of holds, each with the number of its first hold. Read-only.
@@ -79,9 +96,9 @@ func (e *Event) holdPages() iter.Seq2[uint32, *holdPage] {
 			if block == nil {
 				continue
 			}
-			for pageNo := range pagesInBlock {
+			for pageNo, page := range block.pages {
 				first := firstHoldOf(uint32(blockNo), uint32(pageNo))
-				if page := block.pages[pageNo]; page != nil && !yield(first, page) {
+				if page != nil && !yield(first, page) {
 					return
 				}
 			}
@@ -96,9 +113,9 @@ func (e *Event) newHold(n uint32) (*holdBlock, *holdPage, uint32) {
 		e.holdBlocks = append(e.holdBlocks, &holdBlock{gen: e.gen, due: never})
 	}
 	block := e.ownBlock(blockNo)
-	if block.pages[pageNo] == nil {
+	if block.page(pageNo) == nil {
 		previous, _ := e.hold(n - 1)
-		block.pages[pageNo] = newHoldPage(e.gen, previous)
+		block.addPage(pageNo, newHoldPage(e.gen, previous))
 	}
 	page := block.ownPage(pageNo)
 	page.used++
@@ -126,9 +143,7 @@ func (e *Event) ownHold(n uint32) (*holdPage, uint32) {
 func (e *Event) ownBlock(blockNo uint32) *holdBlock {
 	block := e.holdBlocks[blockNo]
 	if block.gen != e.gen {
-		copied := *block
-		copied.gen = e.gen
-		block = &copied
+		block = &holdBlock{gen: e.gen, due: block.due, pages: slices.Clone(block.pages)}
 		e.holdBlocks[blockNo] = block
 	}
 	return block

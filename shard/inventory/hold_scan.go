@@ -40,7 +40,7 @@ func (e *Event) NextHeld(n uint32) uint32 {
 			n = lastOf((blockNo + 1) * holdsInBlock)
 			continue
 		}
-		page := block.pages[pageNo]
+		page := block.page(pageNo)
 		if page == nil || page.active == 0 {
 			n = lastOf(blockNo*holdsInBlock + (pageNo+1)*holdsInPage)
 			continue
@@ -73,7 +73,7 @@ func lastOf(count uint32) uint32 {
 func (e *Event) ActiveHolds() int {
 	active := 0
 	for _, block := range e.holdBlocks {
-		for pageNo := 0; block != nil && pageNo < pagesInBlock; pageNo++ {
+		for pageNo := 0; block != nil && pageNo < len(block.pages); pageNo++ {
 			if page := block.pages[pageNo]; page != nil {
 				active += int(page.active)
 			}

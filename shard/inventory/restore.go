@@ -281,7 +281,7 @@ func (e *Event) finishHolds(f *frame.Reader) {
 		e.holdBlocks = append(e.holdBlocks, nil)
 	}
 	block := e.holdBlocks[blockNo]
-	pageMissing := block == nil || block.pages[pageNo] == nil
+	pageMissing := block.page(pageNo) == nil
 	pageFull := slot+1 >= holdsInPage
 	if pageMissing && !pageFull {
 		f.Fail("event %s: its newest holds are missing", e.id)

@@ -144,7 +144,7 @@ func (e *Event) readHolds(f *frame.Reader) {
 		e.noteRenewal(page, slot)
 	}
 	page.due = page.exactDue()
-	e.holdBlocks[blockNo].pages[pageNo] = page
+	e.holdBlocks[blockNo].addPage(pageNo, page)
 	e.holdBlocks[blockNo].due = min(e.holdBlocks[blockNo].due, page.due)
 	e.due = min(e.due, page.due)
 }
