@@ -1,6 +1,6 @@
 module github.com/usherhq/usher/acmetest
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/letsencrypt/challtestsrv v1.5.0

@@ -29,7 +29,7 @@ runtime = "crun"
 const baseImage = `mkdir -p base/etc/ssl/certs base/usr base/tmp
 ln -s usr/bin usr/lib usr/lib64 base
 cat /etc/ssl/certs/ca-certificates.crt httptest.pem >base/etc/ssl/certs/ca-certificates.crt
-tar -cC base . | podman import --quiet -c 'ENV PATH=%s/bin:/usr/bin' -c 'ENV GOMODCACHE=%s' -c 'ENV GOCACHE=%s' -c 'ENV GOPROXY=off' - golang:1.26
+tar -cC base . | podman import --quiet -c 'ENV PATH=%s/bin:/usr/bin' -c 'ENV GOMODCACHE=%s' -c 'ENV GOCACHE=%s' -c 'ENV GOPROXY=off' - golang:1.27
 `
 
 // image is the saved image usher:local. The first test that needs it builds it.

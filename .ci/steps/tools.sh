@@ -2,14 +2,14 @@
 
 # The versions are pinned, so that a new finding comes from a change here and not from a new release of the tool.
 STATICCHECK=honnef.co/go/tools/cmd/staticcheck@v0.8.2
-GOVULNCHECK=golang.org/x/vuln/cmd/govulncheck@v1.9.0
+GOVULNCHECK=golang.org/x/vuln/cmd/govulncheck@v1.11.0
 # The standard library that govulncheck checks. The container image is built with Go's newest patch release, whatever is
 # installed here. Raise this when a finding is fixed in a later one.
 PATCHED_GO=go1.26.12
 
 have() { command -v "$1" >/dev/null 2>&1; }
 
-has_node() { have node && [ "$(node -p 'process.versions.node.split(".")[0]')" -ge 20 ]; }
+has_node() { have node && [ "$(node -p 'process.versions.node.split(".")[0]')" -ge 26 ]; }
 
 apt_install() {
 	local as=()
@@ -20,11 +20,11 @@ apt_install() {
 	"${as[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
 }
 
-# newer_node installs node 20 for .ci/run. Debian 12 has only 18.
+# newer_node installs node 26 for .ci/run. Debian 12 has only 18.
 newer_node() {
-	echo "node $(node --version) is too old: getting 20 by npm"
+	echo "node $(node --version) is too old: getting 26 by npm"
 	have npm || apt_install npm
-	npm install --loglevel=error --no-audit --no-fund --prefix "$CACHE/node" node@20
+	npm install --loglevel=error --no-audit --no-fund --prefix "$CACHE/node" node@26
 	has_node
 }
 

@@ -21,7 +21,7 @@ jobs:
     timeout-minutes: 360 # the most that GitHub's runners allow
     # Privileged, since the tests of .ci/recipes boot systemd in namespaces and cgroups of their own.
     container:
-      image: golang:1.26-bookworm
+      image: golang:1.27-bookworm
       options: --init --shm-size 2g --privileged
     steps:
       - uses: actions/checkout@v6

@@ -16,7 +16,7 @@ jobs:
     timeout-minutes: 60
     # .ci/run installs Debian's packages. Ubuntu has its browsers only as snaps.
     container:
-      image: golang:1.26-bookworm
+      image: golang:1.27-bookworm
       options: --init --shm-size 2g
     steps:
       - uses: actions/checkout@v6
@@ -37,7 +37,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
       - run: go test ./...
       - run: go test -tags slow ./cmd/usher -run TestOtherScripts

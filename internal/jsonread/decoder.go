@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 	"unsafe"
 
-	"github.com/go-json-experiment/json/jsontext"
+	"encoding/json/jsontext"
 )
 
 // decoder is a jsontext.Decoder over a string. The values that it returns are substrings, so reading allocates nothing. It keeps

@@ -1,5 +1,5 @@
 module github.com/usherhq/usher/transport/client
 
-go 1.24.0
+go 1.27.0
 
 require github.com/oapi-codegen/nullable v1.2.0

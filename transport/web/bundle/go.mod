@@ -1,6 +1,6 @@
 module github.com/usherhq/usher/transport/web/bundle
 
-go 1.26.0
+go 1.27.0
 
 require github.com/evanw/esbuild v0.28.2
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/agnivade/levenshtein"
 	"github.com/alecthomas/kong"
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 )
 
 // This file maps a key in the YAML file of --config to the command-line flag of the same name. For an unknown key, it guesses what

@@ -15,7 +15,7 @@ import (
 	"unicode"
 
 	"github.com/alecthomas/kong"
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 )
 
 // This file checks the value of one key in the YAML file of --config, and converts it for kong, the command-line library. A value

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/tidwall/btree"
+	"github.com/tidwall/btree/v2"
 
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm"
@@ -38,14 +38,14 @@ type index struct {
 	bySeries *listings  // by series, and then by Key; only events in a series
 	halted   []*Listing // the events of groups that have halted, which are in no tree
 
-	orders *btree.BTreeG[orderCache] // one for each series
+	orders *btree.Table[orderCache] // one for each series
 
 	// These caches are filled on demand, and are valid as long as the index.
 	charts      sync.Map // chart id → *chartUsers, the events on each version of the chart
 	currentFrom sync.Map // name of a series → the date before which all its events are over
 }
 
-type listings = btree.BTreeG[*Listing]
+type listings = btree.Table[*Listing]
 
 // stamp identifies the state of one replica, as far as lists are concerned. It changes when the group gets a new event, or when an
 // event's settings or its entry in the directory change.
@@ -192,16 +192,16 @@ func (c *Catalog) nextIndex(old *index, now []stamp) (*index, error) {
 
 	// Begin with empty trees, or with copies of the old trees, which share their nodes.
 	if rebuild {
-		c.indexer.byID = btree.NewBTreeGOptions(func(a, b *Listing) bool { return a.ID < b.ID }, btree.Options{NoLocks: true})
+		c.indexer.byID = btree.NewTableOptions(btree.TableOptions[*Listing]{Compare: func(a, b *Listing) int { return strings.Compare(a.ID, b.ID) }})
 		next.byKey = newListings(noPrefix)
 		next.byVenue = newListings(venueOf)
 		next.bySeries = newListings(seriesOf)
 		next.orders = newOrderCaches()
 	} else {
-		next.byKey = old.byKey.Copy()
-		next.byVenue = old.byVenue.Copy()
-		next.bySeries = old.bySeries.Copy()
-		next.orders = old.orders.Copy()
+		next.byKey = old.byKey.Clone()
+		next.byVenue = old.byVenue.Clone()
+		next.bySeries = old.bySeries.Clone()
+		next.orders = old.orders.Clone()
 		next.halted = slices.DeleteFunc(slices.Clone(old.halted), func(l *Listing) bool {
 			_, changed := slices.BinarySearch(ids, l.ID)
 			return changed
@@ -328,7 +328,7 @@ func (c *Catalog) listingsOf(placed []*directory.Listed, stamps []stamp) (list [
 // find returns the last listing of an event, or nil.
 func (b *indexer) find(p *directory.Listed) (l *Listing) {
 	if b.byID != nil {
-		l, _ = b.byID.Get(&Listing{Listed: p})
+		l = b.byID.Get(&Listing{Listed: p})
 	}
 	return l
 }
@@ -361,10 +361,10 @@ func (b *indexer) remove(x *index, id string) {
 // newListings returns an empty tree that sorts by a prefix, and then by Key. Readers use a published tree without a lock, so changes are
 // made to a copy.
 func newListings(prefix func(*Listing) string) *listings {
-	less := func(a, b *Listing) bool {
-		return cmp.Or(strings.Compare(prefix(a), prefix(b)), strings.Compare(a.Key, b.Key)) < 0
+	compare := func(a, b *Listing) int {
+		return cmp.Or(strings.Compare(prefix(a), prefix(b)), strings.Compare(a.Key, b.Key))
 	}
-	return btree.NewBTreeGOptions(less, btree.Options{NoLocks: true})
+	return btree.NewTableOptions(btree.TableOptions[*Listing]{Compare: compare})
 }
 
 func noPrefix(*Listing) string   { return "" }

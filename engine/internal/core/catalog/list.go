@@ -80,17 +80,19 @@ func (x *index) list(f Filter) iter.Seq[*Listing] {
 				return
 			}
 		}
-		walk(start, func(l *Listing) (more bool) {
+		for l := range walk(start) {
 			switch {
 			case prefix(l) != prefix(start), !f.matchesDate(l.date()):
-				return false // the walk has left the wanted events behind
+				return // the walk has left the wanted events behind
 			case l.Key == f.After:
-				return true // the previous page ended with this event
+				continue // the previous page ended with this event
 			case !f.matchesSeriesAndVenue(l.Series, l.Venue()):
-				return true // the tree of series has the events of all venues
+				continue // the tree of series has the events of all venues
 			}
-			return yield(l)
-		})
+			if !yield(l) {
+				return
+			}
+		}
 	}
 }
 

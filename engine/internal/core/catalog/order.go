@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/tidwall/btree"
+	"github.com/tidwall/btree/v2"
 
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/settings"
@@ -170,11 +170,9 @@ type orderCache struct {
 	order *atomic.Pointer[seriesOrder]
 }
 
-func newOrderCaches() *btree.BTreeG[orderCache] {
-	less := func(a, b orderCache) bool {
-		return cmp.Or(strings.Compare(a.name, b.name), cmp.Compare(a.no, b.no)) < 0
-	}
-	return btree.NewBTreeGOptions(less, btree.Options{NoLocks: true})
+func newOrderCaches() *btree.Table[orderCache] {
+	compare := func(a, b orderCache) int { return cmp.Or(strings.Compare(a.name, b.name), cmp.Compare(a.no, b.no)) }
+	return btree.NewTableOptions(btree.TableOptions[orderCache]{Compare: compare})
 }
 
 // forgetOrder gives the series of a changed event an empty cache. The index must not be published yet.
@@ -191,7 +189,7 @@ func (c *Catalog) orderFrom(s Series, date string) (*seriesOrder, error) {
 	if err != nil {
 		return nil, err
 	}
-	cache, known := x.orders.Get(orderCache{name: s.Name, no: s.No})
+	cache, known := x.orders.Lookup(orderCache{name: s.Name, no: s.No})
 	if !known {
 		return new(seriesOrder), nil
 	}

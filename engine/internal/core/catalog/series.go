@@ -82,16 +82,15 @@ func (c *Catalog) firstCurrentDate(series string, now int64) (string, error) {
 	// Start two days ago, since earlier days are over in every time zone. Then move the date back to the earliest event that is still
 	// on sale, if there is one.
 	first := time.UnixMilli(now).UTC().AddDate(0, 0, -2).Format(time.DateOnly)
-	x.bySeries.Ascend(&Listing{Listed: &directory.Listed{Series: series}}, func(l *Listing) (more bool) {
+	for l := range x.bySeries.Ascend(&Listing{Listed: &directory.Listed{Series: series}}) {
 		if l.Series != series || l.date() >= first {
-			return false
+			break
 		}
-		saleIsOver := l.Offsale != 0 && l.Offsale <= now
-		if !saleIsOver {
+		if saleIsOver := l.Offsale != 0 && l.Offsale <= now; !saleIsOver {
 			first = l.date()
+			break
 		}
-		return saleIsOver
-	})
+	}
 	x.currentFrom.Store(series, first)
 	return first, nil
 }

@@ -99,7 +99,7 @@ func (c *Catalog) eventsByVersion(chartID string, venues []string) (map[[32]byte
 		return nil, err
 	}
 	events := make(map[[32]byte]int)
-	for l := range x.byKey.Scan {
+	for l := range x.byKey.All() {
 		if len(venues) > 0 && !slices.Contains(venues, l.Venue()) {
 			continue
 		}

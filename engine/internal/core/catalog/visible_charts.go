@@ -152,7 +152,7 @@ func (c *Catalog) usersOf(chartID string) (*chartUsers, error) {
 	// Sort the events by version. A version is decided once it has a published event, so most events need not be read.
 	u := &chartUsers{published: make(map[[32]byte]bool), hidden: make(map[[32]byte][]string)}
 	undecided := func(use directory.ChartUse) bool { return use.ChartID == chartID && !u.published[use.Sum] }
-	for l := range x.byKey.Reverse { // archived events come last, and are seldom needed
+	for l := range x.byKey.Backward() { // archived events come last, and are seldom needed
 		// Skip the event without reading its settings if l.Charts, the directory's record of its charts, has no undecided version. That
 		// is safe only if the settings have never changed, because the directory may not show a move to another chart yet.
 		hasFirstSettings := l.version <= 1

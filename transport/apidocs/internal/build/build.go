@@ -18,7 +18,7 @@ import (
 	"io/fs"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 )
 
 // The descriptions are trees of yaml.Nodes, which the helpers in yaml.go edit: member looks a key up, remove deletes a key and returns

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 )
 
 // This file expands the error codes in the OpenAPI sources. errors.yaml describes each code once. An operation lists its codes under

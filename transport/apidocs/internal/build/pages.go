@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/apidocs/internal/site"

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 )
 
 // This file describes a JSON schema in words, for the Markdown pages of the API reference: a value's type as a phrase such as "list

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strconv"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 )
 
 // This file holds the helpers for editing a tree of yaml.Nodes and writing it as JSON. Nodes are used instead of Go maps because

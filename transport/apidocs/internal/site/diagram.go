@@ -5,7 +5,7 @@ import (
 	"io/fs"
 	"regexp"
 
-	"github.com/yuin/goldmark/ast"
+	"github.com/yuin/goldmark/v2/ast"
 
 	"github.com/usherhq/usher/docs"
 )
@@ -23,18 +23,15 @@ func (r reader) diagrams(doc ast.Node) {
 		if r.language(n) != "mermaid" {
 			continue
 		}
-		name := docs.Diagram(n.Lines().Value(r.source))
+		name := docs.Diagram(n.(*ast.CodeBlock).Value.Bytes(r.source))
 		picture, err := fs.ReadFile(r.all, name)
 		m := size.FindSubmatch(picture)
 		if err != nil || m == nil {
 			continue
 		}
-		shown := &markup{
-			open: fmt.Sprintf(`<figure class="diagram"><img src="/docs/%s" width="%s" height="%s" alt="Diagram, with its source below"><details><summary>Source</summary>`, name, m[1], m[2]),
-			end:  "</details></figure>\n",
-		}
-		doc.ReplaceChild(doc, n, shown)
-		shown.AppendChild(shown, n)
+		shown := newMarkup(fmt.Sprintf(`<figure class="diagram"><img src="/docs/%s" width="%s" height="%s" alt="Diagram, with its source below"><details><summary>Source</summary>`, name, m[1], m[2]), "</details></figure>\n")
+		doc.ReplaceChild(n, shown)
+		shown.AppendChild(n)
 		n = shown
 	}
 }

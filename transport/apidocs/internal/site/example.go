@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/yuin/goldmark/ast"
-	tables "github.com/yuin/goldmark/extension/ast"
+	"github.com/yuin/goldmark/v2/ast"
+	tables "github.com/yuin/goldmark/v2/extension/ast"
 )
 
 // This file turns the example requests on a documentation page into forms that the reader can edit and send. It rewrites the page's
@@ -40,7 +40,7 @@ func (r reader) examples(doc ast.Node) error {
 			if err != nil {
 				return err
 			}
-			doc.ReplaceChild(doc, n, form)
+			doc.ReplaceChild(n, form)
 		} else if h, ok := n.(*ast.Heading); ok && h.Level == 2 && r.describesCall(h) {
 			next = endOfSection(h) // callSection handles all nodes up to there
 			if err := r.callSection(doc, h, next); err != nil {
@@ -69,19 +69,17 @@ func isSection(n ast.Node) bool {
 
 // describesCall reports whether a heading begins the section of a call.
 func (r reader) describesCall(n *ast.Heading) bool {
-	id, _ := n.AttributeString("id")
-	return slices.ContainsFunc(r.Headings, func(h *heading) bool { return h.Call != "" && h.ID == string(id.([]byte)) })
+	return slices.ContainsFunc(r.Headings, func(h *heading) bool { return h.Call != "" && h.ID == r.idOf(n) })
 }
 
 // callSection wraps everything from a call's heading up to the node end in a section with three blocks: the head (heading, address
 // and first paragraph), the main example, and the rest.
 func (r reader) callSection(doc ast.Node, title *ast.Heading, end ast.Node) error {
-	id, _ := title.AttributeString("id")
-	section := &markup{open: `<section class="call" aria-labelledby="` + string(id.([]byte)) + `">`, end: "</section>\n"}
-	head := &markup{open: `<div class="head">`, end: "</div>\n"}
-	example := &markup{open: `<div class="example">`, end: "</div>\n"}
-	rest := &markup{open: `<div class="rest">`, end: "</div>\n"}
-	doc.InsertBefore(doc, title, section)
+	section := newMarkup(`<section class="call" aria-labelledby="`+r.idOf(title)+`">`, "</section>\n")
+	head := newMarkup(`<div class="head">`, "</div>\n")
+	example := newMarkup(`<div class="example">`, "</div>\n")
+	rest := newMarkup(`<div class="rest">`, "</div>\n")
+	doc.InsertBefore(title, section)
 
 	// Find the section's last request, and the headers that its tables list.
 	var mainRequest ast.Node
@@ -102,12 +100,12 @@ func (r reader) callSection(doc ast.Node, title *ast.Heading, end ast.Node) erro
 		if err != nil {
 			return err
 		}
-		example.AppendChild(example, form)
+		example.AppendChild(form)
 		if response != end && r.language(response) == "json" {
-			example.AppendChild(example, &markup{open: `<p class="label">Answer</p>`})
+			example.AppendChild(newMarkup(`<p class="label">Answer</p>`, ""))
 			move(example, response, response.NextSibling())
 		}
-		doc.RemoveChild(doc, mainRequest)
+		doc.RemoveChild(mainRequest)
 	}
 
 	// Divide the remaining nodes between the head and the rest.
@@ -117,9 +115,9 @@ func (r reader) callSection(doc ast.Node, title *ast.Heading, end ast.Node) erro
 	}
 	move(head, title, firstOfRest)
 	move(rest, firstOfRest, end)
-	section.AppendChild(section, head)
-	section.AppendChild(section, example)
-	section.AppendChild(section, rest)
+	section.AppendChild(head)
+	section.AppendChild(example)
+	section.AppendChild(rest)
 	return r.examples(rest) // the section's other requests become forms too
 }
 
@@ -127,7 +125,7 @@ var headerPattern = regexp.MustCompile(`^header ([\w-]+)(\??)$`)
 
 // headersIn returns the headers that a table of parameters has. An optional one has a question mark.
 func (r reader) headersIn(table ast.Node) (all []header) {
-	for row := table.FirstChild(); row != nil; row = row.NextSibling() {
+	for _, row := range bodyRows(table) {
 		m := headerPattern.FindStringSubmatch(r.text(row.FirstChild()))
 		if m == nil {
 			continue
@@ -140,14 +138,13 @@ func (r reader) headersIn(table ast.Node) (all []header) {
 // form returns the form for a request in HTTP syntax, with extra fields for the given headers. Requests that Usher
 // itself sends are only displayed.
 func (r reader) form(block ast.Node, headers []header) (*markup, error) {
-	head, body, _ := strings.Cut(string(block.Lines().Value(r.source)), "\n\n")
+	code := block.(*ast.CodeBlock).Value
+	head, body, _ := strings.Cut(code.Str(r.source), "\n\n")
 	lines := strings.Split(strings.TrimSpace(head), "\n")
 	m := callPattern.FindStringSubmatch(lines[0])
 	if m == nil {
-		shown := &markup{}
-		code := ast.NewFencedCodeBlock(nil)
-		code.SetLines(block.Lines())
-		shown.AppendChild(shown, code)
+		shown := newMarkup("", "")
+		shown.AppendChild(ast.NewCodeBlock(ast.CodeBlockKindFenced, code))
 		return shown, nil
 	}
 
@@ -164,5 +161,5 @@ func (r reader) form(block ast.Node, headers []header) (*markup, error) {
 	}
 	var out strings.Builder
 	err := layout.ExecuteTemplate(&out, "request.html", call)
-	return &markup{open: out.String()}, err
+	return newMarkup(out.String(), ""), err
 }

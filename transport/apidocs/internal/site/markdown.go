@@ -4,19 +4,20 @@ import (
 	"bytes"
 	"fmt"
 	"html/template"
+	"io"
 	"io/fs"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/extension"
-	tables "github.com/yuin/goldmark/extension/ast"
-	"github.com/yuin/goldmark/renderer"
-	"github.com/yuin/goldmark/renderer/html"
-	"github.com/yuin/goldmark/text"
-	"github.com/yuin/goldmark/util"
+	"github.com/yuin/goldmark/v2/ast"
+	"github.com/yuin/goldmark/v2/extension"
+	tables "github.com/yuin/goldmark/v2/extension/ast"
+	"github.com/yuin/goldmark/v2/parser"
+	"github.com/yuin/goldmark/v2/renderer"
+	"github.com/yuin/goldmark/v2/renderer/html"
+	"github.com/yuin/goldmark/v2/text"
 )
 
 // This file renders one Markdown file of the documentation as HTML; start at read. It parses the file with goldmark, and rewrites
@@ -25,7 +26,7 @@ import (
 // read renders the Markdown file with this name and source. all is the whole documentation, for resolving links.
 func read(all fs.FS, name string, source []byte) (*page, error) {
 	r := reader{page: &page{Name: name, URL: urlOf(name)}, all: all, source: source, ids: map[string]int{}}
-	doc := markdown.Parser().Parse(text.NewReader(source))
+	doc := markdown.Parse(source)
 	r.links(doc)
 	r.headings(doc)
 	r.diagrams(doc)
@@ -44,7 +45,7 @@ func read(all fs.FS, name string, source []byte) (*page, error) {
 		r.table(n)
 	}
 	var body bytes.Buffer
-	if err := markdown.Renderer().Render(&body, source, doc); err != nil {
+	if err := asHTML.Render(&body, source, doc); err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	r.Body = template.HTML(body.String())
@@ -53,10 +54,13 @@ func read(all fs.FS, name string, source []byte) (*page, error) {
 
 const repository = "https://github.com/usherhq/usher/blob/main/"
 
-var markdown = goldmark.New(
-	goldmark.WithExtensions(extension.GFM),
-	// The files are our own, and may have line breaks in tables.
-	goldmark.WithRendererOptions(html.WithUnsafe(), renderer.WithNodeRenderers(util.Prioritized(markupRenderer{}, 0))),
+var (
+	markdown = parser.New(parser.WithExtensions(extension.NewGFMParser()))
+	asHTML   = html.New(
+		html.WithExtensions(extension.NewGFMHTMLRenderer()),
+		html.WithUnsafe(), // the files are our own, and may have line breaks in tables
+		html.WithNodeRenderer(kindMarkup, html.NodeRendererFunc(renderMarkup)),
+	)
 )
 
 // markup is a node of the syntax tree that writes literal HTML before and after its children.
@@ -67,21 +71,23 @@ type markup struct {
 
 var kindMarkup = ast.NewNodeKind("Markup")
 
-func (*markup) Kind() ast.NodeKind              { return kindMarkup }
-func (m *markup) Dump(source []byte, level int) { ast.DumpHelper(m, source, level, nil, nil) }
+func newMarkup(open, end string) *markup {
+	m := &markup{open: open, end: end}
+	m.Init(m)
+	return m
+}
 
-type markupRenderer struct{}
+func (*markup) Kind() ast.NodeKind          { return kindMarkup }
+func (m *markup) Dump([]byte) *ast.NodeDump { return ast.NewNodeDump(m, nil) }
 
-func (markupRenderer) RegisterFuncs(r renderer.NodeRendererFuncRegisterer) {
-	r.Register(kindMarkup, func(w util.BufWriter, _ []byte, n ast.Node, entering bool) (ast.WalkStatus, error) {
-		m := n.(*markup)
-		if entering {
-			_, _ = w.WriteString(m.open) // the writer keeps its error
-		} else {
-			_, _ = w.WriteString(m.end)
-		}
-		return ast.WalkContinue, nil
-	})
+func renderMarkup(w io.Writer, _ []byte, n ast.Node, entering bool, _ renderer.Context) (ast.WalkStatus, error) {
+	m := n.(*markup)
+	tag := m.end
+	if entering {
+		tag = m.open
+	}
+	_, err := io.WriteString(w, tag)
+	return ast.WalkContinue, err
 }
 
 // reader renders one file.
@@ -107,10 +113,10 @@ func (r reader) links(doc ast.Node) {
 				group = r.text(n)
 			}
 		case *ast.Image:
-			n.Destination = []byte(r.address(string(n.Destination)))
+			n.Destination = text.NewSingleLineValueFromString(r.address(n.Destination.Value(r.source)), text.IdentityDecoder)
 		case *ast.Link:
-			to := r.address(string(n.Destination))
-			n.Destination = []byte(to)
+			to := r.address(n.Destination.Value(r.source))
+			n.Destination = text.NewSingleLineValueFromString(to, text.IdentityDecoder)
 
 			// A README is an index. Record the links that begin a paragraph, cell or heading, for the navigation.
 			if n.PreviousSibling() == nil && path.Base(r.Name) == "README.md" {
@@ -157,12 +163,12 @@ func (r reader) headings(doc ast.Node) {
 		if r.ids[id] > 1 {
 			id = fmt.Sprintf("%s-%d", id, r.ids[id]-1)
 		}
-		h.SetAttributeString("id", []byte(id))
+		h.SetAttribute("id", text.NewMultiLineValueFromString(id, text.IdentityDecoder))
 		if h.Level == 1 {
 			r.Title = words
 			return
 		}
-		h.AppendChild(h, &markup{open: ` <a class="here" href="#` + id + `" aria-label="Link to this section">#</a>`})
+		h.AppendChild(newMarkup(` <a class="here" href="#`+id+`" aria-label="Link to this section">#</a>`, ""))
 		r.Headings = append(r.Headings, &heading{Level: h.Level, Text: words, ID: id, Call: r.call(h.NextSibling())})
 	})
 }
@@ -179,7 +185,7 @@ func (r reader) call(n ast.Node) string {
 	if m == nil {
 		return ""
 	}
-	n.ReplaceChild(n, n.FirstChild(), &markup{open: `<span class="method ` + m[1] + `">` + m[1] + `</span> <code>` + template.HTMLEscapeString(m[2]) + `</code>`})
+	n.ReplaceChild(n.FirstChild(), newMarkup(`<span class="method `+m[1]+`">`+m[1]+`</span> <code>`+template.HTMLEscapeString(m[2])+`</code>`, ""))
 	return words
 }
 
@@ -191,13 +197,13 @@ func (r reader) table(n ast.Node) {
 	for cell := head.FirstChild(); cell != nil; cell = cell.NextSibling() {
 		titles = append(titles, r.text(cell))
 	}
-	wrapper := &markup{open: `<div class="table">`, end: "</div>\n"}
+	wrapper := newMarkup(`<div class="table">`, "</div>\n")
 	isFieldList := len(titles) == 3 && titles[1]+titles[2] == ""
 	if !isFieldList {
-		n.Parent().ReplaceChild(n.Parent(), n, wrapper)
-		wrapper.AppendChild(wrapper, n)
+		n.Parent().ReplaceChild(n, wrapper)
+		wrapper.AppendChild(n)
 		if strings.Join(titles, "") == "" {
-			n.RemoveChild(n, head)
+			n.RemoveChild(head)
 		}
 		return
 	}
@@ -205,34 +211,43 @@ func (r reader) table(n ast.Node) {
 	// Rebuild each row as a term, with its type, and a definition.
 	wrapper.open = `<dl class="fields">`
 	wrapper.end = "</dl>\n"
-	for row := head.NextSibling(); row != nil; row = row.NextSibling() {
-		entry := &markup{open: "<div>", end: "</div>\n"}
-		name := &markup{open: "<dt>", end: "</dt>"}
-		kind := &markup{open: ` <span class="kind">`, end: "</span>"}
-		what := &markup{open: "<dd>", end: "</dd>"}
+	for _, row := range bodyRows(n) {
+		entry := newMarkup("<div>", "</div>\n")
+		name := newMarkup("<dt>", "</dt>")
+		kind := newMarkup(` <span class="kind">`, "</span>")
+		what := newMarkup("<dd>", "</dd>")
 		for _, to := range []*markup{name, kind, what} {
 			cell := row.FirstChild()
 			if cell == nil {
 				break
 			}
 			move(to, cell.FirstChild(), nil)
-			row.RemoveChild(row, cell)
+			row.RemoveChild(cell)
 		}
-		name.AppendChild(name, kind)
-		entry.AppendChild(entry, name)
+		name.AppendChild(kind)
+		entry.AppendChild(name)
 		if what.HasChildren() {
-			entry.AppendChild(entry, what)
+			entry.AppendChild(what)
 		}
-		wrapper.AppendChild(wrapper, entry)
+		wrapper.AppendChild(entry)
 	}
-	n.Parent().ReplaceChild(n.Parent(), n, wrapper)
+	n.Parent().ReplaceChild(n, wrapper)
+}
+
+// bodyRows returns the rows of a table below its header.
+func bodyRows(table ast.Node) []ast.Node {
+	body := table.LastChild()
+	if body.Kind() != tables.KindTableBody {
+		return nil
+	}
+	return slices.Collect(body.Children())
 }
 
 // move moves a node and those that follow it into another one, up to the node end.
 func move(to, from, end ast.Node) {
 	for from != end {
 		next := from.NextSibling()
-		to.AppendChild(to, from)
+		to.AppendChild(from)
 		from = next
 	}
 }
@@ -250,9 +265,12 @@ func (r reader) walk(n ast.Node, do func(ast.Node)) {
 func (r reader) text(n ast.Node) string {
 	var out strings.Builder
 	r.walk(n, func(n ast.Node) {
-		if t, ok := n.(*ast.Text); ok {
-			out.Write(t.Segment.Value(r.source))
-			if t.SoftLineBreak() {
+		switch n := n.(type) {
+		case *ast.CodeSpan:
+			out.WriteString(n.Value.Value(r.source))
+		case *ast.Text:
+			out.WriteString(n.Value.Value(r.source))
+			if n.SoftLineBreak() {
 				out.WriteByte(' ')
 			}
 		}
@@ -262,8 +280,16 @@ func (r reader) text(n ast.Node) string {
 
 // language returns the language of a block of code, "" for all other nodes.
 func (r reader) language(n ast.Node) string {
-	if block, ok := n.(*ast.FencedCodeBlock); ok {
-		return string(block.Language(r.source))
+	block, ok := n.(*ast.CodeBlock)
+	if !ok {
+		return ""
 	}
-	return ""
+	language, _ := block.Language(r.source)
+	return language
+}
+
+// idOf returns the anchor that headings has given a heading.
+func (r reader) idOf(h *ast.Heading) string {
+	id, _ := h.Attribute("id")
+	return id.Value(r.source)
 }
