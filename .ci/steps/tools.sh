@@ -5,7 +5,7 @@ STATICCHECK=honnef.co/go/tools/cmd/staticcheck@v0.8.2
 GOVULNCHECK=golang.org/x/vuln/cmd/govulncheck@v1.11.0
 # The standard library that govulncheck checks. The container image is built with Go's newest patch release, whatever is
 # installed here. Raise this when a finding is fixed in a later one.
-PATCHED_GO=go1.26.12
+PATCHED_GO=go1.27.5
 
 have() { command -v "$1" >/dev/null 2>&1; }
 

@@ -91,7 +91,7 @@ var patches = []patch{
 	{"runtime/proc.go", "main", `mainStarted = true`, "$0; simInit()"},
 	{"internal/runtime/maps/map.go", "", `typ\.Hasher\(`, "simHash(typ, "},
 	{"internal/runtime/maps/runtime.go", "", `typ\.Hasher\(`, "simHash(typ, "},
-	{"internal/runtime/maps/runtime_fast64.go", "", `typ\.Hasher\(`, "simHash(typ, "},
+	{"internal/runtime/maps/runtime_fast64.go", "", `hash = memHash64(AES|Fallback)\(.*`, "hash = simHash(typ, abi.NoEscape(unsafe.Pointer(&key)), m.seed)"},
 	{"internal/runtime/maps/table.go", "", `typ\.Hasher\(`, "simHash(typ, "},
 
 	// These only save time. A run is short, so page faults and growing stacks would take much of it.
