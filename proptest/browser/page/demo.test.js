@@ -62,7 +62,7 @@ test('no screen of the console shows an error, and the console leads back', asyn
   await page.locator('.onsale').waitFor();
   inFlight.clear(); // the requests of the page that was left never end
   assert.equal(await followAll(page.locator('.tabs').first()), 8);
-  assert.equal(await followAll(page.getByRole('navigation', { name: 'Main' })), 8);
+  assert.equal(await followAll(page.getByRole('navigation', { name: 'Main' })), 9);
   assert.equal(await followAll(page.getByRole('navigation', { name: 'Operations' })), 9);
 
   await page.getByRole('link', { name: 'Cluster' }).click();
