@@ -4,8 +4,7 @@
 import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 
 const [page, types] = process.argv.slice(2);
 const text = readFileSync(page, 'utf8');
@@ -17,7 +16,7 @@ function compile() {
     copyFileSync(types, join(folder, 'usher.d.ts'));
     writeFileSync(join(folder, 'tsconfig.json'), block('json') ?? '');
     writeFileSync(join(folder, 'shop.ts'), block('ts') ?? '');
-    const tsc = join(dirname(fileURLToPath(import.meta.url)), 'node_modules/typescript7/bin/tsc');
+    const tsc = join(import.meta.dirname, 'node_modules/typescript7/bin/tsc');
     const { status, stdout } = spawnSync('node', [tsc, '--noEmit', '-p', folder], { encoding: 'utf8' });
     if (status !== 0) console.log(`the program in ${page} does not compile:\n${stdout}`);
     return status === 0;

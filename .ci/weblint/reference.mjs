@@ -14,9 +14,9 @@ function read(path) {
   return text;
 }
 
-/** Returns a node's code on one line, without the suffixes that the bundler gives to duplicate names. @param {ts.Node} node */
+/** Returns a node's code on one line. @param {ts.Node} node */
 const code = (node) => printer.printNode(ts.EmitHint.Unspecified, node, node.getSourceFile())
-  .replace(/\s+/g, ' ').replace(/^export (declare )?|\$\d+|;$|;(?= })|(?<=\[) | (?=])/g, '');
+  .replace(/\s+/g, ' ').replace(/^export (declare )?|;$|;(?= })|(?<=\[) | (?=])/g, '');
 
 /** @param {ts.Node} node */
 const nameOf = (node) => ts.getNameOfDeclaration(/** @type {ts.Declaration} */ (node))?.getText().replaceAll("'", '') ?? '';

@@ -10,14 +10,14 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { generateDtsBundle } from 'dts-bundle-generator';
 import openapiTS, { astToString } from 'openapi-typescript';
 import ts from 'typescript';
 
 const HEAD = '// Made by `.ci/run generate`. Do not edit.\n\n';
-const here = dirname(fileURLToPath(import.meta.url));
+const here = import.meta.dirname;
 
 /** Returns the types of the API. */
 async function apiTypes(description) {

@@ -12,11 +12,3 @@ export async function until(what, ask, timeout = TIMEOUT) {
   }
   return assert.fail(`waited in vain for ${what}`);
 }
-
-/** Promise.withResolvers, which Node 20 lacks. */
-export function deferred() {
-  /** @type {(value?: any) => void} */
-  let resolve;
-  const promise = new Promise((done) => (resolve = done));
-  return { promise, resolve };
-}

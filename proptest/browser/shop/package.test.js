@@ -29,7 +29,7 @@ test('Node imports every entry of the packed package', () => importAll('.', Obje
 // Vite's template has this lib.
 test('the types compile with lib ES2020, and without skipLibCheck', () => {
   const types = ['usher', 'elements', 'texts'].map((name) => `node_modules/@usherhq/usher/types/${name}.d.ts`);
-  const options = ['--noEmit', '--strict', '--lib', 'es2020,dom', '--target', 'es2020', '--module', 'esnext', '--moduleResolution', 'bundler', '--typeRoots', 'none'];
+  const options = ['--ignoreConfig', '--noEmit', '--strict', '--lib', 'es2020,dom', '--target', 'es2020', '--module', 'esnext', '--moduleResolution', 'bundler', '--typeRoots', 'none'];
   const { status, stdout } = spawnSync('node_modules/.bin/tsc', [...options, ...types, 'node_modules/@usherhq/usher/designer/index.d.ts'], { encoding: 'utf8' });
   assert.equal(status, 0, stdout);
 });

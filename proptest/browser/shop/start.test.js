@@ -60,7 +60,7 @@ test('what keeps it from starting is said in one line', async (t) => {
   const used = new URL(await startSite(t, () => {})).port;
   const built = ['--usher', USHER];
   for (const [flags, env, message] of /** @type {[string[], Record<string, string>, string][]} */ ([
-    [[], { PATH: newFolder() }, 'Go is not installed. Install Go 1.26 or later, or name a built program with --usher'],
+    [[], { PATH: newFolder() }, 'Go is not installed. Install Go 1.27 or later, or name a built program with --usher'],
     [[...built, '--port', used], {}, `port ${used} is in use. Choose another one with --port`],
     [[...built, '--usher-port', used], {}, `port ${used} is in use. Choose another one with --usher-port`],
     [['--port', 'http'], {}, '--port must be a number from 0 to 65535, not "http"'],

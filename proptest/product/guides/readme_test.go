@@ -129,7 +129,7 @@ func runScript(t *testing.T, dir, addr, script string, lines ...string) {
 	script = strings.Replace(script, "http://"+addr+"/usher.js", filepath.Join(root, "transport/web/static/usher.js"), 1)
 	// The script would not end by itself, because its watcher keeps it running.
 	writeText(t, filepath.Join(dir, "shop.mjs"), fmt.Sprintf(endsWhenSaid, strings.Join(lines, "/ms, /"))+script)
-	out := runProgram(t, dir, "node", "--no-warnings", "--experimental-websocket", "shop.mjs")
+	out := runProgram(t, dir, "node", "shop.mjs")
 	for _, want := range lines {
 		if !regexp.MustCompile(`(?ms)` + want).MatchString(out) {
 			t.Errorf("the script said\n%swithout %q", out, want)

@@ -62,7 +62,7 @@ func runScript(t *testing.T, script, settings string, mixes []mix) {
 			}
 			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 			defer cancel()
-			buyer := exec.CommandContext(ctx, "node", "--no-warnings", "--experimental-websocket", "../../browser/released/"+script,
+			buyer := exec.CommandContext(ctx, "node", "../../browser/released/"+script,
 				filepath.Join(sources[mix.client], "transport/web/dist/usher.js"), node.API, front.API, event, shop.Secret, signed)
 			process.Tie(buyer)
 			if out, err := buyer.CombinedOutput(); err != nil {

@@ -293,7 +293,7 @@ operations:
       soon as it is ready, so responses can arrive out of order.
 
       This example sells two seats at the event that [the first guide](/docs/guides/first-seat) puts on sale. Save it as `sell.mjs`
-      and run `node sell.mjs` with Node 22 or later, or paste it into the browser console on the server's page.
+      and run `node sell.mjs` with Node 26 or later, or paste it into the browser console on the server's page.
 
       ```js
       const socket = new WebSocket('ws://127.0.0.1:8080/v1/live');

@@ -4,12 +4,11 @@
 //   node build.js [DIR]    DIR replaces ../dist, and DIR-demo the demo's
 import { createHash } from 'node:crypto';
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { basename, join, resolve } from 'node:path';
 import esbuild from 'esbuild';
 import openapiTS, { astToString } from 'openapi-typescript';
 
-const app = dirname(fileURLToPath(import.meta.url));
+const app = import.meta.dirname;
 const out = resolve(process.argv[2] ?? join(app, '../dist'));
 const demoOut = process.argv[2] ? `${out}-demo` : join(app, '../../../cmd/usher/internal/tools/demo/dist');
 

@@ -1,5 +1,5 @@
 /**
- * Usher's client for backends, on Node 20 or later. docs/reference/backend-clients.md describes it.
+ * Usher's client for backends, on Node 26 or later. docs/reference/backend-clients.md describes it.
  *
  * `.ci/run generate` generates calls.js and index.d.ts from the OpenAPI description and the JSDoc of the other files here.
  */

@@ -1,5 +1,5 @@
 /**
- * Usher's client, without dependencies, for browsers and for Node 20 or later:
+ * Usher's client, without dependencies, for browsers and for Node 26 or later:
  *
  *     import { Usher, UsherError } from 'https://tickets.example.com/usher.js';
  *
@@ -110,7 +110,7 @@ export { newKey } from './client/backoff.js';
  *   service, if it has one, and returns the widget's token. Without a service, the client solves a proof-of-work challenge
  *   automatically
  * @property {typeof fetch} [fetch]          replaces the global `fetch`
- * @property {typeof WebSocket} [WebSocket]  replaces the global `WebSocket`. Node 20 has none, so pass the one from the ws package
+ * @property {typeof WebSocket} [WebSocket]  replaces the global `WebSocket`, for example with the one from the ws package
  *
  * @typedef {object} ReadOptions
  * @property {AbortSignal} [signal]  aborts the call, which then rejects with the signal's reason

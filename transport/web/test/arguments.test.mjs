@@ -116,7 +116,7 @@ test('a server that is missing is named, once it is needed', async () => {
 
 test('without a WebSocket the option is named', () => {
   const own = Object.getOwnPropertyDescriptor(globalThis, 'WebSocket');
-  Object.defineProperty(globalThis, 'WebSocket', { value: undefined, configurable: true, writable: true }); // as in Node 20
+  Object.defineProperty(globalThis, 'WebSocket', { value: undefined, configurable: true, writable: true });
   try {
     assert.throws(() => new Usher({ base: BASE }).live().watchEvent('e', {}), /WebSocket option.*ws package.*new Usher\(\{ base, WebSocket \}\)/);
     const live = new Usher({ base: BASE, WebSocket: Socket }).live();
@@ -124,8 +124,7 @@ test('without a WebSocket the option is named', () => {
     assert.equal(Socket.all.at(-1).url, 'ws://127.0.0.1:1/v1/live');
     live.close();
   } finally {
-    if (own) Object.defineProperty(globalThis, 'WebSocket', own);
-    else delete globalThis.WebSocket;
+    Object.defineProperty(globalThis, 'WebSocket', own);
   }
 });
 

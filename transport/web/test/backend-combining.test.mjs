@@ -143,8 +143,7 @@ test('a call that is aborted in the queue is never sent', async (t) => {
 });
 
 test("a call's signal or timeout ends only that call of a batch", async (t) => {
-  let answer;
-  const answered = new Promise((resolve) => { answer = resolve; });
+  const { promise: answered, resolve: answer } = Promise.withResolvers();
   const server = await mock(t, { answer: (call, request) => (request.url === '/v1/batch' ? answered.then(() => granted(call)) : granted(call)) });
   const stop = new AbortController();
   const calls = burst(new Backend({ base: server.base }), 5, (i) => ({ 2: { signal: stop.signal }, 3: { timeout: 1000, attempts: 1 } })[i]);

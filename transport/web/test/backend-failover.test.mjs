@@ -158,8 +158,7 @@ describe('while a request has no response', { concurrency: true }, () => {
 
   /** Returns an answer that waits, and the function that lets it go. */
   function held() {
-    let release;
-    const released = new Promise((resolve) => { release = resolve; });
+    const { promise: released, resolve: release } = Promise.withResolvers();
     return { answer: (call) => released.then(() => granted(call)), release };
   }
 

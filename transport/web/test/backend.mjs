@@ -99,8 +99,7 @@ export async function down(t) {
 /** Keeps connections to `localhost` from being made, until the returned function is called. */
 export function slowLookups(t) {
   const { lookup } = dns;
-  let release;
-  const released = new Promise((resolve) => { release = resolve; });
+  const { promise: released, resolve: release } = Promise.withResolvers();
   t.mock.method(dns, 'lookup', (_, ...rest) => released.then(() => lookup('127.0.0.1', ...rest)));
   return release;
 }

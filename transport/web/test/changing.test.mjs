@@ -65,8 +65,8 @@ test('a seat that is tapped twice changes nothing', async () => {
 
 test('a tap during a request follows it', async () => {
   const { c, server } = await holding();
-  let open;
-  server.gate = new Promise((resolve) => (open = resolve));
+  const { promise, resolve: open } = Promise.withResolvers();
+  server.gate = promise;
   c.choosing.toggle(2);
   const done = c.changing.settle();
   await until(() => c.busy);

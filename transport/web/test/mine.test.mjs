@@ -76,8 +76,8 @@ test('a node that is behind takes nothing away, but an erasure and the end of a 
 
 test('a read that began before a write does not undo it', async (t) => {
   const { mine, server, pass } = page(t);
-  let respond;
-  server.slow = new Promise((resolve) => (respond = resolve));
+  const { promise, resolve: respond } = Promise.withResolvers();
+  server.slow = promise;
   const read = mine.refresh();
   await pass();
   mine.note('bookings', (server.book_1 = booking('book_1')));

@@ -9126,7 +9126,7 @@ export type EventHandlers = {
 	/**
 	 * the connection was lost: the map may be stale until `onLive`
 	 */
-	onStale?: (why: Interruption$1) => void;
+	onStale?: (why: Interruption) => void;
 	/**
 	 * the server has lost or regained contact with the leader
 	 */
@@ -9134,7 +9134,7 @@ export type EventHandlers = {
 	/**
 	 * the server rejected the subscription. `onStale` follows
 	 */
-	onError?: (error: Refusal$1) => void;
+	onError?: (error: Refusal) => void;
 	/**
 	 * set to true to receive `onHeat`
 	 */
@@ -9279,8 +9279,6 @@ export type HolderNews = {
 	 */
 	truncated?: boolean;
 };
-type Interruption$1 = Interruption;
-type Refusal$1 = Refusal;
 export type Watch = {
 	close: () => void;
 };
@@ -9381,7 +9379,7 @@ export declare class Live {
 	 * @param {(error: Refusal) => void} [onError]  called if the hold does not exist
 	 * @returns {Watch}
 	 */
-	watchHold(holdId: string, onHold: (hold: HoldNews) => void, onError?: (error: Refusal$1) => void): Watch;
+	watchHold(holdId: string, onHold: (hold: HoldNews) => void, onError?: (error: Refusal) => void): Watch;
 	/**
 	 * Subscribes to a waiting list entry. When its `status` is `offered`, `hold_id` identifies the hold with the offered seats.
 	 *
@@ -9390,7 +9388,7 @@ export declare class Live {
 	 * @param {(error: Refusal) => void} [onError]  called if the entry does not exist
 	 * @returns {Watch}
 	 */
-	watchEntry(entryId: string, onEntry: (entry: WaitlistEntry) => void, onError?: (error: Refusal$1) => void): Watch;
+	watchEntry(entryId: string, onEntry: (entry: WaitlistEntry) => void, onError?: (error: Refusal) => void): Watch;
 	/**
 	 * Subscribes to an event's settings: its prices, date and rules, which ticket types are sold out, and its cancellation.
 	 *
@@ -9399,7 +9397,7 @@ export declare class Live {
 	 * @param {(error: Refusal) => void} [onError]  called if the event does not exist
 	 * @returns {Watch}
 	 */
-	watchSettings(eventId: string, onSettings: (settings: SettingsNews) => void, onError?: (error: Refusal$1) => void): Watch;
+	watchSettings(eventId: string, onSettings: (settings: SettingsNews) => void, onError?: (error: Refusal) => void): Watch;
 	/**
 	 * Subscribes to a holder's holds, bookings and waiting list entry at an event. Messages have only their revisions, by id, so read
 	 * those that have a new one.
@@ -9410,7 +9408,7 @@ export declare class Live {
 	 * @param {(error: Refusal) => void} [onError]  called if the holder is not the caller's, or with `bad_request` by a server with `--no-calls`
 	 * @returns {Watch}
 	 */
-	watchHolder(eventId: string, holderId: string, onHolder: (holder: HolderNews) => void, onError?: (error: Refusal$1) => void): Watch;
+	watchHolder(eventId: string, holderId: string, onHolder: (holder: HolderNews) => void, onError?: (error: Refusal) => void): Watch;
 	/**
 	 * Subscribes to the free units of a stock's items.
 	 *
@@ -9421,7 +9419,7 @@ export declare class Live {
 	 * @param {(error: Refusal) => void} [onError]  called if the stock does not exist
 	 * @returns {Watch}
 	 */
-	watchCounts(stockId: string, onCounts: (counts: Readonly<Record<string, number>>) => void, onError?: (error: Refusal$1) => void): Watch;
+	watchCounts(stockId: string, onCounts: (counts: Readonly<Record<string, number>>) => void, onError?: (error: Refusal) => void): Watch;
 	/**
 	 * Subscribes to a queue place until the buyer is admitted, and then to the session until it ends. `Queue` does more: it also stores
 	 * the place for the next visit, and polls over HTTP while there is no websocket. Far back in a queue, and in a large lobby, the place is
@@ -9438,7 +9436,7 @@ export declare class Live {
 	 *   waits, and with null if they are no longer known
 	 * @returns {Watch}
 	 */
-	watchTicket(ticket: string, onQueue: (place: PlaceNews) => void, onError?: (error: Refusal$1) => void, onStock?: (stock: Stock | null) => void): Watch;
+	watchTicket(ticket: string, onQueue: (place: PlaceNews) => void, onError?: (error: Refusal) => void, onStock?: (stock: Stock | null) => void): Watch;
 	/**
 	 * Subscribes to the connection's state: `idle` while nothing needs the websocket, then `connecting`, `live`, and `reconnecting` after a
 	 * disconnect. `closed` is final.
@@ -9660,7 +9658,7 @@ export type ClientOptions = {
 	 */
 	fetch?: typeof fetch;
 	/**
-	 * replaces the global `WebSocket`. Node 20 has none, so pass the one from the ws package
+	 * replaces the global `WebSocket`, for example with the one from the ws package
 	 */
 	WebSocket?: typeof WebSocket;
 };

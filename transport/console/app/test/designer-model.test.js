@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { addDrawing } from '../src/designer/edits/add';
 import { fromChart, toChart } from '../src/designer/model/chart';
 import { isImage, isView, LIMITS, MAX_WHOLE } from '../src/designer/model/rules';
@@ -35,7 +35,7 @@ async function assertReopens(server, id, sha256) {
 
 test('the server accepts a design exactly if it has no errors', async (t) => {
   const [kinds, outcomes] = [new Set(), { accepted: 0, acceptedWithFlaws: 0, rejected: 0 }];
-  await fc.assert(fc.asyncProperty(designs, fc.array(flaws, { minLength: 6, maxLength: 6 }), async (drawn, variants) => {
+  await fc.assert(fc.property(designs, fc.array(flaws, { minLength: 6, maxLength: 6 }), async (drawn, variants) => {
     for (const some of variants) {
       const design = withFlaws(drawn, some);
       const [errors, { accepted, text }] = [errorsOf(design), await dryRun(design)];
@@ -63,7 +63,7 @@ test('the designer and the server accept the same URLs', async () => {
   ];
   for (const { urls, isValid, using } of uses) {
     const outcomes = [0, 0];
-    await fc.assert(fc.asyncProperty(fc.noBias(urls.filter(Boolean)), async (address) => {
+    await fc.assert(fc.property(fc.noBias(urls.filter(Boolean)), async (address) => {
       assert.equal(isValid(address), (await dryRun(using(address))).accepted);
       outcomes[Number(isValid(address))]++;
     }), rounds(400));
@@ -128,7 +128,7 @@ test('the venues of the demo open without problems, and are published unchanged'
 
 test('whatever the server stores opens, and is published unchanged', async () => {
   const seen = { stored: 0, doubled: 0 };
-  await fc.assert(fc.asyncProperty(designs, flaws, async (drawn, some) => {
+  await fc.assert(fc.property(designs, flaws, async (drawn, some) => {
     const response = await server.request('PUT', '/v1/charts/made?allow_duplicate_seats=true', toChart(withFlaws(drawn, some)));
     const { sha256 } = await response.json();
     if (response.status === 422) return;

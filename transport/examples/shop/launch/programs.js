@@ -60,6 +60,6 @@ export async function installPackage() {
 /** Builds at every start, so that the binary matches the sources. Go caches what has not changed. @param {string} file */
 export async function buildUsher(file) {
   console.log('shop: building Usher; the first time takes a minute or two');
-  await run('go', ['build', '-o', file, './cmd/usher'], { cwd: REPOSITORY, missing: 'Go is not installed. Install Go 1.26 or later, or name a built program with --usher' });
+  await run('go', ['build', '-o', file, './cmd/usher'], { cwd: REPOSITORY, missing: 'Go is not installed. Install Go 1.27 or later, or name a built program with --usher' });
   return file;
 }

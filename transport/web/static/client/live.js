@@ -8,6 +8,8 @@ import { Standby } from './standby.js';
 import { UsherError } from './errors.js';
 import { CountsTopic, EventTopic, SideTopic, TicketTopic, Topic } from './topic.js';
 
+/** @import { Interruption, Refusal } from './topic.js' */
+
 /**
  * The callbacks of `watchEvent`. All are optional.
  *
@@ -75,9 +77,6 @@ import { CountsTopic, EventTopic, SideTopic, TicketTopic, Topic } from './topic.
  * @property {Record<string, string>} entries   the newest entry of the waiting list
  * @property {boolean} [truncated]              there were more than 100 of a kind, and older ones are missing
  *
- * @typedef {import('./topic.js').Interruption} Interruption  `reason` is for developers. With `final` the client does not reconnect
- * @typedef {import('./topic.js').Refusal} Refusal            `code` is an API error code, and `message` is for developers
- *
  * @typedef {{close: () => void}} Watch  `close()` ends it
  *
  * @typedef {'idle'|'connecting'|'live'|'reconnecting'|'closed'} LiveState
@@ -97,7 +96,7 @@ import { CountsTopic, EventTopic, SideTopic, TicketTopic, Topic } from './topic.
 
 const PROTOCOLS = ['usher.v1.bin', 'usher.v1.json'];
 
-const NO_WEBSOCKET = `usher: this runtime has no WebSocket (browsers and Node 22 have one). Pass one in the WebSocket option, for example from the ws package: import { WebSocket } from 'ws'; new Usher({ base, WebSocket })`;
+const NO_WEBSOCKET = `usher: this runtime has no WebSocket (browsers and Node have one). Pass one in the WebSocket option, for example from the ws package: import { WebSocket } from 'ws'; new Usher({ base, WebSocket })`;
 
 /** After a connection has lasted this long, the backoff is reset. */
 const STABLE_MS = 5000;

@@ -4,8 +4,8 @@ import { PackedMap } from './packed.js';
 import { CROWD } from './progress.js';
 
 /**
- * @typedef {{code: string, message: string}} Refusal      why the server ended the subscription
- * @typedef {{reason: string, final: boolean}} Interruption
+ * @typedef {{code: string, message: string}} Refusal      why the server ended the subscription. `code` is an API error code, and `message` is for developers
+ * @typedef {{reason: string, final: boolean}} Interruption  `reason` is for developers. With `final` the client does not reconnect
  * @typedef {{from: number, to: number, seats?: [number, number][], areas?: [number, number][]}} Change
  */
 

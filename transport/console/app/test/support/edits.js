@@ -1,5 +1,5 @@
 // Generates sequences of the designer's edits, for property tests.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { addArea, addDrawing, addRows, addTable, layBlock } from '../../src/designer/edits/add';
 import { addRow } from '../../src/designer/edits/blocks';
 import { duplicate, remove } from '../../src/designer/edits/copy';

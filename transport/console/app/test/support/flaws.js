@@ -1,5 +1,5 @@
 // Generates changes that put values at and beyond the server's rules into a design, as no panel would.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { addDrawing } from '../../src/designer/edits/add';
 import { changeRows, changeSeats, rowsOf, seatsIn } from './designs.js';
 import { nth } from './edits.js';

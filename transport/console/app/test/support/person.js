@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { deferred, DESKTOP, Visitor } from '../../../../../proptest/browser/harness/index.js';
+import { DESKTOP, Visitor } from '../../../../../proptest/browser/harness/index.js';
 
 /** A folder that build.js has written. Its script and style replace the binary's, which then need not be built again. */
 const FRESH_BUILD = process.env.CONSOLE_DIST;
@@ -199,7 +199,8 @@ export class Person extends Visitor {
    * @param {string} name @param {string} path @param {RegExp} request  matches the URL of the screen's main read
    */
   async inspectLoadingAndFailed(name, path, request) {
-    const { promise: released, resolve: release } = deferred();
+    /** @type {PromiseWithResolvers<void>} */
+    const { promise: released, resolve: release } = Promise.withResolvers();
     const problem = { status: 500, code: 'internal', title: 'Internal error', detail: 'the server has failed', retryable: false };
     this.expected.push(/status of 500/);
     await this.page.route(request, (route) => released.then(() => route.fulfill({ status: 500, contentType: 'application/problem+json', json: problem })));

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { toCsv } from '../../src/charts/csv';
 import { mergePages } from '../../src/charts/entries';
 
-test('pages of charts and drafts give each id once, in order, with all that it has', () => {
+test('pages of charts and drafts give each id once, in order, with all that it has', async () => {
   const ids = fc.uniqueArray(fc.stringMatching(/^[abA.-]{1,3}$/)).map((some) => some.sort());
-  fc.assert(fc.property(ids, ids, fc.integer({ min: 1, max: 4 }), (charts, drafts, limit) => {
+  await fc.assert(fc.property(ids, ids, fc.integer({ min: 1, max: 4 }), (charts, drafts, limit) => {
     /** @returns {any} */
     function pageOf(all, after) {
       const rest = all.filter((id) => id > after);

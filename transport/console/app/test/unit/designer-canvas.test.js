@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Camera } from '../../src/designer/canvas/camera.ts';
 import { dragged, handlesOf, withoutPoint } from '../../src/designer/canvas/handles.ts';
 import { hitAt, keysWithin } from '../../src/designer/canvas/parts.ts';
@@ -104,10 +104,10 @@ test('a box snaps to the nearest edge or middle in reach, and else its anchor to
   assert.deepEqual([20, 3, 1.6, 1, 0.2].map(gridStep), [1, 5, 10, 20, 100]);
 });
 
-test('snapping never moves a box further than its reach or half a step', () => {
+test('snapping never moves a box further than its reach or half a step', async () => {
   const at = fc.double({ min: -500, max: 500, noNaN: true });
   const boxes = fc.tuple(at, at, fc.nat(100), fc.nat(100)).map(([x, y, width, height]) => box(x, y, x + width, y + height));
-  fc.assert(fc.property(boxes, fc.array(boxes), (moving, targets) => {
+  await fc.assert(fc.property(boxes, fc.array(boxes), (moving, targets) => {
     const { dx, dy } = snap(moving, { x: moving.left, y: moving.top }, { targets, reach: 4, step: 10 });
     return Math.max(Math.abs(dx), Math.abs(dy)) <= 5 + 1e-9;
   }));
@@ -120,8 +120,8 @@ test('what moves is no target, and the rest of its section is', () => {
   assert.deepEqual([rowA, rowB, outline].map((target) => has('A1 A2 A3 B1 B2 B3', target)), [false, false, false]);
 });
 
-test('a handle follows the pointer and the opposite one stays, at any rotation', () => {
-  fc.assert(fc.property(fc.integer({ min: -180, max: 180 }), fc.constantFrom(0, 2, 4, 6), fc.integer({ min: -10, max: 10 }), fc.integer({ min: -10, max: 10 }), (rotation, index, dx, dy) => {
+test('a handle follows the pointer and the opposite one stays, at any rotation', async () => {
+  await fc.assert(fc.property(fc.integer({ min: -180, max: 180 }), fc.constantFrom(0, 2, 4, 6), fc.integer({ min: -10, max: 10 }), fc.integer({ min: -10, max: 10 }), (rotation, index, dx, dy) => {
     const shape = { ...HALL.drawings[0], rotation };
     const before = handlesOf(shape);
     const to = { x: before[index].x + dx, y: before[index].y + dy };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { addDrawing, addRows, addTable, layBlock } from '../../src/designer/edits/add';
 import { move } from '../../src/designer/edits/move';
 import { mirror, rotation } from '../../src/designer/geometry/plane';
@@ -144,10 +144,10 @@ test('a horseshoe is numbered all along', () => {
   assert.equal(allSeats(design).map(({ number }) => number).join(' '), '13 12 11 10 9 8 7 6 5 4 3 2 1');
 });
 
-test('a box is numbered line by line, however its seats are listed', () => {
+test('a box is numbered line by line, however its seats are listed', async () => {
   // On the left wall, it faces the right of the screen, so its left is at the top.
   const points = [-100, -114].flatMap((x) => [0, 10, 20].map((y) => ({ x, y })));
-  fc.assert(fc.property(fc.shuffledSubarray(points, { minLength: 6 }), fc.boolean(), (listed, reversed) => {
+  await fc.assert(fc.property(fc.shuffledSubarray(points, { minLength: 6 }), fc.boolean(), (listed, reversed) => {
     const seats = allSeats(labelled(addRows(hall(), home(), [listed], 'box').design, { seats: { reversed } }));
     assert.equal(points.map((point) => seats.find(({ x, y }) => x === point.x && y === point.y).number).join(' '), reversed ? '3 2 1 6 5 4' : '1 2 3 4 5 6');
   }));
@@ -216,29 +216,29 @@ const halls = fc.record({
 });
 
 /** Lists rows and seats in another order, and turns the whole hall. */
-const disguises = fc.tuple(fc.infiniteStream(fc.nat()), fc.integer({ min: 0, max: 359 })).map(([random, turn]) => (/** @type {Design} */ design) => {
+const disguises = fc.tuple(fc.iterator(fc.nat(), { minLength: Infinity }), fc.integer({ min: 0, max: 359 })).map(([random, turn]) => (/** @type {Design} */ design) => {
   const draw = () => random.next().value;
   const flipped = mapRows(design, (one) => (draw() % 2 ? { ...one, seats: one.seats.toReversed() } : one));
   const shuffled = mapSections(flipped, (section) => ({ ...section, rows: section.rows.map((one) => ({ one, at: draw() })).sort((a, b) => a.at - b.at).map(({ one }) => one) }));
   return move(shuffled, all(shuffled), rotation({ x: 30, y: 40 }, turn));
 });
 
-test('any block is counted from its front and its left, and from the other side in a mirror', () => {
-  fc.assert(fc.property(halls, disguises, fc.boolean(), ({ design, lines }, disguise, mirrored) => {
+test('any block is counted from its front and its left, and from the other side in a mirror', async () => {
+  await fc.assert(fc.property(halls, disguises, fc.boolean(), ({ design, lines }, disguise, mirrored) => {
     const drawn = disguise(mirrored ? move(design, all(design), mirror({ x: 0, y: 0 }, 'left-right')) : design);
     const labels = labelsById(labelled(drawn, { rows: { alphabet: 'numbers' }, seats: {} }));
     assert.deepEqual(lines.map((ids) => ids.map((id) => labels.get(id))), lines.map((ids, i) => ids.map((_, k) => `${i + 1} ${mirrored ? ids.length - k : k + 1}`)));
   }), { numRuns: 300 });
 });
 
-test('labels depend on neither the order of lists nor the rotation of the hall', () => {
-  fc.assert(fc.property(halls, disguises, schemes, ({ design }, disguise, scheme) => {
+test('labels depend on neither the order of lists nor the rotation of the hall', async () => {
+  await fc.assert(fc.property(halls, disguises, schemes, ({ design }, disguise, scheme) => {
     assert.deepEqual(labelsById(labelled(disguise(design), scheme)), labelsById(labelled(design, scheme)));
   }));
 });
 
-test('labelling doubles nothing, changes only labels, and changes nothing the second time', () => {
-  fc.assert(fc.property(halls, schemes, ({ design }, scheme) => {
+test('labelling doubles nothing, changes only labels, and changes nothing the second time', async () => {
+  await fc.assert(fc.property(halls, schemes, ({ design }, scheme) => {
     const next = labelled(design, scheme);
     assert.equal(new Set(labelsById(next).values()).size, allSeats(design).length);
     assert.deepEqual(doubledBy(design, next), []);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { contains, hull, measure } from '../../../../web/static/map/layout/polygon.js';
 import { Editor } from '../../src/designer/editor';
 import { addArea, addDrawing, addRows, addTable, layBlock } from '../../src/designer/edits/add';
@@ -78,10 +78,10 @@ test('joined sections keep their outlines and views, and a table keeps its chair
   assert.deepEqual(joined.drawings.map(({ role, section }) => `${role} ${section}`), ['section Hall', 'table Hall', 'section Hall']);
 });
 
-test('no series of moves between sections doubles a label, or changes a seat', () => {
+test('no series of moves between sections doubles a label, or changes a seat', async () => {
   const first = block(two(), { rows: 3 }, { x: 200, section: 'Far' });
   const all = seats(first);
-  fc.assert(fc.property(fc.array(fc.tuple(fc.subarray(all), fc.constantFrom('Stalls', 'Side', 'Far', 'New')), { maxLength: 6 }), (steps) => {
+  await fc.assert(fc.property(fc.array(fc.tuple(fc.subarray(all), fc.constantFrom('Stalls', 'Side', 'Far', 'New')), { maxLength: 6 }), (steps) => {
     const design = steps.reduce((before, [some, name]) => {
       const after = assignSection(before, ids(some), name);
       assert.ok(pick(after, ids(some)).rows.every(({ section }) => section.name === name));
@@ -95,9 +95,9 @@ test('no series of moves between sections doubles a label, or changes a seat', (
   }));
 });
 
-test('an outline has all seats within it, follows a curve, and replaces the last one', () => {
+test('an outline has all seats within it, follows a curve, and replaces the last one', async () => {
   const plans = fc.record({ rows: fc.integer({ min: 1, max: 6 }), seats: fc.integer({ min: 1, max: 30 }), curve: fc.integer({ min: -200, max: 200 }) });
-  fc.assert(fc.property(plans, fc.integer({ min: 0, max: 359 }), fc.constantFrom(1, 20), (plan, angle, unit) => {
+  await fc.assert(fc.property(plans, fc.integer({ min: 0, max: 359 }), fc.constantFrom(1, 20), (plan, angle, unit) => {
     const design = { ...block(emptyDesign(), plan, { angle }), unit };
     const corners = outlineOf(drawOutlines(design, whole(design, 0)).drawings[0]);
     assert.ok(seats(design).every(({ x, y }) => [[-3, 0], [3, 0], [0, -3], [0, 3]].every(([dx, dy]) => contains(corners, x + dx, y + dy))));
@@ -141,9 +141,9 @@ test('floors are reordered and removed with what is on them', () => {
   assert.deepEqual(floorsOf(moved).slice(1, 3), ['Up,Up', 'Up']);
 });
 
-test('a table that gains chairs and loses them again is as it was, however it is turned', () => {
+test('a table that gains chairs and loses them again is as it was, however it is turned', async () => {
   const plans = fc.record({ shape: fc.constantFrom('round', 'rectangular'), chairs: fc.integer({ min: 4, max: 14 }), ends: fc.boolean() });
-  fc.assert(fc.property(plans, fc.integer({ min: -180, max: 180 }), fc.boolean(), (plan, angle, mirrored) => {
+  await fc.assert(fc.property(plans, fc.integer({ min: -180, max: 180 }), fc.boolean(), (plan, angle, mirrored) => {
     const { design: laid, selection } = addTable(emptyDesign(), home(), plan, { x: 30, y: 40 });
     const turned = move(laid, selection, rotation({ x: 0, y: 0 }, angle));
     const design = mirrored ? move(turned, selection, mirror({ x: 5, y: 0 }, 'left-right')) : turned;

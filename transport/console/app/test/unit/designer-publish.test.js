@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { UsherError } from '../../src/api/client';
 import { remove } from '../../src/designer/edits/copy';
 import { move } from '../../src/designer/edits/move';
@@ -68,9 +68,9 @@ test('JSON is the same in any order of its fields, and without empty ones', () =
   for (const other of [{ a: [1] }, { a: [1, {}] }, { a: [1, { b: 0 }, 2] }, { a: [{ b: 0 }, 1] }]) assert.ok(!sameJson({ a: [1, { b: 0 }] }, other), JSON.stringify(other));
 });
 
-test('whatever is removed and put back is as it was published', () => {
+test('whatever is removed and put back is as it was published', async () => {
   const runs = fc.array(fc.tuple(fc.nat(IDS.length - 1), fc.integer({ min: 1, max: 40 })), { minLength: 1, maxLength: 4 });
-  fc.assert(fc.property(runs, (picked) => {
+  await fc.assert(fc.property(runs, (picked) => {
     const ids = new Set(picked.flatMap(([first, count]) => IDS.slice(first, first + count)));
     const restored = toChart(restore(remove(fromChart(VERSION), ids), VERSION, ids).design);
     assert.ok(sameJson({ ...restored, sections: restored.sections.toSorted((a, b) => b.name.localeCompare(a.name)) }, VERSION));

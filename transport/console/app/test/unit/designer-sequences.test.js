@@ -1,7 +1,7 @@
 // What holds for any sequence of edits.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Editor } from '../../src/designer/editor';
 import { toChart } from '../../src/designer/model/chart';
 import { doublesOf } from '../../src/designer/model/names';
@@ -11,9 +11,9 @@ import { blank, rowsOf, seatsIn } from '../support/designs.js';
 import { after, changeOf, COUNTING, EDITS, KEEPING, rounds, selectionFor, steps } from '../support/edits.js';
 
 /** Checks each step of many sequences. Every edit must have changed something in one of them. */
-function forEachStep(check) {
+async function forEachStep(check) {
   const idle = new Set(Object.keys(EDITS));
-  fc.assert(fc.property(steps, (some) => {
+  await fc.assert(fc.property(steps, (some) => {
     some.reduce((design, step) => {
       const next = after(frozen(design), step);
       if (next !== design) idle.delete(step.edit);
@@ -34,8 +34,8 @@ function frozen(value) {
 const idsOf = (design) => [...seatsIn(design).map(({ seat_id }) => seat_id), ...design.areas.map(({ area_id }) => area_id)];
 const doubledIn = (design) => design.sections.flatMap(doublesOf).flatMap(({ seats }) => seats.map(({ seat_id }) => seat_id));
 
-test('undoing all edits gives each earlier chart, and redoing them each later one', () => {
-  fc.assert(fc.property(steps, (some) => {
+test('undoing all edits gives each earlier chart, and redoing them each later one', async () => {
+  await fc.assert(fc.property(steps, (some) => {
     const editor = new Editor(blank());
     const chartNow = () => JSON.stringify(toChart(structuredClone(editor.design.value)));
     const charts = [chartNow()];
@@ -58,13 +58,13 @@ test('undoing all edits gives each earlier chart, and redoing them each later on
   }), rounds(60));
 });
 
-test('no edit changes its input, or gives a number that is not finite', () => {
-  forEachStep((_, next) => frozen(next));
+test('no edit changes its input, or gives a number that is not finite', async () => {
+  await forEachStep((_, next) => frozen(next));
 });
 
-test('ids and keys are unique, and only adding and removing changes the ids', () => {
+test('ids and keys are unique, and only adding and removing changes the ids', async () => {
   const issued = new Set();
-  forEachStep((design, next, { edit }) => {
+  await forEachStep((design, next, { edit }) => {
     const keys = [...idsOf(next), ...[...next.sections, ...rowsOf(next), ...next.drawings].map(({ key }) => key)];
     assert.equal(new Set(keys).size, keys.length);
     if (edit in KEEPING) assert.deepEqual(new Set(idsOf(next)), new Set(idsOf(design)));
@@ -73,8 +73,8 @@ test('ids and keys are unique, and only adding and removing changes the ids', ()
   });
 });
 
-test('copies and new seats never double a label', () => {
-  forEachStep((design, next, { edit }) => {
+test('copies and new seats never double a label', async () => {
+  await forEachStep((design, next, { edit }) => {
     if (!(edit in COUNTING)) return;
     const old = new Set(doubledIn(design));
     assert.deepEqual(doubledIn(next).filter((id) => !old.has(id)), []);
@@ -82,9 +82,9 @@ test('copies and new seats never double a label', () => {
   });
 });
 
-test('edits cause no errors but those of labels, and cached problems are those of a fresh design', () => {
+test('edits cause no errors but those of labels, and cached problems are those of a fresh design', async () => {
   const possible = ['nothing-to-sell', 'doubled-label', 'parts-disagree', 'too-many-images'];
-  forEachStep((_, next) => {
+  await forEachStep((_, next) => {
     const problems = findProblems(next);
     assert.deepEqual(problems.filter(({ severity, kind }) => severity === 'error' && !possible.includes(kind)).map(describeProblem), []);
     if (seatsIn(next).length < 30) assert.deepEqual(problems, findProblems(structuredClone(next)));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Editor } from '../../src/designer/editor';
 import { distance } from '../../src/designer/geometry/plane';
 import { toChart } from '../../src/designer/model/chart';
@@ -21,10 +21,10 @@ test('a picture is fitted into the view, and distances are counted in seats or m
   assert.deepEqual([lengthOf(20, 'seats'), lengthOf(12.5, 'metres')], [190, 250]);
 });
 
-test('after scaling, the two points of the picture are as far apart as was said', () => {
+test('after scaling, the two points of the picture are as far apart as was said', async () => {
   const number = (min, max) => fc.integer({ min, max });
   const point = fc.record({ x: number(-500, 500), y: number(-500, 500) });
-  fc.assert(fc.property(point, number(-180, 180), point, point, number(2, 2000), fc.boolean(), (centre, rotation, a, b, length, level) => {
+  await fc.assert(fc.property(point, number(-180, 180), point, point, number(2, 2000), fc.boolean(), (centre, rotation, a, b, length, level) => {
     fc.pre(distance(a, b) > 0);
     const before = { ...PLAN, ...centre, rotation };
     const after = scaledBy(before, a, b, length, level);

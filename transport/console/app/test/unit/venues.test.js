@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { labelled, meantBy, idFromName } from '../../src/venues/naming';
 
-test('any name gives a valid id that is not taken', () => {
+test('any name gives a valid id that is not taken', async () => {
   assert.deepEqual([' Little  Theatre ', 'Großes Haus, Łódź', 'St Mary’s'].map((name) => idFromName(name, [])), ['little-theatre', 'grosses-haus-lodz', 'st-marys']);
   assert.equal(idFromName('Town Hall', ['Town-Hall', 'town-hall-2.studio']), 'town-hall-3');
   assert.equal(new Set(['Юність', 'Опера', '国家大剧院', 'Зал 1', 'Клуб 1', '🎭'].map((name) => idFromName(name, []))).size, 6);
-  fc.assert(fc.property(fc.string({ unit: 'grapheme', maxLength: 120, size: 'max' }), (name) => {
+  await fc.assert(fc.property(fc.string({ unit: 'grapheme', maxLength: 120, size: 'max' }), (name) => {
     const first = idFromName(name, []);
     const second = idFromName(name, [first]);
     return first !== second && [first, second].every((id) => /^[a-z0-9][a-z0-9-]{0,63}$/.test(id));

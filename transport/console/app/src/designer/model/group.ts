@@ -1,4 +1,4 @@
-/** Like `Map.groupBy`, which Node 20 and Safari 17.3 lack. */
+/** Like `Map.groupBy`, which Safari 17.3 lacks. */
 export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
   const groups = new Map<K, T[]>();
   for (const item of items) {
