@@ -328,7 +328,10 @@ func TestNamingAHolderDoesNotAvoidTheAudit(t *testing.T) {
 		w.nextHolder()
 		r := row.ask(w)
 		r.headers = append(r.headers, "Usher-Holder: "+w.holder)
-		if got := w.overHTTP(w.as("admin"), method, r); got.status >= 300 || !w.isAudited(method+" "+r.path) {
+		got := w.overHTTP(w.as("admin"), method, r)
+		if strings.HasSuffix(row.call, "/confirm") || strings.HasSuffix(row.call, "/adjustments") {
+			got.fails(403, "forbidden") // nobody makes these for a holder
+		} else if got.status >= 300 || !w.isAudited(method+" "+r.path) {
 			t.Errorf("%s %s is not in the audit log, or has failed: %d %s", row.call, row.about, got.status, got.body)
 		}
 	}

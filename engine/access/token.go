@@ -134,7 +134,7 @@ func explainToken(token string, err error) string {
 	case errors.Is(err, jwt.ErrTokenMalformed) && headerOf(token) == nil:
 		return "neither a key's secret nor a JWT was sent"
 	case errors.Is(err, jwt.ErrTokenMalformed):
-		return malformed(err)
+		return malformed(token)
 	case errors.Is(err, jwt.ErrTokenSignatureInvalid):
 		return "the token is not signed with HS256 and the signing_key of its kid; the HMAC key is the text as it was printed, not decoded"
 	case errors.Is(err, jwt.ErrTokenExpired):

@@ -1,7 +1,10 @@
 package access
 
 import (
+	"encoding/base64"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"slices"
@@ -55,13 +58,17 @@ func (t *texts) UnmarshalJSON(data []byte) error {
 	return json.Unmarshal(data, (*[]string)(t))
 }
 
-// malformed says why the library could not decode a JWT.
-func malformed(err error) string {
-	wrong, ok := errors.AsType[*json.UnmarshalTypeError](err)
-	if !ok || wrong.Field == "" {
-		return "the token must have three parts in base64url without padding, and claims in a JSON object, with numbers for exp, nbf and iat"
+// malformed says why the library could not decode a JWT. It decodes the claims again with json/v2, whose errors say where they arose.
+func malformed(token string) string {
+	_, rest, _ := strings.Cut(token, ".")
+	encoded, _, _ := strings.Cut(rest, ".")
+	payload, _ := base64.RawURLEncoding.DecodeString(encoded) // after an error, the JSON is cut short
+	err := jsonv2.Unmarshal(payload, new(claims), jsontext.AllowDuplicateNames(true))
+	wrong, ok := errors.AsType[*jsonv2.SemanticError](err)
+	if !ok || wrong.JSONPointer == "" {
+		return "the token must have three parts in base64url without padding, and claims in a JSON object"
 	}
-	name := strings.TrimPrefix(wrong.Field, "RegisteredClaims.")
+	name := slices.Collect(wrong.JSONPointer.Tokens())[0]
 	want := "a string"
 	switch name {
 	case "sub":

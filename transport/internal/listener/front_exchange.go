@@ -4,11 +4,13 @@ import (
 	"bytes"
 	"context"
 	"crypto/tls"
+	"errors"
 	"io"
 	"net"
 	"net/http"
 	"net/textproto"
 	"net/url"
+	"os"
 	"sync"
 	"time"
 	"unsafe"
@@ -71,6 +73,9 @@ func (c *frontConn) offer(h *head) (sentAt time.Time, err error) {
 	sentAt, err = x.sentAt, x.connErr
 	if x.head.closes && !sentAt.IsZero() {
 		err = io.EOF
+	}
+	if errors.Is(x.bodyErr, os.ErrDeadlineExceeded) {
+		c.awaitReading()
 	}
 	*x = Exchange{responseHeader: x.responseHeader[:0], output: x.output, dateHeader: x.dateHeader, dateSecond: x.dateSecond}
 	exchanges.Put(x)

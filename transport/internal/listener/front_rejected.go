@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"net/http"
 	"strconv"
+	"time"
 )
 
 // net/http rejects a request that it cannot parse with a line of plain text, and has no hook to change that response. But it writes
@@ -46,4 +47,14 @@ func (c *frontConn) CloseWrite() (err error) {
 		c.server.Linger(c.Conn)
 	}
 	return err
+}
+
+// resetDelay is how long a client has to read a response before the connection may be reset. It is the same as net/http's.
+const resetDelay = 500 * time.Millisecond
+
+// awaitReading lets a client that may still be sending read its response, as net/http does after a request that it has not read to
+// its end.
+func (c *frontConn) awaitReading() {
+	_ = c.CloseWrite() // the connection ends anyway
+	time.Sleep(resetDelay)
 }

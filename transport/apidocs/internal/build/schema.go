@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/dustin/go-humanize"
 	"go.yaml.in/yaml/v4"
 )
 
@@ -20,8 +21,8 @@ type schema struct {
 	Enum        []string
 	Const       yaml.Node
 	Default     yaml.Node
-	Minimum     *int64
-	Maximum     *int64
+	Minimum     *float64
+	Maximum     *float64
 	MinLength   int64 `yaml:"minLength"`
 	MaxLength   int64 `yaml:"maxLength"`
 	MinItems    int64 `yaml:"minItems"`
@@ -131,9 +132,9 @@ func (s *schema) numberKind() string {
 	}
 	switch {
 	case s.Minimum != nil && s.Maximum != nil:
-		return fmt.Sprintf("%s, %s to %s", kind, grouped(*s.Minimum), grouped(*s.Maximum))
+		return fmt.Sprintf("%s, %s to %s", kind, humanize.Commaf(*s.Minimum), humanize.Commaf(*s.Maximum))
 	case s.Minimum != nil && *s.Minimum != 0:
-		return fmt.Sprintf("%s, at least %s", kind, grouped(*s.Minimum))
+		return fmt.Sprintf("%s, at least %s", kind, humanize.Commaf(*s.Minimum))
 	}
 	return kind
 }
@@ -143,11 +144,11 @@ func (s *schema) numberKind() string {
 func count(min, max int64) string {
 	switch {
 	case max != 0 && min == max:
-		return grouped(max) + " "
+		return humanize.Comma(max) + " "
 	case max != 0 && min > 1:
-		return grouped(min) + " to " + grouped(max) + " "
+		return humanize.Comma(min) + " to " + humanize.Comma(max) + " "
 	case max != 0:
-		return "up to " + grouped(max) + " "
+		return "up to " + humanize.Comma(max) + " "
 	}
 	return ""
 }
@@ -160,15 +161,6 @@ func plural(kind string) string {
 		}
 	}
 	return kind
-}
-
-// grouped formats a number with thousands separators.
-func grouped(n int64) string {
-	text := fmt.Sprint(n)
-	for at := len(text) - 3; at > 0 && text[at-1] != '-'; at -= 3 {
-		text = text[:at] + "," + text[at:]
-	}
-	return text
 }
 
 // row is a field of an object in a table. Fields of inner objects are rows, too.
