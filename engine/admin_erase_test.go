@@ -140,7 +140,7 @@ func TestEraseHolder(t *testing.T) {
 	held := h.hold(one, zeb, "C-1")
 	if _, err := h.Book(h.ctx, engine.BookRequest{
 		HoldID: h.hold(two, zeb, "C-2").HoldID, PaymentMethod: "sandbox", PaymentOptions: []byte(`{"method":"sandbox","outcome":"decline"}`),
-		OrderDetails: engine.OrderDetails{Email: "zebulon.declined@example.org"},
+		Email: "zebulon.declined@example.org",
 	}); !errors.Is(err, engine.ErrPaymentDeclined) {
 		t.Fatal(err)
 	}
@@ -279,7 +279,7 @@ func TestErasePaymentInProgress(t *testing.T) {
 	hold := h.hold(event, "zebulon", "A-1")
 	_, err := h.Book(h.ctx, engine.BookRequest{
 		HoldID: hold.HoldID, PaymentMethod: "sandbox", PaymentOptions: []byte(`{"method":"sandbox","outcome":"pending","delay_ms":59999}`),
-		OrderDetails: engine.OrderDetails{OrderReference: "order-9", Email: "zebulon@example.org"},
+		OrderReference: "order-9", Email: "zebulon@example.org",
 	})
 	if !errors.Is(err, engine.ErrPaymentPending) {
 		t.Fatal(err)
@@ -353,7 +353,7 @@ func TestErasuresAndRevocationsSurviveRestores(t *testing.T) {
 	moments := []time.Time{flush()}
 	if _, err := h.Book(h.ctx, engine.BookRequest{
 		HoldID: hold.HoldID, PaymentMethod: "sandbox", PaymentOptions: []byte(`{"method":"sandbox","outcome":"pending","delay_ms":50}`),
-		OrderDetails: engine.OrderDetails{Email: "typo@exampel.org"},
+		Email: "typo@exampel.org",
 	}); !errors.Is(err, engine.ErrPaymentPending) {
 		t.Fatal(err)
 	}

@@ -220,7 +220,7 @@ func (a *attempt) replay(s *shard.State, now int64, out *shard.Result) bool {
 
 // command returns the command that begins the checkout. Its idempotency key makes all retries one checkout.
 func (a *attempt) command(ctx context.Context) command.Command {
-	pay := &boxoffice.PayPrepaid{PayOrder: boxoffice.PayOrder{Pay: a.cmd, Order: a.order, CopiedFrom: a.subscriber}}
+	pay := &boxoffice.PayPrepaid{Pay: a.cmd, Order: a.order, CopiedFrom: a.subscriber}
 	switch {
 	case a.e.payments.ConfirmAhead(ctx, a.ref, pay):
 		return pay

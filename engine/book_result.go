@@ -49,7 +49,7 @@ func (a *attempt) respondToEnd(ctx context.Context, booking uint32) (Booking, er
 		// The log has no result under the idempotency key, so derive the result from the hold.
 		event := s.Event(a.ref.No)
 		hold, _ := event.HoldInfo(a.cmd.Hold)
-		res = shard.Result{Outcome: inventory.Outcome{Version: event.Version()}}
+		res = shard.Result{Version: event.Version()}
 		switch {
 		case booking != 0 || hold.State == inventory.HoldBooked:
 			res.Number = cmp.Or(booking, hold.Booking)

@@ -142,7 +142,7 @@ func TestMoveAtTheSamePriceIsFree(t *testing.T) {
 
 func TestImportedTicketKeepsItsDiscount(t *testing.T) {
 	h := newTicketHall(t)
-	item := engine.ImportItem{EventID: h.event, SeatIDs: []string{"A-1"}, Amount: new(euros(1000)), OrderDetails: engine.OrderDetails{OrderReference: "1"}}
+	item := engine.ImportItem{EventID: h.event, SeatIDs: []string{"A-1"}, Amount: new(euros(1000)), OrderReference: "1"}
 	b := engine.Booking{BookingID: must(h.e.ImportBookings(t.Context(), engine.ImportRequest{Items: []engine.ImportItem{item}}))(h)[0].BookingID}
 	h.wantNet(h.move(b, pairs{"A-1": "pit"}, nil), 0)
 	h.wantNet(h.move(b, pairs{"pit": "A-1"}, nil), 1000)

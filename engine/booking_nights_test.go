@@ -263,7 +263,7 @@ func TestNightsChangeAfterTheFirstIsEvicted(t *testing.T) {
 func TestExchangeOfAnImportedBooking(t *testing.T) {
 	t.Parallel()
 	h := newNightsHouse(t, engine.Config{Groups: 1}, 1, "A-1")
-	item := engine.ImportItem{EventID: h.ids[1], SeatIDs: []string{"B-1", "B-2"}, OrderDetails: engine.OrderDetails{OrderReference: "old"}, Amount: new(euros(800))}
+	item := engine.ImportItem{EventID: h.ids[1], SeatIDs: []string{"B-1", "B-2"}, OrderReference: "old", Amount: new(euros(800))}
 	must(h.e.ImportBookings(t.Context(), engine.ImportRequest{Items: []engine.ImportItem{item}}))(t)
 	h.b = must(h.e.Bookings(t.Context(), engine.BookingQuery{OrderReference: "old"}))(t).Items[0]
 	must(h.move(engine.MoveRequest{EventID: h.ids[2]}))(t)

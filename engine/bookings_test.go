@@ -292,7 +292,7 @@ func TestImportDryRunCountsItsEarlierItems(t *testing.T) {
 	for i, places := range []int{60, 50, 40, 1} {
 		items = append(items, engine.ImportItem{
 			EventID: event, SeatIDs: []string{fmt.Sprint("A-", 1+i%3)}, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: places}},
-			OrderDetails: engine.OrderDetails{OrderReference: fmt.Sprint(i)},
+			OrderReference: fmt.Sprint(i),
 		})
 	}
 	dry := must(e.ImportBookings(t.Context(), engine.ImportRequest{Items: items, DryRun: true}))(t)
@@ -311,7 +311,7 @@ func TestImportBookings(t *testing.T) {
 	item := func(order string, seats ...string) engine.ImportItem {
 		return engine.ImportItem{
 			EventID: ev, SeatIDs: seats, BookedAt: time.Date(2025, 3, 1, 12, 0, 0, 0, time.UTC), Amount: new(euros(4200)), PaymentID: "old-" + order,
-			OrderDetails: engine.OrderDetails{OrderReference: order, Email: "ann@example.org"},
+			OrderReference: order, Email: "ann@example.org",
 		}
 	}
 	items := []engine.ImportItem{item("1", "A-1", "A-2"), item("2", "A-3"), item("3", "A-9"), item("4", "nowhere"), item("", "A-5"), item("1", "A-6"), item("7", "A-2")}
@@ -380,7 +380,7 @@ func TestExportIsNotImportedOverItsOwnBookings(t *testing.T) {
 	}
 	want(hall, engine.ImportFailed)
 	want(other, engine.ImportDone)
-	moved := engine.ImportItem{EventID: hall, SeatIDs: []string{"A-1"}, OrderDetails: engine.OrderDetails{OrderReference: sold.BookingID}}
+	moved := engine.ImportItem{EventID: hall, SeatIDs: []string{"A-1"}, OrderReference: sold.BookingID}
 	if got := must(e.ImportBookings(t.Context(), engine.ImportRequest{Items: []engine.ImportItem{moved}}))(t)[0]; got.Status != engine.ImportFailed {
 		t.Fatalf("with a seat that the booking has left since the export: %+v", got)
 	}

@@ -192,7 +192,7 @@ func TestCancelledEventCountsEachBookingOnce(t *testing.T) {
 	upgraded := c.sell(engine.HoldRequest{Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: 1}}}, engine.OrderDetails{})
 	upgraded = must(c.move(upgraded, map[string]string{"pit": "A-1"}))(t)
 	paid := euros(2000)
-	old := engine.ImportItem{EventID: c.event, SeatIDs: []string{"B-1"}, Amount: &paid, OrderDetails: engine.OrderDetails{OrderReference: "old"}}
+	old := engine.ImportItem{EventID: c.event, SeatIDs: []string{"B-1"}, Amount: &paid, OrderReference: "old"}
 	imported := must(c.e.ImportBookings(t.Context(), engine.ImportRequest{Items: []engine.ImportItem{old}}))(t)[0]
 
 	must(c.e.CancelEvent(t.Context(), engine.EventCancellation{EventID: c.event, Reason: "storm", KeepBookings: true}))(t)

@@ -41,7 +41,7 @@ func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRe
 	// Start with empty terms in the claim's reusable memory. The first part has a field of its own, and the others share a slice.
 	extra := c.memory()
 	if i == 0 {
-		extra.terms = boxoffice.EventTerms{HoldTerms: boxoffice.HoldTerms{Types: extra.fewTypes[:0]}}
+		extra.terms = boxoffice.EventTerms{Types: extra.fewTypes[:0]}
 		part.terms = &extra.terms
 	} else {
 		later := len(c.parts) - 1

@@ -81,7 +81,7 @@ func (y *years) playNight(ctx context.Context, i int) (b engine.Booking, err err
 	}
 	b, err = y.Book(ctx, engine.BookRequest{
 		HoldID: hold.HoldID, PaymentMethod: "external", PaymentOptions: []byte(`{"method":"external","reference":"receipt"}`),
-		OrderDetails: engine.OrderDetails{OrderReference: fmt.Sprint("R-", i), Email: fmt.Sprintf("ann%d@example.org", i), Names: map[string]string{"A-1": "Ann Lee"}},
+		OrderReference: fmt.Sprint("R-", i), Email: fmt.Sprintf("ann%d@example.org", i), Names: map[string]string{"A-1": "Ann Lee"},
 	})
 	if err != nil {
 		return b, err

@@ -98,7 +98,7 @@ func ExampleEngine_ChangeBooking() {
 	ctx := context.Background()
 	hold := orExit(e.Hold(ctx, engine.HoldRequest{EventID: eventID, SeatIDs: []string{"A-1"}, HolderID: "ada"}))
 	booking := orExit(e.Book(ctx, engine.BookRequest{
-		HoldID: hold.HoldID, PaymentMethod: "sandbox", OrderDetails: engine.OrderDetails{OrderReference: "W-17", Email: "ada@example.org"},
+		HoldID: hold.HoldID, PaymentMethod: "sandbox", OrderReference: "W-17", Email: "ada@example.org",
 	}))
 
 	orExit(e.ChangeBooking(ctx, engine.BookingChange{BookingID: booking.BookingID, Names: map[string]string{"A-1": "Ada Lovelace"}}))
@@ -134,7 +134,7 @@ func ExampleEngine_ImportBookings() {
 	defer done()
 	old := engine.ImportRequest{Items: []engine.ImportItem{{
 		EventID: eventID, SeatIDs: []string{"A-1", "A-2"}, BookedAt: time.Date(2025, 11, 30, 18, 5, 0, 0, time.UTC),
-		Amount: &engine.Money{Amount: 8000, Currency: "GBP"}, OrderDetails: engine.OrderDetails{OrderReference: "1001"},
+		Amount: &engine.Money{Amount: 8000, Currency: "GBP"}, OrderReference: "1001",
 	}}}
 	for range 2 {
 		for _, result := range orExit(e.ImportBookings(context.Background(), old)) {

@@ -97,7 +97,7 @@ func ExampleEngine_Quote() {
 	e, eventID, done := openExample(engine.Config{})
 	defer done()
 	ctx := context.Background()
-	voucher := pricing.CodedVoucher{Voucher: pricing.Voucher{Percent: 10_00}} // 10 %
+	voucher := pricing.CodedVoucher{Percent: 10_00} // 10 %
 	added := orExit(e.AddVouchers(ctx, engine.VoucherAddition{EventID: eventID, List: []pricing.CodedVoucher{voucher}}))
 
 	request := engine.QuoteRequest{EventID: eventID, SeatIDs: []string{"A-1", "A-2"}}

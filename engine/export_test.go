@@ -81,7 +81,7 @@ func (eng *Engine) IsArchived(eventID string) (archived bool) {
 
 // SaleOver returns the error for a claim that the log has rejected because the sale is over.
 func SaleOver(ref *catalog.Event) error {
-	return rejection(ref, &shard.Result{Outcome: inventory.Outcome{Err: ErrSaleOver}}, nil)
+	return rejection(ref, &shard.Result{Err: ErrSaleOver}, nil)
 }
 
 // Resting returns how many of a group's checkouts wait on this node for their next request to the provider.

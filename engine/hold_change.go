@@ -53,7 +53,7 @@ func (eng *Engine) ChangeHold(ctx context.Context, r HoldChange) (Hold, error) {
 	// commit calls op.Command, and calls it again if the event's settings change before the command is committed. retrySearch repeats
 	// the whole commit if another buyer takes the seats that a search has found. c is never sent to the log, and only provides the
 	// checks of a claim.
-	c := &claim{e: e, claimOptions: claimOptions{buyer: limitsCaller(ctx)}}
+	c := &claim{e: e, buyer: limitsCaller(ctx)}
 	op := txn.Op[Hold]{
 		Event: ref, Key: idempotencyKey(ctx, "change hold", r.IdempotencyKey), Optimistic: true,
 		Fields: []string{r.HoldID, strconv.FormatUint(r.FencingToken, 10), asked},

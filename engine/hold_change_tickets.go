@@ -277,7 +277,7 @@ func untypedTickets(seatIDs []string, areas []AreaRequest) (tickets []heldTicket
 func (s *shrink) prepare(ctx context.Context, cmd *boxoffice.ChangeHold, atCounter bool) error {
 	cmd.Shrink = true
 	cmd.AllowOrphans = atCounter
-	cmd.Terms = boxoffice.EventTerms{Event: s.ref.No, Settings: s.ref.Version, HoldTerms: boxoffice.HoldTerms{Types: s.types()}}
+	cmd.Terms = boxoffice.EventTerms{Event: s.ref.No, Settings: s.ref.Version, Types: s.types()}
 	if atCounter {
 		return nil
 	}

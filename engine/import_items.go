@@ -38,7 +38,7 @@ func (m *importer) prepare(ctx context.Context, i int, item *ImportItem) (*catal
 	}
 
 	// The order needs a reference that no other item of the request has for this event.
-	booking := &boxoffice.ImportedBooking{Import: shard.Import{Seats: seats}, BookedAt: item.BookedAt.UnixMilli()}
+	booking := &boxoffice.ImportedBooking{Seats: seats, BookedAt: item.BookedAt.UnixMilli()}
 	booking.Order, err = m.convertOrder(ctx, ref, item)
 	if err != nil {
 		return nil, nil, err
@@ -243,7 +243,7 @@ func (m *importer) plan(v txn.View, seats []uint32) (conflicts []inventory.Confl
 
 // setSeatsTaken fails item i of a batch, whose seats were not available at this version of the event.
 func (m *importer) setSeatsTaken(b *importBatch, i int, conflicts []inventory.Conflict, version uint64) {
-	taken := shard.Result{Outcome: inventory.Outcome{Err: ErrSeatsUnavailable, Version: version, Conflicts: conflicts}}
+	taken := shard.Result{Err: ErrSeatsUnavailable, Version: version, Conflicts: conflicts}
 	m.results[b.indexes[i]] = ImportResult{Status: ImportFailed, Err: rejection(b.ref, &taken, nil)}
 }
 

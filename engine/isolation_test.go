@@ -49,7 +49,7 @@ func newOutsideWorld(t *testing.T) *outsideWorld {
 	e := start(t, w.connect(engine.Config{Groups: 2}))
 	w.event = enginetest.Hall(t, e, func(s *engine.EventSpec) { s.MailTo = engine.MailToEveryone })
 	venue := must(e.Event(ctx, w.event))(t).VenueID
-	must(boxoffice.Of(e).Integrations().CreateWebhook(ctx, integration.NewWebhook{VenueID: venue, Settings: integration.Settings{URL: w.url + "/venue"}}))(t)
+	must(boxoffice.Of(e).Integrations().CreateWebhook(ctx, integration.NewWebhook{VenueID: venue, URL: w.url + "/venue"}))(t)
 	must(e.Access().AddStaff(ctx, access.NewStaff{Email: "kim@example.org", Name: "Kim", Role: access.Door}))(t)
 	w.booking = must(w.buy(e, "A-1", "bank"))(t).BookingID
 	enginetest.Drain(t, e)

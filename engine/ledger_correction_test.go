@@ -166,7 +166,7 @@ func TestOneTillInAnyLetterCase(t *testing.T) {
 	clock.Advance(time.Minute)
 	tills := till.New(boxoffice.Of(o.Engine).Reports(), o.Access())
 	counts := []till.Count{{Method: "cash", Currency: "EUR", Counted: 6000}, {Method: "card", Currency: "EUR", Counted: 3000}}
-	c, err := tills.Close(t.Context(), till.CloseRequest{Span: till.Span{Seller: "Große Kasse", To: o.Access().Now()}, Counts: counts})
+	c, err := tills.Close(t.Context(), till.CloseRequest{Seller: "Große Kasse", To: o.Access().Now(), Counts: counts})
 	o.ok(c, err)
 	if c.Items[0].Difference != 0 || c.Items[1].Difference != 0 {
 		t.Errorf("the closing is %+v", c)

@@ -59,7 +59,7 @@ func TestImportKeepsOrdersWithInvalidAddresses(t *testing.T) {
 	r := newMailroom(t)
 	ctx := t.Context()
 	for seat, address := range map[string]string{"A-1": "N/A", "A-2": "ann@example,org", "A-3": "-", "A-4": "none", "A-5": "ask at the desk"} {
-		item := engine.ImportItem{EventID: r.event, SeatIDs: []string{seat}, OrderDetails: engine.OrderDetails{OrderReference: "order " + seat, Email: address}}
+		item := engine.ImportItem{EventID: r.event, SeatIDs: []string{seat}, OrderReference: "order " + seat, Email: address}
 		result := must(r.e.ImportBookings(ctx, engine.ImportRequest{Items: []engine.ImportItem{item}}))(t)[0]
 		if result.Status != engine.ImportDone || result.Warning == "" {
 			t.Fatalf("%s: %+v", address, result)

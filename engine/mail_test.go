@@ -183,7 +183,7 @@ func TestMailIsOffForShops(t *testing.T) {
 	r := newMailroom(t)
 	ctx := t.Context()
 	b := r.pay("ada", engine.HoldRequest{EventID: r.event, HolderID: "customer-1", SeatIDs: []string{"A-1"}})
-	item := engine.ImportItem{EventID: r.event, SeatIDs: []string{"A-2"}, OrderDetails: engine.OrderDetails{OrderReference: "1", Email: "old@example.org"}}
+	item := engine.ImportItem{EventID: r.event, SeatIDs: []string{"A-2"}, OrderReference: "1", Email: "old@example.org"}
 	must(r.e.ImportBookings(ctx, engine.ImportRequest{Items: []engine.ImportItem{item}}))(t)
 	noError(t, boxoffice.Of(r.e).SendOrderLinks(ctx, mail.OrderSearch{VenueID: "hall", Email: b.Email}))
 	r.want()
@@ -402,7 +402,7 @@ func TestOrderLinksAreMailed(t *testing.T) {
 
 func TestMailIsTurnedOnForAPostponement(t *testing.T) {
 	r := newMailroom(t)
-	item := engine.ImportItem{EventID: r.event, SeatIDs: []string{"A-2"}, OrderDetails: engine.OrderDetails{OrderReference: "1", Email: "old@example.org"}}
+	item := engine.ImportItem{EventID: r.event, SeatIDs: []string{"A-2"}, OrderReference: "1", Email: "old@example.org"}
 	must(r.e.ImportBookings(t.Context(), engine.ImportRequest{Items: []engine.ImportItem{item}}))(t)
 	r.want()
 	r.change(r.event, func(s *engine.EventSpec) {

@@ -110,7 +110,7 @@ func TestTicketsOfAPositionalMoveStayValid(t *testing.T) {
 	pair := boxoffice.Pair{From: places[1].Seat, To: places[1].Seat + 1}
 	places[1].Seat = pair.To
 	must(e.Parts().Replicas.Commit(ctx, ref.Group, &boxoffice.MoveBooking{
-		Event: ref.No, Booking: 1, Hold: 1, Settings: ref.Version, Exchange: boxoffice.Exchange{Pairs: []boxoffice.Pair{pair}, Places: places},
+		Event: ref.No, Booking: 1, Hold: 1, Settings: ref.Version, Pairs: []boxoffice.Pair{pair}, Places: places,
 	}))(t)
 	printed := must(e.BookingByID(ctx, id))(t).Tickets
 	if len(printed) != 6 || printed[1].SeatID != "A-3" {

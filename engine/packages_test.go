@@ -409,7 +409,7 @@ func TestVoucherOfASeries(t *testing.T) {
 		s.Vouchers = map[string]engine.Voucher{"TWICE": {Percent: 10_00, Uses: 2, Scope: engine.ScopeSeries}}
 	})
 	for _, id := range r.ids {
-		must(r.AddVouchers(t.Context(), engine.VoucherAddition{EventID: id, List: []pricing.CodedVoucher{{Code: "FOUR", Voucher: engine.Voucher{Percent: 10_00, Tickets: 4, Scope: engine.ScopeSeries}}}}))(t)
+		must(r.AddVouchers(t.Context(), engine.VoucherAddition{EventID: id, List: []pricing.CodedVoucher{{Code: "FOUR", Percent: 10_00, Tickets: 4, Scope: engine.ScopeSeries}}}))(t)
 	}
 	with := func(code, pkg string, night, places int) engine.HoldRequest {
 		return engine.HoldRequest{EventID: r.ids[night], Package: pkg, Voucher: code, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: places}}}

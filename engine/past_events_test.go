@@ -29,7 +29,7 @@ func TestPastEventIsNotOnSale(t *testing.T) {
 	wantSaleOver(t, e, past.EventID)
 	clock.Advance(time.Hour)
 	imported := must(e.ImportBookings(ctx, engine.ImportRequest{Items: []engine.ImportItem{
-		{EventID: past.EventID, SeatIDs: []string{"A-1"}, OrderDetails: engine.OrderDetails{OrderReference: "old-1"}},
+		{EventID: past.EventID, SeatIDs: []string{"A-1"}, OrderReference: "old-1"},
 	}}))(t)
 	if imported[0].Status != engine.ImportDone {
 		t.Errorf("the import: %+v", imported)

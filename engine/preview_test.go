@@ -78,7 +78,7 @@ func TestPreviewOfCancellationAgreesWithLedgers(t *testing.T) {
 	must(e.MoveBooking(ctx, engine.MoveRequest{                                                                                                   // 1000, and 1500 by staff
 		BookingID: sell("B-1").BookingID, Seats: map[string]string{"B-1": "C-1"}, PaymentMethod: "external", PaymentOptions: []byte(`{"reference":"till-1"}`),
 	}))(t)
-	must(e.ImportBookings(ctx, engine.ImportRequest{Items: []engine.ImportItem{{EventID: id, SeatIDs: []string{"B-2"}, OrderDetails: engine.OrderDetails{OrderReference: "old"}, Amount: new(euros(700))}}}))(t)
+	must(e.ImportBookings(ctx, engine.ImportRequest{Items: []engine.ImportItem{{EventID: id, SeatIDs: []string{"B-2"}, OrderReference: "old", Amount: new(euros(700))}}}))(t)
 
 	wantPreviewComesTrue(t, e, id, preview.Cancellation{
 		Bookings: 9, Tickets: 10, Refunds: []preview.Refunds{{Currency: "EUR", Bookings: 8, Amount: 10800, ByProvider: 8600, ByStaff: 2200}},
@@ -129,7 +129,7 @@ func TestPreviewOfManyBookings(t *testing.T) {
 	id := eventOn(t, e, "large", c)
 	var old []engine.ImportItem
 	for _, seat := range idsOf(c) {
-		old = append(old, engine.ImportItem{EventID: id, SeatIDs: []string{seat}, OrderDetails: engine.OrderDetails{OrderReference: seat}, Amount: new(euros(100))})
+		old = append(old, engine.ImportItem{EventID: id, SeatIDs: []string{seat}, OrderReference: seat, Amount: new(euros(100))})
 	}
 	must(e.ImportBookings(t.Context(), engine.ImportRequest{Items: old}))(t)
 	wantPreviewComesTrue(t, e, id, preview.Cancellation{

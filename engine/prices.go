@@ -201,7 +201,7 @@ func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) 
 
 // checkVoucher returns an error unless a claim could use the voucher now.
 func checkVoucher(ctx context.Context, ref *catalog.Event, code string) error {
-	terms := boxoffice.EventTerms{Event: ref.No, Settings: ref.Version, HoldTerms: boxoffice.HoldTerms{Voucher: pricing.Code(code)}}
+	terms := boxoffice.EventTerms{Event: ref.No, Settings: ref.Version, Voucher: pricing.Code(code)}
 	if found, err := vouchers.SetTerms(ref, &terms); !found || err != nil {
 		return cmp.Or(err, ErrUnknownVoucher)
 	}

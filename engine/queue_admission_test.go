@@ -296,7 +296,7 @@ func serviceFee(cents int64) map[string]engine.Fee {
 func TestOwnAdmissionIsAskedOnce(t *testing.T) {
 	t.Parallel()
 	door := new(singleUse)
-	e, ids := openHouse(t, engine.Config{Groups: 1, Admission: door}, engine.EventSpec{PriceSettings: engine.PriceSettings{Fees: serviceFee(50)}})
+	e, ids := openHouse(t, engine.Config{Groups: 1, Admission: door}, engine.EventSpec{Fees: serviceFee(50)})
 	door.e = e
 	h := claim(t, e, engine.HoldRequest{EventID: ids[0], SeatIDs: []string{"A-1"}, Mode: engine.ModeQueue, AdmissionToken: "once"})
 	if h.Amount.Amount != 1070 {

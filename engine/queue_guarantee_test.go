@@ -144,7 +144,7 @@ func TestGuaranteeNeedsAnOverride(t *testing.T) {
 			return ev.Warnings, err
 		},
 		"import": func(s *guaranteedSale, _ earlier, override bool) ([]chart.Problem, error) {
-			item := engine.ImportItem{EventID: s.id, SeatIDs: seat, OrderDetails: engine.OrderDetails{OrderReference: "17"}}
+			item := engine.ImportItem{EventID: s.id, SeatIDs: seat, OrderReference: "17"}
 			done := must(s.ImportBookings(ctx, engine.ImportRequest{Items: []engine.ImportItem{item}, Override: override}))(s.t)[0]
 			return about(done.Warning), done.Err
 		},

@@ -42,7 +42,7 @@ func newAccessRig(t *testing.T) *accessRig {
 		r.staff = append(r.staff, p.StaffID)
 	}
 	for _, url := range []string{"https://a.example/", "https://b.example/"} {
-		w := must(boxoffice.Of(r.e).Integrations().CreateWebhook(ctx, integration.NewWebhook{VenueID: "club", Settings: integration.Settings{URL: url}}))(t)
+		w := must(boxoffice.Of(r.e).Integrations().CreateWebhook(ctx, integration.NewWebhook{VenueID: "club", URL: url}))(t)
 		r.hooks = append(r.hooks, integration.Ref{VenueID: "club", WebhookID: w.WebhookID})
 	}
 	r.setOrigins("https://a.example", "https://b.example")

@@ -68,7 +68,7 @@ func TestRestoreListsUnfinishedSales(t *testing.T) {
 	h := hold(t, e, event, "A-3")
 	wantIs(t, "the payment", errOf(e.Book(ctx, engine.BookRequest{
 		HoldID: h.HoldID, PaymentMethod: "sandbox", PaymentOptions: []byte(`{"method":"sandbox","outcome":"pending","delay_ms":59999}`),
-		OrderDetails: engine.OrderDetails{OrderReference: "W-9", Email: "ada@example.org"},
+		OrderReference: "W-9", Email: "ada@example.org",
 	})), engine.ErrPaymentPending)
 	want := []engine.UnfinishedSale{{EventID: event, HoldID: h.HoldID, HolderID: h.HolderID, Email: "ada@example.org", OrderReference: "W-9"}}
 	if r := must(engine.Restore(ctx, bytes.NewReader(backupOf(t, e)), t.TempDir(), engine.RestoreOptions{}))(t); !slices.Equal(r.Unfinished, want) {

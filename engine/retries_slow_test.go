@@ -28,7 +28,7 @@ func TestLaggingNodeRejectsNothingThatIsAcknowledged(t *testing.T) {
 	resume := sync.OnceFunc(lagging.StallReplica(1))
 	defer resume()
 	must(other.ChangeChart(ctx, engine.ChartChange{EventID: id, ChartID: "large"}))(t)
-	must(other.AddVouchers(ctx, engine.VoucherAddition{EventID: id, List: []pricing.CodedVoucher{{Code: "NEW", Voucher: engine.Voucher{Percent: 5}}}}))(t)
+	must(other.AddVouchers(ctx, engine.VoucherAddition{EventID: id, List: []pricing.CodedVoucher{{Code: "NEW", Percent: 5}}}))(t)
 	must(other.MoveBooking(ctx, engine.MoveRequest{BookingID: b.BookingID, Seats: map[string]string{"A-2": "D-2"}}))(t)
 	newRow := engine.HoldRequest{EventID: id, HolderID: "bo", SeatIDs: []string{"D-1"}}
 	newHold := hold(t, other, id, "D-5")
@@ -56,7 +56,7 @@ func TestLaggingNodeRejectsNothingThatIsAcknowledged(t *testing.T) {
 			return errOf(lagging.ChangeBooking(ctx, engine.BookingChange{BookingID: b.BookingID, Names: map[string]string{"D-2": "Bo"}}))
 		},
 		"an import": func() error {
-			item := engine.ImportItem{EventID: id, SeatIDs: []string{"E-4"}, OrderDetails: engine.OrderDetails{OrderReference: "1"}}
+			item := engine.ImportItem{EventID: id, SeatIDs: []string{"E-4"}, OrderReference: "1"}
 			results, err := lagging.ImportBookings(ctx, engine.ImportRequest{Items: []engine.ImportItem{item}})
 			if err != nil {
 				return err

@@ -24,7 +24,7 @@ func TestFormerStaffDoNotWriteThroughALaggingNode(t *testing.T) {
 	callers := map[string]engine.Caller{}
 	for _, name := range []string{"removed", "retried", "demoted", "renamed"} {
 		ids[name] = must(lagging.Access().AddStaff(ctx, access.NewStaff{Email: name + "@example.org", Name: name, Role: access.BoxOffice}))(t).StaffID
-		link := must(acc.CreateLink(ctx, access.NewLink{Person: access.Person{Name: name, Role: access.BoxOffice, Subject: ids[name]}}))(t)
+		link := must(acc.CreateLink(ctx, access.NewLink{Name: name, Role: access.BoxOffice, Subject: ids[name]}))(t)
 		callers[name] = engine.Caller{Identity: must(lagging.Access().RecogniseSession(ctx, must(acc.SignInWithLink(ctx, link.Token))(t).Secret))(t)}
 	}
 	claimAs := func(name, seat string) error {

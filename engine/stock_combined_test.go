@@ -24,7 +24,7 @@ func TestStockHasNoDoorAndNoMail(t *testing.T) {
 		if err != nil {
 			return engine.Booking{}, err
 		}
-		return e.Confirm(ctx, engine.ConfirmRequest{HoldID: h.HoldID, Reference: "1", OrderDetails: engine.OrderDetails{Email: "ada@example.org"}})
+		return e.Confirm(ctx, engine.ConfirmRequest{HoldID: h.HoldID, Reference: "1", Email: "ada@example.org"})
 	}
 	shirt := engine.ItemRequest{EventID: "shop", Areas: engine.Counts{"shirt": 1}.Areas()}
 	seat := engine.ItemRequest{EventID: event, SeatIDs: []string{"A-1"}}
@@ -35,7 +35,7 @@ func TestStockHasNoDoorAndNoMail(t *testing.T) {
 	wantInvalid(t, "the door list", errOf(office.DoorList(ctx, boxoffice.DoorListQuery{EventID: "shop"})), "event_id")
 	wantInvalid(t, "the attendees", errOf(office.Guests(ctx, boxoffice.GuestQuery{EventID: "shop"})), "event_id")
 	wantInvalid(t, "a scanner's keys", errOf(e.TicketKeys(ctx, "shop")), "event_id")
-	wantInvalid(t, "a copy", errOf(e.CopyEvent(ctx, engine.EventCopy{EventChange: engine.EventChange{EventID: "shop", Change: func(*engine.EventSpec) error { return nil }}})), "event_id")
+	wantInvalid(t, "a copy", errOf(e.CopyEvent(ctx, engine.EventCopy{EventID: "shop", Change: func(*engine.EventSpec) error { return nil }})), "event_id")
 
 	// A seat with a shirt gets the mail of its seat.
 	wantInvalid(t, "the shirt first", errOf(sell(shirt, seat)), "items[0]")

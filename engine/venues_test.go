@@ -121,7 +121,7 @@ func (in *inbox) has(bookings ...string) bool {
 
 func (x *venueRig) subscribe(in *inbox, venue string, others ...string) *inbox {
 	x.Helper()
-	w := must(boxoffice.Of(x.e).Integrations().CreateWebhook(x.Context(), integration.NewWebhook{VenueID: venue, Settings: integration.Settings{URL: in.url, OtherVenues: others}}))(x)
+	w := must(boxoffice.Of(x.e).Integrations().CreateWebhook(x.Context(), integration.NewWebhook{VenueID: venue, URL: in.url, OtherVenues: others}))(x)
 	in.Ref = integration.Ref{VenueID: venue, WebhookID: w.WebhookID}
 	in.secret = w.Secret
 	return in
@@ -222,7 +222,7 @@ func TestOnlySubscribedChangesArePending(t *testing.T) {
 	afterNews := x.clock.Now().Add(-time.Minute)
 	x.sell("a")
 	for _, news := range []bool{false, true} {
-		n := integration.NewWebhook{VenueID: "a", Settings: integration.Settings{URL: fmt.Sprint(down.url, "/", news), News: news}}
+		n := integration.NewWebhook{VenueID: "a", URL: fmt.Sprint(down.url, "/", news), News: news}
 		ref := integration.Ref{VenueID: "a", WebhookID: must(boxoffice.Of(x.e).Integrations().CreateWebhook(t.Context(), n))(t).WebhookID}
 		if since := must(boxoffice.Of(x.e).Integrations().Webhook(t.Context(), ref))(t).PendingSince; since.IsZero() || since.Before(afterNews) != news {
 			t.Errorf("with news=%v, pending since %v; the event was cancelled before %v, and the sale came later", news, since, afterNews)

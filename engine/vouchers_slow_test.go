@@ -17,7 +17,7 @@ func TestEventTakesAllItsVouchers(t *testing.T) {
 	cfg := engine.Config{Dir: t.TempDir(), Groups: 1}
 	e, event := voucherHouse(t, cfg, map[string]engine.Voucher{"SUMMER": {Percent: 10_00}})
 	add := func(n int) (engine.AddedVouchers, error) {
-		return e.AddVouchers(t.Context(), engine.VoucherAddition{EventID: event, List: slices.Repeat([]pricing.CodedVoucher{{Voucher: engine.Voucher{Percent: 50_00, Uses: 1}}}, n)})
+		return e.AddVouchers(t.Context(), engine.VoucherAddition{EventID: event, List: slices.Repeat([]pricing.CodedVoucher{{Percent: 50_00, Uses: 1}}, n)})
 	}
 	made := must(add(engine.MaxVouchers - 1000))(t).Made
 	wantRefusal(t, "a list that does not fit", errOf(add(1001)), engine.ErrTooManyVouchers)
@@ -44,7 +44,7 @@ func TestOfferHoldsAtOnceOnEveryNode(t *testing.T) {
 		wantIs(t, "an unpublished event", errOf(b.Event(engine.WithConsistency(buyer, engine.Linearizable), event)), engine.ErrUnknownEvent)
 		noError(t, changeSpec(t, a, event, func(s *engine.EventSpec) { s.Unpublished = false }))
 		must(b.Event(buyer, event))(t)
-		code := must(a.AddVouchers(t.Context(), engine.VoucherAddition{EventID: event, List: []pricing.CodedVoucher{{Voucher: engine.Voucher{Percent: 50_00}}}}))(t).Made[0].Code
+		code := must(a.AddVouchers(t.Context(), engine.VoucherAddition{EventID: event, List: []pricing.CodedVoucher{{Percent: 50_00}}}))(t).Made[0].Code
 		noError(t, b.Release(buyer, engine.ReleaseRequest{HoldID: must(b.Hold(buyer, withVoucher(event, code)))(t).HoldID}))
 		must(a.WithdrawVouchers(t.Context(), engine.VoucherWithdrawal{EventID: event, Codes: []string{code}}))(t)
 		wantIs(t, "a withdrawn voucher", errOf(b.Hold(buyer, withVoucher(event, code))), engine.ErrUnknownVoucher)
@@ -70,7 +70,7 @@ func TestVouchersUseUpNoPriceChanges(t *testing.T) {
 		s.Vouchers["SPRING"] = engine.Voucher{Percent: 5_00}
 	}))
 	must(e.WithdrawVouchers(t.Context(), engine.VoucherWithdrawal{EventID: event, Codes: []string{"winter"}}))(t)
-	got := must(e.AddVouchers(t.Context(), engine.VoucherAddition{EventID: event, List: slices.Repeat([]pricing.CodedVoucher{{Voucher: engine.Voucher{Percent: 50_00, Uses: 1}}}, 2000)}))(t)
+	got := must(e.AddVouchers(t.Context(), engine.VoucherAddition{EventID: event, List: slices.Repeat([]pricing.CodedVoucher{{Percent: 50_00, Uses: 1}}, 2000)}))(t)
 	claim(t, e, withVoucher(event, got.Made[1999].Code))
 	refused(t, e, withVoucher(event, got.Made[1999].Code), engine.ErrVoucherUsedUp)
 	refused(t, e, withVoucher(event, "summer"), engine.ErrUnknownVoucher)

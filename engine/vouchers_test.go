@@ -61,7 +61,7 @@ func TestHoldsKeepTheirDiscounts(t *testing.T) {
 	refused(t, e, withVoucher(event, "summer"), engine.ErrUnknownVoucher)
 	set("SUMMER", 30_00)
 	costs("summer", 2800)
-	must(e.AddVouchers(ctx, engine.VoucherAddition{EventID: event, List: []pricing.CodedVoucher{{Code: "gift", Voucher: engine.Voucher{Amount: new(euros(500))}}, {Code: "card", Voucher: engine.Voucher{Percent: 5_00}}}}))(t)
+	must(e.AddVouchers(ctx, engine.VoucherAddition{EventID: event, List: []pricing.CodedVoucher{{Code: "gift", Amount: new(euros(500))}, {Code: "card", Percent: 5_00}}}))(t)
 	costs("gift", 3500)
 	set("GIFT", 50_00) // the settings take the code over
 	costs("gift", 2000)
@@ -89,7 +89,7 @@ func TestHoldsKeepTheirDiscounts(t *testing.T) {
 func TestLateRetryAddsNoWithdrawnVoucher(t *testing.T) {
 	t.Parallel()
 	e, event := voucherHouse(t, engine.Config{}, nil)
-	r := engine.VoucherAddition{EventID: event, List: []pricing.CodedVoucher{{Code: "GIFT-7KQ4", Voucher: engine.Voucher{Amount: new(euros(500))}}}, IdempotencyKey: "k"}
+	r := engine.VoucherAddition{EventID: event, List: []pricing.CodedVoucher{{Code: "GIFT-7KQ4", Amount: new(euros(500))}}, IdempotencyKey: "k"}
 	must(e.AddVouchers(t.Context(), r))(t)
 	wantInvalid(t, "another currency", changeSpec(t, e, event, func(s *engine.EventSpec) {
 		for category := range s.Prices {
@@ -137,7 +137,7 @@ func TestVouchersCountForTheQuota(t *testing.T) {
 	add := func(codes ...string) error {
 		r := engine.VoucherAddition{EventID: event}
 		for _, code := range codes {
-			r.List = append(r.List, pricing.CodedVoucher{Code: code, Voucher: engine.Voucher{Percent: 10_00}})
+			r.List = append(r.List, pricing.CodedVoucher{Code: code, Percent: 10_00})
 		}
 		return errOf(e.AddVouchers(t.Context(), r))
 	}

@@ -30,7 +30,7 @@ func newMemberCluster(t *testing.T) *testCluster {
 	for i := range 4 {
 		ln := must(net.Listen("tcp", "127.0.0.1:0"))(t)
 		self := directory.Member{NodeID: fmt.Sprintf("n%d", i), Incarnation: directory.ID128{byte(i + 1)}, Addr: ln.Addr().String(), Version: ClusterVersion, ReadReplica: i == 3}
-		ports = append(ports, bootstrap.Open(bootstrap.PortConfig{Listener: ln, Joined: bootstrap.Joined{Groups: 1, Voters: 3}, Self: self}))
+		ports = append(ports, bootstrap.Open(bootstrap.PortConfig{Listener: ln, Groups: 1, Voters: 3, Self: self}))
 		if i < 3 {
 			join = append(join, self.Addr)
 		}

@@ -80,7 +80,7 @@ func (w *healthWatcher) Update(now time.Time, responses map[string]healthRespons
 	for _, id := range slices.Sorted(maps.Keys(responses)) {
 		n := w.nodes[id]
 		if n == nil {
-			n = &watchedNode{NodeHealth: NodeHealth{NodeID: id, Answers: true, Since: now}}
+			n = &watchedNode{NodeID: id, Answers: true, Since: now}
 			w.nodes[id] = n
 		}
 		w.updateNode(now, n, responses[id])

@@ -64,7 +64,7 @@ func TestForwardedRoom(t *testing.T) {
 	if res, err := c.forward(at, 1, command.Envelope{Cmd: &waitroom.Leave{Ticket: 1}}); err != nil || res.Err != nil {
 		t.Errorf("leaving: %+v, %v", res, err)
 	}
-	if res, err := c.forward(at, 1, command.Envelope{Cmd: &waitroom.Enter{TicketRef: waitroom.TicketRef{Ticket: 1}, Event: 0}}); err != nil || !errors.Is(res.Err, waitroom.ErrSessionOver) {
+	if res, err := c.forward(at, 1, command.Envelope{Cmd: &waitroom.Enter{Ticket: 1, Event: 0}}); err != nil || !errors.Is(res.Err, waitroom.ErrSessionOver) {
 		t.Errorf("who has left enters: %+v, %v", res, err)
 	}
 	wantIs(t, "what a leader does of itself was handed on", errOf(c.forward(at, 1, command.Envelope{Cmd: &waitroom.Admit{Limit: 1}})), outcome.ErrNotLeader)

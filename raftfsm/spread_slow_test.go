@@ -72,7 +72,7 @@ func (h *spreadCluster) open(i int) {
 		h.t.Error(err)
 		return
 	}
-	port := bootstrap.Open(bootstrap.PortConfig{Listener: ln, Joined: bootstrap.Joined{Groups: spreadGroups, Voters: 3}, Self: h.member(i)})
+	port := bootstrap.Open(bootstrap.PortConfig{Listener: ln, Groups: spreadGroups, Voters: 3, Self: h.member(i)})
 	n, err := OpenNode(Config{
 		Dir: fmt.Sprint(h.dir, "/", i), NodeID: fmt.Sprint("n", i), Groups: spreadGroups, Logger: slog.New(slog.NewTextHandler(h.t.Output(), nil)),
 		Heartbeat: 3 * time.Second, votesHeld: 1, // a short standstill causes no election

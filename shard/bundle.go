@@ -78,7 +78,7 @@ type bundles struct {
 
 type bundleTable = table.Table[bundle, *bundle]
 
-func newBundles() bundles { return bundles{bundleTable: bundleTable{Due: never}} }
+func newBundles() bundles { return bundles{Due: never} }
 
 // newBundle stores a new bundle and returns its number.
 func (s *State) newBundle(r bundle) uint32 {

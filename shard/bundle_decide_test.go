@@ -290,7 +290,7 @@ func TestTxnReplays(t *testing.T) {
 // prepareParticipantAgain repeats the participant's claim after the end, and fails unless it is refused.
 func (p *pair) prepareParticipantAgain() Result {
 	if out := p.prepareParticipant(); out.Err != ErrBundleEnded {
-		return Result{Outcome: inventory.Outcome{Err: inventory.ErrBadRequest}}
+		return Result{Err: inventory.ErrBadRequest}
 	}
 	return Result{}
 }

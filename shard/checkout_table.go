@@ -33,7 +33,7 @@ type adjacentTries struct{ older, newer uint32 }
 
 type checkoutTable = table.Table[checkout, *checkout]
 
-func newCheckouts() checkouts { return checkouts{checkoutTable: checkoutTable{Due: never}} }
+func newCheckouts() checkouts { return checkouts{Due: never} }
 
 // newCheckout stores a new checkout and returns its number.
 func (s *State) newCheckout(r checkout) uint32 {

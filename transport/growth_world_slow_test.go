@@ -61,7 +61,7 @@ func (w *rightsWorld) fill(venue string, size int, event, queued, invited, full 
 
 	tills := till.New(boxoffice.Of(w.e).Reports(), w.e.Access())
 	for i := range 15 * size {
-		must(tills.Close(ctx, till.CloseRequest{Span: till.Span{To: time.Unix(int64(i), 0)}}))
+		must(tills.Close(ctx, till.CloseRequest{To: time.Unix(int64(i), 0)}))
 		id := fmt.Sprint(venue, ".old", i)
 		w.h.putChart(id, hallChart(2))
 		must(boxoffice.Of(w.e).SetVenueLogo(w.Context(), id, []byte(smallLogo)))
@@ -85,7 +85,7 @@ func (w *rightsWorld) fill(venue string, size int, event, queued, invited, full 
 		hold(event, holder, seat())
 		w.joinRoom(queued, holder)
 		must(w.e.JoinWaitlist(ctx, engine.WaitRequest{EventID: full, HolderID: holder, Quantity: 2}))
-		vouchers.List = append(vouchers.List, pricing.CodedVoucher{Code: holder, Voucher: engine.Voucher{Percent: 10_00}})
+		vouchers.List = append(vouchers.List, pricing.CodedVoucher{Code: holder, Percent: 10_00})
 		invitations.List = append(invitations.List, engine.Invitation{Code: holder, Seats: 1})
 	}
 	must(w.e.AddVouchers(ctx, vouchers))
@@ -127,7 +127,7 @@ func (w *rightsWorld) fillSeries(size int) {
 		priced.TicketTypes[fmt.Sprint("t", i)] = map[string]engine.Money{}
 	}
 	for _, ids := range [][]string{nights(2060, 3*size, priced), nights(2061, 2, priced)} {
-		must(w.e.PutPackage(w.Context(), engine.PackageChange{EventID: ids[0], Name: "all", PackageSpec: engine.PackageSpec{EventIDs: ids, Prices: prices}}))
+		must(w.e.PutPackage(w.Context(), engine.PackageChange{EventID: ids[0], Name: "all", EventIDs: ids, Prices: prices}))
 	}
 
 	discounted := engine.EventSpec{Prices: map[string]engine.Money{"gold": {Amount: 5000, Currency: "EUR"}, "grey": {Currency: "EUR"}}}

@@ -461,7 +461,7 @@ func (w *rightsWorld) newQuota() asked {
 func (w *rightsWorld) eraseEvent() asked {
 	w.made++
 	event := w.create(engine.EventSpec{VenueID: "hall", EventDate: "2098-01-01", ShowTime: fmt.Sprintf("%02d:%02d", w.made/60%24, w.made%60), ChartID: "small"})
-	sold := engine.ImportItem{EventID: event, SeatIDs: []string{"s0"}, OrderDetails: engine.OrderDetails{OrderReference: "1", Email: "ann@example.org"}}
+	sold := engine.ImportItem{EventID: event, SeatIDs: []string{"s0"}, OrderReference: "1", Email: "ann@example.org"}
 	w.booking = must(w.e.ImportBookings(w.Context(), engine.ImportRequest{Items: []engine.ImportItem{sold}}))[0].BookingID
 	return asked{path: "/v1/erasures", body: fmt.Sprintf(`{"event_id":%q}`, event)}
 }
@@ -506,7 +506,7 @@ func (w *rightsWorld) newVoucher() asked {
 }
 
 func (w *rightsWorld) oldVoucher() asked {
-	must(w.e.AddVouchers(w.Context(), engine.VoucherAddition{EventID: w.event, List: []pricing.CodedVoucher{{Code: w.holder, Voucher: engine.Voucher{Percent: 10_00}}}}))
+	must(w.e.AddVouchers(w.Context(), engine.VoucherAddition{EventID: w.event, List: []pricing.CodedVoucher{{Code: w.holder, Percent: 10_00}}}))
 	return asked{path: "/v1/events/" + w.event + "/vouchers/" + w.holder}
 }
 
@@ -630,7 +630,7 @@ func webhook(rest, body string) func(*rightsWorld) asked {
 
 // idleWebhook creates a webhook to whose URL Usher never connects, and returns its id.
 func idleWebhook(t *testing.T, e *engine.Engine, venue string) string {
-	n := integration.NewWebhook{VenueID: venue, Settings: integration.Settings{URL: "https://shop.example/idle"}}
+	n := integration.NewWebhook{VenueID: venue, URL: "https://shop.example/idle"}
 	return must(boxoffice.Of(e).Integrations().CreateWebhook(t.Context(), n)).WebhookID
 }
 

@@ -18,7 +18,7 @@ import (
 )
 
 func (w *rightsWorld) newLink() access.Link {
-	return must(w.e.Access().CreateLink(w.Context(), access.NewLink{Person: access.Person{Name: "Ada", Role: access.Door}}))
+	return must(w.e.Access().CreateLink(w.Context(), access.NewLink{Name: "Ada", Role: access.Door}))
 }
 
 func (w *rightsWorld) signIn() asked {

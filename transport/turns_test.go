@@ -239,7 +239,7 @@ func newServerWithLargePage(t *testing.T) (h *testServer, page string) {
 	var sold engine.ImportRequest
 	for i := range 400 {
 		seat := fmt.Sprint("s", i)
-		sold.Items = append(sold.Items, engine.ImportItem{EventID: testEventID, SeatIDs: []string{seat}, OrderDetails: engine.OrderDetails{OrderReference: seat}})
+		sold.Items = append(sold.Items, engine.ImportItem{EventID: testEventID, SeatIDs: []string{seat}, OrderReference: seat})
 	}
 	must(h.engine.ImportBookings(t.Context(), sold))
 	return h, "/v1/bookings?limit=1000&consistency=linearizable&event_id=" + testEventID

@@ -134,7 +134,7 @@ func TestDrawTakesEntropyAfterTheLobbyHasClosed(t *testing.T) {
 		"the step": func(*Rooms) {},
 		"a join":   func(rs *Rooms) { joinMany(t, rs, opens, 100, 1, 0) },
 		"a leave":  func(rs *Rooms) { rs.Apply(opens, &Leave{Ticket: 3}) },
-		"a visit":  func(rs *Rooms) { rs.Apply(opens, &Visit{TicketRef: TicketRef{Ticket: 3}}) },
+		"a visit":  func(rs *Rooms) { rs.Apply(opens, &Visit{Ticket: 3}) },
 		"a pause":  func(rs *Rooms) { rs.Apply(opens, &Set{Mask: SetState, State: Paused}) },
 		"a change": func(rs *Rooms) { rs.MoveOpening(opens, 0, 2*opens) },
 	}

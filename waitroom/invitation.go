@@ -234,5 +234,5 @@ type InvitationInfo struct {
 }
 
 func (v *invitation) info() InvitationInfo {
-	return InvitationInfo{Invitation: Invitation{Code: v.code, Seats: v.seats}, Holder: v.holder, Ticket: v.ticket}
+	return InvitationInfo{Code: v.code, Seats: v.seats, Holder: v.holder, Ticket: v.ticket}
 }

@@ -89,7 +89,7 @@ func (r *Room) useInvitation(now int64, entrant [16]byte, holder, code string) b
 
 	// r is a general room, so joinInvited uses the code itself, and does not call useInvitation again.
 	r.openIfDue(now)
-	invitee := &Invitee{Entrant: Entrant{ID: entrant}, Code: code, Holder: holder}
+	invitee := &Invitee{ID: entrant, Code: code, Holder: holder}
 	joined := r.joinInvited(now, invitee, r.allNights(), r.onSale(now))
 	if joined.New {
 		r.leave(now, joined.Ticket)

@@ -34,7 +34,7 @@ func TestKeptCertificatesAreRenewed(t *testing.T) {
 		if err := old.Write(filepath.Join(dir, id+".pem"), filepath.Join(dir, id+"-key.pem"), false); err != nil {
 			t.Fatal(err)
 		}
-		cmd := certNodeCmd{NodeID: []string{id}, Days: 365, certFlags: certFlags{Dir: dir, Keep: true, JSONFlag: cli.JSONFlag{JSON: true}}}
+		cmd := certNodeCmd{NodeID: []string{id}, Days: 365, Dir: dir, Keep: true, JSON: true}
 		var out bytes.Buffer
 		if err := cmd.Run(t.Context(), cli.NewTerm(nil, &out, io.Discard)); err != nil {
 			t.Errorf("%s: %v", id, err)

@@ -17,7 +17,7 @@ import (
 func TestRoomsAreReported(t *testing.T) {
 	var out bytes.Buffer
 	tm := cli.NewTerm(nil, &out, io.Discard)
-	groups := []engine.GroupTotals{{Group: 0}, {Group: 1, Totals: engine.Totals{Rooms: 1, Tickets: 1200, Waiting: 900, Admitted: 20}}, {Group: 2}}
+	groups := []engine.GroupTotals{{Group: 0}, {Group: 1, Rooms: 1, Tickets: 1200, Waiting: 900, Admitted: 20}, {Group: 2}}
 	printTotals(tm, groups)
 	want := "  Group 1 has 1 waiting room: 1200 tickets, 900 waiting, 20 admitted.\n"
 	if got := out.String(); !strings.HasSuffix(got, want) || strings.Count(got, "waiting room") != 1 {

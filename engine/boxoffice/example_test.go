@@ -103,7 +103,7 @@ func Example_mail() {
 	ada := orExit(office.GuestToken(ctx, guest.Request{EventID: eventID}))
 	hold := orExit(e.Hold(ctx, engine.HoldRequest{EventID: eventID, SeatIDs: []string{"A-1"}, HolderID: ada.HolderID}))
 	booking := orExit(e.Book(ctx, engine.BookRequest{
-		HoldID: hold.HoldID, PaymentMethod: "sandbox", OrderDetails: engine.OrderDetails{Email: "ada@example.org"},
+		HoldID: hold.HoldID, PaymentMethod: "sandbox", Email: "ada@example.org",
 	}))
 	confirmation := <-sent
 	fmt.Println(confirmation.Kind, "to", confirmation.To)

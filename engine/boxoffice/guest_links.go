@@ -212,7 +212,7 @@ func (e *instance) offerLinkTarget(ctx context.Context, ref *catalog.Event, entr
 	}
 	scope := guests.Claims{Venues: []string{ref.Settings.VenueID}, Events: []string{ref.ID}}
 	target := linkTarget{
-		LinkToken:    guest.LinkToken{HolderID: party.HolderID, EventID: ref.ID, EntryID: party.EntryID},
+		HolderID: party.HolderID, EventID: ref.ID, EntryID: party.EntryID,
 		email:        party.Email,
 		scope:        scope,
 		offerBooking: party.BookingID,

@@ -33,7 +33,7 @@ func BenchmarkOnSale(b *testing.B) {
 	for batch := range 500 {
 		for i := range items {
 			seat := seats.ID(uint32(batch*len(items) + i))
-			items[i] = engine.ImportItem{EventID: event, SeatIDs: []string{seat}, OrderDetails: engine.OrderDetails{OrderReference: seat}}
+			items[i] = engine.ImportItem{EventID: event, SeatIDs: []string{seat}, OrderReference: seat}
 		}
 		must(e.ImportBookings(ctx, engine.ImportRequest{Items: items}))(b)
 	}

@@ -70,7 +70,7 @@ func (s *turnstiles) offer(nights ...string) {
 func (s *turnstiles) sell(standing int, seats ...string) {
 	ctx := s.t.Context()
 	h := must(s.Hold(ctx, engine.HoldRequest{EventID: s.nights[1], Package: "season", HolderID: "ada", SeatIDs: seats, Areas: []engine.AreaRequest{{AreaID: "pit", Quantity: standing}}}))(s.t)
-	s.booking = must(s.Book(ctx, engine.BookRequest{HoldID: h.HoldID, PaymentMethod: "sandbox", OrderDetails: engine.OrderDetails{BuyerName: "Ada Lovelace"}}))(s.t).BookingID
+	s.booking = must(s.Book(ctx, engine.BookRequest{HoldID: h.HoldID, PaymentMethod: "sandbox", BuyerName: "Ada Lovelace"}))(s.t).BookingID
 	enginetest.Drain(s.t, s.Engine)
 	s.passes = must(boxoffice.Of(s.Engine).Passes(ctx, s.booking))(s.t)
 }

@@ -67,7 +67,7 @@ func (o *Office) ReissueTickets(ctx context.Context, r ReissueRequest) (engine.B
 	if err != nil {
 		return engine.Booking{}, err
 	}
-	booking, err := e.BookingAfter(ctx, n)(ref, &shard.Result{Outcome: inventory.Outcome{Version: version}})
+	booking, err := e.BookingAfter(ctx, n)(ref, &shard.Result{Version: version})
 	return booking, replicas.Applied(err)
 }
 

@@ -99,7 +99,7 @@ func TestReportedTaxOfAVenueIsThatOfItsLedgers(t *testing.T) {
 		s.Vouchers = map[string]pricing.Voucher{"HALF": {Percent: 5000}}
 	}, withTwoRates)
 	seat := []string{"A-9"}
-	old := engine.ImportItem{EventID: s.event, SeatIDs: []string{"B-9"}, Amount: new(euros(2000)), OrderDetails: engine.OrderDetails{OrderReference: "old"}}
+	old := engine.ImportItem{EventID: s.event, SeatIDs: []string{"B-9"}, Amount: new(euros(2000)), OrderReference: "old"}
 	bookings := []string{
 		s.sell("A-1", "B-1"),
 		s.sellAs(engine.HoldRequest{Items: []engine.ItemRequest{{EventID: plain, SeatIDs: seat}, {EventID: shared, SeatIDs: seat}, {EventID: s.event, SeatIDs: seat}}}),

@@ -56,7 +56,7 @@ type goneArea struct {
 // NewGrown numbers a chart's seats, areas, categories and sections by position, as for a new event.
 func NewGrown(x *Index) *Grown {
 	c := x.Chart()
-	g := &Grown{shown: x, memory: memory{Seats: uint32(x.Len()), Areas: uint32(len(c.Areas))}}
+	g := &Grown{shown: x, Seats: uint32(x.Len()), Areas: uint32(len(c.Areas))}
 	g.seats, g.areas = sequence(g.Seats), sequence(g.Areas)
 	for i := range c.Categories {
 		g.Categories = append(g.Categories, c.Categories[i].Name)

@@ -54,9 +54,9 @@ func (v *vouchers) Authorize(ctx context.Context, c payment.Charge) (payment.Pay
 	return v.with(ctx, "", c.Key, func(p *voucherPayment) (*voucherPayment, error) {
 		switch {
 		case p == nil && code == "EXPIRED":
-			p = &voucherPayment{Payment: payment.Payment{Status: payment.Declined, Reason: "this voucher has expired"}}
+			p = &voucherPayment{Status: payment.Declined, Reason: "this voucher has expired"}
 		case p == nil:
-			p = &voucherPayment{Payment: payment.Payment{Status: payment.Authorized}}
+			p = &voucherPayment{Status: payment.Authorized}
 		case p.Status == payment.Voided: // perhaps before it was authorized, and then without an amount
 			return p, nil
 		case p.Amount != c.Amount:
@@ -90,7 +90,7 @@ func (v *vouchers) Void(ctx context.Context, c payment.Call) (payment.Payment, e
 		case p == nil && c.PaymentID != "":
 			return nil, payment.ErrUnknownPayment
 		case p == nil:
-			p = &voucherPayment{Payment: payment.Payment{Status: payment.Voided, Amount: c.Amount}}
+			p = &voucherPayment{Status: payment.Voided, Amount: c.Amount}
 		case p.Status == payment.Authorized:
 			p.Status = payment.Voided
 		case p.Status == payment.Captured || p.Status == payment.Refunded:

@@ -367,7 +367,7 @@ func (s *Service) write(ctx context.Context, q *CloseRequest, earlier []record) 
 	if err != nil {
 		return 0, err
 	}
-	r := record{Closing: Closing{Span: q.Span, Items: make([]Balance, len(q.Counts))}, Venues: venuesOf(ctx)}
+	r := record{Span: q.Span, Items: make([]Balance, len(q.Counts)), Venues: venuesOf(ctx)}
 	if len(earlier) > 0 {
 		r.After = earlier[len(earlier)-1].number
 	}

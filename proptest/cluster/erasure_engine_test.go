@@ -13,7 +13,7 @@ import (
 )
 
 func imported(event, seat, email string) engine.ImportItem {
-	return engine.ImportItem{EventID: event, SeatIDs: []string{seat}, OrderDetails: engine.OrderDetails{OrderReference: seat, Email: email}}
+	return engine.ImportItem{EventID: event, SeatIDs: []string{seat}, OrderReference: seat, Email: email}
 }
 
 // With the default deadline, in both log stores, with older snapshots, and for an event in the archive.

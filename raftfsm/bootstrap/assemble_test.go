@@ -24,7 +24,7 @@ type testPort struct {
 
 func openTestPort(t *testing.T, id string, incarnation byte, change ...func(*PortConfig)) testPort {
 	t.Helper()
-	cfg := PortConfig{Joined: Joined{Groups: 2, Voters: 3}, Self: directory.Member{NodeID: id, Incarnation: directory.ID128{incarnation}, Version: opcode.Newest}}
+	cfg := PortConfig{Groups: 2, Voters: 3, Self: directory.Member{NodeID: id, Incarnation: directory.ID128{incarnation}, Version: opcode.Newest}}
 	for _, c := range change {
 		c(&cfg)
 	}

@@ -183,7 +183,7 @@ func TestBlocksReuseTheMemoryOfPrefixes(t *testing.T) {
 	var claims []Envelope
 	for i := range 4 * blockSize {
 		seat := uint32(i - i/blockSize) // the first of a block is as the last one before
-		terms := boxoffice.EventTerms{HoldTerms: boxoffice.HoldTerms{Types: []boxoffice.TicketType{{Name: "child", Count: 1, OfSeat: true, Seat: seat}}}}
+		terms := boxoffice.EventTerms{Types: []boxoffice.TicketType{{Name: "child", Count: 1, OfSeat: true, Seat: seat}}}
 		terms.Discount.Percent = seat % 3
 		claims = append(claims, Envelope{
 			Cmd:   &shard.Hold{Seats: []uint32{seat}, Holder: []byte("ada"), Key: inventory.Key{Hash: [16]byte{1}}},

@@ -102,7 +102,7 @@ func everyCommand() []Envelope {
 		}},
 		{Cmd: &waitroom.Join{Room: 1, Entrants: []waitroom.Entrant{{ID: [16]byte{2, 15: 3}, Lane: 4, Wanted: waitroom.Nights{Low: 0x00210005}}, {ID: [16]byte{6}}}}},
 		{Cmd: &waitroom.Leave{Room: 1, Ticket: 2}},
-		{Cmd: &waitroom.Enter{TicketRef: waitroom.TicketRef{Room: 1, Ticket: 2}, Event: 3}},
+		{Cmd: &waitroom.Enter{Room: 1, Ticket: 2, Event: 3}},
 		{Cmd: &waitroom.Set{Room: 1, Mask: 31, MaxActive: 2, NewPerMinute: 3, Pace: 4, State: waitroom.Draining, Reason: "a storm"}},
 		{Cmd: &waitroom.Admit{Limit: 4096}},
 		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{3}, TTL: 1000, Holder: []byte("b"), Admitted: true, Key: key}, Admission: waitroom.TicketRef{Room: 1, Ticket: 2}},
@@ -174,7 +174,7 @@ func everyCommand() []Envelope {
 		{Cmd: &shard.CancelSeats{Event: 1, Booking: 2, Keep: 3, Key: key}},
 		{Cmd: &shard.Pay{Event: 1, Hold: 2, Method: []byte("cash"), Options: []byte("{}"), Seller: "till 2", Key: key}},
 		{Cmd: &shard.Reject{Event: 1, Key: key, Reason: []byte("taken")}, FormerKey: &[16]byte{9}},
-		{Cmd: &shard.RecordDispute{Report: dispute.Report{Payment: dispute.Payment{Event: 1, Booking: 2}, ID: "dp_1", Status: dispute.Lost, Amount: 3, Reason: "fraudulent"}, Cancel: true, Key: key}},
+		{Cmd: &shard.RecordDispute{Event: 1, Booking: 2, ID: "dp_1", Status: dispute.Lost, Amount: 3, Reason: "fraudulent", Cancel: true, Key: key}},
 		{Cmd: &Skip{Index: 1 << 40, Position: 2, Term: 3}},
 		{Cmd: &directory.SetBackupID{ID: directory.ID128{1, 2}}},
 		{Cmd: &group.Erase{Event: 1, Items: []group.EraseItem{{Kind: group.EraseBooking, Number: 2, Holder: group.Pseudonym{3}}}}},
@@ -225,16 +225,16 @@ func everyCommand() []Envelope {
 		{Cmd: &waitroom.JoinInvited{Room: 1, Marked: true, Wide: true, Invitees: []waitroom.Invitee{{Entrant: marked, Code: "season17", Holder: "ada"}}}},
 		{Cmd: &shard.CancelSeats{Event: 1, Booking: 2, Keep: 3, KeepByNight: []int64{1, 0, 2}, Key: key}},
 		{Cmd: &waitroom.OpenRoom{ID: "a", Event: 1, Config: waitroom.Config{Standalone: true, PerHolder: 2, Guarantee: true}}},
-		{Cmd: &waitroom.Visit{TicketRef: waitroom.TicketRef{Room: 1, Ticket: 2}, Event: 3, Session: 4, Idle: 5}},
+		{Cmd: &waitroom.Visit{Room: 1, Ticket: 2, Event: 3, Session: 4, Idle: 5}},
 		{Cmd: &boxoffice.ChangeEvent{Event: 1, Room: &boxoffice.RoomChange{
 			Open: []byte("a"), Others: []boxoffice.RoomEvent{{Event: 2, IfVersion: 3, From: 4, To: 5, PerHolder: 6}}, Text: []byte("b"),
 		}}},
 		{Cmd: &shard.Claim{Items: []inventory.Item{{Event: 1, Seats: []uint32{3}}}, TTL: 1000, Holder: []byte("b"), Override: true}},
 		{Cmd: &shard.Restrict{Event: 1, Seats: []uint32{2}, Override: true}},
-		{Cmd: &waitroom.AdjustPace{Room: 1, From: 2, To: 3, Pacing: waitroom.Pacing{Bottleneck: waitroom.SlowShop, Reports: waitroom.ReportsStopped}}},
+		{Cmd: &waitroom.AdjustPace{Room: 1, From: 2, To: 3, Bottleneck: waitroom.SlowShop, Reports: waitroom.ReportsStopped}},
 		{
 			Cmd:   &shard.Claim{Items: []inventory.Item{{Event: 1, Best: &seating.Best{Quantity: 1}}}, TTL: 1000, Holder: []byte("b"), Same: true, Adjacent: []uint32{2, 3}},
-			Terms: &boxoffice.Terms{Events: []boxoffice.EventTerms{{Event: 1, HoldTerms: boxoffice.HoldTerms{Package: &boxoffice.PackageShare{First: true, Off: 4, Total: 5}}}}},
+			Terms: &boxoffice.Terms{Events: []boxoffice.EventTerms{{Event: 1, Package: &boxoffice.PackageShare{First: true, Off: 4, Total: 5}}}},
 		},
 		{Cmd: &directory.Isolate{Provisional: true}},
 		{Cmd: &waitroom.Admit{Limit: 9, Shared: true, Entropy: waitroom.Entropy{1, 31: 2}}},
@@ -256,7 +256,7 @@ var design = directory.DraftContent{
 }
 
 // reduced is the terms of a claim for a child.
-var reduced = &boxoffice.Terms{Events: []boxoffice.EventTerms{{Event: 1, Settings: 2, HoldTerms: boxoffice.HoldTerms{Types: []boxoffice.TicketType{{Name: "child", Count: 1, OfSeat: true, Seat: 3}}}}}}
+var reduced = &boxoffice.Terms{Events: []boxoffice.EventTerms{{Event: 1, Settings: 2, Types: []boxoffice.TicketType{{Name: "child", Count: 1, OfSeat: true, Seat: 3}}}}}
 
 func entryOf(cmds ...Envelope) []byte {
 	buf := Begin(nil)

@@ -67,7 +67,7 @@ type claimMemory struct {
 
 // NewReader returns a Reader for commands that are encoded in buf without an entry around them.
 func NewReader(buf []byte, commands uint32) Reader {
-	return Reader{Reader: wire.Reader{Buf: buf}, Head: Head{Count: commands}}
+	return Reader{Buf: buf, Head: Head{Count: commands}}
 }
 
 // Open verifies the entry's checksum and version, and reads its head.

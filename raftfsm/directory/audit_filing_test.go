@@ -16,7 +16,7 @@ import (
 )
 
 func filingOf(origin, sequence uint64, result string) AuditFiling {
-	return AuditFiling{Entry: audit.Entry{ID: audit.ID{Origin: origin, Sequence: sequence}, Action: fmt.Sprint(origin, "/", sequence)}, Result: result}
+	return AuditFiling{ID: audit.ID{Origin: origin, Sequence: sequence}, Action: fmt.Sprint(origin, "/", sequence), Result: result}
 }
 
 // throughSnapshot returns a directory with the audit log of d, which it encodes and decodes.

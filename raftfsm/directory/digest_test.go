@@ -4,7 +4,7 @@ import "testing"
 
 func TestDigestCoversAllFieldsOfAPlacement(t *testing.T) {
 	sum := func(change func(*Placement)) uint64 {
-		p := &Placement{Group: 1, PlaceEvent: PlaceEvent{Series: "s", SeriesNo: 1, By: Scope{"a"}}}
+		p := &Placement{Group: 1, Series: "s", SeriesNo: 1, By: Scope{"a"}}
 		p.Create.ID = "a:2026-01-01"
 		p.Create.OffsaleAt = 1000
 		change(p)

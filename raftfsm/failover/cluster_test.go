@@ -53,7 +53,7 @@ func (s slowStable) SetUint64(key []byte, value uint64) error {
 
 // newCluster starts the voters, and waits until one of them has led for a while.
 func newCluster(t *testing.T, voters int) *cluster {
-	c := &cluster{t: t, replicas: map[string]*replica{}, network: network{ports: map[string]*port{}, dropped: map[[2]string]bool{}}}
+	c := &cluster{t: t, replicas: map[string]*replica{}, ports: map[string]*port{}, dropped: map[[2]string]bool{}}
 	var servers raft.Configuration
 	for i := range voters {
 		id := fmt.Sprint("n", i)

@@ -16,7 +16,7 @@ func TestRecoverMakesLostEventsAnew(t *testing.T) {
 	m := machine.New(0, 4).(*machine.Directory)
 	for i := range uint16(5) {
 		id := fmt.Sprintf("hall:2026-01-%02d", i+1)
-		m.Dir.PutPlacement(&directory.Placement{PlaceEvent: directory.PlaceEvent{Create: shard.CreateEvent{ID: id}}, Group: 1 + i%4, Active: true})
+		m.Dir.PutPlacement(&directory.Placement{Create: shard.CreateEvent{ID: id}, Group: 1 + i%4, Active: true})
 	}
 	folder := &storedReplica{groups: []*storedGroup{{m: m}}}
 	for range 4 {
@@ -57,7 +57,7 @@ func TestRecoverFinishesDeletionOfAnIDInUse(t *testing.T) {
 		seats.State.Apply(1, &shard.ChartChunk{Sum: sum, Blob: sum, Seats: 1, Size: 1, Data: []byte("x")}, &out)
 		seats.State.Apply(1, &shard.CreateEvent{ID: next.ID, Chart: sum, Secret: [32]byte{secret}}, &out)
 		m.Dir.RestoreDeletion(directory.Deletion{EventID: next.ID, At: 2})
-		m.Dir.PutPlacement(&directory.Placement{PlaceEvent: directory.PlaceEvent{Create: next}, Group: 1, Active: true})
+		m.Dir.PutPlacement(&directory.Placement{Create: next, Group: 1, Active: true})
 		r := &Folder{Machines: []machine.Machine{m, seats}, in: &inspection{replicas: []*storedReplica{{groups: []*storedGroup{{m: m}, {m: seats}}}}}}
 		warnings := r.FinishDeletions()
 		lost := r.DropMissingEvents()

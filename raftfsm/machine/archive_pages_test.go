@@ -99,11 +99,11 @@ func (s *shop) sell(event uint32, bookings int) {
 		}
 
 		types := []boxoffice.TicketType{{Name: "member", Count: 3}}
-		claim.Terms = &boxoffice.Terms{Events: []boxoffice.EventTerms{{Event: event, HoldTerms: boxoffice.HoldTerms{Types: types}}}}
+		claim.Terms = &boxoffice.Terms{Events: []boxoffice.EventTerms{{Event: event, Types: types}}}
 		order.Email = fmt.Sprintf("buyer%d@example.org", n)
 		order.BuyerName = []string{"Ada Byron", "Ada King", "Ben King"}[n%3]
 		pay := shard.Pay{Event: event, Hold: s.apply(claim), Amount: 120_00, Currency: euro, Method: []byte("cash"), Seller: fmt.Sprint("till ", n%2)}
-		s.do(&boxoffice.PayPrepaid{PayOrder: boxoffice.PayOrder{Pay: pay, Order: order}, Payment: fmt.Appendf(nil, "payment-%012d", n)})
+		s.do(&boxoffice.PayPrepaid{Pay: pay, Order: order, Payment: fmt.Appendf(nil, "payment-%012d", n)})
 	}
 }
 

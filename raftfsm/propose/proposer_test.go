@@ -64,7 +64,7 @@ func newBenchOf(t *testing.T, m machine.Machine, s *shard.State) *bench {
 	b.Proposer = &Proposer{
 		leads: func() bool { return b.leads }, term: func() uint64 { return b.term }, committed: func() uint64 { return f.Applied() + b.ahead }, fsm: f, clock: clock,
 		bootNow: func() time.Duration { return b.boot }, began: func() time.Duration { return b.boot }, lease: newLease(time.Second, 0),
-		entries: results, limit: 100, intake: intake{wakeAt: 1}, observer: noObserver{},
+		entries: results, limit: 100, wakeAt: 1, observer: noObserver{},
 		wake: make(chan struct{}, 1), claimed: make(map[uint32]*claims),
 	}
 	b.earlyCredit.Store(maxEarlyCredit)

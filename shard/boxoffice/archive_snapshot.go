@@ -78,7 +78,7 @@ func (a *archivedFile) writeBlocks(w *frame.Writer, event uint32, id string) {
 // The file is parsed only if its event is in memory, or if something that was derived from it is out of date.
 func (o *Office) readEvicted(r *frame.Reader) frame.Kind {
 	// Read and validate the summary.
-	a := &archivedFile{fileSummary: fileSummary{rareSummary: new(rareSummary)}}
+	a := &archivedFile{rareSummary: new(rareSummary)}
 	event := r.U32()
 	indexVersion := r.U64()
 	err := fields.Read(r.Str(maxFrame), &a.fileSummary)

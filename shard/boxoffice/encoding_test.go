@@ -52,7 +52,7 @@ var encodings = []struct {
 	{&QueueMail{Event: 1, Bookings: []uint32{2}, Resend: true, Key: inventory.Key{Hash: [16]byte{3}}}, "0101020103"},
 	{&ChangeVouchers{List: []Voucher{{Code: "A", Limits: VoucherLimits{Until: 1, Tickets: 3, PerUse: 4}}}}, "000000010d00000001410000000000000000020304"},
 	{&SetPartyTerms{Event: 1, Party: 2, Terms: Terms{Events: []EventTerms{{
-		Event: 1, Settings: 3, HoldTerms: HoldTerms{Types: []TicketType{{Name: "c", Count: 4}}, Voucher: "V", Discount: Discount{Listed: true, Percent: 6}},
+		Event: 1, Settings: 3, Types: []TicketType{{Name: "c", Count: 4}}, Voucher: "V", Discount: Discount{Listed: true, Percent: 6},
 		VoucherUses: 5, Limits: VoucherLimits{Until: 1, Tickets: 7, PerUse: 8}, Tickets: 9,
 	}}}}, "0102" + strings.Repeat("00", 48) + "010103" + "010163040000" + "01560500" + "010006" + "02070809"},
 	{&ChangeTickets{
@@ -108,7 +108,7 @@ var encodings = []struct {
 	}}, strings.Repeat("00", 71) + "01" + "0100000000000000" + "040601" + "0104010501060107" + "08"},
 	{&ChangeNights{Revisions: []uint32{0, 7}}, strings.Repeat("00", 62) + "020007"},
 	{&ChangeNights{Revision: 1, Stay: &Stay{
-		Added:     []AddedNight{{Arrival: Arrival{Night: ChangeTickets{Action: ActionExchange}}, Model: 2, Copies: []Model{{Key: 3, Pass: 4}}}},
+		Added:     []AddedNight{{Night: ChangeTickets{Action: ActionExchange}, Model: 2, Copies: []Model{{Key: 3, Pass: 4}}}},
 		Transfers: []int64{5}, Fees: 6, Issue: 8,
 	}}, strings.Repeat("00", 63) + "010101" + "03000000000002" + "00000000" + "02010304" + "010a0c08"},
 	{&ChangeNights{Stay: &Stay{Vouchers: []StayVoucher{{Event: 1, Booking: 2, Tickets: 3, Voucher: Voucher{Code: "v"}}}}},
@@ -122,7 +122,7 @@ var encodings = []struct {
 		{From: Subscription{3, 4, 5}, Holder: []byte("h"), Places: []WantedPlace{{Codes: []uint32{6}, Type: "t"}}, TypesDropped: true},
 	}}, "01020103040501680100000000010601740101"},
 	{&ChangeHold{Terms: EventTerms{HoldTerms: HoldTerms{Counter: &CounterSale{}}}}, strings.Repeat("00", 85) + "01"},
-	{&SetPartyTerms{Terms: Terms{Events: []EventTerms{{HoldTerms: HoldTerms{Counter: &CounterSale{Waived: []string{"f"}}}}}}}, strings.Repeat("00", 50) + "01" + strings.Repeat("00", 13) + "01010166"},
+	{&SetPartyTerms{Terms: Terms{Events: []EventTerms{{Counter: &CounterSale{Waived: []string{"f"}}}}}}, strings.Repeat("00", 50) + "01" + strings.Repeat("00", 13) + "01010166"},
 	{&GiveBack{Event: 1, Booking: 2, Seats: []uint32{3}, Has: []Place{{Seat: 3, Amount: 4000}}, Key: inventory.Key{Hash: [16]byte{6}, Print: [32]byte{7}}}, "010201030103c03e00000600000000000000000000000000000007"},
 	{&TakeBack{Event: 1, Booking: 2, Seats: []uint32{3, inventory.AreaCode(0, 2)}, Key: inventory.Key{Hash: [16]byte{6}, Print: [32]byte{7}}}, "0102020382808080080600000000000000000000000000000007"},
 	{&CheckIn{Ticket: TicketRef{Event: 1, Booking: 2, Code: 3}, Door: "north", At: 4, Once: [16]byte{5}}, "010203056e6f7274680805"},
@@ -136,7 +136,7 @@ var encodings = []struct {
 	{&PayOrder{Order: Order{BuyerName: "b", Terms: []string{"/t"}}}, "00000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000016201022f74"},
 	{&PayOrder{Order: Order{BuyerName: "b", Terms: []string{"/t"}}, CopiedFrom: "h"}, "00000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000016201022f7400000168"},
 	{&ChangeOrder{Change: OrderChange{SetBuyerName: true, Order: Order{BuyerName: "b"}}}, "00000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000010162"},
-	{&ImportBookings{Event: 1, Items: []ImportedBooking{{Import: shard.Import{Seats: []uint32{2, 3}, Holder: []byte("h"), Sale: inventory.Sale{Amount: 4, Currency: [3]byte{'E', 'U', 'R'}, Payment: []byte("p")}}, BookedAt: 5, Order: Order{Reference: "r"}}}}, "010102020301680a0845555201700172"},
+	{&ImportBookings{Event: 1, Items: []ImportedBooking{{Seats: []uint32{2, 3}, Holder: []byte("h"), Sale: inventory.Sale{Amount: 4, Currency: [3]byte{'E', 'U', 'R'}, Payment: []byte("p")}, BookedAt: 5, Order: Order{Reference: "r"}}}}, "010102020301680a0845555201700172"},
 }
 
 func TestEncodingsDoNotChange(t *testing.T) {

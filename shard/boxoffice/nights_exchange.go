@@ -179,7 +179,7 @@ func (c *ChangeNights) recordFor(o *Office, now int64, a *Arrival, aside uint32)
 
 	// The record must have the fees and taxes that its tickets were priced with, even if the settings have changed during the
 	// payment. Instead names the earlier hold whose prices apply.
-	terms := EventTerms{Event: to.Event, HoldTerms: HoldTerms{Counter: a.Counter}, Instead: aside}
+	terms := EventTerms{Event: to.Event, Counter: a.Counter, Instead: aside}
 	if c.Stay != nil {
 		terms.Package = new(PackageShare) // marks a later night of a stay, which has no fees per booking
 	}

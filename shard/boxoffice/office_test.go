@@ -39,7 +39,7 @@ func newWorld(t *testing.T) *world {
 // do applies a command of the office.
 func (w *world) do(c Command) shard.Result {
 	w.Helper()
-	out := shard.Result{Outcome: inventory.Outcome{Now: w.s.Advance(w.now)}}
+	out := shard.Result{Now: w.s.Advance(w.now)}
 	w.o.Apply(w.now, c, &out)
 	w.o.After(w.now)
 	w.check()
@@ -142,7 +142,7 @@ func TestChangeEventIsRepeatable(t *testing.T) {
 
 func TestVouchersAreUsedUp(t *testing.T) {
 	w := newWorld(t)
-	terms := &Terms{Events: []EventTerms{{Settings: 1, HoldTerms: HoldTerms{Voucher: "SUMMER"}, VoucherUses: 2}}}
+	terms := &Terms{Events: []EventTerms{{Settings: 1, Voucher: "SUMMER", VoucherUses: 2}}}
 	a, err := w.hold(terms, 1)
 	if err != nil {
 		t.Fatal(err)

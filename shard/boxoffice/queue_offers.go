@@ -72,7 +72,7 @@ func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
 	o.seats.Own(q.Event).MarkPending(q.Hold)
 	o.seats.Own(q.Event).MarkHold(q.Hold, q.Mark)
 	if len(q.Types) > 0 || byLine {
-		o.storeTerms(now, q.Hold, &EventTerms{Event: q.Event, HoldTerms: HoldTerms{Types: q.Types}})
+		o.storeTerms(now, q.Hold, &EventTerms{Event: q.Event, Types: q.Types})
 	}
 	return nil
 }

@@ -11,7 +11,7 @@ import (
 // TestTermsAreForgotten: the terms of an ended hold go after the hold itself, and those of a booking stay.
 func TestTermsAreForgotten(t *testing.T) {
 	w := newWorld(t)
-	terms := &Terms{Events: []EventTerms{{Settings: 1, HoldTerms: HoldTerms{Types: []TicketType{{Name: "child", Count: 1}}, Voucher: "SUMMER"}}}}
+	terms := &Terms{Events: []EventTerms{{Settings: 1, Types: []TicketType{{Name: "child", Count: 1}}, Voucher: "SUMMER"}}}
 	for range 300 {
 		n, err := w.hold(terms, 1)
 		if err != nil {

@@ -23,7 +23,7 @@ func TestUsedUpVoucherIsNotRecounted(t *testing.T) {
 	for name, series := range map[string]uint64{"event": 0, "series": 7} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)
-			terms := &Terms{Events: []EventTerms{{HoldTerms: HoldTerms{Voucher: "V"}, VoucherUses: uses, Limits: VoucherLimits{Series: series}}}}
+			terms := &Terms{Events: []EventTerms{{Voucher: "V", VoucherUses: uses, Limits: VoucherLimits{Series: series}}}}
 			terms.Events[0].SetTickets(1)
 			for seat := range uint32(uses) {
 				if _, err := w.hold(terms, seat); err != nil {

@@ -87,7 +87,7 @@ func (o *Office) noteOffer(now int64, f *file, party uint32, record partyRecord)
 		}
 		o.worked += len(f.terms.byVoucher[asked.Voucher]) / usesInWork
 		if _, err := o.refuseVoucher(now, &asked, 0); err != nil {
-			asked = EventTerms{Event: asked.Event, HoldTerms: HoldTerms{Types: asked.Types, Counter: asked.Counter}}
+			asked = EventTerms{Event: asked.Event, Types: asked.Types, Counter: asked.Counter}
 			record.VoucherLost = true
 		}
 	}

@@ -194,7 +194,7 @@ func (m *world) held(event, hold uint32) bool {
 func TestSessionEndsWithAPrepaidBooking(t *testing.T) {
 	m, hold := shopping(t)
 	pay := commandtest.Pay(0, hold.Number).Cmd.(*shard.Pay)
-	res := m.ok(group.Envelope{Cmd: &boxoffice.PayPrepaid{PayOrder: boxoffice.PayOrder{Pay: *pay}, Payment: []byte("p1")}})
+	res := m.ok(group.Envelope{Cmd: &boxoffice.PayPrepaid{Pay: *pay, Payment: []byte("p1")}})
 	if res.Checkout != shard.CheckoutCaptured || res.Number != 1 {
 		t.Errorf("%+v", res)
 	}

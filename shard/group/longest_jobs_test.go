@@ -76,7 +76,7 @@ var jobs = map[string]func(r *run, n int){
 		for part := range slices.Chunk(seats(0, n), 24*seating.MaxSeatsPerHold) { // as many as fit into a command
 			c := new(boxoffice.ImportBookings)
 			for one := range slices.Chunk(part, seating.MaxSeatsPerHold) {
-				c.Items = append(c.Items, boxoffice.ImportedBooking{Import: shard.Import{Seats: one, Holder: []byte("old")}, Order: boxoffice.Order{Reference: fmt.Sprint(one[0])}})
+				c.Items = append(c.Items, boxoffice.ImportedBooking{Seats: one, Holder: []byte("old"), Order: boxoffice.Order{Reference: fmt.Sprint(one[0])}})
 			}
 			r.must(c)
 		}

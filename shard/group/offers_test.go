@@ -92,7 +92,7 @@ func TestOfferAcceptedAtTheLastMomentCanBePaid(t *testing.T) {
 func TestEndedEventsForgetTheirAdmissions(t *testing.T) {
 	for _, end := range []opcode.Command{&boxoffice.CancelEvent{}, &boxoffice.DeleteEvent{ID: "event 0"}} {
 		r := ballot(t)
-		r.must(&waitroom.SetContact{TicketRef: waitroom.TicketRef{Ticket: 1}, Contact: waitroom.Contact{Email: "a@example.org"}})
+		r.must(&waitroom.SetContact{Ticket: 1, Contact: waitroom.Contact{Email: "a@example.org"}})
 		r.must(&shard.Release{Hold: 1})
 		r = r.restored()
 		news := r.State.Feed(0, 1, nil)[0]

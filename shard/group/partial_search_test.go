@@ -54,7 +54,7 @@ func TestInterruptedSearchEndsWithTheSameOffer(t *testing.T) {
 	if r.admitStep() != 0 {
 		t.Fatal("the search of all nights is in one entry")
 	}
-	change := &waitroom.SetRequest{TicketRef: waitroom.TicketRef{Ticket: 1}, Request: new(ranked(2, 0)).Pack()}
+	change := &waitroom.SetRequest{Ticket: 1, Request: new(ranked(2, 0)).Pack()}
 	if err := r.apply(change).Err; !errors.Is(err, waitroom.ErrNotWaiting) {
 		t.Errorf("a change of the request during its search: %v", err)
 	}

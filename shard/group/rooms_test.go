@@ -146,7 +146,7 @@ func TestAdmittedClaimAfterTheSession(t *testing.T) {
 	m := newWorld(t, cfg)
 	m.ok(commandtest.Join(1, 2))
 	m.admit()
-	res := m.ok(group.Envelope{Cmd: &waitroom.Enter{TicketRef: waitroom.TicketRef{Ticket: 1}, Event: 0}})
+	res := m.ok(group.Envelope{Cmd: &waitroom.Enter{Ticket: 1, Event: 0}})
 	if res.Expires != m.at+cfg.Session {
 		t.Errorf("the session ends at %d, it began at %d", res.Expires, m.at)
 	}
@@ -154,7 +154,7 @@ func TestAdmittedClaimAfterTheSession(t *testing.T) {
 	m.ok(commandtest.AdmittedHold(1, 0, 1))
 	m.refused(waitroom.ErrSessionOver, commandtest.AdmittedHold(1, 0, 2))
 	m.refused(waitroom.ErrLapsed, commandtest.AdmittedClaim(2, inventory.Item{Event: 0, Seats: []uint32{2}}))
-	m.refused(waitroom.ErrSessionOver, group.Envelope{Cmd: &waitroom.Enter{TicketRef: waitroom.TicketRef{Ticket: 1}, Event: 0}})
+	m.refused(waitroom.ErrSessionOver, group.Envelope{Cmd: &waitroom.Enter{Ticket: 1, Event: 0}})
 	if st := m.State.Event(0).Status(1); st != inventory.Held {
 		t.Errorf("the seat that was taken in time is %v", st)
 	}

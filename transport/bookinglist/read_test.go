@@ -27,11 +27,11 @@ func TestReadsTheSameInAllForms(t *testing.T) {
 	want := []engine.ImportItem{
 		{
 			EventID: "hall:2030-01-05", SeatIDs: []string{"A-1", "A-2"}, BookedAt: time.Date(2029, 11, 30, 18, 5, 0, 0, time.UTC), Amount: &engine.Money{Amount: 123450, Currency: "EUR"}, PaymentID: "pay 7",
-			OrderDetails: engine.OrderDetails{OrderReference: "1001", Email: "ann@example.org", Names: map[string]string{"A-1": "Ann Lee", "A-2": "Zoë Lee"}, Metadata: map[string]any{"Source": "web"}},
+			OrderReference: "1001", Email: "ann@example.org", Names: map[string]string{"A-1": "Ann Lee", "A-2": "Zoë Lee"}, Metadata: map[string]any{"Source": "web"},
 		},
 		{
 			EventID: "hall:2030-01-05", SeatIDs: []string{"B-3"}, BookedAt: time.Date(2029, 12, 1, 0, 0, 0, 0, time.UTC), Amount: &engine.Money{Amount: 4200, Currency: "EUR"},
-			OrderDetails: engine.OrderDetails{OrderReference: "1002", Names: map[string]string{"B-3": "Bob"}},
+			OrderReference: "1002", Names: map[string]string{"B-3": "Bob"},
 		},
 	}
 	for name, text := range map[string]string{

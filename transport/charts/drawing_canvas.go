@@ -145,7 +145,7 @@ type drawnList[T any] struct {
 // readDrawnList reads the next value as a drawnList. It reads the list inside Reader.Aside, so that a malformed list does not reject
 // the document, and then steps past the list with Skip. readElement must not advance the reader, and so should use readAside.
 func readDrawnList[T any](r *jsonread.Reader, readElement func(*jsonread.Reader) T) drawnList[T] {
-	l := drawnList[T]{drawingSource: drawingSource{path: r.Where()}}
+	l := drawnList[T]{path: r.Where()}
 	problems := r.Aside(func() {
 		jsonread.List(r, func(r *jsonread.Reader, _ *struct{}) {
 			// Count adds this element to the document's number of drawings, and reports a problem if that number exceeds the limit.

@@ -310,7 +310,7 @@ func withText(kind mail.Kind, text string) *mail.Message {
 	ev := m.Event
 	if m.Orders != nil {
 		ev = &m.Orders[0].Events[0]
-		m.Orders[0].Tax = &tax.Breakdown{Rates: []tax.Item{{Key: tax.Key{Name: text}}}}
+		m.Orders[0].Tax = &tax.Breakdown{Rates: []tax.Item{{Name: text}}}
 	}
 	if ev != nil {
 		ev.EventID = text

@@ -63,7 +63,7 @@ func (s *redirectShop) hold(events ...string) engine.Hold {
 
 func (s *redirectShop) book(h engine.Hold, method string) error {
 	return errOf(s.e.Book(s.Context(), engine.BookRequest{
-		HoldID: h.HoldID, PaymentMethod: "stripe", PaymentOptions: redirectOptions(method), OrderDetails: engine.OrderDetails{Email: "ada@example.org"},
+		HoldID: h.HoldID, PaymentMethod: "stripe", PaymentOptions: redirectOptions(method), Email: "ada@example.org",
 	}))
 }
 

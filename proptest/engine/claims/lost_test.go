@@ -25,7 +25,7 @@ func TestLostClaimsStayOutOfTheLog(t *testing.T) {
 			claimAs := func(holder string, n int) {
 				claims := make([]*claim, n)
 				for i := range claims {
-					c := &claim{event: e, HoldRequest: engine.HoldRequest{EventID: e.id, HolderID: holder, SeatIDs: []string{"A-1", "A-2"}}}
+					c := &claim{event: e, EventID: e.id, HolderID: holder, SeatIDs: []string{"A-1", "A-2"}}
 					if e.children {
 						c.Tickets = []engine.TicketRequest{{Type: "child", SeatID: "A-2"}}
 						c.Voucher = tenth

@@ -32,9 +32,9 @@ func (s *site) newSale(t *testing.T, seed uint64) *sale {
 	venue := fmt.Sprint("venue", s.sales)
 	x.events = []*event{
 		{room: "series", settings: everything},
-		{room: "series", settings: settings{fee: 100, perHolder: 4}},
+		{room: "series", fee: 100, perHolder: 4},
 		{room: "own"},
-		{settings: settings{fee: 150, children: true, voucherUses: 1, orphans: engine.OrphansForbid}},
+		{fee: 150, children: true, voucherUses: 1, orphans: engine.OrphansForbid},
 		{},
 	}
 	for i, e := range x.events {

@@ -105,7 +105,7 @@ func (x *sale) claimSome(claims []*claim, meanwhile func()) (decided bool) {
 
 func (x *sale) newClaim(e *event) *claim {
 	d := x.dice
-	c := &claim{event: e, HoldRequest: engine.HoldRequest{EventID: e.id, HolderID: property.Pick(d, holders...)}}
+	c := &claim{event: e, EventID: e.id, HolderID: property.Pick(d, holders...)}
 	party := property.Pick(d, 1, 2, 2, 2, 3, 4)
 	kind := d.Roll(10)
 	child := property.OneIn(d, 3) && (e.children || property.OneIn(d, 5))

@@ -58,7 +58,7 @@ func (w *world) openLarge() {
 	for i := range items {
 		items[i] = engine.ImportItem{
 			EventID: w.nights[0].id, HolderID: w.unique("guest"), Areas: []engine.AreaRequest{{AreaID: "field", Quantity: 1}},
-			Amount: new(w.money(int64(1000 + i))), OrderDetails: engine.OrderDetails{OrderReference: w.unique("order")},
+			Amount: new(w.money(int64(1000 + i))), OrderReference: w.unique("order"),
 		}
 	}
 	for chunk := range slices.Chunk(items, engine.MaxImport) {

@@ -359,7 +359,7 @@ func (w *world) importBooking() {
 	o.tickets = w.wish(o, n)
 	o.nights = []*night{n}
 	o.surplus = property.Pick[int64](w, 0, 300)
-	item := engine.ImportItem{EventID: n.id, HolderID: o.holder, OrderDetails: engine.OrderDetails{OrderReference: w.unique("order")}}
+	item := engine.ImportItem{EventID: n.id, HolderID: o.holder, OrderReference: w.unique("order")}
 	item.SeatIDs, item.Areas = n.layout.request(o.tickets)
 	for _, t := range o.tickets {
 		t.amount = property.Pick[int64](w, 10000, 2500, 0)

@@ -110,7 +110,7 @@ func (w *world) sellAny(n *night) error {
 // importAny imports an older booking that has one amount for all its tickets, in any currency, or none.
 func (w *world) importAny(n *night) error {
 	item := engine.ImportItem{
-		EventID: n.id, BookedAt: time.Date(2030, 1, 5, w.Roll(24), 0, 0, 0, time.UTC), OrderDetails: engine.OrderDetails{OrderReference: w.unique("order")},
+		EventID: n.id, BookedAt: time.Date(2030, 1, 5, w.Roll(24), 0, 0, 0, time.UTC), OrderReference: w.unique("order"),
 		Amount: property.Pick(w, nil, new(w.money(10_001)), &engine.Money{Amount: 10_001, Currency: "CHF"}),
 	}
 	item.SeatIDs, item.Areas = n.layout.request(where(w.wish(nil, n), func(t *ticket) bool { return t.place.channel == "" }))

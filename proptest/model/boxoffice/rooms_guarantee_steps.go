@@ -250,7 +250,7 @@ func (h *GuaranteeHouse) importBooking() error {
 	if len(codes) == 0 || !property.OneIn(h.Dice, 3) {
 		return nil
 	}
-	b := boxoffice.ImportedBooking{Import: shard.Import{Seats: codes, Holder: []byte("old"), Override: h.override()}}
+	b := boxoffice.ImportedBooking{Seats: codes, Holder: []byte("old"), Override: h.override()}
 	b.Order.Reference = fmt.Sprint("order ", h.event().Bookings())
 	want := uint64(boxoffice.ImportNew)
 	if h.predict("", general, b.Override) != nil {

@@ -41,7 +41,7 @@ func (h *House) confirm() error {
 	b := h.holds[n]
 	want := h.refusalOfConfirm(n)
 	isLate := !h.isHeld(n)
-	c := &boxoffice.Confirm{Confirmation: shard.Confirmation{Hold: n, Amount: total(b.tickets), Currency: euro, Reference: fmt.Append(nil, "ref", n), Seller: "shop"}}
+	c := &boxoffice.Confirm{Hold: n, Amount: total(b.tickets), Currency: euro, Reference: fmt.Append(nil, "ref", n), Seller: "shop"}
 	if want == nil { // otherwise the model must keep the order of an open payment
 		h.NewKey() // advances h.Keys, from which newOrder makes a unique reference
 		c.Order = h.newOrder(b, property.OneIn(h.Dice, 2))

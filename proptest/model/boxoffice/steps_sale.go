@@ -203,7 +203,7 @@ func (h *House) importBooking() error {
 		return nil
 	}
 	b := &booking{tickets: h.priced(h.randomSeats(1 + h.Roll(2)))}
-	item := boxoffice.ImportedBooking{Import: shard.Import{Seats: codes(b.tickets), Holder: []byte("old"), Sale: inventory.Sale{Amount: total(b.tickets), Currency: euro}}}
+	item := boxoffice.ImportedBooking{Seats: codes(b.tickets), Holder: []byte("old"), Sale: inventory.Sale{Amount: total(b.tickets), Currency: euro}}
 	h.NewKey() // advances h.Keys, from which newOrder makes a unique reference
 	item.Order = h.newOrder(b, true)
 	for i := range b.tickets {

@@ -63,7 +63,7 @@ func (h *House) move() error {
 		want = inventory.ErrSeatsUnavailable
 	}
 	out, done, err := h.expect(want, &boxoffice.MoveBooking{
-		Booking: n, Hold: h.event().Booking(n).Hold, Settings: h.settings, Exchange: boxoffice.Exchange{Pairs: mv.pairs, Places: places(mv.has)},
+		Booking: n, Hold: h.event().Booking(n).Hold, Settings: h.settings, Pairs: mv.pairs, Places: places(mv.has),
 		Refund: max(-more, 0), Payment: boxoffice.Payment{Amount: max(more, 0), Currency: euro, Method: []byte("bank"), Grace: minute, TTL: 5 * minute}, Key: h.NewKey(),
 	})
 

@@ -99,7 +99,7 @@ func (h *House) usage(except uint32) (u boxoffice.Usage) {
 // currentTerms returns the terms for buying tickets with the voucher, and the error that the log must reject them with, if any.
 // replaced is a hold whose use of the voucher does not count, or 0.
 func (h *House) currentTerms(tickets int, replaced uint32) (boxoffice.EventTerms, error) {
-	terms := boxoffice.EventTerms{Settings: h.settings, HoldTerms: boxoffice.HoldTerms{Voucher: voucher}, VoucherUses: maxVoucherUses}
+	terms := boxoffice.EventTerms{Settings: h.settings, Voucher: voucher, VoucherUses: maxVoucherUses}
 	v, listed := h.vouchers[voucher]
 	terms.Limits.Tickets = voucherTickets
 	if listed {

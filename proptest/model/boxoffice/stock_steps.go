@@ -73,7 +73,7 @@ func (h *StockHouse) adjustLines(night int, deltas *units) (lines []boxoffice.Ad
 			continue
 		}
 		deltas[item] = property.Pick(h.Dice, -2, -1, 0, 1, 2, 3, 4)
-		line := boxoffice.AdjustLine{AreaDelta: boxoffice.AreaDelta{Area: uint32(item), Delta: int64(deltas[item])}}
+		line := boxoffice.AdjustLine{Area: uint32(item), Delta: int64(deltas[item])}
 		if property.OneIn(h.Dice, 3) {
 			missed := property.Pick(h.Dice, 0, 0, 0, 1) // a sale since the count
 			line.Compare = true
@@ -203,7 +203,7 @@ func (h *StockHouse) confirm() error {
 			h.forget(o)
 		}
 	}
-	c := &boxoffice.Confirm{Confirmation: shard.Confirmation{Hold: o.hold, Reference: []byte("order")}}
+	c := &boxoffice.Confirm{Hold: o.hold, Reference: []byte("order")}
 	return h.run(what, want, c, func(out *shard.Result) {
 		o.state = orderSold
 		o.booking = out.Number

@@ -41,7 +41,7 @@ func (x *Run) disputePayment() error {
 	// Advance the payment's dispute by a stage.
 	switch paid.chargeback.Status {
 	case 0: // there is no dispute yet
-		paid.chargeback = dispute.Report{Payment: dispute.Payment{Event: checkout.Event, Booking: checkout.Booking}, ID: "dp", Amount: property.Pick(x.Dice, paid.captured, paid.captured/2+1, 1)}
+		paid.chargeback = dispute.Report{Event: checkout.Event, Booking: checkout.Booking, ID: "dp", Amount: property.Pick(x.Dice, paid.captured, paid.captured/2+1, 1)}
 		if checkout.Booking == 0 {
 			paid.chargeback.Hold, paid.chargeback.Try = checkout.Hold, checkout.Try
 		}

@@ -190,7 +190,7 @@ func (t *fakeProvider) notify(d *deposit, essential bool) {
 	}
 	t.x.tally["notices made"]++
 	t.x.notices = append(t.x.notices, pendingNotice{
-		Notice: payment.Notice{ID: fmt.Sprint("evt_", t.x.tally["notices made"]), Charge: d.charge, Payment: d.payment(t.reportsRefunded)}, essential: essential,
+		ID: fmt.Sprint("evt_", t.x.tally["notices made"]), Charge: d.charge, Payment: d.payment(t.reportsRefunded), essential: essential,
 	})
 }
 

@@ -89,7 +89,7 @@ func (m *Model) compareInvitations(rs *waitroom.Rooms) error {
 	r := rs.Room(m.No)
 	var want, got []waitroom.InvitationInfo
 	for _, v := range m.Invitations {
-		info := waitroom.InvitationInfo{Invitation: waitroom.Invitation{Code: v.Text, Seats: v.Seats}, Holder: v.Holder, Ticket: v.Ticket}
+		info := waitroom.InvitationInfo{Code: v.Text, Seats: v.Seats, Holder: v.Holder, Ticket: v.Ticket}
 		want = append(want, info)
 		if found, ok := r.Invitation(normalizeCode(v.Text)); !ok || found != info {
 			return fmt.Errorf("invitation %q is %+v, model %+v", v.Text, found, info)

@@ -67,13 +67,13 @@ func (x *Run) request(m *Model) waitroom.PackedRequest {
 
 func (x *Run) setRequest() error {
 	no, m := x.room()
-	c := &waitroom.SetRequest{TicketRef: waitroom.TicketRef{Room: no, Ticket: x.ticket(m, waitroom.InLobby, waitroom.Waiting)}, Request: x.request(m)}
+	c := &waitroom.SetRequest{Room: no, Ticket: x.ticket(m, waitroom.InLobby, waitroom.Waiting), Request: x.request(m)}
 	return x.apply(c, m, func() error { return m.SetRequest(c.Ticket, x.packed[c.Request]) })
 }
 
 func (x *Run) setContact() error {
 	no, m := x.room()
-	c := &waitroom.SetContact{TicketRef: waitroom.TicketRef{Room: no, Ticket: x.ticket(m, waitroom.InLobby, waitroom.Waiting, waitroom.Admitted)}}
+	c := &waitroom.SetContact{Room: no, Ticket: x.ticket(m, waitroom.InLobby, waitroom.Waiting, waitroom.Admitted)}
 	c.Contact.Email = property.Pick(x.Dice, "a@example.com", "b@example.com", "")
 	return x.apply(c, m, func() error { return m.SetContact(c.Ticket, c.Contact.Email != "") })
 }

@@ -63,7 +63,7 @@ func (x *Run) grantOne(no uint32, m *Model) {
 	if x.stock.Holds > 0 && property.OneIn(x.Dice, 8) {
 		h.Hold = uint32(1 + x.Roll(int(x.stock.Holds)))
 	} else {
-		h = x.stock.newHold(Grant{Pool: Pool{Event: h.Event}})
+		h = x.stock.newHold(Grant{Event: h.Event})
 	}
 	x.noteHold(no, m, ticket, h)
 }
@@ -87,7 +87,7 @@ func (x *Run) grantMany() error {
 	}
 	n := x.ticket(m, waitroom.InShop)
 	for range 60 + x.Roll(10) {
-		x.noteHold(no, m, n, x.stock.newHold(Grant{Pool: Pool{Event: m.Events[0]}}))
+		x.noteHold(no, m, n, x.stock.newHold(Grant{Event: m.Events[0]}))
 	}
 	return nil
 }

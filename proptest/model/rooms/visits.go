@@ -39,7 +39,7 @@ func (m *Model) Visit(now int64, c *waitroom.Visit) (int64, error) {
 // visit lets a few browsers show one admission.
 func (x *Run) visit() error {
 	no, m := x.room()
-	c := &waitroom.Visit{TicketRef: waitroom.TicketRef{Room: no, Ticket: x.ticket(m, waitroom.Admitted, waitroom.InShop)}, Event: x.event(m)}
+	c := &waitroom.Visit{Room: no, Ticket: x.ticket(m, waitroom.Admitted, waitroom.InShop), Event: x.event(m)}
 	for range 1 + x.Roll(3) {
 		c.Session = uint64(x.Roll(3))
 		c.Idle = property.Pick[int64](x.Dice, 0, 1, 300, 1_500, 10_000, longestIdle)

@@ -87,7 +87,7 @@ func (g *gen) someCheckout() *ModelCheckout {
 func (g *gen) anyReport() Op {
 	k := g.someCheckout()
 	if k == nil || property.OneIn(g.Dice, 30) {
-		return g.reportFor(&ModelCheckout{CheckoutInfo: shard.CheckoutInfo{Number: uint32(len(g.m.Checkouts) + g.Roll(3))}}, shard.ReportCaptured)
+		return g.reportFor(&ModelCheckout{Number: uint32(len(g.m.Checkouts) + g.Roll(3))}, shard.ReportCaptured)
 	}
 	return g.reportFor(k, shard.Report(1+g.Roll(7)))
 }

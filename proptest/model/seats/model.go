@@ -81,7 +81,7 @@ func NewModel() *Model {
 
 // Apply runs a command and returns the expected result.
 func (m *Model) Apply(now int64, op Op) shard.Result {
-	out := shard.Result{Outcome: inventory.Outcome{Now: now}}
+	out := shard.Result{Now: now}
 	switch c := op.(type) {
 	case *shard.Hold:
 		m.hold(now, c, &out)

@@ -243,7 +243,7 @@ func (m *Model) sellPaid(now int64, e *ModelEvent, k *ModelCheckout, h *ModelHol
 	})
 
 	// A retry of the Pay command now gets the booking as its result.
-	answer := shard.Result{Outcome: inventory.Outcome{Now: now, Event: e.No, Number: k.Booking, Token: e.token(h.Number), Version: e.Version()}}
+	answer := shard.Result{Now: now, Event: e.No, Number: k.Booking, Token: e.token(h.Number), Version: e.Version()}
 	e.remember(now, &key, &answer)
 }
 
@@ -325,7 +325,7 @@ func (m *Model) onDeclined(now int64, e *ModelEvent, k *ModelCheckout, c *shard.
 	m.endBundles(now)
 
 	// A retry of the Pay command now gets the decline, which a Count of 1 marks.
-	answer := shard.Result{Outcome: inventory.Outcome{Now: now, Event: e.No, Count: 1}}
+	answer := shard.Result{Now: now, Event: e.No, Count: 1}
 	e.answerHold(h, 0, &answer)
 	e.remember(now, &key, &answer)
 }

@@ -31,7 +31,7 @@ func NewRun(d property.Dice) (*Run, error) {
 // newRun returns a run without events. By default the run never restores a backup, because that would break a simulation in which the run
 // is only one part. To allow restores, the caller creates the map x.highest.
 func newRun(d property.Dice) *Run {
-	return &Run{gen: gen{Dice: d, m: NewModel()}, state: shard.New(), now: runStart, stamp: runStart}
+	return &Run{Dice: d, m: NewModel(), state: shard.New(), now: runStart, stamp: runStart}
 }
 
 func (x *Run) addEvents() error {

@@ -29,18 +29,18 @@ func sampleResults() (all []command.Result) {
 		{Outcome: inventory.Outcome{Granted: []inventory.Granted{}}},
 		{Outcome: inventory.Outcome{Now: -1, Expires: -2}},
 		{Checkout: shard.CheckoutPaying},
-		{Outcome: inventory.Outcome{Err: shard.ErrOtherPayment, Number: 7, Replayed: true}, Checkout: shard.CheckoutUncollected},
+		{Err: shard.ErrOtherPayment, Number: 7, Replayed: true, Checkout: shard.CheckoutUncollected},
 	} {
 		all = append(all, command.Result{Result: r})
 	}
 	return append(all,
-		command.Result{Result: shard.Result{Outcome: inventory.Outcome{Now: 9}}, Joined: []waitroom.Joined{{Ticket: 7, New: true}, {}, {Ticket: 3}}},
+		command.Result{Now: 9, Joined: []waitroom.Joined{{Ticket: 7, New: true}, {}, {Ticket: 3}}},
 		command.Result{Joined: slices.Repeat([]waitroom.Joined{{Ticket: 1 << 26, New: true}}, 8)})
 }
 
 func TestResultsTravelWhole(t *testing.T) {
 	for _, want := range sampleResults() {
-		got := command.Result{Result: shard.Result{Outcome: inventory.Outcome{Err: errors.New("old"), Number: 99, Conflicts: make([]inventory.Conflict, 3), Granted: make([]inventory.Granted, 1)}}, Joined: make([]waitroom.Joined, 1)}
+		got := command.Result{Err: errors.New("old"), Number: 99, Conflicts: make([]inventory.Conflict, 3), Granted: make([]inventory.Granted, 1), Joined: make([]waitroom.Joined, 1)}
 		if err := readResult(encodeResult(&want), &got); err != nil {
 			t.Errorf("%+v: %v", want, err)
 		}
@@ -99,7 +99,7 @@ func roomCommands() []command.Envelope {
 		{Cmd: &shard.Hold{Event: 1, Seats: []uint32{4}, TTL: 1000, Lease: true}},
 		{Cmd: &waitroom.OpenRoom{ID: "event/x", Config: waitroom.Config{Tiers: []waitroom.Tier{{Name: "fans", General: 1, Lane: 2}}}}},
 		{Cmd: &waitroom.Leave{Room: 1, Ticket: 2}},
-		{Cmd: &waitroom.Enter{TicketRef: waitroom.TicketRef{Room: 1, Ticket: 2}, Event: 3}},
+		{Cmd: &waitroom.Enter{Room: 1, Ticket: 2, Event: 3}},
 		{Cmd: &waitroom.Set{Room: 1, Mask: waitroom.SetState, State: waitroom.Paused, Reason: "a storm"}},
 	}
 }
@@ -229,7 +229,7 @@ func FuzzForwardResult(f *testing.F) {
 func TestBatchCarriesVectorClock(t *testing.T) {
 	vectorClock := new(command.VectorClock)
 	vectorClock.Learn(2, command.Position{Index: 300, Term: 4})
-	l := &lane{laneKey: laneKey{group: 1}, forwarder: New(nil, 3, vectorClock, nil)}
+	l := &lane{group: 1, forwarder: New(nil, 3, vectorClock, nil)}
 	out := &outBatch{budgets: []time.Duration{time.Second}, commands: command.AppendCommand(nil, &command.Envelope{Cmd: &shard.Release{Event: 1, Hold: 2}})}
 	if b, err := ReadBatch(l.encode(out)); err != nil || b.Group != 1 || len(b.requests) != 1 || !slices.Equal(b.causes, vectorClock.Now()) {
 		t.Fatalf("%+v, %v", b, err)

@@ -73,7 +73,7 @@ func (t *Transport) handleSnapshot(rpc raft.RPC, req *raft.InstallSnapshotReques
 		t.forward(rpc)
 		return
 	}
-	t.respond(rpc, &raft.InstallSnapshotResponse{RPCHeader: raft.RPCHeader{ProtocolVersion: req.ProtocolVersion}, Term: req.Term, Success: true}, nil)
+	t.respond(rpc, &raft.InstallSnapshotResponse{ProtocolVersion: req.ProtocolVersion, Term: req.Term, Success: true}, nil)
 }
 
 // recheck reads a snapshot's bytes, and first checks again whether the snapshot is needed. A snapshot waits for Raft's main

@@ -58,7 +58,7 @@ func transferEnd(req *raft.TimeoutNowRequest) (end Position) {
 // AskToStand asks a node to start an election at once, as a transfer of leadership does. Voters do not withhold their votes in that
 // election, so the caller must be sure that no leader holds a lease. The message may get lost.
 func (t *Transport) AskToStand(node raft.ServerAddress) {
-	req := raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
+	req := raft.TimeoutNowRequest{ProtocolVersion: raft.ProtocolVersionMax}
 	_ = t.unfenced(func() error {
 		return t.NetworkTransport.TimeoutNow(raft.ServerID(node), node, &req, &raft.TimeoutNowResponse{})
 	})

@@ -68,7 +68,7 @@ func respondOK(rpc raft.RPC) {
 	}
 }
 
-var heartbeat = raft.AppendEntriesRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: 3, ID: []byte("a"), Addr: []byte("a")}, Term: 2}
+var heartbeat = raft.AppendEntriesRequest{ProtocolVersion: 3, ID: []byte("a"), Addr: []byte("a"), Term: 2}
 
 // hashicorp/raft #695: a heartbeat must go through Raft's main loop, whatever handler Raft sets.
 func TestTransportHeartbeatTakesTheMainLoop(t *testing.T) {

@@ -168,6 +168,6 @@ func (t *Transport) RequestVote(id raft.ServerID, target raft.ServerAddress, arg
 // candidate.
 func (t *Transport) Stand() {
 	t.votes.standing(nil)
-	req := raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
+	req := raft.TimeoutNowRequest{ProtocolVersion: raft.ProtocolVersionMax}
 	t.forward(raft.RPC{Command: &req, RespChan: make(chan raft.RPCResponse, 1)})
 }

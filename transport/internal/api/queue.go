@@ -66,7 +66,7 @@ type joinRequest struct {
 // position.
 func readJoin(c *Request) joinRequest {
 	body := c.Body()
-	join := joinRequest{JoinRequest: engine.JoinRequest{EventID: c.Path("event_id"), HolderID: c.Claimant()}}
+	join := joinRequest{EventID: c.Path("event_id"), HolderID: c.Claimant()}
 	join.Tier = scope.Tier(c.Caller.Identity, body.OptionalText("tier"))
 	join.Invitation = body.TextOrEmpty("invitation")
 	if body.Has("nights") {

@@ -27,7 +27,7 @@ func (p *posted) Send() error {
 }
 
 func post(ctx context.Context, s *Server, body string) []byte {
-	p := &posted{exchange: exchange{server: s, ctx: ctx}}
+	p := &posted{server: s, ctx: ctx}
 	p.Request = dispatch.Request{Conn: p, Method: "POST", Header: &request.HeaderList{}, Text: body}
 	p.SetTarget("/v1/batch")
 	s.Pipeline.Match(&p.Request)

@@ -68,7 +68,7 @@ func BenchmarkBroadcast(b *testing.B) {
 	conns := make([]*conn, 1000)
 	for i := range conns {
 		conns[i] = newConn(b.Context(), h.server, nil, i%2 == 0)
-		h.addFollower(&seatSub{eventSub: eventSub{sub: sub{conn: conns[i], id: 1}, hub: h}})
+		h.addFollower(&seatSub{conn: conns[i], id: 1, hub: h})
 	}
 	change := engine.BlockRequest{EventID: h.eventID, SeatIDs: strings.Fields("A-1 A-2 A-3 A-5 A-8 A-13 A-21 A-34 A-55 A-89")}
 	b.ReportAllocs()
@@ -157,7 +157,7 @@ func BenchmarkHeatRound(b *testing.B) {
 		c := newConn(b.Context(), h.server, nil, i%2 == 0)
 		focus := must(shape.OnSeats([]uint32{uint32(i % 50)}))
 		counts.Viewer(heat.Key{}, shape).Look(focus)
-		subs[i] = &seatSub{eventSub: eventSub{sub: sub{conn: c}}, heat: &heatFollow{focus: focus, hasFocus: true}}
+		subs[i] = &seatSub{conn: c, heat: &heatFollow{focus: focus, hasFocus: true}}
 		h.heat.handleOp(subs[i], op{verb: join, sub: subs[i]})
 	}
 	hot := make([]uint32, 200)

@@ -82,7 +82,7 @@ func errorBody(err error) ErrorBody {
 
 // problem turns an error that a gateway has received from its upstream node back into a Go error.
 func (e *ErrorBody) problem() error {
-	return &problem.Problem{Kind: problem.Kind{Code: e.Code}, Detail: e.Message, Cause: problem.Sentinel(e.Code)}
+	return &problem.Problem{Code: e.Code, Detail: e.Message, Cause: problem.Sentinel(e.Code)}
 }
 
 func authFrame(a AuthBody) frame { return jsonFrame("auth", authMessage{a}) }

@@ -42,7 +42,7 @@ func newTestRoom(t *testing.T, n int, saleIn time.Duration) testRoom {
 // follower returns a subscription of c that has been sent the status of ticket number n.
 func (r testRoom) follower(c *conn, n int) *ticketSub {
 	p := must(r.line.Place(r.ctx, uint32(n)))
-	f := &ticketSub{sub: sub{conn: c, id: uint64(n), subject: subjectTicket}, hub: r.roomHub, ticket: p.Ticket, number: uint32(n), index: notInHub, first: commonFactsOf(p)}
+	f := &ticketSub{conn: c, id: uint64(n), subject: subjectTicket, hub: r.roomHub, ticket: p.Ticket, number: uint32(n), index: notInHub, first: commonFactsOf(p)}
 	f.noteSent(p)
 	return f
 }

@@ -81,7 +81,7 @@ func withBudget(t *testing.T, frames int, test func(t *testing.T, crowdOf func(n
 func (c *crowd) join(p priority) {
 	client := &mapClient{crowd: c, has: maps.Clone(c.state), version: c.hub.version}
 	conn := newSinkConn(c.Context(), c.hub.server, false, client)
-	client.sub = &seatSub{eventSub: eventSub{sub: sub{conn: conn}, hub: c.hub}, follower: follower{priority: p}}
+	client.sub = &seatSub{conn: conn, hub: c.hub, priority: p}
 	c.hub.addFollower(client.sub)
 	c.clients = append(c.clients, client)
 }

@@ -31,7 +31,7 @@ func TestPatchKeepsWhatProgramsHaveSet(t *testing.T) {
 	spec.TicketTypes = map[string]map[string]engine.Money{"member": nil}
 	spec.SeatPrices = map[string]engine.SeatPrice{}
 	for i := range 1500 {
-		spec.SeatPrices[strings.Repeat("s", i+1)] = engine.SeatPrice{Money: engine.Money{Amount: 1<<53 - 1, Currency: "EUR"}}
+		spec.SeatPrices[strings.Repeat("s", i+1)] = engine.SeatPrice{Amount: 1<<53 - 1, Currency: "EUR"}
 	}
 	if err := EventPatch(ReadObject([]byte(`{"name":"x","ticket_types":{"child":{}}}`))).Apply(&spec); err != nil {
 		t.Fatal(err)

@@ -70,7 +70,7 @@ func fails(status int, code, outcome string) func(*node, http.ResponseWriter) {
 }
 
 func changeAt(urls ...string) ServerChange {
-	return ServerChange{ServerFlag: ServerFlag{Server: strings.Join(urls, ", ")}}
+	return ServerChange{Server: strings.Join(urls, ", ")}
 }
 
 func TestWriteGoesOnWithItsKey(t *testing.T) {

@@ -130,7 +130,7 @@ type rateTable struct {
 // newRateTable returns an empty table. first holds the tab-separated headings of the leading columns, which say which amount a rate
 // belongs to.
 func newRateTable(first string) *rateTable {
-	return &rateTable{Table: cli.Table{Header: first + "\tRATE\tBASE\tTAX"}}
+	return &rateTable{Header: first + "\tRATE\tBASE\tTAX"}
 }
 
 // add adds a row for each rate of b, which may be nil. first holds the cells of the leading columns.

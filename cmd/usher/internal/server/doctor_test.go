@@ -250,7 +250,7 @@ func TestLook(t *testing.T) {
 	calls := prometheus.NewCounter(prometheus.CounterOpts{Name: "usher_keyless_calls_total"})
 	calls.Add(3)
 	metrics.MustRegister(calls)
-	n := &Doctor{Engine: e, Metrics: metrics, Started: time.Now(), DoctorSettings: DoctorSettings{Payments: []string{"sandbox"}, TrustCallers: true}}
+	n := &Doctor{Engine: e, Metrics: metrics, Started: time.Now(), Payments: []string{"sandbox"}, TrustCallers: true}
 	if _, err := e.Access().Create(t.Context(), access.NewKey{Name: "web", Role: access.Shop}); err != nil {
 		t.Fatal(err)
 	}

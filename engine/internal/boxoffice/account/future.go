@@ -65,7 +65,7 @@ func (f *future) settle() []row {
 			if amount > 0 {
 				d.Covered += amount
 				p.Refunding -= amount
-				f.record(Record{JournalEntry: shard.JournalEntry{Payment: p.Number, Kind: shard.JournalCovered, Amount: amount, From: p.Refunded}})
+				f.record(Record{Payment: p.Number, Kind: shard.JournalCovered, Amount: amount, From: p.Refunded})
 			}
 		}
 	}
@@ -304,7 +304,7 @@ func (p *Payment) disputed() (amount int64) {
 // credit records a night's share of a surcharge, or a transfer, unless the amount is 0. It mirrors boxoffice.Office.recordForNight.
 func (f *future) credit(kind shard.JournalKind, payment uint32, night int, amount int64, note string) {
 	if amount > 0 {
-		f.record(Record{JournalEntry: shard.JournalEntry{Payment: payment, Kind: kind, Night: uint8(night), Amount: amount}, Tax: plannedNote(note)})
+		f.record(Record{Payment: payment, Kind: kind, Night: uint8(night), Amount: amount, Tax: plannedNote(note)})
 	}
 }
 
@@ -312,7 +312,7 @@ func (f *future) credit(kind shard.JournalKind, payment uint32, night int, amoun
 // boxoffice.Office.recordTax.
 func (f *future) noteTax(payment uint32, night int, note string) {
 	if note != "" {
-		f.record(Record{JournalEntry: shard.JournalEntry{Payment: payment, Kind: shard.JournalTax, Night: uint8(night)}, Tax: plannedNote(note)})
+		f.record(Record{Payment: payment, Kind: shard.JournalTax, Night: uint8(night), Tax: plannedNote(note)})
 	}
 }
 

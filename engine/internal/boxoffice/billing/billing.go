@@ -94,7 +94,7 @@ func VoucherOf(s *pricing.Settings, terms *boxoffice.HoldTerms) pricing.CodedVou
 
 // listedVoucher rebuilds a voucher that is not in the event's settings from the discount that the hold's terms store.
 func listedVoucher(t *boxoffice.HoldTerms) pricing.CodedVoucher {
-	v := pricing.CodedVoucher{Code: t.Voucher, Voucher: pricing.Voucher{Percent: pricing.Percent(t.Discount.Percent)}}
+	v := pricing.CodedVoucher{Code: t.Voucher, Percent: pricing.Percent(t.Discount.Percent)}
 	if v.Percent == 0 {
 		v.Amount = &pricing.Money{Amount: t.Discount.Amount}
 	}

@@ -128,7 +128,7 @@ func ticketsOfSale(v txn.View, terms *boxoffice.PriceTerms, d *account.Detail) (
 	}
 	tickets := make([]account.Ticket, len(sale.Paid))
 	for i, amount := range sale.Paid {
-		tickets[i] = account.Ticket{Ticket: boxoffice.Ticket{Type: sale.Places[i].TicketType, Amount: amount}, Charges: d.Charges}
+		tickets[i] = account.Ticket{Type: sale.Places[i].TicketType, Amount: amount, Charges: d.Charges}
 	}
 	return tickets, nil
 }
@@ -187,7 +187,7 @@ func addMoves(record *inventory.Booking, terms *boxoffice.PriceTerms, tickets []
 // addListings notes which tickets were given back for resale.
 func addListings(listings []boxoffice.Listing, d *account.Detail) {
 	for _, listing := range listings {
-		ticket := account.Ticket{Ticket: boxoffice.Ticket{Type: listing.Type, Amount: listing.Amount}, Charges: d.Charges}
+		ticket := account.Ticket{Type: listing.Type, Amount: listing.Amount, Charges: d.Charges}
 		// listing.Ticket is the index of the listed ticket plus 1. It is 0 in listings by an early release, for which a stand-in
 		// ticket is used.
 		t := &ticket

@@ -65,7 +65,7 @@ func PriceExchange(to txn.View, b *account.Booking, exchange Exchange) error {
 		was := &source.tickets[index]
 		ticket := &arrived[i]
 		old[i] = b.Nights[source.night].Tickets[index]
-		*ticket = account.Ticket{Ticket: boxoffice.Ticket{Seat: change.Seat, Type: change.Type}, Charges: target.charges}
+		*ticket = account.Ticket{Seat: change.Seat, Type: change.Type, Charges: target.charges}
 		newIndex := uint32(len(target.tickets) + i)
 		if err := source.forwardTerms(index, ticket, target, newIndex, exchange.Arrival); err != nil {
 			return err

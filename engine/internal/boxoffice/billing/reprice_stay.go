@@ -111,7 +111,7 @@ func (s *stayPricer) priceAdded(index int, to txn.View) error {
 			return err
 		}
 		ticket := &tickets[i]
-		*ticket = account.Ticket{Ticket: boxoffice.Ticket{Seat: change.Seat, Type: change.Type}, Charges: charges}
+		*ticket = account.Ticket{Seat: change.Seat, Type: change.Type, Charges: charges}
 		ticket.SetPrice(target.priceOf(ticket, s.Channels[index][i]), 0)
 
 		origin := boxoffice.Origin{Channel: cmp.Or(s.Channels[index][i], s.Sold[index][i]), Fees: feesOfOrigin}

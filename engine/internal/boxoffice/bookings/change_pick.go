@@ -86,7 +86,7 @@ func (p *planner) listed() *candidates {
 	c := &candidates{planner: p, missing: boxoffice.ErrNotForResale}
 	for _, r := range p.Office.Resales(p.No, p.Booking) {
 		if r.Status == boxoffice.ResaleOpen {
-			c.list = append(c.list, candidate{Ticket: boxoffice.Ticket{Code: r.Code, Seat: r.Seat, Type: r.Type}, number: r.Number, hasID: r.Ticket != 0})
+			c.list = append(c.list, candidate{Code: r.Code, Seat: r.Seat, Type: r.Type, number: r.Number, hasID: r.Ticket != 0})
 		}
 	}
 	return c

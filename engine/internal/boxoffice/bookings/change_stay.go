@@ -336,7 +336,7 @@ func (r *Change) addNight(change *billing.StayChange, model, to Night, passes []
 	// Link each new ticket to the pass of the ticket that it copies. The command stores the pass's position plus 1, so 0 means no pass.
 	const noPass = -1
 	modelIndex := r.booking.NightOf(model.No)
-	added := boxoffice.AddedNight{Arrival: boxoffice.Arrival{Night: arrive}, Model: uint8(modelIndex)}
+	added := boxoffice.AddedNight{Night: arrive, Model: uint8(modelIndex)}
 	var soldThrough []string
 	for _, c := range arrive.Changes {
 		ticket := &r.booking.Nights[modelIndex].Tickets[c.Index]

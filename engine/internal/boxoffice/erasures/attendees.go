@@ -82,7 +82,7 @@ func (f *findings) visitMentions(o *boxoffice.Office, booking uint32) {
 	}
 
 	// Find the fields that contain the address. In a change, a field with a key and no value means its removal.
-	found := mention{ChangeOrder: boxoffice.ChangeOrder{Event: f.at.event, Booking: booking}}
+	found := mention{Event: f.at.event, Booking: booking}
 	found.attends = slices.ContainsFunc(order.Names, func(t boxoffice.SeatName) bool { return f.isIn(t.Name) })
 	for _, field := range order.Free {
 		if f.isIn(field.Value) {

@@ -10,7 +10,7 @@ import (
 )
 
 func in(venues ...string) *directory.Erasure {
-	return &directory.Erasure{ErasureSpec: directory.ErasureSpec{Venues: venues}}
+	return &directory.Erasure{Venues: venues}
 }
 
 func TestShares(t *testing.T) {

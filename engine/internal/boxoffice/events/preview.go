@@ -37,7 +37,7 @@ type cancellation struct {
 func PreviewCancellation(ctx context.Context, ref *catalog.Event) (preview.Cancellation, error) {
 	ctx = replicas.OneRead(ctx)
 	series, err := SeriesOf(ctx, ref)
-	c := cancellation{Cancellation: preview.Cancellation{Refunds: []preview.Refunds{}}, bundles: make(map[records.Home]int), series: series}
+	c := cancellation{Refunds: []preview.Refunds{}, bundles: make(map[records.Home]int), series: series}
 	err = cmp.Or(err, ref.Replicas.AwaitFreshness(ctx, ref.Group))
 
 	if err == nil {

@@ -54,7 +54,7 @@ func (m *Manager) reserve(ctx context.Context, ref *catalog.Event, meta []byte, 
 	}); err != nil || !needed {
 		return err
 	}
-	err := catalog.ExplainQuota(m.Replicas.Commit(ctx, directoryGroup, &directory.Reserve{EventFootprint: directory.EventFootprint{ID: ref.ID, Placement: ref.Nonce, Footprint: want}, By: by}))
+	err := catalog.ExplainQuota(m.Replicas.Commit(ctx, directoryGroup, &directory.Reserve{ID: ref.ID, Placement: ref.Nonce, Footprint: want, By: by}))
 	if errors.Is(err, directory.ErrConflict) {
 		return fmt.Errorf("%w: too many changes of the event's chart have failed in the last minute", outcome.ErrOverload)
 	}

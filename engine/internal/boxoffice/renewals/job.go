@@ -160,7 +160,7 @@ func (r *round) step(ctx context.Context, pkg *catalog.Package, left []*Subscrib
 	// Add two facts for each night: what its holds must record about the package, and the version of its settings that the plan is based
 	// on.
 	for i, ref := range pkg.Nights {
-		cmd.Terms.Events = append(cmd.Terms.Events, boxoffice.EventTerms{Event: ref.No, Settings: ref.Version, HoldTerms: boxoffice.HoldTerms{Package: pkg.Share(i)}})
+		cmd.Terms.Events = append(cmd.Terms.Events, boxoffice.EventTerms{Event: ref.No, Settings: ref.Version, Package: pkg.Share(i)})
 	}
 	return left, r.commit(ctx, cmd)
 }

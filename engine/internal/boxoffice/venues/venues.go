@@ -54,12 +54,12 @@ func SetDetails(ctx context.Context, set *replicas.Set, p venue.Profile) error {
 	if err != nil {
 		return err
 	}
-	return store(ctx, set, &directory.SetProfile{Profile: directory.Profile{Venue: p.VenueID, Details: details}, SetDetails: true})
+	return store(ctx, set, &directory.SetProfile{Venue: p.VenueID, Details: details, SetDetails: true})
 }
 
 // SetLogo replaces a logo by a file that has passed [CheckLogo]. nil removes it.
 func SetLogo(ctx context.Context, set *replicas.Set, venueID string, file []byte) error {
-	return store(ctx, set, &directory.SetProfile{Profile: directory.Profile{Venue: venueID, Logo: string(file)}, SetLogo: true})
+	return store(ctx, set, &directory.SetProfile{Venue: venueID, Logo: string(file), SetLogo: true})
 }
 
 // store commits a change of a profile. The directory rejects a new profile with ErrBadRequest when it is full.

@@ -34,7 +34,7 @@ func TestMailQueueWaitsWhenAllLettersHavePassed(t *testing.T) {
 		defer runner.Close()
 		l := new(letter)
 		q := &mailQueue{letters: []*letter{l}, d: &delivery{
-			outbox: &Outbox{Config: Config{Jobs: runner}}, to: &receiver{lastSeq: make([]atomic.Uint64, 1)}, storedAt: runner.Now(),
+			outbox: &Outbox{Jobs: runner}, to: &receiver{lastSeq: make([]atomic.Uint64, 1)}, storedAt: runner.Now(),
 		}}
 		q.enqueue(l)
 		q.dropFirst()

@@ -46,7 +46,7 @@ func (c *Catalog) ChartVersions(ctx context.Context, chartID, after string, limi
 	}
 
 	for i := first; i < len(versions) && len(list) < limit; i++ {
-		listed := ListedVersion{ListedChart: ListedChart{ChartVersion: versions[i], Events: events[versions[i].Sum]}, Current: i == 0}
+		listed := ListedVersion{ChartVersion: versions[i], Events: events[versions[i].Sum], Current: i == 0}
 		listed.Name, err = c.Charts.Name(listed.Sum)
 		if err == nil {
 			listed.ChartSummary, err = c.Charts.Summary(listed.Sum)

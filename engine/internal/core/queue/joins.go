@@ -82,7 +82,7 @@ const (
 )
 
 // joiners recycles the joiners of Room.Join.
-var joiners = reuse.Pool{Pool: sync.Pool{New: func() any { return &joiner{done: make(chan struct{}, 1)} }}}
+var joiners = reuse.Pool{New: func() any { return &joiner{done: make(chan struct{}, 1)} }}
 
 // joinQueue holds the joins of one room that are not in progress yet, in order of arrival.
 type joinQueue struct {

@@ -176,7 +176,7 @@ func (n *node) restoreDisk(from engine.BackupSource, o engine.RestoreOptions) (r
 // restore opens a restored node, and waits until it passes a check. It cannot reach the provider, so its payments stay as they are.
 func restore(from engine.BackupSource, check func(context.Context, *engine.Engine) error) *engine.RestoreReport {
 	outages[plan.ProviderDown]++
-	n := &node{server: server{Host: &kernel.Host{Name: restoredName, Disk: kernel.NewDisk(restoredName, script.SyncTime)}}}
+	n := &node{Host: &kernel.Host{Name: restoredName, Disk: kernel.NewDisk(restoredName, script.SyncTime)}}
 	report := n.restoreDisk(from, engine.RestoreOptions{Live: true})
 	n.process = n.NewProcess()
 	n.process.Go(func() {

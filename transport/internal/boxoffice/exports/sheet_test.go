@@ -28,7 +28,7 @@ func sales() []engine.Booking {
 	withFee := ledger.New("EUR", []ledger.Entry{entry(ledger.Payment, ledger.Succeeded, 4250, "stripe")})
 	withFee.Terms = []ledger.Terms{{EventID: "e", BookingFees: 250}}
 	return []engine.Booking{{
-		BookingID: "1", EventID: "e", Status: engine.BookingBooked, BookedAt: at, OrderDetails: engine.OrderDetails{OrderReference: "007"},
+		BookingID: "1", EventID: "e", Status: engine.BookingBooked, BookedAt: at, OrderReference: "007",
 		Tickets: []engine.Ticket{{EventID: "e", Price: price, Name: "Zoë <Müller>"}, {EventID: "e", Price: price, Name: "=1+1"}},
 		Ledger:  withFee,
 	}, {

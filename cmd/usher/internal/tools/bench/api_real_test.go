@@ -23,7 +23,7 @@ func TestWrongSeatsInAResponseAreNoticed(t *testing.T) {
 	} {
 		for i, named := range [][]string{stage.SeatIDs[:2], nil} {
 			sale := apiSale{realStage: &realStage{stage: stage}, best: named == nil}
-			err := sale.record([]apiBuyer{{realBuyer: realBuyer{event: NewEvent("", 60), seats: named}, got: got}})
+			err := sale.record([]apiBuyer{{event: NewEvent("", 60), seats: named, got: got}})
 			if (err == nil) != want[i] {
 				t.Errorf("[%s] for %v: %v", got, named, err)
 			}

@@ -13,7 +13,7 @@ import (
 
 // Any fault in a report makes the command fail, so that scripts need not read the report.
 func TestCheckoutVerdict(t *testing.T) {
-	good := checkoutReport{Bookings: 2, moneyAudit: moneyAudit{Listed: 2, Captured: 2, Booked: 5000, Taken: 5000, CapturedTwice: 1}}
+	good := checkoutReport{Bookings: 2, Listed: 2, Captured: 2, Booked: 5000, Taken: 5000, CapturedTwice: 1}
 	if err := good.Verdict(); err != nil {
 		t.Error(err)
 	}

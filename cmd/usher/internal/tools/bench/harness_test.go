@@ -103,7 +103,7 @@ func TestLoad(t *testing.T) {
 }
 
 func TestVerdict(t *testing.T) {
-	for _, f := range []faults{{}, {Errors: 1}, {Audit: Audit{DoubleAllocations: 1}}, {Audit: Audit{LostGrants: 2}}} {
+	for _, f := range []faults{{}, {Errors: 1}, {DoubleAllocations: 1}, {LostGrants: 2}} {
 		if err := f.Verdict(); (err == nil) != (f == faults{}) {
 			t.Errorf("%+v: %v", f, err)
 		}

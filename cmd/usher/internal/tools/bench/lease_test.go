@@ -172,7 +172,7 @@ func TestLateBelieved(t *testing.T) {
 		{0, errors.New("broken"), leaseCounts{}},
 	} {
 		client := &leaseClient{leaseLoad: &leaseLoad{}}
-		l := &scheduledCall{leaseRecord: leaseRecord{held: 0, end: 1000}}
+		l := &scheduledCall{held: 0, end: 1000}
 		client.extended(l, engine.Hold{ServerTime: time.UnixMilli(c.at), ExpiresAt: time.UnixMilli(c.at + 1000)}, c.err)
 		if client.counts != c.want || (client.Err() != nil) != (c.want == leaseCounts{}) {
 			t.Errorf("answered at %d with %v: %+v", c.at, c.err, client.counts)
@@ -197,7 +197,7 @@ func TestLeaseVerdict(t *testing.T) {
 			t.Errorf("%s: no error", name)
 		}
 	}
-	if err := (&leaseReport{leaseCounts: leaseCounts{LateRefused: 12}}).Verdict(); err != nil {
+	if err := (&leaseReport{LateRefused: 12}).Verdict(); err != nil {
 		t.Error(err)
 	}
 }

@@ -286,13 +286,13 @@ func (s *shop) newChart() (id string, c *chart.Chart) {
 }
 
 func (s *shop) innPackage(name string) engine.PackageChange {
-	return engine.PackageChange{EventID: s.inn[0], Name: name, PackageSpec: engine.PackageSpec{EventIDs: s.inn[:2], Prices: map[string]engine.Money{"seat": inEuros(9000)}}}
+	return engine.PackageChange{EventID: s.inn[0], Name: name, EventIDs: s.inn[:2], Prices: map[string]engine.Money{"seat": inEuros(9000)}}
 }
 
 func (s *shop) newVouchers(event string, n int) engine.VoucherAddition {
 	r := engine.VoucherAddition{EventID: event}
 	for range n {
-		r.List = append(r.List, pricing.CodedVoucher{Code: s.unique("CODE"), Voucher: pricing.Voucher{Amount: new(inEuros(500))}})
+		r.List = append(r.List, pricing.CodedVoucher{Code: s.unique("CODE"), Amount: new(inEuros(500))})
 	}
 	return r
 }

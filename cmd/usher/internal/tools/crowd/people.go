@@ -84,7 +84,7 @@ func newShare(ctx context.Context, plan crowdPlan) *share {
 		s.tls = bench.Trusting(plan.Certificate)
 	}
 	for no := plan.Process; no < plan.People; no += plan.Processes {
-		s.people = append(s.people, &person{personRecord: personRecord{No: no}})
+		s.people = append(s.people, &person{No: no})
 	}
 	return s
 }

@@ -37,7 +37,7 @@ func presell(ctx context.Context, e *engine.Engine, m *engine.SeatMap, share flo
 		}
 		name := buyerName(rng)
 		items = append(items, engine.ImportItem{
-			EventID: m.EventID, SeatIDs: buyer.SeatIDs(m.Chart, party), HolderID: name, OrderDetails: engine.OrderDetails{OrderReference: name},
+			EventID: m.EventID, SeatIDs: buyer.SeatIDs(m.Chart, party), HolderID: name, OrderReference: name,
 		})
 	}
 	if len(items) == 0 {

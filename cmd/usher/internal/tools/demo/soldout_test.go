@@ -76,7 +76,7 @@ func TestVisitorGetsAnOffer(t *testing.T) {
 // The banner says what is true of the show that the page has, and links to the others and to the docs.
 func TestBanner(t *testing.T) {
 	c := theatre(t)
-	shows := append([]*show{{id: "metalist:2030-05-01", showSpec: showSpec{tab: "Stadium"}}}, c.shows...)
+	shows := append([]*show{{id: "metalist:2030-05-01", tab: "Stadium"}}, c.shows...)
 	followed := shows[0].id
 	quorum := true
 	check := func(crowd *crowd, query string, want ...string) {
