@@ -9536,7 +9536,7 @@ export declare function decodeFrame(data: ArrayBuffer | Uint8Array): {
  * Returns a new random key (a version 4 UUID), for the option `idempotencyKey`. Store it before you send a write that must not happen
  * twice even if the page is reloaded: a retry with the same key is not executed again.
  *
- * `crypto.randomUUID` exists only in secure contexts. A demo at http://192.168.… is not
+ * `crypto.randomUUID` exists only in secure contexts. A demo at `http://192.168.…` is not
  * one, so the same 122 random bits are formatted here.
  *
  * @returns {string}
