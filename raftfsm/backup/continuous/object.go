@@ -27,7 +27,7 @@ const (
 	objectHead    = len(magic) + 1 + 1 + 4
 	objectTrailer = 8
 
-	flagCompressed = 1 // an S2 block: several times as fast as zstd, and the shipper shares its CPUs with the sale
+	flagCompressed = 1 // an S2 block, such as Snappy's: several times as fast as zstd, and the shipper shares its CPUs with the sale
 	flagEncrypted  = 2 // after compression
 
 	// payloadBytes is the size at which a segment or a chunk of a snapshot ends. One more entry may follow.

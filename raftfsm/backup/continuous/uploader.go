@@ -36,7 +36,7 @@ func (u *uploader) put(ctx context.Context, name string, header any, payload []b
 
 	// Compress the payload, and then encrypt it.
 	if compress {
-		u.compressed = s2.Encode(slices.Grow(u.compressed[:0], s2.MaxEncodedLen(len(payload))), payload)
+		u.compressed = s2.EncodeSnappy(slices.Grow(u.compressed[:0], s2.MaxEncodedLen(len(payload))), payload)
 		o.flags = flagCompressed
 		o.payload = u.compressed
 	}
