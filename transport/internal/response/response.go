@@ -5,10 +5,13 @@
 package response
 
 import (
+	"bytes"
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"math"
 	"net/http"
 	"strconv"
+	"sync"
 	"time"
 )
 
@@ -25,9 +28,19 @@ const (
 
 // Marshal returns v as the body of a response.
 func Marshal(v any) ([]byte, error) {
-	data, err := json.Marshal(v)
-	return append(data, '\n'), err // readable in a terminal
+	buffer := buffers.Get().(*bytes.Buffer)
+	defer buffers.Put(buffer)
+	buffer.Reset()
+	if err := jsonv2.MarshalWrite(buffer, v, json.DefaultOptionsV1()); err != nil {
+		return nil, err
+	}
+	buffer.WriteByte('\n') // readable in a terminal
+	return bytes.Clone(buffer.Bytes()), nil
 }
+
+// buffers keep their size until they are collected. json.Marshal drops a large buffer after five small values, so among short responses
+// each long one would grow a new buffer, and leave several times its size in garbage.
+var buffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
 
 // JSON responds with v. Unless the Cache-Control header is set already, the response may not be cached.
 func JSON(w http.ResponseWriter, status int, v any) error {
