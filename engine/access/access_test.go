@@ -36,6 +36,24 @@ func refused(t *testing.T, a *access.Access, token, why string) {
 	}
 }
 
+// A stopped node keeps the keys that it has read. It must not call a newer one wrong, because a client then gives up instead of
+// trying another node.
+func TestStoppedNodeRefusesNoNewKey(t *testing.T) {
+	e := enginetest.Open(t)
+	a := e.Access()
+	known := create(t, a, access.NewKey{Name: "known", Role: access.Shop})
+	if _, err := a.Recognise(t.Context(), known.Secret); err != nil {
+		t.Fatal(err)
+	}
+	made := create(t, a, access.NewKey{Name: "new", Role: access.Shop})
+	if err := e.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := a.Recognise(t.Context(), made.Secret); errors.Is(err, access.ErrUnauthenticated) {
+		t.Error(err)
+	}
+}
+
 func TestKey(t *testing.T) {
 	a, clock := open(t)
 	if has, err := a.HasKeys(); has || err != nil {

@@ -81,12 +81,8 @@ func (acc *Access) CheckKey(id string) error {
 
 // existingKey returns the key with this id from this node's copy, even if the key is revoked or has expired.
 func (a *service) existingKey(id string) (*directory.Key, error) {
-	r, err := a.currentKeys()
-	if err != nil {
-		return nil, err
-	}
-	if k := r.byID[id]; k != nil {
-		return k, nil
+	if k, err := a.localKey(id); k != nil || err != nil {
+		return k, err
 	}
 	return nil, fmt.Errorf("%w: the key %s no longer exists", ErrUnauthenticated, id)
 }

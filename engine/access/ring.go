@@ -50,22 +50,37 @@ func (acc *Access) KnowsKeys() error {
 // key returns the key with this id, nil if there is none. A replica that does not know it first catches up, because the key
 // may have just been made on another node.
 func (a *service) key(ctx context.Context, id string) (*directory.Key, error) {
-	r, err := a.currentKeys()
-	if err != nil || r.byID[id] != nil {
-		return r.byID[id], err
-	}
-	if a.replicas.Alone() { // there is no other node
-		return nil, nil
+	k, err := a.localKey(id)
+	if k != nil || err != nil || a.replicas.Alone() {
+		return k, err
 	}
 	if err := a.catchUp(ctx); err != nil {
 		return nil, err
 	}
-	r, err = a.currentKeys()
-	return r.byID[id], err
+	return a.localKey(id)
 }
 
-// currentKeys returns the keys currently on this replica.
+// localKey returns the key with this id, nil if this replica has none. A replica that has stopped cannot tell that a key is missing,
+// since it may have applied that key after its last copy.
+func (a *service) localKey(id string) (*directory.Key, error) {
+	r, err := a.readKeys()
+	if r != nil && r.byID[id] != nil {
+		return r.byID[id], nil
+	}
+	return nil, err
+}
+
+// currentKeys returns the keys currently on this replica. If that has stopped, the callers that it knew can still be authenticated.
 func (a *service) currentKeys() (*ring, error) {
+	r, err := a.readKeys()
+	if r == nil {
+		return new(ring), err
+	}
+	return r, nil
+}
+
+// readKeys brings the copy up to date. With an error, it returns the last copy, which may be nil.
+func (a *service) readKeys() (*ring, error) {
 	old := a.ring.Load()
 	applied := a.replicas.Reader(directoryGroup).Applied()
 	if old != nil && old.applied == applied {
@@ -79,10 +94,7 @@ func (a *service) currentKeys() (*ring, error) {
 		r.keyless = d.Keyless()
 		r.secret = d.GuestSecret()
 	}); err != nil {
-		if old != nil {
-			return old, nil // the replica has stopped; the callers that it knew can still be authenticated
-		}
-		return r, err
+		return old, err
 	}
 
 	// Most entries are not about keys, and then the old indexes are still right.
