@@ -83,7 +83,8 @@ func TestExportEndsWithItsKey(t *testing.T) {
 	for _, path := range []string{"/v1/bookings?format=csv&event_id=" + w.event, "/v1/events/" + w.event + "/tickets?format=csv"} {
 		key := must(w.e.Access().Create(t.Context(), access.NewKey{Name: "stolen", Role: access.Viewer}))
 		server := httptest.NewServer(http.HandlerFunc(func(to http.ResponseWriter, r *http.Request) {
-			w.h.server.Handler().ServeHTTP(revokingWriter{to, func() { must(w.e.Access().Revoke(t.Context(), key.KeyID)) }}, r)
+			// At the node, which may have sent everything before a gateway writes its first byte.
+			w.h.node.Handler().ServeHTTP(revokingWriter{to, func() { must(w.e.Access().Revoke(t.Context(), key.KeyID)) }}, r)
 		}))
 		r := must(http.NewRequest("GET", server.URL+path, nil))
 		r.Header.Set("Authorization", "Bearer "+key.Secret)
