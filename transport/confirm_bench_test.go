@@ -18,7 +18,13 @@ import (
 // BenchmarkHoldAndConfirm reports the CPU time of a claim and of its confirmation, in batches that go through the HTTP handler to one
 // node in memory. An iteration is a batch of each.
 func BenchmarkHoldAndConfirm(b *testing.B) {
-	const calls, items = 500, 20
+	for _, items := range []int{20, 200} {
+		b.Run(fmt.Sprint("items=", items), func(b *testing.B) { holdAndConfirm(b, items) })
+	}
+}
+
+func holdAndConfirm(b *testing.B, items int) {
+	const calls = 500
 	e := enginetest.Open(b)
 	delivery := engine.Counts{}
 	for i := range items {
