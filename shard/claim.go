@@ -367,37 +367,6 @@ func (s *State) ReplaceParts(now int64, event, hold uint32, n int, replace func(
 	}
 }
 
-// The cost of a search for seats, in units of one Hold command. A search from scratch takes tens of microseconds. A search whose
-// ranking is cached, because many buyers ask for the same, takes a few.
-const (
-	searchWork       = 64
-	cachedSearchWork = 16
-)
-
-// Work estimates the cost of applying the claim, in units of one Hold command.
-func (c *Claim) Work() int {
-	work := 0
-	for i := range c.Items {
-		item := &c.Items[i]
-		work++
-		switch best := item.Best; {
-		case best == nil: // named seats need no search
-		case c.Same && i > 0: // the first item's search covers all events, and this one only adds its free seats
-			work += cachedSearchWork
-		case best.Apart: // the party may be seated apart, which can take a search for each person
-			work += searchWork * (1 + int(best.Quantity))
-		case best.NearSeat != 0 || best.NearPoint || c.Same:
-			work += searchWork
-		default:
-			work += cachedSearchWork
-		}
-		if item.IfGone != inventory.GoneRefuse { // seats that are taken may be replaced by others
-			work += searchWork
-		}
-	}
-	return work
-}
-
 // slab saves allocations: it allocates one large array, and cuts many short slices for results from it. No part is handed out twice,
 // so the caller of a command may keep its result.
 type slab[T any] []T
