@@ -114,6 +114,9 @@ func (e *instance) findCancellation(ctx context.Context, r *CancelRequest) (ref 
 func (eng *Engine) PreviewCancel(ctx context.Context, r CancelRequest) (ledger.Preview, error) {
 	e := instanceOf(eng)
 	ref, change, err := e.findCancellation(ctx, &r)
+	if err == nil {
+		ctx, ref, err = txn.ForPreview(ctx, ref)
+	}
 	if err != nil {
 		return ledger.Preview{}, err
 	}
@@ -126,7 +129,7 @@ func (eng *Engine) PreviewCancel(ctx context.Context, r CancelRequest) (ledger.P
 
 	// Preview chosen tickets or nights as a change, unless they turn out to be the whole booking.
 	if !change.Selection.IsAll() || len(r.EventIDs) > 0 {
-		if p, err := previewChange(ctx, e, ref, change); err != bookings.ErrWholeBooking {
+		if p, err := previewChange(ctx, ref, change); err != bookings.ErrWholeBooking {
 			return p, err
 		}
 	}

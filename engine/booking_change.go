@@ -134,12 +134,9 @@ func (e *instance) refuseNeedlessPayment(change *bookings.Change) error {
 }
 
 // previewChange plans a change of tickets without committing it, and returns what it would cost or refund. If the log would reject
-// the change, it returns that error.
-func previewChange(ctx context.Context, e *instance, ref *catalog.Event, change *bookings.Change) (p ledger.Preview, err error) {
+// the change, it returns that error. ctx and ref must be from txn.ForPreview.
+func previewChange(ctx context.Context, ref *catalog.Event, change *bookings.Change) (p ledger.Preview, err error) {
 	change.Buyer = buyerOf(identityFrom(ctx)) != ""
-	if err := e.replicas.AwaitFreshness(ctx, ref.Group); err != nil {
-		return p, err
-	}
 
 	// Plan the change, and ask the plan whether the log would reject it. After an error, Confirm catches up with the leader and
 	// tries again.

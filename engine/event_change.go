@@ -231,6 +231,9 @@ func (eng *Engine) CancelEvent(ctx context.Context, r EventCancellation) (Event,
 // the event, a few at a time. Errors: ErrUnknownEvent, read errors.
 func (eng *Engine) PreviewCancellation(ctx context.Context, eventID string) (preview.Cancellation, error) {
 	ref, _, err := instanceOf(eng).find(ctx, catalog.EventID(eventID))
+	if err == nil {
+		ctx, ref, err = txn.ForPreview(ctx, ref)
+	}
 	if err != nil {
 		return preview.Cancellation{}, err
 	}

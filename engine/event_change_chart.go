@@ -145,7 +145,7 @@ func (eng *Engine) PreviewUpload(ctx context.Context, chartID string, c *chart.C
 func (e *instance) previewMove(ctx context.Context, eventID string, ifVersion uint32, to events.Move) (preview.ChartChange, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(eventID), input.CheckOptionalSum("chart_sha256", to.SHA256))
 	if err == nil {
-		ref, err = e.catalog.Current(ctx, ref)
+		ctx, ref, err = txn.ForPreview(ctx, ref)
 	}
 	if err != nil {
 		return preview.ChartChange{}, err

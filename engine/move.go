@@ -195,10 +195,13 @@ func (e *instance) findMove(ctx context.Context, r *MoveRequest) (*catalog.Event
 func (eng *Engine) PreviewMove(ctx context.Context, r MoveRequest) (ledger.Preview, error) {
 	e := instanceOf(eng)
 	ref, change, err := e.findMove(ctx, &r)
+	if err == nil {
+		ctx, ref, err = txn.ForPreview(ctx, ref)
+	}
 	if err != nil {
 		return ledger.Preview{}, err
 	}
-	preview, err := previewChange(ctx, e, ref, change)
+	preview, err := previewChange(ctx, ref, change)
 	return preview, e.nameAddedNightsInTheWay(ctx, ref, change, err)
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/preview"
 	"github.com/usherhq/usher/engine/pricing"
@@ -101,6 +102,9 @@ func (eng *Engine) ChangeSeries(ctx context.Context, r SeriesChange) (SeriesResu
 	e := instanceOf(eng)
 	eventID, codes, err := r.check()
 	ref, _, err := e.find(ctx, catalog.EventID(eventID), err, (&EventFilter{From: r.Nights.From, To: r.Nights.To}).check())
+	if err == nil && r.DryRun {
+		ctx, ref, err = txn.ForPreview(ctx, ref)
+	}
 	if err != nil {
 		return SeriesResult{}, err
 	}

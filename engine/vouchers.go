@@ -107,6 +107,9 @@ func (eng *Engine) AddVouchers(ctx context.Context, r VoucherAddition) (AddedVou
 func (eng *Engine) PreviewVouchers(ctx context.Context, r VoucherAddition) ([]chart.Problem, error) {
 	ref, _, err := instanceOf(eng).find(ctx, catalog.EventID(r.EventID))
 	if err == nil {
+		ctx, ref, err = txn.ForPreview(ctx, ref)
+	}
+	if err == nil {
 		_, err = vouchers.PreviewAdd(ctx, ref, r.List)
 	}
 	if err != nil {

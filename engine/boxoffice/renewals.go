@@ -59,7 +59,10 @@ func (o *Office) StartRenewals(ctx context.Context, r renewal.Request) (renewal.
 
 // previewRenewals validates a request and counts its subscribers, but starts nothing.
 func previewRenewals(ctx context.Context, ref *catalog.Event, r *renewal.Request) (renewal.Report, error) {
-	ctx = replicas.OneRead(ctx)
+	ctx, ref, err := txn.ForPreview(ctx, ref)
+	if err != nil {
+		return renewal.Report{}, err
+	}
 	campaign, season, err := renewals.Check(ctx, ref, r, engine.CallerFrom(ctx).Identity)
 	if err != nil {
 		return renewal.Report{}, err

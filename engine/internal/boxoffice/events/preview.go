@@ -10,7 +10,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/records"
-	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/preview"
 	"github.com/usherhq/usher/shard"
@@ -33,13 +32,10 @@ type cancellation struct {
 
 // PreviewCancellation returns what cancelling an event with refunds would do. It selects bookings as shard.State.CancelAnyBooking
 // does. Sales continue meanwhile, so the result is not a consistent snapshot. Its refunds leave out the shares of events beyond
-// the caller's scope.
+// the caller's scope. ctx and ref must be from txn.ForPreview.
 func PreviewCancellation(ctx context.Context, ref *catalog.Event) (preview.Cancellation, error) {
-	ctx = replicas.OneRead(ctx)
 	series, err := SeriesOf(ctx, ref)
 	c := cancellation{Refunds: []preview.Refunds{}, bundles: make(map[records.Home]int), series: series}
-	err = cmp.Or(err, ref.Replicas.AwaitFreshness(ctx, ref.Group))
-
 	if err == nil {
 		err = c.addRecords(ctx, ref)
 	}

@@ -26,6 +26,18 @@ func Read(ctx context.Context, event *catalog.Event, fn func(View) error) error 
 	return event.Replicas.RetryAfterCatchUp(ctx, event.Group, func() error { return Local(ctx, event, fn) })
 }
 
+// ForPreview begins the preview of a write. People act on a preview, for example by collecting its amount, so it must know every write
+// that was acknowledged before it, whatever consistency level the caller has set. ForPreview waits for the leader of the event's group,
+// and returns the current event, and a context whose reads wait for the leaders of other groups too.
+func ForPreview(ctx context.Context, event *catalog.Event) (context.Context, *catalog.Event, error) {
+	ctx = replicas.OneRead(replicas.WithLevel(ctx, replicas.Linearizable))
+	if err := event.Replicas.AwaitFreshness(ctx, event.Group); err != nil {
+		return ctx, nil, err
+	}
+	event, err := event.Catalog.Local(ctx, event)
+	return ctx, event, err
+}
+
 // View is an event and the state of its group (the events that share its Raft log) at one moment. It is valid only while the function
 // that gets it runs. That function holds the group's read lock, so it must be quick, and must not read again or propose.
 type View struct {
