@@ -102,7 +102,7 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, change *b
 	switch {
 	case plan.Payment.Amount == 0:
 		if err := e.refuseNeedlessPayment(change); err != nil {
-			return nil, err
+			return nil, cmp.Or(e.refuseReusedPayment(ctx, ref, change), err) // the caller must not return money that the ledger has
 		}
 		return withWriteOff(ctx, ref, change, plan.Command)
 	case predicted.Err != nil: // Taken seats are a more useful error than the missing payment.
@@ -122,8 +122,13 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, change *b
 }
 
 // refuseNeedlessPayment rejects money that the caller has collected for a change that costs nothing, because no ledger would record it.
+// A reference stands for collected money, unless it comes with an amount of 0.
 func (e *instance) refuseNeedlessPayment(change *bookings.Change) error {
-	paid := e.payments.Collected(string(change.Payment.Method), change.Payment.Options)
+	receipt := e.receiptOf(change)
+	paid := receipt.Amount
+	if receipt.Reference != "" && paid == (Money{}) {
+		return &PaymentFailedError{Reason: fmt.Sprintf("the payment %q would buy nothing, because nothing is due. Return the money", receipt.Reference)}
+	}
 	if paid.Amount == 0 {
 		return nil
 	}

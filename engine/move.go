@@ -120,7 +120,7 @@ type MoveRequest struct {
 	Seats map[string]string
 	Areas []AreaMove // more places of areas. Unused tickets go first, from the last one
 	// PaymentMethod, with PaymentOptions or a Receipt, pays the difference, as in BookRequest. They are not used if the new tickets cost no
-	// more. If they claim that the caller has collected money although nothing is due, the error is a *PaymentFailedError.
+	// more. If they name collected money, by a reference or an amount, although nothing is due, the error is a *PaymentFailedError.
 	PaymentMethod  string
 	PaymentOptions json.RawMessage
 	Receipt        Receipt

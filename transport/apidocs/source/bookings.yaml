@@ -1078,6 +1078,7 @@ paths:
       - payment_required
       - payment_declined
       - payment_failed
+      - amount_mismatch
       - payment_in_progress
       - ticket_type_sold_out
       - ticket_type_not_on_sale
@@ -1544,7 +1545,7 @@ components:
         best: {$ref: '#/components/schemas/BestRequest', description: 'Finds the best available seats for the tickets in `best_for`. Its `quantity` must be their number, and it cannot have `ticket_types`.'}
         best_for: {type: array, items: {type: string}, maxItems: 1000, description: 'The old seats, areas or `ticket_id`s of the tickets that get the `best` seats.'}
         channel: {type: string, minLength: 1, description: 'The name of a channel whose seats and places the tickets may take. Defaults to the channel that they are in.'}
-        payment: {$ref: '#/components/schemas/PaymentRequest', description: 'Pays the price difference. If nothing is due it is ignored, unless it says that you have collected an `amount`: that is an `amount_mismatch`.'}
+        payment: {$ref: '#/components/schemas/PaymentRequest', description: 'Pays the price difference. If nothing is due it is ignored, unless it names money that you have collected. The move is then refused: with `amount_mismatch` for an `amount` above 0, and with `payment_failed` for a `reference` without an `amount`.'}
         seller: {type: string, maxLength: 128, description: 'Who takes that payment, for the [ledger](#the-ledger). Defaults to the name of your key.'}
     AreaMove:
       type: object

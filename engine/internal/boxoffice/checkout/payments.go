@@ -54,11 +54,6 @@ func (s *Service) TrustsCaller(method string) bool {
 	return trusts
 }
 
-// Collected returns the amount that a prepaid payment says was taken. It is zero for other payments, and if none is given.
-func (s *Service) Collected(method string, options json.RawMessage) payment.Money {
-	return s.Receipt(method, options).Amount
-}
-
 // Receipt is what a prepaid payment says about the money that was taken.
 type Receipt struct {
 	Reference string        // the caller's id of the payment, if it gave one
