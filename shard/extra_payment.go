@@ -40,7 +40,9 @@ func (s *State) HoldAndPayIn(now int64, c *Pay, seats []uint32, channel string, 
 	// Grant the seats, and take any standing places from the channel's allotment.
 	s.beginFeed()
 	ttl = e.HoldLife().Cut(ttl)
-	e.Grant(now, seats, &inventory.Terms{TTL: ttl, Holder: bytes.Clone(holder), Replaces: true}, noBundle, &out.Outcome)
+	terms := inventory.Terms{TTL: ttl, Holder: bytes.Clone(holder), Replaces: true}
+	terms.Buyer = s.version >= GuardedChangesVersion && len(seats) > 0 // the seats count towards what the buyer may hold at a time
+	e.Grant(now, seats, &terms, noBundle, &out.Outcome)
 	e.TakePlaces(channel, out.Number, seats)
 
 	// Begin the checkout. If a payment fails, its hold gets its old expiry back; an old expiry of now ends the hold at once.

@@ -2,18 +2,19 @@ package shard
 
 import "github.com/usherhq/usher/shard/inventory"
 
-// A change of a booking that costs money, such as an exchange for another night, takes effect only when it is paid. This file holds
-// the new seats meanwhile, so that nobody else takes them.
-
 // HoldAside holds seats that a paid change is to give to a booking, until a time in unix ms, and returns the hold's number. The
-// caller must have ended expired holds, and checked that the seats are available: on general sale, or in the named channel (an
-// allotment for buyers who know its key). The hold belongs to ExchangeHolder and not to the buyer, who could otherwise book or
-// release it.
-func (s *State) HoldAside(now int64, event uint32, seats []uint32, channel string, until int64) uint32 {
+// caller must have ended expired holds, and checked that the seats are available: on general sale, or in the named channel.
+//
+// The seats count towards the limits of holder, who has the booking. But the hold belongs to ExchangeHolder, because the buyer could
+// otherwise book or release it.
+func (s *State) HoldAside(now int64, event uint32, seats []uint32, channel string, holder []byte, until int64) uint32 {
 	var hold inventory.Outcome
 	e := s.own(event)
 	e.Grant(now, seats, &inventory.Terms{TTL: until - now, Holder: []byte(ExchangeHolder)}, noBundle, &hold)
 	e.TakePlaces(channel, hold.Number, seats)
+	if s.version >= GuardedChangesVersion {
+		e.SetBeneficiary(hold.Number, holder)
+	}
 	return hold.Number
 }
 

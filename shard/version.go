@@ -132,5 +132,9 @@ const OriginsVersion = 18
 // SpansVersion is the cluster version with spans: consecutive events of a series that are sold together, such as a stay.
 const SpansVersion = 18
 
+// GuardedChangesVersion is the cluster version in which places that await the payment of a change count for their holder, a booking
+// cannot take its own listing, and new tickets can take the indexes of ended ones.
+const GuardedChangesVersion = 19
+
 // ProductsVersion is the cluster version with limits per holder for single products.
 const ProductsVersion = 19

@@ -36,15 +36,16 @@ func (c *ChangeNights) beginPayment(o *Office, now int64, out *shard.Result) {
 	// Hold each night's new seats for as long as the buyer has to pay.
 	move = *o.moves.get(out.PendingMove())
 	paid, _ := o.seats.Checkout(move.Checkout)
+	holder := o.seats.Event(c.Event).BookingHolder(c.Booking)
 	move.Holds = nil
 	for i := range c.Nights {
 		night := &c.Nights[i]
 		before := night.before(o).List
-		move.Holds = append(move.Holds, night.holdAside(o, now, before, night.After(o, now, before), paid.Until))
+		move.Holds = append(move.Holds, night.holdAside(o, now, holder, before, night.After(o, now, before), paid.Until))
 	}
 	for _, arrival := range c.arrivals() {
 		before, after := arrival.tickets(o)
-		move.Holds = append(move.Holds, arrival.Night.holdAside(o, now, before.List, after, paid.Until))
+		move.Holds = append(move.Holds, arrival.Night.holdAside(o, now, holder, before.List, after, paid.Until))
 	}
 	o.moves.put(o.gen, out.PendingMove(), move)
 }
@@ -65,12 +66,12 @@ func (c *ChangeNights) clone() *ChangeNights {
 
 // holdAside holds the seats and the ticket types that a night gains, and returns the hold. It returns 0 unless the change is an
 // exchange.
-func (c *ChangeTickets) holdAside(o *Office, now int64, before, after TicketList, until int64) uint32 {
+func (c *ChangeTickets) holdAside(o *Office, now int64, holder []byte, before, after TicketList, until int64) uint32 {
 	if c.Action != ActionExchange {
 		return 0
 	}
 	_, gained := TicketDifference(before, after)
-	aside := termsRecord{Hold: o.seats.HoldAside(now, c.Event, gained, c.Channel, until), RecheckAt: now + recheckDelay}
+	aside := termsRecord{Hold: o.seats.HoldAside(now, c.Event, gained, c.Channel, holder, until), RecheckAt: now + recheckDelay}
 
 	// The hold also lists the ticket types that the night gains, so that they count against the types' caps.
 	for _, t := range after.types() {
@@ -94,7 +95,8 @@ func (o *Office) keepAsideUntil(now int64, r *moveRecord, until int64) {
 // completeNights makes a change whose payment has been captured. While the payment is only authorized, it keeps the seats held. If
 // the change is no longer possible, it cancels and refunds the payment.
 func (o *Office) completeNights(now int64, move *moveRecord, paid *shard.CheckoutInfo) {
-	// Prices, dates and the holder's limit were checked when the payment began. Settings and Override switch these checks off.
+	// Prices and dates were checked when the payment began, and roomsAllowPaid sees to the holder's limits. Settings and Override switch
+	// these checks off.
 	change := move.Nights.clone()
 	for _, night := range change.all() {
 		night.Settings = o.SettingsVersion(night.Event)
@@ -107,14 +109,14 @@ func (o *Office) completeNights(now int64, move *moveRecord, paid *shard.Checkou
 	}
 
 	// Release the held seats, so that the change can take them, and check it as if it were new.
-	keptAside := o.keepsAside(move)
+	aside := o.stateOfAside(move)
 	o.keepAsideUntil(now, move, now)
 	for _, night := range change.all() {
 		o.seats.EndExpired(now, night.Event)
 	}
 	move.EndedAt = now
 	const anotherIsPaying = false
-	if !wanted || change.refuse(o, now, anotherIsPaying, new(shard.Result)) != nil || !o.roomsAllowPaid(now, move, keptAside) {
+	if !wanted || change.refuse(o, now, anotherIsPaying, new(shard.Result)) != nil || !o.roomsAllowPaid(now, move, aside) {
 		move.State = MoveNotNeeded
 		o.seats.CancelRecord(now, move.Event, paid.Booking)
 		return

@@ -1,6 +1,8 @@
 package boxoffice
 
 import (
+	"slices"
+
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -116,31 +118,58 @@ func (c placeChange) refusePromised(o *Office, now int64, mustPay bool, out *sha
 	return e.RefusePromised(now, nil, places, &out.Outcome)
 }
 
-// keepsAside reports whether all holds of a move are still active. A "move" is a change of a booking that waits for its payment,
-// while these holds keep its new places "aside".
-func (o *Office) keepsAside(r *moveRecord) bool {
+// asideState says how well the holds of a move have kept its new places during the payment. Higher is better.
+type asideState uint8
+
+const (
+	asideLost    asideState = iota // a hold has ended
+	asideHeld                      // the holds are from before shard.GuardedChangesVersion, and have not counted for the holder
+	asideCounted                   // the places have counted towards the holder's limits throughout
+)
+
+// stateOfAside returns the worst state among the holds of a move.
+func (o *Office) stateOfAside(r *moveRecord) asideState {
+	worst := asideCounted
+	if o.seats.Version() < shard.GuardedChangesVersion {
+		worst = asideHeld
+	}
 	for i, night := range r.Nights.all() {
 		if r.Holds[i] == 0 {
 			continue
 		}
-		if state, _, _ := o.seats.Event(night.Event).HoldState(r.Holds[i]); state != inventory.HoldHeld {
-			return false
+		e := o.seats.Event(night.Event)
+		if state, _, _ := e.HoldState(r.Holds[i]); state != inventory.HoldHeld {
+			return asideLost
+		}
+		if !e.HasBeneficiary(r.Holds[i]) {
+			worst = asideHeld
 		}
 	}
-	return true
+	return worst
 }
 
-// roomsAllowPaid checks the two rules again once a move has been paid. keptAside says whether the new places stayed held during the
-// whole payment.
-//
-// The holder's limits are always checked: the held places did not count towards them, so the holder may have bought others meanwhile. The
-// guarantee is checked only if the places did not stay held, because they must then be taken from the free places again.
-func (o *Office) roomsAllowPaid(now int64, r *moveRecord, keptAside bool) bool {
+// roomsAllowPaid checks the rules again once a move has been paid, and its holds are released. The holder may have bought other places
+// while the new ones did not count, and the guarantee applies if the new places must be taken from the free places again.
+func (o *Office) roomsAllowPaid(now int64, r *moveRecord, aside asideState) bool {
+	if aside == asideCounted {
+		return true
+	}
 	changes := r.Nights.placeChanges(o, now)
 	holder := o.seats.Event(r.Event).BookingHolder(r.Booking)
-	if keptAside {
+	if o.seats.Version() >= shard.GuardedChangesVersion && o.exceedsEventLimit(holder, changes) {
+		return false
+	}
+	if aside == asideHeld {
 		return o.refuseByLimits(holder, changes, new(shard.Result)) == nil
 	}
 	const mustPay = false // it has been paid
 	return o.refuseByRooms(now, holder, changes, mustPay, new(shard.Result)) == nil
+}
+
+// exceedsEventLimit reports whether a night gains more places than its own limit per holder, or the holder's invitation, allows.
+func (o *Office) exceedsEventLimit(holder []byte, changes []placeChange) bool {
+	return slices.ContainsFunc(changes, func(c placeChange) bool {
+		gain := int(inventory.People(c.take)) - int(inventory.People(c.free))
+		return gain > 0 && !c.Override && o.seats.RefuseMore(c.Event, holder, uint32(gain), new(inventory.Outcome)) != nil
+	})
 }

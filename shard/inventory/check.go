@@ -23,7 +23,7 @@ func (e *Event) Check() error {
 
 	// The order matters: the first two steps collect what the holds and bookings have, and later steps compare with that.
 	c := checker{e: e, holdOf: make([]uint32, e.seats), areas: make([]area, len(e.areas)), places: make(map[holdArea]uint32)}
-	for _, step := range []func() error{c.holds, c.bookings, c.seats, c.keys, c.reasons, c.ends, c.lots, c.rules} {
+	for _, step := range []func() error{c.holds, c.bookings, c.beneficiaries, c.seats, c.keys, c.reasons, c.ends, c.lots, c.rules} {
 		if err := step(); err != nil {
 			return err
 		}

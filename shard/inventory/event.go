@@ -62,6 +62,8 @@ type Event struct {
 	reasons      map[uint32]*reasonPage // why seats are blocked, by the number of their page
 	lots         Lots                   // the standing places that are off general sale
 
+	beneficiaries []beneficiary // ascending by hold; the slice is replaced, and never modified
+
 	// These fields say what this replica has evicted; see booking_evict.go.
 	evictedPages []frame.Stored // by the number of the page, and nil for a page in memory; it may be shorter than bookingPages
 	evictedUpTo  uint64         // see EvictedUpTo

@@ -68,6 +68,9 @@ func (e *Event) finishHold(now int64, hold uint32, end HoldState, endOrBooking i
 		e.countHeld(&e.buyerSeats, page, slot, countDown)
 	}
 	countForNetwork(&e.networkSeats, page, slot, countDown)
+	if len(e.beneficiaries) > 0 { // spares other holds the call
+		e.dropBeneficiary(hold)
+	}
 
 	// A page can be dropped Retention after the last of its holds has ended.
 	page.lastEnded = max(page.lastEnded, now)

@@ -108,6 +108,9 @@ func (e *Event) countBuyerSeats() (held tally) {
 			}
 		}
 	}
+	for _, b := range e.beneficiaries {
+		held.add(e.holderID(b.holder), int(countPeople(e.seatsFor(b))))
+	}
 	return held
 }
 

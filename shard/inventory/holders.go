@@ -233,7 +233,8 @@ func (e *Event) countHolders() *holderCounts {
 	return counts
 }
 
-// holdings iterates over the holder and the seats of each hold that is held, and of each booking that is not cancelled.
+// holdings iterates over the holder and the seats of each hold that is held, and of each booking that is not cancelled. A hold
+// with a beneficiary comes twice.
 func (e *Event) holdings() iter.Seq2[[]byte, []uint32] {
 	return func(yield func([]byte, []uint32) bool) {
 		for _, page := range e.holdPages() {
@@ -241,6 +242,11 @@ func (e *Event) holdings() iter.Seq2[[]byte, []uint32] {
 				if page.state[slot] == HoldHeld && !yield(page.holder(slot), page.seatsOf(slot)) {
 					return
 				}
+			}
+		}
+		for _, b := range e.beneficiaries {
+			if !yield(b.holder, e.seatsFor(b)) {
+				return
 			}
 		}
 		for n := uint32(1); n <= e.lastBooking; n++ {

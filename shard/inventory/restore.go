@@ -45,6 +45,8 @@ func Read(f *frame.Reader, no uint32, gen uint64, plans PlanFinder) (*Event, fra
 			e.readEnds(f)
 		case frameLots:
 			e.lots.Read(f)
+		case frameBeneficiary:
+			e.readBeneficiary(f)
 		default:
 			e.finishRestore(f)
 			if f.Err != nil {

@@ -39,6 +39,7 @@ func (e *Event) WriteBody(f *frame.Writer) {
 	e.writeLimits(f)
 	e.writeEnds(f)
 	e.lots.Write(f, frameLots)
+	e.writeBeneficiaries(f)
 }
 
 // These are the kinds of an event's frames. The numbers are in snapshots and never change. Package shard defines the other kinds.
@@ -52,6 +53,8 @@ const (
 	frameEnds     frame.Kind = 180 // one for each page of seats in which a block or allotment has an end
 	frameLots     frame.Kind = 181 // only if places of areas are off general sale
 	frameTotals   frame.Kind = 182 // only in the summary of an event that was evicted from memory; see head.go
+
+	frameBeneficiary frame.Kind = 186 // one for each hold that has a beneficiary
 )
 
 // VersionHasFeed reports whether snapshots of a version contain the feed, which orders the bookings by their last change, and the
