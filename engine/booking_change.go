@@ -17,12 +17,21 @@ import (
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
 // Every change of a booking's tickets, such as a cancellation or a move, is first planned from this node's copy of the booking. The
 // plan holds the command, and what must be paid or refunded. If the booking changes before the log applies the command, the log rejects
 // it and the change is planned again. A preview stops after the plan.
+
+// Errors of changes of tickets.
+var (
+	// ErrOwnListing means that a move would take a place that the booking has listed for resale. Withdraw the listing instead.
+	ErrOwnListing = boxoffice.ErrOwnListing
+	// ErrBookingExhausted means that a booking's history has reached a limit, which the error's text names. It can still be cancelled.
+	ErrBookingExhausted = boxoffice.ErrBookingExhausted
+)
 
 // changeTickets plans and commits a change of a booking's tickets. The caller sets the event, the key, the key's fields and the
 // read-back of op. prepare, which may be nil, runs before each attempt is planned. A retry gets its first response even if prepare
@@ -33,7 +42,7 @@ func changeTickets[T any](ctx context.Context, e *instance, change *bookings.Cha
 	op.MaxTries = MaxSeatsPerHold // each ticket may be changed by a request of its own, all at once
 	// If a stay cannot be extended because seats are taken, the error lists all the added nights on which they are taken.
 	op.Rejected = func(ref *catalog.Event, res *shard.Result) error {
-		return e.nameAddedNightsInTheWay(ctx, ref, change, changeRejection(ctx, ref, res))
+		return e.nameAddedNightsInTheWay(ctx, ref, change, changeRejection(ctx, ref, change, res))
 	}
 
 	if op.NumberedFields != nil {
@@ -106,7 +115,7 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, change *b
 		}
 		return withWriteOff(ctx, ref, change, plan.Command)
 	case predicted.Err != nil: // Taken seats are a more useful error than the missing payment.
-		return nil, e.nameAddedNightsInTheWay(ctx, ref, change, changeRejection(ctx, ref, &predicted))
+		return nil, e.nameAddedNightsInTheWay(ctx, ref, change, changeRejection(ctx, ref, change, &predicted))
 	case !namesMethod:
 		return nil, &PaymentRequiredError{Money{Amount: plan.Payment.Amount, Currency: string(plan.Payment.Currency[:])}}
 	}
@@ -157,7 +166,7 @@ func previewChange(ctx context.Context, ref *catalog.Event, change *bookings.Cha
 			return err
 		})
 		if err == nil && rejected.Err != nil {
-			err = changeRejection(ctx, ref, &rejected)
+			err = changeRejection(ctx, ref, change, &rejected)
 		}
 		return cmp.Or(checkRevision(ctx, ref, change.Booking, change.IfRevision), err)
 	})
@@ -182,7 +191,10 @@ func (e *instance) afterChange(ctx context.Context, ref *catalog.Event, change *
 
 // changeRejection converts the log's rejection of a change of tickets to the engine's error. The rejection may be about another
 // night than ref.
-func changeRejection(ctx context.Context, ref *catalog.Event, res *shard.Result) (err error) {
+func changeRejection(ctx context.Context, ref *catalog.Event, change *bookings.Change, res *shard.Result) (err error) {
+	if errors.Is(res.Err, ErrBookingExhausted) {
+		return fmt.Errorf("%w. Cancel %s and book again", res.Err, ref.BookingID(change.Booking))
+	}
 	if res.Event != ref.No && slices.ContainsFunc(aboutOneNight, func(kind error) bool { return errors.Is(res.Err, kind) }) {
 		ref, err = ref.Catalog.ByNumber(ctx, ref.Group, res.Event)
 		if err != nil {
@@ -192,12 +204,16 @@ func changeRejection(ctx context.Context, ref *catalog.Event, res *shard.Result)
 	if res.Err == ErrNotOnSale { // only a night that a stay adds must be on sale
 		return notOnSaleYet(ref)
 	}
+	if res.Err == ErrOwnListing && len(res.Conflicts) > 0 { // a remembered rejection has no conflicts
+		return fmt.Errorf("%w: %s of %s. Withdraw the listing first", res.Err, ref.PlaceID(res.Conflicts[0].Seat), ref.ID)
+	}
 	return cmp.Or(checkedInError(ctx, ref, res), rejection(ref, res, nil))
 }
 
 // aboutOneNight lists the rejections that can only be described with the event that they are about.
 var aboutOneNight = []error{
 	ErrSeatsUnavailable, ErrLimitExceeded, ErrPlacesPromised, ErrTicketTypeSoldOut, ErrTicketTypeNotOnSale, ErrNotOnSale, ErrAlreadyCheckedIn,
+	ErrOwnListing,
 }
 
 // planIn plans a change from the state in v, and converts the planner's errors to the engine's error types.

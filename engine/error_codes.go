@@ -148,6 +148,8 @@ var errorKinds = []errcode.Entry{
 	temporary(ErrDrawNotDone, 409, "draw_not_done", "The draw is not complete"),
 	permanent(ErrUnknownChannel, 403, "channel_key_refused", "The event has no channel with this key"),
 	{Err: ErrTokenRequired, Kind: errcode.BadRequest},
+	permanent(ErrOwnListing, 409, "own_listing", "The booking has listed this place for resale"),
+	permanent(ErrBookingExhausted, 409, "booking_exhausted", "The booking has been changed too often"),
 	permanent(ErrBookingChanged, 409, "booking_changed", "The booking has changed"),
 	permanent(checkout.ErrTillClosed, 409, "till_closed", "The till has been closed meanwhile"),
 	{Err: ErrNotOfBooking, Kind: errcode.BadRequest},

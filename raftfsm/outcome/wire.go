@@ -59,7 +59,8 @@ var Numbered = map[uint16]error{
 	220: boxoffice.ErrChartChanged, 221: boxoffice.ErrCountChanged,
 	240: boxoffice.ErrBookingChanged,
 	250: boxoffice.ErrSeatsLeft, 251: boxoffice.ErrAlreadyWaiting, 252: boxoffice.ErrWaitlistFull, 253: boxoffice.ErrUnknownParty,
-	254: boxoffice.ErrNotForResale,
+	254: boxoffice.ErrNotForResale, 735: boxoffice.ErrOwnListing,
+	736: boxoffice.ErrBookingExhausted, 737: boxoffice.ErrCodesUsedUp, 738: boxoffice.ErrTooManyTickets, 739: boxoffice.ErrTooManyPayments,
 	260: boxoffice.ErrAlreadyCheckedIn, 261: boxoffice.ErrTicketEnded, 262: boxoffice.ErrUnknownCheckin,
 	340: boxoffice.ErrTooManyVouchers, 440: boxoffice.ErrVoucherExpired, 441: boxoffice.ErrVoucherTooSmall,
 

@@ -205,7 +205,7 @@ func (o *Office) reseat(now int64, event, booking uint32, tickets TicketList) {
 // is cancelled; ErrEventCancelled; inventory.ErrSaleOver; inventory.ErrSeatsUnavailable with out.Conflicts;
 // inventory.ErrLimitExceeded, inventory.ErrPromised, ErrTypeSoldOut and ErrTypeNotOnSale as for a claim;
 // ErrAlreadyCheckedIn, with the check-in as out.Number; shard.ErrPaymentOpen while an
-// exchange is being paid; shard.ErrRefundTooHigh.
+// exchange is being paid; shard.ErrRefundTooHigh; ErrOwnListing; ErrBookingExhausted.
 func (o *Office) RefuseChange(now int64, c *ChangeTickets, out *shard.Result) error {
 	// A booking record that only holds an extra payment for another booking is not a booking of its own.
 	if !hasBooking(o.seats.Event(c.Event), c.Booking) || o.PaidFor(c.Event, c.Booking) != 0 {
@@ -219,14 +219,24 @@ func (o *Office) RefuseChange(now int64, c *ChangeTickets, out *shard.Result) er
 		if err := c.refuseTickets(o, now, out); err != nil {
 			return err
 		}
-
-		// A waiting room may limit the holder across its events, and may have promised the free places to other buyers.
-		holder := o.seats.Event(c.Event).BookingHolder(c.Booking)
-		return o.refuseByRooms(now, holder, []placeChange{c.placeChange(o, now)}, c.Payment.Amount > 0, out)
+		return o.refuseToBegin(now, c.Event, c.Booking, []placeChange{c.placeChange(o, now)}, c.Payment.Amount > 0, out)
 	case b.IsSplit(): // the events of this bundle now change independently, which takes the command ChangeNights
 		return ErrBookingChanged
 	}
 	return inventory.ErrBadRequest
+}
+
+// refuseToBegin makes the last checks of any change of a booking, on the places that it frees and takes, and on its payment.
+func (o *Office) refuseToBegin(now int64, event, booking uint32, changes []placeChange, mustPay bool, out *shard.Result) error {
+	if err := o.refuseOwnListings(changes, out); err != nil {
+		return err
+	}
+	if mustPay && o.seats.Version() >= shard.GuardedChangesVersion && len(o.PaymentsOf(event, booking)) >= maxPaidChanges {
+		return ErrTooManyPayments
+	}
+
+	// A waiting room may limit the holder across its events, and may have promised the free places to other buyers.
+	return o.refuseByRooms(now, o.seats.Event(event).BookingHolder(booking), changes, mustPay, out)
 }
 
 // refuseTickets checks the tickets before and after the change. refuseBooking has accepted the booking.
@@ -254,7 +264,9 @@ func (c *ChangeTickets) refuseTickets(o *Office, now int64, out *shard.Result) e
 	}
 	_, take := TicketDifference(before, after) // the places that the booking gains
 	switch {
-	case after.CodesUsedUp(), e.HoldsUsedUp() && len(take) > 0:
+	case after.CodesUsedUp():
+		return o.exhausted(ErrCodesUsedUp)
+	case e.HoldsUsedUp() && len(take) > 0:
 		return inventory.ErrTooManyHolds
 	case after.Check() != nil:
 		return inventory.ErrBadRequest

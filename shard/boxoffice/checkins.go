@@ -185,8 +185,10 @@ func (o *Office) findTicket(t TicketRef) (found Ticket, known bool) {
 	if listed := o.Tickets(t.Event, t.Booking); listed.Revision == 0 {
 		known = hasPlace(e.BookingSeats(t.Booking), t.Code)
 	} else if i := listed.List.Find(t.Code); i >= 0 {
-		found = listed.List[i]
-		known = true
+		known = !listed.List[i].Succeeds(t.Code) || o.seats.Version() < shard.GuardedChangesVersion
+		if known {
+			found = listed.List[i]
+		}
 	}
 	found.Ended = found.Ended || e.Booking(t.Booking).State != inventory.BookingBooked
 	return found, known

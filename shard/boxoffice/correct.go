@@ -30,7 +30,7 @@ func (*CorrectLedger) Op() *opcode.Op { return opCorrectLedger }
 func (c *CorrectLedger) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
-	fields.List(f, &c.Entries, maxExtraPayments, func(f *fields.Fields, e *shard.JournalEntry) { e.Fields(f) })
+	fields.List(f, &c.Entries, maxPaidChanges, func(f *fields.Fields, e *shard.JournalEntry) { e.Fields(f) })
 	key(f, &c.Key)
 }
 

@@ -44,7 +44,7 @@ func (c *PayOut) Op() *opcode.Op {
 func (c *PayOut) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
-	fields.List(f, &c.Payouts, maxExtraPayments, func(f *fields.Fields, e *shard.JournalEntry) { e.Fields(f) })
+	fields.List(f, &c.Payouts, maxPaidChanges, func(f *fields.Fields, e *shard.JournalEntry) { e.Fields(f) })
 	key(f, &c.Key)
 }
 

@@ -176,10 +176,7 @@ func (o *Office) RefuseNights(now int64, c *ChangeNights, out *shard.Result) err
 	if c.Stay != nil && !o.GrantsVouchers(now, c.Stay.Vouchers) { // after a payment, only the remaining uses are checked again
 		return ErrBookingChanged
 	}
-
-	// A waiting room may limit the holder across its events, and may have promised the free places to other buyers.
-	holder := o.seats.Event(c.Event).BookingHolder(c.Booking)
-	return o.refuseByRooms(now, holder, c.placeChanges(o, now), c.Payment.Amount > 0, out)
+	return o.refuseToBegin(now, c.Event, c.Booking, c.placeChanges(o, now), c.Payment.Amount > 0, out)
 }
 
 // isOutdated reports whether the booking has another revision than the command requires. A bundle with nights in other Raft groups
@@ -311,6 +308,7 @@ func (c *ChangeNights) carryOut(o *Office, now int64, extra uint32, aside []uint
 		return
 	}
 	if c.Stay != nil {
+		o.forgetOldNames(c.Event, c.Booking)
 		c.changeStay(o, now, extra, aside)
 		c.extendUnits(o, now)
 		return

@@ -36,7 +36,7 @@ func (a *Arrival) list(f *fields.Fields) {
 	listOrigins(f, &a.Origins)
 }
 
-// tickets returns the booking's tickets for the new night, before and after the exchange.
+// tickets returns the booking's tickets for the new night, before and after the exchange, as TicketList.Receive predicts them.
 func (a *Arrival) tickets(o *Office) (before Tickets, after TicketList) {
 	if a.Night.Booking != 0 {
 		before = a.Night.before(o)
@@ -75,7 +75,9 @@ func (c *ChangeTickets) refuseToLeave(o *Office, out *shard.Result) error {
 func (a *Arrival) refuse(o *Office, now int64, command *ChangeNights, out *shard.Result) error {
 	change := &a.Night
 	e := o.seats.Event(a.Night.Event)
-	before, after := a.tickets(o)
+	before, predicted := a.tickets(o)
+	first, hasRoom := command.firstIndexOf(o, a, before.List)
+	after := before.List.receiveAt(first, change.Changes, issueStepFor(e.Salt()))
 	out.Event = change.Event
 	switch {
 	case o.IsCancelled(change.Event):
@@ -84,7 +86,11 @@ func (a *Arrival) refuse(o *Office, now int64, command *ChangeNights, out *shard
 		return ErrSettingsChanged
 	case change.Booking != 0 && change.refuseOutdated(o, e, before.List) != nil:
 		return ErrBookingChanged
-	case after.CodesUsedUp(), e.HoldsUsedUp():
+	case !hasRoom:
+		return o.exhausted(ErrTooManyTickets)
+	case after.CodesUsedUp():
+		return o.exhausted(ErrCodesUsedUp)
+	case e.HoldsUsedUp():
 		return inventory.ErrTooManyHolds
 	case change.Action != ActionExchange, len(change.Changes) == 0, a.Transfer < 0, after.Check() != nil:
 		return inventory.ErrBadRequest
@@ -96,7 +102,7 @@ func (a *Arrival) refuse(o *Office, now int64, command *ChangeNights, out *shard
 	if command.Stay != nil { // a ticket with a voucher can have its origin on the night that is added for it
 		nights += command.Stay.NewRecordsThrough(change.Event)
 	}
-	if checkOrigins(a.Origins, len(before.List), len(after), nights) != nil {
+	if checkOrigins(a.Origins, len(before.List), len(predicted), nights) != nil {
 		return inventory.ErrBadRequest
 	}
 
@@ -167,10 +173,16 @@ func (c *ChangeNights) exchange(o *Office, now int64, extra, aside uint32) {
 	o.write(c.Event).orders.store(o.gen, record)
 }
 
-// recordFor returns an arrival's Night with Booking set to the booking's record in that event. It adds the record if there is none.
-// aside is the hold that has kept the new seats during a payment, or 0.
+// recordFor returns an arrival's Night with the booking's record in that event, which it adds if there is none, and with the indexes
+// that the new tickets get there. aside is the hold that has kept the new seats during a payment, or 0.
 func (c *ChangeNights) recordFor(o *Office, now int64, a *Arrival, aside uint32) ChangeTickets {
 	to := a.Night
+	before, _ := a.tickets(o)
+	first, _ := c.firstIndexOf(o, a, before.List)
+	to.Changes = slices.Clone(to.Changes)
+	for i := range to.Changes {
+		to.Changes[i].Index = uint32(first + i)
+	}
 	if to.Booking != 0 {
 		return to
 	}
@@ -204,12 +216,29 @@ func (c *ChangeTickets) leave(o *Office, now int64, end shard.NightEnd) {
 // record's list.
 func (a *Arrival) arrive(o *Office, now int64, to *ChangeTickets) (first int) {
 	before := to.before(o)
-	_, after := a.tickets(o)
+	first = int(to.Changes[0].Index)
+	after := before.List.receiveAt(first, to.Changes, issueStepFor(o.seats.Event(to.Event).Salt()))
+	if first < len(before.List) {
+		o.forgetTickets(to.Event, to.Booking, first, first+len(to.Changes))
+	}
 	_, take := TicketDifference(before.List, after)
 	o.seats.SetNightEnd(to.Event, to.Booking, 0) // a night that had ended is valid again
 	to.take(o, now, after, take)
 	o.write(to.Event).paid.setTickets(o.gen, to.Booking, before.next(after))
-	o.recordOrigins(to, a.Origins)
+	o.recordOrigins(to, a.originsFrom(first, len(before.List)))
 	o.countArrivals(to.Event, to.Booking)
-	return len(before.List)
+	return first
+}
+
+// originsFrom returns the origins of new tickets that begin at the index first. The command numbers them as if they were appended to
+// a list of the given length.
+func (a *Arrival) originsFrom(first, length int) []Origin {
+	origins := slices.Clone(a.Origins)
+	for i := range origins {
+		origins[i].Tickets = slices.Clone(origins[i].Tickets)
+		for j := range origins[i].Tickets {
+			origins[i].Tickets[j].Index -= uint32(length - first)
+		}
+	}
+	return origins
 }

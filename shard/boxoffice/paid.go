@@ -71,8 +71,12 @@ func (o *Office) SoldAs(event, booking uint32) uint32 {
 	return b.Hold
 }
 
-// maxExtraPayments limits the payments of one booking. No real booking is moved that often.
-const maxExtraPayments = 10_000
+// maxPaidChanges is the number of extra payments at which a booking can begin no further one. A ledger forgets no payment, and each refund
+// reads all of them while the group is locked.
+const maxPaidChanges = 10_000
+
+// maxExtraPayments limits stored lists of a booking's payments. It is far higher, because payments that had failed can still arrive.
+const maxExtraPayments = 1 << 20
 
 // Place is what was paid for one place of a booking whose tickets are not listed yet. A place is named by a code: a seat's number,
 // or a standing area packed with the place's ordinal. A booking's list of seats has only one code for each area, packed with a

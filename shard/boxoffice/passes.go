@@ -40,13 +40,17 @@ func IsPassIssue(issue uint32) bool { return issue%2 == 0 }
 //
 // If the ticket was reissued after the pass was made, CodeFor returns the older, revoked code that has the pass's issue. An offline
 // door may have scanned the pass before the reissue, and that scan is then judged like a scan of the old ticket. The code with issue
-// 0 is Ticket.Key, and codeOf packs each later code from the ticket's index and an issue.
+// 0 is Ticket.Key. A ticket that has arrived can begin with a higher issue than a pass has. Its Key then stands for that pass, unless
+// the pass was revoked before the ticket existed.
 func (l TicketList) CodeFor(i int, p Pass) uint32 {
+	t := &l[i]
+	firstIssue := issueOf(t.Key)
+	wasRevokedBefore := p.Issue < t.Revoked && t.Revoked <= firstIssue
 	switch {
-	case p.Issue >= l[i].Reissue:
-		return l[i].Code
-	case p.Issue == 0:
-		return l[i].Key
+	case p.Issue >= t.Reissue:
+		return t.Code
+	case p.Issue <= firstIssue && !wasRevokedBefore:
+		return t.Key
 	}
 	return codeOf(i, p.Issue)
 }
@@ -168,7 +172,7 @@ func (c *ReissueSeason) plan(o *Office, now int64, firstEvent *inventory.Event) 
 		issue++
 	}
 	if issue >= maxIssue {
-		return nil, 0, inventory.ErrTooManyHolds
+		return nil, 0, o.exhausted(ErrCodesUsedUp)
 	}
 	return before, issue, nil
 }

@@ -31,25 +31,27 @@ func (o *Office) noteResold(now int64, f *file, buyer uint32, seats []uint32) {
 	}
 	e := o.seats.Event(f.event)
 	for _, seat := range seats {
-		listings := o.onSale(now, f, TicketPlace(seat))
-
-		// Work out how many listings stay open. For a seat, none does. For an area, as many stay open as it has unsold places.
-		//
-		// An area may also have lots: batches of places that are blocked or allotted. A listed place that was blocked is missing
-		// from the unsold places, although nobody bought it. So if the event has lots, a sale of n places ends at most n listings.
-		stayOpen := 0
+		sold := o.onSale(now, f, TicketPlace(seat))
 		if area, quantity, inArea := inventory.SplitCode(seat); inArea {
-			stayOpen = int(e.UnsoldPlaces(area))
-			if len(e.Lots()) > 0 {
-				stayOpen = max(stayOpen, len(listings)-int(quantity))
-			}
+			sold = soldInArea(e, sold, quantity, e.UnsoldPlaces(area))
 		}
-
-		// The other listings are sold, the oldest first.
-		for _, n := range listings[:max(len(listings)-stayOpen, 0)] {
+		for _, n := range sold {
 			o.sellTo(now, f, n, buyer)
 		}
 	}
+}
+
+// soldInArea returns those of an area's listings that are sold with a quantity of its places. unsold is how many places the area has
+// left afterwards, and as many listings stay open.
+//
+// A listed place that was blocked is missing from the unsold places, although nobody bought it. So if the event has lots, a sale of n
+// places ends at most n listings.
+func soldInArea(e *inventory.Event, listings []uint32, quantity, unsold uint32) []uint32 {
+	stayOpen := int(unsold)
+	if len(e.Lots()) > 0 {
+		stayOpen = max(stayOpen, len(listings)-int(quantity))
+	}
+	return listings[:max(len(listings)-stayOpen, 0)]
 }
 
 // onSale returns the listings of a seat or an area that can be bought, oldest first. It ends the listings of cancelled bookings.
@@ -280,6 +282,17 @@ func (t *resale) supersede(gen uint64, booking uint32, given []Place) {
 // openOf returns the numbers of a booking's open listings, oldest first.
 func (t *resale) openOf(booking uint32) []uint32 {
 	return slices.DeleteFunc(slices.Clone(t.byBooking[booking]), func(n uint32) bool { return t.get(n).Status != ResaleOpen })
+}
+
+// listedTickets returns the indexes of a booking's tickets that have a listing, in whatever state.
+func (t *resale) listedTickets(booking uint32) map[uint32]bool {
+	indexes := make(map[uint32]bool)
+	for _, n := range t.byBooking[booking] {
+		if ticket := t.get(n).Ticket; ticket != 0 {
+			indexes[ticket-1] = true
+		}
+	}
+	return indexes
 }
 
 // unsold returns all seats and area codes that their buyers can still take back, ascending.

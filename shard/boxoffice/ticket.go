@@ -16,7 +16,7 @@ import (
 // A ticket always keeps its index in the booking's [TicketList]; tickets that are exchanged from other nights are appended. What
 // changes is its code, which goes into the printed ticket ID. A ticket is sold with the code of its place. Every change that
 // outdates the printed ticket gives it a code that no ticket of the booking has had. So an old code never admits again, but still
-// identifies its ticket.
+// identifies its ticket, until a full list forgets it (ticket_history.go).
 //
 // There are three ranges of codes, from low to high: seat numbers; "later" codes, which changes issue; and area codes, which pack a
 // standing area and a quantity or an ordinal.
@@ -64,13 +64,16 @@ func (t *Ticket) InArea() bool {
 // of this night's sale. Such a ticket begins with a later code.
 func (t *Ticket) Arrived() bool { return issueOf(t.Key) > 0 }
 
+// Succeeds reports whether a code with the ticket's index is older than the ticket, and so belongs to a ticket that is forgotten.
+func (t *Ticket) Succeeds(code uint32) bool { return issueOf(code) < issueOf(t.Key) }
+
 // A "later" code is a code that a change has issued. From the top, it consists of the bits 01, the ticket's index and the issue. Its
 // value therefore lies between the seat numbers and the area codes.
 const (
 	laterCode = 1 << 30
 	issueBits = 19
 	maxIssue  = 1<<issueBits - 1
-	// MaxTickets is the maximum length of a list. That is more than a booking can have had.
+	// MaxTickets is the maximum length of a list.
 	MaxTickets = laterCode >> issueBits
 )
 
@@ -124,7 +127,8 @@ func (l *TicketList) Fields(f *fields.Fields) {
 	})
 }
 
-// Find returns the index of the ticket that has or had a code, or -1 if there is none.
+// Find returns the index of the ticket that has or had a code, or -1 if there is none. If that ticket is forgotten, another has the
+// index: see Ticket.Succeeds.
 func (l TicketList) Find(code uint32) int {
 	i, issue, later := split(code)
 	switch {

@@ -144,12 +144,18 @@ func (l TicketList) Restore(indexes []int, others []Ticket) TicketList {
 }
 
 // Receive returns the list with new tickets appended, in exchange for tickets of another night. It ignores the indexes of the
-// changes.
+// changes. The result predicts the valid tickets, but not their codes: it may be longer than MaxTickets.
 func (l TicketList) Receive(changes []TicketChange, step IssueStep) TicketList {
-	l = slices.Clone(l)
-	for _, c := range changes {
-		code := codeOf(len(l), uint32(step))
-		l = append(l, Ticket{Key: code, Code: code, Seat: c.Seat, Type: c.Type, Amount: c.Amount, Off: c.Off})
+	return l.receiveAt(len(l), changes, step)
+}
+
+// receiveAt returns the list with new tickets from the index first on, which replace the ended tickets that are there.
+func (l TicketList) receiveAt(first int, changes []TicketChange, step IssueStep) TicketList {
+	l = slices.Concat(l, make(TicketList, max(first+len(changes)-len(l), 0)))
+	for i, c := range changes {
+		index := first + i
+		code := codeOf(index, issueOf(l[index].Code)+uint32(step))
+		l[index] = Ticket{Key: code, Code: code, Seat: c.Seat, Type: c.Type, Amount: c.Amount, Off: c.Off}
 	}
 	return l
 }

@@ -1083,6 +1083,8 @@ paths:
       - ticket_type_sold_out
       - ticket_type_not_on_sale
       - seats_unavailable
+      - own_listing
+      - booking_exhausted
       - places_promised
       - booking_changed
       - ticket_ended
@@ -1121,7 +1123,7 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/ChangePreview'}
               example: {currency: EUR, due: 0, refund: 0, kept: 0, fees: 0}
-      x-errors: [payment_in_progress, seats_unavailable, places_promised, booking_changed, ticket_type_sold_out, ticket_type_not_on_sale, ticket_ended, already_checked_in, limit_exceeded, event_cancelled, unknown_booking, unknown_event, unknown_seat, unknown_area]
+      x-errors: [payment_in_progress, seats_unavailable, own_listing, booking_exhausted, places_promised, booking_changed, ticket_type_sold_out, ticket_type_not_on_sale, ticket_ended, already_checked_in, limit_exceeded, event_cancelled, unknown_booking, unknown_event, unknown_seat, unknown_area]
 components:
   parameters:
     BookingID:

@@ -631,6 +631,12 @@ payment_required:
   cause: 'The tickets would cost more with their new seats or types, but the request has no `payment`. `amount` is the price difference. Nothing was changed.'
   do: 'Confirm with the buyer, then resend the request with a `payment`.'
   fields: {amount: {amount: 3000, currency: EUR}}
+booking_exhausted:
+  status: 409
+  title: The booking has been changed too often
+  group: Holds and bookings
+  cause: 'The booking''s history has reached [a limit](/docs/reference/nights#history), which `detail` names. Nothing was changed.'
+  do: 'Cancel the booking, and book again.'
 booking_changed:
   status: 409
   title: The booking has changed
@@ -700,6 +706,12 @@ not_for_resale:
   group: Waiting lists and resale
   cause: 'The booking has not listed this seat for resale, or it has already been sold.'
   do: '[Check](/docs/api/waiting-list#read-the-resale-status) which tickets are still listed for resale.'
+own_listing:
+  status: 409
+  title: The booking has listed this place for resale
+  group: Waiting lists and resale
+  cause: 'A move would take a seat that the same booking has listed for resale, or a place in an area in which its listing is the next to be sold. `detail` names the place.'
+  do: 'Withdraw the listing, which returns the ticket to the booking. Or choose another place.'
 resale_closed:
   status: 409
   title: The event allows no resale at the moment

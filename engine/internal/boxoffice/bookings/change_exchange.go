@@ -170,8 +170,9 @@ func (c *candidates) moveToBest(byTicket exchanged) error {
 		return nil
 	}
 
-	// List the seats that the request gives to other tickets, and pick the tickets to move.
-	var named, from []uint32
+	// List the seats that the booking has up for resale or that the request gives to other tickets, and pick the tickets to move.
+	var from []uint32
+	named := c.Office.ListedSeatsIn(c.to.No, c.No, c.Booking)
 	for _, change := range byTicket {
 		named = append(named, change.Seat)
 	}

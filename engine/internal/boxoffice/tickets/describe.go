@@ -57,7 +57,7 @@ func AtDoor(v txn.View, booking uint32, t *boxoffice.Ticket) Ticket {
 func WithCode(v txn.View, ref boxoffice.TicketRef) (Ticket, error) {
 	all, err := billing.Tickets(v, ref.Booking)
 	t := boxoffice.SoldTicket(ref.Code) // the fallback, for a ticket that ended before the booking began to keep a list of its tickets
-	if i := all.List.Find(ref.Code); i >= 0 {
+	if i := all.List.Find(ref.Code); i >= 0 && !all.List[i].Succeeds(ref.Code) {
 		t = all.List[i]
 	}
 	return AtDoor(v, ref.Booking, &t), err
