@@ -101,7 +101,7 @@ compare() {
 	need_postgres
 	cd cmd/compare
 	go_test "$RAN" ./... -tags slow
-	go run . --quick --usher "$WORK/usher" --only sales-64,sales-batched,stock-64,stock-batched,client-512,socket-many,real-many,replicated-spread,one-node,p99,stays-best,stays-many,stays-http,claims,http,map --out "$WORK/compare"
+	go run . --quick --usher "$WORK/usher" --only sales-64,sales-batched,stock-64,stock-batched,client-512,socket-many,real-many,replicated-spread,one-node,p99,stays-best,stays-many,stays-http,stays-long,claims,http,map --out "$WORK/compare"
 }
 
 # clients checks the descriptions of the API and the clients for backends. See .ci/clients/run.

@@ -18,7 +18,7 @@ import (
 var packages = map[string]struct{ debian, conda string }{
 	"redis-server": {"redis-server", "redis-server"}, "redis-cli": {"redis-tools", "redis-server"}, "redis-benchmark": {"redis-tools", "redis-server"},
 	"initdb": {"postgresql", "postgresql"}, "postgres": {"postgresql", "postgresql"}, "pg_isready": {"postgresql", "postgresql"},
-	"psql": {"postgresql", "postgresql"}, "pgbench": {"postgresql", "postgresql"},
+	"psql": {"postgresql", "postgresql"}, "pgbench": {"postgresql", "postgresql"}, "pg_basebackup": {"postgresql", "postgresql"},
 	"etcd": {"etcd-server", "etcd"}, "nginx": {"nginx", "nginx"}, "wrk": {"wrk", "wrk"}, "valkey-server": {"valkey-server", "valkey-server"},
 }
 

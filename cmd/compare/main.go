@@ -44,7 +44,7 @@ type flags struct {
 	JSON        string   `name:"json" placeholder:"FILE" help:"Write all results here."`
 	From        []string `placeholder:"FILE" help:"Measure nothing: take the rounds from files that --json wrote."`
 	Usher       string   `placeholder:"FILE" help:"The usher binary to measure. Default: built from this checkout."`
-	Profile     string   `placeholder:"DIR" type:"path" help:"In the README's rows, save CPU profiles of Usher's nodes and its client here, from the last round."`
+	Profile     string   `placeholder:"DIR" type:"path" help:"In the rows of the README and of stays, save CPU profiles of Usher's nodes and its client here, from the last round."`
 	Programs    []string `placeholder:"DIR" help:"Directories with the other programs, searched before PATH."`
 	SkipMissing bool     `help:"Leave out what needs a program that is not installed."`
 	Data        string   `default:"/var/tmp" placeholder:"DIR" help:"A directory on the disk to measure. All data in it is temporary (${default})."`

@@ -47,6 +47,7 @@ const (
 	rate        value = iota // work a second: more is better
 	latency                  // the median in milliseconds: less is better
 	tailLatency              // the 99th percentile in milliseconds
+	cpuTime                  // of all servers, in microseconds
 )
 
 // rival is what Usher is compared with. It is a load that is measured in the same rounds, or a fixed target rate. If it has

@@ -73,15 +73,20 @@ func (v value) of(f load.Figures) float64 {
 		return f.P50
 	case tailLatency:
 		return f.P99
+	case cpuTime:
+		return f.Costs[load.CPU]
 	}
 	return f.PerSecond
 }
 
 func (v value) unit() string {
-	if v != rate {
-		return " ms"
+	switch v {
+	case rate:
+		return " /s"
+	case cpuTime:
+		return " µs"
 	}
-	return " /s"
+	return " ms"
 }
 
 // figure returns the rival's number in a round, or 0 if it is missing. A rival without a load is either a fixed target or a limit

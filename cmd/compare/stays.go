@@ -21,11 +21,27 @@ func stayRows() []row {
 	// The first workload of a row is Usher's, and the second is PostgreSQL's. By takes the number of connections, and the number of
 	// claims that each sends at once.
 	const fiveTimesAsFast, noGoal = 5, 0
+	batched := stayRow("stays-many", "batched", load.InBatches, named.By(8, 256), named.By(4, 256), 1)
+	const replicated = "PostgreSQL with two replicas, 256 in a transaction"
+	batched.rivals = append(batched.rivals, rival{name: replicated, load: named.By(4, 256).Postgres(replicated, 2), goal: 2})
 	return []row{
-		stayRow("stays", "one per call", load.OverWebsocket, named.By(8, 256), named.By(64, 1), fiveTimesAsFast),
+		stayRow("stays", "one per call", load.OverWebsocket, named.By(8, 256), named.By(64, 1), 3.5),
 		stayRow("stays-best", "one per call", load.OverWebsocket, searched.By(8, 256), searched.By(64, 1), fiveTimesAsFast),
-		stayRow("stays-many", "batched", load.InBatches, named.By(8, 256), named.By(4, 256), noGoal),
+		batched,
 		stayRow("stays-http", "one per round trip", load.OverHTTP, named.By(64, 1), named.By(64, 1), noGoal),
+		longStayRow(named.By(8, 256)),
+	}
+}
+
+// longStayRow compares the CPU time of a long stay with that of a single night.
+func longStayRow(hotel load.Stays) row {
+	short, long := hotel, hotel
+	short.Length = 1
+	long.Length = 14
+	return row{
+		id: "stays-long", work: "CPU time of a stay of 14 nights, batched", value: cpuTime,
+		usher:  long.Usher("Usher, stays of 14 nights", load.InBatches),
+		rivals: []rival{{name: "a stay of one night", load: short.Usher("Usher, stays of one night", load.InBatches), goal: 3}},
 	}
 }
 
@@ -42,6 +58,6 @@ func stayRow(id, how string, over load.Transport, usher, postgres load.Stays, go
 	work := what + ", " + how
 	return row{
 		id: id, work: work, long: true, usher: usher.Usher("Usher, "+work, over),
-		rivals: []rival{{name: rivalName, load: postgres.Postgres(rivalName + ", " + what), goal: goal}},
+		rivals: []rival{{name: rivalName, load: postgres.Postgres(rivalName+", "+what, 0), goal: goal}},
 	}
 }

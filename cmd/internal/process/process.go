@@ -26,7 +26,7 @@ const (
 )
 
 // refuseRoot lists the programs that refuse to run as root. If this process is root, they run as another user.
-var refuseRoot = []string{"initdb", "postgres"}
+var refuseRoot = []string{"initdb", "postgres", "pg_basebackup"}
 
 // command prepares a program that gets the signal stop when ctx or this process ends.
 func (l *Lab) command(ctx context.Context, stop syscall.Signal, program string, args []string) (*exec.Cmd, error) {

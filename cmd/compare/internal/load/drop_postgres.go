@@ -26,7 +26,7 @@ func (d Drop) Postgres(name string) *Load {
 type postgresStock []*pgx.Conn
 
 func (d Drop) openPostgres(ctx context.Context, lab *process.Lab, stock units) (stockShop, error) {
-	conns, err := tunedPostgres(ctx, lab, d.Callers)
+	conns, err := tunedPostgres(ctx, lab, d.Callers, noStandbys)
 	context.AfterFunc(ctx, func() {
 		for _, conn := range conns {
 			conn.PgConn().Conn().Close() // unlike conn.Close, this is safe during a call

@@ -66,11 +66,30 @@ func startPostgres(ctx context.Context, lab *process.Lab, settings ...string) (p
 	if err != nil {
 		return 0, err
 	}
-	port, err = lab.Port()
-	if err != nil {
+	if _, err := lab.Output(ctx, "initdb", "--no-sync", "--auth", "trust", "--username", "postgres", "--pgdata", dir); err != nil {
 		return 0, err
 	}
-	if _, err := lab.Output(ctx, "initdb", "--no-sync", "--auth", "trust", "--username", "postgres", "--pgdata", dir); err != nil {
+	return runPostgres(ctx, lab, dir, settings)
+}
+
+// startStandby starts a streaming replica of the server at a port.
+func startStandby(ctx context.Context, lab *process.Lab, primary int, settings []string) error {
+	dir, err := lab.Folder("standby")
+	if err != nil {
+		return err
+	}
+	args := append(postgresFlags(primary), "--pgdata", dir, "--write-recovery-conf", "--checkpoint", "fast", "--no-sync")
+	if _, err := lab.Output(ctx, "pg_basebackup", args...); err != nil {
+		return err
+	}
+	_, err = runPostgres(ctx, lab, dir, settings)
+	return err
+}
+
+// runPostgres starts a server on the data directory dir.
+func runPostgres(ctx context.Context, lab *process.Lab, dir string, settings []string) (port int, err error) {
+	port, err = lab.Port()
+	if err != nil {
 		return 0, err
 	}
 	ready := func(ctx context.Context) error {

@@ -38,7 +38,7 @@ type postgresInventory struct {
 
 // realPostgres starts a server, installs real.sql, and calls use with the empty inventory.
 func realPostgres(ctx context.Context, lab *process.Lab, r Real, use func(inventory) (Figures, error)) (Figures, error) {
-	conns, err := tunedPostgres(ctx, lab, r.Connections)
+	conns, err := tunedPostgres(ctx, lab, r.Connections, noStandbys)
 	defer closeAll(ctx, conns)
 	if err != nil {
 		return Figures{}, err
@@ -57,13 +57,25 @@ func realPostgres(ctx context.Context, lab *process.Lab, r Real, use func(invent
 	return use(inv)
 }
 
-// tunedPostgres starts a server, and connects to it. The caller closes the connections, also after an error.
-func tunedPostgres(ctx context.Context, lab *process.Lab, connections int) (conns []*pgx.Conn, _ error) {
+// tunedPostgres starts a server with a number of standbys, and connects to it. With standbys, a commit waits until one of them has it
+// on disk. The caller closes the connections, also after an error.
+func tunedPostgres(ctx context.Context, lab *process.Lab, connections, standbys int) (conns []*pgx.Conn, _ error) {
 	// All data stays in memory, no checkpoint falls into a run, and each statement is planned once, for its index.
-	port, err := startPostgres(ctx, lab, "shared_buffers=512MB", "max_wal_size=8GB", "checkpoint_timeout=30min", "jit=off",
-		"plan_cache_mode=force_generic_plan", "random_page_cost=1.1", "enable_seqscan=off", "enable_bitmapscan=off")
+	settings := []string{
+		"shared_buffers=512MB", "max_wal_size=8GB", "checkpoint_timeout=30min", "jit=off",
+		"plan_cache_mode=force_generic_plan", "random_page_cost=1.1", "enable_seqscan=off", "enable_bitmapscan=off",
+	}
+	if standbys > 0 {
+		settings = append(settings, "synchronous_standby_names=ANY 1 (*)")
+	}
+	port, err := startPostgres(ctx, lab, settings...)
 	if err != nil {
 		return nil, err
+	}
+	for range standbys {
+		if err := startStandby(ctx, lab, port, settings); err != nil {
+			return nil, err
+		}
 	}
 	for range connections {
 		conn, err := pgx.Connect(ctx, fmt.Sprintf("host=127.0.0.1 port=%d user=postgres dbname=postgres sslmode=disable", port))
@@ -72,7 +84,22 @@ func tunedPostgres(ctx context.Context, lab *process.Lab, connections int) (conn
 		}
 		conns = append(conns, conn)
 	}
-	return conns, nil
+	return conns, process.Await(ctx, "the standbys", func(ctx context.Context) error { return checkStandbys(ctx, conns[0], standbys) })
+}
+
+const noStandbys = 0
+
+// checkStandbys returns an error unless exactly this many standbys stream the log, and can confirm a commit.
+func checkStandbys(ctx context.Context, primary *pgx.Conn, want int) error {
+	const query = `SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming' AND sync_state = 'quorum'`
+	var got int
+	if err := primary.QueryRow(ctx, query).Scan(&got); err != nil {
+		return err
+	}
+	if got != want {
+		return fmt.Errorf("%d of %d standbys stream the log", got, want)
+	}
+	return nil
 }
 
 func closeAll(ctx context.Context, conns []*pgx.Conn) {

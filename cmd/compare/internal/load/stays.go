@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/cmd/internal/buyer"
+	"github.com/usherhq/usher/cmd/internal/process"
 )
 
 // This file runs the hotel workload. It generates the stays, times their claims, and audits the result. Each system under test
@@ -20,6 +21,8 @@ import (
 // fails if the audit of a hotel does.
 type Stays struct {
 	Rooms, Nights int
+	// Length, if not 0, is the number of nights of every stay. No claim has a rival then.
+	Length int
 	// Search asks for any room that is free on all nights, instead of naming one.
 	Search bool
 	// Connections each send Batch claims at once, and wait for the responses. Batch is 1 or a multiple of rivalEvery.
@@ -63,15 +66,16 @@ type hotel interface {
 	taken(ctx context.Context) ([]roomNight, error)
 }
 
-// sell fills one hotel after the other, until the claims have taken d.
-func (s Stays) sell(ctx context.Context, h hotel, d time.Duration) (Figures, error) {
-	var elapsed time.Duration
+// sell fills one hotel after the other, until the claims have taken d. It reports the CPU time of servers, which may be nil.
+func (s Stays) sell(ctx context.Context, h hotel, servers process.Tier, d time.Duration) (Figures, error) {
+	var elapsed, cpu time.Duration
 	var winLatencies []time.Duration
 	for seed := uint64(0); elapsed < d; seed++ {
 		stays := s.stays(seed)
 		if err := h.open(ctx); err != nil {
 			return Figures{}, err
 		}
+		cpuBefore := servers.CPU()
 		start := time.Now()
 
 		// send spreads the stays over the connections until the deadline, and returns the room and the latency of each stay that it
@@ -81,6 +85,7 @@ func (s Stays) sell(ctx context.Context, h hotel, d time.Duration) (Figures, err
 			return Figures{}, err
 		}
 		elapsed += time.Since(start)
+		cpu += servers.CPU() - cpuBefore
 
 		// Keep the latencies of the claims that won, and check the responses against what the system has stored.
 		for i, room := range rooms {
@@ -96,7 +101,8 @@ func (s Stays) sell(ctx context.Context, h hotel, d time.Duration) (Figures, err
 			return Figures{}, err
 		}
 	}
-	f := Figures{PerSecond: float64(len(winLatencies)) / elapsed.Seconds()}
+	wins := float64(len(winLatencies))
+	f := Figures{PerSecond: wins / elapsed.Seconds(), Costs: map[string]float64{CPU: float64(cpu.Microseconds()) / wins}}
 	f.latencies(winLatencies)
 	return f, nil
 }
@@ -109,6 +115,12 @@ func (s Stays) stays(seed uint64) (stays []stay) {
 	for room := range s.Rooms {
 		for first := 0; first < s.Nights; {
 			last := min(first+random.IntN(longestStay), s.Nights-1)
+			if s.Length > 0 {
+				last = first + s.Length - 1
+			}
+			if last >= s.Nights {
+				break
+			}
 			possible = append(possible, stay{room: room, first: first, last: last})
 			first = last + 1
 		}
@@ -119,7 +131,7 @@ func (s Stays) stays(seed uint64) (stays []stay) {
 	// a random night of that stay to its last night, so the room can go to only one of the two.
 	for _, wanted := range possible[:len(possible)*4/5] {
 		stays = append(stays, wanted)
-		nextIsRival := (len(stays)+1)%rivalEvery == 0
+		nextIsRival := s.Length == 0 && (len(stays)+1)%rivalEvery == 0
 		if nextIsRival {
 			rival := wanted
 			rival.first += random.IntN(wanted.last - wanted.first + 1)

@@ -30,9 +30,9 @@ const (
 
 // Postgres returns the load for PostgreSQL. A claim is one prepared statement. A batch of claims is pipelined, and is one
 // transaction. Use at most 90 connections.
-func (s Stays) Postgres(name string) *Load {
+func (s Stays) Postgres(name string, standbys int) *Load {
 	measure := func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
-		conns, err := tunedPostgres(ctx, lab, s.Connections)
+		conns, err := tunedPostgres(ctx, lab, s.Connections, standbys)
 		defer closeAll(ctx, conns)
 		if err != nil {
 			return Figures{}, err
@@ -48,9 +48,9 @@ func (s Stays) Postgres(name string) *Load {
 				return Figures{}, err
 			}
 		}
-		return s.sell(ctx, h, d)
+		return s.sell(ctx, h, nil, d)
 	}
-	return &Load{Name: name, Programs: []string{"initdb", "postgres", "pg_isready"}, measure: measure}
+	return &Load{Name: name, Programs: []string{"initdb", "postgres", "pg_isready", "pg_basebackup"}, measure: measure}
 }
 
 // postgresHotel implements hotel.

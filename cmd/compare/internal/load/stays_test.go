@@ -44,7 +44,7 @@ func TestStaysFailWithoutTheConstraint(t *testing.T) {
 	for _, search := range []bool{false, true} {
 		s := Stays{Rooms: 10, Nights: 30, Search: search, Connections: 4, Batch: 1}
 		err := newLab(t).Run(t.Context(), func(ctx context.Context, lab *process.Lab) error {
-			conns, err := tunedPostgres(ctx, lab, s.Connections)
+			conns, err := tunedPostgres(ctx, lab, s.Connections, noStandbys)
 			defer closeAll(ctx, conns)
 			if err != nil {
 				return err
@@ -52,7 +52,7 @@ func TestStaysFailWithoutTheConstraint(t *testing.T) {
 			if _, err := conns[0].Exec(ctx, staysSQL+"ALTER TABLE stays DROP CONSTRAINT stays_room_during_excl"); err != nil {
 				return err
 			}
-			_, err = s.sell(ctx, &postgresHotel{Stays: s, conns: conns}, time.Minute)
+			_, err = s.sell(ctx, &postgresHotel{Stays: s, conns: conns}, nil, time.Minute)
 			return err
 		})
 		if err == nil || !strings.Contains(err.Error(), "booked twice") {

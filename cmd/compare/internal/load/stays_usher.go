@@ -37,7 +37,12 @@ func (s Stays) Usher(name string, over Transport) *Load {
 		}
 		h := &usherHotel{Stays: s, addr: leader.Addr, over: over}
 		defer h.disconnect()
-		return s.sell(ctx, h, d)
+		var f Figures
+		err = shop{servers: nodes, leader: leader}.profiled(lab.Profiles, func() (err error) {
+			f, err = s.sell(ctx, h, nodes, d)
+			return err
+		})
+		return f, err
 	}
 	return &Load{Name: name, Programs: []string{"usher"}, measure: measure}
 }
