@@ -6,6 +6,7 @@ import (
 	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/seating"
+	"github.com/usherhq/usher/shard/table"
 )
 
 // This file defines the general claim for seats. Claim.apply decides it on every replica, and State.RefuseClaim lets the leader
@@ -37,6 +38,9 @@ type Claim struct {
 	// Adjacent, with Same, lists the events just before and just after a span of consecutive events, such as a hotel stay. The
 	// search prefers seats that are taken in the adjacent events. It needs SpansVersion.
 	Adjacent []uint32
+	// Settings, if not empty, makes the claim a plain span (see claim_span.go). It lists the version of the settings that each item's
+	// event must have. It needs PlainSpanVersion.
+	Settings []uint32
 	// Skip is a bit mask of the items that a claim with Any leaves out; at least one item must remain. It is not in the log: each
 	// replica derives it.
 	Skip uint64
@@ -54,6 +58,9 @@ var (
 const maxAdjacent = 2
 
 func (c *Claim) Op() *opcode.Op {
+	if c.isPlainSpan() {
+		return opClaimSpan
+	}
 	if len(c.Adjacent) > 0 {
 		return opClaimAdjacent
 	}
@@ -63,7 +70,7 @@ func (c *Claim) Op() *opcode.Op {
 	return opClaim
 }
 
-func (c *Claim) Reset() { *c = Claim{Items: c.Items[:0]} }
+func (c *Claim) Reset() { *c = Claim{Items: c.Items[:0], Settings: c.Settings[:0]} }
 
 // Fields encodes or decodes the claim, in the encoding whose op has the number f.Variant(). When it decodes, f.Flags overwrites
 // inTxn and marked, which say whether the optional fields follow.
@@ -71,10 +78,11 @@ func (c *Claim) Fields(f *fields.Fields) {
 	if f.Reading() {
 		c.Override = f.Variant() == opClaimOverride.Number
 	}
-	if f.Variant() == opClaimAdjacent.Number {
+	isSpan := f.Variant() == opClaimSpan.Number
+	if isSpan || f.Variant() == opClaimAdjacent.Number {
 		f.Flags(&c.Override)
 		fields.FixedList(f, fields.Len8, &c.Adjacent, maxAdjacent, fields.Fixed32)
-		f.Require(len(c.Adjacent) > 0, "the list of adjacent events is empty")
+		f.Require(isSpan || len(c.Adjacent) > 0, "the list of adjacent events is empty")
 	}
 	inTxn := c.Txn != Txn{}
 	marked := c.Mark != 0
@@ -87,7 +95,11 @@ func (c *Claim) Fields(f *fields.Fields) {
 		fields.Fixed32(f, &c.Txn.Bundle)
 		f.Require(c.Txn != Txn{}, "the bundle's id is all zeros")
 	}
-	fields.FixedList(f, fields.Len8, &c.Items, MaxItems, inventory.ItemFields)
+	if isSpan {
+		c.nightFields(f)
+	} else {
+		fields.FixedList(f, fields.Len8, &c.Items, MaxItems, inventory.ItemFields)
+	}
 	keyField(f, &c.Key)
 	listed := 0 // all items count, even if the claim takes only one of them
 	for i := range c.Items {
@@ -116,7 +128,7 @@ func (c *Claim) apply(s *State, now int64, out *Result) {
 	home := s.at(c.Items[0].Event)
 	out.Event = home.No()
 	out.Version = home.Version()
-	if s.replayClaim(now, c, out) || s.ReplayTxn(c, out) {
+	if s.replayClaim(now, c, out) || s.ReplayTxn(c, out) || s.refuseSettings(c, out) {
 		return
 	}
 
@@ -155,7 +167,7 @@ func (s *State) RefuseClaim(now int64, c *Claim, out *Result) bool {
 	home := s.at(c.Items[0].Event)
 	out.Event = home.No()
 	out.Version = home.Version()
-	if s.replayClaim(now, c, out) {
+	if s.replayClaim(now, c, out) || s.refuseSettings(c, out) {
 		return true
 	}
 
@@ -280,6 +292,8 @@ func (c *Claim) optionsFit() bool {
 		return false
 	case len(c.Adjacent) > 0 && !c.Same:
 		return false
+	case c.isPlainSpan():
+		return c.spanFits()
 	case c.Txn == Txn{}:
 		return true
 	}
@@ -302,7 +316,7 @@ func (s *State) grantAll(now int64, c *Claim, out *Result) {
 		terms.TTL = never - now // no expiry until the home group has decided
 		bundleNo = s.joinTxn(now, c.Txn)
 	} else if len(s.picks) > 1 {
-		bundleNo = s.newBundle(bundle{state: BundleHeld})
+		bundleNo = table.Add(&s.bundles.bundleTable, s.gen) // stored once it has its parts
 	}
 
 	// Grant the holds. The result's own fields describe the first hold.
@@ -313,6 +327,7 @@ func (s *State) grantAll(now int64, c *Claim, out *Result) {
 		s.endExpiredOn(e, now, picked.seats)
 		var hold inventory.Outcome
 		terms.Channel = e.ChannelOfPlaces(&c.Items[picked.item])
+		terms.Night = c.nightFlag(picked.item)
 		e.Grant(now, picked.seats, &terms, bundleNo, &hold)
 		seats := s.grantedSeats.take(len(picked.seats))
 		copy(seats, picked.seats)
@@ -328,12 +343,17 @@ func (s *State) grantAll(now int64, c *Claim, out *Result) {
 	out.Count = uint32(s.picks[0].item) // with Any, the item that has won
 
 	// List the holds in their bundle.
-	if bundleNo != noBundle {
-		parts := make([]Part, len(out.Granted))
-		for i, g := range out.Granted {
-			parts[i] = Part{Event: g.Event, Hold: g.Hold}
-		}
+	if bundleNo == noBundle {
+		return
+	}
+	parts := make([]Part, len(out.Granted))
+	for i := range out.Granted {
+		parts[i] = Part{Event: out.Granted[i].Event, Hold: out.Granted[i].Hold}
+	}
+	if c.Txn != (Txn{}) {
 		s.addParts(bundleNo, parts)
+	} else {
+		s.putBundle(bundleNo, bundle{state: BundleHeld, parts: parts})
 	}
 }
 

@@ -34,6 +34,8 @@ type Office interface {
 	// Journal returns the entries about a booking record, the oldest first. Callers must not change them.
 	Journal(event, payment uint32) iter.Seq[*JournalEntry]
 
+	// RefuseSettings returns an error unless an event's settings have this version.
+	RefuseSettings(event, version uint32) error
 	// TypesAreGone reports whether too few tickets are left of the ticket types that an ended hold had.
 	TypesAreGone(event, hold uint32) bool
 	// ConfirmedLate returns the booking that a confirmation has made of an expired hold, or 0.
@@ -49,6 +51,7 @@ type noOffice struct{}
 
 func (noOffice) IsUnspent(_, _, _ uint32) bool      { return false }
 func (noOffice) RefusePositional(_, _ uint32) error { return nil }
+func (noOffice) RefuseSettings(_, _ uint32) error   { return nil }
 func (noOffice) PaidFor(_, _ uint32) uint32         { return 0 }
 func (noOffice) PaymentsOf(_, _ uint32) []uint32    { return nil }
 func (noOffice) Resells(_, _ uint32) bool           { return false }

@@ -138,3 +138,6 @@ const GuardedChangesVersion = 19
 
 // ProductsVersion is the cluster version with limits per holder for single products.
 const ProductsVersion = 19
+
+// PlainSpanVersion is the cluster version with Claim.Settings.
+const PlainSpanVersion = 19

@@ -243,6 +243,10 @@ func everyCommand() []Envelope {
 		{Cmd: &directory.FileAudit{Entries: []directory.AuditFiling{{Entry: carried, Rejected: true, Result: "{}"}}}},
 		{Cmd: &directory.AuditOrigin{Origin: 1, Filed: []directory.SequenceRange{{First: 2, Last: 3}}}},
 		{Cmd: &directory.AuditEntries{Last: 2, Entries: []*directory.AuditEntry{{Number: 1, Pending: true, ID: carried.ID, Action: "{}"}}}},
+		{Cmd: &shard.Claim{
+			Items:    []inventory.Item{{Event: 1, Seats: []uint32{3}}, {Event: 200, Seats: []uint32{3}}, {Event: 2, Seats: []uint32{4}}},
+			Settings: []uint32{1, 300, 1}, TTL: 1000, Holder: []byte("b"), Override: true,
+		}},
 	}
 }
 

@@ -28,6 +28,7 @@ const (
 
 	opClaimOverride = 251
 	opClaimAdjacent = 253
+	opClaimSpan     = 130
 )
 
 // The bits in the byte of hold flags. flagLease means that later commands must show the hold's fencing token, flagBuyer that the
@@ -41,7 +42,7 @@ const (
 
 // isClaimOp reports whether an op is one of those of shard.Claim.
 func isClaimOp(number uint8) bool {
-	return number == opClaim || number == opClaimOverride || number == opClaimAdjacent
+	return number == opClaim || number == opClaimOverride || number == opClaimAdjacent || number == opClaimSpan
 }
 
 // holdFits reports whether a hold is within the limits of the encoding. Only a buyer's hold may have a mark. A guest is a buyer

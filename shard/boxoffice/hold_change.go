@@ -125,10 +125,10 @@ func (c *ChangeHold) replace(o *Office, now int64, bundle uint32, out *inventory
 	f := o.write(event)
 	if c.Shrink {
 		o.addTerms(f, c.keptTerms(o, now, out.Number))
-		f.terms.noteReplacement(o.gen, now, c.Hold, out.Number)
+		o.noteReplacement(now, event, c.Hold, out.Number)
 		return
 	}
-	f.terms.noteReplacement(o.gen, now, c.Hold, out.Number)
+	o.noteReplacement(now, event, c.Hold, out.Number)
 	if party == 0 { // not an offer to a party of the waiting list
 		o.storeTerms(now, out.Number, c.newTerms())
 		return
@@ -147,8 +147,8 @@ func (c *ChangeHold) replace(o *Office, now int64, bundle uint32, out *inventory
 // keptTerms returns the terms of the hold that is left by a Shrink.
 func (c *ChangeHold) keptTerms(o *Office, now int64, hold uint32) termsRecord {
 	kept := termsRecord{rest: &moreTerms{Channel: channelOf(o.seats.Event(c.Terms.Event), hold)}}
-	if old := o.read(c.Terms.Event).terms.of(c.Hold); old != nil {
-		kept = *old
+	if old, ok := o.termsOf(c.Terms.Event, c.Hold); ok {
+		kept = old
 	}
 
 	// Adapt the terms to the remaining places.
@@ -239,18 +239,13 @@ func (o *Office) RefuseHoldChangeAs(now int64, event, hold uint32, token uint64,
 	return nil
 }
 
-// noteReplacement stores which hold has replaced the hold old, for as long as old can be read. gen is the current copy-on-write
-// generation of the table.
-func (t *terms) noteReplacement(gen uint64, now int64, old, by uint32) {
-	n := t.byHold.Get(uint64(old))
-	if n == 0 {
-		t.add(gen, termsRecord{Hold: old, RecheckAt: now + recheckDelay, rest: &moreTerms{ReplacedBy: by}})
-		return
-	}
-	r := *t.get(n)
+// noteReplacement stores which hold has replaced the hold old, for as long as old can be read.
+func (o *Office) noteReplacement(now int64, event, old, by uint32) {
+	r, _ := o.termsOf(event, old)
+	r.Hold = old
 	r.change().ReplacedBy = by
 	r.RecheckAt = now + recheckDelay
-	t.put(gen, n, r)
+	o.write(event).terms.storeUpdated(o.gen, r)
 }
 
 // ReplacedBy returns the hold that a ChangeHold has put in place of this hold, or 0. Read-only.

@@ -196,7 +196,7 @@ func (c *ChangeNights) recordFor(o *Office, now int64, a *Arrival, aside uint32)
 		terms.Package = new(PackageShare) // marks a later night of a stay, which has no fees per booking
 	}
 	o.storeTerms(now, to.From.SoldAs, &terms)
-	o.write(to.Event).terms.noteSale(o.gen, o.seats.Event(to.Event), shard.Sale{Event: to.Event, Hold: to.From.SoldAs, Booking: to.Booking})
+	o.noteSaleInTerms(shard.Sale{Event: to.Event, Hold: to.From.SoldAs, Booking: to.Booking})
 	return to
 }
 

@@ -188,17 +188,20 @@ func (o *Office) After(now int64) {
 		o.storeOrder(sale)
 		o.noteFreeSale(sale) // mail about a booking that cost nothing counts against the buyer's IP network
 		o.noteSeller(sale)
-		o.noteLateRenewal(sale)             // a subscriber's payment may have succeeded after the hold had ended
-		if o.slot(sale.Event) == (slot{}) { // the event has no file to update
-			continue
+		o.noteLateRenewal(sale) // a subscriber's payment may have succeeded after the hold had ended
+		e := o.seats.Event(sale.Event)
+		paidHold := o.paidHold(e, sale)
+		if o.slot(sale.Event) == (slot{}) && o.nightFlag(sale.Event, paidHold) == 0 {
+			continue // there is no file to update, and no terms to store
 		}
 		f := o.write(sale.Event)
-		e := o.seats.Event(sale.Event)
-
-		paidHold := o.inheritPaidTerms(now, e, sale)
+		if paidHold != sale.Hold {
+			paidTerms := o.PriceTerms(sale.Event, paidHold).HoldTerms
+			o.storeTerms(now, sale.Hold, &EventTerms{Event: sale.Event, HoldTerms: paidTerms, Instead: paidHold})
+		}
 
 		// Update the counts, the waiting list, a cancellation in progress, and the listings for resale.
-		f.terms.noteSale(o.gen, e, sale)
+		o.noteSaleInTerms(sale)
 		f.recount(sale.Booking)
 		f.waitlist.noteSale(o.gen, paidHold, sale.Booking)
 		f.waitlist.wakeNetworkOf(o.seats, sale) // the buyer's IP network holds fewer seats now, so others in it may get offers
@@ -217,19 +220,14 @@ func (o *Office) After(now int64) {
 	o.serveFreed(now)            // offers the freed seats to waiting lists
 }
 
-// inheritPaidTerms returns the hold that was paid for in a sale. Normally that is the sale's own hold. But a payment that succeeds after
-// its hold has ended is booked with a new hold, which is then given the terms (the ticket types and the voucher) of the paid hold.
-func (o *Office) inheritPaidTerms(now int64, e *inventory.Event, sale shard.Sale) (paidHold uint32) {
-	paidHold = cmp.Or(sale.Instead, sale.Hold)
+// paidHold returns the hold that was paid for in a sale. Normally that is the sale's own hold. But a payment that succeeds after its
+// hold has ended is booked with a new hold, which must then get the terms of the paid hold.
+func (o *Office) paidHold(e *inventory.Event, sale shard.Sale) uint32 {
 	checkout, known := o.seats.Checkout(e.Booking(sale.Booking).Checkout)
 	if known && e.Booking(sale.Booking).Bundle == 0 { // the checkout of a booking over several events names only the first event's hold
-		paidHold = checkout.Hold
+		return checkout.Hold
 	}
-	if paidHold != sale.Hold {
-		paidTerms := o.PriceTerms(sale.Event, paidHold).HoldTerms
-		o.storeTerms(now, sale.Hold, &EventTerms{Event: sale.Event, HoldTerms: paidTerms, Instead: paidHold})
-	}
-	return paidHold
+	return cmp.Or(sale.Instead, sale.Hold)
 }
 
 // NextDue returns a time, in unix ms, before which Step has nothing to do. Read-only.

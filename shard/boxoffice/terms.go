@@ -171,6 +171,12 @@ func (t *EventTerms) listRare(f *fields.Fields) {
 	listRare(f, &t.Counter, &t.Package, &t.Limits.Series, &t.OtherNights)
 }
 
+// IsPlainNight reports whether the terms say only that their hold is a night of a span. A claim can then leave them out: see
+// shard.Claim.Settings.
+func (t *EventTerms) IsPlainNight() bool {
+	return len(t.Types) == 0 && t.Package.IsPlainSpan() && t.optionalFields() == plainSpanTerms(t.Package.First)
+}
+
 // hasRare reports whether any of the fields that few holds have is set.
 func (t *EventTerms) hasRare() bool {
 	return t.Counter != nil || t.Package != nil || t.Limits.Series != 0
@@ -295,6 +301,14 @@ func (o *Office) refuseVoucher(now int64, t *EventTerms, replaced uint32) (cover
 	return o.refuseUse(t, replaced)
 }
 
+// RefuseSettings returns ErrSettingsChanged unless an event's settings have this version. It implements shard.Office.
+func (o *Office) RefuseSettings(event, version uint32) error {
+	if version != o.SettingsVersion(event) {
+		return ErrSettingsChanged
+	}
+	return nil
+}
+
 // VoucherIsGone reports whether an ended hold had a voucher that others have used up since. The voucher's end date does not count,
 // because the hold was made before it. It returns false for hold 0. It implements shard.Office.
 func (o *Office) VoucherIsGone(event, hold uint32) bool {
@@ -341,7 +355,7 @@ func (o *Office) storeTerms(now int64, hold uint32, t *EventTerms) {
 
 	// A hold that replaces an ended hold keeps that hold's prices. Any other hold records which of its seats belong to a channel.
 	// more returns a record's optional fields for reading, and change returns them for writing.
-	if ended := f.terms.of(t.Instead); ended != nil {
+	if ended, ok := o.termsOf(t.Event, t.Instead); ok {
 		details := record.change()
 		details.Channel = ended.more().Channel
 		details.Instead = cmp.Or(ended.more().Instead, t.Instead)
@@ -421,8 +435,8 @@ type PriceTerms struct {
 // PriceTerms returns what the price of a hold and of its booking is computed from. Callers must not change it.
 // Read-only.
 func (o *Office) PriceTerms(event, hold uint32) PriceTerms {
-	r := o.read(event).terms.of(hold)
-	if r == nil {
+	r, ok := o.termsOf(event, hold)
+	if !ok {
 		return PriceTerms{Hold: hold}
 	}
 	m := r.more()

@@ -164,6 +164,38 @@ func (t *terms) note(n uint32, r *termsRecord) {
 // of returns the terms of a hold, or nil if it has none.
 func (t *terms) of(hold uint32) *termsRecord { return t.get(t.byHold.Get(uint64(hold))) }
 
+// termsOf returns the terms of a hold. ok is false if it has none. The nights of a plain span have no records until they are booked or
+// replaced, and their terms follow from their holds.
+func (o *Office) termsOf(event, hold uint32) (_ termsRecord, ok bool) {
+	if r := o.read(event).terms.of(hold); r != nil {
+		return *r, true
+	}
+	night := o.nightFlag(event, hold)
+	if night == 0 {
+		return termsRecord{}, false
+	}
+	return termsRecord{Hold: hold, rest: plainSpanTerms(night == inventory.HoldFirstNight)}, true
+}
+
+// nightFlag returns inventory.Hold.Night, or 0 if the hold is unknown.
+func (o *Office) nightFlag(event, hold uint32) inventory.HoldFlags {
+	if e := o.seats.Event(event); e != nil {
+		if h, known := e.Hold(hold); known {
+			return h.Night()
+		}
+	}
+	return 0
+}
+
+// storeUpdated stores a record that termsOf has returned, and that the caller has changed.
+func (t *terms) storeUpdated(gen uint64, r termsRecord) {
+	if n := t.byHold.Get(uint64(r.Hold)); n != 0 {
+		t.put(gen, n, r)
+	} else {
+		t.add(gen, r)
+	}
+}
+
 // typesOf returns the ticket types of a hold.
 func (t *terms) typesOf(hold uint32) []TicketType {
 	if r := t.of(hold); r != nil {
@@ -172,18 +204,17 @@ func (t *terms) typesOf(hold uint32) []TicketType {
 	return nil
 }
 
-// noteSale stores which booking a hold with terms has become, because the hold is forgotten before the booking.
-func (t *terms) noteSale(gen uint64, e *inventory.Event, sale shard.Sale) {
-	n := t.byHold.Get(uint64(sale.Hold))
-	if n == 0 {
+// noteSaleInTerms stores which booking a hold with terms has become, because the hold is forgotten before the booking.
+func (o *Office) noteSaleInTerms(sale shard.Sale) {
+	r, ok := o.termsOf(sale.Event, sale.Hold)
+	if !ok {
 		return
 	}
-	r := *t.get(n)
-	h, _ := e.Hold(sale.Hold)
+	h, _ := o.seats.Event(sale.Event).Hold(sale.Hold)
 	r.change().Seats = slices.Clone(h.Seats())
 	r.Booking = sale.Booking
 	r.RecheckAt = 0
-	t.put(gen, n, r)
+	o.write(sale.Event).terms.storeUpdated(o.gen, r)
 }
 
 // recheck is a time at which to check a record.

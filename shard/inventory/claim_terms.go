@@ -39,6 +39,8 @@ type Terms struct {
 	// Replaces means that the holder gets this hold in place of an earlier one. A waiting room may have promised places to the
 	// holder, and Grant normally deducts a new hold from that promise. With Replaces it does not.
 	Replaces bool
+	// Night is HoldFirstNight or HoldLaterNight for a night of a plain span, and otherwise 0.
+	Night HoldFlags
 
 	// The package sets the remaining fields itself while it checks the claim.
 	orphansChecked bool // a search chose the seats, and has already applied the policy on orphans

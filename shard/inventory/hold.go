@@ -81,8 +81,9 @@ func (e *Event) Grant(now int64, seats []uint32, terms *Terms, bundle uint32, ou
 	expires := now + terms.TTL
 	block, page, slot := e.newHold(hold)
 	page.state[slot] = HoldHeld
+	page.flags[slot] = terms.Night
 	if terms.Lease { // A lease can be booked or released only with its fencing token.
-		page.flags[slot] = HoldLease
+		page.flags[slot] |= HoldLease
 	}
 	page.heldAt[slot] = now
 	page.expires[slot] = expires

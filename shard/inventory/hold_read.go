@@ -68,6 +68,9 @@ func (h Hold) Pending() bool { return h.page.flags[h.slot]&HoldPending != 0 }
 // Renewal reports whether the hold keeps a subscriber's seats for the next season.
 func (h Hold) Renewal() bool { return h.page.flags[h.slot]&HoldRenewal != 0 }
 
+// Night returns HoldFirstNight or HoldLaterNight for a night of a plain span, and otherwise 0.
+func (h Hold) Night() HoldFlags { return h.page.flags[h.slot] & (HoldFirstNight | HoldLaterNight) }
+
 // Mark returns the mark that identifies the network of the guest who got the hold, or 0 if no guest did.
 func (h Hold) Mark() network.Mark { return h.page.mark(h.slot) }
 
@@ -96,14 +99,14 @@ type HoldFlags uint8
 
 // The flags of a hold.
 const (
-	HoldLease   HoldFlags = 1 << iota // booking or releasing the hold requires its fencing token
-	HoldPaying                        // a checkout is paying the hold; only in state HoldHeld
-	HoldBuyer                         // the hold counts towards what a buyer may hold at a time
-	HoldOffer                         // a waiting list has offered the hold, so its buyer cannot extend it
-	HoldPending                       // a waiting room has offered the hold, and does not know its holder: see Event.Accept
-	HoldRenewal                       // the hold keeps a subscriber's seats for the next season
-
-	holdFlags = HoldLease | HoldPaying | HoldBuyer | HoldOffer | HoldPending | HoldRenewal
+	HoldLease      HoldFlags = 1 << iota // booking or releasing the hold requires its fencing token
+	HoldPaying                           // a checkout is paying the hold; only in state HoldHeld
+	HoldBuyer                            // the hold counts towards what a buyer may hold at a time
+	HoldOffer                            // a waiting list has offered the hold, so its buyer cannot extend it
+	HoldPending                          // a waiting room has offered the hold, and does not know its holder: see Event.Accept
+	HoldRenewal                          // the hold keeps a subscriber's seats for the next season
+	HoldFirstNight                       // the hold is the first night of a plain span, and has the fees per booking
+	HoldLaterNight                       // the hold is another night of a plain span
 )
 
 // HoldInfo is a copy of a hold. The caller owns its slices.

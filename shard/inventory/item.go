@@ -1,6 +1,8 @@
 package inventory
 
 import (
+	"slices"
+
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/seating"
 )
@@ -75,6 +77,14 @@ func (it *Item) Check() (people uint32, err error) {
 func (it *Item) encodable() bool {
 	versionsMatch := it.Versions == nil || len(it.Versions) == len(it.Seats)
 	return versionsMatch && it.IfGone <= GoneSuggest && it.Orphans <= seating.OrphansForbid
+}
+
+// AsksLike reports whether two items differ at most in their events.
+func (it *Item) AsksLike(other *Item) bool {
+	sameBest := it.Best == other.Best || it.Best != nil && other.Best != nil && *it.Best == *other.Best
+	unconditional := it.Versions == nil && other.Versions == nil && !it.IfSince && !other.IfSince
+	samePolicies := it.IfGone == other.IfGone && it.Orphans == other.Orphans && it.Channel == other.Channel
+	return sameBest && unconditional && samePolicies && slices.Equal(it.Seats, other.Seats)
 }
 
 // searches reports whether the item may need a search, for the best seats or for substitutes.

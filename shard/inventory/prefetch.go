@@ -31,7 +31,25 @@ func (f *Prefetch) Add(e *Event, seats []uint32, holder []byte, key *Key, former
 	if e.holders != nil {
 		f.addSlot(&e.holders.index, hashHolder(holder))
 	}
+	f.addSeats(e, seats)
+}
 
+// AddNight notes the addresses that a later night of a span needs. Stays are spread over many events, so the night's newest page of
+// holds is not in the cache either. e may be nil. Read-only.
+func (f *Prefetch) AddNight(e *Event, seats []uint32) {
+	if e == nil {
+		return
+	}
+	f.addSeats(e, seats)
+	if page, _ := e.hold(e.lastHold); page != nil {
+		f.words = append(f.words, &page.used)
+	}
+	if len(e.ring) > 0 {
+		f.words = append(f.words, e.changeAt(e.version))
+	}
+}
+
+func (f *Prefetch) addSeats(e *Event, seats []uint32) {
 	// Seats are stored in pages. Note each seat's page, and the seat's entry in page.last, which records its last change. Elements
 	// from e.seats on are not seats, but stand for places in standing areas.
 	for _, seat := range seats[:min(len(seats), prefetchSeats)] {

@@ -170,7 +170,7 @@ func (e *Event) readHold(f *frame.Reader, page *holdPage, slot uint32) {
 	page.putHolder(slot, holder)
 	page.flags[slot] = HoldFlags(f.U8())
 	page.putBundle(slot, f.U32())
-	if page.flags[slot]&^holdFlags != 0 {
+	if page.flags[slot]&HoldFirstNight != 0 && page.flags[slot]&HoldLaterNight != 0 {
 		f.Fail("a hold with flags %x", page.flags[slot])
 	}
 }

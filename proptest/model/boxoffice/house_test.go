@@ -18,7 +18,7 @@ func TestOfficeAgainstModel(t *testing.T) {
 func TestOfficeFromSeeds(t *testing.T) {
 	t.Parallel()
 	reach := property.Once(
-		"sold", "claimed as a span", "late payment", "imported", "some tickets cancelled", "move", "refunded move", "paid move", "failed move", "moved inside", "resold", "taken back",
+		"sold", "claimed as a span", "claimed as a plain span", "late payment", "imported", "some tickets cancelled", "move", "refunded move", "paid move", "failed move", "moved inside", "resold", "taken back",
 		"given back from inside", "given back again", "undone", "came back", "offered", "offered after the queue", "seats taken out", "refunded with the event", "archived", "page evicted",
 		boxoffice.ErrVoucherUsedUp.Error(), boxoffice.ErrTooManyVouchers.Error(), boxoffice.ErrAlreadyCheckedIn.Error(), boxoffice.ErrTicketEnded.Error(),
 		boxoffice.ErrVoucherExpired.Error(), boxoffice.ErrVoucherTooSmall.Error(), "offered with the voucher", "offered without the voucher", "offered again",

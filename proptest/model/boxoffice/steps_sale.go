@@ -85,7 +85,7 @@ func (h *House) claim() (uint32, error) {
 		h.Seen[want.Error()]++
 	case h.over:
 		want = inventory.ErrSaleOver
-	case !h.areFree(c.Cmd.(*shard.Hold).Seats):
+	case !h.areFree(codes(b.tickets)):
 		want = inventory.ErrSeatsUnavailable
 	}
 
@@ -106,8 +106,17 @@ func (h *House) claim() (uint32, error) {
 }
 
 // claimAsSpan makes a claim look like the first night of a span, by adding that night's share of the total price. The state machine stores
-// these amounts without checking them, so any values will do.
+// these amounts without checking them, so any values will do. A plain span has none, and no terms.
 func (h *House) claimAsSpan(b *booking, c *command.Envelope) {
+	if c.Terms == nil && h.Keys%8 == 0 {
+		hold := c.Cmd.(*shard.Hold)
+		c.Cmd = &shard.Claim{
+			Items: []inventory.Item{{Seats: hold.Seats}}, Settings: []uint32{h.settings}, TTL: hold.TTL, Holder: hold.Holder, Key: hold.Key,
+		}
+		b.share = boxoffice.PackageShare{First: true}
+		h.Seen["claimed as a plain span"]++
+		return
+	}
 	if c.Terms == nil {
 		c.Terms = &boxoffice.Terms{Events: []boxoffice.EventTerms{{Settings: h.settings}}}
 	}
