@@ -102,7 +102,7 @@ func (c *claims) decided(i int, r *engine.HoldRequest, res engine.HoldResult) {
 	}
 
 	// Encode the two common results, "granted" and "seats taken", by hand. Any other error goes through the pipeline.
-	to := make([]byte, 0, response.UsualSize)
+	to := make([]byte, 0, 3*response.UsualSize) // enough for a stay of three weeks
 	status := http.StatusCreated
 	call := c.calls[i]
 	if res.Err == nil {

@@ -216,6 +216,11 @@ func appendMoney(to []byte, m engine.Money) []byte {
 // get this response.
 func AppendTaken(to []byte, err error) ([]byte, bool) {
 	taken, ok := err.(*engine.SeatsUnavailableError) // not errors.As: a wrapping error may mean that the write had an effect
+	span, isSpan := err.(*engine.SpanUnavailableError)
+	if isSpan {
+		taken = span.Cause
+		ok = len(span.EventIDs) > 0
+	}
 	if ok && taken.Is(engine.ErrOutOfStock) {
 		return appendOutOfStock(to, taken), true
 	}
@@ -227,8 +232,15 @@ func AppendTaken(to []byte, err error) ([]byte, bool) {
 		to = AppendString(to, `{"seat_id":`, c.SeatID)
 		to = append(AppendString(to, `,"status":`, c.Status.String()), "},"...)
 	}
-	to = AppendString(CloseList(to), `,"detail":`, problem.Trimmed(taken))
+	to = AppendString(CloseList(to), `,"detail":`, problem.Trimmed(err))
 	to = AppendString(to, `,"event_id":`, taken.EventID)
+	if isSpan {
+		to = append(to, `,"event_ids":[`...)
+		for _, id := range span.EventIDs {
+			to = append(AppendString(to, "", id), ',')
+		}
+		to = CloseList(to)
+	}
 	to = strconv.AppendBool(append(to, `,"help":"`+problem.Help+`seats_unavailable","outcome":"not_applied","retryable":`...), taken.Undecided)
 	to = append(to, `,"status":409,"title":"Seats are not available","type":"about:blank","version":`...)
 	return append(AppendUint(to, "", taken.Version), '}'), true

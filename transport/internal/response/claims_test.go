@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/transport/internal/problem"
 )
 
 // granted is the response to a claim, for encoding/json. Its fields have the names of those of [engine.Hold].
@@ -105,5 +106,21 @@ func fill(v reflect.Value, random *rand.Rand, text string) {
 		v.SetInt(int64(random.Uint64()))
 	default:
 		v.SetUint(random.Uint64()) // panics for a kind that fill has yet to learn
+	}
+}
+
+func TestTakenIsTheProblemDocument(t *testing.T) {
+	taken := &engine.SeatsUnavailableError{EventID: "inn:2030-01-02", Version: 7, Conflicts: []engine.SeatConflict{{SeatID: `1"01`}}}
+	for _, err := range []error{
+		taken,
+		&engine.SpanUnavailableError{Cause: taken, EventIDs: []string{taken.EventID, "inn:2030-01-04"}},
+		&engine.SpanUnavailableError{Cause: &engine.SeatsUnavailableError{EventID: taken.EventID}, EventIDs: []string{taken.EventID}},
+	} {
+		p := problem.Of(err)
+		p.Extra["alternatives"] = []string{}
+		want := p.Body(engine.OutcomeNotApplied)
+		if got, ok := AppendTaken(nil, err); !ok || string(got)+"\n" != string(want) {
+			t.Errorf("got  %s\nwant %s", got, want)
+		}
 	}
 }
