@@ -58,6 +58,7 @@ type claimPart struct {
 	item      inventory.Item        // the seats or the search, in the log's numbers
 	terms     *boxoffice.EventTerms // the ticket types and the voucher; nil if the list prices apply
 	people    int32                 // the number of seats and standing places
+	repeats   bool                  // the part is a copy of the one before it, for a night of a span that sells alike
 	byChannel bool                  // the key to a presale channel comes from the caller's channels, and not from the request
 }
 
@@ -115,6 +116,7 @@ type claimExtra struct {
 	command    shard.Claim             // the result of claim.claimOf
 	nights     []claimPart             // backs claim.parts for a package or a span
 	laterTerms []boxoffice.EventTerms  // the terms of the parts after the first
+	settings   []uint32                // backs command.Settings
 	adjacent   []uint32                // the numbers of the events just before and after a span, which its search for seats considers
 	routedAt   time.Time               // when the router chose the mode of a ModeAuto claim, to measure the claim's latency
 }

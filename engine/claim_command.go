@@ -11,9 +11,7 @@ import (
 
 // attachCredentials sets what the group checks before it looks at the seats.
 func (c *claim) attachCredentials(cmd *command.Buffer, group int) {
-	// The admission comes from a waiting room, and the terms are the ticket types and the voucher.
 	cmd.Admission = c.admission.forGroup(group)
-	cmd.Terms = c.termsIn(group)
 
 	// The hash of an idempotency key depends on the caller. If an earlier attempt may have been sent without an API key, the group
 	// must also look for the hash that the key had then.
@@ -51,6 +49,17 @@ func (c *claim) generalCommand(group int) *shard.Claim {
 	general := c.claimOf(group, items)
 	general.Key = c.key
 	return general
+}
+
+// spanCommand returns the command for a plain span.
+func (c *claim) spanCommand(group int) *shard.Claim {
+	span := c.generalCommand(group)
+	span.Settings = c.extra.settings[:0]
+	for i := range c.parts {
+		span.Settings = append(span.Settings, c.parts[i].terms.Settings)
+	}
+	c.extra.settings = span.Settings
+	return span
 }
 
 // fitsCompactCommand reports whether the claim simply names seats or places of one event.
@@ -105,6 +114,12 @@ func (c *claim) Command(cmd *command.Buffer) {
 	// Before the group looks at the seats, it checks who sends the claim, their admission, and their voucher and ticket types.
 	group := c.group() // the number of the group of the claim's events
 	c.attachCredentials(cmd, group)
+	if c.isPlainSpan() {
+		cmd.Terms = nil
+		cmd.Cmd = c.spanCommand(group)
+		return
+	}
+	cmd.Terms = c.termsIn(group)
 
 	// The log has two commands for claims. A claim that simply names seats of one event fits the compact one, shard.Hold, which
 	// costs every replica less.

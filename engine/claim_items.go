@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/claims"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/txn"
@@ -275,6 +276,9 @@ func (c *claim) asksForSameBest() bool {
 func (c *claim) haveOnePlan() bool {
 	if !c.inOneGroup() {
 		return false
+	}
+	if c.pkg != nil { // The log checks that each night has the settings, and so the plan, of this node's copy.
+		return !slices.ContainsFunc(c.pkg.Nights, func(night *catalog.Event) bool { return night.PlanSum != c.pkg.Nights[0].PlanSum })
 	}
 	samePlan := true
 	// Skip the events that this replica does not know yet, and ignore a failed read. The group then checks the plans itself.

@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/shard"
 )
 
 // A claim for a package or a span (claim.pkg) has one part for each night, and all nights are in one group. Each part's terms name the
@@ -110,7 +111,15 @@ func (c *claim) prepareNights(ctx context.Context, r *HoldRequest) error {
 // otherwise old is nil. For a span, shareSpanPrice must follow once the parts have their channels.
 func (c *claim) planNights(ctx context.Context, r *HoldRequest, old []heldNight) error {
 	in := r.items()[0]
+
+	// Channels and vouchers are stored with each night, and the old hold may differ from night to night.
+	hasChannel := r.ChannelKey != "" || len(r.Channels) > 0
+	mayRepeat := c.pkg.IsSpan() && !hasChannel && in.Voucher == "" && old == nil
 	for i, ref := range c.pkg.Nights {
+		if mayRepeat && i > 0 && ref.SellsLike(c.pkg.Nights[i-1]) {
+			c.repeatNight(i)
+			continue
+		}
 		var held heldNight
 		if old != nil {
 			held = old[i]
@@ -145,6 +154,38 @@ func (c *claim) planNights(ctx context.Context, r *HoldRequest, old []heldNight)
 	}
 	c.countOtherNights()
 	return nil
+}
+
+// repeatNight gives part i the places and terms of the part before it.
+func (c *claim) repeatNight(i int) {
+	part, before := &c.parts[i], &c.parts[i-1]
+	*part = *before
+	part.ref = c.pkg.Nights[i]
+	part.item.Event = part.ref.No
+	part.repeats = true
+	part.terms = c.termsMemory(i)
+	*part.terms = *before.terms
+	part.terms.Event = part.ref.No
+	part.terms.Settings = part.ref.Version
+	part.terms.Package = c.pkg.Share(i)
+}
+
+// isPlainSpan reports whether the claim's command can do without terms: see shard.Claim.Settings.
+func (c *claim) isPlainSpan() bool {
+	if c.pkg == nil || !c.e.replicas.Supports(shard.PlainSpanVersion) {
+		return false
+	}
+	for i := range c.parts {
+		if !c.parts[i].isPlainNight() {
+			return false
+		}
+	}
+	return true
+}
+
+// isPlainNight reports whether a part of a package or a span is a night of a span at its usual prices.
+func (p *claimPart) isPlainNight() bool {
+	return p.terms.IsPlainNight() && p.item.Channel == [16]byte{}
 }
 
 // voucherDiscount is what must be equal about a voucher on all nights of a claim.
@@ -262,7 +303,7 @@ func (c *claim) prepareBatchedSpan(ctx context.Context, r *HoldRequest) (err err
 	if r.checkNights() != nil {
 		return errMustWait
 	}
-	span := c.e.catalog.CachedSpan(c.parts[0].ref, r.Through)
+	span := c.slab.call.spans.Find(c.parts[0].ref, r.Through)
 	if span == nil || span.CheckScope(ctx) != nil {
 		return errMustWait
 	}

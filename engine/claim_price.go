@@ -38,19 +38,11 @@ func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRe
 		return nil
 	}
 
-	// Start with empty terms in the claim's reusable memory. The first part has a field of its own, and the others share a slice.
-	extra := c.memory()
+	part.terms = c.termsMemory(i)
+	*part.terms = boxoffice.EventTerms{Event: part.ref.No, Settings: part.ref.Version}
 	if i == 0 {
-		extra.terms = boxoffice.EventTerms{Types: extra.fewTypes[:0]}
-		part.terms = &extra.terms
-	} else {
-		later := len(c.parts) - 1
-		extra.laterTerms = slices.Grow(extra.laterTerms[:0], later)[:later]
-		extra.laterTerms[i-1] = boxoffice.EventTerms{}
-		part.terms = &extra.laterTerms[i-1]
+		part.terms.Types = c.extra.fewTypes[:0]
 	}
-	part.terms.Event = part.ref.No
-	part.terms.Settings = part.ref.Version
 
 	if r.AtCounter || len(r.WaiveFees) > 0 {
 		if err := c.setCounterFees(ctx, part, r); err != nil {
@@ -68,6 +60,17 @@ func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRe
 		}
 	}
 	return builder.build(int(part.people))
+}
+
+// termsMemory returns the claim's reusable memory for the terms of part i, which may hold old data.
+func (c *claim) termsMemory(i int) *boxoffice.EventTerms {
+	extra := c.memory()
+	if i == 0 {
+		return &extra.terms
+	}
+	later := len(c.parts) - 1
+	extra.laterTerms = slices.Grow(extra.laterTerms[:0], later)[:later]
+	return &extra.laterTerms[i-1]
 }
 
 // refuseUnpriced rejects a part that could get a place without a price. A search for the best seats cannot leave categories out, so it
@@ -228,6 +231,64 @@ func (c *claim) setPrice(ctx context.Context, part *claimPart, res *shard.Result
 		h.price.known = &sale.Price
 	}
 	return err
+}
+
+// spanHasListPrices reports whether the claim is for a span whose seats cost what each night's list says, with nothing added.
+func (c *claim) spanHasListPrices() bool {
+	for i := range c.parts {
+		part := &c.parts[i]
+		if !part.repeats && (part.ref.Prices.Seats == nil || !part.isPlainNight()) {
+			return false
+		}
+	}
+	return true
+}
+
+// setListPriceOfSpan sets the price of a new hold for which spanHasListPrices is true. Hold.Price computes the breakdown.
+func (c *claim) setListPriceOfSpan(granted []inventory.Granted, h *Hold) {
+	var prices []int64 // by seat
+	for i := range granted {
+		if part := &c.parts[i]; !part.repeats {
+			prices = part.ref.Prices.Seats
+		}
+		for _, seat := range granted[i].Seats {
+			h.Amount.Amount += prices[seat]
+		}
+	}
+	h.Amount.Currency = c.parts[0].ref.Prices.Currency
+	h.price.usual = c.pkg
+}
+
+// setPriceOfItems sets the price of a new hold on several events. A run of nights that cost the same is priced once.
+func (c *claim) setPriceOfItems(ctx context.Context, granted []inventory.Granted, h *Hold) error {
+	for first := 0; first < len(granted); {
+		nights := c.equalNights(granted, first)
+		const atListPrices = false // Only the result for a single event can confirm the list prices.
+		sale, err := c.bill(ctx, &c.parts[first], atListPrices, &granted[first])
+		if err != nil {
+			return err
+		}
+		if sale.Bill != nil {
+			sale.Repeat(nights)
+			h.Amount, h.price.known = billing.Add(h.Amount, h.price.known, c.parts[first].ref.ID, sale)
+		}
+		first += nights
+	}
+	return nil
+}
+
+// equalNights returns how many consecutive parts, from first on, have the same bill for what they were granted.
+func (c *claim) equalNights(granted []inventory.Granted, first int) int {
+	run := &c.parts[first]
+	end := first + 1
+	for ; end < len(granted) && c.parts[end].repeats; end++ {
+		// Without a voucher, a night's share matters only for the fees per booking.
+		sameShare := len(run.ref.Prices.Fees) == 0 || *c.parts[end].terms.Package == *run.terms.Package
+		if !sameShare || !slices.Equal(granted[end].Seats, granted[first].Seats) {
+			break
+		}
+	}
+	return end - first
 }
 
 // bill returns the price of what a part was granted. atListPrices means that the part has no terms, and was granted with its

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
@@ -81,35 +80,46 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 	// The price, and the limit on extensions, depend on all events of the hold.
 	if len(granted) == 1 {
 		h.setExtendable(ref.Settings.HoldLife().End(res.Now, c.buyer), res.Expires)
+	} else {
+		h.setExtendable(lifeOf(c.parts...).End(res.Now, c.buyer), res.Expires)
+		c.addItems(res, granted, primary, h)
+	}
+	switch {
+	case c.pkg != nil && len(h.Areas) == 0 && c.spanHasListPrices():
+		c.setListPriceOfSpan(granted, h)
+		return nil
+	case len(granted) == 1:
 		return c.setPrice(ctx, primary, res, first, h)
 	}
-	h.setExtendable(lifeOf(c.parts...).End(res.Now, c.buyer), res.Expires)
-	return c.addItems(ctx, res, granted, primary, h)
+	return c.setPriceOfItems(ctx, granted, h)
 }
 
-// addItems lists each event of a new hold in h.Items, and adds up their prices. h already has the warnings of the primary part.
-func (c *claim) addItems(ctx context.Context, res *shard.Result, granted []inventory.Granted, primary *claimPart, h *Hold) error {
-	h.Items = slices.Grow(h.Items, len(granted))
+// addItems lists each event of a new hold in h.Items. h already has the warnings of the primary part.
+func (c *claim) addItems(res *shard.Result, granted []inventory.Granted, primary *claimPart, h *Hold) {
+	h.Items = make([]HoldItem, len(granted))
+	places := 0
 	for i := range granted {
-		part := &c.parts[i]
-		got := &granted[i]
-		item := HoldItem{EventID: part.ref.ID, FencingToken: got.Token, Version: got.Version, Substituted: part.substituted(got.Seats)}
-		item.SeatIDs, item.Areas = placesOf(part.ref, got.Seats)
-		h.Items = append(h.Items, item)
+		places += len(granted[i].Seats)
+	}
+	unused := make([]string, places) // the items' lists of seats are cut from it
+	for i := range granted {
+		part, got, item := &c.parts[i], &granted[i], &h.Items[i]
+		item.EventID = part.ref.ID
+		item.FencingToken = got.Token
+		item.Version = got.Version
+		item.Substituted = part.substituted(got.Seats)
+		ids := unused[:0:len(got.Seats)]
+		unused = unused[len(got.Seats):]
+		if part.repeats && slices.Equal(got.Seats, granted[i-1].Seats) {
+			item.SeatIDs = append(ids, h.Items[i-1].SeatIDs...)
+			item.Areas = slices.Clone(h.Items[i-1].Areas)
+		} else {
+			item.SeatIDs, item.Areas = appendPlaces(ids, part.ref, got.Seats)
+		}
 		if part != primary {
 			addHoldWarnings(h, part.ref, res.Now, res.Expires)
 		}
-
-		const atListPrices = false // Only the result for a single event can confirm the list prices.
-		sale, err := c.bill(ctx, part, atListPrices, got)
-		if err != nil {
-			return err
-		}
-		if sale.Bill != nil {
-			h.Amount, h.price.known = billing.Add(h.Amount, h.price.known, part.ref.ID, sale)
-		}
 	}
-	return nil
 }
 
 // holdID returns the public id of a new hold. The id overwrites the holder in the claim's buffer, which the applied command no

@@ -123,7 +123,10 @@ func (c *claim) countAttempts(group int, res *shard.Result, granted []inventory.
 	// A granted claim has won its seats.
 	if res.Err == nil {
 		for i := range granted {
-			part := c.partOf(group, granted[i].Event)
+			part := &c.parts[i]
+			if len(granted) < len(c.parts) {
+				part = c.partOf(group, granted[i].Event)
+			}
 			seats := granted[i].Seats
 			part.ref.Attempts.Attempt(part.ref.Chart.Places(billing.SeatsOf(seats)), won)
 

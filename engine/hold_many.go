@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/claims"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
@@ -97,6 +98,7 @@ type holdCall struct {
 	deliver   func(i int, r HoldResult) // receives the result of rs[i]
 	open      []*claims.Batch           // the batches that are being filled, one for each group
 	last      *claims.Batch             // the batch that was proposed last, for which no goroutine waits yet
+	spans     catalog.CachedSpans       // finds the nights of spans
 	workers   workers.Pool              // for work that may block
 }
 
@@ -118,6 +120,7 @@ func (call *holdCall) start() *claims.Batch {
 			call.prepare(slab, slab.claims[from:to], first+from)
 			from = to
 		}
+		call.addReady(slab)
 		slab.release()
 	}
 
@@ -166,8 +169,8 @@ func (call *holdCall) reject(err error) {
 	}
 }
 
-// prepare fills a block of a slab with the claims for the requests from index first on, which are all for one event. It adds each
-// claim to a batch, runs it unbatched, or delivers its error.
+// prepare fills a block of a slab with the claims for the requests from index first on, which are all for one event. It makes each
+// claim ready for a batch, runs it unbatched, or delivers its error.
 func (call *holdCall) prepare(slab *claimSlab, block []claim, first int) {
 	rs := call.rs[first:][:len(block)]
 
@@ -180,9 +183,15 @@ func (call *holdCall) prepare(slab *claimSlab, block []claim, first int) {
 		return
 	}
 
+	// Short blocks of one group, such as stays that begin on different nights, join their batch together. They then share one lock
+	// for the early check.
+	if slab.group != ref.Group || len(slab.ready)+len(block) > claims.BlockSize {
+		call.addReady(slab)
+	}
+	slab.group = ref.Group
+
 	// Look up the seats of all requests at once, as one list in the order of the requests.
 	seats := slab.findSeats(ref, rs)
-	slab.ready = slab.ready[:0]
 	for i := range block {
 		// Set up the claim, which takes its seats from the front of the list.
 		c := &block[i]
@@ -215,14 +224,17 @@ func (call *holdCall) prepare(slab *claimSlab, block []claim, first int) {
 			call.deliver(first+i, HoldResult{Err: err})
 		}
 	}
-
-	// Each batched claim keeps the slab in use until its result has been delivered.
-	slab.users.Add(int32(len(slab.ready)))
-	call.add(ref.Group, slab.ready)
 }
 
-// add adds claims to the open batch of their group, and proposes that batch once it is full.
-func (call *holdCall) add(group int, block []claims.Claim) {
+// addReady adds a slab's ready claims to the open batch of their group, and proposes that batch once it is full.
+func (call *holdCall) addReady(slab *claimSlab) {
+	group, block := slab.group, slab.ready
+	if len(block) == 0 {
+		return
+	}
+	slab.ready = slab.ready[:0]
+	slab.users.Add(int32(len(block))) // each claim keeps the slab in use until its result has been delivered
+
 	at := slices.IndexFunc(call.open, func(b *claims.Batch) bool { return b.Group() == group })
 	if at < 0 {
 		at = len(call.open)

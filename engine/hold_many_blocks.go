@@ -27,9 +27,11 @@ type claimSlab struct {
 	users  atomic.Int32 // one for each batched claim that is not done, and one while holdCall.start fills the slab
 
 	// These fields are scratch space for one block, which is a run of requests for the same event that are prepared together.
-	ids   []string       // the seat ids of all its requests
-	seats []uint32       // the numbers of those seats
-	ready []claims.Claim // the claims that can join a batch
+	ids   []string // the seat ids of all its requests
+	seats []uint32 // the numbers of those seats
+
+	ready []claims.Claim // up to claims.BlockSize claims that have yet to join a batch
+	group int            // their group
 }
 
 // maxSlab is the largest number of claims in a slab.

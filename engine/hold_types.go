@@ -267,7 +267,7 @@ type TicketRequest struct {
 // for the breakdown, so it is computed lazily.
 type holdPrice struct {
 	known *pricing.Price // if nil, it is computed from the price list in usual
-	usual any            // the *catalog.Event, if each seat costs what its price list says; nil if nothing costs anything
+	usual any            // the *catalog.Event or a span's *catalog.Package, if each seat costs what its price list says; nil if nothing costs anything
 }
 
 // Price returns the breakdown of the hold's Amount; nil if none of its events has prices. The hold's SeatIDs must be as
@@ -281,20 +281,37 @@ func (h *Hold) Price() *pricing.Price {
 		}
 		return &pricing.Price{Places: []pricing.PlacePrice{}, Fees: p.Fees, Discounts: p.Discounts, Tax: p.Tax}
 	}
-	ref, _ := h.price.usual.(*catalog.Event)
-	if h.price.known != nil || ref == nil {
+	var nights []*catalog.Event
+	switch usual := h.price.usual.(type) {
+	case *catalog.Event:
+		nights = []*catalog.Event{usual}
+	case *catalog.Package:
+		nights = usual.Nights
+	}
+	if h.price.known != nil || nights == nil {
 		return h.price.known
 	}
 	p := &pricing.Price{Places: make([]pricing.PlacePrice, 0, len(h.SeatIDs))}
 	for _, id := range h.SeatIDs {
 		amount := h.Amount.Amount // A single seat costs the whole amount, which saves the lookup.
 		if len(h.SeatIDs) > 1 {
-			n, _ := ref.Chart.Find(id)
-			amount = ref.Prices.Seats[n]
+			amount = listPrice(nights, id)
 		}
-		p.Places = append(p.Places, pricing.PlacePrice{SeatID: id, Price: Money{Amount: amount, Currency: ref.Prices.Currency}})
+		p.Places = append(p.Places, pricing.PlacePrice{SeatID: id, Price: Money{Amount: amount, Currency: nights[0].Prices.Currency}})
 	}
 	return p
+}
+
+// listPrice returns the sum of a seat's prices in the events' lists, in minor units.
+func listPrice(events []*catalog.Event, seatID string) (sum int64) {
+	var seat uint32
+	for i, ref := range events {
+		if i == 0 || ref.Chart != events[i-1].Chart {
+			seat, _ = ref.Chart.Find(seatID)
+		}
+		sum += ref.Prices.Seats[seat]
+	}
+	return sum
 }
 
 // HoldPaymentStatus is the state of a hold's checkout.

@@ -153,6 +153,28 @@ type billMemory struct {
 	fees   [1]FeePrice
 }
 
+// Repeat turns the bill into the sum of n such bills, as for n nights at the same price.
+func (b *Bill) Repeat(n int) {
+	times := int64(n)
+	b.Amount.Amount *= times
+	for i := range b.Places {
+		b.Paid[i] *= times
+		b.Places[i].Price.Amount *= times
+		b.Places[i].TaxAmount *= times
+	}
+	for i := range b.Fees {
+		b.Fees[i].Amount.Amount *= times
+		b.Fees[i].TaxAmount *= times
+	}
+	for i := range b.Discounts {
+		b.Discounts[i].Amount.Amount *= times
+	}
+	if once := b.Tax; once != nil && n > 1 {
+		b.Tax = new(tax.Breakdown)
+		b.Tax.Add(once, times)
+	}
+}
+
 // newBill returns a bill for the given number of places, with room for the fees and the taxes.
 func (s *List) newBill(places int) *Bill {
 	// A bill with taxes takes the memory for them from the same allocation.

@@ -95,16 +95,16 @@ func (b *Breakdown) AddUntaxed(amount int64) {
 	b.Untaxed += amount
 }
 
-// Add adds another breakdown (sign 1), or subtracts it (sign -1). Rates of which nothing is left are removed.
-func (b *Breakdown) Add(other *Breakdown, sign int64) {
-	b.Net += sign * other.Net
-	b.Amount += sign * other.Amount
-	b.Gross += sign * other.Gross
-	b.Untaxed += sign * other.Untaxed
+// Add adds another breakdown a number of times, so -1 subtracts it. Rates of which nothing is left are removed.
+func (b *Breakdown) Add(other *Breakdown, times int64) {
+	b.Net += times * other.Net
+	b.Amount += times * other.Amount
+	b.Gross += times * other.Gross
+	b.Untaxed += times * other.Untaxed
 	for _, from := range other.Rates {
 		it := b.item(&from.Key)
-		it.Base += sign * from.Base
-		it.Amount += sign * from.Amount
+		it.Base += times * from.Base
+		it.Amount += times * from.Amount
 	}
 	b.Rates = slices.DeleteFunc(b.Rates, func(it Item) bool { return it.Base == 0 && it.Amount == 0 })
 	if len(b.Rates) == 0 {

@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
 	"slices"
@@ -67,9 +68,10 @@ type Event struct {
 	Room              atomic.Pointer[Room] // its waiting room; nil until events.Manager.Room has found it
 	BuyerSeatsStored  atomic.Bool          // the log is known to have the BuyerSeats that follow from Settings
 
-	rank           rank          // its position in its series
-	hasVoucherList bool          // the event had vouchers outside its settings when this Event was made
-	prunedAt       atomic.Uint64 // 1 + the version of its seat map at the last Catalog.Prune, which detects idle events
+	rulesSum       [sha256.Size]byte // see SellsLike; zero outside a series
+	rank           rank              // its position in its series
+	hasVoucherList bool              // the event had vouchers outside its settings when this Event was made
+	prunedAt       atomic.Uint64     // 1 + the version of its seat map at the last Catalog.Prune, which detects idle events
 
 	past       []boxoffice.PastSettings // earlier settings that holds were made with, the oldest first
 	pastLists  pastPrices               // by index in past
@@ -191,6 +193,11 @@ func (ref *Event) InChartOrder(packed []byte) []byte {
 		out[position/4] |= byte(status) << (2 * (position % 4))
 	}
 	return out
+}
+
+// SellsLike reports whether two events of a series turn a request into the same places and terms, at the same price.
+func (ref *Event) SellsLike(other *Event) bool {
+	return ref.Chart == other.Chart && ref.rulesSum == other.rulesSum
 }
 
 // NumbersSeatsLike reports whether both events have one chart, and the same numbers for its seats.

@@ -88,6 +88,12 @@ func (c *Catalog) loadOnce(ctx context.Context, ref *Event) (*Event, error) {
 	ref.Gated = ref.Settings.Rules().Gated
 	ref.rank = rankOfSettings(ref.ID, &ref.Settings)
 	var err error
+	if ref.Settings.Series != "" {
+		ref.rulesSum, err = ref.Settings.UndatedSum()
+		if err != nil {
+			return nil, err
+		}
+	}
 	ref.Ciphers, err = publicid.NewCiphers(secret, eras)
 	if err != nil {
 		return nil, err

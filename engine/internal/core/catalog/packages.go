@@ -153,12 +153,13 @@ func (s *Season) ToCome(ctx context.Context, ids []string) (nights []*Event, _ e
 
 // Package is a package or a span as it is sold at one moment. It is shared, and immutable.
 type Package struct {
-	Name     string   // empty for a span
-	Nights   []*Event // in the series' order; for a named package, the nights to come, by date
-	Complete bool     // all nights have the newest definition
-	Closed   *Event   // a span's first event that is cancelled or whose sale is over; nil if there is none
-	revision uint64   // of the newest definition
-	sold     uint64   // a bit mask of Nights, by each night's index in the definition
+	Name     string       // empty for a span
+	Nights   []*Event     // in the series' order; for a named package, the nights to come, by date
+	Complete bool         // all nights have the newest definition
+	Closed   *Event       // a span's first event that is cancelled or whose sale is over; nil if there is none
+	revision uint64       // of the newest definition
+	sold     uint64       // a bit mask of Nights, by each night's index in the definition
+	order    *seriesOrder // what a span was listed from; may be nil
 	// These caches are filled on first use.
 	matching sync.Once
 	matched  *packageSeats

@@ -82,7 +82,11 @@ func (c *Catalog) readSpan(ctx context.Context, first *Event, lastID string, cau
 	if err := checkEnds(first, last); err != nil {
 		return nil, err
 	}
-	listings, err := c.listSpan(c.Identity(ctx), first, last, caughtUp)
+	order, err := c.orderFrom(first.Series(), first.Settings.EventDate)
+	if err != nil {
+		return nil, err
+	}
+	listings, err := order.listSpan(c.Identity(ctx), first, last, caughtUp)
 	if err != nil {
 		return nil, err
 	}
@@ -109,24 +113,40 @@ func (c *Catalog) readSpan(ctx context.Context, first *Event, lastID string, cau
 	}
 	p := SpanOf(nights)
 	p.Closed = closed
+	p.order = order
 	return p, nil
 }
 
-// CachedSpan returns a span for a caller that must not wait. It returns nil unless all its events are in the cache, published and
-// on sale.
-func (c *Catalog) CachedSpan(first *Event, lastID string) *Package {
+// CachedSpans finds spans for requests that have all arrived, and that must not wait. It keeps the order of the last series, because
+// checking that an order is current takes the locks of two groups. The zero value is ready.
+type CachedSpans struct {
+	series Series
+	order  *seriesOrder
+}
+
+// Find returns a span, or nil unless all its events are in the cache, published and on sale.
+func (s *CachedSpans) Find(first *Event, lastID string) *Package {
+	c := first.Catalog
 	last := c.Cached(lastID)
-	if last == nil || checkEnds(first, last) != nil {
+	if last == nil || checkEnds(first, last) != nil || s.readOrder(first) != nil {
 		return nil
 	}
-	listings, err := c.listSpan(nil, first, last, mayLag) // no caller sees the error
+	listings, err := s.order.listSpan(nil, first, last, mayLag) // no caller sees the error
 	if err != nil {
 		return nil
 	}
 	nights := make([]*Event, len(listings))
 	now := c.Replicas.Reader(first.Group).Now()
 	for i, l := range listings {
-		ref := c.Cached(l.ID)
+		var ref *Event
+		switch i {
+		case 0:
+			ref = first
+		case len(listings) - 1:
+			ref = last
+		default:
+			ref = c.Cached(l.ID)
+		}
 		if ref == nil || ref.Version != l.version {
 			return nil // the cache lacks the listed version of the event
 		}
@@ -135,7 +155,23 @@ func (c *Catalog) CachedSpan(first *Event, lastID string) *Package {
 		}
 		nights[i] = ref
 	}
-	return SpanOf(nights)
+	p := SpanOf(nights)
+	p.order = s.order
+	return p
+}
+
+// readOrder makes s.order the order of an event's series, from that event on.
+func (s *CachedSpans) readOrder(first *Event) error {
+	if s.order != nil && s.series == first.Series() && s.order.from <= first.Settings.EventDate {
+		return nil
+	}
+	order, err := first.Catalog.orderFrom(first.Series(), first.Settings.EventDate)
+	if err != nil {
+		return err
+	}
+	s.series = first.Series()
+	s.order = order
+	return nil
 }
 
 // checkEnds rejects two events that cannot be the first and the last of a span.
@@ -153,17 +189,13 @@ func checkEnds(first, last *Event) error {
 
 // listSpan returns the events from first through last, or errUnlisted. Callers must not change the list. An event that is still being
 // created gives errUnlisted until the replicas have caught up. From then on it is listed, and loading it completes its creation.
-func (c *Catalog) listSpan(caller *access.Identity, first, last *Event, caughtUp bool) ([]ranked, error) {
-	order, err := c.orderFrom(first.Series(), first.Settings.EventDate)
-	if err != nil {
-		return nil, err
-	}
-	from, hasFirst := order.search(first.rank)
-	to, hasLast := order.search(last.rank)
+func (o *seriesOrder) listSpan(caller *access.Identity, first, last *Event, caughtUp bool) ([]ranked, error) {
+	from, hasFirst := o.search(first.rank)
+	to, hasLast := o.search(last.rank)
 	if !hasFirst || !hasLast {
 		return nil, errUnlisted
 	}
-	span := order.events[from : to+1]
+	span := o.events[from : to+1]
 	if len(span) > MaxSpan {
 		return nil, input.Invalid("through", "makes a span of more than %d events, which is the limit", MaxSpan)
 	}
@@ -174,16 +206,16 @@ func (c *Catalog) listSpan(caller *access.Identity, first, last *Event, caughtUp
 	// Parallel events are alternatives: a stay must not get both as two of its nights.
 	for i := range span {
 		if other := span[i].parallel - 1; other >= from {
-			if order.events[other].isHiddenFrom(caller) || span[i].isHiddenFrom(caller) {
+			if o.events[other].isHiddenFrom(caller) || span[i].isHiddenFrom(caller) {
 				return nil, errUnpublished
 			}
 			return nil, input.Invalid("through", "makes a span of %s and %s, which take place at the same time. Give each space a series of its own",
-				order.events[other].ID, span[i].ID)
+				o.events[other].ID, span[i].ID)
 		}
 	}
 
 	// A late leg and a slot that was moved within its day look alike, so a span that either now falls into is not sold.
-	for _, other := range order.overtaking {
+	for _, other := range o.overtaking {
 		isOutside := other.rank.compare(first.rank) < 0 || other.rank.compare(last.rank) > 0
 		if isOutside && !other.Cancelled && other.rank.isBetween(first.rank, last.rank) {
 			if other.isHiddenFrom(caller) {
@@ -252,9 +284,13 @@ func (p *Package) adjacent(find func(id string) (*Event, error)) (adjacent []*Ev
 		return nil, nil
 	}
 	first, last := p.Nights[0], p.Nights[len(p.Nights)-1]
-	order, err := first.Catalog.orderFrom(first.Series(), first.Settings.EventDate)
-	if err != nil {
-		return nil, err
+	order := p.order
+	if order == nil {
+		var err error
+		order, err = first.Catalog.orderFrom(first.Series(), first.Settings.EventDate)
+		if err != nil {
+			return nil, err
+		}
 	}
 	now := first.Replicas.Reader(first.Group).Now()
 	previous, _ := order.neighbours(first.rank)

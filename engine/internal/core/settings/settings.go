@@ -4,6 +4,7 @@ package settings
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -132,6 +133,22 @@ func (s *Settings) Onsale() int64 {
 		return 0
 	}
 	return max(s.OnsaleAt.UnixMilli(), 0)
+}
+
+// UndatedSum returns a hash of the settings without those in which the nights of a span usually differ: names, times and packages.
+func (s *Settings) UndatedSum() ([sha256.Size]byte, error) {
+	undated := *s
+	undated.Name = ""
+	undated.IDSuffix = 0
+	undated.EventDate = ""
+	undated.ShowTime = ""
+	undated.StartsAt = time.Time{}
+	undated.OnsaleAt = nil
+	undated.OffsaleAt = nil
+	undated.FirstChannels = nil
+	undated.Packages = nil
+	text, err := json.Marshal(&undated)
+	return sha256.Sum256(text), err
 }
 
 // Read decodes the result of Encode.
