@@ -16,7 +16,7 @@ func (t *tally) add(id uint64, n int) {
 		*t = make(tally)
 	}
 	(*t)[id] += uint32(n)
-	if n < 0 && (*t)[id] == 0 {
+	if n <= 0 && (*t)[id] == 0 {
 		delete(*t, id)
 	}
 }
