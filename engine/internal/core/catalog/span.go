@@ -214,6 +214,13 @@ func (o *seriesOrder) listSpan(caller *access.Identity, first, last *Event, caug
 		}
 	}
 
+	if a, b := inTwoVenuesAtOnce(span); a != nil {
+		if a.isHiddenFrom(caller) || b.isHiddenFrom(caller) {
+			return nil, errUnpublished
+		}
+		return nil, input.Invalid("through", "makes a span of %s and %s, which take place at the same time. Give each venue a series of its own", a.ID, b.ID)
+	}
+
 	// A late leg and a slot that was moved within its day look alike, so a span that either now falls into is not sold.
 	for _, other := range o.overtaking {
 		isOutside := other.rank.compare(first.rank) < 0 || other.rank.compare(last.rank) > 0
@@ -225,6 +232,26 @@ func (o *seriesOrder) listSpan(caller *access.Identity, first, last *Event, caug
 		}
 	}
 	return span, nil
+}
+
+// inTwoVenuesAtOnce returns two events of a span that nobody can both attend, or nil. They are at different venues, and have the same
+// position or, if one lasts the whole day, the same date.
+func inTwoVenuesAtOnce(span []ranked) (a, b *ranked) {
+	for i := range span {
+		if span[i].Cancelled {
+			continue
+		}
+		a, b = b, &span[i]
+		if a == nil || a.Venue() == b.Venue() {
+			continue
+		}
+		first, second := a.summary.Load(), b.summary.Load()
+		shareDay := first.EventDate == second.EventDate && (first.ShowTime == "" || second.ShowTime == "")
+		if shareDay || a.rank.position == b.rank.position {
+			return a, b
+		}
+	}
+	return nil, nil
 }
 
 // isHiddenFrom reports whether an event is unpublished, and the caller not among its staff. sortSeries has read its summary.
