@@ -32,11 +32,11 @@ import (
 // In an exchange for another night, the new tickets keep the voucher, the channel and the fees of their sale. They have that night's
 // taxes, and count against its limit per holder. The booking gains an item. Tickets that are checked in give a *CheckedInError.
 //
-// With Through, the nights that stay keep their tickets. Added nights get the places and types of the nearest night that stays, at
-// their current prices, and dropped nights give back what they have cost. Only the difference is charged or refunded. The fees per
-// booking do not change, and a voucher for a fixed amount still counts once. A percentage voucher applies to the added tickets that
-// replace dropped ones. It applies to further tickets only as far as its limits on their night allow. The added nights must be on sale,
-// and a *SpanUnavailableError names those whose places are taken. The booking must be of a span, or of one event of a series.
+// With Through or Nights, the request says what a stay is to have afterwards, and only the difference is changed, charged or refunded.
+// Tickets that stay keep their prices, new ones cost today's, and those that end give back what they have cost. The fees per booking
+// do not change, and a voucher for a fixed amount still counts once. A percentage voucher applies to new tickets that replace others,
+// and to further ones as far as its limits on their night allow. A night that gains places must be on sale, and a
+// *SpanUnavailableError names those whose places are taken. The booking must be of a span, or of one event of a series.
 //
 // The orphan policy does not apply, and without Through neither does the sale period.
 // If the tickets then break a ticket rule, Booking.Warnings says so.
@@ -112,8 +112,8 @@ func (e *PaymentRequiredError) Error() string {
 // Is makes errors.Is(err, ErrPaymentRequired) true.
 func (e *PaymentRequiredError) Is(target error) bool { return target == ErrPaymentRequired }
 
-// MoveRequest gives tickets of a booking other seats, other types, another night, or all of these. With Through it changes the
-// nights of a stay.
+// MoveRequest gives tickets of a booking other seats, other types, another night, or all of these. With Through or Nights it
+// changes the nights of a stay.
 type MoveRequest struct {
 	BookingID string
 	// Seats maps each old seat_id, or a ticket_id, to the new seat. An area_id on either side means one place in that area.
@@ -147,8 +147,15 @@ type MoveRequest struct {
 	EventIDs []string
 
 	// Through extends, shortens or shifts a stay: it is the new last night. EventID is then the new first night, and without it the first
-	// night stays. Seats, Areas and TicketTypes apply only to the added nights. Best and EventIDs cannot be used.
+	// night stays. If both ends move the same way, each night's places and types, and each gap, move as far as the first night. Further
+	// nights copy the nearest one.
+	//
+	// Seats, Areas and TicketTypes then apply to the nights in EventIDs, or else to the added nights, or to all if none is added. If an
+	// added night lacks a ticket's type, as with the fare of a shorter journey, a new type that all nights have applies to all of them.
+	// Best cannot be used.
 	Through string
+	// Nights lists all nights that a stay is to have, in any order, in place of the fields above that name nights, places and types.
+	Nights []StayNight
 }
 
 // findMove returns the booking's first event, and the request as a change of its tickets.
@@ -170,10 +177,9 @@ func (e *instance) findMove(ctx context.Context, r *MoveRequest) (*catalog.Event
 		}
 	}
 
-	// A change of a stay names its new first and last night.
-	if r.Through != "" {
-		change.Stay = &bookings.Stay{FirstID: r.EventID, LastID: r.Through}
-		return ref, change, checkStayRequest(r)
+	if r.Through != "" || r.Nights != nil {
+		change.Stay, err = stayOf(r)
+		return ref, change, err
 	}
 
 	// An exchange names another night, which must be in the same series.
@@ -281,6 +287,10 @@ func (r *MoveRequest) fields() []string {
 	if r.Through != "" {
 		out = append(out, "through "+r.Through)
 	}
+	if r.Nights != nil {
+		nights, _ := json.Marshal(r.Nights) // cannot fail
+		out = append(out, "nights "+string(nights))
+	}
 	if r.Channel != "" {
 		out = append(out, "channel "+r.Channel)
 	}
@@ -291,19 +301,8 @@ func (r *MoveRequest) fields() []string {
 	return out
 }
 
-// checkStayRequest rejects a request with Through that no booking could accept.
-func checkStayRequest(r *MoveRequest) error {
-	switch {
-	case len(r.EventIDs) > 0:
-		return input.Invalid("event_ids", "cannot be combined with through, which is about all nights")
-	case r.Best != nil || len(r.BestFor) > 0:
-		return input.Invalid("best", "cannot be combined with through. Get a quote for the new nights, and name its seats")
-	}
-	return nil
-}
-
-// nameAddedNightsInTheWay turns the refusal of a stay's new places into a *SpanUnavailableError, which lists all the added nights
-// on which they are taken. It returns any other error unchanged.
+// nameAddedNightsInTheWay turns the refusal of a stay's new places into a *SpanUnavailableError, which lists all the nights on
+// which they are taken. It returns any other error unchanged.
 func (e *instance) nameAddedNightsInTheWay(ctx context.Context, event *catalog.Event, change *bookings.Change, err error) error {
 	taken, isRefusal := errors.AsType[*SeatsUnavailableError](err)
 	if !isRefusal || change.Stay == nil {

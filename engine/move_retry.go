@@ -198,7 +198,7 @@ func hasMoved(booking *Booking, change *bookings.Change) bool {
 // hasUnmovedTicket reports whether a booking still has a ticket that a move would have changed. That tells a second move from a retry
 // if both have the same target, such as an area or a type. A request that names only an area to take from cannot be told apart.
 func hasUnmovedTicket(booking *Booking, change *bookings.Change) bool {
-	if change.Stay != nil { // it changes no ticket of the nights that stay
+	if change.Stay != nil { // hasNightsOfStay has told the two apart
 		return false
 	}
 	targets := slices.Collect(maps.Values(change.Seats))
@@ -221,12 +221,4 @@ func hasUnmovedTicket(booking *Booking, change *bookings.Change) bool {
 			return hasOtherPlace || isRetyped && name != t.TicketType
 		})
 	})
-}
-
-// hasNightsOfStay reports whether a booking has the last night that a move asks for, and the first one too if the move names it.
-func hasNightsOfStay(booking *Booking, stay *bookings.Stay) bool {
-	if booking.Through != stay.LastID {
-		return false
-	}
-	return stay.FirstID == "" || booking.EventID == stay.FirstID
 }

@@ -113,6 +113,9 @@ var encodings = []struct {
 	}}, strings.Repeat("00", 63) + "010101" + "03000000000002" + "00000000" + "02010304" + "010a0c08"},
 	{&ChangeNights{Stay: &Stay{Vouchers: []StayVoucher{{Event: 1, Booking: 2, Tickets: 3, Voucher: Voucher{Code: "v"}}}}},
 		strings.Repeat("00", 64) + "01" + "00000000" + "01010203" + "020000000176"},
+	{&ChangeNights{Stay: &Stay{Added: []AddedNight{{Night: ChangeTickets{Action: ActionExchange}, Edit: &NightEdit{
+		Exchanged: []TicketChange{{Index: 1, Seat: 2}}, Ended: []TicketChange{{Index: 3}}, Transfer: 4, Refund: 5, Tax: "t",
+	}}}}}, strings.Repeat("00", 64) + "0101" + "03000000000002" + "00000000" + "0000" + "00000000" + "0000" + "01" + "01010002000000" + "01030000000000" + "080a0174"},
 	{&ChangePackageHold{Event: 1, Hold: 2, Token: 3, Nights: []ChangeHold{{Hold: 4, Terms: EventTerms{
 		HoldTerms: HoldTerms{Package: &PackageShare{Name: "p", Nights: 5, First: true}}, Limits: VoucherLimits{Series: 6}, OtherNights: 7,
 	}}}}, "010203" + strings.Repeat("00", 48) + "015c0000000004" + strings.Repeat("00", 83) + "06017005010607"},

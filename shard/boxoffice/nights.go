@@ -57,6 +57,9 @@ func (c *ChangeNights) RequestKey() (uint32, *inventory.Key) { return c.Event, &
 
 // MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
 func (c *ChangeNights) MinVersion() uint32 {
+	if c.Stay.hasEdits() {
+		return NightEditVersion
+	}
 	if c.Order != nil {
 		return SeriesOrderVersion
 	}
@@ -84,6 +87,7 @@ func (c *ChangeNights) Fields(f *fields.Fields) {
 	fields.Optional(f, &c.Stay, (*Stay).list)
 	fields.Optional(f, &c.Order, (*OrderSeen).list)
 	listUnitNights(f, &c.Span)
+	c.Stay.listEdits(f)
 }
 
 // listNight encodes or decodes a change, preceded by its length so that it can get further fields.
@@ -92,14 +96,14 @@ func listNight(f *fields.Fields, c *ChangeTickets) {
 	f.Nested(c, opcode.MaxBytes)
 }
 
-// arrivals returns the nights that gain new tickets: To, or the nights that Stay adds.
-func (c *ChangeNights) arrivals() (all []*Arrival) {
+// arrivals returns the nights that gain new tickets: To, or the nights that Stay adds or edits.
+func (c *ChangeNights) arrivals() (all []arriving) {
 	if c.To != nil {
-		all = append(all, c.To)
+		all = append(all, arriving{Arrival: c.To})
 	}
 	if c.Stay != nil {
 		for i := range c.Stay.Added {
-			all = append(all, &c.Stay.Added[i].Arrival)
+			all = append(all, arriving{&c.Stay.Added[i].Arrival, c.Stay.Added[i].Edit})
 		}
 	}
 	return all

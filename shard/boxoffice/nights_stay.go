@@ -1,6 +1,7 @@
 package boxoffice
 
 import (
+	"math"
 	"slices"
 
 	"github.com/usherhq/usher/shard"
@@ -21,26 +22,30 @@ import (
 // For each night that is dropped, ChangeNights.Nights then has an ActionCancel with all valid tickets. For each night that stays and
 // takes over a share of a voucher, it has an ActionExchange.
 type Stay struct {
-	Added     []AddedNight
-	Transfers []int64 // for each of ChangeNights.Nights: how much of its money pays for added nights
-	Fees      int64   // fees per booking to set apart from the first night's money; 0 if that was done before
-	Issue     uint32  // the serial number of the booking's current passes
+	Added     []AddedNight // the nights that it gains, and those that stay with other tickets
+	Transfers []int64      // for each of ChangeNights.Nights: how much of its money pays for added nights
+	Fees      int64        // fees per booking to set apart from the first night's money; 0 if that was done before
+	Issue     uint32       // the serial number of the booking's current passes
 
 	Vouchers []StayVoucher // in the order of Added
 }
 
-// AddedNight is a night that a stay gains.
+// AddedNight is a night that a stay gains or, with Edit, a night that stays with other tickets.
 type AddedNight struct {
 	Arrival
-	Model  uint8   // the index of the booking's night whose tickets the new tickets are modelled on
-	Copies []Model // one for each new ticket
+	Edit   *NightEdit // needs NightEditVersion. The arrival then need not have new tickets
+	Model  uint8      // the index of the booking's night whose tickets the new tickets are modelled on
+	Copies []Model    // one for each new ticket
 }
 
 // Model says what a new ticket has in common with a ticket of AddedNight.Model.
 type Model struct {
-	Key  uint32 // the model ticket's key; the new ticket gets its attendee's name
+	Key  uint32 // the model ticket's key; the new ticket gets its attendee's name. NoModel if there is none
 	Pass uint32 // 1 + the Pass.Position of the pass that stands for the new ticket, or 0 if no pass does
 }
+
+// NoModel is a Model.Key that no ticket has.
+const NoModel = math.MaxUint32
 
 func (s *Stay) list(f *fields.Fields) {
 	fields.List(f, &s.Added, shard.MaxItems, func(f *fields.Fields, a *AddedNight) {
@@ -111,10 +116,7 @@ func (c *ChangeNights) refuseStay(o *Office, now int64, out *shard.Result) error
 	for i := range c.Stay.Added {
 		added := &c.Stay.Added[i]
 		out.Event = added.Night.Event
-		if err := added.refuseByDates(o, now); err != nil {
-			return err
-		}
-		if err := added.refuse(o, now, c, out); err != nil {
+		if err := c.refuseAdded(o, now, added, out); err != nil {
 			return err
 		}
 	}
@@ -122,6 +124,19 @@ func (c *ChangeNights) refuseStay(o *Office, now int64, out *shard.Result) error
 		return ErrBookingChanged // the change is priced again
 	}
 	return nil
+}
+
+func (c *ChangeNights) refuseAdded(o *Office, now int64, added *AddedNight, out *shard.Result) error {
+	if added.Edit != nil {
+		if err := added.refuseEdit(o, out); err != nil {
+			return err
+		}
+		return added.refuseEdited(o, now, c, out)
+	}
+	if err := added.refuseByDates(o, now); err != nil {
+		return err
+	}
+	return added.refuse(o, now, c, out)
 }
 
 // stayIsWellFormed reports whether the lists of Stay fit together, and whether the added nights get what the dropped nights give.
@@ -150,6 +165,11 @@ func (c *ChangeNights) stayIsWellFormed() bool {
 			return false
 		}
 		pool += transfer
+	}
+	for i := range s.Added {
+		if edit := s.Added[i].Edit; edit != nil {
+			pool += edit.Transfer
+		}
 	}
 	for i := range s.Added {
 		added := &s.Added[i]
@@ -194,11 +214,16 @@ func (a *AddedNight) refuseByDates(o *Office, now int64) error {
 func (c *ChangeNights) changeStay(o *Office, now int64, extra uint32, aside []uint32) {
 	o.seats.AddSplitFees(c.Event, c.Booking, c.Stay.Fees)
 	end := shard.NightExchanged
-	if len(c.Stay.Added) == 0 {
+	if !slices.ContainsFunc(c.Stay.Added, func(a AddedNight) bool { return a.Edit == nil }) {
 		end = shard.NightCancelled
 	}
 
-	// The dropped nights fill the pool.
+	// The edited and the dropped nights fill the pool.
+	for i := range c.Stay.Added {
+		if added := &c.Stay.Added[i]; added.Edit != nil {
+			c.giveBackEdited(o, now, added)
+		}
+	}
 	for i := range c.Nights {
 		night := &c.Nights[i]
 		if night.Action != ActionCancel {

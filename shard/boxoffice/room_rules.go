@@ -52,16 +52,15 @@ func (c *ChangeTickets) placeChange(o *Office, now int64) placeChange {
 	return placeChange{c, free, take}
 }
 
-// placeChanges works out the places that each night frees and takes. An "arrival" is a night that only gains tickets, in an
-// exchange.
+// placeChanges works out the places that each night frees and takes.
 func (c *ChangeNights) placeChanges(o *Office, now int64) (changes []placeChange) {
 	for i := range c.Nights {
 		changes = append(changes, c.Nights[i].placeChange(o, now))
 	}
 	for _, arrival := range c.arrivals() {
 		before, after := arrival.tickets(o)
-		_, take := TicketDifference(before.List, after)
-		changes = append(changes, placeChange{ChangeTickets: &arrival.Night, take: take})
+		free, take := TicketDifference(before.List, after)
+		changes = append(changes, placeChange{&arrival.Night, free, take})
 	}
 	return changes
 }

@@ -52,7 +52,9 @@ func (o *Office) PendingSpans() (spans []Span) {
 			return slices.ContainsFunc(change.Nights, func(c ChangeTickets) bool { return c.Event == event && c.Action == ActionCancel })
 		})
 		for i := range change.Stay.Added {
-			nights = append(nights, change.Stay.Added[i].Night.Event)
+			if added := &change.Stay.Added[i]; added.Edit == nil {
+				nights = append(nights, added.Night.Event)
+			}
 		}
 		if len(nights) > 0 {
 			spans = append(spans, Span{Event: change.Event, Booking: change.Booking, Nights: nights})

@@ -196,7 +196,7 @@ func (o *Office) passUnitsOn(event, booking uint32, from, to UnitNight) (changed
 func (c *ChangeNights) extendUnits(o *Office, now int64) {
 	o.dropLostUnits(now)
 	for i := 1; i < len(c.Span); i++ {
-		isAdded := slices.ContainsFunc(c.Stay.Added, func(a AddedNight) bool { return a.Night.Event == c.Span[i].Event })
+		isAdded := slices.ContainsFunc(c.Stay.Added, func(a AddedNight) bool { return a.Edit == nil && a.Night.Event == c.Span[i].Event })
 		if isAdded {
 			o.passUnitsOn(c.Event, c.Booking, c.Span[i-1], c.Span[i])
 		}

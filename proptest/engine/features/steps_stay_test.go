@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/usherhq/usher/engine"
@@ -14,8 +15,9 @@ import (
 type stayChange struct {
 	*order
 	r                    engine.MoveRequest
-	kept, dropped, added []*night  // by date
-	old, next            []*ticket // of the dropped nights, and of the added ones
+	kept, dropped, added []*night          // by date
+	old, next            []*ticket         // of the dropped nights, and of the added ones
+	shiftedFrom          map[*night]*night // for a shift: the night whose tickets each new night is to have
 	bought               map[*night]terms
 	moreOff              map[*ticket]int64 // what the tickets that stay take over of a voucher's amount
 	why                  reasons
@@ -90,15 +92,59 @@ func (w *world) pickEnds(open []*night) span {
 	return w.nights[first : last+1]
 }
 
-// planStay picks new ends for a booking. A night between two nights that stay is not added.
+// shift returns the nights of a stay that have tickets, by the wanted nights that they move to. It returns nil unless both ends move
+// the same way.
+func (w *world) shift(o *order, open []*night, wanted span) map[*night]*night {
+	by := slices.Index(w.nights, wanted[0]) - slices.Index(w.nights, open[0])
+	byLast := slices.Index(w.nights, wanted.last()) - slices.Index(w.nights, span(open).last())
+	if by*byLast <= 0 {
+		return nil
+	}
+	from := make(map[*night]*night)
+	for _, n := range wanted {
+		if i := slices.Index(w.nights, n) - by; i < len(w.nights) && w.nights[i].of(o.with(valid)) != nil {
+			from[n] = w.nights[i]
+		}
+	}
+	return from
+}
+
+// divide finds the nights that stay, and those that are dropped and added. A gap between two nights of the stay is not filled.
+func (x *stayChange) divide(open []*night, wanted span) {
+	taken := where(wanted, func(n *night) bool {
+		return x.shiftedFrom[n] != nil || x.shiftedFrom == nil && slices.Contains(open, n)
+	})
+	next := where(wanted, func(n *night) bool {
+		return taken == nil || slices.Contains(taken, n) || n.starts.Before(taken[0].starts) || n.starts.After(span(taken).last().starts)
+	})
+	x.dropped = without(open, next)
+	x.kept = without(open, x.dropped)
+	x.added = without(next, open)
+}
+
+// changesKeptNights reports whether a shift gives other tickets to a night that stays. Package stays predicts those changes.
+func (x *stayChange) changesKeptNights(open []*night) bool {
+	describe := func(tickets []*ticket) (all []string) {
+		for _, t := range tickets {
+			all = append(all, fmt.Sprintf("%p %s %s %p", t.place, t.night.layout[t.place], t.kind, cmp.Or(t.pass, cmp.Or(t.sold, t).pass)))
+		}
+		slices.Sort(all)
+		return all
+	}
+	return x.shiftedFrom != nil && slices.ContainsFunc(x.kept, func(n *night) bool {
+		return !slices.Equal(describe(x.patternFor(n, open)), describe(n.of(x.with(valid))))
+	})
+}
+
+// planStay picks new ends for a booking.
 func (w *world) planStay(o *order) *stayChange {
 	open := byDate(o.nightsLeft())
 	wanted := w.pickEnds(open)
-	x := &stayChange{order: o, r: w.moveRequest(o), dropped: without(open, wanted), bought: make(map[*night]terms)}
-	x.kept = without(open, x.dropped)
-	x.added = where(wanted, func(n *night) bool {
-		return x.kept == nil || n.starts.Before(x.kept[0].starts) || n.starts.After(span(x.kept).last().starts)
-	})
+	x := &stayChange{order: o, r: w.moveRequest(o), shiftedFrom: w.shift(o, open, wanted), bought: make(map[*night]terms)}
+	x.divide(open, wanted)
+	if x.changesKeptNights(open) {
+		return w.planStay(o)
+	}
 	x.r.Through = wanted.last().id
 	if wanted[0] != open[0] || property.OneIn(w, 2) {
 		x.r.EventID = wanted[0].id
@@ -119,18 +165,46 @@ func (w *world) planStay(o *order) *stayChange {
 	return x
 }
 
-// patternFor returns the tickets that an added night copies: those of the nearest night that stays, or else of the old stay.
+// patternFor returns the tickets that a night copies: those that are shifted to it, or else those of the nearest night that the stay
+// keeps, or else of the old stay.
 func (x *stayChange) patternFor(n *night, open []*night) []*ticket {
-	hasTickets := func(n *night) bool { return n.of(x.with(valid)) != nil }
-	from := where(x.kept, hasTickets)
+	from := x.shiftedFrom
 	if from == nil {
-		from = where(open, hasTickets)
+		from = x.inPlace(x.kept)
 	}
-	if from == nil {
+	if len(from) == 0 && x.shiftedFrom != nil {
+		return x.firstTickets(open)
+	}
+	if len(from) == 0 {
+		from = x.inPlace(open)
+	}
+	nights := byDate(slices.Collect(maps.Keys(from)))
+	if nights == nil {
 		return nil
 	}
-	later := where(from, func(other *night) bool { return other.starts.After(n.starts) })
-	return append(later, span(from).last())[0].of(x.with(valid))
+	nearest := nights[0]
+	if earlier := where(nights, func(other *night) bool { return !other.starts.After(n.starts) }); earlier != nil {
+		nearest = span(earlier).last()
+	}
+	return from[nearest].of(x.with(valid))
+}
+
+// inPlace maps those of some nights that have tickets to themselves.
+func (x *stayChange) inPlace(nights []*night) map[*night]*night {
+	from := make(map[*night]*night)
+	for _, n := range where(nights, func(n *night) bool { return n.of(x.with(valid)) != nil }) {
+		from[n] = n
+	}
+	return from
+}
+
+func (x *stayChange) firstTickets(open []*night) []*ticket {
+	for _, n := range open {
+		if tickets := n.of(x.with(valid)); tickets != nil {
+			return tickets
+		}
+	}
+	return nil
 }
 
 // addNights makes the tickets of the added nights at today's prices, and finds the reasons against them.
@@ -143,7 +217,7 @@ func (w *world) addNights(x *stayChange, open []*night) {
 		x.why.add(true, "no tickets", engine.ErrNotOfBooking)
 		return
 	}
-	if slices.Equal(pattern, x.patternFor(span(x.added).last(), open)) {
+	if !slices.ContainsFunc(x.added, func(n *night) bool { return !slices.Equal(pattern, x.patternFor(n, open)) }) {
 		w.varyTicket(x, property.Pick(w, pattern...))
 	}
 	x.r.Channel = property.Pick(w, "", fanClub)

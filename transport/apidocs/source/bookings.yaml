@@ -1537,7 +1537,8 @@ components:
       additionalProperties: false
       properties:
         event_id: {$ref: '#/components/schemas/EventID', description: 'The night of the series to [exchange](#nights-of-a-booking) the tickets for. With `through`, the new first night of the stay.'}
-        through: {$ref: '#/components/schemas/EventID', description: 'The new last night of a stay, which is [extended, shortened or shifted](/docs/reference/spans#changing-a-stay). `seats`, `areas` and `ticket_types` then apply to the added nights. It cannot be combined with `best` or `event_ids`.'}
+        through: {$ref: '#/components/schemas/EventID', description: 'The new last night of a stay, which is [extended, shortened or shifted](/docs/reference/spans#changing-a-stay). `seats`, `areas` and `ticket_types` then apply to the nights in `event_ids`, or else [as a rule](/docs/reference/spans#by-its-ends) to the added nights. It cannot be combined with `best`.'}
+        nights: {type: array, items: {$ref: '#/components/schemas/StayNight'}, minItems: 1, maxItems: 64, description: 'All nights that a stay is [to have afterwards](/docs/reference/spans#night-by-night), in any order. It replaces `event_id`, `event_ids`, `through`, `seats`, `areas`, `ticket_types` and `best`.'}
         event_ids: {type: array, items: {$ref: '#/components/schemas/EventID'}, minItems: 1, maxItems: 64, description: 'The [nights](#nights-of-a-booking) whose tickets are meant. An exchange takes one.'}
         seats: {type: object, additionalProperties: {type: string}, description: 'Maps each old seat, or a `ticket_id`, to the new seat. Either side can be an area, meaning one place in that area.'}
         ticket_types: {type: object, additionalProperties: {type: string}, description: 'Maps an old seat or a `ticket_id` to the ticket''s new type. An empty string removes the type.'}
@@ -1549,6 +1550,17 @@ components:
         channel: {type: string, minLength: 1, description: 'The name of a channel whose seats and places the tickets may take. Defaults to the channel that they are in.'}
         payment: {$ref: '#/components/schemas/PaymentRequest', description: 'Pays the price difference. If nothing is due it is ignored, unless it names money that you have collected. The move is then refused: with `amount_mismatch` for an `amount` above 0, and with `payment_failed` for a `reference` without an `amount`.'}
         seller: {type: string, maxLength: 128, description: 'Who takes that payment, for the [ledger](#the-ledger). Defaults to the name of your key.'}
+    StayNight:
+      type: object
+      description: 'A night of a stay with all its places, named as in a claim. Without places, a night that the stay has keeps its tickets, and any other gets the places and types of the nearest earlier night, or else of the first.'
+      additionalProperties: false
+      required: [event_id]
+      properties:
+        event_id: {$ref: '#/components/schemas/EventID'}
+        seat_ids: {type: array, items: {type: string}, minItems: 1, maxItems: 1000}
+        seats: {type: array, items: {$ref: '#/components/schemas/SeatRequest'}, minItems: 1, maxItems: 1000, description: 'In place of `seat_ids`: seats with their ticket types.'}
+        areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, minItems: 1}
+        counts: {$ref: '#/components/schemas/Counts', description: 'In place of `areas`: the number of places in each area.'}
     AreaMove:
       type: object
       additionalProperties: false

@@ -39,11 +39,14 @@ func (a *API) moveBooking(ctx context.Context, r engine.MoveRequest) (moved, err
 	return moved{response.Booking(b), &engine.HoldPayment{Status: engine.HoldPaymentPending, Method: r.PaymentMethod, Next: pending.Next}}, err
 }
 
-// moveInScope checks that the booking is in the caller's scope, and so are the events that it moves to: EventID, and Through,
-// which is the new last event of a stay of several nights. EventIDs needs no check, because it can only select events that the
-// booking already has.
+// moveInScope checks that the booking is in the caller's scope, and so are the events that it moves to: EventID, Through and
+// Nights. EventIDs needs no check, because it only selects among the events that the booking has, before or after the move.
 func moveInScope(c *Request, r engine.MoveRequest) error {
-	return cmp.Or(scope.Booking(c, r), scope.CheckFilter(c.Caller.Identity, r.EventID), scope.CheckFilter(c.Caller.Identity, r.Through))
+	err := cmp.Or(scope.Booking(c, r), scope.CheckFilter(c.Caller.Identity, r.EventID), scope.CheckFilter(c.Caller.Identity, r.Through))
+	for _, night := range r.Nights {
+		err = cmp.Or(err, scope.CheckFilter(c.Caller.Identity, night.EventID))
+	}
+	return err
 }
 
 // unaudited wraps the decoder of a change for use by its preview. A preview changes nothing, so it must stay out of the audit log. The
@@ -63,6 +66,7 @@ func readMove(c *Request) engine.MoveRequest {
 	move.EventID = body.OptionalText("event_id")
 	move.EventIDs = readNights(body) // limits the move to some events of a booking for several events
 	move.Through = body.OptionalText("through")
+	move.Nights = request.StayNights(body)
 	move.Seats, move.TicketTypes = readTexts(body, "seats", (*request.Fields).Text), readTexts(body, "ticket_types", (*request.Fields).TextOrEmpty)
 	move.Override = readOverride(c, body.Flag("override", false))
 	move.Areas = request.OptionalObjects(body, "areas", readAreaMove)

@@ -3,6 +3,7 @@ package commands
 import (
 	"context"
 	"errors"
+	"strings"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
@@ -20,7 +21,8 @@ type bookingsMoveCmd struct {
 	Category   string   `env:"-" placeholder:"NAME" help:"The category of the best seats. Default: any."`
 	Channel    string   `env:"-" placeholder:"NAME" help:"A channel whose seats the tickets may take, at its prices. Default: the one that they are in."`
 	ToNight    string   `env:"-" placeholder:"ID" help:"Exchange the tickets for this event of the series. If none is named, all are exchanged, and keep their seats. With --through, it is the new first night."`
-	Through    string   `env:"-" placeholder:"ID" help:"Extend, shorten or shift a stay, so that this event is its last night. FROM=TO then applies to the added nights."`
+	Through    string   `env:"-" placeholder:"ID" help:"Extend, shorten or shift a stay, so that this event is its last night. FROM=TO then applies to the added nights, or to those of --night."`
+	Stay       []string `env:"-" sep:"none" placeholder:"ID[=SEAT,…]" help:"A night that the stay is to have, with all its seats, or an area for each place in it. SEAT/TYPE gives a ticket type. Without seats, the night keeps its own, or gets those of the night before. Repeat it for every night: all others are dropped."`
 	nightFlag
 	overrideFlag
 	paymentFlags
@@ -38,8 +40,8 @@ func (c *bookingsMoveCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
-	if len(seats)+len(types)+len(c.BestFor) == 0 && c.ToNight == "" && c.Through == "" {
-		return errors.New("nothing to change: give FROM=TO, --best-for or --ticket-type, or else --to-night or --through")
+	if len(seats)+len(types)+len(c.BestFor)+len(c.Stay) == 0 && c.ToNight == "" && c.Through == "" {
+		return errors.New("nothing to change: give FROM=TO, --best-for or --ticket-type, or else --to-night, --through or --stay")
 	}
 
 	// Build the request. A booking may cover several nights, and c.Night, from nightFlag, chooses the nights to move. c.Override, from
@@ -47,6 +49,9 @@ func (c *bookingsMoveCmd) Run(ctx context.Context, t *cli.Term) error {
 	// seats.
 	body := object{"seats": seats}
 	addGiven(body, object{"override": c.Override, "ticket_types": types, "channel": c.Channel, "event_id": c.ToNight, "event_ids": c.Night, "through": c.Through})
+	if len(c.Stay) > 0 {
+		body["nights"] = stayNights(c.Stay)
+	}
 	if len(c.BestFor) > 0 {
 		body["best"] = bestRequest{Quantity: len(c.BestFor), Category: c.Category}
 		body["best_for"] = c.BestFor
@@ -60,6 +65,26 @@ func (c *bookingsMoveCmd) Run(ctx context.Context, t *cli.Term) error {
 		return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/move/preview", body), printPreview)
 	}
 	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/move", body), printMove)
+}
+
+// stayNights converts the values of --stay.
+func stayNights(flags []string) (nights []object) {
+	for _, flag := range flags {
+		eventID, places, hasPlaces := strings.Cut(flag, "=")
+		night := object{"event_id": eventID}
+		if hasPlaces {
+			var seats []object
+			for place := range strings.SplitSeq(places, ",") {
+				seatID, ticketType, _ := strings.Cut(strings.TrimSpace(place), "/")
+				seat := object{"seat_id": seatID}
+				addGiven(seat, object{"ticket_type": ticketType})
+				seats = append(seats, seat)
+			}
+			night["seats"] = seats
+		}
+		nights = append(nights, night)
+	}
+	return nights
 }
 
 type dryRunFlag struct {

@@ -150,11 +150,18 @@ func (f *future) exchange(leave *boxoffice.ChangeTickets, to *boxoffice.Arrival)
 	f.refund(source, leave.Refund, shard.RefundForExchange)
 }
 
-// changeStay simulates dropping and adding nights of a stay. The dropped nights transfer their money out, the added nights receive it,
-// and the remaining nights refund any new discount. It mirrors boxoffice.ChangeNights.changeStay.
+// changeStay simulates dropping and adding nights of a stay. The edited and the dropped nights transfer money out, the added nights
+// receive it, and the remaining nights refund any new discount. It mirrors boxoffice.ChangeNights.changeStay.
 func (f *future) changeStay(c *boxoffice.ChangeNights) {
 	sale := f.Sale().Number
 	f.Nights[0].PackageFees += c.Stay.Fees
+	for _, added := range c.Stay.Added {
+		if night := f.NightOf(added.Night.Event); added.Edit != nil {
+			f.noteTax(sale, night, added.Edit.Tax)
+			f.credit(shard.JournalTransferOut, sale, night, added.Edit.Transfer, noNote)
+			f.refund(night, added.Edit.Refund, shard.RefundForExchange)
+		}
+	}
 	for i, change := range c.Nights {
 		if night := f.NightOf(change.Event); change.Action == boxoffice.ActionCancel {
 			f.noteTax(sale, night, change.Tax)

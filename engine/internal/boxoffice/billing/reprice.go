@@ -30,25 +30,12 @@ func PriceMove(v txn.View, b *account.Booking, night int, cmd *boxoffice.ChangeT
 	}
 	p.granted = granted
 
-	// Apply the new places and types to a copy of the tickets.
-	after := slices.Clone(p.tickets)
-	for _, change := range cmd.Changes {
-		t := &after[change.Index]
-		if change.Type != t.Type {
-			if err := p.checkNewType(change.Type); err != nil {
-				return 0, err
-			}
-		}
-		if change.Seat != t.Seat {
-			if err := p.Prices.RefuseUnpriced(change.Seat); err != nil {
-				return 0, err
-			}
-		}
-		t.Seat = change.Seat
-		t.Type = change.Type
+	after, err := p.exchanged(cmd.Changes)
+	if err != nil {
+		return 0, err
 	}
 
-	// Price the copy, and put the differences into the command.
+	// Price the tickets, and put the differences into the command.
 	p.followChannels(after, cmd.Channel, taken)
 	more, err = p.reprice(after)
 	if err != nil {
@@ -57,6 +44,27 @@ func PriceMove(v txn.View, b *account.Booking, night int, cmd *boxoffice.ChangeT
 	cmd.Changes = boxoffice.ChangedTickets(storedForm(p.tickets), storedForm(after), cmd.Changes)
 	cmd.Tax = p.taxNote(after, more)
 	return more, nil
+}
+
+// exchanged returns a copy of the night's tickets with new places and types, and still with their old amounts.
+func (p *pricer) exchanged(changes []boxoffice.TicketChange) ([]account.Ticket, error) {
+	after := slices.Clone(p.tickets)
+	for _, change := range changes {
+		t := &after[change.Index]
+		if change.Type != t.Type {
+			if err := p.checkNewType(change.Type); err != nil {
+				return nil, err
+			}
+		}
+		if change.Seat != t.Seat {
+			if err := p.Prices.RefuseUnpriced(change.Seat); err != nil {
+				return nil, err
+			}
+		}
+		t.Seat = change.Seat
+		t.Type = change.Type
+	}
+	return after, nil
 }
 
 // pricer works out what the tickets of one night would cost with other places or types: at today's prices, with the fees, the taxes
@@ -138,16 +146,7 @@ func (p *pricer) checkNewType(name string) error {
 // reprice gives the tickets in after, which have their new places and types, their new amounts. It returns how much more the booking
 // then costs.
 func (p *pricer) reprice(after []account.Ticket) (more int64, err error) {
-	prices := make(map[int]int64) // today's prices of the tickets whose price changes, by index
-	for i := range after {
-		old := &p.tickets[i]
-		t := &after[i]
-		if price, differs := p.newPrice(old, t, p.channels[i]); differs {
-			prices[i] = price
-		} else if t.Type != old.Type && !p.foreign && p.charges.Taxed() { // the new type may have other taxes
-			t.SetPrice(old.FullPrice(), old.Discount())
-		}
-	}
+	prices := p.newPrices(after)
 
 	// Turn the new prices into amounts, with discounts and fees.
 	switch {
@@ -169,6 +168,21 @@ func (p *pricer) reprice(after []account.Ticket) (more int64, err error) {
 		more += after[i].Amount - p.tickets[i].Amount
 	}
 	return more, nil
+}
+
+// newPrices returns today's prices of the tickets in after whose price changes, by index. The others get their amounts at once.
+func (p *pricer) newPrices(after []account.Ticket) map[int]int64 {
+	prices := make(map[int]int64)
+	for i := range after {
+		old := &p.tickets[i]
+		t := &after[i]
+		if price, differs := p.newPrice(old, t, p.channels[i]); differs {
+			prices[i] = price
+		} else if t.Type != old.Type && !p.foreign && p.charges.Taxed() { // the new type may have other taxes
+			t.SetPrice(old.FullPrice(), old.Discount())
+		}
+	}
+	return prices
 }
 
 // hasSold reports whether a ticket is known to belong to the sale of the pricer's night, wherever it is now.

@@ -2,6 +2,7 @@ package billing
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/account"
@@ -26,7 +27,8 @@ type StayChange struct {
 	Command  *boxoffice.ChangeNights
 	Channels [][]string                // by added night and by ticket: the channel that the ticket takes its place from
 	Sold     [][]string                // by added night and by ticket: the channel of the original sale
-	Kept     []boxoffice.ChangeTickets // for each night that stays, a command that changes nothing yet
+	Taken    [][]uint32                // by added night: the places that its exchanged tickets take from its channel
+	Kept     []boxoffice.ChangeTickets // for each night that stays as it is, a command that changes nothing yet
 }
 
 // stayPricer holds the state that the steps of PriceStay share.
@@ -34,11 +36,18 @@ type stayPricer struct {
 	StayChange
 	first   *pricer // of the night that has the booking's voucher
 	voucher pricing.CodedVoucher
-	added   [][]account.Ticket // by added night
+	added   []pricedNight // in the order of Command.Stay.Added
 
 	// freed lists the uses of the voucher that dropped tickets give up, and that added tickets can take over. Uses are counted per
 	// night, so each element is the index of a night.
 	freed []uint8
+}
+
+// pricedNight holds the tickets of a night that is added or edited.
+type pricedNight struct {
+	arrived  []account.Ticket  // the new tickets
+	edited   []account.Ticket  // the tickets that the night had, as its edit leaves them; nil without an edit
+	repriced []*account.Ticket // the elements of edited that have got today's price
 }
 
 // PriceStay completes the command that changes a stay, and returns the currency of its amounts. v is from txn.WithNights.
@@ -62,15 +71,22 @@ func PriceStay(v txn.View, b *account.Booking, change StayChange) (currency stri
 		if err := s.priceAdded(i, to); err != nil {
 			return "", err
 		}
+		if err := s.priceEdit(i, to); err != nil {
+			return "", err
+		}
 	}
 
 	// Apply the voucher. What the added nights cannot use of a fixed amount goes to the nights that stay.
 	if s.voucher.Amount == nil {
-		for _, tickets := range s.added {
-			s.deduct(s.voucher.Voucher, withVoucher(tickets))
+		for _, night := range s.added {
+			s.deduct(s.voucher.Voucher, withVoucher(night.atTodaysPrices()))
 		}
 	} else {
-		left := s.spread(s.voucherLeft(), s.added)
+		var nights [][]*account.Ticket
+		for _, night := range s.added {
+			nights = append(nights, night.atTodaysPrices())
+		}
+		left := s.spread(s.voucherLeft(), nights)
 		s.discountKept(left)
 	}
 	s.settle()
@@ -122,36 +138,96 @@ func (s *stayPricer) priceAdded(index int, to txn.View) error {
 		}
 		addOrigin(arrival, origin, boxoffice.Descent{Index: uint32(len(target.tickets) + i)})
 	}
-	s.added = append(s.added, tickets)
+	s.added = append(s.added, pricedNight{arrived: tickets})
 	return nil
 }
 
-// withVoucher returns those of an added night's tickets that have the voucher. They come first.
-func withVoucher(tickets []account.Ticket) []account.Ticket {
-	if end := slices.IndexFunc(tickets, func(t account.Ticket) bool { return t.Voucher == "" }); end >= 0 {
-		return tickets[:end]
+// priceEdit prices the tickets that Command.Stay.Added[index] exchanges, as a move within the night would, but without a discount.
+func (s *stayPricer) priceEdit(index int, to txn.View) error {
+	added := &s.Command.Stay.Added[index]
+	if added.Edit == nil {
+		return nil
+	}
+	p, err := s.first.pricerOfTarget(to)
+	if err != nil {
+		return err
+	}
+	night := &s.added[index]
+	night.edited, err = p.exchanged(added.Edit.Exchanged)
+	if err != nil {
+		return err
+	}
+	for _, change := range added.Edit.Ended {
+		night.edited[change.Index].Ended = true
+	}
+	p.followChannels(night.edited, added.Night.Channel, s.Taken[index])
+	prices := p.newPrices(night.edited)
+	if p.foreign {
+		p.keepDiscounts(night.edited, prices)
+		return nil
+	}
+	for _, i := range slices.Sorted(maps.Keys(prices)) {
+		night.edited[i].SetPrice(prices[i], 0)
+		night.repriced = append(night.repriced, &night.edited[i])
+	}
+	return nil
+}
+
+// atTodaysPrices returns the tickets that have no discount yet, in the order of a sale, which decides how a discount is rounded.
+func (n *pricedNight) atTodaysPrices() []*account.Ticket {
+	tickets := slices.Concat(n.repriced, validOf(n.arrived))
+	slices.SortStableFunc(tickets, func(a, b *account.Ticket) int { return cmp.Compare(a.Seat, b.Seat) })
+	return tickets
+}
+
+func validOf(tickets []account.Ticket) []*account.Ticket {
+	return (&account.Detail{Tickets: tickets}).Valid()
+}
+
+func withVoucher(tickets []*account.Ticket) []*account.Ticket {
+	return slices.DeleteFunc(tickets, func(t *account.Ticket) bool { return t.Voucher == "" })
+}
+
+// ending returns the tickets that the change ends, on all nights.
+func (s *stayPricer) ending() (tickets []*account.Ticket) {
+	b := s.first.booking
+	for _, dropped := range s.Command.Nights {
+		tickets = append(tickets, b.Nights[b.NightOf(dropped.Event)].Valid()...)
+	}
+	for _, added := range s.Command.Stay.Added {
+		if added.Edit == nil {
+			continue
+		}
+		for _, change := range added.Edit.Ended {
+			tickets = append(tickets, &b.Nights[b.NightOf(added.Night.Event)].Tickets[change.Index])
+		}
 	}
 	return tickets
 }
 
-// voucherLeft returns how much of the voucher's fixed amount no ticket uses once the nights are dropped.
+// voucherLeft returns how much of the voucher's fixed amount no ticket uses once tickets have ended or got new prices.
 func (s *stayPricer) voucherLeft() int64 {
 	b := s.first.booking
 	left := s.voucher.Amount.Amount - b.Discounts()
-	for _, dropped := range s.Command.Nights {
-		for _, t := range b.Nights[b.NightOf(dropped.Event)].Valid() {
-			left += t.Discount()
+	for _, t := range s.ending() {
+		left += t.Discount()
+	}
+	for i, night := range s.added {
+		for j := range night.edited {
+			if slices.Contains(night.repriced, &night.edited[j]) {
+				left += b.Nights[b.NightOf(s.Command.Stay.Added[i].Night.Event)].Tickets[j].Discount()
+			}
 		}
 	}
 	return max(left, 0)
 }
 
-// spread divides a discount among the valid tickets of some nights as the original sale of a stay does: first among the nights, by the
+// spread divides a discount among the tickets of some nights as the original sale of a stay does: first among the nights, by the
 // sums of their prices, and then among each night's tickets. It returns what the tickets cannot take.
-func (s *stayPricer) spread(discount int64, nights [][]account.Ticket) (left int64) {
+func (s *stayPricer) spread(discount int64, nights [][]*account.Ticket) (left int64) {
 	sums := make([]int64, len(nights))
 	for night, tickets := range nights {
-		for _, t := range (&account.Detail{Tickets: tickets}).Valid() {
+		for _, t := range tickets {
 			sums[night] += t.Price()
 		}
 	}
@@ -166,15 +242,14 @@ func (s *stayPricer) spread(discount int64, nights [][]account.Ticket) (left int
 	return max(left, 0)
 }
 
-// deduct takes a voucher off the prices of one night's valid tickets, on top of the discounts that they have.
-func (s *stayPricer) deduct(voucher pricing.Voucher, tickets []account.Ticket) {
-	valid := (&account.Detail{Tickets: tickets}).Valid()
-	prices := make([]int64, len(valid))
-	for i, t := range valid {
+// deduct takes a voucher off the prices of one night's tickets, on top of the discounts that they have.
+func (s *stayPricer) deduct(voucher pricing.Voucher, tickets []*account.Ticket) {
+	prices := make([]int64, len(tickets))
+	for i, t := range tickets {
 		prices[i] = t.Price()
 	}
 	s.first.charges.Deduct(&voucher, prices)
-	for i, t := range valid {
+	for i, t := range tickets {
 		if full := t.FullPrice(); prices[i] != t.Price() {
 			t.SetPrice(full, full-prices[i])
 		}
@@ -185,10 +260,17 @@ func (s *stayPricer) deduct(voucher pricing.Voucher, tickets []account.Ticket) {
 func (s *stayPricer) discountKept(discount int64) {
 	b := s.first.booking
 	after := make([][]account.Ticket, len(s.Kept))
+	var nights [][]*account.Ticket
 	for i, cmd := range s.Kept {
 		after[i] = slices.Clone(b.Nights[b.NightOf(cmd.Event)].Tickets)
+		nights = append(nights, validOf(after[i]))
 	}
-	s.spread(discount, after)
+	for _, night := range s.added {
+		if night.edited != nil {
+			nights = append(nights, validOf(night.edited))
+		}
+	}
+	s.spread(discount, nights)
 	for i, cmd := range s.Kept {
 		index := b.NightOf(cmd.Event)
 		night := &b.Nights[index]
@@ -202,56 +284,5 @@ func (s *stayPricer) discountKept(discount int64) {
 		cmd.Refund = min(cmd.Refund, b.WorthOf(index))
 		cmd.Tax = night.NoteOfPrices(after[i])
 		s.Command.Nights = append(s.Command.Nights, cmd)
-	}
-}
-
-// settle lets the dropped nights pay for the added nights as far as their money reaches. The rest is charged or refunded.
-func (s *stayPricer) settle() {
-	b := s.first.booking
-	cmd := s.Command
-	var droppedWorth int64
-	for _, dropped := range cmd.Nights {
-		if dropped.Action == boxoffice.ActionCancel {
-			droppedWorth += b.WorthOf(b.NightOf(dropped.Event))
-		}
-	}
-
-	// Each added night takes what it can from that money, and the buyer pays the rest.
-	var transferred int64
-	for i, tickets := range s.added {
-		arrival := &cmd.Stay.Added[i].Arrival
-		var costs int64
-		for j := range tickets {
-			arrival.Night.Changes[j].Amount = tickets[j].Amount
-			arrival.Night.Changes[j].Off = tickets[j].Off
-			costs += tickets[j].Amount
-		}
-		arrival.Transfer = min(costs, droppedWorth-transferred)
-		arrival.Night.Payment.Amount = costs - arrival.Transfer
-		if tickets[0].Charges.Taxed() {
-			arrival.Tax, arrival.Night.Tax = account.NotesOfPurchase(tickets, arrival.Transfer, arrival.Night.Payment.Amount)
-		}
-		transferred += arrival.Transfer
-		cmd.Payment.Amount += arrival.Night.Payment.Amount
-	}
-
-	// The dropped nights supply the transferred money in their order, and refund what they have left.
-	cmd.Stay.Transfers = make([]int64, len(cmd.Nights))
-	for i := range cmd.Nights {
-		dropped := &cmd.Nights[i]
-		if dropped.Action != boxoffice.ActionCancel {
-			continue
-		}
-		index := b.NightOf(dropped.Event)
-		worth := b.WorthOf(index)
-		cmd.Stay.Transfers[i] = min(worth, transferred)
-		dropped.Refund = worth - cmd.Stay.Transfers[i]
-		transferred -= cmd.Stay.Transfers[i]
-
-		var tickets []account.Ticket
-		for _, change := range dropped.Changes {
-			tickets = append(tickets, b.Nights[index].Tickets[change.Index])
-		}
-		dropped.Tax = b.Nights[index].NoteOfReversedTax(tickets)
 	}
 }

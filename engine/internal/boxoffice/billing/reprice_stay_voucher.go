@@ -12,15 +12,10 @@ import (
 // tickets get the voucher of its sale. A voucher's uses are counted per event, so it also decides on which night each such ticket
 // counts as a use.
 
-// droppedUses returns, for each dropped ticket with the voucher, the index of the night on which it counts.
+// droppedUses returns, for each ticket with the voucher that the change ends, the index of the night on which it counts.
 func (s *stayPricer) droppedUses() (nights []uint8) {
-	b := s.first.booking
-	for _, dropped := range s.Command.Nights {
-		for _, t := range b.Nights[b.NightOf(dropped.Event)].Valid() {
-			if t.Voucher != "" {
-				nights = append(nights, uint8(t.SoldOn))
-			}
-		}
+	for _, t := range withVoucher(s.ending()) {
+		nights = append(nights, uint8(t.SoldOn))
 	}
 	return nights
 }

@@ -63,7 +63,7 @@ type Change struct {
 	To      *catalog.Event    // the night of the new seats; nil if the tickets stay on their night
 	Best    *seating.Best     // the new seats of the tickets in BestFor
 	BestFor []string          // the tickets that move to the best available seats
-	Stay    *Stay             // the new ends of a booking of consecutive nights; Seats, Areas and Types are then for added nights
+	Stay    *Stay             // the nights that a booking of consecutive nights is to have
 	// Channel names a channel, which is a set of seats reserved for some buyers, as in a presale. The tickets may take its seats.
 	// Without it, staff may move them to the seats of the channels that they are in.
 	Channel string

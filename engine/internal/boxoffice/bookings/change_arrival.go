@@ -150,8 +150,7 @@ func (r *Change) lateExchange(v txn.View) []chart.Problem {
 
 // departures returns the tickets that go to another night, with their places and types there. c holds the valid tickets of the old
 // night. If the request gives some tickets new places, only the tickets that it names are returned. If it names no new places, all
-// tickets are returned. All are also returned when a stay (a booking of consecutive nights) gains a night, because the added night
-// copies every ticket. A ticket without a new place gets the place with the same id on the new night.
+// tickets are returned. A ticket without a new place gets the place with the same id on the new night.
 func (c *candidates) departures() (changes []boxoffice.TicketChange, _ error) {
 	if max(len(c.Change.Seats), len(c.Areas), len(c.Types)) > seating.MaxSeatsPerHold {
 		return nil, input.Invalid("seats", "must name at most %d seats and places", seating.MaxSeatsPerHold)
@@ -166,7 +165,7 @@ func (c *candidates) departures() (changes []boxoffice.TicketChange, _ error) {
 		return nil, err
 	}
 	withNewPlace := maps.Clone(byTicket)
-	if allGo := len(withNewPlace) == 0 || c.Stay != nil; allGo {
+	if len(withNewPlace) == 0 {
 		for i := range c.list {
 			byTicket.of(&c.list[i]) // adds the ticket with its present place and type
 		}

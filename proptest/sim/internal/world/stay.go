@@ -175,9 +175,16 @@ func (b *buyer) changeStay(key string) {
 		PaymentMethod: "bank", PaymentOptions: paymentOptions(oneOf(paymentOutcomes)),
 	}
 
-	// EventID names the new first night. If the first night stays the same, the field is optional, and both forms are tested.
+	// EventID names the new first night. If the first night stays the same, the field is optional. All forms are tested.
 	if change.wanted[0].id != b.parts[0].EventID || kernel.OneIn(2) {
 		r.EventID = change.wanted[0].id
+	}
+	if kernel.OneIn(3) {
+		r.EventID = ""
+		r.Through = ""
+		for _, part := range b.samePlaceOn(change.wanted) {
+			r.Nights = append(r.Nights, engine.StayNight{EventID: part.EventID, SeatIDs: part.SeatIDs})
+		}
 	}
 	b.stays = append(b.stays, placeNames(b.parts), placeNames(b.samePlaceOn(change.wanted)))
 

@@ -46,7 +46,7 @@ function StayForm({ order: { booking }, nights, onDone, onClose }: ChangeProps &
     setEnds({ event_id, through: length > 0 && length <= LONGEST ? ends.through : shifted.event_id });
   }
 
-  const differs = nights.slice(first, indexOf(ends.through) + 1).map((night) => night.event_id).join() !== own.join();
+  const differs = ends.event_id !== own[0] || ends.through !== own.at(-1); // the same ends do not fill a gap
   const request = { ...ends, if_revision: booking.revision };
   const explained = <T,>(response: Promise<T>) => response.catch(explainTaken).catch(explainConflict);
   const preview = useLoad(async (signal) => (differs ? explained(call('POST', '/v1/bookings/{booking_id}/move/preview', { path, body: request, signal })) : null), [request, differs]);

@@ -1,0 +1,23 @@
+package request
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/engine"
+)
+
+// StayNights reads the nights that a stay is to have, or returns nil if the body does not list them.
+func StayNights(body *Fields) []engine.StayNight {
+	body.AtMost("nights", engine.MaxSpan)
+	return OptionalObjects(body, "nights", readStayNight)
+}
+
+// readStayNight reads a night, whose places are named as in a claim.
+func readStayNight(body *Fields) engine.StayNight {
+	if !slices.ContainsFunc([]string{"seat_ids", "seats", "areas", "counts"}, body.Has) {
+		return engine.StayNight{EventID: body.Text("event_id")}
+	}
+	body.Forbid("is not for a night of a stay", "stock_id", "best", "ticket_types", "voucher", "expected", "if_version", "channel_key")
+	item := readItem(body)
+	return engine.StayNight{EventID: item.EventID, SeatIDs: item.SeatIDs, Areas: item.Areas, Tickets: item.Tickets}
+}
