@@ -49,6 +49,7 @@ var suites = []suite{
 	{"spans", "engine/features", "SpansFromSeeds", 60, 1},
 	{"views", "engine/features", "ViewsFromSeeds", 40, 1},
 	{"units", "engine/units", "UnitsFromSeeds", 30, 2},
+	{"stays", "engine/stays", "StaysFromSeeds", 30, 2},
 	{"claims", "engine/claims", "ClaimsAgainstModel|LostClaimsStayOutOfTheLog", 60, 4},
 }
 
