@@ -786,7 +786,7 @@ paths:
                 - {ticket_id: tkt_r52n, event_id: 'metalist:2030-05-01:19:30', seat_id: west-1-1-1}
                 status: booked
                 booked_at: '2026-12-24T10:02:11Z'
-      x-errors: [unknown_booking, ticket_ended, event_cancelled, payment_in_progress, idempotency_mismatch]
+      x-errors: [unknown_booking, ticket_ended, event_cancelled, booking_exhausted, payment_in_progress, idempotency_mismatch]
 
   /v1/bookings/{booking_id}/cancel:
     post:

@@ -111,6 +111,7 @@ info:
     Likewise, a move whose method and `reference` have already bought it gets the booking, as long as that has the new tickets. If the
     first attempt was paid but could not be made, the ledger has its refund, and a retry is rejected too. Within a booking, a `reference` with an
     `amount` pays once, and one without `amount` matches any: another move with the payment of the sale or of a move gets `already_booked`.
+    A move that costs nothing is rejected if it names a `reference` or an `amount`, unless that `amount` is 0: no ledger would have the money.
 
     After a rejection it is safe to refund the buyer, except in these cases:
 
@@ -150,7 +151,7 @@ info:
 
     Without a leader, the last two fail with 503 `no_quorum` after 8 s. Their responses must not be cached. A node checks with the
     leader before it rejects a read or a write from its own state, so a node that lags never gives a 4xx for something that another
-    node has acknowledged. If it reaches no leader, the response is 503.
+    node has acknowledged. If it reaches no leader, the response is 503. Previews and dry runs are always `linearizable`.
 
     **Reads continue without a leader.** Once a node has not heard from a leader for 3 s, event and seat responses carry the header
     `Usher-Stale: <seconds>`, and `"stale":true` in their JSON. These responses have a distinct `ETag`. `stale` describes the node's

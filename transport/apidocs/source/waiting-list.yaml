@@ -69,6 +69,8 @@ tags:
 
     In a standing area, the organizer's own places are sold first, followed by resale places in the order in which they were listed.
 
+    A booking cannot buy its own listing: such a move gets [`own_listing`](/docs/api/errors#own_listing), and `best` skips the seat.
+
     ## Restrict resale
 
     A returned seat competes with the organizer's own unsold seats, and is refunded when it is sold. The event's setting `resale`
