@@ -104,6 +104,8 @@ func TestSeasonsFromSeeds(t *testing.T) {
 			w.pickStep(slices.Concat(steps, nightSteps)).take(w)
 			w.verify()
 		}
+		w.moveOnEveryNight()
+		w.moveOnEveryNight()
 		return w.Thaw()
 	}))
 }
@@ -217,7 +219,8 @@ func seasonReach() property.Tally {
 		"late sale":        {"package"},
 		"change of hold":   {"package", "renewal"},
 		"exchange":         {"package", "area", "table", "channel", "voucher", "fees", "tax", "waiver", "cap", "import", "resale", "chargeback", "arrived"},
-		"no exchange":      {"taken", "declined", "unpaid", "inside", "limit", "cancelled", "payment open", "overtaken"},
+		"no exchange":      {"taken", "declined", "unpaid", "inside", "limit", "cancelled", "payment open", "overtaken", "own listing"},
+		"no move":          {"needless payment"},
 		"pending exchange": {"new prices", "reopen", "check-in", "cancelled night", "cancelled event"},
 		"cancel a night":   {"package", "tax", "kept money", "chargeback", "import", "arrived"},
 		"event ends":       {"package", "later night", "arrived"},
@@ -253,6 +256,7 @@ func spanReach() property.Tally {
 		"pending stay":             {"paid", "another change", "new prices", "reopen", "check-in", "cancelled night", "cancelled event"},
 		"no change of stay":        {"taken", "declined", "unpaid", "inside", "limit", "sale over", "resale", "no stay", "same nights", "overtaken"},
 		"no hold":                  {"no seats throughout", "sale over", "limit"},
+		"no hold during a payment": {"limit"},
 	})
 }
 

@@ -260,13 +260,34 @@ func (w *world) beginToPay(r *engine.MoveRequest, next []*ticket) (aside []*tick
 	w.bank.redirects.Store(true)
 	_, err := w.e.MoveBooking(staff, *r)
 	need(errors.Is(err, engine.ErrPaymentPending), "a change that waits for its buyer returns %v", err)
-	nobody := new(order)
+	nobody := &order{holder: next[0].order.holder} // the places count towards the holder's limits
 	for _, t := range next {
 		aside = append(aside, &ticket{order: nobody, night: t.night, state: held, place: t.place, kind: t.kind})
 	}
 	noteTickets(aside)
+	for _, n := range where(w.nights, func(n *night) bool { return n.of(aside) != nil }) {
+		w.claimBeyondLimit(n, nobody.holder)
+	}
 	w.verify()
 	return aside
+}
+
+// claimBeyondLimit claims the fewest free places that take a holder beyond a night's limits, if the night has that many.
+func (w *world) claimBeyondLimit(n *night, holder string) {
+	var wanted []*ticket
+	for _, p := range where(n.layout.places(), func(p *place) bool { return p.channel == "" && !p.whole }) {
+		for range n.free(p) {
+			if wanted == nil || n.limits(holder, len(wanted)) == nil {
+				wanted = append(wanted, &ticket{place: p})
+			}
+		}
+	}
+	if wanted == nil || n.limits(holder, len(wanted)) == nil {
+		return
+	}
+	r := engine.HoldRequest{EventID: n.id, HolderID: holder, AtCounter: true}
+	r.SeatIDs, r.Areas = n.layout.request(wanted)
+	send(staff, w, "hold during a payment", (*engine.Engine).Hold, r, append(w.closed(n), n.limits(holder, len(wanted))...))
 }
 
 // finishPaying lets the money arrive, and retries the change. If that was overtaken, the payment is refunded.

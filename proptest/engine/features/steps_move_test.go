@@ -2,6 +2,7 @@ package features
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 
 	"github.com/usherhq/usher/engine"
@@ -11,10 +12,29 @@ import (
 
 // move gives some tickets other places, other types, or both.
 func (w *world) move() {
-	o, tickets, ok := w.pickBooking(valid)
-	if !ok {
-		return
+	if o, tickets, ok := w.pickBooking(valid); ok {
+		w.moveTickets(o, tickets)
 	}
+}
+
+// moveOnEveryNight moves one ticket of each night at once, in the bookings that have several nights or a listing.
+func (w *world) moveOnEveryNight() {
+	for _, o := range slices.Clone(w.orders) {
+		nights := nightsOf(o.with(valid))
+		if o.isFrozen() || len(nights) < 2 && o.with(listed) == nil {
+			continue
+		}
+		var tickets []*ticket
+		for _, n := range nights {
+			tickets = append(tickets, property.Pick(w, n.of(o.with(valid))...))
+		}
+		w.moveTickets(o, tickets)
+		w.catchUp()
+		w.verify()
+	}
+}
+
+func (w *world) moveTickets(o *order, tickets []*ticket) {
 	r := w.moveRequest(o)
 	next, tickets := w.replace(o, tickets, &r)
 	if len(tickets) == 0 {
@@ -85,9 +105,26 @@ func (w *world) againstMove(r *engine.MoveRequest, before, after []*ticket, nigh
 	for _, n := range nights {
 		why.add(n.cancelled, "cancelled", engine.ErrEventCancelled)
 		why.add(n.lacks(n.of(after), n.of(before)), "taken", engine.ErrSeatsUnavailable)
+		why.add(n.sellsOwnListing(n.of(after), n.of(before)), "own listing", engine.ErrOwnListing)
 		why = append(why, n.unavailable(n.of(after), n.of(before), at)...)
 	}
 	return why
+}
+
+// sellsOwnListing reports whether a booking that gets the tickets after, for those before, would buy a place that it has listed. In an
+// area, the organizer's places go first, and then the oldest listings.
+func (n *night) sellsOwnListing(after, before []*ticket) bool {
+	for p, count := range countPlaces(after) {
+		gain := count - countPlaces(before)[p]
+		listings := where(n.resale, func(t *ticket) bool { return t.place == p })
+		unsold := p.capacity - n.taken(p, valid) - gain
+		for i, t := range listings {
+			if gain > 0 && t.order == after[0].order && len(listings)-i > unsold {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // payFor mostly gives a move a payment, and adds to the reasons against it.
@@ -111,18 +148,29 @@ func (w *world) payFor(r *engine.MoveRequest, due int64, why reasons) reasons {
 func (w *world) sendMove(what string, o *order, r engine.MoveRequest, why reasons) (engine.Booking, ledger.Preview, bool) {
 	before := w.flows(o)
 	preview, err := w.e.PreviewMove(staff, r)
+	if err == nil && preview.Due == 0 {
+		w.sendNeedlessPayment(what, r)
+	}
 	b, ok := send(staff, w, what, (*engine.Engine).MoveBooking, r, why)
+	if errors.Is(w.refusal, engine.ErrOwnListing) {
+		need(errors.Is(err, engine.ErrOwnListing), "the preview of a move to an own listing returns %v", err)
+	}
 	if ok {
 		verifyPreview(o, must(preview, err), before, flowsOf(&b))
 	}
 	return b, preview, ok
 }
 
+// sendNeedlessPayment sends a change that costs nothing with the reference of collected money.
+func (w *world) sendNeedlessPayment(what string, r engine.MoveRequest) {
+	r.IdempotencyKey += " with money"
+	r.PaymentMethod = external
+	r.PaymentOptions = []byte(`{"method":"external","reference":"needless"}`)
+	send(staff, w, what, (*engine.Engine).MoveBooking, r, reasons{{"needless payment", engine.ErrPaymentFailed}})
+}
+
 // settleMove books how much more each night costs.
 func (w *world) settleMove(o *order, method string, due int64, more map[*night]cost) {
-	if len(o.nights) == 1 { // the move may buy a place that the booking has listed, before its own payment can be refunded
-		w.settleResale(o.night())
-	}
 	if due > 0 {
 		o.pay(method, due, where(o.nights, func(n *night) bool { return more[n].gross > 0 })...)
 	}
