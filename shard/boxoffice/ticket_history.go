@@ -20,7 +20,7 @@ var ErrBookingExhausted = errors.New("usher: the booking has been changed too of
 var (
 	ErrCodesUsedUp     = fmt.Errorf("%w: one of its tickets has had its last code", ErrBookingExhausted)
 	ErrTooManyTickets  = fmt.Errorf("%w: it has too many used, resold or discounted tickets on record for one event", ErrBookingExhausted)
-	ErrTooManyPayments = fmt.Errorf("%w: its ledger has reached %d payments for changes", ErrBookingExhausted, maxPaidChanges)
+	ErrTooManyPayments = fmt.Errorf("%w: its ledger has no room for another payment", ErrBookingExhausted)
 )
 
 // exhausted returns the error for a limit that a booking has reached. Earlier cluster versions blame the event.
