@@ -85,17 +85,20 @@ func withFallbackToIDs(
 
 // planChange returns the command for a change, once it is known that its payment can be made.
 func (e *instance) planChange(ctx context.Context, ref *catalog.Event, change *bookings.Change, key inventory.Key) (command.Command, error) {
-	// Plan the change. If a payment is missing, also let plan.Refuse predict whether the log would reject the change anyway.
+	// Plan the change. If a payment is missing or needless, also let plan.Refuse predict whether the log would reject the change anyway.
 	var plan *bookings.PlannedChange
 	var predicted shard.Result
 	namesMethod := len(change.Payment.Method) > 0
+	ifNothingIsDue := e.refuseNeedlessPayment(change)
 	err := change.WithNights(ctx, ref, func(v txn.View) (err error) {
 		ref = v.Event
 		plan, err = planIn(v, change, key)
 		if err != nil {
 			return err
 		}
-		if plan.Payment.Amount > 0 && !namesMethod {
+		isMissing := plan.Payment.Amount > 0 && !namesMethod
+		isNeedless := plan.Payment.Amount == 0 && ifNothingIsDue != nil
+		if isMissing || isNeedless {
 			predicted = plan.Refuse(v)
 		}
 		return nil
@@ -109,13 +112,12 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, change *b
 
 	// Deal with a change that costs nothing, and with one whose payment is missing.
 	switch {
-	case plan.Payment.Amount == 0:
-		if err := e.refuseNeedlessPayment(change); err != nil {
-			return nil, cmp.Or(e.refuseReusedPayment(ctx, ref, change), err) // the caller must not return money that the ledger has
-		}
-		return withWriteOff(ctx, ref, change, plan.Command)
-	case predicted.Err != nil: // Taken seats are a more useful error than the missing payment.
+	case predicted.Err != nil: // Taken seats are a more useful error than one about the payment.
 		return nil, e.nameAddedNightsInTheWay(ctx, ref, change, changeRejection(ctx, ref, change, &predicted))
+	case plan.Payment.Amount == 0 && ifNothingIsDue != nil:
+		return nil, cmp.Or(e.refuseReusedPayment(ctx, ref, change), ifNothingIsDue) // The caller must not return money that the ledger has.
+	case plan.Payment.Amount == 0:
+		return withWriteOff(ctx, ref, change, plan.Command)
 	case !namesMethod:
 		return nil, &PaymentRequiredError{Money{Amount: plan.Payment.Amount, Currency: string(plan.Payment.Currency[:])}}
 	}

@@ -121,16 +121,18 @@ func TestPlacesThatAwaitAPaymentCountAsHeldByTheBuyer(t *testing.T) {
 
 func TestPaidChangeThatLostItsHoldKeepsTheLimit(t *testing.T) {
 	t.Parallel()
-	s := newLimitedSale(t)
-	nights := s.tour(twoEach)
-	b := s.sell(counterClaim(nights[0], "ada", "A-1", "A-2"))
-	err := s.whilePaying(engine.MoveRequest{BookingID: b.BookingID, Through: nights[1]}, func() {
-		aside := must(s.Holds(t.Context(), engine.HoldQuery{HolderID: shard.ExchangeHolder}))(t).Items[0]
-		noError(t, s.Release(t.Context(), engine.ReleaseRequest{HoldID: aside.HoldID}))
-		claim(t, s.Engine, counterClaim(nights[1], "ada", "B-1"))
-	})
-	wantIs(t, "the extension", err, engine.ErrBookingChanged)
-	if b = must(s.BookingByID(t.Context(), b.BookingID))(t); len(b.Tickets) != 2 || b.Ledger.Net != 120_00 {
-		t.Errorf("the booking has %d tickets for %d", len(b.Tickets), b.Ledger.Net)
+	for _, limit := range []func(*engine.EventSpec){twoEach, fourForTheTour} {
+		s := newLimitedSale(t)
+		nights := s.tour(limit)
+		b := s.sell(counterClaim(nights[0], "ada", "A-1", "A-2"))
+		err := s.whilePaying(engine.MoveRequest{BookingID: b.BookingID, Through: nights[1]}, func() {
+			aside := must(s.Holds(t.Context(), engine.HoldQuery{HolderID: shard.ExchangeHolder}))(t).Items[0]
+			noError(t, s.Release(t.Context(), engine.ReleaseRequest{HoldID: aside.HoldID}))
+			claim(t, s.Engine, counterClaim(nights[1], "ada", "B-1"))
+		})
+		wantIs(t, "the extension", err, engine.ErrBookingChanged)
+		if b = must(s.BookingByID(t.Context(), b.BookingID))(t); len(b.Tickets) != 2 || b.Ledger.Net != 120_00 {
+			t.Errorf("the booking has %d tickets for %d", len(b.Tickets), b.Ledger.Net)
+		}
 	}
 }

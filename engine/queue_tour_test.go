@@ -185,14 +185,16 @@ func TestAddedTourCountsEarlierSales(t *testing.T) {
 	claim(t, s.Engine, three)
 }
 
-// The seat of a paid exchange counts for nobody until the payment succeeds.
-func TestTourChecksAPaidExchangeAgain(t *testing.T) {
+func TestTourCountsAnExchangeThatIsBeingPaid(t *testing.T) {
 	t.Parallel()
 	s := newLimitedSale(t)
 	nights := s.tour(fourForTheTour)
 	matinee := enginetest.Hall(t, s.Engine, cheaperNight)
 	b := s.sell(counterClaim(matinee, "ada", "C-1"))
-	s.exchangeSlowly(b, nights[0], func() { claim(t, s.Engine, counterClaim(nights[1], "ada", "A-1", "A-2", "A-3", "A-4")) })
+	noError(t, s.whilePaying(engine.MoveRequest{BookingID: b.BookingID, EventID: nights[0]}, func() {
+		wantTourLimit(t, "four more", errOf(s.Hold(t.Context(), counterClaim(nights[1], "ada", "A-1", "A-2", "A-3", "A-4"))), 1)
+		claim(t, s.Engine, counterClaim(nights[1], "ada", "A-1", "A-2", "A-3"))
+	}))
 }
 
 func cheaperNight(e *engine.EventSpec) {
