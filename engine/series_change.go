@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
@@ -131,6 +132,13 @@ func (eng *Engine) ChangeSeries(ctx context.Context, r SeriesChange) (SeriesResu
 	step, err := stepOfSeries(ctx, eng, ref, &r, &out)
 	if err != nil {
 		return SeriesResult{}, err
+	}
+	if r.Settings != nil && !r.DryRun && nights > 1 {
+		resumeMail, err := mailing.PauseSeries(ctx, ref)
+		if err != nil {
+			return SeriesResult{}, err
+		}
+		defer resumeMail()
 	}
 	applied := 0
 	for i := range out.Items {

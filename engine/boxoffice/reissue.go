@@ -8,8 +8,10 @@ import (
 	"github.com/usherhq/usher/engine/internal/backstage"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
+	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/raftfsm/command"
@@ -99,6 +101,13 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 	parts, err := tickets.ByPart(engine.WithConsistency(ctx, engine.Linearizable), first, booking, r.EventIDs, r.TicketIDs, countResales)
 	if err != nil {
 		return 0, err
+	}
+	if len(parts) > 1 {
+		resumeMail, err := mailing.PauseBooking(ctx, records.Ref{Event: first, Number: booking})
+		if err != nil {
+			return 0, err
+		}
+		defer resumeMail() // after the announcement, which mail relies on
 	}
 	for i, part := range parts {
 		// Before the first part is changed, check that the other parts can be too.

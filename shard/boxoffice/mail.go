@@ -71,6 +71,7 @@ type MailLog struct {
 	Mark     network.Mark  // set if a guest has paid nothing for the booking; its mail then counts against the guest's network
 	// LocalDates is a hash of the local dates and show times in the last message that was accepted, or 0 if they are unknown.
 	LocalDates uint64
+	Reissues   uint32 // how often the tickets had been reissued before the last message that was accepted
 }
 
 // Fields encodes or decodes the record, depending on the direction of f.
@@ -82,6 +83,7 @@ func (r *MailLog) Fields(f *fields.Fields) {
 	listMailedNights(f, &r.Nights)
 	r.Mark.List(f)
 	f.U64(&r.LocalDates)
+	f.U32(&r.Reissues)
 }
 
 func (r *MailLog) keptUntil() int64 { return never }
@@ -113,6 +115,7 @@ type NoteMail struct {
 	Mail           Mail
 	Nights         []MailedNight
 	LocalDates     uint64 // a hash of the local dates and show times in the message
+	Reissues       uint32 // how often its tickets had been reissued; 0 before MailPauseVersion
 }
 
 var opNoteMail = opcode.Define[NoteMail](opcode.Op{Number: 211, Since: shard.GuestVersion, Office: true})
@@ -126,6 +129,7 @@ func (c *NoteMail) Fields(f *fields.Fields) {
 	c.Mail.list(f)
 	listMailedNights(f, &c.Nights)
 	f.U64(&c.LocalDates)
+	f.U32(&c.Reissues)
 }
 
 // apply adds the message to the log. It stores nothing if the last accepted message had the same content, or if the order has no
@@ -157,6 +161,7 @@ func (c *NoteMail) apply(o *Office, now int64, out *shard.Result) {
 			log.Accepted++
 			log.Nights = c.Nights
 			log.LocalDates = c.LocalDates
+			log.Reissues = c.Reissues
 		}
 		dropped := max(len(log.Mails)-MaxMailLog+1, 0)
 		log.Mails = slices.Concat(log.Mails[dropped:], []Mail{message})

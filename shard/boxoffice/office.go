@@ -36,6 +36,7 @@ type Office struct {
 	// These records span events.
 	renewals renewals     // the holds for last season's subscribers
 	mailed   mailCounts   // the mail that visitors have caused in the last day
+	pauses   mailPauses   // the calls for whose end some mail waits
 	series   seriesCounts // the uses of vouchers that count over a series; derived from the slots
 
 	orderIndexes orderIndexes // derived from the files
@@ -70,6 +71,7 @@ func New(seats *shard.State) *Office {
 	o.moves.init(seats)
 	o.renewals.init()
 	o.mailed.init()
+	o.pauses.init()
 	o.rescheduled = newReschedules()
 	o.initOrderIndexes()
 	seats.SetOffice(o)
@@ -82,7 +84,7 @@ func (o *Office) Seats() *shard.State { return o.seats }
 
 // Empty reports whether the office has never been used. It is then left out of snapshots and digests.
 func (o *Office) Empty() bool {
-	return len(o.slots) == 0 && o.unpaid.last() == 0 && o.moves.last() == 0 && o.renewals.campaigns.last() == 0 && o.mailed.last() == 0
+	return len(o.slots) == 0 && o.unpaid.last() == 0 && o.moves.last() == 0 && o.renewals.campaigns.last() == 0 && o.mailed.last() == 0 && o.pauses.last() == 0
 }
 
 // InUse reports whether the office has stored anything about an event. Until then claims need not pass through it.
@@ -249,7 +251,7 @@ func (o *Office) EventDue(event uint32) int64 {
 
 // GroupDue returns a time, in unix ms, before which Step has nothing to do for the records that belong to no event.
 func (o *Office) GroupDue() int64 {
-	return min(o.unpaid.due(), o.moves.due(), o.mailed.due(), o.rescheduled.due())
+	return min(o.unpaid.due(), o.moves.due(), o.mailed.due(), o.rescheduled.due(), o.pauses.due())
 }
 
 // Step does work that is due. The group's leader proposes it when NextDue has passed.
@@ -274,6 +276,7 @@ func (c *Step) apply(o *Office, now int64, out *shard.Result) {
 	left -= o.moves.forget(now, left)
 	left -= o.mailed.forget(now, left)
 	left -= o.rescheduled.forget(now, left)
+	left -= o.pauses.forget(now, left)
 
 	// In each file that is due, continue a cancellation, which has a budget of its own, and forget old records.
 	toEnd := min(int(c.Limit), cancelledAtOnce)

@@ -27,6 +27,7 @@ const (
 	frameRenewals     frame.Kind = 59
 	frameMailCounts   frame.Kind = 70
 	frameReschedules  frame.Kind = 71
+	frameMailPauses   frame.Kind = 143
 	frameFile         frame.Kind = 4  // for each event with a file; its ledgers follow
 	frameEvicted      frame.Kind = 60 // in place of a file's frames: its summary, which its blocks follow
 	frameTerms        frame.Kind = 5
@@ -59,7 +60,7 @@ var ErrBadSnapshot = errors.New("usher: corrupt box office snapshot")
 
 // ofGroup returns the ledgers (tables of records) that belong to the whole group. The others are in the file of their event.
 func (o *Office) ofGroup() []anyLedger {
-	return []anyLedger{o.unpaid.ledger, o.moves.ledger, o.renewals.campaigns, o.renewals.ledger, o.mailed.ledger, o.rescheduled}
+	return []anyLedger{o.unpaid.ledger, o.moves.ledger, o.renewals.campaigns, o.renewals.ledger, o.mailed.ledger, o.rescheduled, o.pauses.ledger}
 }
 
 // Digest returns a hash that is equal for equal offices; 0 for an empty one.

@@ -78,11 +78,9 @@ func (s *Service) count(ctx context.Context, id network.ID, to, messageID string
 // identifies the network of the guest who made the booking. It returns 0 if the booking was paid for, or if the organizer caused the
 // message.
 func (b *booking) causedBy(kind mail.Kind) network.Mark {
-	told, _ := b.log.Told()                                         // what the buyer's last message said
 	paidLater := b.order.Amount != nil && b.order.Amount.Amount > 0 // for a move to better seats
 	eventChanged := kind == mail.EventCancelled || kind == mail.EventPostponed || b.onlyZoneChanged()
-	staffResent := b.content.Resends > told.Resends
-	if paidLater || eventChanged || staffResent {
+	if paidLater || eventChanged || b.isFromStaff() {
 		return 0
 	}
 	return b.log.Mark

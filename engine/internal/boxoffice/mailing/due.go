@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/mail"
@@ -95,6 +96,7 @@ func (s *Service) read(ctx context.Context, ref records.Ref, signed bool) (_ *bo
 
 	// Read twice: first without waiting, which rules most bookings out cheaply, and then as fresh as ctx asks.
 	followed := false
+	var position uint64
 	for _, reader := range []txn.Reader{txn.AsIs, txn.Fresh} {
 		if err := reader.View(ctx, ref.Event, func(v txn.View) error {
 			followed = isFollowed(v, ref.Number)
@@ -103,13 +105,14 @@ func (s *Service) read(ctx context.Context, ref records.Ref, signed bool) (_ *bo
 			b.over = settings.HasEnded(v.Settings.StartsAt, v.Offsale, s.Wall())
 			if followed {
 				b.first = firstKind(v, ref.Number)
+				position = v.Inventory().Booking(ref.Number).Seq
 			}
 			return nil
 		}); err != nil || !followed {
 			return nil, err
 		}
 	}
-	err = s.readOrder(ctx, b, signed)
+	err = s.readOrder(ctx, b, position, signed)
 	if errors.Is(err, inventory.ErrUnknownBooking) {
 		return nil, nil
 	} else if err != nil {
@@ -124,8 +127,11 @@ func (s *Service) read(ctx context.Context, ref records.Ref, signed bool) (_ *bo
 }
 
 // readOrder sets the order of a booking. That takes several reads, so it begins again if a resale, an exchange or a cancellation
-// has come between them. The message would otherwise describe a state that the booking never had.
-func (s *Service) readOrder(ctx context.Context, b *booking, signed bool) error {
+// has come between them. The message would otherwise describe a state that the booking never had. The error may be a *pausedError.
+//
+// position is where the feed had the booking before any other group was read. A call that changes other groups moves it before it
+// resumes the mail, so a new position means that this node's replicas of those groups may lack some of that call.
+func (s *Service) readOrder(ctx context.Context, b *booking, position uint64, signed bool) error {
 	for {
 		before, err := readParts(ctx, b.Ref)
 		if err != nil {
@@ -139,10 +145,13 @@ func (s *Service) readOrder(ctx context.Context, b *booking, signed bool) error 
 		if err != nil {
 			return err
 		}
-		if maps.Equal(before, after) {
+		latest := after[b.Event.ID].change
+		if maps.Equal(before, after) && latest == position {
 			b.addParts(after)
 			return nil
 		}
+		position = latest
+		ctx = replicas.OneRead(replicas.WithLevel(ctx, replicas.LevelOf(ctx))) // wait for each group again
 	}
 }
 
@@ -231,12 +240,18 @@ func (b *booking) wasRejected() bool {
 }
 
 // floods reports whether a booking has caused too much mail: its mail log is full of messages from the last 24 hours, and staff have not
-// asked for this message. The limit exists because a buyer can change an order without end by returning a ticket and taking it back, and
+// caused this message. The limit exists because a buyer can change an order without end by returning a ticket and taking it back, and
 // may have typed a stranger's address. now is the time of the Raft log, in unix ms.
 func (b *booking) floods(now int64) bool {
-	told, _ := b.log.Told()
 	isFilledToday := len(b.log.Mails) == boxoffice.MaxMailLog && now-b.log.Mails[0].At < (24*time.Hour).Milliseconds()
-	return isFilledToday && told.Resends == b.content.Resends
+	return isFilledToday && !b.isFromStaff()
+}
+
+// isFromStaff reports whether staff have asked for the message that is due, or have reissued tickets since the last one. No limit may
+// defer it then: a reissue ends the last message's link too, and so leaves the buyer no other way to the new tickets.
+func (b *booking) isFromStaff() bool {
+	told, _ := b.log.Told()
+	return b.content.Resends > told.Resends || b.reissues > b.log.Reissues
 }
 
 // kind returns the kind of the message that is due. A corrected time zone is a special case: the local date and time are the same, but

@@ -62,9 +62,8 @@ type Service struct {
 	runs   webhooks.RejectionRuns // detects that the mail server rejects many messages in a row
 }
 
-// Message returns the mail that is due for an entry of the feed, or nil if there is none. The outbox of package webhooks calls it for
-// each entry.
-func (s *Service) Message(ctx context.Context, entry *webhooks.Entry) (*webhooks.Message, error) {
+// compose returns the mail that is due for an entry of the feed, or nil if there is none. The error may be a *pausedError.
+func (s *Service) compose(ctx context.Context, entry *webhooks.Entry) (*webhooks.Message, error) {
 	// Most entries need no mail. Rule them out under one lock, without waiting for the leader.
 	var relevant, laterPart bool
 	// Pin loads an evicted event and keeps it in memory, so that it is not parsed under the lock.
@@ -191,6 +190,9 @@ const accepted = 0
 func (s *Service) note(ctx context.Context, b *booking, kind mail.Kind, reply int) error {
 	cmd := &boxoffice.NoteMail{Event: b.Event.No, Booking: b.Number, Nights: b.nights, Mail: boxoffice.Mail{Kind: kindNumber(kind), Content: b.content, Reply: uint32(reply)}}
 	cmd.LocalDates = localDatesOf(&b.order)
+	if s.Catalog.Replicas.Supports(boxoffice.MailPauseVersion) {
+		cmd.Reissues = b.reissues
+	}
 	for {
 		attempt, cancel := context.WithTimeout(context.WithoutCancel(ctx), noteTimeout)
 		_, err := s.Catalog.Replicas.Commit(attempt, b.Event.Group, cmd)
@@ -234,6 +236,9 @@ func (s *Service) Log(ctx context.Context, ref records.Ref) (mail.Log, error) {
 		return mail.Log{}, err
 	}
 	b, err := s.read(ctx, ref, withoutQRCodes)
+	if _, paused := errors.AsType[*pausedError](err); paused { // the next message is not known yet
+		err = nil
+	}
 	if b != nil {
 		// A message may have been sent between the two reads.
 		log = b.log

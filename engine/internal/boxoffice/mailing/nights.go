@@ -1,6 +1,7 @@
 package mailing
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -31,10 +32,12 @@ type part struct {
 	change    uint64 // the position of its last change in the feed
 }
 
-// readParts returns the parts of a booking by event id.
+// readParts returns the parts of a booking by event id. The error may be a *pausedError.
 func readParts(ctx context.Context, whole records.Ref) (map[string]part, error) {
 	parts := make(map[string]part)
-	return parts, records.EachPart(ctx, whole, func(v txn.View, n uint32) error {
+	var paused error
+	err := records.EachPart(ctx, whole, func(v txn.View, n uint32) error {
+		paused = cmp.Or(paused, checkPauses(v, n))
 		bundle := v.Seats().BundleOf(v.No, n)
 		end := v.Seats().NightOf(v.No, n).End
 		p := part{exchanged: end == shard.NightExchanged, endsAll: v.Office.CancelsWhole(v.No, &bundle), inSeries: v.SameSeries(whole.Event), stamp: stampOf(v)}
@@ -54,6 +57,10 @@ func readParts(ctx context.Context, whole records.Ref) (map[string]part, error) 
 		parts[v.ID] = p
 		return nil
 	})
+	if len(parts) == 1 { // no call can reach only some of its events
+		return parts, err
+	}
+	return parts, cmp.Or(err, paused)
 }
 
 // stampOf hashes everything about an event that can make a message due: its chart, its start, and whether it is cancelled.
