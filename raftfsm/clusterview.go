@@ -81,7 +81,8 @@ func (n *Node) ClusterStatus(ctx context.Context) (*ClusterView, error) {
 	if len(members) == 0 {
 		members = n.fixedMembers()
 		if n.port != nil { // only a node of a cluster has a port
-			out.Problem = "this node has no copy of the directory yet"
+			out.Problem = "this node has no copy of the directory yet: no leader has reached it. If that lasts, check that a majority is up and can " +
+				"reach this node's address, and that its list of addresses has the present address of one member"
 		}
 	}
 

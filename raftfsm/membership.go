@@ -43,10 +43,11 @@ const (
 // startMembership starts what a node of a cluster does besides running its groups.
 func (n *Node) startMembership() {
 	// Answer the other nodes, and the nodes that want to join.
+	n.loadAddresses()
 	n.mux.SetAllow(n.allow)
 	n.calls.Handle(callPause, membersOnly, jsonHandler(n.servePause))
 	n.startFailover()
-	n.port.Serve(bootstrap.Node{Join: n.addMember, Replace: n.replaceLost, Find: n.resolve, Standing: n.standing, Meet: n.meet})
+	n.port.Serve(bootstrap.Node{Join: n.addMember, Replace: n.replaceLost, Find: n.resolve, Standing: n.standing, Progress: n.progress, Meet: n.meet})
 	n.calls.Handle(callHealth, membersOnly, n.serveHealth)
 	n.port.SetCluster(n.cfg.Cluster.Joined)
 
@@ -217,21 +218,4 @@ func (n *Node) registerOnce(ctx context.Context) error {
 		return n.putMember(ctx, self)
 	}
 	return n.raiseVersion(ctx)
-}
-
-// resolve returns the address of a node. It prefers the address at which the node last responded, then the address in the
-// directory, and then the address that the node had when the cluster was bootstrapped.
-func (n *Node) resolve(id string) (string, error) {
-	if addr, ok := n.port.LastAddr(id); ok {
-		return addr, nil
-	}
-	if m := n.member(id); m != nil && m.Addr != "" {
-		return m.Addr, nil
-	}
-	for _, m := range n.cfg.Cluster.Joined.Founders {
-		if m.NodeID == id && m.Addr != "" {
-			return m.Addr, nil
-		}
-	}
-	return "", fmt.Errorf("%w: %s has no known address", directory.ErrUnknownNode, id)
 }

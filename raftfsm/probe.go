@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/usherhq/usher/raftfsm/bootstrap"
@@ -29,18 +28,25 @@ const (
 // probe asks all known addresses in rounds. It keeps the address book up to date and detects other clusters.
 func (n *Node) probe() {
 	ctx := n.life
+	stored := n.port.LastAddrs()
 	for round := 0; ctx.Err() == nil; round++ {
 		wasReady := n.groupsReady() == nil
 		seen := n.probeOnce(ctx)
 		n.checkOtherClusters(seen, wasReady)
+		stored = n.storeAddresses(stored)
 		interval := probeEvery
 		if round < soonRounds {
 			interval = probeSoon
 		}
 
-		// Once the node has decided whether another cluster takes precedence, or a restore has replaced its cluster, nothing is urgent.
+		// Once the node has decided whether another cluster takes precedence, or a restore has replaced its cluster, only a
+		// new address is urgent.
 		if n.otherClusters.allAsked.Load() || n.Replaced() != nil {
-			clock.Sleep(ctx, interval)
+			select {
+			case <-ctx.Done():
+			case <-time.After(interval):
+			case <-n.port.NewHint():
+			}
 			continue
 		}
 
@@ -61,50 +67,14 @@ func (n *Node) probe() {
 
 // probeOnce asks all addresses at which nodes may be, and updates the address book. It returns the responses of this cluster's
 // nodes and of all addresses in ClusterConfig.Join.
-func (n *Node) probeOnce(ctx context.Context) (seen []bootstrap.Answer) {
-	var mu sync.Mutex
-	var wg sync.WaitGroup
-	for addr, id := range n.knownAddresses() {
-		wg.Go(func() {
-			hello, err := n.port.Ask(ctx, addr)
-			if err != nil {
-				if id != "" {
-					n.port.ForgetAddr(id, addr)
-				}
-				return
-			}
-			if hello.Cluster != n.cfg.Cluster.Joined.Cluster && !slices.Contains(n.cfg.Cluster.Join, addr) {
-				return // another cluster now uses an old address of one of our nodes: not a misconfiguration
-			}
-			mu.Lock()
-			defer mu.Unlock()
-			seen = append(seen, bootstrap.Answer{Addr: addr, Hello: hello})
-		})
-	}
-	wg.Wait()
-	slices.SortFunc(seen, func(a, b bootstrap.Answer) int { return strings.Compare(a.Addr, b.Addr) })
-	return seen
-}
+func (n *Node) probeOnce(ctx context.Context) []bootstrap.Answer {
+	answers := n.port.AskEach(ctx, n.knownAddresses())
+	n.learnAddresses(answers)
 
-// knownAddresses maps each address in the configuration, the directory and the address book to the id of the node that was last
-// seen there, or to "" if there is none.
-func (n *Node) knownAddresses() map[string]string {
-	nodeAt := map[string]string{}
-	for _, addr := range n.cfg.Cluster.Join {
-		nodeAt[addr] = ""
-	}
-	_ = n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) {
-		for _, m := range d.Members() {
-			isPeer := m.State != directory.MemberRemoved && m.NodeID != n.cfg.NodeID
-			if isPeer && m.Addr != "" {
-				nodeAt[m.Addr] = m.NodeID
-			}
-		}
+	// It is no misconfiguration if another cluster now uses an old address of one of our nodes.
+	return slices.DeleteFunc(answers, func(a bootstrap.Answer) bool {
+		return a.Cluster != n.clusterID() && !slices.Contains(n.cfg.Cluster.Join, a.Addr)
 	})
-	for id, addr := range n.port.LastAddrs() {
-		nodeAt[addr] = id
-	}
-	return nodeAt
 }
 
 // standing returns the facts from which nodes decide which of two clusters takes precedence: whether this node is suspended, the

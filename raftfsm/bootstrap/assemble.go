@@ -93,12 +93,7 @@ func (p *Port) assembleOnce(ctx context.Context, cfg *Config) (j *Joined, why st
 
 	// Collect a Hello from every address that responds.
 	hellos, errs := p.askAll(ctx, addrs)
-	var seen []Answer
-	for i, h := range hellos {
-		if errs[i] == nil {
-			seen = append(seen, Answer{addrs[i], h})
-		}
-	}
+	seen := answersOf(addrs, hellos, errs)
 
 	// Join an existing cluster if there is one.
 	switch existing, why := chooseCluster(seen); {
@@ -117,6 +112,22 @@ func (p *Port) assembleOnce(ctx context.Context, cfg *Config) (j *Joined, why st
 		return nil, "", err
 	}
 	return p.bootstrap(addrs[:cfg.Expect], hellos, errs)
+}
+
+// AskEach asks all addresses at once, and returns the responses in the order of addrs.
+func (p *Port) AskEach(ctx context.Context, addrs []string) []Answer {
+	hellos, errs := p.askAll(ctx, addrs)
+	return answersOf(addrs, hellos, errs)
+}
+
+// answersOf returns the successful results of askAll.
+func answersOf(addrs []string, hellos []Hello, errs []error) (seen []Answer) {
+	for i, h := range hellos {
+		if errs[i] == nil {
+			seen = append(seen, Answer{addrs[i], h})
+		}
+	}
+	return seen
 }
 
 // askAll asks all addresses at once. Both results are indexed like addrs.

@@ -9,6 +9,7 @@ import (
 	"io"
 	"log/slog"
 	"net"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -27,13 +28,13 @@ import (
 // Port is the one port on which a node talks to other nodes. It opens before the node does, because nodes that
 // bootstrap or join a cluster must first ask each other who they are.
 type Port struct {
-	*addrBook // where each node last responded
-	cfg       PortConfig
-	mux       *peer.Mux             // carries all connections between nodes
-	calls     *peer.Calls           // requests and responses, on top of mux
-	hello     atomic.Pointer[Hello] // changed only by changeHello
-	mu        sync.Mutex            // held by changeHello
-	node      atomic.Pointer[Node]  // nil until the node's groups are open
+	*AddressBook
+	cfg   PortConfig
+	mux   *peer.Mux             // carries all connections between nodes
+	calls *peer.Calls           // requests and responses, on top of mux
+	hello atomic.Pointer[Hello] // changed only by changeHello
+	mu    sync.Mutex            // held by changeHello
+	node  atomic.Pointer[Node]  // nil until the node's groups are open
 }
 
 // Node holds the functions of the node that a port calls. While a field is nil, the port responds as if the node were still
@@ -47,6 +48,8 @@ type Node struct {
 	Find func(id string) (addr string, err error)
 	// Standing returns what the node knows of its cluster.
 	Standing func() Standing
+	// Progress returns how far the node's logs have got.
+	Progress func() Progress
 	// Meet is called with the Hello of each node that asks this one, or responds to it.
 	Meet func(Answer)
 }
@@ -83,6 +86,13 @@ type Hello struct {
 	Assembling bool `json:",omitempty"`
 	// Standing holds the facts that decide which of two clusters takes precedence: see rivals.go.
 	Standing Standing
+
+	// Peers lists addresses of other nodes, as hints: see AddressBook.
+	Peers []string `json:",omitempty"`
+	// Progress is nil from a node with a cluster version below 19.
+	Progress *Progress `json:",omitempty"`
+	// CallerIsOldCopy is set in the response to a member at a new address that lacks entries which it has had.
+	CallerIsOldCopy bool `json:",omitempty"`
 }
 
 // Joined is what a node has to know of its cluster.
@@ -108,7 +118,7 @@ func Open(cfg PortConfig) *Port {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
 	cfg.Logger = telemetry.Throttle(cfg.Logger)
-	p := &Port{cfg: cfg, addrBook: newAddrBook()}
+	p := &Port{cfg: cfg, AddressBook: newAddressBook()}
 	p.Serve(Node{})
 	p.hello.Store(&Hello{Self: cfg.Self, Joined: cfg.Joined, Assembling: cfg.Cluster.IsZero()})
 
@@ -154,7 +164,7 @@ func (p *Port) changeHello(change func(*Hello)) {
 	p.hello.Store(&h)
 }
 
-// Hello returns what the node says about itself, without its Standing.
+// Hello returns what the node says about itself and its cluster, without Standing, Peers and Progress.
 func (p *Port) Hello() Hello { return *p.hello.Load() }
 
 // Mux returns the multiplexer of the connections between nodes.
@@ -185,29 +195,44 @@ func (p *Port) SetCluster(j Joined) {
 	p.mux.SetIdentity(peer.Identity{Cluster: j.Cluster, Node: self.NodeID, Incarnation: self.Incarnation})
 }
 
-// encodeHello returns the node's Hello with its Standing.
-func (p *Port) encodeHello() ([]byte, error) {
-	h := *p.hello.Load()
-	if f := p.node.Load().Standing; f != nil {
-		h.Standing = f()
+// currentHello returns the node's Hello with all that changes while it runs.
+func (p *Port) currentHello() *Hello {
+	h := p.Hello()
+	h.Peers = p.toShare()
+	h.Progress = new(Progress)
+	node := p.node.Load()
+	if node.Standing != nil {
+		h.Standing = node.Standing()
 	}
-	return json.Marshal(&h)
+	if node.Progress != nil {
+		*h.Progress = node.Progress()
+	}
+	return &h
 }
 
-// meet gives another node's Hello to Node.Meet, if that is set.
+// meet takes the hints in another node's Hello, unless the two are in different clusters, and gives the Hello to Node.Meet.
 func (p *Port) meet(a Answer) {
+	mine := p.Hello().Cluster
+	if a.Cluster == mine || a.Cluster.IsZero() || mine.IsZero() {
+		addrs := append([]string{a.Self.Addr}, a.Peers...)
+		p.addHints(slices.DeleteFunc(addrs, func(addr string) bool { return addr == p.Self().Addr }))
+	}
 	if f := p.node.Load().Meet; f != nil {
 		f(a)
 	}
 }
 
 // serveHello responds to CallWho with this node's Hello. The call carries the caller's Hello too, since this node may not have the
-// caller's address.
-func (p *Port) serveHello(_ context.Context, _ string, body []byte) ([]byte, error) {
-	if h := (Hello{}); json.Unmarshal(body, &h) == nil {
-		p.meet(Answer{h.Self.Addr, h})
+// caller's address. The connection has already checked the caller's certificate against from.
+func (p *Port) serveHello(_ context.Context, from string, body []byte) ([]byte, error) {
+	var caller Hello
+	if err := json.Unmarshal(body, &caller); err != nil || caller.Self.NodeID != from {
+		return json.Marshal(p.currentHello())
 	}
-	return p.encodeHello()
+	p.meet(Answer{caller.Self.Addr, caller})
+	own := p.currentHello()
+	own.CallerIsOldCopy = caller.Cluster == own.Cluster && p.isOldCopy(&caller)
+	return json.Marshal(own)
 }
 
 // serveJoin handles a join request. The connection has already checked the node's certificate against its id.
@@ -240,13 +265,13 @@ const (
 // helloTimeout is the timeout for querying one address.
 const helloTimeout = 2 * time.Second
 
-// Ask returns the Hello of the node at an address, and updates the address book.
+// Ask returns the Hello of the node at an address.
 func (p *Port) Ask(ctx context.Context, addr string) (Hello, error) {
 	ctx, cancel := context.WithTimeout(ctx, helloTimeout)
 	defer cancel()
 
 	// Exchange Hellos, and check that the other node is who it says.
-	own, err := p.encodeHello()
+	own, err := json.Marshal(p.currentHello())
 	if err != nil {
 		return Hello{}, err
 	}
@@ -260,15 +285,6 @@ func (p *Port) Ask(ctx context.Context, addr string) (Hello, error) {
 	}
 	if from != h.Self.NodeID {
 		return Hello{}, fmt.Errorf("usher: %s is node %q but says that it is node %q", addr, from, h.Self.NodeID)
-	}
-
-	// Remember the address, unless the node belongs to another cluster.
-	mine := p.hello.Load().Cluster
-	bothInClusters := !mine.IsZero() && !h.Cluster.IsZero()
-	if bothInClusters && h.Cluster != mine {
-		p.ForgetAddr(from, addr) // a node of another cluster that has the same id as one of ours
-	} else {
-		p.noteAddr(from, addr)
 	}
 	p.meet(Answer{addr, h})
 	return h, nil

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/usherhq/usher/shard/opcode"
 )
@@ -33,12 +34,6 @@ func checkVersions(nodes []Answer) error {
 // CheckPeers returns an ErrOlderNodes if a node of this cluster at one of the addresses fails CheckVersion. Call it before the logs
 // are opened, so that the previous release finds them as it left them.
 func (p *Port) CheckPeers(ctx context.Context, addrs []string) error {
-	hellos, errs := p.askAll(ctx, addrs)
-	var peers []Answer
-	for i, hello := range hellos {
-		if errs[i] == nil && hello.Cluster == p.Hello().Cluster {
-			peers = append(peers, Answer{addrs[i], hello})
-		}
-	}
+	peers := slices.DeleteFunc(p.AskEach(ctx, addrs), func(a Answer) bool { return a.Cluster != p.Hello().Cluster })
 	return checkVersions(peers)
 }

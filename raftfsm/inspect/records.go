@@ -16,6 +16,8 @@ const (
 	// SuspensionFile stores why the node is suspended. After a restart the other cluster may be away for a moment, and
 	// the node must still not serve requests.
 	SuspensionFile = "OTHER-CLUSTER"
+	// AddressFile stores where the other nodes of the cluster last responded. A node replaces it if it is corrupt.
+	AddressFile = "peers.json"
 )
 
 // checkRecords verifies the files that a node needs in order to start, but that a replay can do without.

@@ -45,6 +45,8 @@ func printCluster(t *cli.Term, view *engine.ClusterView) {
 		t.Printf("Cluster %s, version %d, seen by %s.\n\n", view.Cluster, view.Version, view.SeenBy)
 	case len(view.Nodes) > 1:
 		t.Printf("%d replicas of one process, seen by %s.\n\n", len(view.Nodes), view.SeenBy)
+	case view.Problem != "":
+		t.Printf("Node %s is waiting for its cluster.\n\n", view.SeenBy)
 	default:
 		t.Printf("Node %s is not part of a cluster.\n\n", view.SeenBy)
 	}
