@@ -105,6 +105,7 @@ type listener struct {
 	backlog chan *conn
 	done    chan struct{}
 	closed  bool
+	silent  bool // no machine has its address any more
 }
 
 // listen replaces net.Listen. The address must have an IP address and a port.
@@ -119,6 +120,13 @@ func listen(address string) (net.Listener, error) {
 	l := &listener{process: current(), addr: net.TCPAddrFromAddrPort(addr), backlog: make(chan *conn, 1024), done: make(chan struct{})}
 	listeners[address] = l
 	return l, nil
+}
+
+// Abandon leaves connections to an address without a response, until something listens there again.
+func Abandon(address string) {
+	if l := listeners[address]; l != nil && !l.isOpen() {
+		l.silent = true
+	}
 }
 
 func (l *listener) isOpen() bool { return l != nil && !l.closed && !l.process.Dead() }
@@ -163,7 +171,7 @@ func dial(ctx context.Context, address string) (net.Conn, error) {
 		switch to := l.process.Host; {
 		case from.Host.rejects(to):
 			return nil, refused
-		case !from.Host.reaches(to) || !to.reaches(from.Host):
+		case l.silent || !from.Host.reaches(to) || !to.reaches(from.Host):
 			continue // the SYN gets no response
 		case !l.isOpen() || len(l.backlog) == cap(l.backlog):
 			return nil, refused

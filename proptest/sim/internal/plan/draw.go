@@ -30,6 +30,9 @@ const (
 	Kill      Kind = "kill"     // SIGKILL, and a start after For
 	PowerLoss Kind = "power-loss"
 
+	NewAddress        Kind = "new-address"          // like Restart, and its peers must find it at another IP address or port
+	CrashToNewAddress Kind = "crash-to-new-address" // like NewAddress, after SIGKILL or a power loss
+
 	KillInSync     Kind = "kill-in-fsync"       // like Kill, during one of the next fsyncs
 	PowerInSync    Kind = "power-loss-in-fsync" // like PowerLoss, during one of the next fsyncs
 	CrashInInstall Kind = "crash-in-install"    // Kill, then a second crash in an fsync while it installs a snapshot
@@ -61,7 +64,7 @@ const (
 // kindRule says how a kind of fault is drawn.
 type kindRule struct {
 	kind    Kind
-	weight  int    // how likely it is, relative to the other kinds
+	weight  int    // how likely it is, relative to the other kinds; 0 if it is drawn apart from them
 	targets string // a regular expression that matches its valid targets
 }
 
@@ -82,6 +85,7 @@ var kinds = []kindRule{
 	{FailedSync, 2, anyNodes}, {FlipBit, 2, oneNode}, {FlipInSnapshot, 3, oneNode}, {LoseDisk, 1, oneNode},
 	{ClockJump, 2, oneNode}, {Transfer, 3, oneNode}, {Join, 1, ""}, {Leave, 1, oneNode},
 	{ProviderDown, 1, ""}, {StoreDown, 1, ""}, {ReceiverDown, 1, ""}, {LoseObject, 2, ""}, {CorruptObject, 2, ""},
+	{NewAddress, 0, anyNodes}, {CrashToNewAddress, 0, anyNodes},
 }
 
 func (k kindRule) accepts(target string) bool {
@@ -124,7 +128,7 @@ func Draw(seed uint64) Plan {
 	var pool []kindRule
 	for len(pool) == 0 {
 		for _, k := range kinds {
-			if r.IntN(2) == 0 {
+			if k.weight > 0 && r.IntN(2) == 0 {
 				pool = append(pool, slices.Repeat([]kindRule{k}, k.weight)...)
 			}
 		}
@@ -152,7 +156,24 @@ func Draw(seed uint64) Plan {
 	p.Prepaid = r.IntN(2) == 0
 	p.Confirm = p.Prepaid && r.IntN(3) > 0
 	p.Stock = r.IntN(2) == 0
+	if r.IntN(2) == 0 {
+		p.drawNewAddresses(r)
+	}
 	return p
+}
+
+// drawNewAddresses adds faults in which nodes return at new addresses. Half of them begin together with another fault, which may be
+// one of these.
+func (p *Plan) drawNewAddresses(r *rand.Rand) {
+	for range oneOf(r, 1, 2, 4) {
+		at := time.Duration(r.Int64N(int64(p.Length))).Round(time.Millisecond)
+		if r.IntN(2) == 0 {
+			at = oneOf(r, p.Faults...).At
+		}
+		rule := kindRule{kind: oneOf(r, NewAddress, CrashToNewAddress), targets: anyNodes}
+		p.Faults = append(p.Faults, p.drawFault(r, rule, at))
+	}
+	slices.SortStableFunc(p.Faults, byTime)
 }
 
 // drawFeatures turns on a random subset of the optional workloads. Most plans get a few, and so stay short. Some get most of them,

@@ -38,6 +38,7 @@ func RarePaths() []string {
 		// the nodes
 		"snapshot installed", "crash in an install", "snapshot restored", "log suffix replaced", "early election", "node stopped itself", "corruption detected",
 		"disk replaced", "node joined", "node left", "digests compared",
+		"two nodes moved at once", "address reused", "moved with an old list", "start with a new list",
 		// the workloads
 		"unknown outcome", "late retry", "seat contested", "area sold out", "limit enforced", "hold expired", "multi-group booking",
 		"multi-group rejection", "payment declined", "capture failed", "provider response lost", "move", "partial refund", "draw verified",

@@ -68,6 +68,8 @@ type node struct {
 	server
 	engine *engine.Engine     // of the process; nil while it opens
 	stop   context.CancelFunc // SIGTERM
+	addr   string             // at which its next process listens for its peers
+	moved  bool               // addr is not its first
 
 	// Faults set these fields, so that the checks know what to excuse.
 	lowDisk      int             // how many faults keep its free space at zero
@@ -104,6 +106,7 @@ func addNode() *node {
 		Name: name, IP: nodeIP(len(nodes)), Disk: kernel.NewDisk(name, script.SyncTime), Latency: script.Latency / 2,
 		Drift: int(kernel.Between(-1, 1)) * script.DriftPPM, // slow, exact or fast
 	}}}
+	n.addr = peerAddr(n.IP)
 	nodes = append(nodes, n)
 	go n.supervise(n.serve)
 	return n
@@ -133,11 +136,12 @@ func (n *node) config(p *kernel.Process) engine.Config {
 		Dir: n.dataDir(), Groups: script.Groups, LogStore: engine.LogStore(script.LogStore), Clock: p,
 		Logger: slog.New(&logHandler{source: n.Name, node: n}), Payments: providers(),
 		Cluster: &engine.Cluster{
-			NodeID: n.Name, Listener: listen(peerAddr(n.IP)), Insecure: true, BootstrapExpect: script.Nodes, Voters: script.Voters, ReplaceLost: true,
+			NodeID: n.Name, Listener: listen(n.addr), Insecure: true, BootstrapExpect: script.Nodes, Voters: script.Voters, ReplaceLost: true,
 		},
 	}
-	for i := range script.Nodes {
-		c.Cluster.Join = append(c.Cluster.Join, peerAddr(nodeIP(i)))
+	c.Cluster.Join = n.joinList()
+	if anyMoved() { // the cluster exists, and a new list may be too short to bootstrap it
+		c.Cluster.BootstrapExpect = 0
 	}
 	if script.Webhooks && !n.restored {
 		c.Hooks = []engine.Hook{receiverHook()}
@@ -265,6 +269,11 @@ func (n *node) reportsStalledDisk(started time.Duration, err error) bool {
 func (n *node) hasMetCorruption(p *kernel.Process, err error) bool {
 	// A start verifies all files, and must say that one is corrupt.
 	if says(err, engine.ErrDamaged.Error()) || errors.Is(err, engine.ErrDamaged) {
+		return true
+	}
+
+	// A flipped bit in the last entry looks like a torn write. The other nodes notice the loss if the node has moved.
+	if errors.Is(err, raftfsm.ErrOldCopy) {
 		return true
 	}
 

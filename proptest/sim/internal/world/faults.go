@@ -111,6 +111,10 @@ func harm(s *server, f plan.Fault) {
 		if !beginRisk(nodeOf(s), f.Kind) {
 			return
 		}
+	case plan.NewAddress, plan.CrashToNewAddress:
+		if !mayReaddress() {
+			return
+		}
 	}
 	announce(f, s.Name)
 	faulted = append(faulted, s)
@@ -220,6 +224,8 @@ func (n *node) harm(f plan.Fault) {
 	switch f.Kind {
 	case plan.Restart:
 		n.restart(f.For)
+	case plan.NewAddress, plan.CrashToNewAddress:
+		n.readdress(f)
 	case plan.KillInSync, plan.PowerInSync:
 		const oneFsyncIn = 8
 		within := min(f.For/2, time.Second)
