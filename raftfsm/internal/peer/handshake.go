@@ -75,9 +75,10 @@ func (m *Mux) serverHandshake(ctx context.Context, raw net.Conn) (*inbound, erro
 	return c, raw.SetDeadline(time.Time{})
 }
 
-// dialNode opens a connection to a route of a node. The node's id serves as its address, which m.dial resolves.
+// dialNode opens a connection to a route of a node. The node's id serves as its address, which m.dial resolves. While
+// that address is silent, each additional attempt resolves the id again, and so finds a node that has moved.
 func (m *Mux) dialNode(ctx context.Context, r route, node string) (net.Conn, error) {
-	return m.dialRoute(ctx, r, m.dial, node, node)
+	return m.dialRoute(ctx, r, redialing(m.dial), node, node)
 }
 
 // dialAnyone opens a connection to the node at an address, whichever it is.

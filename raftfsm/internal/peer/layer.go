@@ -90,9 +90,7 @@ func (l *Layer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Con
 		ctx, cancel = context.WithTimeout(ctx, timeout)
 		defer cancel()
 	}
-	node := string(address)
-	dial := redialing(l.mux.dial) // makes additional attempts while the first gets no response
-	return l.mux.dialRoute(ctx, l.route, dial, node, node)
+	return l.mux.dialNode(ctx, l.route, string(address))
 }
 
 // offer hands c to Accept.
