@@ -110,20 +110,27 @@ func (c *claim) addBestOfNights(ctx context.Context, r *HoldRequest, held []held
 	if err != nil {
 		return err
 	}
-	free := c.pkg.Seats()
-	for _, ofNight := range search.free {
-		free.And(ofNight)
-	}
+	nights := seating.Nights{Free: c.pkg.Seats(), Rules: rulesAmong(search.nights)}
 	for _, seat := range named {
-		free.Remove(seat)
+		if nights.Free.Has(seat) {
+			nights.Named = append(nights.Named, seat)
+		}
+		nights.Free.Remove(seat)
 	}
-
-	// Search among the candidates, and put the result into the request as named seats.
-	adjacent, err := c.freeOnAdjacent(ctx)
+	for _, ofNight := range search.free {
+		nights.Free.And(ofNight)
+	}
+	nights.Adjacent, err = c.freeOnAdjacent(ctx)
 	if err != nil {
 		return err
 	}
-	seats, found := search.plan.FindBestInSpan(search.best, free, adjacent, search.policy, nil)
+
+	// Search among the candidates, and put the result into the request as named seats.
+	seats, found := search.plan.FindSame(search.best, &nights, nil)
+	if !found && search.plan.RefusesNamed(&nights) {
+		nights.Rules = nil // The named seats are at fault, and the log's refusal lists their orphans.
+		seats, found = search.plan.FindSame(search.best, &nights, nil)
+	}
 	if !found {
 		return &SeatsUnavailableError{EventID: first.ID}
 	}
@@ -135,8 +142,13 @@ func (c *claim) addBestOfNights(ctx context.Context, r *HoldRequest, held []held
 type nightsSearch struct {
 	plan   *seating.Plan     // the layout of the first night's seats
 	best   *seating.Best     // the request's criteria
-	policy seating.Orphans   // the rule against leaving single seats: the strictest of the request and the nights
 	free   []seating.SeatSet // by night: the seats that the caller may have
+	nights []seating.Night   // by night: how it judges orphans
+}
+
+// rulesAmong returns the nights that have a policy on orphans.
+func rulesAmong(nights ...[]seating.Night) []seating.Night {
+	return slices.DeleteFunc(slices.Concat(nights...), func(n seating.Night) bool { return n.Orphans == seating.OrphansAllow })
 }
 
 // askForBest converts the request's criteria for the best seats, and returns them in the seat numbers of the first night. It also
@@ -170,21 +182,23 @@ func (c *claim) readSearch(ctx context.Context, r *HoldRequest, held []heldNight
 	}
 
 	// Collect each night's free seats that the caller's channel allows, and convert them to the numbers of the first night.
-	search := &nightsSearch{best: best, policy: settings.OrphanPolicies[r.Orphans]}
+	search := &nightsSearch{best: best}
 	if err := eachPackageNight(ctx, c.pkg, func(i int, v txn.View) error {
-		ofNight := v.Inventory().FreeIn(nil, c.reach(v, &c.parts[i].item))
+		var own []uint32
 		if held != nil {
-			for _, seat := range billing.SeatsOf(held[i].Seats) {
-				ofNight.Add(seat)
-			}
+			own = billing.SeatsOf(held[i].Seats)
 		}
-		free := c.pkg.Seats()
-		c.pkg.Intersect(free, i, ofNight)
-		search.free = append(search.free, free)
-		search.policy = max(search.policy, v.Inventory().Rules().Orphans)
+		night := nightOfSearch(v.Inventory(), c.reach(v, &c.parts[i].item), settings.OrphanPolicies[r.Orphans], own)
 		if i == 0 {
 			search.plan = v.Inventory().Plan()
+		} else if !v.NumbersSeatsLike(c.pkg.Nights[0]) {
+			night.Plan = v.Inventory().Plan()
+			night.Numbers = c.pkg.NumbersOn(i)
 		}
+		free := c.pkg.Seats()
+		c.pkg.Intersect(free, i, night.Free)
+		search.free = append(search.free, free)
+		search.nights = append(search.nights, night)
 		return nil
 	}); err != nil {
 		return nil, err
@@ -193,6 +207,20 @@ func (c *claim) readSearch(ctx context.Context, r *HoldRequest, held []heldNight
 		return nil, ErrNoPlan
 	}
 	return search, nil
+}
+
+// nightOfSearch returns the seats of an event that a caller may have, and the stricter of its policy on orphans and the caller's. own
+// lists the seats of the hold that is being changed.
+func nightOfSearch(ev *inventory.Event, reach inventory.Reach, asked seating.Orphans, own []uint32) seating.Night {
+	night := seating.Night{Free: ev.FreeIn(nil, reach)}
+	for _, seat := range own {
+		night.Free.Add(seat)
+	}
+	if ev.Plan() != nil { // Otherwise the log refuses any policy.
+		night.Orphans = max(asked, ev.Rules().Orphans)
+		night.Tolerated = ev.Plan().NewOrphans(night.Free.Has, own, seating.OrphansForbid, nil)
+	}
+	return night
 }
 
 // freeOnAdjacent returns the free seats of the events just before and just after a span. The search prefers seats that are taken
@@ -294,14 +322,14 @@ func (c *claim) nightsLackingPlaces(ctx context.Context, r *HoldRequest) (nights
 // are none if the search succeeds.
 func (s *nightsSearch) nightsInTheWay() (nights []int) {
 	var buffers seating.Buffers
-	hasSeats := func(free seating.SeatSet) bool {
-		_, found := s.plan.FindBest(s.best, free, s.policy, &buffers)
+	hasSeats := func(free seating.SeatSet, judges ...[]seating.Night) bool {
+		_, found := s.plan.FindSame(s.best, &seating.Nights{Free: free, Rules: rulesAmong(judges...)}, &buffers)
 		return found
 	}
 
 	// If some nights have no such seats even alone, these nights are the answer.
 	for i, free := range s.free {
-		if !hasSeats(free) {
+		if !hasSeats(free, s.nights[i:i+1]) {
 			nights = append(nights, i)
 		}
 	}
@@ -317,18 +345,20 @@ func (s *nightsSearch) nightsInTheWay() (nights []int) {
 		freeFrom[i] = slices.Clone(free)
 		freeFrom[i].And(freeFrom[i+1])
 	}
-	if hasSeats(freeFrom[0]) {
+	if hasSeats(freeFrom[0], s.nights) {
 		return nil
 	}
 
 	// Drop each night that is not needed to make the search fail. A night must stay in the list if the search would succeed on the
 	// other nights: those that are already listed, and all later ones.
 	freeOnListed := seating.AllSeats(s.plan.Count())
+	var listed []seating.Night
 	for i, free := range s.free {
 		without := freeFrom[i+1]
 		without.And(freeOnListed)
-		if hasSeats(without) {
+		if hasSeats(without, listed, s.nights[i+1:]) {
 			nights = append(nights, i)
+			listed = append(listed, s.nights[i])
 			freeOnListed.And(free)
 		}
 	}

@@ -79,12 +79,17 @@ func markItem(list []inventory.Conflict, i int) {
 	}
 }
 
-// findSameSeats finds the best seats that are free on every item's event. All events must share one plan, the geometry of their seat
-// map. An orphan policy says whether a choice may leave single free seats. The search applies the strictest policy of any event or
-// item; chooseSeats then lets each event check the result.
+// OwnOrphansVersion is the cluster version from which a search for the same seats judges orphans by each event's own map and policy.
+// Before it, the search applies the strictest policy to the seats that are free in all events, and an event may refuse the result.
+const OwnOrphansVersion = 19
+
+// findSameSeats finds the best seats that every item's event would grant. All events must share one plan, the geometry of their seat
+// map.
 func (s *State) findSameSeats(now int64, c *Claim, out *Result) ([]uint32, error) {
 	first := s.at(c.Items[0].Event)
-	policy := seating.OrphansAllow
+	nights := &s.nights
+	nights.Reset()
+	strictest := seating.OrphansAllow
 
 	// Check each item, and intersect the free seats of the events.
 	for i := range c.Items {
@@ -99,21 +104,25 @@ func (s *State) findSameSeats(now int64, c *Claim, out *Result) ([]uint32, error
 		if err := e.CheckItem(now, item, &terms); err != nil {
 			return nil, err
 		}
-		policy = max(policy, e.Rules().Orphans, item.Orphans)
-		if i == 0 {
-			s.freeOnAll = e.FreeIn(s.freeOnAll, terms.Reach()) // the free seats that the item may have, given its sales channel
-		} else {
-			s.freeOnOne = e.FreeIn(s.freeOnOne, terms.Reach())
-			s.freeOnAll.And(s.freeOnOne)
-		}
+		policy := max(e.Rules().Orphans, item.Orphans)
+		strictest = max(strictest, policy)
+		s.freeOnOne = e.FreeIn(s.freeOnOne, terms.Reach()) // the free seats that the item may have, given its sales channel
+		nights.Add(s.freeOnOne, policy)
 	}
 
 	// Search the common free seats. The search prefers seats that are taken in the adjacent events, such as the nights before and
 	// after a hotel stay.
 	out.Event = first.No()
 	out.Version = first.Version()
-	seats, ok := first.Plan().FindBestInSpan(c.Items[0].Best, s.freeOnAll, s.freeOnAdjacent(c, first), policy, &s.search)
-	if !ok {
+	nights.Adjacent = s.freeOnAdjacent(c, first)
+	var seats []uint32
+	var found bool
+	if s.version < OwnOrphansVersion {
+		seats, found = first.Plan().FindBestInSpan(c.Items[0].Best, nights.Free, nights.Adjacent, strictest, &s.search)
+	} else {
+		seats, found = first.Plan().FindSame(c.Items[0].Best, nights, &s.search)
+	}
+	if !found {
 		return nil, inventory.ErrSeatsUnavailable
 	}
 	return seats, nil

@@ -57,7 +57,7 @@ type State struct {
 	search     seating.Buffers
 	freeOnOne  seating.SeatSet              // seats that are free on one event
 	freeBeside [maxAdjacent]seating.SeatSet // seats that are free on the events just before and after those of a claim
-	freeOnAll  seating.SeatSet              // seats that are free on all events of a claim that wants the same seats on each
+	nights     seating.Nights               // the input of a search for the same seats on all events of a claim
 	picks      []pick                       // the seats that were chosen for each event of a claim
 
 	// The slices in the results of claims are cut from these slabs.

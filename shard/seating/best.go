@@ -100,6 +100,11 @@ type Buffers struct {
 	takenInAll SeatSet // seats that are taken in all events beside a span
 	takenInOne SeatSet // seats that are taken in some event beside a span
 
+	// These fields serve FindSame. nights is nil in other searches, and if no event has a policy on orphans.
+	nights  *Nights
+	allowed SeatSet // first seats of groups that no event refuses
+	judge   judge
+
 	// A Finder speeds up frequent requests with precomputed rankings, but a ranking is slow to build. plainSearches keeps these builds
 	// apart. It is the number of searches without a ranking that must still run before the next ranking may be built. All Finders that
 	// use these Buffers share the count.

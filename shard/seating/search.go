@@ -114,7 +114,9 @@ func (f *search) takeLargest(size uint32) uint32 {
 func (f *search) takeBest(n uint32, in window) bool {
 	// Prefer the groups that leave no orphan. If orphans are forbidden, no other group will do.
 	groups := f.groups
-	if f.orphans != OrphansAllow {
+	if f.nights != nil {
+		groups = f.allowedByNights(n)
+	} else if f.orphans != OrphansAllow {
 		if f.findClean(n, in) {
 			groups = f.clean
 		} else if f.orphans == OrphansForbid {

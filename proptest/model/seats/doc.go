@@ -15,6 +15,7 @@
 //	TestShardAgainstModel          with rapid, which shrinks failures
 //	TestShardFromSeeds             longer runs, from seeds, whose commands must have every outcome
 //	TestBuyersAgainstModel         the same with buyers, and events that limit holds
+//	TestSameSeatsAgainstModel      claims for the same seats, at the version in which each event judges its own orphans
 //	FuzzShard                      the same with a fuzzer, which follows code coverage
 //	TestTinyWorldEverySequence     2 seats, 3 buyers: every sequence of 4 moves
 //	TestTinyWorldEveryState        the same from every distinct situation, 8 moves deep

@@ -302,9 +302,10 @@ func (e *ModelEvent) refuseChanged(it *inventory.Item, out *shard.Result) (err e
 func (m *Model) sameSeats(now int64, c *shard.Claim, out *shard.Result) []uint32 {
 	first := m.Events[c.Items[0].Event]
 	var common *house
+	var nights []night
 	policy := seating.OrphansAllow
 
-	// Intersect the free seats of all events, and use the strictest policy on orphans.
+	// Intersect the free seats of all events.
 	for i := range c.Items {
 		it := &c.Items[i]
 		e := m.event(it.Event, out)
@@ -317,6 +318,7 @@ func (m *Model) sameSeats(now int64, c *shard.Claim, out *shard.Result) []uint32
 			return nil
 		}
 		policy = max(policy, e.Create.Rules.Orphans, it.Orphans)
+		nights = append(nights, night{e.house(asked.channel), max(e.Create.Rules.Orphans, it.Orphans)})
 		h := e.house(asked.channel)
 		if common != nil {
 			for s := range h.free {
@@ -333,6 +335,12 @@ func (m *Model) sameSeats(now int64, c *shard.Claim, out *shard.Result) []uint32
 		if int(no) < len(m.Events) && m.Events[no].Create.Plan == first.Create.Plan {
 			common.adjacent = append(common.adjacent, m.Events[no].house(0))
 		}
+	}
+
+	// Each event judges orphans by itself. Earlier versions applied the strictest policy to the common seats.
+	if m.Version >= shard.OwnOrphansVersion {
+		common.nights = nights
+		policy = seating.OrphansAllow
 	}
 	seats := common.best(c.Items[0].Best, policy)
 	if seats == nil {

@@ -18,6 +18,16 @@ type house struct {
 
 	// adjacent holds the houses of the events just before and just after a span of consecutive events.
 	adjacent []*house
+
+	// nights holds the events of a claim for the same seats in each, and taken the seats that the search has chosen so far.
+	nights []night
+	taken  []uint32
+}
+
+// night is an event that judges a claim by its own free seats and its own policy on orphans.
+type night struct {
+	*house
+	policy seating.Orphans
 }
 
 // beside reports whether seats i and i+1 are neighbours.
@@ -39,7 +49,7 @@ func (h *house) orphan(i int) bool {
 
 // without returns a copy of the house in which these seats are taken.
 func (h *house) without(seats []uint32) *house {
-	n := &house{h.spec, slices.Clone(h.free), h.adjacent}
+	n := &house{h.spec, slices.Clone(h.free), h.adjacent, h.nights, slices.Concat(h.taken, seats)}
 	for _, i := range seats {
 		n.free[i] = false
 	}
@@ -167,6 +177,9 @@ func (h *house) isBetter(q *seating.Best, a, b, n int) bool {
 // group returns the best group of n seats, or nil. Unless the policy allows orphans, it prefers a group that leaves none.
 func (h *house) group(q *seating.Best, n, accessible, companion int, policy seating.Orphans) []uint32 {
 	matches := func(first int) bool { return h.isGroup(q, first, n, accessible, companion) }
+	if h.nights != nil {
+		return h.groupOfNights(q, n, matches)
+	}
 	if policy == seating.OrphansAllow {
 		return h.bestAmong(q, n, matches)
 	}
@@ -175,6 +188,25 @@ func (h *house) group(q *seating.Best, n, accessible, companion int, policy seat
 		return withoutOrphans
 	}
 	return h.bestAmong(q, n, matches)
+}
+
+// groupOfNights returns the best matching group that every night grants, or nil. It prefers one that leaves no orphan on any night with
+// a policy.
+func (h *house) groupOfNights(q *seating.Best, n int, matches func(first int) bool) []uint32 {
+	granted := func(first int) bool {
+		return matches(first) && !slices.ContainsFunc(h.nights, func(there night) bool {
+			return len(there.forbiddenOrphans(slices.Concat(h.taken, seatsFrom(first, n)), there.policy)) > 0
+		})
+	}
+	clean := func(first int) bool {
+		return granted(first) && !slices.ContainsFunc(h.nights, func(there night) bool {
+			return there.policy != seating.OrphansAllow && len(there.without(h.taken).newOrphans(seatsFrom(first, n))) > 0
+		})
+	}
+	if best := h.bestAmong(q, n, clean); best != nil {
+		return best
+	}
+	return h.bestAmong(q, n, granted)
 }
 
 // bestAmong returns the best group of n seats among those that qualify, or nil. qualifies gets a group's first seat.

@@ -1,11 +1,13 @@
 package seats
 
 import (
+	"cmp"
 	"testing"
 
 	"github.com/usherhq/usher/proptest/internal/property"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
 )
 
 // TestShardAgainstModel makes random commands, waits, retries and restores on shard and on the model,
@@ -41,6 +43,40 @@ func TestBuyersAgainstModel(t *testing.T) {
 		results := property.Tally{}
 		x.OnResult = func(op Op, out shard.Result) { results[answerName(commandName(op), out.Err)]++ }
 		return results, property.Play(200, property.Stepper(x), x.Thaw)
+	})
+}
+
+// TestSameSeatsAgainstModel plays at the cluster version in which each event of a claim for the same seats judges its own orphans.
+func TestSameSeatsAgainstModel(t *testing.T) {
+	t.Parallel()
+	const granted = "granted under a policy"
+	property.Seeds(t, 10, 200, property.Tally{granted: 10}, func(d property.Dice) (property.Tally, error) {
+		x, err := NewRun(d)
+		if err == nil {
+			err = x.Do(&shard.Upgrade{Version: shard.OwnOrphansVersion})
+		}
+		results := property.Tally{}
+		step := func() error {
+			if property.OneIn(d, 3) {
+				return x.Do(x.hold())
+			}
+			c := x.claim().(*shard.Claim)
+			c.Adjacent = nil
+			c.Any = false
+			c.Txn = shard.Txn{}
+			x.sameOnAll(c)
+			if err := cmp.Or(x.Do(c), x.Wait()); err != nil {
+				return err
+			}
+			if x.last.Err == nil && len(c.Items) > 1 && c.Items[1].Orphans != seating.OrphansAllow {
+				results[granted]++
+			}
+			return nil
+		}
+		for i := 0; i < 300 && err == nil; i++ {
+			err = step()
+		}
+		return results, err
 	})
 }
 

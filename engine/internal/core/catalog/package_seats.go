@@ -140,6 +140,10 @@ func (p *Package) Sells(seatID, areaID string) bool {
 // Seats returns the seats that the package sells. The caller owns the result.
 func (p *Package) Seats() seating.SeatSet { return slices.Clone(p.seats().seats) }
 
+// NumbersOn returns each seat's number on night i, or nil if that night numbers its seats as the first does. Only the numbers of the
+// seats that the package sells are valid.
+func (p *Package) NumbersOn(i int) []uint32 { return p.seats().numbers[i] }
+
 // Categories returns, for a category of the first night, the name of a category with the same prices on each night. It returns nil
 // if nothing of the category is sold. It is only for named packages.
 func (p *Package) Categories(category string) (names []string) {
