@@ -9,12 +9,24 @@ const (
 	cachedSearchWork = 16
 )
 
+// seatsInWork is how many further seats cost about as much as a Hold of one.
+const seatsInWork = 2
+
+// seatsWork estimates the cost of granting one hold with this many seats.
+func seatsWork(seats int) int { return 1 + (seats-1)/seatsInWork }
+
+// Work estimates the cost of applying the command, in units of a Hold of one seat.
+func (c *Hold) Work() int { return seatsWork(len(c.Seats)) }
+
 // Work estimates the cost of applying the claim, in units of one Hold command.
 func (c *Claim) Work() int {
 	work := 0
 	for i := range c.Items {
 		item := &c.Items[i]
-		work++
+		work += seatsWork(len(item.Seats))
+		if item.Best != nil {
+			work += int(item.Best.Quantity) / seatsInWork
+		}
 		switch best := item.Best; {
 		case best == nil: // named seats need no search
 		case c.Same && i > 0: // the first item's search covers all events, and this one only adds its free seats

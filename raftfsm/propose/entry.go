@@ -29,6 +29,8 @@ type entry struct {
 	marks  []seatMark // the seats that this entry claims
 	work   int        // the cost of applying the entry, in the unit of commandsInEntry
 
+	hasLarge bool // some of its claims are from the backlog
+
 	// These fields are for the submission to raft. The entry ends with a vector clock: the newest entry of each group that this
 	// node knows of, from which a backup tells what the entry may depend on.
 	proposed time.Duration // the time since the machine's boot, just before raft got the entry
@@ -60,6 +62,7 @@ func (p *Proposer) newEntry() *entry {
 	p.spare = p.spare[:last]
 	e.data = command.Begin(e.data) // starts a new entry in the same memory
 	e.work = 0
+	e.hasLarge = false
 	e.holdBytes = 0
 	return e
 }
@@ -73,10 +76,8 @@ func (e *entry) addHolds(r *Request) {
 
 func (e *entry) isEmpty() bool { return len(e.requests)+len(e.holds) == 0 }
 
-// isFull reports whether the entry has no room for another request.
-func (e *entry) isFull() bool {
-	return e.work >= commandsInEntry || len(e.data)+e.holdBytes > fullEntryBytes
-}
+// lacksBytes reports whether another request may make the entry too long.
+func (e *entry) lacksBytes() bool { return len(e.data)+e.holdBytes > fullEntryBytes }
 
 // encode returns the bytes of the entry for the log, and the slices into which the state machine is to write the results of its
 // commands, in order. It sets the head's Count itself.

@@ -56,9 +56,10 @@ func (p *Proposer) failQueued(reason error) {
 	p.mu.Lock()
 	pending := p.pending
 	p.pending = nil
-	p.queued = 0
+	p.queued = p.backlog.count
 	p.mu.Unlock()
 	p.failAll(pending, err)
+	p.failBacklog(err)
 
 	// Fail the claims that are parked, waiting for the result of an entry in flight.
 	for _, e := range p.inFlight {

@@ -25,10 +25,11 @@ type Holds struct {
 	request  *Request  // carries all the claims through the proposer's queue
 }
 
-// Add adds a claim, and copies everything that the claim refers to. It returns false, and adds nothing, if the Holds are full or
-// the claim does not fit the log. The claim must then be proposed as a Request.
+// Add adds a claim, and copies everything that the claim refers to. It returns false, and adds nothing, if the Holds are full, or
+// the claim is large or does not fit the log. The claim must then be proposed as a Request.
 func (h *Holds) Add(claim *command.Envelope) bool {
-	if h.work >= commandsInEntry {
+	work := claim.Work()
+	if h.work >= commandsInEntry || work > largeWork {
 		return false
 	}
 	commands, fits := command.Encode(h.commands, claim)
@@ -36,7 +37,7 @@ func (h *Holds) Add(claim *command.Envelope) bool {
 		return false
 	}
 	h.commands = commands
-	h.work += claim.Work()
+	h.work += work
 
 	// Make room for the result. Reslicing keeps the result from before Reset, so that its slices are used again.
 	if count := len(h.Results); count < cap(h.Results) {

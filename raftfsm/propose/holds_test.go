@@ -125,7 +125,7 @@ func TestHoldsNotQueued(t *testing.T) {
 // TestHoldsFitAnEntry checks that claims are not packed beyond the room that an entry keeps for one request.
 func TestHoldsFitAnEntry(t *testing.T) {
 	var h Holds
-	large := claimOf(make([]uint32, seating.MaxSeatsPerHold)...)
+	large := claimOf(make([]uint32, 2*largeWork)...)
 	for h.Add(&large.Envelope) {
 	}
 	if size := len(h.commands); size > command.MaxCommand || size < command.MaxCommand/2 || size != len(h.Results)*len(command.AppendCommand(nil, &large.Envelope)) {

@@ -51,11 +51,13 @@ type Proposer struct {
 	flight      // the entries that raft is working on (flight.go)
 
 	// Only run uses the remaining fields.
-	batch     []*Request         // the requests that were taken from the queue for the next entry
-	refused   []*Request         // the claims of batch that have already lost
-	claimed   map[uint32]*claims // by event, the seats that undecided entries claim
-	spare     []*entry           // completed entries, for reuse
-	lastSpare []*Request         // spare memory for the queue, used when waiting claims return to its front
+	batch       []*Request         // the requests that were taken from the queue for the next entry
+	turn        []*Request         // the claims that were taken from the backlog for the next entry
+	largeAreDue bool               // the next entry may take claims from the backlog, which has some
+	refused     []*Request         // the claims of batch that have already lost
+	claimed     map[uint32]*claims // by event, the seats that undecided entries claim
+	spare       []*entry           // completed entries, for reuse
+	lastSpare   []*Request         // spare memory for the queue, used when waiting claims return to its front
 }
 
 // New starts a Proposer. The caller must end it with Close and Wait.

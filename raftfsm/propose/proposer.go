@@ -114,6 +114,7 @@ func (p *Proposer) proposeNext() bool {
 	// Only a healthy leader may write to the log.
 	if err := p.checkMayPropose(); err != nil {
 		p.failAll(p.batch, notApplied(err))
+		p.failBacklog(notApplied(err))
 		clear(p.batch)
 		return true
 	}
@@ -146,17 +147,11 @@ func (p *Proposer) buildEntry(batch []*Request) *entry {
 	// Refuse the claims that have already lost. This sets their elements of batch to nil.
 	p.refuseLost(batch)
 
-	// Pack the remaining requests in their order of arrival. Whatever does not fit goes back to the front of the queue.
+	// Pack the remaining requests in their order of arrival, and then large claims.
 	next := p.newEntry()
-	for i, r := range batch {
-		if r == nil {
-			continue
-		}
-		if next.isFull() {
-			p.requeue(batch[i:])
-			break
-		}
-		p.pack(next, r)
+	p.packUntil(next, batch, commandsInEntry)
+	if p.largeAreDue {
+		p.packLarge(next)
 	}
 
 	if next.isEmpty() {
@@ -164,6 +159,20 @@ func (p *Proposer) buildEntry(batch []*Request) *entry {
 		return nil
 	}
 	return next
+}
+
+// packUntil packs requests until the entry has this much work or lacks the bytes, and queues the rest again. It skips nil elements.
+func (p *Proposer) packUntil(next *entry, requests []*Request, work int) {
+	for i, r := range requests {
+		if r == nil {
+			continue
+		}
+		if next.work >= work || next.lacksBytes() {
+			p.requeue(requests[i:])
+			return
+		}
+		p.pack(next, r)
+	}
 }
 
 // pack adds a request to the entry that is being built, or parks the request.

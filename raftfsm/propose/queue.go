@@ -1,6 +1,7 @@
 package propose
 
 import (
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -12,11 +13,12 @@ import (
 
 // intake holds the requests that wait for an entry. Every caller writes to it.
 type intake struct {
-	mu      sync.Mutex // guards the next four fields
+	mu      sync.Mutex // guards the next five fields
 	pending []*Request // oldest first
-	queued  int        // the number of commands in pending; a request may carry many
+	queued  int        // the number of commands in pending and backlog; a request may carry many
 	wakeAt  int        // run is woken when queued reaches this number
 	closed  error      // why no more requests are accepted, or nil while they are
+	backlog backlog    // the large claims, which are not in pending
 
 	outstanding atomic.Int64 // the commands whose callers are waiting, whether they are still queued or not
 	_           [64]byte     // keeps the fields that follow, which run writes, off the callers' cache line
@@ -24,6 +26,7 @@ type intake struct {
 
 // enqueue adds a request to the queue. It fails if the proposer is closed or the queue is full.
 func (p *Proposer) enqueue(r *Request) error {
+	large := r.isLarge()
 	p.mu.Lock()
 	switch {
 	case p.closed != nil:
@@ -34,11 +37,11 @@ func (p *Proposer) enqueue(r *Request) error {
 		p.mu.Unlock()
 		return notApplied(outcome.ErrOverload)
 	}
-	p.pending = append(p.pending, r)
+	fillsEntry := p.add(r, large)
 	filled := p.addQueued(r.commands())
 	p.mu.Unlock()
 
-	if filled {
+	if filled || fillsEntry {
 		p.signal()
 	}
 	return nil
@@ -46,6 +49,7 @@ func (p *Proposer) enqueue(r *Request) error {
 
 // enqueueMany queues all the given requests of a batch, or refuses all of them.
 func (p *Proposer) enqueueMany(b *Batch, requests []*Request) {
+	anyLarge := slices.ContainsFunc(requests, (*Request).isLarge)
 	p.mu.Lock()
 	err := p.closed
 	if err == nil && p.queued+len(requests) > p.limit {
@@ -56,16 +60,33 @@ func (p *Proposer) enqueueMany(b *Batch, requests []*Request) {
 		b.Refuse(requests, err)
 		return
 	}
-	p.pending = append(p.pending, requests...)
+	if anyLarge {
+		for _, r := range requests {
+			p.add(r, r.isLarge())
+		}
+	} else {
+		p.pending = append(p.pending, requests...)
+	}
 	filled := p.addQueued(len(requests))
 	p.mu.Unlock()
 
-	if filled {
+	if filled || anyLarge {
 		p.signal()
 	}
 }
 
-// addQueued counts commands that were added to pending, and reports whether run must be woken. The caller must hold mu.
+// add puts a request into pending or the backlog, and reports whether it has made the backlog worth an entry. The caller must hold mu.
+func (p *Proposer) add(r *Request, large bool) (fillsEntry bool) {
+	if !large {
+		p.pending = append(p.pending, r)
+		return false
+	}
+	before := p.backlog.fillsEntry()
+	p.backlog.push(r)
+	return p.backlog.fillsEntry() && !before
+}
+
+// addQueued counts commands that were queued, and reports whether run must be woken. The caller must hold mu.
 func (p *Proposer) addQueued(commands int) (filled bool) {
 	before := p.queued
 	p.queued += commands
@@ -84,8 +105,16 @@ func (p *Proposer) signal() {
 // for run to be woken when they are enough.
 func (p *Proposer) takePending() bool {
 	needed := p.commandsForEntry()
+	roomForLarge := p.hasRoomForLarge()
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if p.backlog.fillsEntry() {
+		needed = 1 // some entry stays in flight until the backlog is gone, so gathering would wait for that
+	}
+	if !roomForLarge {
+		needed += p.backlog.count
+	}
+	p.largeAreDue = roomForLarge && p.backlog.count > 0
 	p.wakeAt = needed
 	if p.queued < needed {
 		return false
@@ -95,12 +124,12 @@ func (p *Proposer) takePending() bool {
 	emptied := p.batch[:0]
 	p.batch = p.pending
 	p.pending = emptied
-	p.queued = 0
+	p.queued = p.backlog.count
 	return true
 }
 
 // requeue puts requests back at the front of the queue, so that they keep their turn. It is for claims that have waited for the
-// outcome of an earlier entry, which wanted the same seats. It skips nil elements.
+// outcome of an earlier entry, which wanted the same seats. Large claims return to the backlog. It skips nil elements.
 func (p *Proposer) requeue(requests []*Request) {
 	if len(requests) == 0 {
 		return
@@ -110,10 +139,15 @@ func (p *Proposer) requeue(requests []*Request) {
 	p.mu.Lock()
 	queue := p.lastSpare[:0]
 	for _, r := range requests {
-		if r != nil {
-			queue = append(queue, r)
-			p.queued += r.commands()
+		if r == nil {
+			continue
 		}
+		if r.isLarge() {
+			p.backlog.push(r)
+		} else {
+			queue = append(queue, r)
+		}
+		p.queued += r.commands()
 	}
 	queue = append(queue, p.pending...)
 

@@ -120,6 +120,9 @@ func (r *Request) Err() error {
 // mayHaveLost reports whether the request is a claim that could be rejected without the log.
 func (r *Request) mayHaveLost() bool { return !r.NeedsLog && r.IsClaim() }
 
+// isLarge reports whether the request waits in the backlog. Holds have no large claims.
+func (r *Request) isLarge() bool { return r.holds == nil && IsLarge(&r.Envelope) }
+
 // commands returns how many commands the request has.
 func (r *Request) commands() int {
 	if r.holds != nil {

@@ -74,6 +74,7 @@ func (e *Envelope) RequestKey() (event uint32, key *inventory.Key) {
 func (e *Envelope) Work() int {
 	switch c := e.Cmd.(type) {
 	case *shard.Hold: // spares most commands the slower test for an interface
+		return c.Work()
 	case opcode.Costly:
 		return c.Work()
 	}

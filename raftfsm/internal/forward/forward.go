@@ -33,6 +33,19 @@ type Forwarder struct {
 type laneKey struct {
 	node  string
 	group int
+	class int // see classOf
+}
+
+// largeClasses is how many lanes a group has for large claims.
+const largeClasses = 8
+
+// classOf returns which of a group's lanes a request takes. A batch is answered as a whole, and large claims may wait long at the
+// leader. So they have lanes of their own, which callers with different API keys mostly do not share.
+func classOf(r *propose.Request) int {
+	if !propose.IsLarge(&r.Envelope) {
+		return 0
+	}
+	return 1 + int(r.APIKey%largeClasses)
 }
 
 // New returns a Forwarder. groups is the node's number of groups, including group 0. vectorClock is sent with each batch, and
@@ -49,7 +62,7 @@ func (f *Forwarder) Propose(ctx context.Context, leader string, group int, r *pr
 
 // ProposeTraced is Propose with tracing: if span is not nil, the leader continues that trace.
 func (f *Forwarder) ProposeTraced(ctx context.Context, leader string, group int, r *propose.Request, span *trace.SpanContext) error {
-	err := f.lane(leader, group).propose(ctx, r, span)
+	err := f.lane(leader, group, classOf(r)).propose(ctx, r, span)
 	f.metrics.answered(err)
 	return err
 }
@@ -59,7 +72,20 @@ func (f *Forwarder) ProposeTraced(ctx context.Context, leader string, group int,
 // NotApplied.
 func (f *Forwarder) ProposeMany(leader string, group int, b *propose.Batch, until time.Time) {
 	b.Failed = f.metrics.answered
-	f.lane(leader, group).proposeMany(b, until)
+
+	// Refuse the requests that are too many, and queue each run of the others that takes one lane.
+	requests := b.Enter(f.lane(leader, group, 0).callers, maxCallers)
+	for len(requests) > 0 {
+		class := classOf(requests[0])
+		n := 1
+		for n < len(requests) && classOf(requests[n]) == class {
+			n++
+		}
+		if err := f.lane(leader, group, class).enqueue(until, nil, requests[:n]...); err != nil {
+			b.Refuse(requests[:n], err)
+		}
+		requests = requests[n:]
+	}
 }
 
 // ReadIndex asks the leader of a group for the group's index. If linearizable is true, the leader first confirms that
@@ -78,9 +104,9 @@ func (f *Forwarder) AskForCommit(leader string, group int) {
 // that were acknowledged to callers.
 func (f *Forwarder) Floor(group int) uint64 { return f.floors[group].Load() }
 
-// lane returns the queue of commands for one node and group, and creates it at its first use.
-func (f *Forwarder) lane(node string, group int) *lane {
-	key := laneKey{node, group}
+// lane returns the queue of commands for one node, group and class, and creates it at its first use.
+func (f *Forwarder) lane(node string, group, class int) *lane {
+	key := laneKey{node, group, class}
 	if l, ok := f.lanes.Load(key); ok {
 		return l.(*lane)
 	}

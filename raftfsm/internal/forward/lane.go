@@ -65,18 +65,6 @@ func (l *lane) propose(ctx context.Context, r *propose.Request, span *trace.Span
 	return r.Await(ctx)
 }
 
-// proposeMany queues the requests of a batch, and refuses those that are too many. b.Enter counts the requests as callers, fails
-// those beyond maxCallers, and returns the rest.
-func (l *lane) proposeMany(b *propose.Batch, until time.Time) {
-	rs := b.Enter(l.callers, maxCallers)
-	if len(rs) == 0 {
-		return
-	}
-	if err := l.enqueue(until, nil, rs...); err != nil {
-		b.Refuse(rs, err)
-	}
-}
-
 // Deadline returns the time until which the caller with this context waits for forwarded commands.
 func Deadline(ctx context.Context) time.Time {
 	if until, ok := ctx.Deadline(); ok {

@@ -39,6 +39,8 @@ type Batch struct {
 	requests []*propose.Request
 	many     *replicas.Many
 
+	large *sync.WaitGroup // waits for the large claims of all rounds; nil if there are none
+
 	// These fields are scratch space for the early check and for packing.
 	command command.Buffer
 	results [BlockSize]shard.Result
@@ -137,7 +139,11 @@ func (b *Batch) Propose(ctx context.Context) bool {
 	proposed := b.pack() && b.set.ProposeHolds(ctx, b.group, b.packed)
 	if !proposed {
 		b.packed.Reset()
-		b.many = b.set.ProposeWithKeys(ctx, b.group, b.unpack())
+		b.unpack()
+		b.proposeLarge(ctx)
+		if len(b.sent) > 0 {
+			b.many = b.set.ProposeWithKeys(ctx, b.group, b.requests)
+		}
 	}
 	return true
 }
@@ -147,6 +153,7 @@ func (b *Batch) free() {
 	clear(b.sent[:cap(b.sent)])
 	clear(b.waiting[:cap(b.waiting)])
 	b.set = nil
+	b.large = nil
 	b.check = propose.EarlyCheck{}
 	b.command = command.Buffer{}
 	b.wait = timing.Wait{}
@@ -193,14 +200,26 @@ func (b *Batch) Wait(ctx context.Context) {
 			again = again[n:]
 		}
 
-		if !b.Propose(ctx) {
-			return
+		large := b.large // Propose frees the batch at the end
+		if b.Propose(ctx) {
+			continue
 		}
+		if large != nil {
+			large.Wait()
+		}
+		return
 	}
 }
 
 // finishRound waits for the results of the claims that were proposed, and delivers them.
 func (b *Batch) finishRound(ctx context.Context) {
+	if len(b.sent) == 0 { // All claims of the round were large.
+		b.wait.End()
+		b.marks.Clear()
+		b.requests = nil
+		return
+	}
+
 	// If the packed request fails, its claims go on as separate requests.
 	if b.many == nil {
 		if err := b.packed.Await(ctx); err != nil {
@@ -226,10 +245,15 @@ func (b *Batch) finishRound(ctx context.Context) {
 	b.many.Wait(ctx, hasKey)
 	b.wait.End()
 	b.marks.Clear()
-	for i, r := range b.requests {
-		b.sent[i].Done(&r.Result.Result, b.many.Err(r))
-		r.Free()
-	}
+	deliverEach(b.many, b.sent, b.requests)
 	b.many = nil
 	b.requests = nil
+}
+
+// deliverEach gives each claim the result or the error of its request, once many has been waited for.
+func deliverEach(many *replicas.Many, claims []Claim, requests []*propose.Request) {
+	for i, r := range requests {
+		claims[i].Done(&r.Result.Result, many.Err(r))
+		r.Free()
+	}
 }
