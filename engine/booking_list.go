@@ -50,7 +50,7 @@ type BookingQuery struct {
 	Newest bool
 
 	After string // BookingPage.Next of the previous page of the same query
-	Limit int    // 1…1000; 0 means 100
+	Limit int    // 1…1000; 0 means 100. A page of large bookings is shorter
 
 	Scope *access.Identity // list only what this caller may see; see InScope
 

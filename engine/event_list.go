@@ -11,6 +11,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/paging"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard/spelling"
@@ -93,6 +94,7 @@ func filterMatches(f *EventFilter, listing *catalog.Listing, summary *catalog.Su
 // firstMatching returns the first page of the listed events that the caller may see and that match the filter.
 func (e *instance) firstMatching(ctx context.Context, list iter.Seq[*catalog.Listing], f *EventFilter) (EventPage, error) {
 	page := EventPage{Items: []Event{}}
+	room := paging.Room{Limit: f.Limit}
 	lastKey := ""
 	caller := identityFrom(ctx)
 	now := e.cfg.Clock.Wall()
@@ -120,7 +122,7 @@ func (e *instance) firstMatching(ctx context.Context, list iter.Seq[*catalog.Lis
 		}
 
 		// There is another match, so a full page is not the last.
-		if len(page.Items) == f.Limit {
+		if room.Full() {
 			page.Next = catalog.Cursor(lastKey)
 			return page, nil
 		}
@@ -131,6 +133,7 @@ func (e *instance) firstMatching(ctx context.Context, list iter.Seq[*catalog.Lis
 		}
 		if shown {
 			page.Items = append(page.Items, ev)
+			room.Add(&page.Items[len(page.Items)-1])
 			lastKey = listing.Key
 		}
 	}

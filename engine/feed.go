@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/paging"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard"
@@ -145,8 +146,14 @@ func (e *instance) feedPage(ctx context.Context, reader *webhooks.Reader, q *Fee
 	}
 	readCtx := afterEntries(ctx)
 	page := FeedPage{Items: []FeedItem{}, More: more}
+	room := paging.Room{Limit: q.Limit}
 	stalled := false
 	for i := range entries {
+		if room.Full() {
+			reader.PutBack(entries[i:])
+			page.More = true
+			break
+		}
 		entry := &entries[i]
 		unwantedNews := entry.Kind.IsNews() && !q.News
 		if unwantedNews || reader.Stalled(entry.Group) {
@@ -166,6 +173,7 @@ func (e *instance) feedPage(ctx context.Context, reader *webhooks.Reader, q *Fee
 		}
 		if item != nil {
 			page.Items = append(page.Items, *item)
+			room.Add(&page.Items[len(page.Items)-1])
 			continue
 		}
 		// If the booking has changed again since reader.Next, there is more to read. The next read reports a halted replica.

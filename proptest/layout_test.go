@@ -28,7 +28,7 @@ var layers = map[string]int{
 var helpers = map[string]string{
 	"auditlog": "engine",
 	"charset":  "transport", "errcode": "engine", "fakestripe": "engine", "guard": "engine", "jsonread": "engine", "keyboard": "engine",
-	"saga": "engine", "serving": "engine", "storeurl": "engine", "timing": "engine",
+	"jsonsize": "engine", "saga": "engine", "serving": "engine", "storeurl": "engine", "timing": "engine",
 }
 
 // forbiddenImports are the packages that a deterministic state machine must not import.

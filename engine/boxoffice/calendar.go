@@ -12,6 +12,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/internal/core/paging"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/progress"
@@ -82,13 +83,14 @@ func (o *Office) Calendar(ctx context.Context, q CalendarQuery) (Calendar, error
 	}
 
 	page := Calendar{Series: ref.Settings.Series, Items: []CalendarEntry{}}
+	room := paging.Room{Limit: q.Limit}
 	lastKey := "" // the sort key of the page's last entry
 	for _, night := range all {
 		onEarlierPage := night.Key <= after
 		if onEarlierPage || !isListed(night, &q) {
 			continue
 		}
-		if len(page.Items) == q.Limit {
+		if room.Full() {
 			page.Next = catalog.Cursor(lastKey)
 			break
 		}
@@ -96,6 +98,7 @@ func (o *Office) Calendar(ctx context.Context, q CalendarQuery) (Calendar, error
 		err = cmp.Or(err, replicas.Use(ctx, 0)) // lets other requests take their turn during a long read
 		if err == nil {
 			page.Items = append(page.Items, entry)
+			room.Add(&page.Items[len(page.Items)-1])
 			lastKey = night.Key
 		} else if !errors.Is(err, engine.ErrUnknownEvent) { // it may have been deleted since
 			return Calendar{}, err

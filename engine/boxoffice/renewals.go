@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/internal/core/paging"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/mail"
@@ -98,8 +99,13 @@ func (e *instance) renewalReport(ctx context.Context, ref *catalog.Event, q *ren
 	if err != nil {
 		return none, err
 	}
+	room := paging.Room{Limit: q.Limit}
 	for i := range page {
-		item, person, err := e.Renewals.Item(ctx, ref.Group, &page[i])
+		if room.Full() {
+			report.Next = renewals.Cursor(q, page[i].Index)
+			break
+		}
+		item, person, err := e.Renewals.Item(ctx, ref.Group, &page[i].Renewal)
 
 		// Use counts the memory that the result keeps, and may let other requests take their turn.
 		if err = cmp.Or(err, replicas.Use(ctx, itemBytes)); err != nil {
@@ -107,6 +113,7 @@ func (e *instance) renewalReport(ctx context.Context, ref *catalog.Event, q *ren
 		}
 		if engine.CallerFrom(ctx).Identity.Reaches(person.Event.ID) {
 			report.Items = append(report.Items, item)
+			room.Add(&report.Items[len(report.Items)-1])
 		}
 	}
 	return report, nil

@@ -26,6 +26,9 @@ info:
     `field` (`seat_ids[3]`). Unknown query parameters are rejected too. This reference marks optional fields with a question mark.
     Responses may gain fields, so ignore any that you do not know. The size and depth of a body are [limited](/docs/reference/limits).
 
+    **Lists** come in pages. A page of large items has [fewer than `limit`](/docs/reference/limits#pages), so follow `next` instead
+    of counting them.
+
     **Times** are RFC 3339 in UTC, up to the year 9999. Base countdowns on `server_time`, the log's clock. It can differ from the wall clock, and
     converges on it by at most 1 ms per second.
 

@@ -72,7 +72,7 @@ func bookingsInScope(c *Request, r exportRequest[engine.BookingQuery]) error {
 	return scope.CheckFilter(c.Caller.Identity, r.query.EventID)
 }
 
-// exportPage is how many bookings of an export are in memory at once. Each may have 1,000 tickets.
+// exportPage is the most bookings of an export that are in memory at once.
 const exportPage = 100
 
 // listBookings responds with a page of bookings as JSON, or with all of them as NDJSON, CSV or XLSX. Bookings that are made during

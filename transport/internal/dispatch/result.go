@@ -3,9 +3,9 @@ package dispatch
 import (
 	"context"
 
+	"github.com/usherhq/usher/internal/jsonsize"
 	"github.com/usherhq/usher/internal/timing"
 	"github.com/usherhq/usher/transport/internal/limits"
-	"github.com/usherhq/usher/transport/internal/response"
 )
 
 // A costly read, such as a report, can build a large result. The engine announces the bytes that it is about to allocate, and this
@@ -67,5 +67,5 @@ func (r *Request) reserveForEncoding() error {
 	if !isCostlyRead || r.Response.Value == nil {
 		return nil
 	}
-	return t.Use(r.Context(), encodingFactor*response.Size(r.Response.Value))
+	return t.Use(r.Context(), encodingFactor*jsonsize.Of(r.Response.Value))
 }

@@ -13,7 +13,6 @@ import (
 
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/boxoffice"
 )
 
 // This file works out which events usher event copy creates: one for each date and time. With --whole-series, every event of the
@@ -114,9 +113,8 @@ func (c *eventCopyCmd) sources(ctx context.Context, named *engine.Event, times [
 	}
 
 	// Read the series' calendar, because the list of events would also include other organizers' series of the same name.
-	var page boxoffice.Calendar
-	q := client.Query{"from": "0001-01-01", "unpublished": "true", "limit": "1000", "consistency": "leader"}
-	if _, err := client.Send(ctx, c.ServerFlag, client.Get(q.On(client.EventPath(c.Event)+"/series")), &page); err != nil {
+	page, err := readCalendar(ctx, c.ServerFlag, c.Event, client.Query{"from": "0001-01-01", "consistency": "leader"})
+	if err != nil {
 		return nil, err
 	}
 	if page.Next != "" {

@@ -10,7 +10,6 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/boxoffice"
 )
 
 // PackagesCmd is usher packages. A package is a season ticket: several nights of a series of events, sold with the same seat at one
@@ -94,8 +93,7 @@ func (c *packagesSetCmd) nights(ctx context.Context) (ids []string, _ error) {
 			return p.EventIDs, nil
 		}
 	}
-	var calendar boxoffice.Calendar
-	_, err := client.Send(ctx, c, client.Get(client.EventPath(c.Event)+"/series?unpublished=true&limit=1000"), &calendar)
+	calendar, err := readCalendar(ctx, c.ServerFlag, c.Event, client.Query{})
 	for _, n := range calendar.Items {
 		if n.Status != engine.CalendarCancelled && n.Status != engine.CalendarSaleOver {
 			ids = append(ids, n.EventID)

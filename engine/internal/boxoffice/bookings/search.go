@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/paging"
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/shard"
@@ -65,6 +66,7 @@ func Search[T any](ctx context.Context, c *catalog.Catalog, secrets *access.Acce
 
 	// Read results in growing batches, since read may reject some, until there is one more than fits on the page.
 	page.Items = []T{}
+	room := paging.Room{Limit: q.Limit}
 	last := after // the rank of the last item shown, so that a cursor reveals no hidden booking
 	for want := q.Limit + 1; ; want = min(4*want, records.ScanAtOnce) {
 		found, err := s.highest(ctx, after, want)
@@ -78,13 +80,14 @@ func Search[T any](ctx context.Context, c *catalog.Catalog, secrets *access.Acce
 			case err != nil:
 				return page, err
 			case !ok: // read has rejected the booking
-			case len(page.Items) == q.Limit: // this result belongs to the next page
+			case room.Full(): // this result belongs to the next page
 				page.Next = last.cursor(list)
 				page.Incomplete = s.partial
 				*q.Scan = Scan{searcher: s, next: page.Next}
 				return page, nil
 			default:
 				page.Items = append(page.Items, item)
+				room.Add(&page.Items[len(page.Items)-1])
 				last = after
 			}
 		}

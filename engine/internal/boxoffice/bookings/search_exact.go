@@ -106,8 +106,12 @@ func (s *searcher) listed(ctx context.Context, q records.BookingQuery) ([]record
 	q.Scope = s.Scope
 	q.List = s.List
 	q.Limit = maxExact
-	page, err := records.Bookings(ctx, s.catalog, q, func(r records.Ref) (records.Ref, bool, error) { return r, true, nil })
-	return page.Items, err
+	var found []records.Ref
+	page, err := records.Bookings(ctx, s.catalog, q, func(r records.Ref) (struct{}, bool, error) {
+		found = append(found, r)
+		return struct{}{}, true, nil // A page measures its items, and a Ref leads to the whole catalog.
+	})
+	return found[:len(page.Items)], err
 }
 
 // ownersOfSeats returns the bookings that have the seats that the text names. Seat labels repeat across events, so it finds

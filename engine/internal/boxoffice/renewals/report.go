@@ -31,11 +31,9 @@ var reasons = [...]renewal.Reason{
 
 // Read returns the report on the campaign for a package with these nights. The report has its counts, but no items yet: page holds the
 // stored renewals from which the caller makes them.
-func Read(ctx context.Context, ref *catalog.Event, nights []uint32, q *renewal.Query) (out renewal.Report, page []boxoffice.Renewal, err error) {
-	// The cursor is the index at which the page starts, as four bytes, and is valid only for this query.
-	list := []string{"renewals", q.EventID, q.Package, string(q.Status)}
+func Read(ctx context.Context, ref *catalog.Event, nights []uint32, q *renewal.Query) (out renewal.Report, page []Listed, err error) {
 	start := 0
-	if at, ok := publicid.OpenPosition(q.After, list...); ok && len(at) == 4 {
+	if at, ok := publicid.OpenPosition(q.After, listOf(q)...); ok && len(at) == 4 {
 		start = int(binary.BigEndian.Uint32(at))
 	} else if q.After != "" {
 		return out, nil, input.Invalid("after", "is not a cursor of this list")
@@ -55,9 +53,9 @@ func Read(ctx context.Context, ref *catalog.Event, nights []uint32, q *renewal.Q
 			switch {
 			case i < start || !selects(q.Status, r): // it is not for this page
 			case len(page) < q.Limit:
-				page = append(page, *r)
+				page = append(page, Listed{*r, i})
 			case out.Next == "" && q.Limit > 0: // it begins the next page
-				out.Next = publicid.SealPosition(binary.BigEndian.AppendUint32(nil, uint32(i)), list...)
+				out.Next = Cursor(q, i)
 			}
 		}
 		return nil
@@ -70,6 +68,21 @@ func Read(ctx context.Context, ref *catalog.Event, nights []uint32, q *renewal.Q
 	out.Deadline = time.UnixMilli(campaign.Deadline).UTC()
 	out.FromEventID, _, err = ref.Catalog.IDOf(ctx, int(campaign.FromGroup), campaign.FromEvent)
 	return out, page, err
+}
+
+// Listed is a renewal with its index in the campaign.
+type Listed struct {
+	boxoffice.Renewal
+	Index int
+}
+
+// Cursor returns the cursor of the page that starts at an index. It is valid only for this query.
+func Cursor(q *renewal.Query, index int) string {
+	return publicid.SealPosition(binary.BigEndian.AppendUint32(nil, uint32(index)), listOf(q)...)
+}
+
+func listOf(q *renewal.Query) []string {
+	return []string{"renewals", q.EventID, q.Package, string(q.Status)}
 }
 
 // selects reports whether a renewal matches the status that a query asks for. An empty status matches all renewals.

@@ -147,6 +147,14 @@ func (r *Reader) Stall(e *Entry) {
 	g.stalled = true
 }
 
+// PutBack puts the reader back before the last entries that Next has returned.
+func (r *Reader) PutBack(entries []Entry) {
+	for i := range entries {
+		at := &r.groups[entries[i].Group-1].at
+		at.Seq = min(at.Seq, entries[i].Seq-1)
+	}
+}
+
 // Stalled reports whether the reader reads no more of a group, because it or another one has halted.
 func (r *Reader) Stalled(group int) bool { return r.groups[group-1].stalled }
 

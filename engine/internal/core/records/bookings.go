@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/paging"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
@@ -64,7 +65,7 @@ func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, re
 	// Scan and read until the page is full and one more booking shows that there is a next page.
 	w.sieve = boxoffice.NewSieve(q.HolderID, &w.Order, q.Scope.Reaches)
 	defer w.sieve.Close()
-	p := page[T]{read: read, limit: q.Limit, items: []T{}}
+	p := page[T]{read: read, room: paging.Room{Limit: q.Limit}, items: []T{}}
 	fillPage := func(g *raftfsm.Group) (more bool, _ error) {
 		if err := w.scan(ctx, g, q.Limit+1-len(p.items)); err != nil {
 			return false, err

@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/paging"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard"
@@ -41,7 +42,7 @@ func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Rea
 	}
 
 	// Each step scans to the next event in which the holder has holds, and offers these to the page.
-	p := page[T]{read: read, limit: q.Limit, items: []T{}}
+	p := page[T]{read: read, room: paging.Room{Limit: q.Limit}, items: []T{}}
 	err = w.run(ctx, func(g *raftfsm.Group) (bool, error) {
 		at := w.at
 		if err := g.LookUp(func(o *boxoffice.Office) { at.event = w.scanHolds(o.Seats(), q.HolderID, g.Now()) }); err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/paging"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm"
@@ -141,7 +142,8 @@ func (w *walk) skipEvent(s *shard.State) bool {
 
 func (w *walk) leaveEvent() { w.at = position{group: w.at.group, event: w.at.event + 1} }
 
-// Read reads a record that a scan has found. ok is false if it does not belong in the list.
+// Read reads a record that a scan has found. ok is false if it does not belong in the list. The length of the item's JSON counts
+// against the page.
 type Read[T any] func(Ref) (item T, ok bool, err error)
 
 // Page is one page of a list.
@@ -155,7 +157,7 @@ type Page[T any] struct {
 // cursor is the position of the page's own last item. So neither depends on records that the caller may not see.
 type page[T any] struct {
 	read  Read[T]
-	limit int
+	room  paging.Room
 	items []T
 	last  position // of the last item
 	more  bool     // an item was found after the page was full
@@ -167,10 +169,11 @@ func (p *page[T]) offer(at position, r Ref) error {
 	item, ok, err := p.read(r)
 	switch {
 	case err != nil || !ok:
-	case len(p.items) == p.limit:
+	case p.room.Full():
 		p.more = true
 	default:
 		p.items = append(p.items, item)
+		p.room.Add(&p.items[len(p.items)-1])
 		p.last = at
 	}
 	return err

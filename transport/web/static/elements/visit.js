@@ -273,8 +273,15 @@ export class Visit extends Topics {
   /** Returns the events that may share an event's waiting room. @param {import('../usher.js').EventInfo} event */
   async #readSeries({ waiting_room, series }) {
     if (waiting_room?.scope !== 'series' || !series) return [];
-    const { items } = await this.#retry(() => this.usher.events({ series, limit: 100 }, { signal: this.signal }));
-    return items;
+    const events = [];
+    /** @type {import('../usher.js').EventsQuery} */
+    const query = { series, limit: 100 };
+    do { // A page of large events is short.
+      const { items, next } = await this.#retry(() => this.usher.events(query, { signal: this.signal }));
+      events.push(...items);
+      query.after = next;
+    } while (query.after && events.length < 100);
+    return events;
   }
 
   /** @param {Visit['onsale']} onsale */

@@ -13,6 +13,7 @@ const KINDS = {
   bookings: { id: 'booking_id', one: 'booking', all: 'bookings', since: 'booked_at' },
   entries: { id: 'entry_id', one: 'waitlistEntry', all: 'waitlistEntries', since: 'joined_at' },
 };
+const MAX_LISTED = 1000;
 const ALL = /** @type {Kind[]} */ (Object.keys(KINDS));
 
 /** How long the first message is waited for before the lists are read, and the delay before a failed read is retried, in milliseconds. */
@@ -199,9 +200,16 @@ export class Mine {
     // tickets can be shown at the door.
     const o = { signal, holderId, consistency: this.known && changed.length > 0 ? 'leader' : undefined };
     if (list || changed.length > MAX_READS_BY_ID) {
-      const page = await usher[all]({ event_id: event.event_id, holder_id: holderId, ...(kind !== 'entries' && { limit: 1000 }) }, o).catch(nullIfUnknown);
+      const query = { event_id: event.event_id, holder_id: holderId, ...(kind !== 'entries' && { limit: MAX_LISTED }) };
+      const items = [];
+      let after;
+      do { // A page of large items is short.
+        const page = await usher[all]({ ...query, ...(after && { after }) }, o).catch(nullIfUnknown);
+        items.push(...page?.items ?? []);
+        after = page?.next;
+      } while (after && items.length < MAX_LISTED);
       const same = (item) => !changed.includes(item[id]) && JSON.stringify(have.get(item[id])) === JSON.stringify(item);
-      return (page?.items ?? []).map((item) => (same(item) ? have.get(item[id]) : item));
+      return items.map((item) => (same(item) ? have.get(item[id]) : item));
     }
     const read = await Promise.all(changed.map((key) => usher[one](key, o).catch(nullIfUnknown)));
     return [...this.#without(kind, changed), ...read.filter(Boolean)];

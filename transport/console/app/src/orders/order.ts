@@ -2,7 +2,7 @@
 import { call, UsherError } from '../api/client';
 import { useLoad, type Load } from '../api/load';
 import { recently } from '../api/recent';
-import type { Api } from '../api/types';
+import type { Api, Result } from '../api/types';
 import { placeName } from '../counter/names';
 import { loadChart, type NamedChart } from '../map/seats';
 import { eventName, eventStart } from '../text/format';
@@ -37,9 +37,16 @@ export async function readTimeline(booking: Api['Booking']): Promise<string[]> {
   if (!booking.through || !booking.items?.some((item) => item.status === 'exchanged')) return ids;
   const dateIn = (id: string) => id.split(':')[1].slice(0, 'YYYY-MM-DD'.length);
   const query = { from: dateIn(ids[0]), to: dateIn(ids.at(-1)!), unpublished: true, limit: 1000 };
-  const read = () => call('GET', '/v1/events/{event_id}/series', { path: { event_id: booking.event_id }, query });
-  const { items } = await recently(`series ${ids[0]} ${query.to}`, read);
-  return [...new Set([...ids, ...items.map((night) => night.event_id)])].sort();
+  const read = async () => {
+    const nights: string[] = [];
+    for (let after: string | undefined = ''; after !== undefined;) {
+      const page: Result<'GET', '/v1/events/{event_id}/series'> = await call('GET', '/v1/events/{event_id}/series', { path: { event_id: booking.event_id }, query: { ...query, after } });
+      nights.push(...page.items.map((night) => night.event_id));
+      after = page.next;
+    }
+    return nights;
+  };
+  return [...new Set([...ids, ...await recently(`series ${ids[0]} ${query.to}`, read)])].sort();
 }
 
 async function loadOrder(booking_id: string, signal: AbortSignal): Promise<Order> {

@@ -1,4 +1,5 @@
-package response
+// Package jsonsize estimates how long a value is in JSON, for those who must budget memory before they encode it.
+package jsonsize
 
 import (
 	"reflect"
@@ -12,8 +13,8 @@ const (
 	timeSize   = 26
 )
 
-// Size estimates the length of Marshal(v), without building it. v must have no cycle.
-func Size(v any) int { return sizeOf(reflect.ValueOf(v)) }
+// Of estimates the length of the JSON of v, without building it. v must have no cycle.
+func Of(v any) int { return sizeOf(reflect.ValueOf(v)) }
 
 // sizeOf estimates the length of a value's JSON. It adds a byte for each comma and colon, and two for the brackets around a list or
 // an object.

@@ -1,4 +1,4 @@
-package response
+package jsonsize_test
 
 import (
 	"encoding/json"
@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/internal/jsonsize"
 )
 
 func TestSizeIsCloseToTheEncoding(t *testing.T) {
@@ -15,8 +16,8 @@ func TestSizeIsCloseToTheEncoding(t *testing.T) {
 		long, json.RawMessage(`"` + long + `"`), map[string][]string{"items": {long, long}},
 		&engine.Booking{BookingID: "bk_1", BookedAt: time.Now(), Tickets: []engine.Ticket{{TicketID: "tk_1", Name: long}}},
 	} {
-		text, err := Marshal(v)
-		if n := Size(v); err != nil || n < len(text)*3/4 || n > len(text)*3/2 {
+		text, err := json.Marshal(v)
+		if n := jsonsize.Of(v); err != nil || n < len(text)*3/4 || n > len(text)*3/2 {
 			t.Errorf("a %T of %d bytes is estimated at %d: %v", v, len(text), n, err)
 		}
 	}
