@@ -17,7 +17,10 @@ function page(t, { crowd = false, store = new Store(), server = {} } = {}) {
     const [, , list, id] = pathname.split('/');
     reads.push([id ?? list, searchParams.get('consistency')].filter(Boolean).join(' '));
     const prefix = { reservations: 'hold', bookings: 'book', waitlist: 'wait' }[list];
-    const found = id ? server[id] : { items: Object.keys(server).filter((key) => key.startsWith(prefix)).map((key) => server[key]) };
+    const all = Object.keys(server).filter((key) => key.startsWith(prefix)).map((key) => server[key]);
+    const from = Number(searchParams.get('after'));
+    const to = from + (server.pageSize ?? 1000);
+    const found = id ? server[id] : { items: all.slice(from, to), next: to < all.length ? String(to) : undefined };
     await server.slow;
     if (server.down) return Response.json({ code: 'no_quorum', retryable: true }, { status: 503 });
     return found ? Response.json(found) : Response.json({ code: 'unknown_booking' }, { status: 404 });
@@ -48,6 +51,13 @@ test('a buyer who has nothing makes no request', async (t) => {
   await say({});
   await pass(100);
   assert.deepEqual([mine.known, reads, Socket.all[0].sent[0].subscribe], [true, [], { event_id: EVENT.event_id, topic: 'holder', holder_id: 'me' }]);
+});
+
+test('a short page of bookings is not taken for the last', async (t) => {
+  const ids = Array.from({ length: 40 }, (_, i) => `book_${i}`);
+  const { mine, reads, say } = page(t, { server: { pageSize: 30, ...Object.fromEntries(ids.map((id) => [id, booking(id)])) } });
+  await say({ bookings: Object.fromEntries(ids.map((id) => [id, 'a'])) });
+  assert.deepEqual([mine.bookings.map((b) => b.booking_id), reads], [ids, ['bookings', 'bookings']]);
 });
 
 test('only what has a new revision is read, also after a reconnect', async (t) => {
