@@ -41,7 +41,7 @@ func (s *State) HoldAndPayIn(now int64, c *Pay, seats []uint32, channel string, 
 	s.beginFeed()
 	ttl = e.HoldLife().Cut(ttl)
 	terms := inventory.Terms{TTL: ttl, Holder: bytes.Clone(holder), Replaces: true}
-	terms.Buyer = s.version >= GuardedChangesVersion && len(seats) > 0 // the seats count towards what the buyer may hold at a time
+	terms.Buyer = s.version >= GuardedChangesVersion // the seats count towards what the buyer may hold at a time
 	e.Grant(now, seats, &terms, noBundle, &out.Outcome)
 	e.TakePlaces(channel, out.Number, seats)
 

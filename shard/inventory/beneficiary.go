@@ -49,9 +49,6 @@ func (e *Event) findBeneficiary(hold uint32) (index int, found bool) {
 // countBeneficiary adds a hold's places to its beneficiary's counts, or subtracts them. sign is countUp or countDown.
 func (e *Event) countBeneficiary(b beneficiary, sign int) {
 	seats := e.seatsFor(b)
-	if len(seats) == 0 { // the change only gives tickets other types
-		return
-	}
 	e.countFor(b.holder, sign, seats)
 	e.buyerSeats.add(e.holderID(b.holder), sign*int(countPeople(seats)))
 }
