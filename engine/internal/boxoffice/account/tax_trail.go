@@ -188,7 +188,8 @@ func balanceExchanges(journal []Record) []Record {
 		// Give both transfers the tax of the cheaper tickets, which is the money that was transferred.
 		out := &journal[i]
 		in := &journal[i+1]
-		hasSurcharge := i >= 2 && journal[i-2].isSurchargeOf(in)
+		isWithinNight := out.Night == in.Night // only a change of a stay does that, and its surcharge follows the transfers
+		hasSurcharge := i >= 2 && !isWithinNight && journal[i-2].isSurchargeOf(in)
 		hasRefund := oldTickets.gross() > out.Amount
 		switch {
 		case in.Tax.gross() != out.Amount: // the night had less money left than its tickets were worth
