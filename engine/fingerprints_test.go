@@ -54,6 +54,16 @@ func TestOperationFingerprints(t *testing.T) {
 	resale := engine.ResaleRequest{BookingID: id, SeatIDs: []string{"A-5"}, IdempotencyKey: "k"}
 	want(errOf(e.GiveBack(ctx, resale)), "resale", id, "4")
 	want(errOf(e.TakeBack(ctx, resale)), "take-back", id, "4")
+
+	n := openInn(t, 2, nil)
+	longer := n.sell(n.stay(0, 0, "101")).table("1 102")
+	longer.IdempotencyKey = "k"
+	must(n.MoveBooking(ctx, longer))(t)
+	moved := goldenSum("shop", "move", n.ids[0], "k")
+	nights := `nights [{"EventID":"` + n.ids[1] + `","SeatIDs":["102"],"Areas":null,"Tickets":null}]`
+	if _, same := n.KnowsKey(n.ids[0], inventory.Key{Hash: [16]byte(moved[:]), Print: goldenSum(longer.BookingID, "sandbox", "", nights)}); !same {
+		t.Error("move of a stay: the key or its fingerprint has changed")
+	}
 	_, err = e.ChangeBooking(ctx, engine.BookingChange{BookingID: id, Email: new("a@b.c"), Names: map[string]string{"A-1": "Al"}, IdempotencyKey: "k"})
 	want(err, "change order", `{"BookingID":"`+id+`","OrderReference":null,"Email":"a@b.c","Names":{"A-1":"Al"},"NoNames":false,"Metadata":null,"NoMetadata":false,"IdempotencyKey":"k"}`)
 

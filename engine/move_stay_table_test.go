@@ -217,3 +217,30 @@ func TestSpanHasNoEventsOfTwoVenuesAtOnce(t *testing.T) {
 		wantInvalid(t, name+", in an extension", s.refuses(s.nights(-1, 2)), "through")
 	}
 }
+
+func TestNightThatStaysKeepsToItsChannelAndCaps(t *testing.T) {
+	t.Parallel()
+	n := openInn(t, 3, func(_ int, s *engine.EventSpec) {
+		s.Channels = map[string]engine.Channel{"agency": {Key: "agency-2030", SeatIDs: []string{"102", "103"}}}
+		s.ChannelPrices = map[string]engine.ChannelPrices{"agency": {Prices: map[string]engine.Money{"double": euros(80_00)}}}
+		s.TicketTypes = map[string]map[string]engine.Money{"single": {"suite": euros(150_00), "bed": euros(20_00)}}
+		s.TicketTypeInfo = map[string]engine.TicketTypeInfo{"single": {Tickets: 1}}
+	})
+	s := n.sell(n.stay(0, 1, "101"))
+	both := s.table("0", "1 102 103")
+	wantIs(t, "the agency's rooms", s.refuses(both), engine.ErrSeatsUnavailable)
+	both.Channel = "agency"
+	s.move(both, 60_00)
+	s.has("0:101 1:102 1:103", 265_00)
+
+	single := s.table("0 201 dorm", "1")
+	single.Nights[0].Tickets = []engine.TicketRequest{{Type: "single", SeatID: "201"}, {Type: "single", SeatID: "dorm"}}
+	wantIs(t, "an exchanged and a new ticket beyond the cap", s.refuses(single), engine.ErrTicketTypeSoldOut)
+	single.Nights[0].Tickets = single.Nights[0].Tickets[:1]
+	s.move(single, 80_00)
+	s.move(s.table("0 dorm", "1 103"), -230_00)
+	s.move(single, 150_00)
+
+	must(n.GiveBack(t.Context(), engine.ResaleRequest{BookingID: s.id, SeatIDs: []string{"201"}}))(t)
+	wantInvalid(t, "a night with a ticket for resale", s.refuses(s.table("0 101", "1")), "nights")
+}
