@@ -14,7 +14,7 @@ const PAGE_FAULTS = new Set([
   'unsupported_media_type', 'upgrade_required', 'webhook_exists',
   'identity_provider_failed', 'too_many_sessions', 'unknown_session', 'chart_replaced', 'draft_changed', 'unknown_draft',
   'staff_exists', 'too_many_staff', 'unknown_staff', 'hold_not_accepted', 'too_many_lines',
-  'count_changed', 'not_current_night', 'too_few_units', 'unit_unavailable',
+  'booking_exhausted', 'count_changed', 'not_current_night', 'own_listing', 'too_few_units', 'unit_unavailable',
 ]);
 
 /** Errors that are a normal part of buying, and are not logged. */
