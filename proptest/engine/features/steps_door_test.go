@@ -84,8 +84,9 @@ func (w *world) reissue() {
 		r.EventIDs = idsOf(nightsOf(tickets))
 		tickets = where(o.with(valid), func(t *ticket) bool { return slices.Contains(r.EventIDs, t.night.id) })
 	case 1:
-		all = o.with(listed) == nil
-		if all { // the model could not read the new codes of listed tickets
+		// The model could not read the new codes of listed tickets, nor does it follow the nights that a new pass leaves alone.
+		all = o.with(listed) == nil && !slices.ContainsFunc(o.nights, w.isLongOver)
+		if all {
 			tickets = o.with(valid)
 			break
 		}

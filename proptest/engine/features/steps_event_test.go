@@ -175,6 +175,12 @@ func (w *world) isOver(n *night) bool {
 	return w.isPast(n.starts.Add(4*time.Hour)) && w.isPast(n.offsale)
 }
 
+// isLongOver reports whether a night has been over for a week.
+func (w *world) isLongOver(n *night) bool {
+	const week = 7 * 24 * time.Hour
+	return w.isOver(n) && w.isPast(n.starts.Add(4*time.Hour+week)) && w.isPast(n.offsale.Add(week))
+}
+
 // cancelEvent cancels a night with its holds. Bookings lose their other nights too, unless these are of its series.
 func (w *world) cancelEvent(n *night) {
 	w.log("cancel the event", n.id)
