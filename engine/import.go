@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -11,17 +12,15 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
-	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/pricing"
-	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
-	"github.com/usherhq/usher/shard/fields"
 )
 
-// Each item of an import is checked and converted alone, so that one bad item does not stop the others. The valid items are then
-// committed in batches of one event each. An order reference identifies an item within its event, which makes an import safe to retry.
+// Each item of an import is checked and converted alone (import_items.go), so that one bad order does not stop the others. The valid
+// items are then committed in batches (import_commit.go), or only predicted (import_predict.go). An order reference identifies an item
+// within its events, which makes an import safe to retry.
 
 const (
 	// MaxImport is the maximum number of bookings per call of ImportBookings.
@@ -32,8 +31,6 @@ const (
 	invalidEmailKey = "invalid_email"
 	// maxImported is the most that a booking's seats can cost. Moves add to it, and the sum must stay exact in JSON.
 	maxImported = pricing.MaxAmount * MaxSeatsPerHold
-	// importBytes is how much of a command's size a batch uses, so that it always fits.
-	importBytes = boxoffice.MaxCommand / 2
 )
 
 // ImportRequest lists bookings from another system.
@@ -47,9 +44,15 @@ type ImportRequest struct {
 // ImportItem is a booking as another system knows it. OrderReference is required: together with the event, it
 // identifies a booking that was already imported.
 type ImportItem struct {
-	EventID   string
-	SeatIDs   []string
-	Areas     []AreaRequest
+	EventID string
+	SeatIDs []string
+	Areas   []AreaRequest
+	// Through makes the booking a span from EventID through this event. Without LaterNights, all its events have the places above.
+	Through string
+	// LaterNights lists the booking's other events with their places, for a stay that has gaps or changes rooms. They must be in one
+	// series with EventID, and include Through if that is another event. Without Through, the booking is no span.
+	LaterNights []ImportNight
+
 	HolderID  string    // empty: the e-mail address or, without one, the order reference
 	BookedAt  time.Time // zero: now
 	Amount    *Money    // what was paid there; nil: nothing is known
@@ -61,9 +64,17 @@ type ImportItem struct {
 	OrderDetails
 }
 
+// ImportNight is what an ImportItem has in one of its further events.
+type ImportNight struct {
+	EventID string        `json:"event_id"`
+	SeatIDs []string      `json:"seat_ids,omitempty"`
+	Areas   []AreaRequest `json:"areas,omitempty"`
+}
+
 // ImportTicket is what another system knows about one ticket of an ImportItem.
 type ImportTicket struct {
-	SeatID     string // one of ImportItem.SeatIDs; empty for a place in an area
+	EventID    string // one of the item's events; empty: the ticket is repeated, with its Amount, on each event that has its place
+	SeatID     string // one of the item's seats; empty for a place in an area
 	AreaID     string // each ImportTicket with an AreaID is the next place in that area
 	TicketType string // need not be one of the event's types
 	Name       string // the attendee's
@@ -89,15 +100,15 @@ type ImportResult struct {
 	Warning   string // set if a new booking's currency is not its event's, or if its e-mail address is invalid and was left out
 }
 
-// ImportBookings imports bookings from another system, and returns one result for each, in order. Each succeeds or
-// fails independently, regardless of the event's limits and sale period. Items that were already imported are left
-// unchanged, so an import can be retried after any error.
+// ImportBookings imports bookings from another system, and returns one result for each, in order. Items with the same
+// OrderReference are one order, which is imported whole or not at all, regardless of its events' limits and sale periods.
+// Items that were already imported are left unchanged, so an import can be retried after any error.
 //
 // Usher did not collect the payments for these bookings and cannot refund them: their ledgers say what the other system owes.
 // They appear in the feed as booking.imported. Imports are throttled to give claims priority.
 //
-// The returned error applies to the whole call: *InvalidError for their number, consensus errors. Items before it may
-// have been imported.
+// The returned error applies to the whole call: *InvalidError for their number, consensus errors. Some items may
+// have been imported, even a part of an order, which a retry completes.
 func (eng *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]ImportResult, error) {
 	e := instanceOf(eng)
 	if err := e.check(ctx); err != nil {
@@ -107,36 +118,31 @@ func (eng *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]Impor
 		return nil, input.Invalid("items", "%d bookings, 1 to %d are allowed", len(r.Items), MaxImport)
 	}
 
-	// Check and convert each item, and put it into a batch. An error that is not the item's fault ends the call.
-	m := importer{e: e, results: make([]ImportResult, len(r.Items)), seen: make(map[[2]string]int), events: make(map[string]*catalog.Event)}
-	m.planned = make(map[plannedPlace]uint32)
-	for i := range r.Items {
-		ref, b, err := m.prepare(ctx, i, &r.Items[i])
-		switch {
-		case err == nil:
-			b.Override = r.Override && ref.Settings.Guarantees()
-			m.add(ref, i, b)
-		case endsImport(ctx, err):
+	// Check and convert each item. An error that is not the item's fault ends the call.
+	m := newImporter(e, &r)
+	for i := range m.items {
+		item := &m.items[i]
+		err := m.prepare(ctx, item)
+		if err != nil && endsImport(ctx, err) {
 			return nil, err
-		default:
-			m.results[i] = m.rejected(ctx, &r.Items[i], err)
+		}
+		if err != nil {
+			item.result = m.rejected(ctx, item, err)
 		}
 	}
 
-	// Import the batches, or only try them.
-	for done, b := range m.batches {
-		var err error
-		if r.DryRun {
-			err = m.dryRun(ctx, b)
-		} else {
-			err = replicas.AfterSteps(done, m.run(ctx, b)) // After the first batch, an error says that the call may have had an effect.
-		}
-		if err != nil {
-			return nil, err
-		}
-		m.warn(b, r.Items, e.overrideWarnings(ctx, b.ref.ID, r.Override && !r.DryRun))
+	// Import the orders, or only try them.
+	orders := m.orders()
+	var err error
+	if r.DryRun {
+		err = m.dryRun(ctx, orders)
+	} else {
+		err = m.run(ctx, orders)
 	}
-	return m.results, nil
+	if err != nil {
+		return nil, err
+	}
+	return m.results(ctx), nil
 }
 
 // endsImport reports whether the error of an item is not its own fault: the cluster is unavailable, or the caller has given up.
@@ -148,113 +154,157 @@ func endsImport(ctx context.Context, err error) bool {
 // importer is the state of one call of ImportBookings.
 type importer struct {
 	e       *instance
-	results []ImportResult            // one for each item of the request
-	batches []*importBatch            // the valid items
-	seen    map[[2]string]int         // the index of each item so far, by event id and order reference
-	events  map[string]*catalog.Event // by id, as their leaders had them when the import began
-	planned map[plannedPlace]uint32   // how many tickets the earlier items of a dry run would have taken
+	request *ImportRequest
+	items   []importing // one for each item of the request
+
+	seen     map[[2]string]int         // the index of each item so far, by event id and order reference
+	events   map[string]*catalog.Event // by id, as their leaders had them when the import began
+	caughtUp map[int]bool              // the groups that m.event has caught up with
+	series   map[catalog.Series]*boxoffice.OrderSeen
+	before   map[string]map[string]boxoffice.OrderAt // by event id: the result of Office.ImportedBefore
+	planned  map[plannedPlace]uint32                 // how many tickets the orders that were predicted so far would take
+	commits  int                                     // how many commands were proposed
 }
 
-// plannedPlace identifies a seat or a standing area of an event, by the code that boxoffice.TicketPlace returns.
-type plannedPlace struct {
-	eventID string
-	place   uint32
+// importing is an item on its way into the log.
+type importing struct {
+	*ImportItem
+	index   int              // in the request
+	nights  []*catalog.Event // in the order of their series
+	booking boxoffice.ImportedBooking
+	result  ImportResult // its Status is empty while the item is undecided
+
+	seatsUnknown bool // some of its places were not found in their charts
 }
 
-// importBatch holds items of one event that go into one command.
-type importBatch struct {
-	ref     *catalog.Event
-	indexes []int // the index of each item in the request
-	items   []boxoffice.ImportedBooking
-	size    int // of the encoded items, in bytes
+func newImporter(e *instance, r *ImportRequest) *importer {
+	m := &importer{
+		e: e, request: r, items: make([]importing, len(r.Items)),
+		seen: map[[2]string]int{}, events: map[string]*catalog.Event{}, caughtUp: map[int]bool{}, series: map[catalog.Series]*boxoffice.OrderSeen{},
+		before: map[string]map[string]boxoffice.OrderAt{}, planned: map[plannedPlace]uint32{},
+	}
+	for i := range m.items {
+		m.items[i] = importing{ImportItem: &r.Items[i], index: i}
+	}
+	return m
 }
 
-// event finds an event, and catches up with its leader once, so that a lagging node rejects no item from old state.
+// event finds an event. It catches up with each group's leader once, so that a lagging node rejects no item from old state.
 func (m *importer) event(ctx context.Context, id string) (ref *catalog.Event, err error) {
 	ref = m.events[id]
 	if ref != nil {
 		return ref, nil
 	}
 	ref, err = m.e.catalog.Visible(ctx, id)
-	if err == nil {
+	if err == nil && m.caughtUp[ref.Group] {
+		ref, err = m.e.catalog.Local(ctx, ref)
+	} else if err == nil {
 		ref, err = m.e.catalog.Current(ctx, ref)
 	}
 	if err == nil {
+		m.caughtUp[ref.Group] = true
 		m.events[id] = ref
 	}
 	return ref, err
 }
 
+// importOrder lists the items with one order reference.
+type importOrder []*importing
+
+// orders groups the items, in the order of the request.
+func (m *importer) orders() (orders []importOrder) {
+	byReference := make(map[string]int, len(m.items))
+	for i := range m.items {
+		item := &m.items[i]
+		at, known := byReference[item.OrderReference]
+		if !known || item.OrderReference == "" {
+			at = len(orders)
+			byReference[item.OrderReference] = at
+			orders = append(orders, nil)
+		}
+		orders[at] = append(orders[at], item)
+	}
+	return orders
+}
+
+// undecided returns the items that have no result yet.
+func (o importOrder) undecided() []*importing {
+	return slices.DeleteFunc(slices.Clone(o), func(item *importing) bool { return item.result.Status != "" })
+}
+
+// failTogether reports whether an item of the order has failed, and then fails the undecided ones too.
+func (o importOrder) failTogether() bool {
+	i := slices.IndexFunc(o, func(item *importing) bool { return item.result.Status == ImportFailed })
+	if i < 0 {
+		return false
+	}
+	for _, item := range o.undecided() {
+		item.fail(input.Invalid("order_reference", "is imported whole or not at all, and its booking for %s has failed", o[i].EventID))
+	}
+	return true
+}
+
+func (item *importing) fail(err error) { item.result = ImportResult{Status: ImportFailed, Err: err} }
+
 // rejected returns the result of an item that prepare has rejected. The item may have been imported successfully before, and fail now
 // only because its event was cancelled, or its seats were renamed or removed. Its status is then ImportKnown, and not ImportFailed.
-func (m *importer) rejected(ctx context.Context, it *ImportItem, cause error) ImportResult {
+func (m *importer) rejected(ctx context.Context, item *importing, cause error) ImportResult {
 	result := ImportResult{Status: ImportFailed, Err: cause}
-	ref := m.events[it.EventID]
-	if ref == nil {
+	if item.nights == nil {
 		return result
 	}
 
-	// An item that was imported before can be rejected only because its event is cancelled, or its seats are gone from the chart.
-	seats, resolveErr := resolvePlaces(ref, it.SeatIDs, it.Areas)
-	chartReplaced := ref.Chart.Shown() != ref.Chart // The two differ only after the event has moved to another chart.
-	notInChart := errors.Is(resolveErr, ErrUnknownSeat) || errors.Is(resolveErr, ErrUnknownArea)
-	seatsGone := chartReplaced && notInChart
-	mayBeKnown := seatsGone || errors.Is(cause, ErrEventCancelled)
-	order, err := billing.ConvertOrder(ctx, m.e.catalog, &billing.OrderDetails{OrderReference: it.OrderReference}, nil)
-	if err != nil || !mayBeKnown {
+	// An item that was imported before can be rejected only because an event is cancelled, or its seats are gone from a chart.
+	hasNewChart := func(ref *catalog.Event) bool { return ref.Chart.Shown() != ref.Chart }
+	seatsGone := item.seatsUnknown && slices.ContainsFunc(item.nights, hasNewChart)
+	order, err := billing.ConvertOrder(ctx, m.e.catalog, &billing.OrderDetails{OrderReference: item.OrderReference}, nil)
+	if err != nil || !seatsGone && !errors.Is(cause, ErrEventCancelled) {
 		return result
 	}
 
 	// Look for the earlier import. If the read fails, the item stays failed.
-	_ = txn.Local(ctx, ref, func(v txn.View) error {
-		booking, match := v.Office.Known(v.No, &boxoffice.ImportedBooking{Import: shard.Import{Seats: seats}, Order: order})
-		sameItem := seatsGone || match == boxoffice.ImportKnown // If the seats are gone, only the order reference can be compared.
-		if booking != 0 && sameItem {
-			result = ImportResult{Status: ImportKnown, BookingID: v.BookingID(booking)}
+	item.booking.Order = order
+	_ = txn.Local(ctx, item.nights[0], func(v txn.View) error {
+		known := v.Office.Known(v.No, &item.booking)
+		if known.Booking == 0 {
+			return nil
+		}
+		// If the seats are gone, only the order reference can be compared.
+		if seatsGone || v.Office.CompareImport(known, v.No, &item.booking) == boxoffice.ImportKnown {
+			result = ImportResult{Status: ImportKnown, BookingID: item.bookingID(known)}
 		}
 		return nil
 	})
 	return result
 }
 
-// add adds an item to the last batch of its event, or to a new one.
-func (m *importer) add(ref *catalog.Event, i int, b *boxoffice.ImportedBooking) {
-	size := len(fields.Append(nil, &boxoffice.ImportBookings{Items: []boxoffice.ImportedBooking{*b}}))
-	var batch *importBatch
-	for _, known := range m.batches {
-		if known.ref.ID == ref.ID {
-			batch = known
-		}
-	}
-	if batch == nil || len(batch.items) == boxoffice.MaxImport || batch.size+size > importBytes {
-		batch = &importBatch{ref: ref}
-		m.batches = append(m.batches, batch)
-	}
-	batch.indexes = append(batch.indexes, i)
-	batch.items = append(batch.items, *b)
-	batch.size += size
-}
-
-// warn sets the warnings for the new bookings of a batch. items are the items of the whole request, and ofEvent are warnings that
-// apply to every booking of the batch.
-func (m *importer) warn(b *importBatch, items []ImportItem, ofEvent []chart.Problem) {
-	own := b.ref.Prices.Currency
-	for i, index := range b.indexes {
-		r := &m.results[index]
-		currency := string(b.items[i].Sale.Currency[:])
-		if r.Status != ImportDone && r.Status != ImportValid {
+// results returns the result of each item, with the warnings for the new bookings.
+func (m *importer) results(ctx context.Context) []ImportResult {
+	overridden := make(map[string][]chart.Problem) // by event id
+	results := make([]ImportResult, len(m.items))
+	for i := range m.items {
+		item := &m.items[i]
+		results[i] = item.result
+		if item.result.Status != ImportDone && item.result.Status != ImportValid {
 			continue
 		}
 		var warnings []string
-		if own != "" && payment.IsCurrency(currency) && currency != own {
+		own := item.nights[0].Prices.Currency
+		if currency := string(item.booking.Sale.Currency[:]); own != "" && payment.IsCurrency(currency) && currency != own {
 			warnings = append(warnings, fmt.Sprintf("the order is in %s, but the event's currency is %s: the amount is not converted", currency, own))
 		}
-		if items[index].hasInvalidEmail() {
+		if item.hasInvalidEmail() {
 			warnings = append(warnings, "its email is not an e-mail address: the order is imported without one")
 		}
-		for _, w := range ofEvent {
-			warnings = append(warnings, w.Problem)
+		for _, ref := range item.nights {
+			if _, known := overridden[ref.ID]; !known {
+				overridden[ref.ID] = m.e.overrideWarnings(ctx, ref.ID, m.request.Override && !m.request.DryRun)
+			}
+			for _, w := range overridden[ref.ID] {
+				warnings = append(warnings, w.Problem)
+			}
 		}
-		r.Warning = strings.Join(warnings, "; ")
+		results[i].Warning = strings.Join(slices.Compact(warnings), "; ")
 	}
+	return results
 }

@@ -65,7 +65,7 @@ func TestOutcomeOfAnImportThatFailsHalfway(t *testing.T) {
 	var groups []int
 	for i := range 3 {
 		event := eventOn(t, e, fmt.Sprint("hall", i), smallChart(1))
-		items = append(items, engine.ImportItem{EventID: event, SeatIDs: []string{"A-1"}, OrderDetails: engine.OrderDetails{OrderReference: "1"}})
+		items = append(items, engine.ImportItem{EventID: event, SeatIDs: []string{"A-1"}, OrderReference: fmt.Sprint(i)})
 		groups = append(groups, must(e.Parts().Catalog.Event(ctx, event))(t).Group)
 	}
 	if groups[1] == groups[0] || groups[1] == groups[2] {

@@ -142,6 +142,10 @@ var encodings = []struct {
 	{&PayOrder{Order: Order{BuyerName: "b", Terms: []string{"/t"}}, CopiedFrom: "h"}, "00000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000016201022f7400000168"},
 	{&ChangeOrder{Change: OrderChange{SetBuyerName: true, Order: Order{BuyerName: "b"}}}, "00000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000010162"},
 	{&ImportBookings{Event: 1, Items: []ImportedBooking{{Seats: []uint32{2, 3}, Holder: []byte("h"), Sale: inventory.Sale{Amount: 4, Currency: [3]byte{'E', 'U', 'R'}, Payment: []byte("p")}, BookedAt: 5, Order: Order{Reference: "r"}}}}, "010102020301680a0845555201700172"},
+	{&ImportBookings{Event: 1, Firsts: []uint32{2}, Items: []ImportedBooking{{
+		Seats: []uint32{2}, Later: []shard.ImportPart{{Event: 3, Seats: []uint32{4}, Amount: 5}}, Fees: 6, LaterPlaces: [][]Place{{{Seat: 4, Amount: 5}}},
+		Span: true, Seen: &OrderSeen{Events: 7}, Step: ImportReserve, Reserved: 8,
+	}}}, "01010102000000000000000000000000000000000001020108010301040a0101040a00000c010107"},
 }
 
 func TestEncodingsDoNotChange(t *testing.T) {

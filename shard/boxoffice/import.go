@@ -11,17 +11,22 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file imports bookings from another ticketing system. Each item of the command succeeds or fails on its own, and an item that
-// was imported before is recognized by its order's reference. Lists of seats hold seat numbers, and one code for each standing area.
-
 // MaxImport is how many bookings a command may import. Each takes about as long as a claim of the same seats.
 const MaxImport = shard.MaxItems
 
+// ImportedStaysVersion is the cluster version in which an import can have several events, and can reserve seats.
+const ImportedStaysVersion = 19
+
+// reservedFor is how many milliseconds the seats of an ImportReserve stay held if no later step comes.
+const reservedFor = 60_000
+
 // ImportBookings stores bookings that another system has made. Usher did not take their payments, so it cannot refund
-// them.
+// them. Each item succeeds or fails on its own.
 type ImportBookings struct {
 	Event uint32
 	Items []ImportedBooking
+	// Firsts, unless empty, has the first event of each item, in place of Event.
+	Firsts []uint32
 }
 
 // ImportedBooking is a booking as the other system knows it. Order.Reference is its number in that system, by which a repeated
@@ -31,11 +36,51 @@ type ImportedBooking struct {
 	BookedAt int64 // unix ms
 	Order    Order
 	Places   []Place // what was paid for each place, ascending; empty if unknown
+
+	LaterPlaces [][]Place  // the same, for each element of Later
+	Span        bool       // the booking is a stay or a journey
+	Seen        *OrderSeen // of a span: the part of its series that it was planned from; may be nil
+
+	Step     ImportStep
+	Reserved uint32 // the hold that an ImportReserve has made for this booking, which is released first; 0 for none
 }
+
+// ImportStep says what to do with an ImportedBooking. The bookings of one order may be in several groups, so the engine reserves them
+// all before it imports any.
+type ImportStep uint8
+
+// The steps. The numbers are in the log and never change.
+const (
+	ImportBook    ImportStep = 0
+	ImportReserve ImportStep = 1 // only hold the seats
+	ImportRelease ImportStep = 2 // only release Reserved
+)
+
+// The values of Token for an item in the result of ImportBookings.
+const (
+	ImportNew   = 0
+	ImportKnown = 1 // the booking had been imported before
+	ImportOther = 2 // it had been imported before, but with other events or seats
+
+	ImportPromised = 3 // its places are promised to buyers of a waiting room; Version is then how many it could have had
+	ImportOutdated = 4 // an event has entered or left its span
+	ImportReserved = 5 // Hold is a hold, and not a booking
+)
 
 var opImportBookings = opcode.Define[ImportBookings](opcode.Op{Number: 22, Since: 8, Office: true})
 
 func (*ImportBookings) Op() *opcode.Op { return opImportBookings }
+
+// MinVersion implements opcode.Versioned.
+func (c *ImportBookings) MinVersion() uint32 {
+	isNewer := func(b ImportedBooking) bool {
+		return len(b.Later) > 0 || b.Span || b.Seen != nil || b.Step != ImportBook || b.Reserved != 0
+	}
+	if len(c.Firsts) > 0 || slices.ContainsFunc(c.Items, isNewer) {
+		return ImportedStaysVersion
+	}
+	return 0
+}
 
 // Fields encodes the command for the log, or decodes it.
 func (c *ImportBookings) Fields(f *fields.Fields) {
@@ -61,128 +106,177 @@ func (c *ImportBookings) Fields(f *fields.Fields) {
 	for i := range c.Items {
 		f.Bool(&c.Items[i].Override)
 	}
+	f.U32s(&c.Firsts, MaxImport)
+	for i := range c.Items {
+		c.Items[i].listStay(f)
+	}
+}
+
+// listStay encodes or decodes the fields that need ImportedStaysVersion.
+func (b *ImportedBooking) listStay(f *fields.Fields) {
+	fields.Enum(f, &b.Step, ImportRelease)
+	f.U32(&b.Reserved)
+	fields.List(f, &b.Later, shard.MaxItems-1, func(f *fields.Fields, part *shard.ImportPart) {
+		f.U32(&part.Event)
+		f.U32s(&part.Seats, seating.MaxSeatsPerHold)
+		f.I64(&part.Amount)
+	})
+	fields.List(f, &b.LaterPlaces, shard.MaxItems-1, listPlaces)
+	f.I64(&b.Fees)
+	f.Bool(&b.Span)
+	hasSeen := b.Seen != nil
+	f.Bool(&hasSeen)
+	if hasSeen && f.Reading() {
+		b.Seen = new(OrderSeen)
+	}
+	if hasSeen {
+		b.Seen.list(f)
+	}
+}
+
+// firstOf returns the first event of item i.
+func (c *ImportBookings) firstOf(i int) uint32 {
+	if i < len(c.Firsts) {
+		return c.Firsts[i]
+	}
+	return c.Event
 }
 
 // apply imports the items, and reports on each in one element of out.Granted. That type was made for claims, so its fields have
-// other meanings here. Hold is the booking's number, or 0 if the item was not imported. Token is ImportNew, ImportKnown, ImportOther
-// or ImportPromised. The seats that were already taken are in out.Conflicts.
+// other meanings here. Hold is the booking's number in Event, or 0 if the item was refused by Event. Token is one of ImportNew and
+// the constants after it. The seats that were already taken are in out.Conflicts.
 func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
-	if o.find(c.Event, out) == nil {
+	if out.Err = c.check(o); out.Err != nil {
 		return
 	}
-	if o.IsCancelled(c.Event) {
-		out.Err = ErrEventCancelled
-		return
-	}
-
-	// Validate all items before importing any.
-	for i := range c.Items {
-		if !c.Items[i].isWellFormed() {
-			out.Err = inventory.ErrBadRequest
-			return
-		}
-	}
-
-	// Import each item that is not known yet. An item whose seats are unavailable does not stop the others.
 	granted := make([]inventory.Granted, len(c.Items))
 	for i := range c.Items {
-		item := &c.Items[i]
-		report := &granted[i]
-		report.Event = c.Event
-		report.Hold, report.Token = o.Known(c.Event, item)
-		if report.Hold != 0 {
-			continue
-		}
 		firstConflict := len(out.Conflicts)
-		booking, err := o.seats.Import(now, c.Event, &item.Import, out)
-		switch {
-		case errors.Is(err, inventory.ErrSeatsUnavailable):
-			// Label the new conflicts with the index of their item.
-			for at := firstConflict; at < len(out.Conflicts); at++ {
-				out.Conflicts[at].Item = uint16(i)
-			}
-		case errors.Is(err, inventory.ErrPromised):
-			report.Token = ImportPromised
-			report.Version = uint64(out.Count)
-		case err != nil:
-			out.Err = err // the later items fail too; a retried import resumes here
-			return
-		default:
-			report.Hold = booking
-			o.write(c.Event).orders.store(o.gen, orderRecord{Booking: booking, Order: item.Order.acceptedAt(item.BookedAt), Imported: true, BookedAt: item.BookedAt})
-			if len(item.Places) > 0 {
-				o.write(c.Event).paid.setPlaces(o.gen, booking, item.Places)
-			}
+		granted[i], out.Err = o.importOne(now, c.firstOf(i), c.Items[i], out)
+		if out.Err != nil {
+			return // the later items fail too; a retried import resumes here
+		}
+		for at := firstConflict; at < len(out.Conflicts); at++ {
+			out.Conflicts[at].Item = uint16(i)
 		}
 	}
 	out.Granted = granted
 	out.Version = o.seats.Event(c.Event).Version()
 }
 
-// isWellFormed reports whether the item has an order with a reference, and whether its order, its sale and its places are valid.
-func (b *ImportedBooking) isWellFormed() bool {
-	hasValidOrder := b.Order.Reference != "" && b.Order.Fits()
-	return hasValidOrder && b.Valid() && b.placesFit()
+// check validates all items and their events, before any is imported.
+func (c *ImportBookings) check(o *Office) error {
+	events := []uint32{c.Event}
+	for i := range c.Items {
+		for _, part := range c.Items[i].Parts(c.firstOf(i)) {
+			events = append(events, part.Event)
+		}
+	}
+	for _, event := range events {
+		if o.seats.Live(event) == nil {
+			return shard.ErrUnknownEvent
+		}
+		if o.IsCancelled(event) {
+			return ErrEventCancelled
+		}
+	}
+	for i := range c.Items {
+		if !c.Items[i].isWellFormed(c.firstOf(i)) {
+			return inventory.ErrBadRequest
+		}
+	}
+	return nil
 }
 
-// placesFit reports whether b.Places is empty, or lists exactly the booking's places with amounts that add up to at most the
-// booking's amount.
-func (b *ImportedBooking) placesFit() bool {
-	left := b.Sale.Amount
-	for _, p := range b.Places {
-		left -= p.Amount
-		if p.Amount < 0 || left < 0 {
+// importOne takes the step of one item, and returns its element of out.Granted. A refusal of the item is no error.
+func (o *Office) importOne(now int64, first uint32, b ImportedBooking, out *shard.Result) (inventory.Granted, error) {
+	// A reserved booking has passed the checks, and the rest of its order may be imported already.
+	if b.Reserved != 0 && o.seats.ReleaseImport(now, first, b.Reserved) {
+		b.Override = true
+		b.Seen = nil
+	}
+	if b.Step == ImportRelease {
+		return inventory.Granted{Event: first}, nil
+	}
+	if known := o.Known(first, &b); known.Booking != 0 {
+		return inventory.Granted{Event: known.Event, Hold: known.Booking, Token: o.CompareImport(known, first, &b)}, nil
+	}
+	if b.Seen.isOutdated(o) {
+		return inventory.Granted{Event: first, Token: ImportOutdated}, nil
+	}
+
+	// Every booking needs a hold.
+	ttl := int64(inventory.MinTTL)
+	if b.Step == ImportReserve {
+		ttl = reservedFor
+	}
+	holds, err := o.seats.HoldImport(now, first, &b.Import, ttl, out)
+	switch {
+	case errors.Is(err, inventory.ErrSeatsUnavailable):
+		return inventory.Granted{Event: out.Event, Version: o.seats.Event(out.Event).Version()}, nil
+	case errors.Is(err, inventory.ErrPromised):
+		return inventory.Granted{Event: out.Event, Token: ImportPromised, Version: uint64(out.Count)}, nil
+	case err != nil:
+		return inventory.Granted{}, err
+	}
+	if b.Span {
+		o.noteImportedSpan(now, holds)
+	}
+	if b.Step == ImportReserve {
+		return inventory.Granted{Event: first, Hold: holds[0].Hold, Token: ImportReserved}, nil
+	}
+
+	booking := o.seats.SellImport(now, first, holds[0].Hold, &b.Import)
+	o.write(first).orders.store(o.gen, orderRecord{Booking: booking, Order: b.Order.acceptedAt(b.BookedAt), Imported: true, BookedAt: b.BookedAt})
+	o.setImportedPlaces(first, booking, b.Places)
+	for i, places := range b.LaterPlaces {
+		record := o.seats.BundleOf(first, booking).Parts[1+i]
+		o.setImportedPlaces(record.Event, record.Booking, places)
+	}
+	return inventory.Granted{Event: first, Hold: booking}, nil
+}
+
+// noteImportedSpan gives new holds the terms of a span that is sold.
+func (o *Office) noteImportedSpan(now int64, holds []inventory.Granted) {
+	var terms Terms
+	for i, hold := range holds {
+		terms.Events = append(terms.Events, EventTerms{Event: hold.Event, Package: PlainSpanShare(i == 0)})
+	}
+	var claimed shard.Result
+	claimed.Reset(now)
+	claimed.Event = holds[0].Event
+	claimed.Number = holds[0].Hold
+	claimed.Granted = holds
+	o.NoteTerms(&terms, &claimed)
+}
+
+func (o *Office) setImportedPlaces(event, booking uint32, places []Place) {
+	if len(places) > 0 {
+		o.write(event).paid.setPlaces(o.gen, booking, places)
+	}
+}
+
+// isWellFormed reports whether the item has an order with a reference, and whether its order, its sale and its places are valid.
+func (b *ImportedBooking) isWellFormed(first uint32) bool {
+	if len(b.LaterPlaces) != len(b.Later) {
+		return false
+	}
+	for i, part := range b.Later {
+		if !placesFit(b.LaterPlaces[i], part.Seats, part.Amount) {
 			return false
 		}
 	}
-	return len(b.Places) == 0 || slices.Equal(SeatsOf(b.Places), b.Seats)
+	hasValidOrder := b.Order.Reference != "" && b.Order.Fits()
+	return hasValidOrder && b.Valid(first) && placesFit(b.Places, b.Seats, b.Sale.Amount-b.Fees)
 }
 
-// The values of Token for an item in the result of ImportBookings.
-const (
-	ImportNew   = 0
-	ImportKnown = 1 // the booking had been imported before
-	ImportOther = 2 // it had been imported before, but with other seats
-
-	ImportPromised = 3 // its places are promised to buyers of a waiting room; Version is then how many it could have had
-)
-
-// importedOther reports whether a booking is unchanged since its import, and has other seats than b. Read-only.
-func (o *Office) importedOther(booking, event uint32, b *ImportedBooking) bool {
-	e := o.seats.Event(event)
-	return e.Booking(booking).Kind == inventory.ChangeImported && !slices.Equal(e.BookingSeats(booking), b.Seats)
-}
-
-// Known returns the booking that was imported with b's Order.Reference, or 0. what is ImportNew, ImportKnown or ImportOther.
-// Read-only.
-func (o *Office) Known(event uint32, b *ImportedBooking) (booking uint32, what uint64) {
-	booking = o.read(event).orders.imported(b.Order.Reference)
-	if booking == 0 {
-		return 0, ImportNew
-	}
-	if o.importedOther(booking, event, b) {
-		return booking, ImportOther
-	}
-	return booking, ImportKnown
-}
-
-// imported returns the booking that was imported with this reference, or 0 if there is none. It takes the candidates from the search
-// index, which holds hashes of normalized texts, and compares their references exactly.
-func (s *orders) imported(reference string) uint32 {
-	needs := []anyOf{{newWord(ofReference, joined(reference))}}
-	inMemory := s.words.rarest(needs)
-	for after := uint32(0); after < s.lastImported; {
-		booking, mayMatch := s.words.next(needs, inMemory, after)
-		if booking == 0 {
-			break
-		}
-		after = booking
-		if !mayMatch {
-			continue
-		}
-		if r := s.of(booking); r.Imported && r.Order.Reference == reference {
-			return booking
+// placesFit reports whether places is empty, or lists exactly these seats with amounts that add up to at most amount.
+func placesFit(places []Place, seats []uint32, amount int64) bool {
+	for _, p := range places {
+		amount -= p.Amount
+		if p.Amount < 0 || amount < 0 {
+			return false
 		}
 	}
-	return 0
+	return len(places) == 0 || slices.Equal(SeatsOf(places), seats)
 }

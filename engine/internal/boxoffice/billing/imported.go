@@ -2,6 +2,7 @@ package billing
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
@@ -11,71 +12,116 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file converts the tickets of a booking that is imported from another ticketing system. A "code" identifies one place: a seat,
-// or one unit of a standing area.
-
 // ImportedTicket is what the other system knows about one ticket. It has the same fields as engine.ImportTicket.
 type ImportedTicket struct {
-	SeatID, AreaID, TicketType, Name string
-	Amount                           *payment.Money
+	EventID, SeatID, AreaID, TicketType, Name string
+	Amount                                    *payment.Money
 }
 
-// ImportTickets adds the types, names and amounts of the tickets to booking, whose Seats and Order must be set. total is the amount of the
-// whole booking, or nil if that is unknown. It returns total, or else the sum of the tickets' amounts.
-func ImportTickets(event *catalog.Event, tickets []ImportedTicket, total *payment.Money, booking *boxoffice.ImportedBooking) (*payment.Money, error) {
-	if len(tickets) == 0 && total == nil {
-		return nil, nil
-	}
-	codes := eachPlace(booking.Seats)
-	booking.Places = make([]boxoffice.Place, len(codes))
-	hasTicket := make([]bool, len(codes))
-	priced := make([]bool, len(codes))
-	var sum payment.Money
-	if total != nil {
-		sum.Currency = total.Currency
-	}
+// importedPlaces lists the places of an imported booking, night by night.
+type importedPlaces struct {
+	nights            []*catalog.Event
+	starts            []int // the index of each night's first place, and then the number of places
+	places            []boxoffice.Place
+	hasTicket, priced []bool        // by place
+	sum               payment.Money // of the priced places
+}
 
-	// Match each ticket with a place, and copy its type, name and amount.
-	for n, ticket := range tickets {
-		field := fmt.Sprintf("tickets[%d]", n)
-		i := ticket.find(event, codes, hasTicket)
-		switch {
-		case i < 0:
-			return nil, input.Invalid(field, "must have the seat_id or the area_id of one of the item's places that no other ticket has")
-		case !input.Printable(ticket.TicketType, boxoffice.MaxTypeName):
-			return nil, input.Invalid(field+".ticket_type", "is longer than %d bytes, or has characters that cannot be printed", boxoffice.MaxTypeName)
-		}
-		hasTicket[i] = true
-		booking.Places[i].Type = input.NFC(ticket.TicketType)
-		if err := setName(&booking.Order, field+".name", codes[i], ticket.Name); err != nil {
-			return nil, err
-		}
-		if amount := ticket.Amount; amount != nil {
-			if err := checkImportedAmount(field+".amount", *amount, sum.Currency); err != nil {
-				return nil, err
-			}
-			priced[i] = true
-			sum = payment.Money{Amount: sum.Amount + amount.Amount, Currency: amount.Currency}
-			booking.Places[i].Amount = amount.Amount
-		}
+// ImportTickets adds the types, names and amounts of the tickets to booking, whose seats and Order must be set. nights are its events.
+// total is the amount of the whole booking; if it is nil, the sum of the tickets' amounts counts.
+func ImportTickets(nights []*catalog.Event, tickets []ImportedTicket, total *payment.Money, booking *boxoffice.ImportedBooking) error {
+	if len(tickets) == 0 && total == nil {
+		return nil
 	}
-	if total == nil && sum.Currency != "" {
-		total = &sum
+	all := importedPlaces{nights: nights, starts: []int{0}}
+	for _, part := range booking.Parts(nights[0].No) {
+		for _, code := range eachPlace(part.Seats) {
+			all.places = append(all.places, boxoffice.Place{Seat: code})
+		}
+		all.starts = append(all.starts, len(all.places))
+	}
+	all.hasTicket = make([]bool, len(all.places))
+	all.priced = make([]bool, len(all.places))
+	if total != nil {
+		all.sum.Currency = total.Currency
+	}
+	for n := range tickets {
+		if err := all.describe(fmt.Sprintf("tickets[%d]", n), &tickets[n], &booking.Order); err != nil {
+			return err
+		}
 	}
 
 	// The places without an amount share the rest of the total evenly.
-	var rest int64
-	if total != nil {
-		rest = total.Amount - sum.Amount
-		if rest < 0 {
-			return nil, input.Invalid("amount", "%v is less than the %v of its tickets", *total, sum)
+	if total == nil {
+		total = &all.sum
+	}
+	rest := total.Amount - all.sum.Amount
+	if rest < 0 {
+		return input.Invalid("amount", "%v is less than the %v of its tickets", *total, all.sum)
+	}
+	shareEvenly(all.places, all.priced, rest, total.Currency)
+
+	// Each later night has the amount of its places, and the first has all else.
+	copy(booking.Sale.Currency[:], total.Currency)
+	booking.Sale.Amount = total.Amount
+	booking.Places = all.of(0)
+	for i := range booking.Later {
+		booking.LaterPlaces[i] = all.of(1 + i)
+		booking.Later[i].Amount = paidFor(all.of(1 + i))
+		booking.Sale.Amount -= booking.Later[i].Amount
+	}
+	if len(booking.Later) > 0 {
+		booking.Fees = booking.Sale.Amount - paidFor(booking.Places)
+	}
+	return nil
+}
+
+func (all *importedPlaces) of(night int) []boxoffice.Place {
+	return slices.Clip(all.places[all.starts[night]:all.starts[night+1]])
+}
+
+func paidFor(places []boxoffice.Place) (sum int64) {
+	for _, p := range places {
+		sum += p.Amount
+	}
+	return sum
+}
+
+// describe copies a ticket's type, name and amount to its place: on its night, or on every night that has the place.
+func (all *importedPlaces) describe(field string, ticket *ImportedTicket, order *boxoffice.Order) error {
+	if !input.Printable(ticket.TicketType, boxoffice.MaxTypeName) {
+		return input.Invalid(field+".ticket_type", "is longer than %d bytes, or has characters that cannot be printed", boxoffice.MaxTypeName)
+	}
+	found := false
+	for night, event := range all.nights {
+		if ticket.EventID != "" && ticket.EventID != event.ID {
+			continue
+		}
+		i := ticket.find(event, all.of(night), all.hasTicket[all.starts[night]:])
+		if i < 0 {
+			continue
+		}
+		i += all.starts[night]
+		found = true
+		place := &all.places[i]
+		all.hasTicket[i] = true
+		place.Type = input.NFC(ticket.TicketType)
+		if err := setName(order, field+".name", boxoffice.SeatName{Part: uint32(night), Seat: place.Seat, Name: ticket.Name}); err != nil {
+			return err
+		}
+		if amount := ticket.Amount; amount != nil {
+			if err := checkImportedAmount(field+".amount", *amount, all.sum.Currency); err != nil {
+				return err
+			}
+			all.priced[i] = true
+			all.sum = payment.Money{Amount: all.sum.Amount + amount.Amount, Currency: amount.Currency}
+			place.Amount = amount.Amount
 		}
 	}
-	shareEvenly(booking.Places, priced, rest, sum.Currency)
-	for i, code := range codes {
-		booking.Places[i].Seat = code
+	if !found {
+		return input.Invalid(field, "must have the seat_id or the area_id of one of the item's places that no other ticket has")
 	}
-	return total, nil
+	return nil
 }
 
 // checkImportedAmount validates the amount of a ticket. currency is that of the booking, or empty if that is not known yet.
@@ -110,20 +156,20 @@ func shareEvenly(places []boxoffice.Place, priced []bool, amount int64, currency
 	}
 }
 
-// find returns the index in codes of the ticket's place, skipping the places that are marked as taken. It returns -1 if there is no
+// find returns the index in places of the ticket's place, skipping the places that are marked as taken. It returns -1 if there is no
 // such place.
-func (t *ImportedTicket) find(event *catalog.Event, codes []uint32, taken []bool) int {
+func (t *ImportedTicket) find(event *catalog.Event, places []boxoffice.Place, taken []bool) int {
 	seat, isSeat := event.Chart.Find(t.SeatID)
 	area, isArea := event.Chart.FindArea(t.AreaID)
 	if t.SeatID != "" && t.AreaID != "" {
 		return -1
 	}
-	for i, code := range codes {
+	for i, place := range places {
 		if taken[i] {
 			continue
 		}
-		areaOfCode, _, inArea := inventory.SplitCode(code)
-		matchesSeat := isSeat && code == seat
+		areaOfCode, _, inArea := inventory.SplitCode(place.Seat)
+		matchesSeat := isSeat && place.Seat == seat
 		matchesArea := isArea && inArea && int(areaOfCode) == area
 		if matchesSeat || matchesArea {
 			return i

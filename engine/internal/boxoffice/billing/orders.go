@@ -313,10 +313,9 @@ func OrderQuery(reference, email, name, metadata string) (o boxoffice.OrderQuery
 	return o, nil
 }
 
-// setName puts a name on one place of a single event's order. An empty name changes nothing.
-func setName(o *boxoffice.Order, field string, code uint32, name string) (err error) {
-	n := boxoffice.SeatName{Seat: code}
-	n.Name, err = orderText(field, name, boxoffice.MaxOrderName)
+// setName puts a name on one place of an order. An empty name changes nothing.
+func setName(o *boxoffice.Order, field string, n boxoffice.SeatName) (err error) {
+	n.Name, err = orderText(field, n.Name, boxoffice.MaxOrderName)
 	if err != nil || n.Name == "" {
 		return err
 	}
