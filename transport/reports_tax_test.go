@@ -56,7 +56,7 @@ func TestOrderSheetsShowTax(t *testing.T) {
 	t.Parallel()
 	h, booking := sellWithTwoRates(t)
 	orders := "/v1/bookings?event_id=" + testEventID + "&"
-	file := h.get(orders+"format=csv").has(",1000,4000,"+ratesCell+taxCells, ",0,5000,,,,,,\n")
+	file := h.get(orders+"format=csv").has(",1000,4000,"+ratesCell+taxCells, ",0,5000,,,,,,,,\n")
 	h.get(orders+readableCSV).has(readableTaxCells+"\n", ",0.00,50.00,,,,\n")
 
 	other := h.event("2030-06-01", "")

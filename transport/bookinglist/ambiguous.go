@@ -31,6 +31,9 @@ func (r *reader) pricesAreForEach() bool {
 		r.Warn(c.row, "column %s was read as the price of each ticket, as the other lines suggest", spreadsheet.Quote(header))
 	case found.isClear():
 		r.Warn(c.row, "column %s was read as %s, as the other lines suggest", spreadsheet.Quote(header), ofLine)
+	case !ok && r.nights == byDates:
+		r.Ask(c.row, "column", header, "column %s may be the price of one place for one night, or of the whole line. Choose %s for one night, or %s for all",
+			spreadsheet.Quote(header), spreadsheet.Choice("unit_price"), spreadsheet.Choice("price"))
 	case !ok:
 		r.Ask(c.row, "column", header, "column %s may be the price of each of the %d tickets, or of all together. Choose %s for each, or %s for all",
 			spreadsheet.Quote(header), c.count, spreadsheet.Choice("unit_price"), spreadsheet.Choice("price"))

@@ -19,6 +19,15 @@ const (
 	colEvent
 	colEventDate
 	colEventTime
+	colArrival
+	colDeparture
+	colThrough // the last night, as a date or an event's id
+	colNights
+	colExportedNights // in Usher's own export: how many nights the line's booking has, if that is a stay
+	colFrom           // the stop at which a journey begins
+	colTo
+	colRoom  // a seat, or a unit of an area
+	colRooms // how many
 	colSeat
 	colSection
 	colRow
@@ -63,26 +72,47 @@ var fields = [columns]spreadsheet.Field{
 	colOrder: {Name: "order_reference", Twice: spreadsheet.Prefer, EvenEmpty: true, Words: "order, order id, order no, order number, order code, order ref, booking, booking id, booking no, " +
 		"booking number, booking ref, booking reference, reference, reservation number, confirmation number, confirmation code, Bestellung, Bestellnummer, Bestell-Nr, Auftragsnummer, " +
 		"Buchungsnummer, Bestellcode, commande, numéro de commande, n° de commande, réservation, pedido, número de pedido, n° de pedido, reserva, " +
-		"order num, order nr, booking num, booking code, reservation id, reservation code"},
+		"order num, order nr, booking num, booking code, reservation id, reservation code, reservation no, confirmation no, book number, Reservierung, Reservierungsnummer, " +
+		"Reservierungs-Nr, Buchungs-Nr, Buchung, Bestätigungscode, numéro de réservation, n° de réservation, code de confirmation, número de reserva, n° de reserva, código de confirmación, localizador"},
 	colEvent: {Name: "event_id", Twice: spreadsheet.Join, Words: "event, event name, event title, event slug, show, show name, performance, performance id, performance name, Veranstaltung, " +
 		"Veranstaltungstitel, Veranstaltungskürzel, Vorstellung, Termin, événement, spectacle, séance, evento, función"},
 	colEventDate: {Name: "event_date", Twice: spreadsheet.Prefer, Words: "event start date, event start, date attending, performance date, show date, start date, Veranstaltungsdatum, " +
 		"Vorstellungsdatum, Veranstaltungsbeginn, Beginn, Startdatum, date de l'événement, date du spectacle, fecha del evento"},
 	colEventTime: {Name: "event_time", Twice: spreadsheet.Prefer, Words: "event start time, show time, performance time, start time"},
-	colSeat:      {Name: "seat_id", Twice: spreadsheet.Agree, EvenEmpty: true, Words: "seat_ids, seat guid, seats, seat code, seat key, Sitz-ID, Platz-ID, Sitzplatz-ID, Sitzplätze, Plätze, places, asientos"},
+	colArrival: {Name: "arrival", Twice: spreadsheet.Agree, Words: "arrival date, date of arrival, arrival day, arrive, arrives, arriving, first night, Anreise, Anreisedatum, Anreisetag, Ankunft, Ankunftsdatum, " +
+		"erste Nacht, arrivée, date d'arrivée, jour d'arrivée, première nuit, llegada, fecha de llegada, día de llegada, fecha de entrada, primera noche",
+		Weak: "check-in, check-in date, check-in day, entrada, date from, from date, date de début, fecha de inicio, fecha inicio"},
+	colDeparture: {Name: "departure", Twice: spreadsheet.Agree, Words: "departure date, date of departure, departure day, departs, departing, check-out, check-out date, check-out day, Abreise, Abreisedatum, " +
+		"Abreisetag, départ, date de départ, jour de départ, salida, fecha de salida, día de salida",
+		Weak: "end date, end, until, date to, to date, Enddatum, Ende, date de fin, fin, fecha de fin, fecha fin, fecha de finalización"},
+	colThrough: {Name: "through", Twice: spreadsheet.Agree, Words: "last night, letzte Nacht, dernière nuit, última noche"},
+	colNights: {Name: "nights", Twice: spreadsheet.Agree, Words: "number of nights, no of nights, num nights, # of nights, total nights, night count, nights stayed, length of stay, LOS, Nächte, Naechte, " +
+		"Anzahl Nächte, Anzahl der Nächte, Übernachtungen, Anzahl Übernachtungen, nuits, nuitées, nombre de nuits, nb nuits, nb de nuits, noches, número de noches, n° de noches"},
+	colExportedNights: {Name: "exported_nights", EvenEmpty: true},
+	colFrom: {Name: "from_stop", Twice: spreadsheet.Agree, Weak: "origin, origine, origen", Words: "from, from station, origin stop, origin station, departure stop, departure station, boarding stop, boarding point, " +
+		"von, ab, Einstieg, Abfahrtsort, Starthaltestelle, Startbahnhof, de, du, gare de départ, arrêt de départ, lieu de départ, desde, parada de origen, estación de origen"},
+	colTo: {Name: "to_stop", Twice: spreadsheet.Agree, Words: "to, destination, to station, destination stop, destination station, arrival stop, arrival station, alighting stop, drop-off point, " +
+		"nach, bis, Ziel, Ausstieg, Zielort, Ankunftsort, Zielhaltestelle, Zielbahnhof, à, au, vers, gare d'arrivée, arrêt d'arrivée, lieu d'arrivée, hasta, destino, parada de destino, estación de destino"},
+	colRoom: {Name: "room", Twice: spreadsheet.Agree, Weak: "unit, room name", Words: "room no, room number, room numbers, room nr, Zimmer, Zimmernummer, Zimmer-Nr, chambre, numéro de chambre, n° de chambre, " +
+		"habitación, número de habitación, n° de habitación"},
+	colRooms: {Name: "rooms", Twice: spreadsheet.Agree, Words: "number of rooms, no of rooms, num rooms, # of rooms, room count, total rooms, Zimmeranzahl, Anzahl Zimmer, Anzahl der Zimmer, " +
+		"chambres, nombre de chambres, nb chambres, nb de chambres, habitaciones, número de habitaciones, n° de habitaciones"},
+	colSeat: {Name: "seat_id", Twice: spreadsheet.Agree, EvenEmpty: true, Words: "seat_ids, seat guid, seats, seat code, seat key, Sitz-ID, Platz-ID, Sitzplatz-ID, Sitzplätze, Plätze, places, asientos"},
 	colSection: {Name: "section", Twice: spreadsheet.Agree, Weak: "sector, seat sector, seat block, section label, section code, block name",
 		Words: "section name, seat section, seat zone, seating location 1, block, Bereich, Sitzbereich, secteur, bloc, sección, bloque"},
 	colRow: {Name: "row", Twice: spreadsheet.Agree, Words: "row name, row no, row number, seat row, seating location 2, Reihe, Sitzreihe, rang, rangée, fila",
 		Weak: "row label, row letter, row num, row nr, row code, seat row name, seat row label, seat row no, seat row number, table, table no, table number, Tisch, mesa"},
 	colNumber: {Name: "number", Twice: spreadsheet.Agree, EvenEmpty: true, Weak: "number, seat num, seat nr, seat col, seat column, seat name, seat label, reserved seat, reserved seating, Sitzbezeichnung",
 		Words: "seat, seat no, seat number, seating location 3, Sitz, Platz, Platz-Nr, Sitzplatz, Platznummer, Sitznummer, Sitzplatznummer, siège, place, numéro de place, asiento, butaca"},
-	colArea:     {Name: "area_id", Twice: spreadsheet.Agree, EvenEmpty: true, Words: "area, standing area, Stehplatzbereich, zone, zona"},
+	colArea: {Name: "area_id", Twice: spreadsheet.Agree, EvenEmpty: true,
+		Words: "area, standing area, Stehplatzbereich, zone, zona, room type, room category, unit type, Zimmertyp, Zimmerkategorie, Zimmerart, type de chambre, tipo de habitación"},
 	colQuantity: {Name: "quantity", Twice: spreadsheet.Add, Words: "qty, ticket quantity, tickets, tickets purchased, number of tickets, no of tickets, places in area, Anzahl, Menge, quantité, cantidad"},
 	colProduct: {Name: "ticket_type", Twice: spreadsheet.Prefer, Weak: "category, price category, Kategorie, Preiskategorie, catégorie, categoría",
 		Words: "ticket class, ticket name, product, product name, item, item name, Produkt, Ticketart, Tickettyp, Kartenart, Artikel, type de billet, tarif, produit, tipo de entrada, producto"},
 	colHolder: {Name: "holder_id", Twice: spreadsheet.Prefer, Words: "holder, customer id, customer no, customer number, Kundennummer, Kunden-Nr, numéro de client, número de cliente"},
-	colName: {Name: "name", Twice: spreadsheet.Prefer, Fits: isName, Weak: "customer, customer name, buyer, buyer name, purchaser name, order name, Kunde, cliente",
-		Words: "attendee name, ticket full name, Name Teilnehmer*in, Teilnehmername, names, full name, attendee, guest name, guest, ticket holder, Gast, Besucher, Teilnehmer, nom complet, participant, nombre completo"},
+	colName: {Name: "name", Twice: spreadsheet.Prefer, Fits: isName, Weak: "customer, customer name, buyer, buyer name, purchaser name, order name, Kunde, client, cliente",
+		Words: "attendee name, ticket full name, Name Teilnehmer*in, Teilnehmername, names, full name, attendee, guest name, guest, ticket holder, Gast, Besucher, Teilnehmer, nom complet, participant, nombre completo, " +
+			"Gastname, nom du client, huésped, nombre del huésped, passenger, passenger name, Fahrgast, passager, pasajero"},
 	colFirstName: {Name: "first_name", Twice: spreadsheet.Prefer, Weak: "buyer first name, purchaser first name, customer first name",
 		Words: "attendee first name, ticket first name, attendee name: given name, given name, forename, Vorname, prénom, nombre"},
 	colLastName: {Name: "last_name", Twice: spreadsheet.Prefer, Weak: "buyer last name, buyer surname, purchaser last name, customer last name",
@@ -91,12 +121,13 @@ var fields = [columns]spreadsheet.Field{
 		"correo electrónico, attendee email, ticket email, E-Mail Teilnehmer*in"},
 	colBookedAt: {Name: "booked_at", Twice: spreadsheet.Prefer, Weak: "date, Datum, fecha",
 		Words: "booked, booking date, order date, purchase date, order completed date, order created date, ticket created date, purchased, sold, created, created at, created date, date created, " +
-			"Bestelldatum, Kaufdatum, Buchungsdatum, date de commande, date d'achat, fecha de compra"},
+			"Bestelldatum, Kaufdatum, Buchungsdatum, date de commande, date d'achat, fecha de compra, booked on, reservation date, gebucht am, date de réservation, fecha de reserva"},
 	colBookedTime: {Name: "booked_time", Twice: spreadsheet.Prefer, Words: "order time, purchase time, Bestelluhrzeit, Bestellzeit"},
 	colZone:       {Name: "timezone", Twice: spreadsheet.Agree, Words: "event timezone, Zeitzone"},
-	colUnitPrice:  {Name: "unit_price", Money: true, Twice: spreadsheet.Agree, Words: "price each, ticket price, price per ticket, Einzelpreis, prix unitaire, precio unitario"},
-	colPrice:      {Name: "price", Money: true, Twice: spreadsheet.Agree, Words: "amount, Preis, Betrag, prix, montant, precio, importe"},
-	colLineTotal:  {Name: "line_total", Money: true, Twice: spreadsheet.Agree},
+	colUnitPrice: {Name: "unit_price", Money: true, Twice: spreadsheet.Agree, Words: "price each, ticket price, price per ticket, Einzelpreis, prix unitaire, precio unitario, " +
+		"price per night, price/night, rate per night, nightly rate, nightly price, daily rate, ADR, Preis pro Nacht, Preis/Nacht, prix par nuit, prix/nuit, precio por noche, precio/noche"},
+	colPrice:     {Name: "price", Money: true, Twice: spreadsheet.Agree, Words: "amount, Preis, Betrag, prix, montant, precio, importe"},
+	colLineTotal: {Name: "line_total", Money: true, Twice: spreadsheet.Agree},
 	colTotal: {Name: "total", Money: true, Twice: spreadsheet.Agree, Fits: spreadsheet.IsAmount, Words: "order total, booking total, total amount, total price, total paid, amount paid, total gross, gross sales, paid, " +
 		"Bestellsumme, Summe, Gesamtbetrag, Gesamtpreis, Gesamtsumme, montant total, importe total"},
 	// A file does not say whether its prices include these, so they count only if they are mapped.
@@ -147,6 +178,9 @@ func header(words string) *regexp.Regexp { return regexp.MustCompile(words) }
 
 // isValid matches the headers of columns in which a yes means that a ticket is valid.
 var isValid = header(`\b(valid|active|paid|confirmed|approved|attending|gultig|bezahlt|aktiv|valide|paye|pagado)$`)
+
+// hasCents matches an amount, which could otherwise pass for a date.
+var hasCents = regexp.MustCompile(`^\D*\d+[.,]\d\d\D*$`)
 
 // statusBytesLimit is the length from which a cell is too long to be a status.
 const statusBytesLimit = 40
@@ -207,19 +241,45 @@ var risks = []spreadsheet.Risk{
 		Matters: func(cell, _ string) bool {
 			return cell != "1" && spreadsheet.IsAmount(cell) && !spreadsheet.IsBlank(cell)
 		},
-		Could: "say how many tickets there are", Fields: "quantity",
+		Unless: []int{colRoom, colRooms}, Could: "say how many tickets there are", Fields: "quantity",
+	},
+	{
+		Header: header(`\b(rooms|beds?|units|passengers|travell?ers|betten|fahrgaste|reisende|chambres|lits|passagers|voyageurs|habitaciones|camas|pasajeros|viajeros)\b|zimmer(an)?zahl`),
+		Matters: func(cell, _ string) bool {
+			return cell != "1" && spreadsheet.IsAmount(cell) && !spreadsheet.IsBlank(cell)
+		},
+		Unless: []int{colRooms}, Could: "say how many places there are", Fields: "rooms or quantity",
+	},
+	{
+		Header: header(`\b(arriv\w*|arr|depart|departs|departure|dep|check ?out|until|till|leav\w+|stay|dates|period|periode|periodo|sejour|estancia|llegada|salida|hasta|bis|nights?|nuits?|noches?)\b|` +
+			`anreise|abreise|ankunft|abfahrt|aufenthalt|zeitraum|^(start|debut|inicio|end|ende|fin)\b`),
+		Matters: func(cell, _ string) bool {
+			return likeDate.MatchString(cell) && !onlyClock.MatchString(cell) && !hasCents.MatchString(cell)
+		},
+		Could: "say when a stay or a journey begins or ends", Fields: "arrival, departure, through or event_date",
+	},
+	{
+		Header: header(`\b(nights?|days|weeks|duration|length|stay|tage|wochen|nuits?|nuitees|jours|semaines|duree|sejour|noches?|dias|semanas|duracion|estancia)\b|nacht|dauer`),
+		Matters: func(cell, _ string) bool {
+			return strings.ContainsFunc(cell, unicode.IsDigit) && !spreadsheet.IsBlank(cell)
+		},
+		Unless: endFields, Could: "say how long a stay is", Fields: "nights",
+	},
+	{
+		Header:  header(`\b(stops?|stations?|boarding|alighting|pick ?up (point|location)|drop ?off|route|journey|legs?|strecke|gare|arret|trajet|parada|estacion|trayecto|ruta)\b|haltestelle|bahnhof`),
+		Matters: spreadsheet.Varies, Could: "say which legs or which trip is meant", Fields: "from_stop, to_stop or event_id",
 	},
 	{ // These add to another quantity, so 1 matters too.
 		Header:  header(spreadsheet.KindsOfAttendees),
 		Matters: func(cell, _ string) bool { return spreadsheet.IsAmount(cell) && !spreadsheet.IsBlank(cell) },
-		Could:   "say how many tickets there are", Fields: "quantity (several such columns are added up)",
+		Unless:  []int{colRoom, colRooms}, Could: "say how many tickets there are", Fields: "quantity (several such columns are added up)",
 	},
 	{
 		Header:  header(`^(date|datum|fecha|day|tag|time|uhrzeit|night)$|^(event|show|performance|session|occurrence|occasion|screening|concert|match|venue|valid|gultig)\b|^(veranstaltung|vorstellung|termin)|time ?slot`),
 		Matters: spreadsheet.Varies, Could: "say which event is meant", Fields: "event_id, event_date or event_time",
 	},
 	{
-		Header:  header(`\b(price|amount|total|subtotal|paid|cost|value|gross|net|fees?|charges?|surcharge|discount|tax|vat|prix|montant|frais|remise|precio|importe|descuento)\b|preis|betrag|summe|gebuhr|rabatt`),
+		Header:  header(`\b(price|amount|total|subtotal|paid|cost|rate|earnings|payout|revenue|tarifa|value|gross|net|fees?|charges?|surcharge|discount|tax|vat|prix|montant|frais|remise|precio|importe|descuento)\b|preis|betrag|summe|gebuhr|rabatt`),
 		Matters: func(cell, _ string) bool { return spreadsheet.IsAmount(cell) && !spreadsheet.IsBlank(cell) },
 		Unless:  []int{colTotal, colLineTotal}, Could: "change what was paid", Fields: "line_total, total, unit_price, add_to_price or subtract_from_price",
 	},
@@ -239,7 +299,7 @@ var presets = []spreadsheet.Preset{
 			"price_text": "line_total", "price": spreadsheet.Ignore, "booking_fee": "exported_booking_fee", "metadata": "metadata_json", "payment_status": spreadsheet.Metadata, "category": spreadsheet.Metadata,
 			"paid": spreadsheet.Ignore, "refunded": spreadsheet.Ignore, "charged_back": spreadsheet.Ignore, "net": spreadsheet.Ignore, "owed": spreadsheet.Ignore, "kept": spreadsheet.Ignore, "for_resale": spreadsheet.Ignore,
 			"booked_local": spreadsheet.Ignore, "cancelled_local": spreadsheet.Ignore, "checked_in_local": spreadsheet.Ignore,
-			"transferred": spreadsheet.Ignore, "package": spreadsheet.Metadata,
+			"transferred": spreadsheet.Ignore, "package": spreadsheet.Metadata, "through": spreadsheet.Ignore, "nights": "exported_nights",
 			"price_tax": spreadsheet.Ignore, "price_without_tax": spreadsheet.Ignore, "price_tax_rates": spreadsheet.Ignore, "tax": spreadsheet.Ignore, "without_tax": spreadsheet.Ignore, "tax_rates": spreadsheet.Ignore,
 			"buyer_name": "exported_buyer_name", "booking_code": spreadsheet.Metadata, "accepted_terms": spreadsheet.Metadata, "terms_accepted_at": spreadsheet.Metadata,
 		},
@@ -250,11 +310,11 @@ var presets = []spreadsheet.Preset{
 	},
 	{ // pretix's order positions. Date is the name of a date in a series.
 		When:    []string{"Order code", "Position ID"},
-		Columns: map[string]string{"Date": "event_id"},
+		Columns: map[string]string{"Date": "event_id", "End date": spreadsheet.Metadata},
 	},
 	{ // pretix's check-in list
 		When:    []string{"Order code", "Automatically checked in"},
-		Columns: map[string]string{"Date": "event_id"},
+		Columns: map[string]string{"Date": "event_id", "End date": spreadsheet.Metadata},
 	},
 	{ // Tito. Number counts its tickets.
 		When:    []string{"Ticket Reference", "Void Status"},

@@ -98,8 +98,12 @@ func (r *reader) isAboutOrder(at int) bool {
 
 // seatKeys returns a line's seats as the file writes them, because the seats of a cancelled line need not be in the chart.
 func (r *reader) seatKeys(row spreadsheet.Row, performance string) (keys []string) {
+	performance += "\n" + r.Text(row, colArrival) + "\n" + r.Text(row, colFrom)
 	for id := range strings.FieldsFuncSeq(r.Text(row, colSeat), separatesSeats) {
 		keys = append(keys, performance+"\n"+strings.TrimSpace(id))
+	}
+	for room := range strings.FieldsFuncSeq(r.Text(row, colRoom), separatesSeats) {
+		keys = append(keys, performance+"\n"+strings.TrimSpace(room))
 	}
 	if number := r.Text(row, colNumber); number != "" {
 		keys = append(keys, strings.Join([]string{performance, r.Text(row, colSection), r.Text(row, colArea), r.Text(row, colRow), number}, "\n"))

@@ -6,6 +6,8 @@
 // answer its questions.
 //
 // columns.go has the headers of other systems. read.go walks the lines, and asks status.go, events.go, places.go,
-// attendees.go and charge.go about each. money.go then settles the amounts, which takes all lines of an order, and
+// attendees.go and charge.go about each. For stays and journeys, stay_columns.go decides what the columns mean, stays.go
+// finds the nights of a line, and bookings.go joins lines to bookings.
+// money.go then settles the amounts, which takes all lines of an order, and
 // ambiguous.go decides what an unclear column of amounts means.
 package bookinglist

@@ -44,7 +44,17 @@ type event struct {
 	currency   string // empty if it has no prices
 	zone       *time.Location
 	places     *placeIndex // finds its seats and standing areas by name
+
+	known                bool // it was looked up, and so has the fields below
+	series, venue, space string
+	startsAt             time.Time
 }
+
+// isNight reports whether an event is like the night of a hotel: one of a series, without a show time.
+func (e *event) isNight() bool { return e.series != "" && e.time == "" }
+
+// mayBeLeg reports whether an event is like the leg of a trip, or too little is known to tell.
+func (e *event) mayBeLeg() bool { return !e.known || e.time != "" }
 
 // A performance is an event as the file names it, such as "Hamlet 2 June 2030". It must be matched to one of Usher's events.
 type performance struct {
@@ -113,11 +123,18 @@ func (r *reader) matchEvents(names []string) error {
 	if err != nil {
 		return err
 	}
+	if r.nights == byStops {
+		if _, err := r.seriesOf(chosen); err != nil {
+			return err
+		}
+	}
 	sameTime := slices.DeleteFunc(slices.Clone(unmatched), func(name string) bool { return r.compareDate(r.performances[name], chosen) != accepted })
 	onlyPerformance := len(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "" })) == 1
 	for _, name := range unmatched {
 		p := r.performances[name]
 		switch v := r.compareDate(p, chosen); {
+		case r.nights == byStops && p.isOnlyTime() && r.isTimeOfLeg(p, chosen):
+			p.event = chosen
 		case v == ruledOut:
 			r.askWhichEvent(name, "is not at the time of "+chosen.id)
 		case v == unreadable:
@@ -138,6 +155,18 @@ func (r *reader) matchEvents(names []string) error {
 		}
 	}
 	return nil
+}
+
+// isOnlyTime reports whether the file names a performance by nothing but its date or time.
+func (p *performance) isOnlyTime() bool { return len(p.cells) == 1 && p.date != "" }
+
+// isTimeOfLeg reports whether some leg of a trip leaves at the time of a performance. trip is one of the legs.
+func (r *reader) isTimeOfLeg(p *performance, trip *event) bool {
+	s := r.series[trip.series]
+	return s != nil && slices.ContainsFunc(s.ids, func(id string) bool {
+		leg, err := r.event(id)
+		return err == nil && r.compareDate(p, leg) == accepted
+	})
 }
 
 // eventNamed returns the id of a performance's event, or Skip, if the user's mapping or the file gives it. Otherwise it returns "". If
@@ -263,20 +292,25 @@ func (r *reader) event(id string) (*event, error) {
 	// Look up the event with its chart or, failing that, only its seats.
 	switch {
 	case r.o.Event != nil:
-		info, seatChart, err := r.o.Event(id)
+		info, places, err := r.lookUp(id)
 		if errors.Is(err, engine.ErrUnknownEvent) && id != r.o.EventID {
 			return e, nil // the import rejects each of its bookings
 		} else if err != nil {
 			return nil, err
 		}
-		e.zone, err = time.LoadLocation(info.Timezone)
-		if err != nil {
-			return nil, fmt.Errorf("the time zone of %s: %w", id, err)
+		if r.zones[info.Timezone] == nil {
+			r.zones[info.Timezone], err = time.LoadLocation(info.Timezone)
+			if err != nil {
+				return nil, fmt.Errorf("the time zone of %s: %w", id, err)
+			}
 		}
-		if r.charts[seatChart] == nil {
-			r.charts[seatChart] = indexChart(seatChart)
-		}
-		e.places = r.charts[seatChart]
+		e.zone = r.zones[info.Timezone]
+		e.places = places
+		e.known = true
+		e.series = info.Series
+		e.venue = info.VenueID
+		e.space = info.Space
+		e.startsAt = info.StartsAt
 		e.currency = info.Currency()
 		e.date = info.EventDate
 		e.time = info.ShowTime
@@ -288,6 +322,25 @@ func (r *reader) event(id string) (*event, error) {
 		e.places = indexPlaces(seats, nil)
 	}
 	return e, nil
+}
+
+// lookUp returns an event and its places. An event that its series has listed costs no call if its chart is known.
+func (r *reader) lookUp(id string) (*engine.Event, *placeIndex, error) {
+	if info := r.listed[id]; info != nil && r.charts[info.ChartSHA256] != nil {
+		return info, r.charts[info.ChartSHA256], nil
+	}
+	info, seatChart, err := r.o.Event(id)
+	if err != nil {
+		return nil, nil, err
+	}
+	places := r.charts[info.ChartSHA256]
+	if places == nil {
+		places = indexChart(seatChart)
+	}
+	if info.ChartSHA256 != "" {
+		r.charts[info.ChartSHA256] = places
+	}
+	return &info, places, nil
 }
 
 // zoneOf returns the time zone of a line's order date: the user's, the one that the file names, or the event's.

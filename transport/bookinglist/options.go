@@ -13,7 +13,7 @@ import (
 // Options provides defaults for what a file omits, and says what it leaves unclear. The keys of its mappings are compared
 // without regard to case and spaces.
 type Options struct {
-	EventID string // for lines without an event
+	EventID string // for lines without an event; for stays and journeys, any event of their series
 	// Currency is for bare numbers, and for signs that several currencies share. If it is empty, the event's currency applies.
 	Currency string
 	// Decimal is "point" or "comma": the decimal mark of amounts. If it is empty, the file and the currency decide.
@@ -27,6 +27,8 @@ type Options struct {
 	// Event returns an event and its chart, which give the time zone and the names of seats and areas: see [EventsOf]. An error
 	// aborts the read, except for engine.ErrUnknownEvent about an event that only the file names.
 	Event func(eventID string) (engine.Event, *chart.Chart, error)
+	// Series returns the events of a series, for files of stays and journeys: see [SeriesOf]. It needs Event. An error aborts the read.
+	Series func(name string) ([]engine.Event, error)
 	// Seats is used if Event is nil. It returns the seats of an event, for lines that name section, row and number. If it is nil
 	// or returns no seats, a seat's id is these three joined by hyphens. An error aborts the read.
 	Seats func(eventID string) ([]Seat, error)
@@ -76,11 +78,12 @@ type (
 
 // Booking is a booking in a file.
 type Booking struct {
-	Where string // its first line, for messages
+	Where       string // its first line, for messages
+	TicketCount int    // on all its events
 	engine.ImportItem
 }
 
-// A List has the bookings of a file, in the order of their first lines.
+// A List has the bookings of a file, in the order of their orders' first lines. [Batch] divides them into calls.
 type List struct {
 	Bookings []Booking
 	Problems []chart.Problem // lines that could not be read; their bookings are omitted

@@ -35,11 +35,15 @@ func (r *reader) goodsOf(row spreadsheet.Row, places *placeIndex) (g goods, err 
 	if r.products[spreadsheet.Key(r.Text(row, colProduct))] == Skip {
 		return goods{area: Skip}, nil
 	}
-	g.seats, err = r.seatsOf(row, places)
-	if err == nil && g.seats == nil {
+	if r.Text(row, colRoom) != "" {
+		g, err = r.roomsOf(row, places)
+	} else {
+		g.seats, err = r.seatsOf(row, places)
+	}
+	if err == nil && g.seats == nil && g.area == "" {
 		g.area, err = r.areaOf(row, places)
 	}
-	g.count = max(1, len(g.seats))
+	g.count = max(1, len(g.seats), g.count)
 	if err != nil {
 		return g, err
 	}
@@ -48,10 +52,46 @@ func (r *reader) goodsOf(row spreadsheet.Row, places *placeIndex) (g goods, err 
 	return g, err
 }
 
-// quantity returns the sum of a line's quantity columns, 0 if they are empty or invalid.
-func (r *reader) quantity(row spreadsheet.Row) (sum int, _ error) {
-	text := r.Text(row, colQuantity)
-	for _, at := range r.All(colQuantity) {
+// roomsOf returns the rooms that a line names: seats, or units of one area.
+func (r *reader) roomsOf(row spreadsheet.Row, places *placeIndex) (g goods, _ error) {
+	for name := range strings.FieldsFuncSeq(r.Text(row, colRoom), separatesSeats) {
+		name = strings.TrimSpace(name)
+		seat, area, err := places.room(name)
+		switch {
+		case err == errNoRoom:
+			header := r.Columns[r.At(colRoom)].Header
+			return g, spreadsheet.NeedsMapping(header, "the chart has no room %s. If column %s has room types, choose %s; if it counts rooms, choose %s",
+				spreadsheet.Quote(name), spreadsheet.Quote(header), spreadsheet.Choice("area_id"), spreadsheet.Choice("rooms"))
+		case err != nil:
+			return g, err
+		case g.count > 0 && area != g.area:
+			return g, errors.New("its rooms are of different types: give each a line")
+		case g.count == engine.MaxSeatsPerHold:
+			return g, fmt.Errorf("it has more than %d rooms", engine.MaxSeatsPerHold)
+		case seat != "":
+			g.seats = append(g.seats, seat)
+		}
+		g.area = area
+		g.count++
+	}
+	return g, nil
+}
+
+// quantity returns how many places or rooms a line says that it has, 0 if it does not say.
+func (r *reader) quantity(row spreadsheet.Row) (int, error) {
+	places, placesErr := r.countIn(row, colQuantity)
+	rooms, roomsErr := r.countIn(row, colRooms)
+	if places != 0 && rooms != 0 && places != rooms {
+		header := r.Columns[r.At(colQuantity)].Header
+		return 0, spreadsheet.NeedsMapping(header, "it has %d rooms, but column %s has %d. To go by the rooms, choose %s", rooms, spreadsheet.Quote(header), places, spreadsheet.Choice(spreadsheet.Metadata))
+	}
+	return max(places, rooms), cmp.Or(placesErr, roomsErr)
+}
+
+// countIn returns the sum of a line's cells for a field, 0 if they are empty or invalid.
+func (r *reader) countIn(row spreadsheet.Row, field int) (sum int, _ error) {
+	text := r.Text(row, field)
+	for _, at := range r.All(field) {
 		if cell := spreadsheet.UnescapeFormula(row.Cell(at)); !spreadsheet.IsBlank(cell) {
 			n, ok := spreadsheet.Count(cell, engine.MaxSeatsPerHold)
 			sum += n
@@ -215,43 +255,43 @@ func (x *placeIndex) areaList() string {
 	return cmp.Or(strings.Join(ids, ", "), "none are known")
 }
 
-// addSeats adds a line's seats to its booking.
-func (r *reader) addSeats(row spreadsheet.Row, b *draft, seats []string) error {
-	name := r.name(row)
-	kind := r.ticketType(row)
-	for _, id := range seats {
-		key := [2]string{b.EventID, id}
-		if other := r.seats[key]; other != 0 {
+// addGoods adds a line's tickets for one event to its booking.
+func (r *reader) addGoods(row spreadsheet.Row, b *draft, e *event, sold goods) error {
+	ticket := engine.ImportTicket{EventID: e.id, TicketType: r.ticketType(row), Name: r.name(row)}
+	if sold.area != "" {
+		ticket.AreaID = sold.area
+		return r.addPlaces(row, b, ticket, sold.count)
+	}
+	if sold.count != len(sold.seats) {
+		b.quantity = sold.count
+		b.quantityRow = row.Number
+		b.quantityEvent = e
+	}
+	for _, id := range sold.seats {
+		key := [2]string{e.id, id}
+		if other := r.seats[key]; other != 0 && r.nights != oneEvent {
+			return fmt.Errorf("%s is also in %s, for %s", id, r.Location(other), e.id)
+		} else if other != 0 {
 			return fmt.Errorf("seat %s is also in %s", id, r.Location(other))
 		}
 		r.seats[key] = row.Number
-		b.SeatIDs = append(b.SeatIDs, id)
-		b.Tickets = append(b.Tickets, engine.ImportTicket{SeatID: id, TicketType: kind})
-		if name != "" {
-			if b.Names == nil {
-				b.Names = make(map[string]string)
-			}
-			b.Names[id] = name
-		}
+		ticket.SeatID = id
+		b.Tickets = append(b.Tickets, ticket)
 	}
 	return nil
 }
 
-// addPlaces adds a line's places in an area to its booking.
-func (r *reader) addPlaces(row spreadsheet.Row, b *draft, area string, n int) error {
+// addPlaces adds n tickets for an area to a booking.
+func (r *reader) addPlaces(row spreadsheet.Row, b *draft, ticket engine.ImportTicket, n int) error {
 	if len(b.Tickets)+n > engine.MaxSeatsPerHold {
 		return fmt.Errorf("order %s has more than %d places", b.OrderReference, engine.MaxSeatsPerHold)
 	}
-	at := slices.IndexFunc(b.Areas, func(a engine.AreaRequest) bool { return a.AreaID == area })
-	if at < 0 {
-		at = len(b.Areas)
-		b.Areas = append(b.Areas, engine.AreaRequest{AreaID: area})
-	}
-	b.Areas[at].Quantity += n
-	name := r.name(row)
-	b.Tickets = append(b.Tickets, slices.Repeat([]engine.ImportTicket{{AreaID: area, TicketType: r.ticketType(row), Name: name}}, n)...)
+	b.Tickets = append(b.Tickets, slices.Repeat([]engine.ImportTicket{ticket}, n)...)
 	if _, has := b.Metadata["name"]; !has {
-		r.addMetadata(b, "name", name) // for callers that know only the names of seats
+		r.addMetadata(b, "name", ticket.Name) // for callers that know only the names of seats
+	}
+	if _, has := b.Metadata["room"]; !has {
+		r.addMetadata(b, "room", r.Text(row, colRoom)) // a unit is assigned only at arrival
 	}
 	return nil
 }

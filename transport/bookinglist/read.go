@@ -11,9 +11,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
-	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
-	"github.com/usherhq/usher/transport/unclear"
 )
 
 // This file drives the import of a spreadsheet of bookings. The reader scans the lines to learn about the file as a whole (survey),
@@ -24,7 +22,7 @@ import (
 // event as the file names it, a charge is what a line says about money, and an Extra is a product that admits nobody, such as a
 // programme.
 
-// Read reads a file. Lines with the same order and event are one booking. An error means that nothing may be imported.
+// Read reads a file. Lines with the same order and event are one booking, and so are those of a stay. An error means that nothing may be imported.
 //
 // If the file's content is the reason, the error is an *UnclearError. If the file could at least be opened as a table, Read also
 // returns a List that describes its sheets and columns, without bookings. If no header was recognized, the columns are taken from the
@@ -40,7 +38,11 @@ func ReadContext(ctx context.Context, data []byte, o Options) (*List, error) {
 	if err != nil {
 		return nil, err
 	}
-	s, err := spreadsheet.Open(ctx, data, layout, spreadsheet.Options{Sheet: o.Sheet, Columns: o.Columns})
+	var r *reader
+	s, err := spreadsheet.Open(ctx, data, layout, spreadsheet.Options{Sheet: o.Sheet, Columns: o.Columns, Review: func(s *spreadsheet.Sheet) error {
+		r = newReader(s, &o)
+		return r.reviewColumns()
+	}})
 	if err != nil {
 		return nil, spreadsheet.Explain(err)
 	}
@@ -54,7 +56,6 @@ func ReadContext(ctx context.Context, data []byte, o Options) (*List, error) {
 	}
 
 	// Read the lines. If that raises a question, the list has no bookings.
-	r := newReader(s, &o)
 	if err := cmp.Or(r.read(), ctx.Err()); err != nil {
 		return nil, err
 	}
@@ -81,7 +82,10 @@ func newReader(s *spreadsheet.Sheet, o *Options) *reader {
 		verdicts:     map[cellKey]verdict{},
 		performances: map[string]*performance{},
 		events:       map[string]*event{},
-		charts:       map[*chart.Chart]*placeIndex{},
+		charts:       map[string]*placeIndex{},
+		series:       map[string]*series{},
+		listed:       map[string]*engine.Event{},
+		planned:      map[int]*plannedLine{},
 		zones:        map[string]*time.Location{},
 		seated:       map[string]bool{},
 		areas:        map[areaKey]string{},
@@ -116,6 +120,7 @@ type reader struct {
 	currency    string         // the user's choice, or else the first one in a header
 	totalHeader string         // the header of the column with the orders' totals
 	datesInUTC  bool
+	nights      layoutOfNights
 
 	// From survey, the first scan of the lines:
 	lines        int
@@ -124,11 +129,14 @@ type reader struct {
 	performances map[string]*performance // by name
 	seated       map[string]bool         // products that have a seat in some line
 	conflicts    conflicts
+	planned      map[int]*plannedLine // by line
 
 	// Caches:
 	verdicts map[cellKey]verdict
 	events   map[string]*event
-	charts   map[*chart.Chart]*placeIndex
+	charts   map[string]*placeIndex // by their SHA-256
+	series   map[string]*series
+	listed   map[string]*engine.Event // the events of these series
 	zones    map[string]*time.Location
 	areas    map[areaKey]string
 
@@ -156,7 +164,7 @@ type reader struct {
 
 // An order holds all lines with one order number.
 type order struct {
-	bookings []*draft // one for each event
+	bookings []*draft // one for each event or stay
 	charges  []charge
 	flawed   bool // a line of it could not be split into cells
 }
@@ -174,6 +182,12 @@ type draft struct {
 	// quantity differs from its number of seats, quantity holds that value and quantityRow the line. The booking is rejected unless it
 	// ends up with exactly that many tickets.
 	quantity, quantityRow int
+	quantityEvent         *event
+
+	root           *plannedLine // nil if the booking can have only one event
+	nights         []*event     // those for which it has tickets
+	pieced         bool         // its lines have different nights
+	exportedNights int          // 0 unless Usher has exported it as a stay
 }
 
 type lineProblem struct {
@@ -187,6 +201,9 @@ func (r *reader) read() error {
 		return nil
 	}
 	if err := r.survey(); err != nil {
+		return err
+	}
+	if err := r.planLines(); err != nil {
 		return err
 	}
 	r.learnAmounts()
@@ -222,7 +239,7 @@ func (r *reader) tooLong() error {
 }
 
 // placeFields are the fields that say what a line sells.
-var placeFields = []int{colSeat, colNumber, colArea, colProduct, colQuantity}
+var placeFields = []int{colSeat, colNumber, colArea, colProduct, colQuantity, colRoom, colRooms}
 
 // checkHeader reports whether the lines can be read. It also asks about invalid options and about other sheets that list tickets, and
 // finds the columns for metadata and their currencies.
@@ -266,8 +283,9 @@ func (r *reader) survey() error {
 		if row.Flaw != "" || isHeading(row) {
 			continue
 		}
-		r.dates.Learn(r.Text(row, colBookedAt))
-		r.dates.Learn(r.Text(row, colEventDate))
+		for _, field := range []int{colArrival, colDeparture, colThrough, colBookedAt, colEventDate} {
+			r.dates.Learn(r.Text(row, field))
+		}
 		if product := r.Text(row, colProduct); product != "" && !r.seated[product] && r.namesSeat(row) {
 			r.seated[strings.Clone(product)] = true
 		}
@@ -291,7 +309,7 @@ func (r *reader) survey() error {
 
 // namesSeat reports whether a line has a seat's id or number.
 func (r *reader) namesSeat(row spreadsheet.Row) bool {
-	return r.Text(row, colSeat) != "" || r.Text(row, colNumber) != ""
+	return r.Text(row, colSeat) != "" || r.Text(row, colNumber) != "" || r.Text(row, colRoom) != ""
 }
 
 // isHeading reports whether a line has only one filled cell, and that cell holds several words.
@@ -343,7 +361,12 @@ func (r *reader) addLine(row spreadsheet.Row, o *order, lineCharge *charge) erro
 		r.skipped.Add(row.Number, spreadsheet.Quote(name)+" was left out")
 		return nil
 	}
-	sold, err := r.goodsOf(row, p.event.places)
+	line := cmp.Or(r.planned[row.Number], &plannedLine{nights: []*event{p.event}})
+	if line.err != nil {
+		lineCharge.booking = r.draft(o, row, p.event)
+		return line.err
+	}
+	sold, err := r.goodsOf(row, line.nights[0].places)
 	if sold.area == Skip {
 		r.skipped.Add(row.Number, spreadsheet.Quote(cmp.Or(r.Text(row, colProduct), r.Text(row, colArea), r.Text(row, colSection)))+" was left out")
 		return nil
@@ -351,7 +374,7 @@ func (r *reader) addLine(row spreadsheet.Row, o *order, lineCharge *charge) erro
 
 	// Find the booking before returning an error about the goods, so that the caller can reject that booking.
 	r.checkStillValid(row, name)
-	b := r.draft(o, row, p.event.id)
+	b := r.draft(o, row, p.event)
 	lineCharge.booking = b
 	if err != nil {
 		return err
@@ -360,26 +383,22 @@ func (r *reader) addLine(row spreadsheet.Row, o *order, lineCharge *charge) erro
 	// Add the tickets, and note in the charge which of the booking's tickets belong to this line.
 	lineCharge.first = len(b.Tickets)
 	lineCharge.count = sold.count
-	if product := r.Text(row, colProduct); product+sold.area != "" {
+	if product := r.Text(row, colProduct); product+sold.area != "" && r.nights == oneEvent {
 		lineCharge.what = product + "\n" + sold.area
 	}
-	switch {
-	case sold.area == Extra:
+	if sold.area == Extra {
 		// Remember a product that was taken for an Extra only because of its name. If the booking ends up without a ticket, read asks
 		// about that product.
 		if product := r.Text(row, colProduct); b.extra == "" && r.products[spreadsheet.Key(product)] == "" && extras.MatchString(spreadsheet.Phrase(product)) {
 			b.extra = strings.Clone(product)
 		}
 		r.extras.Add(row.Number, spreadsheet.Quote(r.Text(row, colProduct))+" is not a ticket; its price counts towards its order's amount")
-	case sold.area != "":
-		err = r.addPlaces(row, b, sold.area, sold.count)
-	default:
-		lineCharge.count = len(sold.seats)
-		if sold.count != lineCharge.count {
-			b.quantity = sold.count
-			b.quantityRow = row.Number
+	} else {
+		err = r.addTickets(row, b, line.nights, sold)
+		lineCharge.count = cmp.Or(len(sold.seats), sold.count)
+		if r.nights == byDates && (r.Has(colArrival) || p.event.isNight()) { // a room has a price for each night, and a passenger one fare
+			lineCharge.count *= len(line.nights)
 		}
-		err = r.addSeats(row, b, sold.seats)
 	}
 	lineCharge.tickets = len(b.Tickets) - lineCharge.first
 	r.tickets += lineCharge.tickets
@@ -390,6 +409,26 @@ func (r *reader) addLine(row spreadsheet.Row, o *order, lineCharge *charge) erro
 		r.noteAttendee(row, b)
 	}
 	return err
+}
+
+// addTickets adds a line's tickets for all its nights. sold is what it sells on the first.
+func (r *reader) addTickets(row spreadsheet.Row, b *draft, nights []*event, sold goods) (err error) {
+	b.addNights(nights)
+	for i, e := range nights {
+		if i > 0 && e.places != nights[i-1].places {
+			sold, err = r.goodsOf(row, e.places)
+		}
+		if err == nil && (sold.area == Extra || sold.area == Skip) {
+			err = fmt.Errorf("the chart of %s lacks its area", e.id)
+		}
+		if err == nil {
+			err = r.addGoods(row, b, e, sold)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // order returns the order with this number, and adds it if it is new.
@@ -403,21 +442,7 @@ func (r *reader) order(reference string) *order {
 	return o
 }
 
-// draft returns an order's booking for an event, and adds it if it is new.
-func (r *reader) draft(o *order, row spreadsheet.Row, eventID string) *draft {
-	if i := slices.IndexFunc(o.bookings, func(b *draft) bool { return b.EventID == eventID }); i >= 0 {
-		return o.bookings[i]
-	}
-	b := &draft{row: row.Number, rejected: o.flawed}
-	b.Where = r.Location(row.Number)
-	b.EventID = eventID
-	b.OrderReference = strings.Clone(r.Text(row, colOrder))
-	o.bookings = append(o.bookings, b)
-	r.drafts = append(r.drafts, b)
-	return b
-}
-
-// reject notes a line's problem, and omits its booking, if it has one. Importing half a booking would block importing the rest later.
+// reject notes a line's problem, and omits the order of its booking, if it has one. Importing half a booking would block importing the rest later.
 func (r *reader) reject(b *draft, row int, err error) {
 	if b != nil {
 		b.rejected = true
@@ -443,55 +468,5 @@ func (r *reader) rejectUnknown(row spreadsheet.Row, reference, text string) {
 
 // maySell reports whether a line names a seat, an area or a product, or is too malformed to tell.
 func (r *reader) maySell(row spreadsheet.Row) bool {
-	return row.Flaw != "" || r.Text(row, colSeat)+r.Text(row, colNumber)+r.Text(row, colArea)+r.Text(row, colProduct) != ""
-}
-
-// result returns the bookings that have no problem, and adds the last warnings.
-func (r *reader) result() (bookings []Booking) {
-	var empty spreadsheet.Repeated
-	for _, b := range r.drafts {
-		switch {
-		case b.rejected:
-		case len(b.Tickets) == 0:
-			empty.Add(b.row, "order "+b.OrderReference+" has no ticket and was left out")
-		case b.quantity != 0 && b.quantity != len(b.Tickets):
-			r.reject(b, b.quantityRow, fmt.Errorf("its quantity is %d, but order %s names another number of seats: give each seat a line", b.quantity, b.OrderReference))
-		default:
-			r.checkCurrency(b)
-			r.checkEmail(b)
-			r.listAttendees(b)
-			if b.rejected {
-				continue
-			}
-			b.Tickets = slices.Clip(b.Tickets)
-
-			// The list of tickets is needed only if it gives a type, a name or an amount.
-			if !slices.ContainsFunc(b.Tickets, func(t engine.ImportTicket) bool { return t.TicketType+t.Name != "" || t.Amount != nil }) {
-				b.Tickets = nil
-			}
-			bookings = append(bookings, b.Booking)
-		}
-	}
-	if r.ended.Count > 0 {
-		r.Warn(r.ended.Line, "lines with a status such as cancelled were skipped: %d, starting with this one", r.ended.Count)
-	}
-	if r.differ != nil {
-		r.Warn(r.firstDiffer, "the lines of an order differ in %s: the first value is kept", spreadsheet.ListNames(spreadsheet.QuoteAll(r.differ)))
-	}
-	r.Report(r.skipped, r.extras, empty, r.reduced, r.free, r.cut, r.foreign, r.unmailable)
-	r.Report(r.amounts.Notes()...)
-	r.Finish()
-	return bookings
-}
-
-// listProblems returns the problems in the order of their lines: once in full, and once with similar problems merged.
-func (r *reader) listProblems() (all []chart.Problem, grouped []Question) {
-	slices.SortStableFunc(r.problems, func(a, b lineProblem) int { return a.row - b.row })
-	var groups unclear.Groups
-	for _, p := range r.problems {
-		q := r.About(p.row, p.err)
-		groups.Add(q)
-		all = append(all, chart.Problem{Where: q.Where, Problem: q.Problem})
-	}
-	return all, groups.List()
+	return row.Flaw != "" || r.Text(row, colSeat)+r.Text(row, colNumber)+r.Text(row, colRoom)+r.Text(row, colArrival)+r.Text(row, colArea)+r.Text(row, colProduct) != ""
 }

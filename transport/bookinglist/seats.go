@@ -1,6 +1,7 @@
 package bookinglist
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -30,6 +31,8 @@ type placeIndex struct {
 	byNumber map[[2]string][]*Seat // by row and number, as label returns them
 	areas    []chart.Area
 	byName   map[string][]string // the ids of areas, by their names as spreadsheet.Phrase returns them
+	rooms    map[string][]string // the ids of the seats that have a number or an id, by its label
+	units    map[string]string   // the area of each unit, by its label
 }
 
 // indexChart indexes all seats and areas of a chart.
@@ -49,6 +52,9 @@ func indexChart(c *chart.Chart) *placeIndex {
 	// Index each area by its id and its name. Index it by its category too, unless seats have that category. At most two areas are
 	// stored for a name, which is enough to show that the name is ambiguous.
 	for _, a := range c.Areas {
+		for _, unit := range a.Units {
+			index.units[label(unit)] = a.AreaID
+		}
 		names := []string{a.AreaID, a.Name}
 		if !categoriesOfSeats[a.Category] {
 			names = append(names, a.Category)
@@ -66,7 +72,7 @@ func indexChart(c *chart.Chart) *placeIndex {
 
 // indexPlaces indexes seats by id, and by row and number. It stores the areas, but does not index their names.
 func indexPlaces(seats []Seat, areas []chart.Area) *placeIndex {
-	x := &placeIndex{ids: make(map[string]bool, len(seats)), byNumber: make(map[[2]string][]*Seat, len(seats)), areas: areas, byName: map[string][]string{}}
+	x := &placeIndex{ids: make(map[string]bool, len(seats)), byNumber: make(map[[2]string][]*Seat, len(seats)), areas: areas, byName: map[string][]string{}, units: map[string]string{}}
 	for i := range seats {
 		s := &seats[i]
 		key := [2]string{label(s.Row), label(s.Number)}
@@ -121,6 +127,42 @@ func (x *placeIndex) find(section, row, number string) (string, error) {
 		return found[0], nil
 	}
 	return "", fmt.Errorf("row %s, seat %s can be %s or %s: add a column section, or seat_id", spreadsheet.Quote(row), spreadsheet.Quote(number), found[0], found[1])
+}
+
+var leadingRoom = regexp.MustCompile(`(?i)^(room|zimmer|chambre|habitaci[oó]n):? `)
+
+// room returns the seat that has a room's name as its id or its number, or else the area that has it as a unit.
+func (x *placeIndex) room(name string) (seat, area string, _ error) {
+	if x.ids[name] || len(x.ids) == 0 && !x.known {
+		return strings.Clone(name), "", nil
+	}
+	if x.rooms == nil {
+		x.indexRooms()
+	}
+	for _, key := range []string{label(name), label(leadingRoom.ReplaceAllString(name, ""))} {
+		switch seats := x.rooms[key]; {
+		case len(seats) == 1:
+			return seats[0], "", nil
+		case len(seats) > 1:
+			return "", "", fmt.Errorf("room %s can be %s or %s: write the seat's id", spreadsheet.Quote(name), slices.Min(seats), slices.Max(seats))
+		case x.units[key] != "":
+			return "", x.units[key], nil
+		}
+	}
+	return "", "", errNoRoom
+}
+
+var errNoRoom = errors.New("the chart has no such room")
+
+func (x *placeIndex) indexRooms() {
+	x.rooms = make(map[string][]string, len(x.ids))
+	for _, seats := range x.byNumber {
+		for _, s := range seats {
+			for _, key := range slices.Compact([]string{label(s.SeatID), label(s.Number)}) {
+				x.rooms[key] = append(x.rooms[key], s.SeatID)
+			}
+		}
+	}
 }
 
 // labelled returns the ids of the seats with these labels. It stops at two, which is enough to show that the labels are ambiguous.

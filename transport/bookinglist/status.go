@@ -1,6 +1,7 @@
 package bookinglist
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -16,9 +17,9 @@ import (
 // The statuses of valid tickets, and of tickets whose validity has ended. The user is asked about any other status, such as pending
 // or transferred, since it is valid in some systems and not in others.
 var (
-	valid = spreadsheet.WordSet("paid, booked, confirmed, complete, completed, valid, active, attending, checked in, not checked in, used, unused, scanned, sold, issued, placed, approved, succeeded, " +
+	valid = spreadsheet.WordSet("paid, booked, confirmed, complete, completed, valid, active, attending, checked in, not checked in, checked out, in house, used, unused, scanned, sold, issued, placed, approved, succeeded, " +
 		"success, successful, captured, ok, yes, true, free, free order, comp, complimentary, overpaid, payment received, no payment required, Eventbrite completed, PayPal completed, " +
-		"wc-completed, wc-processing, bezahlt, überbezahlt, bestätigt, gebucht, gültig, aktiv, abgeschlossen, verkauft, eingecheckt, ja, payé, payée, confirmé, confirmée, valide, validé, validée, " +
+		"wc-completed, wc-processing, bezahlt, überbezahlt, bestätigt, gebucht, gültig, aktiv, abgeschlossen, verkauft, eingecheckt, ausgecheckt, ja, payé, payée, confirmé, confirmée, valide, validé, validée, " +
 		"pagado, pagada, confirmado, confirmada, válido, válida, completado")
 	ended = spreadsheet.WordSet("cancelled, canceled, refunded, fully refunded, expired, void, voided, deleted, failed, payment failed, returned, abandoned, declined, rejected, revoked, invalid, " +
 		"not attending, charged back, chargeback, wc-refunded, wc-cancelled, wc-failed, storniert, Storno, erstattet, abgelaufen, ungültig, abgebrochen, gelöscht, annulé, annulée, remboursé, " +
@@ -106,7 +107,7 @@ func (r *reader) judge(field, at int, text string) verdict {
 		if spreadsheet.IsBlank(text) {
 			return accepted
 		}
-		if spreadsheet.Yes[spreadsheet.Word(text)] || r.isDate(text) {
+		if spreadsheet.Yes[spreadsheet.Word(text)] || r.isDate(text, "day") && !spreadsheet.IsAmount(text) {
 			return ruledOut
 		}
 	}
@@ -130,7 +131,10 @@ func (r *reader) judge(field, at int, text string) verdict {
 	return undecided
 }
 
-func (r *reader) isDate(text string) bool {
-	_, err := r.Dates("day").Read(text, time.UTC)
-	return err == nil && !spreadsheet.IsAmount(text)
+// isDate reports whether a text is a date in one of these orders of day and month.
+func (r *reader) isDate(text string, orders ...string) bool {
+	return slices.ContainsFunc(orders, func(first string) bool {
+		_, err := r.Dates(first).Read(text, time.UTC)
+		return err == nil
+	})
 }

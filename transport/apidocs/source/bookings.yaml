@@ -440,7 +440,7 @@ paths:
         price, currency, price_text, ticket_type, name, order_reference, email, metadata, imported, checked_in_at,
         seller, paid, refunded, charged_back, net, owed, kept, for_resale, booking_fee, voucher,
         booked_local, cancelled_local, checked_in_local, booking_code, buyer_name, accepted_terms, terms_accepted_at,
-        price_tax, price_without_tax, price_tax_rates, tax, without_tax, tax_rates, transferred, package
+        price_tax, price_without_tax, price_tax_rates, tax, without_tax, tax_rates, transferred, package, through, nights
         ```
 
         The columns from `paid` to `voucher`, and `transferred`, are the booking's [ledger](#the-ledger), and are only in its first row, so you can add them up.
@@ -545,8 +545,8 @@ paths:
       x-right: run
       summary: Import bookings
       description: |
-        Imports up to 1,000 bookings from another system, with their original order numbers and dates. Each item succeeds or fails
-        independently. The event's limits and sale period do not apply. A booking that was already imported, identified by its event
+        Imports up to 1,000 bookings from another system, with their original order numbers and dates. Items with the same `order_reference`
+        are one order, which is imported whole or not at all. A [stay](/docs/reference/booking-files#stays-and-journeys) is one item, with `through`. The event's limits and sale period do not apply. A booking that was already imported, identified by its event
         and `order_reference`, is left unchanged, so after an error you can resend the same request. A spreadsheet can be
         [imported as it is](#import-a-file-of-bookings).
 
@@ -620,7 +620,7 @@ paths:
                 columns: [{header: Order, field: order_reference, example: '1002'}, {header: Seat ID, field: seat_id, example: west-1-2-2}, {header: Name, field: name, example: Alan Turing}, {header: Price, field: price, example: 60.00 EUR}]
                 warnings: []
                 problems: []
-                items: [{where: line 2, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-2-2], amount: {amount: 6000, currency: EUR}, order_reference: '1002', status: imported, booking_id: book_4k7p}]
+                items: [{where: line 2, event_id: 'metalist:2030-05-01:19:30', seat_ids: [west-1-2-2], ticket_count: 1, amount: {amount: 6000, currency: EUR}, order_reference: '1002', status: imported, booking_id: book_4k7p}]
       x-errors: [unknown_event, too_large, unsupported_media_type]
   /v1/bookings/{booking_id}:
     get:
@@ -1209,13 +1209,20 @@ components:
         dry_run: {type: boolean, default: false, description: Validate the items without importing them. Items that could be imported after the earlier ones of the same request are reported as `valid`.}
     ImportItem:
       type: object
-      description: 'All of an order''s seats for one event. Requires `seat_ids`, `areas` or both.'
+      description: 'One booking: all of an order''s seats for one event, or for several of a series. Requires `seat_ids`, `areas` or both.'
       additionalProperties: false
       required: [event_id, order_reference]
       properties:
         event_id: {$ref: '#/components/schemas/EventID'}
         seat_ids: {type: array, items: {type: string}, maxItems: 1000}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, minItems: 1}
+        through: {type: string, description: 'Makes the booking a [span](/docs/reference/spans) from `event_id` through this event. Without `later_nights`, all its events have the same places.'}
+        later_nights:
+          type: array
+          minItems: 1
+          maxItems: 63
+          description: 'The booking''s other events with their places, for a stay that has gaps or changes rooms. They must be in one series with `event_id`, and include `through`. Without `through`, the booking is no span.'
+          items: {$ref: '#/components/schemas/ImportNight'}
         holder_id: {type: string, minLength: 1, maxLength: 128, description: 'Defaults to the `email`, or to the `order_reference` if there is no email.'}
         booked_at: {type: string, format: date-time, description: 'When the booking was sold. Defaults to now.'}
         amount: {$ref: '#/components/schemas/Money', description: The total amount paid.}
@@ -1232,12 +1239,22 @@ components:
           maxItems: 1000
           description: 'Details of some or all tickets. Those without an `amount` share what the others leave of the item''s. If all have one, the rest is a booking fee.'
           items: {$ref: '#/components/schemas/ImportTicket'}
+    ImportNight:
+      type: object
+      description: 'Requires `seat_ids`, `areas` or both.'
+      additionalProperties: false
+      required: [event_id]
+      properties:
+        event_id: {$ref: '#/components/schemas/EventID'}
+        seat_ids: {type: array, items: {type: string}, maxItems: 1000}
+        areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}, minItems: 1}
     ImportTicket:
       type: object
       description: 'Requires `seat_id` or `area_id`.'
       additionalProperties: false
       properties:
-        seat_id: {type: string, description: 'One of the item''s `seat_ids`.'}
+        event_id: {type: string, description: 'One of the item''s events. Without it, the ticket is repeated, with its `amount`, on each event that has its place.'}
+        seat_id: {type: string, description: 'One of the item''s seats.'}
         area_id: {type: string, description: Each ticket with an area is the next place in that area.}
         ticket_type: {type: string, description: 'Need not be one of the event''s ticket types.'}
         name: {type: string, description: 'The attendee''s name.'}
@@ -1271,12 +1288,14 @@ components:
         items: {type: array, items: {$ref: '#/components/schemas/ImportedFileItem'}}
     ImportedFileItem:
       type: object
-      required: [where, event_id, order_reference, status]
+      required: [where, event_id, ticket_count, order_reference, status]
       properties:
         where: {type: string, description: 'The booking''s first line.'}
         warning: {type: string, description: 'Only with `override`: as for an item that is imported as JSON.'}
         event_id: {type: string}
-        seat_ids: {type: array, items: {type: string}}
+        through: {type: string, description: The last event of a stay or a journey.}
+        ticket_count: {type: integer, description: How many tickets the booking has on all its events.}
+        seat_ids: {type: array, items: {type: string}, description: 'Those of `event_id`, like `areas`.'}
         areas: {type: array, items: {$ref: '#/components/schemas/AreaRequest'}}
         amount: {$ref: '#/components/schemas/Money'}
         order_reference: {type: string}

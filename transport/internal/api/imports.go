@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -42,6 +43,8 @@ func readImportItem(body *request.Fields) engine.ImportItem {
 		item.SeatIDs = body.Texts("seat_ids")
 	}
 	item.Areas = request.OptionalObjects(body, "areas", request.Area)
+	item.Through = body.OptionalText("through")
+	item.LaterNights = request.OptionalObjects(body, "later_nights", readImportNight)
 	if at := body.OptionalText("booked_at"); at != "" {
 		t, err := time.Parse(time.RFC3339, at)
 		if err != nil {
@@ -56,9 +59,18 @@ func readImportItem(body *request.Fields) engine.ImportItem {
 	return item
 }
 
+func readImportNight(body *request.Fields) engine.ImportNight {
+	night := engine.ImportNight{EventID: body.Text("event_id"), Areas: request.OptionalObjects(body, "areas", request.Area)}
+	if body.Has("seat_ids") || !body.Has("areas") {
+		night.SeatIDs = body.Texts("seat_ids")
+	}
+	return night
+}
+
 func readImportTicket(body *request.Fields) engine.ImportTicket {
 	return engine.ImportTicket{
-		SeatID: body.OptionalText("seat_id"), AreaID: body.OptionalText("area_id"), TicketType: body.TextOrEmpty("ticket_type"), Name: body.TextOrEmpty("name"), Amount: optionalAmount(body),
+		EventID: body.OptionalText("event_id"), SeatID: body.OptionalText("seat_id"), AreaID: body.OptionalText("area_id"),
+		TicketType: body.TextOrEmpty("ticket_type"), Name: body.TextOrEmpty("name"), Amount: optionalAmount(body),
 	}
 }
 
@@ -89,11 +101,20 @@ type importError struct {
 
 func importInScope(c *Request, r engine.ImportRequest) error {
 	for i := range r.Items {
-		if err := scope.CheckEvents(c.Caller.Identity, r.Items[i].EventID); err != nil {
+		if err := itemInScope(c, &r.Items[i]); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// itemInScope checks the events that an item names. The engine checks those between the ends of a span.
+func itemInScope(c *Request, item *engine.ImportItem) error {
+	events := []string{item.EventID, cmp.Or(item.Through, item.EventID)}
+	for _, night := range item.LaterNights {
+		events = append(events, night.EventID)
+	}
+	return scope.CheckEvents(c.Caller.Identity, events...)
 }
 
 // importAll returns a result for each item, in their order.

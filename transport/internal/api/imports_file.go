@@ -87,6 +87,7 @@ func (a *API) readBookingFile(c *Request) bookingFile {
 		}
 		return lookUp(id)
 	}
+	options.Series = bookinglist.SeriesOf(c.Context(), a.Engine)
 
 	// Parse the bookings, and turn an ambiguous or oversized file into a problem document.
 	var err error
@@ -102,7 +103,7 @@ func (a *API) readBookingFile(c *Request) bookingFile {
 
 func fileInScope(c *Request, r bookingFile) error {
 	for i := range r.Bookings {
-		if err := scope.CheckEvents(c.Caller.Identity, r.Bookings[i].EventID); err != nil {
+		if err := itemInScope(c, &r.Bookings[i].ImportItem); err != nil {
 			return err
 		}
 	}
@@ -130,8 +131,9 @@ func (a *API) importFile(ctx context.Context, file bookingFile) (*importedFile, 
 	}
 
 	// Import the bookings in batches of the engine's maximum size. If a later batch fails, the earlier batches stay imported.
-	for from := 0; from < len(file.Bookings); from += engine.MaxImport {
-		to := min(from+engine.MaxImport, len(file.Bookings))
+	for len(out.Items) < len(file.Bookings) {
+		from := len(out.Items)
+		to := from + bookinglist.Batch(file.Bookings[from:], engine.MaxImport)
 		call := file.request(from, to)
 		results, err := a.importAll(ctx, call)
 		if err != nil {
@@ -144,7 +146,7 @@ func (a *API) importFile(ctx context.Context, file bookingFile) (*importedFile, 
 			if !file.override {
 				result.Warning = "" // the file's own warnings already say this, once for all bookings
 			}
-			out.Items = append(out.Items, importedRow{b.Where, b.EventID, b.SeatIDs, b.Areas, b.Amount, result})
+			out.Items = append(out.Items, importedRow{b.Where, b.EventID, b.Through, b.SeatIDs, b.Areas, b.TicketCount, b.Amount, result})
 		}
 	}
 	return out, nil
@@ -177,8 +179,10 @@ func readingOf(list *bookinglist.List) codelist.Reading {
 type importedRow struct {
 	Where   string               `json:"where"`
 	EventID string               `json:"event_id"`
-	SeatIDs []string             `json:"seat_ids,omitempty"`
+	Through string               `json:"through,omitempty"`
+	SeatIDs []string             `json:"seat_ids,omitempty"` // of the first event, like Areas
 	Areas   []engine.AreaRequest `json:"areas,omitempty"`
+	Tickets int                  `json:"ticket_count"`
 	Amount  *engine.Money        `json:"amount,omitempty"`
 	importedItem
 }

@@ -20,8 +20,8 @@ import (
 // bookingsImportCmd is usher bookings import. It reads bookings that were sold in another system from a spreadsheet, and sends them
 // in batches to POST /v1/bookings/import.
 type bookingsImportCmd struct {
-	File     cli.File `arg:"" help:"The bookings: CSV, XLSX or ODS with a line for each seat; - for standard input."`
-	Event    string   `placeholder:"ID" help:"The event for lines that do not name one."`
+	File     cli.File `arg:"" help:"The bookings: CSV, XLSX or ODS with a line for each seat, stay or journey; - for standard input."`
+	Event    string   `placeholder:"ID" help:"The event for lines that do not name one. For stays and journeys, any event of their series."`
 	Timezone string   `placeholder:"ZONE" help:"The time zone for dates without one, such as Europe/Berlin. Default: the event's."`
 	Dates    string   `enum:",day,month" default:"" placeholder:"day|month" help:"What comes first in a date such as 03/04/2029. Default: inferred from the file's other dates."`
 	DryRun   bool     `help:"Only check the bookings against the server, and store nothing."`
@@ -61,6 +61,7 @@ func (c *bookingsImportCmd) Run(ctx context.Context, t *cli.Term) error {
 	// Parse the file here. The reader needs events and their charts from the server to match the seats. What it cannot interpret
 	// comes back as questions, which the user answers with flags.
 	options.Event = eventsOf(ctx, server)
+	options.Series = seriesOf(ctx, server)
 	list, err := bookinglist.ReadContext(ctx, data, options)
 	if err != nil {
 		var questions []unclear.Question
@@ -102,19 +103,22 @@ func (c *bookingsImportCmd) Run(ctx context.Context, t *cli.Term) error {
 
 // importItem is one booking in the body of the request.
 type importItem struct {
-	EventID   string               `json:"event_id"`
-	SeatIDs   []string             `json:"seat_ids,omitempty"`
-	Areas     []engine.AreaRequest `json:"areas,omitempty"`
-	HolderID  string               `json:"holder_id,omitempty"`
-	BookedAt  *time.Time           `json:"booked_at,omitempty"`
-	Amount    *engine.Money        `json:"amount,omitempty"`
-	PaymentID string               `json:"payment_id,omitempty"`
-	Tickets   []importTicket       `json:"tickets,omitempty"`
+	EventID     string               `json:"event_id"`
+	SeatIDs     []string             `json:"seat_ids,omitempty"`
+	Areas       []engine.AreaRequest `json:"areas,omitempty"`
+	Through     string               `json:"through,omitempty"`
+	LaterNights []engine.ImportNight `json:"later_nights,omitempty"`
+	HolderID    string               `json:"holder_id,omitempty"`
+	BookedAt    *time.Time           `json:"booked_at,omitempty"`
+	Amount      *engine.Money        `json:"amount,omitempty"`
+	PaymentID   string               `json:"payment_id,omitempty"`
+	Tickets     []importTicket       `json:"tickets,omitempty"`
 	engine.OrderDetails
 }
 
 // importTicket is the JSON form of engine.ImportTicket.
 type importTicket struct {
+	EventID    string        `json:"event_id,omitempty"`
 	SeatID     string        `json:"seat_id,omitempty"`
 	AreaID     string        `json:"area_id,omitempty"`
 	TicketType string        `json:"ticket_type,omitempty"`
@@ -136,16 +140,15 @@ type importedItem struct {
 	} `json:"error,omitempty"`
 }
 
-// batchSize returns how many of the remaining bookings go into the next call. The first booking is always included, and its tickets
-// do not count towards ticketsAtOnce.
+// batchSize returns how many of the remaining bookings go into the next call. The first order is always included.
 func batchSize(remaining []bookinglist.Booking) int {
 	size := 1
 	tickets := 0
 	for size < min(importAtOnce, len(remaining)) && tickets < ticketsAtOnce {
-		tickets += len(remaining[size].Tickets)
+		tickets += remaining[size].TicketCount
 		size++
 	}
-	return size
+	return bookinglist.Batch(remaining, size)
 }
 
 // options translates the flags into the options of the spreadsheet reader.
@@ -180,6 +183,22 @@ func eventsOf(ctx context.Context, server *client.API) func(string) (engine.Even
 	}
 }
 
+// seriesOf returns a function that lists the events of a series on a server.
+func seriesOf(ctx context.Context, server *client.API) func(string) ([]engine.Event, error) {
+	return func(name string) (all []engine.Event, _ error) {
+		query := client.Query{"series": name, "own": "true", "limit": "250"}
+		for {
+			var page engine.EventPage
+			_, err := server.Do(ctx, client.Get(query.On("/v1/events")), &page)
+			all = append(all, page.Items...)
+			if err != nil || page.Next == "" {
+				return all, err
+			}
+			query["after"] = page.Next
+		}
+	}
+}
+
 // chartOf downloads the version of the chart that an event uses.
 func chartOf(ctx context.Context, server *client.API, e *engine.Event) (*chart.Chart, error) {
 	path := client.Query{"sha256": e.ChartSHA256}.On(client.ChartPath(e.ChartID))
@@ -207,7 +226,8 @@ func (c *bookingsImportCmd) send(ctx context.Context, t *cli.Term, server *clien
 	items := make([]importItem, len(batch))
 	for i, b := range batch {
 		items[i] = importItem{
-			EventID: b.EventID, SeatIDs: b.SeatIDs, Areas: b.Areas, HolderID: b.HolderID, Amount: b.Amount, PaymentID: b.PaymentID, OrderDetails: b.OrderDetails,
+			EventID: b.EventID, SeatIDs: b.SeatIDs, Areas: b.Areas, Through: b.Through, LaterNights: b.LaterNights,
+			HolderID: b.HolderID, Amount: b.Amount, PaymentID: b.PaymentID, OrderDetails: b.OrderDetails,
 		}
 		for _, ticket := range b.Tickets {
 			items[i].Tickets = append(items[i].Tickets, importTicket(ticket))

@@ -25,7 +25,7 @@ var ticketColumns = slices.Concat([]string{
 	"ticket_type", "name", "order_reference", "email", "metadata", "imported", "checked_in_at", "seller",
 }, totalColumns, []string{"for_resale", "booking_fee", "voucher", "booked_local", "cancelled_local", "checked_in_local"},
 	[]string{"booking_code", "buyer_name", "accepted_terms", "terms_accepted_at", "price_tax", "price_without_tax", "price_tax_rates"}, taxColumns,
-	[]string{"transferred", "package"})
+	[]string{"transferred", "package", "through", "nights"})
 
 // Bookings writes the head of a list of bookings, and returns a writer for them. A sheet has a row for each ticket, and one for a
 // booking that has none left.
@@ -68,6 +68,7 @@ func ticketRows(s *sheet, b *engine.Booking, eventID string, times venueTimes) e
 	if b.Imported {
 		texts.imported = "true"
 	}
+	nights := nightsCell(b)
 	terms := strings.Join(b.AcceptedTerms, " ")
 	termsAt := timeCell(b.TermsAcceptedAt)
 
@@ -83,12 +84,20 @@ func ticketRows(s *sheet, b *engine.Booking, eventID string, times venueTimes) e
 		s.add(localText(&b.BookedAt, zone), localText(b.CancelledAt, zone), localText(t.CheckedInAt, zone), b.Code, b.BuyerName, terms, termsAt)
 		taxOfTicket(t).addTo(s, forApplications)
 		addTaxAndTransferred(s, share)
-		if err := s.row(b.Package); err != nil {
+		if err := s.row(b.Package, b.Through, nights); err != nil {
 			return err
 		}
 		share = nil
 	}
 	return nil
+}
+
+// nightsCell returns on how many nights a stay has tickets, by which an import knows that it has them all. It is nil for other bookings.
+func nightsCell(b *engine.Booking) any {
+	if b.Through == "" || len(b.Tickets) == 0 {
+		return nil
+	}
+	return count(len(slices.CompactFunc(slices.Clone(b.Tickets), func(x, y engine.Ticket) bool { return x.EventID == y.EventID })))
 }
 
 // bookingTexts are cells that are the same in all rows of a booking.

@@ -82,6 +82,25 @@ func (s *Sheet) Use(at int) string {
 	return Ignore
 }
 
+// Reassign gives a column another field, after the columns that this field has.
+func (s *Sheet) Reassign(at, field int) {
+	s.Keep(at)
+	s.Columns[at].Field = field
+	s.Columns[at].Extra = false
+	s.columnsOf[field] = append(s.columnsOf[field], at)
+}
+
+// Keep makes a column a harmless extra.
+func (s *Sheet) Keep(at int) {
+	c := &s.Columns[at]
+	if c.Field >= 0 {
+		s.columnsOf[c.Field] = slices.DeleteFunc(s.columnsOf[c.Field], func(other int) bool { return other == at })
+	}
+	c.Field = harmless
+	c.Extra = c.First != ""
+	s.fieldHeaders = nil
+}
+
 // firstCells returns the first text of each column. In a workbook, that includes columns to the right of the header.
 func (s *Sheet) firstCells() (firsts []string, hasLines bool) {
 	firsts = make([]string, len(s.Header.Cells))

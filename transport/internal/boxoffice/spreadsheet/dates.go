@@ -27,6 +27,7 @@ const (
 // dateForms are the unambiguous date formats.
 var dateForms = []string{
 	"2006-1-2", "2006/1/2", "2006.1.2", "20060102", "2 Jan 2006", "2 January 2006", "2. Jan 2006", "2. January 2006", "2-Jan-2006", "2-Jan-06", "Jan 2, 2006", "Jan 2 2006", "January 2, 2006",
+	"January 2 2006", "2 Jan 06",
 }
 
 // clockForms are what may follow a date.
@@ -96,6 +97,8 @@ func (d *Dates) Read(text string, zone *time.Location) (time.Time, error) {
 	plain := strings.ToUpper(norm.NFKC.String(text[:min(len(text), maxDate)]))
 	plain = strings.TrimSuffix(strings.Replace(weekday.ReplaceAllString(plain, ""), " AT ", " ", 1), " UHR")
 
+	plain = withEnglishMonth(plain)
+
 	forms, ambiguous := d.formsOf(plain)
 	if ambiguous {
 		return time.Time{}, fmt.Errorf("the date %s %w", Quote(text), ErrAmbiguous)
@@ -125,6 +128,32 @@ func (d *Dates) Read(text string, zone *time.Location) (time.Time, error) {
 		}
 	}
 	return time.Time{}, fmt.Errorf("%s is not a date, such as 2029-11-30 18:05", Quote(text))
+}
+
+var (
+	// namedMonth matches the beginning of 3. MAI 2030, 1ER JUIL. 2030, 3 DE MAYO DE 2030 and 3-MAI-30.
+	namedMonth = regexp.MustCompile(`^(\d\d?)(?:\.|ER|ST|ND|RD|TH)?[ -](?:DE )?(\pL{3,})\.?,?[ -](?:DE )?(\d\d)`)
+	months     = [12]map[string]bool{
+		WordSet("jan, january, Januar, Jänner, janv, janvier, ene, enero"), WordSet("feb, february, Februar, févr, février, febrero"),
+		WordSet("mar, march, Mrz, März, mars, marzo"), WordSet("apr, april, avr, avril, abr, abril"), WordSet("may, Mai, mayo"),
+		WordSet("jun, june, Juni, juin, junio"), WordSet("jul, july, Juli, juil, juillet, julio"), WordSet("aug, august, août, ago, agosto"),
+		WordSet("sep, sept, september, septembre, septiembre"), WordSet("oct, october, Okt, Oktober, octobre, octubre"),
+		WordSet("nov, november, novembre, noviembre"), WordSet("dec, december, Dez, Dezember, décembre, dic, diciembre"),
+	}
+)
+
+// withEnglishMonth rewrites a date that begins with a day and the name of a month as 3 May 2030.
+func withEnglishMonth(text string) string {
+	found := namedMonth.FindStringSubmatch(text)
+	if found == nil {
+		return text
+	}
+	for i, names := range months {
+		if names[Word(found[2])] {
+			return found[1] + " " + time.Month(i + 1).String()[:3] + " " + found[3] + text[len(found[0]):]
+		}
+	}
+	return text
 }
 
 // formsOf returns the layouts that the date in a text may have. For a date of three numbers, they follow from its separator and the

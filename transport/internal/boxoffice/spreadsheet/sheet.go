@@ -24,6 +24,10 @@ import (
 type Options struct {
 	Sheet   string            // the sheet of a workbook; may be empty
 	Columns map[string]string // by header: a field's name, Ignore or Metadata
+
+	// Review, if set, is called for a sheet with a header, before its extra columns are examined. It may correct what the headers have
+	// suggested, with [Sheet.Reassign] and [Sheet.Keep]. Its error is that of Open.
+	Review func(*Sheet) error
 }
 
 // A Sheet is a table whose columns have meanings. If it has no header, it has no columns.
@@ -64,6 +68,11 @@ func Open(ctx context.Context, data []byte, l *Layout, o Options) (*Sheet, error
 	s := newSheet(t, l, mapped)
 	if t.Header.Number > 0 {
 		s.checkMapping(o.Columns)
+		if o.Review != nil {
+			if err := o.Review(s); err != nil {
+				return nil, err
+			}
+		}
 		s.checkExtras()
 	}
 	for _, other := range t.Others {

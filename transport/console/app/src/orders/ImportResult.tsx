@@ -35,6 +35,8 @@ function problemsOf({ items, problems }: Api['ImportedFile']): Api['Warning'][] 
 
 const placesOf = ({ seat_ids = [], areas = [] }: Item) => [...seat_ids, ...areas.map(({ area_id, quantity }) => `${quantity} × ${area_id}`)].join(', ');
 
+const eventsOf = ({ event_id, through = event_id }: Item) => (through === event_id ? event_id : `${event_id} – ${through}`);
+
 /** The totals, problems and orders of a preview or an import. `status` is that of the orders that succeed. */
 export function ImportResult({ file, status }: { file: Api['ImportedFile']; status: 'valid' | 'imported' }) {
   const { total, existing, problems, accepted, events } = useMemo(() => ({
@@ -63,7 +65,7 @@ export function ImportResult({ file, status }: { file: Api['ImportedFile']; stat
           label={t('Orders in the file')} rows={accepted} rowKey={(_, i) => i}
           columns={[
             { title: t('Order number'), cell: (item) => (item.booking_id ? <Link href={orderPath(item.booking_id)}>{item.order_reference}</Link> : item.order_reference) },
-            { title: t('Seats'), cell: (item) => <span class="orders-text">{placesOf(item)}{events > 1 && <small class="orders-line">{item.event_id}</small>}</span> },
+            { title: t('Seats'), cell: (item) => <span class="orders-text">{placesOf(item)}{(events > 1 || item.through) && <small class="orders-line">{eventsOf(item)}</small>}</span> },
             { title: t('Status'), minor: true, cell: (item) => (item.status === 'exists' ? <Badge>{t('Already here')}</Badge> : <Badge tone="good">{status === 'valid' ? t('New') : t('Imported')}</Badge>) },
             { title: t('Amount'), end: true, cell: (item) => item.amount && formatMoney(item.amount) },
           ]}

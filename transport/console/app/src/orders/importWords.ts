@@ -10,6 +10,8 @@ export const bookingFields = (): [string, string][] => [
   ['paid_back', t('Partial refund')], ['line_paid_back', t('Refund of the line')], ['order_paid_back', t('Refund of the order')], ['currency', t('Currency')], ['payment_id', t('Payment reference')],
   ['status', t('Status')], ['void', t('Cancelled (yes or no)')], ['booked_at', t('Date of the order')], ['booked_time', t('Time of the order')], ['timezone', t('Time zone')],
   ['event_id', t('Event')], ['event_date', t('Date of the event')], ['event_time', t('Time of the event')],
+  ['arrival', t('Day of arrival')], ['departure', t('Day of departure')], ['through', t('Last night')], ['nights', t('Number of nights')], ['exported_nights', t('Nights in Usher’s export')],
+  ['room', t('Room number')], ['rooms', t('Number of rooms')], ['from_stop', t('From stop')], ['to_stop', t('To stop')],
   ['metadata_json', t('Details from Usher’s export')], ['metadata', t('Keep as a detail')], ['ignore', t('Ignore')],
 ];
 

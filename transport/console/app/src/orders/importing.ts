@@ -54,9 +54,9 @@ export async function previewFile(bytes: Uint8Array, charset: string, query: Que
 export function totalOf({ items }: Api['ImportedFile'], status: string) {
   const sums = new Map<string, number>();
   let [orders, tickets] = [0, 0];
-  for (const { amount, seat_ids = [], areas = [] } of items.filter((item) => item.status === status)) {
+  for (const { amount, ticket_count } of items.filter((item) => item.status === status)) {
     orders++;
-    tickets += areas.reduce((sum, area) => sum + area.quantity, seat_ids.length);
+    tickets += ticket_count;
     if (amount) sums.set(amount.currency, (sums.get(amount.currency) ?? 0) + amount.amount);
   }
   return { orders, tickets, amounts: [...sums].map(([currency, amount]) => ({ amount, currency })) };

@@ -1,0 +1,291 @@
+package bookinglist
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
+)
+
+// A header alone does not say whether a file lists stays. "From" may be a date or a stop, "Departure" the end of a stay or the start of
+// a journey, and "Check-in" a scan at a theatre's door. So the cells and the kind of event decide. What the user has mapped stays.
+
+// A layoutOfNights says how the lines of a file give their events.
+type layoutOfNights int
+
+const (
+	oneEvent layoutOfNights = iota
+	byDates                 // a first night, and a departure, a last night or a number of nights
+	byStops                 // the legs of a trip from one stop to another
+)
+
+var (
+	endFields  = []int{colDeparture, colThrough, colNights}
+	stayFields = []int{colArrival, colDeparture, colThrough, colNights, colFrom, colTo, colRoom, colRooms}
+
+	onlyClock    = regexp.MustCompile(`(?i)^(1899-12-30 |1904-01-01 )?\d\d?[:h]\d\d(:\d\d)? ?([ap]m|uhr)?$`)
+	likeDate     = regexp.MustCompile(`\d{4}|\d[./-]\d|\d[ -]\pL{3,}[ -]\d`)
+	perNight     = header(`night|nacht|nuit|noche|daily|\badr\b`)
+	mayNameStops = spreadsheet.WordSet("arrival, departure, arrivée, départ, llegada, salida")
+)
+
+// reviewColumns settles the meanings of the columns about stays, journeys and rooms, and sets r.nights.
+func (r *reader) reviewColumns() error {
+	if !r.Has(stayFields...) {
+		return nil
+	}
+	sample, err := r.sampleEvent()
+	if err != nil {
+		return err
+	}
+	r.tellDatesFromStops(sample)
+	if r.Has(colFrom) && r.Has(colTo) && !r.listsNights(sample) {
+		r.reviewJourneys(sample)
+	} else {
+		r.reviewStays(sample)
+	}
+	r.reviewRooms(sample)
+	return nil
+}
+
+// sampleEvent returns the chosen event, or else the first that the file or the user's mapping names. It returns an event without
+// details if there is none.
+func (r *reader) sampleEvent() (*event, error) {
+	id := r.o.EventID
+	for row := range r.Lines() {
+		if id != "" {
+			break
+		}
+		name, p := r.performanceOf(row)
+		if named := r.eventNamed(name, &p); named != Skip {
+			id = named
+		}
+	}
+	if id == "" {
+		return &event{places: indexPlaces(nil, nil)}, nil
+	}
+	return r.event(id)
+}
+
+// guessed returns the column of a field if only its header has made it so, and otherwise −1.
+func (r *reader) guessed(field int) int {
+	if at := r.At(field); at >= 0 && !r.Columns[at].Mapped() {
+		return at
+	}
+	return -1
+}
+
+// keep makes metadata of the guessed columns of some fields.
+func (r *reader) keep(fields ...int) {
+	for _, field := range fields {
+		for at := r.guessed(field); at >= 0; at = r.guessed(field) {
+			r.Keep(at)
+		}
+	}
+}
+
+// askAbout asks what the column of a field means, if there is one. why completes a sentence that begins with the column.
+func (r *reader) askAbout(field int, why string, choices ...any) {
+	if at := r.At(field); at >= 0 {
+		header := r.Columns[at].Header
+		args := slices.Concat([]any{spreadsheet.Quote(header)}, choices, []any{spreadsheet.Choice(spreadsheet.Metadata)})
+		r.Ask(r.Header.Number, "column", header, "column %s "+why+", or choose %s if it changes nothing", args...)
+		r.Keep(at)
+	}
+}
+
+// tellDatesFromStops gives the columns for the two ends of a stay or a journey the fields that their first cells suggest.
+func (r *reader) tellDatesFromStops(sample *event) {
+	moves := map[int]int{} // by column
+	for field, other := range map[int]int{colArrival: colTo, colDeparture: colFrom, colFrom: colArrival, colTo: colDeparture} {
+		at := r.guessed(field)
+		if at < 0 {
+			continue
+		}
+		column := &r.Columns[at]
+		isClock := onlyClock.MatchString(column.First)
+		isDate := !isClock && likeDate.MatchString(column.First)
+		switch {
+		case field == colFrom || field == colTo:
+			if isDate && r.isDate(column.First, "day", "month") {
+				moves[at] = other
+			}
+		case isDate:
+		case !isClock && mayNameStops[spreadsheet.Word(column.Header)] && (sample.mayBeLeg() || r.Has(colFrom, colTo)):
+			moves[at] = other
+		case column.Weak, isClock && field == colArrival:
+			r.Keep(at)
+		}
+	}
+	for at := range r.Columns {
+		if field, moved := moves[at]; moved {
+			r.Reassign(at, field)
+			r.Columns[at].Weak = true
+		}
+	}
+	for _, field := range []int{colArrival, colDeparture, colFrom, colTo} {
+		if columns := r.All(field); len(columns) > 1 {
+			r.askTwice(field, columns[1])
+		}
+	}
+}
+
+func (r *reader) askTwice(field, at int) {
+	header := r.Columns[at].Header
+	r.Ask(r.Header.Number, "column", header, "columns %s and %s both give the %s: choose %s for one",
+		spreadsheet.Quote(r.Columns[r.At(field)].Header), spreadsheet.Quote(header), fields[field].Name, spreadsheet.Choice(spreadsheet.Metadata))
+}
+
+// listsNights reports whether a file with stops is about stays nevertheless, and the stops are where its guests come from.
+func (r *reader) listsNights(sample *event) bool {
+	return r.guessed(colFrom) >= 0 && r.Has(endFields...) && sample.isNight()
+}
+
+// reviewJourneys handles a file with two stops in each line. Its departure is that of the bus.
+func (r *reader) reviewJourneys(sample *event) {
+	r.keep(colArrival)
+	if at := r.guessed(colDeparture); at >= 0 {
+		field := colEventDate
+		if onlyClock.MatchString(r.Columns[at].First) {
+			field = colEventTime
+		}
+		if !r.Has(field) {
+			r.Reassign(at, field)
+		}
+	}
+	for _, field := range append([]int{colArrival}, endFields...) {
+		r.askAbout(field, "may give the dates of a stay, but the file has stops. Choose its field")
+	}
+	if sample.known && sample.series == "" && r.guessed(colFrom) >= 0 { // the whole trip is one event
+		r.keep(colFrom, colTo)
+		return
+	}
+	r.nights = byStops
+	if at := r.guessed(colBookedAt); at >= 0 && r.Columns[at].Weak && !r.Has(colEventDate) {
+		r.askAbout(colBookedAt, "may be the day of the trip, or that of the order. Choose %s or %s", spreadsheet.Choice("event_date"), spreadsheet.Choice("booked_at"))
+	}
+}
+
+// reviewStays handles a file without a pair of stops.
+func (r *reader) reviewStays(sample *event) {
+	r.reviewDeparture(sample)
+	isStay := r.Has(endFields...)
+
+	// One stop matters only on a trip.
+	if isStay || sample.known && sample.series == "" {
+		r.keep(colFrom, colTo)
+	}
+	for _, field := range []int{colFrom, colTo} {
+		r.askAbout(field, "may name a stop, but a journey needs two. Choose %s and %s for their columns", spreadsheet.Choice("from_stop"), spreadsheet.Choice("to_stop"))
+	}
+
+	if !isStay {
+		if at := r.guessed(colArrival); at >= 0 && r.Columns[at].Weak && isCheckIn(r.Columns[at].Header) && !sample.isNight() {
+			r.Keep(at)
+		}
+		r.askAbout(colArrival, "may give the first night, but no column says how long a stay is. Choose “departure” or “nights” for that column, %s for this one if each line is one night",
+			spreadsheet.Choice("event_date"))
+		return
+	}
+
+	// A stay begins at its arrival, at the date of its event, or with the event itself.
+	if at := r.At(colEventDate); at >= 0 && !r.Has(colArrival) {
+		r.Reassign(at, colArrival)
+	}
+	r.keep(colEventTime)
+	if !r.Has(colArrival, colEvent) && !(r.Has(colDeparture) && r.Has(colNights)) {
+		for _, field := range endFields {
+			r.askAbout(field, "may say how long a stay is, but no column gives its first night. Choose “arrival” for that column")
+		}
+		return
+	}
+	r.nights = byDates
+	r.reviewPrices()
+	if at := r.guessed(colDeparture); at >= 0 && r.Columns[at].Weak && !r.Has(colNights) {
+		r.Warn(r.Header.Number, "column %s was read as the day of departure. If it is the last night, choose %s for it", spreadsheet.Quote(r.Columns[at].Header), spreadsheet.Choice("through"))
+	}
+}
+
+func isCheckIn(header string) bool {
+	word := spreadsheet.Word(header)
+	return strings.HasPrefix(word, "checkin") || word == "entrada"
+}
+
+// reviewDeparture tells a departure from the end of an event, and from the scan of a visitor who has left.
+func (r *reader) reviewDeparture(sample *event) {
+	at := r.guessed(colDeparture)
+	if at < 0 || r.Has(colNights) {
+		return
+	}
+	isVague := r.Columns[at].Weak
+	days := r.mostDays()
+	endsOvernight := days == 1 && !r.Has(colArrival) && !sample.isNight()
+	isScan := r.Has(colArrival) && isCheckIn(r.Columns[r.At(colArrival)].Header) && !sample.isNight()
+	switch {
+	case days == 0 && isScan, isVague && (days == 0 || endsOvernight):
+		r.Keep(at)
+	case isVague && !sample.isNight():
+		r.askAbout(colDeparture, "may say when a stay ends. Choose %s if it is the day of departure, %s if it is the last night", spreadsheet.Choice("departure"), spreadsheet.Choice("through"))
+	}
+}
+
+// mostDays returns how many days the longest line lasts until its departure, or −1 if a line does not say. An ambiguous date counts in
+// the order that makes its line shortest.
+func (r *reader) mostDays() (most int) {
+	start := colArrival
+	if !r.Has(start) {
+		start = colEventDate
+	}
+	orders := []*spreadsheet.Dates{r.Dates("day"), r.Dates("month")}
+	for row := range r.Lines() {
+		if r.Text(row, colDeparture) == "" {
+			continue
+		}
+		shortest := -1
+		for _, dates := range orders {
+			from, fromErr := dayOf(dates, r.Text(row, start), nil)
+			to, toErr := dayOf(dates, r.Text(row, colDeparture), nil)
+			if days := daysBetween(from, to); fromErr == nil && toErr == nil && days >= 0 && (shortest < 0 || days < shortest) {
+				shortest = days
+			}
+		}
+		if shortest < 0 {
+			return -1
+		}
+		most = max(most, shortest)
+	}
+	return most
+}
+
+// reviewPrices makes sure that a price is multiplied by the nights only if it is that of one night.
+func (r *reader) reviewPrices() {
+	isPerNight := func(at int) bool { return perNight.MatchString(spreadsheet.Phrase(r.Columns[at].Header)) }
+	if at := r.guessed(colUnitPrice); at >= 0 && !isPerNight(at) && r.Columns[at].Header != fields[colUnitPrice].Name && !r.Has(colTotal, colLineTotal) {
+		r.askAbout(colUnitPrice, "may be the price of one night or of the stay. Choose %s for one place and night, %s for the whole line", spreadsheet.Choice("unit_price"), spreadsheet.Choice("price"))
+	}
+	if at := r.guessed(colPrice); at >= 0 && isPerNight(at) && !r.Has(colUnitPrice) { // as in "Price (per night)"
+		r.Reassign(at, colUnitPrice)
+	}
+}
+
+// reviewRooms tells a number of rooms from a list of them, and a guest's room from the hall of an event.
+func (r *reader) reviewRooms(sample *event) {
+	const mostRooms = 99 // 101 is a room
+	if at := r.guessed(colRooms); at >= 0 && !r.Has(colRoom) {
+		first := r.Columns[at].First
+		if _, isCount := spreadsheet.Count(first, mostRooms); !isCount && !spreadsheet.IsBlank(first) {
+			r.Reassign(at, colRoom)
+		}
+	}
+	at := r.guessed(colRoom)
+	if at < 0 {
+		return
+	}
+	hasText := func(field int) bool { return r.Has(field) && r.Columns[r.At(field)].First != "" }
+	_, _, err := sample.places.room(r.Columns[at].First)
+	mayBeHall := r.nights == oneEvent && err != nil && !sample.isNight() && (r.Has(colArea, colProduct, colQuantity) || r.o.AreaID != "")
+	if hasText(colSeat) || hasText(colNumber) || mayBeHall {
+		r.Keep(at)
+	}
+}
