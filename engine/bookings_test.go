@@ -314,7 +314,7 @@ func TestImportBookings(t *testing.T) {
 			OrderReference: order, Email: "ann@example.org",
 		}
 	}
-	items := []engine.ImportItem{item("1", "A-1", "A-2"), item("2", "A-3"), item("3", "A-9"), item("4", "nowhere"), item("", "A-5"), item("1", "A-6"), item("7", "A-2")}
+	items := []engine.ImportItem{item("1", "A-1", "A-2"), item("2", "A-3"), item("3", "A-9"), item("4", "nowhere"), item("", "A-5"), item("3", "A-6"), item("7", "A-2")}
 	statuses := func(dry bool, items ...engine.ImportItem) (all []engine.ImportStatus) {
 		t.Helper()
 		rs := must(e.ImportBookings(t.Context(), engine.ImportRequest{Items: items, DryRun: dry}))(t)
@@ -335,6 +335,9 @@ func TestImportBookings(t *testing.T) {
 	}
 	if got := statuses(false, items[0], items[1], item("8", "A-7")); !slices.Equal(got, []engine.ImportStatus{known, known, ok}) {
 		t.Errorf("the import again: %v", got)
+	}
+	if got := statuses(false, item("9", "A-6"), item("9", "A-8")); !slices.Equal(got, []engine.ImportStatus{failed, failed}) {
+		t.Errorf("an order with two items for one event: %v", got)
 	}
 	if got := statuses(false, item("2", "A-10")); !slices.Equal(got, []engine.ImportStatus{failed}) {
 		t.Errorf("a known order with other seats: %v", got)
