@@ -133,6 +133,8 @@ func TestSpansFromSeeds(t *testing.T) {
 			w.pickStep(slices.Concat(steps, spanSteps)).take(w)
 			w.verify()
 		}
+		w.reopen()
+		w.verify()
 		return w.Thaw()
 	}))
 }
