@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/raftfsm/bootstrap"
-	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
@@ -42,11 +41,7 @@ func (n *Node) probe() {
 		// Once the node has decided whether another cluster takes precedence, or a restore has replaced its cluster, only a
 		// new address is urgent.
 		if n.otherClusters.allAsked.Load() || n.Replaced() != nil {
-			select {
-			case <-ctx.Done():
-			case <-time.After(interval):
-			case <-n.port.NewHint():
-			}
+			n.sleepUnlessHinted(ctx, interval)
 			continue
 		}
 
@@ -54,7 +49,7 @@ func (n *Node) probe() {
 		// be waiting for this node.
 		end := time.Now().Add(interval)
 		for n.groupsReady() != nil && time.Now().Before(end) {
-			if !clock.Sleep(ctx, checkSoon) {
+			if !n.sleepUnlessHinted(ctx, checkSoon) {
 				break
 			}
 		}
@@ -62,6 +57,18 @@ func (n *Node) probe() {
 		// Judge the same responses again, because the check above did nothing if the groups were not ready.
 		const wasReadyBeforeAsking = false
 		n.checkOtherClusters(seen, wasReadyBeforeAsking)
+	}
+}
+
+// sleepUnlessHinted waits for d. It returns false at once if ctx ends, or if there is a new address to ask.
+func (n *Node) sleepUnlessHinted(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-n.port.NewHint():
+		return false
+	case <-time.After(d):
+		return true
 	}
 }
 

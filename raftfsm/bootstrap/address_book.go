@@ -24,6 +24,7 @@ type AddressBook struct {
 	mu      sync.Mutex
 	nodes   map[string]knownNode // by id
 	hints   map[string]time.Time // HOST:PORT → when it was last mentioned
+	claims  map[string]time.Time // the hints that nodes have given as their own addresses
 	newHint chan struct{}
 }
 
@@ -41,7 +42,9 @@ type Progress struct {
 }
 
 func newAddressBook() *AddressBook {
-	return &AddressBook{nodes: make(map[string]knownNode), hints: make(map[string]time.Time), newHint: make(chan struct{}, 1)}
+	return &AddressBook{
+		nodes: make(map[string]knownNode), hints: make(map[string]time.Time), claims: make(map[string]time.Time), newHint: make(chan struct{}, 1),
+	}
 }
 
 // Learn updates the book with one round of responses, all from authenticated members of this cluster. registered has the addresses
@@ -159,8 +162,8 @@ func (b *AddressBook) LastAddrs() map[string]string {
 	return addrs
 }
 
-// addHints notes addresses at which there may be nodes.
-func (b *AddressBook) addHints(addrs []string) {
+// addHints notes addresses at which there may be nodes. claimed is the sender's own.
+func (b *AddressBook) addHints(claimed string, addrs []string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.dropOldHints()
@@ -170,6 +173,9 @@ func (b *AddressBook) addHints(addrs []string) {
 			continue
 		}
 		b.hints[addr] = time.Now()
+		if addr == claimed {
+			b.claims[addr] = time.Now()
+		}
 		if !isKnown {
 			select {
 			case b.newHint <- struct{}{}:
@@ -180,7 +186,9 @@ func (b *AddressBook) addHints(addrs []string) {
 }
 
 func (b *AddressBook) dropOldHints() {
-	maps.DeleteFunc(b.hints, func(_ string, mentioned time.Time) bool { return time.Since(mentioned) > hintLife })
+	isOld := func(_ string, mentioned time.Time) bool { return time.Since(mentioned) > hintLife }
+	maps.DeleteFunc(b.hints, isOld)
+	maps.DeleteFunc(b.claims, isOld)
 }
 
 // Hints returns the addresses that other nodes have mentioned lately.
@@ -194,11 +202,14 @@ func (b *AddressBook) Hints() []string {
 // NewHint returns a channel that gets a value when Hints has gained an address. It is for one receiver.
 func (b *AddressBook) NewHint() <-chan struct{} { return b.newHint }
 
-// toShare returns the addresses that this node mentions to others. A node that has yet to join believes none, so it passes on its
-// hints: it may be the only link between the nodes whose quorum it needs.
+// toShare returns the addresses that this node mentions to others. Claims are passed on before they are believed, so that two nodes
+// that have moved soon find each other. Other hints are not, or they would circulate for ever.
 func (b *AddressBook) toShare() []string {
-	if believed := b.LastAddrs(); len(believed) > 0 {
-		return slices.Sorted(maps.Values(believed))
-	}
-	return b.Hints()
+	addrs := slices.Collect(maps.Values(b.LastAddrs()))
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.dropOldHints()
+	addrs = slices.AppendSeq(addrs, maps.Keys(b.claims))
+	slices.Sort(addrs)
+	return slices.Compact(addrs)
 }

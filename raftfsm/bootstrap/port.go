@@ -215,7 +215,7 @@ func (p *Port) meet(a Answer) {
 	mine := p.Hello().Cluster
 	if a.Cluster == mine || a.Cluster.IsZero() || mine.IsZero() {
 		addrs := append([]string{a.Self.Addr}, a.Peers...)
-		p.addHints(slices.DeleteFunc(addrs, func(addr string) bool { return addr == p.Self().Addr }))
+		p.addHints(a.Self.Addr, slices.DeleteFunc(addrs, func(addr string) bool { return addr == p.Self().Addr }))
 	}
 	if f := p.node.Load().Meet; f != nil {
 		f(a)

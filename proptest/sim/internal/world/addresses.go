@@ -25,7 +25,7 @@ func anyMoved() bool { return slices.ContainsFunc(nodes, func(n *node) bool { re
 
 // readdress stops a node, and lets it start after a while with another address for its peers. Its API keeps its address.
 func (n *node) readdress(f plan.Fault) {
-	if slices.ContainsFunc(members(), func(o *node) bool { return o != n && o.moved && o.running() == nil }) {
+	if slices.ContainsFunc(members(), func(o *node) bool { return o != n && o.moved && o.keptDown > 0 }) {
 		count("two nodes moved at once")
 	}
 	old := n.addr
