@@ -138,3 +138,19 @@ func TestSpanRefusalNamesTheNightWhoseOrphanRuleIsInTheWay(t *testing.T) {
 	n.ids = rowSeries(t, e, "run", rowNight{engine.OrphansAllow, false, threeLeft}, rowNight{engine.OrphansForbid, false, threeLeft})
 	n.inTheWay(engine.HoldRequest{EventID: n.ids[0], Through: n.ids[1], HolderID: "ada", Best: &engine.BestRequest{Quantity: 2}}, 1)
 }
+
+func TestSameSeatsLeaveNoOrphanInEventsOfSeveralGroups(t *testing.T) {
+	t.Parallel()
+	e, _ := open(t, engine.Config{Groups: 4})
+	putChart(t, e, "row", rowOf(1, 9))
+	r := engine.HoldRequest{HolderID: "ada", SameSeats: true}
+	for i := range 8 {
+		spec := engine.EventSpec{VenueID: fmt.Sprint("hall", i), ChartID: "row", EventDate: dateOf(i), Orphans: engine.OrphansForbid}
+		id := must(e.CreateEvent(t.Context(), spec))(t).EventID
+		must(e.Block(t.Context(), engine.BlockRequest{EventID: id, SeatIDs: idsOf(rowOf(1, 2+i%2))}))(t)
+		r.Items = append(r.Items, engine.ItemRequest{EventID: id, Best: &engine.BestRequest{Quantity: 2}})
+	}
+	if got, want := claim(t, e, r).SeatIDs, []string{"S6", "S7"}; !slices.Equal(got, want) {
+		t.Errorf("the hold has %v, want %v", got, want)
+	}
+}

@@ -212,8 +212,9 @@ const sameTries = 3
 
 // searchMemory holds the seat sets of one findSameSeats. Allocating them would take longer than the search.
 type searchMemory struct {
-	freeInAll, freeInOne seating.SeatSet
-	buffers              seating.Buffers
+	nights    seating.Nights
+	freeInOne seating.SeatSet
+	buffers   seating.Buffers
 }
 
 var searchMemories = sync.Pool{New: func() any { return new(searchMemory) }}
@@ -223,9 +224,9 @@ func (c *claim) findSameSeats(ctx context.Context) ([]uint32, error) {
 	m := searchMemories.Get().(*searchMemory)
 	defer searchMemories.Put(m)
 
-	// Intersect the free seats of the events, and find their strictest policy on orphans, which are single seats left isolated.
+	// Intersect the free seats of the events, and note how each judges orphans.
 	var plan *seating.Plan
-	policy := seating.OrphansAllow
+	m.nights.Reset()
 	for i := range c.parts {
 		ref := c.parts[i].ref
 		item := &c.parts[i].item
@@ -235,16 +236,9 @@ func (c *claim) findSameSeats(ctx context.Context) ([]uint32, error) {
 		if err := txn.Local(ctx, ref, func(v txn.View) error {
 			event := v.Inventory()
 			reach := c.reach(v, item) // Seats that are reserved for others, as in a presale, do not count as free.
-			policy = max(policy, event.Rules().Orphans, item.Orphans)
 			plan = event.Plan()
-			if i == 0 {
-				m.freeInAll = event.FreeIn(m.freeInAll, reach)
-				return nil
-			}
 			m.freeInOne = event.FreeIn(m.freeInOne, reach)
-			for word := range m.freeInAll {
-				m.freeInAll[word] &= m.freeInOne[word]
-			}
+			m.nights.Add(m.freeInOne, max(event.Rules().Orphans, item.Orphans))
 			return nil
 		}); err != nil {
 			return nil, err
@@ -255,7 +249,7 @@ func (c *claim) findSameSeats(ctx context.Context) ([]uint32, error) {
 	if plan == nil {
 		return nil, ErrNoPlan
 	}
-	seats, ok := plan.FindBest(c.parts[0].item.Best, m.freeInAll, policy, &m.buffers)
+	seats, ok := plan.FindSame(c.parts[0].item.Best, &m.nights, &m.buffers)
 	if !ok {
 		return nil, &SeatsUnavailableError{EventID: c.parts[0].ref.ID}
 	}
