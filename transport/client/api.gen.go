@@ -4298,7 +4298,7 @@ type HoldRequestMode string
 // HoldRequestOrphans Whether the claim may leave isolated single seats. It can tighten the event's rule but not relax it.
 type HoldRequestOrphans string
 
-// ImportItem All of an order's seats for one event. Requires `seat_ids`, `areas` or both.
+// ImportItem One booking: all of an order's seats for one event, or for several of a series. Requires `seat_ids`, `areas` or both.
 type ImportItem struct {
 	// AcceptedTerms The addresses of the terms that the buyer accepted at `booked_at`.
 	AcceptedTerms []string `json:"accepted_terms,omitzero"`
@@ -4321,6 +4321,9 @@ type ImportItem struct {
 	// Language The language of the buyer's mail, such as `de` or `fr-CH`.
 	Language string `json:"language,omitzero"`
 
+	// LaterNights The booking's other events with their places, for a stay that has gaps or changes rooms. They must be in one series with `event_id`, and include `through`. Without `through`, the booking is no span.
+	LaterNights []ImportNight `json:"later_nights,omitzero"`
+
 	// Metadata Up to 50 custom key-value pairs. A key is at most 64 bytes and cannot contain a colon. A value is a string of up to 512 bytes, a number within ±1.8e308, `true` or `false`. Metadata, `names` and `accepted_terms` together can be at most 32 KB.
 	Metadata Metadata `json:"metadata,omitzero"`
 
@@ -4334,8 +4337,20 @@ type ImportItem struct {
 	PaymentID string   `json:"payment_id,omitzero"`
 	SeatIDs   []string `json:"seat_ids,omitzero"`
 
+	// Through Makes the booking a span from `event_id` through this event. Without `later_nights`, all its events have the same places.
+	Through string `json:"through,omitzero"`
+
 	// Tickets Details of some or all tickets. Those without an `amount` share what the others leave of the item's. If all have one, the rest is a booking fee.
 	Tickets []ImportTicket `json:"tickets,omitzero"`
+}
+
+// ImportNight Requires `seat_ids`, `areas` or both.
+type ImportNight struct {
+	Areas []AreaRequest `json:"areas,omitzero"`
+
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
+	EventID EventID  `json:"event_id"`
+	SeatIDs []string `json:"seat_ids,omitzero"`
 }
 
 // ImportRequest defines model for ImportRequest.
@@ -4356,10 +4371,13 @@ type ImportTicket struct {
 	// AreaID Each ticket with an area is the next place in that area.
 	AreaID string `json:"area_id,omitzero"`
 
+	// EventID One of the item's events. Without it, the ticket is repeated, with its `amount`, on each event that has its place.
+	EventID string `json:"event_id,omitzero"`
+
 	// Name The attendee's name.
 	Name string `json:"name,omitzero"`
 
-	// SeatID One of the item's `seat_ids`.
+	// SeatID One of the item's seats.
 	SeatID string `json:"seat_id,omitzero"`
 
 	// TicketType Need not be one of the event's ticket types.
@@ -4405,10 +4423,18 @@ type ImportedFileItem struct {
 	Error          *ImportedFileItemError `json:"error,omitempty"`
 	EventID        string                 `json:"event_id"`
 	OrderReference string                 `json:"order_reference"`
-	SeatIDs        []string               `json:"seat_ids,omitzero"`
+
+	// SeatIDs Those of `event_id`, like `areas`.
+	SeatIDs []string `json:"seat_ids,omitzero"`
 
 	// Status `imported`, `exists`, `valid` or `failed`, as in Import bookings.
 	Status string `json:"status"`
+
+	// Through The last event of a stay or a journey.
+	Through string `json:"through,omitzero"`
+
+	// TicketCount How many tickets the booking has on all its events.
+	TicketCount int `json:"ticket_count"`
 
 	// Warning Only with `override`: as for an item that is imported as JSON.
 	Warning string `json:"warning,omitzero"`
@@ -4888,10 +4914,13 @@ type MoveRequest struct {
 	// IfRevision The `revision` that the booking must have.
 	IfRevision string `json:"if_revision,omitzero"`
 
+	// Nights All nights that a stay is to have afterwards, in any order. It replaces `event_id`, `event_ids`, `through`, `seats`, `areas`, `ticket_types` and `best`.
+	Nights []StayNight `json:"nights,omitzero"`
+
 	// Override Allows splitting a table that is sold whole, a ticket type outside its dates, taking promised places, an exchange for a night that is over or beyond a limit per holder, and adding such nights, or nights that are not on sale, to a stay.
 	Override bool `json:"override,omitzero"`
 
-	// Payment Pays the price difference. If nothing is due it is ignored, unless it says that you have collected an `amount`: that is an `amount_mismatch`.
+	// Payment Pays the price difference. If nothing is due it is ignored, unless it names money that you have collected. The move is then refused: with `amount_mismatch` for an `amount` above 0, and with `payment_failed` for a `reference` without an `amount`.
 	Payment *PaymentRequest `json:"payment,omitempty"`
 
 	// Seats Maps each old seat, or a `ticket_id`, to the new seat. Either side can be an area, meaning one place in that area.
@@ -4900,7 +4929,7 @@ type MoveRequest struct {
 	// Seller Who takes that payment, for the ledger. Defaults to the name of your key.
 	Seller string `json:"seller,omitzero"`
 
-	// Through The new last night of a stay, which is extended, shortened or shifted. `seats`, `areas` and `ticket_types` then apply to the added nights. It cannot be combined with `best` or `event_ids`.
+	// Through The new last night of a stay, which is extended, shortened or shifted. `seats`, `areas` and `ticket_types` then apply to the nights in `event_ids`, or else as a rule to the added nights. It cannot be combined with `best`.
 	Through EventID `json:"through,omitzero"`
 
 	// TicketTypes Maps an old seat or a `ticket_id` to the ticket's new type. An empty string removes the type.
@@ -7217,6 +7246,21 @@ type StaffRequest struct {
 // StaffResult defines model for StaffResult.
 type StaffResult struct {
 	Items []StaffMember `json:"items"`
+}
+
+// StayNight A night of a stay with all its places, named as in a claim. Without places, a night that the stay has keeps its tickets, and any other gets the places and types of the nearest earlier night, or else of the first.
+type StayNight struct {
+	Areas []AreaRequest `json:"areas,omitzero"`
+
+	// Counts In place of `areas`: the number of places in each area.
+	Counts Counts `json:"counts,omitzero"`
+
+	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
+	EventID EventID  `json:"event_id"`
+	SeatIDs []string `json:"seat_ids,omitzero"`
+
+	// Seats In place of `seat_ids`: seats with their ticket types.
+	Seats []SeatRequest `json:"seats,omitzero"`
 }
 
 // StockID A `venue_id`, or a `venue_id`, a colon and a name that begins with a letter: `shop` or `shop:outlet`.

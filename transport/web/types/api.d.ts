@@ -4727,11 +4727,15 @@ export interface components {
              */
             dry_run?: boolean;
         };
-        /** All of an order's seats for one event. Requires `seat_ids`, `areas` or both. */
+        /** One booking: all of an order's seats for one event, or for several of a series. Requires `seat_ids`, `areas` or both. */
         ImportItem: {
             event_id: components["schemas"]["EventID"];
             seat_ids?: string[];
             areas?: components["schemas"]["AreaRequest"][];
+            /** Makes the booking a span from `event_id` through this event. Without `later_nights`, all its events have the same places. */
+            through?: string;
+            /** The booking's other events with their places, for a stay that has gaps or changes rooms. They must be in one series with `event_id`, and include `through`. Without `through`, the booking is no span. */
+            later_nights?: components["schemas"]["ImportNight"][];
             /** Defaults to the `email`, or to the `order_reference` if there is no email. */
             holder_id?: string;
             /** When the booking was sold. Defaults to now. */
@@ -4753,9 +4757,17 @@ export interface components {
             /** Details of some or all tickets. Those without an `amount` share what the others leave of the item's. If all have one, the rest is a booking fee. */
             tickets?: components["schemas"]["ImportTicket"][];
         };
+        /** Requires `seat_ids`, `areas` or both. */
+        ImportNight: {
+            event_id: components["schemas"]["EventID"];
+            seat_ids?: string[];
+            areas?: components["schemas"]["AreaRequest"][];
+        };
         /** Requires `seat_id` or `area_id`. */
         ImportTicket: {
-            /** One of the item's `seat_ids`. */
+            /** One of the item's events. Without it, the ticket is repeated, with its `amount`, on each event that has its place. */
+            event_id?: string;
+            /** One of the item's seats. */
             seat_id?: string;
             /** Each ticket with an area is the next place in that area. */
             area_id?: string;
@@ -4803,6 +4815,11 @@ export interface components {
             /** Only with `override`: as for an item that is imported as JSON. */
             warning?: string;
             event_id: string;
+            /** The last event of a stay or a journey. */
+            through?: string;
+            /** How many tickets the booking has on all its events. */
+            ticket_count: number;
+            /** Those of `event_id`, like `areas`. */
             seat_ids?: string[];
             areas?: components["schemas"]["AreaRequest"][];
             amount?: components["schemas"]["Money"];
@@ -5167,8 +5184,10 @@ export interface components {
         MoveRequest: {
             /** The night of the series to exchange the tickets for. With `through`, the new first night of the stay. */
             event_id?: components["schemas"]["EventID"];
-            /** The new last night of a stay, which is extended, shortened or shifted. `seats`, `areas` and `ticket_types` then apply to the added nights. It cannot be combined with `best` or `event_ids`. */
+            /** The new last night of a stay, which is extended, shortened or shifted. `seats`, `areas` and `ticket_types` then apply to the nights in `event_ids`, or else as a rule to the added nights. It cannot be combined with `best`. */
             through?: components["schemas"]["EventID"];
+            /** All nights that a stay is to have afterwards, in any order. It replaces `event_id`, `event_ids`, `through`, `seats`, `areas`, `ticket_types` and `best`. */
+            nights?: components["schemas"]["StayNight"][];
             /** The nights whose tickets are meant. An exchange takes one. */
             event_ids?: components["schemas"]["EventID"][];
             /** Maps each old seat, or a `ticket_id`, to the new seat. Either side can be an area, meaning one place in that area. */
@@ -5194,10 +5213,20 @@ export interface components {
             best_for?: string[];
             /** The name of a channel whose seats and places the tickets may take. Defaults to the channel that they are in. */
             channel?: string;
-            /** Pays the price difference. If nothing is due it is ignored, unless it says that you have collected an `amount`: that is an `amount_mismatch`. */
+            /** Pays the price difference. If nothing is due it is ignored, unless it names money that you have collected. The move is then refused: with `amount_mismatch` for an `amount` above 0, and with `payment_failed` for a `reference` without an `amount`. */
             payment?: components["schemas"]["PaymentRequest"];
             /** Who takes that payment, for the ledger. Defaults to the name of your key. */
             seller?: string;
+        };
+        /** A night of a stay with all its places, named as in a claim. Without places, a night that the stay has keeps its tickets, and any other gets the places and types of the nearest earlier night, or else of the first. */
+        StayNight: {
+            event_id: components["schemas"]["EventID"];
+            seat_ids?: string[];
+            /** In place of `seat_ids`: seats with their ticket types. */
+            seats?: components["schemas"]["SeatRequest"][];
+            areas?: components["schemas"]["AreaRequest"][];
+            /** In place of `areas`: the number of places in each area. */
+            counts?: components["schemas"]["Counts"];
         };
         AreaMove: {
             area_id: string;
