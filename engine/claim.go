@@ -75,10 +75,11 @@ type claimOptions struct {
 // claimProgress records how far a claim has come. A claim starts over if it was checked against outdated settings, and only
 // approved and caughtUp survive that.
 type claimProgress struct {
-	stage        claimStage
-	approved     bool // an earlier attempt was admitted, so Config.Admission, which may accept a token only once, is not asked again
-	caughtUp     bool // this node has caught up with the leader since the request arrived
-	memoryShared bool // other code may still read the claim's memory, so the claim must not be reused
+	stage          claimStage
+	approved       bool // an earlier attempt was admitted, so Config.Admission, which may accept a token only once, is not asked again
+	caughtUp       bool // this node has caught up with the leader since the request arrived
+	hasSpanCommand bool // extra.command is the command for this plain span
+	memoryShared   bool // other code may still read the claim's memory, so the claim must not be reused
 }
 
 // claimStage is the last milestone that prepare has reached.

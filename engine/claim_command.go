@@ -53,6 +53,10 @@ func (c *claim) generalCommand(group int) *shard.Claim {
 
 // spanCommand returns the command for a plain span.
 func (c *claim) spanCommand(group int) *shard.Claim {
+	if c.hasSpanCommand {
+		return &c.extra.command
+	}
+	c.hasSpanCommand = c.isBatched() // A batch asks for the command twice, and never changes a claim.
 	span := c.generalCommand(group)
 	span.Settings = c.extra.settings[:0]
 	for i := range c.parts {
@@ -114,7 +118,7 @@ func (c *claim) Command(cmd *command.Buffer) {
 	// Before the group looks at the seats, it checks who sends the claim, their admission, and their voucher and ticket types.
 	group := c.group() // the number of the group of the claim's events
 	c.attachCredentials(cmd, group)
-	if c.isPlainSpan() {
+	if c.hasSpanCommand || c.isPlainSpan() {
 		cmd.Terms = nil
 		cmd.Cmd = c.spanCommand(group)
 		return

@@ -109,13 +109,16 @@ type ranked struct {
 	parallel int
 }
 
-// seriesOrder holds the events of a series in their order, also those that are still being created. It is immutable.
+// seriesOrder holds the events of a series in their order, also those that are still being created. Only loaded is mutable.
 type seriesOrder struct {
 	from   string   // YYYY-MM-DD: it has the events from this date on, and their neighbours
 	events []ranked // sorted
 	// overtaking lists the rescheduled events, unless all events start in their order. Only these can be between two events that they
 	// are not between in the order.
-	overtaking []ranked
+	overtaking       []ranked
+	hasSeveralVenues bool
+	indexOf          map[string]int          // by event id
+	loaded           []atomic.Pointer[Event] // by index; the events that cachedEvent has found
 }
 
 // search returns the index that a rank has or would have in o.events.
@@ -239,6 +242,12 @@ func (c *Catalog) sortSeries(x *index, s Series, from string) (*seriesOrder, err
 		order.overtaking = slices.DeleteFunc(slices.Clone(order.events), func(e ranked) bool { return !e.rank.rescheduled })
 	}
 	order.linkParallel()
+	order.loaded = make([]atomic.Pointer[Event], len(order.events))
+	order.indexOf = make(map[string]int, len(order.events))
+	for i, e := range order.events {
+		order.indexOf[e.ID] = i
+		order.hasSeveralVenues = order.hasSeveralVenues || e.Venue() != order.events[0].Venue()
+	}
 	return order, nil
 }
 

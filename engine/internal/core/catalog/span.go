@@ -126,29 +126,24 @@ type CachedSpans struct {
 
 // Find returns a span, or nil unless all its events are in the cache, published and on sale.
 func (s *CachedSpans) Find(first *Event, lastID string) *Package {
-	c := first.Catalog
-	last := c.Cached(lastID)
-	if last == nil || checkEnds(first, last) != nil || s.readOrder(first) != nil {
+	if first.Settings.Series == "" || s.readOrder(first) != nil {
 		return nil
 	}
-	listings, err := s.order.listSpan(nil, first, last, mayLag) // no caller sees the error
+	from, hasFirst := s.order.indexOf[first.ID]
+	to, hasLast := s.order.indexOf[lastID]
+	if !hasFirst || !hasLast || to < from {
+		return nil
+	}
+	listings, err := s.order.listBetween(nil, from, to, mayLag) // no caller sees the error
 	if err != nil {
 		return nil
 	}
 	nights := make([]*Event, len(listings))
-	now := c.Replicas.Reader(first.Group).Now()
+	now := first.Replicas.Reader(first.Group).Now()
 	for i, l := range listings {
-		var ref *Event
-		switch i {
-		case 0:
-			ref = first
-		case len(listings) - 1:
-			ref = last
-		default:
-			ref = c.Cached(l.ID)
-		}
-		if ref == nil || ref.Version != l.version {
-			return nil // the cache lacks the listed version of the event
+		ref := s.order.cachedEvent(first.Catalog, from+i)
+		if ref == nil {
+			return nil
 		}
 		if ref.Settings.Unpublished || !l.sells(now) {
 			return nil
@@ -158,6 +153,19 @@ func (s *CachedSpans) Find(first *Event, lastID string) *Package {
 	p := SpanOf(nights)
 	p.order = s.order
 	return p
+}
+
+// cachedEvent returns event i of the order, or nil if the cache lacks its listed version.
+func (o *seriesOrder) cachedEvent(c *Catalog, i int) *Event {
+	if ref := o.loaded[i].Load(); ref != nil {
+		return ref
+	}
+	ref := c.Cached(o.events[i].ID)
+	if ref == nil || ref.Version != o.events[i].version || ref.RawEpoch != o.events[i].epoch {
+		return nil
+	}
+	o.loaded[i].Store(ref)
+	return ref
 }
 
 // readOrder makes s.order the order of an event's series, from that event on.
@@ -195,6 +203,11 @@ func (o *seriesOrder) listSpan(caller *access.Identity, first, last *Event, caug
 	if !hasFirst || !hasLast {
 		return nil, errUnlisted
 	}
+	return o.listBetween(caller, from, to, caughtUp)
+}
+
+// listBetween is listSpan for the indexes of the first and the last event.
+func (o *seriesOrder) listBetween(caller *access.Identity, from, to int, caughtUp bool) ([]ranked, error) {
 	span := o.events[from : to+1]
 	if len(span) > MaxSpan {
 		return nil, input.Invalid("through", "makes a span of more than %d events, which is the limit", MaxSpan)
@@ -214,7 +227,7 @@ func (o *seriesOrder) listSpan(caller *access.Identity, first, last *Event, caug
 		}
 	}
 
-	if a, b := inTwoVenuesAtOnce(span); a != nil {
+	if a, b := o.inTwoVenuesAtOnce(span); a != nil {
 		if a.isHiddenFrom(caller) || b.isHiddenFrom(caller) {
 			return nil, errUnpublished
 		}
@@ -222,6 +235,7 @@ func (o *seriesOrder) listSpan(caller *access.Identity, first, last *Event, caug
 	}
 
 	// A late leg and a slot that was moved within its day look alike, so a span that either now falls into is not sold.
+	first, last := &o.events[from], &o.events[to]
 	for _, other := range o.overtaking {
 		isOutside := other.rank.compare(first.rank) < 0 || other.rank.compare(last.rank) > 0
 		if isOutside && !other.Cancelled && other.rank.isBetween(first.rank, last.rank) {
@@ -236,7 +250,10 @@ func (o *seriesOrder) listSpan(caller *access.Identity, first, last *Event, caug
 
 // inTwoVenuesAtOnce returns two events of a span that nobody can both attend, or nil. They are at different venues, and have the same
 // position or, if one lasts the whole day, the same date.
-func inTwoVenuesAtOnce(span []ranked) (a, b *ranked) {
+func (o *seriesOrder) inTwoVenuesAtOnce(span []ranked) (a, b *ranked) {
+	if !o.hasSeveralVenues {
+		return nil, nil
+	}
 	for i := range span {
 		if span[i].Cancelled {
 			continue
