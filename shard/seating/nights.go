@@ -55,18 +55,17 @@ func (p *Plan) FindSame(request *Best, nights *Nights, buffers *Buffers) ([]uint
 
 // RefusesNamed reports whether the policy of some event refuses a claim of only nights.Named.
 func (p *Plan) RefusesNamed(nights *Nights) bool {
-	return (&judge{plan: p}).verdict(nights.Rules, nights.Named, nil) == refused
+	return new(judge).verdict(p, nights.Rules, nights.Named, nil) == refused
 }
 
 // allowedByNights returns those groups of n in f.groups that every event allows, or only the clean ones if there are any.
 func (f *search) allowedByNights(n uint32) SeatSet {
-	f.judge.plan = f.plan
 	f.allowed = append(f.allowed[:0], f.groups...)
 	copy(f.clean, f.groups)
 	earlier := slices.Concat(f.nights.Named, f.numbersOf(f.taken))
 
 	// Judge 64 groups at a time, as if the claim had no other seats. If those seats are refused, so is any group that is far from them.
-	if f.judge.verdict(f.nights.Rules, earlier, nil) == refused {
+	if f.judge.verdict(f.plan, f.nights.Rules, earlier, nil) == refused {
 		clear(f.allowed)
 		clear(f.clean)
 	} else {
@@ -79,7 +78,7 @@ func (f *search) allowedByNights(n uint32) SeatSet {
 	for first := doubtful.next(0, end); first < end; first = doubtful.next(first+1, end) {
 		f.allowed.Remove(first)
 		f.clean.Remove(first)
-		switch f.judge.verdict(f.nights.Rules, earlier, f.groupAt(first, n)) {
+		switch f.judge.verdict(f.plan, f.nights.Rules, earlier, f.groupAt(first, n)) {
 		case noOrphans:
 			f.clean.Add(first)
 		case unavoidableOrphans:
@@ -178,18 +177,17 @@ const (
 
 // judge applies [Plan.NewOrphans] to each event of a claim.
 type judge struct {
-	plan                    *Plan
 	earlier, all            []uint32 // the claim's seats without and with the group, in the numbers of one event
 	orphans, earlierOrphans []uint32
 }
 
 // verdict judges a claim of the earlier seats and a group. Orphans that the earlier seats leave anyway may refuse the claim, but do
 // not otherwise count against the group.
-func (j *judge) verdict(nights []Night, earlier, group []uint32) verdict {
+func (j *judge) verdict(searched *Plan, nights []Night, earlier, group []uint32) verdict {
 	result := noOrphans
 	for i := range nights {
 		night := &nights[i]
-		plan := j.plan
+		plan := searched
 		if night.Plan != nil {
 			plan = night.Plan
 		}
