@@ -56,6 +56,7 @@ func TestEveryErrorHasItsCode(t *testing.T) {
 		{"Hold", &engine.SaleOverError{EventID: "e", OffsaleAt: time.Date(2030, 6, 2, 0, 0, 0, 0, time.FixedZone("", 7200))}, 409, "not_on_sale",
 			fields{"sale_over": true, "event_id": "e", "offsale_at": "2030-06-01T22:00:00Z"}},
 		{"Hold", engine.ErrTooManyHolds, 409, "holds_exhausted", nil},
+		{"Hold", engine.ErrBookingExhausted, 409, "booking_exhausted", nil},
 		{"Hold", engine.ErrUnknownChannel, 403, "channel_key_refused", nil},
 		{"Hold", engine.ErrUnknownArea, 404, "unknown_area", nil},
 		{"Hold", engine.ErrNoPlan, 409, "no_seating_plan", nil},

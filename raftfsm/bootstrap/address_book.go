@@ -203,7 +203,7 @@ func (b *AddressBook) Hints() []string {
 func (b *AddressBook) NewHint() <-chan struct{} { return b.newHint }
 
 // toShare returns the addresses that this node mentions to others. Claims are passed on before they are believed, so that two nodes
-// that have moved soon find each other. Other hints are not, or they would circulate for ever.
+// that have moved soon find each other. Other hints are not, or they would circulate forever.
 func (b *AddressBook) toShare() []string {
 	addrs := slices.Collect(maps.Values(b.LastAddrs()))
 	b.mu.Lock()
