@@ -244,3 +244,15 @@ func TestNightThatStaysKeepsToItsChannelAndCaps(t *testing.T) {
 	must(n.GiveBack(t.Context(), engine.ResaleRequest{BookingID: s.id, SeatIDs: []string{"201"}}))(t)
 	wantInvalid(t, "a night with a ticket for resale", s.refuses(s.table("0 101", "1")), "nights")
 }
+
+func TestAddedRoomsStayWithinAVouchersTicketsPerUse(t *testing.T) {
+	t.Parallel()
+	n := openInn(t, 2, func(_ int, s *engine.EventSpec) {
+		s.Vouchers = map[string]engine.Voucher{"HALF": {Percent: 50_00, TicketsPerUse: 2}}
+	})
+	r := n.stay(0, 1, "101")
+	r.Voucher = "HALF"
+	s := n.sell(r)
+	s.move(s.table("0 101 102", "1 101 102"), 100_00)
+	s.move(s.table("0 101 102 103", "1 101 102 103"), 200_00)
+}

@@ -42,7 +42,7 @@ func (s *stayPricer) voucherNights(index int, to txn.View) []uint8 {
 	case s.voucher.Amount != nil:
 		onNightOfSale := make([]uint8, more) // all are night 0
 		return slices.Concat(nights, onNightOfSale)
-	case more > 0 && s.takeVoucher(to, night.Booking, more):
+	case more > 0 && s.takeVoucher(to, night.Booking, more, s.keptWithVoucher(index)+replaced):
 		return slices.Concat(nights, slices.Repeat([]uint8{s.recordIndex(to.No)}, more))
 	}
 	return nights
@@ -50,9 +50,13 @@ func (s *stayPricer) voucherNights(index int, to txn.View) []uint8 {
 
 // takeVoucher tries to use the voucher of the added night, whose view is to, for a number of tickets of a booking record. It adds that
 // use to the command and returns true if the night has the same code with the same percentage, and grants it for all the tickets.
-func (s *stayPricer) takeVoucher(to txn.View, record uint32, tickets int) bool {
+// others is how many more of the night's tickets have the voucher, and so belong to the same use.
+func (s *stayPricer) takeVoucher(to txn.View, record uint32, tickets, others int) bool {
 	voucher, found := vouchers.Entry(to, s.voucher.Code)
 	if !found || voucher.Percent != uint32(s.voucher.Percent) {
+		return false
+	}
+	if limit := int(voucher.Limits.PerUse); limit > 0 && others+tickets > limit {
 		return false
 	}
 	stay := s.Command.Stay
@@ -62,6 +66,23 @@ func (s *stayPricer) takeVoucher(to txn.View, record uint32, tickets int) bool {
 	}
 	stay.Vouchers = uses
 	return true
+}
+
+// keptWithVoucher returns how many tickets with the voucher stay on the night Stay.Added[index].
+func (s *stayPricer) keptWithVoucher(index int) int {
+	added := &s.Command.Stay.Added[index]
+	if added.Edit == nil {
+		return 0
+	}
+	b := s.first.booking
+	night := &b.Nights[b.NightOf(added.Night.Event)]
+	count := len(withVoucher(night.Valid()))
+	for _, ended := range added.Edit.Ended {
+		if night.Tickets[ended.Index].Voucher != "" {
+			count--
+		}
+	}
+	return count
 }
 
 // recordIndex returns the index that an added event has among the booking's nights after the change.
