@@ -27,13 +27,14 @@ const (
 // then booked, or released if one reservation has failed.
 func (m *importer) run(ctx context.Context, orders []importOrder) error {
 	var several []*importing
+	canReserve := m.e.replicas.Supports(boxoffice.ImportedStaysVersion) // during an upgrade, the prediction must do
 	if slices.ContainsFunc(orders, func(o importOrder) bool { return len(o) > 1 }) {
 		// An order that is bound to fail reserves nothing, since it would keep seats from the others.
 		for _, order := range orders {
 			if err := m.predict(ctx, order); err != nil {
 				return err
 			}
-			if undecided := order.undecided(); len(undecided) > 1 {
+			if undecided := order.undecided(); len(undecided) > 1 && canReserve {
 				several = append(several, undecided...)
 			}
 		}
