@@ -26,6 +26,7 @@ func TestEveryErrorHasItsCode(t *testing.T) {
 		"Hold":            func() reply { return h.reserve("s1") },
 		"Book":            func() reply { return h.pay("hold_1") },
 		"CancelBooking":   func() reply { return h.post(booking+"/cancel", `{"seat_ids":["s9"]}`) },
+		"MoveBooking":     func() reply { return h.post(booking+"/move", `{"seats":{"s9":"s8"}}`) },
 		"Join":            func() reply { return h.post(testQueue, `{"holder_id":"bob"}`) },
 		"VerifyAdmission": func() reply { return h.post("/v1/admissions", `{"event_id":"e","admission_token":"t"}`) },
 	}
@@ -56,7 +57,6 @@ func TestEveryErrorHasItsCode(t *testing.T) {
 		{"Hold", &engine.SaleOverError{EventID: "e", OffsaleAt: time.Date(2030, 6, 2, 0, 0, 0, 0, time.FixedZone("", 7200))}, 409, "not_on_sale",
 			fields{"sale_over": true, "event_id": "e", "offsale_at": "2030-06-01T22:00:00Z"}},
 		{"Hold", engine.ErrTooManyHolds, 409, "holds_exhausted", nil},
-		{"Hold", engine.ErrBookingExhausted, 409, "booking_exhausted", nil},
 		{"Hold", engine.ErrUnknownChannel, 403, "channel_key_refused", nil},
 		{"Hold", engine.ErrUnknownArea, 404, "unknown_area", nil},
 		{"Hold", engine.ErrNoPlan, 409, "no_seating_plan", nil},
@@ -80,6 +80,7 @@ func TestEveryErrorHasItsCode(t *testing.T) {
 		{"Book", engine.ErrPaymentOpen, 409, "payment_in_progress", retryable},
 		{"Book", &engine.PaymentFailedError{Reason: "no such card"}, 422, "payment_failed", nil},
 		{"Book", &engine.PaymentFailedError{Amount: &payment.AmountError{Paid: euros(1), Due: euros(2)}}, 422, "amount_mismatch", nil},
+		{"MoveBooking", engine.ErrBookingExhausted, 409, "booking_exhausted", nil},
 		{"CancelBooking", engine.ErrRefundTooHigh, 409, "refund_too_high", nil},
 
 		{"Hold VerifyAdmission", engine.ErrAdmissionRequired, 403, "admission_required", nil},

@@ -50,6 +50,7 @@ var interceptedMethods = map[string]string{
 	"DELETE /v1/reservations/{hold_id}":      "Release",
 	"GET /v1/bookings/{booking_id}":          "BookingByID",
 	"POST /v1/bookings/{booking_id}/cancel":  "CancelBooking",
+	"POST /v1/bookings/{booking_id}/move":    "MoveBooking",
 }
 
 // operation is Config.Intercept. The stub of one of interceptedMethods is a func(any) (any, error).
