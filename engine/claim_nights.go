@@ -158,7 +158,8 @@ func (c *claim) planNights(ctx context.Context, r *HoldRequest, old []heldNight)
 
 // repeatNight gives part i the places and terms of the part before it.
 func (c *claim) repeatNight(i int) {
-	part, before := &c.parts[i], &c.parts[i-1]
+	part := &c.parts[i]
+	before := &c.parts[i-1]
 	*part = *before
 	part.ref = c.pkg.Nights[i]
 	part.item.Event = part.ref.No

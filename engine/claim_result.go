@@ -103,7 +103,9 @@ func (c *claim) addItems(res *shard.Result, granted []inventory.Granted, primary
 	}
 	unused := make([]string, places) // the items' lists of seats are cut from it
 	for i := range granted {
-		part, got, item := &c.parts[i], &granted[i], &h.Items[i]
+		part := &c.parts[i]
+		got := &granted[i]
+		item := &h.Items[i]
 		item.EventID = part.ref.ID
 		item.FencingToken = got.Token
 		item.Version = got.Version

@@ -131,7 +131,8 @@ func TestPaidChangeThatLostItsHoldKeepsTheLimit(t *testing.T) {
 			claim(t, s.Engine, counterClaim(nights[1], "ada", "B-1"))
 		})
 		wantIs(t, "the extension", err, engine.ErrBookingChanged)
-		if b = must(s.BookingByID(t.Context(), b.BookingID))(t); len(b.Tickets) != 2 || b.Ledger.Net != 120_00 {
+		b = must(s.BookingByID(t.Context(), b.BookingID))(t)
+		if len(b.Tickets) != 2 || b.Ledger.Net != 120_00 {
 			t.Errorf("the booking has %d tickets for %d", len(b.Tickets), b.Ledger.Net)
 		}
 	}

@@ -35,8 +35,9 @@ func stayRows() []row {
 
 // longStayRow compares the CPU time of a long stay with that of a single night.
 func longStayRow(hotel load.Stays) row {
-	short, long := hotel, hotel
+	short := hotel
 	short.Length = 1
+	long := hotel
 	long.Length = 14
 	return row{
 		id: "stays-long", work: "CPU time of a stay of 14 nights, batched", value: cpuTime,

@@ -149,7 +149,7 @@ func (o *Office) forgetTickets(event, booking uint32, first, end int) {
 	paid.store(o.gen, record)
 }
 
-// forgetOldNames removes the attendees' names from the tickets that earlier changes have ended for good. A stay copies its names to each
+// forgetOldNames removes the attendees' names from the tickets that earlier changes have ended permanently. A stay copies its names to each
 // added night, so they would otherwise fill the order, and later nights would get none.
 func (o *Office) forgetOldNames(event, booking uint32) {
 	record := o.read(event).orders.of(booking)

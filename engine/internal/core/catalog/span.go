@@ -235,7 +235,8 @@ func (o *seriesOrder) listBetween(caller *access.Identity, from, to int, caughtU
 	}
 
 	// A late leg and a slot that was moved within its day look alike, so a span that either now falls into is not sold.
-	first, last := &o.events[from], &o.events[to]
+	first := &o.events[from]
+	last := &o.events[to]
 	for _, other := range o.overtaking {
 		isOutside := other.rank.compare(first.rank) < 0 || other.rank.compare(last.rank) > 0
 		if isOutside && !other.Cancelled && other.rank.isBetween(first.rank, last.rank) {
@@ -258,11 +259,13 @@ func (o *seriesOrder) inTwoVenuesAtOnce(span []ranked) (a, b *ranked) {
 		if span[i].Cancelled {
 			continue
 		}
-		a, b = b, &span[i]
+		a = b
+		b = &span[i]
 		if a == nil || a.Venue() == b.Venue() {
 			continue
 		}
-		first, second := a.summary.Load(), b.summary.Load()
+		first := a.summary.Load()
+		second := b.summary.Load()
 		shareDay := first.EventDate == second.EventDate && (first.ShowTime == "" || second.ShowTime == "")
 		if shareDay || a.rank.position == b.rank.position {
 			return a, b
