@@ -77,7 +77,8 @@ var fields = [columns]spreadsheet.Field{
 	colEvent: {Name: "event_id", Twice: spreadsheet.Join, Words: "event, event name, event title, event slug, show, show name, performance, performance id, performance name, Veranstaltung, " +
 		"Veranstaltungstitel, Veranstaltungskürzel, Vorstellung, Termin, événement, spectacle, séance, evento, función"},
 	colEventDate: {Name: "event_date", Twice: spreadsheet.Prefer, Words: "event start date, event start, date attending, performance date, show date, start date, Veranstaltungsdatum, " +
-		"Vorstellungsdatum, Veranstaltungsbeginn, Beginn, Startdatum, date de l'événement, date du spectacle, fecha del evento"},
+		"Vorstellungsdatum, Veranstaltungsbeginn, Beginn, Startdatum, date de l'événement, date du spectacle, fecha del evento, " +
+		"travel date, date of travel, trip date, journey date, date of journey, Reisedatum, Reisetag, Fahrtdatum, date du voyage, date de voyage, fecha de viaje, fecha del viaje"},
 	colEventTime: {Name: "event_time", Twice: spreadsheet.Prefer, Words: "event start time, show time, performance time, start time"},
 	colArrival: {Name: "arrival", Twice: spreadsheet.Agree, Words: "arrival date, date of arrival, arrival day, arrive, arrives, arriving, first night, Anreise, Anreisedatum, Anreisetag, Ankunft, Ankunftsdatum, " +
 		"erste Nacht, arrivée, date d'arrivée, jour d'arrivée, première nuit, llegada, fecha de llegada, día de llegada, fecha de entrada, primera noche",
@@ -86,7 +87,7 @@ var fields = [columns]spreadsheet.Field{
 		"Abreisetag, départ, date de départ, jour de départ, salida, fecha de salida, día de salida",
 		Weak: "end date, end, until, date to, to date, Enddatum, Ende, date de fin, fin, fecha de fin, fecha fin, fecha de finalización"},
 	colThrough: {Name: "through", Twice: spreadsheet.Agree, Words: "last night, letzte Nacht, dernière nuit, última noche"},
-	colNights: {Name: "nights", Twice: spreadsheet.Agree, Words: "number of nights, no of nights, num nights, # of nights, total nights, night count, nights stayed, length of stay, LOS, Nächte, Naechte, " +
+	colNights: {Name: "nights", Twice: spreadsheet.Agree, Words: "number of nights, no of nights, num nights, # of nights, total nights, night count, nights stayed, length of stay, LOS, nts, Nächte, Naechte, " +
 		"Anzahl Nächte, Anzahl der Nächte, Übernachtungen, Anzahl Übernachtungen, nuits, nuitées, nombre de nuits, nb nuits, nb de nuits, noches, número de noches, n° de noches"},
 	colExportedNights: {Name: "exported_nights", EvenEmpty: true},
 	colFrom: {Name: "from_stop", Twice: spreadsheet.Agree, Weak: "origin, origine, origen", Words: "from, from station, origin stop, origin station, departure stop, departure station, boarding stop, boarding point, " +
@@ -95,7 +96,7 @@ var fields = [columns]spreadsheet.Field{
 		"nach, bis, Ziel, Ausstieg, Zielort, Ankunftsort, Zielhaltestelle, Zielbahnhof, à, au, vers, gare d'arrivée, arrêt d'arrivée, lieu d'arrivée, hasta, destino, parada de destino, estación de destino"},
 	colRoom: {Name: "room", Twice: spreadsheet.Agree, Weak: "unit, room name", Words: "room no, room number, room numbers, room nr, Zimmer, Zimmernummer, Zimmer-Nr, chambre, numéro de chambre, n° de chambre, " +
 		"habitación, número de habitación, n° de habitación"},
-	colRooms: {Name: "rooms", Twice: spreadsheet.Agree, Words: "number of rooms, no of rooms, num rooms, # of rooms, room count, total rooms, Zimmeranzahl, Anzahl Zimmer, Anzahl der Zimmer, " +
+	colRooms: {Name: "rooms", Twice: spreadsheet.Agree, Words: "number of rooms, no of rooms, num rooms, # of rooms, room count, total rooms, rms, Zimmeranzahl, Anzahl Zimmer, Anzahl der Zimmer, " +
 		"chambres, nombre de chambres, nb chambres, nb de chambres, habitaciones, número de habitaciones, n° de habitaciones"},
 	colSeat: {Name: "seat_id", Twice: spreadsheet.Agree, EvenEmpty: true, Words: "seat_ids, seat guid, seats, seat code, seat key, Sitz-ID, Platz-ID, Sitzplatz-ID, Sitzplätze, Plätze, places, asientos"},
 	colSection: {Name: "section", Twice: spreadsheet.Agree, Weak: "sector, seat sector, seat block, section label, section code, block name",
@@ -244,7 +245,7 @@ var risks = []spreadsheet.Risk{
 		Unless: []int{colRoom, colRooms}, Could: "say how many tickets there are", Fields: "quantity",
 	},
 	{
-		Header: header(`\b(rooms|beds?|units|passengers|travell?ers|betten|fahrgaste|reisende|chambres|lits|passagers|voyageurs|habitaciones|camas|pasajeros|viajeros)\b|zimmer(an)?zahl`),
+		Header: header(`\b(rooms|rms|beds?|units|passengers|travell?ers|betten|fahrgaste|reisende|chambres|lits|passagers|voyageurs|habitaciones|camas|pasajeros|viajeros)\b|zimmer(an)?zahl`),
 		Matters: func(cell, _ string) bool {
 			return cell != "1" && spreadsheet.IsAmount(cell) && !spreadsheet.IsBlank(cell)
 		},
@@ -259,7 +260,7 @@ var risks = []spreadsheet.Risk{
 		Could: "say when a stay or a journey begins or ends", Fields: "arrival, departure, through or event_date",
 	},
 	{
-		Header: header(`\b(nights?|days|weeks|duration|length|stay|tage|wochen|nuits?|nuitees|jours|semaines|duree|sejour|noches?|dias|semanas|duracion|estancia)\b|nacht|dauer`),
+		Header: header(`\b(nights?|nts|days|weeks|duration|length|stay|tage|wochen|nuits?|nuitees|jours|semaines|duree|sejour|noches?|dias|semanas|duracion|estancia)\b|nacht|dauer`),
 		Matters: func(cell, _ string) bool {
 			return strings.ContainsFunc(cell, unicode.IsDigit) && !spreadsheet.IsBlank(cell)
 		},

@@ -1,6 +1,7 @@
 package bookinglist
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -26,27 +27,52 @@ var (
 
 	onlyClock    = regexp.MustCompile(`(?i)^(1899-12-30 |1904-01-01 )?\d\d?[:h]\d\d(:\d\d)? ?([ap]m|uhr)?$`)
 	likeDate     = regexp.MustCompile(`\d{4}|\d[./-]\d|\d[ -]\pL{3,}[ -]\d`)
-	perNight     = header(`night|nacht|nuit|noche|daily|\badr\b`)
+	perNight     = header(`(night|nacht|nuit|nuitee|noche)\b|nightly|daily|\badr\b`)
+	wholeStay    = header(`\d ?(night|nacht|nuit|noche)|overnight|\ball\b`)
+	roomType     = header(`room|unit|zimmer|chambre|habitacion`)
 	mayNameStops = spreadsheet.WordSet("arrival, departure, arrivée, départ, llegada, salida")
 )
 
 // reviewColumns settles the meanings of the columns about stays, journeys and rooms, and sets r.nights.
 func (r *reader) reviewColumns() error {
-	if !r.Has(stayFields...) {
+	unknown := r.unknownColumns()
+	if !r.Has(stayFields...) && len(unknown) == 0 {
 		return nil
 	}
 	sample, err := r.sampleEvent()
 	if err != nil {
 		return err
 	}
+	r.findStayDates(unknown, sample)
 	r.tellDatesFromStops(sample)
 	if r.Has(colFrom) && r.Has(colTo) && !r.listsNights(sample) {
 		r.reviewJourneys(sample)
-	} else {
-		r.reviewStays(sample)
+		r.reviewUnknownOfJourneys(unknown, sample)
+		r.reviewRooms(sample)
+		return nil
 	}
+	if err := r.keepEndOfNoStay(sample); err != nil {
+		return err
+	}
+	r.reviewStays(sample)
 	r.reviewRooms(sample)
+	r.reviewUnknownOfStays(unknown, sample)
 	return nil
+}
+
+// listsRooms reports whether a file is about a hotel by its headers. Beside a seat, a room may be the hall of an event.
+func (r *reader) listsRooms() bool {
+	hasType := r.Has(colArea) && roomType.MatchString(r.phrase(r.At(colArea)))
+	hasSeat := r.hasText(colSeat) || r.hasText(colNumber) && !r.hasBareNumber()
+	return hasType || r.Has(colRooms) || r.Has(colRoom) && !hasSeat
+}
+
+func (r *reader) hasText(field int) bool { return r.Has(field) && r.Columns[r.At(field)].First != "" }
+
+// hasBareNumber reports whether a file has a column "Number" and no row, so that it may number anything.
+func (r *reader) hasBareNumber() bool {
+	at := r.guessed(colNumber)
+	return at >= 0 && r.phrase(at) == "number" && !r.Has(colRow)
 }
 
 // sampleEvent returns the chosen event, or else the first that the file or the user's mapping names. It returns an event without
@@ -88,14 +114,18 @@ func (r *reader) keep(fields ...int) {
 // askAbout asks what the column of a field means, if there is one. why completes a sentence that begins with the column.
 func (r *reader) askAbout(field int, why string, choices ...any) {
 	if at := r.At(field); at >= 0 {
-		header := r.Columns[at].Header
-		args := slices.Concat([]any{spreadsheet.Quote(header)}, choices, []any{spreadsheet.Choice(spreadsheet.Metadata)})
-		r.Ask(r.Header.Number, "column", header, "column %s "+why+", or choose %s if it changes nothing", args...)
-		r.Keep(at)
+		r.askAboutColumn(at, why, choices...)
 	}
 }
 
-// tellDatesFromStops gives the columns for the two ends of a stay or a journey the fields that their first cells suggest.
+func (r *reader) askAboutColumn(at int, why string, choices ...any) {
+	header := r.Columns[at].Header
+	args := slices.Concat([]any{spreadsheet.Quote(header)}, choices, []any{spreadsheet.Choice(spreadsheet.Metadata)})
+	r.Ask(r.Header.Number, "column", header, "column %s "+why+", or choose %s if it changes nothing", args...)
+	r.Keep(at)
+}
+
+// tellDatesFromStops gives the columns for the two ends of a stay or a journey the fields that their cells suggest.
 func (r *reader) tellDatesFromStops(sample *event) {
 	moves := map[int]int{} // by column
 	for field, other := range map[int]int{colArrival: colTo, colDeparture: colFrom, colFrom: colArrival, colTo: colDeparture} {
@@ -104,17 +134,17 @@ func (r *reader) tellDatesFromStops(sample *event) {
 			continue
 		}
 		column := &r.Columns[at]
-		isClock := onlyClock.MatchString(column.First)
-		isDate := !isClock && likeDate.MatchString(column.First)
+		isDate := mayBeDate(column.First) || r.hasDates(at, sample)
+		isClock := !isDate && r.hasCell(at, onlyClock.MatchString)
 		switch {
 		case field == colFrom || field == colTo:
-			if isDate && r.isDate(column.First, "day", "month") {
+			if r.hasCell(at, func(cell string) bool { return mayBeDate(cell) && r.isDate(cell, "day", "month") }) {
 				moves[at] = other
 			}
 		case isDate:
 		case !isClock && mayNameStops[spreadsheet.Word(column.Header)] && (sample.mayBeLeg() || r.Has(colFrom, colTo)):
 			moves[at] = other
-		case column.Weak, isClock && field == colArrival:
+		case column.Weak && (isClock || !sample.isNight() || !r.listsRooms()), isClock && field == colArrival:
 			r.Keep(at)
 		}
 	}
@@ -147,7 +177,7 @@ func (r *reader) reviewJourneys(sample *event) {
 	r.keep(colArrival)
 	if at := r.guessed(colDeparture); at >= 0 {
 		field := colEventDate
-		if onlyClock.MatchString(r.Columns[at].First) {
+		if !r.hasCell(at, mayBeDate) && r.hasCell(at, onlyClock.MatchString) {
 			field = colEventTime
 		}
 		if !r.Has(field) {
@@ -212,6 +242,37 @@ func isCheckIn(header string) bool {
 	return strings.HasPrefix(word, "checkin") || word == "entrada"
 }
 
+// keepEndOfNoStay makes metadata of a guessed departure that cannot end a stay, in a file without rooms and without another sign of
+// one. It is then the end of the event, or the checkout of a purchase.
+func (r *reader) keepEndOfNoStay(sample *event) error {
+	at := r.guessed(colDeparture)
+	if at < 0 || r.Has(colArrival, colNights, colThrough) || r.listsRooms() {
+		return nil
+	}
+	isVague := r.Columns[at].Weak
+	start := sample.date
+	if sample.isNight() && !isVague { // the chosen event may be any night of the hotel
+		s, err := r.seriesOf(sample)
+		if err != nil {
+			return err
+		}
+		start = ""
+		if s != nil && len(s.ids) > 0 {
+			start = r.listed[s.ids[0]].EventDate
+		}
+	}
+	least, most, known := r.daysToDeparture(start)
+	isCheckout := strings.HasPrefix(spreadsheet.Word(r.Columns[at].Header), "checkout")
+	isSingleEvent := sample.known && sample.series == ""
+	mayChooseTrip := !isVague && !isCheckout && !isSingleEvent
+	endsSameDay := known && least == 0 && most == 0 && !mayChooseTrip
+	isPurchase := known && isCheckout && most <= 0
+	if endsSameDay || isPurchase || isVague && isSingleEvent {
+		r.Keep(at)
+	}
+	return nil
+}
+
 // reviewDeparture tells a departure from the end of an event, and from the scan of a visitor who has left.
 func (r *reader) reviewDeparture(sample *event) {
 	at := r.guessed(colDeparture)
@@ -219,7 +280,10 @@ func (r *reader) reviewDeparture(sample *event) {
 		return
 	}
 	isVague := r.Columns[at].Weak
-	days := r.mostDays()
+	least, days, known := r.daysToDeparture("")
+	if !known || least < 0 {
+		days = -1
+	}
 	endsOvernight := days == 1 && !r.Has(colArrival) && !sample.isNight()
 	isScan := r.Has(colArrival) && isCheckIn(r.Columns[r.At(colArrival)].Header) && !sample.isNight()
 	switch {
@@ -230,37 +294,51 @@ func (r *reader) reviewDeparture(sample *event) {
 	}
 }
 
-// mostDays returns how many days the longest line lasts until its departure, or −1 if a line does not say. An ambiguous date counts in
-// the order that makes its line shortest.
-func (r *reader) mostDays() (most int) {
-	start := colArrival
-	if !r.Has(start) {
-		start = colEventDate
-	}
+// daysToDeparture returns the range of the days from a line's start to its departure, if all lines with a departure say. otherwise is
+// the start of a line that has none.
+func (r *reader) daysToDeparture(otherwise string) (least, most int, known bool) {
 	orders := []*spreadsheet.Dates{r.Dates("day"), r.Dates("month")}
+	listsRooms := r.listsRooms()
 	for row := range r.Lines() {
-		if r.Text(row, colDeparture) == "" {
+		end := r.Text(row, colDeparture)
+		if end == "" || !listsRooms && !mayBeDate(end) {
 			continue
 		}
-		shortest := -1
-		for _, dates := range orders {
-			from, fromErr := dayOf(dates, r.Text(row, start), nil)
-			to, toErr := dayOf(dates, r.Text(row, colDeparture), nil)
-			if days := daysBetween(from, to); fromErr == nil && toErr == nil && days >= 0 && (shortest < 0 || days < shortest) {
-				shortest = days
-			}
+		start := cmp.Or(r.Text(row, colArrival), r.Text(row, colEventDate))
+		if id := eventIDForm.FindStringSubmatch(r.Text(row, colEvent)); start == "" && id != nil && otherwise != "" {
+			start = id[1]
 		}
-		if shortest < 0 {
-			return -1
+		days, ok := shortestSpan(orders, cmp.Or(start, otherwise), end)
+		if !ok {
+			return 0, 0, false
 		}
-		most = max(most, shortest)
+		if !known {
+			least, most, known = days, days, true
+		}
+		least, most = min(least, days), max(most, days)
 	}
-	return most
+	return least, most, true
+}
+
+// shortestSpan returns the days between two dates. Ambiguous dates count in the order that makes the span shortest, and negative only
+// if it must be.
+func shortestSpan(orders []*spreadsheet.Dates, start, end string) (shortest int, ok bool) {
+	for _, dates := range orders {
+		from, fromErr := dayOf(dates, start, nil)
+		to, toErr := dayOf(dates, end, nil)
+		if fromErr != nil || toErr != nil {
+			continue
+		}
+		if days := daysBetween(from, to); !ok || days >= 0 && (shortest < 0 || days < shortest) {
+			shortest, ok = days, true
+		}
+	}
+	return shortest, ok
 }
 
 // reviewPrices makes sure that a price is multiplied by the nights only if it is that of one night.
 func (r *reader) reviewPrices() {
-	isPerNight := func(at int) bool { return perNight.MatchString(spreadsheet.Phrase(r.Columns[at].Header)) }
+	isPerNight := func(at int) bool { return perNight.MatchString(r.phrase(at)) && !wholeStay.MatchString(r.phrase(at)) }
 	if at := r.guessed(colUnitPrice); at >= 0 && !isPerNight(at) && r.Columns[at].Header != fields[colUnitPrice].Name && !r.Has(colTotal, colLineTotal) {
 		r.askAbout(colUnitPrice, "may be the price of one night or of the stay. Choose %s for one place and night, %s for the whole line", spreadsheet.Choice("unit_price"), spreadsheet.Choice("price"))
 	}
@@ -278,14 +356,47 @@ func (r *reader) reviewRooms(sample *event) {
 			r.Reassign(at, colRoom)
 		}
 	}
+	isKnownRoom := func(name string) bool {
+		_, _, err := sample.places.room(name)
+		return err == nil
+	}
+	namesRooms := r.Has(colRoom) && r.hasCell(r.At(colRoom), isKnownRoom)
+	isHotel := r.nights == byDates || sample.isNight() && namesRooms && !r.Has(colRow)
+	if isHotel && r.hasBareNumber() && r.hasText(colNumber) {
+		if r.Has(colRoom) {
+			r.keep(colNumber)
+		} else if r.listsRooms() {
+			r.askAbout(colNumber, "may name a room. Choose %s if it does", spreadsheet.Choice("room"))
+		}
+	}
+
 	at := r.guessed(colRoom)
 	if at < 0 {
 		return
 	}
-	hasText := func(field int) bool { return r.Has(field) && r.Columns[r.At(field)].First != "" }
-	_, _, err := sample.places.room(r.Columns[at].First)
-	mayBeHall := r.nights == oneEvent && err != nil && !sample.isNight() && (r.Has(colArea, colProduct, colQuantity) || r.o.AreaID != "")
-	if hasText(colSeat) || hasText(colNumber) || mayBeHall {
+	hasSeat := r.hasText(colSeat) || r.hasText(colNumber)
+	mayBeHall := r.nights == oneEvent && !isKnownRoom(r.Columns[at].First) && !sample.isNight() && (r.Has(colArea, colProduct, colQuantity) || r.o.AreaID != "")
+	switch {
+	case hasSeat && isHotel && r.roomContradictsSeat(sample):
+		r.askAbout(colRoom, "names another room than the column of the seats. Choose %s for it if it counts", spreadsheet.Choice("room"))
+	case hasSeat, mayBeHall:
 		r.Keep(at)
 	}
+}
+
+// roomContradictsSeat reports whether some line has a room of the chart that is not its seat.
+func (r *reader) roomContradictsSeat(sample *event) bool {
+	for row := range r.Lines() {
+		room := r.Text(row, colRoom)
+		named := cmp.Or(r.Text(row, colSeat), r.Text(row, colNumber))
+		if room == "" || room == named {
+			continue
+		}
+		seat, _, err := sample.places.room(room)
+		other, _, _ := sample.places.room(named)
+		if err == nil && seat != other {
+			return true
+		}
+	}
+	return false
 }

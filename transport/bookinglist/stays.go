@@ -115,7 +115,12 @@ func (r *reader) datedNights(row spreadsheet.Row, s *series, named *event) ([]st
 			spreadsheet.Quote(header), spreadsheet.Choice("through"), spreadsheet.Choice("departure"))
 		return nil, errAsked
 	case days < 1:
-		return nil, fmt.Errorf("a stay from %s has no night", dates)
+		end := colDeparture
+		if !lastNight.IsZero() {
+			end = colThrough
+		}
+		return nil, fmt.Errorf("a stay from %s has no night. If column %s is not about a stay, choose %s for it",
+			dates, spreadsheet.Quote(r.Columns[r.At(end)].Header), spreadsheet.Choice(spreadsheet.Metadata))
 	case count != 0 && count != days:
 		return nil, fmt.Errorf("it has %d nights, but a stay from %s has %d", count, dates, days)
 	case days > maxNights:

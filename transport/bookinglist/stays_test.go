@@ -91,6 +91,71 @@ func TestStaysAreReadOrRefused(t *testing.T) {
 		{"Order,Seat,Check-in,Check-out\nR1,101,2030-05-03 07:50,2030-05-03 09:00", legs[0], "R1 08:00 101"},
 		{"Order,Seat,Check-in date,Room\nR1,101,2030-05-03 07:50,Main hall", legs[0], "R1 08:00 101"},
 		{"Order,Seat,Start date,End date\nR1,101,2030-05-03,2030-05-06", legs[0], "?column End date"},
+
+		// Cells that are no dates do not hide a stay.
+		{"Booking,Status,Room,Date from,Date to\nR0,cancelled,103,-,-\nR1,confirmed,101,2030-05-03,2030-05-06", "", ada},
+		{"Booking,Status,Seat,From,To\nR0,cancelled,103,-,-\nR1,confirmed,101,2030-05-03,2030-05-06", "", ada},
+		{"Booking,Room,Check-in,End date\nR0,103,TBC,TBC\nR1,101,2030-05-03,2030-05-06", "", "R1 03..05 101; !2"},
+		{"Booking,Status,Room,Start date,End date\nR0,cancelled,103,2030-05-03,n/a\nR1,confirmed,101,2030-05-03,2030-05-06", "", ada},
+		{"Booking,Room,Check-in,End date\nR1,101,TBC,TBC", "", "!2"},
+		{"Booking,Room,Date from,Date to\nR1,101,10 May,13 May", "", "!2"},
+		{"Booking,Seat,Date from,Date to\nR1,101,May 10,May 13", "", "!2"},
+		{"Order,Seat,Check-in\nR1,101,yes", "", "R1 01 101"},
+
+		// Headers that mean something only at a hotel.
+		{"Booking,Room,Date in,Date out\nR1,101,2030-05-03,2030-05-06", "", ada},
+		{"Booking,Room,DateIn,DateOut\nR1,101,2030-05-03,2030-05-06", "", ada},
+		{"Booking,Room,In,Out\nR1,101,2030-05-03,2030-05-06", "", ada},
+		{"Booking,Room,C/I,C/O\nR1,101,2030-05-03,2030-05-06", "", ada},
+		{"Booking,Room,starts_at,ends_at\nR1,101,2030-05-03,2030-05-06", "", ada},
+		{"Booking,Room,Reservation start,Reservation end\nR1,101,2030-05-03,2030-05-06", "", ada},
+		{"Booking,Room,Aankomst,Vertrek\nR1,101,2030-05-03,2030-05-06", "", "?column Aankomst; ?column Vertrek"},
+		{"Booking,Seat,Aankomst,Vertrek\nR1,101,2030-05-03,2030-05-06", "", "?column Aankomst; ?column Vertrek"},
+		{"Booking,Room type,Aankomst\nR0,Double,-\nR1,Double,47606", "", "?column Aankomst"},
+		{"Booking,Room,Date\nR1,101,2030-05-03", "", "?column Date"},
+		{"Booking,Room,Date of birth,Payment date,Phone,Postcode,C/O\nR1,101,1980-02-02,2030-04-01,0664 1234567,10115,Ben", "", "R1 01 101"},
+		{"Booking,Room,Street\nR1,101,12 Market Street", "", "R1 01 101"},
+		{"Booking,Area,Aankomst\nR1,Double,2030-05-03", "", "?column Aankomst"},
+		{"Booking,Room,Start date,Nts\nR1,101,2030-05-03,3", "", ada},
+		{"Booking,Room type,Rms,Arrival,Nights\nR1,Double,2,2030-05-03,2", "", "R1 03..04 2×double"},
+		{"Booking,Property,Room,Arrival,Nights\nR1,Inn,101,2030-05-03,3\nR2,Lodge,102,2030-05-03,3", "", "?column Property"},
+		{"Booking,Hotel name,Room,Arrival,Nights\nR1,Inn,101,2030-05-03,3\nR2,Lodge,102,2030-05-03,3", "", "?column Hotel name"},
+		{"Booking,Unterkunft,Room,Arrival,Nights\nR1,Inn,101,2030-05-03,3\nR2,Lodge,102,2030-05-03,3", "", "?column Unterkunft"},
+		{"Booking,Hébergement,Room,Arrival,Nights\nR1,Inn,101,2030-05-03,3\nR2,Lodge,102,2030-05-03,3", "", "?column Hébergement"},
+		{"Booking,Alojamiento,Room,Arrival,Nights\nR1,Inn,101,2030-05-03,3\nR2,Lodge,102,2030-05-03,3", "", "?column Alojamiento"},
+		{"Booking,Property,Room,Arrival,Nights\nR1,Inn,101,2030-05-03,3", "", ada},
+		{"Order,Seat,Hotel\nR1,101,Inn\nR2,102,Lodge", legs[0], "R1 08:00 101; R2 08:00 102"},
+		{"Booking,Number,Room,Arrival,Nights\nR1,102,101,2030-05-03,3", "", ada},
+		{"Booking,Number,Room\nR1,102,101", "", "R1 01 101"},
+		{"Booking,Number,Room type,Arrival,Nights\nR1,102,Double,2030-05-03,3", "", "?column Number"},
+		{"Booking,Seat,Room,Arrival,Nights\nR1,102,101,2030-05-03,3", "", "?column Room"},
+		{"Booking,Seat,Room,Arrival,Nights\nR1,101,Room 101,2030-05-03,3", "", ada},
+		{"Order,Number,Room\nR1,101,Main hall", "", "R1 01 101"},
+
+		// The day and the time of a journey, and the way back.
+		{"Booking,Seat,From,To,Travel date\nR1,101,Bern,Olten,2030-05-03\nR2,102,Bern,Olten,2030-05-04", legs[0], "?performance 2030-05-04"},
+		{"Booking,Seat,From,To,Date of travel\nR1,101,Bern,Olten,2030-05-03\nR2,102,Bern,Olten,2030-05-04", legs[0], "?performance 2030-05-04"},
+		{"Booking,Seat,From,To,Trip date\nR1,101,Bern,Olten,2030-05-03\nR2,102,Bern,Olten,2030-05-04", legs[0], "?performance 2030-05-04"},
+		{"Booking,Seat,From,To,Reisedatum\nR1,101,Bern,Olten,2030-05-03\nR2,102,Bern,Olten,2030-05-04", legs[0], "?performance 2030-05-04"},
+		{"Booking,Seat,From,To,Journey date\nR1,101,Bern,Olten,2030-05-03\nR2,102,Bern,Olten,2030-05-04", legs[0], "?performance 2030-05-04"},
+		{"Booking,Seat,From,To,Departure date,Departure time\nR1,101,Bern,Olten,2030-05-03,16:00", legs[0], "?performance 2030-05-03 16:00"},
+		{"Booking,Seat,From,To,Reisedatum,Abfahrtszeit,Ankunftszeit\nR1,101,Olten,Basel,2030-05-03,09:10,11:00", legs[0], "R1 09:10..10:30 101"},
+		{"Booking,Seat,From,To,Reisdatum,Tijd\nR1,101,Bern,Olten,2030-05-04,16:00", legs[0], "?column Reisdatum; ?column Tijd"},
+		{"Booking,Seat,From,To,Return date\nR1,101,Bern,Olten,2030-05-04", legs[0], "?column Return date"},
+		{"Booking,Seat,From,To,Round trip\nR1,101,Bern,Olten,no\nR2,102,Bern,Olten,yes", legs[0], "?column Round trip"},
+		{"Order,Seat,Return customer\nR1,101,yes", legs[0], "R1 08:00 101"},
+
+		// A checkout may be the purchase.
+		{"Order,Seat,Checkout date\nR1,101,2030-04-01 10:00", legs[0], "R1 08:00 101"},
+		{"Order,Seat,Checkout date\nR1,101,2030-04-01 10:00", may(5), "R1 05 101"},
+		{"Order,Seat,Checkout date\nR1,101,2030-05-04", may(5), "?column Checkout date"},
+		{"Order,Seat,Checkout\nR1,101,Guest", legs[0], "R1 08:00 101"},
+		{"Order,Seat,End date\nR1,101,2030-05-03", legs[0], "R1 08:00 101"},
+		{"Order,Seat,Event date,Checkout date\nR1,101,2030-05-03,2030-04-01", legs[0], "R1 08:00 101"},
+		{"Order,Seat,Event date,Checkout date\nR1,101,2030-05-03,2030-04-01", may(3), "R1 03 101"},
+		{"Order,Seat,Event date,Checkout date\nR1,101,2030-05-03,2030-05-06", "", ada},
+		{"Order,Seat,Departure\nR1,101,16:00", legs[0], "?column Departure"},
+		{"Order,Seat,Departure date\nR1,101,2030-05-02", legs[0], "?column Departure date"},
 	} {
 		o := Options{EventID: may(1)}
 		if c.answer != "" {
@@ -98,6 +163,40 @@ func TestStaysAreReadOrRefused(t *testing.T) {
 		}
 		if got := n.describe(c.file, o); got != c.want {
 			t.Errorf("%s\n got %s\nwant %s", c.file, got, c.want)
+		}
+	}
+}
+
+func TestMessagesNameTheColumnAndItsField(t *testing.T) {
+	n := openInn(t)
+	for file, want := range map[string]string{
+		"Booking,Room,Arrival,Nights,Price (all nights)\nR1,101,2030-05-03,3,300":   "price",
+		"Booking,Room,Arrival,Nights,Price (3 night stay)\nR1,101,2030-05-03,3,300": "price",
+		"Booking,Room,Arrival,Nights,Price (per night)\nR1,101,2030-05-03,3,100":    "unit_price",
+	} {
+		list, _ := n.read(file, Options{EventID: may(1)})
+		if got := list.Columns[4].Field; got != want {
+			t.Errorf("%s\nhas the field %s, want %s", file, got, want)
+		}
+	}
+	list := must(n.read("Booking,Room,Event date,Checkout date\nR1,101,2030-05-03,2030-04-01", Options{EventID: may(1)}))(t)
+	if got := fmt.Sprint(list.Problems); !strings.Contains(got, "Checkout date") {
+		t.Error(got)
+	}
+}
+
+func TestHotelsOfAFileCanBeMapped(t *testing.T) {
+	o := Options{EventID: may(1), Columns: map[string]string{"Property": "event_id"}, Performances: map[string]string{"Inn": may(1), "Lodge": Skip}}
+	if got := openInn(t).describe("Booking,Property,Room,Arrival,Nights\nR1,Inn,101,2030-05-03,3\nR2,Lodge,102,2030-05-03,3", o); got != "R1 03..05 101" {
+		t.Error(got)
+	}
+}
+
+func TestEventInNoSeriesKeepsItsEndAndCheckout(t *testing.T) {
+	want := outcome(t, "Order,Seats\nR1,A-1", "")
+	for header, cell := range map[string]string{"Checkout date": "2020-12-01 10:00", "Checkout": "Guest", "End date": "2031-01-01"} {
+		if got := outcome(t, "Order,Seats,"+header+"\nR1,A-1,"+cell, ""); !strings.HasPrefix(got, want) {
+			t.Errorf("%s: %s, want %s", header, got, want)
 		}
 	}
 }
