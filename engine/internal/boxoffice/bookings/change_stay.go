@@ -213,6 +213,8 @@ func (r *Change) openNights(v txn.View) ([]Night, error) {
 		return nil, input.Invalid("through", "cannot change the nights of the package %s. Exchange or cancel single nights instead", soldAs.Name)
 	case v.Settings.Series == "", billing.ExtentOf(v, r.Booking) == billing.UnrelatedEvents, wasSoldSeparately:
 		return nil, input.Invalid("through", "needs a booking that was sold as a span, or for one event of a series")
+	case record.Money == inventory.MoneyElsewhere:
+		return nil, input.Invalid("through", "cannot change an imported booking, whose fees and discounts are unknown")
 	}
 	open := slices.DeleteFunc(NightsOf(v, r.Booking), func(n Night) bool { return n.End != 0 })
 	if len(open) == 0 {
