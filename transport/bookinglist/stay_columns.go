@@ -313,9 +313,12 @@ func (r *reader) daysToDeparture(otherwise string) (least, most int, known bool)
 			return 0, 0, false
 		}
 		if !known {
-			least, most, known = days, days, true
+			least = days
+			most = days
+			known = true
 		}
-		least, most = min(least, days), max(most, days)
+		least = min(least, days)
+		most = max(most, days)
 	}
 	return least, most, true
 }
@@ -330,7 +333,8 @@ func shortestSpan(orders []*spreadsheet.Dates, start, end string) (shortest int,
 			continue
 		}
 		if days := daysBetween(from, to); !ok || days >= 0 && (shortest < 0 || days < shortest) {
-			shortest, ok = days, true
+			shortest = days
+			ok = true
 		}
 	}
 	return shortest, ok
