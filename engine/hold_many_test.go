@@ -158,15 +158,19 @@ func TestHoldManyLarge(t *testing.T) {
 			add(nil, large.EventID, s)
 		}
 	}
-	add(engine.ErrSeatsUnavailable, large.EventID, seats...) // many seats in one request
-	for i, r := range e.HoldMany(ctx, rs) {
+	results := e.HoldMany(ctx, rs)
+
+	// The requests of a call are decided in any order, so the one for all seats comes afterwards.
+	add(engine.ErrSeatsUnavailable, large.EventID, seats...)
+	results = append(results, e.HoldMany(ctx, rs[len(results):])...)
+	for i, r := range results {
 		var invalid *engine.InvalidError
 		switch {
-		case errs[i] == nil:
+		case errs[i] == nil && r.Err == nil:
 			read, err := e.HoldByID(ctx, r.Hold.HoldID)
 			slices.Sort(read.SeatIDs)
 			want := slices.Sorted(slices.Values(rs[i].SeatIDs))
-			if r.Err != nil || err != nil || !slices.Equal(r.Hold.SeatIDs, rs[i].SeatIDs) || !slices.Equal(read.SeatIDs, want) || read.HolderID != rs[i].HolderID || read.EventID != rs[i].EventID {
+			if err != nil || !slices.Equal(r.Hold.SeatIDs, rs[i].SeatIDs) || !slices.Equal(read.SeatIDs, want) || read.HolderID != rs[i].HolderID || read.EventID != rs[i].EventID {
 				t.Errorf("request %d for %v: %+v, %v; reads as %+v, %v", i, rs[i].SeatIDs, r.Hold, r.Err, read, err)
 			}
 		case !errors.Is(r.Err, errs[i]) && !(errors.As(errs[i], &invalid) && errors.As(r.Err, &invalid)):

@@ -110,5 +110,9 @@ func TestAChangeOfASeriesIsMailedOnce(t *testing.T) {
 	if slices.ContainsFunc(events, func(ev mail.Event) bool { return ev.Unchanged || ev.StartsAt.Minute() != 30 }) {
 		t.Errorf("the message has %+v, want all nights at their new times", events)
 	}
+
+	// The last night's entry may have been deferred while the clock advanced. Its retry has nothing to tell.
+	r.clock.Advance(10 * time.Minute)
+	r.want()
 	r.wantFailed(0)
 }
