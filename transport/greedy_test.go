@@ -128,7 +128,7 @@ func newGreedy(t *testing.T, seed uint64) *greedy {
 	g := &greedy{guestServer: h, rng: rand.New(rand.NewPCG(seed, 94)), accepted: map[string]int{}, refused: map[string]int{}, mostSeen: map[string]int{}}
 	g.subnets = []string{"203.0.113.7", "::ffff:203.0.113.7"}
 	if seed%2 == 0 {
-		g.subnets = []string{"2001:db8:0:100::1", "2001:db8:0:1ff:ffff::2"}
+		g.subnets = []string{"2001:db8:0:100::1", "2001:db8:0:ffff:ffff::2"}
 	}
 	g.testServer = h.unchecked()
 	g.ways = append(g.ways, g.call, g.apiPort().call, g.inOwnBatch)

@@ -14,15 +14,17 @@ import (
 // address has a larger share of all but mail.
 var ErrNetworkLimit = network.ErrShareUsed
 
-// NetworkOf returns the addresses that count as one client: an IPv4 address, or the /56 that an IPv6 subscriber gets (RFC 6177). For a
-// loopback, private or link-local address, the result is invalid. Buyers do not come from private networks, so such an address belongs
-// to a proxy that hides the addresses of many clients.
+// NetworkOf returns the addresses that count as one client: an IPv4 address, or an IPv6 /48, which is the most that one subscriber
+// usually gets (RFC 6177). Subscribers with smaller prefixes share theirs, as those behind a carrier-grade NAT share an address.
+//
+// For a loopback, private or link-local address, the result is invalid. Buyers do not come from private networks, so such an address
+// belongs to a proxy that hides the addresses of many clients.
 func NetworkOf(a netip.Addr) netip.Prefix {
 	a = a.Unmap()
 	if a.IsLoopback() || a.IsPrivate() || a.IsLinkLocalUnicast() {
 		return netip.Prefix{}
 	}
-	prefix, _ := a.Prefix(min(a.BitLen(), 56)) // cannot fail; the zero Addr has the zero Prefix
+	prefix, _ := a.Prefix(min(a.BitLen(), 48)) // cannot fail; the zero Addr has the zero Prefix
 	return prefix
 }
 

@@ -104,8 +104,8 @@ func TestOthersAlwaysHaveRoom(t *testing.T) {
 func TestOneSubscriberHasOneShare(t *testing.T) {
 	p := poolOf(900)
 	fill(p, from("2001:db8:0:1::1"))
-	if fill(p, from("2001:db8:0:2::1")) > 0 || fill(p, from("2001:db8:0:100::1")) == 0 {
-		t.Error("the addresses of a /56 must share, and no others")
+	if fill(p, from("2001:db8:0:ff02::1")) > 0 || fill(p, from("2001:db8:1::1")) == 0 {
+		t.Error("the addresses of a /48 must share, and no others")
 	}
 }
 

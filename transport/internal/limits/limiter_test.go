@@ -89,8 +89,8 @@ func TestCalls(t *testing.T) {
 			return engine.Caller{Identity: &access.Identity{}, Address: netip.MustParseAddr(address)}
 		}
 		byFirst := made(visitor("2001:db8::1"))
-		bySameNetwork := made(visitor("2001:db8:0:ff::2:3"))
-		byOtherNetwork := made(visitor("2001:db8:0:100::1"))
+		bySameNetwork := made(visitor("2001:db8:0:ff00::2:3"))
+		byOtherNetwork := made(visitor("2001:db8:1::1"))
 		if byFirst != 50 || bySameNetwork != 0 || byOtherNetwork != 50 {
 			t.Error(byFirst, bySameNetwork, byOtherNetwork)
 		}
