@@ -560,7 +560,7 @@ export default {
   'queue.milestone.next': 'Sie sind als Nächstes dran.',
   'queue.place_kept': 'Ihre Position bleibt erhalten.',
   'queue.must_confirm': 'Für diesen Verkauf ist jetzt eine bestätigte E-Mail-Adresse nötig. Bestätigen Sie Ihre, um sich neu anzustellen.',
-  'queue.deferred': 'Aus Ihrem Netzwerk sind viele Personen in der Warteschlange. Sie rücken automatisch nach, sobald Platz ist.',
+  'queue.deferred': 'In Ihrem Netzwerk warten oder kaufen gerade viele Personen. Sie rücken automatisch nach, sobald Platz ist.',
   'queue.nothing_left': 'Im Moment ist nichts mehr frei. Wenn Plätze zurückkommen, geht es weiter. Ihre Position bleibt erhalten.',
   'queue.sale_over': 'Es wird niemand mehr eingelassen: Für diese Veranstaltung werden hier keine Tickets mehr verkauft.',
   'queue.admitted': 'Sie sind an der Reihe. Sie können jetzt Ihre Plätze wählen.',

@@ -585,7 +585,7 @@ export default {
   'queue.milestone.next': 'You are next.',
   'queue.place_kept': 'Your place is kept.',
   'queue.must_confirm': 'This sale now needs a confirmed e-mail address. Confirm yours to queue again.',
-  'queue.deferred': 'Many people on your network are in the queue. You get a place automatically when there is room.',
+  'queue.deferred': 'Many people on your network are queuing or buying. You get a place automatically when there is room.',
   'queue.nothing_left': 'There is nothing left at the moment. Your place is kept, and the queue will move again if seats become available.',
   'queue.sale_over': 'Nobody else will be let in: tickets for this event are no longer sold here.',
   'queue.admitted': 'It is your turn. You can choose your seats now.',

@@ -560,7 +560,7 @@ export default {
   'queue.milestone.next': 'El próximo turno es el suyo.',
   'queue.place_kept': 'Conserva su puesto.',
   'queue.must_confirm': 'Esta venta exige ahora un correo electrónico confirmado. Confirme el suyo para volver a la cola.',
-  'queue.deferred': 'Hay muchas personas de su red en la cola. Recibirá un puesto automáticamente cuando haya sitio.',
+  'queue.deferred': 'Hay muchas personas de su red en la cola o comprando. Recibirá un puesto automáticamente cuando haya sitio.',
   'queue.nothing_left': 'Ahora mismo no queda nada. Si se liberan asientos, la cola seguirá avanzando. Conserva su puesto.',
   'queue.sale_over': 'No entrará nadie más: aquí ya no se venden entradas para este evento.',
   'queue.admitted': 'Es su turno. Ya puede elegir sus asientos.',

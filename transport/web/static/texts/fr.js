@@ -560,7 +560,7 @@ export default {
   'queue.milestone.next': 'Le prochain tour est le vôtre.',
   'queue.place_kept': 'Votre position est conservée.',
   'queue.must_confirm': 'Cette vente exige désormais une adresse e-mail confirmée. Confirmez la vôtre pour reprendre la file d’attente.',
-  'queue.deferred': 'De nombreuses personnes de votre réseau sont dans la file d’attente. Vous y entrerez automatiquement dès que possible.',
+  'queue.deferred': 'De nombreuses personnes de votre réseau attendent ou achètent. Vous aurez une place automatiquement dès que possible.',
   'queue.nothing_left': 'Il ne reste rien pour le moment. Si des places se libèrent, la file reprendra. Votre position est conservée.',
   'queue.sale_over': 'Plus personne ne sera admis\u00a0: les billets de cet événement ne sont plus vendus ici.',
   'queue.admitted': 'C’est votre tour. Vous pouvez choisir vos places.',
