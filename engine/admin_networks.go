@@ -112,9 +112,10 @@ func (all networkCounts) addTickets(lines []*waitroom.Room) {
 	// Add up the tickets of the listed networks over all lines.
 	for _, line := range lines {
 		for id := range all {
-			queued, deferred := line.NetworkTickets(id)
+			queued, inside, deferred := line.NetworkTickets(id)
 			all.change(id, func(c *guest.Network) {
 				c.Queued += queued
+				c.Inside += inside
 				c.Deferred += deferred
 			})
 		}
@@ -125,7 +126,7 @@ func (all networkCounts) addTickets(lines []*waitroom.Room) {
 func (all networkCounts) largest() []guest.Network {
 	total := func(id network.ID) int {
 		c := all[id]
-		return c.HeldPlaces + c.Queued + c.Deferred + c.Waitlisted
+		return c.HeldPlaces + c.Queued + c.Inside + c.Deferred + c.Waitlisted
 	}
 	ids := slices.SortedFunc(maps.Keys(all), func(a, b network.ID) int { return cmp.Or(cmp.Compare(total(b), total(a)), cmp.Compare(a, b)) })
 	items := []guest.Network{}

@@ -254,7 +254,7 @@ func inviteeOf(entrant waitroom.Entrant, request *JoinRequest) (waitroom.Invitee
 func joinRejection(r *catalog.Room, entrant *waitroom.Entrant) error {
 	why := ErrRoomClosed
 	err := r.View(func(room *waitroom.Room, now int64) {
-		_, deferred := room.NetworkTickets(entrant.Mark.Network())
+		_, _, deferred := room.NetworkTickets(entrant.Mark.Network())
 		switch {
 		case room.SalesOver(entrant.Wanted, now):
 			why = ErrSaleOver

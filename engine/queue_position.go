@@ -34,7 +34,8 @@ const (
 
 // ReasonNetworkLimit is the Place.Reason of a deferred guest. Guests are buyers without an account, and those of one network (IP
 // address or prefix) may fill only a share of the lobby or the line. A guest beyond that share waits without a position, and takes no
-// part in the draw. The guest gets a position once the network is below its share, or nobody else is waiting.
+// part in the draw. The guest gets a position once the network is below its share, or nobody else is waiting. In a room with a
+// guarantee, a guest is also deferred at their turn while the network may not hold the places that it would promise, and is then next.
 const ReasonNetworkLimit = "network_limit"
 
 // Place is the current state of a queue ticket.

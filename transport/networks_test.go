@@ -188,7 +188,7 @@ func TestStaffRemoveANetwork(t *testing.T) {
 
 	list := h.get(path+"/networks", h.admin).is(200).lacks("203.0.113").count("items", 2).fields(fields{
 		"network_percent": 5, "places_share": 30, "queue_share": 14,
-		"items.0.held_places": 5, "items.0.queued": 7, "items.0.deferred": 5, "items.1.held_places": 2,
+		"items.0.held_places": 5, "items.0.queued": 5, "items.0.inside": 2, "items.0.deferred": 5, "items.1.held_places": 2,
 	})
 	removal := path + "/networks/" + list.str("items.0.network_id")
 	h.delete(path+"/networks/203.0.113.7", h.admin).invalid("network_id")
@@ -289,4 +289,45 @@ func TestLiftedBoundPromotesDeferredGuests(t *testing.T) {
 	h.clock.Advance(time.Second)
 	enginetest.Drain(t, h.engine)
 	h.get(last.location(), ann).fields(fields{"position": 21, "reason": nil})
+}
+
+func TestIPv6SiteHasOneShare(t *testing.T) {
+	h := newGuestServer(t, seats(100))
+	h.guestClaims(bestAt(testEventID, 15), fromAddress("2001:db8:7:100::1")).is(201)
+	h.guestClaims(bestAt(testEventID, 1), fromAddress("2001:db8:7:ff00::1")).fails(429, "network_limit")
+	h.guestClaims(bestAt(testEventID, 1), fromAddress("2001:db8:6:100::1")).is(201)
+}
+
+func TestGuaranteedGuestWaitsForTheNetworksPlaces(t *testing.T) {
+	h := newGuestServer(t, seats(100))
+	event := h.night("hall", 1, withGuests+greedyPrices+`,"limits":{"per_holder":6},"waiting_room":{"max_active":40,"new_per_minute":6000,"guarantee":true}`)
+	path := "/v1/events/" + event
+	claim := func(place reply, auth, from string) reply {
+		return h.post("/v1/reservations", bestAt(event, 6), auth, from, "Admission-Token: "+place.str("admission_token"))
+	}
+	first, ann := h.byNewGuest(path+"/queue", `{}`, atCampus)
+	held := claim(first, ann, atCampus).is(201)
+	h.byNewGuest(path+"/queue", `{}`, atCampus)
+
+	// Bob has a position until his turn comes, and then holds nobody up.
+	h.patch(path+"/room", `{"state":"paused"}`, h.admin).is(200)
+	third, bob := h.byNewGuest(path+"/queue", `{}`, atCampus)
+	behind, zoe := h.byNewGuest(path+"/queue", `{}`, atHome)
+	c := h.dial(live.ProtocolJSON, bob)
+	c.follow(1, "ticket", third.str("ticket")).field("position", 1)
+	h.patch(path+"/room", `{"state":"open"}`, h.admin).is(200)
+	enginetest.Drain(t, h.engine)
+	h.get(third.location(), bob).fields(fields{"state": "waiting", "reason": "network_limit", "position": nil, "drawn_place": nil})
+	c.next("queue").field("reason", "network_limit")
+	h.get(behind.location(), zoe).field("guaranteed", 6)
+	h.get(path+"/networks", h.admin).fields(fields{"items.0.held_places": 6, "items.0.inside": 2, "items.0.queued": 0, "items.0.deferred": 1})
+
+	// His promise holds even in a network that has used its share, and counts for the one from which he joined.
+	other, eve := h.byNewGuest(path+"/queue", `{}`, atHome)
+	claim(other, eve, atHome).is(201)
+	claim(h.get(behind.location(), zoe), zoe, atHome).is(201)
+	h.post("/v1/bookings", annPays(held.str("hold_id")), ann, atCampus).is(201)
+	enginetest.Drain(t, h.engine)
+	claim(h.get(third.location(), bob).field("guaranteed", 6), bob, atHome).is(201)
+	h.get(path+"/networks", h.admin).fields(fields{"items.0.held_places": 12, "items.1.held_places": 6})
 }

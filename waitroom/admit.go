@@ -9,7 +9,7 @@ package waitroom
 
 // admit admits as many of the next tickets as the room's limits allow, at most limit, and returns how many it admitted.
 func (r *Room) admit(now int64, limit int) uint32 {
-	if r.inState[Waiting] == 0 {
+	if r.inState[Waiting] == 0 && len(r.parked) == 0 {
 		return 0
 	}
 	quota := min(r.allowedAdmissions(now), uint32(limit))
@@ -27,7 +27,10 @@ func (r *Room) admit(now int64, limit int) uint32 {
 
 	// Only tickets that want an event with seats left can be admitted.
 	withSeats := r.eventsWithSeats(now)
-	quota = min(quota, r.notePossible(withSeats)) // counts those tickets, and caches the count
+	possible := r.notePossible(withSeats) // counts those in the lanes, and caches the count
+	if len(r.parked) == 0 {
+		quota = min(quota, possible)
+	}
 	if quota == 0 {
 		return 0
 	}
@@ -45,38 +48,45 @@ func (r *Room) admit(now int64, limit int) uint32 {
 }
 
 // admitInTurn admits up to quota tickets in the order of their turns, and returns how many. withSeats is the set of events with seats
-// left. A ticket is excluded if none of its events sells to its buyer any more. Up to maxBarred such tickets are barred on the way, which
-// ends them without an admission.
-func (r *Room) admitInTurn(now int64, quota uint32, maxBarred int, withSeats uint64) (admitted uint32) {
+// left. A ticket is excluded if none of its events sells to its buyer any more. Such tickets are barred on the way, which ends them
+// without an admission. Others may be parked. Both happen to at most maxPassed tickets.
+func (r *Room) admitInTurn(now int64, quota uint32, maxPassed int, withSeats uint64) (admitted uint32) {
 	rs := r.rooms
 	budget := rs.workBudget()
 
 	turns := r.pick(withSeats)
-	barred := 0
-	for admitted < quota && barred < maxBarred {
-		lane, slot, ok := turns.next()
+	passed := 0
+	for admitted < quota && passed < maxPassed {
+		number, ok := turns.nextTicket(now)
 		if !ok {
 			break // nobody is left, or the draw has not filled the next slot yet
 		}
-		number := r.lanes[lane].ticket(slot)
+		t := r.ticket(number)
 
-		// Barring a ticket and searching for its seats are expensive. If this log entry's budget of work is used up, a ticket that needs
-		// either waits for the next entry. No later ticket is admitted before it, and the room still reports that it has work to do.
+		// Barring or parking a ticket and searching for its seats are expensive. If this log entry's budget of work is used up, a ticket
+		// that needs any of these waits for the next entry. No later ticket is admitted before it, and the room still reports that it has
+		// work to do.
 		excluded := r.isExcluded(now, number)
-		expensive := excluded || r.lanes[lane].quantity(slot) > 0
+		mustPark := !excluded && !t.isParked() && r.mustPark(now, number)
+		expensive := excluded || mustPark || t.quantity() > 0
 		if expensive && rs.entryWork >= budget {
 			break
 		}
 		if excluded {
-			r.bar(now, lane, slot)
-			barred++
+			r.bar(now, number)
+			passed++
+			continue
+		}
+		if mustPark {
+			r.park(number)
+			passed++
 			continue
 		}
 		offer, complete := r.searchOffer(now, number, withSeats, budget)
 		if !complete {
 			break
 		}
-		withSeats = r.admitTicket(now, lane, slot, withSeats, offer)
+		withSeats = r.admitTicket(now, number, withSeats, offer)
 		admitted++
 
 		// If the offer took an event's last seats, fewer tickets can be admitted, and the order must be found again.
@@ -96,17 +106,18 @@ func (rs *Rooms) workBudget() int {
 	return min(offerWork, rs.entryWork+share)
 }
 
-// admitTicket admits the ticket at a slot, and returns the set of events that still have seats after its offer.
-func (r *Room) admitTicket(now int64, lane uint8, slot uint32, withSeats uint64, offer Offer) uint64 {
-	l := &r.lanes[lane]
-	number := l.ticket(slot)
-
-	// The ticket leaves its lane, and gets an admission that must be used within FirstUse.
-	r.advanceClock(lane)
-	r.leaveSlot(l, slot)
+// admitTicket admits a ticket that waits or is parked, and returns the set of events that still have seats after its offer.
+func (r *Room) admitTicket(now int64, number uint32, withSeats uint64, offer Offer) uint64 {
+	// The ticket stops waiting, and gets an admission that must be used within FirstUse.
+	mark := r.mark(number)
+	if r.ticket(number).isParked() {
+		unlist(r.parked, mark, number, r.compareOrdinals)
+	} else {
+		r.takeTurnOfLane(number)
+	}
 	r.setTicketState(number, Admitted)
 	t := r.ticket(number)
-	r.countSet(r.wanted(number).Set(), -1)
+	r.byNetwork.countAdmission(mark.Network(), t, 1)
 	r.sum += r.active.put(r.rooms.gen, number, now+r.cfg.FirstUse) // the new record's hash joins the room's digest
 
 	// The admission brings what the buyer or the room asks for: held seats, promised places and a mail.
@@ -120,6 +131,20 @@ func (r *Room) admitTicket(now int64, lane uint8, slot uint32, withSeats uint64,
 	return withSeats
 }
 
+// takeTurnOfLane takes a waiting ticket out of its lane, which has thereby had a turn. The caller changes the ticket's state.
+func (r *Room) takeTurnOfLane(number uint32) {
+	r.advanceClock(r.ticket(number).lane)
+	r.vacateSlot(number)
+}
+
+// vacateSlot notes that a ticket no longer waits in its lane. The caller changes the ticket's state.
+func (r *Room) vacateSlot(number uint32) {
+	t := r.ticket(number)
+	l := &r.lanes[t.lane]
+	r.leaveSlot(l, l.slotOf(t))
+	r.countSet(r.wanted(number).Set(), -1)
+}
+
 // allowedAdmissions returns how many tickets may be admitted at now. It is the lowest of four limits: the pace, NewPerMinute,
 // MaxActive, and the free places of a room with a guarantee.
 func (r *Room) allowedAdmissions(now int64) uint32 {
@@ -127,13 +152,13 @@ func (r *Room) allowedAdmissions(now int64) uint32 {
 		return 0
 	}
 	lastMinute := r.admissions.count(now)
-	inside := r.countInside()
-	if lastMinute >= r.cfg.NewPerMinute || inside >= r.cfg.MaxActive {
+	active := r.countActive()
+	if lastMinute >= r.cfg.NewPerMinute || active >= r.cfg.MaxActive {
 		return 0
 	}
 	byPace := r.creditNow(now) / creditPerAdmission
 	byMinute := int64(r.cfg.NewPerMinute - lastMinute)
-	bySpace := int64(r.cfg.MaxActive - inside)
+	bySpace := int64(r.cfg.MaxActive - active)
 	byGuarantee := int64(r.coveredAdmissions(now))
 	return uint32(min(byPace, byMinute, bySpace, byGuarantee))
 }
@@ -158,13 +183,12 @@ func (r *Room) isExcluded(now int64, n uint32) bool {
 	return true
 }
 
-// bar ends the excluded ticket at a slot. Its admission would be of no use, and would keep others out. The pace does not limit bars,
+// bar ends an excluded ticket at its turn. Its admission would be of no use, and would keep others out. The pace does not limit bars,
 // so each counts as work of the log entry.
-func (r *Room) bar(now int64, lane uint8, slot uint32) {
-	l := &r.lanes[lane]
-	number := l.ticket(slot)
-	r.leaveSlot(l, slot)
-	r.countSet(r.wanted(number).Set(), -1)
+func (r *Room) bar(now int64, number uint32) {
+	if !r.ticket(number).isParked() {
+		r.vacateSlot(number)
+	}
 	r.endTicket(now, number, Barred)
 	r.rooms.entryWork += 1 + len(r.events)/nightsInWork
 	r.version++

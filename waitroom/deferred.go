@@ -55,6 +55,10 @@ func (r *Room) NetworkShare(now int64) network.Share {
 	return r.share(r.shareRules(now))
 }
 
+// ShareTurnsVersion is the cluster version from which admissions above a network's share do not count against MaxActive, and a
+// guarantee promises a guest only places that the network may hold.
+const ShareTurnsVersion = 19
+
 // MaxDeferred is how many deferred tickets the anonymous guests of one network may have. Its confirmed guests may have as many again.
 const MaxDeferred = 10_000
 
@@ -87,7 +91,7 @@ func (r *Room) promoteWithin(id network.ID, rules network.Rules) {
 
 // boundIsLifted reports whether tickets are still deferred although a network may now have any number of tickets.
 func (r *Room) boundIsLifted(now int64) bool {
-	return r.inState[Deferred] > 0 && r.share(r.shareRules(now)) == network.Unbounded
+	return len(r.deferred.byMark) > 0 && r.share(r.shareRules(now)) == network.Unbounded
 }
 
 // promoteIfLifted promotes up to limit tickets if the bound on networks is lifted.
@@ -114,15 +118,35 @@ func (r *Room) promoteIfLifted(now int64, limit int) {
 	}
 }
 
-// spareAdmissions returns how many deferred tickets the room could admit beyond their networks' shares. Such tickets may fill only half
-// of MaxActive, so that the buyers of other networks are still admitted when they come. For the same reason, in a room that guarantees
-// places to admitted buyers, they are admitted only until half of the free places are promised.
+// spareAdmissions returns how many deferred tickets the room could admit beyond their networks' shares. It admits them only while it is
+// less than half full, and they do not count against MaxActive afterwards: see countActive. A room that guarantees places admits them
+// only until half of the free places are promised.
 func (r *Room) spareAdmissions(now int64) uint32 {
 	half := (r.cfg.MaxActive + 1) / 2
-	if r.phase != Opened || r.inState[Deferred] == 0 || r.countInside() >= half {
+	if r.phase != Opened || len(r.deferred.byMark) == 0 || r.countInside() >= half {
 		return 0
 	}
 	return min(half-r.countInside(), r.coveredByHalf(now))
+}
+
+// countActive returns how many tickets count against MaxActive. Those above their networks' shares do not, so that they keep nobody
+// waiting. The bound on that exemption still holds if an operator lowers MaxActive.
+func (r *Room) countActive() uint32 {
+	return r.countInside() - min(r.byNetwork.aboveShares, r.cfg.MaxActive/2)
+}
+
+// anyDeferredPossible reports whether a ticket that was deferred when it joined could be admitted, if the room had space for it.
+// withSeats is the set of events with seats left. Read-only.
+func (r *Room) anyDeferredPossible(now int64, withSeats uint64) bool {
+	if !r.deferred.sets.anyWithin(withSeats) {
+		return false
+	}
+	for _, list := range r.deferred.byMark {
+		if !r.mustPark(now, list[0]) {
+			return true
+		}
+	}
+	return false
 }
 
 // promoteToSpare promotes as many deferred tickets as can be admitted at once, at most limit, if no waiting ticket can be admitted.
@@ -136,7 +160,7 @@ func (r *Room) promoteToSpare(now int64, limit int) {
 	// withSeats is the bit set of the events with seats left. Deferred tickets get a turn only if no waiting ticket wants one of those
 	// events (anyPossible), and a deferred ticket does.
 	withSeats := r.eventsWithSeats(now)
-	if spare == 0 || r.anyPossible(withSeats) || !r.deferred.sets.anyWithin(withSeats) {
+	if spare == 0 || r.anyPossible(withSeats) || !r.anyDeferredPossible(now, withSeats) {
 		return
 	}
 
@@ -146,19 +170,27 @@ func (r *Room) promoteToSpare(now int64, limit int) {
 	})
 
 	// In its turn, a mark promotes its oldest ticket that wants an event with seats. A mark without such a ticket drops out.
+	rules := r.shareRules(now)
 	skipped := make(map[network.Mark]int) // how many tickets at the front of each list want only events without seats
 	for len(turns) > 0 && spare > 0 {
 		mark := turns[0]
 		turns = turns[1:]
 		rest := r.deferred.of(mark)[skipped[mark]:]
 		i := slices.IndexFunc(rest, func(n uint32) bool { return r.wanted(n).within(withSeats) })
-		if i < 0 {
+		if i < 0 || r.mustPark(now, rest[i]) {
 			continue
 		}
 		skipped[mark] += i
+		if r.shareIsUsedUp(mark, rules) && r.rooms.version() >= ShareTurnsVersion {
+			r.setFlag(rest[i], aboveShare)
+		}
 		r.promoteTicket(rest[i])
 		spare--
-		turns = append(turns, mark)
+
+		// The network may have room for only one promise. Further tickets would be parked, and later overtake the line.
+		if !r.keepsSharesOfPlaces() {
+			turns = append(turns, mark)
+		}
 	}
 }
 
@@ -181,7 +213,7 @@ func (r *Room) promoteTicket(n uint32) {
 	r.version++
 }
 
-// deferredTickets lists the tickets in the state Deferred. Snapshots leave it out. The zero value is empty.
+// deferredTickets lists the tickets in the state Deferred that are not parked. Snapshots leave it out. The zero value is empty.
 type deferredTickets struct {
 	byMark map[network.Mark][]uint32 // oldest first; no list is empty
 	sets   *setCounts                // counts the same tickets by the events that they want
@@ -207,14 +239,19 @@ func (d *deferredTickets) add(mark network.Mark, n uint32, wanted Nights) {
 
 // remove removes ticket n, which must be listed.
 func (d *deferredTickets) remove(mark network.Mark, n uint32, wanted Nights, byArrival func(a, b uint32) int) {
-	list := d.byMark[mark]
-	switch i, _ := slices.BinarySearchFunc(list, n, byArrival); {
-	case len(list) == 1:
-		delete(d.byMark, mark)
-	case i == 0: // the usual case, which need not move the others
-		d.byMark[mark] = list[1:]
-	default:
-		d.byMark[mark] = slices.Delete(list, i, i+1)
-	}
+	unlist(d.byMark, mark, n, byArrival)
 	d.sets.add(wanted.Set(), -1)
+}
+
+// unlist removes ticket n from the sorted list of its mark, and deletes the list if that leaves it empty.
+func unlist(byMark map[network.Mark][]uint32, mark network.Mark, n uint32, order func(a, b uint32) int) {
+	list := byMark[mark]
+	switch i, _ := slices.BinarySearchFunc(list, n, order); {
+	case len(list) == 1:
+		delete(byMark, mark)
+	case i == 0: // the usual case, which need not move the others
+		byMark[mark] = list[1:]
+	default:
+		byMark[mark] = slices.Delete(list, i, i+1)
+	}
 }

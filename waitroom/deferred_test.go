@@ -9,15 +9,16 @@ import (
 // crowd is a room whose guests have marks. It is restored from its snapshot and checked after each step.
 type crowd struct {
 	*testing.T
-	rs     *Rooms
-	inv    *stock
-	rules  network.Rules
-	now    int64
-	joined uint64
+	rs      *Rooms
+	inv     *stock
+	rules   network.Rules
+	now     int64
+	joined  uint64
+	version uint32
 }
 
 func newCrowd(t *testing.T, cfg Config) *crowd {
-	c := &crowd{T: t, inv: newStock(), now: 1}
+	c := &crowd{T: t, inv: newStock(), now: 1, version: ShareTurnsVersion}
 	c.rs = New(c.inv)
 	if _, err := c.rs.Open(c.now, &OpenRoom{ID: "event/x", Config: cfg}); err != nil {
 		t.Fatal(err)
@@ -34,6 +35,7 @@ func (c *crowd) reload() {
 	sum := c.rs.Digest()
 	c.rs = thaw(c, freeze(c, c.rs), c.inv)
 	c.rs.FollowGuestRules(func(uint32) network.Rules { return c.rules })
+	c.rs.FollowVersion(func() uint32 { return c.version })
 	if c.rs.Digest() != sum {
 		c.Fatal("the restored room has another digest")
 	}
@@ -198,4 +200,59 @@ func TestBarringSharesTheBudgetOfALogEntry(t *testing.T) {
 	}
 	c.reload()
 	c.want(Barred, len(tickets)-200, tickets[:len(tickets)-200])
+}
+
+func TestAdmissionsAboveAShareKeepNobodyWaiting(t *testing.T) {
+	c := newCrowd(t, Config{MaxActive: 100, NewPerMinute: 6000, FirstUse: 600_000, Session: 600_000})
+	campus := c.join(80, script)
+	c.step(1000)
+	c.want(Admitted, 50, campus)
+
+	c.step(1000)
+	c.want(Admitted, 60, c.join(60, 0))
+
+	// The campus takes only its share of max_active, and gets no further turn while the room is full.
+	c.step(1000)
+	c.want(Admitted, 40-network.LeastEntries/2, c.join(40, 0))
+	c.step(1000)
+	c.want(Admitted, 50, campus)
+}
+
+func TestAdmissionsAboveAShareCountInOlderClusters(t *testing.T) {
+	c := newCrowd(t, longSessions)
+	c.version = ShareTurnsVersion - 1
+	c.join(100, script)
+	c.step(1000)
+	c.want(Admitted, 20, c.join(30, 0))
+}
+
+func TestOneNetworkNeverExceedsMaxActive(t *testing.T) {
+	for _, maxActive := range []uint32{1, 2, 15, 40} {
+		cfg := longSessions
+		cfg.MaxActive = maxActive
+		c := newCrowd(t, cfg)
+		for range 10 {
+			c.join(30, script)
+			c.join(3, scriptConfirmed)
+			c.step(cfg.FirstUse / 2)
+			if inside := c.rs.Room(0).countInside(); inside == 0 || inside > maxActive {
+				t.Fatalf("%d are inside a room for %d", inside, maxActive)
+			}
+		}
+	}
+}
+
+// The pace is never exceeded, so a newcomer may have to wait for its next admission, but gets that one.
+func TestNewcomerGetsTheNextAdmissionOfThePace(t *testing.T) {
+	cfg := longSessions
+	cfg.MaxActive = 1000
+	cfg.NewPerMinute = 30
+	c := newCrowd(t, cfg)
+	c.join(200, script)
+	for range 100 {
+		c.step(1000)
+	}
+	newcomer := c.join(1, 0)
+	c.step(2100)
+	c.want(Admitted, 1, newcomer)
 }

@@ -38,6 +38,7 @@
 //	channel.go             a sales channel has a room of its own
 //	deferred.go            the guests of one network get only a share of the tickets
 //	guarantee.go           an admission promises places
+//	parked.go              a guest's turn waits until the network may hold those places
 //	visit.go               a shop with its own inventory binds an admission to one browser
 //	party.go               the room's rules also bind the waiting lists of its events
 //	change.go              a room is added during a sale; settings.go changes a running one

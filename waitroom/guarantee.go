@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/usherhq/usher/shard/fields"
+	"github.com/usherhq/usher/shard/network"
 )
 
 // This file implements a waiting room's guarantee: whoever is admitted can buy. A room with Config.Guarantee has one event. It promises
@@ -90,7 +91,9 @@ func (r *Room) unusedAllowance(n, limit uint32) uint32 {
 
 // setPromise replaces the promise of admitted ticket n, and updates the room's total and digest.
 func (r *Room) setPromise(n uint32, p promise) {
-	r.promised -= r.active.get(n).promise.left
+	before := r.active.get(n).promise.left
+	r.byNetwork.countPromise(r.mark(n).Network(), before, p.left)
+	r.promised -= before
 	r.sum += r.active.change(r.rooms.gen, n, func(a *admissionRecord) { a.promise = p })
 	r.promised += p.left
 }
@@ -144,6 +147,16 @@ func (r *Room) PromisedTo(entrant [16]byte) uint32 {
 	return 0
 }
 
+// TurnOf returns the places that are kept for an entrant, and the mark with which the entrant has joined. It returns false if the
+// entrant is not inside, and before ShareTurnsVersion.
+func (r *Room) TurnOf(entrant [16]byte) (promised uint32, mark network.Mark, ok bool) {
+	a := r.admissionOfEntrant(entrant)
+	if a == nil || !r.keepsSharesOfPlaces() {
+		return 0, 0, false
+	}
+	return a.promise.left, r.mark(a.ticket), true
+}
+
 // admissionOfEntrant returns the admission of an entrant's newest ticket, or nil.
 func (r *Room) admissionOfEntrant(entrant [16]byte) *admissionRecord {
 	if n, known := r.Find(entrant); known {
@@ -158,6 +171,11 @@ type Stock interface {
 	Places(event uint32, now int64) (free, limit uint32)
 	// PlacesOf returns an entrant's held and booked places at an event that is on sale. Read-only.
 	PlacesOf(event uint32, key *EntrantKey, entrant [16]byte) uint32
+	// PlacesOfNetwork returns the unpaid places of a guest's network at an event that is on sale, and how many of them the guest's
+	// share allows. Read-only.
+	PlacesOfNetwork(event uint32, mark network.Mark) (held, share uint32)
+	// NetworkHasKeys reports whether a guest's network is below its share of such an event's idempotency records. Read-only.
+	NetworkHasKeys(event uint32, mark network.Mark) bool
 	// NoteSpare is called when free places are no longer promised.
 	NoteSpare(event uint32, now int64)
 }

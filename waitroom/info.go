@@ -43,6 +43,7 @@ func (r *Room) Info(now int64) RoomInfo {
 		Deferred: r.inState[Deferred],
 		Admitted: r.inState[Admitted],
 		InShop:   r.inState[InShop],
+		Active:   r.countActive(),
 		Promised: r.promised,
 
 		Invitations: uint32(len(general.invited.byCode)),
@@ -96,10 +97,12 @@ type RoomInfo struct {
 	InLobby  uint32 // waiting for the draw
 	Waiting  uint32
 	Possible uint32 // the Waiting tickets that want an event with seats left
-	Deferred uint32 // kept out of the queue, because their networks have their share of it
+	Deferred uint32 // kept out of the queue, because their networks have their share of it, or of the places
 	Admitted uint32 // admitted, but the session has not begun
 	InShop   uint32 // in session
 	Over     uint64 // ended: expired, timed out, left, finished or barred
+
+	Active uint32 // the Admitted and InShop tickets that count against Config.MaxActive
 
 	Promised        uint32 // the free places that a guarantee keeps for the admitted buyers
 	Covered         uint32 // with Config.Guarantee: how many more tickets the free places allow inside

@@ -172,9 +172,7 @@ func (r *Room) leaveLobby(now int64, n uint32) {
 func (r *Room) leaveLane(now int64, n uint32) {
 	t := r.ticket(n)
 	near := r.positionOf(t) <= r.countNear() // whether its turn would have come within nearMinutes
-	l := &r.lanes[t.lane]
-	r.leaveSlot(l, l.slotOf(t))
-	r.countSet(r.wanted(n).Set(), -1)
+	r.vacateSlot(n)
 	r.endTicket(now, n, GaveUp)
 
 	// The rate at which buyers give up shows how fast the queue will shrink.

@@ -27,7 +27,7 @@ func order(r *Room, n int) (lanes []uint8) {
 		if !ok {
 			return lanes
 		}
-		r.admitTicket(1e6, lane, slot, r.allNights(), Offer{})
+		r.admitTicket(1e6, r.lanes[lane].ticket(slot), r.allNights(), Offer{})
 		lanes = append(lanes, lane)
 	}
 	return lanes

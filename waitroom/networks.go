@@ -14,12 +14,18 @@ import (
 // network's share of the queue, and staff use them to find floods. Only guests, who have no account, are counted. A guest's ticket
 // carries a mark, which names the network, until the ticket ends. A ticket beyond the share is deferred, and is counted separately.
 
-// networkCounts counts each known network's tickets that are in the lobby, waiting or admitted. Snapshots leave it out. The zero
-// value is empty.
+// networkCounts counts each known network's tickets that are in the lobby, waiting, parked or admitted. Snapshots leave it out.
+// The zero value is empty.
 type networkCounts struct {
 	tickets map[network.ID]uint32 // no count is 0
 	crowded map[network.ID]bool   // the few networks with at least LeastCrowded tickets, so that listing them need not scan millions
+
+	inside      map[network.ID]insiders // none is the zero value
+	aboveShares uint32                  // how many tickets inside have the flag aboveShare
 }
+
+// insiders counts the admissions of one network, and the places that are kept for them.
+type insiders struct{ tickets, promised uint32 }
 
 // LeastCrowded is the number of tickets from which CrowdedNetworks lists a network.
 const LeastCrowded = 5
@@ -54,17 +60,54 @@ func (c *networkCounts) remove(id network.ID) {
 	}
 }
 
-// bytes estimates the memory of the counts. An entry takes about 14 bytes, given that a map is between half and seven eighths full.
-func (c *networkCounts) bytes() int { return 14 * len(c.tickets) }
-
-// NetworkTickets returns how many tickets of a network are in the lobby, in line or admitted, and how many are deferred. Read-only.
-func (r *Room) NetworkTickets(id network.ID) (queued, deferred int) {
-	return int(r.byNetwork.of(id)), r.deferred.countOfNetwork(id)
+// countAdmission adds by, which is 1 or -1, to the tickets that a network has inside. t is the ticket.
+func (c *networkCounts) countAdmission(id network.ID, t *ticket, by int32) {
+	if id == 0 {
+		return
+	}
+	if t.state&aboveShare != 0 {
+		c.aboveShares += uint32(by)
+	}
+	if c.inside == nil {
+		c.inside = make(map[network.ID]insiders)
+	}
+	counts := c.inside[id]
+	counts.tickets += uint32(by)
+	if counts.tickets == 0 {
+		delete(c.inside, id)
+	} else {
+		c.inside[id] = counts
+	}
 }
 
-// CrowdedNetworks returns the networks that have at least LeastCrowded tickets in the lobby, in line or admitted, in no order. A
-// network with deferred tickets is among them. Read-only.
-func (r *Room) CrowdedNetworks() []network.ID { return slices.Collect(maps.Keys(r.byNetwork.crowded)) }
+// countPromise notes that the places which are kept for one of a network's admissions have changed.
+func (c *networkCounts) countPromise(id network.ID, before, after uint32) {
+	if counts, ok := c.inside[id]; ok {
+		counts.promised += after - before
+		c.inside[id] = counts
+	}
+}
+
+// bytes estimates the memory of the counts. An entry takes about 14 bytes, given that a map is between half and seven eighths full.
+func (c *networkCounts) bytes() int { return 14*len(c.tickets) + 20*len(c.inside) }
+
+// NetworkTickets returns how many tickets of a network are in the lobby or in line, how many are inside, and how many are deferred.
+// Read-only.
+func (r *Room) NetworkTickets(id network.ID) (queued, inside, deferred int) {
+	inside = int(r.byNetwork.inside[id].tickets)
+	parked := r.parked.countOfNetwork(id)
+	return int(r.byNetwork.of(id)) - inside - parked, inside, r.deferred.countOfNetwork(id) + parked
+}
+
+// CrowdedNetworks returns the networks that have deferred tickets, or at least LeastCrowded live ones, in no order and maybe more than
+// once. Read-only.
+func (r *Room) CrowdedNetworks() []network.ID {
+	ids := slices.Collect(maps.Keys(r.byNetwork.crowded))
+	for mark := range r.parked {
+		ids = append(ids, mark.Network())
+	}
+	return ids
+}
 
 // TicketsOfNetwork calls each for the live tickets of a network, whose id must not be 0. It begins at ticket from, which is 1 in the
 // first call, and scans at most limit tickets. It returns the ticket to continue with, or 0 at the end. Read-only.
@@ -117,9 +160,16 @@ func (r *Room) unmark(n uint32) {
 	if mark == 0 {
 		return
 	}
-	if r.ticket(n).current() == Deferred {
+	switch t := r.ticket(n); {
+	case t.isParked():
+		unlist(r.parked, mark, n, r.compareOrdinals)
+		r.byNetwork.remove(mark.Network())
+	case t.current() == Deferred:
 		r.deferred.remove(mark, n, r.wanted(n), r.compareArrivals)
-	} else {
+	case t.current().isInside():
+		r.byNetwork.countAdmission(mark.Network(), t, -1)
+		r.byNetwork.remove(mark.Network())
+	default:
 		r.byNetwork.remove(mark.Network())
 	}
 	page, offset := r.pageForWrite(n)
@@ -128,11 +178,22 @@ func (r *Room) unmark(n uint32) {
 }
 
 // countMark adds ticket n to counts that are being rebuilt in the order of the tickets.
-func (r *Room) countMark(n uint32, counts *networkCounts, deferred *deferredTickets) {
-	if r.ticket(n).current() == Deferred {
-		deferred.add(r.mark(n), n, r.wanted(n))
-	} else {
-		counts.add(r.mark(n).Network())
+func (r *Room) countMark(n uint32, counts *networkCounts, deferred *deferredTickets, parked *parkedTickets) {
+	t := r.ticket(n)
+	mark := r.mark(n)
+	if t.isParked() {
+		parked.add(mark, n, r.compareOrdinals)
+	} else if t.current() == Deferred {
+		deferred.add(mark, n, r.wanted(n))
+		return
+	}
+	counts.add(mark.Network())
+	if mark == 0 || !t.current().isInside() {
+		return
+	}
+	counts.countAdmission(mark.Network(), t, 1)
+	if admission := r.active.get(n); admission != nil { // a corrupt snapshot may lack it
+		counts.countPromise(mark.Network(), 0, admission.promise.left)
 	}
 }
 
@@ -140,24 +201,30 @@ func (r *Room) countMark(n uint32, counts *networkCounts, deferred *deferredTick
 func (r *Room) checkNetworks() error {
 	var counts networkCounts
 	var deferred deferredTickets
+	var parked parkedTickets
 	for n := range r.kept() {
 		t := r.ticket(n)
 		mark := r.mark(n)
 		if mark != 0 && !t.current().live() {
 			return fmt.Errorf("ticket %d has ended, and still has a mark", n)
 		}
-		// A deferred ticket has a known network, has no slot in the queue, and has no flag in its state but wasDeferred.
-		mayBeDeferred := mark.Network() != 0 && t.slot == noSlot && t.state&^stateMask == wasDeferred
+		// A deferred ticket has a known network. It has a slot or further flags only if a guarantee has parked it.
+		neverQueued := t.slot == noSlot && t.state&^stateMask == wasDeferred
+		mayBeParked := t.slot != noSlot && t.state&wasDeferred != 0 && r.Guarantees()
+		mayBeDeferred := mark.Network() != 0 && (neverQueued || mayBeParked)
 		if t.current() == Deferred && !mayBeDeferred {
 			return fmt.Errorf("ticket %d is deferred with mark %x, place %d and state %x", n, mark, t.slot, t.state)
 		}
-		r.countMark(n, &counts, &deferred)
+		r.countMark(n, &counts, &deferred, &parked)
 	}
 
 	if !maps.Equal(counts.tickets, r.byNetwork.tickets) || !maps.Equal(counts.crowded, r.byNetwork.crowded) {
 		return errors.New("the tickets of networks are not counted as they have them")
 	}
-	if !maps.EqualFunc(deferred.byMark, r.deferred.byMark, slices.Equal) {
+	if !maps.Equal(counts.inside, r.byNetwork.inside) || counts.aboveShares != r.byNetwork.aboveShares {
+		return errors.New("the admissions of networks are not counted as they have them")
+	}
+	if !maps.EqualFunc(deferred.byMark, r.deferred.byMark, slices.Equal) || !maps.EqualFunc(parked, r.parked, slices.Equal) {
 		return errors.New("the deferred tickets are not listed as they are")
 	}
 	for night := range r.events {

@@ -63,6 +63,7 @@ type Turn struct {
 	Key      *EntrantKey  // the key of that hash
 	MaxSeats uint32       // the most places that the buyer's invitations allow; 0 means no limit
 	Mark     network.Mark // a guest's network
+	Promised bool         // the room has made sure that the network may hold the seats
 	TTL      int64        // how long the hold lasts, in ms
 	Budget   int          // how much work the search may do, in the unit of offerWork
 

@@ -12,6 +12,8 @@ type picker struct {
 	room  *Room
 	left  uint64 // the room's events with seats left, as a bit set
 	lanes [1 + MaxTiers]laneCursor
+
+	noneParked bool // no parked ticket can be admitted, which further admissions do not change
 }
 
 // laneCursor remembers how far a picker has searched one lane.
@@ -28,6 +30,21 @@ func (r *Room) pick(left uint64) *picker {
 		p.lanes[i].from = r.lanes[i].firstCandidate
 	}
 	return p
+}
+
+// nextTicket returns the ticket whose turn it is: a parked one whose network has room, or else that of next.
+func (p *picker) nextTicket(now int64) (number uint32, ok bool) {
+	if !p.noneParked {
+		if parked, found := p.room.nextParked(now, p.left); found {
+			return parked, true
+		}
+		p.noneParked = true
+	}
+	lane, slot, ok := p.next()
+	if !ok {
+		return 0, false
+	}
+	return p.room.lanes[lane].ticket(slot), true
 }
 
 // next returns the lane and slot of the ticket that is due first, which the caller must then admit or end. It returns false if nobody

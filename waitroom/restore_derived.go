@@ -113,7 +113,7 @@ func (r *Room) restoreTicket(f *frame.Reader, n uint32) {
 		r.demand.add(r.wanted(n), new(r.request(n)), 1)
 	}
 	r.inState[t.current()]++
-	r.countMark(n, &r.byNetwork, &r.deferred)
+	r.countMark(n, &r.byNetwork, &r.deferred, &r.parked)
 	if more := r.ownPins(n) - 1; more != 0 { // the page began with one pin for each number
 		r.pin(n, more)
 	}

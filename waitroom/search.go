@@ -37,6 +37,7 @@ func (r *Room) searchOffer(now int64, n uint32, withSeats uint64, budget int) (_
 		Key:      &r.entrantKey,
 		MaxSeats: r.general().invited.byEntrant[id].limit(),
 		Mark:     r.mark(n),
+		Promised: r.keepsSharesOfPlaces(),
 		TTL:      r.cfg.FirstUse,
 		Budget:   budget - r.rooms.entryWork,
 	}

@@ -149,7 +149,10 @@ func (r *Room) hasNext(now int64) bool {
 	if r.inState[Waiting] > 0 && r.anyPossible(withSeats) {
 		return true
 	}
-	return r.spareAdmissions(now) > 0 && r.deferred.sets.anyWithin(withSeats)
+	if _, ok := r.nextParked(now, withSeats); ok {
+		return true
+	}
+	return r.spareAdmissions(now) > 0 && r.anyDeferredPossible(now, withSeats)
 }
 
 // nextDue returns a time before which due stays false if no command comes.
@@ -178,7 +181,7 @@ func (r *Room) nextDue(now int64) int64 {
 
 	// If only the rate limits hold tickets back, any moment may be the next turn.
 	admits := r.phase != Before && r.state != Paused && r.state != Closed
-	hasSpace := r.countInside() < r.cfg.MaxActive
+	hasSpace := r.countActive() < r.cfg.MaxActive
 	if !admits || !hasSpace || !anybodyWaits {
 		return next
 	}

@@ -23,7 +23,7 @@ type ticket struct {
 	slot      uint32   // the ticket's fixed index in its lane, cut to slotMask, or noSlot
 	lowNights uint32   // the low bits of the packed set of events (nights) that the entrant wants
 	lane      uint8    // an index in Room.lanes
-	state     uint8    // a TicketState, combined with the flags inDraw and wasDeferred
+	state     uint8    // a TicketState, combined with the flags below
 	request   uint16   // the first two bytes of the entrant's request for seats, which fit into the padding
 }
 
@@ -39,7 +39,7 @@ const (
 	TimedOut TicketState = 5 // the session ran out of time
 	GaveUp   TicketState = 6 // the entrant left, before or after the admission
 	Finished TicketState = 7 // a hold was booked, and no other hold is active
-	Deferred TicketState = 8 // it is kept out of the lobby and the lanes, because its network has too many tickets
+	Deferred TicketState = 8 // it is kept out of the lobby and the lanes, because its network has too many tickets or places
 	Barred   TicketState = 9 // at its turn, none of its events sold to this guest any more
 
 	ticketStates = 10 // the number of states that are stored
@@ -62,8 +62,9 @@ const noSlot = 1<<32 - 1
 // The bits of ticket.state. A flag is never cleared.
 const (
 	inDraw      = 0x80 // the ticket is an entrant of the draw
-	wasDeferred = 0x40 // the ticket began as Deferred
-	stateMask   = 0x3f // the TicketState
+	wasDeferred = 0x40 // the ticket is or was Deferred
+	aboveShare  = 0x20 // the ticket was promoted although its network had its share; needs ShareTurnsVersion
+	stateMask   = 0x1f // the TicketState
 )
 
 // current returns the ticket's state without the flags.
@@ -127,12 +128,17 @@ func (r *Room) setTicketState(number uint32, to TicketState) {
 
 // markInDraw flags a ticket as an entrant of the draw. It is idempotent.
 func (r *Room) markInDraw(number uint32) {
-	t := r.ticketForWrite(number)
-	if !t.isInDraw() {
+	if !r.ticket(number).isInDraw() {
 		r.pin(number, 1)
 	}
+	r.setFlag(number, inDraw)
+}
+
+// setFlag sets a flag in a ticket's state, and updates the digest.
+func (r *Room) setFlag(number uint32, flag uint8) {
+	t := r.ticketForWrite(number)
 	r.sum -= t.sum(number)
-	t.state |= inDraw
+	t.state |= flag
 	r.sum += t.sum(number)
 }
 

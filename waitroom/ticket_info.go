@@ -22,7 +22,7 @@ func (r *Room) Ticket(number uint32, now int64) (TicketInfo, bool) {
 		Mailed:   t.current().live() && r.Contact(number) != nil,
 		Mark:     r.mark(number),
 	}
-	if t.slot != noSlot {
+	if t.slot != noSlot && !t.isParked() {
 		info.Ordinal = r.lanes[t.lane].ordinal(t)
 	}
 
@@ -49,7 +49,8 @@ type TicketInfo struct {
 
 	// Position counts from 1 in the order of admission over all lanes, and falls as the queue moves. It is 0 unless the ticket waits.
 	Position uint32
-	// Ordinal counts from 1 within the lane. The draw or the order of arrival assigns it, and it never changes. It is 0 until then.
+	// Ordinal counts from 1 within the lane. The draw or the order of arrival assigns it, and it never changes. It is 0 until then,
+	// and while the ticket is deferred, which is how other processes know that it has no position.
 	Ordinal uint64
 
 	Deadline int64         // when the admission or session ends, in unix ms; 0 without an admission

@@ -63,8 +63,9 @@ type Network struct {
 	// NetworkID is a keyed hash, from which the IP address cannot be told.
 	NetworkID  string `json:"network_id"`
 	HeldPlaces int    `json:"held_places"` // seats and places that are not paid yet
-	Queued     int    `json:"queued"`      // in the lobby, in line or admitted, in all lines of the event's waiting room
-	Deferred   int    `json:"deferred"`    // waiting until the network is below its share of a line
+	Queued     int    `json:"queued"`      // in the lobby or in line, in all lines of the event's waiting room
+	Inside     int    `json:"inside"`      // admitted, and not finished
+	Deferred   int    `json:"deferred"`    // waiting until the network is below its share of a line, or of the places
 	Waitlisted int    `json:"waitlisted"`  // parties that wait on the waiting list
 }
 

@@ -42,6 +42,7 @@ var suites = []suite{
 	{"tour", "model/boxoffice", "TourFromSeeds", 200, 10},
 	{"stock", "model/boxoffice", "StockFromSeeds", 200, 10},
 	{"guarantee", "model/boxoffice", "GuaranteeFromSeeds", 200, 10},
+	{"networks", "model/boxoffice", "NetworksFromSeeds", 100, 10},
 	{"added", "model/boxoffice", "AddedRoomsFromSeeds", 200, 20},
 	{"features", "engine/features", "FeaturesFromSeeds|TaxesFromSeeds|FeaturesWhileAnEventIsCancelled", 60, 1},
 	{"requests", "engine/features", "RequestsFromSeeds", 60, 1},

@@ -88,7 +88,7 @@ func (s seller) offerAt(now int64, turn *waitroom.Turn, attempt *boxoffice.Queue
 	if !withinLimits(event, rules, turn) || !s.withinTour(attempt.Event, turn) {
 		return waitroom.MissLimit
 	}
-	if event.RefuseNetwork(&inventory.Terms{Holder: attempt.Holder, Mark: turn.Mark}, uint32(turn.Request.Quantity)) != nil {
+	if !turn.Promised && event.RefuseNetwork(&inventory.Terms{Holder: attempt.Holder, Mark: turn.Mark}, uint32(turn.Request.Quantity)) != nil {
 		return waitroom.MissNetwork
 	}
 

@@ -4,6 +4,7 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -77,6 +78,12 @@ func (p *promises) Promised(holder []byte) (all, own uint32) {
 	return r.Promised(), r.PromisedTo(p.entrant(holder))
 }
 
+// TurnOf returns a holder's turn.
+func (p *promises) TurnOf(holder []byte) inventory.Turn {
+	promised, mark, admitted := p.rooms.Room(p.room).TurnOf(p.entrant(holder))
+	return inventory.Turn{Admitted: admitted, Promised: promised, Mark: mark}
+}
+
 // NoteTaken tells the room about places that a holder has taken.
 func (p *promises) NoteTaken(holder []byte, places int) {
 	p.rooms.NoteTaken(p.room, p.entrant(holder), places)
@@ -99,6 +106,17 @@ func (s stock) Places(event uint32, now int64) (free, limit uint32) {
 // of holders.
 func (s stock) PlacesOf(event uint32, key *waitroom.EntrantKey, entrant [16]byte) uint32 {
 	return s.state.Event(event).SeatsByHash(entrantOf(*key), entrant)
+}
+
+// PlacesOfNetwork returns the unpaid places of a guest's network, and how many the guest's share allows.
+func (s stock) PlacesOfNetwork(event uint32, mark network.Mark) (held, share uint32) {
+	e := s.state.Event(event)
+	return e.HeldByNetwork(mark.Network()), e.NetworkShare().For(mark)
+}
+
+// NetworkHasKeys reports whether a guest's network is below its share of an event's idempotency records.
+func (s stock) NetworkHasKeys(event uint32, mark network.Mark) bool {
+	return s.state.Event(event).NetworkHasKeys(mark)
 }
 
 // NoteSpare is called when free places are no longer promised. It gives the event's waiting list its turn at them.

@@ -70,7 +70,9 @@ func (e *Event) Refuse(now int64, seats []uint32, terms *Terms, key *Key, scratc
 func (e *Event) Grant(now int64, seats []uint32, terms *Terms, bundle uint32, out *Outcome) {
 	// A waiting room may have promised this holder some places, and must learn afterwards how many of them the grant has taken. A
 	// hold that replaces another hold was already counted.
+	mark := terms.Mark // identifies a guest's IP network
 	if e.Guarantees(now) && !terms.Replaces {
+		mark = e.turnOf(now, terms.Holder).markFor(mark)
 		freeBefore := e.FreePlaces()
 		defer e.noteTaken(terms.Holder, freeBefore)
 	}
@@ -97,8 +99,8 @@ func (e *Event) Grant(now int64, seats []uint32, terms *Terms, bundle uint32, ou
 		page.flags[slot] |= HoldBuyer
 		e.countHeld(&e.buyerSeats, page, slot, countUp)
 	}
-	if terms.Mark != 0 { // The mark identifies the guest's IP network.
-		page.putMark(slot, terms.Mark)
+	if mark != 0 {
+		page.putMark(slot, mark)
 		countForNetwork(&e.networkSeats, page, slot, countUp)
 	}
 

@@ -50,8 +50,10 @@ func (e *Event) Accept(now int64, n uint32, terms *Terms, out *Outcome) error {
 	if err := e.RefuseProducts(terms.Holder, hold.Seats, nil, out); err != nil {
 		return err
 	}
-	if err := e.RefuseBuyer(terms, countPeople(hold.Seats), out); err != nil {
-		return err
+	if !e.turnOf(now, terms.Holder).Admitted { // otherwise the offer is a part of the promise
+		if err := e.RefuseBuyer(terms, countPeople(hold.Seats), out); err != nil {
+			return err
+		}
 	}
 
 	e.SetHoldHolder(n, terms.Holder)

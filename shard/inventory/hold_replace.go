@@ -64,7 +64,7 @@ func (e *Event) RefuseReplacement(now int64, n uint32, item *Item, terms *Terms,
 	if err := e.refuseSplitWhole(item.Seats, out); err != nil {
 		return err
 	}
-	if err := e.refuseGrowth(hold, countPeople(item.Seats), terms, out); err != nil {
+	if err := e.refuseGrowth(now, hold, countPeople(item.Seats), terms, out); err != nil {
 		return err
 	}
 	if err := e.RefuseProducts(hold.Holder(), added, dropped, out); err != nil {
@@ -105,7 +105,7 @@ func (e *Event) RefuseShrink(n uint32, kept []uint32, allowOrphans bool, out *Ou
 
 // ReplaceIn releases hold n, and grants its holder the item's seats in a new hold, whose number it writes to out. The new hold has
 // the old hold's time of grant and expiry, so it gains no time. It also has the old hold's flags and its mark, which identifies the
-// IP network of a buyer without an account. Seats that are in both holds are never free in between.
+// IP network of a buyer without an account, unless a turn has another. Seats that are in both holds are never free in between.
 //
 // RefuseReplacement or RefuseShrink must have accepted the change. buyer says whether a buyer asks for it. bundle is the number of
 // the reservation over several events that the new hold belongs to, or 0.
@@ -121,7 +121,7 @@ func (e *Event) ReplaceIn(now int64, n uint32, item *Item, buyer bool, bundle ui
 	// Release the old hold, but free only the numbered seats that the new hold does not have.
 	page, slot := e.hold(n)
 	flags := page.flags[slot]
-	mark := page.mark(slot)
+	mark := e.turnOf(now, []byte(old.Holder)).markFor(page.mark(slot))
 	for _, seat := range old.Seats {
 		if isAreaCode(seat) {
 			e.movePlaces(seat, Held, Available)
@@ -199,7 +199,7 @@ func countOwnPlaces(conflicts []Conflict, own []uint32) {
 }
 
 // refuseGrowth returns an error if growing a hold to this number of people would exceed a limit of its holder.
-func (e *Event) refuseGrowth(hold Hold, people uint32, terms *Terms, out *Outcome) error {
+func (e *Event) refuseGrowth(now int64, hold Hold, people uint32, terms *Terms, out *Outcome) error {
 	had := countPeople(hold.Seats())
 	if people <= had {
 		return nil
@@ -209,13 +209,11 @@ func (e *Event) refuseGrowth(hold Hold, people uint32, terms *Terms, out *Outcom
 	}
 
 	// A buyer has further limits. If a buyer got the old hold, these limits count its seats already.
+	counted := people
 	if hold.page.flags[hold.slot]&HoldBuyer != 0 {
-		people -= had
+		counted -= had
 	}
-	if err := e.RefuseBuyer(terms, people, out); err != nil {
-		return err
-	}
-	return e.RefuseNetwork(&Terms{Holder: terms.Holder, Mark: hold.Mark()}, people) // the new hold stays in the old one's network
+	return e.refuseHoarding(now, terms, hold.Mark(), people-had, counted, out)
 }
 
 // refuseNewOrphans checks the wanted seats for orphans, as if they were claimed after the release of the held seats. It tolerates

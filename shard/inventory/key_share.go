@@ -79,6 +79,11 @@ func (e *Event) refuseGuestKey(mark network.Mark) error {
 	return nil
 }
 
+// NetworkHasKeys reports whether the network of the guest with this mark is below its share of the table. Read-only.
+func (e *Event) NetworkHasKeys(mark network.Mark) bool {
+	return e.refuseGuestKey(mark) != network.ErrKeys
+}
+
 // RefusePaymentKey returns why there is no room to remember the result of a command that sells a hold, or nil. A buyer is refused
 // only if their own share is used up, however full the table is. So nobody can block another buyer's payment by filling the table.
 // To allow for this, the table may exceed its size by one result for each hold; see maxKeyRecords.

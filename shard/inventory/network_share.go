@@ -29,6 +29,9 @@ func (e *Event) RefuseNetwork(terms *Terms, more uint32) error {
 	return nil
 }
 
+// HeldByNetwork returns how many seats and places the guests of a network hold. Read-only.
+func (e *Event) HeldByNetwork(id network.ID) uint32 { return e.networkSeats[uint64(id)] }
+
 // NetworkShare returns how many seats and places the guests of one network may hold.
 func (e *Event) NetworkShare() network.Share {
 	return e.limits.Guests.Share(e.totalPlaces(), leastPlaces)

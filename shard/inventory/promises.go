@@ -1,6 +1,9 @@
 package inventory
 
-import "github.com/usherhq/usher/shard/seating"
+import (
+	"github.com/usherhq/usher/shard/network"
+	"github.com/usherhq/usher/shard/seating"
+)
 
 // This file keeps the promises of a waiting room. A room with a guarantee promises each admitted buyer a number of the places on
 // general sale, where a place is a seat or one unit of a standing area. Any command that would leave fewer such places asks
@@ -42,8 +45,35 @@ func (e *Event) refusePromisedSeats(now int64, seats []uint32, terms *Terms, out
 type Promises interface {
 	// Promised returns the places that are kept for all buyers together, and for one holder, who may be nil. Read-only.
 	Promised(holder []byte) (all, own uint32)
+	// TurnOf returns a holder's turn, or the zero value if the holder is not admitted. Read-only.
+	TurnOf(holder []byte) Turn
 	// NoteTaken is called when a hold has taken places from the general sale. places is negative if the hold has returned some.
 	NoteTaken(holder []byte, places int)
+}
+
+// Turn is an admission that has promised places. The room has checked the limit of a buyer and the share of a guest's network before
+// it made the promise, so neither refuses those places afterwards.
+type Turn struct {
+	Admitted bool
+	Promised uint32       // the places that are still kept for the holder
+	Mark     network.Mark // with which a guest has joined the room
+}
+
+// markFor returns the mark of a hold that a claim with this mark makes in the turn. The hold counts for the network that was promised
+// the places. Otherwise a guest could take turn after turn in one network, and pile up the holds in another.
+func (t Turn) markFor(claimed network.Mark) network.Mark {
+	if claimed == 0 || t.Mark.Network() == 0 {
+		return claimed
+	}
+	return t.Mark
+}
+
+// turnOf returns a holder's turn, or the zero value if there is none.
+func (e *Event) turnOf(now int64, holder []byte) Turn {
+	if !e.Guarantees(now) {
+		return Turn{}
+	}
+	return e.room.Promises.TurnOf(holder)
 }
 
 // RoomRules are what an event's waiting room adds to the event's Rules. They are not stored, and an event loses them when it is

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/usherhq/usher/shard/network"
 	"github.com/usherhq/usher/shard/seating"
 )
 
@@ -28,12 +29,7 @@ func (e *Event) refuseRules(now int64, terms *Terms, seats []uint32, scratch *Sc
 		}
 	}
 	if terms.Buyer {
-		if err := e.RefuseBuyer(terms, countPeople(seats), out); err != nil {
-			return err
-		}
-	}
-	if terms.Mark != 0 {
-		if err := e.RefuseNetwork(terms, countPeople(seats)); err != nil {
+		if err := e.refuseHoarding(now, terms, terms.Mark, countPeople(seats), countPeople(seats), out); err != nil {
 			return err
 		}
 	}
@@ -64,6 +60,19 @@ func (e *Event) refuseRules(now int64, terms *Terms, seats []uint32, scratch *Sc
 		return ErrOrphanSeats
 	}
 	return nil
+}
+
+// refuseHoarding returns an error of RefuseBuyer or RefuseNetwork, unless the places that the buyer gains are promised to them. counted is
+// how many places both limits would count in addition, and mark is that of the hold. Read-only.
+func (e *Event) refuseHoarding(now int64, terms *Terms, mark network.Mark, gained, counted uint32, out *Outcome) error {
+	turn := e.turnOf(now, terms.Holder)
+	if turn.Admitted && gained <= turn.Promised {
+		return nil
+	}
+	if err := e.RefuseBuyer(terms, counted, out); err != nil || mark == 0 {
+		return err
+	}
+	return e.RefuseNetwork(&Terms{Holder: terms.Holder, Mark: turn.markFor(mark)}, counted)
 }
 
 // Rules apply to every claim of an event.

@@ -31,7 +31,8 @@
 //
 // A [TourHouse] predicts which claims, changes, requests and late payments the limit of a tour refuses, while nights are added, ended
 // and cancelled. A [GuaranteeHouse] keeps its own account of a room's promises: without an override, the free places always cover
-// them. Begin with rooms.go.
+// them. A [NetworkHouse] has crowds of guests from a few networks: no promise is refused, no network exceeds its share, and nobody
+// waits without a reason. Begin with rooms.go.
 //
 // # Stock
 //

@@ -35,3 +35,17 @@ func TestGuaranteeFromSeeds(t *testing.T) {
 		return h.Seen, property.Play(300, property.Stepper(h), h.Thaw)
 	})
 }
+
+func TestNetworksFromSeeds(t *testing.T) {
+	t.Parallel()
+	reach := property.Once(
+		"waits for the network's places", "claimed from another network", "claimed more than a tenth", "hold grown", "more than max_active inside",
+	)
+	property.Seeds(t, 6, 100, reach, func(d property.Dice) (property.Tally, error) {
+		h, err := NewNetworkHouse(d)
+		if err != nil {
+			return nil, err
+		}
+		return h.Seen, property.Play(150, property.Stepper(h), h.Thaw)
+	})
+}

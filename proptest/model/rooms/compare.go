@@ -61,7 +61,7 @@ func (m *Model) compareInfo(r *waitroom.Room, now int64) error {
 		No: m.No, ID: m.ID, Events: m.Events, Config: m.Cfg, State: m.State, Reason: m.Reason, Message: m.Message, Phase: m.Phase, Pace: m.Pace,
 		Version: got.Version, KeyNo: m.KeyNo, Epoch: got.Epoch, Secret: [32]byte{7}, Eras: got.Eras, Joined: uint64(len(m.Tickets)),
 		InLobby: uint32(m.count(waitroom.InLobby)), Waiting: uint32(m.count(waitroom.Waiting)), Possible: uint32(m.countPossible()),
-		Admitted: uint32(m.count(waitroom.Admitted)), InShop: uint32(m.count(waitroom.InShop)),
+		Admitted: uint32(m.count(waitroom.Admitted)), InShop: uint32(m.count(waitroom.InShop)), Active: uint32(m.count(waitroom.Admitted, waitroom.InShop)),
 		Over:           uint64(m.count(waitroom.Lapsed, waitroom.TimedOut, waitroom.GaveUp, waitroom.Finished, waitroom.Forgotten)),
 		AdmittedMinute: uint32(lastMinute(m.Admissions, now)), GaveUpMinute: uint32(lastMinute(m.GaveUp, now)),
 		Invitations: uint32(len(invitations)), Invited: uint32(len(slices.DeleteFunc(slices.Clone(invitations), func(v *Invitation) bool { return v.Holder == "" }))),

@@ -34,12 +34,12 @@ tags:
 
     ## The share of a network
 
-    The guests of one network, which is an IPv4 address or an IPv6 /56, have [a share of an event](/docs/reference/networks) together.
+    The guests of one network, which is an IPv4 address or an IPv6 /48, have [a share of an event](/docs/reference/networks) together.
     Anonymous guests stop at half of it. The event's `limits.network_percent` replaces the 5 % below, and with 100 there is no bound.
 
     | of | a network's share | past the share |
     |---|---|---|
-    | Unpaid seats and places | 5 % of the capacity, at least 30. A party that is alone in its network has only [the limit of one guest](/docs/api/reservations#limits-on-holds) | Claims and changes of holds get 429 [`network_limit`](/docs/api/errors#network_limit). An admission holds nothing, and has the `no_hold_reason` `network_limit`. A party on the waiting list is passed over |
+    | Unpaid seats and places | 5 % of the capacity, at least 30. A party that is alone in its network has only [the limit of one guest](/docs/api/reservations#limits-on-holds) | Claims and changes of holds get 429 [`network_limit`](/docs/api/errors#network_limit). An admission holds nothing, and has the `no_hold_reason` `network_limit`. A party on the waiting list is passed over. A [guaranteed turn](/docs/reference/room-limits#guests) waits |
     | Places in a line, with its lobby and admissions | 5 % of the people there, at least 14 | The guest is deferred: the place is `waiting`, with the `reason` `network_limit` and no `position` |
     | Waiting list entries | 5 % of the parties that wait, at least 14 | Joining gets `network_limit` |
     | [Idempotency keys](/docs/api/#idempotency) | 5 % of the event's keys | Writes with a new key get `network_limit`. Payments and releases still work |
@@ -216,7 +216,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/NetworkList'}
-              example: {network_percent: 5, places_share: 100, queue_share: 14, items: [{network_id: net_1a2b3c4d, held_places: 48, queued: 7, deferred: 1993, waitlisted: 0}]}
+              example: {network_percent: 5, places_share: 100, queue_share: 14, items: [{network_id: net_1a2b3c4d, held_places: 48, queued: 5, inside: 2, deferred: 1993, waitlisted: 0}]}
       x-errors: [unknown_event]
   /v1/events/{event_id}/networks/{network_id}:
     delete:
@@ -330,12 +330,13 @@ components:
     Network:
       type: object
       description: What the guests of one network have of an event.
-      required: [network_id, held_places, queued, deferred, waitlisted]
+      required: [network_id, held_places, queued, inside, deferred, waitlisted]
       properties:
         network_id: {type: string, description: 'A keyed hash, which does not reveal the IP address.'}
         held_places: {type: integer, description: 'Seats and places that are not paid yet.'}
-        queued: {type: integer, description: 'Queue tickets in the lobby, in line or admitted, in all lines of the waiting room.'}
-        deferred: {type: integer, description: 'Queue tickets that wait for a place, because the network has its share of a line.'}
+        queued: {type: integer, description: 'Queue tickets in the lobby or in line, in all lines of the waiting room.'}
+        inside: {type: integer, description: 'Queue tickets that are admitted and have not finished.'}
+        deferred: {type: integer, description: 'Queue tickets that wait for a place, because the network has its share of a line or, with a guarantee, of the places.'}
         waitlisted: {type: integer, description: 'Parties that wait on the waiting list.'}
     RemovedNetwork:
       type: object

@@ -32,7 +32,8 @@ paths:
         A guest whose network has [its share](/docs/api/guests#the-share-of-a-network) of the line is deferred: the place is `waiting`,
         with the `reason` `network_limit` and no `position`, and takes no part in the draw. It moves to the lobby, or to the end of the
         line, when the network is below its share or nobody else can be admitted. Once 10,000 anonymous or 10,000 confirmed guests
-        of a network are deferred, the next of that kind gets 429 [`network_limit`](/docs/api/errors#network_limit).
+        of a network are deferred, the next of that kind gets 429 [`network_limit`](/docs/api/errors#network_limit). With a guarantee, a
+        guest is also deferred at their turn, [until the network may hold the promised places](/docs/reference/room-limits#guests).
 
         Each channel can have a line of its own, with its own lobby, draw and limits. It admits to the channel's seats, and to all
         seats during a [presale](/docs/api/events#presale) with `all_seats`. `channel_key` or `channel` chooses it. Without them, a buyer
@@ -609,7 +610,7 @@ components:
         | `state` | the buyer | next |
         |---|---|---|
         | `lobby` | is waiting for the opening and the draw | `waiting` |
-        | `waiting` | is in line or, with the `reason` `network_limit`, is a [deferred guest](#join-the-queue) | `admitted`. A deferred guest first gets a place in the `lobby` or in line |
+        | `waiting` | is in line or, with the `reason` `network_limit`, is a [deferred guest](#join-the-queue) | `admitted`. A guest who was deferred on joining first gets a place in the `lobby` or in line |
         | `admitted` | may buy, using the `admission_token` | `left`, `expired` |
         | `left` | is done. `reason` is `booked`, or `left` if the buyer gave up | can rejoin at the end of the line |
         | `expired` | ran out of time. `reason` is `not_used` if the session never started, otherwise `timed_out`. With `not_eligible`, the event [no longer sells to this guest](/docs/api/guests#where-a-guest-can-buy). With `forgotten`, the ticket [ended long ago](/docs/reference/waiting-room#ended-turns) | can rejoin at the end of the line |
@@ -639,7 +640,7 @@ components:
             high: {type: integer, format: int64}
         rate_per_minute: {type: integer, format: int64, description: The number of admissions per minute.}
         entrant: {type: string, description: 'A keyed hash of the holder, as shown in the [list of entrants](/docs/api/waiting-room#list-the-entrants-of-the-draw).'}
-        drawn_place: {type: integer, format: int64, description: 'The initial position within the tier, by draw or by arrival. It does not change when others leave.'}
+        drawn_place: {type: integer, format: int64, description: 'The initial position within the tier, by draw or by arrival. It does not change when others leave. Absent while a guest is deferred.'}
         opens_at: {type: string, format: date-time, description: 'When the line opens: at the event''s `onsale_at`, or at the start of the channel''s presale.'}
         phase: {type: string, enum: [before, drawing, line], description: 'The waiting room''s phase: before the opening, during the draw, or after it.'}
         paused: {type: boolean, description: 'Admissions are paused. Like all flags in this object, it is absent when false.'}

@@ -37,7 +37,7 @@ func LimitedBy(info *waitroom.RoomInfo) string {
 
 // lackOfSpace returns why a line would admit nobody at any pace, or "".
 func lackOfSpace(info *waitroom.RoomInfo) string {
-	if info.Admitted+info.InShop >= info.Config.MaxActive {
+	if info.Active >= info.Config.MaxActive {
 		return "max_active"
 	}
 	if info.HeldByGuarantee { // the free places are promised to the buyers who are already admitted

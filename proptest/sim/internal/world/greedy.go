@@ -63,11 +63,63 @@ func runGreedyNetwork() {
 		})
 	}
 	guests.Go(runHoarder)
+	guests.Go(runPromisedNetwork)
 	guests.Wait()
 	if held > greedyPlaces || inLobby != greedyEntries {
 		fail("network share", "one network holds %d places, and has %d entries in the lobby", held, inLobby)
 	}
 	count("network share kept")
+}
+
+// runPromisedNetwork lets the guests of one network queue for guaranteed turns. Each who is admitted claims the whole promise, which
+// must be granted, and leaves with the hold. Together they must stay within the share.
+func runPromisedNetwork() {
+	room := wideRoom(1)
+	room.Guarantee = true
+	event := createUnaudited(engine.EventSpec{
+		VenueID: "promised", EventDate: "2099-12-30", ChartID: "hall", IdempotencyKey: "promised-hall", GuestCheckout: true, HoldSeconds: 3600,
+		Limits: &engine.Limits{NetworkPercent: 1, PerHolder: greedyParty}, WaitingRoom: &room,
+	})
+	held := 0
+	var guests sync.WaitGroup
+	for i := range greedyGuests {
+		guests.Go(func() {
+			time.Sleep(rand.N(script.Length))
+			places := takePromise(fmt.Sprint("promised guest ", i), event)
+			held += places
+		})
+	}
+	guests.Wait()
+	if held > greedyPlaces {
+		fail("network share", "one network holds %d promised places", held)
+	}
+}
+
+// takePromise joins as a new guest, and returns how many places the guest holds. A guest who is not admitted at once stays in line.
+func takePromise(name, eventID string) int {
+	token, _ := mustCall(name+" gets a token", func(ctx context.Context, e *engine.Engine) (guest.Token, error) {
+		return boxoffice.Of(e).GuestToken(ctx, guest.Request{EventID: eventID})
+	})
+	position, _ := mustCall(name+" joins", fromGreedyAddress(token, func(ctx context.Context, e *engine.Engine) (engine.Place, error) {
+		return e.Join(ctx, engine.JoinRequest{EventID: eventID, HolderID: token.HolderID})
+	}))
+	if position.State != engine.QueueAdmitted {
+		return 0
+	}
+	r := engine.HoldRequest{
+		EventID: eventID, HolderID: token.HolderID, IdempotencyKey: "claim", AdmissionToken: position.AdmissionToken,
+		Areas: []engine.AreaRequest{{AreaID: "lawn", Quantity: *position.Guaranteed}},
+	}
+	_, _, err := call(name+" claims", fromGreedyAddress(token, func(ctx context.Context, e *engine.Engine) (engine.Hold, error) {
+		return e.Hold(ctx, r)
+	}))
+	if err != nil {
+		fail("guarantee", "%s was promised %d places, and is refused: %v", name, *position.Guaranteed, err)
+	}
+	mustCall(name+" leaves", func(ctx context.Context, e *engine.Engine) (any, error) {
+		return nil, e.LeaveQueue(ctx, position.Ticket)
+	})
+	return *position.Guaranteed
 }
 
 // runHoarder lets one guest claim all of a small club, bit by bit and at random nodes. The guest must get exactly a tenth.

@@ -72,7 +72,7 @@ test('guests who are deferred lead to their network, which the box office can re
   await viewer.page.locator('.stat').filter({ hasText: /^In the lobby12waiting/ }).waitFor();
   await viewer.inspectAlsoNarrow('networks-notice');
   await viewer.press('Show networks');
-  await lists(viewer, ['0 of 30 7 of 14 5 0', '0 of 30 5 of 14 0 0']);
+  await lists(viewer, ['0 of 30 7 of 14 0 5 0', '0 of 30 5 of 14 0 0 0']);
   assert.equal(await viewer.page.getByRole('button', { name: 'Remove' }).count(), 0);
 
   const shop = await Person.arrive(t, server, { role: 'shop' });

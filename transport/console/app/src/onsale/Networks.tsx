@@ -30,6 +30,7 @@ export function Networks({ event }: { event: Api['Event'] }) {
       { title: t('Network'), cell: (network) => <><code>{network.network_id}</code><div class="operations-phone"><small>{summaryOf(network, places_share)}</small></div></> },
       { title: t('Held'), end: true, minor: true, cell: ({ held_places }) => <Count n={held_places} share={places_share} /> },
       hasRoom && { title: t('In line'), end: true, minor: true, cell: ({ queued }) => <Count n={queued} share={queue_share} /> },
+      hasRoom && { title: t('Inside'), end: true, minor: true, cell: ({ inside }) => formatNumber(inside) },
       hasRoom && { title: t('Deferred'), end: true, minor: true, cell: ({ deferred }) => formatNumber(deferred) },
       { title: t('Waiting list'), end: true, minor: true, cell: ({ waitlisted }) => formatNumber(waitlisted) },
       may('run') && { title: t('Actions'), end: true, cell: (network) => <Button onClick={() => setRemoving(network)}>{t('Remove')}</Button> },
@@ -72,9 +73,10 @@ const inRoomText = (n: number) => plural('{n} place in the waiting room', '{n} p
 const onListText = (n: number) => plural('{n} entry on the waiting list', '{n} entries on the waiting list', n);
 const listOf = (parts: (string | false)[]) => parts.filter(Boolean).join(', ');
 
-function summaryOf({ held_places, queued, deferred, waitlisted }: Network, placesShare?: number): string {
+function summaryOf({ held_places, queued, inside, deferred, waitlisted }: Network, placesShare?: number): string {
   const held = placesShare ? t('{n} of {share} places held', { n: held_places, share: placesShare }) : plural('{n} held place', '{n} held places', held_places);
-  return listOf([held_places > 0 && held, queued + deferred > 0 && inRoomText(queued + deferred), waitlisted > 0 && onListText(waitlisted)]);
+  const inRoom = queued + inside + deferred;
+  return listOf([held_places > 0 && held, inRoom > 0 && inRoomText(inRoom), waitlisted > 0 && onListText(waitlisted)]);
 }
 
 function removalText(name: string, { holds, queued, waitlisted, holds_kept }: Api['RemovedNetwork']): string {

@@ -1,0 +1,287 @@
+package boxoffice
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/usherhq/usher/proptest/internal/property"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/network"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// NetworkHouse tests a waiting room that the guests of a few networks crowd. It checks what the manual promises them and the other
+// buyers, from the tickets and holds that a replica shows.
+type NetworkHouse struct {
+	*roomHouse
+	guarantee   bool
+	limit       uint32                  // places per holder
+	holders     []string                // all who have ever joined
+	marks       map[string]network.Mark // by holder, as of joining
+	wasDeferred map[uint32]bool         // by ticket
+}
+
+// The house is small enough for the least shares to apply: 14 tickets and 30 places, and half of each for anonymous guests.
+const (
+	networkPlaces    = 200
+	networkMaxActive = 24
+	mostLiveTickets  = 80
+)
+
+// Only network 2 has confirmed guests. The mark 0 is that of a shop's buyer.
+var networkMarks = []network.Mark{network.NewMark(1, false), network.NewMark(2, false), network.NewMark(2, true), 0}
+
+// shareOf returns the part of a whole share that a network of networkMarks can reach.
+func shareOf(id network.ID, whole uint32) uint32 {
+	if id == 2 {
+		return whole
+	}
+	return whole / 2
+}
+
+// NewNetworkHouse returns a house in which nobody waits yet. Its largest limit exceeds both the anonymous share and a guest's tenth.
+func NewNetworkHouse(d property.Dice) (*NetworkHouse, error) {
+	base, err := newRoomHouse(d, 1, 1, networkPlaces, inventory.CountHolders)
+	h := &NetworkHouse{
+		roomHouse: base, guarantee: !property.OneIn(d, 3), limit: property.Pick[uint32](d, 1, 6, 6, 25),
+		marks: map[string]network.Mark{}, wasDeferred: map[uint32]bool{},
+	}
+	err = errors.Join(err, h.addToRoom(0, waitroom.Config{Guarantee: h.guarantee, PerHolder: h.limit}))
+	return h, errors.Join(err, h.do(&waitroom.Set{Mask: waitroom.SetMaxActive, MaxActive: networkMaxActive}))
+}
+
+// Actions returns the steps for property.Repeat.
+func (h *NetworkHouse) Actions() map[string]func() error {
+	return map[string]func() error{
+		"crowd joins": h.crowdJoins, "comes back": h.comeBack, "leave": h.leave, "admit": h.admit, "admit too": h.admit,
+		"claim": h.claim, "claim too": h.claim, "grow": h.grow, "end a hold": h.endHold, "time passes": h.wait, "restart": h.Restart,
+	}
+}
+
+func (h *NetworkHouse) info() waitroom.RoomInfo { return h.First.Rooms.Room(0).Info(h.now) }
+
+// crowdJoins lets some new buyers with one mark join.
+func (h *NetworkHouse) crowdJoins() (err error) {
+	m := property.Pick(h.Dice, networkMarks...)
+	for range 1 + h.Roll(16) {
+		holder := fmt.Sprint("buyer ", len(h.holders))
+		if info := h.info(); err != nil || info.Joined-info.Over >= mostLiveTickets {
+			break
+		}
+		h.holders = append(h.holders, holder)
+		h.marks[holder] = m
+		err = h.join(holder)
+	}
+	return err
+}
+
+func (h *NetworkHouse) join(holder string) error {
+	entrant := waitroom.Entrant{ID: waitroom.HashHolder(&roomKey, holder), Mark: h.marks[holder]}
+	if h.guarantee && property.OneIn(h.Dice, 4) {
+		entrant.Request = (&waitroom.Request{Quantity: uint8(min(h.limit, 8)), Apart: true}).Pack()
+	}
+	return h.do(&waitroom.Join{Requests: true, Marked: true, Entrants: []waitroom.Entrant{entrant}})
+}
+
+// comeBack lets the owner of a hold give up the turn and join again, as a script would that hoards places.
+func (h *NetworkHouse) comeBack() error {
+	hold, ok := h.someHold(0)
+	if !ok {
+		return nil
+	}
+	n, _ := h.ticketOf(hold.Holder)
+	return errors.Join(h.do(&waitroom.Leave{Ticket: n}), h.join(hold.Holder))
+}
+
+// liveTicket is a ticket that has not ended.
+type liveTicket struct {
+	waitroom.TicketInfo
+	number uint32
+	holder string
+}
+
+func (t *liveTicket) isInside() bool { return t.Deadline != 0 }
+
+func (h *NetworkHouse) liveTickets() (live []liveTicket) {
+	for _, holder := range h.holders {
+		if n, info := h.ticketOf(holder); info.State <= waitroom.InShop || info.State == waitroom.Deferred {
+			live = append(live, liveTicket{info, n, holder})
+		}
+	}
+	return live
+}
+
+func (h *NetworkHouse) leave() error {
+	live := h.liveTickets()
+	if len(live) == 0 {
+		return nil
+	}
+	return h.do(&waitroom.Leave{Ticket: property.Pick(h.Dice, live...).number})
+}
+
+// claim takes some of a promise, from any network. It must be granted.
+func (h *NetworkHouse) claim() error {
+	for _, t := range h.liveTickets() {
+		if t.Guaranteed == 0 || t.Offer.Pending || property.OneIn(h.Dice, 2) {
+			continue
+		}
+		places := property.Pick(h.Dice, 1, t.Guaranteed)
+		c := &shard.Hold{Seats: []uint32{inventory.AreaCode(0, places)}, Holder: []byte(t.holder), TTL: 4 * minute, Admitted: true, Buyer: true}
+		if t.Mark != 0 {
+			c.Mark = network.NewMark(network.ID(1+h.Roll(3)), !t.Mark.IsAnonymous())
+		}
+		if places > h.First.State.Event(0).Area(0).Free() {
+			return nil // the promise includes the house's one seat
+		}
+		h.sawIf(c.Mark != t.Mark, "claimed from another network")
+		h.sawIf(c.Mark != 0 && places > inventory.LeastGuestSeats, "claimed more than a tenth")
+		return h.do(c)
+	}
+	return nil
+}
+
+// grow adds the rest of its holder's promise to a hold. It must be granted.
+func (h *NetworkHouse) grow() error {
+	hold, ok := h.someHold(0)
+	if !ok {
+		return nil
+	}
+	_, t := h.ticketOf(hold.Holder)
+	isStanding := len(hold.Seats) == 1 && isPlace(hold.Seats[0])
+	if t.Guaranteed == 0 || !isStanding || t.Guaranteed > h.First.State.Event(0).Area(0).Free() {
+		return nil
+	}
+	h.Seen["hold grown"]++
+	places := inventory.AreaCode(0, inventory.People(hold.Seats)+t.Guaranteed)
+	return h.do(&boxoffice.ChangeHold{Hold: hold.Number, Seats: []uint32{places}, Admitted: true, Buyer: true})
+}
+
+func (h *NetworkHouse) endHold() error {
+	hold, ok := h.someHold(0)
+	switch {
+	case !ok:
+		return nil
+	case property.OneIn(h.Dice, 4):
+		return h.do(&shard.Book{Hold: hold.Number})
+	}
+	return h.do(&shard.Release{Hold: hold.Number})
+}
+
+func (h *NetworkHouse) wait() error {
+	h.now += property.Pick[int64](h.Dice, minute/10, minute/3, 2*minute)
+	return errors.Join(h.do(&shard.Expire{Limit: 1000}), h.admit())
+}
+
+func (h *NetworkHouse) sawIf(happened bool, what string) {
+	if happened {
+		h.Seen[what]++
+	}
+}
+
+// networkUse is what the guests of one network have.
+type networkUse struct {
+	inside uint32 // tickets
+	places uint32 // held or promised
+}
+
+// uses returns what each network has. A place counts for the network from which its holder has joined.
+func (h *NetworkHouse) uses() map[network.ID]*networkUse {
+	uses := map[network.ID]*networkUse{0: {}, 1: {}, 2: {}}
+	for _, t := range h.liveTickets() {
+		if t.isInside() {
+			use := uses[t.Mark.Network()]
+			use.inside++
+			use.places += t.Guaranteed
+			if t.Offer.Pending {
+				use.places += uint32(t.Request.Quantity())
+			}
+		}
+	}
+	for _, hold := range h.liveHolds(0) {
+		if m, isAccepted := h.marks[hold.Holder]; isAccepted {
+			uses[m.Network()].places += inventory.People(hold.Seats)
+		}
+	}
+	return uses
+}
+
+// admit admits buyers as the leader does, and checks that whoever still waits has a reason.
+func (h *NetworkHouse) admit() error {
+	for steps := 0; h.First.Rooms.Due(h.now); steps++ {
+		if steps > 2*mostLiveTickets {
+			return errors.New("the room stays due")
+		}
+		if err := errors.Join(h.do(&waitroom.Admit{Limit: 100}), h.Verify()); err != nil {
+			return err
+		}
+	}
+	info := h.info()
+	if info.HeldByGuarantee || info.Left == 0 {
+		return nil
+	}
+
+	// Only admissions within their networks' shares may keep a ticket in line.
+	uses := h.uses()
+	withinShares := uses[0].inside + min(uses[1].inside, shareOf(1, network.LeastEntries)) + min(uses[2].inside, shareOf(2, network.LeastEntries))
+	if info.Waiting > 0 && withinShares < networkMaxActive {
+		return fmt.Errorf("%d wait, although only %d are inside within their shares", info.Waiting, withinShares)
+	}
+
+	// While the room is less than half full, only a network's places may keep its guests out.
+	if info.Admitted+info.InShop >= networkMaxActive/2 {
+		return nil
+	}
+	halfIsPromised := h.guarantee && 2*(info.Promised+h.limit) > h.First.State.Event(0).FreePlaces()
+	for _, t := range h.liveTickets() {
+		if t.isInside() || halfIsPromised {
+			continue
+		}
+		used := uses[t.Mark.Network()].places
+		if !h.guarantee || used+h.limit <= max(network.Share(30).For(t.Mark), h.limit) {
+			return fmt.Errorf("%s is kept out, although the network has only %d places", t.holder, used)
+		}
+		h.Seen["waits for the network's places"]++
+	}
+	return nil
+}
+
+// Verify checks the bounds on a network and on the room, and the order of admission.
+func (h *NetworkHouse) Verify() error {
+	if err := errors.Join(h.Check(), h.Second.Check()); err != nil {
+		return err
+	}
+	for id, use := range h.uses() {
+		if id != 0 && use.places > max(shareOf(id, 30), h.limit) {
+			return fmt.Errorf("network %d holds or is promised %d places", id, use.places)
+		}
+	}
+
+	live := h.liveTickets()
+	neverDeferred := 0
+	for _, t := range live {
+		if t.State == waitroom.Deferred {
+			h.wasDeferred[t.number] = true
+		}
+		if t.isInside() && !h.wasDeferred[t.number] {
+			neverDeferred++
+		}
+		if t.Offer.Miss == waitroom.MissNetwork {
+			return fmt.Errorf("the request of %s is refused in a guaranteed turn", t.holder)
+		}
+		for _, later := range live {
+			if later.number > t.number && later.Mark == t.Mark && later.isInside() && !t.isInside() {
+				return fmt.Errorf("%s has overtaken %s of the same network", later.holder, t.holder)
+			}
+		}
+	}
+
+	info := h.info()
+	inside := info.Admitted + info.InShop
+	if neverDeferred > networkMaxActive || inside > networkMaxActive*3/2 {
+		return fmt.Errorf("%d are inside, of whom %d were never deferred", inside, neverDeferred)
+	}
+	h.sawIf(inside > networkMaxActive, "more than max_active inside")
+	return nil
+}
