@@ -93,7 +93,7 @@ func TestProxyIsTransparent(t *testing.T) {
 
 	ada.header.Set("Connection", "upgrade")
 	ada.header.Set("Upgrade", "é")
-	equal(t, "an invalid protocol", ada.get("/socket").StatusCode, 400)
+	equal(t, "an invalid protocol is ignored", ada.get("/who").StatusCode, 200)
 }
 
 // TestProxyKeepsThePath has characters that Go would escape, and that some browsers send as they are.

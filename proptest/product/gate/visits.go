@@ -23,7 +23,7 @@ func CheckVisits(t *testing.T, origin string) {
 	crawler.header.Set("X-Forwarded-Uri", "/static/a.css")
 	crawler.header.Set("Usher-Request", "http GET /static/a.css HTTP/1.1")
 	for _, path := range []string{"/buy", "/BUY", "//buy", "/static/../buy", "/static/%2e%2e/buy", "/%62uy", "/buy;a", "/static/..;/buy", "/static/..%5cbuy"} {
-		equal(t, path, crawler.get(path).StatusCode, 403)
+		equal(t, path, crawler.get(path).StatusCode, 503)
 	}
 	equal(t, "through the gate's prefix", crawler.get("/.usher/../buy").StatusCode/100, 4)
 	refused := crawler.send("POST", "/buy", "size=9")

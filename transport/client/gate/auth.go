@@ -7,19 +7,18 @@ import (
 	"strings"
 )
 
-// This file implements forward auth: a reverse proxy serves the site, and asks the gate whether each request may proceed. A request for a
-// guarded path needs a permit, the signed cookie of a visitor whom the waiting room has admitted. turnAway sends other visitors to the
-// queue.
-
-// A proxy describes the visitor's request to the gate in headers, and each kind of proxy uses different headers. It overwrites its own
-// headers, but passes the others on from the visitor, who could forge them. So each kind of proxy calls its own path, where the gate reads
-// only that proxy's headers.
+// With forward auth, a reverse proxy serves the site, and asks the gate whether each request may proceed. It describes the request in
+// headers, and each kind of proxy uses different ones. A proxy overwrites its own headers, but passes the others on from the visitor, who
+// could forge them. So each kind of proxy calls its own path, where the gate reads only that proxy's headers.
+//
+// An approval has the visitor's cookies without the gate's, for the proxy to send to the site. These paths are also served below Prefix,
+// but without cookies, since a page's script can call them there and would read the site's HttpOnly cookies.
 const (
-	authPath = Prefix + "auth"
+	authPath = "/auth"
 
 	// nginx turns a redirect from auth_request into a 500. So it gets only a status, and fetches the response as an error page.
-	nginxCheckPath = Prefix + "nginx/check"
-	nginxReplyPath = Prefix + "nginx/reply"
+	nginxCheckPath = "/nginx/check"
+	nginxReplyPath = "/nginx/reply"
 	nginxHeader    = "Usher-Request" // "$scheme $request"
 )
 
@@ -28,11 +27,11 @@ const (
 func (g *Gate) ForwardAuth() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "no-store")
-		switch r.URL.Path {
+		switch path := strings.TrimPrefix(r.URL.Path, Prefix[:len(Prefix)-1]); path {
 		case authPath:
 			g.serveAuth(w, r)
 		case nginxCheckPath, nginxReplyPath:
-			g.serveNginx(w, r)
+			g.serveNginx(w, r, path == nginxCheckPath)
 		default:
 			g.serveOwn(w, r)
 		}
@@ -47,14 +46,25 @@ func (g *Gate) serveAuth(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	original.Host = cmp.Or(r.Header.Get("X-Forwarded-Host"), r.Host)
-	if !g.authorize(w, original) {
+	if g.authorize(w, original) {
+		approve(w, r)
+	} else {
 		g.turnAway(w, original)
 	}
 }
 
+func approve(w http.ResponseWriter, r *http.Request) {
+	if !strings.HasPrefix(r.URL.Path, Prefix) {
+		if cookies, _ := siteCookies(r); cookies != "" {
+			w.Header().Set("Cookie", cookies)
+		}
+	}
+	w.WriteHeader(http.StatusOK)
+}
+
 // serveNginx serves both of nginx's calls about a request. nginxCheckPath responds only with 200 or 401. After a 401, nginx fetches
 // nginxReplyPath, whose response goes to the visitor.
-func (g *Gate) serveNginx(w http.ResponseWriter, r *http.Request) {
+func (g *Gate) serveNginx(w http.ResponseWriter, r *http.Request, isCheck bool) {
 	if r.ContentLength != 0 {
 		w.Header().Set("Connection", "close") // auth_request announces the body but sends none, and net/http must not wait for it
 	}
@@ -70,9 +80,9 @@ func (g *Gate) serveNginx(w http.ResponseWriter, r *http.Request) {
 
 	allowed := g.authorize(w, original)
 	switch {
-	case r.URL.Path == nginxCheckPath && allowed:
-		w.WriteHeader(http.StatusOK)
-	case r.URL.Path == nginxReplyPath && !allowed:
+	case isCheck && allowed:
+		approve(w, r)
+	case !isCheck && !allowed:
 		g.turnAway(w, original)
 	default: // the check has failed, or nginx wants the error page for a 401 of its own, as from auth_basic
 		w.WriteHeader(http.StatusUnauthorized)
@@ -96,15 +106,40 @@ func describedRequest(r *http.Request, method, target string) *http.Request {
 // once, because the gate does not see whether the site's response is a success.
 func (g *Gate) authorize(w http.ResponseWriter, r *http.Request) bool {
 	kind := g.paths.classify(r.URL)
+	kind.guarded = kind.guarded || g.namesGuardedPath(r)
+	if !kind.guarded && !kind.done {
+		return true
+	}
 	p := g.permitOf(r)
-	if kind.done && g.isJustDone(p) {
+	if kind.done && g.sessions.isJustDone(p) {
 		return true // nginx asks about the same request again after an internal redirect
 	}
-	if kind.guarded && !g.admits(r, p) {
+	if !g.passes(r, kind, p) {
 		return false
 	}
-	if kind.done {
+	if kind.done && isVisit(r) {
 		g.Done(w, r)
 	}
 	return true
+}
+
+// namesGuardedPath reports whether a header names a guarded path that some frameworks would serve in place of the URL's. CGI reads an
+// underscore in a header's name as a hyphen.
+func (g *Gate) namesGuardedPath(r *http.Request) bool {
+	for name, values := range r.Header {
+		if name[0] != 'X' || len(name) > len("X-Original-Url") {
+			continue
+		}
+		plain := strings.ReplaceAll(name, "_", "-")
+		if !strings.EqualFold(plain, "X-Original-Url") && !strings.EqualFold(plain, "X-Rewrite-Url") {
+			continue
+		}
+		for _, target := range values {
+			u, err := url.ParseRequestURI(target)
+			if err != nil || g.paths.classify(u).guarded {
+				return true
+			}
+		}
+	}
+	return false
 }

@@ -27,11 +27,16 @@ type Config struct {
 	// secret. After a change, visitors get a new permit with their next page, and keep their turn.
 	Secret string
 
-	// Each of these paths also stands for the paths below it. There are no wildcards.
+	// Each of these paths also stands for the paths below it. There are no wildcards. A site that routes by query can name parameters,
+	// as in /index.php?route=checkout, or /?wc-api for any value.
 	Guard    []string // need a permit, in any letter case; all paths if empty
-	Except   []string // need none, unless a longer path of Guard matches too
+	Except   []string // need none, unless a narrower entry of Guard matches too
 	Done     []string // end the visitor's turn, unless the site responds with an error
 	LongPoll []string // are slow on purpose, and so are not measured
+
+	// Domains are the domains on whose host names a visitor has one place. The gate must serve the first one by that very name, if there
+	// are several. Any other host shares the place with the names below it, and www.shop.example with shop.example.
+	Domains []string
 
 	// Idle is how long a visitor keeps their place without a request for a guarded path: 1 s to 12 h; 5 min if 0.
 	Idle time.Duration
@@ -59,6 +64,10 @@ func (c Config) withDefaults() Config {
 	if len(c.Guard) == 0 {
 		c.Guard = []string{"/"}
 	}
+	c.Domains = slices.Clone(c.Domains)
+	for i, domain := range c.Domains {
+		c.Domains[i] = strings.ToLower(strings.TrimPrefix(strings.TrimSpace(domain), "."))
+	}
 	return c
 }
 
@@ -85,6 +94,11 @@ func (c Config) validate() error {
 	case slices.Contains(c.Done, "/"):
 		return errors.New(`gate: Config.Done "/" stands for all paths, so each page would end a turn`)
 	}
+	for _, domain := range c.Domains {
+		if !isDomain(domain) {
+			return fmt.Errorf("gate: Config.Domains %q: want a name such as shop.example, without a scheme, a port or a wildcard", domain)
+		}
+	}
 	return cmp.Or(checkPaths("Guard", c.Guard), checkPaths("Except", c.Except), checkPaths("Done", c.Done), checkPaths("LongPoll", c.LongPoll))
 }
 
@@ -100,10 +114,25 @@ func isBaseURL(text string) bool {
 }
 
 func checkPaths(field string, list []string) error {
-	for _, path := range list {
-		if isAmbiguous(path) || strings.Contains(path, "*") {
-			return fmt.Errorf("gate: Config.%s %q: want a path such as /shop, without wildcards, escapes or a query", field, path)
+	for _, text := range list {
+		path, query, hasQuery := strings.Cut(text, "?")
+		if isAmbiguous(path) || strings.Contains(text, "*") {
+			return fmt.Errorf("gate: Config.%s %q: want a path such as /shop, without wildcards or escapes", field, text)
+		}
+		if hasQuery && !isRouteQuery(query) {
+			return fmt.Errorf("gate: Config.%s %q: want a query such as ?route=checkout, with each name once", field, text)
 		}
 	}
 	return nil
+}
+
+// isRouteQuery reports whether a query has parameters, and would match itself.
+func isRouteQuery(query string) bool {
+	wanted := parametersOf(query, "&")
+	names := map[string]bool{}
+	for _, p := range wanted {
+		names[squeeze(p.name)] = true
+	}
+	_, err := url.ParseQuery(query)
+	return err == nil && len(wanted) > 0 && len(names) == len(wanted) && !names[""] && !strings.Contains(query, "#")
 }

@@ -43,8 +43,8 @@ func TestCrawlerTakesNoPlace(t *testing.T) {
 	inWorld(t, Config{FailOpen: true}, func(w *world) {
 		crawler := w.browser()
 		crawler.frozen = true
-		w.equal("a page", crawler.navigate("GET", "/buy").Code, 403)
-		w.equal("an entrance", crawler.navigate("GET", enterPath).Code, 403)
+		w.equal("a page", crawler.navigate("GET", "/buy").Code, 503)
+		w.equal("an entrance", crawler.navigate("GET", enterPath).Code, 503)
 		crawler.reaches("/robots.txt")
 		w.equal("calls", w.state().calls, 0)
 	})
@@ -60,8 +60,35 @@ func TestLinkAdmitsOnlyItsBrowser(t *testing.T) {
 		eve.waits(link)
 		eve.waits(link) // now with a cookie of her own
 		w.equal("Bob's page", bob.navigate("GET", link).Body.String(), "GET /buy")
-		w.equal("as a guest", eve.navigate("GET", link+"&"+asGuest).Code, 403)
+		w.equal("as a guest", eve.navigate("GET", asGuests(link)).Code, 403)
 	})
+}
+
+// asGuests edits a link, so that its token seems to be a guest's.
+func asGuests(link string) string { return strings.Replace(link, "&"+ticketMark+"=", "&edited=", 1) }
+
+// In another browser, the queue page lacks the gate's ticket, and joins as a guest.
+func TestCopiedQueueAddressWaitsOnce(t *testing.T) {
+	inAllModes(t, Config{}, func(w *world) {
+		w.admitted()
+		back, _, _ := strings.Cut(w.browser().waits("/buy?size=9"), "&usher_ticket")
+		w.room.tickets = append(w.room.tickets, &ticket{id: "tick_copy", holder: "guest"})
+		w.room.size = 3
+		w.equal("the page", w.browser().navigate("GET", withTurn(back, "tick_copy")).Body.String(), "GET /buy?size=9")
+		w.equal("tickets", w.state().tickets, 3)
+	})
+}
+
+func TestCancelledRoomOpensOnlyAGateThatFailsOpen(t *testing.T) {
+	for status, want := range map[string]int{"cancelled": 200, "ended": 503} {
+		inWorld(t, Config{FailOpen: true}, func(w *world) {
+			w.room.event = map[string]any{"status": status}
+			w.fail(func(out http.ResponseWriter, r *http.Request) bool {
+				return strings.HasSuffix(r.URL.Path, "/queue") && refuse(409, "not_on_sale", "")(out, r)
+			})
+			w.equal(status, w.browser().navigate("GET", "/buy").Code, want)
+		})
+	}
 }
 
 func TestChecksAreLeftToThePage(t *testing.T) {
@@ -133,6 +160,7 @@ func TestOnlyOutagesOpenTheGate(t *testing.T) {
 		"address's":     {refuse(429, "rate_limited", "address-joins: …"), 429, 429},
 		"network's":     {refuse(429, "network_limit", ""), 429, 429},
 		"closed room":   {refuse(409, "room_closed", ""), 503, 503},
+		"deleted event": {refuse(404, "unknown_event", ""), 503, 200},
 		"a forged host": {refuse(400, "bad_request", ""), 503, 503},
 	} {
 		for failOpen, want := range map[bool]int{false: c.closed, true: c.open} {
@@ -177,7 +205,7 @@ func TestCookiesOverHTTPS(t *testing.T) {
 		ada := w.browser()
 		got := ada.send(ada.request("GET", "/", "X-Forwarded-Proto", "https")).Header()
 		_, attributes, _ := strings.Cut(got.Get("Set-Cookie"), "; ")
-		w.equal("attributes", attributes, "Path=/; Max-Age=604800; HttpOnly; Secure; SameSite=None")
+		w.equal("attributes", attributes, "Path=/; Domain=shop.test; Max-Age=604800; HttpOnly; Secure; SameSite=None")
 		w.equal("redirect", got.Get("Location"), "https://shop.test/.usher/enter?to=Lw&new")
 	})
 }
@@ -200,7 +228,7 @@ func TestVisitorWhoseTurnWasTakenCanQueueAgain(t *testing.T) {
 		bob := w.browser()
 		link := bob.waits("/buy")
 		w.sleep(7 * time.Minute)
-		w.browser().navigate("GET", link+"&"+asGuest)
+		w.browser().navigate("GET", asGuests(link))
 		w.equal("Bob's link", bob.navigate("GET", link).Code, 403)
 		bob.waits("/buy")
 	})

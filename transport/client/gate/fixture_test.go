@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"maps"
 	"net/http"
 	"net/http/cookiejar"
 	"net/http/httptest"
 	"net/url"
 	"path"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -22,6 +24,7 @@ import (
 const (
 	origin   = "http://shop.test"
 	queueURL = "http://usher.test/"
+	bank     = "https://bank.test"
 )
 
 type ticket struct {
@@ -34,12 +37,14 @@ func (k *ticket) isLive() bool { return !k.left && (k.lease.IsZero() || time.Now
 
 // room is the model. A ticket's id is also its admission token.
 type room struct {
-	mu       sync.Mutex
-	size     int
-	tickets  []*ticket
-	calls    int // without reports
-	reported counts
-	fault    func(http.ResponseWriter, *http.Request) bool // returns true if it has responded
+	mu      sync.Mutex
+	size    int
+	tickets []*ticket
+	calls   int // without reports
+	// These are added to the responses about the room and about the event.
+	status, event map[string]any
+	reported      counts
+	fault         func(http.ResponseWriter, *http.Request) bool // returns true if it has responded
 }
 
 func (m *room) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -74,6 +79,9 @@ func (m *room) serve(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	m.calls++
+	if m.describe(w, name) {
+		return
+	}
 	var k *ticket
 	for _, other := range m.tickets {
 		if other.id == name || other.id == body.Token || name == "queue" && other.holder == body.Holder && other.isLive() {
@@ -106,6 +114,23 @@ func (m *room) serve(w http.ResponseWriter, r *http.Request) {
 		const skew = -7 * time.Hour
 		respond(w, map[string]any{"ticket": k.id, "expires_at": k.lease.Add(skew), "session_ends_at": k.ends.Add(skew), "server_time": time.Now().Add(skew)})
 	}
+}
+
+// describe responds to a read of the room or of the event.
+func (m *room) describe(w http.ResponseWriter, name string) bool {
+	switch name {
+	case "room":
+		inside := m.admit()
+		waiting := len(slices.DeleteFunc(slices.Clone(m.tickets), func(k *ticket) bool { return !k.isLive() })) - inside
+		status := map[string]any{"state": "open", "phase": "line", "max_active": m.size, "in_shop": inside, "waiting": waiting, "server_time": time.Now()}
+		maps.Copy(status, m.status)
+		respond(w, status)
+	case "shop:2030-01-01":
+		respond(w, m.event)
+	default:
+		return false
+	}
+	return true
 }
 
 // admit returns how many are inside.
@@ -141,11 +166,70 @@ type world struct {
 	config Config
 	gate   *Gate
 	site   http.HandlerFunc
+	mode   mode
+}
+
+// mode puts a gate before a site.
+type mode func(g *Gate, site http.Handler) http.Handler
+
+// asProxy plays a proxy with forward auth. ask turns a copy of the visitor's request into the question. reply is the path of nginx's
+// error page, or "".
+func asProxy(ask func(question, r *http.Request), reply string) mode {
+	return func(g *Gate, site http.Handler) http.Handler {
+		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if strings.HasPrefix(r.URL.Path, Prefix) {
+				g.ForwardAuth().ServeHTTP(w, r)
+				return
+			}
+			question := r.Clone(r.Context())
+			question.Method = http.MethodGet
+			question.ContentLength = 0
+			ask(question, r)
+			verdict := httptest.NewRecorder()
+			g.ForwardAuth().ServeHTTP(verdict, question)
+			switch {
+			case verdict.Code == http.StatusOK:
+				r.Header["Cookie"] = verdict.Header()["Cookie"]
+				site.ServeHTTP(w, r)
+			case reply != "":
+				question.URL.Path = reply
+				g.ForwardAuth().ServeHTTP(w, question)
+			default:
+				maps.Copy(w.Header(), verdict.Header())
+				w.WriteHeader(verdict.Code)
+				_, _ = verdict.Body.WriteTo(w) // a recorder does not fail
+			}
+		})
+	}
+}
+
+var modes = map[string]mode{
+	"middleware": (*Gate).Wrap,
+	"Caddy": asProxy(func(question, r *http.Request) {
+		question.URL = &url.URL{Path: authPath}
+		question.Header.Set("X-Forwarded-Method", r.Method)
+		question.Header.Set("X-Forwarded-Uri", r.RequestURI)
+	}, ""),
+	"nginx": asProxy(func(question, r *http.Request) {
+		question.URL = &url.URL{Path: nginxCheckPath}
+		question.Header.Set(nginxHeader, fmt.Sprint("http ", r.Method, " ", r.RequestURI, " HTTP/1.1"))
+	}, nginxReplyPath),
+}
+
+func inAllModes(t *testing.T, config Config, test func(*world)) {
+	for name, m := range modes {
+		t.Run(name, func(t *testing.T) {
+			inWorld(t, config, func(w *world) {
+				w.mode = m
+				test(w)
+			})
+		})
+	}
 }
 
 func inWorld(t *testing.T, config Config, test func(*world)) {
 	synctest.Test(t, func(t *testing.T) {
-		w := &world{T: t, room: &room{size: 1}, config: config}
+		w := &world{T: t, room: &room{size: 1}, config: config, mode: (*Gate).Wrap}
 		w.config.Server = queueURL
 		w.config.EventID = "shop:2030-01-01"
 		w.config.Key = "usk_0123456789abcdef"
@@ -200,11 +284,24 @@ type browser struct {
 	*world
 	jar    *cookiejar.Jar
 	frozen bool // it ignores Set-Cookie
+	https  bool
 }
 
 func (w *world) browser() *browser {
-	jar, _ := cookiejar.New(nil) // cannot fail
+	jar, _ := cookiejar.New(&cookiejar.Options{PublicSuffixList: suffixes{}}) // cannot fail
 	return &browser{world: w, jar: jar}
+}
+
+// suffixes has gov.test, and all last labels.
+type suffixes struct{}
+
+func (suffixes) String() string { return "test" }
+
+func (suffixes) PublicSuffix(domain string) string {
+	if strings.HasSuffix("."+domain, ".gov.test") {
+		return "gov.test"
+	}
+	return domain[strings.LastIndex(domain, ".")+1:]
 }
 
 func (w *world) admitted() *browser {
@@ -217,12 +314,22 @@ func (w *world) admitted() *browser {
 // request takes headers as names and values.
 func (b *browser) request(method, target string, headers ...string) *http.Request {
 	r := httptest.NewRequest(method, target, nil)
-	r.Host = "shop.test"
+	if r.URL.Host == "" {
+		r.Host = "shop.test"
+	}
+	r.TLS = nil
+	r.RequestURI = strings.TrimPrefix(target, r.URL.Scheme+"://"+r.URL.Host)
+	if b.https {
+		r.Header.Set("X-Forwarded-Proto", "https")
+	}
 	for i := 0; i < len(headers); i += 2 {
 		r.Header.Set(headers[i], headers[i+1])
 	}
-	for _, cookie := range b.jar.Cookies(&url.URL{Scheme: "http", Host: r.Host, Path: r.URL.Path}) {
-		r.AddCookie(cookie)
+	isLaxWithheld := !b.https && method == "POST" && r.Header.Get("Origin") == bank
+	for _, cookie := range b.jar.Cookies(&url.URL{Scheme: schemeOf(r), Host: r.Host, Path: r.URL.Path}) {
+		if !isLaxWithheld {
+			r.AddCookie(cookie)
+		}
 	}
 	return r
 }
@@ -230,7 +337,7 @@ func (b *browser) request(method, target string, headers ...string) *http.Reques
 func (b *browser) send(r *http.Request) *httptest.ResponseRecorder {
 	got := httptest.NewRecorder()
 	reached := false
-	b.gate.Wrap(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	b.mode(b.gate, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		reached = true
 		b.site(w, r)
 	})).ServeHTTP(got, r)
@@ -238,18 +345,23 @@ func (b *browser) send(r *http.Request) *httptest.ResponseRecorder {
 		b.equal("the gate's Cache-Control", got.Header().Get("Cache-Control"), "no-store")
 	}
 	if !b.frozen {
-		b.jar.SetCookies(&url.URL{Scheme: "http", Host: r.Host}, got.Result().Cookies())
+		b.jar.SetCookies(&url.URL{Scheme: schemeOf(r), Host: r.Host}, got.Result().Cookies())
 	}
 	return got
 }
 
-// navigate follows the redirects within the site.
-func (b *browser) navigate(method, address string) *httptest.ResponseRecorder {
+func (b *browser) navigate(method, address string, headers ...string) *httptest.ResponseRecorder {
 	b.Helper()
-	for range 5 {
-		got := b.send(b.request(method, strings.TrimPrefix(address, origin), "Accept", "text/html"))
+	return b.follow(method, address, append([]string{"Accept", "text/html"}, headers...)...)
+}
+
+// follow follows the redirects that do not lead to the queue page.
+func (b *browser) follow(method, address string, headers ...string) *httptest.ResponseRecorder {
+	b.Helper()
+	for range 10 {
+		got := b.send(b.request(method, strings.TrimPrefix(address, origin), headers...))
 		address = got.Header().Get("Location")
-		if !strings.HasPrefix(address, origin+"/") {
+		if address == "" || strings.HasPrefix(address, queueURL) {
 			return got
 		}
 		if got.Code != http.StatusTemporaryRedirect {
@@ -275,7 +387,12 @@ func (b *browser) waits(address string) string {
 	}
 	back := page.Query().Get("return_url")
 	b.equal("return_url fits", len(back) <= 500, true)
-	return back + "&usher_token=" + strings.TrimPrefix(page.Fragment, "ticket=")
+	return withTurn(back, strings.TrimPrefix(page.Fragment, "ticket="))
+}
+
+// withTurn returns the address to which the queue page sends the holder of a ticket.
+func withTurn(back, ticket string) string {
+	return back + "&usher_ticket=" + ticket + "&usher_token=" + ticket
 }
 
 // call returns the status of a script's POST, which never takes a new place.

@@ -8,9 +8,6 @@ import (
 	"time"
 )
 
-// This file counts the guarded site's slow and failed responses, and reports them to Usher. A waiting room with an automatic pace (its
-// rate of admissions) then lets fewer visitors in while the site struggles. A visitor is identified by their queue ticket.
-
 const reportInterval = 2 * time.Second
 
 // counts is a report of the site's health. Slow includes the requests that have failed.
@@ -19,7 +16,8 @@ type counts struct {
 	Slow     int `json:"slow"`
 }
 
-// health measures how long the site takes to begin its responses.
+// health measures how long the site takes to begin its responses. A room with an automatic pace lets fewer visitors in while the site
+// struggles.
 type health struct {
 	usher     *usher
 	threshold time.Duration

@@ -32,10 +32,7 @@ func (g *Gate) noteProxy(r *http.Request) {
 
 // lastSender returns the furthest address that trusted proxies vouch for. relayed is true if the headers claim a sender beyond it.
 func (g *Gate) lastSender(r *http.Request) (address netip.Addr, relayed bool) {
-	address = parseAddress(r.RemoteAddr)
-	if !address.IsValid() {
-		address = netip.AddrFrom4([4]byte{127, 0, 0, 1})
-	}
+	address = peerOf(r)
 	forwarded := r.Header["X-Forwarded-For"]
 	if forwarded == nil {
 		return address, r.Header["Forwarded"] != nil || r.Header["Via"] != nil || r.Header["X-Real-Ip"] != nil
@@ -52,6 +49,17 @@ func (g *Gate) lastSender(r *http.Request) (address netip.Addr, relayed bool) {
 	}
 	return address, false
 }
+
+func peerOf(r *http.Request) netip.Addr {
+	address := parseAddress(r.RemoteAddr)
+	if !address.IsValid() {
+		return netip.AddrFrom4([4]byte{127, 0, 0, 1})
+	}
+	return address
+}
+
+// TrustsPeer reports whether a request has come straight from one of Config.TrustedProxies.
+func (g *Gate) TrustsPeer(r *http.Request) bool { return g.trusts(peerOf(r)) }
 
 func (g *Gate) trusts(address netip.Addr) bool {
 	return slices.ContainsFunc(g.config.TrustedProxies, func(network netip.Prefix) bool { return network.Contains(address) })
@@ -72,45 +80,13 @@ func isHTTPS(r *http.Request) bool {
 	return r.TLS != nil || strings.HasPrefix(r.Header.Get("X-Forwarded-Proto"), "https") || strings.HasPrefix(r.Header.Get(nginxHeader), "https ")
 }
 
+func schemeOf(r *http.Request) string {
+	if isHTTPS(r) {
+		return "https"
+	}
+	return "http"
+}
+
 // originOf returns the site's origin. Redirects begin with it, because a browser would take the path //buy for a host, and Traefik
 // resolves a relative redirect against the gate's own address.
-func originOf(r *http.Request) string {
-	if isHTTPS(r) {
-		return "https://" + r.Host
-	}
-	return "http://" + r.Host
-}
-
-func isRead(r *http.Request) bool { return r.Method == http.MethodGet || r.Method == http.MethodHead }
-
-// isNavigation reports whether a request is for a page, as opposed to one of a script, an image or a prefetch.
-func isNavigation(r *http.Request) bool {
-	h := r.Header
-	accept := h.Get("Accept")
-	mode := h.Get("Sec-Fetch-Mode") // browsers send it only over HTTPS and to localhost
-	switch {
-	case h.Get("Sec-Purpose") != "" || h.Get("Sec-Websocket-Key") != "" || h.Get("X-Requested-With") == "XMLHttpRequest":
-		return false
-	case mode == "same-origin": // a service worker that passes a navigation on can change its mode to this
-		return strings.Contains(accept, "text/html")
-	case mode != "":
-		return mode == "navigate"
-	case accept == "": // no browser omits it, but Go's client does, and adds a Referer to each redirect
-		return isRead(r)
-	case accept == "*/*": // a script has a Referer, and curl has none
-		return isRead(r) && h.Get("Referer") == ""
-	default:
-		return strings.Contains(accept, "text/html")
-	}
-}
-
-// isStaticFile reports whether a browser loads a page's resource. A page can have a hundred resources, whose fast responses would hide
-// that every page is slow.
-func isStaticFile(r *http.Request) bool {
-	switch r.Header.Get("Sec-Fetch-Dest") { // browsers send it only over HTTPS and to localhost
-	case "image", "style", "script", "font", "audio", "video":
-		return true
-	default:
-		return false
-	}
-}
+func originOf(r *http.Request) string { return schemeOf(r) + "://" + r.Host }

@@ -39,6 +39,43 @@ func TestPaths(t *testing.T) {
 	}
 }
 
+func TestRoutesByQuery(t *testing.T) {
+	config := Config{
+		Guard:  []string{"/?route=checkout", "/?page_id=7", "/?add_to_cart", "/shop"},
+		Except: []string{"/index.php?route=checkout/callback", "/shop?wc-api", "/shop/?a=1&b=2", "/static"},
+	}
+	guarded := `/?route=checkout /index.php?a=1&route=checkout/cart /?route=home&route=checkout /?route=checkout&route=home /?%72oute=%63heckout
+		/?ROUTE=Checkout /?a=1;route=checkout /?+route=checkout /?route[]=checkout /?route%00x=checkout /?route=check!out /?route=home/../checkout
+		/?route=%2563heckout /?route=checkout&a=%zz /?page_id=7 /?page_id=007 /?page_id=7.0 /?page_id=7a /?add.to.cart=3 /static/a?add_to_cart
+		/index.php?route=checkout/callback&route=checkout /index.php?route=checkout&route=checkout/callback /index.php?route=checkout/callbacks
+		/index.php?route=checkout/callback&Route=checkout /index.php?route=checkout/callback;route=checkout /index.php?route=checkout/callback/../pay
+		/index.php?route=checkout/callback&add_to_cart=1 /other.php?route=checkout/callback /shop/cart?wc-api=pay /shop?wc-api=&p=1 /shop?wc-api=0&p=1
+		/shop?WC-API=pay /shop?p=1;wc-api=pay /shop?a=1 /shop?a=1&b=3 /shop?` + strings.Repeat("p&", 1000) + "wc-api=pay"
+	const open = `/ /?route=home /?page_id=71 /?page_id=8 /?next=route%3Dcheckout /index.php?route=checkout/callback /index.php?order=7&route=checkout%2Fcallback
+		/index.php?route=checkout/callback/stripe&sig=a;b /index.php?%72oute=checkout/callback /index.php?route=checkout/callback&route=checkout/callback
+		/shop?wc-api=pay /shop/?order=7&wc-api=WC_Gateway /shop?wc-api /shop?b=2&c=3&a=1`
+	inAllModes(t, config, func(w *world) {
+		provider := w.browser()
+		for want, list := range map[int]string{401: guarded, 200: open} {
+			for _, target := range strings.Fields(list) {
+				w.equal(target, provider.send(provider.request("POST", target)).Code, want)
+			}
+		}
+	})
+}
+
+func TestHeaderThatNamesAGuardedPath(t *testing.T) {
+	inAllModes(t, Config{Guard: []string{"/buy"}}, func(w *world) {
+		eve := w.browser()
+		for _, name := range []string{"X-Original-URL", "X_Original_URL", "x-rewrite-url"} {
+			w.equal("an open path", eve.send(eve.request("POST", "/about", name, "/about")).Code, 200)
+			got := httptest.NewRecorder()
+			w.gate.ForwardAuth().ServeHTTP(got, eve.request("GET", authPath, "X-Forwarded-Method", "POST", "X-Forwarded-Uri", "/about", name, "/buy"))
+			w.equal(name, got.Code, 401)
+		}
+	})
+}
+
 func TestVisitorAddress(t *testing.T) {
 	inWorld(t, Config{TrustedProxies: []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}}, func(w *world) {
 		for _, c := range []struct{ peer, forwarded, want string }{
@@ -83,6 +120,7 @@ func TestUnlistedProxyJoinsNobody(t *testing.T) {
 func TestInvalidConfig(t *testing.T) {
 	for field, config := range map[string]Config{
 		"Guard": {Guard: []string{"/buy/*"}}, "Except": {Except: []string{""}}, "Done": {Done: []string{"thanks"}},
+		"LongPoll": {LongPoll: []string{"/?a=1&a=2"}}, "Domains": {Domains: []string{"https://shop.test"}},
 		"Secret": {Secret: "short"}, "Idle": {Idle: -1}, "QueueURL": {QueueURL: "//other.test"},
 	} {
 		config.Server = queueURL

@@ -3,15 +3,13 @@ package gate
 import (
 	"context"
 	"maps"
-	"net/http"
 	"slices"
 	"sync"
 	"time"
 )
 
-// This file tracks the visitors whom the waiting room has admitted. Each has a session at Usher, and a permit: a signed cookie that
-// names their queue ticket. A lease is the time for which Usher keeps a session without hearing of its visitor. A visitor is done
-// when the site has ended their turn, as after a purchase, and the gate then reports their departure.
+// Each admitted visitor has a session at Usher. A lease is the time for which Usher keeps a session without hearing of its visitor. A
+// visitor is done when the site has ended their turn, as after a purchase, and the gate then reports their departure.
 //
 // Usher ends a session whose lease is not renewed. Each gate renews the leases of the visitors that it sees, so gates need not know of
 // each other, and the places of a gate that dies become free.
@@ -33,6 +31,11 @@ type sessions struct {
 	renewAfter time.Duration // the age of a lease from which a request renews it
 	lease      time.Duration // the length of each lease: Config.Idle + renewAfter + renewalMargin, rounded up to seconds
 
+	// Only these remain of a visitor who has left. Once they have forgotten the visitor, Usher is asked again.
+	done    *recent // by ticket
+	idle    *recent // by ticket
+	refused *recent // by cookie: after the room's keys were rotated, Usher refuses an old token, but not a newer one of the same ticket
+
 	mu       sync.Mutex
 	byTicket map[string]*session
 	due      map[*session]bool // the sessions of byTicket whose renewal or departure Usher has yet to get
@@ -44,21 +47,25 @@ type session struct {
 	seen     time.Time     // the latest request that was let in; zero: none at this gate
 	renewed  time.Time     // the latest renewal by this gate; zero: none
 	lease    time.Time     // Usher keeps the session at least until then, unless the visitor is done
-	doneAt   time.Time     // zero: the visitor is not done
-	over     bool          // Usher has ended the session
+	done     bool          // the session is kept only to send the departure
+	over     bool          // Usher has ended the session, and it is no longer in byTicket
 	updating chan struct{} // is closed when the call in flight ends; nil: there is none
 }
 
 func newSessions(u *usher, idle time.Duration) *sessions {
 	renewAfter := idle / 4
 	lease := (idle + renewAfter + renewalMargin + time.Second - 1).Truncate(time.Second)
-	return &sessions{usher: u, renewAfter: renewAfter, lease: lease, byTicket: map[string]*session{}, due: map[*session]bool{}}
+	return &sessions{
+		usher: u, renewAfter: renewAfter, lease: lease,
+		done: newRecent(), idle: newRecent(), refused: newRecent(),
+		byTicket: map[string]*session{}, due: map[*session]bool{},
+	}
 }
 
 // start binds an admission to a visitor, and returns its permit, which is not signed yet.
 func (all *sessions) start(ctx context.Context, a admission) (*permit, error) {
 	p, err := all.usher.verify(ctx, a, all.lease)
-	if err != nil || all.doneAt(p.Ticket).IsZero() {
+	if err != nil || !all.done.has(p.Ticket) {
 		return p, err
 	}
 	// The site has ended this visitor's turn, but Usher still accepts the admission, because it has not got the departure yet. Send the
@@ -69,15 +76,9 @@ func (all *sessions) start(ctx context.Context, a admission) (*permit, error) {
 	return nil, &refusal{Code: "admission_replayed"}
 }
 
-// doneAt returns when a visitor was done, or the zero time.
-func (all *sessions) doneAt(ticket string) time.Time {
-	all.mu.Lock()
-	defer all.mu.Unlock()
-	s := all.byTicket[ticket]
-	if s == nil {
-		return time.Time{}
-	}
-	return s.doneAt
+// isJustDone reports whether the turn of a permit, which may be nil, has ended within doneGrace.
+func (all *sessions) isJustDone(p *permit) bool {
+	return p != nil && time.Since(all.done.at(p.Ticket)) < doneGrace
 }
 
 // add records a permit that this gate has just issued.
@@ -85,12 +86,13 @@ func (all *sessions) add(p *permit) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	old := all.byTicket[p.Ticket]
-	if old != nil && old.doneAt.IsZero() {
+	if old != nil && !old.done {
 		all.remove(old)
 	}
-	s := all.of(p)
-	s.renewed = time.Now()
-	s.seen = s.renewed
+	if s := all.of(p); s != nil {
+		s.renewed = time.Now()
+		s.seen = s.renewed
+	}
 }
 
 // permitOf returns the permit of a known session, or nil.
@@ -104,15 +106,13 @@ func (all *sessions) permitOf(ticket string) *permit {
 	return s.permit
 }
 
-// of returns the session of a permit, which it adds if necessary. The caller holds mu.
+// of returns the session of a permit, which it adds if necessary, or nil if the session is known to be over. The caller holds mu.
 func (all *sessions) of(p *permit) *session {
-	s := all.byTicket[p.Ticket]
-	if s != nil && s.isSupersededBy(p) {
-		s = &session{permit: p}
-		all.byTicket[p.Ticket] = s
-	}
-	if s != nil {
+	if s := all.byTicket[p.Ticket]; s != nil {
 		return s
+	}
+	if all.done.has(p.Ticket) || all.refused.has(p.cookie) {
+		return nil
 	}
 
 	// Make room for the new session by evicting arbitrary others.
@@ -122,21 +122,16 @@ func (all *sessions) of(p *permit) *session {
 		}
 		all.remove(other)
 	}
-	s = &session{permit: p, lease: p.Lease}
+	s := &session{permit: p, lease: p.Lease, seen: all.idle.take(p.Ticket)}
 	all.byTicket[p.Ticket] = s
 	return s
 }
 
-// isSupersededBy reports whether Usher has refused the session, but another gate has since issued the newer permit p. Usher may have
-// refused only the old token, after the room's keys were rotated. The caller holds sessions.mu.
-func (s *session) isSupersededBy(p *permit) bool {
-	refused := s.over && s.doneAt.IsZero()
-	return refused && p.Lease.After(s.permit.Lease)
-}
-
-// remove forgets a session. The caller holds mu.
+// remove forgets a session, unless another has replaced it. The caller holds mu.
 func (all *sessions) remove(s *session) {
-	delete(all.byTicket, s.permit.Ticket)
+	if all.byTicket[s.permit.Ticket] == s {
+		delete(all.byTicket, s.permit.Ticket)
+	}
 	delete(all.due, s)
 }
 
@@ -145,21 +140,22 @@ func (all *sessions) remove(s *session) {
 //
 // If Usher cannot be reached, the gate decides by itself. It turns away a visitor whom it has seen become idle. It lets in a visitor whom
 // it has never seen, because they may have been active at another gate.
-func (all *sessions) admits(r *http.Request, p *permit, now time.Time) bool {
+func (all *sessions) admits(ctx context.Context, p *permit, now time.Time) bool {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	s := all.of(p)
-	if !s.over && s.doneAt.IsZero() && !all.isActive(s, now) {
+	if s == nil {
+		return false
+	}
+	if !s.done && !all.isActive(s, now) {
 		// The visitor was idle, or has been at another gate. Only Usher knows which.
 		all.mu.Unlock()
-		all.update(context.WithoutCancel(r.Context()), s)
+		all.update(context.WithoutCancel(ctx), s)
 		all.mu.Lock()
 	}
 
 	switch {
-	case !s.doneAt.IsZero(): // the last page may still load its resources, but no further page may be opened
-		return now.Sub(s.doneAt) < doneGrace && isRead(r) && !isNavigation(r)
-	case s.over:
+	case s.done || s.over:
 		return false
 	case !all.isActive(s, now) && !s.seen.IsZero():
 		return false // Usher is unavailable, and this gate has seen the visitor become idle
@@ -184,11 +180,11 @@ func (all *sessions) isActive(s *session, now time.Time) bool {
 func (all *sessions) finish(p *permit) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	s := all.of(p)
-	if s.doneAt.IsZero() && !s.over {
-		s.doneAt = time.Now()
+	if s := all.of(p); s != nil {
+		s.done = true
 		all.due[s] = true
 	}
+	all.done.note(p.Ticket)
 }
 
 // flush sends the renewals and departures that are due. A worker stops at its first failure, which bounds the calls during an outage.
@@ -199,15 +195,13 @@ func (all *sessions) flush(ctx context.Context) {
 
 	var workers sync.WaitGroup
 	for share := range slices.Chunk(due, len(due)/flushWorkers+1) {
-		workers.Add(1)
-		go func() {
-			defer workers.Done()
+		workers.Go(func() {
 			for _, s := range share {
 				if !all.update(ctx, s) {
 					return
 				}
 			}
-		}()
+		})
 	}
 	workers.Wait()
 }
@@ -222,7 +216,7 @@ func (all *sessions) update(ctx context.Context, s *session) bool {
 		return true
 	}
 	s.updating = make(chan struct{})
-	leaving := !s.doneAt.IsZero()
+	leaving := s.done
 	all.mu.Unlock()
 
 	var renewed *permit
@@ -237,14 +231,17 @@ func (all *sessions) update(ctx context.Context, s *session) bool {
 	defer all.mu.Unlock()
 	close(s.updating)
 	s.updating = nil
-	departed := leaving && err == nil
 	switch {
-	case isOver(err) || departed: // Usher has refused the session permanently, or has accepted the departure
+	case leaving && (err == nil || isOver(err)):
 		s.over = true
-		delete(all.due, s)
+		all.remove(s)
+	case isOver(err):
+		s.over = true
+		all.remove(s)
+		all.refused.note(s.permit.cookie)
 	case err != nil:
 		return false
-	case s.doneAt.IsZero(): // otherwise the visitor was done during the call, and the departure stays due
+	case !s.done: // otherwise the visitor was done during the call, and the departure stays due
 		s.renewed = time.Now()
 		s.lease = renewed.Lease
 		delete(all.due, s)
@@ -252,14 +249,18 @@ func (all *sessions) update(ctx context.Context, s *session) bool {
 	return true
 }
 
-// prune forgets the sessions whose permits have expired.
+// prune forgets the sessions whose leases have run out.
 func (all *sessions) prune() {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	now := time.Now()
 	for _, s := range all.byTicket {
-		if now.After(s.permit.Ends) {
+		isIdle := !now.Before(s.lease) && !all.due[s] && s.updating == nil
+		if isIdle || now.After(s.permit.Ends) {
 			all.remove(s)
+		}
+		if isIdle && !s.seen.IsZero() {
+			all.idle.note(s.permit.Ticket)
 		}
 	}
 }

@@ -3,6 +3,8 @@ package gate
 import (
 	"fmt"
 	"net/http"
+	"runtime"
+	"strconv"
 	"testing"
 	"time"
 )
@@ -120,6 +122,86 @@ func TestDoneVisitorQueuesBehindOthers(t *testing.T) {
 		ada.waits("/buy")
 		w.equal("tickets", w.state().tickets, 3)
 	})
+}
+
+func TestOnlyTheVisitorEndsATurn(t *testing.T) {
+	page := []string{"Accept", "text/html", "Sec-Fetch-Mode", "navigate"}
+	for name, c := range map[string]struct {
+		method  string
+		headers []string
+		ends    bool
+	}{
+		"a page":               {"GET", page, true},
+		"a bank's form":        {"POST", append(page, "Sec-Fetch-Site", "cross-site"), true},
+		"the site's frame":     {"GET", append(page, "Sec-Fetch-Site", "same-origin", "Sec-Fetch-Dest", "iframe"), true},
+		"a script's write":     {"POST", []string{"Sec-Fetch-Mode", "cors", "Sec-Fetch-Site", "same-origin"}, true},
+		"a prefetch":           {"GET", append(page, "Sec-Purpose", "prefetch"), false},
+		"Turbo's prefetch":     {"GET", []string{"Accept", "text/html", "X-Sec-Purpose", "prefetch"}, false},
+		"a script's read":      {"GET", []string{"Sec-Fetch-Mode", "cors", "Sec-Fetch-Site", "same-origin"}, false},
+		"HEAD":                 {"HEAD", page, false},
+		"an image":             {"GET", []string{"Accept", "image/*"}, false},
+		"another site's frame": {"GET", append(page, "Sec-Fetch-Site", "cross-site", "Sec-Fetch-Dest", "iframe"), false},
+		"another site's write": {"POST", []string{"Sec-Fetch-Mode", "no-cors", "Sec-Fetch-Site", "cross-site"}, false},
+	} {
+		inAllModes(t, Config{Done: []string{"/?page=thanks"}}, func(w *world) {
+			ada := w.admitted()
+			w.equal(name, ada.send(ada.request(c.method, "/?order=7&page=thanks", c.headers...)).Code, 200)
+			w.sleep(time.Second)
+			w.equal(name+" ends the turn", w.state().inside == 0, c.ends)
+		})
+	}
+}
+
+func TestHandlerOfAPrefetchEndsNoTurn(t *testing.T) {
+	inWorld(t, Config{}, func(w *world) {
+		ada := w.admitted()
+		w.site = w.gate.Done
+		ada.send(ada.request("GET", "/thanks", "Sec-Purpose", "prefetch"))
+		w.sleep(time.Second)
+		w.equal("inside", w.state().inside, 1)
+	})
+}
+
+func TestDepartedVisitorsLeaveNoSession(t *testing.T) {
+	inAllModes(t, Config{Done: []string{"/thanks"}}, func(w *world) {
+		w.admitted().reaches("/thanks")
+		w.sleep(time.Second)
+		w.equal("when done", len(w.gate.sessions.byTicket), 0)
+		bob := w.admitted()
+		w.sleep(8 * time.Minute)
+		w.equal("when idle", len(w.gate.sessions.byTicket), 0)
+
+		w.fail(hang)
+		w.equal("during an outage", bob.call(), 401)
+		w.fail(nil)
+		calls := w.state().calls
+		for range 5 {
+			w.equal("afterwards", bob.call(), 401)
+		}
+		w.equal("calls", w.state().calls, calls+1)
+		w.equal("when refused", len(w.gate.sessions.byTicket), 0)
+
+		w.sleep(2*rememberFor + time.Minute)
+		w.equal("in the end", w.gate.sessions.done.has("tick_0"), false)
+	})
+}
+
+func TestRecordsAreSmallAndBounded(t *testing.T) {
+	liveHeap := func() int {
+		var stats runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&stats)
+		return int(stats.HeapAlloc)
+	}
+	before := liveHeap()
+	records := newRecent()
+	for i := range 2*maxRecent + 1 {
+		records.note(strconv.Itoa(i))
+	}
+	each := (liveHeap() - before) / maxRecent
+	if each > 50 || records.has("0") || !records.has(strconv.Itoa(maxRecent)) {
+		t.Errorf("%d bytes each, %d and %d records", each, len(records.current), len(records.previous))
+	}
 }
 
 func TestSessionsAreBounded(t *testing.T) {

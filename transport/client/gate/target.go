@@ -9,9 +9,6 @@ import (
 	"time"
 )
 
-// This file carries a visitor's URL through the waiting room, so that they return to it at their turn. The queue page sends them back
-// to a return_url, which is the gate's entrance.
-//
 // A target is the path and query that a visitor has asked for, byte for byte. The gate stores none. A short target travels in the query
 // of the entrance, which is the address at which the visitor enters. A long one would exceed the 500 bytes of a return_url, and travels in
 // cookies. Their path is that of their own entrance, so tabs do not overwrite each other, and no other request carries them.
@@ -34,13 +31,20 @@ func targetOf(r *http.Request) string {
 	return r.URL.RequestURI()
 }
 
-// referringTarget returns the target of the site's page that has made a request, or "/".
-func referringTarget(r *http.Request) string {
-	rest, found := strings.CutPrefix(r.Referer(), originOf(r)+"/")
-	if !found || len(escapeTarget(rest)) >= len(targetCookies)*cookieBytes {
+// pageOf returns the target of the site's page that has made a request for target. If there is none, it returns "/", or the target itself
+// for a page in another site's frame.
+func pageOf(r *http.Request, target string) string {
+	rest, isOwn := strings.CutPrefix(r.Referer(), originOf(r)+"/")
+	switch {
+	case isOwn:
+		target = "/" + rest
+	case !isFramed(r) || !isRead(r):
 		return "/"
 	}
-	return "/" + rest
+	if len(escapeTarget(target)) > len(targetCookies)*cookieBytes {
+		return "/"
+	}
+	return target
 }
 
 // entranceTo returns the path and query of a target's entrance, and sets the cookies that it needs. It returns "" if the target is
@@ -55,7 +59,7 @@ func entranceTo(w http.ResponseWriter, r *http.Request, target string) string {
 	}
 	path := longEntrance(target)
 	for i, chunk := range chunks {
-		setCookie(w, r, targetCookies[i], string(chunk), path, targetLifetime)
+		setCookie(w, r, http.Cookie{Name: targetCookies[i], Value: string(chunk), Path: path}, targetLifetime)
 	}
 	return path + "?to="
 }

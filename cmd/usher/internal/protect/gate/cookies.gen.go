@@ -8,20 +8,23 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
+	"iter"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 )
 
-// This file defines the gate's two cookies. The visitor cookie identifies a browser while it waits. The permit cookie proves that the
-// waiting room has admitted the browser, and is signed so that the gate can check it without calling Usher.
-
 const (
+	// visitorCookie identifies a browser while it waits.
 	visitorCookie = "usher_visitor"
-	permitCookie  = "usher_pass"
+	// permitCookie proves that the waiting room has admitted the browser. It is signed, so the gate can check it without calling Usher.
+	permitCookie = "usher_pass"
 
 	// visitorLifetime covers a long wait before a room opens. The cookie is renewed whenever the gate tries to get the visitor admitted.
 	visitorLifetime = 7 * 24 * time.Hour
+	// maxPermits bounds the signatures that one request makes the gate check.
+	maxPermits = 6
 )
 
 var encoding = base64.RawURLEncoding
@@ -52,8 +55,13 @@ func (v visitor) holder() string {
 	return "gate-" + encoding.EncodeToString(sign([]byte(v), "holder")[:18])
 }
 
-func (v visitor) set(w http.ResponseWriter, r *http.Request) {
-	setCookie(w, r, visitorCookie, string(v), "/", visitorLifetime)
+// setVisitor sets the visitor's cookie. If the browser may reject its domain, it sets a second one for the host alone.
+func (g *Gate) setVisitor(w http.ResponseWriter, r *http.Request, v visitor) {
+	domain, isGuess := g.cookieDomain(r)
+	setCookie(w, r, http.Cookie{Name: visitorCookie, Value: string(v), Domain: domain, Path: "/"}, visitorLifetime)
+	if isGuess {
+		setCookie(w, r, http.Cookie{Name: visitorCookie, Value: string(v), Path: "/"}, visitorLifetime)
+	}
 }
 
 // permit is the content of an admitted visitor's cookie: all that any gate needs to renew or end the visitor's session at Usher. Usher
@@ -66,28 +74,60 @@ type permit struct {
 	Lease   time.Time `json:"l"` // the end of the first lease
 	Ends    time.Time `json:"e"` // the latest end of the session
 
+	// Returns counts the visitor's returns in this turn. Unless it is 0, this is a return permit: it has no session, and ends with Lease.
+	Returns int `json:"r,omitempty"`
+
 	cookie string // ticket.payload.mac
 }
 
 func (p *permit) isProvisional() bool { return p.Ticket == "" }
 
+// ticket returns "" for a nil permit.
+func (p *permit) ticket() string {
+	if p == nil {
+		return ""
+	}
+	return p.Ticket
+}
+
 // issue signs a permit, and gives it to the request's visitor.
 func (g *Gate) issue(w http.ResponseWriter, r *http.Request, p *permit) {
 	payload, _ := json.Marshal(p) // it has only text and times of this century
 	p.cookie = g.withMAC(p.Ticket + "." + encoding.EncodeToString(payload))
-	setCookie(w, r, permitCookie, p.cookie, "/", time.Until(p.Ends)+time.Second)
+	g.setPermit(w, r, p, time.Until(p.Ends)+returnWindow+g.returnTime())
+}
+
+func (g *Gate) setPermit(w http.ResponseWriter, r *http.Request, p *permit, lifetime time.Duration) {
+	domain, isGuess := g.cookieDomain(r)
+	if isGuess && len(slices.Collect(cookieValues(r, visitorCookie))) < 2 { // the browser has not shown that it accepts the domain
+		domain = ""
+	}
+	setCookie(w, r, http.Cookie{Name: permitCookie, Value: p.cookie, Domain: domain, Path: "/"}, lifetime)
 }
 
 func (g *Gate) withMAC(text string) string {
 	return text + "." + encoding.EncodeToString(sign(g.permitKey, text))
 }
 
-// permitOf returns the request's permit if it is genuine, or else nil. The permit may have expired.
-func (g *Gate) permitOf(r *http.Request) *permit {
-	cookie := cookieValue(r, permitCookie)
-	if cookie == "" {
-		return nil
+// permitOf returns the request's newest genuine permit, or nil. The permit may have expired. A browser can have one for its host and
+// one for the domain, and the latter may be another gate's.
+func (g *Gate) permitOf(r *http.Request) (newest *permit) {
+	left := maxPermits
+	for cookie := range cookieValues(r, permitCookie) {
+		p := g.parsePermit(cookie)
+		if p != nil && (newest == nil || p.Lease.After(newest.Lease)) {
+			newest = p
+		}
+		left--
+		if left == 0 {
+			break
+		}
 	}
+	return newest
+}
+
+// parsePermit returns nil unless the cookie is genuine.
+func (g *Gate) parsePermit(cookie string) *permit {
 	ticket, rest, _ := strings.Cut(cookie, ".")
 
 	// A cookie that this gate has seen before needs no verification of its signature.
@@ -110,21 +150,64 @@ func (g *Gate) permitOf(r *http.Request) *permit {
 	return p
 }
 
-func cookieValue(r *http.Request, name string) string {
-	cookie, err := r.Cookie(name)
-	if err != nil {
-		return ""
+// cookiePairs yields the text of each cookie of a request, such as "a=b". Unlike [http.Request.Cookies], it changes and drops nothing.
+func cookiePairs(r *http.Request) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for _, line := range r.Header["Cookie"] {
+			for pair := range strings.SplitSeq(line, ";") {
+				pair = strings.TrimLeft(pair, " ")
+				if pair != "" && !yield(pair) {
+					return
+				}
+			}
+		}
 	}
-	return cookie.Value
 }
 
-// setCookie sets a cookie for this host only. Over HTTPS, browsers also send it with the POST that comes back from a payment page. That
-// is safe, because a permit authorizes nothing at the site.
-func setCookie(w http.ResponseWriter, r *http.Request, name, value, path string, lifetime time.Duration) {
-	cookie := http.Cookie{Name: name, Value: value, Path: path, MaxAge: int(lifetime.Seconds()), HttpOnly: true, SameSite: http.SameSiteLaxMode}
+func cookieValues(r *http.Request, name string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for pair := range cookiePairs(r) {
+			given, value, _ := strings.Cut(pair, "=")
+			if given == name && !yield(value) {
+				return
+			}
+		}
+	}
+}
+
+// cookieValue returns the value of the first cookie with that name, or "".
+func cookieValue(r *http.Request, name string) string {
+	for value := range cookieValues(r, name) {
+		return value
+	}
+	return ""
+}
+
+// siteCookies returns a request's Cookie header without the gate's cookies, and whether it had any. Page caches skip each request that
+// has an unknown cookie.
+func siteCookies(r *http.Request) (header string, changed bool) {
+	var kept []string
+	for pair := range cookiePairs(r) {
+		name, _, _ := strings.Cut(pair, "=")
+		if name == visitorCookie || name == permitCookie || slices.Contains(targetCookies[:], name) {
+			changed = true
+		} else {
+			kept = append(kept, pair)
+		}
+	}
+	return strings.Join(kept, "; "), changed
+}
+
+// setCookie completes and sets a cookie. Over HTTPS, browsers also send it with the POST that comes back from a payment page. That is
+// safe, because a permit authorizes nothing at the site. In another site's frame, most browsers keep only a partitioned cookie.
+func setCookie(w http.ResponseWriter, r *http.Request, cookie http.Cookie, lifetime time.Duration) {
+	cookie.MaxAge = int(lifetime.Seconds())
+	cookie.HttpOnly = true
+	cookie.SameSite = http.SameSiteLaxMode
 	if isHTTPS(r) {
 		cookie.Secure = true
 		cookie.SameSite = http.SameSiteNoneMode
+		cookie.Partitioned = isFramed(r) && isCrossSite(r)
 	}
 	http.SetCookie(w, &cookie)
 }

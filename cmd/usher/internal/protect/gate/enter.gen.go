@@ -11,22 +11,21 @@ import (
 	"time"
 )
 
-// This file takes a visitor of the guarded site through the waiting room. An admitted visitor gets a permit, a signed cookie that lets
-// their requests reach the site.
-//
 // A visitor without a permit is redirected to the entrance: the gate's own URL /.usher/enter, which also carries the target, the path and
 // query that the visitor asked for. There the gate joins the queue for the visitor, under a holder id that it derives from a cookie. If
 // the turn comes at once, the visitor gets a permit and returns to the target. Otherwise they wait on Usher's queue page, which sends them
 // back to the entrance with an admission token.
 
-// Flags in the query of the entrance's URL.
+// Parameters of the entrance's URL.
 const (
 	// cookieSent says that the redirect to the entrance has set the visitor's cookie. A client that comes without it rejects cookies.
 	cookieSent = "new"
+	// ticketMark is a hash of the ticket that the gate has given to the queue page.
+	ticketMark = "for"
 
-	// asGuest says that the queue page, instead of the gate, has joined the queue. The admission then belongs to a guest (a buyer without
-	// an account), and not to the holder id that the gate uses for the visitor.
-	asGuest = "guest"
+	// The queue page adds these at the visitor's turn.
+	tokenParam  = "usher_token"
+	ticketParam = "usher_ticket"
 )
 
 const (
@@ -47,22 +46,21 @@ const (
 	maxToken = 1024 // bytes of an admission token
 )
 
-// turnAway responds to a request that needs a permit and has none. It does not call Usher, so a client without cookies takes no position.
+// turnAway responds to a request that needs a permit and has none. It joins no queue, so a client without cookies takes no position.
 func (g *Gate) turnAway(w http.ResponseWriter, r *http.Request) {
-	v := visitorOf(r)
-
-	// Only a request for a page (a navigation) can follow a redirect to the queue. Other requests, such as those of scripts, get a 401.
-	//
-	// A submitted form is redirected only if the visitor already has a cookie. This helps a visitor whose turn ran out while they filled
-	// in the form: if the room has space, they are admitted again at once, and the form still reaches the site.
-	isForm := !isRead(r)
-	formOfNewVisitor := isForm && v == ""
-	if !isNavigation(r) || formOfNewVisitor {
-		requireAdmission(w, r)
+	if g.welcomeBack(w, r) {
 		return
 	}
-	if v == "" {
-		newVisitor().set(w, r)
+	isNew := visitorOf(r) == ""
+	switch {
+	case isNew && isCrawler(r) && !isNavigation(r):
+		cookiesNeeded.write(w, originOf(r)+"/")
+		return
+	case !g.canEnter(r) || isNew && !isRead(r) && !hasAllCookies(r):
+		requireAdmission(w, r, targetOf(r))
+		return
+	case isNew:
+		g.setVisitor(w, r, newVisitor())
 	}
 	entrance := entranceTo(w, r, targetOf(r))
 	if entrance == "" {
@@ -72,26 +70,44 @@ func (g *Gate) turnAway(w http.ResponseWriter, r *http.Request) {
 	redirect(w, r, originOf(r)+entrance+"&"+cookieSent)
 }
 
+// canEnter reports whether a request can be taken through the entrance. Only a whole page can wait on the queue page, so a frame or a
+// script enters only if the room has space. Redirects keep the body of a form or of a script's request.
+func (g *Gate) canEnter(r *http.Request) bool {
+	if isTopPage(r) {
+		return true
+	}
+	return (isNavigation(r) || isOwnScript(r)) && g.hasSpace(r.Context())
+}
+
+// hasAllCookies reports whether a browser has sent a write with all of the gate's cookies. Otherwise a new id could replace one that waits.
+func hasAllCookies(r *http.Request) bool {
+	origin := r.Header.Get("Origin")
+	return origin == originOf(r) || origin != "" && isHTTPS(r)
+}
+
 // enter serves an entrance. Visitors come here before the queue, and again at their turn. It sends a visitor with a valid permit on to the
 // target, and makes sure that any other visitor has a cookie before they join the queue.
 func (g *Gate) enter(w http.ResponseWriter, r *http.Request) {
 	target := enteredTarget(r)
 	v := visitorOf(r)
+	p := g.permitOf(r)
 	g.noteProxy(r)
 	switch {
-	case !isNavigation(r):
-		requireAdmission(w, r)
-	case g.admits(r, g.permitOf(r)):
+	case p != nil && p.Returns == 0 && g.admits(r, p):
 		redirect(w, r, originOf(r)+target)
+	case !g.canEnter(r) || v == "" && !isNavigation(r):
+		requireAdmission(w, r, target)
 	case v == "" && r.URL.Query().Has(cookieSent):
 		cookiesNeeded.write(w, originOf(r)+target)
 	case v == "": // the browser has followed a link, and has not been at the site
-		newVisitor().set(w, r)
+		g.setVisitor(w, r, newVisitor())
 		redirect(w, r, originOf(r)+r.URL.EscapedPath()+"?"+cookieSent+"&"+r.URL.RawQuery)
 	case g.HidesVisitor(r):
 		unlistedProxy.write(w, originOf(r)+target)
+	case g.needsSharedID(r):
+		g.fetchSharedID(w, r, v)
 	default:
-		g.enterVisitor(w, r, v, target)
+		g.enterVisitor(w, r, g.adoptedID(r, v), target)
 	}
 }
 
@@ -99,20 +115,16 @@ func (g *Gate) enter(w http.ResponseWriter, r *http.Request) {
 // that explains a failure.
 func (g *Gate) enterVisitor(w http.ResponseWriter, r *http.Request, v visitor, target string) {
 	destination := originOf(r) + target
-	returnURL := entranceTo(w, r, target)
-
-	// A queue page on another origin needs an absolute URL to return to.
-	if !strings.HasPrefix(g.config.QueueURL, "/") {
-		returnURL = originOf(r) + returnURL
-	}
+	returnURL := g.returnURL(r, entranceTo(w, r, target))
 	p, ticket, err := g.takeTurn(r, v, returnURL)
+	g.room.noteJoin()
 
 	// If another browser has used this visitor's admission, joining under the same holder id would return that admission again, so the
 	// visitor gets a new id. A guest's token may come from somebody else's link, and is no reason to change the id.
-	if codeOf(err) == "admission_in_use" && !r.URL.Query().Has(asGuest) {
+	if codeOf(err) == "admission_in_use" && !isGuestsTurn(r.URL.Query()) {
 		v = newVisitor()
 	}
-	v.set(w, r)
+	g.setVisitor(w, r, v)
 
 	switch {
 	case p != nil: // the visitor is admitted
@@ -122,19 +134,37 @@ func (g *Gate) enterVisitor(w http.ResponseWriter, r *http.Request, v visitor, t
 	case errors.Is(err, errOutage) && g.config.FailOpen:
 		g.issue(w, r, &permit{Lease: time.Now().Add(provisionalLease), Ends: time.Now().Add(provisionalSession)})
 		redirect(w, r, destination)
-	case !isRead(r): // a form's body would not survive the queue
-		requireAdmission(w, r)
+	case !isRead(r) || !isTopPage(r): // a form's body would not survive the queue
+		requireAdmission(w, r, target)
 	case err == nil: // the visitor has a queue ticket, and must wait
-		redirect(w, r, g.queuePage(returnURL)+"#ticket="+url.QueryEscape(ticket))
+		redirect(w, r, g.queuePage(returnURL+"&"+ticketMark+"="+markOf(ticket))+"#ticket="+url.QueryEscape(ticket))
 	case needsPage(err): // joining needs a check, an invitation or a confirmation, which only the queue page can ask for
-		redirect(w, r, g.queuePage(returnURL+"&"+asGuest))
+		redirect(w, r, g.queuePage(returnURL))
 	default:
 		noticeOf(err).write(w, destination)
 	}
 }
 
+// returnURL returns an entrance as the queue page needs it, which is absolute if that page has another origin.
+func (g *Gate) returnURL(r *http.Request, entrance string) string {
+	if strings.HasPrefix(g.config.QueueURL, "/") {
+		return entrance
+	}
+	return originOf(r) + entrance
+}
+
 func (g *Gate) queuePage(returnURL string) string {
 	return g.config.QueueURL + "?" + url.Values{"event": {g.config.EventID}, "return_url": {returnURL}}.Encode()
+}
+
+func markOf(ticket string) string { return encoding.EncodeToString(sign(nil, ticket)[:6]) }
+
+// isGuestsTurn reports whether an entrance's query has the token of a ticket that the queue page has got by itself, as a guest. It does so
+// when the gate cannot join, and when its address is copied to another browser, which leaves the gate's ticket behind.
+func isGuestsTurn(query url.Values) bool {
+	mark := query.Get(ticketMark)
+	isOtherTicket := query.Has(ticketParam) && mark != markOf(query.Get(ticketParam))
+	return query.Has(tokenParam) && (mark == "" || isOtherTicket)
 }
 
 // takeTurn returns a permit if it is the visitor's turn, or else the queue ticket with which they must wait.
@@ -145,10 +175,10 @@ func (g *Gate) takeTurn(r *http.Request, v visitor, returnURL string) (p *permit
 	// A visitor who returns from the queue page has an admission token. Starting a session binds the admission to this browser. Unless the
 	// token is a guest's, Usher also checks that it belongs to the visitor's holder id.
 	query := r.URL.Query()
-	token := query.Get("usher_token")
+	token := query.Get(tokenParam)
 	if token != "" && len(token) <= maxToken {
 		claim := admission{Token: token, Session: holder}
-		if !query.Has(asGuest) {
+		if !isGuestsTurn(query) {
 			claim.Holder = holder
 		}
 		p, err = g.sessions.start(ctx, claim)
@@ -158,7 +188,7 @@ func (g *Gate) takeTurn(r *http.Request, v visitor, returnURL string) (p *permit
 			return p, "", err
 		}
 		// If another browser uses a guest's token, the visitor is told so. After any other refusal they join like anybody else.
-		if query.Has(asGuest) && codeOf(err) == "admission_in_use" {
+		if isGuestsTurn(query) && codeOf(err) == "admission_in_use" {
 			return p, "", err
 		}
 	}

@@ -4,6 +4,8 @@ package gate
 
 import (
 	"context"
+	"crypto/cipher"
+	"maps"
 	"net/http"
 	"strings"
 	"sync"
@@ -19,7 +21,11 @@ type Gate struct {
 	paths     paths
 	usher     *usher
 	permitKey []byte
+	seal      cipher.AEAD // for a visitor's id on its way to another domain
 	sessions  *sessions
+	room      *roomCache
+	returns   *recent // when a return began, by permit.returnKey or Gate.browserOf
+	expected  *recent // who may return without cookies, by Gate.browserOf
 	health    *health
 	polling   chan struct{} // has an element for each visitor in awaitTurn
 
@@ -34,28 +40,35 @@ func New(config Config) (*Gate, error) {
 	if err := config.validate(); err != nil {
 		return nil, err
 	}
+	permitKey := sign([]byte(config.Secret), "usher gate pass 1 "+config.EventID)
+	seal, err := newSeal(permitKey)
+	if err != nil {
+		return nil, err
+	}
 	ctx, stop := context.WithCancel(context.Background())
 	usher := newUsher(config)
 	g := &Gate{
 		config:    config,
 		paths:     newPaths(config),
 		usher:     usher,
-		permitKey: sign([]byte(config.Secret), "usher gate pass 1 "+config.EventID),
+		permitKey: permitKey,
+		seal:      seal,
+		room:      &roomCache{usher: usher, reading: make(chan struct{}, 1)},
+		returns:   newRecent(),
+		expected:  newRecent(),
 		sessions:  newSessions(usher, config.Idle),
 		health:    &health{usher: usher, threshold: config.Slow, slow: map[string]int{}, waiting: map[*probe]struct{}{}},
 		polling:   make(chan struct{}, maxPolling),
 		stop:      stop,
 	}
 	g.every(ctx, flushInterval, g.sessions.flush)
-	g.every(ctx, time.Minute, func(context.Context) { g.sessions.prune() })
+	g.every(ctx, time.Minute, g.prune)
 	g.every(ctx, reportInterval, g.health.report)
 	return g, nil
 }
 
 func (g *Gate) every(ctx context.Context, interval time.Duration, job func(context.Context)) {
-	g.background.Add(1)
-	go func() {
-		defer g.background.Done()
+	g.background.Go(func() {
 		ticker := time.NewTicker(interval)
 		defer ticker.Stop()
 		for {
@@ -66,7 +79,14 @@ func (g *Gate) every(ctx context.Context, interval time.Duration, job func(conte
 				return
 			}
 		}
-	}()
+	})
+}
+
+func (g *Gate) prune(context.Context) {
+	g.sessions.prune()
+	for _, records := range []*recent{g.sessions.done, g.sessions.idle, g.sessions.refused, g.returns, g.expected} {
+		records.prune()
+	}
 }
 
 // Close stops the background work, and sends the pending renewals and departures within Config.Timeout. Permits stay valid.
@@ -80,56 +100,107 @@ func (g *Gate) Close() {
 }
 
 // Wrap returns a handler that lets only admitted visitors reach the guarded paths of site. Wrap the whole site, since the handler also
-// serves the paths below [Prefix].
+// serves the paths below [Prefix]. The site gets none of the gate's cookies.
 func (g *Gate) Wrap(site http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.HasPrefix(r.URL.Path, Prefix) {
 			g.serveOwn(w, r)
 			return
 		}
-
-		// The path says whether the request needs a permit (guarded), ends the visitor's turn (done), and is timed for the reports by
-		// which the room adapts its rate of admissions (measured). A visitor whose turn has just ended may still read a done path.
 		kind := g.paths.classify(r.URL)
 		p := g.permitOf(r)
-		lastPage := kind.done && isRead(r) && g.isJustDone(p) // as after a redirect from /thanks to /thanks/
-		if kind.guarded && !lastPage && !g.admits(r, p) {
+		if !g.passes(r, kind, p) {
 			g.turnAway(w, r)
 			return
 		}
-		measured := kind.measured && !isStaticFile(r)
-		if !measured && !kind.done {
-			site.ServeHTTP(w, r)
+
+		forSite := withoutCookies(r)
+		defer func() {
+			r.MultipartForm = forSite.MultipartForm // net/http removes the temporary files of its own request only
+			r.Pattern = forSite.Pattern             // for the logs and metrics of outer middleware
+		}()
+
+		// A page can have a hundred resources, whose fast responses would hide that every page is slow.
+		measured := kind.measured && !isStaticFile(r) && !isPreflight(r)
+		endsTurn := kind.done && isVisit(r)
+		if !measured && !endsTurn {
+			site.ServeHTTP(w, forSite)
 			return
 		}
 
 		// Both the timing and the end of a turn need to know when the site begins its response, and with which status.
 		observed := &observedResponse{ResponseWriter: w}
-		if kind.done {
+		if endsTurn {
 			observed.onSuccess = func() { g.Done(w, r) }
 		}
 		if measured {
-			observed.probe = g.health.begin(r.Context(), p.Ticket)
+			observed.probe = g.health.begin(r.Context(), p.ticket())
 		}
-		observed.serve(site, r)
+		observed.serve(site, forSite)
 	})
 }
 
+// originalKey is the context key for the request that has the gate's cookies.
+type originalKey struct{}
+
+// withoutCookies returns a copy of a request without the gate's cookies.
+func withoutCookies(r *http.Request) *http.Request {
+	stripped := r.WithContext(context.WithValue(r.Context(), originalKey{}, r))
+	cookies, changed := siteCookies(r)
+	if !changed {
+		return stripped
+	}
+	stripped.Header = maps.Clone(r.Header)
+	if cookies == "" {
+		stripped.Header.Del("Cookie")
+	} else {
+		stripped.Header.Set("Cookie", cookies)
+	}
+	return stripped
+}
+
 // Done ends the turn of the request's visitor, and frees their place in the background. Call it before the response's header is
-// written. The page can still load its images and scripts for ten seconds. Done does nothing for a request without a permit.
+// written, with a request whose context descends from that of [Gate.Wrap]. The page can still load its images and scripts for ten
+// seconds. Done does nothing for a request without a permit, for a prefetch, or for a request by a part of another site's page.
 func (g *Gate) Done(w http.ResponseWriter, r *http.Request) {
+	if original, ok := r.Context().Value(originalKey{}).(*http.Request); ok {
+		r = original
+	}
 	p := g.permitOf(r)
-	if p == nil || p.isProvisional() {
+	if p == nil || p.isProvisional() || isUnintended(r) {
 		return
 	}
 	g.sessions.finish(p)
-	setCookie(w, r, permitCookie, p.cookie, "/", doneGrace)
+	g.expected.take(g.browserOf(r))
+	g.setPermit(w, r, p, doneGrace)
 	w.Header().Set("Cache-Control", "no-store")
 }
 
-// isJustDone reports whether the turn of a permit, which may be nil, has ended within doneGrace.
-func (g *Gate) isJustDone(p *permit) bool {
-	return p != nil && time.Since(g.sessions.doneAt(p.Ticket)) < doneGrace
+// passes reports whether a request may reach the site. Its permit may be nil.
+func (g *Gate) passes(r *http.Request, kind pathKind, p *permit) bool {
+	switch {
+	case !kind.guarded:
+		return true
+	case g.admits(r, p):
+		g.expectReturn(r)
+		return true
+	case g.sessions.isJustDone(p): // the last page may still redirect, as from /thanks to /thanks/, and load its resources
+		return isRead(r) && (kind.done || !isNavigation(r))
+	case isPreflight(r) || g.isReturning(p) || g.isReturnWithoutCookies(r):
+		return true
+	default:
+		return g.needsNoTurn(r, p) && g.hasSpace(r.Context())
+	}
+}
+
+// needsNoTurn reports whether a request passes while the room has space, because no redirect could get it a permit. A write must be
+// of a visitor who has had a turn, or scripts could buy without a bot check and beyond their network's share.
+func (g *Gate) needsNoTurn(r *http.Request, p *permit) bool {
+	if isStaticFile(r) || isCrawler(r) && visitorOf(r) == "" {
+		return true
+	}
+	isOtherOriginsScript := r.Header.Get("Origin") != "" && !isNavigation(r) && !isOwnScript(r)
+	return (isWebsocket(r) || isOtherOriginsScript) && g.hasHadTurn(p)
 }
 
 // admits reports whether a request's permit, which may be nil, is valid, and notes that its visitor is active. A provisional permit was
@@ -137,7 +208,11 @@ func (g *Gate) isJustDone(p *permit) bool {
 func (g *Gate) admits(r *http.Request, p *permit) bool {
 	now := time.Now()
 	switch {
-	case p == nil || !now.Before(p.Ends):
+	case p == nil:
+		return false
+	case p.Returns > 0:
+		return now.Before(p.Lease) && !g.sessions.done.has(p.Ticket)
+	case !now.Before(p.Ends):
 		return false
 	case p.isProvisional():
 		if !g.config.FailOpen {
@@ -145,19 +220,22 @@ func (g *Gate) admits(r *http.Request, p *permit) bool {
 		}
 		return now.Before(p.Lease) || g.usher.down.Load()
 	default:
-		return g.sessions.admits(r, p, now)
+		return g.sessions.admits(r.Context(), p, now)
 	}
 }
 
-// serveOwn serves the paths below Prefix. The flag asGuest says that the queue page, and not the gate, has joined the queue.
+// serveOwn serves the paths below Prefix.
 func (g *Gate) serveOwn(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case isBelow(r.URL.Path, enterPath):
 		g.enter(w, r)
 	case r.URL.Path == Prefix: // a queue page that was opened without a return_url uses the event's
-		redirect(w, r, originOf(r)+enterPath+"?"+asGuest+"&"+r.URL.RawQuery)
+		redirect(w, r, originOf(r)+enterPath+"?"+r.URL.RawQuery)
+	case r.URL.Path == sharePath:
+		g.shareID(w, r)
+	case r.URL.Path == DiagnosisPath:
+		g.diagnose(w, r)
 	default:
-		w.Header().Set("Cache-Control", "no-store")
-		http.NotFound(w, r)
+		notFound(w, r)
 	}
 }

@@ -17,14 +17,10 @@ type observedResponse struct {
 	begun     bool
 }
 
+// serve replaces the body of r, which must be a copy, because net/http inspects the body of its own request.
 func (o *observedResponse) serve(site http.Handler, r *http.Request) {
 	if o.probe != nil && r.Body != nil && r.ContentLength != 0 {
-		// The upload wrapper stops the probe's clock while the site waits for the body. It goes into a copy of the request, because
-		// net/http inspects the original's body. The parsed form is copied back, so that net/http removes its temporary files.
-		original := r
-		r = r.WithContext(r.Context())
 		r.Body = upload{r.Body, o.probe}
-		defer func() { original.MultipartForm = r.MultipartForm }()
 	}
 	defer o.begin(http.StatusInternalServerError) // takes effect only after a panic
 	site.ServeHTTP(o, r)

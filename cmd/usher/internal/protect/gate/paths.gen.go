@@ -10,64 +10,105 @@ import (
 	"unicode/utf8"
 )
 
-// paths holds Config's lists of paths (Guard, Except, Done and LongPoll), without trailing slashes.
+// paths holds Config's lists of routes: Guard, Except, Done and LongPoll.
 //
-// The gate cannot know how the site interprets a path, so in doubt it guards the path. The guard /buy also matches /BUY and /buy.json, but
+// The gate cannot know how the site interprets a URL, so in doubt it guards it. The guard /buy also matches /BUY and /buy.json, but
 // an exception matches only its exact spelling and the paths below it. A path that servers interpret differently is always guarded.
 type paths struct {
-	guard                  []string // after foldCase
-	except, done, longPoll []string
+	guard                  []route // their paths after foldCase
+	except, done, longPoll []route
 }
 
-// pathKind says what the gate does with the requests for a path. A guarded path is only for visitors whom the waiting room has admitted.
-// The response times of a measured path are reported to the room. A done path ends the visitor's turn.
+// route is a path without a trailing slash, and the parameters that a query must have.
+type route struct {
+	path  string
+	query []parameter
+}
+
+// pathKind says what the gate does with the requests for a URL. A guarded one is only for visitors whom the waiting room has admitted.
+// The response times of a measured one are reported to the room. A done one ends the visitor's turn.
 type pathKind struct{ guarded, measured, done bool }
 
 func newPaths(c Config) paths {
-	p := paths{except: trimSlashes(c.Except), done: trimSlashes(c.Done), longPoll: trimSlashes(c.LongPoll)}
-	for _, path := range trimSlashes(c.Guard) {
-		p.guard = append(p.guard, foldCase(path))
+	p := paths{guard: routesOf(c.Guard), except: routesOf(c.Except), done: routesOf(c.Done), longPoll: routesOf(c.LongPoll)}
+	for i := range p.guard {
+		p.guard[i].path = foldCase(p.guard[i].path)
 	}
 	return p
 }
 
-func trimSlashes(list []string) (trimmed []string) {
-	for _, path := range list {
-		trimmed = append(trimmed, strings.TrimSuffix(path, "/"))
+func routesOf(list []string) (routes []route) {
+	for _, text := range list {
+		path, query, _ := strings.Cut(text, "?")
+		routes = append(routes, route{strings.TrimSuffix(path, "/"), parametersOf(query, "&")})
 	}
-	return trimmed
+	return routes
 }
 
-// wellKnownFiles are requested by crawlers and browsers on their own, and are never guarded.
-var wellKnownFiles = []string{"/robots.txt", "/favicon.ico"}
+// wellKnownFiles are requested by crawlers, browsers and certificate authorities on their own, without cookies.
+var wellKnownFiles = []string{
+	"/robots.txt", "/favicon.ico", "/apple-touch-icon.png", "/apple-touch-icon-precomposed.png",
+	"/manifest.json", "/manifest.webmanifest", "/site.webmanifest",
+}
+
+func isWellKnown(u *url.URL) bool {
+	return u.RawQuery == "" && (slices.Contains(wellKnownFiles, u.Path) || strings.HasPrefix(u.Path, "/.well-known/"))
+}
 
 func (p *paths) classify(u *url.URL) pathKind {
 	if isAmbiguous(u.Path) || strings.Contains(strings.ToLower(u.RawPath), "%2f") {
 		return pathKind{guarded: true, measured: true}
 	}
-	if u.RawQuery == "" && slices.Contains(wellKnownFiles, u.Path) {
-		return pathKind{}
-	}
-
-	// The longer of the matching guard and the matching exception decides, and the guard wins a tie.
-	guard := longestMatch(p.guard, foldCase(u.Path), mayBeBelow)
-	guarded := guard >= 0 && guard >= longestMatch(p.except, u.Path, isBelow)
-	return pathKind{
-		guarded:  guarded,
-		measured: guarded && longestMatch(p.longPoll, u.Path, isBelow) < 0,
-		done:     longestMatch(p.done, u.Path, isBelow) >= 0,
-	}
+	guarded := p.guards(u)
+	return pathKind{guarded: guarded, measured: guarded && !anyMatches(p.longPoll, u), done: anyMatches(p.done, u)}
 }
 
-// longestMatch returns the length of the longest prefix that matches path, or -1.
-func longestMatch(prefixes []string, path string, matches func(path, prefix string) bool) int {
-	longest := -1
-	for _, prefix := range prefixes {
-		if matches(path, prefix) {
-			longest = max(longest, len(prefix))
+// guards reports whether a URL matches a guard, and no narrower exception to that guard.
+func (p *paths) guards(u *url.URL) bool {
+	folded := foldCase(u.Path)
+	for _, guard := range p.guard {
+		if !guard.mayMatch(folded, u.RawQuery) {
+			continue
+		}
+		isExcepted := slices.ContainsFunc(p.except, func(exception route) bool { return exception.narrows(guard) && exception.matches(u) })
+		isGuardOfAll := guard.path == ""
+		if !isExcepted && !(isGuardOfAll && isWellKnown(u)) {
+			return true
 		}
 	}
-	return longest
+	return false
+}
+
+func anyMatches(routes []route, u *url.URL) bool {
+	return slices.ContainsFunc(routes, func(r route) bool { return r.matches(u) })
+}
+
+// mayMatch is the generous match of a guard.
+func (r route) mayMatch(foldedPath, query string) bool {
+	lacks := func(wanted parameter) bool { return !mayHave(query, wanted) }
+	return mayBeBelow(foldedPath, r.path) && !slices.ContainsFunc(r.query, lacks)
+}
+
+// matches is the strict match. A route with a query does not stand for the paths below it, where the site may ignore the query.
+func (r route) matches(u *url.URL) bool {
+	if len(r.query) == 0 {
+		return isBelow(u.Path, r.path)
+	}
+	lacks := func(wanted parameter) bool { return !surelyHas(u.RawQuery, wanted) }
+	return strings.TrimSuffix(u.Path, "/") == r.path && !slices.ContainsFunc(r.query, lacks)
+}
+
+// narrows reports whether r says all that wider says, and more. Both must match one URL, so it is enough to compare lengths.
+func (r route) narrows(wider route) bool {
+	saysMore := len(r.path) > len(wider.path) || len(r.query) > len(wider.query)
+	for _, wanted := range wider.query {
+		i := slices.IndexFunc(r.query, func(p parameter) bool { return p.name == wanted.name })
+		if i < 0 || len(r.query[i].value) < len(wanted.value) {
+			return false
+		}
+		saysMore = saysMore || len(r.query[i].value) > len(wanted.value)
+	}
+	return saysMore && len(r.path) >= len(wider.path)
 }
 
 // isBelow reports whether path is prefix itself, or continues it after a slash.

@@ -4,6 +4,7 @@ package gate
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"html"
 	"net/http"
@@ -24,15 +25,31 @@ func redirect(w http.ResponseWriter, r *http.Request, address string) {
 	}
 }
 
-// requireAdmission responds to a request that cannot wait in the queue. The address leads through the queue to the page that has made
-// the request.
-func requireAdmission(w http.ResponseWriter, r *http.Request) {
-	address := originOf(r) + entranceTo(w, r, referringTarget(r))
+func notFound(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Cache-Control", "no-store")
+	http.NotFound(w, r)
+}
+
+// requireAdmission responds to a request for target that cannot wait in the queue. The address leads through the queue to the page that
+// has made the request.
+func requireAdmission(w http.ResponseWriter, r *http.Request, target string) {
+	address := originOf(r) + entranceTo(w, r, pageOf(r, target))
 	w.Header().Set(QueueHeader, address)
 	w.Header().Set("WWW-Authenticate", "Usher")
-	if isNavigation(r) {
+	switch {
+	case isNavigation(r) && isRead(r): // in a frame, which the queue page forbids
+		queueElsewhere.write(w, address)
+		return
+	case isNavigation(r):
 		notAdmitted.write(w, address)
 		return
+	}
+
+	// A script of any origin may read this response, which has nothing of the site.
+	if origin := r.Header.Get("Origin"); origin != "" {
+		w.Header().Set("Access-Control-Allow-Origin", origin)
+		w.Header().Set("Access-Control-Allow-Credentials", "true")
+		w.Header().Set("Access-Control-Expose-Headers", QueueHeader)
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	w.Header().Set("Content-Type", "application/problem+json")
@@ -48,19 +65,24 @@ type notice struct {
 	retrySeconds int // when the page reloads itself; 0: never
 }
 
+// Search engines drop a page after any 4xx but 429, so a client without cookies gets a 503.
 var (
-	notAdmitted   = notice{http.StatusUnauthorized, "Please join the queue first", "This site has a waiting room, so your request was not sent.", 0}
-	cookiesNeeded = notice{http.StatusForbidden, "Please allow cookies", "This site has a waiting room, which needs a cookie to keep your place.", 0}
-	turnInUse     = notice{http.StatusForbidden, "This turn is in use", "Another browser has entered with this link. Continue there, or join the queue.", 0}
-	tooLong       = notice{http.StatusRequestURITooLong, "This address is too long", "Enter through the start page, and then open the address again.", 0}
-	tooManyJoins  = notice{http.StatusTooManyRequests, "Too many attempts", "There were too many attempts from you or your network. This page retries in a minute.", 60}
-	roomClosed    = notice{http.StatusServiceUnavailable, "The waiting room is closed", "It takes no new visitors at the moment. This page retries in a minute.", 60}
-	unavailable   = notice{http.StatusServiceUnavailable, "Please wait a moment", "The waiting room is unavailable. This page retries by itself.", 10}
-	unlistedProxy = notice{http.StatusServiceUnavailable, "The waiting room is not set up", "It does not trust the proxy that hides your address. The site's operator must name that proxy in --trusted-proxy.", 60}
+	notAdmitted    = notice{http.StatusUnauthorized, "Please join the queue first", "This site has a waiting room, so your request was not sent.", 0}
+	queueElsewhere = notice{http.StatusUnauthorized, "Please join the queue", "This site is busy. Continue to wait for your turn.", 0}
+	cookiesNeeded  = notice{http.StatusServiceUnavailable, "Please allow cookies", "This site has a waiting room, which needs a cookie to keep your place.", 60}
+	turnInUse      = notice{http.StatusForbidden, "This turn is in use", "Another browser has entered with this link. Continue there, or join the queue.", 0}
+	tooLong        = notice{http.StatusRequestURITooLong, "This address is too long", "Enter through the start page, and then open the address again.", 0}
+	tooManyJoins   = notice{http.StatusTooManyRequests, "Too many attempts", "There were too many attempts from you or your network. This page retries in a minute.", 60}
+	roomClosed     = notice{http.StatusServiceUnavailable, "The waiting room is closed", "It takes no new visitors at the moment. This page retries in a minute.", 60}
+	unavailable    = notice{http.StatusServiceUnavailable, "Please wait a moment", "The waiting room is unavailable. This page retries by itself.", 10}
+	unlistedProxy  = notice{http.StatusServiceUnavailable, "The waiting room is not set up", "It does not trust the proxy that hides your address. The site's operator must name that proxy in --trusted-proxy.", 60}
 )
 
 // noticeOf returns the notice for a failed call to Usher.
 func noticeOf(err error) notice {
+	if errors.Is(err, errOutage) {
+		return unavailable
+	}
 	switch codeOf(err) {
 	case "admission_in_use":
 		return turnInUse
@@ -81,7 +103,7 @@ const noticePage = `<!doctype html>
 <main style="font: 1.1rem/1.5 system-ui; max-width: 32rem; margin: 15vh auto; padding: 1rem">
 <h1>%[1]s</h1>
 <p>%[2]s</p>
-<p><a href="%[3]s">Continue</a></p>
+<p><a href="%[3]s" target="_top">Continue</a></p>
 </main>
 `
 

@@ -17,17 +17,13 @@ import (
 	"time"
 )
 
-// This file is the gate's client for Usher's HTTP API. The gate joins the queue for a visitor, who gets a queue ticket, and an admission
-// token at their turn. Verifying the token begins a session, which Usher keeps for a short time, the lease, unless the token is verified
-// again.
-
 const (
 	maxConnections = 512
 	maxResponse    = 1 << 20
 	logInterval    = 10 * time.Second
 )
 
-// usher makes the gate's calls. It never retries, since either a visitor waits or a background job runs again.
+// usher makes the gate's calls to Usher's HTTP API. It never retries, since either a visitor waits or a background job runs again.
 type usher struct {
 	config Config
 	http   *http.Client
@@ -52,7 +48,7 @@ func newUsher(config Config) *usher {
 	return &usher{config: config, http: client}
 }
 
-// errOutage means that Usher has not responded in time, has failed or is overloaded.
+// errOutage means that Usher has not responded in time, has failed, is overloaded or no longer has the room.
 var errOutage = errors.New("the waiting room is unavailable")
 
 // refusal is any other error response.
@@ -64,13 +60,14 @@ type refusal struct {
 
 func (r *refusal) Error() string { return fmt.Sprintf("%d %s: %s", r.Status, r.Code, r.Detail) }
 
-// isOutage reports whether the response means that Usher has failed or is overloaded. A 429 for one visitor or network does not count.
+// isOutage reports whether the response means errOutage. A 429 for one visitor or network does not count.
 // Otherwise a flood of joins would open a gate with Config.FailOpen, which lets everybody in during an outage.
 func (r *refusal) isOutage() bool {
 	limit, _, _ := strings.Cut(r.Detail, ":") // the detail of a 429 begins with the name of the limit
 	ofVisitor := r.Code == "network_limit" || limit == "holder-joins" || limit == "address-joins"
 	overloaded := r.Status == http.StatusTooManyRequests && !ofVisitor
-	return r.Status >= 500 || overloaded
+	roomIsGone := r.Code == "unknown_event" || r.Code == "no_waiting_room"
+	return r.Status >= 500 || overloaded || roomIsGone
 }
 
 // codeOf returns the code of a refusal, and "" for any other error.
@@ -109,7 +106,48 @@ type position struct {
 func (u *usher) join(ctx context.Context, holder string, from netip.Addr, returnURL string) (p position, err error) {
 	body := map[string]any{"holder_id": holder, "visitor_address": from, "return_url": returnURL}
 	err = u.call(ctx, http.MethodPost, u.eventPath()+"/queue", body, &p)
+	if codeOf(err) == "not_on_sale" && u.config.FailOpen && u.isCancelled(ctx) { // a sale that has ended on time stays closed
+		return p, errOutage
+	}
 	return p, err
+}
+
+// event has the fields of the room's event that the gate reads.
+type event struct {
+	Status  string    `json:"status"`
+	Offsale time.Time `json:"offsale_at"`
+	Room    struct {
+		InvitedOnly bool     `json:"invited_only"`
+		ReturnURLs  []string `json:"return_urls"`
+	} `json:"waiting_room"`
+}
+
+func (u *usher) isCancelled(ctx context.Context) bool {
+	var e event
+	return u.call(ctx, http.MethodGet, u.eventPath(), nil, &e) == nil && e.Status == "cancelled"
+}
+
+func (u *usher) roomStatus(ctx context.Context) roomStatus {
+	var room struct {
+		State     string    `json:"state"`
+		Phase     string    `json:"phase"`
+		MaxActive int       `json:"max_active"`
+		Waiting   int       `json:"waiting"`
+		Admitted  int       `json:"admitted"`
+		InShop    int       `json:"in_shop"`
+		Now       time.Time `json:"server_time"`
+	}
+	if err := u.call(ctx, http.MethodGet, u.eventPath()+"/room", nil, &room); err != nil {
+		return roomStatus{err: err}
+	}
+	var e event
+	if err := u.call(ctx, http.MethodGet, u.eventPath(), nil, &e); err != nil {
+		return roomStatus{err: err}
+	}
+	isOver := !e.Offsale.IsZero() && !room.Now.Before(e.Offsale) // cancelling an event sets that time
+	admitsAnybody := room.State == "open" && room.Phase == "line" && !isOver && !e.Room.InvitedOnly
+	isFree := room.Waiting == 0 && room.Admitted+room.InShop < room.MaxActive
+	return roomStatus{hasSpace: admitsAnybody && isFree, isOver: isOver, returnURLs: e.Room.ReturnURLs}
 }
 
 func (u *usher) position(ctx context.Context, ticket string) (p position, err error) {
@@ -159,7 +197,7 @@ func (u *usher) call(ctx context.Context, method, path string, body, result any)
 		return ctx.Err() // a visitor who hangs up causes no outage
 	}
 	if err != nil && meansOutage(err) {
-		err = fmt.Errorf("%w: %v", errOutage, err)
+		err = fmt.Errorf("%w: %w", errOutage, err)
 	}
 	u.down.Store(errors.Is(err, errOutage))
 	if err != nil {
