@@ -5,6 +5,7 @@
 //	node      runs a node of its own instead
 //	public    the part of that node that visitors reach
 //	proxy     passes requests on to the site
+//	headers   tells the site who calls
 package protect
 
 import (
@@ -36,11 +37,12 @@ type Cmd struct {
 	ForwardAuth bool   `group:"Site" xor:"mode" help:"Instead, tell nginx, Caddy or Traefik which requests may pass."`
 	Listen      string `group:"Site" default:"127.0.0.1:8000" placeholder:"ADDR" help:"Address for visitors, or for their proxy (127.0.0.1:8000); port 0 chooses one."`
 
-	Guard    []string `group:"Paths" placeholder:"PATH" help:"Guard this path and those below it. Repeatable. Default: all paths."`
+	Guard    []string `group:"Paths" placeholder:"PATH" help:"Guard this path and those below it, or a route such as /?page=cart. Repeatable. Default: all paths."`
 	Except   []string `group:"Paths" placeholder:"PATH" help:"Do not guard this path and those below it, e.g. /static or a webhook. Repeatable."`
 	Done     []string `group:"Paths" placeholder:"PATH" help:"End the turn of a visitor who reaches this path, e.g. /thanks. Repeatable."`
 	LongPoll []string `group:"Paths" placeholder:"PATH" help:"A path that is slow on purpose, and must not lower the pace. Repeatable."`
 
+	Domain     []string      `group:"Visitors" placeholder:"NAME" help:"Give a visitor one place on this domain and all names below it. Repeatable. Default: the host, without www."`
 	Idle       time.Duration `group:"Visitors" default:"5m" placeholder:"D" help:"Free the place of a visitor who makes no request for this long (5m)."`
 	Slow       time.Duration `group:"Visitors" default:"2s" placeholder:"D" help:"A response that takes this long to begin counts as slow, for the automatic pace (2s)."`
 	FailOpen   bool          `group:"Visitors" help:"Let new visitors in while Usher is unavailable. Default: they get a 503."`
@@ -154,7 +156,7 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) (err error) {
 	if site == nil {
 		t.Printf("usher: serving %s for forward auth\n", front.URL())
 	} else {
-		handler = siteGate.Wrap(newProxy(site, siteGate, log))
+		handler = siteGate.Wrap(newProxy(site, siteGate, c.HTTPSByProxy, log))
 		t.Printf("usher: serving %s in front of %s\n", front.URL(), site)
 	}
 	if embedded != nil {
@@ -171,6 +173,7 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) (err error) {
 var inFlags = strings.NewReplacer(
 	"gate: Config.Guard", "--guard", "gate: Config.Except", "--except", "gate: Config.Done", "--done", "gate: Config.LongPoll", "--long-poll",
 	"gate: Config.Idle", "--idle", "gate: Config.Slow", "--slow", "gate: Config.Secret", "--secret-file", "gate: Config.QueueURL", "--queue-url",
+	"gate: Config.Domains", "--domain",
 )
 
 // siteURL returns the address of the protected site, or nil with --forward-auth.
@@ -209,7 +212,7 @@ var loopback = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8"), netip.MustPa
 
 // gateConfig returns the gate's configuration, except for its waiting room.
 func (c *Cmd) gateConfig(log *slog.Logger) (config gate.Config, err error) {
-	config = gate.Config{Guard: c.Guard, Except: c.Except, Done: c.Done, LongPoll: c.LongPoll, Idle: c.Idle, Slow: c.Slow, FailOpen: c.FailOpen, Logger: log}
+	config = gate.Config{Guard: c.Guard, Except: c.Except, Done: c.Done, LongPoll: c.LongPoll, Domains: c.Domain, Idle: c.Idle, Slow: c.Slow, FailOpen: c.FailOpen, Logger: log}
 	config.TrustedProxies, err = c.Proxies()
 	if err != nil {
 		return config, err

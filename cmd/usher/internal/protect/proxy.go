@@ -1,6 +1,7 @@
 package protect
 
 import (
+	"crypto/tls"
 	"io"
 	"log/slog"
 	"net"
@@ -15,36 +16,42 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/protect/gate"
 )
 
-// This file is the reverse proxy of usher protect, which forwards the requests of admitted visitors to the protected site.
-
-// newProxy returns a reverse proxy that keeps the visitor's Host header, path and query.
-func newProxy(site *url.URL, g *gate.Gate, log *slog.Logger) *httputil.ReverseProxy {
-	return &httputil.ReverseProxy{
+// newProxy returns a reverse proxy that keeps the visitor's Host header, path and query. It opens no tunnel but a websocket, because the
+// gate would not see the requests inside.
+func newProxy(site *url.URL, g *gate.Gate, httpsByProxy bool, log *slog.Logger) http.Handler {
+	proxy := &httputil.ReverseProxy{
 		Rewrite: func(r *httputil.ProxyRequest) {
 			r.Out.URL.Scheme = site.Scheme
 			r.Out.URL.Host = site.Host
 			keepTarget(r.Out.URL, r.In.URL)
-			describeVisitor(r.Out.Header, r.In, g)
+			describeVisitor(r.Out.Header, r.In, g, httpsByProxy)
 			if r.Out.Body != nil && r.In.ProtoMajor == 1 {
 				r.Out.Body = &upload{ReadCloser: r.Out.Body}
 			}
 		},
 		ModifyResponse: letUploadContinue,
-		Transport:      newSiteTransport(),
+		Transport:      siteTransport{reads: newPool(readIdleTime), writes: newPool(writeIdleTime)},
 		BufferPool:     new(buffers),
 		ErrorLog:       slog.NewLogLogger(log.Handler(), slog.LevelDebug),
 		ErrorHandler: func(w http.ResponseWriter, r *http.Request, err error) {
-			w.Header().Set("Cache-Control", "no-store")
-			if hasInvalidUpgrade(r) { // a 502 would count against the site's health
-				http.Error(w, "The Upgrade header is invalid.", http.StatusBadRequest)
-				return
-			}
 			if r.Context().Err() == nil {
 				log.Error("usher: the site did not respond", "site", site.String(), "error", err)
 			}
+			w.Header().Set("Cache-Control", "no-store")
 			http.Error(w, "The site did not respond. Please try again.", http.StatusBadGateway)
 		},
 	}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodConnect {
+			http.Error(w, "This is not a forward proxy.", http.StatusNotImplemented)
+			return
+		}
+		if r.Method != http.MethodGet || !strings.EqualFold(r.Header.Get("Upgrade"), "websocket") {
+			delete(r.Header, "Upgrade") // a server may ignore it (RFC 9110, 7.8)
+		}
+		w.Header()["Content-Type"] = nil // or net/http would guess a type where the site sends none
+		proxy.ServeHTTP(w, r)
+	})
 }
 
 // keepTarget forwards a path and a query byte for byte. Otherwise net/http would escape a path with a character such as | again,
@@ -85,34 +92,29 @@ func letUploadContinue(response *http.Response) error {
 	return nil
 }
 
-// hasInvalidUpgrade reports whether a request names a protocol that [httputil.ReverseProxy] refuses without calling the site.
-func hasInvalidUpgrade(r *http.Request) bool {
-	return strings.ContainsFunc(r.Header.Get("Upgrade"), func(c rune) bool { return c < ' ' || c > '~' })
-}
+// A site may close an idle connection just as a request is sent on it (RFC 9112, 9.5). net/http then repeats a read, but cannot know
+// whether a write has taken effect. So writes have connections of their own, which are closed before any server's shortest timeout.
+const (
+	readIdleTime  = 10 * time.Second // longer would tie up the workers of servers such as Apache
+	writeIdleTime = 200 * time.Millisecond
+)
 
-// describeVisitor sets the headers from which the site learns who calls, in place of any that the visitor has sent.
-func describeVisitor(out http.Header, in *http.Request, g *gate.Gate) {
-	scheme := "http"
-	if in.TLS != nil || strings.HasPrefix(in.Header.Get("X-Forwarded-Proto"), "https") {
-		scheme = "https"
+type siteTransport struct{ reads, writes *http.Transport }
+
+func (t siteTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.Body == nil && (r.Method == http.MethodGet || r.Method == http.MethodHead) {
+		return t.reads.RoundTrip(r)
 	}
-	out.Set("X-Forwarded-For", g.VisitorAddress(in).String())
-	out.Set("X-Forwarded-Host", in.Host)
-	out.Set("X-Forwarded-Proto", scheme)
-	out.Del("X-Real-Ip")
-
-	// Some web frameworks take the path from these headers instead of the URL. A visitor could then request a path that the gate does
-	// not guard, and name a guarded path in the header.
-	out.Del("X-Original-Url")
-	out.Del("X-Rewrite-Url")
+	return t.writes.RoundTrip(r)
 }
 
-func newSiteTransport() *http.Transport {
+func newPool(idleTime time.Duration) *http.Transport {
 	return &http.Transport{
 		DialContext:           (&net.Dialer{Timeout: 10 * time.Second}).DialContext,
+		TLSClientConfig:       &tls.Config{ClientSessionCache: tls.NewLRUClientSessionCache(0)},
 		TLSHandshakeTimeout:   10 * time.Second,
 		ExpectContinueTimeout: time.Second,
-		IdleConnTimeout:       time.Minute,
+		IdleConnTimeout:       idleTime,
 		MaxIdleConnsPerHost:   1024,
 		DisableCompression:    true,
 	}

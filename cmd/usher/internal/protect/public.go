@@ -10,9 +10,6 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// usher protect can run its waiting room in a node inside its own process. This file exposes just enough of that node on the
-// protected site's address for visitors to load the queue page and wait. The console and the rest of the API stay private.
-
 // queuePath is where visitors reach the embedded node.
 const queuePath = gate.Prefix + "queue"
 
@@ -41,7 +38,8 @@ var privateFiles = []string{"console", "docs", "openapi.json", "asyncapi.json"}
 // are set by proxies. The node does not need them, because withQueue puts the visitor's address into RemoteAddr.
 var withheldHeaders = []string{"Cookie", "Forwarded", "Via", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-Ip"}
 
-// withQueue serves the queue page from the embedded node, and leaves all other paths to next.
+// withQueue serves the queue page from the embedded node, and leaves all other paths to next. The console and the rest of the API stay
+// private.
 func withQueue(next, node http.Handler, g *gate.Gate) http.Handler {
 	node = http.StripPrefix(queuePath, node)
 	asVisitor := func(w http.ResponseWriter, r *http.Request) {
@@ -67,6 +65,9 @@ func withQueue(next, node http.Handler, g *gate.Gate) http.Handler {
 		if !access.IsGuestToken(strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer ")) {
 			r.Header.Del("Authorization")
 		}
+		if r.URL.Path == queuePath+"/" {
+			w = ownFrames{w}
+		}
 		node.ServeHTTP(w, r)
 	}
 	public := http.NewServeMux()
@@ -83,4 +84,25 @@ func withQueue(next, node http.Handler, g *gate.Gate) http.Handler {
 			next.ServeHTTP(w, r)
 		}
 	})
+}
+
+// ownFrames lets the site show the queue page in a frame. Over plain HTTP, the gate cannot tell a frame from a whole page.
+type ownFrames struct{ http.ResponseWriter }
+
+func (f ownFrames) WriteHeader(status int) {
+	f.allow()
+	f.ResponseWriter.WriteHeader(status)
+}
+
+func (f ownFrames) Write(body []byte) (int, error) {
+	f.allow()
+	return f.ResponseWriter.Write(body)
+}
+
+// Unwrap is called by [http.ResponseController].
+func (f ownFrames) Unwrap() http.ResponseWriter { return f.ResponseWriter }
+
+func (f ownFrames) allow() {
+	const name = "Content-Security-Policy"
+	f.Header().Set(name, strings.Replace(f.Header().Get(name), "frame-ancestors 'none'", "frame-ancestors 'self'", 1))
 }

@@ -43,7 +43,7 @@ func (s *Site) ServeHandler(ctx context.Context, h http.Handler) error {
 		Handler:           h,
 		TLSConfig:         s.tls(),
 		ReadHeaderTimeout: 10 * time.Second,
-		IdleTimeout:       75 * time.Second,
+		IdleTimeout:       130 * time.Second, // a proxy must close first, or a POST can meet the close; Caddy waits 2 minutes
 		MaxHeaderBytes:    64 << 10,
 		ErrorLog:          slog.NewLogLogger(s.Log.Handler(), slog.LevelDebug),
 	}
