@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/commands"
 	"github.com/usherhq/usher/cmd/usher/internal/protect"
+	"github.com/usherhq/usher/cmd/usher/internal/protect/check"
 	"github.com/usherhq/usher/cmd/usher/internal/server"
 	"github.com/usherhq/usher/cmd/usher/internal/tools/bench"
 	"github.com/usherhq/usher/cmd/usher/internal/tools/crowd"
@@ -37,30 +38,31 @@ type eventReader interface {
 // rootCmd defines the command line. kong derives flags, USHER_… variables and help from it, so a new command is a file of its
 // own, and a line here or in the struct of its group.
 type rootCmd struct {
-	Serve    serveCmd             `cmd:"" help:"Run a node, which keeps its data on disk and serves the API, the web page, and the operations listener."`
-	Gateway  gatewayCmd           `cmd:"" help:"Run a gateway, which serves the crowd in front of the nodes and keeps no data."`
-	Protect  protect.Cmd          `cmd:"" help:"Put a waiting room in front of any website, as a reverse proxy or as forward auth."`
-	Config   configCmd            `cmd:"" help:"Check and print the configuration of a node or a gateway."`
-	Demo     demo.Cmd             `cmd:"" help:"Try Usher: sell out a stadium to a simulated crowd, kill one of three nodes, and audit the result."`
-	Chart    commands.ChartCmd    `cmd:"" help:"Seat maps."`
-	Event    commands.EventCmd    `cmd:"" help:"Events."`
-	Stock    commands.StockCmd    `cmd:"" help:"Counted stock: levels, deliveries and stocktakes."`
-	Packages commands.PackagesCmd `cmd:"" help:"Season tickets, and their renewals."`
-	Holds    commands.HoldsCmd    `cmd:"" help:"Holds: seats that are reserved but not yet paid."`
-	Bookings commands.BookingsCmd `cmd:"" help:"Bookings."`
-	Till     commands.TillCmd     `cmd:"" help:"Show and close the tills of a counter."`
-	Resale   commands.ResaleCmd   `cmd:"" help:"Resell the tickets of buyers who cannot come."`
-	Waitlist commands.WaitlistCmd `cmd:"" help:"Manage the waiting lists of sold-out events."`
-	Tickets  commands.TicketsCmd  `cmd:"" help:"Signed tickets, and lists of them for the doors."`
-	Checkin  commands.CheckinCmd  `cmd:"" help:"Check tickets in at the door."`
-	Report   commands.ReportCmd   `cmd:"" help:"Add up sales and attendance."`
-	Payments commands.PaymentsCmd `cmd:"" help:"Resolve payments that are stuck."`
-	Hooks    commands.HooksCmd    `cmd:"" help:"Manage the dead-lettered messages of the webhooks in --hook."`
-	Mail     commands.MailCmd     `cmd:"" help:"See what was mailed to buyers, and send it again."`
-	Venue    commands.VenueCmd    `cmd:"" help:"Manage what belongs to one venue."`
-	Feed     commands.FeedCmd     `cmd:"" help:"Print the change feed of all bookings, and optionally follow it."`
-	Erase    commands.EraseCmd    `cmd:"" help:"Erase the personal data of a holder, an e-mail address or an event, or show the progress of an erasure."`
-	Bench    struct {
+	Serve     serveCmd             `cmd:"" help:"Run a node, which keeps its data on disk and serves the API, the web page, and the operations listener."`
+	Gateway   gatewayCmd           `cmd:"" help:"Run a gateway, which serves the crowd in front of the nodes and keeps no data."`
+	Protect   protect.Cmd          `cmd:"" help:"Put a waiting room in front of any website, as a reverse proxy or as forward auth."`
+	CheckSite check.Cmd            `cmd:"" name:"protect check" help:"Test from outside whether a site is guarded, and say what to change."`
+	Config    configCmd            `cmd:"" help:"Check and print the configuration of a node or a gateway."`
+	Demo      demo.Cmd             `cmd:"" help:"Try Usher: sell out a stadium to a simulated crowd, kill one of three nodes, and audit the result."`
+	Chart     commands.ChartCmd    `cmd:"" help:"Seat maps."`
+	Event     commands.EventCmd    `cmd:"" help:"Events."`
+	Stock     commands.StockCmd    `cmd:"" help:"Counted stock: levels, deliveries and stocktakes."`
+	Packages  commands.PackagesCmd `cmd:"" help:"Season tickets, and their renewals."`
+	Holds     commands.HoldsCmd    `cmd:"" help:"Holds: seats that are reserved but not yet paid."`
+	Bookings  commands.BookingsCmd `cmd:"" help:"Bookings."`
+	Till      commands.TillCmd     `cmd:"" help:"Show and close the tills of a counter."`
+	Resale    commands.ResaleCmd   `cmd:"" help:"Resell the tickets of buyers who cannot come."`
+	Waitlist  commands.WaitlistCmd `cmd:"" help:"Manage the waiting lists of sold-out events."`
+	Tickets   commands.TicketsCmd  `cmd:"" help:"Signed tickets, and lists of them for the doors."`
+	Checkin   commands.CheckinCmd  `cmd:"" help:"Check tickets in at the door."`
+	Report    commands.ReportCmd   `cmd:"" help:"Add up sales and attendance."`
+	Payments  commands.PaymentsCmd `cmd:"" help:"Resolve payments that are stuck."`
+	Hooks     commands.HooksCmd    `cmd:"" help:"Manage the dead-lettered messages of the webhooks in --hook."`
+	Mail      commands.MailCmd     `cmd:"" help:"See what was mailed to buyers, and send it again."`
+	Venue     commands.VenueCmd    `cmd:"" help:"Manage what belongs to one venue."`
+	Feed      commands.FeedCmd     `cmd:"" help:"Print the change feed of all bookings, and optionally follow it."`
+	Erase     commands.EraseCmd    `cmd:"" help:"Erase the personal data of a holder, an e-mail address or an event, or show the progress of an erasure."`
+	Bench     struct {
 		Claims   bench.ClaimsCmd   `cmd:"" help:"Measure how many seat claims per second this machine handles."`
 		API      bench.APICmd      `cmd:"" name:"api" help:"Measure claims through the API: HTTP requests, batches, and calls over a websocket."`
 		Checkout bench.CheckoutCmd `cmd:"" help:"Measure checkouts in the engine, without the API, against an instant payment provider."`
@@ -129,7 +131,7 @@ func parse(args []string, t *cli.Term, config *cli.Config) (r runner, code int, 
 	}
 
 	// Parse. If the logs are to be JSON, even a usage error must be printed as JSON, so decide that before checking the error.
-	ctx, err := parser.Parse(args)
+	ctx, err := parser.Parse(cli.JoinCommand(parser.Model.Node, args))
 	t.LogsJSON = server.LogsJSON(args, config.InFile("log-format"))
 	if err != nil {
 		t.PrintError(usageError(parser, err))

@@ -64,7 +64,7 @@ func (c *Candidates) offer(typed, word, help string) {
 func Complete(app *kong.Node, before []string, typed string) Candidates {
 	// Replay the earlier words, to find the command and what it expects next.
 	at := completionPosition{command: app}
-	for _, word := range before {
+	for _, word := range JoinCommand(app, before) {
 		at.consume(word)
 	}
 
@@ -81,16 +81,37 @@ func Complete(app *kong.Node, before []string, typed string) Candidates {
 		at.offerFlags(&c, typed)
 	case len(at.command.Children) > 0:
 		for _, child := range at.command.Children {
-			if !child.Hidden && at.arguments == 0 {
+			if !child.Hidden && at.arguments == 0 && !strings.Contains(child.Name, " ") {
 				c.offer(typed, child.Name, child.Help)
 			}
 		}
 	case at.argument() != nil:
 		return valuesOf(at.argument(), typed)
 	default:
+		offerSecondWords(&c, app, before, typed)
 		at.offerFlags(&c, typed)
 	}
 	return c
+}
+
+// JoinCommand joins the first two arguments if they are the name of one command, such as "protect check". That cannot be a subcommand,
+// because kong runs only commands that have none.
+func JoinCommand(app *kong.Node, args []string) []string {
+	for _, command := range app.Children {
+		if len(args) >= 2 && command.Name == args[0]+" "+args[1] {
+			return append([]string{command.Name}, args[2:]...)
+		}
+	}
+	return args
+}
+
+// offerSecondWords completes the names of JoinCommand.
+func offerSecondWords(c *Candidates, app *kong.Node, before []string, typed string) {
+	for _, command := range app.Children {
+		if second, found := strings.CutPrefix(command.Name, strings.Join(before, " ")+" "); found {
+			c.offer(typed, second, command.Help)
+		}
+	}
 }
 
 // completionPosition is the state of the parser after some words of a command line.

@@ -61,7 +61,7 @@ type Cmd struct {
 
 // Help is shown above the flags.
 func (c *Cmd) Help() string {
-	return `usher protect --site http://127.0.0.1:3000 is enough for one machine. Visitors get in at once while the room has space, and otherwise wait at /.usher/queue/ on the site's own address.
+	return `usher protect --site http://127.0.0.1:3000 is enough for one machine. Visitors get in at once while the room has space, and otherwise wait at /.usher/queue/ on the site's own address. usher protect check tests the result.
 
 The embedded node keeps its settings, so a flag such as --max-active that is omitted at a later start changes nothing.`
 }

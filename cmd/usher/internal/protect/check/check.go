@@ -1,0 +1,152 @@
+// Package check is usher protect check, which tests a guarded site from outside. It compares what a new visitor gets with what the gate
+// says of itself. It never follows a redirect to the gate's entrance, so it takes no place.
+//
+//	check     the command, and its report; start reading here
+//	visitor   makes the requests
+//	findings  judges the responses, and says what to change
+package check
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
+	"github.com/usherhq/usher/cmd/usher/internal/client"
+)
+
+// Cmd is usher protect check.
+type Cmd struct {
+	URL   string   `arg:"" name:"url" help:"The site's public address, e.g. https://shop.example."`
+	Paths []string `arg:"" name:"path" optional:"" help:"Paths to request, with any query. Default: that of the URL, or else those of the gate's --guard."`
+	client.CAFlag
+}
+
+// Help is shown above the flags.
+func (c *Cmd) Help() string {
+	return `It requests each path as a new visitor would, but joins no queue. Run it outside the site's own network. It exits with 1 if there is something to fix.`
+}
+
+// finding is a line of the report. It is a problem if it has a fix.
+type finding struct {
+	subject, text, fix string
+}
+
+// Run prints the findings, and fails if there is a problem.
+func (c *Cmd) Run(ctx context.Context, t *cli.Term) error {
+	if err := c.Trust(); err != nil {
+		return err
+	}
+	origin, paths, err := c.targets()
+	if err != nil {
+		return err
+	}
+	findings, err := examine(ctx, &visitor{origin: origin}, paths)
+	if err != nil {
+		return err
+	}
+
+	width := 0
+	for _, f := range findings {
+		width = max(width, len(f.subject))
+	}
+	problems := 0
+	for _, f := range findings {
+		t.Line("%-*s  %s", width, f.subject, f.text)
+		if f.fix != "" {
+			t.Line("%-*s  Fix: %s", width, "", f.fix)
+			problems++
+		}
+	}
+	if problems > 0 {
+		return fmt.Errorf("%s to fix", cli.Counted(problems, "problem"))
+	}
+	return nil
+}
+
+// targets returns the site's origin, and the paths with their queries as they are sent.
+func (c *Cmd) targets() (origin *url.URL, paths []string, err error) {
+	text := strings.TrimSpace(c.URL)
+	if !strings.Contains(text, "://") {
+		text = "https://" + text
+	}
+	site, err := url.Parse(text)
+	if err != nil || site.Host == "" || site.Scheme != "http" && site.Scheme != "https" {
+		return nil, nil, fmt.Errorf("%q: want an address such as https://shop.example", client.WithoutUser(c.URL))
+	}
+	if site.RequestURI() != "/" {
+		paths = append(paths, site.RequestURI())
+	}
+	for _, path := range c.Paths {
+		u, err := site.Parse(strings.TrimSpace(path))
+		if err != nil || !strings.EqualFold(u.Host, site.Host) {
+			return nil, nil, fmt.Errorf("%q: want a path of %s, such as /buy", path, site.Host)
+		}
+		if !slices.Contains(paths, u.RequestURI()) {
+			paths = append(paths, u.RequestURI())
+		}
+	}
+	return &url.URL{Scheme: site.Scheme, User: site.User, Host: site.Host}, paths, nil
+}
+
+// examine makes all requests. It fails only if the site cannot be reached.
+func examine(ctx context.Context, v *visitor, paths []string) (findings []finding, err error) {
+	seen, err := v.findGate(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if seen.Diagnosis == nil {
+		findings = append(findings, judgeMissingGate(seen.response))
+	} else {
+		findings, err = examineGate(ctx, v, seen)
+		if err != nil {
+			return nil, err
+		}
+	}
+
+	if len(paths) == 0 {
+		paths = []string{"/"}
+		if seen.Diagnosis != nil {
+			paths = escaped(seen.Guard)
+		}
+	}
+	anyMeant := false
+	for _, path := range paths {
+		p, err := v.probe(ctx, path)
+		if err != nil {
+			return nil, err
+		}
+		findings = append(findings, judgePath(p, v.site()))
+		anyMeant = anyMeant || p.meantGuarded || p.isGuarded()
+	}
+	if !anyMeant && seen.Diagnosis != nil {
+		findings = append(findings, finding{"paths", "none of them is guarded", "Add them to --guard, or remove them from --except."})
+	}
+	return findings, nil
+}
+
+func examineGate(ctx context.Context, v *visitor, seen view) ([]finding, error) {
+	again, err := v.diagnose(ctx, "", "")
+	if err != nil {
+		return nil, err
+	}
+	forged, err := v.diagnose(ctx, "/forged", forgedAddress)
+	if err != nil {
+		return nil, err
+	}
+	queue, queueErr := v.get(ctx, seen.Queue, nil)
+	return []finding{
+		judgeGate(seen, again, v.site()), judgeOrigin("scheme", seen.Origin, v.site()), judgeAddress(seen, forged), judgeRoom(seen, queue, queueErr),
+	}, nil
+}
+
+// escaped returns the routes of a gate's configuration as a browser would send them.
+func escaped(routes []string) (targets []string) {
+	for _, route := range routes {
+		path, query, _ := strings.Cut(route, "?")
+		targets = append(targets, (&url.URL{Path: path, RawQuery: query}).RequestURI())
+	}
+	return targets
+}
