@@ -24,42 +24,49 @@ async function join(night, network) {
 }
 
 /** Returns a guest who has joined on a phone. @param {import('../harness/index.js').Scope} t @param {Night} night @param {Record<string, string>} network */
-async function joinOnPhone(t, night, network) {
+async function joinOnPhone(t, night, network, websocket = true) {
   const buyer = await ProbingBuyer.start(t, { ...phone(390, 720), extraHTTPHeaders: network });
-  await buyer.open(night);
+  if (!websocket) {
+    buyer.expected.push(/status of 426/);
+    await buyer.page.routeWebSocket(/live/, (socket) => socket.close());
+  }
+  await buyer.page.goto(`${venue.server.base}/?event=${night.id}`);
+  await (websocket ? buyer.mapIsReady() : buyer.queueIs('none'));
   await buyer.press('join');
   return buyer;
 }
 
-test('a guest waits for her network without a promise, holds nobody up, and then gets what she is promised', async (t) => {
-  const night = await venue.night(HOUSE, { ...GUESTS, limits: { per_holder: 6 }, waiting_room: { ...OPEN_ROOM, guarantee: true } });
-  const neighbours = [await join(night, CAMPUS), await join(night, CAMPUS)];
-  const holds = [];
-  for (const [i, { place, headers }] of neighbours.entries()) {
-    const claim = { event_id: night.id, seat_ids: upTo(6).map((n) => `A-${6 * i + n}`) };
-    holds.push(await venue.call('POST', '/v1/reservations', claim, { ...headers, 'Admission-Token': place.admission_token }));
-  }
+for (const websocket of [true, false]) {
+  test(`a guest waits for her network, holds nobody up, and then gets what she is promised (websocket: ${websocket})`, async (t) => {
+    const night = await venue.night(HOUSE, { ...GUESTS, limits: { per_holder: 6 }, waiting_room: { ...OPEN_ROOM, guarantee: true } });
+    const neighbours = [await join(night, CAMPUS), await join(night, CAMPUS)];
+    const holds = [];
+    for (const [i, { place, headers }] of neighbours.entries()) {
+      const claim = { event_id: night.id, seat_ids: upTo(6).map((n) => `A-${6 * i + n}`) };
+      holds.push(await venue.call('POST', '/v1/reservations', claim, { ...headers, 'Admission-Token': place.admission_token }));
+    }
 
-  // She has a position until her turn comes.
-  await night.call('PATCH', '/room', { state: 'paused' });
-  const cy = await joinOnPhone(t, night, CAMPUS);
-  await cy.reads('.position strong', '1');
-  const behind = await join(night, from('198.51.100.9'));
-  await night.call('PATCH', '/room', { state: 'open' });
-  await cy.sees(cy.page.locator('.deferred'), /your network/);
-  await cy.counts('.position', 0);
-  assert.doesNotMatch(await cy.page.locator('body').innerText(), /6 tickets are kept/);
-  await cy.inspect('network-turn-waits');
-  assert.equal((await venue.call('GET', `/v1/queue/${behind.place.ticket}`)).guaranteed, 6);
+    // She has a position until her turn comes.
+    await night.call('PATCH', '/room', { state: 'paused' });
+    const cy = await joinOnPhone(t, night, CAMPUS, websocket);
+    await cy.reads('.position strong', '1');
+    const behind = await join(night, from('198.51.100.9'));
+    await night.call('PATCH', '/room', { state: 'open' });
+    await cy.sees(cy.page.locator('.deferred'), /your network/);
+    await cy.counts('.position', 0);
+    assert.doesNotMatch(await cy.page.locator('body').innerText(), /6 tickets are kept/);
+    await cy.inspect('network-turn-waits');
+    assert.equal((await venue.call('GET', `/v1/queue/${behind.place.ticket}`)).guaranteed, 6);
 
-  await venue.call('DELETE', `/v1/reservations/${holds[0].hold_id}`);
-  await venue.call('DELETE', `/v1/queue/${neighbours[0].place.ticket}`);
-  await cy.queueIs('admitted');
-  await cy.sees(cy.page.locator('.guarantee'), /^6 tickets are kept for you/);
-  await cy.closeSheet();
-  await cy.hold(...upTo(6).map((n) => `A-${n}`));
-  await cy.inspect('network-turn-kept');
-});
+    await venue.call('DELETE', `/v1/reservations/${holds[0].hold_id}`);
+    await venue.call('DELETE', `/v1/queue/${neighbours[0].place.ticket}`);
+    await cy.queueIs('admitted');
+    await cy.sees(cy.page.locator('.guarantee'), /^6 tickets are kept for you/);
+    await cy.closeSheet();
+    await cy.hold(...upTo(6).map((n) => `A-${n}`));
+    await cy.inspect('network-turn-kept');
+  });
+}
 
 test('the last of 60 buyers gets in at once, although one address has filled half of the room', async (t) => {
   const night = await venue.night(HOUSE, { ...GUESTS, waiting_room: { max_active: 100, new_per_minute: 6000 } });
