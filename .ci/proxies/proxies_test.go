@@ -1,8 +1,11 @@
-// Package proxies runs the gate behind real nginx, Caddy and Traefik, with the configurations of docs/reference/gate.md. They listen on
-// loopback, and call no other host. `.ci/run proxies` installs them.
+// Package proxies runs the gate behind real nginx, Caddy and Traefik, with the configurations of docs/reference/gate.md inside realistic
+// ones. They listen on loopback, and call no other host. `.ci/run proxies` installs them.
 package proxies
 
 import (
+	"context"
+	"io"
+	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -18,24 +21,10 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(process.Main(m)) }
 
-func TestCaddy(t *testing.T) {
-	s := prepare(t, "Caddy", forwardAuth)
-	const options = "{\n\tadmin off\n\tauto_https off\n\tdefault_bind 127.0.0.1\n}\n"
-	file := s.save("Caddyfile", options+strings.Replace(s.documented[0], "shop.example", "http://"+s.address, 1))
-	s.check("caddy", "run", "--config", file)
-}
-
-func TestTraefik(t *testing.T) {
-	s := prepare(t, "Traefik", forwardAuth)
-	s.check("traefik", "--global.checkNewVersion=false", "--global.sendAnonymousUsage=false",
-		"--entryPoints.web.address="+s.address, "--providers.file.filename="+s.save("dynamic.yaml", s.documented[0]))
-}
-
 // setup is a site and a gate that wait for their proxy.
 type setup struct {
-	t                        *testing.T
+	t                        testing.TB
 	dir, address, site, gate string
-	documented               []string // the blocks of the proxy's configuration, with the test's ports
 }
 
 // These return the flags for a mode of the gate.
@@ -44,42 +33,123 @@ func reverseProxy(site string) []string {
 	return []string{"--site", site, "--trusted-proxy", "127.0.0.1"}
 }
 
-func prepare(t *testing.T, heading string, mode func(site string) []string) setup {
-	t.Parallel()
-	s := setup{t: t, dir: t.TempDir(), address: process.FreeAddress(t), site: gate.StartSite(t), gate: process.FreeAddress(t)}
-	gate.Protect(t, s.gate, slices.Concat(gate.Embedded(t, "--max-active", "1"), mode(s.site), gate.VisitFlags)...)
-	page, err := os.ReadFile(filepath.Join(process.Repository(t), "docs/reference/gate.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	ports := strings.NewReplacer("127.0.0.1:8000", s.gate, "127.0.0.1:3000", process.HostOf(s.site))
+func prepare(t testing.TB, mode func(site string) []string, flags ...string) setup {
+	return prepareFor(t, gate.StartSite(t), mode, flags...)
+}
+
+func prepareFor(t testing.TB, site string, mode func(site string) []string, flags ...string) setup {
+	s := setup{t: t, dir: t.TempDir(), address: process.FreeAddress(t), site: site, gate: process.FreeAddress(t)}
+	gate.Protect(t, s.gate, slices.Concat(gate.Embedded(t), mode(s.site), flags)...)
+	return s
+}
+
+// documented returns the blocks below a heading of the manual, with the test's ports.
+func (s setup) documented(heading string) (blocks []string) {
+	page, err := os.ReadFile(filepath.Join(process.Repository(s.t), "docs/reference/gate.md"))
+	check(s.t, err)
+	ports := strings.NewReplacer("127.0.0.1:8000", s.gate, "127.0.0.1:3000", process.HostOf(s.site), "10.0.0.0/8", balancer+"/32")
 	for _, block := range guides.Blocks(string(page)) {
 		if block.Heading == heading {
-			s.documented = append(s.documented, ports.Replace(block.Text))
+			blocks = append(blocks, ports.Replace(block.Text))
 		}
 	}
-	if s.documented == nil {
-		t.Fatal("the page has no configuration for", heading)
+	if blocks == nil {
+		s.t.Fatal("the page has no configuration for", heading)
 	}
-	return s
+	return blocks
+}
+
+// edited replaces each old text, which must occur, by the new one after it.
+func (s setup) edited(text string, oldAndNew ...string) string {
+	s.t.Helper()
+	for pair := range slices.Chunk(oldAndNew, 2) {
+		if !strings.Contains(text, pair[0]) {
+			s.t.Fatalf("the configuration no longer has %q", pair[0])
+		}
+		text = strings.ReplaceAll(text, pair[0], pair[1])
+	}
+	return text
 }
 
 func (s setup) save(name, text string) (path string) {
 	path = filepath.Join(s.dir, name)
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		s.t.Fatal(err)
-	}
+	check(s.t, os.WriteFile(path, []byte(text), 0o600))
 	return path
 }
 
-func (s setup) check(program string, args ...string) {
+// start starts a proxy, and returns its origin.
+func (s setup) start(program string, args ...string) string {
 	c := exec.Command(program, args...)
 	c.Dir = s.dir
 	c.Env = []string{"HOME=" + s.dir}
-	proxy := gate.Start(s.t, s.address, c)
-	process.Eventually(s.t, func() error { // Traefik listens before it has its routes
-		_, err := process.API{Base: proxy.URL}.Expect(http.StatusOK, process.Get("/robots.txt"), nil)
-		return err
-	})
-	gate.CheckVisits(s.t, proxy.URL)
+	return gate.Start(s.t, s.address, c).URL
+}
+
+// These are addresses of the test's own clients.
+const local, office, stranger, balancer = "127.0.0.1", "127.0.0.2", "127.0.0.3", "127.0.0.4"
+
+// request is sent without cookies, and follows no redirect.
+type request struct {
+	from, path string
+	headers    []string // "Name: value"
+	upload     int      // bytes; a POST unless it is 0
+}
+
+func (s setup) send(sent request) (response *http.Response, body string) {
+	s.t.Helper()
+	r, err := http.NewRequest("GET", "http://"+s.address+sent.path, strings.NewReader(strings.Repeat("x", sent.upload)))
+	check(s.t, err)
+	if sent.upload > 0 {
+		r.Method = "POST"
+	}
+	for _, header := range sent.headers {
+		name, value, _ := strings.Cut(header, ": ")
+		r.Header.Set(name, value)
+	}
+	dialer := &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(sent.from)}}
+	ctx, cancel := context.WithTimeout(s.t.Context(), process.RequestTimeout)
+	defer cancel()
+	response, err = (&http.Transport{DialContext: dialer.DialContext, DisableKeepAlives: true}).RoundTrip(r.WithContext(ctx))
+	check(s.t, err)
+	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
+	check(s.t, err)
+	return response, string(text)
+}
+
+// expect checks the status of a GET.
+func (s setup) expect(want int, from, path string, headers ...string) {
+	s.t.Helper()
+	if got, _ := s.send(request{from: from, path: path, headers: headers}); got.StatusCode != want {
+		s.t.Errorf("%s from %s with %q: %d, want %d", path, from, headers, got.StatusCode, want)
+	}
+}
+
+// expectProblem checks that usher protect check fails, and says why.
+func (s setup) expectProblem(t *testing.T, want string) {
+	t.Helper()
+	if report, passed := gate.Check(t, "http://"+s.address); passed || !strings.Contains(report, want) {
+		t.Errorf("want a problem with %q, got: %s", want, report)
+	}
+}
+
+// checkBehindBalancer checks that only the load balancer can name the scheme and the visitor, and that nobody can name the path.
+func (s setup) checkBehindBalancer() {
+	forwarded := []string{"X-Forwarded-Proto: https", "X-Forwarded-For: 198.51.100.3", "X-Forwarded-Uri: /about", "X-Forwarded-Method: OPTIONS"}
+	for from, want := range map[string]struct{ scheme, address string }{balancer: {"https", "198.51.100.3"}, stranger: {"http", stranger}} {
+		got, _ := s.send(request{from: from, path: "/buy", headers: forwarded})
+		if to := got.Header.Get("Location"); !strings.HasPrefix(to, want.scheme+"://"+s.address+"/.usher/enter") {
+			s.t.Errorf("from %s: %s to %q", from, got.Status, to)
+		}
+		if _, seen := s.send(request{from: from, path: "/.usher/check", headers: forwarded}); !strings.Contains(seen, `"address":"`+want.address+`"`) {
+			s.t.Errorf("from %s, the gate sees %s", from, seen)
+		}
+	}
+}
+
+func check(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }

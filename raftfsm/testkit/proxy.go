@@ -71,6 +71,13 @@ func (p *Proxy) Stall(prefix []byte) (resume func()) {
 // Addr returns the address at which the proxy accepts connections.
 func (p *Proxy) Addr() string { return p.ln.Addr().String() }
 
+// Accepted returns how many connections have reached the target since the last Cut.
+func (p *Proxy) Accepted() int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return len(p.conns) / 2
+}
+
 // carry connects an accepted connection to the target, and copies the responses back until either side ends.
 func (p *Proxy) carry(client net.Conn) {
 	defer client.Close()

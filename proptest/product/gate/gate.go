@@ -1,10 +1,11 @@
-// Package gate tests usher protect, the "gate" that puts a waiting room in front of any site, as a real process. This file starts the
-// gate and a small site, and has a browser that visits them. [CheckVisits] checks what must hold with every proxy,
-// and .ci/proxies runs it with nginx, Caddy and Traefik.
+// Package gate tests usher protect as a real process. [CheckAll] checks what must hold with every proxy, and .ci/proxies runs it with
+// nginx, Caddy and Traefik.
 package gate
 
 import (
 	"bufio"
+	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net"
@@ -12,6 +13,7 @@ import (
 	"net/http/cookiejar"
 	"net/http/httptest"
 	"os/exec"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -35,7 +37,9 @@ func Start(t testing.TB, address string, c *exec.Cmd) Server {
 	printed := new(testkit.Text)
 	c.Stdout = printed
 	c.Stderr = printed
-	process.Tie(c)
+	if c.SysProcAttr == nil {
+		process.Tie(c)
+	}
 	check(t, c.Start())
 	ended := make(chan error, 1)
 	go func() { ended <- c.Wait() }()
@@ -77,9 +81,11 @@ func Embedded(t testing.TB, more ...string) []string {
 func StartSite(t testing.TB) string {
 	site := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
-		case "/socket":
+		case "/buy/socket":
 			greet(w, r)
 		case "/stream":
+			w.Header().Set("Content-Type", "text/event-stream")
+			w.Header().Set("X-Accel-Buffering", "no")
 			fmt.Fprintln(w, "begun")
 			w.(http.Flusher).Flush()
 			<-r.Context().Done()
@@ -88,7 +94,12 @@ func StartSite(t testing.TB) string {
 		case "/broken":
 			w.WriteHeader(http.StatusInternalServerError)
 		case "/who":
-			fmt.Fprint(w, r.Host, " ", r.Header.Get("X-Forwarded-For"))
+			w.Header()["Content-Type"] = nil
+			r.Header.Set("Host", r.Host)
+			r.Header.Set("Peer", r.RemoteAddr)
+			_ = json.NewEncoder(w).Encode(r.Header) // the test notices a failure
+		case "/buy/www":
+			http.Redirect(w, r, "http://www."+r.Host+"/buy", http.StatusMovedPermanently)
 		default:
 			body, _ := io.ReadAll(r.Body) // the test notices a short one
 			fmt.Fprintf(w, "%s %s%s", r.Method, r.RequestURI, body)
@@ -131,6 +142,42 @@ func newBrowser(t testing.TB, origin string) *browser {
 	jar, err := cookiejar.New(nil)
 	check(t, err)
 	return &browser{&http.Client{Jar: jar, Timeout: process.RequestTimeout}, t, origin, http.Header{"Accept": {"text/html"}}}
+}
+
+// at makes the browser call the site by another name. Whatever the name, it connects only to the test's own address.
+func (b *browser) at(name string) *browser {
+	address := process.HostOf(b.origin)
+	_, port, err := net.SplitHostPort(address)
+	check(b.t, err)
+	b.origin = "http://" + net.JoinHostPort(name, port)
+	b.Transport = &http.Transport{DialContext: func(ctx context.Context, network, _ string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, network, address)
+	}}
+	return b
+}
+
+// with returns the same browser, with more headers. It takes their names and values.
+func (b *browser) with(headers ...string) *browser {
+	other := *b
+	other.header = b.header.Clone()
+	for pair := range slices.Chunk(headers, 2) {
+		other.header[pair[0]] = pair[1:]
+	}
+	return &other
+}
+
+// withoutCookies returns a browser that neither sends nor keeps any.
+func (b *browser) withoutCookies() *browser {
+	other := *b
+	other.Client = &http.Client{Transport: b.Transport, Timeout: b.Timeout}
+	return &other
+}
+
+// headersAtSite returns the headers that the site gets from the browser, with Host, and Peer for the address of the connection.
+func (b *browser) headersAtSite(method string) (seen http.Header) {
+	b.t.Helper()
+	check(b.t, json.Unmarshal([]byte(b.send(method, "/who", "").text), &seen))
+	return seen
 }
 
 type page struct {

@@ -3,7 +3,6 @@
 package gate
 
 import (
-	"bufio"
 	"context"
 	"encoding/json"
 	"errors"
@@ -18,17 +17,10 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/gorilla/websocket"
-
 	"github.com/usherhq/usher/proptest/process"
 )
 
-func TestMain(m *testing.M) {
-	if len(os.Args) > 1 && os.Args[1] == plainProxyCommand {
-		servePlainProxy(os.Args[2], os.Args[3], os.Args[4])
-	}
-	os.Exit(process.Main(m))
-}
+func TestMain(m *testing.M) { os.Exit(process.Main(m)) }
 
 const embeddedEvent = "/v1/events/site:2099-01-01"
 
@@ -56,44 +48,15 @@ func startEmbedded(t *testing.T, flags ...string) embedded {
 
 func TestReverseProxy(t *testing.T) {
 	t.Parallel()
-	CheckVisits(t, startEmbedded(t, append(VisitFlags, "--max-active", "1")...).URL)
+	CheckAll(t, func(t *testing.T, flags ...string) string { return startEmbedded(t, flags...).URL })
 }
 
-func TestProxyIsTransparent(t *testing.T) {
+func TestUnlistedProxyJoinsNobody(t *testing.T) {
 	t.Parallel()
-	g := startEmbedded(t)
-	ada := newBrowser(t, g.URL)
-	ada.reaches("//a%2Fb?c;d=%zz")
-	ada.header.Set("X-Forwarded-For", "203.0.113.7")
-	equal(t, "the visitor", ada.get("/who").text, process.HostOf(g.URL)+" 127.0.0.1")
-
-	// Behind a proxy that is not listed, nobody joins: neither through the gate nor on the queue page.
-	hidden := newBrowser(t, g.URL)
+	hidden := newBrowser(t, startEmbedded(t).URL)
 	hidden.header.Set("X-Forwarded-For", "203.0.113.7")
-	equal(t, "a hidden visitor", hidden.get("/buy").StatusCode, 503)
-	equal(t, "a hidden guest", hidden.send("POST", "/.usher/queue/v1/guests", `{"event_id":"site:2099-01-01"}`).StatusCode, 403)
-
-	stream, err := ada.Get(g.URL + "/stream")
-	check(t, err)
-	defer stream.Body.Close()
-	line, err := bufio.NewReader(stream.Body).ReadString('\n')
-	check(t, err)
-	equal(t, "the stream", line, "begun\n")
-
-	address := "ws://" + process.HostOf(g.URL) + "/socket"
-	_, refused, err := new(websocket.Dialer).Dial(address, nil)
-	equal(t, "a stranger's websocket", err, websocket.ErrBadHandshake)
-	equal(t, "its status", refused.StatusCode, 401)
-	socket, _, err := (&websocket.Dialer{Jar: ada.Jar}).Dial(address, nil)
-	check(t, err)
-	defer socket.Close()
-	check(t, socket.WriteJSON("Ada"))
-	check(t, socket.ReadJSON(&line))
-	equal(t, "the websocket", line, "hello Ada")
-
-	ada.header.Set("Connection", "upgrade")
-	ada.header.Set("Upgrade", "é")
-	equal(t, "an invalid protocol is ignored", ada.get("/who").StatusCode, 200)
+	equal(t, "through the gate", hidden.get("/buy").StatusCode, 503)
+	equal(t, "on the queue page", hidden.send("POST", "/.usher/queue/v1/guests", `{"event_id":"site:2099-01-01"}`).StatusCode, 403)
 }
 
 // TestProxyKeepsThePath has characters that Go would escape, and that some browsers send as they are.
@@ -301,7 +264,7 @@ func TestInvalidFlags(t *testing.T) {
 	for flag, value := range map[string]string{"--guard": "/buy/*", "--idle": "1ms", "--max-active": "0", "--session": "48h", "--logo": "missing.png"} {
 		refusesToStart(t, flag, Embedded(t, "--site", site, flag, value)...)
 	}
-	for flag, value := range map[string]string{"--except": "/", "--done": "/", "--idle": "0"} {
+	for flag, value := range map[string]string{"--domain": "https://shop.test", "--except": "/", "--done": "/", "--idle": "0"} {
 		refusesToStart(t, flag, Embedded(t, "--site", site, flag, value)...)
 	}
 	own := process.FreeAddress(t)

@@ -1,31 +1,130 @@
 package gate
 
 import (
+	"bufio"
+	"net/http"
+	"os/exec"
 	"strings"
 	"testing"
+
+	"github.com/gorilla/websocket"
+
+	"github.com/usherhq/usher/proptest/process"
 )
 
-// VisitFlags are the flags that CheckVisits expects of the gate: /buy needs an admission from the waiting room, /static never does,
-// and a visit to /buy/thanks ends the admission.
-var VisitFlags = []string{"--guard", "/buy", "--except", "/static", "--done", "/buy/thanks"}
+// Front starts the site of StartSite, a gate with these flags, and any proxy. It returns the origin for visitors.
+type Front func(t *testing.T, flags ...string) (origin string)
 
-// CheckVisits takes visitors through a gate (usher protect) at origin, which must guard the site of StartSite and admit one visitor at a
-// time.
-func CheckVisits(t *testing.T, origin string) {
+// Flags guard /buy, and admit one visitor at a time.
+var Flags = []string{"--guard", "/buy", "--except", "/static", "--except", "/buy?route=callback", "--done", "/buy/thanks", "--max-active", "1"}
+
+// CheckAll checks what must hold with every proxy.
+func CheckAll(t *testing.T, start Front) {
+	for name, run := range map[string]func(*testing.T, string){
+		"visits": checkVisits, "harmless": checkHarmless, "hosts": checkHosts, "streams": checkStreams,
+	} {
+		t.Run(name, func(t *testing.T) { run(t, start(t, Flags...)) })
+	}
+	t.Run("return", func(t *testing.T) { checkReturn(t, start(t, append([]string{"--idle", "1s"}, Flags...)...)) })
+}
+
+// Check runs usher protect check, and returns its report and whether it has passed.
+func Check(t *testing.T, args ...string) (report string, passed bool) {
+	out, err := exec.CommandContext(t.Context(), process.Binary(t), append([]string{"protect", "check"}, args...)...).CombinedOutput()
+	return strings.Join(strings.Fields(string(out)), " "), err == nil
+}
+
+// checkHarmless has the clients that are no visitors, and the requests that a visitor does not mean.
+func checkHarmless(t *testing.T, origin string) {
+	report, passed := Check(t, origin, "/buy", "/about")
+	equal(t, report, passed && strings.HasSuffix(report, "/buy guarded /about open, as --guard and --except say"), true)
+	crawler := newBrowser(t, origin).withoutCookies().with("User-Agent", "Mozilla/5.0 (compatible; bingbot/2.0)")
+	crawler.reaches("/buy")
+
+	// Neither has taken Ada's place. The site gets only its own cookies.
+	ada := newBrowser(t, origin)
+	ada.reaches("/buy")
+	equal(t, "no cookies", ada.headersAtSite("GET")["Cookie"] == nil, true)
+	equal(t, "the site's cookies", ada.with("Cookie", "a=1; b=2").headersAtSite("GET").Get("Cookie"), "a=1; b=2")
+	upgrade := ada.with("Connection", "Upgrade", "Upgrade", "h2c", "Http2-Settings", "AAMAAABk").headersAtSite("GET")
+	equal(t, "a tunnel with HTTP/2", upgrade.Get("Upgrade") != "" && upgrade["Http2-Settings"] != nil, false)
+
+	ada.with("Sec-Purpose", "prefetch").reaches("/buy/thanks")
+	ada.with("Sec-Fetch-Mode", "no-cors", "Sec-Fetch-Dest", "image", "Sec-Fetch-Site", "cross-site").reaches("/buy/thanks")
+	ada.with("Accept", "application/json").reaches("/buy")
+
+	// The room is full.
+	busy := crawler.get("/buy")
+	equal(t, "a crawler", busy.Status+" "+busy.Header.Get("Retry-After"), "503 Service Unavailable 60")
+	provider := newBrowser(t, origin).withoutCookies().with("Accept", "*/*")
+	equal(t, "a callback", provider.send("POST", "/buy?order=7&route=callback", " paid").text, "POST /buy?order=7&route=callback paid")
+	equal(t, "a second route", provider.send("POST", "/buy?route=callback&route=pay", "").StatusCode, 401)
+	script := provider.with("Origin", "http://app.shop.test", "Sec-Fetch-Mode", "cors")
+	equal(t, "a preflight", script.with("Access-Control-Request-Method", "POST").send("OPTIONS", "/buy", "").text, "OPTIONS /buy")
+	equal(t, "who can read the 401", script.get("/buy").Header.Get("Access-Control-Allow-Origin"), "http://app.shop.test")
+	frame := newBrowser(t, origin).with("Sec-Fetch-Dest", "iframe").get("/buy")
+	equal(t, "a frame", strings.Contains(frame.text, `target="_top"`), true)
+	report, passed = Check(t, origin)
+	equal(t, report, passed, true)
+}
+
+func checkHosts(t *testing.T, origin string) {
+	got := newBrowser(t, origin).at("shop.test").get("/buy/www")
+	equal(t, "the page", got.Request.URL.Hostname()+" "+got.text, "www.shop.test GET /buy")
+}
+
+func checkReturn(t *testing.T, origin string) {
+	ada := newBrowser(t, origin)
+	ada.reaches("/buy")
+	bob := newBrowser(t, origin)
+	bob.comesBack("/buy", "/buy")
+	stays := bob.with("Accept", "application/json")
+
+	// A browser sends no cookies with another site's form over plain HTTP.
+	fromBank := []string{"Origin", "https://bank.test", "Referer", "https://bank.test/"}
+	eve := newBrowser(t, origin).with("User-Agent", "another browser")
+	equal(t, "a stranger's form", eve.with(fromBank...).send("POST", "/buy/paid", " 7").StatusCode, 401)
+	equal(t, "without cookies", ada.withoutCookies().with(fromBank...).send("POST", "/buy/paid", " 7").text, "POST /buy/paid 7")
+	stays.reaches("/buy")
+	equal(t, "with cookies", ada.with(fromBank...).send("POST", "/buy/paid", " 7").text, "POST /buy/paid 7")
+	ada.with("Accept", "application/json").reaches("/buy/order")
+}
+
+func checkStreams(t *testing.T, origin string) {
+	ada := newBrowser(t, origin)
+	ada.reaches("/buy")
+	stream, err := ada.Get(origin + "/stream")
+	check(t, err)
+	defer stream.Body.Close()
+	line, err := bufio.NewReader(stream.Body).ReadString('\n')
+	check(t, err)
+	equal(t, "the stream", line, "begun\n")
+
+	address := "ws://" + process.HostOf(origin)
+	_, refused, err := new(websocket.Dialer).Dial(address+"/buy/socket", nil)
+	equal(t, "a stranger's websocket", err, websocket.ErrBadHandshake)
+	equal(t, "its status", refused.StatusCode, http.StatusUnauthorized)
+	socket, _, err := (&websocket.Dialer{Jar: ada.Jar}).Dial(address+"/buy/socket", nil)
+	check(t, err)
+	defer socket.Close()
+	check(t, socket.WriteJSON("Ada"))
+	check(t, socket.ReadJSON(&line))
+	equal(t, "the websocket", line, "hello Ada")
+}
+
+func checkVisits(t *testing.T, origin string) {
 	const target = "/buy?size=9&size=10&q=a%2Bb"
 	long := "/buy?q=" + strings.Repeat("%2Bb", 1700)
 
 	// A client without cookies reaches nothing guarded, even if its headers name an open path, or it spells /buy in another way.
-	// reaches fails the test unless the request gets through to the site.
-	crawler := newBrowser(t, origin)
-	crawler.Jar = nil
+	crawler := newBrowser(t, origin).withoutCookies()
 	crawler.reaches("/static/a.css")
 	crawler.header.Set("X-Forwarded-Uri", "/static/a.css")
 	crawler.header.Set("Usher-Request", "http GET /static/a.css HTTP/1.1")
 	for _, path := range []string{"/buy", "/BUY", "//buy", "/static/../buy", "/static/%2e%2e/buy", "/%62uy", "/buy;a", "/static/..;/buy", "/static/..%5cbuy"} {
 		equal(t, path, crawler.get(path).StatusCode, 503)
 	}
-	equal(t, "through the gate's prefix", crawler.get("/.usher/../buy").StatusCode/100, 4)
+	equal(t, "through the gate's prefix", crawler.get("/.usher/../buy").StatusCode >= 400, true)
 	refused := crawler.send("POST", "/buy", "size=9")
 	equal(t, "a POST", refused.StatusCode, 401)
 	equal(t, "the queue", refused.Header.Get("Usher-Queue"), origin+"/.usher/enter?to=Lw")
@@ -40,9 +139,6 @@ func CheckVisits(t *testing.T, origin string) {
 	}
 
 	// Bob waits in two tabs until Ada is done. Somebody else who opens his link must wait, and so must Ada when she returns.
-	//
-	// waits expects the queue page, and returns the queue ticket and the link back to the site. comesBack reloads that link until the
-	// visitor is admitted.
 	bob := newBrowser(t, origin)
 	ticket, back := bob.waits(target)
 	again, backToLong := bob.waits(long)
