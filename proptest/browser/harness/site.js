@@ -1,7 +1,10 @@
+import { execFileSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import { join } from 'node:path';
+import { newFolder } from './program.js';
 
 /** Serves HTTP on loopback, and returns the origin. @param {import('./index.js').Scope} t @param {import('node:http').RequestListener} respond */
 export async function startSite(t, respond) {
@@ -28,4 +31,12 @@ export async function freePort() {
     if (error.code === 'EADDRINUSE') return freePort();
     throw error;
   }
+}
+
+/** Writes a self-signed certificate for 127.0.0.1, and returns its files. */
+export function newCertificate(folder = newFolder()) {
+  const [cert, key] = [join(folder, 'fullchain.pem'), join(folder, 'privkey.pem')];
+  const request = 'req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=test -addext subjectAltName=IP:127.0.0.1';
+  execFileSync('openssl', [...request.split(' '), '-out', cert, '-keyout', key], { stdio: 'pipe' });
+  return { cert, key };
 }

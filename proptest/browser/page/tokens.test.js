@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { buyerToken } from '../../../transport/web/backend/token.js';
-import { DESKTOP, startSite } from '../harness/index.js';
+import { DESKTOP, newCertificate, startSite } from '../harness/index.js';
 import { ProbingBuyer, visitShop } from './support/buyer.js';
-import { newCertificate, Venue } from './support/venue.js';
+import { Venue } from './support/venue.js';
 
 const venue = await Venue.start({ after }, { keys: true });
 const key = await venue.server.createKey('shop', { venues: ['venue'] });

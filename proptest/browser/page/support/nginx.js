@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePort, newFolder, Program, REPOSITORY } from '../../harness/index.js';
-import { newCertificate } from './venue.js';
+import { freePort, newCertificate, newFolder, Program, REPOSITORY } from '../../harness/index.js';
 
 /** Stands in for a distribution's main file. Paths are relative to the test's directory. */
 const MAIN = `daemon off; master_process off; pid pid; error_log stderr notice;

@@ -1,8 +1,7 @@
 // A server, and what the tests put on sale there.
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { newFolder, REPOSITORY, Server, startSite, until } from '../../harness/index.js';
+import { REPOSITORY, Server, startSite, until } from '../../harness/index.js';
 
 /** @typedef {{chart: string|object, prices?: object}} House  a chart as CSV or JSON, and its usual prices */
 
@@ -121,12 +120,4 @@ function serveShop(response, usher) {
   const policy = `default-src 'self'; script-src ${usher}; img-src 'self' ${usher}; connect-src ${usher} ${usher.replace('http', 'ws')}; require-trusted-types-for 'script'`;
   response.writeHead(200, { 'Content-Type': 'text/html; charset=utf-8', 'Content-Security-Policy': policy });
   response.end(`<!doctype html><html lang="en"><title>Shop</title><script type="module" src="${usher}/elements.js"></script><main></main>`);
-}
-
-/** Writes a self-signed certificate for 127.0.0.1, and returns its files. */
-export function newCertificate(folder = newFolder()) {
-  const [cert, key] = [join(folder, 'fullchain.pem'), join(folder, 'privkey.pem')];
-  const request = 'req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=test -addext subjectAltName=IP:127.0.0.1';
-  execFileSync('openssl', [...request.split(' '), '-out', cert, '-keyout', key], { stdio: 'pipe' });
-  return { cert, key };
 }
