@@ -54,6 +54,14 @@ console() {
 	PATH=$PATH:$WORK/conda/bin MOUNTED_PROGRAM=$WORK/mounted browser_suite $CONSOLE_APP/test
 }
 
+# sites uses DokuWiki behind the gate: as a reverse proxy, and with nginx, Caddy and Traefik.
+sites() {
+	have openssl || apt_install openssl
+	need_proxies
+	need_dokuwiki
+	DEBIAN_ROOT=$WORK/debian browser_suite proptest/browser/sites
+}
+
 # browser_benchmarks prints how fast the page and the console are. The console's figures are medians of CONSOLE_RUNS runs (default 1).
 browser_benchmarks() {
 	need_browser

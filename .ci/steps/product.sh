@@ -59,9 +59,8 @@ recipes() {
 # proxies runs the gate behind nginx, Caddy and Traefik. See .ci/proxies.
 proxies() {
 	need_usher
-	have nginx || unpack nginx
-	have caddy && have traefik || conda_install caddy=2 traefik=3
-	PATH=$PATH:$WORK/conda/bin USHER_PROPTEST_BINARY=$WORK/usher go_test "$RAN" ./.ci/proxies
+	need_proxies
+	USHER_PROPTEST_BINARY=$WORK/usher go_test "$RAN" ./.ci/proxies
 }
 
 # The checks below are modules of their own, so that programs that embed the engine do not depend on their libraries.

@@ -7,7 +7,7 @@
 MODELS="^$MODULE/proptest/(model/|internal/|mutants |engine/features |engine/highdemand TestStripe)"
 
 # The tests of the tier packaging. All others belong to the tier all.
-PACKAGING="^$MODULE/(\.ci/(recipes|proxies|platforms|release)|deploylint|crossvet|deploy/package/licenses|cmd/compare)[/ ]"
+PACKAGING="^$MODULE/(\.ci/(recipes|platforms|release)|deploylint|crossvet|deploy/package/licenses|cmd/compare)[/ ]"
 
 # Packages without goroutines. They cannot race, and are the slowest with the detector. TestNoGoroutines checks that they have none.
 SEQUENTIAL="^$MODULE/(shard|waitroom|engine/chart|internal/jsonread|transport/(charts|bookinglist))(/| |\$)"

@@ -81,6 +81,24 @@ need_postgres() {
 	have initdb || PATH=$PATH:$(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -n 1)
 }
 
+# need_proxies puts nginx, Caddy and Traefik on the PATH.
+need_proxies() {
+	PATH=$PATH:$WORK/conda/bin
+	have nginx || unpack nginx
+	have caddy && have traefik || conda_install caddy=2 traefik=3
+}
+
+# need_dokuwiki unpacks DokuWiki and PHP-FPM into $WORK/debian. Installing them would start PHP-FPM, Apache and a timer.
+need_dokuwiki() {
+	local php package system=(libapparmor1 libargon2-1 libsodium23 libxml2 tzdata)
+	dpkg-query --status "${system[@]}" >/dev/null 2>&1 || apt_install "${system[@]}"
+	unpack php-fpm # it only names the package of Debian's version
+	php=$(dpkg-deb --field "$WORK"/debian/php-fpm_*.deb Depends | grep -oP 'php[\d.]+(?=-fpm)')
+	for package in "$php"-{fpm,common,opcache,xml} dokuwiki php-{geshi,phpseclib} libphp-simplepie libjs-jquery{,-cookie,-ui}; do
+		unpack "$package"
+	done
+}
+
 npm_ci() {
 	have npm || apt_install npm
 	npm ci --prefix "$1" --loglevel=error --no-audit --no-fund >/dev/null

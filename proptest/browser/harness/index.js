@@ -1,5 +1,5 @@
-// The harness of all browser tests: those of Usher's page (../page), of shops (../shop), and of the console
-// (transport/console/app/test). .ci/steps/browser.sh runs them. To run one file, after `npm ci` in proptest/browser:
+// The harness of all browser tests: those of Usher's page (../page), of shops (../shop), of sites behind the gate (../sites), and of
+// the console (transport/console/app/test). .ci/steps/browser.sh runs them. To run one file, after `npm ci` in proptest/browser:
 //
 //   USHER_PROGRAM=/path/to/usher node proptest/browser/page/purchase.test.js
 //
