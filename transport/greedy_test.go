@@ -57,6 +57,7 @@ var harmlessCalls = map[string]string{
 	"POST /v1/events/{event_id}/channel":               "it only reads",
 	"POST /v1/events/{event_id}/packages/{name}/seats": "it only reads",
 	"DELETE /v1/reservations/{hold_id}/payment":        "it ends a payment, and the hold still counts",
+	"POST /v1/events/{event_id}/queue/takeover":        "a place ends for each that it gives, and both count for the same network",
 	"DELETE /v1/queue/{ticket}/request":                "it asks for less",
 	"DELETE /v1/bookings/{booking_id}/resale":          "it takes back seats that are booked",
 	"POST /v1/webhooks/{method}":                       "it needs a provider's signature",

@@ -218,6 +218,7 @@ var rights = []right{
 	{call: "GET /v1/feed", ask: func(w *rightsWorld) asked { return asked{path: "/v1/feed?limit=5", shows: w.sold} }, want: "401 401   403 403 403   200 200 200 200   200- 200- 200-"},
 
 	{call: "POST /v1/events/{event_id}/queue", ask: (*rightsWorld).join, want: "401 401   201 403 404   403 201 201 201   403 404 404"},
+	{call: "POST /v1/events/{event_id}/queue/takeover", ask: (*rightsWorld).takeover, want: "401 401   200 403 404   403 200 200 200   403 404 404"},
 	// Who has a queue ticket may use it, as with one of paper.
 	{call: "GET /v1/queue/{ticket}", ask: (*rightsWorld).queueTicket, want: "401 401   200 200 404   403 200 200 200   403 404 404"},
 	{call: "DELETE /v1/queue/{ticket}", ask: (*rightsWorld).queueTicket, want: "401 401   204 204 404   403 204 204 204   403 404 404"},

@@ -69,7 +69,7 @@ var retriedWrites = []retriedWrite{
 // retriedElsewhere are the writes with an idempotency key whose request names no seat, price or setting of an event, so that none of
 // the changes concerns them.
 var retriedElsewhere = []string{
-	"rotateGuestSecret", "putChart", "deleteChart", "deleteEvent", "release", "leaveWaitlist", "joinQueue", "leaveQueue", "verifyAdmission", "setRoom",
+	"rotateGuestSecret", "putChart", "deleteChart", "deleteEvent", "release", "leaveWaitlist", "joinQueue", "takeOverPlaces", "leaveQueue", "verifyAdmission", "setRoom",
 	"invite", "withdrawInvitation", "createVenueWebhook", "rotateVenueWebhookSecret", "recordDispute", "erase", "saveDraft", "deleteDraft",
 	"refundKept", "correctTender", "resendMail", "addStaff", "setRequest", "withdrawRequest", "acceptHold", "startRenewals", "removeNetwork",
 	"reportHealth", "assign",

@@ -197,7 +197,7 @@ func (r *Room) checkSlot(n uint32) error {
 	state := t.current()
 	slot := t.slot
 	hasSlot := slot != noSlot
-	if at := r.slotInLane(t); at != noSlot && !l.agreesOnSlot(at, n, state) {
+	if at := r.slotInLane(t); at != noSlot && !l.agreesOnSlot(at, n, state) && !r.isSucceeded(n, l, at) {
 		return fmt.Errorf("it is in state %d, but its lane disagrees about place %d", state, slot)
 	}
 	lobbyIsOver := hasSlot || r.phase == Opened

@@ -39,6 +39,7 @@
 //	deferred.go            the guests of one network get only a share of the tickets
 //	guarantee.go           an admission promises places
 //	parked.go              a guest's turn waits until the network may hold those places
+//	takeover.go            an anonymous guest goes on as another holder
 //	visit.go               a shop with its own inventory binds an admission to one browser
 //	party.go               the room's rules also bind the waiting lists of its events
 //	change.go              a room is added during a sale; settings.go changes a running one

@@ -121,7 +121,7 @@ func (r *Room) restoreTicket(f *frame.Reader, n uint32) {
 	// The lane's counts depend on the ticket's state.
 	slot := r.slotInLane(t)
 	if slot != noSlot {
-		if l.ticket(slot) != 0 {
+		if earlier := l.ticket(slot); earlier != 0 && r.ticket(earlier).current() != GaveUp { // else this ticket is its successor
 			f.Fail("tickets %d and %d of room %s have one place", l.ticket(slot), n, r.id)
 			return
 		}

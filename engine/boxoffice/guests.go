@@ -88,23 +88,10 @@ func (e *instance) confirmedGuest(ctx context.Context, venue string, r *guest.Re
 	return guests.ConfirmedHolder(secret, venue, mailbox), address, nil
 }
 
-// errRefreshToken rejects a refresh token. A node that is behind may lack the newest secret, so guests.Verify catches up with the
-// leader before it returns this error. Verify would not catch up for an access.ErrUnauthenticated, so returningGuest wraps the error in
-// access.ErrUnauthenticated only after Verify has returned.
-var errRefreshToken = errors.New("the refresh_token is invalid, has expired, or is for another venue")
-
 // returningGuest verifies a refresh token, and returns its holder and its address, if it has one.
-func (e *instance) returningGuest(ctx context.Context, venue, text string) (holder, address string, _ error) {
-	refreshToken, address, wellFormed := guests.CutAddress(text)
-	_, err := guests.Verify(ctx, e.Replicas, errRefreshToken, func(s *directory.GuestSecret) (ok bool) {
-		holder, ok = guests.RefreshedHolder(s, e.Wall(), venue, refreshToken)
-		if !ok || !wellFormed {
-			return false
-		}
-		// The address is not signed, but it must be the one from which the holder id is derived.
-		return address == "" || holder == guests.ConfirmedHolder(s, venue, mail.Mailbox(address))
-	})
-	if err == errRefreshToken {
+func (e *instance) returningGuest(ctx context.Context, venue, text string) (holder, address string, err error) {
+	holder, address, err = guests.Returning(ctx, e.Replicas, e.Wall(), venue, text)
+	if errors.Is(err, guests.ErrRefreshToken) {
 		err = fmt.Errorf("%w: %w", access.ErrUnauthenticated, err)
 	}
 	return holder, address, err

@@ -247,6 +247,7 @@ func everyCommand() []Envelope {
 			Items:    []inventory.Item{{Event: 1, Seats: []uint32{3}}, {Event: 200, Seats: []uint32{3}}, {Event: 2, Seats: []uint32{4}}},
 			Settings: []uint32{1, 300, 1}, TTL: 1000, Holder: []byte("b"), Override: true,
 		}},
+		{Cmd: &group.TakeOver{Event: 1, From: "a", To: "b", Confirmed: true, Email: "b@example.org"}},
 	}
 }
 

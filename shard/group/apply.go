@@ -87,6 +87,9 @@ func (g *Group) dispatch(now int64, e *Envelope, out *Result) (known bool) {
 	case *Accept: // a buyer takes the seats that a waiting room has held for them
 		out.Reset(now)
 		out.Err = g.accept(now, cmd, &out.Result)
+	case *TakeOver: // an anonymous guest goes on in a waiting room as another holder
+		out.Reset(now)
+		out.Err = g.takeOver(now, cmd, &out.Result)
 	case *IndexHolders: // one step of building an index that waiting rooms need
 		out.Reset(now)
 		out.More = g.indexHolders(cmd.Room, holdersInStep)

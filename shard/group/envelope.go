@@ -44,7 +44,7 @@ type Result struct {
 func Applies(c opcode.Command) bool {
 	switch c.(type) {
 	case shard.Command, waitroom.Command, boxoffice.Command, *apikey.Revoke, *apikey.RevokeExpiring, *audit.Trim,
-		*Accept, *IndexHolders, *Erase, *Filler:
+		*Accept, *TakeOver, *IndexHolders, *Erase, *Filler:
 		return true
 	}
 	return false

@@ -66,6 +66,48 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Place'}
       x-errors: [check_required, guest_checkout_off, confirmation_required, unknown_event, no_waiting_room, not_on_sale, room_closed, room_full, invitation_required, invitation_invalid, invitation_used, channel_key_refused, too_many_lines, claim_size, tickets_missing, companion_needs_accessible]
+  /v1/events/{event_id}/queue/takeover:
+    post:
+      operationId: takeOverPlaces
+      tags: [Waiting room]
+      x-right: buy
+      summary: Take over a guest's places
+      description: |
+        For an anonymous [guest](/docs/api/guests) who has confirmed an address, or has signed in at your shop. The new holder gets the
+        guest's positions, admissions and invitations in all lines of the room, with new tickets and the same deadlines. The guest's
+        tickets end as `left`. A holder who has a place in the same line keeps the better one. A deferred place joins anew.
+
+        A guest who holds or has booked seats with this turn or invitation keeps everything, and the call gets `admission_in_use`. So
+        does one who has begun a turn in a standalone room. During the draw, the call gets `overloaded`. It counts against the rate
+        limit of joins. Until all nodes have cluster version 19, it takes over nothing. The buyers' page and the components make it by themselves.
+      parameters:
+      - {$ref: '#/components/parameters/RoomEventID'}
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [refresh_token]
+              additionalProperties: false
+              properties:
+                refresh_token: {type: string, description: That of the anonymous guest.}
+                holder_id: {type: string, description: The new holder. A buyer's token names it.}
+            example: {holder_id: ada, refresh_token: …}
+      responses:
+        '200':
+          description: The new holder's places that have not ended, one for each line
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [items]
+                properties:
+                  items:
+                    type: array
+                    items: {$ref: '#/components/schemas/Place'}
+      x-errors: [unknown_event, no_waiting_room, guest_checkout_off, admission_in_use]
   /v1/queue/{ticket}:
     get:
       operationId: queue
@@ -633,12 +675,12 @@ components:
         ahead: {type: integer, format: int64, description: 'The number of people ahead: `position` minus 1.'}
         eta_seconds:
           type: object
-          description: 'The estimated wait. Absent while `paused` or `nothing_left`, and for a deferred guest, when no estimate is possible.'
+          description: 'The estimated wait. Absent [until the speed of the line is known](/docs/reference/waiting-room#the-estimated-wait), while `paused` or `nothing_left`, and for a deferred guest.'
           required: [low, high]
           properties:
             low: {type: integer, format: int64}
             high: {type: integer, format: int64}
-        rate_per_minute: {type: integer, format: int64, description: The number of admissions per minute.}
+        rate_per_minute: {type: integer, format: int64, description: 'The number of admissions per minute, or 0 while it is unknown.'}
         entrant: {type: string, description: 'A keyed hash of the holder, as shown in the [list of entrants](/docs/api/waiting-room#list-the-entrants-of-the-draw).'}
         drawn_place: {type: integer, format: int64, description: 'The initial position within the tier, by draw or by arrival. It does not change when others leave. Absent while a guest is deferred.'}
         opens_at: {type: string, format: date-time, description: 'When the line opens: at the event''s `onsale_at`, or at the start of the channel''s presale.'}
@@ -903,7 +945,7 @@ components:
         message: {type: string, description: 'The message to everybody who waits, as plain text.'}
         in_lobby: {type: integer, format: int64, description: 'The number of people who wait for the draw.'}
         waiting: {type: integer, format: int64, description: 'The number of people in line.'}
-        rate_per_minute: {type: integer, format: int64, description: 'Admissions per minute.'}
+        rate_per_minute: {type: integer, format: int64, description: 'Admissions per minute, or 0 while they are unknown.'}
         held_by_guarantee: {type: boolean, description: 'The free places are kept for the buyers inside. A place in line then has the `reason` `guarantee`.'}
         draw_id: {type: string, description: 'Names the [chunks with the drawn places](/docs/reference/waiting-room#drawn-places). Absent until the draw is complete.'}
         first_use_seconds: {type: integer, format: int64, description: 'How long an admitted buyer has to start the session.'}
@@ -921,7 +963,7 @@ components:
       description: How fast the line moves.
       required: [per_second, free, free_per_second, share, give_up]
       properties:
-        per_second: {type: number, format: double, description: 'Admissions per second.'}
+        per_second: {type: number, format: double, description: 'Admissions per second. With 0 they are unknown, and so is the wait.'}
         free: {type: integer, format: int64, description: 'How many buyers are admitted first, at `free_per_second`.'}
         free_per_second: {type: number, format: double, description: 'Admissions per second until `max_active` is reached.'}
         share: {type: number, format: double, description: 'The fraction of the line for whom something is left.'}

@@ -31,6 +31,7 @@ const QueuePermission = access.Buy
 func (a *API) queueRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", JoinPath, QueuePermission, joinInScope, readJoin, a.join, joinReply),
+		dispatch.Define("POST", JoinPath+"/takeover", access.Buy, takeoverInScope, readTakeover, a.takeOver, dispatch.Items),
 		dispatch.Define("GET", PositionPath, QueuePermission, scope.None, readTicket, a.position, positionReply), // checkPosition checks the scope
 		dispatch.Define("DELETE", PositionPath, access.Buy, scope.QueueTicket, readLeave, dispatch.WithoutResult(a.Engine.LeaveQueue), dispatch.NoContent),
 		dispatch.Define("PUT", PositionPath+"/request", access.Buy, scope.QueueTicket, readNewRequest, a.setRequest, positionReply),
@@ -170,6 +171,23 @@ func joinReply(p ticketPosition) Response {
 		r.Status = http.StatusOK
 	}
 	return r
+}
+
+func readTakeover(c *Request) engine.TakeoverRequest {
+	c.IdempotencyKey() // checked, but not used: a retry finds nothing more to take over
+	return engine.TakeoverRequest{EventID: c.Path("event_id"), HolderID: c.Claimant(), RefreshToken: c.Body().Text("refresh_token")}
+}
+
+func takeoverInScope(c *Request, r engine.TakeoverRequest) error {
+	return cmp.Or(scope.CheckEvents(c.Caller.Identity, r.EventID), scope.CheckHolder(c.Caller.Identity, r.HolderID))
+}
+
+// takeOver gives a holder an anonymous guest's places. It counts against the rate limit of joins. The guest has passed their bot check.
+func (a *API) takeOver(ctx context.Context, r engine.TakeoverRequest) ([]engine.Place, error) {
+	if err := a.Limiter.Join(engine.CallerFrom(ctx)); err != nil {
+		return nil, err
+	}
+	return a.Engine.Rooms().TakeOver(ctx, r)
 }
 
 type ticketRequest struct {

@@ -75,7 +75,7 @@ var excuses = map[string]string{
 		deleteVenueLogo setVenueQuota venueOrigins setVenueOrigins`,
 	"changes a whole event, series or shop, or loads it from a file, which later rounds cannot repeat": `moveToChart cancelEvent changeSeries blockInSeries
 		addSeriesVouchers withdrawSeriesVouchers importBookings importBookingFile startRenewals renewals erase erasure removeNetwork`,
-	"needs a waiting room that draws and admits, as in usher bench queue and onsale": "draw drawChunk entrants verifyAdmission reportHealth setRequest withdrawRequest acceptHold",
+	"needs a waiting room that draws and admits, as in usher bench queue and onsale": "draw drawChunk entrants verifyAdmission reportHealth setRequest withdrawRequest acceptHold takeOverPlaces",
 	"needs a sold-out event with a waiting list, which the shop lacks":               "joinWaitlist waitlist waitlistEntries waitlistEntry leaveWaitlist changeWaitlistEntry giveBack takeBack",
 	"needs a channel, which the shop lacks":                                          "channelAccess packageChannelSeats",
 	"needs money in a till, kept or disputed, which the shop lacks":                  "closeTill tillClosings correctTender refundKept recordDispute",
