@@ -77,8 +77,8 @@ func TestGuaranteeSellsOut(t *testing.T) {
 	s.queue(holders(96)...)
 	s.advance(10 * time.Second)
 	s.wantInside(map[string]int{"ada": 4, "bob": 4})
-	if p := s.positionOf("cy"); p.Reason != engine.ReasonGuarantee || p.NothingLeft || p.ETA == nil || p.ETA.Low < 60 || p.ETA.High > 600 {
-		t.Errorf("the next in line must wait for a session to end: %+v, %+v", p, p.ETA)
+	if p := s.positionOf("cy"); p.Reason != engine.ReasonGuarantee || p.NothingLeft || p.ETA != nil {
+		t.Errorf("the next in line must wait for a session to end, and none has shown how long that takes: %+v, %+v", p, p.ETA)
 	}
 	if got := roomOf(t, s.Engine, s.id).LimitedBy; got != "guarantee" {
 		t.Errorf("the room is limited by %q", got)

@@ -28,7 +28,7 @@ func TestJoin(t *testing.T) {
 		bob, cyd := join(t, e, ids[0], "bob"), join(t, e, ids[0], "cyd")
 		wantPosition(t, bob, engine.QueueWaiting, 1)
 		wantPosition(t, cyd, engine.QueueWaiting, 2)
-		if again := join(t, e, ids[0], "bob"); again.New || again.Ticket != bob.Ticket || bob.ETA == nil || bob.AdmissionToken != "" {
+		if again := join(t, e, ids[0], "bob"); again.New || again.Ticket != bob.Ticket || bob.ETA != nil || bob.AdmissionToken != "" {
 			t.Errorf("bob is %+v, and then %+v", bob, again)
 		}
 
@@ -203,7 +203,7 @@ func TestJoinMany(t *testing.T) {
 		}
 		seen[p.Ticket] = true
 	}
-	if p := join(t, e, ids[0], "holder-20"); p.Ticket != first[20].Ticket || p.Tier != "gold" || p.InLobby != 10_000 || p.ETA == nil {
+	if p := join(t, e, ids[0], "holder-20"); p.Ticket != first[20].Ticket || p.Tier != "gold" || p.InLobby != 10_000 {
 		t.Errorf("%+v", p)
 	}
 	inLine, err := e.JoinMany(ctx, ids[1], []engine.JoinRequest{{HolderID: "a"}, {HolderID: "b", EventID: ids[1]}})

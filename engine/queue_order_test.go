@@ -36,8 +36,11 @@ func TestDraw(t *testing.T) {
 			}
 			p := joinWith(t, e, r)
 			wantPosition(t, p, engine.QueueLobby, 0)
-			if p.InLobby != i+1 || p.Phase != "before" || p.OpensAt == nil || p.Drawn != 0 || p.ETA == nil || p.ETA.Low < 3500 || p.ETA.Low > 3600 {
+			if p.InLobby != i+1 || p.Phase != "before" || p.OpensAt == nil || p.Drawn != 0 || (p.ETA != nil) != (i < room.MaxActive) {
 				t.Fatalf("in the lobby: %+v, %+v", p, p.ETA)
+			}
+			if p.ETA != nil && (p.ETA.Low < 3500 || p.ETA.Low > 3600) { // all who are in the lobby get in at the opening
+				t.Fatalf("the wait in the lobby: %+v", p.ETA)
 			}
 			tickets = append(tickets, p.Ticket)
 		}

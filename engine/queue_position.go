@@ -64,7 +64,7 @@ type Place struct {
 	Position      *int  `json:"position,omitempty"`
 	Ahead         *int  `json:"ahead,omitempty"`
 	ETA           *Span `json:"eta_seconds,omitempty"` // expected wait; nil if unknown
-	RatePerMinute int   `json:"rate_per_minute"`       // how many holders are admitted in a minute
+	RatePerMinute int   `json:"rate_per_minute"`       // how many holders are admitted in a minute; 0 if unknown
 
 	Entrant string `json:"entrant"`               // hex of the holder's hash, as in the list of the draw
 	Drawn   int    `json:"drawn_place,omitempty"` // original position in its tier, by draw or by arrival; it does not change when others leave
@@ -178,7 +178,7 @@ func (e *instance) setRequest(ctx context.Context, position *Place, room *queue.
 func (e *instance) commonPosition(ctx context.Context, room *queue.Room, view *queue.TicketView) (position Place, err error) {
 	info := &view.Room
 	position = Place{
-		RatePerMinute: queue.PerMinute(info), Phase: queue.PhaseNames[info.Phase], OpensAt: localtime.Optional(info.Config.OpensAt),
+		RatePerMinute: queue.KnownPerMinute(info), Phase: queue.PhaseNames[info.Phase], OpensAt: localtime.Optional(info.Config.OpensAt),
 		ServerTime: unixMilli(view.Now), Channel: room.Channel, LineID: room.LineID,
 	}
 	if queue.IsPaused(info) {

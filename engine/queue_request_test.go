@@ -343,7 +343,7 @@ func TestABallotsWinnerChangesSeats(t *testing.T) {
 	buyer := engine.WithCaller(t.Context(), engine.BuyerCaller("ann"))
 	must(h.e.ChangeHold(buyer, engine.HoldChange{HoldID: ann.HoldID, SeatIDs: &[]string{"A-1"}, AdmissionToken: ann.AdmissionToken}))(t)
 	h.clock.Advance(10 * time.Second)
-	if ben := h.ask("ben", nil); ben.ETA.Low < 3600 {
+	if ben := h.ask("ben", nil); ben.ETA != nil {
 		t.Errorf("behind an admission of a day, ben is told to wait %+v seconds", ben.ETA)
 	}
 }

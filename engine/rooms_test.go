@@ -288,7 +288,7 @@ func TestLineInside(t *testing.T) {
 	for r := range line.Replicas() {
 		eventually(t, "two are inside", func() bool {
 			drawn, inside, _, told, _, _ := look(r)
-			return drawn && inside == 2 && told == people-2
+			return drawn && inside == 2 && told == 0 // nobody has left yet
 		})
 		if _, _, started, _, _, until := look(r); started != 0 || until < opened.Add(298*time.Second).UnixMilli() || until > clock.Wall().Add(301*time.Second).UnixMilli() {
 			t.Errorf("replica %d: %d sessions, until %d", r, started, until)

@@ -41,6 +41,30 @@ func TestProgressNeedsAWaitingRoom(t *testing.T) {
 	h.get("/v1/events/nowhere:2030-01-01/room/progress").fails(404, "unknown_event")
 }
 
+func TestWaitIsShownOnceBuyersHaveLeft(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newServer(t, withFaults)
+		event := h.event("2030-06-01", `,"waiting_room":{"max_active":2,"new_per_minute":6000}`)
+		var tickets []string
+		for i := range 10 {
+			tickets = append(tickets, must(h.engine.Join(t.Context(), engine.JoinRequest{EventID: event, HolderID: fmt.Sprint("buyer", i)})).Ticket)
+		}
+		progress := "/v1/events/" + event + "/room/progress"
+		last := "/v1/queue/" + tickets[9]
+		time.Sleep(10 * time.Second)
+		h.get(progress).fields(fields{"pace.per_second": 0, "rate_per_minute": 0})
+		h.get(last).field("rate_per_minute", 0).lacks("eta_seconds")
+
+		for _, ticket := range tickets[:6] {
+			time.Sleep(9 * time.Second)
+			h.delete("/v1/queue/" + ticket).is(204)
+		}
+		time.Sleep(time.Second)
+		h.get(progress).fields(fields{"pace.steady": true, "rate_per_minute": 6})
+		h.get(last).fields(fields{"eta_seconds.low": 18, "eta_seconds.high": 27})
+	})
+}
+
 func TestProgressOfASeriesWithTiers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newServer(t, withFaults)
@@ -60,7 +84,7 @@ func TestProgressOfASeriesWithTiers(t *testing.T) {
 		join("ann", "", first)
 		join("bob", "", second)
 		join("eve", "gold", first)
-		after(35 * time.Second).fields(fields{"lanes.1.base": 2, "lanes.1.served": 1, "pace.steady": true})
+		after(35 * time.Second).fields(fields{"lanes.1.base": 2, "lanes.1.served": 1})
 
 		// The document does not name an unpublished night, but bob must still find out that he is admitted for it.
 		h.patch("/v1/events/"+second, `{"unpublished":true}`).is(200)

@@ -27,7 +27,7 @@ type Document struct {
 	Message       string     `json:"message,omitempty"` // from the operator, to everybody who waits
 	InLobby       int        `json:"in_lobby"`          // how many holders wait for the draw
 	Waiting       int        `json:"waiting"`           // how many wait in line
-	RatePerMinute int        `json:"rate_per_minute"`   // how many are admitted in a minute
+	RatePerMinute int        `json:"rate_per_minute"`   // how many are admitted in a minute; 0 if unknown
 
 	HeldByGuarantee bool `json:"held_by_guarantee,omitempty"` // the free places are kept for the buyers inside
 

@@ -16,7 +16,7 @@ type Span struct {
 
 // Pace says how fast a line moves.
 type Pace struct {
-	PerSecond     float64 `json:"per_second"` // admissions
+	PerSecond     float64 `json:"per_second"` // admissions; 0 if unknown
 	Free          int     `json:"free"`       // how many are admitted first, at FreePerSecond, until the shop is full
 	FreePerSecond float64 `json:"free_per_second"`
 	Share         float64 `json:"share"`            // of those who wait, the part for whom something is left; the others are skipped
@@ -25,7 +25,7 @@ type Pace struct {
 }
 
 // ETA returns the expected wait of a ticket that still waits, from ServerTime on. It returns nil while nobody is admitted for
-// the ticket's events.
+// the ticket's events, and while the pace is unknown.
 func (d *Document) ETA(t Ticket) *Span {
 	if night, _ := d.Night(t); d.Paused || night.NothingLeft {
 		return nil

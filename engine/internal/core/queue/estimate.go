@@ -8,9 +8,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file estimates how long a buyer will wait in a waiting room. It works out how fast the line moves: from the admissions of
-// the last minute if they predict the next minute, and otherwise from the room's settings. Package progress turns that speed into a
-// range of times.
+// A buyer is told a wait only if the line's speed is known: from the admissions of the last minute, or from the room's pace while the
+// shop has space for all who wait. Nobody knows in advance how long buyers stay, and a guess can be ten times too long. Staff have to
+// plan a sale before it opens, so they get such a guess from the settings. Package progress turns a speed into a range of times.
 //
 // The shop is the set of admitted buyers, of whom there are at most MaxActive. Buyers who come before the opening wait in the
 // lobby, until a draw gives them positions. A standalone room guards a website, and sells no seats.
@@ -21,16 +21,19 @@ const (
 	minMeasured = 5 * time.Second
 	steadyAfter = 60 * time.Second
 
-	// typicalVisit is how long the visitors of a standalone room are assumed to stay until its rate is measured. The configured length of
-	// a session would be too long a guess, because the site ends a session as soon as its visitor is done or idle.
+	// minAdmitted is the fewest admissions in a minute that make a rate. A single one can be the only one in an hour.
+	minAdmitted = 3
+
+	// typicalVisit is how long the guess for staff lets the visitors of a standalone room stay. The configured length of a session would
+	// be too long, because the site ends a session as soon as its visitor is done or idle.
 	typicalVisit = 10 * time.Minute
 )
 
 // Span is a range for a time from now, in whole seconds; Low <= High.
 type Span = progress.Span
 
-// Estimate returns how long a queue ticket will wait. It returns nil for a ticket that does not wait, and while nobody is admitted.
-// In the lobby the range covers all positions that the draw may give.
+// Estimate returns how long a queue ticket will wait. It returns nil for a ticket that does not wait, while nobody is admitted,
+// and while the line's speed is unknown. In the lobby the range covers all positions that the draw may give.
 func Estimate(view *TicketView) *Span {
 	ticket := &view.Ticket
 	info := &view.Room
@@ -44,16 +47,15 @@ func Estimate(view *TicketView) *Span {
 	}
 	switch ticket.State {
 	case waitroom.Waiting:
-		in.Position = int(ticket.Position)
-		return in.eta()
+		return in.knownPace().Wait(int(ticket.Position), in.Base)
 	case waitroom.InLobby:
-		return in.pace().LobbyWait(int(info.InLobby), in.Base)
+		return in.knownPace().LobbyWait(int(info.InLobby), in.Base)
 	}
 	return nil
 }
 
-// LongestWait returns how long the last person in the line or the lobby will wait once admission has begun. It returns nil if
-// nobody waits, and while nobody is admitted.
+// LongestWait returns how long the last person in the line or the lobby will wait once admission has begun, for staff. It returns
+// nil if nobody waits, and while nobody is admitted.
 func LongestWait(info *waitroom.RoomInfo) *Span {
 	in := inputOf(info)
 	in.Position = int(info.InLobby + info.Waiting)
@@ -81,7 +83,8 @@ type estimateInput struct {
 	PerMin   float64 // the room's pace: planned admissions a minute
 	Free     int     // how many more buyers the shop can take
 	Turnover float64 // sessions a minute that end while the shop is full
-	InBursts bool    // admissions are so uneven that the last minute does not predict the next
+	AllFit   bool    // the shop has space for all who wait, so they come in at the pace
+	InBursts bool    // the last minute's admissions do not predict those of the next
 }
 
 // inputOf returns the input for a room, without Position and Base.
@@ -94,21 +97,43 @@ func inputOf(info *waitroom.RoomInfo) estimateInput {
 		GaveUp:   int(info.GaveUpNear),
 		Measured: time.Duration(info.WindowMS) * time.Millisecond,
 		PerMin:   float64(info.Pace),
-		Turnover: turnover(&info.Config),
-		InBursts: isBallot(&info.Config),
 		Free:     max(int(info.Config.MaxActive)-int(info.Admitted)-int(info.InShop), 0),
 	}
-	if info.Config.Guarantee && int64(info.Covered) < int64(in.Free) {
-		in.followGuarantee(info)
+
+	// A room with a guarantee admits a buyer only if enough places are free for everybody in the shop. info.Covered is how many more
+	// buyers the free places suffice for, and so replaces MaxActive as the limit.
+	shop := info.Config
+	if shop.Guarantee && int64(info.Covered) < int64(in.Free) {
+		shop.MaxActive = info.Admitted + info.InShop + info.Covered
+		in.Free = int(info.Covered)
 	}
-	if info.Config.Standalone {
-		// Admissions show how fast the line moves only if they replace visitors who have left. Otherwise they show how fast visitors
-		// have arrived.
-		hasSpaceForAll := in.Free > in.Waiting
-		isFilling := info.Over < uint64(info.AdmittedMinute) // fewer tickets have ever ended than were admitted in the last minute
-		in.InBursts = in.InBursts || hasSpaceForAll || isFilling
-	}
+	in.Turnover = turnover(&shop)
+	in.AllFit = in.Free > 0 && in.Free >= int(info.InLobby+info.Waiting)
+	in.InBursts = in.AllFit || isBallot(&shop) || !hasTurnedOver(info) || in.isBelowLimits(&shop)
 	return in
+}
+
+// hasTurnedOver reports whether enough buyers have left the shop for its admissions to show how fast they leave. While it fills,
+// admissions are too fast. After that they are too slow, because the first to leave are the quickest few.
+func hasTurnedOver(info *waitroom.RoomInfo) bool {
+	inside := int64(info.Admitted + info.InShop)
+	left := int64(info.AdmittedMinute) - inside
+	if info.WindowMS >= steadyAfter.Milliseconds() { // until then, info.Over may be mostly those who have left the lobby
+		left = int64(info.Over) - int64(info.GaveUpMinute)
+	}
+	return info.AdmittedMinute >= minAdmitted && 2*left >= inside
+}
+
+// isBelowLimits reports whether the last minute had less than half of the admissions that a line gets in the long run. They then show how
+// fast buyers arrived before a rush, or that the buyers of a rush are all still inside.
+func (in *estimateInput) isBelowLimits(shop *waitroom.Config) bool {
+	least := in.PerMin
+	isFull := 10*in.Free <= int(shop.MaxActive)
+	if isFull {
+		longestStay := max(shop.FirstUse+shop.Session, 1)
+		least = min(least, float64(shop.MaxActive)*60_000/float64(longestStay))
+	}
+	return 2*float64(in.Admitted) < least*in.Measured.Minutes()
 }
 
 // rate returns the admissions a second, and whether that rate was measured.
@@ -119,18 +144,17 @@ func (in *estimateInput) rate() (perSecond float64, measured bool) {
 	return min(in.PerMin, in.Turnover) / 60, false
 }
 
-// followGuarantee adjusts the input for a room with a guarantee, which admits a buyer only if enough places are free for everybody
-// in the shop. info.Covered is how many more buyers the free places suffice for, and so replaces MaxActive as the limit.
-func (in *estimateInput) followGuarantee(info *waitroom.RoomInfo) {
-	shop := info.Config
-	shop.MaxActive = info.Admitted + info.InShop + info.Covered
-	in.Free = int(info.Covered)
-	in.Turnover = turnover(&shop)
-
-	// While the shop is still filling, admissions are fast, and say nothing about how fast buyers will leave. So the measured rate is
-	// used only if it covers a whole minute, and more buyers were admitted in that minute than are inside now.
-	isFilling := in.Admitted <= int(info.Admitted+info.InShop)
-	in.InBursts = in.InBursts || in.Measured < steadyAfter || isFilling
+// knownPace returns how fast the line moves, with a PerSecond of 0 if that would be a guess.
+func (in *estimateInput) knownPace() progress.Pace {
+	p := in.pace()
+	_, measured := in.rate()
+	switch {
+	case in.AllFit:
+		p.PerSecond = p.FreePerSecond
+	case !measured:
+		p.PerSecond = 0
+	}
+	return p
 }
 
 // pace returns how fast the line moves. If the rate was not measured, it uses the settings: the shop fills at the room's pace, and
@@ -170,7 +194,19 @@ func turnover(c *waitroom.Config) float64 {
 	return float64(c.MaxActive) * 60_000 / float64(stay)
 }
 
-// PerMinute returns the room's pace as shown to buyers: the measured one, or else the one from the settings.
+// KnownPerMinute returns the admissions a minute that buyers are told of, or 0 if they are unknown.
+func KnownPerMinute(info *waitroom.RoomInfo) int {
+	in := inputOf(info)
+	if in.AllFit {
+		return int(info.Pace)
+	}
+	if _, measured := in.rate(); !measured {
+		return 0
+	}
+	return PerMinute(info)
+}
+
+// PerMinute returns the room's pace for staff: the measured one, or else the one from the settings.
 // A standalone room without a measured rate shows its planned pace while it has space, and otherwise the rate at which visitors are
 // expected to leave, if that is lower.
 func PerMinute(info *waitroom.RoomInfo) int {
@@ -182,8 +218,7 @@ func PerMinute(info *waitroom.RoomInfo) int {
 	case in.Free > 0:
 		return int(info.Pace)
 	default:
-		// The rate may round to 0, which the page does not show. Rounding up to 1 would promise a faster line than the estimated wait in
-		// a small room.
+		// Rounding up to 1 would promise a faster line than the estimated wait in a small room.
 		return int(math.Round(rate * 60))
 	}
 }

@@ -79,7 +79,7 @@ func TestETAOfTicket(t *testing.T) {
 	s := TicketView{
 		Ticket: waitroom.TicketInfo{State: waitroom.Waiting, Position: 601, Possible: true},
 		Room: waitroom.RoomInfo{
-			Waiting: 1000, Possible: 1000, AdmittedMinute: 600, WindowMS: 60_000, Pace: 600, Phase: waitroom.Opened,
+			Waiting: 1000, Possible: 1000, AdmittedMinute: 600, WindowMS: 60_000, Pace: 600, Phase: waitroom.Opened, InShop: 1000, Over: 600,
 			Config: waitroom.Config{MaxActive: 1000, Session: 60_000, OpensAt: 90_000},
 		},
 		Now: 60_000,
@@ -111,6 +111,8 @@ func TestETAOfTicket(t *testing.T) {
 	lobby.Room.InLobby = 601
 	lobby.Room.AdmittedMinute = 0
 	lobby.Room.WindowMS = 0
+	lobby.Room.InShop = 0
+	lobby.Room.Waiting = 0
 	if got := Estimate(&lobby); got == nil || *got != (Span{Low: 30, High: 136}) {
 		t.Errorf("lobby: %v, want 30 s until it opens and up to 90 s more", got)
 	}
@@ -138,6 +140,43 @@ func TestETAOfStandaloneRoom(t *testing.T) {
 		wait := LongestWait(&info)
 		if perMinute != c.perMinute || c.waiting > 0 && *wait != c.wait {
 			t.Errorf("%s: %d a minute and a wait of %v, want %d and %v", name, perMinute, wait, c.perMinute, c.wait)
+		}
+	}
+}
+
+// Each room has 1,000 places and sessions of ten minutes, and the ticket is the last of 30,000.
+func TestNoWaitIsShownUntilItIsMeasured(t *testing.T) {
+	for name, c := range map[string]struct {
+		window                 time.Duration
+		inside, admitted, over uint32
+		perMinute              int // 0: unknown
+	}{
+		"just opened":                       {window: time.Second, inside: 100, admitted: 100},
+		"just filled":                       {window: 10 * time.Second, inside: 1000, admitted: 1000},
+		"the first have left":               {window: 20 * time.Second, inside: 1000, admitted: 1020, over: 20},
+		"many have left the lobby":          {window: 20 * time.Second, inside: 1000, admitted: 1020, over: 5000},
+		"few have left after a minute":      {window: time.Minute, inside: 1000, admitted: 80, over: 80},
+		"a rush after a quiet hour":         {window: time.Minute, inside: 200, admitted: 100, over: 5000},
+		"the rush is still inside":          {window: time.Minute, inside: 1000, admitted: 5, over: 5000},
+		"half of the places have changed":   {window: 15 * time.Second, inside: 1000, admitted: 1500, over: 500, perMinute: 6000},
+		"buyers come and go":                {window: time.Minute, inside: 1000, admitted: 300, over: 5000, perMinute: 300},
+		"the pace keeps the shop half full": {window: time.Minute, inside: 500, admitted: 5900, over: 50_000, perMinute: 5900},
+	} {
+		for _, standalone := range []bool{false, true} {
+			view := TicketView{
+				Ticket: waitroom.TicketInfo{State: waitroom.Waiting, Position: 30_000, Possible: true},
+				Room: waitroom.RoomInfo{
+					Config: waitroom.Config{Standalone: standalone, MaxActive: 1000, Session: 600_000, FirstUse: 120_000},
+					Phase:  waitroom.Opened, Pace: 6000, WindowMS: c.window.Milliseconds(), Waiting: 30_000, Possible: 30_000,
+					InShop: c.inside, AdmittedMinute: c.admitted, Over: uint64(c.over),
+				},
+			}
+			doc := newDocument(&view.Room, 0)
+			wait := Estimate(&view)
+			isKnown := c.perMinute > 0
+			if (wait != nil) != isKnown || (doc.Pace.Wait(30_000, 0) != nil) != isKnown || doc.RatePerMinute != c.perMinute {
+				t.Errorf("%s, standalone %v: a wait of %v at %d a minute, want %d a minute", name, standalone, wait, doc.RatePerMinute, c.perMinute)
+			}
 		}
 	}
 }

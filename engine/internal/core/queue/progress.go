@@ -163,16 +163,15 @@ func hasNight(set uint64, night int) bool { return set>>night&1 == 1 }
 func newDocument(info *waitroom.RoomInfo, now int64) *progress.Document {
 	estimate := inputOf(info)
 	firstUse := int(info.Config.FirstUse / 1000) // the seconds that a buyer has to begin using an admission
-	rate := PerMinute(info)
 	doc := &progress.Document{
 		Epoch: hex.EncodeToString(info.Epoch[:]), Version: info.Version, ServerTime: time.UnixMilli(now).UTC(),
 		Phase: PhaseNames[info.Phase], OpensAt: localtime.Optional(info.Config.OpensAt),
-		InLobby: int(info.InLobby), Waiting: int(info.Waiting), RatePerMinute: rate, Pace: estimate.pace(), Nights: []progress.Night{},
+		InLobby: int(info.InLobby), Waiting: int(info.Waiting), RatePerMinute: KnownPerMinute(info), Pace: estimate.knownPace(), Nights: []progress.Night{},
 		Message:         info.Message,
 		FirstUseSeconds: firstUse,
 		PollSeconds:     max(min(firstUse/4, maxPollSeconds), 1),
 		SpreadSeconds:   max(min(int(info.InLobby+info.Waiting)/positionsPerSecond, firstUse/2), 1),
-		Near:            max(min(int(info.Pace), estimate.Free+rate), minNear),
+		Near:            max(min(int(info.Pace), estimate.Free+PerMinute(info)), minNear),
 	}
 	doc.HeldByGuarantee = info.HeldByGuarantee
 	if IsPaused(info) {

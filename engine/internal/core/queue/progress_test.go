@@ -154,6 +154,9 @@ func TestProgressVectors(t *testing.T) {
 // vector returns the document, and one case for each kind of ticket, each on a line.
 func (s *sale) vector(name string) []byte {
 	d := s.document()
+	if d.Phase != "drawing" { // nobody has left this shop, so its pace is unknown, but the vectors need waits too
+		d.Pace = new(inputOf(new(s.Info(s.now)))).pace()
+	}
 	seen := map[string]bool{}
 	var cases [][]byte
 	for n := uint32(1); n <= s.joined; n++ {

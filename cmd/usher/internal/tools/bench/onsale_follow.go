@@ -43,16 +43,22 @@ func (s *onsale) runDue(now int64) error {
 			}
 			eta := v.ETA(person.ticket)
 			if step.what == toAskETA {
-				person.estimatedAt = int32(now)
-				if eta != nil {
-					// The estimate is the middle of the range, converted from seconds to milliseconds.
-					person.estimate = int32(int64(eta.Low+eta.High) * second / 2)
-				}
+				s.noteEstimate(step.who, person, eta, now)
 			} else {
 				s.stayOrLeave(step.who, person, eta, now)
 			}
 		}
 	})
+}
+
+// noteEstimate keeps the first estimate that a person is shown: the middle of the range. Without one, the person asks again in a minute.
+func (s *onsale) noteEstimate(who uint32, person *fan, eta *serving.Wait, now int64) {
+	if eta == nil {
+		s.schedule.add(now+minute, who, toAskETA)
+		return
+	}
+	person.estimatedAt = int32(now)
+	person.estimate = int32(int64(eta.Low+eta.High) * second / 2)
 }
 
 // act carries out a step that needs no estimate of the wait.
