@@ -81,6 +81,7 @@ var errorKinds = []errcode.Entry{
 	permanent(ErrEventExists, 409, "event_exists", "The event already exists"),
 	permanent(ErrEventDeleted, 409, "event_deleted", "The event has been deleted since"),
 	permanent(ErrEventInUse, 409, "event_in_use", "The event cannot be deleted"),
+	permanent(ErrRoomInUse, 409, "room_in_use", "A site depends on the waiting room"),
 	permanent(ErrChartInUse, 409, "chart_in_use", "An event is on the chart"),
 	permanent(ErrChartReplaced, 409, "chart_replaced", "The chart has another version"),
 	permanent(draft.ErrUnknown, 404, "unknown_draft", "No such draft"),

@@ -205,12 +205,15 @@ type EventCancellation struct {
 // cancelled and refunded. That continues in the background and survives a crash; Event.Refunds shows the progress. A
 // booking of several nights of its series loses only this one, and any other multi-event booking is cancelled as a whole.
 // Cancelling again is not an error, and keeps the original reason. Errors:
-// *InvalidError, ErrUnknownEvent, and consensus errors.
+// *InvalidError, ErrUnknownEvent, ErrRoomInUse, and consensus errors.
 func (eng *Engine) CancelEvent(ctx context.Context, r EventCancellation) (Event, error) {
 	e := instanceOf(eng)
 	r.Reason = strings.TrimSpace(r.Reason)
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), input.CheckReason(r.Reason, boxoffice.MaxReason))
 	if err != nil {
+		return Event{}, err
+	}
+	if err := e.checkSiteIsEmpty(ctx, ref); err != nil {
 		return Event{}, err
 	}
 
@@ -259,11 +262,17 @@ type EventDeletion struct {
 // memory, its share of the quota and its id. The feed gets an event.deleted. An interrupted deletion is completed in the background.
 //
 // The error is ErrEventInUse if the event has bookings, even cancelled ones; if a payment for it is in progress or has ended in the
-// last 24 hours; or if it has a hold that includes other events. Other errors: ErrUnknownEvent, *InvalidError, consensus errors.
+// last 24 hours; or if it has a hold that includes other events. Other errors: ErrRoomInUse, ErrUnknownEvent, *InvalidError,
+// consensus errors.
 func (eng *Engine) DeleteEvent(ctx context.Context, r EventDeletion) error {
 	e := instanceOf(eng)
 	if err := e.checkReady(ctx, input.Required("event_id", r.EventID != ""), input.CheckOptionalText("Idempotency-Key", r.IdempotencyKey)); err != nil {
 		return err
+	}
+	if ref, _, err := e.find(ctx, catalog.EventID(r.EventID)); err == nil { // else it may be a retry, which Delete recognizes
+		if err := e.checkSiteIsEmpty(ctx, ref); err != nil {
+			return err
+		}
 	}
 	return e.events.Delete(ctx, r.EventID, idempotencyKey(ctx, "delete event", r.IdempotencyKey))
 }

@@ -265,6 +265,12 @@ event_in_use:
   group: Events and charts
   cause: 'The event has bookings, recent payments, or holds that include other events. `detail` says which.'
   do: '[Cancel the event](/docs/api/events#cancel-an-event). If it has no bookings, you can delete it 24 hours after its last payment.'
+room_in_use:
+  status: 409
+  title: A site depends on the waiting room
+  group: Events and charts
+  cause: 'The event has a standalone waiting room with visitors, or the call would take away what the embedded node of [a gate](/docs/reference/gate#the-embedded-node) needs.'
+  do: 'Follow `detail`. In a cluster, [close the room](/docs/api/waiting-room#change-the-settings) first.'
 chart_in_use:
   status: 409
   title: An event is on the chart
@@ -760,8 +766,8 @@ admission_in_use:
   status: 403
   title: Another session uses the admission
   group: The waiting room
-  cause: 'The admission was first verified with another `session`, usually because its link was shared.'
-  do: 'Send this visitor to the queue.'
+  cause: 'The admission was first verified with another `session`, usually because its link was shared. Or a guest whose places were to be taken over has got seats with them.'
+  do: 'Send this visitor to the queue. Let a guest pay or release the hold first.'
 unknown_ticket:
   status: 404
   title: No such ticket

@@ -299,12 +299,14 @@ paths:
         - a booking, even a cancelled one;
         - a payment that is in progress, that ended in the last 24 hours, or that an operator resolved;
         - a hold that includes other events. [Cancelling](#cancel-an-event) the event releases it.
+
+        A standalone room with visitors must be closed first, here and for a cancellation: else the response is 409 `room_in_use`.
       parameters:
       - {name: event_id, in: path, required: true, schema: {$ref: '#/components/schemas/EventID'}, example: 'metalist:2030-05-03:19:30'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       responses:
         '204': {description: The event is deleted}
-      x-errors: [unknown_event, event_in_use]
+      x-errors: [unknown_event, event_in_use, room_in_use]
   /v1/events/{event_id}/cancel:
     post:
       operationId: cancelEvent
@@ -371,7 +373,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Event'}
-      x-errors: [unknown_event]
+      x-errors: [unknown_event, room_in_use]
   /v1/events/{event_id}/seats:
     get:
       operationId: seatList

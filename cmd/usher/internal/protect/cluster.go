@@ -71,6 +71,8 @@ func checkEvent(e *engine.Event) error {
 	switch {
 	case e.WaitingRoom == nil || !e.WaitingRoom.Standalone:
 		return fmt.Errorf("--event %s has no standalone waiting room: create one with usher event create --room-standalone", e.EventID)
+	case e.Status == engine.EventCancelled:
+		return fmt.Errorf("--event %s is cancelled, and admits nobody: create another with usher event create --room-standalone", e.EventID)
 	case !e.GuestCheckout:
 		return fmt.Errorf("--event %s takes no guests, and visitors are guests: run usher event change %[1]s --guest-checkout", e.EventID)
 	case len(e.WaitingRoom.ReturnURLs) == 0:

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
@@ -60,6 +61,9 @@ type node struct {
 	dir    string             // holds the key files and the data directory
 	stop   context.CancelFunc // makes Serve return
 	served chan error         // receives the result of Serve
+	log    *slog.Logger
+
+	gateKeyID atomic.Pointer[string] // nil until prepare has the key
 }
 
 // startNode starts a node that serves until it is closed. It calls stopped when the node has stopped, also by itself.
@@ -82,7 +86,8 @@ func (f *nodeFlags) startNode(ctx context.Context, dir string, log *slog.Logger,
 	// Visitors may reach only the routes that the queue page needs (see withQueue). NoCalls turns off API calls over the websocket,
 	// which would get around that list.
 	site.Config = transport.Config{ClosedWithoutKeys: true, NoCalls: true, People: transport.PeopleCheck{Join: f.BotCheck}}
-	n := &node{Node: &server.Node{Site: site}, flags: f, dir: dir, served: make(chan error, 1)}
+	n := &node{Node: &server.Node{Site: site}, flags: f, dir: dir, served: make(chan error, 1), log: log}
+	site.Config.Intercept = n.guardRoom
 
 	// Waiting visitors' websockets may take half of the gate's connections, and further visitors poll instead. The other half stays
 	// free for admitted visitors.
@@ -113,6 +118,9 @@ func (n *node) prepare(ctx context.Context, config *gate.Config) (err error) {
 	if err := n.Engine.WaitReady(ctx); err != nil {
 		return err
 	}
+	if err := n.keepRoom(ctx); err != nil {
+		return err
+	}
 	if _, err := n.KeepKey(ctx, filepath.Join(n.dir, adminKeyFile), access.NewKey{Name: "admin", Role: access.Admin}); err != nil {
 		return err
 	}
@@ -120,52 +128,19 @@ func (n *node) prepare(ctx context.Context, config *gate.Config) (err error) {
 	if err != nil {
 		return err
 	}
+	identity, err := n.Engine.Access().Recognise(ctx, config.Key)
+	if err != nil {
+		return err
+	}
+	n.gateKeyID.Store(&identity.KeyID)
 	config.Server = n.URL()
 	config.EventID = eventID
 	config.QueueURL = queuePath
 
-	if err := n.createRoom(ctx); err != nil {
-		return err
-	}
 	if err := n.changeRoom(ctx); err != nil {
 		return err
 	}
 	return n.changeProfile(ctx)
-}
-
-// createRoom creates the event with the default waiting room, unless it exists.
-func (n *node) createRoom(ctx context.Context) error {
-	_, err := n.Engine.CreateEvent(ctx, engine.EventSpec{VenueID: venueID, EventDate: eventDate, WaitingRoom: &engine.WaitingRoom{
-		Standalone: true, MaxActive: 1000, NewPerMinute: 600, Pace: "auto", SessionSeconds: 3600, ReturnURLs: []string{gate.Prefix},
-	}})
-	if errors.Is(err, engine.ErrEventExists) {
-		return nil
-	}
-	return err
-}
-
-// changeRoom applies the flags that were given for the waiting room.
-func (n *node) changeRoom(ctx context.Context) error {
-	f := n.flags
-	if f.MaxActive != nil || f.PerMinute != nil {
-		if _, err := n.Engine.Rooms().SetRoom(ctx, eventID, engine.RoomChange{MaxActive: f.MaxActive, NewPerMinute: f.PerMinute}); err != nil {
-			return fmt.Errorf("--max-active, --per-minute: %w", err)
-		}
-	}
-	sessionInRange := f.Session >= time.Second && f.Session <= 24*time.Hour
-	if f.Session != 0 && !sessionInRange {
-		return fmt.Errorf("--session %v: want 1s to 24h", f.Session)
-	}
-	if f.Pace == "" && f.Session == 0 {
-		return nil
-	}
-	_, err := n.Engine.ChangeEvent(ctx, engine.EventChange{EventID: eventID, Change: func(spec *engine.EventSpec) error {
-		room := spec.WaitingRoom
-		room.Pace = cmp.Or(f.Pace, room.Pace)
-		room.SessionSeconds = cmp.Or(int(f.Session.Seconds()), room.SessionSeconds)
-		return nil
-	}})
-	return err
 }
 
 // changeProfile applies --name and --logo, which the queue page shows.
