@@ -138,7 +138,7 @@ test('a deferred guest of a presale keeps its code and its line when they confir
   assert.equal((await placeOf(await ticketOf(fan))).channel, 'fans');
 });
 
-test('a guest who has tickets or a turn is told to try again, and is not offered to become another holder', async (t) => {
+test('past the share, a guest who has tickets is told to try again, and one who has a turn confirms an address and keeps it', async (t) => {
   const [open, queued] = [await venue.night(HOUSE, GUESTS), await venue.night(HOUSE, { ...GUESTS, waiting_room: OPEN_ROOM })];
   const dan = await student(t, open);
   await dan.hold('A-20');
@@ -146,19 +146,23 @@ test('a guest who has tickets or a turn is told to try again, and is not offered
   await dan.book();
   await dan.press('more');
   await neighbourHolds(open, SHARE.seats);
-  const isRefused = async () => {
+  const isRefused = async (/** @type {RegExp} */ advice) => {
     await dan.closeSheet();
     await dan.map.choose('A-19');
     await dan.press('hold');
-    await dan.reads('#basket .notice.warn', /your network.*in a moment\.$/);
-    await dan.counts('[data-key=confirm-open]', 0);
+    await dan.reads('#basket .notice.warn', advice);
   };
-  await isRefused();
+  await isRefused(/your network.*in a moment\.$/);
+  await dan.counts('[data-key=confirm-open]', 0);
 
   await asNeighbour(queued, `${queued.path}/queue`, { request: { quantity: SHARE.seats } });
   await dan.open(queued);
   await dan.passQueue();
-  await isRefused();
+  await queued.call('PATCH', '/room', { state: 'paused' }); // so there is no second turn
+  await isRefused(/your network/);
+  await dan.press('confirm-open');
+  await confirm(dan, 'dan@example.com');
+  await dan.reaches('held');
 });
 
 test('past the share of a waiting list, a guest joins after confirming, and needs no code at the next event', async (t) => {
@@ -196,7 +200,8 @@ test('when the event begins to ask for an address, those in line confirm before 
   await fay.inspect('network-must-confirm');
   await fay.press('confirm-open');
   await confirm(fay, 'fay@example.org');
-  await fay.reads('.position strong', '2');
+  await fay.finds('#queue .account');
+  await fay.reads('.position strong', '1');
   assert.equal((await placeOf(anonymous)).state, 'left');
 
   await night.call('PATCH', '/room', { state: 'open' });

@@ -941,6 +941,20 @@ export class Usher {
   }
 
   /**
+   * Gives the places of an anonymous guest to the holder that they have become, by confirming an address or by signing in. Returns that
+   * holder's places, which have new tickets. It rejects with `admission_in_use` if the guest has got seats with the turn.
+   *
+   * @param {string} eventId
+   * @param {{refresh_token: string, holder_id?: string}} who  the guest's refresh token, and the new holder if no buyer's token names them
+   * @param {WriteOptions} [o]
+   * @returns {Promise<{items: import('./client/queue.js').Place[]}>}
+   */
+  async takeOverPlaces(eventId, who, o = {}) {
+    check('takeOverPlaces(eventId, who, o)', [eventId, EVENT_ID], [who, this.#token ? OBJECT : HOLDER], [o, OPTIONS]);
+    return this.#http.json('POST', `/v1/events/${segment(eventId)}/queue/takeover`, { ...o, body: who });
+  }
+
+  /**
    * Returns a place in the queue.
    *
    * @param {string} ticket  of the place

@@ -60,6 +60,7 @@ const WRONG = {
   checkIn: [['eyJh', /scan is the string.*with ticket/]],
   undoCheckIn: [[7, /checkinId is 7/]],
   joinQueue: [['e', 'ann', /who is the string "ann".*holder_id/]],
+  takeOverPlaces: [['e', 'ann', /who is the string "ann".*holder_id/]],
   queue: [[undefined, /ticket is missing/]],
   leaveQueue: [[{}, /ticket/]],
   setRequest: [['tick_1', undefined, /request is missing/], ['tick_1', 2, /request is 2.*quantity/]],

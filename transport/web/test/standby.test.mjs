@@ -23,6 +23,25 @@ test('far back, the place comes from anonymous polls alone', async (t) => {
   assert.equal(sale.sent('progress').length, polls.length);
 });
 
+test('far back, a wait is shown soon after it has been measured, and polls back off until then', async (t) => {
+  const sale = new OnSale(t);
+  const unknown = { pace: { per_second: 0, free: 0, free_per_second: 100, share: 1, give_up: 0 } };
+  sale.fields = unknown;
+  const queue = await sale.join();
+  await sale.pass(6);
+  assert.equal(queue.place.eta_seconds, undefined);
+  sale.fields = {};
+  await sale.pass(6);
+  assert.ok(queue.place.eta_seconds, 'the page has kept its first outlook');
+
+  sale.fields = unknown;
+  await sale.pass(90);
+  sale.requests = [];
+  await sale.pass(120);
+  assert.ok(sale.sent('progress').length <= 6);
+  queue.close();
+});
+
 test('near the front it connects with its ticket, reports the milestone and polls only for the stock', async (t) => {
   const sale = new OnSale(t);
   sale.drawn = 1500;

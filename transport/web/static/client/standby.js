@@ -44,6 +44,8 @@ export class Standby {
   #checkedAt = 0;
   /** When to read a place that may have changed, as by a restore. */
   #rereadAt = Infinity;
+  /** When a document first had no estimate for the place; 0 until then. */
+  #unmeasuredSince = 0;
   /** When each request's Retry-After ends. */
   #notBefore = { progress: 0, place: 0 };
   /** This buyer's random share of a delay, 0…1. It spreads the requests that a whole crowd would otherwise make at once. */
@@ -277,12 +279,22 @@ export class Standby {
     if (!this.#closed && !this.o.connected()) this.o.topic.report(place);
   }
 
+  /** Returns how soon to poll for the sake of the wait that is shown. @param {number} now */
+  #intervalForWait(now) {
+    const doc = this.#doc;
+    const outlook = this.#outlook;
+    if (this.#place?.state !== 'waiting' || !doc || !outlook) return Infinity;
+    if (outlook.eta) return Math.max(outlook.eta.low * 1000 / 20, 3000); // about 20 polls within the shortest expected wait
+    if (doc.paused || outlook.night.nothing_left) return Infinity;
+    // The pace is being measured, which takes seconds in a fast line, and many minutes in a slow one. So back off.
+    this.#unmeasuredSince ||= now;
+    return Math.max((now - this.#unmeasuredSince) / 2, DEFAULT_STEP_MS);
+  }
+
   /** @param {boolean} polling  whether this step has polled the document @param {number} spent  the milliseconds that it took */
   #schedule(polling, spent) {
     const now = this.#now;
-    const lead = this.#place?.state === 'waiting' ? (this.#outlook?.eta?.low ?? Infinity) * 1000 : Infinity;
-    // Poll about 20 times within the shortest expected wait (`lead`), but at most every 3 seconds.
-    const interval = polling && this.#inCrowd ? Math.min(Math.max(this.#pollEvery, DEFAULT_STEP_MS), Math.max(lead / 20, 3000)) : DEFAULT_STEP_MS;
+    const interval = polling && this.#inCrowd ? Math.min(Math.max(this.#pollEvery, DEFAULT_STEP_MS), this.#intervalForWait(now)) : DEFAULT_STEP_MS;
     const due = polling ? Math.min(this.#rereadAt, this.#opensAt + this.#spread) - now : Infinity;
     const overdue = (1000 - due / 4) * (1 + Math.random()); // backs off while the draw or the server takes its time
     const limit = polling && this.#drawDeadline > now ? Math.ceil(this.#drawDeadline - now) : Infinity;

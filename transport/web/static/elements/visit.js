@@ -218,6 +218,7 @@ export class Visit extends Topics {
     this.tell('sign-out');
     this.checkout?.details.draft.clear();
     this.checkout?.choosing.clear();
+    this.guest.leavePlaces(this.usher);
     forgetOtherBuyer(this.store, this.event, '');
     this.guest.kept.forget();
     this.o.renew();
@@ -243,7 +244,8 @@ export class Visit extends Topics {
   async #open() {
     const { usher, visitor, store, o, signal } = this;
     const [event] = await Promise.all([this.whenLoaded, this.#retry(() => visitor.learn(usher, o.eventId, () => Boolean(this.identity?.holder))), this.whenWorded]);
-    const guest = new Guest({ usher, event, store, offer: o.options?.ownPage?.offer(o.eventId) });
+    const clientWith = (/** @type {string} */ token) => new Usher({ ...o.options, base: o.base, token });
+    const guest = new Guest({ usher, event, store, clientWith, offer: o.options?.ownPage?.offer(o.eventId) });
     if (this.#mayBeGuest && guest.possible) this.guest = guest;
     const [others, mail, onsale, season] = await Promise.all([
       this.#readSeries(event),
@@ -251,6 +253,7 @@ export class Visit extends Topics {
       event.waiting_room || event.presale_at ? loadOnsale() : undefined,
       o.package ? Promise.all([loadSeason(), this.#retry(() => usher.packages(o.eventId, { signal }))]) : undefined,
       this.guest && this.#startGuest(),
+      o.token && visitor.holderId && this.#retry(() => guest.passPlacesTo(usher, visitor.holderId, store)),
     ]);
     signal.throwIfAborted();
     this.event = event;
@@ -321,6 +324,7 @@ export class Visit extends Topics {
       this.store = guest.store;
       this.usher = new Usher({ ...o.options, base: o.base, token: () => guest.token(), onTokenEnd: () => visitor.end() });
       if (!guest.mustConfirm) this.intent = this.confirming.finish();
+      else if (guest.staysAnonymous) this.confirming.finish(); // what was intended has to wait for the end of the hold
     } else if (guest.event.guest_checkout) {
       visitor.state = 'unconfirmed';
       this.store = memoryStorage(); // the browser's holds and places in queues belong to somebody with a token

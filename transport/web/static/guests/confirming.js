@@ -39,11 +39,11 @@ export class Confirming {
 
   /**
    * Whether the guest may confirm an address that is not needed, to use more of their network's share. That makes them another holder,
-   * so it is not offered to one who would leave seats, tickets or a place in line behind.
+   * so it is not offered to one who would leave seats or tickets behind.
    */
   get offered() {
     const { mail, guest, checkout, room } = this.visit;
-    return mail.enabled && guest.isReplaceable && !checkout?.held.hold && !room?.hasPlace;
+    return mail.enabled && guest.isReplaceable && !checkout?.held.hold && !room?.expectsHold;
   }
 
   /** Forgets the confirmation, and returns what it was for. An optional one that a reload has interrupted goes on. @returns {Intent} */
@@ -62,25 +62,26 @@ export class Confirming {
     const optional = !this.needed;
     if (optional && !this.offered) return this.#store({ intent: undefined });
     this.#store({ intent: { wish: visit.room?.currentWish, ...intent }, optional });
-    if (optional && visit.guest.kept.get('confirmed')) return void this.#changeGuest(this.#state.intent);
+    if (visit.guest.kept.get('confirmed')) return void this.#changeGuest(this.#state.intent);
     const box = dialog(visit.o.frame(), words, words.text('guest.confirm'), this.#body);
     box.addEventListener('close', () => this.#store({ intent: undefined }), { signal: visit.signal });
-    if (optional) visit.on('change', () => this.offered || box.close(), visit.signal); // a place has come, and the dialog must not hide the turn
+    const hadPlace = visit.room?.hasPlace;
+    const isStillOfUse = () => this.offered && (hadPlace || !visit.room?.hasPlace); // the dialog must not hide a place that has come meanwhile
+    if (optional) visit.on('change', () => isStillOfUse() || box.close(), visit.signal);
     if (this.#state.challenge) this.#askForCode();
     else this.#askForAddress();
   }
 
-  /** Begins a visit of the confirmed guest, unless the anonymous one has just got a place. @param {Intent} intent */
+  /** Begins a visit of the confirmed guest, who takes over the places of the anonymous one. @param {Intent} intent */
   async #changeGuest(intent) {
-    const { guest, room, channel, o } = this.visit;
+    const { guest, room, channel, signal, o } = this.visit;
     const optional = !this.needed;
-    if (optional) await room?.queue.ask();
     if (optional && !this.offered) return this.#store({ intent: undefined });
     channel?.passOnCode();
-    await room?.abandon();
-    if (!optional) return; // Guest.watch() has begun the visit
+    await room?.abandonShopsPlace();
+    if (signal.aborted) return; // Guest.watch() has begun the visit
     this.#store({ intent });
-    guest.useConfirmed();
+    if (optional) guest.useConfirmed();
     o.renew();
   }
 

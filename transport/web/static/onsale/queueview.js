@@ -3,7 +3,7 @@ import { HURRY, untilSalesOpen } from '../elements/countdown.js';
 import { every, fill, focusAgain, focusedKey, h, watchPress } from '../elements/dom.js';
 import { Leave, turnCountdown } from '../queue/turn.js';
 import { guaranteeWords, limitWords, turnAdvice } from './advice.js';
-import { endWords, milestoneWords, spoken, statusWords, titleWords, waitWords } from './queuewords.js';
+import { endWords, milestoneWords, outlookWords, spoken, statusWords, titleWords } from './queuewords.js';
 
 /** A new position is announced at most this often, milliseconds. */
 const SPEAK_EVERY = 15_000;
@@ -244,7 +244,7 @@ export class QueueView {
     return [
       h('div.standing', {},
         h('p.position', {}, h('small', {}, words.text('queue.position')), h('strong', {}, words.number(place.position))),
-        h('p.outlook', {}, milestone && h('strong.milestone', {}, milestone), ' ', h('span', {}, waitWords(words, place.eta_seconds)))),
+        h('p.outlook', {}, milestone && h('strong.milestone', {}, milestone), ' ', h('span', {}, outlookWords(words, place)))),
       h('progress.queue-bar', { max: 1, value: queue.progress, 'aria-label': words.text('queue.progress') }),
       paused || (place.reason === 'guarantee' && h('p.notice.info', {}, words.text('queue.all_promised'))),
     ];

@@ -23,6 +23,11 @@ export function waitWords(words, eta) {
   return words.text(least === count ? about : between, { least, count });
 }
 
+/** Like waitWords, but says so if a line that moves has no estimate. @param {Words} words @param {import('../client/queue.js').Place} place */
+export function outlookWords(words, { eta_seconds, paused, nothing_left }) {
+  return eta_seconds || paused || nothing_left ? waitWords(words, eta_seconds) : words.text('queue.wait.unknown');
+}
+
 /** Returns the reason why a place is over, as a sentence. @param {Words} words @param {import('../client/queue.js').Place} place */
 export function endWords(words, place) {
   const key = `queue.end.${place.reason}`;

@@ -103,7 +103,8 @@ export class WaitingRoom {
   async start(wish) {
     const given = this.guest?.ticket || this.handover?.ticket;
     await Promise.all([given ? this.queue.ask(given) : this.queue.restore(), this.other?.restore(), this.#fetchDraw()]);
-    if (!this.signal.aborted && (wish || this.#joinsByItself)) await this.join(wish ?? {});
+    const hasTakenOver = (this.queue.waits || this.queue.token) && !this.handover?.ticket;
+    if (!this.signal.aborted && ((wish && !hasTakenOver) || this.#joinsByItself)) await this.join(wish ?? {});
     this.restoring = false;
     this.#changed();
   }
@@ -181,9 +182,9 @@ export class WaitingRoom {
     return [this.queue, this.other].some((queue) => queue?.token || (queue?.waits && !queue.deferred));
   }
 
-  /** Leaves the lines in which the buyer waits, because they go on as another holder. If that fails, the place expires at its turn. */
-  abandon() {
-    return Promise.allSettled([this.queue, this.other].map((queue) => queue?.waits && this.usher.leaveQueue(queue.place.ticket)));
+  /** Leaves the line if a shop has got the place for its visitor: no guest can take that over. If that fails, the place expires at its turn. */
+  async abandonShopsPlace() {
+    if (this.handover?.ticket && this.queue.waits) await this.usher.leaveQueue(this.handover.ticket).catch(() => {});
   }
 
   /** When the line that is shown opens. */

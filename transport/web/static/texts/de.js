@@ -549,6 +549,7 @@ export default {
   'queue.ahead': { one: 'Eine Person ist vor Ihnen.', other: '{count} Personen sind vor Ihnen.' },
   'queue.nobody_ahead': 'Niemand ist vor Ihnen.',
   'queue.rate': { one: 'Pro Minute wird eine Person eingelassen.', other: 'Pro Minute werden {count} Personen eingelassen.' },
+  'queue.wait.unknown': 'Ihre Wartezeit: noch nicht bekannt.',
   'queue.wait.short': 'Ihre Wartezeit: weniger als eine Minute.',
   'queue.wait.minutes': { one: 'Ihre Wartezeit: etwa eine Minute.', other: 'Ihre Wartezeit: etwa {count} Minuten.' },
   'queue.wait.minutes_between': 'Ihre Wartezeit: etwa {least} bis {count} Minuten.',

@@ -574,6 +574,7 @@ export default {
   'queue.ahead': { one: 'One person ahead of you.', other: '{count} people ahead of you.' },
   'queue.nobody_ahead': 'Nobody is ahead of you.',
   'queue.rate': { one: 'One person a minute is let in.', other: '{count} people a minute are let in.' },
+  'queue.wait.unknown': 'Your wait: not known yet.',
   'queue.wait.short': 'Your wait: less than a minute.',
   'queue.wait.minutes': { one: 'Your wait: about one minute.', other: 'Your wait: about {count} minutes.' },
   'queue.wait.minutes_between': 'Your wait: about {least} to {count} minutes.',

@@ -549,6 +549,7 @@ export default {
   'queue.ahead': { one: 'Hay una persona delante de usted.', other: 'Hay {count} personas delante de usted.' },
   'queue.nobody_ahead': 'No hay nadie delante de usted.',
   'queue.rate': { one: 'Entra una persona por minuto.', other: 'Entran {count} personas por minuto.' },
+  'queue.wait.unknown': 'Tiempo de espera: aún se desconoce.',
   'queue.wait.short': 'Tiempo de espera: menos de un minuto.',
   'queue.wait.minutes': { one: 'Tiempo de espera: alrededor de un minuto.', other: 'Tiempo de espera: unos {count} minutos.' },
   'queue.wait.minutes_between': 'Tiempo de espera: entre {least} y {count} minutos.',

@@ -549,6 +549,7 @@ export default {
   'queue.ahead': { one: '{count} personne devant vous.', other: '{count} personnes devant vous.' },
   'queue.nobody_ahead': 'Il n’y a personne devant vous.',
   'queue.rate': { one: '{count} personne entre chaque minute.', other: '{count} personnes entrent chaque minute.' },
+  'queue.wait.unknown': 'Votre attente\u00a0: pas encore connue.',
   'queue.wait.short': 'Votre attente\u00a0: moins d’une minute.',
   'queue.wait.minutes': { one: 'Votre attente\u00a0: environ {count} minute.', other: 'Votre attente\u00a0: environ {count} minutes.' },
   'queue.wait.minutes_between': 'Votre attente\u00a0: environ {least} à {count} minutes.',
