@@ -27,7 +27,7 @@ var layers = map[string]int{
 // be imported from there and above.
 var helpers = map[string]string{
 	"auditlog": "engine",
-	"charset":  "transport", "errcode": "engine", "fakestripe": "engine", "guard": "engine", "jsonread": "engine", "keyboard": "engine",
+	"charset":  "transport", "errcode": "engine", "fakestripe": "engine", "fastpath": "transport", "guard": "engine", "jsonread": "engine", "keyboard": "engine",
 	"jsonsize": "engine", "saga": "engine", "serving": "engine", "storeurl": "engine", "timing": "engine",
 }
 

@@ -206,12 +206,12 @@ func asProxy(ask func(question, r *http.Request), reply string) mode {
 var modes = map[string]mode{
 	"middleware": (*Gate).Wrap,
 	"Caddy": asProxy(func(question, r *http.Request) {
-		question.URL = &url.URL{Path: authPath}
+		question.URL = &url.URL{Path: AuthPath}
 		question.Header.Set("X-Forwarded-Method", r.Method)
 		question.Header.Set("X-Forwarded-Uri", r.RequestURI)
 	}, ""),
 	"nginx": asProxy(func(question, r *http.Request) {
-		question.URL = &url.URL{Path: nginxCheckPath}
+		question.URL = &url.URL{Path: NginxCheckPath}
 		question.Header.Set(nginxHeader, fmt.Sprint("http ", r.Method, " ", r.RequestURI, " HTTP/1.1"))
 	}, nginxReplyPath),
 }

@@ -28,13 +28,13 @@ func TestPaths(t *testing.T) {
 			for want, list := range lists {
 				for _, target := range strings.Fields(list) {
 					w.equal(target, ada.send(ada.request("POST", target)).Code, want)
-					w.equal("nginx: "+target, ask(nginxCheckPath, target, "/about"), want)
-					w.equal("Caddy: "+target, ask(authPath, "/about", target), want)
+					w.equal("nginx: "+target, ask(NginxCheckPath, target, "/about"), want)
+					w.equal("Caddy: "+target, ask(AuthPath, "/about", target), want)
 				}
 			}
-			w.equal("through the gate's prefix", ask(nginxCheckPath, "/.usher/../buy", ""), 401)
-			w.equal("nginx without a target", ask(nginxCheckPath, "", "/about"), 400)
-			w.equal("Caddy without a target", ask(authPath, "/about", ""), 400)
+			w.equal("through the gate's prefix", ask(NginxCheckPath, "/.usher/../buy", ""), 401)
+			w.equal("nginx without a target", ask(NginxCheckPath, "", "/about"), 400)
+			w.equal("Caddy without a target", ask(AuthPath, "/about", ""), 400)
 		})
 	}
 }
@@ -70,7 +70,7 @@ func TestHeaderThatNamesAGuardedPath(t *testing.T) {
 		for _, name := range []string{"X-Original-URL", "X_Original_URL", "x-rewrite-url"} {
 			w.equal("an open path", eve.send(eve.request("POST", "/about", name, "/about")).Code, 200)
 			got := httptest.NewRecorder()
-			w.gate.ForwardAuth().ServeHTTP(got, eve.request("GET", authPath, "X-Forwarded-Method", "POST", "X-Forwarded-Uri", "/about", name, "/buy"))
+			w.gate.ForwardAuth().ServeHTTP(got, eve.request("GET", AuthPath, "X-Forwarded-Method", "POST", "X-Forwarded-Uri", "/about", name, "/buy"))
 			w.equal(name, got.Code, 401)
 		}
 	})

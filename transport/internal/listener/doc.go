@@ -19,6 +19,7 @@
 //	front_head      finds the end of a request, if there can be no doubt about it
 //	front_exchange  a request that the front serves
 //	front_response  the response to such a request
+//	front_handler   lets an http.Handler serve such a request
 //	front_rejected  what follows when net/http rejects a request
 //	front_direct    the system calls for a TCP socket
 //	front_upgrade   gives a websocket the bare connection

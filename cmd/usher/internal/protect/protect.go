@@ -153,7 +153,9 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) (err error) {
 	// Serve as a reverse proxy, or answer another proxy's questions about who may enter. An embedded node also serves the queue
 	// page on the same port.
 	handler := siteGate.ForwardAuth()
+	var hotPaths []string
 	if site == nil {
+		hotPaths = []string{gate.AuthPath, gate.NginxCheckPath}
 		t.Printf("usher: serving %s for forward auth\n", front.URL())
 	} else {
 		handler = siteGate.Wrap(newProxy(site, siteGate, c.HTTPSByProxy, log))
@@ -166,7 +168,7 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) (err error) {
 	if c.HTTPSByProxy {
 		handler = asHTTPS(handler)
 	}
-	return front.ServeHandler(ctx, handler)
+	return front.ServeHandler(ctx, handler, hotPaths...)
 }
 
 // inFlags replaces the fields in the errors of gate.New by the flags that set them.

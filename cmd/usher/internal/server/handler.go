@@ -10,11 +10,9 @@ import (
 
 	"golang.org/x/net/netutil"
 
+	"github.com/usherhq/usher/internal/fastpath"
 	"github.com/usherhq/usher/transport"
 )
-
-// This file is for usher protect and usher demo, which serve a handler of their own to visitors, and mount a node's handlers in it.
-// A Site is a server's set of listeners.
 
 // NewSite returns a Site with a main listener that is already open. It opens the monitoring listener, unless that address is empty.
 // After an error, it closes the main listener.
@@ -38,7 +36,9 @@ func (n *Node) CloseHandlers() { n.server.Close() }
 
 // ServeHandler serves h on the main listener until ctx ends, and then waits for the requests in flight. Bodies have no deadlines,
 // because the uploads and streams of another site may take any time.
-func (s *Site) ServeHandler(ctx context.Context, h http.Handler) error {
+//
+// hotPaths is for a handler that has no streams. Over plain HTTP, they take the fast path.
+func (s *Site) ServeHandler(ctx context.Context, h http.Handler, hotPaths ...string) error {
 	server := &http.Server{
 		Handler:           h,
 		TLSConfig:         s.tls(),
@@ -51,6 +51,12 @@ func (s *Site) ServeHandler(ctx context.Context, h http.Handler) error {
 	listener := netutil.LimitListener(retrying(s.Listener, s.Log), most)
 	shedIdle(server, most/3) // the other two thirds of the connections are for websockets and for requests in flight
 
+	var serving fastpath.Server = server
+	if s.HTTPS == nil && len(hotPaths) > 0 {
+		server.WriteTimeout = time.Minute
+		serving = fastpath.Wrap(server, hotPaths)
+	}
+
 	// Serve, and keep the certificates up to date.
 	var running sync.WaitGroup
 	defer running.Wait()
@@ -58,7 +64,7 @@ func (s *Site) ServeHandler(ctx context.Context, h http.Handler) error {
 	defer cancel()
 	failed := make(chan error, 1)
 	if s.HTTPS == nil {
-		running.Go(func() { failed <- server.Serve(listener) })
+		running.Go(func() { failed <- serving.Serve(listener) })
 	} else {
 		running.Go(func() { s.HTTPS.Run(ctx, func(string) {}) }) // Run also logs its warnings
 		running.Go(func() { failed <- server.ServeTLS(listener, "", "") })
@@ -72,8 +78,8 @@ func (s *Site) ServeHandler(ctx context.Context, h http.Handler) error {
 	// Give the requests in flight some time to finish, and then close their connections.
 	draining, stopDraining := context.WithTimeout(context.Background(), transport.DefaultLimits().Drain)
 	defer stopDraining()
-	if server.Shutdown(draining) != nil {
-		return server.Close()
+	if serving.Shutdown(draining) != nil {
+		return serving.Close()
 	}
 	return nil
 }

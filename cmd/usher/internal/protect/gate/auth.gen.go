@@ -16,10 +16,12 @@ import (
 // An approval has the visitor's cookies without the gate's, for the proxy to send to the site. These paths are also served below Prefix,
 // but without cookies, since a page's script can call them there and would read the site's HttpOnly cookies.
 const (
-	authPath = "/auth"
+	// AuthPath is where Caddy and Traefik ask.
+	AuthPath = "/auth"
 
-	// nginx turns a redirect from auth_request into a 500. So it gets only a status, and fetches the response as an error page.
-	nginxCheckPath = "/nginx/check"
+	// NginxCheckPath is where nginx asks. It would turn a redirect into a 500, so it gets only a status, and fetches the response as an
+	// error page.
+	NginxCheckPath = "/nginx/check"
 	nginxReplyPath = "/nginx/reply"
 	nginxHeader    = "Usher-Request" // "$scheme $request"
 )
@@ -30,10 +32,10 @@ func (g *Gate) ForwardAuth() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "no-store")
 		switch path := strings.TrimPrefix(r.URL.Path, Prefix[:len(Prefix)-1]); path {
-		case authPath:
+		case AuthPath:
 			g.serveAuth(w, r)
-		case nginxCheckPath, nginxReplyPath:
-			g.serveNginx(w, r, path == nginxCheckPath)
+		case NginxCheckPath, nginxReplyPath:
+			g.serveNginx(w, r, path == NginxCheckPath)
 		default:
 			g.serveOwn(w, r)
 		}
@@ -64,7 +66,7 @@ func approve(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusOK)
 }
 
-// serveNginx serves both of nginx's calls about a request. nginxCheckPath responds only with 200 or 401. After a 401, nginx fetches
+// serveNginx serves both of nginx's calls about a request. NginxCheckPath responds only with 200 or 401. After a 401, nginx fetches
 // nginxReplyPath, whose response goes to the visitor.
 func (g *Gate) serveNginx(w http.ResponseWriter, r *http.Request, isCheck bool) {
 	if r.ContentLength != 0 {
