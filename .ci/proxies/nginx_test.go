@@ -5,6 +5,7 @@ import (
 	"encoding/pem"
 	"fmt"
 	"net/http/httptest"
+	"strings"
 	"testing"
 
 	"github.com/usherhq/usher/proptest/product/gate"
@@ -75,6 +76,7 @@ const nginxSite = `server {
         proxy_pass %[2]s;
     }
     location /local { allow 127.0.0.1; allow unix:; deny all; proxy_pass %[2]s; }
+    location /local/old { return 301 /local; }
     location /files { internal; proxy_pass %[2]s; }
     location /upload { client_max_body_size 20m; proxy_pass %[2]s; }
     location /buy/members { auth_request /sso; proxy_pass %[2]s; }
@@ -132,6 +134,10 @@ func TestNginxAsksTheGate(t *testing.T) {
 		t.Errorf("the site's error page: %s %q", got.Status, body)
 	}
 	s.expect(404, local, "/.usher/nginx/check")
+	s.expect(200, local, "/about", "Cookie: usher_pass="+strings.Repeat("p", 700)+"; a="+strings.Repeat("a", 7900))
+	if got, _ := s.send(request{from: local, path: "/local/old"}); got.Header.Get("Location") != "/local" {
+		t.Errorf("nginx's own redirect loses the port: %v", got.Header)
+	}
 }
 
 // checkNginxSite checks that the site's own rules still hold.

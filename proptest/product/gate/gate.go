@@ -98,6 +98,10 @@ func StartSite(t testing.TB) string {
 			r.Header.Set("Host", r.Host)
 			r.Header.Set("Peer", r.RemoteAddr)
 			_ = json.NewEncoder(w).Encode(r.Header) // the test notices a failure
+		case "/folder": // as a web server does
+			_, port, _ := net.SplitHostPort(r.Context().Value(http.LocalAddrContextKey).(net.Addr).String())
+			name, _, _ := strings.Cut(r.Host, ":")
+			http.Redirect(w, r, "http://"+name+":"+port+"/folder/", http.StatusMovedPermanently)
 		case "/buy/www":
 			http.Redirect(w, r, "http://www."+r.Host+"/buy", http.StatusMovedPermanently)
 		default:

@@ -46,6 +46,12 @@ func TestSiteGetsNoForgedHeader(t *testing.T) {
 	}
 }
 
+func TestRedirectToTheSitesPortLeadsToTheGate(t *testing.T) {
+	t.Parallel()
+	ada := newBrowser(t, startEmbedded(t).URL).at("shop.test")
+	equal(t, "the address", ada.get("/folder").Request.URL.String(), ada.origin+"/folder/")
+}
+
 func TestOnlyWebsocketsAreTunnels(t *testing.T) {
 	t.Parallel()
 	ada := newBrowser(t, startEmbedded(t).URL)

@@ -98,7 +98,9 @@ var crawlerName = regexp.MustCompile(`(?i)bot\b|crawl|spider|slurp|preview|feed|
 func isCrawler(r *http.Request) bool {
 	const longestName = 512 // bounds the time of the search
 	name := r.UserAgent()
-	return isRead(r) && len(name) <= longestName && crawlerName.MatchString(name)
+	accept := r.Header.Get("Accept")
+	wantsFeed := strings.Contains(accept, "application/rss+xml") || strings.Contains(accept, "application/atom+xml")
+	return isRead(r) && (wantsFeed || len(name) <= longestName && crawlerName.MatchString(name))
 }
 
 // isUnintended reports whether a request was made without the visitor: by a prefetch, or by a part of another site's page.

@@ -143,7 +143,9 @@ func TestFormSurvivesAPause(t *testing.T) {
 		w.equal("with space", ada.navigate("POST", "/pay").Body.String(), "POST /pay")
 		w.sleep(10 * time.Minute)
 		w.admitted()
-		w.equal("without space", ada.navigate("POST", "/pay").Code, 401)
+		refused := ada.navigate("POST", "/pay")
+		w.equal("without space", refused.Code, 401)
+		w.equal("the form's tab stays", strings.Contains(refused.Body.String(), `target="_blank"`), true)
 	})
 }
 

@@ -44,7 +44,7 @@ func TestPageCannotReadCookiesFromAnApproval(t *testing.T) {
 func TestReadsWithoutCookiesPassWhileThereIsSpace(t *testing.T) {
 	clients := map[string][]string{
 		"a crawler":        crawler,
-		"a feed reader":    {"Accept", "application/atom+xml", "User-Agent", "Reader/1 (+https://reader.test)"},
+		"a feed reader":    {"Accept", "application/atom+xml", "User-Agent", "Reader"},
 		"a mail's image":   {"Accept", "image/webp,*/*"},
 		"a font with CORS": {"Sec-Fetch-Mode", "cors", "Sec-Fetch-Dest", "font"},
 	}

@@ -65,7 +65,7 @@ type notice struct {
 
 // Search engines drop a page after any 4xx but 429, so a client without cookies gets a 503.
 var (
-	notAdmitted    = notice{http.StatusUnauthorized, "Please join the queue first", "This site has a waiting room, so your request was not sent.", 0}
+	notAdmitted    = notice{http.StatusUnauthorized, "Please join the queue first", "This site is busy, so your form was not sent. Continue to wait in a new tab. At your turn, reload this page to send the form.", 0}
 	queueElsewhere = notice{http.StatusUnauthorized, "Please join the queue", "This site is busy. Continue to wait for your turn.", 0}
 	cookiesNeeded  = notice{http.StatusServiceUnavailable, "Please allow cookies", "This site has a waiting room, which needs a cookie to keep your place.", 60}
 	turnInUse      = notice{http.StatusForbidden, "This turn is in use", "Another browser has entered with this link. Continue there, or join the queue.", 0}
@@ -101,7 +101,7 @@ const noticePage = `<!doctype html>
 <main style="font: 1.1rem/1.5 system-ui; max-width: 32rem; margin: 15vh auto; padding: 1rem">
 <h1>%[1]s</h1>
 <p>%[2]s</p>
-<p><a href="%[3]s" target="_top">Continue</a></p>
+<p><a href="%[3]s" target="%[4]s">Continue</a></p>
 </main>
 `
 
@@ -114,5 +114,9 @@ func (n notice) write(w http.ResponseWriter, link string) {
 		h.Set("Refresh", strconv.Itoa(n.retrySeconds))
 	}
 	w.WriteHeader(n.status)
-	fmt.Fprintf(w, noticePage, n.title, n.text, html.EscapeString(link))
+	tab := "_top"
+	if n == notAdmitted { // this tab has the only copy of the form
+		tab = "_blank"
+	}
+	fmt.Fprintf(w, noticePage, n.title, n.text, html.EscapeString(link), tab)
 }

@@ -29,10 +29,14 @@ func newProxy(site *url.URL, g *gate.Gate, httpsByProxy bool, log *slog.Logger) 
 				r.Out.Body = &upload{ReadCloser: r.Out.Body}
 			}
 		},
-		ModifyResponse: letUploadContinue,
-		Transport:      siteTransport{reads: newPool(readIdleTime), writes: newPool(writeIdleTime)},
-		BufferPool:     new(buffers),
-		ErrorLog:       slog.NewLogLogger(log.Handler(), slog.LevelDebug),
+		ModifyResponse: func(response *http.Response) error {
+			letUploadContinue(response)
+			redirectToGate(response)
+			return nil
+		},
+		Transport:  siteTransport{reads: newPool(readIdleTime), writes: newPool(writeIdleTime)},
+		BufferPool: new(buffers),
+		ErrorLog:   slog.NewLogLogger(log.Handler(), slog.LevelDebug),
 		ErrorHandler: func(w http.ResponseWriter, r *http.Request, err error) {
 			if r.Context().Err() == nil {
 				log.Error("usher: the site did not respond", "site", site.String(), "error", err)
@@ -84,12 +88,27 @@ func (u *upload) Read(into []byte) (int, error) {
 // letUploadContinue handles a site that begins its response while the visitor is still uploading. It adds "Connection: close", because
 // net/http does not discard the unread body of a connection that it will close anyway. EnableFullDuplex would keep the connection
 // open, but net/http then panics if the site ends its response before the upload ends.
-func letUploadContinue(response *http.Response) error {
+func letUploadContinue(response *http.Response) {
 	body, isUpload := response.Request.Body.(*upload)
 	if isUpload && !body.complete.Load() && response.StatusCode != http.StatusSwitchingProtocols {
 		response.Header.Set("Connection", "close")
 	}
-	return nil
+}
+
+// redirectToGate corrects a redirect to the site's own port, where visitors would be past the gate or find nothing. Web servers write
+// that port into the redirect from /folder to /folder/.
+func redirectToGate(response *http.Response) {
+	request := response.Request
+	location := response.Header.Get("Location")
+	if location == "" || request.URL.Port() == "" {
+		return
+	}
+	visited := url.URL{Host: request.Host}
+	for _, host := range []string{request.URL.Host, net.JoinHostPort(visited.Hostname(), request.URL.Port())} {
+		if rest, found := strings.CutPrefix(location, request.URL.Scheme+"://"+host+"/"); found {
+			response.Header.Set("Location", request.Header.Get("X-Forwarded-Proto")+"://"+request.Host+"/"+rest)
+		}
+	}
 }
 
 // A site may close an idle connection just as a request is sent on it (RFC 9112, 9.5). net/http then repeats a read, but cannot know
