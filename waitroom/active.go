@@ -1,6 +1,9 @@
 package waitroom
 
 import (
+	"container/heap"
+	"slices"
+
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/table"
@@ -132,7 +135,23 @@ func (t *activeTable) remove(gen uint64, ticket uint32) uint64 {
 	*record = admissionRecord{}
 	t.byTicket.Set(uint64(ticket), 0)
 	t.free = append(t.free, at)
+	t.dropOutdatedDeadlines()
 	return sum
+}
+
+// dropOutdatedDeadlines does so once they are most of the heap. Otherwise a buyer who has left would cost memory for a whole session.
+func (t *activeTable) dropOutdatedDeadlines() {
+	records := len(t.pages)*activeInPage - len(t.free)
+	if len(t.deadlines) <= 4*records+1024 {
+		return
+	}
+	t.deadlines = slices.DeleteFunc(t.deadlines, t.isOutdated)
+	heap.Init(&t.deadlines)
+}
+
+func (t *activeTable) isOutdated(d deadline) bool {
+	record := t.get(d.ticket)
+	return record == nil || record.deadline != d.at
 }
 
 // sum returns the record's hash. Optional fields contribute only if they are set, so older records keep their hashes.
@@ -158,9 +177,8 @@ func (t *activeTable) dueBy(now int64) bool { return len(t.deadlines) > 0 && t.d
 // deadlines that come before that record's.
 func (t *activeTable) firstOverdue(now int64) *admissionRecord {
 	for ; t.dueBy(now); t.deadlines.popFirst() {
-		first := t.deadlines[0]
-		if record := t.get(first.ticket); record != nil && record.deadline == first.at {
-			return record
+		if first := t.deadlines[0]; !t.isOutdated(first) {
+			return t.get(first.ticket)
 		}
 	}
 	return nil

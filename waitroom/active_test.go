@@ -67,3 +67,48 @@ func TestActive(t *testing.T) {
 		t.Errorf("%d admissions, %d begun, %d inside", len(ends), begun, r.countInside())
 	}
 }
+
+func TestLeaversLeaveNoDeadlines(t *testing.T) {
+	rs := New(newStock())
+	c := testConfig()
+	c.MaxActive = 10
+	c.NewPerMinute = 6_000_000
+	c.FirstUse = 100_000
+	c.Session = 200_000
+	c.OpensAt = 0
+	no, err := rs.Open(1, &OpenRoom{ID: "event/a", Event: 1, Config: c})
+	if err != nil {
+		t.Fatal(err)
+	}
+	const people, stayers = 5000, 3
+	for n := range uint32(people) {
+		now := int64(10 + n)
+		if _, err := rs.Join(now, &Join{Room: no, Entrants: []Entrant{{ID: ident(uint64(n))}}}); err != nil {
+			t.Fatal(err)
+		}
+		for rs.Due(now) {
+			rs.Step(now, people)
+		}
+		if _, err := rs.Enter(now, TicketRef{no, n + 1}, 1); err != nil {
+			t.Fatal(err)
+		}
+		if n < stayers {
+			continue
+		}
+		if err := rs.Leave(now, &Leave{no, n + 1}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	r := rs.Room(no)
+	if len(r.active.deadlines) > people/4 {
+		t.Errorf("%d deadlines for %d admissions", len(r.active.deadlines), r.countInside())
+	}
+
+	// Those who have stayed still expire, each at their own time.
+	for n := range uint32(stayers) {
+		rs.Step(10+int64(n)+c.Session, people)
+		if r.countInside() != stayers-n-1 {
+			t.Errorf("%d are inside after %d sessions", r.countInside(), n+1)
+		}
+	}
+}

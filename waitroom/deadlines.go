@@ -7,7 +7,7 @@ import (
 )
 
 // deadlines is a min-heap of the times at which admissions expire. It implements [heap.Interface]. Entries are never updated: when an
-// admission ends or gets a new deadline, the outdated entry stays until its time, and is then ignored.
+// admission ends or gets a new deadline, the outdated entry stays for a while, and is ignored.
 type deadlines []deadline
 
 type deadline struct {
