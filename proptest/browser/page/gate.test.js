@@ -60,6 +60,26 @@ test('of two browsers with one link, the second is queued', async (t) => {
   await eve.finds('#shop');
 });
 
+test('a queue address that is copied to another browser waits only once', async (t) => {
+  const [ada, bob, phone, cem] = [await Visitor.start(t), await Visitor.start(t), await Visitor.start(t, PHONE), await Visitor.start(t)];
+  const origin = await guardedSite(t);
+  const isAt = (/** @type {Visitor} */ visitor, /** @type {number} */ position) => visitor.finds(`.position strong:text-is("${position}")`);
+  await ada.page.goto(origin + TARGET);
+  await ada.finds('#shop');
+  await bob.page.goto(origin + TARGET);
+  await isAt(bob, 1);
+  await phone.page.goto(bob.page.url());
+  await isAt(phone, 2);
+  await cem.page.goto(origin + TARGET);
+  await isAt(cem, 3);
+
+  for (const [done, next] of [[ada, bob], [bob, phone], [phone, cem]]) {
+    await done.page.goto(`${origin}/thanks`);
+    await next.finds('#shop');
+    assert.equal(next.page.url(), origin + TARGET);
+  }
+});
+
 test('with the bot check, the page joins, and its link still admits one browser', async (t) => {
   const [ada, bob, eve] = [await Visitor.start(t), await Visitor.start(t), await Visitor.start(t, PHONE)];
   for (const visitor of [ada, bob, eve]) visitor.expected.push(/status of 403/);
