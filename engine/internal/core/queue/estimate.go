@@ -97,7 +97,7 @@ func inputOf(info *waitroom.RoomInfo) estimateInput {
 		GaveUp:   int(info.GaveUpNear),
 		Measured: time.Duration(info.WindowMS) * time.Millisecond,
 		PerMin:   float64(info.Pace),
-		Free:     max(int(info.Config.MaxActive)-int(info.Admitted)-int(info.InShop), 0),
+		Free:     max(int(info.Config.MaxActive)-int(info.Active), 0),
 	}
 
 	// A room with a guarantee admits a buyer only if enough places are free for everybody in the shop. info.Covered is how many more

@@ -79,7 +79,7 @@ func TestETAOfTicket(t *testing.T) {
 	s := TicketView{
 		Ticket: waitroom.TicketInfo{State: waitroom.Waiting, Position: 601, Possible: true},
 		Room: waitroom.RoomInfo{
-			Waiting: 1000, Possible: 1000, AdmittedMinute: 600, WindowMS: 60_000, Pace: 600, Phase: waitroom.Opened, InShop: 1000, Over: 600,
+			Waiting: 1000, Possible: 1000, AdmittedMinute: 600, WindowMS: 60_000, Pace: 600, Phase: waitroom.Opened, InShop: 1000, Active: 1000, Over: 600,
 			Config: waitroom.Config{MaxActive: 1000, Session: 60_000, OpensAt: 90_000},
 		},
 		Now: 60_000,
@@ -134,7 +134,7 @@ func TestETAOfStandaloneRoom(t *testing.T) {
 		info := waitroom.RoomInfo{
 			Config: waitroom.Config{Standalone: true, MaxActive: c.size, Session: time.Hour.Milliseconds()},
 			Phase:  waitroom.Opened, Pace: 600, WindowMS: 60_000,
-			InShop: c.inside, Waiting: c.waiting, Possible: c.waiting, Over: uint64(c.over), AdmittedMinute: c.admitted,
+			InShop: c.inside, Active: c.inside, Waiting: c.waiting, Possible: c.waiting, Over: uint64(c.over), AdmittedMinute: c.admitted,
 		}
 		perMinute := PerMinute(&info)
 		wait := LongestWait(&info)
@@ -168,7 +168,7 @@ func TestNoWaitIsShownUntilItIsMeasured(t *testing.T) {
 				Room: waitroom.RoomInfo{
 					Config: waitroom.Config{Standalone: standalone, MaxActive: 1000, Session: 600_000, FirstUse: 120_000},
 					Phase:  waitroom.Opened, Pace: 6000, WindowMS: c.window.Milliseconds(), Waiting: 30_000, Possible: 30_000,
-					InShop: c.inside, AdmittedMinute: c.admitted, Over: uint64(c.over),
+					InShop: c.inside, Active: c.inside, AdmittedMinute: c.admitted, Over: uint64(c.over),
 				},
 			}
 			doc := newDocument(&view.Room, 0)
@@ -178,5 +178,12 @@ func TestNoWaitIsShownUntilItIsMeasured(t *testing.T) {
 				t.Errorf("%s, standalone %v: a wait of %v at %d a minute, want %d a minute", name, standalone, wait, doc.RatePerMinute, c.perMinute)
 			}
 		}
+	}
+}
+
+func TestAdmissionsAboveAShareTakeNoFreePlace(t *testing.T) {
+	info := waitroom.RoomInfo{Config: waitroom.Config{MaxActive: 100, Session: 60_000}, Phase: waitroom.Opened, Pace: 600, InShop: 100, Active: 60, Waiting: 30}
+	if in := inputOf(&info); in.Free != 40 || !in.AllFit {
+		t.Errorf("%+v", in)
 	}
 }
