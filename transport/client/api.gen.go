@@ -4938,16 +4938,19 @@ type MoveRequest struct {
 
 // Network What the guests of one network have of an event.
 type Network struct {
-	// Deferred Queue tickets that wait for a place, because the network has its share of a line.
+	// Deferred Queue tickets that wait for a place, because the network has its share of a line or, with a guarantee, of the places.
 	Deferred int `json:"deferred"`
 
 	// HeldPlaces Seats and places that are not paid yet.
 	HeldPlaces int `json:"held_places"`
 
+	// Inside Queue tickets that are admitted and have not finished.
+	Inside int `json:"inside"`
+
 	// NetworkID A keyed hash, which does not reveal the IP address.
 	NetworkID string `json:"network_id"`
 
-	// Queued Queue tickets in the lobby, in line or admitted, in all lines of the waiting room.
+	// Queued Queue tickets in the lobby or in line, in all lines of the waiting room.
 	Queued int `json:"queued"`
 
 	// Waitlisted Parties that wait on the waiting list.
@@ -5555,7 +5558,7 @@ type PayoutRequestWith string
 // Place | `state` | the buyer | next |
 // |---|---|---|
 // | `lobby` | is waiting for the opening and the draw | `waiting` |
-// | `waiting` | is in line or, with the `reason` `network_limit`, is a deferred guest | `admitted`. A deferred guest first gets a place in the `lobby` or in line |
+// | `waiting` | is in line or, with the `reason` `network_limit`, is a deferred guest | `admitted`. A guest who was deferred on joining first gets a place in the `lobby` or in line |
 // | `admitted` | may buy, using the `admission_token` | `left`, `expired` |
 // | `left` | is done. `reason` is `booked`, or `left` if the buyer gave up | can rejoin at the end of the line |
 // | `expired` | ran out of time. `reason` is `not_used` if the session never started, otherwise `timed_out`. With `not_eligible`, the event no longer sells to this guest. With `forgotten`, the ticket ended long ago | can rejoin at the end of the line |
@@ -5569,7 +5572,7 @@ type Place struct {
 	// Channel The channel in whose line the buyer waits. Absent in the general line.
 	Channel string `json:"channel,omitzero"`
 
-	// DrawnPlace The initial position within the tier, by draw or by arrival. It does not change when others leave.
+	// DrawnPlace The initial position within the tier, by draw or by arrival. It does not change when others leave. Absent while a guest is deferred.
 	DrawnPlace *int64 `json:"drawn_place,omitempty"`
 
 	// Entrant A keyed hash of the holder, as shown in the list of entrants.
@@ -5578,7 +5581,7 @@ type Place struct {
 	// Epoch The epoch of the waiting room, for looking up the drawn place. Only in state `lobby`.
 	Epoch string `json:"epoch,omitzero"`
 
-	// EtaSeconds The estimated wait. Absent while `paused` or `nothing_left`, and for a deferred guest, when no estimate is possible.
+	// EtaSeconds The estimated wait. Absent until the speed of the line is known, while `paused` or `nothing_left`, and for a deferred guest.
 	EtaSeconds *PlaceEtaSeconds `json:"eta_seconds,omitempty"`
 
 	// EventID The event to buy for: that of `hold_id`, or else the first preferred event that has seats left.
@@ -5629,7 +5632,7 @@ type Place struct {
 	// Position The position in line, starting at 1. It can increase when people join another tier. Only while `waiting`, and not for a deferred guest.
 	Position *int64 `json:"position,omitempty"`
 
-	// RatePerMinute The number of admissions per minute.
+	// RatePerMinute The number of admissions per minute, or 0 while it is unknown.
 	RatePerMinute int64 `json:"rate_per_minute"`
 
 	// Reason Why the state is `left` or `expired`, or why a guest is `waiting` without a position. With `guarantee`, the free places are kept for the buyers inside.
@@ -5659,7 +5662,7 @@ type Place struct {
 	TypesDropped bool `json:"types_dropped,omitzero"`
 }
 
-// PlaceEtaSeconds The estimated wait. Absent while `paused` or `nothing_left`, and for a deferred guest, when no estimate is possible.
+// PlaceEtaSeconds The estimated wait. Absent until the speed of the line is known, while `paused` or `nothing_left`, and for a deferred guest.
 type PlaceEtaSeconds struct {
 	High int64 `json:"high"`
 	Low  int64 `json:"low"`
@@ -6046,7 +6049,7 @@ type Progress struct {
 	// PollSeconds The longest safe interval between two reads of this document.
 	PollSeconds int64 `json:"poll_seconds"`
 
-	// RatePerMinute Admissions per minute.
+	// RatePerMinute Admissions per minute, or 0 while they are unknown.
 	RatePerMinute int64 `json:"rate_per_minute"`
 
 	// Requested Pairs of numbers, ascending: a position, and the tickets that are requested up to and including it, for any night. Absent until the draw is complete, and while nobody has a request.
@@ -6147,7 +6150,7 @@ type ProgressPace struct {
 	// GiveUp The fraction of those near the front that leaves each second.
 	GiveUp float64 `json:"give_up"`
 
-	// PerSecond Admissions per second.
+	// PerSecond Admissions per second. With 0 they are unknown, and so is the wait.
 	PerSecond float64 `json:"per_second"`
 
 	// Share The fraction of the line for whom something is left.
@@ -7296,6 +7299,20 @@ type Substitution struct {
 	Wanted string `json:"wanted"`
 }
 
+// TakeOverPlacesRequest defines model for TakeOverPlacesRequest.
+type TakeOverPlacesRequest struct {
+	// HolderID The new holder. A buyer's token names it.
+	HolderID string `json:"holder_id,omitzero"`
+
+	// RefreshToken That of the anonymous guest.
+	RefreshToken string `json:"refresh_token"`
+}
+
+// TakeOverPlacesResult defines model for TakeOverPlacesResult.
+type TakeOverPlacesResult struct {
+	Items []Place `json:"items"`
+}
+
 // TaxBreakdown Splits an amount into net and tax, in minor units of its currency: `net` + `amount` = `gross`. Values can be negative for a move between rates.
 type TaxBreakdown struct {
 	// Amount The sum of the taxes in `rates`.
@@ -7917,7 +7934,7 @@ type WaitingRoom struct {
 	// Lobby Whether buyers who arrive before the opening are put in random order. Otherwise, they queue in order of arrival.
 	Lobby *bool `json:"lobby,omitempty"`
 
-	// MaxActive The maximum number of buyers who are admitted and have not finished.
+	// MaxActive The maximum number of buyers who are admitted and have not finished. Guests who were admitted to an idle room above the share of their network do not count, up to half as many again.
 	MaxActive int64 `json:"max_active"`
 
 	// NewPerMinute The maximum number of admissions in any 60 seconds.
@@ -10055,6 +10072,11 @@ func (c *Client) PackageChannelSeats(ctx context.Context, eventID string, name s
 // JoinQueue calls POST /v1/events/{event_id}/queue: join the queue.
 func (c *Client) JoinQueue(ctx context.Context, eventID string, body JoinRequest, options ...Option) (*Place, error) {
 	return answer[Place](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/queue", ids: []string{eventID}, keyed: true, combined: true, body: &body}, options)
+}
+
+// TakeOverPlaces calls POST /v1/events/{event_id}/queue/takeover: take over a guest's places.
+func (c *Client) TakeOverPlaces(ctx context.Context, eventID string, body TakeOverPlacesRequest, options ...Option) (*TakeOverPlacesResult, error) {
+	return answer[TakeOverPlacesResult](ctx, c, call{method: "POST", path: "/v1/events/{event_id}/queue/takeover", ids: []string{eventID}, keyed: true, body: &body}, options)
 }
 
 // EventReport calls GET /v1/events/{event_id}/report: read an event's sales.

@@ -107,6 +107,7 @@ export class Backend extends Connection {
   async resale(booking_id, o) { return this.call('GET', `/v1/bookings/${segment('booking_id', booking_id)}/resale`, o); }
   async takeBack(booking_id, o) { return this.call('DELETE', `/v1/bookings/${segment('booking_id', booking_id)}/resale`, o, { keyed: true }); }
   async joinQueue(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/queue`, o, { body, keyed: true, combined: 'joinQueue' }); }
+  async takeOverPlaces(event_id, body, o) { return this.call('POST', `/v1/events/${segment('event_id', event_id)}/queue/takeover`, o, { body, keyed: true }); }
   async queue(ticket, o) { return this.call('GET', `/v1/queue/${segment('ticket', ticket)}`, o, { combined: 'queue' }); }
   async leaveQueue(ticket, o) { return this.call('DELETE', `/v1/queue/${segment('ticket', ticket)}`, o, { keyed: true }); }
   async setRequest(ticket, body, o) { return this.call('PUT', `/v1/queue/${segment('ticket', ticket)}/request`, o, { body, keyed: true }); }

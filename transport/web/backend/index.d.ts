@@ -303,6 +303,8 @@ export class Backend extends Connection {
     takeBack(booking_id: string, o?: WriteOptions & Query<"takeBack">): Promise<Resale>;
     /** Join the queue: `POST /v1/events/{event_id}/queue` */
     joinQueue(event_id: string, body: JoinRequest, o?: WriteOptions): Promise<Place>;
+    /** Take over a guest's places: `POST /v1/events/{event_id}/queue/takeover` */
+    takeOverPlaces(event_id: string, body: { refresh_token: string; holder_id?: string; }, o?: WriteOptions): Promise<{ items: Place[]; }>;
     /** Read a place: `GET /v1/queue/{ticket}` */
     queue(ticket: string, o?: CallOptions & Query<"queue">): Promise<Place>;
     /** Leave the queue: `DELETE /v1/queue/{ticket}` */

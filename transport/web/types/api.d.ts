@@ -1281,6 +1281,22 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/events/{event_id}/queue/takeover": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post: operations["takeOverPlaces"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/queue/{ticket}": {
         parameters: {
             query?: never;
@@ -3718,7 +3734,7 @@ export interface components {
          * payment provider.
          */
         WaitingRoom: {
-            /** The maximum number of buyers who are admitted and have not finished. */
+            /** The maximum number of buyers who are admitted and have not finished. Guests who were admitted to an idle room above the share of their network do not count, up to half as many again. */
             max_active: number;
             /** The maximum number of admissions in any 60 seconds. */
             new_per_minute: number;
@@ -6120,7 +6136,7 @@ export interface components {
          * | `state` | the buyer | next |
          * |---|---|---|
          * | `lobby` | is waiting for the opening and the draw | `waiting` |
-         * | `waiting` | is in line or, with the `reason` `network_limit`, is a deferred guest | `admitted`. A deferred guest first gets a place in the `lobby` or in line |
+         * | `waiting` | is in line or, with the `reason` `network_limit`, is a deferred guest | `admitted`. A guest who was deferred on joining first gets a place in the `lobby` or in line |
          * | `admitted` | may buy, using the `admission_token` | `left`, `expired` |
          * | `left` | is done. `reason` is `booked`, or `left` if the buyer gave up | can rejoin at the end of the line |
          * | `expired` | ran out of time. `reason` is `not_used` if the session never started, otherwise `timed_out`. With `not_eligible`, the event no longer sells to this guest. With `forgotten`, the ticket ended long ago | can rejoin at the end of the line |
@@ -6158,16 +6174,16 @@ export interface components {
             position?: number;
             /** The number of people ahead: `position` minus 1. */
             ahead?: number;
-            /** The estimated wait. Absent while `paused` or `nothing_left`, and for a deferred guest, when no estimate is possible. */
+            /** The estimated wait. Absent until the speed of the line is known, while `paused` or `nothing_left`, and for a deferred guest. */
             eta_seconds?: {
                 low: number;
                 high: number;
             };
-            /** The number of admissions per minute. */
+            /** The number of admissions per minute, or 0 while it is unknown. */
             rate_per_minute: number;
             /** A keyed hash of the holder, as shown in the list of entrants. */
             entrant: string;
-            /** The initial position within the tier, by draw or by arrival. It does not change when others leave. */
+            /** The initial position within the tier, by draw or by arrival. It does not change when others leave. Absent while a guest is deferred. */
             drawn_place?: number;
             /** When the line opens: at the event's `onsale_at`, or at the start of the channel's presale. */
             opens_at?: string;
@@ -6513,7 +6529,7 @@ export interface components {
             in_lobby: number;
             /** The number of people in line. */
             waiting: number;
-            /** Admissions per minute. */
+            /** Admissions per minute, or 0 while they are unknown. */
             rate_per_minute: number;
             /** The free places are kept for the buyers inside. A place in line then has the `reason` `guarantee`. */
             held_by_guarantee?: boolean;
@@ -6541,7 +6557,7 @@ export interface components {
         };
         /** How fast the line moves. */
         ProgressPace: {
-            /** Admissions per second. */
+            /** Admissions per second. With 0 they are unknown, and so is the wait. */
             per_second: number;
             /** How many buyers are admitted first, at `free_per_second`. */
             free: number;
@@ -6817,9 +6833,11 @@ export interface components {
             network_id: string;
             /** Seats and places that are not paid yet. */
             held_places: number;
-            /** Queue tickets in the lobby, in line or admitted, in all lines of the waiting room. */
+            /** Queue tickets in the lobby or in line, in all lines of the waiting room. */
             queued: number;
-            /** Queue tickets that wait for a place, because the network has its share of a line. */
+            /** Queue tickets that are admitted and have not finished. */
+            inside: number;
+            /** Queue tickets that wait for a place, because the network has its share of a line or, with a guarantee, of the places. */
             deferred: number;
             /** Parties that wait on the waiting list. */
             waitlisted: number;
@@ -9861,6 +9879,22 @@ export interface operations {
                 "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
                 /** The solution to a challenge, if one was issued. It is valid for ten minutes, for the same holder and event. */
                 "Usher-Check"?: components["parameters"]["CheckAnswer"];
+            };
+            path: {
+                /** The event, or any event in a series that shares the waiting room. */
+                event_id: components["parameters"]["RoomEventID"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: never;
+    };
+    takeOverPlaces: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** Makes the request safe to retry. */
+                "Idempotency-Key"?: components["parameters"]["IdempotencyKey"];
             };
             path: {
                 /** The event, or any event in a series that shares the waiting room. */

@@ -519,6 +519,7 @@ export type TextKey =
   | 'queue.ahead'
   | 'queue.nobody_ahead'
   | 'queue.rate'
+  | 'queue.wait.unknown'
   | 'queue.wait.short'
   | 'queue.wait.minutes'
   | 'queue.wait.minutes_between'
