@@ -81,7 +81,8 @@ func (g *Gate) comesFromElsewhere(r *http.Request) bool {
 // visitor by their address and their browser's name.
 
 func (g *Gate) browserOf(r *http.Request) string {
-	return g.VisitorAddress(r).String() + " " + r.UserAgent()
+	address := g.VisitorAddress(r).As16()
+	return string(address[:]) + r.UserAgent()
 }
 
 // expectReturn notes a page view of an admitted visitor, which allows one return without cookies.

@@ -48,13 +48,15 @@ func (s *Site) ServeHandler(ctx context.Context, h http.Handler, hotPaths ...str
 		ErrorLog:          slog.NewLogLogger(s.Log.Handler(), slog.LevelDebug),
 	}
 	most := HandlerConnections(s.Log)
-	listener := netutil.LimitListener(retrying(s.Listener, s.Log), most)
-	shedIdle(server, most/3) // the other two thirds of the connections are for websockets and for requests in flight
+	shedConnections(server, most)
 
 	var serving fastpath.Server = server
-	if s.HTTPS == nil && len(hotPaths) > 0 {
+	listener := retrying(s.Listener, s.Log)
+	if s.HTTPS == nil && len(hotPaths) > 0 { // the fast path is fastest on connections that no listener has wrapped
 		server.WriteTimeout = time.Minute
 		serving = fastpath.Wrap(server, hotPaths)
+	} else {
+		listener = netutil.LimitListener(listener, most)
 	}
 
 	// Serve, and keep the certificates up to date.
@@ -91,13 +93,14 @@ func HandlerConnections(log *slog.Logger) int {
 	return boundConnections(log, transport.Limits{}).OpenFiles / 2
 }
 
-// shedIdle turns keep-alive off while a server has many connections, so that the idle connections of a crowd keep nobody out.
-// Keep-alive goes off when the number of open connections reaches many, and on again when it falls below half of that.
-func shedIdle(server *http.Server, many int) {
+// shedConnections closes the new connections of a server that has most. So that the idle connections of a crowd keep nobody out, it turns
+// keep-alive off at a third of most, and on again at a sixth. The rest is for websockets and for requests in flight.
+func shedConnections(server *http.Server, most int) {
+	many := most / 3
 	var mu sync.Mutex
 	open := 0
 	shedding := false
-	server.ConnState = func(_ net.Conn, state http.ConnState) {
+	server.ConnState = func(conn net.Conn, state http.ConnState) {
 		if state == http.StateActive || state == http.StateIdle {
 			return
 		}
@@ -109,6 +112,8 @@ func shedIdle(server *http.Server, many int) {
 			open-- // closed, or hijacked for a websocket
 		}
 		switch {
+		case state == http.StateNew && open > most:
+			conn.Close()
 		case !shedding && open >= many:
 			shedding = true
 			server.SetKeepAlivesEnabled(false)

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 )
 
@@ -73,7 +74,7 @@ func (g *Gate) serveNginx(w http.ResponseWriter, r *http.Request, isCheck bool) 
 		w.Header().Set("Connection", "close") // auth_request announces the body but sends none, and net/http must not wait for it
 	}
 	var original *http.Request
-	words := strings.FieldsFunc(r.Header.Get(nginxHeader), func(c rune) bool { return c == ' ' })
+	words := slices.DeleteFunc(strings.Split(r.Header.Get(nginxHeader), " "), func(word string) bool { return word == "" })
 	if len(words) == 4 { // scheme, method, target and protocol
 		original = describedRequest(r, words[1], words[2])
 	}

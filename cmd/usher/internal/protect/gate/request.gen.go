@@ -69,11 +69,11 @@ func (g *Gate) trusts(address netip.Addr) bool {
 
 // parseAddress reads an address with or without a port. The result is invalid for any other text.
 func parseAddress(text string) netip.Addr {
-	withPort, err := netip.ParseAddrPort(text)
-	address := withPort.Addr()
-	if err != nil {
-		address, _ = netip.ParseAddr(strings.Trim(text, "[]"))
+	host := text
+	if strings.Count(text, ":") == 1 || strings.Contains(text, "]:") {
+		host = text[:strings.LastIndex(text, ":")]
 	}
+	address, _ := netip.ParseAddr(strings.Trim(host, "[]"))
 	return address.Unmap().WithZone("")
 }
 
