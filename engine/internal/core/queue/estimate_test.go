@@ -112,6 +112,7 @@ func TestETAOfTicket(t *testing.T) {
 	lobby.Room.AdmittedMinute = 0
 	lobby.Room.WindowMS = 0
 	lobby.Room.InShop = 0
+	lobby.Room.Active = 0
 	lobby.Room.Waiting = 0
 	if got := Estimate(&lobby); got == nil || *got != (Span{Low: 30, High: 136}) {
 		t.Errorf("lobby: %v, want 30 s until it opens and up to 90 s more", got)
