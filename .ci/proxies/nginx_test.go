@@ -45,6 +45,7 @@ const nginxHostileDefaults = `
     proxy_cache_valid any 30s;
     proxy_ignore_headers Cache-Control Expires Set-Cookie;
     proxy_intercept_errors on;
+    ssl_protocols TLSv1.3;
     error_page 401 404 500 /sorry;
 `
 

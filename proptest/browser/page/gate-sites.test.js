@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { text } from 'node:stream/consumers';
 import { after, test } from 'node:test';
-import { newCertificate, newFolder, PHONE, Program, startChromium, startSite, USHER, Visitor } from '../harness/index.js';
+import { newCertificate, newFolder, PHONE, Program, startChromium, startSite, until, USHER, Visitor } from '../harness/index.js';
 
 const browser = await startChromium(['--host-resolver-rules=MAP *.test 127.0.0.1, MAP * ~NOTFOUND', '--ignore-certificate-errors']);
 after(() => browser.close());
@@ -116,6 +116,22 @@ test("another site's page and a prefetch end no turn", async (t) => {
     assert.equal((await requested).status(), 200);
     assert.equal((await ada.page.goto(`${shop}/buy`)).request().redirectedFrom(), null, html);
   }
+});
+
+test('a large upload arrives as the first request, and after a pause', async (t) => {
+  const { shop, pageWith, visitor } = await startShop(t, 'http', '--idle', '1s');
+  const [ada, bob] = [await visitor(), await visitor()];
+  const upload = async () => {
+    await ada.page.goto(pageWith('shop.test', '<form method="post" action="/buy?html=<p id=saved>" enctype="multipart/form-data"><input type="file" name="f"><button>Send</button></form>'));
+    await ada.page.locator('input').setInputFiles({ name: 'photo.jpg', mimeType: 'image/jpeg', buffer: Buffer.alloc(12 << 20) });
+    await ada.page.getByText('Send').click();
+    await ada.finds('#saved');
+  };
+  await upload();
+  await enters(bob, `${shop}/buy`); // when her turn has run out
+  await enters(bob, `${shop}/buy/thanks`);
+  await until('the room to have space', async () => (await bob.page.evaluate(() => fetch('/buy', { credentials: 'omit' }).then((response) => response.ok))));
+  await upload();
 });
 
 test('a form that a full room has refused can be sent at the turn', async (t) => {

@@ -72,8 +72,7 @@ type permit struct {
 	Lease   time.Time `json:"l"` // the end of the first lease
 	Ends    time.Time `json:"e"` // the latest end of the session
 
-	// Returns counts the visitor's returns in this turn. Unless it is 0, this is a return permit: it has no session, and ends with Lease.
-	Returns int `json:"r,omitempty"`
+	IsReturn bool `json:"r,omitempty"` // a return permit has no session, and ends with Lease
 
 	cookie string // ticket.payload.mac
 }
@@ -92,7 +91,7 @@ func (p *permit) ticket() string {
 func (g *Gate) issue(w http.ResponseWriter, r *http.Request, p *permit) {
 	payload, _ := json.Marshal(p) // it has only text and times of this century
 	p.cookie = g.withMAC(p.Ticket + "." + encoding.EncodeToString(payload))
-	g.setPermit(w, r, p, time.Until(p.Ends)+returnWindow+g.returnTime())
+	g.setPermit(w, r, p, time.Until(p.Ends)+returnWindow+g.returns.length)
 }
 
 func (g *Gate) setPermit(w http.ResponseWriter, r *http.Request, p *permit, lifetime time.Duration) {

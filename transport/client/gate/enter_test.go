@@ -115,6 +115,7 @@ func TestVisitorWhoBeganAtTheQueuePage(t *testing.T) {
 
 func TestScriptsGetTheQueuesAddress(t *testing.T) {
 	inWorld(t, Config{}, func(w *world) {
+		w.admitted()
 		ada := w.browser()
 		var address string
 		for _, r := range []*http.Request{
@@ -131,7 +132,8 @@ func TestScriptsGetTheQueuesAddress(t *testing.T) {
 			w.equal("status", got.Code, 401)
 			w.equal("the body has the address", strings.Contains(got.Body.String(), address), true)
 		}
-		w.equal("calls", w.state().calls, 0)
+		w.equal("tickets", w.state().tickets, 1)
+		w.sleep(7 * time.Minute)
 		w.equal("the page", ada.navigate("GET", address).Body.String(), "GET /shoes?size=9")
 	})
 }

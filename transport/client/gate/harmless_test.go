@@ -99,7 +99,7 @@ func TestCORS(t *testing.T) {
 		w.admitted()
 		stranger := w.browser()
 		w.equal("a preflight", stranger.follow("OPTIONS", "/cart", preflight...).Body.String(), "OPTIONS /cart")
-		for _, header := range []string{"Cookie", "Authorization", "Content-Type"} {
+		for _, header := range []string{"Cookie", "Authorization", "Content-Type", "X-HTTP-Method-Override"} {
 			w.equal("with "+header, stranger.follow("OPTIONS", "/cart", append([]string{header, "a=b"}, preflight...)...).Code, 401)
 		}
 
@@ -117,13 +117,15 @@ func TestEmptyRoomStopsNoRequestOfAPage(t *testing.T) {
 		headers []string
 		isNew   bool // the visitor has had no turn
 	}{
-		"a script":                {"POST", ownScript, false},
-		"a script over HTTP":      {"GET", []string{"Accept", "*/*", "Referer", origin + "/shoes"}, false},
-		"a new visitor's script":  {"PUT", append([]string{"Origin", origin}, ownScript...), true},
-		"a new visitor's form":    {"POST", []string{"Accept", "text/html", "Origin", origin}, true},
-		"a frame":                 {"GET", ownFrame, true},
-		"a websocket":             {"GET", []string{"Sec-WebSocket-Key", "a"}, false},
-		"another origin's script": {"POST", []string{"Sec-Fetch-Mode", "cors", "Origin", "http://app.shop.test"}, false},
+		"a script":                       {"POST", ownScript, false},
+		"a script over HTTP":             {"GET", []string{"Accept", "*/*", "Referer", origin + "/shoes"}, false},
+		"a new visitor's script":         {"PUT", append([]string{"Origin", origin}, ownScript...), true},
+		"a new visitor's form":           {"POST", []string{"Accept", "text/html", "Origin", origin}, true},
+		"a form without a referrer":      {"POST", []string{"Accept", "text/html", "Origin", "null", "User-Agent", "hers"}, true},
+		"a new visitor's read over HTTP": {"GET", []string{"Accept", "*/*", "Referer", origin + "/shoes"}, true},
+		"a frame":                        {"GET", ownFrame, true},
+		"a websocket":                    {"GET", []string{"Sec-WebSocket-Key", "a"}, false},
+		"another origin's script":        {"POST", []string{"Sec-Fetch-Mode", "cors", "Origin", "http://app.shop.test"}, false},
 	} {
 		for isFull, want := range map[bool]int{false: 200, true: 401} {
 			inAllModes(t, Config{}, func(w *world) {
@@ -139,6 +141,33 @@ func TestEmptyRoomStopsNoRequestOfAPage(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestParallelReadsOfANewPageTakeNoPlaces(t *testing.T) {
+	inAllModes(t, Config{}, func(w *world) {
+		ada := w.browser()
+		w.equal("status", ada.send(ada.request("GET", "/cart", ownScript...)).Code, 200)
+		w.equal("tickets", w.state().tickets, 0)
+	})
+}
+
+func TestUploadAfterAPauseIsSentOnce(t *testing.T) {
+	inAllModes(t, Config{}, func(w *world) {
+		ada := w.admitted()
+		w.sleep(10 * time.Minute)
+		upload := []string{"Accept", "text/html", "Origin", origin, "Content-Type", "multipart/form-data; boundary=a"}
+		w.equal("hers", ada.send(ada.request("POST", "/files", upload...)).Code, 200)
+		bob := w.browser()
+		w.equal("a new visitor's", bob.send(bob.request("POST", "/files", upload...)).Code, 307)
+	})
+}
+
+func TestCrawlerWithCookiesJoinsNoQueue(t *testing.T) {
+	inAllModes(t, Config{}, func(w *world) {
+		w.admitted()
+		w.equal("a crawler", w.browser().follow("GET", "/shoes", crawler...).Code, 503)
+		w.equal("a phone", w.browser().navigate("GET", "/shoes", "User-Agent", "Mozilla/5.0 (CUBOT X30)", "Sec-Fetch-Mode", "navigate").Code, 302)
+	})
 }
 
 func TestFrameGetsALinkToTheQueue(t *testing.T) {

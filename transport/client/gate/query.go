@@ -7,15 +7,40 @@ import (
 	"unicode"
 )
 
-// maxParameters is the most parameters of a query that matches strictly. Servers ignore the parameters past some limit, PHP after 1,000.
+// maxParameters is the most parameters of a query that the gate reads. A longer query matches every guard and no other route: servers
+// ignore the parameters past some limit, PHP after 1,000.
 const maxParameters = 100
 
 // parameter is a decoded name and value of a query. In a route, the value "" stands for any.
 type parameter struct{ name, value string }
 
+// query is a request's query, which is parsed when the first route needs it.
+type query struct {
+	raw           string
+	parsed        bool
+	tooLong       bool
+	plain, either []parameter // split at & alone, and at ; too, as some sites do
+}
+
+func (q *query) parse() {
+	if q.parsed {
+		return
+	}
+	q.parsed = true
+	q.tooLong = strings.Count(q.raw, "&")+strings.Count(q.raw, ";") >= maxParameters
+	if q.tooLong {
+		return
+	}
+	q.plain = parametersOf(q.raw, "&")
+	q.either = q.plain
+	if strings.Contains(q.raw, ";") {
+		q.either = parametersOf(q.raw, "&;")
+	}
+}
+
 // parametersOf splits a query at each of the separators. Text with an invalid escape is decoded as far as possible, as PHP does.
-func parametersOf(query, separators string) (all []parameter) {
-	for text := range strings.FieldsFuncSeq(query, func(c rune) bool { return strings.ContainsRune(separators, c) }) {
+func parametersOf(raw, separators string) (all []parameter) {
+	for text := range strings.FieldsFuncSeq(raw, func(c rune) bool { return strings.ContainsRune(separators, c) }) {
 		name, value, _ := strings.Cut(text, "=")
 		all = append(all, parameter{unescapeLeniently(name), unescapeLeniently(value)})
 	}
@@ -23,6 +48,9 @@ func parametersOf(query, separators string) (all []parameter) {
 }
 
 func unescapeLeniently(text string) string {
+	if plain, err := url.QueryUnescape(text); err == nil {
+		return plain
+	}
 	pieces := strings.Split(strings.ReplaceAll(text, "+", " "), "%")
 	for i, piece := range pieces[1:] {
 		hex := piece[:min(2, len(piece))]
@@ -35,13 +63,11 @@ func unescapeLeniently(text string) string {
 	return strings.Join(pieces, "")
 }
 
-// mayHave reports whether some site could find the wanted parameter in a query. Sites split at semicolons, take the first or the last of
-// several values, ignore letter case and punctuation, and read 07 as 7.
-func mayHave(query string, wanted parameter) bool {
-	given := slices.Concat(parametersOf(query, "&"), parametersOf(query, "&;"))
-	return slices.ContainsFunc(given, func(p parameter) bool {
-		return mayBeNamed(p.name, wanted.name) && mayBeValue(p.value, wanted.value)
-	})
+// mayHave reports whether some site could find the wanted parameter. Sites take the first or the last of several values.
+func (q *query) mayHave(wanted parameter) bool {
+	q.parse()
+	mayBeWanted := func(p parameter) bool { return mayBeNamed(p.name, wanted.name) && mayBeValue(p.value, wanted.value) }
+	return q.tooLong || slices.ContainsFunc(q.plain, mayBeWanted) || len(q.either) != len(q.plain) && slices.ContainsFunc(q.either, mayBeWanted)
 }
 
 // mayBeNamed also accepts name[] and name[key], and a name that ends at a NUL.
@@ -52,15 +78,21 @@ func mayBeNamed(name, wanted string) bool {
 	return squeeze(name) == squeeze(wanted)
 }
 
+// mayBeValue accepts checkout/cart, Check-Out and a/../checkout for checkout, and any value that a site might decode again. For 7, it accepts
+// 07 and whatever has a digit without being a plain number, such as 7a or 70e-1.
 func mayBeValue(value, wanted string) bool {
-	if strings.Contains(value, "..") || strings.Contains(value, "%") {
+	const digits = "0123456789"
+	isNumber := func(text string) bool { return text != "" && strings.Trim(text, digits) == "" }
+	switch {
+	case strings.Contains(value, "..") || strings.Contains(value, "%"):
 		return true
+	case isNumber(wanted) && isNumber(value):
+		return strings.TrimLeft(value, "0") == strings.TrimLeft(wanted, "0")
+	case isNumber(wanted):
+		return strings.ContainsAny(value, digits)
+	default:
+		return strings.HasPrefix(squeeze(value), squeeze(wanted))
 	}
-	prefix := strings.TrimLeft(squeeze(wanted), "0")
-	rest, found := strings.CutPrefix(strings.TrimLeft(squeeze(value), "0"), prefix)
-	endsInNumber := strings.LastIndexFunc(prefix, unicode.IsDigit) == len(prefix)-1 && prefix != ""
-	isLongerNumber := endsInNumber && strings.IndexFunc(rest, unicode.IsDigit) == 0 && !strings.ContainsAny(value, "./ ,")
-	return found && !isLongerNumber
 }
 
 // squeeze keeps only the letters and digits of a text, in one case.
@@ -73,19 +105,16 @@ func squeeze(text string) string {
 	}, foldCase(text))
 }
 
-// surelyHas reports whether every site would find the wanted parameter in a query, and no other value for it.
-func surelyHas(query string, wanted parameter) bool {
-	all := parametersOf(query, "&;")
-	if len(all) > maxParameters {
-		return false
-	}
-	isAlone := len(all) == 1
-	namesakes := slices.DeleteFunc(all, func(p parameter) bool { return !mayBeNamed(p.name, wanted.name) })
+// surelyHas reports whether every site would find the wanted parameter, and no other value for it.
+func (q *query) surelyHas(wanted parameter) bool {
+	q.parse()
+	isAlone := len(q.either) == 1
+	namesakes := slices.DeleteFunc(slices.Clone(q.either), func(p parameter) bool { return !mayBeNamed(p.name, wanted.name) })
 	if len(namesakes) == 0 || namesakes[0].name != wanted.name || len(slices.Compact(namesakes)) > 1 {
 		return false
 	}
 	found := namesakes[0]
-	if !slices.Contains(parametersOf(query, "&"), found) { // it is there only for sites that split at semicolons
+	if !slices.Contains(q.plain, found) { // it is there only for sites that split at semicolons
 		return false
 	}
 	switch {

@@ -46,7 +46,7 @@ func TestRoutesByQuery(t *testing.T) {
 	}
 	guarded := `/?route=checkout /index.php?a=1&route=checkout/cart /?route=home&route=checkout /?route=checkout&route=home /?%72oute=%63heckout
 		/?ROUTE=Checkout /?a=1;route=checkout /?+route=checkout /?route[]=checkout /?route%00x=checkout /?route=check!out /?route=home/../checkout
-		/?route=%2563heckout /?route=checkout&a=%zz /?page_id=7 /?page_id=007 /?page_id=7.0 /?page_id=7a /?add.to.cart=3 /static/a?add_to_cart
+		/?route=%2563heckout /?route=checkout&a=%zz /?page_id=7 /?page_id=007 /?page_id=7.0 /?page_id=7a /?page_id=7-1 /?page_id=70e-1 /?add.to.cart=3 /static/a?add_to_cart
 		/index.php?route=checkout/callback&route=checkout /index.php?route=checkout&route=checkout/callback /index.php?route=checkout/callbacks
 		/index.php?route=checkout/callback&Route=checkout /index.php?route=checkout/callback;route=checkout /index.php?route=checkout/callback/../pay
 		/index.php?route=checkout/callback&add_to_cart=1 /other.php?route=checkout/callback /shop/cart?wc-api=pay /shop?wc-api=&p=1 /shop?wc-api=0&p=1
@@ -67,7 +67,7 @@ func TestRoutesByQuery(t *testing.T) {
 func TestHeaderThatNamesAGuardedPath(t *testing.T) {
 	inAllModes(t, Config{Guard: []string{"/buy"}}, func(w *world) {
 		eve := w.browser()
-		for _, name := range []string{"X-Original-URL", "X_Original_URL", "x-rewrite-url"} {
+		for _, name := range []string{"X-Original-URL", "X_Original_URL", "X.Original.URI", "x-rewrite-url"} {
 			w.equal("an open path", eve.send(eve.request("POST", "/about", name, "/about")).Code, 200)
 			got := httptest.NewRecorder()
 			w.gate.ForwardAuth().ServeHTTP(got, eve.request("GET", AuthPath, "X-Forwarded-Method", "POST", "X-Forwarded-Uri", "/about", name, "/buy"))

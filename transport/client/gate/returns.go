@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
 )
 
@@ -14,27 +15,53 @@ import (
 const (
 	// returnWindow is how long after the latest end of their session a visitor can still return.
 	returnWindow = time.Hour
-	// maxReturns allows for a sign-in and a payment.
-	maxReturns = 2
+	// maxReturns allows for a sign-in, a payment, and a second try.
+	maxReturns = 3
 )
 
-// returnTime is how long a return permit lasts: enough for the redirects, scripts and images of a result page.
-func (g *Gate) returnTime() time.Duration { return min(max(g.config.Idle, doneGrace), time.Minute) }
+// returns counts the returns at this gate.
+type returns struct {
+	length time.Duration // of a return: enough for the redirects, scripts and images of a result page
 
-// welcomeBack reports whether a request without a valid permit is a return. It then repeats the request with a return permit, by a
-// redirect, since forward auth can set a cookie in no other way.
-func (g *Gate) welcomeBack(w http.ResponseWriter, r *http.Request) bool {
-	old := g.permitOf(r)
-	if !g.hasHadTurn(old) || old.Returns >= maxReturns || !g.comesFromElsewhere(r) {
-		return false
+	begun   *recent // by a turn's key and the return's number
+	arrived *recent // the latest return that got no permit, by permit.turnKey or Gate.browserOf
+	entered *recent // when a visitor was admitted over plain HTTP, by Gate.browserOf
+}
+
+func newReturns(idle time.Duration) *returns {
+	return &returns{length: min(max(idle, doneGrace), time.Minute), begun: newRecent(), arrived: newRecent(), entered: newRecent()}
+}
+
+// begin begins a return of a turn unless one runs, and returns its end. ok is false if the turn has had all of its returns.
+func (all *returns) begin(turn string) (ends time.Time, ok bool) {
+	for number := range maxReturns {
+		ends = all.begun.note(fmt.Sprint(turn, "/", number)).Add(all.length)
+		if time.Now().Before(ends) {
+			return ends, true
+		}
 	}
-	ends := g.returns.note(old.returnKey()).Add(g.returnTime())
-	if !time.Now().Before(ends) { // the permit has been exchanged before
-		return false
+	return ends, false
+}
+
+func (all *returns) isRunning(turn string) bool {
+	for number := range maxReturns {
+		if time.Since(all.begun.at(fmt.Sprint(turn, "/", number))) < all.length {
+			return true
+		}
 	}
-	g.issue(w, r, &permit{Ticket: old.Ticket, Lease: ends, Ends: old.Ends, Returns: old.Returns + 1})
-	redirect(w, r, originOf(r)+targetOf(r))
-	return true
+	return false
+}
+
+func (all *returns) hasJustArrived(key string) bool {
+	return time.Since(all.arrived.at(key)) < all.length
+}
+
+// turnKey is the same for all permits of a turn. A provisional permit has no ticket.
+func (p *permit) turnKey() string {
+	if p.isProvisional() {
+		return fmt.Sprint(p.Ends.UnixNano())
+	}
+	return p.Ticket
 }
 
 // hasHadTurn reports whether a permit, which may be nil, is of a recent turn that the site has not ended.
@@ -42,30 +69,51 @@ func (g *Gate) hasHadTurn(p *permit) bool {
 	return p != nil && time.Since(p.Ends) < returnWindow && !g.sessions.done.has(p.Ticket)
 }
 
-// isReturning reports whether a permit has just been exchanged. A request that was sent before the new cookie arrived still has it.
-func (g *Gate) isReturning(p *permit) bool {
-	return g.hasHadTurn(p) && time.Since(g.returns.at(p.returnKey())) < g.returnTime()
+// welcomeBack gives a return permit to a request for target that belongs to a return, and reports whether it has. It repeats the request
+// by a redirect, since forward auth can set a cookie in no other way.
+func (g *Gate) welcomeBack(w http.ResponseWriter, r *http.Request, target string) bool {
+	old := g.permitOf(r)
+	if !g.hasHadTurn(old) {
+		return false
+	}
+	followsReturn := g.returns.hasJustArrived(old.turnKey()) || !isHTTPS(r) && g.returns.hasJustArrived(g.browserOf(r))
+	if !followsReturn && !comesFromElsewhere(r, target) {
+		return false
+	}
+	ends, ok := g.returns.begin(old.turnKey())
+	if !ok {
+		return false
+	}
+	g.issue(w, r, &permit{Ticket: old.Ticket, Lease: ends, Ends: old.Ends, IsReturn: true})
+	redirect(w, r, originOf(r)+target)
+	return true
 }
 
-// returnKey is the same for all copies of a permit. Ends tells provisional permits apart, which have no ticket.
-func (p *permit) returnKey() string {
-	if p.isProvisional() {
-		return fmt.Sprint(p.Ends.UnixNano(), "/", p.Returns)
+// noteArrival notes a return that passes without a permit, as to an open page. The requests that follow may need one.
+func (g *Gate) noteArrival(r *http.Request, p *permit) {
+	if !comesFromElsewhere(r, r.RequestURI) {
+		return
 	}
-	return fmt.Sprint(p.Ticket, "/", p.Returns)
+	switch {
+	case g.hasHadTurn(p):
+		g.returns.arrived.renew(p.turnKey())
+	case p == nil && r.Method == http.MethodPost && !isHTTPS(r) && g.returns.entered.has(g.browserOf(r)):
+		g.returns.arrived.renew(g.browserOf(r))
+	}
 }
 
 // comesFromElsewhere reports whether another site or an app has sent the visitor to a page. An app's link looks like an address that
 // the visitor has typed, and so does a redirect from HTTPS to plain HTTP. Those count only with a query, which would hold a result.
-func (g *Gate) comesFromElsewhere(r *http.Request) bool {
+func comesFromElsewhere(r *http.Request, target string) bool {
 	if !isNavigation(r) {
 		return false
 	}
+	hasQuery := strings.Contains(target, "?")
 	switch r.Header.Get("Sec-Fetch-Site") {
 	case "cross-site", "same-site":
 		return true
 	case "none":
-		return r.URL.RawQuery != ""
+		return hasQuery
 	case "same-origin":
 		return false
 	}
@@ -73,39 +121,26 @@ func (g *Gate) comesFromElsewhere(r *http.Request) bool {
 	if source != "" {
 		return !isBelow(source, originOf(r))
 	}
-	isBrowser := r.Header.Get("Upgrade-Insecure-Requests") != ""
-	return isBrowser && (r.URL.RawQuery != "" || g.hasJustPostedBack(r))
+	return hasQuery && r.Header.Get("Upgrade-Insecure-Requests") != ""
 }
 
-// Over plain HTTP, browsers send no cookies with a POST from another site, because SameSite=None needs HTTPS. The gate then knows the
-// visitor by their address and their browser's name.
-
+// browserOf identifies a visitor without cookies. Over plain HTTP, browsers send none with a POST from another site, because SameSite=None
+// needs HTTPS.
 func (g *Gate) browserOf(r *http.Request) string {
-	address := g.VisitorAddress(r).As16()
-	return string(address[:]) + r.UserAgent()
+	return g.VisitorAddress(r).String() + " " + r.UserAgent()
 }
 
-// expectReturn notes a page view of an admitted visitor, which allows one return without cookies.
-func (g *Gate) expectReturn(r *http.Request) {
-	if !isHTTPS(r) && isNavigation(r) {
-		g.expected.note(g.browserOf(r))
-	}
-}
-
-// isReturnWithoutCookies reports whether a request is such a return.
-func (g *Gate) isReturnWithoutCookies(r *http.Request) bool {
-	isForeignForm := r.Method == http.MethodPost && r.Header.Get("Origin") != "" && g.comesFromElsewhere(r)
+// admitReturnWithoutCookies reports whether a request is such a POST, of a visitor who has a return left. It counts the return.
+func (g *Gate) admitReturnWithoutCookies(r *http.Request) bool {
+	isForeignForm := r.Method == http.MethodPost && r.Header.Get("Origin") != "" && comesFromElsewhere(r, r.RequestURI)
 	if isHTTPS(r) || !isForeignForm || visitorOf(r) != "" {
 		return false
 	}
 	browser := g.browserOf(r)
-	if !g.expected.take(browser).IsZero() {
-		g.returns.take(browser) // of an earlier payment
-		g.returns.note(browser)
+	entered := g.returns.entered.at(browser)
+	if entered.IsZero() {
+		return false
 	}
-	return g.hasJustPostedBack(r)
-}
-
-func (g *Gate) hasJustPostedBack(r *http.Request) bool {
-	return time.Since(g.returns.at(g.browserOf(r))) < g.returnTime()
+	_, ok := g.returns.begin(fmt.Sprint(browser, entered.UnixNano()))
+	return ok
 }

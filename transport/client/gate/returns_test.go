@@ -35,8 +35,8 @@ func TestReturnReachesTheSite(t *testing.T) {
 		inAllModes(t, Config{}, func(w *world) {
 			ada := w.awayInAFullRoom(c.https)
 			w.equal(name, ada.navigate(c.method, c.target, c.headers...).Body.String(), c.method+" "+c.target)
-			w.equal("the next page", ada.navigate("GET", "/order", "Upgrade-Insecure-Requests", "1").Body.String(), "GET /order")
-			w.equal("its script", ada.call(), 200)
+			w.equal("its script", ada.follow("POST", "/cart").Code, 200)
+			w.equal("the next page", ada.navigate("GET", "/order", "Referer", origin+"/paid").Body.String(), "GET /order")
 			w.equal("tickets", w.state().tickets, 2)
 			w.sleep(time.Minute)
 			ada.waits("/buy")
@@ -51,7 +51,7 @@ func TestReturnIsNoWayAroundTheQueue(t *testing.T) {
 		w.equal("her own page's link", ada.navigate("GET", "/buy?a", "Sec-Fetch-Site", "same-origin").Code, 302)
 		w.equal("a bookmark", ada.navigate("GET", "/buy", "Sec-Fetch-Site", "none").Code, 302)
 		w.equal("another site's script", ada.follow("POST", "/buy", append([]string{"Sec-Fetch-Mode", "cors"}, fromBank...)...).Code, 401)
-		for _, want := range []int{200, 200, 401} {
+		for _, want := range []int{200, 200, 200, 401} {
 			w.equal("a return", ada.navigate("POST", "/paid", fromBank...).Code, want)
 			w.sleep(time.Minute)
 		}
@@ -70,10 +70,58 @@ func TestReturnWithoutCookiesIsOnlyForThatBrowser(t *testing.T) {
 	inAllModes(t, Config{}, func(w *world) {
 		ada := w.awayInAFullRoom(false)
 		w.equal("another browser", ada.navigate("POST", "/paid", "Origin", bank, "User-Agent", "other").Code, 401)
-		w.equal("hers", ada.navigate("POST", "/paid", "Origin", bank).Code, 200)
-		w.sleep(time.Minute)
-		w.equal("once more", ada.navigate("POST", "/paid", "Origin", bank).Code, 401)
+		for _, want := range []int{200, 200, 200, 401} {
+			w.equal("hers", ada.navigate("POST", "/paid", "Origin", bank).Code, want)
+			w.sleep(time.Minute)
+		}
 	})
+}
+
+func TestTurnGivesReturnsToOneBrowser(t *testing.T) {
+	inAllModes(t, Config{}, func(w *world) {
+		eve := w.admitted()
+		id := visitorCookie + "=" + string(visitorOf(eve.request("GET", "/")))
+		eve.navigate("GET", "/buy", "User-Agent", "second")
+		w.browser().navigate("GET", "/buy", "User-Agent", "second", "Cookie", id)
+		w.equal("status", eve.navigate("POST", "/paid", "Origin", bank, "User-Agent", "second").Code, 401)
+	})
+}
+
+// Sites post a bank's result to themselves, so that their own SameSite cookies are sent.
+func TestReturnThroughAnOpenPage(t *testing.T) {
+	for _, https := range []bool{true, false} {
+		inAllModes(t, Config{Guard: []string{"/buy"}}, func(w *world) {
+			ada := w.awayInAFullRoom(https)
+			for range 2 * maxReturns { // open pages use up no return
+				w.equal("the open page", ada.navigate("POST", "/paid", fromBank...).Code, 200)
+				w.sleep(time.Minute)
+			}
+			w.equal("long after it", ada.navigate("POST", "/buy/confirm", "Sec-Fetch-Site", "same-origin").Code, 401)
+			ada.navigate("POST", "/paid", fromBank...)
+			w.equal("its form", ada.navigate("POST", "/buy/confirm", "Sec-Fetch-Site", "same-origin").Code, 200)
+		})
+	}
+}
+
+func TestReturnToAnEmptyRoomIsAWholeTurn(t *testing.T) {
+	inAllModes(t, Config{}, func(w *world) {
+		ada := w.admitted()
+		w.sleep(10 * time.Minute)
+		w.equal("the page", ada.navigate("GET", "/buy", fromBank...).Code, 200)
+		w.browser().waits("/buy")
+		w.sleep(2 * time.Minute)
+		w.equal("later", ada.call(), 200)
+	})
+}
+
+func TestReturnToARoomThatOnlySeemsEmpty(t *testing.T) {
+	for _, method := range []string{"GET", "POST"} {
+		inAllModes(t, Config{}, func(w *world) {
+			ada := w.awayInAFullRoom(true)
+			w.room.status = map[string]any{"in_shop": 0, "waiting": 0}
+			w.equal("the page", ada.navigate(method, "/paid", fromBank...).Body.String(), method+" /paid")
+		})
+	}
 }
 
 func TestReturnNeedsARecentTurn(t *testing.T) {

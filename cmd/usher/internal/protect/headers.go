@@ -18,9 +18,8 @@ var (
 		"x-script-name", "x-url-scheme",
 	}
 
-	// forbiddenHeaders never reach the site. Some frameworks take the path from the last three, so a visitor could request an open path
-	// and name a guarded one. CGI turns Proxy into the variable HTTP_PROXY.
-	forbiddenHeaders = []string{"forwarded", "proxy", "x-original-uri", "x-original-url", "x-rewrite-url"}
+	// forbiddenHeaders never reach the site. CGI turns Proxy into the variable HTTP_PROXY.
+	forbiddenHeaders = append([]string{"forwarded", "proxy"}, gate.PathHeaders...)
 )
 
 // describeVisitor sets the headers from which the site learns who calls, in place of any that the visitor has sent. httpsByProxy says

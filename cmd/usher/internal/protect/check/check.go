@@ -8,13 +8,16 @@ package check
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"net/http"
 	"net/url"
 	"slices"
 	"strings"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/client"
+	"github.com/usherhq/usher/cmd/usher/internal/protect/gate"
 )
 
 // Cmd is usher protect check.
@@ -44,6 +47,9 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 	findings, err := examine(ctx, &visitor{origin: origin}, paths)
+	if errors.Is(err, http.ErrSchemeMismatch) {
+		return fmt.Errorf("%s has no HTTPS: try http://%[1]s", origin.Host)
+	}
 	if err != nil {
 		return err
 	}
@@ -76,16 +82,20 @@ func (c *Cmd) targets() (origin *url.URL, paths []string, err error) {
 	if err != nil || site.Host == "" || site.Scheme != "http" && site.Scheme != "https" {
 		return nil, nil, fmt.Errorf("%q: want an address such as https://shop.example", client.WithoutUser(c.URL))
 	}
-	if site.RequestURI() != "/" {
-		paths = append(paths, site.RequestURI())
+	if site.RequestURI() != "/" && !strings.HasPrefix(site.Path+"/", gate.Prefix) {
+		paths = append(paths, targetOf(site))
 	}
 	for _, path := range c.Paths {
-		u, err := site.Parse(strings.TrimSpace(path))
+		reference := strings.TrimSpace(path)
+		if strings.HasPrefix(reference, site.Host+"/") {
+			reference = "//" + reference
+		}
+		u, err := site.ResolveReference(&url.URL{Path: "/"}).Parse(reference)
 		if err != nil || !strings.EqualFold(u.Host, site.Host) {
 			return nil, nil, fmt.Errorf("%q: want a path of %s, such as /buy", path, site.Host)
 		}
-		if !slices.Contains(paths, u.RequestURI()) {
-			paths = append(paths, u.RequestURI())
+		if !slices.Contains(paths, targetOf(u)) {
+			paths = append(paths, targetOf(u))
 		}
 	}
 	return &url.URL{Scheme: site.Scheme, User: site.User, Host: site.Host}, paths, nil
@@ -112,17 +122,12 @@ func examine(ctx context.Context, v *visitor, paths []string) (findings []findin
 			paths = escaped(seen.Guard)
 		}
 	}
-	anyMeant := false
 	for _, path := range paths {
 		p, err := v.probe(ctx, path)
 		if err != nil {
 			return nil, err
 		}
 		findings = append(findings, judgePath(p, v.site()))
-		anyMeant = anyMeant || p.meantGuarded || p.isGuarded()
-	}
-	if !anyMeant && seen.Diagnosis != nil {
-		findings = append(findings, finding{"paths", "none of them is guarded", "Add them to --guard, or remove them from --except."})
 	}
 	return findings, nil
 }
@@ -138,7 +143,7 @@ func examineGate(ctx context.Context, v *visitor, seen view) ([]finding, error) 
 	}
 	queue, queueErr := v.get(ctx, seen.Queue, nil)
 	return []finding{
-		judgeGate(seen, again, v.site()), judgeOrigin("scheme", seen.Origin, v.site()), judgeAddress(seen, forged), judgeRoom(seen, queue, queueErr),
+		judgeGate(seen, again, v.site()), judgeOrigin("origin", seen.Origin, v.site()), judgeAddress(seen, forged), judgeRoom(seen, queue, queueErr),
 	}, nil
 }
 
@@ -146,7 +151,10 @@ func examineGate(ctx context.Context, v *visitor, seen view) ([]finding, error) 
 func escaped(routes []string) (targets []string) {
 	for _, route := range routes {
 		path, query, _ := strings.Cut(route, "?")
-		targets = append(targets, (&url.URL{Path: path, RawQuery: query}).RequestURI())
+		targets = append(targets, targetOf(&url.URL{Path: path, RawQuery: query}))
 	}
 	return targets
 }
+
+// targetOf escapes the spaces of a query, which package url leaves.
+func targetOf(u *url.URL) string { return strings.ReplaceAll(u.RequestURI(), " ", "%20") }

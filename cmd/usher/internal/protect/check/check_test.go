@@ -74,6 +74,7 @@ func TestFindings(t *testing.T) {
 		isProblem bool
 	}{
 		"all is well":         {proxy: direct, paths: []string{"buy?size=9", "/about"}, want: "/buy?size=9 guarded /about open"},
+		"a space in a query":  {proxy: direct, paths: []string{"/buy?q=red shoes"}, want: "/buy?q=red%20shoes guarded"},
 		"the gate's own list": {proxy: direct, want: "/buy guarded /gr%C3%B6%C3%9Fe?a=b guarded"},
 		"a trusted proxy":     {proxy: forwardedFor("10.0.0.1", "203.0.113.7"), want: "arrives as 203.0.113.7"},
 		"a slash is added": {want: "/buy guarded", proxy: func(w http.ResponseWriter, r *http.Request, gated, _ http.Handler) {
@@ -83,7 +84,7 @@ func TestFindings(t *testing.T) {
 			gated.ServeHTTP(w, r)
 		}},
 
-		"only open paths":     {direct, []string{"/about"}, nil, "none of them is guarded", true},
+		"a site that is down": {bypassing("/broken", nil), []string{"/broken"}, nil, "fails with the status 502", true},
 		"no gate":             {bypassing("/", nil), []string{"/buy"}, nil, "/buy NOT guarded", true},
 		"the gate is skipped": {bypassing("/buy", nil), nil, nil, "/buy NOT guarded: a new visitor gets the status 200 Fix: Make the proxy ask", true},
 		"a cached page":       {bypassing("/buy", http.Header{"Age": {"3"}}), nil, nil, "from a cache", true},
@@ -144,6 +145,7 @@ func startSite(t *testing.T, front proxy, event map[string]any) string {
 	t.Cleanup(g.Close)
 	site := http.NewServeMux()
 	site.Handle(gate.Prefix, http.NotFoundHandler())
+	site.HandleFunc("/broken", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusBadGateway) })
 	site.HandleFunc("/", func(http.ResponseWriter, *http.Request) {})
 	gated := http.NewServeMux()
 	gated.Handle("/", g.Wrap(site))
@@ -155,6 +157,14 @@ func startSite(t *testing.T, front proxy, event map[string]any) string {
 	http.DefaultTransport = server.Client().Transport
 	t.Cleanup(func() { http.DefaultTransport = standard })
 	return strings.TrimPrefix(server.URL, "https://")
+}
+
+func TestPathsAsPeopleTypeThem(t *testing.T) {
+	command := Cmd{URL: " shop.test/.usher/", Paths: []string{"buy", "/buy", "shop.test/buy", "https://SHOP.test/buy#top"}}
+	origin, paths, err := command.targets()
+	if err != nil || origin.String() != "https://shop.test" || strings.Join(paths, " ") != "/buy" {
+		t.Errorf("%v, %q, %v", origin, paths, err)
+	}
 }
 
 func TestInvalidArguments(t *testing.T) {

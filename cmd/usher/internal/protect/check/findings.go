@@ -22,6 +22,8 @@ func judgeMissingGate(got *response) finding {
 	switch {
 	case got.leadsToEntrance():
 		return finding{"gate", "guards its own paths, so new visitors are redirected without end", routeOwnPaths}
+	case strings.HasPrefix(got.header.Get("WWW-Authenticate"), "Basic"):
+		return finding{"gate", text, "The site wants a password. Give it as in https://user:password@shop.example."}
 	case got.status >= http.StatusInternalServerError:
 		return finding{"gate", text, "Start usher protect, and check its address in the proxy's configuration."}
 	default:
@@ -57,7 +59,7 @@ func judgeOrigin(subject, seen, site string) finding {
 	case seenScheme != scheme:
 		return finding{subject, text, "Redirect plain HTTP to HTTPS before the gate, or remove --https-by-proxy."}
 	default:
-		return finding{subject, "arrives as " + scheme, ""}
+		return finding{subject, "the scheme " + scheme + " and the host arrive", ""}
 	}
 }
 
@@ -136,12 +138,12 @@ func judgeOpenPath(p *probed) finding {
 	switch {
 	case !p.gateAsked:
 		return finding{p.path, text, "Put the gate before it, as above."}
+	case p.first.status >= http.StatusInternalServerError:
+		return finding{p.path, fmt.Sprintf("fails with the status %d", p.first.status), "Read the error logs of the proxy and the gate: one of them cannot reach the next server."}
 	case !p.meantGuarded:
 		return finding{p.path, "open, as --guard and --except say", ""}
 	case isCached:
 		return finding{p.path, text + " from a cache", "Cache guarded pages only behind the gate."}
-	case p.first.status >= http.StatusInternalServerError:
-		return finding{p.path, text, "The proxy may have failed to ask the gate: read its error log."}
 	default:
 		return finding{p.path, text, "Make the proxy ask the gate before any rewrite, cache or other rule: " +
 			"in a server block of its own in nginx, first in Caddy's route, and as the first middleware of each Traefik router."}

@@ -112,14 +112,11 @@ func describedRequest(r *http.Request, method, target string) *http.Request {
 func (g *Gate) authorize(w http.ResponseWriter, r *http.Request) bool {
 	kind := g.paths.classify(r.URL)
 	kind.guarded = kind.guarded || g.namesGuardedPath(r)
-	if !kind.guarded && !kind.done {
-		return true
-	}
 	p := g.permitOf(r)
 	if kind.done && g.sessions.isJustDone(p) {
 		return true // nginx asks about the same request again after an internal redirect
 	}
-	if !g.passes(r, kind, p) {
+	if !g.letPass(r, kind, p) {
 		return false
 	}
 	if kind.done && isVisit(r) {
@@ -128,15 +125,16 @@ func (g *Gate) authorize(w http.ResponseWriter, r *http.Request) bool {
 	return true
 }
 
-// namesGuardedPath reports whether a header names a guarded path that some frameworks would serve in place of the URL's. CGI reads an
-// underscore in a header's name as a hyphen.
+// PathHeaders name a path that some frameworks serve in place of the URL's, so a visitor could request an open path and get a guarded one.
+var PathHeaders = []string{"x-original-uri", "x-original-url", "x-rewrite-url"}
+
+// namesGuardedPath reports whether one of PathHeaders does so. CGI reads any punctuation in a header's name as a hyphen.
 func (g *Gate) namesGuardedPath(r *http.Request) bool {
 	for name, values := range r.Header {
-		if name[0] != 'X' || len(name) > len("X-Original-Url") {
-			continue
+		isSpelling := func(known string) bool {
+			return len(name) == len(known) && name[0] == 'X' && squeeze(name) == squeeze(known)
 		}
-		plain := strings.ReplaceAll(name, "_", "-")
-		if !strings.EqualFold(plain, "X-Original-Url") && !strings.EqualFold(plain, "X-Rewrite-Url") {
+		if !slices.ContainsFunc(PathHeaders, isSpelling) {
 			continue
 		}
 		for _, target := range values {

@@ -3,8 +3,10 @@
 package gate
 
 import (
+	"cmp"
 	"net/http"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -80,10 +82,18 @@ func isOwnScript(r *http.Request) bool {
 	if isNavigation(r) || isPrefetch(r) || isWebsocket(r) || isStaticFile(r) {
 		return false
 	}
-	if r.Header.Get("Sec-Fetch-Site") == "same-origin" || r.Header.Get("Origin") == originOf(r) {
-		return true
-	}
-	return visitorOf(r) != "" && isBelow(r.Referer(), originOf(r))
+	return r.Header.Get("Sec-Fetch-Site") == "same-origin" || isBelow(cmp.Or(r.Header.Get("Origin"), r.Referer()), originOf(r))
+}
+
+// isUpload reports whether a request may have a large body. Forward auth is not told its length.
+func isUpload(r *http.Request) bool {
+	kind, _, _ := strings.Cut(r.Header.Get("Content-Type"), ";")
+	return !isRead(r) && kind != "" && kind != "application/json" && kind != "application/x-www-form-urlencoded"
+}
+
+// isBrowser tells a phone whose name ends in "bot" from a crawler.
+func isBrowser(r *http.Request) bool {
+	return r.Header["Sec-Fetch-Mode"] != nil || r.Header["Upgrade-Insecure-Requests"] != nil
 }
 
 // isPreflight reports whether a request asks for a CORS permission. Browsers send those without credentials or a body, so the gate cannot
@@ -91,7 +101,11 @@ func isOwnScript(r *http.Request) bool {
 func isPreflight(r *http.Request) bool {
 	h := r.Header
 	asks := r.Method == http.MethodOptions && h.Get("Origin") != "" && h.Get("Access-Control-Request-Method") != ""
-	return asks && r.ContentLength == 0 && h["Cookie"] == nil && h["Authorization"] == nil && h["Content-Type"] == nil
+	if !asks || r.ContentLength != 0 || r.URL.Query().Has("_method") {
+		return false
+	}
+	neverSent := []string{"Cookie", "Authorization", "Content-Type", "X-Http-Method-Override", "X-Http-Method", "X-Method-Override"}
+	return !slices.ContainsFunc(neverSent, func(name string) bool { return h[name] != nil })
 }
 
 // crawlerName matches the User-Agent of search engines, link previews, feed readers and monitors. Most of them name a URL.

@@ -48,15 +48,17 @@ const (
 
 // turnAway responds to a request that needs a permit and has none. It joins no queue, so a client without cookies takes no position.
 func (g *Gate) turnAway(w http.ResponseWriter, r *http.Request) {
-	if g.welcomeBack(w, r) {
+	// While the room has space, a visitor who returns gets a whole turn.
+	isNew := visitorOf(r) == ""
+	getsTurn := !isNew && g.hasHadTurn(g.permitOf(r)) && g.hasSpace(r.Context())
+	if !getsTurn && g.welcomeBack(w, r, targetOf(r)) {
 		return
 	}
-	isNew := visitorOf(r) == ""
 	switch {
-	case isNew && isCrawler(r) && !isNavigation(r):
+	case isCrawler(r) && !isBrowser(r):
 		cookiesNeeded.write(w, originOf(r)+"/")
 		return
-	case !g.canEnter(r) || isNew && !isRead(r) && !hasAllCookies(r):
+	case !g.canEnter(r) || isNew && !isRead(r) && !g.maySetVisitor(r):
 		requireAdmission(w, r, targetOf(r))
 		return
 	case isNew:
@@ -79,10 +81,11 @@ func (g *Gate) canEnter(r *http.Request) bool {
 	return (isNavigation(r) || isOwnScript(r)) && g.hasSpace(r.Context())
 }
 
-// hasAllCookies reports whether a browser has sent a write with all of the gate's cookies. Otherwise a new id could replace one that waits.
-func hasAllCookies(r *http.Request) bool {
+// maySetVisitor reports whether a write without the visitor's cookie can be given one. Over plain HTTP, another site's form comes without
+// it, and a new id would replace one that waits. The origin "null" may be the site's own.
+func (g *Gate) maySetVisitor(r *http.Request) bool {
 	origin := r.Header.Get("Origin")
-	return origin == originOf(r) || origin != "" && isHTTPS(r)
+	return origin == originOf(r) || origin != "" && isHTTPS(r) || origin == "null" && g.hasSpace(r.Context())
 }
 
 // enter serves an entrance. Visitors come here before the queue, and again at their turn. It sends a visitor with a valid permit on to the
@@ -93,10 +96,12 @@ func (g *Gate) enter(w http.ResponseWriter, r *http.Request) {
 	p := g.permitOf(r)
 	g.noteProxy(r)
 	switch {
-	case p != nil && p.Returns == 0 && g.admits(r, p):
+	case p != nil && !p.IsReturn && g.admits(r, p):
 		redirect(w, r, originOf(r)+target)
 	case !g.canEnter(r) || v == "" && !isNavigation(r):
-		requireAdmission(w, r, target)
+		if !isFromSite(r) || !g.welcomeBack(w, r, target) {
+			requireAdmission(w, r, target)
+		}
 	case v == "" && r.URL.Query().Has(cookieSent):
 		cookiesNeeded.write(w, originOf(r)+target)
 	case v == "": // the browser has followed a link, and has not been at the site
@@ -129,11 +134,15 @@ func (g *Gate) enterVisitor(w http.ResponseWriter, r *http.Request, v visitor, t
 	switch {
 	case p != nil: // the visitor is admitted
 		g.issue(w, r, p)
-		g.sessions.add(p)
+		isNewTurn := g.sessions.add(p)
+		if isNewTurn && !isHTTPS(r) {
+			g.returns.entered.renew(g.browserOf(r))
+		}
 		redirect(w, r, destination)
 	case errors.Is(err, errOutage) && g.config.FailOpen:
 		g.issue(w, r, &permit{Lease: time.Now().Add(provisionalLease), Ends: time.Now().Add(provisionalSession)})
 		redirect(w, r, destination)
+	case isFromSite(r) && g.welcomeBack(w, r, target): // the room seemed to have space
 	case !isRead(r) || !isTopPage(r): // a form's body would not survive the queue
 		requireAdmission(w, r, target)
 	case err == nil: // the visitor has a queue ticket, and must wait
@@ -143,6 +152,12 @@ func (g *Gate) enterVisitor(w http.ResponseWriter, r *http.Request, v visitor, t
 	default:
 		noticeOf(err).write(w, destination)
 	}
+}
+
+// isFromSite reports whether turnAway has sent a request to the entrance, and not the queue page.
+func isFromSite(r *http.Request) bool {
+	query := r.URL.Query()
+	return query.Has(cookieSent) && !query.Has(tokenParam)
 }
 
 // returnURL returns an entrance as the queue page needs it, which is absolute if that page has another origin.

@@ -5,6 +5,7 @@ package gate
 import (
 	"context"
 	"crypto/cipher"
+	"io"
 	"maps"
 	"net/http"
 	"strings"
@@ -24,8 +25,7 @@ type Gate struct {
 	seal      cipher.AEAD // for a visitor's id on its way to another domain
 	sessions  *sessions
 	room      *roomCache
-	returns   *recent // when a return began, by permit.returnKey or Gate.browserOf
-	expected  *recent // who may return without cookies, by Gate.browserOf
+	returns   *returns
 	health    *health
 	polling   chan struct{} // has an element for each visitor in awaitTurn
 
@@ -54,8 +54,7 @@ func New(config Config) (*Gate, error) {
 		permitKey: permitKey,
 		seal:      seal,
 		room:      &roomCache{usher: usher, reading: make(chan struct{}, 1)},
-		returns:   newRecent(),
-		expected:  newRecent(),
+		returns:   newReturns(config.Idle),
 		sessions:  newSessions(usher, config.Idle),
 		health:    &health{usher: usher, threshold: config.Slow, slow: map[string]int{}, waiting: map[*probe]struct{}{}},
 		polling:   make(chan struct{}, maxPolling),
@@ -84,7 +83,7 @@ func (g *Gate) every(ctx context.Context, interval time.Duration, job func(conte
 
 func (g *Gate) prune(context.Context) {
 	g.sessions.prune()
-	for _, records := range []*recent{g.sessions.done, g.sessions.idle, g.sessions.refused, g.returns, g.expected} {
+	for _, records := range []*recent{g.sessions.done, g.sessions.idle, g.sessions.refused, g.returns.begun, g.returns.arrived, g.returns.entered} {
 		records.prune()
 	}
 }
@@ -109,7 +108,8 @@ func (g *Gate) Wrap(site http.Handler) http.Handler {
 		}
 		kind := g.paths.classify(r.URL)
 		p := g.permitOf(r)
-		if !g.passes(r, kind, p) {
+		if !g.letPass(r, kind, p) {
+			discardUpload(r)
 			g.turnAway(w, r)
 			return
 		}
@@ -171,36 +171,54 @@ func (g *Gate) Done(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	g.sessions.finish(p)
-	g.expected.take(g.browserOf(r))
+	g.returns.entered.take(g.browserOf(r))
 	g.setPermit(w, r, p, doneGrace)
 	w.Header().Set("Cache-Control", "no-store")
 }
 
-// passes reports whether a request may reach the site. Its permit may be nil.
-func (g *Gate) passes(r *http.Request, kind pathKind, p *permit) bool {
+// letPass decides whether a request may reach the site, and notes what it means for the visitor's turn. The permit may be nil.
+func (g *Gate) letPass(r *http.Request, kind pathKind, p *permit) bool {
+	if kind.guarded && g.admits(r, p) {
+		return true
+	}
+	passes := !kind.guarded || g.passesWithoutTurn(r, kind, p) || g.admitReturnWithoutCookies(r)
+	if passes {
+		g.noteArrival(r, p)
+	}
+	return passes
+}
+
+func (g *Gate) passesWithoutTurn(r *http.Request, kind pathKind, p *permit) bool {
 	switch {
-	case !kind.guarded:
+	case g.sessions.isJustDone(p) && isRead(r): // the last page may still redirect, as from /thanks to /thanks/, and load its resources
+		return kind.done || !isNavigation(r)
+	case isPreflight(r):
 		return true
-	case g.admits(r, p):
-		g.expectReturn(r)
-		return true
-	case g.sessions.isJustDone(p): // the last page may still redirect, as from /thanks to /thanks/, and load its resources
-		return isRead(r) && (kind.done || !isNavigation(r))
-	case isPreflight(r) || g.isReturning(p) || g.isReturnWithoutCookies(r):
+	case g.hasHadTurn(p) && g.returns.isRunning(p.turnKey()): // sent before the return permit arrived
 		return true
 	default:
 		return g.needsNoTurn(r, p) && g.hasSpace(r.Context())
 	}
 }
 
-// needsNoTurn reports whether a request passes while the room has space, because no redirect could get it a permit. A write must be
-// of a visitor who has had a turn, or scripts could buy without a bot check and beyond their network's share.
+// needsNoTurn reports whether the redirects to the entrance would harm a request, or could get it no permit. It then passes while the room
+// has space. A write must be of a visitor who has had a turn, or scripts could buy without a bot check and beyond their network's share.
 func (g *Gate) needsNoTurn(r *http.Request, p *permit) bool {
-	if isStaticFile(r) || isCrawler(r) && visitorOf(r) == "" {
+	isNewPagesRead := isRead(r) && visitorOf(r) == "" && isOwnScript(r) // each of several at once would take a place
+	if isStaticFile(r) || isCrawler(r) || isNewPagesRead {
 		return true
 	}
 	isOtherOriginsScript := r.Header.Get("Origin") != "" && !isNavigation(r) && !isOwnScript(r)
-	return (isWebsocket(r) || isOtherOriginsScript) && g.hasHadTurn(p)
+	return (isWebsocket(r) || isOtherOriginsScript || isUpload(r)) && g.hasHadTurn(p)
+}
+
+// discardUpload reads the body of a browser's request that the gate responds to itself. A browser that is still sending would show a
+// reset connection in place of the response.
+func discardUpload(r *http.Request) {
+	const most = 256 << 20
+	if r.Body != nil && r.Header.Get("Origin") != "" && r.ContentLength <= most {
+		_, _ = io.CopyN(io.Discard, r.Body, most) // an error ends the connection anyway
+	}
 }
 
 // admits reports whether a request's permit, which may be nil, is valid, and notes that its visitor is active. A provisional permit was
@@ -210,7 +228,7 @@ func (g *Gate) admits(r *http.Request, p *permit) bool {
 	switch {
 	case p == nil:
 		return false
-	case p.Returns > 0:
+	case p.IsReturn:
 		return now.Before(p.Lease) && !g.sessions.done.has(p.Ticket)
 	case !now.Before(p.Ends):
 		return false
@@ -228,6 +246,7 @@ func (g *Gate) admits(r *http.Request, p *permit) bool {
 func (g *Gate) serveOwn(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case isBelow(r.URL.Path, enterPath):
+		discardUpload(r)
 		g.enter(w, r)
 	case r.URL.Path == Prefix: // a queue page that was opened without a return_url uses the event's
 		redirect(w, r, originOf(r)+enterPath+"?"+r.URL.RawQuery)

@@ -39,8 +39,8 @@ func newPaths(c Config) paths {
 
 func routesOf(list []string) (routes []route) {
 	for _, text := range list {
-		path, query, _ := strings.Cut(text, "?")
-		routes = append(routes, route{strings.TrimSuffix(path, "/"), parametersOf(query, "&")})
+		path, parameters, _ := strings.Cut(text, "?")
+		routes = append(routes, route{strings.TrimSuffix(path, "/"), parametersOf(parameters, "&")})
 	}
 	return routes
 }
@@ -59,18 +59,19 @@ func (p *paths) classify(u *url.URL) pathKind {
 	if isAmbiguous(u.Path) || strings.Contains(strings.ToLower(u.RawPath), "%2f") {
 		return pathKind{guarded: true, measured: true}
 	}
-	guarded := p.guards(u)
-	return pathKind{guarded: guarded, measured: guarded && !anyMatches(p.longPoll, u), done: anyMatches(p.done, u)}
+	q := &query{raw: u.RawQuery}
+	guarded := p.guards(u, q)
+	return pathKind{guarded: guarded, measured: guarded && !anyMatches(p.longPoll, u.Path, q), done: anyMatches(p.done, u.Path, q)}
 }
 
 // guards reports whether a URL matches a guard, and no narrower exception to that guard.
-func (p *paths) guards(u *url.URL) bool {
+func (p *paths) guards(u *url.URL, q *query) bool {
 	folded := foldCase(u.Path)
 	for _, guard := range p.guard {
-		if !guard.mayMatch(folded, u.RawQuery) {
+		if !guard.mayMatch(folded, q) {
 			continue
 		}
-		isExcepted := slices.ContainsFunc(p.except, func(exception route) bool { return exception.narrows(guard) && exception.matches(u) })
+		isExcepted := slices.ContainsFunc(p.except, func(exception route) bool { return exception.narrows(guard) && exception.matches(u.Path, q) })
 		isGuardOfAll := guard.path == ""
 		if !isExcepted && !(isGuardOfAll && isWellKnown(u)) {
 			return true
@@ -79,23 +80,23 @@ func (p *paths) guards(u *url.URL) bool {
 	return false
 }
 
-func anyMatches(routes []route, u *url.URL) bool {
-	return slices.ContainsFunc(routes, func(r route) bool { return r.matches(u) })
+func anyMatches(routes []route, path string, q *query) bool {
+	return slices.ContainsFunc(routes, func(r route) bool { return r.matches(path, q) })
 }
 
 // mayMatch is the generous match of a guard.
-func (r route) mayMatch(foldedPath, query string) bool {
-	lacks := func(wanted parameter) bool { return !mayHave(query, wanted) }
+func (r route) mayMatch(foldedPath string, q *query) bool {
+	lacks := func(wanted parameter) bool { return !q.mayHave(wanted) }
 	return mayBeBelow(foldedPath, r.path) && !slices.ContainsFunc(r.query, lacks)
 }
 
 // matches is the strict match. A route with a query does not stand for the paths below it, where the site may ignore the query.
-func (r route) matches(u *url.URL) bool {
+func (r route) matches(path string, q *query) bool {
 	if len(r.query) == 0 {
-		return isBelow(u.Path, r.path)
+		return isBelow(path, r.path)
 	}
-	lacks := func(wanted parameter) bool { return !surelyHas(u.RawQuery, wanted) }
-	return strings.TrimSuffix(u.Path, "/") == r.path && !slices.ContainsFunc(r.query, lacks)
+	lacks := func(wanted parameter) bool { return !q.surelyHas(wanted) }
+	return strings.TrimSuffix(path, "/") == r.path && !slices.ContainsFunc(r.query, lacks)
 }
 
 // narrows reports whether r says all that wider says, and more. Both must match one URL, so it is enough to compare lengths.

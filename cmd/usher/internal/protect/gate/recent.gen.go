@@ -46,6 +46,12 @@ func (r *recent) note(key string) time.Time {
 	return now
 }
 
+// renew records the present time for a key.
+func (r *recent) renew(key string) {
+	r.take(key)
+	r.note(key)
+}
+
 // at returns the time of a key, or the zero time.
 func (r *recent) at(key string) time.Time {
 	r.mu.Lock()

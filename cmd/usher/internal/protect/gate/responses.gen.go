@@ -62,20 +62,21 @@ func requireAdmission(w http.ResponseWriter, r *http.Request, target string) {
 type notice struct {
 	status       int
 	title, text  string
-	retrySeconds int // when the page reloads itself; 0: never
+	retrySeconds int  // when the page reloads itself; 0: never
+	keepsTab     bool // the link opens another tab
 }
 
 // Search engines drop a page after any 4xx but 429, so a client without cookies gets a 503.
 var (
-	notAdmitted    = notice{http.StatusUnauthorized, "Please join the queue first", "This site is busy, so your form was not sent. Continue to wait in a new tab. At your turn, reload this page to send the form.", 0}
-	queueElsewhere = notice{http.StatusUnauthorized, "Please join the queue", "This site is busy. Continue to wait for your turn.", 0}
-	cookiesNeeded  = notice{http.StatusServiceUnavailable, "Please allow cookies", "This site has a waiting room, which needs a cookie to keep your place.", 60}
-	turnInUse      = notice{http.StatusForbidden, "This turn is in use", "Another browser has entered with this link. Continue there, or join the queue.", 0}
-	tooLong        = notice{http.StatusRequestURITooLong, "This address is too long", "Enter through the start page, and then open the address again.", 0}
-	tooManyJoins   = notice{http.StatusTooManyRequests, "Too many attempts", "There were too many attempts from you or your network. This page retries in a minute.", 60}
-	roomClosed     = notice{http.StatusServiceUnavailable, "The waiting room is closed", "It takes no new visitors at the moment. This page retries in a minute.", 60}
-	unavailable    = notice{http.StatusServiceUnavailable, "Please wait a moment", "The waiting room is unavailable. This page retries by itself.", 10}
-	unlistedProxy  = notice{http.StatusServiceUnavailable, "The waiting room is not set up", "It does not trust the proxy that hides your address. The site's operator must name that proxy in --trusted-proxy.", 60}
+	notAdmitted    = notice{http.StatusUnauthorized, "Please join the queue first", "This site is busy, so your form was not sent. Continue to wait in a new tab. At your turn, reload this page to send the form.", 0, true}
+	queueElsewhere = notice{http.StatusUnauthorized, "Please join the queue", "This site is busy. Continue to wait for your turn.", 0, false}
+	cookiesNeeded  = notice{http.StatusServiceUnavailable, "Please allow cookies", "This site has a waiting room, which needs a cookie to keep your place.", 60, false}
+	turnInUse      = notice{http.StatusForbidden, "This turn is in use", "Another browser has entered with this link. Continue there, or join the queue.", 0, false}
+	tooLong        = notice{http.StatusRequestURITooLong, "This address is too long", "Enter through the start page, and then open the address again.", 0, false}
+	tooManyJoins   = notice{http.StatusTooManyRequests, "Too many attempts", "There were too many attempts from you or your network. This page retries in a minute.", 60, false}
+	roomClosed     = notice{http.StatusServiceUnavailable, "The waiting room is closed", "It takes no new visitors at the moment. This page retries in a minute.", 60, false}
+	unavailable    = notice{http.StatusServiceUnavailable, "Please wait a moment", "The waiting room is unavailable. This page retries by itself.", 10, false}
+	unlistedProxy  = notice{http.StatusServiceUnavailable, "The waiting room is not set up", "It does not trust the proxy that hides your address. The site's operator must name that proxy in --trusted-proxy.", 60, false}
 )
 
 // noticeOf returns the notice for a failed call to Usher.
@@ -117,7 +118,7 @@ func (n notice) write(w http.ResponseWriter, link string) {
 	}
 	w.WriteHeader(n.status)
 	tab := "_top"
-	if n == notAdmitted { // this tab has the only copy of the form
+	if n.keepsTab {
 		tab = "_blank"
 	}
 	fmt.Fprintf(w, noticePage, n.title, n.text, html.EscapeString(link), tab)

@@ -83,8 +83,8 @@ func (all *sessions) isJustDone(p *permit) bool {
 	return p != nil && time.Since(all.done.at(p.Ticket)) < doneGrace
 }
 
-// add records a permit that this gate has just issued.
-func (all *sessions) add(p *permit) {
+// add records a permit that this gate has just issued, and reports whether it is the first of its turn here.
+func (all *sessions) add(p *permit) (isFirst bool) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	old := all.byTicket[p.Ticket]
@@ -95,6 +95,7 @@ func (all *sessions) add(p *permit) {
 		s.renewed = time.Now()
 		s.seen = s.renewed
 	}
+	return old == nil
 }
 
 // permitOf returns the permit of a known session, or nil.
