@@ -150,6 +150,8 @@ race_rest() {
 # benchmarks runs one iteration of each benchmark, to check that it works, not how fast it is.
 benchmarks() {
 	local packages pkg result='^Benchmark\S*\s+[0-9]+\s+[0-9]' # name, iterations and a figure, whatever its unit
+	need_proxies
+	have wrk || apt_install wrk
 	packages=$(git grep --untracked -l '^func Benchmark' -- '*_test.go' | xargs -n 1 dirname | sort -u) # fails if there are none
 	for pkg in $packages; do
 		go -C "$pkg" test -tags slow -vet=off -run '^$' -bench . -benchtime 1x >"$WORK/bench.log" 2>&1 || { cat "$WORK/bench.log"; return 1; }
