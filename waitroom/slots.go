@@ -130,8 +130,11 @@ func (l *slotTable) get(slot uint32) uint32 {
 	return page[slot&(slotsInPage-1)]
 }
 
-// put sets the ticket at a slot.
-func (l *slotTable) put(slot, ticket uint32) { *l.at(slot) = ticket }
+// put sets the ticket at a slot. The slot keeps its quantity, which the tree has counted.
+func (l *slotTable) put(slot, ticket uint32) {
+	element := l.at(slot)
+	*element = *element>>quantityShift<<quantityShift | ticket
+}
 
 // ticket returns the number of the ticket at a slot.
 func (l *slotTable) ticket(slot uint32) uint32 { return l.get(slot) & (1<<quantityShift - 1) }
