@@ -72,12 +72,17 @@ func (r *Room) join(e *Entrant, bucket *indexBucket, all, onSale uint64, rules n
 	if !r.TakesEntrants() || !e.Wanted.within(onSale) {
 		return Joined{}
 	}
+	return r.queueOrDefer(e, &newest, rules)
+}
+
+// queueOrDefer gives a ticket to an entrant who has no live one. newest is the entrant's entry in the index. It returns the zero Joined
+// if the network has too many deferred tickets.
+func (r *Room) queueOrDefer(e *Entrant, newest *entry, rules network.Rules) Joined {
 	deferred := e.Mark != 0 && r.mustDefer(e.Mark, rules)
 	if deferred && len(r.deferred.of(e.Mark)) >= MaxDeferred {
 		return Joined{}
 	}
 
-	// Make the ticket, and queue or defer it.
 	number, t := r.newTicket(e)
 	newest.set(number)
 	if deferred {

@@ -141,7 +141,8 @@ func (r *Room) succeed(now int64, old uint32, t *Takeover) {
 	case before.current() == InLobby:
 		n = r.addQueued(entrant)
 	default: // a deferred ticket has nothing to pass on, and the new holder may have a larger share
-		n = r.join(entrant, nil, r.allNights(), r.onSale(now), r.shareRules(now)).Ticket
+		newest := r.index.entry(r, &entrant.ID, nil)
+		n = r.queueOrDefer(entrant, &newest, r.shareRules(now)).Ticket
 	}
 	if n != 0 && contact != nil && t.Email != "" {
 		r.setContact(n, &Contact{Holder: t.To, Email: t.Email, Language: contact.Language})

@@ -34,3 +34,15 @@ func TestTakenOverRequestCountsUntilItLeaves(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestTakeoverOfADeferredTicketWhileTheRoomDrains(t *testing.T) {
+	r := guestRoom(t, waitroom.Config{MaxActive: 1})
+	for i := range 8 {
+		r.joinAsGuest(2 * i)
+	}
+	r.must(&waitroom.Set{Mask: waitroom.SetState, State: waitroom.Draining})
+	before, _ := r.liveTicket("14")
+	if after := r.adaTakesOver("14"); before.State != waitroom.Deferred || after.State != waitroom.Waiting {
+		t.Errorf("%+v has become %+v", before, after)
+	}
+}
