@@ -88,15 +88,15 @@ func (rs *Rooms) TakeOver(now int64, t *Takeover) error {
 }
 
 func (r *Room) takeOverTicket(now int64, t *Takeover) {
-	old := r.LiveTicket(t.From)
+	old := r.usableTicket(now, t.From)
 	if old == 0 {
 		return
 	}
-	own := r.LiveTicket(t.To)
+	own := r.usableTicket(now, t.To)
 	switch {
 	case own == 0:
 		r.succeed(now, old, t)
-	case r.isAhead(old, own):
+	case r.isAhead(now, old, own):
 		r.leave(now, own)
 		r.succeed(now, old, t)
 	}
@@ -104,8 +104,25 @@ func (r *Room) takeOverTicket(now int64, t *Takeover) {
 	r.version++
 }
 
-// isAhead reports whether live ticket a is nearer to its turn than live ticket b.
-func (r *Room) isAhead(a, b uint32) bool { return r.distance(a) < r.distance(b) }
+// usableTicket returns a holder's live ticket, or 0. It first ends an admission that is overdue.
+func (r *Room) usableTicket(now int64, holder string) uint32 {
+	n := r.LiveTicket(holder)
+	if admission := r.active.get(n); admission != nil && admission.deadline <= now {
+		r.endOverdue(now, n)
+		return 0
+	}
+	return n
+}
+
+// isAhead reports whether live ticket a is nearer to its turn than live ticket b. A ticket that is passed over is behind one that is not.
+func (r *Room) isAhead(now int64, a, b uint32) bool {
+	withSeats := r.eventsWithSeats(now)
+	getsTurn := func(n uint32) bool { return r.ticket(n).current().isInside() || r.wanted(n).within(withSeats) }
+	if getsTurn(a) != getsTurn(b) {
+		return getsTurn(a)
+	}
+	return r.distance(a) < r.distance(b)
+}
 
 // distance orders live tickets by how far they are from an admission.
 func (r *Room) distance(n uint32) uint64 {

@@ -3,7 +3,9 @@ package group_test
 import (
 	"testing"
 
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/group"
+	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -43,6 +45,36 @@ func TestTakeoverOfADeferredTicketWhileTheRoomDrains(t *testing.T) {
 	r.must(&waitroom.Set{Mask: waitroom.SetState, State: waitroom.Draining})
 	before, _ := r.liveTicket("14")
 	if after := r.adaTakesOver("14"); before.State != waitroom.Deferred || after.State != waitroom.Waiting {
+		t.Errorf("%+v has become %+v", before, after)
+	}
+}
+
+// After an outage, a takeover can come before the step that ends overdue admissions.
+func TestTakeoverPrefersAPositionToAnOverdueTurn(t *testing.T) {
+	r := guestRoom(t, waitroom.Config{MaxActive: 1})
+	for i := range 3 {
+		r.joinAsGuest(i)
+	}
+	before := r.adaTakesOver("2")
+	r.now += hour
+	if after := r.adaTakesOver("0"); after.State != waitroom.Waiting || after.Ordinal != before.Ordinal {
+		t.Errorf("%+v has become %+v", before, after)
+	}
+}
+
+func TestTakeoverPrefersANightWithSeats(t *testing.T) {
+	r := newRun(t)
+	r.must(&shard.Upgrade{Version: waitroom.TakeoverVersion})
+	r.tour(striped(10, 10), 2, inventory.Rules{})
+	r.must(&waitroom.Set{Mask: waitroom.SetState, State: waitroom.Paused, Reason: "not yet"})
+	r.must(&shard.Block{Seats: seats(0, 10)})
+	for night := range 2 {
+		guest := asker(night, waitroom.Request{})
+		guest.Wanted, _ = waitroom.Prefer(night)
+		r.must(&waitroom.Join{Entrants: []waitroom.Entrant{guest}})
+	}
+	before := r.adaTakesOver("1")
+	if after := r.adaTakesOver("0"); !after.Possible || after.Ordinal != before.Ordinal {
 		t.Errorf("%+v has become %+v", before, after)
 	}
 }
