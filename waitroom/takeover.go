@@ -34,7 +34,7 @@ func (rs *Rooms) UseOf(now int64, event uint32, holder string, eachHold func(eve
 	for _, no := range rs.Family(event) {
 		r := rs.roomForWrite(no)
 		r.openIfDue(now)
-		_, invited := r.invited.byHolder[holder]
+		_, invited := r.invited.byEntrant[HashHolder(&r.entrantKey, holder)]
 		use.Invited = use.Invited || invited
 		n := r.LiveTicket(holder)
 		if n == 0 {
@@ -221,7 +221,8 @@ func (r *Room) passAdmission(from, to uint32) {
 
 // takeOverInvitations gives t.To the invitations that t.From has used in the general room r.
 func (r *Room) takeOverInvitations(now int64, t *Takeover) {
-	if _, invited := r.invited.byHolder[t.From]; !invited {
+	guest := HashHolder(&r.entrantKey, t.From) // an erasure may have replaced the name in the invitation
+	if _, invited := r.invited.byEntrant[guest]; !invited {
 		return
 	}
 
@@ -233,7 +234,7 @@ func (r *Room) takeOverInvitations(now int64, t *Takeover) {
 	}
 	var used []uint32
 	eachInvitation(r.invited.pages, 1, r.lastInvitation, func(n uint32, v *invitation) bool {
-		if v.holder == t.From {
+		if v.holder != "" && r.ticket(v.ticket).id == guest {
 			used = append(used, n)
 		}
 		return true

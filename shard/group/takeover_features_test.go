@@ -78,3 +78,13 @@ func TestTakeoverPrefersANightWithSeats(t *testing.T) {
 		t.Errorf("%+v has become %+v", before, after)
 	}
 }
+
+func TestTakeoverOfAnErasedInvitation(t *testing.T) {
+	r := guestRoom(t, waitroom.Config{MaxActive: 1, Invited: true})
+	r.joinAsGuest(0)
+	r.Rooms.EraseInvitation(r.now, 0, 1, "erased")
+	r.adaTakesOver("0")
+	if allowed := r.Rooms.SeatsAllowed(0, []byte("ada")); allowed != 2 {
+		t.Errorf("the new holder may have %d places", allowed)
+	}
+}
