@@ -104,7 +104,9 @@ func (r *Room) NetworkTickets(id network.ID) (queued, inside, deferred int) {
 func (r *Room) CrowdedNetworks() []network.ID {
 	ids := slices.Collect(maps.Keys(r.byNetwork.crowded))
 	for mark := range r.parked {
-		ids = append(ids, mark.Network())
+		if mark != 0 {
+			ids = append(ids, mark.Network())
+		}
 	}
 	return ids
 }
@@ -157,7 +159,7 @@ func markSum(n uint32, m network.Mark) uint64 {
 // unmark removes the mark of a live ticket that is about to end, and takes the ticket out of its network's counts.
 func (r *Room) unmark(n uint32) {
 	mark := r.mark(n)
-	if mark == 0 {
+	if mark == 0 && !r.ticket(n).isParked() {
 		return
 	}
 	switch t := r.ticket(n); {
@@ -208,10 +210,10 @@ func (r *Room) checkNetworks() error {
 		if mark != 0 && !t.current().live() {
 			return fmt.Errorf("ticket %d has ended, and still has a mark", n)
 		}
-		// A deferred ticket has a known network. It has a slot or further flags only if a guarantee has parked it.
+		// A deferred ticket has a known network, unless a guarantee has parked it. Only then does it have a slot or further flags.
 		neverQueued := t.slot == noSlot && t.state&^stateMask == wasDeferred
 		mayBeParked := t.slot != noSlot && t.state&wasDeferred != 0 && r.Guarantees()
-		mayBeDeferred := mark.Network() != 0 && (neverQueued || mayBeParked)
+		mayBeDeferred := mayBeParked || (neverQueued && mark.Network() != 0)
 		if t.current() == Deferred && !mayBeDeferred {
 			return fmt.Errorf("ticket %d is deferred with mark %x, place %d and state %x", n, mark, t.slot, t.state)
 		}

@@ -11,7 +11,8 @@ import (
 // unpaid places before it promises anything. A ticket whose turn comes while its network has no room for the promise is parked: it
 // leaves its lane, and holds nobody up. Once the network has room, it is admitted before all tickets in the lanes.
 //
-// A parked ticket is Deferred, but keeps its slot, and still counts towards its network's share of the tickets.
+// A parked ticket is Deferred, but keeps its slot, and still counts towards its network's share of the tickets. If a shop's buyer
+// takes it over, it has no mark any more, and waits only for space in the room.
 
 // keepsSharesOfPlaces reports whether the room's promises stay within the networks' shares, and are exempt from them afterwards.
 func (r *Room) keepsSharesOfPlaces() bool {
@@ -32,6 +33,9 @@ func (r *Room) mustPark(now int64, n uint32) bool {
 // promised already. One full limit always fits, so that the share never excludes a large party.
 func (r *Room) networkHasRoom(now int64, n uint32) bool {
 	mark := r.mark(n)
+	if mark == 0 {
+		return true
+	}
 	held, share := r.rooms.stock.PlacesOfNetwork(r.events[0], mark)
 	_, limit := r.unpromised(now)
 	wanted := held + r.byNetwork.inside[mark.Network()].promised + r.unusedAllowance(n, limit)

@@ -144,7 +144,7 @@ func (r *Room) distance(n uint32) uint64 {
 func (r *Room) succeed(now int64, old uint32, t *Takeover) {
 	before := *r.ticket(old)
 	entrant := &Entrant{ID: HashHolder(&r.entrantKey, t.To), Lane: before.lane, Wanted: r.wanted(old), Request: r.request(old)}
-	if t.Confirmed || before.isParked() { // only a network can park a ticket
+	if t.Confirmed {
 		entrant.Mark = confirmedMark(r.mark(old).Network())
 	}
 	contact := r.Contact(old)

@@ -2,6 +2,7 @@ package group_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/group"
@@ -86,5 +87,26 @@ func TestTakeoverOfAnErasedInvitation(t *testing.T) {
 	r.adaTakesOver("0")
 	if allowed := r.Rooms.SeatsAllowed(0, []byte("ada")); allowed != 2 {
 		t.Errorf("the new holder may have %d places", allowed)
+	}
+}
+
+func TestShopsBuyerDoesNotWaitForTheGuestsNetwork(t *testing.T) {
+	r, _ := guaranteedGuests(t, waitroom.TakeoverVersion, 60, 6)
+	for _, guest := range []string{"1", "2"} { // with guest 0, they use up the share of confirmed guests
+		r.must(&group.TakeOver{From: guest, To: "confirmed " + guest, Confirmed: true})
+	}
+	r.must(&waitroom.Set{Mask: waitroom.SetMaxActive, MaxActive: 3})
+	for _, guest := range []string{"3", "4"} {
+		r.must(&group.TakeOver{From: guest, To: "buyer " + guest})
+	}
+	r = r.restored()
+	r.must(&waitroom.Leave{Ticket: r.Rooms.Room(0).LiveTicket("buyer 3")})
+	r.must(&waitroom.Set{Mask: waitroom.SetMaxActive, MaxActive: 4})
+	r.pass(time.Second)
+	if after, _ := r.liveTicket("buyer 4"); after.State != waitroom.Admitted || after.Mark != 0 {
+		t.Errorf("the buyer's ticket is %+v", after)
+	}
+	if err := r.Check(); err != nil {
+		t.Error(err)
 	}
 }

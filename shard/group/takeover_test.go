@@ -207,7 +207,8 @@ func TestTakeoverOfATicketThatWaitsForItsNetwork(t *testing.T) {
 	}{
 		{"10", true, waitroom.Deferred, waitroom.Admitted, 6},
 		{"8", false, waitroom.Deferred, waitroom.Admitted, 5},
-		{"6", true, waitroom.Deferred, waitroom.Deferred, 0},
+		{"6", true, waitroom.Deferred, waitroom.Admitted, 4},
+		{"4", true, waitroom.Deferred, waitroom.Deferred, 0},
 		{"0", false, waitroom.Admitted, waitroom.Admitted, 1},
 	} {
 		before, _ := r.liveTicket(c.guest)
