@@ -98,29 +98,34 @@ func (rs *Rooms) HoldsUp(event, newest, own uint32) bool {
 		return true
 	}
 
-	// The oldest live ticket decides, unless it is the party's own. Then the second oldest does.
+	// The oldest live ticket decides that is neither the party's own, nor was succeeded by it.
 	// r.front caches where the last search for each event has stopped.
 	night := slices.Index(r.events, event)
 	oldest := &r.front[night]
 	last := r.widen(newest)
-	oldest.first = r.nextLive(max(oldest.first, 1), last, night)
-	if own == 0 || oldest.first != r.widen(own) {
-		return oldest.first <= last
+	from := uint64(1)
+	for i := range oldest {
+		found := r.nextLive(max(oldest[i], from), last, night)
+		oldest[i] = found
+		if found > last {
+			return false
+		}
+		isOwn := own != 0 && (found == r.widen(own) || r.arrival(r.successorOrSelf(numberOf(found))) == r.widen(own))
+		if !isOwn {
+			return true
+		}
+		from = found + 1
 	}
-	oldest.second = r.nextLive(max(oldest.second, oldest.first+1), last, night)
-	return oldest.second <= last
+	return true
 }
 
-// oldestLive caches where the searches for an event's two oldest live tickets have stopped. A ticket that has ended never comes back,
-// so the searches only move forward.
-type oldestLive struct {
-	first  uint64 // no ticket with a lower arrival is live
-	second uint64 // at most one such ticket is live
-}
+// oldestLive caches where the searches for an event's oldest live tickets have stopped: at most i have a lower arrival than element i.
+// A ticket that has ended never comes back, so the searches only move forward.
+type oldestLive [3]uint64
 
 // nextLive returns the first of the arrivals from…to whose ticket is live and wants r.events[night], or else one above to. It skips
 // tickets that were ever deferred, that is, kept out of the queue because their IP network had too many tickets. Otherwise one network
-// could flood the room, and hold up a waiting list for hours.
+// could flood the room, and hold up a waiting list for hours. A ticket counts as live while its successor is.
 func (r *Room) nextLive(from, to uint64, night int) uint64 {
 	for from <= to {
 		n := numberOf(from)
@@ -128,7 +133,7 @@ func (r *Room) nextLive(from, to uint64, night int) uint64 {
 			from += uint64(ticketsInPage - (n-1)%ticketsInPage)
 			continue
 		}
-		if t := r.ticket(n); t.current().live() && t.state&wasDeferred == 0 && r.wanted(n).within(1<<night) {
+		if t := r.ticket(r.successorOrSelf(n)); t.current().live() && t.state&wasDeferred == 0 && r.wanted(n).within(1<<night) {
 			break
 		}
 		from++

@@ -248,6 +248,15 @@ func (r *Room) takeOverInvitations(now int64, t *Takeover) {
 	r.version++
 }
 
+// successorOrSelf returns the ticket that has the slot of ticket n now. Once a room has forgotten tickets, its lanes no longer tell that.
+func (r *Room) successorOrSelf(n uint32) uint32 {
+	t := r.ticket(n)
+	if slot := r.slotInLane(t); slot != noSlot && t.current() == GaveUp {
+		return r.lanes[t.lane].ticket(slot)
+	}
+	return n
+}
+
 // isSucceeded reports whether ticket n has ended, and has passed its slot to a later ticket.
 func (r *Room) isSucceeded(n uint32, l *lane, slot uint32) bool {
 	t := r.ticket(n)

@@ -110,3 +110,21 @@ func TestShopsBuyerDoesNotWaitForTheGuestsNetwork(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestWaitingListStaysBehindASuccessor(t *testing.T) {
+	r := guestRoom(t, waitroom.Config{MaxActive: 1})
+	r.joinAsGuest(0)
+	newest, own := r.Rooms.AddParty(r.now, 0, asker(1, waitroom.Request{}).ID, []byte("1"), "")
+	ada := r.adaTakesOver("0")
+	if !r.Rooms.HoldsUp(0, newest, own) || !r.restored().Rooms.HoldsUp(0, newest, own) {
+		t.Error("an earlier party overtakes the successor")
+	}
+	adasNewest, adasOwn := r.Rooms.AddParty(r.now, 0, ada.Entrant, []byte("ada"), "")
+	if r.Rooms.HoldsUp(0, adasNewest, adasOwn) {
+		t.Error("a party waits for its own ticket")
+	}
+	r.must(&waitroom.Leave{Ticket: adasOwn})
+	if r.Rooms.HoldsUp(0, newest, own) {
+		t.Error("a party waits for a successor that has left")
+	}
+}
