@@ -1,6 +1,7 @@
 package waitroom
 
 import (
+	"cmp"
 	"slices"
 )
 
@@ -16,7 +17,7 @@ type Takeover struct {
 	Event     uint32
 	From, To  string // holders
 	Confirmed bool   // To is a guest who has confirmed an address, and not a shop's buyer
-	Email     string // that address; without one, a contact is dropped
+	Email     string // that address, if the turn is to be mailed; without one, a contact is dropped
 }
 
 // GuestUse says what the buyer of some tickets has made of them.
@@ -147,7 +148,7 @@ func (r *Room) succeed(now int64, old uint32, t *Takeover) {
 	if t.Confirmed {
 		entrant.Mark = confirmedMark(r.mark(old).Network())
 	}
-	contact := r.Contact(old)
+	language := cmp.Or(r.Contact(old), &Contact{}).Language
 
 	var n uint32
 	switch {
@@ -161,8 +162,8 @@ func (r *Room) succeed(now int64, old uint32, t *Takeover) {
 		newest := r.index.entry(r, &entrant.ID, nil)
 		n = r.queueOrDefer(entrant, &newest, r.shareRules(now)).Ticket
 	}
-	if n != 0 && contact != nil && t.Email != "" {
-		r.setContact(n, &Contact{Holder: t.To, Email: t.Email, Language: contact.Language})
+	if n != 0 && t.Email != "" {
+		r.setContact(n, &Contact{Holder: t.To, Email: t.Email, Language: language})
 	}
 }
 

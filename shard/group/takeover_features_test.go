@@ -128,3 +128,13 @@ func TestWaitingListStaysBehindASuccessor(t *testing.T) {
 		t.Error("a party waits for a successor that has left")
 	}
 }
+
+func TestTakeoverStoresTheConfirmedAddress(t *testing.T) {
+	r := guestRoom(t, waitroom.Config{MaxActive: 1, Lobby: true})
+	r.joinAsGuest(0)
+	r.must(&group.TakeOver{From: "0", To: "ada", Confirmed: true, Email: "ada@example.org"})
+	room := r.Rooms.Room(0)
+	if contact := room.Contact(room.LiveTicket("ada")); contact == nil || contact.Holder != "ada" || contact.Email != "ada@example.org" {
+		t.Errorf("the contact is %+v", contact)
+	}
+}
