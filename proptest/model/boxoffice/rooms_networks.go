@@ -21,6 +21,7 @@ type NetworkHouse struct {
 	holders     []string                // all who have ever joined
 	marks       map[string]network.Mark // by holder, as of joining
 	wasDeferred map[uint32]bool         // by ticket
+	successors  map[uint32]bool         // the tickets that were made by a takeover
 }
 
 // The house is small enough for the least shares to apply: 14 tickets and 30 places, and half of each for anonymous guests.
@@ -46,7 +47,7 @@ func NewNetworkHouse(d property.Dice) (*NetworkHouse, error) {
 	base, err := newRoomHouse(d, 1, 1, networkPlaces, inventory.CountHolders)
 	h := &NetworkHouse{
 		roomHouse: base, guarantee: !property.OneIn(d, 3), limit: property.Pick[uint32](d, 1, 6, 6, 25),
-		marks: map[string]network.Mark{}, wasDeferred: map[uint32]bool{},
+		marks: map[string]network.Mark{}, wasDeferred: map[uint32]bool{}, successors: map[uint32]bool{},
 	}
 	err = errors.Join(err, h.addToRoom(0, waitroom.Config{Guarantee: h.guarantee, PerHolder: h.limit}))
 	return h, errors.Join(err, h.do(&waitroom.Set{Mask: waitroom.SetMaxActive, MaxActive: networkMaxActive}))
@@ -57,6 +58,7 @@ func (h *NetworkHouse) Actions() map[string]func() error {
 	return map[string]func() error{
 		"crowd joins": h.crowdJoins, "comes back": h.comeBack, "leave": h.leave, "admit": h.admit, "admit too": h.admit,
 		"claim": h.claim, "claim too": h.claim, "grow": h.grow, "end a hold": h.endHold, "time passes": h.wait, "restart": h.Restart,
+		"take over": h.takeOver,
 	}
 }
 
@@ -271,7 +273,8 @@ func (h *NetworkHouse) Verify() error {
 			return fmt.Errorf("the request of %s is refused in a guaranteed turn", t.holder)
 		}
 		for _, later := range live {
-			if later.number > t.number && later.Mark == t.Mark && later.isInside() && !t.isInside() {
+			cameLater := later.number > t.number && !h.successors[later.number] // a successor has the place of an earlier ticket
+			if cameLater && later.Mark == t.Mark && later.isInside() && !t.isInside() {
 				return fmt.Errorf("%s has overtaken %s of the same network", later.holder, t.holder)
 			}
 		}

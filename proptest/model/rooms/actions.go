@@ -1,7 +1,6 @@
 package rooms
 
 import (
-	"crypto/sha256"
 	"fmt"
 	"slices"
 	"strconv"
@@ -27,6 +26,7 @@ func (x *Run) Actions() map[string]func() error {
 		"invite": x.invite, "withdraw": x.withdraw, "party": x.party, "freeze": x.freeze, "thaw": x.Thaw, "restore": x.restore,
 		"allow requests": func() error { return x.allowRequests(x.room()) }, "request": x.setRequest, "contact": x.setContact,
 		"use an offer": x.useOffer, "presale": x.presale, "rush": x.rush, "reconfigure": x.reconfigure, "adjust the pace": x.adjustPace,
+		"take over": x.takeOver,
 	}
 }
 
@@ -48,11 +48,15 @@ const people = 60
 // holderIDs holds the hash of each person's name, by which a room knows them.
 var holderIDs = func() (ids [people][16]byte) {
 	for n := range ids {
-		sum := sha256.Sum256([]byte(holderName(n)))
-		ids[n] = [16]byte(sum[:16])
+		ids[n] = entrantID(holderName(n))
 	}
 	return ids
 }()
+
+// entrantKey is that of all rooms, which have one secret.
+var entrantKey = waitroom.NewEntrantKey([32]byte{7})
+
+func entrantID(holder string) [16]byte { return waitroom.HashHolder(&entrantKey, holder) }
 
 func holderName(n int) string { return "person " + strconv.Itoa(n) }
 

@@ -89,10 +89,12 @@ func (m *Model) compareParties(rs *waitroom.Rooms) error {
 	return nil
 }
 
-// liveTicketsFor returns the numbers of the tickets that want a night, and that still wait or are admitted.
+// liveTicketsFor returns the numbers of the tickets that want a night, and that still wait or are admitted, or whose successors do.
 func (m *Model) liveTicketsFor(night int) (numbers []uint32) {
+	knowsSuccessors := !m.hasForgotten()
 	for _, t := range m.Tickets {
-		if t.live() && wantsNight(t.Nights, night) {
+		livesOn := knowsSuccessors && t.Successor != 0 && m.ticket(t.Successor).live()
+		if (t.live() || livesOn) && wantsNight(t.Nights, night) {
 			numbers = append(numbers, t.No)
 		}
 	}
@@ -109,9 +111,13 @@ func (m *Model) compareHoldsUp(rs *waitroom.Rooms, event uint32, live []uint32) 
 
 	// Try no ticket (0) and the first two live tickets, and for newest also the middle and the end of the queue.
 	front := append([]uint32{0}, live[:min(len(live), 2)]...)
+	if len(live) > 0 && m.ticket(live[0]).Successor != 0 {
+		front = append(front, m.ticket(live[0]).Successor)
+	}
 	for _, newest := range append(front, uint32(len(m.Tickets)/2), uint32(len(m.Tickets))) {
 		for _, own := range front {
-			isAhead := func(ticket uint32) bool { return ticket <= newest && ticket != own }
+			isOwn := func(ticket uint32) bool { return own != 0 && (ticket == own || m.ticket(ticket).Successor == own) }
+			isAhead := func(ticket uint32) bool { return ticket <= newest && !isOwn(ticket) }
 			want := isStopped || slices.ContainsFunc(live, isAhead)
 			if own <= newest && rs.HoldsUp(event, newest, own) != want {
 				return fmt.Errorf("the model says %v to whether tickets %v hold up a party of event %d behind ticket %d, with ticket %d", want, live, event, newest, own)

@@ -80,6 +80,8 @@ type Ticket struct {
 	Offer    waitroom.Offer
 	Mailed   bool // the holder wants mail on admission
 
+	Successor uint32 // the ticket that has taken over its position; 0: none
+
 	Session    uint64 // the browser that its admission is bound to; 0: none
 	SessionEnd int64  // once the session has begun: the latest that Deadline can become
 }

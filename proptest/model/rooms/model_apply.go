@@ -54,13 +54,16 @@ func (m *Model) join(e *waitroom.Entrant) waitroom.Joined {
 		return waitroom.Joined{}
 	}
 	t := &Ticket{No: uint32(len(m.Tickets) + 1), ID: e.ID, Lane: e.Lane, Nights: e.Wanted, Request: request}
-	if m.Phase == waitroom.Before && m.Cfg.Lobby {
-		m.Tickets = append(m.Tickets, t)
-	} else {
-		m.enqueue(t)
-		m.Tickets = append(m.Tickets, t)
-	}
+	m.addTicket(t)
 	return waitroom.Joined{Ticket: t.No, New: true}
+}
+
+// addTicket puts a new ticket into the lobby, or at the end of its lane.
+func (m *Model) addTicket(t *Ticket) {
+	if m.Phase != waitroom.Before || !m.Cfg.Lobby {
+		m.enqueue(t)
+	}
+	m.Tickets = append(m.Tickets, t)
 }
 
 func (m *Model) takesEntrants() bool {

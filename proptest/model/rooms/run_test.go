@@ -27,6 +27,9 @@ func TestRoomsFromSeeds(t *testing.T) {
 		"waiting list comes first", "presale moved", "uninvited in a channel's line",
 		"admission in use", "idle session ends", "visit reaches the session's end", "snapshot with a bound session",
 		"offer extends an idle session", "admission without stock", "slowed pace becomes fixed",
+		"takeover in the lobby", "takeover during the draw", "takeover of a request", "takeover of a turn with holds",
+		"takeover in a channel's line", "takeover of an invitation", "takeover meets an overdue turn",
+		"takeover keeps the holder's ticket", "takeover replaces the holder's ticket",
 	)
 	property.Seeds(t, 2, 100, reach, func(d property.Dice) (property.Tally, error) { return Play(d, 350) })
 }

@@ -58,10 +58,7 @@ func (w *watchedRoom) check(r *waitroom.Room, x *Run) error {
 	}
 	var justAdmitted []int // indexes of the tickets that were admitted
 	for i, t := range w.tickets {
-		before := waitroom.Waiting
-		if i < len(was.tickets) {
-			before = was.tickets[i].State
-		}
+		before := was.stateOf(i, &t)
 		inside := t.State == waitroom.Admitted || t.State == waitroom.InShop
 		switch {
 		case before > waitroom.Waiting && t.State < before:
@@ -81,6 +78,20 @@ func (w *watchedRoom) check(r *waitroom.Room, x *Run) error {
 		return err
 	}
 	return w.checkOrder(r, justAdmitted)
+}
+
+// stateOf returns the state that the ticket at index i had in this reading. If t is newer, that is the state of the ticket whose place
+// it has taken over, or else Waiting.
+func (w *watchedRoom) stateOf(i int, t *waitroom.TicketInfo) waitroom.TicketState {
+	if i < len(w.tickets) {
+		return w.tickets[i].State
+	}
+	for _, old := range w.tickets {
+		if t.Ordinal != 0 && old.Ordinal == t.Ordinal && old.Lane == t.Lane {
+			return old.State
+		}
+	}
+	return waitroom.Waiting
 }
 
 // checkVersion checks that every change increases the version, since readers rely on it.
