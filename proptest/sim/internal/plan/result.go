@@ -53,6 +53,7 @@ func RarePaths() []string {
 		"cancelled event refunded", "booking outlived a night", "payment met a cancellation", "ticket resold", "resale withdrawn",
 		"waiting party served", "waiting party left", "check-in", "pass scanned", "ended ticket refused", "voucher used up", "any_of retried",
 		"same seats", "guest booking", "guest secret rotated", "network share kept", "revoked key refused", "feed interrupted",
+		"place taken over", "takeover retried",
 		"added room retried", "admitted by an added room", "hold paid after a room was added", "second session refused",
 		"tour's limit enforced", "tour's limit added", "claim in a tour retried",
 		"prepaid booking", "prepaid without a key", "prepaid retried", "bookings in one batch", "wrong amount refunded", "rival payment refunded",

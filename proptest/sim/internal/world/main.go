@@ -136,6 +136,7 @@ func startClients(clients *sync.WaitGroup) {
 	start(script.Cancellation, cancelEvent)
 	start(script.Guests, rotateGuestSecret)
 	start(script.Guests, runGreedyNetwork)
+	start(script.Guests, runTakeovers)
 	start(script.Keys, rotateKeys)
 	start(script.Eviction, changePastBookings)
 	start(script.Eviction, changeOldStock)
