@@ -29,6 +29,7 @@ const sentences = (): Record<string, string> => ({
   'POST /v1/events/{event_id}/room/invitations': t('Added invitations'),
   'DELETE /v1/events/{event_id}/room/invitations/{code}': t('Withdrew an invitation'),
   'POST /v1/events/{event_id}/queue': t('Put a buyer in line'),
+  'POST /v1/events/{event_id}/queue/takeover': t('Gave a buyer the place in line that they had as a guest'),
   'DELETE /v1/queue/{ticket}': t('Took a buyer out of the line'),
   'PUT /v1/queue/{ticket}/request': t('Changed what a buyer in line asks for'),
   'DELETE /v1/queue/{ticket}/request': t('Withdrew the request of a buyer in line'),
