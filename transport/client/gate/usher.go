@@ -41,6 +41,7 @@ func newUsher(config Config) *usher {
 		pooled.MaxConnsPerHost = maxConnections
 		pooled.MaxIdleConnsPerHost = maxConnections
 		pooled.MaxIdleConns = maxConnections
+		pooled.IdleConnTimeout = 10 * time.Second // the connections of a rush would keep megabytes of buffers
 		client.Transport = pooled
 	}
 	return &usher{config: config, http: client}
