@@ -35,6 +35,6 @@ func (e *instance) checkSiteIsEmpty(ctx context.Context, ref *catalog.Event) err
 	if inside+waiting == 0 || info.State == waitroom.Closed || isOver {
 		return nil
 	}
-	return fmt.Errorf("%w: its site has %d visitors inside and %d waiting, and would admit nobody. To do this on purpose, first close the room: usher event room %s --state closed",
-		ErrRoomInUse, inside, waiting, ref.ID)
+	return fmt.Errorf("%w: its site has %d visitors inside and %d waiting, and would admit nobody. To do this on purpose, first close the room",
+		ErrRoomInUse, inside, waiting)
 }

@@ -14,7 +14,7 @@ func TestRoomOfASiteIsEndedOnlyOnPurpose(t *testing.T) {
 	h.post(event+"/queue", `{"holder_id":"bob"}`, h.admin).is(201)
 	for _, state := range []string{"open", "paused", "draining"} {
 		h.patch(event+"/room", `{"state":"`+state+`"}`, h.admin).is(200)
-		h.delete(event, h.admin).fails(409, "room_in_use").has("--state closed")
+		h.delete(event, h.admin).fails(409, "room_in_use").has("close the room")
 		h.post(event+"/cancel", `{"reason":"Oops."}`, h.admin).fails(409, "room_in_use")
 	}
 	h.get(ada, h.admin).is(200).field("state", "admitted")

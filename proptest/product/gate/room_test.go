@@ -130,7 +130,7 @@ func TestRoomOfAClusterIsEndedOnlyOnPurpose(t *testing.T) {
 
 	cancel := []string{"event", "cancel", event, "--reason", "The drop is over."}
 	for _, words := range [][]string{cancel, {"event", "delete", event}} {
-		if err := operate(words...); err == nil || !strings.Contains(err.Error(), "--state closed") {
+		if err := operate(words...); err == nil || !strings.Contains(err.Error(), "close the room") {
 			t.Fatalf("%v: %v", words, err)
 		}
 	}
