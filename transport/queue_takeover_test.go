@@ -78,5 +78,6 @@ func TestWhoMayTakeOverPlaces(t *testing.T) {
 
 func (w *rightsWorld) takeover() asked {
 	token := must(boxoffice.Of(w.e).GuestToken(w.Context(), guest.Request{EventID: w.event}))
+	w.joinRoom(w.queued, token.HolderID)
 	return asked{path: "/v1/events/" + w.queued + "/queue/takeover", body: fmt.Sprintf(`{"holder_id":%q,"refresh_token":%q}`, w.holder, token.RefreshToken)}
 }
