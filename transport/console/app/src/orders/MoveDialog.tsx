@@ -11,15 +11,14 @@ import { isOnSale } from '../events/typeStates';
 import { loadChart } from '../map/seats';
 import { nightLabel, useNights } from '../series/nights';
 import { plural, t } from '../text/t';
-import { taxAmounts } from '../text/tax';
 import { CheckField, Dialog, Form, Loaded, Notice, SelectField, TextField, toast } from '../ui';
+import { Difference } from './Difference';
 import { WhichNight } from './Nights';
 import { explainConflict, splitsTable, type ChangeProps, type Order, type Venue } from './order';
-import { refundRoute, warnOfRules } from './RefundDialog';
+import { warnOfRules } from './RefundDialog';
 import { Targets } from './Targets';
 import { readPlace, type Target } from './places';
 import { useSource } from './source';
-import { money } from './words';
 
 /** Returns the request for what differs, the places that it takes, and how many tickets change: none while a seat is not understood. */
 function moveOf({ tickets, event }: Order, target: Venue, targets: Target[]) {
@@ -145,19 +144,5 @@ function MoveForm({ order, to, onDone, onClose }: ChangeProps & { to: Venue }) {
         <TextField label={t('Reason')} hint={t('Optional. It is shown in the history.')} maxLength={200} value={reason} onChange={setReason} />
       </Targets>
     </Form>
-  );
-}
-
-/** `count` is how many tickets get new codes. */
-export function Difference({ booking, count, preview: { due, refund, currency, tax } }: { booking: Api['Booking']; count: number; preview: Api['ChangePreview'] }) {
-  return (
-    <Notice>
-      <p>
-        <strong>{due > 0 ? t('The buyer pays {amount} more.', { amount: money(due, currency) }) : refund > 0 ? t('The buyer gets {amount} back.', { amount: money(refund, currency) }) : t('The price stays the same.')}</strong>
-        {refund > 0 && ` ${refundRoute(booking)}`}
-      </p>
-      {tax?.rates && <p>{t('The order’s tax changes by {taxes}', { taxes: taxAmounts(tax, currency, refund > 0 ? -1 : 1) })}</p>}
-      {count > 0 && <p>{plural('{n} ticket gets a new code, and its old code no longer admits.', '{n} tickets get new codes, and their old codes no longer admit.', count)}</p>}
-    </Notice>
   );
 }
