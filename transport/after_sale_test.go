@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/url"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -155,7 +156,8 @@ func TestPreviewsAgreeWithTheLedger(t *testing.T) {
 			Covered: want.Covered,
 		}
 		want.Currency = "EUR"
-		if got != want || made != want {
+		sums := ledger.Preview{Currency: got.Currency, Due: got.Due, Refund: got.Refund, Kept: got.Kept, Covered: got.Covered, Fees: got.Fees, Tax: got.Tax}
+		if !reflect.DeepEqual(sums, want) || !reflect.DeepEqual(made, want) {
 			t.Errorf("%s %s: the preview is %+v and the ledger %+v, want %+v", action, body, got, made, want)
 		}
 	}

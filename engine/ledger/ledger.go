@@ -28,6 +28,9 @@ type Ledger struct {
 	// Refunds breaks down the refunds that are not Owed by how far they have come.
 	Refunds Refunds `json:"refunds,omitzero"`
 
+	// Balance says what Net was paid for. It is nil in the share of one event of several.
+	Balance *Balance `json:"balance,omitempty"`
+
 	// Transferred matters only in one event's share of a ledger. When a ticket is exchanged for another night, its money moves with it.
 	// Transferred is the money that has moved to this event, less the money that has moved away. It is 0 for a whole booking.
 	Transferred int64 `json:"transferred,omitempty"`
@@ -38,6 +41,17 @@ type Ledger struct {
 	Tax *tax.Breakdown `json:"tax,omitempty"`
 	// Terms has an element for each event with a voucher or fees per booking. Only the ledger of a whole booking has it.
 	Terms []Terms `json:"-"`
+}
+
+// Balance itemizes a ledger's Net: its fields add up to that.
+type Balance struct {
+	Tickets   int64 `json:"tickets"` // the prices of the valid tickets, with their own fees and taxes
+	Fees      int64 `json:"fees"`    // the fees per booking that are neither refunded nor kept
+	ForResale int64 `json:"for_resale"`
+	Kept      int64 `json:"kept"`
+	// Other is the rest. It is negative for a chargeback or an uncollected payment of tickets that are still valid. For an imported
+	// booking, it is the difference between what was paid and the prices that are known.
+	Other int64 `json:"other"`
 }
 
 // Terms holds the facts about one event's share of a booking that its entries do not show.
@@ -92,7 +106,7 @@ const (
 	Kept               Type = "kept" // money for cancelled tickets that is not refunded. Its state is Cancelled if it is returned later
 	Chargeback         Type = "chargeback"
 	ChargebackReversal Type = "chargeback_reversal"
-	TaxAdjustment      Type = "tax_adjustment" // a move has changed the tax, but not the total. Its Amount is 0
+	TaxAdjustment      Type = "tax_adjustment" // the tax of a payment has changed, but not its money. Its Amount is 0
 
 	// An exchange for another night moves money between the shares of two events. The buyer neither pays it nor gets it.
 	TransferOut Type = "transfer_out"
@@ -109,6 +123,10 @@ const (
 	Cancellation Reason = "cancellation"
 	Resale       Reason = "resale"
 	Waived       Reason = "waived" // staff have refunded money that was kept
+
+	// Repayment marks a pair of tax adjustments that cancel out. A surcharge was refunded with other tax than it had collected, and the
+	// pair moves the difference to the sale. So no payment method and no seller keeps tax of money that has gone back.
+	Repayment Reason = "repayment"
 )
 
 // State says whether an entry's money has moved.

@@ -16,4 +16,30 @@ type Preview struct {
 	Fees int64 `json:"fees"`
 	// Tax is the tax in Due or in Refund; nil if there is none.
 	Tax *tax.Breakdown `json:"tax,omitempty"`
+
+	// Refunds divides Refund among the booking's payments, the oldest first.
+	Refunds []PaymentRefund `json:"refunds,omitempty"`
+	// TaxChange is what the ledger's Tax would gain or, if negative, lose. Unlike Tax, it includes earlier payments whose tickets move
+	// to another rate. It is nil if no rate's base or tax changes.
+	TaxChange *tax.Breakdown `json:"tax_change,omitempty"`
+	// Cancelled is the money of what a cancellation ends. It is zero for a move.
+	Cancelled CancelledMoney `json:"cancelled,omitzero"`
+}
+
+// PaymentRefund is what one payment would give back.
+type PaymentRefund struct {
+	Method    string `json:"method"`
+	PaymentID string `json:"payment_id,omitempty"`
+	Amount    int64  `json:"amount"`
+	// ByHand means that no provider has the money, so staff, the shop or the system that sold the booking must pay it out.
+	ByHand bool `json:"by_hand"`
+	// OnHold means that the payment has an open dispute. Nothing is refunded or owed until that is decided.
+	OnHold bool `json:"on_hold,omitempty"`
+}
+
+// CancelledMoney itemizes what a cancellation refunds, keeps, or finds covered by a chargeback.
+type CancelledMoney struct {
+	Tickets     int64 `json:"tickets"` // with their own fees and taxes
+	BookingFees int64 `json:"booking_fees"`
+	Total       int64 `json:"total"` // also the most that can be kept
 }

@@ -1433,8 +1433,19 @@ components:
         owed: {type: integer, format: int64, description: 'The part of `refunded` that you or an earlier system have yet to pay out.'}
         kept: {type: integer, format: int64, description: 'The part of `net` that was paid for cancelled tickets.'}
         for_resale: {type: integer, format: int64, description: 'The part of `net` that is refunded once listed tickets are resold, less what chargebacks have returned already. Absent if it is 0.'}
+        balance: {$ref: '#/components/schemas/LedgerBalance'}
         entries: {type: array, items: {$ref: '#/components/schemas/LedgerEntry'}, description: Oldest first.}
         tax: {$ref: '#/components/schemas/TaxBreakdown', description: 'The tax in the ledger''s `net`. Absent if no entry has `tax`.'}
+    LedgerBalance:
+      type: object
+      description: 'What the `net` of a ledger was paid for. The amounts add up to it.'
+      required: [tickets, fees, for_resale, kept, other]
+      properties:
+        tickets: {type: integer, format: int64, description: 'The prices of the valid tickets, with their own fees and taxes.'}
+        fees: {type: integer, format: int64, description: The fees per booking that are neither refunded nor kept.}
+        for_resale: {type: integer, format: int64}
+        kept: {type: integer, format: int64}
+        other: {type: integer, format: int64, description: 'Negative if the payment of valid tickets was charged back, or could not be collected. For an imported booking: what was paid, less the prices that are known.'}
     LedgerRefunds:
       type: object
       description: 'How far the refunds of a ledger have come. With its `owed`, they add up to its `refunded`. An amount of 0 is absent, and so is the object if all are 0.'
@@ -1446,8 +1457,8 @@ components:
       type: object
       required: [type, state, amount, event_id, method]
       properties:
-        type: {type: string, enum: [payment, refund, kept, chargeback, chargeback_reversal, tax_adjustment, transfer_out, transfer_in], description: '`kept` moves no money, and transfers move it only between nights. `tax_adjustment` has the amount 0: a move has changed the tax, but not the total.'}
-        reason: {type: string, enum: [sale, move, cancellation, resale, waived], description: '`waived` is a refund of money that was kept.'}
+        type: {type: string, enum: [payment, refund, kept, chargeback, chargeback_reversal, tax_adjustment, transfer_out, transfer_in], description: '`kept` moves no money, and transfers move it only between nights. `tax_adjustment` has the amount 0: the tax of a payment has changed, but not its money.'}
+        reason: {type: string, enum: [sale, move, cancellation, resale, waived, repayment], description: '`waived` is a refund of money that was kept. `repayment` marks two tax adjustments that [cancel out](/docs/reference/prices#several-payments).'}
         state: {type: string, enum: [pending, owed, succeeded, cancelled], description: '`pending` waits for the provider, and `owed` for your payout. `cancelled` has moved no money, like a payment that was never captured, and is not in the totals.'}
         amount: {type: integer, format: int64, minimum: 0}
         at: {type: string, format: date-time, description: 'When the payment was made, or the refund became due.'}
@@ -1473,6 +1484,26 @@ components:
         covered: {type: integer, format: int64, description: 'What would be refunded or kept too, if the buyer did not have it back through a dispute. It is not part of `refund` or `kept`. Absent if 0.'}
         fees: {type: integer, format: int64, description: 'For a cancellation: the part of `refund`, `covered` and `kept` that was paid as fees. Fees per booking count if the booking would end.'}
         tax: {$ref: '#/components/schemas/TaxBreakdown', description: 'The tax in `due` or in `refund`. Absent if there is none.'}
+        refunds: {type: array, items: {$ref: '#/components/schemas/PaymentRefund'}, description: 'What each payment gives of `refund`, the oldest first. Absent if nothing is refunded.'}
+        tax_change: {$ref: '#/components/schemas/TaxBreakdown', description: 'What the ledger''s `tax` would gain or, if negative, lose. It includes money that was paid earlier, and moves to another rate. Absent if no rate is affected.'}
+        cancelled: {$ref: '#/components/schemas/CancelledMoney'}
+    PaymentRefund:
+      type: object
+      required: [method, amount, by_hand]
+      properties:
+        method: {type: string, description: 'The [payment method](#payment-methods), or `imported`.'}
+        payment_id: {type: string}
+        amount: {type: integer, format: int64}
+        by_hand: {type: boolean, description: 'No provider has the money, so you would have to [pay it out](#record-a-payout). Otherwise the provider refunds it.'}
+        on_hold: {type: boolean, description: The payment has an open dispute. Nothing is refunded or owed until that is decided.}
+    CancelledMoney:
+      type: object
+      description: 'For a cancellation: what its `refund`, `kept` and `covered` were paid for. Absent if that is nothing.'
+      required: [tickets, booking_fees, total]
+      properties:
+        tickets: {type: integer, format: int64, description: With their own fees and taxes.}
+        booking_fees: {type: integer, format: int64}
+        total: {type: integer, format: int64, description: 'The sum of both, and the most that `keep` may be.'}
     BookingHistory:
       type: object
       required: [booking_id, event_id, items, ended]

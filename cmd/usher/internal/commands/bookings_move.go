@@ -98,9 +98,23 @@ func printPreview(t *cli.Term, p *ledger.Preview) {
 	printUnlessZero(t, "due", p.Due, p.Currency)
 	printUnlessZero(t, "refund", p.Refund, p.Currency)
 	printIncludedTax(t, p.Tax, p.Currency)
+	for _, r := range p.Refunds {
+		t.Field("of it "+r.Method, inCurrency(r.Amount, p.Currency)+", "+refundRoute(r))
+	}
 	printUnlessZero(t, "charged back instead", p.Covered, p.Currency)
 	printUnlessZero(t, "kept", p.Kept, p.Currency)
 	printUnlessZero(t, "of it fees", p.Fees, p.Currency)
+	printRates(t, "change of tax", p.TaxChange, p.Currency)
+}
+
+func refundRoute(r ledger.PaymentRefund) string {
+	switch {
+	case r.OnHold:
+		return "on hold until its dispute is decided"
+	case r.ByHand:
+		return "for you to pay out"
+	}
+	return "refunded by the provider"
 }
 
 type bookingsReissueCmd struct {

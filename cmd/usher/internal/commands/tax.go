@@ -17,11 +17,16 @@ func taxLabel(k tax.Key) string { return fmt.Sprintf("%s %v %%", k.Name, k.Perce
 
 // printIncludedTax prints how much tax the amount on the previous line includes, by rate. It prints nothing if b is nil.
 func printIncludedTax(t *cli.Term, b *tax.Breakdown, currency string) {
+	printRates(t, "incl. tax", b, currency)
+}
+
+// printRates prints a field for each rate of a breakdown, which may be nil.
+func printRates(t *cli.Term, name string, b *tax.Breakdown, currency string) {
 	if b == nil {
 		return
 	}
 	for _, r := range b.Rates {
-		t.Field("incl. tax", fmt.Sprintf("%s (%s on %s)", inCurrency(r.Amount, currency), taxLabel(r.Key), inCurrency(r.Base, currency)))
+		t.Field(name, fmt.Sprintf("%s (%s on %s)", inCurrency(r.Amount, currency), taxLabel(r.Key), inCurrency(r.Base, currency)))
 	}
 }
 

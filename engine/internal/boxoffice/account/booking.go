@@ -56,6 +56,7 @@ type Night struct {
 	// cancelled, but not when this night is cancelled alone.
 	PackageFees int64
 	End         shard.NightEnd // why the night has ended; 0 if it has not
+	planned     bool           // a preview has added the night, and knows neither its tickets nor its charges
 
 	// Detail is nil if the night was not loaded, so that a reader of one night need not load an evicted event. The night's ledger
 	// entries then have no tax.
@@ -200,6 +201,10 @@ func (p *Payment) imported() bool { return p.Money == inventory.MoneyElsewhere }
 
 // byHand reports whether staff or a shop must pay the payment's refunds out, because no provider has the money.
 func (p *Payment) byHand() bool { return p.ByShop || p.Money.IsOutside() }
+
+func (p *Payment) hasOpenDispute() bool {
+	return slices.ContainsFunc(p.Disputes, func(d dispute.Record) bool { return d.Status == dispute.Open })
+}
 
 // IsBooked reports whether the night still belongs to a booking that is not cancelled. The night must be loaded.
 func (n *Night) IsBooked() bool { return n.End == 0 && !n.Cancelled }

@@ -141,6 +141,16 @@ func amountOfAll(tickets []Ticket) (sum int64) {
 	return sum
 }
 
+// amountOfValid adds up the amounts of the tickets that have not ended.
+func (d *Detail) amountOfValid() (sum int64) {
+	for i := range d.Tickets {
+		if !d.Tickets[i].Ended {
+			sum += d.Tickets[i].Amount
+		}
+	}
+	return sum
+}
+
 // unrefunded returns the night's tickets that are valid or for resale.
 func (d *Detail) unrefunded() []Ticket {
 	tickets := make([]Ticket, 0, len(d.Tickets))

@@ -56,7 +56,7 @@ func (b *Booking) future() *future {
 // as the checkout will after the real change. A payment with an open dispute is skipped, because its refunds wait for the outcome.
 func (f *future) settle() []row {
 	for p := range f.spentPayments() {
-		if slices.ContainsFunc(p.Disputes, func(d dispute.Record) bool { return d.Status == dispute.Open }) {
+		if p.hasOpenDispute() {
 			continue
 		}
 		for i := range p.Disputes {
@@ -187,7 +187,7 @@ func (f *future) changeStay(c *boxoffice.ChangeNights) {
 // boxoffice.ChangeNights.recordFor.
 func (f *future) nightFor(to *boxoffice.Arrival) int {
 	if f.NightOf(to.Night.Event) < 0 {
-		f.Nights = append(f.Nights, Night{Event: to.Night.Event, Detail: &Detail{Charges: NoCharges}})
+		f.Nights = append(f.Nights, Night{Event: to.Night.Event, planned: true, Detail: &Detail{Charges: NoCharges}})
 	}
 	return f.NightOf(to.Night.Event)
 }

@@ -103,11 +103,8 @@ func (b *Booking) refundableFor(night int) int64 {
 }
 
 // WorthOf returns what a night gives back for its valid tickets. The night must be loaded.
-func (b *Booking) WorthOf(night int) (amount int64) {
-	for _, t := range b.Nights[night].Valid() {
-		amount += t.Amount
-	}
-	return min(amount, b.refundableFor(night))
+func (b *Booking) WorthOf(night int) int64 {
+	return min(b.Nights[night].amountOfValid(), b.refundableFor(night))
 }
 
 // Discounts returns what the voucher has taken off the prices on all nights, which must be loaded. Cancelled tickets count, so that
@@ -128,13 +125,7 @@ func (b *Booking) Discounts() (sum int64) {
 // sold with, other than those of a package. The night must be loaded.
 func (b *Booking) OwnFees(night int) int64 {
 	n := &b.Nights[night]
-	left := b.refundableFor(night) - amountOfAll(n.ForResale)
-	for i := range n.Tickets {
-		if !n.Tickets[i].Ended {
-			left -= n.Tickets[i].Amount
-		}
-	}
-	return max(left, 0)
+	return max(b.refundableFor(night)-amountOfAll(n.ForResale)-n.amountOfValid(), 0)
 }
 
 // dividePooled assigns rows to nights if the booking is pooled, which means that its journal names no nights. Refunds, chargebacks and

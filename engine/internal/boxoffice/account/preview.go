@@ -16,7 +16,7 @@ import (
 // A "night" is the booking's share in one event. Money is "kept" if the organizer does not refund it. A refund is "covered" if a
 // chargeback has already returned the money to the buyer.
 
-// Preview returns what a command would add to the ledger, without its Fees. The command is a *shard.CancelSeats for the whole
+// Preview returns what a command would add to the ledger, without its Fees and Cancelled. The command is a *shard.CancelSeats for the whole
 // booking, a *boxoffice.ChangeTickets or a *boxoffice.ChangeNights.
 func (b *Booking) Preview(command any) ledger.Preview {
 	planned := b.future()
@@ -43,7 +43,52 @@ func (b *Booking) Preview(command any) ledger.Preview {
 	} else if preview.Refund > 0 {
 		preview.Tax = addedTax(before, after, ledger.Refund, preview.Refund)
 	}
+	preview.Refunds = b.refundsByPayment(before, after)
+	preview.TaxChange = changeOfTax(before, after)
 	return preview
+}
+
+// refundsByPayment returns what a change adds to the refunds of each payment.
+func (b *Booking) refundsByPayment(before, after []row) (refunds []ledger.PaymentRefund) {
+	added := make(map[uint32]int64)
+	add := func(rows []row, sign int64) {
+		for i := range rows {
+			if entry := &rows[i]; entry.counts(ledger.Refund) {
+				added[entry.payment.Number] += sign * entry.Amount
+			}
+		}
+	}
+	add(after, 1)
+	add(before, -1)
+	for p := range b.spentPayments() {
+		if amount := added[p.Number]; amount > 0 {
+			refunds = append(refunds, ledger.PaymentRefund{
+				Method: p.Entry.Method, PaymentID: p.Entry.PaymentID, Amount: amount, ByHand: p.byHand(), OnHold: p.hasOpenDispute(),
+			})
+		}
+	}
+	return refunds
+}
+
+// changeOfTax returns the tax in what a change adds to the ledger's net; nil if no rate has any.
+func changeOfTax(before, after []row) *tax.Breakdown {
+	var net int64
+	change := new(tax.Breakdown)
+	add := func(rows []row, sign int64) {
+		for i := range rows {
+			entry := &rows[i]
+			net += sign * entry.Sign() * entry.Amount
+			if entry.Tax != nil {
+				change.Add(entry.Tax, sign*entry.Sign())
+			}
+		}
+	}
+	add(after, 1)
+	add(before, -1)
+	if len(change.Rates) == 0 {
+		return nil
+	}
+	return tax.Sum(net, change)
 }
 
 // addedTax returns the tax in an amount that a change adds to the rows of one type; nil if the new rows have no tax.

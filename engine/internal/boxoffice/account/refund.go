@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 )
 
@@ -95,6 +96,8 @@ type NightRefund struct {
 	Keep   int64 // the organizer's share
 	Fees   int64 // how much of both shares together was originally paid as fees
 
+	bookingFees int64 // the share of Fees that belongs to no ticket
+
 	// The log needs two more facts to record the cancellation.
 	EndsNight bool // the night has no ticket left, neither valid nor for resale
 	// Tax lists the taxes that are reversed for the cancelled tickets, encoded for the log. It is empty if the night ends, because
@@ -111,7 +114,7 @@ func (b *Booking) refundOf(ending Ending) NightRefund {
 	// The last tickets of a night take all its money with them, including the fees that were charged once for the night.
 	endsNight := len(ending.Tickets) == 0 || len(ending.Tickets) == len(remaining)
 	if endsNight {
-		return NightRefund{Refund: refundable, Fees: feesIn(refundable, remaining), EndsNight: true}
+		return night.refundOfAll(refundable, remaining)
 	}
 
 	// Other tickets give back their own amounts. The cap matters for tickets that were imported from another system, which may be
@@ -131,12 +134,21 @@ func restOf(night *Night, balance int64, hasEnded bool) NightRefund {
 
 	// Only the prices of tickets are not fees. So on a night without tickets to refund, all the money that is left is fees. The
 	// caller loads the Detail of every night whose tickets are still to be refunded.
-	fees := amount
 	hasTicketsToRefund := !hasEnded && night.Detail != nil
 	if hasTicketsToRefund {
-		fees = feesIn(amount, night.unrefunded())
+		return night.refundOfAll(amount, night.unrefunded())
 	}
-	return NightRefund{Refund: amount, Fees: fees, EndsNight: true}
+	return NightRefund{Refund: amount, Fees: amount, bookingFees: amount, EndsNight: true}
+}
+
+// refundOfAll returns the refund of an amount that ends the night with its last tickets.
+func (n *Night) refundOfAll(amount int64, tickets []Ticket) NightRefund {
+	refund := NightRefund{Refund: amount, Fees: feesIn(amount, tickets), EndsNight: true}
+	hasUnknownPrices := n.Currency == "" && len(tickets) > 0 // as an import may have
+	if !hasUnknownPrices {
+		refund.bookingFees = max(amount-amountOfAll(tickets), 0)
+	}
+	return refund
 }
 
 // feesIn returns how much of the refund for some tickets is fees: everything beyond the tickets' bare prices.
@@ -219,6 +231,16 @@ func (r *Refund) Fees() (sum int64) {
 		sum += night.Fees
 	}
 	return sum
+}
+
+// Itemized returns all the money that the cancellation refunds or keeps, by what it was paid for.
+func (r *Refund) Itemized() ledger.CancelledMoney {
+	money := ledger.CancelledMoney{Total: r.total()}
+	for night := range r.all {
+		money.BookingFees += night.bookingFees
+	}
+	money.Tickets = money.Total - money.BookingFees
+	return money
 }
 
 // KeptOfRest returns what the organizer keeps of Rest, as a sum and for each night of the booking.

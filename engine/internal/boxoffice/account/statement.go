@@ -64,6 +64,7 @@ func (b *Booking) Statement() Statement {
 			k.Ledger.ForResaleByEvent[b.Nights[night].EventID] = amount
 		}
 	}
+	k.Ledger.Balance = b.balanceOf(k.Ledger)
 
 	// The money does not count as returned while the counter still owes a refund in cash or by card. Other debts are ignored, because
 	// a shop's backend need not record its payouts.
@@ -136,7 +137,12 @@ func (b *Booking) keepBooks() books {
 	for i := range k.rows {
 		k.rows[i].EventID = b.Nights[k.rows[i].night].EventID
 	}
+	adjustments := k.evenOutSurcharges()
 	k.addTax()
+	if len(adjustments) > 0 {
+		k.rows = append(k.rows, adjustments...)
+		k.sortByTime()
+	}
 	return k
 }
 
@@ -158,6 +164,18 @@ func (b *Booking) terms() (all []ledger.Terms) {
 		}
 	}
 	return all
+}
+
+// balanceOf itemizes the net of the booking's ledger, which must have its Terms and ForResale.
+func (b *Booking) balanceOf(l *ledger.Ledger) *ledger.Balance {
+	balance := ledger.Balance{Fees: l.TermsOf("").BookingFees, ForResale: l.ForResale, Kept: l.Kept}
+	for i := range b.Nights {
+		if night := &b.Nights[i]; night.Detail != nil && night.Currency != "" && !b.Sale().Cancelled {
+			balance.Tickets += night.amountOfValid()
+		}
+	}
+	balance.Other = l.Net - balance.Tickets - balance.Fees - balance.ForResale - balance.Kept
+	return &balance
 }
 
 // LedgerOf returns one night's share of the ledger; nil if nothing has a price.

@@ -22,6 +22,8 @@ type taxes struct {
 	trails   []trail // by night
 	oneTrail bool    // all nights share trails[0]
 	byRecord []*Pool // by the index in the journal; nil for a record without tax
+
+	journal []Record // as it was replayed: see balanceExchanges
 }
 
 // trail is the tax of one night while its journal is replayed. Payments and transfers add money to open, and refunds and kept money
@@ -53,7 +55,7 @@ func (b *Booking) followTax() taxes {
 	// imported tickets is unknown, so only surcharges have tax, and that tax does not follow the tickets to other nights.
 	result := taxes{trails: make([]trail, len(b.Nights)), oneTrail: b.Imported()}
 	for i := range b.Nights {
-		if n := &b.Nights[i]; n.Detail != nil && n.Charges.Taxed() {
+		if n := &b.Nights[i]; n.mayHaveTax() {
 			result.trails[i].begin(b.Sale(), n)
 		}
 	}
@@ -63,9 +65,9 @@ func (b *Booking) followTax() taxes {
 
 	// Replay the journal.
 	result.byRecord = make([]*Pool, len(b.Journal))
-	journal := balanceExchanges(b.Journal)
-	for i := range journal {
-		record := &journal[i]
+	result.journal = balanceExchanges(b.Journal)
+	for i := range result.journal {
+		record := &result.journal[i]
 		if result.oneTrail || b.Nights[record.Night].Detail != nil {
 			result.byRecord[i] = result.trailOf(int(record.Night)).follow(b, record)
 		}
@@ -83,6 +85,9 @@ func (b *Booking) hasTax() bool {
 		return hasNotes || n.Charges.Taxed()
 	})
 }
+
+// mayHaveTax reports whether the night is loaded and has taxes. A planned night has those of the notes that bring its tickets.
+func (n *Night) mayHaveTax() bool { return n.Detail != nil && (n.planned || n.Charges.Taxed()) }
 
 func (x *taxes) trailOf(night int) *trail {
 	if x.oneTrail {
@@ -135,7 +140,7 @@ func (t *trail) follow(b *Booking, record *Record) *Pool {
 	// Skip a record whose payment has no tax. A taxed night's refund does have that night's tax, even if it draws on a surcharge that
 	// was paid for another night.
 	_, hasTax := t.payments[record.Payment]
-	isTaxedNight := b.namesNights() && night.Detail != nil && night.Charges.Taxed()
+	isTaxedNight := b.namesNights() && night.mayHaveTax()
 	if !hasTax && isTaxedNight {
 		hasTax = b.isSpent(record.Payment)
 	}

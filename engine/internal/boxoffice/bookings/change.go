@@ -156,15 +156,16 @@ type PlannedChange struct {
 	Command command.Command
 
 	booking  *account.Booking
-	currency string // of the event that the change is about
-	fees     int64  // the fees of a cancellation, which Preview reports
+	currency string         // of the event that the change is about
+	refund   account.Refund // of a cancellation
 }
 
 // Preview returns what a planned cancellation or exchange would add to the booking's ledger.
 func (c *PlannedChange) Preview() ledger.Preview {
 	p := c.booking.Preview(c.Command)
 	p.Currency = cmp.Or(p.Currency, c.currency)
-	p.Fees = c.fees
+	p.Fees = c.refund.Fees()
+	p.Cancelled = c.refund.Itemized()
 	return p
 }
 

@@ -108,7 +108,7 @@ func (r *Change) refundTickets(plan *PlannedChange) error {
 	refund, err := r.cancel(&plan.ChangeTickets)
 	keptOfRest, _ := refund.KeptOfRest()
 	plan.Keep += keptOfRest
-	plan.fees = refund.Fees()
+	plan.refund = refund
 	return err
 }
 
@@ -125,7 +125,7 @@ func (r *Change) refundNights(plan *PlannedChange) error {
 		}
 	}
 	plan.Nights.Keep, _ = refund.KeptOfRest()
-	plan.fees = refund.Fees()
+	plan.refund = refund
 	return err
 }
 
@@ -152,5 +152,5 @@ func PlanCancellation(ctx context.Context, ref *catalog.Event, reader txn.Reader
 	if kept > 0 && len(byNight) > 1 {
 		cmd.KeepByNight = byNight
 	}
-	return &PlannedChange{Command: cmd, booking: r.booking, currency: ref.Prices.Currency, fees: refund.Fees()}, nil
+	return &PlannedChange{Command: cmd, booking: r.booking, currency: ref.Prices.Currency, refund: refund}, nil
 }
