@@ -114,7 +114,7 @@ var realClaims = []struct {
 	headers []string
 	has     string
 }{
-	{forHolder + realPair, withAdmission, `"fees":[{"name":"service","amount":{"amount":500,"currency":"EUR"}}],"discounts":[{"voucher":"SPRING","amount":{"amount":1000,`},
+	{forHolder + realPair, withAdmission, `"fees":[{"name":"service","amount":{"amount":500,"currency":"EUR"},"per_ticket":true}],"discounts":[{"voucher":"SPRING","amount":{"amount":1000,`},
 	{forHolder + `"best":{"quantity":2,"section":"S0","ticket_types":{"child":1}}`, withAdmission, `"ticket_type":"child","price":{"amount":4000,`},
 	{forHolder + `"areas":[{"area_id":"pit","quantity":2}],"mode":"auto"`, withAdmission, `"areas":[{"area_id":"pit","quantity":2}]`},
 	{forHolder + `"best":{"quantity":2,"section":"S2"},"channel_key":"club-key"`, withAdmission, `"seat_ids":["s2`},

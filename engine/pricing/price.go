@@ -1,6 +1,7 @@
 package pricing
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/usherhq/usher/engine/internal/core/decimal"
@@ -39,6 +40,28 @@ type PlacePrice struct {
 	TicketType string `json:"ticket_type,omitempty"`
 	Price      Money  `json:"price"`
 	TaxAmount  int64  `json:"tax_amount,omitempty"` // on the discounted price, included or added, in minor units
+
+	// Subtotal is Price less the place's share of the discount, plus its fees, without added tax. It is the zero value if it equals
+	// Price: see Cost. The places' costs, the fees per booking and the added taxes add up to the total.
+	Subtotal Money `json:"subtotal,omitzero"`
+}
+
+// Cost returns the place's Subtotal, or else its Price.
+func (p *PlacePrice) Cost() Money { return cmp.Or(p.Subtotal, p.Price) }
+
+// Add adds the price of the same place on another night.
+func (p *PlacePrice) Add(other *PlacePrice) {
+	cost := p.Cost().Amount + other.Cost().Amount
+	p.Price.Amount += other.Price.Amount
+	p.TaxAmount += other.TaxAmount
+	p.setCost(cost)
+}
+
+func (p *PlacePrice) setCost(amount int64) {
+	p.Subtotal = Money{}
+	if amount != p.Price.Amount {
+		p.Subtotal = Money{Amount: amount, Currency: p.Price.Currency}
+	}
 }
 
 // FeePrice is the amount charged for one fee.
@@ -48,6 +71,7 @@ type FeePrice struct {
 	Amount    Money  `json:"amount"`
 	TaxAmount int64  `json:"tax_amount,omitempty"` // included or added, in minor units
 	Waived    bool   `json:"waived,omitempty"`     // by staff, so Amount is 0
+	PerTicket bool   `json:"per_ticket,omitempty"` // so Amount is a part of the places' subtotals
 }
 
 // Discount is the amount deducted by a voucher.
@@ -108,7 +132,7 @@ func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 
 	// Add the fees and taxes of each ticket, and then those of the booking.
 	for i := range s.fees {
-		b.Fees = append(b.Fees, FeePrice{Name: s.fees[i].name, Amount: money(0), Waived: s.fees[i].waived})
+		b.Fees = append(b.Fees, FeePrice{Name: s.fees[i].name, Amount: money(0), Waived: s.fees[i].waived, PerTicket: s.fees[i].Per != PerBooking})
 	}
 	charges := make([]Line, 0, 4)
 	total := int64(0)
@@ -127,7 +151,9 @@ func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 
 // charge adds the charges of a place, or of the booking, to a bill. It returns what they cost with their taxes.
 func (s *List) charge(b *Bill, place *PlacePrice, charges []Line) (total int64) {
+	cost := int64(0)
 	for _, charge := range charges {
+		cost += charge.price
 		gross := charge.price
 		taxAmount := int64(0)
 		if b.Tax != nil {
@@ -141,6 +167,9 @@ func (s *List) charge(b *Bill, place *PlacePrice, charges []Line) (total int64) 
 		} else {
 			place.TaxAmount = taxAmount
 		}
+	}
+	if place != nil {
+		place.setCost(cost)
 	}
 	return total
 }
@@ -161,6 +190,7 @@ func (b *Bill) Repeat(n int) {
 		b.Paid[i] *= times
 		b.Places[i].Price.Amount *= times
 		b.Places[i].TaxAmount *= times
+		b.Places[i].Subtotal.Amount *= times
 	}
 	for i := range b.Fees {
 		b.Fees[i].Amount.Amount *= times

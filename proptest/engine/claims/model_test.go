@@ -340,14 +340,25 @@ func (e *event) quote(c *claim, chosen []int) response {
 	for i := range c.places() {
 		add(pricing.PlacePrice{AreaID: pit}, pit, i >= c.places()-c.children("", pit))
 	}
-	if off := map[string]int64{scarce: scarceOff, tenth: sum / 10}[c.Voucher]; off > 0 {
+	off := map[string]int64{scarce: scarceOff, tenth: sum / 10}[c.Voucher]
+	var listed, deducted int64
+	for i := range r.Price.Places {
+		p := &r.Price.Places[i]
+		listed += p.Price.Amount
+		share := listed*off/max(sum, 1) - deducted
+		deducted += share
+		if share != e.fee {
+			p.Subtotal = eur(p.Price.Amount - share + e.fee)
+		}
+	}
+	if off > 0 {
 		r.Price.Discounts = []pricing.Discount{{Voucher: c.Voucher, Amount: eur(off)}}
 		sum -= off
 	}
 	if e.fee > 0 {
 		booking := sum / 10
 		service := e.fee * int64(c.people())
-		r.Price.Fees = []pricing.FeePrice{{Name: "booking", Amount: eur(booking)}, {Name: "service", Amount: eur(service)}}
+		r.Price.Fees = []pricing.FeePrice{{Name: "booking", Amount: eur(booking)}, {Name: "service", Amount: eur(service), PerTicket: true}}
 		sum += booking + service
 	}
 	r.Amount = eur(sum)

@@ -18,14 +18,26 @@ func verifyPrice(o *order, amount int64, p *pricing.Price, of string) {
 	}
 	same(costOf(p.Tax, amount), all, "the price of", of)
 	same(p.Tax != nil, o.isTaxed(), "whether there is tax in", of)
-	var onPlaces, onFees int64
+	var onPlaces, onFees, lines int64
 	for _, place := range p.Places {
 		onPlaces += place.TaxAmount
+		lines += place.Cost().Amount
 	}
 	for _, f := range p.Fees {
 		onFees += f.TaxAmount
+		if !f.PerTicket {
+			lines += f.Amount.Amount
+		}
 		same(f.Waived, slices.Contains(o.terms[o.night()].waived, f.Name), "the waiver of", f.Name, "in", of)
 	}
+	if p.Tax != nil {
+		for _, rate := range p.Tax.Rates {
+			if !rate.Included {
+				lines += rate.Amount
+			}
+		}
+	}
+	same(lines, amount, "the sum of the subtotals, the fees per booking and the added taxes of", of)
 	same([2]int64{onPlaces, onFees}, [2]int64{all.minus(fees).allTax(), fees.allTax()}, "the tax on the places and the fees of", of)
 }
 

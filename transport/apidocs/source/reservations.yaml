@@ -695,6 +695,7 @@ components:
               ticket_type: {type: string}
               price: {$ref: '#/components/schemas/Money'}
               tax_amount: {type: integer, format: int64, description: 'The tax on the discounted price, included or added, in minor units. Absent if it is 0.'}
+              subtotal: {$ref: '#/components/schemas/Money', description: '`price` less its share of the discount, plus its fees per ticket, without added tax. Absent if that equals `price`. The subtotals, the other fees and the added taxes add up to `amount`.'}
         fees:
           type: array
           items:
@@ -706,6 +707,7 @@ components:
               amount: {$ref: '#/components/schemas/Money'}
               tax_amount: {type: integer, format: int64, description: 'The tax on the fee, included or added, in minor units. Absent if it is 0.'}
               waived: {type: boolean, description: 'Staff have waived the fee, so its `amount` is 0.'}
+              per_ticket: {type: boolean, description: 'The fee is a part of the places'' `subtotal`. Absent for a fee per booking.'}
         discounts:
           type: array
           items:

@@ -136,6 +136,9 @@ func appendPrice(to []byte, price *pricing.Price) []byte {
 		to = appendOptional(to, `"ticket_type":`, place.TicketType)
 		to = appendMoney(append(to, `"price":`...), place.Price)
 		to = appendNonzero(to, `,"tax_amount":`, place.TaxAmount)
+		if place.Subtotal != (pricing.Money{}) {
+			to = appendMoney(append(to, `,"subtotal":`...), place.Subtotal)
+		}
 		to = append(to, "},"...)
 	}
 	to = CloseList(to)
@@ -146,6 +149,9 @@ func appendPrice(to []byte, price *pricing.Price) []byte {
 			to = appendNonzero(to, `,"tax_amount":`, fee.TaxAmount)
 			if fee.Waived {
 				to = append(to, `,"waived":true`...)
+			}
+			if fee.PerTicket {
+				to = append(to, `,"per_ticket":true`...)
 			}
 			to = append(to, "},"...)
 		}

@@ -23,12 +23,11 @@ func addNight(sum, night *pricing.Price) {
 		if to.SeatID != p.SeatID || to.AreaID != p.AreaID || to.TicketType != p.TicketType {
 			return false
 		}
-		to.Price.Amount += p.Price.Amount
-		to.TaxAmount += p.TaxAmount
+		to.Add(&p)
 		return true
 	})
 	sum.Fees = mergeItems(sum.Fees, night.Fees, func(to *pricing.FeePrice, f pricing.FeePrice) bool {
-		if to.Name != f.Name {
+		if to.Name != f.Name || to.PerTicket != f.PerTicket {
 			return false
 		}
 		to.Amount.Amount += f.Amount.Amount
