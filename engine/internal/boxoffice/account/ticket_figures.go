@@ -150,12 +150,23 @@ func (d division) divideLedger(l *ledger.Ledger, forExchanges int64) {
 	forExchanges = min(forExchanges, forMoves)
 	forMoves -= forExchanges
 
+	// A change of a stay moves a ticket within its night by transferring or refunding its old amount, and paying for it again. That is
+	// the money of a move. Only the share that has gone to other nights counts as transferred.
+	ofMoved := max(transferredOut+forExchanges-d.amountDeparted(l.Refunded+l.Kept-forMoves-forExchanges-forResales), 0)
+	outOfMoved := min(ofMoved, transferredOut)
+	cameBack := min(outOfMoved, transferredIn)
+	toOtherNights := outOfMoved - cameBack
+	transferredIn -= cameBack
+	transferredOut -= outOfMoved
+	forExchanges -= ofMoved - outOfMoved
+	forMoves += ofMoved - outOfMoved
+
 	// Divide what came in. Tickets from other nights get their amounts. The rest, which includes the fees per booking, goes to the
 	// sale's tickets in proportion.
 	pay := func(f *TicketFigures, share int64) { f.Paid += share }
 	sold := d.ofSale()
 	arrived := d[len(sold):]
-	rest := arrived.divideUpTo(l.Paid+transferredIn-forMoves, byAmount, pay)
+	rest := arrived.divideUpTo(l.Paid+transferredIn-forMoves-toOtherNights, byAmount, pay)
 	sold.divide(rest, byAmount, pay)
 
 	// The tickets' amounts do not include what moves have refunded, so the tickets that have moved share that money evenly. It counts
@@ -196,6 +207,19 @@ func (d division) divideLedger(l *ledger.Ledger, forExchanges int64) {
 	}
 	excess = d.divideUpTo(transferredIn, func(f *TicketFigures) int64 { return onlyIf(f.ticket.Arrived(), f.Paid) }, transfer)
 	d.divide(excess, byPaid, transfer)
+	d.divide(-toOtherNights, moved, transfer)
+}
+
+// amountDeparted adds up the tickets that have left for other nights. Early releases did not mark those, so it includes what the cancelled
+// tickets are worth beyond forCancellations, the money that was refunded or kept for them.
+func (d division) amountDeparted(forCancellations int64) int64 {
+	var departed, cancelled int64
+	for i := range d {
+		f := &d[i]
+		departed += onlyIf(f.ticket.Departed, f.ticket.Amount)
+		cancelled += onlyIf(f.Cancelled && !f.ticket.Departed, f.ticket.Amount)
+	}
+	return departed + max(cancelled-forCancellations, 0)
 }
 
 // takeBack divides money that was refunded, kept or charged back. It draws on the cancelled tickets first, and then on what is left
