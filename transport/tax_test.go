@@ -9,9 +9,11 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
+	"github.com/usherhq/usher/engine/payment"
 )
 
 const (
@@ -126,6 +128,39 @@ func TestTaxOfMoves(t *testing.T) {
 	h.post(b+"/move/preview", dinner+`}`).is(200).field("due", 3450).taxed("tax", "2500 + 950 = 3450, VAT 19% of 5000: 950")
 	h.post(b+"/move", dinner+`}`).fails(402, "payment_required").field("amount.amount", 3450)
 	h.post(b+"/move", dinner+`,"payment":{"method":"sandbox"}}`).is(200).taxed("ledger.tax", "5000 + 950 = 5950, VAT 19% of 5000: 950")
+}
+
+func TestPreviewsOfMixedPayments(t *testing.T) {
+	t.Parallel()
+	h := newServer(t, withClock, provider("cash", payment.NewCounter("cash")))
+	event := h.event("2030-06-01", goldWithVAT+`,"fees":{"order":{"per":"booking","amount":{"amount":200,"currency":"EUR"},"taxes":{}}},
+		"ticket_types":{"box":{"gold":{"amount":3570,"currency":"EUR"}},"dinner":{"gold":{"amount":3570,"currency":"EUR"}}},
+		"ticket_type_info":{"dinner":{"taxes":{"VAT":{"percent":19,"included":true}}}}`)
+	b := h.pay(h.claim(event, "ann", `"seat_ids":["s0"]`).is(201).str("hold_id")).is(201).location()
+	h.settled(b)
+	h.post(b+"/move", `{"ticket_types":{"s0":"box"},"payment":{"method":"cash"},"seller":"till"}`).is(200)
+
+	// The price stays, so only tax_change tells of the new rate.
+	const dinner = `{"ticket_types":{"s0":"dinner"}}`
+	h.post(b+"/move/preview", dinner).is(200).absent("tax", "refunds", "cancelled").
+		taxed("tax_change", "-336 + 336 = 0, VAT 7% of -3336: -234, VAT 19% of 3000: 570")
+	h.post(b+"/move", dinner).is(200).fields(fields{"ledger.balance.tickets": 3570, "ledger.balance.fees": 200, "ledger.balance.other": 0})
+
+	h.post(b+"/cancel/preview", `{}`).is(200).present("refunds.0.payment_id").fields(fields{
+		"cancelled.tickets": 3570, "cancelled.booking_fees": 200, "cancelled.total": 3770,
+		"refunds.0.method": "sandbox", "refunds.0.amount": 2700, "refunds.0.by_hand": false,
+		"refunds.1.method": "cash", "refunds.1.amount": 1070, "refunds.1.by_hand": true,
+	})
+	h.post(b+"/disputes", `{"dispute_id":"d","status":"open","amount":{"amount":700,"currency":"EUR"}}`).present("booking_id")
+	h.get(b).field("ledger.balance.other", -700)
+	h.post(b+"/cancel/preview", `{}`).is(200).absent("refunds.1.on_hold").fields(fields{"covered": 700, "refunds.0.amount": 2000, "refunds.0.on_hold": true})
+	h.post(b+"/disputes", `{"dispute_id":"d","status":"won"}`).present("booking_id")
+
+	// The cash came in at 7 %, and goes back at 19 %.
+	h.post(b+"/cancel", `{}`).is(200)
+	h.post(b+"/payout", `{"by":"till"}`).is(200).taxed("ledger.tax", "0 + 0 = 0")
+	h.clock.Advance(time.Second)
+	h.get("/v1/till/report?seller=till").is(200).field("items.0.method", "cash").taxed("items.0.tax", "0 + 0 = 0")
 }
 
 func TestTaxOfSeveralEvents(t *testing.T) {

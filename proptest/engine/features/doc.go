@@ -23,7 +23,8 @@
 // what is free on every night of a span. Two of the nights end during the run, and are evicted from memory.
 //
 // TestViewsAgree and TestViewsFromSeeds predict nothing. They compare each view of a booking with the others, from its ledger to its
-// mail, also after partial and late chargebacks: see views_test.go.
+// mail, also after partial and late chargebacks: see views_test.go. TestMixedPaymentsFromSeeds does so for orders with several
+// payment methods and tax rates, and then refunds them in full.
 //
 // TestRequestsFromSeeds plays an on-sale with requests, a presale and a waiting list: see onsale_test.go. There the model also
 // predicts who is admitted when, and the seats of every offer.

@@ -125,6 +125,14 @@ func verifyPreview(o *order, p ledger.Preview, before, after flows) {
 		made = paid
 	}
 	same(costOf(p.Tax, made.gross), made, "the preview for", o.bookingID)
+	var byPayments int64
+	for _, r := range p.Refunds {
+		byPayments += r.Amount
+	}
+	same(byPayments, p.Refund, "the refunds in the preview for", o.bookingID)
+	if change := after.net.minus(before.net); change.gross == p.Due-p.Refund { // a move may also set off a resale
+		same(costOf(p.TaxChange, change.gross), change, "the change of tax in the preview for", o.bookingID)
+	}
 }
 
 // sendCancel sends a cancellation that may keep money, and checks its preview and the tax of what it keeps.

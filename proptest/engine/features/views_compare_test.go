@@ -26,6 +26,9 @@ var bookingViews = map[string]func(*office, *sale){
 	"report: tickets + fees + kept = net":          (*office).compareFees,
 	"report: has the ledger of each night":         (*office).compareShares,
 	"till: has the money and tax of the ledger":    (*office).compareTills,
+	"till: has each method of the report":          (*office).compareMethods,
+	"ledger: a refunded surcharge leaves no tax":   (*office).compareSurcharges,
+	"ledger: its balance explains the net":         (*office).compareBalance,
 	"stay: has the nights of its tickets":          (*office).compareStay,
 	"feed: has the booking":                        (*office).compareFeed,
 	"mail: has the money and tax of the booking":   (*office).compareMail,
@@ -181,6 +184,7 @@ func (o *office) compareShares(s *sale) {
 			if len(o.listings(s)) > 1 && s.now.Disputes != nil && shares[id].ForResale < own.Ledger.ForResale { // see report.Share
 				shares[id].ForResale = own.Ledger.ForResale
 			}
+			shares[id].Balance = own.Ledger.Balance // a report reads one night, and so has none
 			agree("the report's ledger of "+day(id), asJSON(shares[id].Ledger), "the booking's", asJSON(own.Ledger))
 			agree("the report's tickets of "+day(id), shares[id].Tickets, "the booking's", len(own.Tickets))
 		}
@@ -206,7 +210,7 @@ func (o *office) compareTills(s *sale) {
 	}
 	l := ledgerOf(&s.now)
 	for _, e := range l.Entries {
-		if e.Type == ledger.Chargeback || e.Type == ledger.ChargebackReversal || e.Type == ledger.Refund && e.PaidOutAt.IsZero() {
+		if passesNoTill(e) {
 			elsewhere = elsewhere.plus(netOf(e))
 		}
 	}
@@ -245,9 +249,14 @@ func (o *office) compareMail(s *sale) {
 
 // comparePreview compares a preview with what its change has added to the ledger.
 func (o *office) comparePreview(s *sale, what string, p ledger.Preview, before *engine.Booking) {
+	if what == "cancellation" {
+		o.compare("preview: the items of a cancellation", func() { o.compareCancelled(p, before, &s.now) }, s)
+	}
 	if before.Disputes != nil {
 		what += " with a dispute"
 	}
+	o.compare("preview: the refunds of a "+what, func() { o.compareRoutes(p, ledgerOf(before), ledgerOf(&s.now)) }, s)
+	o.compare("preview: the tax of a "+what, func() { o.compareTaxChange(p, ledgerOf(before), ledgerOf(&s.now)) }, s)
 	o.compare("preview: "+what, func() {
 		was, is := flowsOf(before), flowsOf(&s.now)
 		// The refunds of earlier resales count too, since a chargeback that has covered them may now cover this refund.

@@ -22,7 +22,7 @@ tags:
     - A payment counts when it is made, and stays in its span if the booking is cancelled later.
     - A refund counts when it is paid out, against the till that pays it, under the payout's `with` or else the payment's method.
       Refunds that are still owed, and those that a provider makes, are in no till.
-    - Tax counts with its money. A move that changes only the tax is a `tax_adjustment` with the amount 0, in the till of the sale. So is the change of tax in money that an exchange takes to a night with other rates.
+    - Tax counts with its money. A move that changes only the tax is a `tax_adjustment` with the amount 0, in the till of the sale. So is the change of tax in money that an exchange takes to a night with other rates. A surcharge that is refunded with other tax than it collected gets [one too](/docs/reference/prices#several-payments).
     - Each span begins where the till's last closing ended. Callers who have no venue in common have separate tills, even under one
       name.
     - A closing covers only the venues of whoever makes it. If you can see more venues than the last closing covered, your
