@@ -8,7 +8,7 @@ import { Table } from '../ui';
 import { tenderName } from './payment';
 
 function describeEntry({ type, tickets }: Api['TillEntry']): string {
-  if (type === 'tax_adjustment') return t('Tax changed by a move');
+  if (type === 'tax_adjustment') return t('Tax changed by a move or a refund');
   return type === 'payout' ? t('Refund paid out') : type === 'move' ? t('Surcharge') : plural('{n} ticket', '{n} tickets', tickets);
 }
 

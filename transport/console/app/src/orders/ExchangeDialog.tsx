@@ -15,10 +15,10 @@ import { formatMoney } from '../text/format';
 import { plural, t } from '../text/t';
 import { includesTax, type Breakdown } from '../text/tax';
 import { Confirm, Facts, Loaded, Notice, toast } from '../ui';
+import { RefundRoutes } from './Difference';
 import { cancellationOf, claimOf, exchange, keepInformed, setsOff, type Line, type Progress } from './exchange';
 import { explainTaken, useTender } from './MoveDialog';
 import { explainConflict, type ChangeProps, type Order } from './order';
-import { refundRoute } from './RefundDialog';
 import { Targets } from './Targets';
 import { readPlace, type Target } from './places';
 import { useSource } from './source';
@@ -43,16 +43,16 @@ export function ExchangeDialog({ order, onDone, onClose }: ChangeProps) {
   const { channel } = source;
   const sums = useLoad(async (signal) => {
     if (lines.length === 0 || !source.ready) return null;
-    const [quote, { refund, tax }] = await Promise.all([
+    const [quote, preview] = await Promise.all([
       call('POST', '/v1/counter/quotes', { query: { channel }, body: claimOf(event!.event_id, lines), signal }).catch(explainTaken({ event: event!, chart: chart.value! })),
       call('POST', '/v1/bookings/{booking_id}/cancel/preview', { path: { booking_id: order.booking.booking_id }, body: cancellationOf(order, lines), signal }).catch(explainConflict),
     ]);
-    return { price: quote.amount, priceTax: quote.price?.tax, refund, refundTax: tax };
+    return { price: quote.amount, priceTax: quote.price?.tax, preview, setOff: setsOff(order, quote.amount, preview) };
   }, [event?.event_id, lines, channel, source.ready]);
 
   async function confirm(attempt: Attempt & { reason: string }) {
     const done = { ...progress };
-    const { sold, cancelled } = await exchange({ order, eventId: event!.event_id, lines, channel, price: sums.value?.price, tender: tender!, ...attempt }, done).catch((error: unknown) => {
+    const { sold, cancelled } = await exchange({ order, eventId: event!.event_id, lines, channel, price: sums.value?.price, setOff: Boolean(sums.value?.setOff), tender: tender!, ...attempt }, done).catch((error: unknown) => {
       setProgress(done);
       return explainTaken({ event: event!, chart: chart.value! })(error);
     });
@@ -95,13 +95,14 @@ interface SumsProps {
   count: number;
   price?: Api['Money'];
   priceTax?: Breakdown;
-  refund: number;
-  refundTax?: Breakdown;
+  preview: Api['ChangePreview'];
+  setOff: boolean;
 }
 
 const withTax = (amount: Api['Money'], tax?: Breakdown) => <>{formatMoney(amount)}<small class="orders-line">{includesTax(tax, amount.currency)}</small></>;
 
-function Sums({ order, count, price, priceTax, refund, refundTax }: SumsProps) {
+function Sums({ order, count, price, priceTax, preview, setOff }: SumsProps) {
+  const { refund, tax: refundTax } = preview;
   const currency = order.booking.ledger?.currency;
   const more = (price?.amount ?? 0) - refund;
   const difference = more > 0 ? t('The buyer pays {amount} more.', { amount: money(more, currency) }) : more < 0 ? t('The buyer gets {amount} back.', { amount: money(-more, currency) }) : t('The price stays the same.');
@@ -110,9 +111,9 @@ function Sums({ order, count, price, priceTax, refund, refundTax }: SumsProps) {
       <Facts items={[[t('New tickets'), price && withTax(price, priceTax)], [t('Refund of the old ones'), currency && withTax({ amount: refund, currency }, refundTax)]]} />
       <Notice>
         <p>
-          <strong>{setsOff(order, price) ? difference : price ? t('The buyer pays {amount} now.', { amount: formatMoney(price) }) : t('The new tickets are free.')}</strong>
-          {!setsOff(order, price) && refund > 0 && ` ${refundRoute(order.booking)}`}
+          <strong>{setOff ? difference : price ? t('The buyer pays {amount} now.', { amount: formatMoney(price) }) : t('The new tickets are free.')}</strong>
         </p>
+        {!setOff && <RefundRoutes preview={preview} />}
         <p>{plural('Cancels {n} ticket, and makes a new order at today’s prices.', 'Cancels {n} tickets, and makes a new order at today’s prices.', count)}</p>
       </Notice>
     </>

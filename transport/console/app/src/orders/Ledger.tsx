@@ -14,6 +14,7 @@ type Entry = Api['LedgerEntry'] & { dates?: number };
 export function entryName({ type, reason }: Entry): string {
   if (type === 'payment') return reason === 'move' ? t('Surcharge') : t('Sale');
   if (reason === 'waived') return t('Refund of kept money');
+  if (reason === 'repayment') return t('Tax moved between payments');
   if (type === 'refund') return reason === 'move' ? t('Refund of a difference') : reason === 'resale' ? t('Refund after resale') : t('Refund');
   return {
     kept: t('Kept'), chargeback: t('Chargeback'), chargeback_reversal: t('Chargeback reversed'), tax_adjustment: t('Tax changed by a move'),
@@ -37,7 +38,7 @@ function amountOf(entry: Entry, currency: string) {
 
 /** Adds up the shares that the dates of a series have in one payment or refund. */
 function summed(entries: Entry[]): Entry[] {
-  return grouped(entries, (e) => [e.type, e.reason, e.state, e.refused, e.at, e.payment_id, e.paid_out_at]).flatMap((shares) => {
+  return grouped(entries, (e) => [e.type, e.reason, e.state, e.refused, e.at, e.payment_id, e.paid_out_at, e.type === 'tax_adjustment' && e.event_id]).flatMap((shares) => {
     const dates = new Set(shares.map((share) => share.event_id)).size;
     return dates === 1 ? shares : { ...shares[0], dates, tax: undefined, amount: shares.reduce((sum, share) => sum + share.amount, 0) };
   });

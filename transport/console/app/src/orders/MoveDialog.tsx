@@ -138,7 +138,7 @@ function MoveForm({ order, to, onDone, onClose }: ChangeProps & { to: Venue }) {
         {(exception || override !== undefined) && <CheckField label={overridden.current} value={Boolean(override)} onChange={setOverride} />}
         {source.fields}
         <div class="orders-outcome">
-          <Loaded load={preview}>{(loaded) => (loaded ? <Difference booking={booking} count={count} preview={loaded} /> : count === 0 && <p class="muted">{t('Click the new seats on the map, or type them, as in B 4. Tickets that you leave alone stay as they are.')}</p>)}</Loaded>
+          <Loaded load={preview}>{(loaded) => (loaded ? <Difference count={count} preview={loaded} /> : count === 0 && <p class="muted">{t('Click the new seats on the map, or type them, as in B 4. Tickets that you leave alone stay as they are.')}</p>)}</Loaded>
         </div>
         {due > 0 && choice}
         <TextField label={t('Reason')} hint={t('Optional. It is shown in the history.')} maxLength={200} value={reason} onChange={setReason} />

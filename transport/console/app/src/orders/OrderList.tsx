@@ -8,11 +8,11 @@ import type { Api, Query } from '../api/types';
 import { UndeliveredNotice } from '../mail/Undelivered';
 import { useEvent } from '../shell/names';
 import { orderPath } from '../shell/paths';
-import { eventName, eventStart, formatDateTime, formatMoney, startInId } from '../text/format';
+import { eventName, eventStart, formatDateTime, startInId } from '../text/format';
 import { plural, t } from '../text/t';
 import { ActionButton, Empty, Notice, PagedTable, SearchField, SelectField, type Column } from '../ui';
 import { StayOf, stayPlaces } from './stay';
-import { buyerOf, isGuest, isOfStock, itemsText, OrderStatus, shortPlaces, validEventIds } from './words';
+import { buyerOf, isGuest, isOfStock, itemsText, money, OrderStatus, shortPlaces, validEventIds } from './words';
 
 const FILTERS = { all: {}, valid: { status: 'booked' }, cancelled: { status: 'cancelled' }, owed: { owed: true } } satisfies Record<string, Query<'GET', '/v1/bookings'>>;
 
@@ -108,7 +108,7 @@ function columnsFor(event: Api['Event'] | undefined): Column<Api['Booking']>[] {
     { title: t('Tickets'), minor: true, cell: (b) => <>{places(b)}{event ? eventOf(b) : <small class="orders-line nowrap">{formatDateTime(b.booked_at)}</small>}</> },
     ...(event ? [{ title: t('Ordered'), minor: true, cell: (b: Api['Booking']) => formatDateTime(b.booked_at, event.timezone) }] : []),
     { title: t('Status'), minor: true, cell: (b) => <OrderStatus booking={b} /> },
-    { title: t('Total'), end: true, minor: true, cell: (b) => b.amount && formatMoney(b.amount) },
+    { title: t('Total'), end: true, minor: true, cell: ({ ledger }) => ledger && money(ledger.net, ledger.currency) },
   ];
 }
 

@@ -14,7 +14,7 @@ import { eventPath } from '../shell/paths';
 import { eventName, eventStart } from '../text/format';
 import { plural, t } from '../text/t';
 import { Button, Card, Dialog, Loaded, Notice, Page } from '../ui';
-import { Buyer, Disputes, Payment, Resale, Tickets } from './cards';
+import { Balance, Buyer, Disputes, Payment, Resale, Tickets } from './cards';
 import { counterPayments, KeptRefundDialog, TenderDialog } from './corrections';
 import { EditDialog } from './EditDialog';
 import { ExchangeDialog } from './ExchangeDialog';
@@ -102,6 +102,7 @@ export function OrderPage({ bookingId }: { bookingId: string }) {
           {event.stock_id && <Card title={t('Items')}><p>{itemsText(booking)}</p></Card>}
           {stay ? <StayTickets order={order} /> : !byNight && !event.stock_id && <Tickets order={current} />}
           {booking.series && order.parts.size > 1 && <Nights order={order} action={nightButton} />}
+          <Balance order={order} />
           {!event.stock_id && <OrderMail order={order} sender={opener(SendDialog)} />}
           <Resale order={order} onChange={close} />
           <Ledger order={order} actions={may('run') && <Corrections order={order} opener={opener} />} />

@@ -6,12 +6,14 @@ import { useLoad, useSettled } from '../api/load';
 import type { Api } from '../api/types';
 import { warningText } from '../text/server';
 import { plural, t } from '../text/t';
-import { taxAmounts, type Breakdown } from '../text/tax';
+import { taxAmounts } from '../text/tax';
 import { AmountField, CheckField, Confirm, Loaded, Notice, SelectField, toast } from '../ui';
+import { Amounts, less } from './Amounts';
+import { RefundRoutes } from './Difference';
 import { WhichNight } from './Nights';
 import { explainConflict, splitsTable, type ChangeProps, type Order } from './order';
 import { TicketChoice } from './TicketChoice';
-import { isByHand, methodsOf, money } from './words';
+import { money } from './words';
 
 type Keep = 'nothing' | 'fees' | 'amount' | 'all';
 
@@ -32,17 +34,17 @@ export function RefundDialog({ order, onDone, onClose }: ChangeProps) {
   const whole = endsNights && all && !order.oneNight;
   const selection = { ...(!whole && (endsNights ? { event_ids: nights } : { ticket_ids: chosen })), override, if_revision: booking.revision };
   const count = chosen.length + (endsNights ? listed : 0);
-  const preview = useLoad(async (signal) => (endsNights || chosen.length > 0 ? call('POST', '/v1/bookings/{booking_id}/cancel/preview', { path, body: selection, signal }).catch(explainConflict) : null), [selection]);
-  // `covered` is the part that a chargeback returns to the buyer, and that is therefore not refunded.
-  const { refund: toBuyer = 0, covered = 0, fees = 0 } = preview.value ?? {};
-  const most = toBuyer + covered;
+  const previewOf = (body: Api['CancelRequest'], signal: AbortSignal) => call('POST', '/v1/bookings/{booking_id}/cancel/preview', { path, body, signal }).catch(explainConflict);
+  const inFull = useLoad(async (signal) => (endsNights || chosen.length > 0 ? previewOf(selection, signal) : null), [selection]);
+
+  // A second preview has the result of keeping money, once the clerk has stopped typing.
   const currency = booking.ledger?.currency ?? '';
-  const kept = { nothing: 0, fees, amount: amount ?? 0, all: most }[keep];
-  const body = { ...selection, keep: kept > 0 ? { amount: kept, currency } : undefined };
-  // Kept money keeps its tax, and only the server knows at which rates.
-  const partial = useSettled(kept) === kept && kept > 0 && kept < most && Boolean(preview.value?.tax);
-  const rest = useLoad(async (signal) => (partial ? call('POST', '/v1/bookings/{booking_id}/cancel/preview', { path, body, signal }) : null), [body, partial]);
-  const tax = (kept > 0 ? rest : preview).value?.tax;
+  const most = inFull.value?.cancelled?.total ?? 0;
+  const toKeep = { nothing: 0, fees: inFull.value?.fees ?? 0, amount: amount ?? 0, all: most }[keep];
+  const body = { ...selection, keep: toKeep > 0 ? { amount: toKeep, currency } : undefined };
+  const canPreview = useSettled(toKeep) === toKeep && toKeep > 0 && toKeep <= most;
+  const keeping = useLoad(async (signal) => (canPreview ? previewOf(body, signal) : null), [body, canPreview]);
+  const preview = inFull.value && toKeep > 0 ? keeping : inFull;
 
   async function refund(attempt: Attempt) {
     const changed = await call('POST', '/v1/bookings/{booking_id}/cancel', { path, body, ...attempt }).catch(explainConflict);
@@ -52,13 +54,13 @@ export function RefundDialog({ order, onDone, onClose }: ChangeProps) {
   }
   const inside = tickets.filter((ticket) => ticket.checked_in_at && chosen.includes(ticket.ticket_id)).length;
   return (
-    <Confirm title={t('Refund tickets')} confirm={t('Refund')} disabled={!preview.value || kept > most} onConfirm={refund} onClose={onClose}>
+    <Confirm title={t('Refund tickets')} confirm={t('Refund')} disabled={!preview.value} onConfirm={refund} onClose={onClose}>
       <WhichNight order={order} />
       {order.parts.size > 1 && !booking.series
         ? <p>{plural('This order is for {n} event.', 'This order is for {n} events, and can only be refunded as a whole.', order.parts.size)}</p>
         : tickets.length > 0 && <TicketChoice order={order} tickets={tickets} value={chosen} onChange={setChosen} />}
       {listed > 0 && allOfNights && <CheckField label={plural('Also the ticket that is listed for resale', 'Also the {n} tickets that are listed for resale', listed)} value={withListed} onChange={setWithListed} />}
-      {(splitsTable(preview.error) || override !== undefined) && <CheckField label={t('Split the table anyway')} value={Boolean(override)} onChange={setOverride} />}
+      {(splitsTable(inFull.error) || override !== undefined) && <CheckField label={t('Split the table anyway')} value={Boolean(override)} onChange={setOverride} />}
       {Boolean(booking.ledger?.paid) && (
         <div class="fields">
           <SelectField label={t('Keep')} value={keep} onChange={setKeep} options={[['nothing', t('Nothing')], ['fees', t('The fees')], ['amount', t('An amount')], ['all', t('Everything')]]} />
@@ -67,38 +69,37 @@ export function RefundDialog({ order, onDone, onClose }: ChangeProps) {
       )}
       {inside > 0 && <Notice tone="warn">{plural('{n} of these tickets has already been checked in.', '{n} of these tickets have already been checked in.', inside)}</Notice>}
       <div class="orders-outcome">
-        <Loaded load={preview}>
-          {(loaded) => (!loaded ? <p class="muted">{t('Choose the tickets to refund.')}</p>
-            : kept > most ? <Notice tone="bad">{t('At most {amount} can be kept.', { amount: money(most, currency) })}</Notice>
-            : <Consequences order={order} count={count} refund={Math.max(toBuyer - kept, 0)} {...{ covered, kept, tax }} />)}
-        </Loaded>
+        {inFull.value === null && <p class="muted">{t('Choose the tickets to refund.')}</p>}
+        {inFull.value && toKeep > most && <Notice tone="bad">{t('At most {amount} can be kept.', { amount: money(most, currency) })}</Notice>}
+        <Loaded load={preview}>{(loaded) => loaded && <Consequences order={order} count={count} preview={loaded} />}</Loaded>
       </div>
     </Confirm>
   );
 }
 
-function Consequences({ order, count, refund, covered, kept, tax }: { order: Order; count: number; refund: number; covered: number; kept: number; tax?: Breakdown }) {
-  const { ledger } = order.booking;
+function Consequences({ order, count, preview }: { order: Order; count: number; preview: Api['ChangePreview'] }) {
+  const { refund, kept, covered, cancelled, tax, currency = '' } = preview;
+  const isOnlyTickets = !cancelled?.booking_fees && !kept && !covered;
   return (
-    <Notice>
-      <p>
-        <strong>
-          {ledger ? plural('Cancels {n} ticket and refunds {amount}.', 'Cancels {n} tickets and refunds {amount}.', count, { amount: money(refund, ledger.currency) }) : plural('Cancels {n} ticket.', 'Cancels {n} tickets.', count)}
-        </strong>
-        {kept > 0 && ` ${t('You keep {amount}.', { amount: money(kept, ledger!.currency) })}`}
-      </p>
-      {tax?.rates && <p>{t('The refund includes {taxes}', { taxes: taxAmounts(tax, ledger?.currency) })}</p>}
-      <p>{[...order.parts.values()].some((part) => part.event.status === 'open') && t('The seats go back on sale.')} {refund > 0 && refundRoute(order.booking)}</p>
-      {covered > 0 && <p>{t('The payment is disputed. What the bank takes back replaces the refund.')}</p>}
-    </Notice>
+    <>
+      {cancelled && !isOnlyTickets && (
+        <Amounts
+          items={[[t('Tickets'), cancelled.tickets], [t('Fees per order'), cancelled.booking_fees], [t('You keep'), less(kept)], [t('Charged back'), less(covered)]]}
+          total={[t('Refund'), refund]} currency={currency}
+        />
+      )}
+      <Notice>
+        <p>
+          <strong>
+            {order.booking.ledger ? plural('Cancels {n} ticket and refunds {amount}.', 'Cancels {n} tickets and refunds {amount}.', count, { amount: money(refund, currency) }) : plural('Cancels {n} ticket.', 'Cancels {n} tickets.', count)}
+          </strong>
+          {[...order.parts.values()].some((part) => part.event.status === 'open') && ` ${t('The seats go back on sale.')}`}
+        </p>
+        {tax?.rates && <p>{t('The refund includes {taxes}', { taxes: taxAmounts(tax, currency) })}</p>}
+        <RefundRoutes preview={preview} />
+      </Notice>
+    </>
   );
-}
-
-/** Says how a refund reaches the buyer. */
-export function refundRoute(booking: Api['Booking']): string {
-  const methods = methodsOf(booking);
-  if (methods.every(isByHand)) return t('You pay the refund out yourself, in the next step.');
-  return methods.some(isByHand) ? t('The latest payment is refunded first. You pay out what was not paid online.') : t('The payment provider returns the money to the buyer.');
 }
 
 /** Tells of the event's rules that a change by staff has broken. */

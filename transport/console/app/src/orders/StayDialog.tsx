@@ -72,7 +72,7 @@ function StayForm({ order: { booking }, nights, onDone, onClose }: ChangeProps &
         label={t('Last date')} hint={t('The order includes this date. For a stay, it is the last night.')} value={ends.through}
         onChange={(through) => setEnds({ ...ends, through })} options={options(nights.slice(first, first + LONGEST))}
       />
-      <Loaded load={preview}>{(loaded) => loaded && <Difference booking={booking} count={0} preview={loaded} />}</Loaded>
+      <Loaded load={preview}>{(loaded) => loaded && <Difference count={0} preview={loaded} />}</Loaded>
       {due > 0 && choice}
     </Form>
   );

@@ -7,8 +7,9 @@ import { may } from '../session/caller';
 import { formatDateTime, formatMoney } from '../text/format';
 import { t } from '../text/t';
 import { ActionButton, Badge, Card, Details, Facts, Table, toast } from '../ui';
+import { Amounts, less } from './Amounts';
 import { eventIn, placeIn, type Order } from './order';
-import { isGuest, methodName, money, reasonText, sellerName } from './words';
+import { isGuest, isOfStock, methodName, reasonText, sellerName } from './words';
 
 export function Tickets({ order }: { order: Order }) {
   const partOf = (ticket: Api['Ticket']) => order.parts.get(ticket.event_id) ?? order;
@@ -55,20 +56,43 @@ export function Payment({ order: { booking, event } }: { order: Order }) {
     elsewhere: '', disputed: t('Disputed'), charged_back: t('Charged back'),
   };
   const reference = !booking.payment_id.startsWith('hold_') && booking.payment_id; // a counter payment without a receipt number has the hold's id
-  const unlessZero = (amount?: number) => Boolean(amount) && money(amount!, ledger!.currency);
   return (
     <Card title={t('Payment')}>
       <Facts
         items={[
           [t('Ordered'), formatDateTime(booking.booked_at, event.timezone)], [t('Sold by'), sellerName(booking.seller)], [t('Method'), methodName(booking.imported ? 'imported' : booking.payment_method)],
           [t('Status'), ledger?.owed ? t('To pay out') : booking.payment_status && states[booking.payment_status]],
-          [t('Voucher'), ledger?.entries.find((e) => e.voucher)?.voucher], [t('Paid'), ledger && money(ledger.paid, ledger.currency)], [t('Refunded'), unlessZero(ledger?.refunds?.succeeded)],
-          [t('Being refunded'), unlessZero(ledger?.refunds?.pending)], [t('Refund refused'), unlessZero(ledger?.refunds?.refused)], [t('Still to pay out'), unlessZero(ledger?.owed)],
-          [t('Charged back'), unlessZero(ledger?.charged_back)], [t('Kept'), unlessZero(ledger?.kept)], [t('Refunded if resold'), unlessZero(ledger?.for_resale)],
-          [t('Receipt number'), booking.payment_method === 'card' && reference],
+          [t('Voucher'), ledger?.entries.find((e) => e.voucher)?.voucher], [t('Receipt number'), booking.payment_method === 'card' && reference],
         ]}
       />
+      {ledger && (
+        <Amounts
+          items={[
+            [t('Paid'), ledger.paid], [t('Refunded'), less(ledger.refunds?.succeeded)], [t('Being refunded'), less(ledger.refunds?.pending)],
+            [t('Refund refused'), less(ledger.refunds?.refused)], [t('Still to pay out'), less(ledger.owed)], [t('Charged back'), less(ledger.charged_back)],
+          ]}
+          total={[t('Total'), ledger.net]} currency={ledger.currency}
+        />
+      )}
       <Details items={[[t('Order id'), booking.booking_id], [t('Customer id'), booking.holder_id], [t('Payment id'), reference]]} />
+    </Card>
+  );
+}
+
+/** Leads from the tickets' prices to the order's total, if it has more than those. */
+export function Balance({ order: { booking } }: { order: Order }) {
+  const { balance, net, charged_back, currency = '' } = booking.ledger ?? {};
+  if (!balance || !(balance.fees || balance.for_resale || balance.kept || balance.other)) return null;
+  const other = charged_back ? t('Charged back') : booking.imported ? t('Difference from the import') : t('Not collected');
+  return (
+    <Card title={t('What the total is for')}>
+      <Amounts
+        items={[
+          [isOfStock(booking) ? t('Items') : t('Tickets'), balance.tickets], [t('Fees per order'), balance.fees], [t('Refunded if resold'), balance.for_resale],
+          [t('Kept'), balance.kept], [other, balance.other],
+        ]}
+        total={[t('Total'), net]} currency={currency}
+      />
     </Card>
   );
 }

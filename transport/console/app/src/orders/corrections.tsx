@@ -8,7 +8,6 @@ import { t } from '../text/t';
 import { AmountField, Confirm, Facts, SelectField, toast } from '../ui';
 import { entryName } from './Ledger';
 import { explainConflict, type ChangeProps } from './order';
-import { refundRoute } from './RefundDialog';
 import { money } from './words';
 
 /** Returns the payments in cash or by card, each with the shares of all its events. */
@@ -50,7 +49,7 @@ export function KeptRefundDialog({ order: { booking }, onDone, onClose }: Change
   return (
     <Confirm title={t('Return kept money')} confirm={t('Refund')} onConfirm={refund} onClose={onClose}>
       <AmountField label={t('Amount')} name="amount" required currency={currency} value={amount} onChange={setAmount} hint={t('You have kept {amount}.', { amount: money(kept, currency) })} />
-      <p>{refundRoute(booking)}</p>
+      <p>{t('It goes back to the payments that it was kept from. Pay nothing out yet: if you have to, the next step says how much.')}</p>
     </Confirm>
   );
 }

@@ -7,7 +7,6 @@ import { readMail, sendUnlessAutomatic } from '../mail/sending';
 import { t } from '../text/t';
 import { explainConflict, type Order } from './order';
 import type { Place } from './places';
-import { methodsOf } from './words';
 
 /** An old ticket with its new place and type. */
 export interface Line extends Place {
@@ -40,9 +39,9 @@ function namesFor(hold: Api['Hold'], lines: Line[]): Record<string, string> {
 }
 
 /** Reports whether the refund and the new price can be set off at the till, so that only their difference changes hands. */
-export function setsOff({ booking }: Order, price: Api['Money'] | undefined): boolean {
-  const { ledger, disputes } = booking;
-  return Boolean(ledger && price?.currency === ledger.currency && ledger.owed === 0 && !disputes) && methodsOf(booking).every((method) => method === 'cash' || method === 'card');
+export function setsOff({ booking: { ledger } }: Order, price: Api['Money'] | undefined, { refunds = [] }: Api['ChangePreview']): boolean {
+  const isAtTill = ({ method, by_hand, on_hold }: Api['PaymentRefund']) => by_hand && !on_hold && (method === 'cash' || method === 'card');
+  return Boolean(ledger && price?.currency === ledger.currency && ledger.owed === 0) && refunds.every(isAtTill);
 }
 
 export const cancellationOf = ({ booking }: Order, lines: Line[]) => ({ ticket_ids: lines.map((line) => line.ticket.ticket_id), if_revision: booking.revision });
@@ -55,6 +54,8 @@ interface Exchange {
   channel: string | undefined;
   /** What the clerk was shown. */
   price: Api['Money'] | undefined;
+  /** The clerk was told that only the difference changes hands. */
+  setOff: boolean;
   tender: Tender;
   reason: string;
 }
@@ -87,7 +88,7 @@ export async function exchange(wanted: Exchange & Attempt, done: Progress): Prom
   const reason = t('Exchanged for order {code}: {reason}', { code: sold.code ?? '', reason: x.reason });
   let cancelled = (done.cancelled ??= await call('POST', '/v1/bookings/{booking_id}/cancel', { path, body: cancellationOf(x.order, x.lines), reason, idempotencyKey: `${hold_id}-cancel` }));
   const { owed = 0, currency = '' } = cancelled.ledger ?? {};
-  if (owed > 0 && setsOff(x.order, x.price)) {
+  if (owed > 0 && x.setOff) {
     const payout = { amount: { amount: owed, currency }, by: tillName(), with: x.tender };
     cancelled = await call('POST', '/v1/bookings/{booking_id}/payout', { path, body: payout, reason, idempotencyKey: `${hold_id}-payout` });
   }

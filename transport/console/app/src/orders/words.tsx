@@ -24,12 +24,6 @@ export function methodName(method = ''): string {
   return Object.hasOwn(names, method) ? names[method] : tenderName(method);
 }
 
-/** Reports whether staff pay the refunds of a payment method out themselves, since no provider does. */
-export const isByHand = (method: string) => ['cash', 'card', 'external', 'imported'].includes(method);
-
-/** Returns the methods of the payments that a refund can go back to. */
-export const methodsOf = ({ ledger }: Api['Booking']) => [...new Set(ledger?.entries.filter((e) => e.type === 'payment' && e.state !== 'cancelled').map((e) => e.method))];
-
 /** A provider's reason is a code such as product_not_received, and one that staff have recorded is text. */
 export const reasonText = (reason = '') => (/^[a-z_]+$/.test(reason) ? reason.replaceAll('_', ' ') : reason);
 
