@@ -2,12 +2,17 @@ package demo
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"fmt"
 	"html/template"
 	"net/http"
 	"net/url"
 	"slices"
 	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine"
 )
 
 // This file renders the banner at the top of usher demo's pages, which has a tab for each show and says what is simulated. The
@@ -36,11 +41,31 @@ type tab struct {
 	Current   bool
 }
 
+// frontPage sends a visitor whose address names no event to the one that the panel follows. By itself, the page would show the earliest
+// event of all. A page that is requested while the demo starts waits until the shows are on sale.
+func (d *demo) frontPage(page http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		select {
+		case <-d.opened:
+		case <-r.Context().Done():
+			return
+		}
+		query := r.URL.Query()
+		if strings.TrimSpace(query.Get("event")+query.Get("venue")) != "" {
+			page.ServeHTTP(w, r)
+			return
+		}
+		query.Del("venue")
+		query.Set("event", d.onSale.Load().controls.meter.following().eventID)
+		http.Redirect(w, r, "/?"+query.Encode(), http.StatusFound)
+	})
+}
+
 // pageBanner returns the banner for a request of the buyers' page.
 func (d *demo) pageBanner(r *http.Request) template.HTML {
 	b := banner{Note: "Payments are simulated.", Panel: true}
 	if sale := d.onSale.Load(); sale != nil {
-		b = sale.banner(r.URL.Query(), sale.controls.meter.following().eventID, sale.controls.hasQuorum())
+		b = sale.banner(r.Context(), r.URL.Query(), sale.controls.meter.following().eventID, sale.controls.hasQuorum())
 	}
 	return b.markup()
 }
@@ -56,7 +81,7 @@ func (b banner) markup() template.HTML {
 // In the code, home is the first show. The engine panel appears on the page of home, and on the page of a rush. followed is the id of
 // the event that the panel shows: the rush if there is one, and otherwise home. A rush has no tab of its own, so the tab of home links
 // to followed.
-func (sale *onSale) banner(query url.Values, followed string, quorum bool) banner {
+func (sale *onSale) banner(ctx context.Context, query url.Values, followed string, quorum bool) banner {
 	home := sale.shows[0]
 	current := cmp.Or(query.Get("event"), home.id)
 	b := banner{Note: "Payments are simulated."}
@@ -78,12 +103,15 @@ func (sale *onSale) banner(query url.Values, followed string, quorum bool) banne
 		isCurrent := s.id == current || holdsPanel
 		b.Tabs = append(b.Tabs, tab{Name: s.tab, URL: "/?" + link.Encode(), Current: isCurrent})
 		if s.id == current {
-			b.Note = s.note(sale.crowd)
+			b.Note = s.note(ctx, sale.crowd)
 		}
 	}
 
 	// A rush and an outage have notes of their own.
 	if isRush(current) {
+		b.Note = "This rush is over. Its bookings remain."
+	}
+	if isRush(current) && current == followed {
 		b.Note = "The crowd and all payments are simulated. The nodes and their faults are real."
 	}
 	if !b.Panel && !quorum {
@@ -102,8 +130,11 @@ func (d *demo) consoleBanner(*http.Request) template.HTML {
 }
 
 // note says what is simulated at a show, and what a visitor can try. c is nil if there are no simulated buyers.
-func (s *show) note(c *crowd) string {
+func (s *show) note(ctx context.Context, c *crowd) string {
+	event, err := s.engine().Event(engine.WithConsistency(ctx, engine.Local), s.id)
 	switch {
+	case errors.Is(err, engine.ErrUnknownEvent), err == nil && !isOnSale(&event, time.Now()):
+		return "This show is off sale. It is back when the demo starts again."
 	case c == nil:
 		return "Payments are simulated." + s.voucherHint()
 	case s.gated: // the show has a waiting room

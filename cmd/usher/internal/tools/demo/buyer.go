@@ -95,11 +95,12 @@ func (b *shopper) accept(ctx context.Context) (_ buyer.Outcome, err error) {
 // claim looks at the map, and tries once to get seats.
 func (b *shopper) claim(ctx context.Context) (buyer.Outcome, error) {
 	// Choose seats. Boxes and wheelchair places are left to visitors.
-	m, err := b.show.look(ctx)
-	if err != nil {
+	view, err := b.show.look(ctx)
+	if err != nil || view.Seats == 0 { // staff may have left only standing areas
 		return buyer.Done, err
 	}
-	seats := b.crowd.tastes[b.no].Choose(b.rng, time.Now(), m.Packed, int(b.Party))
+	m := view.SeatMap
+	seats := view.taste.Choose(b.rng, time.Now(), m.Packed, int(b.Party))
 	if seats == nil {
 		b.crowd.add(func(t *crowdCounts) { t.NoSeats++ })
 		return buyer.Done, nil

@@ -39,6 +39,8 @@ type controls struct {
 
 	// changing is held while a rush starts or is reset. It is taken before mu, which is never held for long.
 	changing sync.Mutex
+	// breaking is held while a node is broken or brought back, so that a fault is timed from its own moment. It is taken after changing.
+	breaking sync.Mutex
 	mu       sync.Mutex
 	closed   bool
 	rush     *rush.Rush   // nil: there is none
@@ -100,6 +102,9 @@ func (c *controls) startRush(ctx context.Context, waitingRoom bool, lobby time.D
 	if err := c.endRush(ctx); err != nil {
 		return nil, err
 	}
+	if err := c.hall.storeChart(ctx, c.cluster.Engine()); err != nil { // a visitor may have redrawn or deleted it
+		return nil, err
+	}
 	r, err := rush.Start(ctx, rush.Config{
 		Cluster: c.cluster, Event: c.hall.rushSpec(), Seats: c.hall.chart.Seats(), PaymentMethod: demoMethod,
 		WaitingRoom: waitingRoom, People: rush.CrowdSize(), Lobby: lobby, OnClaim: c.meter.countClaim,
@@ -147,6 +152,8 @@ func (c *controls) auditWhenSoldOut(r *rush.Rush) {
 func (c *controls) reset(ctx context.Context) error {
 	c.changing.Lock()
 	defer c.changing.Unlock()
+	c.breaking.Lock()
+	defer c.breaking.Unlock()
 	if err := c.cluster.RestoreAll(); err != nil {
 		return err
 	}

@@ -3,8 +3,10 @@ package demo
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
+	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/tools/demo/cluster"
 	"github.com/usherhq/usher/engine"
 )
@@ -14,6 +16,13 @@ import (
 // leaderName can be passed to breakNode instead of a node's id. It stands for the node that leads the Raft group of the event that
 // the panel shows.
 const leaderName = "leader"
+
+// These bound the error of a failover's time.
+const (
+	leaderPoll = 5 * time.Millisecond
+	// deposedTimeout ends a read on a lost leader that is back. It may not know yet that another node leads.
+	deposedTimeout = 50 * time.Millisecond
+)
 
 var errNoLeader = errors.New("no node leads at the moment")
 
@@ -31,6 +40,8 @@ var (
 // breakNode injects a fault, and returns the node's id. If the node was the leader and the others can elect a new one, breakNode
 // measures the failover in the background.
 func (c *controls) breakNode(id string, f fault) (string, error) {
+	c.breaking.Lock()
+	defer c.breaking.Unlock()
 	event := c.meter.following()
 	leader, hasLeader := c.cluster.Leader(event.group)
 	if id == leaderName {
@@ -48,36 +59,71 @@ func (c *controls) breakNode(id string, f fault) (string, error) {
 	switch {
 	case !c.hasQuorum():
 		c.messages.printf("%s was %s. One node of three is no majority, so sales stop.", id, f.past)
+		c.setFailover(nil) // the time until a majority is back would be the visitor's, and not the cluster's
 	case hasLeader && leader.ID == id:
 		c.messages.printf("The leader, %s, was %s.", id, f.past)
 		lost := &failover{Node: id, At: lostAt.UnixMilli()}
-		c.mu.Lock()
-		c.failover = lost
-		c.mu.Unlock()
-		c.inBackground(func() { c.measureFailover(event.eventID, lost, lostAt) })
+		c.setFailover(lost)
+		c.inBackground(func() { c.measureFailover(event, lost, lostAt) })
 	default:
 		c.messages.printf("%s was %s.", id, f.past)
 	}
 	return id, nil
 }
 
-// measureFailover measures the time until an event's group commits writes again. No buyer may be waiting, so it makes a linearizable
-// read, to which a new leader responds only after it has committed an entry of its own.
-func (c *controls) measureFailover(eventID string, lost *failover, lostAt time.Time) {
-	_, err := cluster.Retry(c.ctx, c.cluster, func(ctx context.Context, e *engine.Engine) (engine.Cursor, error) {
-		return e.SeatVersion(engine.WithConsistency(ctx, engine.Linearizable), eventID)
-	})
-	if err != nil {
-		return // the demo has ended
+// measureFailover waits until a leader of an event's group commits writes again. That is a failover only if it is another node than the
+// lost one. It gives up when lost is no longer the latest loss.
+func (c *controls) measureFailover(event watched, lost *failover, lostAt time.Time) {
+	for c.lastFailover() == lost && cli.Sleep(c.ctx, leaderPoll) {
+		leader, ok := c.cluster.Leader(event.group)
+		if !ok || !c.commits(leader, event, leader.ID == lost.Node) {
+			continue
+		}
+		ended := *lost
+		ended.Leader = leader.ID
+		message := lost.Node + " is back before another node took over, and leads."
+		if leader.ID != lost.Node {
+			ended.Seconds = new(float64(time.Since(lostAt).Milliseconds()) / 1000)
+			message = fmt.Sprintf("A new leader commits writes after %.2f s.", *ended.Seconds)
+		}
+		if c.replaceFailover(lost, &ended) {
+			c.messages.printf("%s", message)
+		}
 	}
-	measured := *lost
-	measured.Seconds = new(float64(time.Since(lostAt).Milliseconds()) / 1000)
-	c.messages.printf("A new leader commits writes after %.2f s.", *measured.Seconds)
+}
+
+// commits reports whether a node leads an event's group with a majority behind it. No buyer may be waiting, so it makes a linearizable
+// read, to which a new leader responds only after it has committed an entry of its own.
+func (c *controls) commits(node *cluster.Endpoint, event watched, mayBeDeposed bool) bool {
+	ctx := engine.WithConsistency(node.Reachable, engine.Linearizable)
+	if mayBeDeposed {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, deposedTimeout)
+		defer cancel()
+	}
+	_, err := node.Engine.SeatVersion(ctx, event.eventID)
+	if err != nil && !errors.Is(err, engine.ErrUnknownEvent) { // a visitor may have deleted it
+		return false
+	}
+	leader, ok := c.cluster.Leader(event.group) // a deposed leader passes the read on to its successor
+	return ok && leader.ID == node.ID
+}
+
+func (c *controls) setFailover(f *failover) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.failover == lost {
-		c.failover = &measured
+	c.failover = f
+}
+
+// replaceFailover stores next if old is still the latest loss, and reports whether it was.
+func (c *controls) replaceFailover(old, next *failover) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.failover != old {
+		return false
 	}
+	c.failover = next
+	return true
 }
 
 func (c *controls) lastFailover() *failover {
@@ -88,6 +134,8 @@ func (c *controls) lastFailover() *failover {
 
 // restoreNode brings a node back.
 func (c *controls) restoreNode(id string) error {
+	c.breaking.Lock()
+	defer c.breaking.Unlock()
 	if err := c.cluster.Restore(id); err != nil {
 		return err
 	}

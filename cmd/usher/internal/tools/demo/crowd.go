@@ -10,7 +10,6 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"github.com/usherhq/usher/cmd/internal/buyer"
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/cmd/usher/internal/tools/demo/cluster"
 	"github.com/usherhq/usher/engine"
@@ -32,8 +31,7 @@ const (
 type crowd struct {
 	engine liveEngine // returns the engine of a node that is up
 	shows  []*show
-	tastes []*buyer.SectionTaste // by show: which sections its buyers prefer
-	rate   float64               // buyers per second, on average
+	rate   float64 // buyers per second, on average
 	begun  time.Time
 	limit  *rate.Limiter // limits all writes of the crowd
 	pace   atomic.Uint64 // the bits of a float64, 0…1: the share of rate that the CPU can afford
@@ -72,7 +70,7 @@ func newCrowd(node liveEngine, shows []*show, perSecond float64) *crowd {
 	limit := rate.NewLimiter(rate.Limit(writesPerBuyer*perSecond+5), int(writesPerBuyer*perSecond)+10)
 	c := &crowd{
 		engine: node, shows: shows, rate: perSecond, begun: time.Now(), limit: limit,
-		busy: make(chan struct{}, maxBuyers), bookings: make([][]string, len(shows)), tastes: make([]*buyer.SectionTaste, len(shows)),
+		busy: make(chan struct{}, maxBuyers), bookings: make([][]string, len(shows)),
 	}
 	c.onClaim = func(string, time.Duration, bool) {}
 	c.setPace(1)
@@ -87,18 +85,8 @@ func (c *crowd) currentPace() float64 { return math.Float64frombits(c.pace.Load(
 func (c *crowd) run(ctx context.Context) {
 	defer c.wg.Wait()
 
-	// Prepare each show.
-	for i, s := range c.shows {
-		m, err := s.look(ctx)
-		if err != nil {
-			c.failed(ctx, err)
-			return
-		}
-		c.tastes[i] = buyer.NewSectionTaste(m.Chart)
-		if err := c.startRegulars(ctx, i); err != nil {
-			c.failed(ctx, err)
-			return
-		}
+	for i := range c.shows {
+		c.wg.Go(func() { c.runRegulars(ctx, i) })
 	}
 
 	// Start a goroutine for each buyer who arrives.
@@ -119,19 +107,20 @@ func (c *crowd) run(ctx context.Context) {
 	}
 }
 
-// startRegulars starts the buyers who belong to one show: the people in its waiting room, or on its waiting list.
-func (c *crowd) startRegulars(ctx context.Context, showIndex int) error {
-	switch s := c.shows[showIndex]; {
-	case s.gated: // the show has a waiting room
-		c.wg.Go(func() { newDemoLine(c, showIndex).run(ctx) })
-	case s.soldOut():
+// runRegulars takes over a show's bookings from an earlier start. It then plays the buyers who belong to that show: the people in its
+// waiting room, or on its waiting list.
+func (c *crowd) runRegulars(ctx context.Context, showIndex int) {
+	s := c.shows[showIndex]
+	if s.soldOut() {
 		night, err := newSoldOut(ctx, c, s.id)
-		if err != nil {
-			return err
-		}
-		c.wg.Go(func() { night.run(ctx, c.failed) })
+		c.failed(ctx, err)
+		night.run(ctx, c.failed)
+		return
 	}
-	return nil
+	c.failed(ctx, simulatedBookings(ctx, c.engine, s.id, func(b *engine.Booking) { c.remember(showIndex, b.BookingID) }))
+	if s.gated {
+		newDemoLine(c, showIndex).run(ctx)
+	}
 }
 
 // currentRate returns how many buyers come a second, on average.
@@ -148,12 +137,14 @@ func (c *crowd) nextArrival(rng *rand.Rand, last, now time.Time) time.Time {
 
 // shop runs one buyer's visit.
 func (c *crowd) shop(ctx context.Context) {
-	rng := rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64()))
+	rng := newRand()
 	no := c.pickShow(rng)
 	c.maybeReturn(ctx, rng, no)
 	b := &shopper{crowd: c, show: c.shows[no], no: no, rng: rng, name: buyerName(rng)}
 	b.visit(ctx)
 }
+
+func newRand() *rand.Rand { return rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())) }
 
 // pickShow returns the index of a random show, weighted by the shows' shares of the buyers.
 func (c *crowd) pickShow(rng *rand.Rand) int {
@@ -174,7 +165,7 @@ func (c *crowd) maybeReturn(ctx context.Context, rng *rand.Rand, showIndex int) 
 		c.failed(ctx, err)
 		return
 	}
-	chance := (soldShare(m) - returnsFrom) / returnsSpan // negative until returnsFrom is reached
+	chance := (soldShare(m.SeatMap) - returnsFrom) / returnsSpan // negative until returnsFrom is reached
 	if rng.Float64() >= chance {
 		return
 	}
@@ -250,5 +241,5 @@ func soldShare(m *engine.SeatMap) float64 {
 			n++
 		}
 	}
-	return float64(n) / float64(m.Seats)
+	return float64(n) / float64(max(m.Seats, 1))
 }

@@ -3,8 +3,8 @@
 //
 // Begin with [Cmd.Run]. A rush is a simulated on-sale with a huge crowd. controls.go implements the panel's buttons, meter.go
 // samples its plots, and script.go presses the buttons for --rush. Between rushes, a few everyday buyers keep the shows alive:
-// crowd.go lets them in, buyer.go simulates one visit, and soldout.go the sold-out night. chart_*.go draw the venues, run.go sets
-// up the theatre's season, and inbox.go shows the mail.
+// crowd.go lets them in, buyer.go simulates one visit, and soldout.go the sold-out night. programme.go puts the shows on sale,
+// run.go the theatre's season, chart_*.go draw the venues, and inbox.go shows the mail.
 package demo
 
 import (
@@ -12,8 +12,10 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -129,6 +131,8 @@ type demo struct {
 	public    net.Listener
 	operators net.Listener // nil with --admin-listen off
 	cluster   *cluster.Cluster
+	payments  map[string]payment.Provider
+	opened    chan struct{}          // closed once onSale is set
 	onSale    atomic.Pointer[onSale] // nil until the shows are on sale
 	cpuUse    cpuUse                 // slows the everyday buyers down when the process is too busy
 	result    *rushResult            // of --rush; nil without it
@@ -159,12 +163,15 @@ func (d *demo) listen() (err error) {
 func (d *demo) openCluster(dir string, t *cli.Term) (err error) {
 	url := server.URLOf(d.public)
 	sent := &inbox{publicURL: url}
+	d.payments = map[string]payment.Provider{
+		demoMethod: payment.NewSandbox(sandboxPayments), "cash": payment.NewCounter("cash"), "card": payment.NewCounter("card"),
+	}
 	d.cluster, err = cluster.Open(cluster.Config{
 		Dir: dir, API: url,
 		Log: slog.New(slog.NewTextHandler(t.Err, &slog.HandlerOptions{Level: slog.LevelError})),
 		// The engines get no logger: the reason why one halts is returned as its error, and Raft's
 		// messages about elections do not help those who watch a demo.
-		Engine: engine.Config{Mail: sent, LocalSandbox: true, Payments: map[string]payment.Provider{demoMethod: payment.NewSandbox(sandboxPayments)}},
+		Engine: engine.Config{Mail: sent, LocalSandbox: true, Payments: d.payments},
 		Configure: func(n *server.Node, nodeDir string) {
 			n.NoConsole = true // in favor of the one with a link back to the demo
 			n.Config = transport.Config{
@@ -181,7 +188,7 @@ func (d *demo) openCluster(dir string, t *cli.Term) (err error) {
 // checkup returns the checks of usher doctor, which the console shows under Operations.
 func (d *demo) checkup(n *server.Node, dir string) func(context.Context) transport.Checkup {
 	started := time.Now()
-	settings := server.DoctorSettings{Payments: []string{demoMethod}, LocalSandbox: true, PeersInsecure: true, DataDir: dir}
+	settings := server.DoctorSettings{Payments: slices.Sorted(maps.Keys(d.payments)), LocalSandbox: true, PeersInsecure: true, DataDir: dir}
 	if d.operators != nil {
 		local, _ := server.IsLoopback(d.operators.Addr().String()) // the address of a listener is valid
 		settings.OpenOperations = !local
@@ -198,7 +205,10 @@ func (d *demo) run(interrupted context.Context) error {
 	running, ctx := errgroup.WithContext(d.cluster.Context())
 	serving, stopServing := context.WithCancel(ctx)
 	mux := http.NewServeMux()
-	mux.Handle("/", d.cluster.Handler())
+	nodes := d.cluster.Handler()
+	d.opened = make(chan struct{})
+	mux.Handle("/", nodes)
+	mux.Handle("GET /{$}", d.frontPage(nodes))
 	mux.Handle(panelPath, d.panelHandler())
 	running.Go(func() error { return d.cluster.Serve(serving, d.public, onlyLocal(mux)) })
 	if d.operators != nil {
@@ -231,6 +241,7 @@ func (d *demo) sellShows(ctx context.Context) error {
 		return err
 	}
 	d.onSale.Store(sale)
+	close(d.opened)
 	d.messages.welcome(d)
 
 	// Start the panel's meter and the everyday buyers.
@@ -264,7 +275,7 @@ func (d *demo) openShows(ctx context.Context) (*onSale, error) {
 	if err := d.cluster.WaitReady(ctx); err != nil {
 		return nil, err
 	}
-	shows, err := openHalls(ctx, d.cluster.Engine, d.halls)
+	shows, err := openHalls(ctx, d.cluster.Engine, d.messages, time.Now(), d.halls...)
 	if err != nil {
 		return nil, err
 	}

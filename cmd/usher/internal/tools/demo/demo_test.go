@@ -76,7 +76,7 @@ func TestBuyersMakeRealClaims(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	shows, err := openShows(ctx, always(e), hall)
+	shows, err := openHalls(ctx, always(e), &messages{w: t.Output()}, time.Now(), hall)
 	if err != nil {
 		t.Fatal(err)
 	}

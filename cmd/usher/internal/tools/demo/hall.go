@@ -21,17 +21,17 @@ import (
 
 // demoHall is a venue of the demo with its programme: the stadium, the theatre, or a chart of the user's.
 type demoHall struct {
-	what      string        // its description in messages, such as "A stadium"
-	venue     string        // id of the venue and of the chart
-	profile   venue.Profile // without its id
-	zone      string        // the time zone
-	chart     *chart.Chart
-	prices    map[string]engine.Money
-	fee       int64            // per ticket, in cents
-	students  bool             // it has a reduced ticket type for students
-	voucher   string           // a discount code; empty if there is none
-	checkout  *engine.Checkout // what buyers must enter; nil if nothing
-	programme []showSpec
+	what     string        // its description in messages, such as "A stadium"
+	venue    string        // id of the venue and of the chart
+	profile  venue.Profile // without its id
+	zone     string        // the time zone
+	chart    *chart.Chart
+	prices   map[string]engine.Money
+	fee      int64            // per ticket, in cents
+	students bool             // it has a reduced ticket type for students
+	voucher  string           // a discount code; empty if there is none
+	checkout *engine.Checkout // what buyers must enter; nil if nothing
+	shows    []showSpec
 }
 
 // minDemoSeats is the size of the smallest hall in which several parties fit.
@@ -53,7 +53,7 @@ func (c *Cmd) halls(t *cli.Term) ([]*demoHall, error) {
 	h := &demoHall{
 		what: "Your hall", venue: c.Chart.ChartID(), zone: "UTC", chart: own, prices: map[string]engine.Money{}, fee: 250,
 		profile: venue.Profile{Name: "Your hall"},
-		programme: []showSpec{
+		shows: []showSpec{
 			{name: "First night", tab: "First night", days: 7, time: "19:30", share: 0.8},
 			{name: "Second night", tab: "Second night", days: 8, time: "19:30", share: 0.2},
 			{name: "Gala, with a waiting room", tab: "Queue", days: 21, time: "20:00", gated: true},
@@ -76,9 +76,16 @@ func (h *demoHall) storeProfile(ctx context.Context, e *engine.Engine) error {
 	return err
 }
 
+// storeChart makes the hall's own chart the current version, which its prices fit.
+func (h *demoHall) storeChart(ctx context.Context, e *engine.Engine) error {
+	_, _, err := e.PutChart(ctx, h.venue, h.chart)
+	return err
+}
+
 func euros(n int64) engine.Money { return engine.Money{Amount: 100 * n, Currency: "EUR"} }
 
 const (
+	serviceFee     = "service"
 	childTicket    = "child"
 	studentTicket  = "student"
 	voucherPercent = 20
@@ -87,7 +94,7 @@ const (
 // priceSettings returns the hall's service fee, ticket types and voucher. Children pay half the price.
 func (h *demoHall) priceSettings() engine.PriceSettings {
 	s := engine.PriceSettings{
-		Fees:           map[string]pricing.Fee{"service": {Per: pricing.PerTicket, Amount: &engine.Money{Amount: h.fee, Currency: "EUR"}, DisplayName: "Service fee"}},
+		Fees:           map[string]pricing.Fee{serviceFee: {Per: pricing.PerTicket, Amount: &engine.Money{Amount: h.fee, Currency: "EUR"}, DisplayName: "Service fee"}},
 		TicketTypes:    map[string]map[string]engine.Money{childTicket: h.pricesAt(50)},
 		TicketTypeInfo: map[string]engine.TicketTypeInfo{childTicket: {DisplayName: "Child"}},
 	}
@@ -116,7 +123,7 @@ func sampleStadium() (*demoHall, error) {
 		what: "A stadium", venue: "metalist", zone: "Europe/Kyiv", chart: c, fee: 200,
 		profile: venue.Profile{Name: "Metalist Stadium", Address: "Kharkiv", ContactEmail: "tickets@metalist.example"},
 		prices:  map[string]engine.Money{categoryClub: euros(118), categoryLongSide: euros(63), categoryCorner: euros(42), categoryEnd: euros(26)},
-		programme: []showSpec{
+		shows: []showSpec{
 			{name: "Metalist – Dynamo, league match", tab: "Stadium", days: 7, time: "19:30", share: 0.99},
 			{name: "Cup final, with a waiting room", tab: "Queue", days: 35, time: "21:00", gated: true},
 		},
@@ -129,7 +136,7 @@ func sampleTheatre() *demoHall {
 		profile:  venue.Profile{Name: "Riverside Theatre", Address: "12 Mill Quay\nDublin 2", ContactEmail: "boxoffice@riverside.example"},
 		prices:   map[string]engine.Money{categoryBox: euros(76), categoryFrontStalls: euros(56), categoryRearStalls: euros(40), categoryBalcony: euros(24)},
 		checkout: &engine.Checkout{Email: engine.Required, Name: engine.Required},
-		programme: []showSpec{
+		shows: []showSpec{
 			{name: "The Cherry Orchard", tab: "Theatre", days: 10, time: "19:30", share: 0.01, presold: 0.3, run: &chekhovSeason},
 			{name: "Swan Lake, opening night", tab: "Sold out", days: 14, time: "19:00", presold: 1},
 		},

@@ -118,8 +118,11 @@ func (m *meter) countSeats(event watched) rush.Seats {
 	seatMap, err := e.SeatMap(ctx, event.eventID, 0)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if err == nil {
+	switch {
+	case err == nil:
 		m.seats = rush.CountSeats(seatMap)
+	case errors.Is(err, engine.ErrUnknownEvent): // a visitor has deleted it
+		m.seats = rush.Seats{}
 	}
 	return m.seats
 }
@@ -140,6 +143,8 @@ func (m *meter) countPeople(event watched) (inLine, inside int) {
 		return inLine, inside
 	case errors.Is(err, engine.ErrNoWaitingRoom):
 		return 0, event.inside()
+	case errors.Is(err, engine.ErrUnknownEvent):
+		return 0, 0
 	}
 	last := m.latest() // the node has just gone down
 	return last.InLine, last.Inside

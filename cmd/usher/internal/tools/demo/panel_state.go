@@ -23,7 +23,7 @@ type panelState struct {
 	// Earlier holds the last rush that sold out with a waiting room, and the last one without, for comparison. It never includes
 	// Rush.
 	Earlier []rush.State `json:"earlier"`
-	// Failover is nil until a leader has been stopped or cut off.
+	// Failover is nil until a leader has been stopped or cut off, and after the loss of the majority.
 	Failover *failover `json:"failover"`
 	// Audit is the latest audit of Rush, or nil. A rush is audited when it sells out, and whenever the visitor asks.
 	Audit *rush.Audit `json:"audit"`
@@ -57,7 +57,9 @@ type measurement struct {
 type failover struct {
 	Node string `json:"node"` // the leader that was lost
 	At   int64  `json:"at"`   // Unix time in milliseconds
-	// Seconds is the time until the group committed a write again. It is nil until then.
+	// Leader is the first node that has committed a write since, which is Node if it came back in time. It is empty until then.
+	Leader string `json:"leader"`
+	// Seconds is the time until that write. It is nil unless Leader is another node.
 	Seconds *float64 `json:"seconds"`
 }
 
@@ -67,7 +69,7 @@ func (c *controls) state(since int64) panelState {
 	nodes := c.cluster.Status(event.group)
 	s := panelState{EventID: event.eventID, Quorum: cluster.HasQuorum(nodes), Samples: samples}
 	for _, n := range nodes {
-		s.Nodes = append(s.Nodes, nodeState{ID: n.ID, State: n.State, Leads: n.Leads, Applied: n.Replica.Applied})
+		s.Nodes = append(s.Nodes, nodeState{ID: n.ID, State: n.State, Leads: n.Leads && s.Quorum, Applied: n.Replica.Applied})
 	}
 	if event.rush != nil {
 		s.Rush = new(event.rush.State())

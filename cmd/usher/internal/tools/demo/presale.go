@@ -13,22 +13,52 @@ import (
 
 // This file fills some of usher demo's shows with bookings at the start, so that they look partly or wholly sold.
 
-// buyerPrefix begins the holder ids of simulated buyers. The demo gives back only their tickets, never a visitor's.
-const buyerPrefix = "buyer-"
+// These begin the holder ids of simulated buyers, and of those who come through the waiting room. The demo gives back only their
+// tickets, never a visitor's.
+const (
+	buyerPrefix = "buyer-"
+	fanPrefix   = "fan-"
+)
 
 func buyerName(rng *rand.Rand) string { return fmt.Sprintf("%s%x", buyerPrefix, rng.Uint32()) }
 
-func isSimulated(holder string) bool { return strings.HasPrefix(holder, buyerPrefix) }
+func isSimulated(holder string) bool {
+	return strings.HasPrefix(holder, buyerPrefix) || strings.HasPrefix(holder, fanPrefix)
+}
 
-// presell books a share of a small hall's free seats for parties who bought before the demo began. Unless it sells all, it
+// simulatedBookings calls f for each valid booking that a simulated buyer has for an event, also from an earlier start.
+func simulatedBookings(ctx context.Context, node liveEngine, eventID string, f func(*engine.Booking)) error {
+	q := engine.BookingQuery{EventID: eventID, Status: engine.BookingBooked, Limit: 1000}
+	for {
+		page, err := node().Bookings(ctx, q)
+		if err != nil {
+			return err
+		}
+		for i := range page.Items {
+			if isSimulated(page.Items[i].HolderID) {
+				f(&page.Items[i])
+			}
+		}
+		q.After = page.Next
+		if q.After == "" {
+			return nil
+		}
+	}
+}
+
+// presell books the show's share of a small hall's free seats for parties who bought before the demo began. Unless it sells all, it
 // leaves the boxes and the wheelchair places to visitors.
-func presell(ctx context.Context, e *engine.Engine, m *engine.SeatMap, share float64) error {
+func (s *show) presell(ctx context.Context) error {
+	m, err := s.engine().SeatMap(ctx, s.id, 0)
+	if err != nil {
+		return err
+	}
 	rng := rand.New(rand.NewPCG(rand.Uint64(), 1))
 	sells := func(party []int) bool {
-		if share >= 1 {
+		if s.soldOut() {
 			return true
 		}
-		return rng.Float64() < share && areOrdinary(m, party)
+		return rng.Float64() < s.presold && areOrdinary(m, party)
 	}
 	var items []engine.ImportItem
 	for _, party := range freeParties(rng, m) {
@@ -43,7 +73,7 @@ func presell(ctx context.Context, e *engine.Engine, m *engine.SeatMap, share flo
 	if len(items) == 0 {
 		return nil
 	}
-	results, err := e.ImportBookings(ctx, engine.ImportRequest{Items: items})
+	results, err := s.engine().ImportBookings(ctx, engine.ImportRequest{Items: items})
 	for _, r := range results {
 		if !errors.Is(r.Err, engine.ErrSeatsUnavailable) { // a visitor was quicker
 			err = errors.Join(err, r.Err)

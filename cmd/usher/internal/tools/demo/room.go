@@ -2,7 +2,9 @@ package demo
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -26,9 +28,9 @@ const (
 	roomPerMin   = 90               // admissions a minute
 	roomNeverUse = 0.08             // share of admitted people who never enter the shop
 	roomRequests = 0.7              // share of people who say which seats they want
-	// roomLine is how many simulated people wait at most, so that somebody who joins the line to
-	// try it is not too far behind.
-	roomLine = 4000
+	// roomLine is how many people may wait before simulated ones stop coming, so that a visitor is never far behind.
+	roomLine = 240
+	roomOpen = "open" // an engine.Room.State
 )
 
 func demoWaitingRoom() *engine.WaitingRoom {
@@ -40,14 +42,13 @@ type demoLine struct {
 	crowd     *crowd
 	no        int // index of the show in crowd.shows
 	opens     time.Time
-	names     map[uint32]string // ticket → holder, of people who have not been admitted yet
-	dueToJoin float64           // people who should have joined by now
-	joined    int
+	seen      map[uint32]bool // the current admissions that letIn has handled
+	dueToJoin float64         // people who should have joined by now
 	wg        sync.WaitGroup
 }
 
 func newDemoLine(c *crowd, no int) *demoLine {
-	return &demoLine{crowd: c, no: no, opens: c.shows[no].opens, names: map[uint32]string{}}
+	return &demoLine{crowd: c, no: no, opens: c.shows[no].opens, seen: map[uint32]bool{}}
 }
 
 // line returns the waiting room on a node that is up.
@@ -59,61 +60,61 @@ func (l *demoLine) line(ctx context.Context) (serving.LocalLine[engine.Place], e
 func (l *demoLine) run(ctx context.Context) {
 	defer l.wg.Wait()
 
-	// rate is the number of people who join each second. Before the opening, roomFans people are spread over the time that is left.
-	rate := roomLate
-	if wait := time.Until(l.opens); wait > time.Second {
-		rate = roomFans / wait.Seconds()
-	}
 	for cli.Sleep(ctx, time.Second) {
-		if time.Now().After(l.opens) {
-			rate = roomLate * l.crowd.currentPace()
-		}
-		l.dueToJoin += rate
 		l.crowd.failed(ctx, l.join(ctx))
 		l.crowd.failed(ctx, l.letIn(ctx))
 	}
 }
 
-// join lets the people join who have come since the last call.
+// arrivals returns how many people come in this second. Before the opening, those who are missing from roomFans are spread over the
+// time that is left.
+func (l *demoLine) arrivals(waiting int) float64 {
+	if left := time.Until(l.opens); left > time.Second {
+		return float64(max(roomFans-waiting, 0)) / left.Seconds()
+	}
+	return roomLate * l.crowd.currentPace()
+}
+
+// join lets the people of one second join.
 func (l *demoLine) join(ctx context.Context) error {
-	// Take the whole people who are due, as far as the line has room, and keep the fraction for the next call.
-	due := int(l.dueToJoin)
-	l.dueToJoin -= float64(due)
-	vacancies := max(roomLine-len(l.names), 0)
-	n := min(due, vacancies)
-	if n == 0 {
-		return nil
-	}
-	seatMap, err := l.crowd.shows[l.no].look(ctx)
-	if err != nil {
-		return err
-	}
-	joins := make([]engine.JoinRequest, n)
-	for i := range joins {
-		joins[i].HolderID = fmt.Sprintf("fan-%x-%d", rand.Uint32(), l.joined)
-		if rand.Float64() < roomRequests {
-			joins[i].Request = drawRequest(seatMap)
-		}
-		l.joined++
-	}
-	positions, err := l.crowd.engine().JoinMany(ctx, l.crowd.shows[l.no].id, joins)
+	room, err := l.crowd.engine().Rooms().Room(ctx, l.crowd.shows[l.no].id)
 	if err != nil {
 		return err
 	}
 
-	// Remember each ticket's holder until their admission.
-	line, err := l.line(ctx)
-	if err != nil {
+	// Take the whole people who are due, as far as the line has room, and keep the fraction for the next call. A line stands still
+	// once the show is sold out, so earlier buyers return seats.
+	waiting := room.InLobby + room.Waiting
+	l.dueToJoin += l.arrivals(waiting)
+	due := int(l.dueToJoin)
+	l.dueToJoin -= float64(due)
+	for range due {
+		l.crowd.maybeReturn(ctx, newRand(), l.no)
+	}
+	n := min(due, roomLine-waiting)
+	if n <= 0 {
+		return nil
+	}
+	view, err := l.crowd.shows[l.no].look(ctx)
+	if err != nil || view.Seats == 0 {
 		return err
 	}
-	for i, p := range positions {
-		if no, ok := line.Number(p.Ticket); ok {
-			l.names[no] = joins[i].HolderID
+	for i := range n {
+		fan := engine.JoinRequest{EventID: view.EventID, HolderID: fanName(uint32(room.Joined + 1 + i))} // tickets count from 1
+		if rand.Float64() < roomRequests {
+			fan.Request = drawRequest(view.SeatMap)
 		}
+		if _, err := l.crowd.engine().Join(ctx, fan); err != nil {
+			return err
+		}
+		l.crowd.add(func(t *crowdCounts) { t.Joined++ })
 	}
-	l.crowd.add(func(t *crowdCounts) { t.Joined += int64(n) })
 	return nil
 }
+
+// fanName returns the holder id of the simulated person with a ticket. A waiting room reveals no holders, so this is how the demo knows
+// its people after a restart. If a visitor joins at the same moment, a few get another ticket, and never use their turn.
+func fanName(ticket uint32) string { return fmt.Sprint(fanPrefix, ticket) }
 
 // drawRequest returns a request for the categories of two random seats.
 func drawRequest(m *engine.SeatMap) *engine.SeatRequest {
@@ -126,36 +127,66 @@ func drawRequest(m *engine.SeatMap) *engine.SeatRequest {
 	return r
 }
 
-// letIn sends the people to the shop who were admitted since the last call. v.Admitted lists everybody with a current admission, and
-// started says whether they have begun to use it. Only tickets in l.names are handled, which leaves out human visitors and people who
-// were sent to the shop before.
+// letIn sends the simulated people to the shop who were admitted since the last call. Those who were shopping when an earlier process
+// ended leave, since their sessions would keep the others out for minutes.
 func (l *demoLine) letIn(ctx context.Context) error {
 	line, err := l.line(ctx)
 	if err != nil {
 		return err
 	}
-	var admitted []uint32
+	started := map[uint32]bool{} // by ticket, for each current admission
 	err = line.View(func(v serving.LineView) {
-		v.Admitted(func(ticket uint32, _ int64, started bool) {
-			if _, waits := l.names[ticket]; waits && !started {
-				admitted = append(admitted, ticket)
-			}
-		})
+		v.Admitted(func(ticket uint32, _ int64, hasStarted bool) { started[ticket] = hasStarted })
 	})
-	for _, ticket := range admitted {
-		name := l.names[ticket]
-		delete(l.names, ticket)
+	if err != nil {
+		return err
+	}
+	maps.DeleteFunc(l.seen, func(ticket uint32, _ bool) bool {
+		_, isCurrent := started[ticket]
+		return !isCurrent
+	})
+	for ticket, hasStarted := range started {
+		if l.seen[ticket] {
+			continue
+		}
+		isFan, err := l.isFan(ctx, line, ticket)
+		if err != nil {
+			return err
+		}
+		l.seen[ticket] = true
+		if !isFan {
+			continue
+		}
+		if hasStarted {
+			l.crowd.failed(ctx, l.crowd.engine().LeaveQueue(ctx, line.Ticket(ticket)))
+			continue
+		}
 		l.crowd.add(func(t *crowdCounts) { t.Admitted++ })
 		if rand.Float64() >= roomNeverUse {
-			l.wg.Go(func() { l.shop(ctx, ticket, name) })
+			l.wg.Go(func() { l.shop(ctx, ticket) })
 		}
 	}
-	return err
+	return nil
+}
+
+// isFan reports whether an admitted ticket is that of a simulated person, and not a visitor's.
+func (l *demoLine) isFan(ctx context.Context, line serving.LocalLine[engine.Place], ticket uint32) (bool, error) {
+	position, err := line.Place(ctx, ticket)
+	if err != nil || position.AdmissionToken == "" {
+		return false, err
+	}
+	_, err = l.crowd.engine().Rooms().VerifyAdmission(ctx, engine.VerifyRequest{
+		EventID: position.EventID, Token: position.AdmissionToken, HolderID: fanName(ticket),
+	})
+	if errors.Is(err, engine.ErrAdmissionForeign) {
+		return false, nil
+	}
+	return err == nil, err
 }
 
 // shop runs the visit of an admitted person. At most roomInside people are in the shop at once.
-func (l *demoLine) shop(ctx context.Context, ticket uint32, name string) {
-	rng := rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64()))
+func (l *demoLine) shop(ctx context.Context, ticket uint32) {
+	rng := newRand()
 	noticing := time.Duration((2 + 8*rng.Float64()) * float64(time.Second)) // 2 to 10 seconds
 	if !cli.Sleep(ctx, noticing) {
 		return
@@ -173,7 +204,7 @@ func (l *demoLine) shop(ctx context.Context, ticket uint32, name string) {
 	if position.AdmissionToken == "" {
 		return // the admission has expired, as the machine was too busy
 	}
-	b := &shopper{crowd: l.crowd, show: l.crowd.shows[l.no], no: l.no, rng: rng, name: name, token: position.AdmissionToken, offered: position.HoldID}
+	b := &shopper{crowd: l.crowd, show: l.crowd.shows[l.no], no: l.no, rng: rng, name: fanName(ticket), token: position.AdmissionToken, offered: position.HoldID}
 	b.visit(ctx)
 	if ctx.Err() == nil {
 		// A person who has booked has left already, and this changes nothing.

@@ -2,6 +2,7 @@ package demo
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -23,8 +24,7 @@ type runSpec struct {
 
 // chekhovSeason lists the nights after the theatre's first show, The Cherry Orchard.
 //
-// The other plays begin at a different time of day than the first show. A demo that is restarted with the same --data on a later day
-// looks up its first show by venue, date and time. If another play had the same time, the demo could find that play instead.
+// Each play has times of its own, by which a restarted demo finds its events.
 var chekhovSeason = runSpec{series: "chekhov", title: "Chekhov season", nights: []showSpec{
 	{name: "The Cherry Orchard", days: 1, time: "19:30"},
 	{name: "The Cherry Orchard", days: 2, time: "14:30"},
@@ -37,7 +37,7 @@ var chekhovSeason = runSpec{series: "chekhov", title: "Chekhov season", nights: 
 const packagePercent = 80
 
 // openRun puts the nights after the first on sale, and their package.
-func (h *demoHall) openRun(ctx context.Context, e *engine.Engine, run *runSpec, first engine.Event) error {
+func (p *programme) openRun(ctx context.Context, run *runSpec, first engine.Event) error {
 	date, err := time.Parse(time.DateOnly, first.EventDate)
 	if err != nil {
 		return err
@@ -47,7 +47,7 @@ func (h *demoHall) openRun(ctx context.Context, e *engine.Engine, run *runSpec, 
 	for i, night := range run.nights {
 		night.run = run
 		opening.Go(func() (err error) {
-			nights[i], err = h.nightOn(ctx, e, &night, date.AddDate(0, 0, night.days))
+			nights[i], err = p.openNight(ctx, &night, date)
 			return err
 		})
 	}
@@ -55,7 +55,25 @@ func (h *demoHall) openRun(ctx context.Context, e *engine.Engine, run *runSpec, 
 		return err
 	}
 
-	// The package consists of the first show, and the nights of the other plays.
+	return p.tolerate(ctx, "The "+run.title+" is not on sale", p.openPackage(ctx, run, first, nights))
+}
+
+// openPackage puts the first show and the nights of the other plays on sale together. It keeps a stored package, which a visitor may
+// have changed, if that is on sale and has only these nights.
+func (p *programme) openPackage(ctx context.Context, run *runSpec, first engine.Event, nights []engine.Event) error {
+	stored, err := p.engine().Packages(ctx, first.EventID)
+	if err != nil {
+		return err
+	}
+	isGone := func(id string) bool {
+		return id != first.EventID && !slices.ContainsFunc(nights, func(night engine.Event) bool { return night.EventID == id })
+	}
+	for _, kept := range stored.Items {
+		if kept.Name == run.series && kept.Status == engine.PackageOpen && !slices.ContainsFunc(kept.EventIDs, isGone) {
+			return nil
+		}
+	}
+
 	firstPlay := run.nights[0].name // a run begins with further nights of the first show
 	ids := []string{first.EventID}
 	for i, night := range run.nights {
@@ -63,15 +81,10 @@ func (h *demoHall) openRun(ctx context.Context, e *engine.Engine, run *runSpec, 
 			ids = append(ids, nights[i].EventID)
 		}
 	}
-
-	// Keep a package that is stored already: with kept data, a visitor may have changed the package or its nights.
-	if stored, err := e.Packages(ctx, first.EventID); err != nil || len(stored.Items) > 0 {
-		return err
-	}
 	percent := int64(len(ids)) * packagePercent // of one night's price
-	_, err = e.PutPackage(ctx, engine.PackageChange{EventID: first.EventID, Name: run.series, PackageSpec: engine.PackageSpec{
-		DisplayName: run.title, EventIDs: ids, Prices: h.pricesAt(percent),
-		TicketTypes: map[string]map[string]engine.Money{childTicket: h.pricesAt(percent / 2)},
+	_, err = p.engine().PutPackage(ctx, engine.PackageChange{EventID: first.EventID, Name: run.series, PackageSpec: engine.PackageSpec{
+		DisplayName: run.title, EventIDs: ids, Prices: p.pricesAt(percent),
+		TicketTypes: map[string]map[string]engine.Money{childTicket: p.pricesAt(percent / 2)},
 	}})
 	return err
 }

@@ -32,7 +32,7 @@ func startVisit(t *testing.T, dir string) *visit {
 	t.Helper()
 	v := &visit{t: t}
 	theatre := sampleTheatre()
-	theatre.programme = []showSpec{{name: "Hamlet", tab: "Theatre", days: 10, time: "19:30"}}
+	theatre.shows = []showSpec{{name: "Hamlet", tab: "Theatre", days: 10, time: "19:30"}}
 	v.demo = &demo{cmd: &Cmd{Listen: "127.0.0.1:0", AdminListen: "off"}, messages: &messages{w: &v.out}, halls: []*demoHall{theatre}}
 	if err := errors.Join(v.listen(), v.openCluster(dir, cli.NewTerm(nil, &v.out, &v.out))); err != nil {
 		t.Fatal(err)
@@ -197,6 +197,35 @@ func TestRushFollowsStaff(t *testing.T) {
 	}
 	if a := v.press("/demo/audit", http.StatusOK).Audit; a.Err() != nil {
 		t.Errorf("%+v", a)
+	}
+	v.press("/demo/rush", http.StatusOK)
+}
+
+// A crowd that only waits in line makes no call that could fail, and the panel still tells what staff have done.
+func TestPanelFollowsStaffWhileAllWait(t *testing.T) {
+	v := startVisit(t, t.TempDir())
+	ctx := t.Context()
+	e := v.cluster.Engine()
+	event := v.press("/demo/rush", http.StatusOK).EventID
+	must(e.Rooms().SetRoom(ctx, event, engine.RoomChange{State: new("paused")}))
+	v.await("the pause", func(s panelState) bool { return s.Rush.Phase == rush.Selling && s.Rush.Paused })
+	must(e.CancelEvent(ctx, engine.EventCancellation{EventID: event, Reason: "rain"}))
+	v.await("the end", func(s panelState) bool { return s.Rush.Problem == "the event was taken off sale" })
+}
+
+// The panel measures a failover without its event, and a rush needs neither that event nor its chart.
+func TestPanelOutlivesItsShow(t *testing.T) {
+	v := startVisit(t, t.TempDir())
+	ctx := t.Context()
+	e := v.cluster.Engine()
+	_, before := v.request(http.MethodGet, "/demo/state")
+	if err := errors.Join(e.DeleteEvent(ctx, engine.EventDeletion{EventID: before.EventID}), e.DeleteChart(ctx, engine.ChartDeletion{ChartID: v.halls[0].venue})); err != nil {
+		t.Fatal(err)
+	}
+	v.press("/demo/nodes/leader/stop", http.StatusOK)
+	after := v.await("the failover", func(s panelState) bool { return s.Failover.Seconds != nil })
+	if after.Failover.Leader == after.Failover.Node || after.Seats.Total != 0 {
+		t.Errorf("%+v with %+v", after.Failover, after.Seats)
 	}
 	v.press("/demo/rush", http.StatusOK)
 }

@@ -34,28 +34,13 @@ type soldOut struct {
 // newSoldOut reads the bookings of the event, to learn which seats belong to simulated buyers.
 func newSoldOut(ctx context.Context, c *crowd, event string) (*soldOut, error) {
 	s := &soldOut{engine: c.engine, event: event, rng: rand.New(rand.NewPCG(rand.Uint64(), 2)), owners: map[string]string{}, count: c.add}
-	q := engine.BookingQuery{EventID: event, Status: engine.BookingBooked, Limit: 1000}
-	for {
-		page, err := s.engine().Bookings(ctx, q)
-		if err != nil {
-			return nil, err
-		}
-		for i := range page.Items {
-			s.own(&page.Items[i])
-		}
-		q.After = page.Next
-		if q.After == "" {
-			return s, nil
-		}
-	}
+	return s, simulatedBookings(ctx, c.engine, event, s.own)
 }
 
-// own records the seats of a simulated buyer's booking, which may be given back later. It ignores visitors' bookings.
+// own records the seats of a simulated buyer's booking, which may be given back later.
 func (s *soldOut) own(b *engine.Booking) {
-	if isSimulated(b.HolderID) {
-		for _, id := range b.SeatIDs {
-			s.owners[id] = b.BookingID
-		}
+	for _, id := range b.SeatIDs {
+		s.owners[id] = b.BookingID
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/enginetest"
@@ -13,7 +14,7 @@ import (
 func theatre(t *testing.T) *crowd {
 	t.Helper()
 	e := enginetest.Open(t)
-	shows, err := openShows(t.Context(), always(e), sampleTheatre())
+	shows, err := openHalls(t.Context(), always(e), &messages{w: t.Output()}, time.Now(), sampleTheatre())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -76,13 +77,13 @@ func TestVisitorGetsAnOffer(t *testing.T) {
 // The banner says what is true of the show that the page has, and links to the others and to the docs.
 func TestBanner(t *testing.T) {
 	c := theatre(t)
-	shows := append([]*show{{id: "metalist:2030-05-01", tab: "Stadium"}}, c.shows...)
+	shows := append([]*show{{id: enginetest.Hall(t, c.engine()), engine: c.engine, tab: "Stadium"}}, c.shows...)
 	followed := shows[0].id
 	quorum := true
 	check := func(crowd *crowd, query string, want ...string) {
 		t.Helper()
 		sale := &onSale{shows: shows, crowd: crowd}
-		got := string(sale.banner(httptest.NewRequest("GET", "/"+query, nil).URL.Query(), followed, quorum).markup())
+		got := string(sale.banner(t.Context(), httptest.NewRequest("GET", "/"+query, nil).URL.Query(), followed, quorum).markup())
 		for _, piece := range append(want, `href="/docs"`) {
 			if !strings.Contains(got, piece) {
 				t.Errorf("%s: %q is not in %s", query, piece, got)
@@ -94,7 +95,12 @@ func TestBanner(t *testing.T) {
 	check(c, "?event="+shows[2].id+`&lang="de`, "waiting list", "lang=%22de")
 	check(nil, "?event="+shows[2].id, "</strong> Payments are simulated.</p>")
 	c.setPace(0.5)
-	check(c, "", "About 15 simulated buyers", "/demo/panel.js", `href="/console/events/metalist:2030-05-01/onsale"`)
+	check(c, "", "About 15 simulated buyers", "/demo/panel.js", `href="/console/events/`+shows[0].id+`/onsale"`)
+	check(c, "?event=metalist:2030-06-30:"+rushShow.time, "This rush is over")
+	if _, err := c.engine().CancelEvent(t.Context(), engine.EventCancellation{EventID: shows[2].id, Reason: "rain"}); err != nil {
+		t.Fatal(err)
+	}
+	check(c, "?event="+shows[2].id, "This show is off sale")
 	followed = "metalist:2030-07-01:" + rushShow.time
 	quorum = false
 	check(c, "?event="+followed, "/demo/panel.js", `2030-07-01%3A20%3A45" aria-current="page">Stadium`)

@@ -2,7 +2,7 @@ import { Zap } from 'lucide-preact';
 import { Control, useControls, type Controls } from './controls';
 import { count, seconds } from './numbers';
 import { Spark } from './Spark';
-import type { NodeState, PanelState } from './state';
+import type { Failover, NodeState, PanelState } from './state';
 import { Step } from './Step';
 
 export function BreakStep({ state }: { state: PanelState }) {
@@ -24,12 +24,19 @@ export function BreakStep({ state }: { state: PanelState }) {
 
 function Outcome({ state: { quorum, failover, nodes } }: { state: PanelState }) {
   if (!quorum) return <p class="engine-notice bad"><b>Two of three nodes are down.</b> Sales stop rather than risk selling a seat twice. Bring a node back.</p>;
+  const leader = nodes.find(({ leads }) => leads);
   if (!failover) return <p class="engine-story">Stop the leader in the middle of the sale, without warning.</p>;
-  const lost = <span class="engine-lost">Lost the leader, {failover.node}.</span>;
-  if (failover.seconds !== null) return <p class="engine-story">{lost} <b>Another took over in {seconds(failover.seconds)}.</b></p>;
-  const leader = nodes.find(({ leads, state }) => leads && state === 'up');
-  if (!leader) return <p class="engine-story">{lost} The others hold an election…</p>;
-  return <p class="engine-story">{lost} Now {leader.id} takes over…</p>;
+  return <p class="engine-story"><span class="engine-lost">Lost the leader, {failover.node}.</span> <Succession failover={failover} leader={leader?.id} /></p>;
+}
+
+/** Says who has led since a leader was lost. The leadership may return to that node at any time. */
+function Succession({ failover, leader }: { failover: Failover; leader?: string }) {
+  const leadsAgain = leader === failover.node;
+  if (failover.seconds !== null && leadsAgain) return <>After a failover of {seconds(failover.seconds)}, it leads again.</>;
+  if (failover.seconds !== null) return <b>Another took over in {seconds(failover.seconds)}.</b>;
+  if (failover.leader) return <>It was back before another took over.</>;
+  if (leadsAgain) return <>It is back…</>;
+  return leader ? <>Now {leader} takes over…</> : <>No node leads yet…</>;
 }
 
 const DOWN = { stopped: 'Stopped', cut_off: 'Cut off', starting: 'Starting' };

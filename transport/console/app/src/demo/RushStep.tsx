@@ -35,10 +35,10 @@ export function RushStep({ state }: { state: PanelState }) {
 const rushPath = (waitingRoom: boolean) => (waitingRoom ? 'rush' : 'rush?waiting_room=false');
 
 /** The story changes twice a second, so screen readers hear only these. */
-const SPOKEN: Record<Rush['phase'], string> = { lobby: 'The crowd is arriving.', selling: 'The sale is open.', sold_out: 'The stadium is sold out.', failed: 'The rush has failed.' };
+const SPOKEN: Record<Rush['phase'], string> = { lobby: 'The crowd is arriving.', selling: 'The sale is open.', sold_out: 'All seats are sold.', failed: 'The rush has ended early.' };
 
 function Story({ rush }: { rush: Rush | null }) {
-  if (!rush) return <>A crowd several times the size of the stadium fights for its seats.</>;
+  if (!rush) return <>A crowd several times the size of the venue fights for its seats.</>;
   const people = <b>{count(rush.people)} people</b>;
   const opening = <b>{Math.max(0, Math.ceil(-rush.seconds))}&nbsp;s</b>;
   const time = <b>{count(rush.seconds)}&nbsp;s</b>;
@@ -46,11 +46,12 @@ function Story({ rush }: { rush: Rush | null }) {
     case 'lobby':
       return rush.waiting_room ? <>{people} enter the lobby. Join them: in {opening}, a fair draw gives everyone a place in line.</> : <>{people} wait at the doors, with no waiting room. The sale opens in {opening}.</>;
     case 'selling':
+      if (rush.paused) return <>{people} have come, but staff have stopped the waiting room. Nobody is let in until they open it again.</>;
       return <>{people} {rush.waiting_room ? 'are let in turn by turn' : 'claim seats all at once'}. On sale for {time}. Each seat goes to one claim, and the others are refused.</>;
     case 'sold_out':
       return <><b>Sold out in {seconds(rush.seconds)}</b> to a crowd of {count(rush.people)}.</>;
     case 'failed':
-      return <><b>The rush has failed.</b> {rush.problem}</>;
+      return <><b>The rush has ended early:</b> {rush.problem}.</>;
   }
 }
 

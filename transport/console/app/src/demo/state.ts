@@ -34,6 +34,7 @@ export interface Rush {
   waiting_room: boolean;
   phase: 'lobby' | 'selling' | 'sold_out' | 'failed';
   problem?: string;
+  paused: boolean;
   people: number;
   full_crowd: number;
   seconds: number;
@@ -46,6 +47,7 @@ export interface Rush {
 export interface Failover {
   node: string;
   at: number;
+  leader: string;
   seconds: number | null;
 }
 

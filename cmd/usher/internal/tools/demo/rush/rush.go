@@ -26,8 +26,7 @@ const (
 	callers = 256
 	// mapEvery is how often the crowd's seat map is refreshed, which is about as often as a page's.
 	mapEvery = 200 * time.Millisecond
-	// saleLasts is how long the event stays on sale unless the demo ends the sale. That matters if the demo is killed, and its event
-	// stays behind in the --data directory.
+	// saleLasts is how long the event stays on sale unless the demo ends the sale.
 	saleLasts = 2 * time.Hour
 	// admittedPerSeat is how many people the waiting room admits in a minute, for each seat. They buy over two seats each, so the
 	// hall sells out in about a minute.
@@ -57,12 +56,14 @@ type Rush struct {
 	Group   int // the Raft group of the event
 
 	cfg    Config
+	chart  string                   // the SHA-256 of the chart that taste ranks
 	opens  time.Time                // when the sale opens
 	taste  buyer.RowTaste           // ranks the rows by how much people want them
 	seen   atomic.Pointer[seatView] // the seat map that the crowd shares
 	due    chan *person             // people whose pause is over; it has room for all
 	record record                   // the purchases that were acknowledged to the buyers, for the audit
 
+	paused atomic.Bool  // see State.Paused
 	inside atomic.Int64 // people in the shop, if there is no waiting room
 	paying atomic.Int64 // payments in flight, which are not in record yet
 
@@ -77,7 +78,10 @@ type Rush struct {
 	outcome error // errSoldOut, or why the rush ended earlier
 }
 
-var errSoldOut = errors.New("sold out")
+var (
+	errSoldOut    = errors.New("sold out")
+	errOtherChart = errors.New("the event was moved to another chart")
+)
 
 // Start puts a new event on sale, and lets the crowd come until it is sold out or Stop is called.
 func Start(ctx context.Context, cfg Config) (*Rush, error) {
@@ -125,6 +129,7 @@ func (r *Rush) createEvent(ctx context.Context) error {
 		return err
 	}
 	r.EventID = event.EventID
+	r.chart = event.ChartSHA256
 	r.Group, err = cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (int, error) { return e.Groups().Of(ctx, r.EventID) })
 	return err
 }
@@ -159,12 +164,45 @@ func (r *Rush) followMap(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		if err := r.followStaff(ctx); err != nil {
+			return err
+		}
+		if m.Seats != r.seen.Load().Seats {
+			return errOtherChart
+		}
 		seats := r.see(m)
+		if seats.Total == 0 {
+			return errors.New("all seats were blocked")
+		}
 		if seats.Sold == seats.Total && r.paying.Load() == 0 {
 			return errSoldOut
 		}
 	}
 	return ctx.Err()
+}
+
+// followStaff returns an error if staff have changed the event so that the rush cannot go on, and notes whether its waiting room
+// admits people. A crowd that only waits in line would notice neither.
+func (r *Rush) followStaff(ctx context.Context) error {
+	_, err := cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (any, error) {
+		event, err := e.Event(ctx, r.EventID)
+		switch {
+		case err != nil:
+			return nil, err
+		case event.Status == engine.EventCancelled, event.OffsaleAt != nil && event.OffsaleAt.Before(time.Now()):
+			return nil, engine.ErrNotOnSale
+		case event.ChartSHA256 != r.chart:
+			return nil, errOtherChart
+		case !r.cfg.WaitingRoom:
+			return nil, nil
+		}
+		room, err := e.Rooms().Room(ctx, r.EventID)
+		if err == nil {
+			r.paused.Store(room.State == "paused" || room.State == "closed")
+		}
+		return nil, err
+	})
+	return err
 }
 
 func (r *Rush) readMap(ctx context.Context) (*engine.SeatMap, error) {
@@ -192,18 +230,23 @@ func (r *Rush) Done() <-chan struct{} { return r.done }
 // Stop sends the crowd home. It does not wait for their calls in flight: see Done.
 func (r *Rush) Stop() { r.end(errors.New("the rush was stopped")) }
 
-// EndSale takes the event off sale, which closes its waiting room. Its bookings remain.
+// EndSale ends the sale of the rush's event, through outages.
 func (r *Rush) EndSale(ctx context.Context) error {
-	_, err := cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (engine.Event, error) {
-		return e.ChangeEvent(ctx, engine.EventChange{EventID: r.EventID, Change: func(spec *engine.EventSpec) error {
-			now := time.Now()
-			if spec.OnsaleAt != nil && !spec.OnsaleAt.Before(now) { // a sale must open before it ends
-				spec.OnsaleAt = new(now.Add(-time.Second))
-			}
-			spec.OffsaleAt = &now
-			return nil
-		}})
-	})
+	_, err := cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (any, error) { return nil, EndSale(ctx, e, r.EventID) })
+	return err
+}
+
+// EndSale takes an event off sale, which closes its waiting room. Its bookings remain.
+func EndSale(ctx context.Context, e *engine.Engine, eventID string) error {
+	_, err := e.ChangeEvent(ctx, engine.EventChange{EventID: eventID, Change: func(spec *engine.EventSpec) error {
+		now := time.Now()
+		if spec.OnsaleAt != nil && !spec.OnsaleAt.Before(now) { // a sale must open before it ends
+			spec.OnsaleAt = new(now.Add(-time.Second))
+		}
+		spec.OffsaleAt = &now
+		spec.OffsaleBeforeSeconds = nil
+		return nil
+	}})
 	if isOffSale(err) {
 		return nil
 	}
@@ -235,6 +278,7 @@ type State struct {
 	WaitingRoom bool   `json:"waiting_room"`
 	Phase       Phase  `json:"phase"`
 	Problem     string `json:"problem,omitempty"` // why the rush has failed
+	Paused      bool   `json:"paused"`            // staff have stopped the waiting room's admissions
 	// People is the size of the crowd. It is less than FullCrowd if the machine was busy.
 	People    int `json:"people"`
 	FullCrowd int `json:"full_crowd"`
@@ -250,7 +294,7 @@ func (r *Rush) State() State {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s := State{
-		WaitingRoom: r.cfg.WaitingRoom, Phase: Selling, People: r.cfg.People, FullCrowd: FullCrowd,
+		WaitingRoom: r.cfg.WaitingRoom, Phase: Selling, Paused: r.paused.Load(), People: r.cfg.People, FullCrowd: FullCrowd,
 		Seconds:       float64(cmp.Or(r.endedAt, time.Now()).Sub(r.opens).Milliseconds()) / 1000,
 		ClaimsGranted: r.granted, ClaimsRefused: r.refused, Latency: r.latency.Latency(),
 	}
