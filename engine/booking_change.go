@@ -15,6 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/pricing"
+	"github.com/usherhq/usher/internal/auditlog"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -90,11 +91,16 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, change *b
 	var predicted shard.Result
 	namesMethod := len(change.Payment.Method) > 0
 	ifNothingIsDue := e.refuseNeedlessPayment(change)
+	effect := auditlog.EffectIn(ctx)
+	var compared *bookings.Comparison
 	err := change.WithNights(ctx, ref, func(v txn.View) (err error) {
 		ref = v.Event
 		plan, err = planIn(v, change, key)
 		if err != nil {
 			return err
+		}
+		if effect != nil {
+			compared = plan.Compare(v, change.Action)
 		}
 		isMissing := plan.Payment.Amount > 0 && !namesMethod
 		isNeedless := plan.Payment.Amount == 0 && ifNothingIsDue != nil
@@ -109,6 +115,7 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, change *b
 	if err != nil {
 		return nil, err
 	}
+	compared.Describe(effect)
 
 	// Deal with a change that costs nothing, and with one whose payment is missing.
 	switch {

@@ -320,7 +320,7 @@ func TestHistorySaysWhatWhoAndWhy(t *testing.T) {
 	for path, want := range map[string][]string{
 		b: {
 			"booked till 1 external +16950", "changed ann typo", "moved ann pillar", "moved ann upgrade external +2000", "reissued ann lost", "reissued ann again s0",
-			"tickets_cancelled ann ill external -5000 =200", "paid_out ann desk external -5000", "listed s3", "withdrawn s3", "checked_in north s0", "checked_out s0",
+			"tickets_cancelled ann ill external pit -5000 =200", "paid_out ann desk external -5000", "listed s3", "withdrawn s3", "checked_in north s0", "checked_out s0",
 			"cancelled ann thrown out external =13750",
 		},
 		season:   {"booked web sandbox +6700", "checked_in s9", "disputed ann fraud ?6700", "dispute_won ann evidence ?6700", "event_cancelled storm", "cancelled sandbox -6700"},

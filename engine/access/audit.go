@@ -36,6 +36,8 @@ type AuditEntry struct {
 	Privilege string `json:"privilege,omitempty"`
 	// Note is the data of an action that the audit log alone records: see [Access.BeginNote].
 	Note string `json:"-"`
+	// ResultNote is the note of [Access.EndNote].
+	ResultNote string `json:"-"`
 }
 
 // A record is what the log stores, as JSON, about an action or about its result.
@@ -70,6 +72,8 @@ type Carried interface {
 	Context(ctx context.Context) context.Context
 	// End adds the result, as [Access.End] does. It does not wait.
 	End(status int, made string)
+	// EndNote adds the result, as [Access.EndNote] does.
+	EndNote(status int, made, note string)
 	// Reject adds the result of an action that has changed nothing. It does not wait.
 	Reject(status int)
 	// Stored reports whether the entry is known to be in a log.
@@ -139,7 +143,10 @@ func (a *service) shareOf(action record) uint64 {
 
 // End records an action's result: the response status, and the path of the created resource, if any. It does not wait,
 // because the response does not depend on it. It does nothing for the number 0.
-func (acc *Access) End(number uint32, status int, made string) {
+func (acc *Access) End(number uint32, status int, made string) { acc.EndNote(number, status, made, "") }
+
+// EndNote is End with a note about what the action has changed, of at most 3,900 bytes as a JSON string.
+func (acc *Access) EndNote(number uint32, status int, made, note string) {
 	a := serviceOf(acc)
 	if number == 0 {
 		return
@@ -148,7 +155,7 @@ func (acc *Access) End(number uint32, status int, made string) {
 	go func() {
 		defer a.ending.Add(-1)
 		const rejected = false
-		a.end(number, rejected, record{Status: status, Made: made})
+		a.end(number, rejected, record{Status: status, Made: made, Note: note})
 	}()
 }
 

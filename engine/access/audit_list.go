@@ -160,6 +160,6 @@ func (results separateResults) decode(stored *directory.AuditEntry) (entry Audit
 	return AuditEntry{
 		Number: stored.Number, At: timeOf(stored.At), KeyID: action.KeyID, SessionID: action.Session, Name: action.Name,
 		Address: action.Address, Action: action.Action, Reason: action.Reason, HolderID: action.Holder, Privilege: action.Privilege,
-		Status: result.Status, Made: result.Made,
+		Status: result.Status, Made: result.Made, ResultNote: result.Note,
 	}, true
 }

@@ -14,7 +14,8 @@ type History struct {
 	BookingID string `json:"booking_id"`
 	EventID   string `json:"event_id"` // the first, if it has several
 	Items     []Item `json:"items"`    // the oldest first
-	// Ended lists the places that the booking no longer has: their tickets were cancelled, resold or listed for resale.
+	// Ended lists the places that the booking no longer has: their tickets were cancelled, resold or listed for resale. A place that
+	// it has got back is not listed.
 	Ended []Place `json:"ended"`
 }
 
@@ -26,7 +27,10 @@ type Item struct {
 	Reason string    `json:"reason,omitempty"` // as it was given
 	Door   string    `json:"door,omitempty"`   // of a scan
 	Places []Place   `json:"places,omitempty"` // the tickets that it is about, if that is known
-	Units  []string  `json:"units,omitempty"`  // only Assigned has them
+	// From and To are what a move has replaced, and with what. They come from the audit log, so only the HTTP API has them.
+	From  []Place  `json:"from,omitempty"`
+	To    []Place  `json:"to,omitempty"`
+	Units []string `json:"units,omitempty"` // only Assigned has them
 	// WaivedFees are the names of the fees that staff have waived, ascending. Only Booked has them.
 	WaivedFees []string `json:"waived_fees,omitempty"`
 
@@ -41,9 +45,11 @@ type Item struct {
 
 // Place is a ticket's seat, or its place in an area.
 type Place struct {
-	EventID string `json:"event_id"`
-	SeatID  string `json:"seat_id,omitempty"`
-	AreaID  string `json:"area_id,omitempty"`
+	EventID    string `json:"event_id"`
+	Through    string `json:"through,omitempty"` // if set, it stands for the place on each event of this span
+	SeatID     string `json:"seat_id,omitempty"`
+	AreaID     string `json:"area_id,omitempty"`
+	TicketType string `json:"ticket_type,omitempty"` // only in moves and cancellations
 }
 
 // Type says what has happened.

@@ -65,9 +65,12 @@ func (e *Entry) Stored() bool { return e == nil || e.stored.Load() }
 
 // End adds the result of a request that may have changed something: the response's status, and the path of the created resource, if
 // any. It does not wait.
-func (e *Entry) End(status int, made string) {
+func (e *Entry) End(status int, made string) { e.EndNote(status, made, "") }
+
+// EndNote is End with a note from [Effect.Note].
+func (e *Entry) EndNote(status int, made, note string) {
 	const rejected = false
-	e.end(rejected, directory.AuditRecord{Status: status, Made: made})
+	e.end(rejected, directory.AuditRecord{Status: status, Made: made, Note: note})
 }
 
 // Reject adds the result of a request that has changed nothing. It does not wait.

@@ -720,8 +720,8 @@ paths:
       description: |
         Returns what has happened to a booking, oldest first. Sales, refunds, payouts, resales, check-ins and disputes come from the
         booking's own records. Who did it and why comes from the [audit log](/docs/operations/security#audit-log), and so do changes of the
-        order details, earlier reissues, and moves and cancellations of tickets that moved no money. These are missing once the log has
-        dropped their entries, and a retried one can appear twice. Check-ins that were undone are left out.
+        order details, earlier reissues, the places of moves and cancellations, and those of them that moved no money. These are missing once
+        the log has dropped their entries. All attempts with one `Idempotency-Key` are one item. Check-ins that were undone are left out.
 
         A history names staff, so a request with `Usher-Holder` gets 403.
       parameters:
@@ -1538,7 +1538,9 @@ components:
         by: {type: string, description: 'A seller, or the name of a key or a person.'}
         reason: {type: string, description: 'The `Usher-Reason` of the call, or the reason for a dispute or for the event''s cancellation.'}
         door: {type: string, description: Of a scan.}
-        places: {type: array, items: {$ref: '#/components/schemas/HistoryPlace'}, description: 'For a reissue, a resale or a scan: the places that its tickets have now.'}
+        places: {type: array, items: {$ref: '#/components/schemas/HistoryPlace'}, description: 'For a reissue, a resale or a scan: the places that its tickets have now. For `tickets_cancelled`: those that have ended.'}
+        from: {type: array, items: {$ref: '#/components/schemas/HistoryPlace'}, description: 'For `moved`: what the booking had before. A place whose events and type stay the same is left out. A change of more than about 20 places has only their events.'}
+        to: {type: array, items: {$ref: '#/components/schemas/HistoryPlace'}, description: 'For `moved`: what it had instead.'}
         units: {type: array, items: {type: string}, description: 'For `assigned`: all units that the booking then had.'}
         waived_fees: {type: array, items: {type: string}, description: 'For `booked`: the names of the fees that staff have waived. The [audit log](/docs/operations/security#audit-log) says who did.'}
         method: {type: string, description: 'The payment method that the amounts are about, if it is only one.'}
@@ -1552,8 +1554,10 @@ components:
       required: [event_id]
       properties:
         event_id: {$ref: '#/components/schemas/EventID'}
+        through: {$ref: '#/components/schemas/EventID', description: 'In a move or a cancellation: the place is meant on each event of this span.'}
         seat_id: {type: string}
         area_id: {type: string}
+        ticket_type: {type: string, description: Only in a move or a cancellation.}
     PayoutRequest:
       type: object
       additionalProperties: false

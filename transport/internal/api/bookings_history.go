@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -9,6 +10,8 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/history"
+	"github.com/usherhq/usher/internal/auditlog"
+	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/scope"
@@ -89,20 +92,77 @@ var auditedCalls = map[string]auditedCall{
 type auditedAction struct {
 	access.AuditEntry
 	auditedCall
+	auditlog.Effect
 }
 
-// actionsOn returns the entries that may have changed a booking.
+// actionsOn returns the requests that may have changed a booking. All attempts of a request are one action.
 func actionsOn(bookingID string, entries []access.AuditEntry) (all []auditedAction) {
 	for _, e := range entries {
 		method, target, _ := strings.Cut(e.Action, " ")
 		path, _, _ := strings.Cut(target, "?")
 		rest, isOfBooking := strings.CutPrefix(path, "/v1/bookings/"+bookingID)
 		rejected := e.Status >= http.StatusBadRequest && e.Status < http.StatusInternalServerError
-		if c, known := auditedCalls[method+" "+rest]; isOfBooking && known && !rejected {
-			all = append(all, auditedAction{e, c})
+		call, known := auditedCalls[method+" "+rest]
+		if !isOfBooking || !known || rejected {
+			continue
+		}
+		action := auditedAction{e, call, auditlog.ParseEffect(e.ResultNote)}
+		if i := slices.IndexFunc(all, action.retries); i >= 0 {
+			all[i].addRetry(&action)
+		} else {
+			all = append(all, action)
 		}
 	}
 	return all
+}
+
+// keyLife is how long an idempotency key is remembered.
+const keyLife = inventory.Retention * time.Millisecond
+
+// retries reports whether an action is another attempt of an earlier one.
+func (a *auditedAction) retries(first auditedAction) bool {
+	if a.Request == "" || a.Action != first.Action || a.Name != first.Name {
+		return false
+	}
+	if first.Status == 0 && first.Request == "" { // its node has stopped before it could add the result, which has the key
+		return !a.isDescribed() && a.At.Sub(first.At) <= longestCall
+	}
+	return a.Request == first.Request && a.At.Sub(first.At) <= keyLife
+}
+
+// addRetry completes an action whose own outcome was not known.
+func (a *auditedAction) addRetry(retry *auditedAction) {
+	if a.Status == http.StatusOK {
+		return
+	}
+	a.Status = retry.Status
+	a.Request = retry.Request
+	if retry.isDescribed() { // the retry has made the change itself
+		a.At = retry.At
+		a.Effect = retry.Effect
+	}
+}
+
+func (a *auditedAction) isDescribed() bool { return len(a.From)+len(a.To) > 0 }
+
+// explain adds to an item what only its action knows.
+func (a *auditedAction) explain(item *history.Item) {
+	item.By = cmp.Or(item.By, a.Name)
+	item.Reason = cmp.Or(item.Reason, a.Reason)
+	switch item.Type {
+	case history.Moved:
+		item.From = historyPlaces(a.From)
+		item.To = historyPlaces(a.To)
+	case history.TicketsCancelled:
+		item.Places = historyPlaces(a.From)
+	}
+}
+
+func historyPlaces(noted []auditlog.Place) (places []history.Place) {
+	for _, p := range noted {
+		places = append(places, history.Place(p))
+	}
+	return places
 }
 
 const (
@@ -110,6 +170,8 @@ const (
 	clockSkew = 2 * time.Second
 	// longestCall is how long after its entry a change can be made.
 	longestCall = time.Minute
+	// longestPayment is how long a buyer may take to pay for a move.
+	longestPayment = time.Hour
 )
 
 // attribute adds to each item who caused it and why, from the closest action that can have caused it. It appends an item for each
@@ -122,12 +184,7 @@ func attribute(items []history.Item, actions []auditedAction) []history.Item {
 		if closest < 0 {
 			continue
 		}
-		if item.By == "" {
-			item.By = actions[closest].Name
-		}
-		if item.Reason == "" {
-			item.Reason = actions[closest].Reason
-		}
+		actions[closest].explain(item)
 		actions = slices.Delete(actions, closest, closest+1)
 	}
 
@@ -137,11 +194,18 @@ func attribute(items []history.Item, actions []auditedAction) []history.Item {
 		// A cancelled booking can be cancelled again, to no effect.
 		cancelsAgain := cancelledIndex >= 0 && a.fallbackType == history.TicketsCancelled && !a.At.Before(items[cancelledIndex].At)
 		if a.fallbackType != "" && a.Status == http.StatusOK && !cancelsAgain {
-			items = append(items, history.Item{Type: a.fallbackType, At: a.At.UTC(), By: a.Name, Reason: a.Reason})
+			item := history.Item{Type: a.fallbackType, At: a.At.UTC()}
+			a.explain(&item)
+			items = append(items, item)
 		}
 	}
 	slices.SortStableFunc(items, func(a, b history.Item) int { return a.At.Compare(b.At) })
 	return items
+}
+
+// awaitsPayment reports whether an action has begun a move that may have become an item much later, once the buyer had paid.
+func (a *auditedAction) awaitsPayment(item *history.Item) bool {
+	return item.Paid != nil && a.isDescribed() && !a.Free && item.At.Sub(a.At) <= longestPayment
 }
 
 // closestCause returns the index of the action that most likely caused the item, or -1 if no action can have caused it. An action
@@ -151,8 +215,9 @@ func closestCause(item *history.Item, actions []auditedAction) int {
 	var shortest time.Duration
 	for j, a := range actions {
 		delay := item.At.Sub(a.At)
-		inTime := delay >= -clockSkew && delay <= longestCall
-		if !inTime || !slices.Contains(a.itemTypes, item.Type) {
+		inTime := delay >= -clockSkew && (delay <= longestCall || a.awaitsPayment(item))
+		movesMoney := item.Type == history.Moved && cmp.Or(item.Paid, item.Refunded, item.Owed) != nil
+		if !inTime || !slices.Contains(a.itemTypes, item.Type) || movesMoney && a.Free {
 			continue
 		}
 

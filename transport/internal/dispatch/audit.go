@@ -2,12 +2,15 @@ package dispatch
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/base64"
 	"net/http"
 	"net/url"
 	"strings"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
+	"github.com/usherhq/usher/internal/auditlog"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 )
@@ -22,6 +25,8 @@ type auditNote struct {
 	privilege string // set by Uses
 	details   string // fields of the body, encoded as a query
 	mayCarry  bool   // see Route.CarriesAudit
+
+	effect *auditlog.Effect // nil unless the request is about a booking
 
 	// Once the entry is begun, one of these is set.
 	number  uint32
@@ -91,6 +96,10 @@ func (r *Request) beginAudit() error {
 	if err != nil {
 		return err
 	}
+	if strings.HasPrefix(r.URL.Path, "/v1/bookings/") {
+		r.audit.effect = &auditlog.Effect{Request: r.keyHash()}
+		r.ctx = r.audit.effect.Context(r.Context())
+	}
 	if r.audit.mayCarry {
 		r.audit.carried = r.Backend.Keys.Carry(entry)
 	}
@@ -100,6 +109,19 @@ func (r *Request) beginAudit() error {
 	}
 	r.audit.number, err = r.Backend.Keys.Begin(r.Context(), entry)
 	return err
+}
+
+// keyHash returns a short hash of the request's idempotency key, or "" if it has none. The key itself may be personal data.
+func (r *Request) keyHash() string {
+	key := r.input.idempotencyKey
+	if key == "" {
+		key, _ = request.IdempotencyKey(r.Header) // a route that takes a key has rejected an invalid one
+	}
+	if key == "" {
+		return ""
+	}
+	sum := sha256.Sum256([]byte(key))
+	return base64.RawURLEncoding.EncodeToString(sum[:9])
 }
 
 // auditEntry returns what the request's entry says.
@@ -118,10 +140,10 @@ func (r *Request) auditEntry() (access.AuditEntry, error) {
 // endAudit completes the entry of a request that has succeeded.
 func (r *Request) endAudit(res *Response) {
 	if r.audit.carried == nil {
-		r.Backend.Keys.End(r.audit.number, res.Status, res.Location)
+		r.Backend.Keys.EndNote(r.audit.number, res.Status, res.Location, r.audit.effect.Note())
 		return
 	}
-	r.audit.carried.End(res.Status, res.Location)
+	r.audit.carried.EndNote(res.Status, res.Location, r.audit.effect.Note())
 	r.awaitAudit()
 }
 
@@ -136,11 +158,11 @@ func (r *Request) failAudit(err error) {
 	case carried == nil && rejected:
 		r.Backend.Keys.Reject(r.audit.number, status)
 	case carried == nil:
-		r.Backend.Keys.End(r.audit.number, status, "")
+		r.Backend.Keys.EndNote(r.audit.number, status, "", r.audit.effect.Note())
 	case rejected:
 		carried.Reject(status)
 	default:
-		carried.End(status, "")
+		carried.EndNote(status, "", r.audit.effect.Note())
 	}
 	if carried != nil && status < http.StatusInternalServerError { // otherwise the cluster may be down, and the caller has waited enough
 		r.awaitAudit()

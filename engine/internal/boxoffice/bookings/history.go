@@ -133,10 +133,14 @@ func (t *timeline) addLedger(money *account.Booking, l *ledger.Ledger) {
 	}
 	sale := money.Sale()
 	unspent := unspentPayments(money)
+	paidAt := surchargeTimes(money)
 	for _, entry := range l.Entries {
 		kind := itemTypeOf(&entry, sale, unspent)
 		if kind == "" {
 			continue
+		}
+		if at, hasSurcharge := paidAt[entry.At.UnixMilli()]; hasSurcharge && kind == history.Moved {
+			entry.At = at
 		}
 
 		// Add its amount to the right sum. A payout by hand is an item of its own.
@@ -159,6 +163,22 @@ func (t *timeline) addLedger(money *account.Booking, l *ledger.Ledger) {
 			item.By = entry.PaidOutBy
 		}
 	}
+}
+
+// surchargeTimes returns when each move with a surcharge was paid, by the time at which it was made. A later log entry makes the move,
+// once its payment is captured, and may transfer and refund money too.
+func surchargeTimes(money *account.Booking) map[int64]time.Time {
+	payments := make(map[uint32]time.Time)
+	for _, p := range money.Payments[1:] {
+		payments[p.Number] = p.Entry.At
+	}
+	times := make(map[int64]time.Time)
+	for _, record := range money.Journal {
+		if at, isSurcharge := payments[record.Payment]; isSurcharge && record.Kind == shard.JournalShare {
+			times[record.At] = at
+		}
+	}
+	return times
 }
 
 // itemTypeOf returns the type of the item that a ledger entry belongs to, or "" if it belongs to none. sale is the booking's first
@@ -220,7 +240,7 @@ func (t *timeline) addTickets(v txn.View, booking uint32) error {
 	}
 
 	// Add the reissues, the scans at the doors and the resale listings, each with its places.
-	addPlace := func(item *history.Item, seat uint32) { item.Places = append(item.Places, historyPlace(v, seat)) }
+	addPlace := func(item *history.Item, seat uint32) { item.Places = append(item.Places, historyPlace(v.Event, seat)) }
 	for _, ticket := range tickets.List {
 		if ticket.ReissuedAt != 0 {
 			addPlace(t.logged(history.Reissued, ticket.ReissuedAt), ticket.Seat)
@@ -228,9 +248,9 @@ func (t *timeline) addTickets(v txn.View, booking uint32) error {
 		for _, scan := range v.Office.ScansOf(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: ticket.Key}) {
 			addPlace(t.item(typeByScan[scan.Kind], localtime.FromLog(scan.At), scan.Door), ticket.Seat)
 		}
-		if ticket.Ended || record.State == inventory.BookingCancelled {
-			t.Ended = append(t.Ended, historyPlace(v, ticket.Seat))
-		}
+	}
+	for _, seat := range lostPlaces(tickets.List, record.State == inventory.BookingCancelled) {
+		t.Ended = append(t.Ended, historyPlace(v.Event, seat))
 	}
 	for _, listing := range v.Office.Resales(v.No, booking) {
 		addPlace(t.logged(history.Listed, listing.GivenAt), listing.Seat)
@@ -263,9 +283,27 @@ func (t *timeline) addTickets(v txn.View, booking uint32) error {
 	return nil
 }
 
-func historyPlace(v txn.View, seat uint32) history.Place {
-	if _, _, inArea := inventory.SplitCode(seat); inArea {
-		return history.Place{EventID: v.ID, AreaID: v.PlaceID(seat)}
+// lostPlaces returns the places of a night's ended tickets, except those that the booking has got back. cancelled ends all tickets.
+func lostPlaces(tickets boxoffice.TicketList, cancelled bool) (lost []uint32) {
+	// A ticket that was added after the sale takes the place of one that had ended. A seat is lost at most once.
+	for _, ticket := range tickets {
+		if i := slices.Index(lost, ticket.Seat); i >= 0 && (ticket.Arrived() || !ticket.InArea()) {
+			lost = slices.Delete(lost, i, i+1)
+		}
+		if ticket.Ended || cancelled {
+			lost = append(lost, ticket.Seat)
+		}
 	}
-	return history.Place{EventID: v.ID, SeatID: v.PlaceID(seat)}
+
+	// An earlier ticket may have moved to a seat that was lost.
+	return slices.DeleteFunc(lost, func(seat uint32) bool {
+		return !cancelled && slices.ContainsFunc(tickets, func(t boxoffice.Ticket) bool { return t.Seat == seat && !t.Ended && !t.InArea() })
+	})
+}
+
+func historyPlace(event *catalog.Event, seat uint32) history.Place {
+	if _, _, inArea := inventory.SplitCode(seat); inArea {
+		return history.Place{EventID: event.ID, AreaID: event.PlaceID(seat)}
+	}
+	return history.Place{EventID: event.ID, SeatID: event.PlaceID(seat)}
 }

@@ -1,21 +1,56 @@
 import { useEffect, useRef } from 'preact/hooks';
+import { rangeOf } from '../../../../web/static/season/stay.js';
 import { call } from '../api/client';
 import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
-import { feeName } from '../counter/names';
+import { feeName, ownTypeName, placeName } from '../counter/names';
 import { formatDateTime, formatMoney } from '../text/format';
 import { t } from '../text/t';
 import { Card, Loaded } from '../ui';
-import { byPlace, samePlaceIn, type Order } from './order';
+import { byPlace, eventIn, grouped, samePlaceIn, type Order } from './order';
 import { methodName, sellerName } from './words';
 
 type Item = Api['HistoryItem'];
+type Place = Api['HistoryPlace'];
 
-function titleOf({ type, door, at }: Item, { ledger, through }: Api['Booking']): string {
-  if (type === 'moved' && through) return t('Dates or places changed');
-  if (type === 'moved' && ledger?.entries.some((entry) => entry.type === 'transfer_in' && entry.at === at)) return t('Exchanged for another date');
+const datesOf = (places: Place[]) => [...new Set(places.map(({ event_id, through }) => [event_id, through].join()))].sort().join();
+
+/** A move that the audit log no longer has can have changed anything. */
+function moveTitle({ from = [], to = [] }: Item, { booking, parts }: Order): string {
+  if (from.length + to.length === 0) return parts.size > 1 ? t('Dates or places changed') : t('Seats or types changed');
+  if (datesOf(from) === datesOf(to)) return t('Seats or types changed');
+  return booking.through ? t('Dates or places changed') : t('Exchanged for another date');
+}
+
+/** Names places with their types and, if the order has had several, their dates. */
+function placesText(order: Order, places: Place[]): string {
+  const partOf = (id: string) => order.parts.get(id) ?? order;
+  function named(same: Place[]): string {
+    const { event, chart } = partOf(same[0].event_id);
+    const type = ownTypeName(event, same[0].ticket_type);
+    return [same.length > 1 && `${same.length} ×`, placeName(chart, same[0]), type && `(${type})`].filter(Boolean).join(' ');
+  }
+  return grouped(places, (place) => datesOf([place])).map((together) => {
+    const { event_id, through } = together[0];
+    const when = through ? rangeOf(partOf(event_id).event, partOf(through).event) : eventIn(order, event_id);
+    return [when, grouped(together, (place) => place).map(named).join('; ')].filter(Boolean).join(': ');
+  }).join(' · ');
+}
+
+/** Returns the lines that say which places an item is about. */
+function placeLines(order: Order, { type, places = [], from, to }: Item): (string | undefined)[] {
+  if (type === 'tickets_cancelled') return [placesText(order, places)];
+  if (type !== 'moved') return [countedPlaces(order, places)];
+  if (from && to) return [t('Before: {places}', { places: placesText(order, from) }), t('After: {places}', { places: placesText(order, to) })];
+  return [from && t('Removed: {places}', { places: placesText(order, from) }), to && t('Added: {places}', { places: placesText(order, to) })];
+}
+
+const countedPlaces = (order: Order, places: Place[]) => byPlace(order, places).map((same) => samePlaceIn(order, same)).join('; ');
+
+function titleOf(item: Item, order: Order): string {
+  const { type, door } = item;
   const titles: Record<Item['type'], string> = {
-    booked: t('Sold'), imported: t('Imported'), changed: t('Details changed'), moved: t('Seats or types changed'), reissued: t('Reissued'),
+    booked: t('Sold'), imported: t('Imported'), changed: t('Details changed'), moved: moveTitle(item, order), reissued: t('Reissued'),
     tickets_cancelled: t('Tickets cancelled'), cancelled: t('Order cancelled'), returned: t('Surcharge returned'), paid_out: t('Paid out'),
     kept_refunded: t('Refund of kept money'), tender_corrected: t('Payment method corrected'),
     listed: t('Listed for resale'), withdrawn: t('Withdrawn from resale'), resold: t('Resold'), checked_in: door ? t('Checked in at {door}', { door }) : t('Checked in'),
@@ -48,7 +83,6 @@ export function History({ order }: { order: Order }) {
     if (shown.current !== order) reload();
     shown.current = order;
   }, [order, reload]);
-  const places = (all: Api['HistoryPlace'][] = []) => byPlace(order, all).map((same) => samePlaceIn(order, same)).join('; ');
   const waived = (fees?: string[]) => fees && t('Waived fees: {fees}', { fees: fees.map((fee) => feeName(order.event, fee)).join(', ') });
   return (
     <Card title={t('History')}>
@@ -60,14 +94,14 @@ export function History({ order }: { order: Order }) {
                 <li key={i}>
                   <time class="muted" dateTime={item.at}>{formatDateTime(item.at, order.event.timezone)}</time>
                   <div>
-                    <p><strong>{titleOf(item, order.booking)}</strong> {item.by && <span class="muted">{t('by {name}', { name: sellerName(item.by) })}</span>}</p>
-                    {[moneyOf(item), waived(item.waived_fees), places(item.places)].filter(Boolean).map((line) => <p key={line}>{line}</p>)}
+                    <p><strong>{titleOf(item, order)}</strong> {item.by && <span class="muted">{t('by {name}', { name: sellerName(item.by) })}</span>}</p>
+                    {[...placeLines(order, item), moneyOf(item), waived(item.waived_fees)].filter(Boolean).map((line) => <p key={line}>{line}</p>)}
                     {item.reason && <p><q>{item.reason}</q></p>}
                   </div>
                 </li>
               ))}
             </ol>
-            {ended.length > 0 && <p class="muted orders-more">{t('No longer valid: {seats}', { seats: places(ended) })}</p>}
+            {ended.length > 0 && <p class="muted orders-more">{t('No longer valid: {seats}', { seats: countedPlaces(order, ended) })}</p>}
           </>
         )}
       </Loaded>
