@@ -135,7 +135,7 @@ func (e *instance) checkIn(ctx context.Context, ref *catalog.Event, r *CheckinRe
 	}
 
 	if r.EventID != "" && r.EventID != ref.ID {
-		return Checkin{}, fmt.Errorf("%w: %s (%s)", ErrTicketForeign, ref.ID, ref.Settings.Title())
+		return Checkin{}, tickets.Foreign(ref, "")
 	}
 
 	// Commit the scan. An offline scan is stored even if the ticket is already checked in, because another offline scanner may yet
@@ -360,3 +360,6 @@ func (e *PassError) Error() string {
 
 // Is makes errors.Is(err, ErrTicketEnded) true.
 func (e *PassError) Is(target error) bool { return target == ErrTicketEnded }
+
+// ForeignTicketError is an ErrTicketForeign that names the ticket's event.
+type ForeignTicketError = tickets.ForeignError

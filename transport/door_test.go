@@ -37,7 +37,7 @@ func TestTheDoor(t *testing.T) {
 		return h.post("/v1/checkins", fmt.Sprintf(`{"ticket":%q%s}`, ticket, more), headers...)
 	}
 	const named = `,"event_id":"` + testEventID + `"`
-	scan(tickets[0]["ticket"], "").fails(409, "ticket_foreign").has("event_id")
+	scan(tickets[0]["ticket"], "").fails(409, "ticket_foreign").has("event_id").field("event_id", testEventID)
 	in := scan(tickets[0]["ticket"], `,"door":"north"`+named, "Idempotency-Key: scan-1").is(201)
 	path := "/v1/checkins/" + in.str("checkin_id")
 	in.hasHeader("Location", path).field("seat_id", "s0").field("door", "north")
@@ -54,7 +54,7 @@ func TestTheDoor(t *testing.T) {
 	h.delete("/v1/checkins/chk_0").fails(404, "unknown_checkin")
 	scan(tickets[0]["ticket"], `,"scanned_at":"2029-01-01T10:00:00Z"`).fails(400, "bad_request")
 	scan("s0", "").fails(422, "ticket_invalid")
-	scan(tickets[0]["ticket"], `,"event_id":"hall:2030-05-02"`).fails(409, "ticket_foreign")
+	scan(tickets[0]["ticket"], `,"event_id":"hall:2030-05-02"`).fails(409, "ticket_foreign").field("event_id", testEventID)
 	h.delete(booking).is(200)
 	scan(tickets[0]["ticket"], named).fails(409, "ticket_ended")
 }

@@ -11,7 +11,28 @@ import (
 type FieldError struct {
 	Field   string // its name in the HTTP API, e.g. "seat_ids[3]"
 	Problem string
+	Subcode Subcode // empty for most
 }
+
+// Subcode says which rule a well-formed request has broken, so that an application need not read the text of the error.
+type Subcode string
+
+// The subcodes.
+const (
+	NothingChanges  Subcode = "nothing_changes"   // a move would leave the booking as it is
+	SplitsTable     Subcode = "splits_table"      // of a table or box that is sold whole. An override allows it
+	NightOver       Subcode = "night_over"        // the new tickets would admit nobody. An override allows it
+	SeatTwice       Subcode = "seat_twice"        // two tickets would have one seat
+	ListedForResale Subcode = "listed_for_resale" // a night with tickets for resale cannot change
+	TypeNotOffered  Subcode = "type_not_offered"  // a new night lacks a ticket's type
+	OtherCurrency   Subcode = "other_currency"    // the new tickets are priced in another currency
+	NotAStay        Subcode = "not_a_stay"        // the booking's nights can only be cancelled or exchanged one by one
+	NotASpan        Subcode = "not_a_span"        // the events do not follow one another
+	TooManyNights   Subcode = "too_many_nights"
+	TooManyTickets  Subcode = "too_many_tickets"
+	SettingsTooLong Subcode = "settings_too_long" // all settings of an event together
+	NotAURL         Subcode = "not_a_url"
+)
 
 func (e *FieldError) Error() string { return fmt.Sprintf("usher: %s: %s", e.Field, e.Problem) }
 

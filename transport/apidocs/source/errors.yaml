@@ -9,7 +9,7 @@ bad_request:
   title: Bad Request
   group: Requests
   of: every
-  cause: 'A field, parameter or header is missing, unknown, duplicated or invalid. `field` names it.'
+  cause: 'A field, parameter or header is missing, unknown, duplicated or invalid. `field` names it, and `subcode` may say why.'
   do: 'Fix the request. Retrying it unchanged will fail again.'
   fields: {field: 'seat_ids[3]'}
 idempotency_mismatch:
@@ -861,7 +861,7 @@ ticket_foreign:
   status: 409
   title: The ticket is for a different event
   group: At the door
-  cause: 'The ticket is for an event other than `event_id`, for another day if the scan names no event, or for a venue outside the key''s scope. `detail` names the ticket''s event.'
+  cause: 'The ticket is for an event other than `event_id`, for another day if the scan names no event, or for a venue outside the key''s scope. `event_id` is the ticket''s own event, unless it is a pass or outside the scope.'
   do: 'Direct the person to the correct entrance or date.'
 ticket_invalid:
   status: 422

@@ -314,8 +314,16 @@ components:
         retryable: {type: boolean, description: Whether the same request may succeed if retried shortly.}
         outcome: {type: string, enum: [not_applied, unknown, applied], description: 'For writes: whether the write took effect.'}
         field: {type: string, description: 'The invalid field, parameter or header.'}
+        subcode:
+          type: string
+          description: |
+            Tells apart some causes of one `code`, so that an application need not read `detail`. Later releases may add values. With
+            `starting`, `old_nodes` means that the request must wait for an upgrade. With `bad_request`, a change of a booking can get
+            `nothing_changes`, `seat_twice`, `not_of_booking`, `listed_for_resale`, `type_not_offered`, `other_currency`, `not_a_stay`,
+            `not_a_span`, `too_many_nights` and `too_many_tickets`, or `splits_table` and `night_over`, which `override` lifts.
+            Settings can get `settings_too_long` and `not_a_url`.
         limit: {type: integer, format: int64, description: 'The maximum body size in bytes, the maximum number of seats and places per holder or with a voucher, or the limit of a quota.'}
-        event_id: {$ref: '#/components/schemas/EventID', description: The conflicting event.}
+        event_id: {$ref: '#/components/schemas/EventID', description: 'The conflicting event. With `ticket_foreign`: the ticket''s own, if the caller may see it.'}
         event_ids: {type: array, items: {$ref: '#/components/schemas/EventID'}, description: 'For a [span](/docs/reference/spans#refusals): the events that are in the way, by date.'}
         version: {type: integer, format: int64, description: "That event's version."}
         conflicts:

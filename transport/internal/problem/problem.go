@@ -48,6 +48,9 @@ func Of(err error) *Problem {
 	// Invalid input names the field or the location that is wrong.
 	if invalid, ok := errors.AsType[*engine.InvalidError](err); ok {
 		p := BadField(invalid.Field, invalid.Problem)
+		if invalid.Subcode != "" {
+			p.Extra["subcode"] = invalid.Subcode
+		}
 		p.Cause = err
 		return p
 	}

@@ -37,6 +37,7 @@ func withExtra(p *Problem) *Problem {
 	var checkedIn *engine.CheckedInError
 	var passRefused *engine.PassError
 	var exceeded *quota.Error
+	var foreign *engine.ForeignTicketError
 	var booked *engine.AlreadyBookedError
 	switch err := p.Cause; {
 	case errors.Is(err, engine.ErrTicketLost):
@@ -44,6 +45,10 @@ func withExtra(p *Problem) *Problem {
 		p.Extra = map[string]any{"lost": true}
 	case errors.Is(err, engine.ErrOtherCluster):
 		p.Title = "This node has yielded to another cluster"
+	case errors.Is(err, engine.ErrOldNodes):
+		p.Extra = map[string]any{"subcode": "old_nodes"}
+	case errors.As(err, &foreign):
+		p.Extra = map[string]any{"event_id": foreign.EventID}
 	case errors.Is(err, engine.ErrHoldNotAccepted):
 		p.Detail += ": send holder_id to POST /v1/reservations/{hold_id}/accept, or with the booking"
 	case errors.As(err, &booked):
@@ -128,7 +133,7 @@ func withExtra(p *Problem) *Problem {
 	case errors.Is(err, engine.ErrTokenRequired):
 		p.Extra = map[string]any{"field": "fencing_token"}
 	case errors.Is(err, engine.ErrNotOfBooking) && !errors.Is(err, engine.ErrBookingChanged):
-		p.Extra = map[string]any{"field": "seat_ids"}
+		p.Extra = map[string]any{"field": "seat_ids", "subcode": "not_of_booking"}
 	}
 	return p
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/decimal"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -37,7 +38,7 @@ type Exchange struct {
 // transfer and a refund. The fees per booking do not change. to is the view of the new night.
 func PriceExchange(to txn.View, b *account.Booking, exchange Exchange) error {
 	if paid := b.Currency(); paid != "" && to.Prices.Currency != "" && paid != to.Prices.Currency {
-		return input.Invalid("event_id", "%s costs %s, and the booking was paid in %s. Cancel it and book again", to.ID, to.Prices.Currency, paid)
+		return input.Refused(invalid.OtherCurrency, "event_id", "%s costs %s, and the booking was paid in %s. Cancel it and book again", to.ID, to.Prices.Currency, paid)
 	}
 	source, err := newPricer(to, b, b.NightOf(exchange.Leave.Event))
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/account"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard/boxoffice"
 )
@@ -66,7 +67,7 @@ func PriceStay(v txn.View, b *account.Booking, change StayChange) (currency stri
 		to := v.At(change.Command.Stay.Added[i].Night.Event)
 		currency = cmp.Or(currency, to.Prices.Currency)
 		if to.Prices.Currency != "" && to.Prices.Currency != currency {
-			return "", input.Invalid("through", "%s costs %s, and the stay is paid in %s", to.ID, to.Prices.Currency, currency)
+			return "", input.Refused(invalid.OtherCurrency, "through", "%s costs %s, and the stay is paid in %s", to.ID, to.Prices.Currency, currency)
 		}
 		if err := s.priceAdded(i, to); err != nil {
 			return "", err

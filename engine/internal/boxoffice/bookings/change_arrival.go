@@ -11,6 +11,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
@@ -32,7 +33,7 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, from selected, nights 
 	if i := slices.IndexFunc(nights, func(n Night) bool { return n.No == to.No }); i >= 0 {
 		to = nights[i]
 	} else if len(nights) == shard.MaxItems {
-		return input.Invalid("event_id", "cannot be added: the booking has had %d nights, which is the limit", shard.MaxItems)
+		return input.Refused(invalid.TooManyNights, "event_id", "cannot be added: the booking has had %d nights, which is the limit", shard.MaxItems)
 	}
 	// The method r.only narrows the request to the tickets of the old night.
 	request, err := r.only(from, to.View)
@@ -50,7 +51,7 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, from selected, nights 
 	}
 	// Staff can override the rule against exchanging tickets for a night that is past.
 	if isOver(to.View) && !r.overrides() {
-		return input.Invalid("event_id", "%s is over, so its tickets admit nobody. Check the date, or use override", to.ID)
+		return input.Refused(invalid.NightOver, "event_id", "%s is over, so its tickets admit nobody. Check the date, or use override", to.ID)
 	}
 
 	// Begin a command for each of the two nights, and choose the new places.
@@ -178,7 +179,7 @@ func (c *candidates) departures() (changes []boxoffice.TicketChange, _ error) {
 	for _, i := range slices.Sorted(maps.Keys(byTicket)) {
 		change := *byTicket[i]
 		if change.Type != "" && c.to.Prices.CheckType("", change.Type) != nil {
-			return nil, input.Invalid("ticket_types", "must give %s another type: %s has no %s", c.PlaceID(c.tickets.List[i].Seat), c.to.ID, change.Type)
+			return nil, input.Refused(invalid.TypeNotOffered, "ticket_types", "must give %s another type: %s has no %s", c.PlaceID(c.tickets.List[i].Seat), c.to.ID, change.Type)
 		}
 		if withNewPlace[i] == nil {
 			samePlace, err := placeIn(c.to, c.PlaceID(change.Seat))

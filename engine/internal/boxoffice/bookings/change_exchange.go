@@ -66,9 +66,9 @@ func (c *candidates) exchange() (changes []boxoffice.TicketChange, err error) {
 	after := c.tickets.List.Exchange(changes, plannedIssueStep)
 	switch same := slices.Equal(after, c.tickets.List); {
 	case same && len(c.Types) > 0:
-		return nil, input.Invalid("ticket_types", "would leave the tickets with the types that they have")
+		return nil, input.Refused(invalid.NothingChanges, "ticket_types", "would leave the tickets with the types that they have")
 	case same:
-		return nil, input.Invalid("seats", "would leave the booking with the seats that it has")
+		return nil, input.Refused(invalid.NothingChanges, "seats", "would leave the booking with the seats that it has")
 	}
 	return changes, c.checkDistinct(after)
 }
@@ -78,7 +78,7 @@ func (p *planner) checkDistinct(tickets boxoffice.TicketList) error {
 	seats := tickets.Seats()
 	for i := 1; i < len(seats); i++ {
 		if seats[i] == seats[i-1] {
-			return input.Invalid("seats", "would give the booking seat %s twice", p.PlaceID(seats[i]))
+			return input.Refused(invalid.SeatTwice, "seats", "would give the booking seat %s twice", p.PlaceID(seats[i]))
 		}
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
@@ -48,7 +49,7 @@ func (p *planner) priceMove(cmd *boxoffice.ChangeTickets) error {
 		return err
 	}
 	if paid := p.booking.Currency(); surcharge != 0 && paid != "" && paid != p.Prices.Currency {
-		return input.Invalid("seats", "have another price, and the booking was paid in %s, not in %s. Cancel it and book again", paid, p.Prices.Currency)
+		return input.Refused(invalid.OtherCurrency, "seats", "have another price, and the booking was paid in %s, not in %s. Cancel it and book again", paid, p.Prices.Currency)
 	}
 
 	// Refund the difference, or ask for a payment that may take as long as a hold lasts. TTL is in milliseconds.

@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
@@ -50,7 +51,7 @@ func (p *planner) checkRules(tickets boxoffice.TicketList) error {
 	}
 	for _, seat := range after.restOfTables {
 		if !slices.Contains(before.restOfTables, seat) && countsAsSplit(seat) {
-			return input.Invalid(field, "would leave the booking with only some seats of %s, which is sold whole", tableOf(p.Chart, seat))
+			return input.Refused(invalid.SplitsTable, field, "would leave the booking with only some seats of %s, which is sold whole", tableOf(p.Chart, seat))
 		}
 	}
 

@@ -132,7 +132,7 @@ func (r *Change) WithNights(ctx context.Context, ref *catalog.Event, fn func(txn
 func (s *Stay) withOwnField(err error) error {
 	problem, isInvalid := errors.AsType[*invalid.FieldError](err)
 	if isInvalid && s.Nights != nil && slices.Contains([]string{"through", "event_id", "seats"}, problem.Field) {
-		return input.Invalid("nights", "%s", problem.Problem)
+		return input.Refused(problem.Subcode, "nights", "%s", problem.Problem)
 	}
 	return err
 }
@@ -210,11 +210,11 @@ func (r *Change) openNights(v txn.View) ([]Night, error) {
 	case record.State != inventory.BookingBooked:
 		return nil, boxoffice.ErrBookingCancelled
 	case soldAs.IsNamed():
-		return nil, input.Invalid("through", "cannot change the nights of the package %s. Exchange or cancel single nights instead", soldAs.Name)
+		return nil, input.Refused(invalid.NotAStay, "through", "cannot change the nights of the package %s. Exchange or cancel single nights instead", soldAs.Name)
 	case v.Settings.Series == "", billing.ExtentOf(v, r.Booking) == billing.UnrelatedEvents, wasSoldSeparately:
-		return nil, input.Invalid("through", "needs a booking that was sold as a span, or for one event of a series")
+		return nil, input.Refused(invalid.NotAStay, "through", "needs a booking that was sold as a span, or for one event of a series")
 	case record.Money == inventory.MoneyElsewhere:
-		return nil, input.Invalid("through", "cannot change an imported booking, whose fees and discounts are unknown")
+		return nil, input.Refused(invalid.NotAStay, "through", "cannot change an imported booking, whose fees and discounts are unknown")
 	}
 	open := slices.DeleteFunc(NightsOf(v, r.Booking), func(n Night) bool { return n.End != 0 })
 	if len(open) == 0 {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -116,9 +117,9 @@ func (p *stayPlanner) errNoChange(table []*wantedNight) error {
 		}
 	}
 	if len(gaps) == 0 || p.Stay.Nights != nil {
-		return input.Invalid("through", "would leave the stay with the nights that it has")
+		return input.Refused(invalid.NothingChanges, "through", "would leave the stay with the nights that it has")
 	}
-	return input.Invalid("through", "would leave the stay with the nights that it has, which lack %s. To buy a night back, list all nights in nights",
+	return input.Refused(invalid.NothingChanges, "through", "would leave the stay with the nights that it has, which lack %s. To buy a night back, list all nights in nights",
 		strings.Join(gaps, ", "))
 }
 
@@ -134,9 +135,9 @@ func (p *stayPlanner) checkSize(table []*wantedNight) error {
 	}
 	switch {
 	case records > shard.MaxItems:
-		return input.Invalid("through", "would give the booking %d nights, with those that it has dropped, and the limit is %d. Make a new booking", records, shard.MaxItems)
+		return input.Refused(invalid.TooManyNights, "through", "would give the booking %d nights, with those that it has dropped, and the limit is %d. Make a new booking", records, shard.MaxItems)
 	case places > seating.MaxSeatsPerHold:
-		return input.Invalid("through", "would give the booking %d tickets on all its nights, and the limit is %d", places, seating.MaxSeatsPerHold)
+		return input.Refused(invalid.TooManyTickets, "through", "would give the booking %d tickets on all its nights, and the limit is %d", places, seating.MaxSeatsPerHold)
 	}
 	return nil
 }
@@ -148,7 +149,7 @@ func (p *stayPlanner) dropNight(night *ownNight) error {
 		return boxoffice.ErrEventCancelled
 	}
 	if night.Office.Resells(night.No, night.Booking) {
-		return input.Invalid("through", "would drop %s, which has tickets for resale. Take them back, or cancel that night", night.ID)
+		return input.Refused(invalid.ListedForResale, "through", "would drop %s, which has tickets for resale. Take them back, or cancel that night", night.ID)
 	}
 	_, leave, err := p.plannerOf(night.Night)
 	leave.Action = boxoffice.ActionCancel
@@ -244,7 +245,7 @@ func (p *stayPlanner) checkNight(w *wantedNight, d difference) error {
 		return err
 	}
 	if w.own != nil && w.Office.Resells(w.No, w.Booking) {
-		return input.Invalid("through", "would change %s, which has tickets for resale. Take them back first", w.ID)
+		return input.Refused(invalid.ListedForResale, "through", "would change %s, which has tickets for resale. Take them back first", w.ID)
 	}
 	newTypes := slices.Clone(d.arriving)
 	for _, x := range d.exchanged {
@@ -271,7 +272,7 @@ func (p *stayPlanner) checkType(w *wantedNight, t *wantedTicket) error {
 	case !isUnknown || t.typeName == "":
 		return nil
 	case t.typeField == "":
-		return input.Invalid("ticket_types", "must give %s another type: %s has no %s", t.like.placeID(), w.ID, t.typeName)
+		return input.Refused(invalid.TypeNotOffered, "ticket_types", "must give %s another type: %s has no %s", t.like.placeID(), w.ID, t.typeName)
 	}
-	return input.Invalid(t.typeField, "on %s: %s", w.ID, problem.What)
+	return input.Refused(invalid.TypeNotOffered, t.typeField, "on %s: %s", w.ID, problem.What)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -89,7 +90,7 @@ func (p *plannedRoom) addEvent(ctx context.Context, ref *catalog.Event, room *ev
 	}
 	meta := edit.Meta(present, p.cmd.Text)
 	if len(meta) > inventory.MaxMetaLen {
-		return input.Invalid("waiting_room", "does not fit into the settings of %s, which may take %d bytes", ref.ID, inventory.MaxMetaLen)
+		return input.Refused(invalid.SettingsTooLong, "waiting_room", "does not fit into the settings of %s, which may take %d bytes", ref.ID, inventory.MaxMetaLen)
 	}
 	p.cmd.Others = append(p.cmd.Others, edit)
 	p.metas = append(p.metas, meta)

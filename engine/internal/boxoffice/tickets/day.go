@@ -19,7 +19,7 @@ func CheckDay(ctx context.Context, ref *catalog.Event, at time.Time, keyHash [16
 		if v.Office.HasCheckinWith(v.No, keyHash) {
 			return nil
 		}
-		return fmt.Errorf("%w: %s (%s) is on another day. To admit to it, name it as event_id", ErrForeign, ref.ID, ref.Settings.Title())
+		return Foreign(ref, " is on another day. To admit to it, name it as event_id")
 	})
 }
 

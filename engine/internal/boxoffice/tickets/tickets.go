@@ -28,6 +28,21 @@ var ErrLost = errors.New("usher: this ticket is genuine, but its sale or its las
 // ErrForeign means that a ticket is not for the event that a door admits to.
 var ErrForeign = errors.New("usher: the ticket is for a different event")
 
+// ForeignError is an ErrForeign that names the ticket's event.
+type ForeignError struct {
+	EventID string
+	text    string
+}
+
+// Foreign returns the error for a ticket of an event. Its text ends with advice.
+func Foreign(ref *catalog.Event, advice string) error {
+	return &ForeignError{EventID: ref.ID, text: ref.ID + " (" + ref.Settings.Title() + ")" + advice}
+}
+
+func (e *ForeignError) Error() string { return ErrForeign.Error() + ": " + e.text }
+
+func (e *ForeignError) Unwrap() error { return ErrForeign }
+
 // lostError is an ErrLost that also matches kind, for callers that do not know ErrLost.
 type lostError struct{ kind error }
 

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/venue"
 )
 
@@ -93,7 +94,7 @@ func checkURL(field, text string) error {
 	case strings.ContainsFunc(text, unicode.IsSpace):
 		return input.Invalid(field, "has a space: write it as %%20")
 	case err != nil || !isWebURL(u):
-		return input.Invalid(field, "must be a URL that begins with https:// or http://")
+		return input.Refused(invalid.NotAURL, field, "must be a URL that begins with https:// or http://")
 	case u.User != nil:
 		return input.Invalid(field, "is public, so it must not have a user name or a password")
 	}

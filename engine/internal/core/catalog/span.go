@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
@@ -210,7 +211,7 @@ func (o *seriesOrder) listSpan(caller *access.Identity, first, last *Event, caug
 func (o *seriesOrder) listBetween(caller *access.Identity, from, to int, caughtUp bool) ([]ranked, error) {
 	span := o.events[from : to+1]
 	if len(span) > MaxSpan {
-		return nil, input.Invalid("through", "makes a span of more than %d events, which is the limit", MaxSpan)
+		return nil, input.Refused(invalid.TooManyNights, "through", "makes a span of more than %d events, which is the limit", MaxSpan)
 	}
 	if !caughtUp && slices.ContainsFunc(span, func(e ranked) bool { return !e.Active }) {
 		return nil, errUnlisted
@@ -222,7 +223,7 @@ func (o *seriesOrder) listBetween(caller *access.Identity, from, to int, caughtU
 			if o.events[other].isHiddenFrom(caller) || span[i].isHiddenFrom(caller) {
 				return nil, errUnpublished
 			}
-			return nil, input.Invalid("through", "makes a span of %s and %s, which take place at the same time. Give each space a series of its own",
+			return nil, input.Refused(invalid.NotASpan, "through", "makes a span of %s and %s, which take place at the same time. Give each space a series of its own",
 				o.events[other].ID, span[i].ID)
 		}
 	}
@@ -231,7 +232,7 @@ func (o *seriesOrder) listBetween(caller *access.Identity, from, to int, caughtU
 		if a.isHiddenFrom(caller) || b.isHiddenFrom(caller) {
 			return nil, errUnpublished
 		}
-		return nil, input.Invalid("through", "makes a span of %s and %s, which take place at the same time. Give each venue a series of its own", a.ID, b.ID)
+		return nil, input.Refused(invalid.NotASpan, "through", "makes a span of %s and %s, which take place at the same time. Give each venue a series of its own", a.ID, b.ID)
 	}
 
 	// A late leg and a slot that was moved within its day look alike, so a span that either now falls into is not sold.
@@ -243,7 +244,7 @@ func (o *seriesOrder) listBetween(caller *access.Identity, from, to int, caughtU
 			if other.isHiddenFrom(caller) {
 				return nil, errUnpublished
 			}
-			return nil, input.Invalid("through", "makes a span that lacks %s, which was moved into its time. If the trip is late, change show_time of its later legs too", other.ID)
+			return nil, input.Refused(invalid.NotASpan, "through", "makes a span that lacks %s, which was moved into its time. If the trip is late, change show_time of its later legs too", other.ID)
 		}
 	}
 	return span, nil

@@ -14,10 +14,15 @@ func Invalid(field, format string, args ...any) error {
 	return &invalid.FieldError{Field: field, Problem: fmt.Sprintf(format, args...)}
 }
 
+// Refused is Invalid with a subcode.
+func Refused(subcode invalid.Subcode, field, format string, args ...any) error {
+	return &invalid.FieldError{Field: field, Problem: fmt.Sprintf(format, args...), Subcode: subcode}
+}
+
 // WithPath prepends path to the field of an *invalid.FieldError.
 func WithPath(path string, err error) error {
 	if bad, ok := errors.AsType[*invalid.FieldError](err); ok && path != "" {
-		return Invalid(path+bad.Field, "%s", bad.Problem)
+		return Refused(bad.Subcode, path+bad.Field, "%s", bad.Problem)
 	}
 	return err
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/shard/inventory"
@@ -124,7 +125,7 @@ func tooLarge(meta []byte) error {
 	case "vouchers":
 		advice = ": add vouchers in bulk instead, which does not count"
 	}
-	return input.Invalid(field, "takes %d bytes, and all settings of an event together may take %d, not %d%s", size, inventory.MaxMetaLen, len(meta), advice)
+	return input.Refused(invalid.SettingsTooLong, field, "takes %d bytes, and all settings of an event together may take %d, not %d%s", size, inventory.MaxMetaLen, len(meta), advice)
 }
 
 // Onsale returns when the sale begins, in unix ms; 0 means at once.

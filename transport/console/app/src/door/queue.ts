@@ -75,7 +75,7 @@ export function refusalIn(error: unknown): Refusal | undefined {
   if (lost) return { why: 'lost' };
   if (error.code === 'ticket_ended' && reason) return { why: 'pass', reason: reason as Api['DoorPass']['reason'] };
   if (error.code === 'already_checked_in') return { why: 'duplicate', other: { at: Date.parse(checked_in_at), door, exit: false } };
-  if (error.code === 'ticket_foreign') return { why: 'foreign', eventId: /: (\S+) \(/.exec(error.detail)?.[1] };
+  if (error.code === 'ticket_foreign') return { why: 'foreign', eventId: error.event_id };
   const why = ({ ticket_ended: 'ended', ticket_invalid: 'invalid', event_cancelled: 'cancelled' } as const)[error.code as string];
   if (why) return { why };
   return error.code === 'bad_request' || error.code === 'idempotency_mismatch' ? { why: 'error', detail: explain(error) } : undefined; // any other error is taken to come from a proxy

@@ -57,17 +57,13 @@ export function MoveDialog(props: ChangeProps) {
 /** How far back the dates of an exchange go, as for a guest who has come on the wrong day. */
 const PAST_MS = 7 * 86_400_000;
 
-/** Rethrows an error. If the new date is over, the error gets a message for staff. */
-function explainPastDate(error: unknown): never {
-  if (!hasCode(error, 'bad_request') || !error.detail.includes(' is over, ')) throw error;
-  throw new UsherError({ ...error, code: 'date_over', detail: t('This date is over, so its tickets admit nobody. Check that it is the right one.') });
-}
-
 /** Returns the label of the box that overrides a rejection; empty if staff cannot override it. */
-function exceptionFor(error: unknown): string {
+export function exceptionFor(error: unknown): string {
   if (splitsTable(error)) return t('Split the table anyway');
   if (hasCode(error, 'places_promised')) return t('Take places that are promised to other buyers');
-  if (hasCode(error, 'date_over')) return t('Exchange for a date that is over');
+  if (error instanceof UsherError && error.subcode === 'night_over') return t('Exchange for a date that is over');
+  if (hasCode(error, 'not_on_sale')) return t('Add dates that are not on sale');
+  if (hasCode(error, 'limit_exceeded')) return t('Exceed the limit per buyer');
   return hasCode(error, 'ticket_type_not_on_sale') ? t('Use the ticket type outside its dates') : '';
 }
 
@@ -111,7 +107,7 @@ function MoveForm({ order, to, onDone, onClose }: ChangeProps & { to: Venue }) {
   const { move, taken, count } = moveOf(order, to, targets);
   const source = useSource(to.event.event_id, taken);
   const request = { ...move, channel: source.channel, override, if_revision: booking.revision };
-  const explained = <T,>(response: Promise<T>) => response.catch(explainPastDate).catch(explainTaken(to)).catch(explainConflict);
+  const explained = <T,>(response: Promise<T>) => response.catch(explainTaken(to)).catch(explainConflict);
   const preview = useLoad(async (signal) => (count > 0 && source.ready ? explained(call('POST', '/v1/bookings/{booking_id}/move/preview', { path, body: request, signal })) : null), [request, count, source.ready]);
   const { due = 0, currency = '' } = preview.value ?? {};
   const exception = exceptionFor(preview.error);

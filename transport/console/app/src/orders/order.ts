@@ -90,6 +90,12 @@ export function byPlace<T extends Placed>({ booking }: Pick<Order, 'booking'>, p
   return grouped(places, (place, i) => (booking.series ? [place.seat_id, place.area_id, nth(place, i)] : i));
 }
 
+/** Adds up the prices of tickets that are shown as one line. */
+export function priceOfAll(tickets: Pick<Api['Ticket'], 'price'>[]): Api['Money'] | undefined {
+  const prices = tickets.flatMap(({ price }) => price ?? []);
+  return prices[0] && { ...prices[0], amount: prices.reduce((sum, { amount }) => sum + amount, 0) };
+}
+
 export const namesDiffer = (order: Order) => [...order.parts.values()].some((part) => eventName(part.event) !== eventName(order.event));
 
 /** Names one of an order's events, if it has several. */
@@ -129,4 +135,4 @@ export function explainConflict(error: unknown): never {
 }
 
 /** Reports whether a change was rejected only because it would split a table, which staff may override. */
-export const splitsTable = (error: unknown) => error instanceof UsherError && error.code === 'bad_request' && error.detail.includes('sold whole');
+export const splitsTable = (error: unknown) => error instanceof UsherError && error.subcode === 'splits_table';

@@ -7,6 +7,27 @@ import { plural, t } from './t';
 
 const money = (amount?: Api['Money']) => (amount ? formatMoney(amount) : '');
 
+function sentenceForSubcode({ subcode }: UsherError): string | undefined {
+  switch (subcode) {
+    case 'old_nodes': return t('This has to wait until all nodes are upgraded.');
+    case 'nothing_changes': return t('The order already has these dates and places.');
+    case 'seat_twice': return t('Two tickets would have the same seat. Choose another for one of them.');
+    case 'splits_table': return t('This would split a table or box that is only sold as a whole.');
+    case 'night_over': return t('This date is over, so its tickets admit nobody. Check that it is the right one.');
+    case 'not_of_booking': return t('The order no longer has some of these tickets. Close this dialog to see it as it is now.');
+    case 'listed_for_resale': return t('A date that this would change has tickets for resale. Withdraw them first.');
+    case 'type_not_offered': return t('A new date does not offer this ticket type. Choose another type.');
+    case 'other_currency': return t('The new tickets are priced in another currency. Refund the order, and sell them separately.');
+    case 'not_a_stay': return t('The dates of this order can only be exchanged or refunded one by one.');
+    case 'not_a_span': return t('Some of these dates take place at the same time, or out of order, so one order cannot have them all.');
+    case 'too_many_nights': return t('This order would have had too many different dates. Sell the others in a new order.');
+    case 'too_many_tickets': return t('This order would have too many tickets. Sell the others in a new order.');
+    case 'settings_too_long': return t('The event’s settings would be too large. Remove ticket types, fees or prices that you do not need.');
+    case 'not_a_url': return t('A link must be a whole address, such as https://example.com/terms.');
+    default: return undefined;
+  }
+}
+
 /** Returns the sentence for an error's code. Codes with many causes, such as `bad_request`, have none. */
 function sentenceFor(error: UsherError): string | undefined {
   const { limit = 0, quantity = 0, min_per_claim: fewest = 0, max_per_claim: most = 0, ticket_type: type = '', needs, per_needed } = error;
@@ -14,13 +35,14 @@ function sentenceFor(error: UsherError): string | undefined {
     case 'unauthenticated': return t('You are no longer signed in. Sign in again.');
     case 'forbidden': return t('You do not have permission for this. Ask an admin.');
     case 'origin_not_allowed': return t('The server does not accept requests from this address. Ask an admin.');
-    case 'rate_limited': case 'overloaded': case 'idempotency_full': case 'idempotency_share_used': return t('The server is busy. Wait a moment, and try again.');
-    case 'starting': return error.detail.includes('not upgraded') ? t('This has to wait until all nodes are upgraded.') : t('The server is starting. Wait a moment, and try again.');
+    case 'rate_limited': case 'overloaded': case 'idempotency_full': case 'idempotency_share_used': case 'too_many_subscriptions': return t('The server is busy. Wait a moment, and try again.');
+    case 'starting': return t('The server is starting. Wait a moment, and try again.');
     case 'no_quorum': case 'closing': case 'version_not_reached': return t('The server is not available at the moment. Try again shortly.');
     case 'halted': case 'damaged': return t('A part of the server has stopped working. Tell an admin.');
     case 'internal': return t('The server has failed.');
-    case 'not_found': case 'method_not_allowed': return t('This server does not offer that. Reload the page, or ask an admin.');
+    case 'not_found': case 'method_not_allowed': case 'not_acceptable': case 'http_only': case 'upgrade_required': return t('This server does not offer that. Reload the page, or ask an admin.');
     case 'too_large': return t('This is too large for the server. Split it into smaller parts.');
+    case 'unsupported_media_type': return t('The server cannot read this kind of file.');
     case 'body_timeout': return t('The connection is too slow. Try again.');
     case 'idempotency_mismatch': return t('An earlier attempt with other values has gone through. Check its result before you try again.');
     case 'precondition_failed': case 'settings_changed': case 'version_conflict': case 'chart_replaced': case 'draft_changed': return t('Somebody else has just changed this, so nothing was saved. Check it, and try again.');
@@ -70,6 +92,9 @@ function sentenceFor(error: UsherError): string | undefined {
     case 'voucher_used_up': return t('This voucher is used up.');
     case 'voucher_expired': return t('This voucher has expired.');
     case 'voucher_too_small': return plural('This voucher covers only {n} ticket. Sell the others separately.', 'This voucher covers only {n} tickets. Sell the others separately.', limit);
+    case 'too_many_vouchers': return t('The event cannot have more vouchers. Withdraw some that you no longer need.');
+    case 'holds_exhausted': return t('This event has had too many baskets, and can sell no more. Tell an admin.');
+    case 'not_changeable': return t('The held seats cannot be changed in this way. Choose them again.');
     case 'unknown_hold': case 'hold_expired': case 'stale_fencing_token': return t('The seats are no longer held. Choose them again.');
     case 'not_extendable': return t('The seats cannot be held any longer.');
     case 'already_booked': return t('This sale is already complete.');
@@ -78,6 +103,15 @@ function sentenceFor(error: UsherError): string | undefined {
     case 'unknown_booking': return t('This order does not exist, or it is not at one of your venues.');
     case 'booking_changed': return t('Somebody else has changed this order in the meantime, so nothing was done.');
     case 'ticket_ended': return t('The ticket was cancelled, returned or replaced by a newer one.');
+    case 'booking_exhausted': return t('This order has been changed too often. It can still be refunded.');
+    case 'already_checked_in': return t('One of these tickets has been used. Undo its check-in first.');
+    case 'unknown_checkin': return t('This check-in has been undone already.');
+    case 'ticket_foreign': return t('This ticket is for another event.');
+    case 'ticket_invalid': return t('This code was not issued here, or it was misread.');
+    case 'not_for_resale': return t('These tickets are no longer for resale.');
+    case 'own_listing': return t('The order has listed this place for resale. Withdraw it instead.');
+    case 'payment_declined': return t('The payment was declined, so nothing was charged.');
+    case 'payment_failed': return t('The payment could not be taken. Check its method and its amount, and try again.');
     case 'resale_closed': return t('The event’s setting “Resale” does not allow this at the moment.');
     case 'payment_required': return t('The new tickets cost {amount} more. Check the amount, and try again.', { amount: money(error.amount) });
     case 'amount_mismatch': return t('The amount due is {amount}, so nothing was charged. Check it, and try again.', { amount: money(error.due) });
@@ -85,6 +119,22 @@ function sentenceFor(error: UsherError): string | undefined {
     case 'refund_too_high': return t('This is more than is left to refund.');
     case 'money_wanted': return t('This payment may still become an order, or it is disputed. Wait for the outcome.');
     case 'till_closed': return t('Somebody else has closed this till meanwhile.');
+
+    case 'no_waiting_room': return t('This event has no waiting room.');
+    case 'room_in_use': return t('A web site depends on this waiting room. Stop its gate first.');
+    case 'room_closed': return t('The waiting room is closed.');
+    case 'draw_not_done': return t('The draw has not finished yet. Wait a moment, and try again.');
+    case 'too_many_lines': return t('The waiting room cannot have more lines. Remove a presale first.');
+    case 'unknown_ticket': case 'unknown_entry': case 'not_waiting': return t('This person is no longer waiting.');
+
+    case 'unknown_key': return t('This key no longer exists.');
+    case 'too_many_keys': return t('There are too many keys. Revoke those that nobody uses.');
+    case 'unknown_session': return t('This session has ended already.');
+    case 'too_many_sessions': return t('There are too many sessions. Revoke those that nobody uses.');
+    case 'unknown_webhook': return t('This webhook no longer exists.');
+    case 'webhook_exists': return t('The venue already has a webhook with this address.');
+    case 'too_many_webhooks': return t('There are too many webhooks. Delete one first.');
+    case 'unknown_node': case 'node_removed': return t('This node is no longer part of the cluster.');
     case 'staff_exists': return t('Somebody with this e-mail address is already on the staff list.');
     case 'unknown_staff': return t('This person is no longer on the staff list.');
     case 'too_many_staff': return t('The staff list is full. Remove people who have left.');
@@ -108,7 +158,7 @@ export function explain(error: unknown, fieldLabel?: string): string {
   if (detail !== serverText(error)) return detail;
   const about = field && detail.startsWith(`${field}: `) ? field : '';
   const text = inStaffWords(about ? detail.slice(about.length + 2) : detail || title) || t('The server has rejected this.');
-  return sentenceFor(error) ?? asSentence(about ? `${fieldLabel ?? fieldName(about)}: ${text}` : text);
+  return sentenceForSubcode(error) ?? sentenceFor(error) ?? asSentence(about ? `${fieldLabel ?? fieldName(about)}: ${text}` : text);
 }
 
 /** Returns what a developer or an operator needs to know of an error. */

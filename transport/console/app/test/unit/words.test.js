@@ -51,6 +51,18 @@ test('no error shows the server’s ids, fields or flags outside of its details'
   }
 });
 
+test('every refusal that staff can cause has a sentence, which does not depend on the server’s text', () => {
+  const codes = [...read('docs/api/errors.md').matchAll(/^### `(\w+)`/gm)].map(([, code]) => code);
+  const ofOtherCallers = /^(admission_|invitation_)|^(check_required|bad_notice|feed_reset|seats_left|already_waiting|waitlist_full|unknown_invitation|too_many_invitations|room_full|hold_not_accepted|unknown_erasure|skip_refused|cluster_refused)$/;
+  const showsDetail = (fields) => /verbatim/i.test(explain(new UsherError({ status: 409, detail: 'verbatim', ...fields })));
+  assert.deepEqual(codes.filter((code) => !ofOtherCallers.test(code) && showsDetail({ code })), ['bad_request', 'bad_chart']);
+
+  const subcodes = [...read('engine/invalid/invalid.go').matchAll(/Subcode = "(\w+)"/g)].map(([, subcode]) => subcode);
+  assert.ok(subcodes.length > 10);
+  assert.deepEqual([...subcodes, 'not_of_booking'].filter((subcode) => showsDetail({ code: 'bad_request', subcode })), []);
+  assert.match(explain(new UsherError({ code: 'starting', status: 503, subcode: 'old_nodes' })), /upgraded/);
+});
+
 test('a screen’s own words for an error replace those for its code', async () => {
   const { call } = connect({ fetch: async () => Response.json({ code: 'seats_unavailable', detail: 'A-1 is booked' }, { status: 409 }) });
   const error = await call('GET', '/v1/counter').catch((thrown) => thrown);
