@@ -54,13 +54,13 @@ export function Customer({ event, chart, hold, value, onChange }: Props) {
     <>
       <div class="fields">
         <div class="counter-keyed">
-          <TextField label={t('Name')} name="buyer_name" maxLength={128} {...need(needed.name)} value={value.name} onChange={(name) => onChange({ ...value, name })} />
+          <TextField label={t('Name')} name="buyer_name" maxBytes={128} {...need(needed.name)} value={value.name} onChange={(name) => onChange({ ...value, name })} />
           <Key name="D" />
         </div>
-        <TextField label={t('E-mail')} name="email" type="email" maxLength={254} {...need(needed.email)} value={value.email} onChange={(email) => onChange({ ...value, email })} />
+        <TextField label={t('E-mail')} name="email" type="email" maxBytes={254} {...need(needed.email)} value={value.email} onChange={(email) => onChange({ ...value, email })} />
         {places.map(([id, place]) => (
           <TextField
-            key={id} label={t('Name for {place}', { place })} name={`names.${id}`} maxLength={128} {...need(needed.ticket_names)}
+            key={id} label={t('Name for {place}', { place })} name={`names.${id}`} maxBytes={128} {...need(needed.ticket_names)}
             value={Object.hasOwn(value.names, id) ? value.names[id] : ''} onChange={(name) => onChange({ ...value, names: { ...value.names, [id]: name } })}
           />
         ))}

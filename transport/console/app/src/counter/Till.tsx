@@ -40,7 +40,7 @@ function ChangeTill({ onClose }: { onClose: () => void }) {
   return (
     <Dialog title={t('Change till')} onClose={onClose}>
       <Form submit={t('Use this till')} onSubmit={save}>
-        <TextField label={t('Shared till')} hint={t('Everybody who uses this browser then sells into it. Leave it empty for a till in your own name.')} maxLength={64} value={name} onChange={setName} />
+        <TextField label={t('Shared till')} hint={t('Everybody who uses this browser then sells into it. Leave it empty for a till in your own name.')} maxLength={64} maxBytes={128} value={name} onChange={setName} />
       </Form>
     </Dialog>
   );

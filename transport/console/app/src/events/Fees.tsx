@@ -60,7 +60,7 @@ function FeeDialog({ feeKey, currency, ...dialog }: Props & { feeKey: string; on
   const shared = ['per', 'percent', 'amount', 'only', 'skip_free', 'taxes', 'display_name'].map((part) => ['fees', feeKey, part]);
   return (
     <EntryDialog {...dialog} title={fee ? fee.display_name || feeKey : t('New fee')} submit={t('Save fee')} changed={changed} removal={fee && removal} shared={fee && shared}>
-      <TextField label={t('Name')} name="fee" hint={t('As buyers see it.')} required format="filled" maxLength={fee ? 128 : 64} value={name} onChange={setName} />
+      <TextField label={t('Name')} name="fee" hint={t('As buyers see it.')} required format="filled" maxBytes={fee ? 128 : 64} value={name} onChange={setName} />
       <ShareFields label={t('Charge')} currency={currency} value={share} onChange={setShare} />
       <div class="fields">
         <SelectField label={t('Charged')} value={per} onChange={setPer} options={[['ticket', t('For each ticket')], ['booking', t('Once for each order')]]} />

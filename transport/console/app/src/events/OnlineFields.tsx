@@ -94,7 +94,7 @@ export function CheckoutCard({ value: { checkout, guest_checkout }, set }: Editi
         {ask('ticket_names', t('Names on tickets'))}
       </div>
       <TextField
-        label={t('Link to your terms')} name="checkout.terms_url" hint={t('If there is one, buyers must accept them.')} maxLength={512} placeholder="https://"
+        label={t('Link to your terms')} name="checkout.terms_url" hint={t('If there is one, buyers must accept them.')} maxBytes={512} placeholder="https://"
         value={checkout.terms_url ?? ''} onChange={(url) => set({ checkout: { ...checkout, terms_url: url.trim() || undefined } })}
       />
       {guest_checkout && <small class="muted">{t('At the counter, the buyer’s name, e-mail address and the terms stay optional.')}</small>}

@@ -33,7 +33,7 @@ export function BasicFields({ plan, change }: Props) {
   const { value, set } = editingOf({ plan, change });
   return (
     <>
-      <TextField label={t('Name')} name="name" required maxLength={200} value={value.name ?? ''} onChange={(name) => set({ name })} />
+      <TextField label={t('Name')} name="name" required maxBytes={200} value={value.name ?? ''} onChange={(name) => set({ name })} />
       <ChartPicker label={t('Chart')} name="chart_id" hint={<Link href={DRAW_PATH}>{t('Draw a new chart')}</Link>} required value={plan.chart} onChange={(chart) => change({ chart })} />
     </>
   );

@@ -105,7 +105,7 @@ function StandaloneSettings(tab: EventTabProps) {
 }
 
 function NameField({ value, set }: Editing) {
-  return <TextField label={t('Name')} name="name" maxLength={200} value={value.name ?? ''} onChange={(name) => set({ name: name || undefined })} />;
+  return <TextField label={t('Name')} name="name" maxBytes={200} value={value.name ?? ''} onChange={(name) => set({ name: name || undefined })} />;
 }
 
 function ChartCard(tab: EventTabProps) {

@@ -43,7 +43,7 @@ function State({ event, type }: { event: Api['Event']; type: string }) {
   return (
     <>
       <Badge tone={isOnSale(event, type) ? 'good' : 'neutral'}>{statusText(event, type)}</Badge>
-      {cap && <small class="events-detail">{t('{n} of {cap} left', { n: stateOf(event, type).left ?? 0, cap })}</small>}
+      {cap && event.status !== 'cancelled' && <small class="events-detail">{t('{n} of {cap} left', { n: stateOf(event, type).left ?? 0, cap })}</small>}
     </>
   );
 }
@@ -71,7 +71,7 @@ function BaseTypeDialog(dialog: EventTabProps & { onClose: () => void }) {
   }
   return (
     <EntryDialog {...dialog} title={typeName(dialog.event)} submit={t('Save ticket type')} changed={changed} shared={[['ticket_type_info', '']]}>
-      <TextField label={t('Name')} name="type" hint={t('What buyers, tickets and reports call the regular ticket, such as Adult.')} placeholder={t('Standard')} maxLength={128} value={name} onChange={setName} />
+      <TextField label={t('Name')} name="type" hint={t('What buyers, tickets and reports call the regular ticket, such as Adult.')} placeholder={t('Standard')} maxBytes={128} value={name} onChange={setName} />
       {taxes.fields}
     </EntryDialog>
   );
@@ -104,7 +104,7 @@ function TypeDialog({ type, channels, ...dialog }: Props & { type: string; onClo
   const shared = ['ticket_types', 'ticket_type_info', 'reserved_types', 'ticket_rules'].map((map) => [map, type]);
   return (
     <EntryDialog {...dialog} title={type ? typeName(settings, type) : t('New ticket type')} submit={t('Save ticket type')} changed={changed} {...(type && { removal, shared })}>
-      <TextField label={t('Name')} name="type" hint={type ? t('As buyers see it.') : t('As buyers see it. It has the prices of the first type until you enter its own.')} required format="filled" maxLength={type ? 128 : 64} value={name} onChange={setName} />
+      <TextField label={t('Name')} name="type" hint={type ? t('As buyers see it.') : t('As buyers see it. It has the prices of the first type until you enter its own.')} required format="filled" maxBytes={type ? 128 : 64} value={name} onChange={setName} />
       <AvailabilityFields event={dialog.event} value={info} onChange={setInfo} />
       <CheckField label={t('Only staff can sell it')} value={Boolean(reserved)} onChange={(on) => setReserved(on ? {} : undefined)} />
       {reserved && <CheckboxGroup legend={t('Buyers of these channels can have it too')} options={channels} label={channelName} value={reserved.channels} onChange={(list) => setReserved({ channels: list })} />}

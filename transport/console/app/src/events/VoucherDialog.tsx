@@ -73,7 +73,7 @@ export function VoucherDialog({ event, currency, source, onAdded, onClose }: Pro
     <Dialog title={title} onClose={onClose}>
       {warnings ? <><Warnings warnings={warnings} /><div><Button kind="primary" autoFocus onClick={onClose}>{t('Done')}</Button></div></> : (
         <Form submit={dates.label(submit)} disabled={file && !load.ready} onSubmit={dates.several ? addToSeveral : add} onCancel={onClose}>
-          {source === 'code' && <TextField label={t('Code')} name="code" hint={t('What buyers type. Capitals do not matter.')} required format="filled" maxLength={64} value={code} onChange={setCode} />}
+          {source === 'code' && <TextField label={t('Code')} name="code" hint={t('What buyers type. Capitals do not matter.')} required format="filled" maxBytes={64} value={code} onChange={setCode} />}
           {source === 'count' && <NumberField label={t('How many')} name="count" hint={t('Each gets a code that cannot be guessed. Download them as CSV afterwards.')} required min={1} max={200_000} value={count} onChange={setCount} />}
           {source === 'file' && <FileField label={t('File')} hint={t('A spreadsheet with a column “code”. The terms below are for lines that have none of their own.')} accept=".csv,.tsv,.txt,.xlsx,.ods" required onChange={(chosen) => setFile(chosen && choose(chosen))} />}
           {file && <VoucherFile load={load} value={file} onChange={setFile} />}

@@ -78,7 +78,7 @@ export function DateFields({ value, set }: Editing) {
 
 export function SpaceField({ value, set }: Editing) {
   const hint = t('Only if the venue has several events at the same time, such as screen-2.');
-  return <TextField label={t('Screen, room or vehicle')} name="space" format="id" hint={hint} value={value.space ?? ''} onChange={(space) => set({ space: space || undefined })} />;
+  return <TextField label={t('Screen, room or vehicle')} name="space" format="id" maxLength={64} hint={hint} value={value.space ?? ''} onChange={(space) => set({ space: space || undefined })} />;
 }
 
 export function SaleBeginsField({ value, set }: Editing) {

@@ -45,7 +45,7 @@ export function useTaxFields(initial: Taxes = {}, { startBlank = true } = {}) {
         const set = (change: Partial<Row>) => setRows(rows.map((one) => (one === row ? { ...row, ...change } : one)));
         return (
           <div key={row.id} class="events-tax" role="group" aria-label={t('Tax {n}', { n: i + 1 })}>
-            <TextField label={t('Tax name')} name={`tax-name-${row.id}`} required format="filled" maxLength={64} value={row.name} onChange={(name) => set({ name })} />
+            <TextField label={t('Tax name')} name={`tax-name-${row.id}`} required format="filled" maxBytes={64} value={row.name} onChange={(name) => set({ name })} />
             <TextField label={t('Rate in %')} name={`tax-rate-${row.id}`} required inputMode="decimal" value={row.rate} onChange={(rate) => set({ rate })} />
             <SelectField label={t('The tax is')} required value={row.kind} onChange={(kind) => set({ kind })} options={[['', t('Choose…')], ['included', t('Included')], ['rounded', t('Included, half a cent rounds up')], ['added', t('Added on top')]]} />
             <Button kind="quiet" icon={X} aria-label={t('Remove tax {n}', { n: i + 1 })} onClick={() => setRows(rows.filter((one) => one !== row))} />

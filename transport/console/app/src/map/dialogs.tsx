@@ -61,7 +61,7 @@ export function BlockDialog({ event, house, seats, places, allot, onClose, onDon
           </Notice>
         )}
         {allot && choice.fields}
-        <TextField label={t('Reason')} name="reason" hint={allot ? t('Optional. Only staff see it.') : t('Only staff see it.')} required={!allot} maxLength={200} value={reason} onChange={setReason} />
+        <TextField label={t('Reason')} name="reason" hint={allot ? t('Optional. Only staff see it.') : t('Only staff see it.')} required={!allot} maxBytes={255} value={reason} onChange={setReason} />
         <TextField label={t('Ends')} name="until" type="datetime-local" min={localTimeOf(Date.now(), event.timezone)} value={until} onChange={setUntil}
           hint={t('Optional. What is left then goes on general sale. The time zone is {zone}.', { zone: event.timezone ?? 'UTC' })} />
         {dates.fields}

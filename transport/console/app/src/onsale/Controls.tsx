@@ -28,11 +28,7 @@ async function changeRoom({ eventId, room, onChange }: Props, change: Change, at
 }
 
 /** Returns a text as one line, which is all that buyers can be sent. */
-function oneLine(field: 'reason' | 'message', text: string): string {
-  const line = text.replace(/\s+/g, ' ').trim();
-  if (new TextEncoder().encode(line).length > MAX[field]) throw new InputError(field, t('This text is too long. Please shorten it.'));
-  return line;
-}
+const oneLine = (text: string) => text.replace(/\s+/g, ' ').trim();
 
 export function Controls({ stage, ...props }: Props & { stage: Stage }) {
   const [Open, setOpen] = useState<typeof PaceDialog>();
@@ -105,13 +101,13 @@ function PaceDialog(props: DialogProps) {
 function PauseDialog(props: DialogProps) {
   const { room, onClose } = props;
   const [reason, setReason] = useState('');
-  const submit = async (attempt: Attempt) => changeRoom(props, { state: 'paused', reason: oneLine('reason', reason) }, attempt, t('Admissions are paused.')).then(onClose);
+  const submit = async (attempt: Attempt) => changeRoom(props, { state: 'paused', reason: oneLine(reason) }, attempt, t('Admissions are paused.')).then(onClose);
   return (
     <Dialog title={t('Pause admissions')} onClose={onClose}>
       <Form submit={t('Pause admissions')} onSubmit={submit} onCancel={onClose}>
         <Shared room={room} />
         <p>{t('Nobody new is let in until you resume. Those who wait keep their places, and those inside can finish buying.')}</p>
-        <TextField label={t('What people in line are told')} name="reason" hint={t('Optional. It disappears when you resume.')} maxLength={MAX.reason} value={reason} onChange={setReason} />
+        <TextField label={t('What people in line are told')} name="reason" hint={t('Optional. It disappears when you resume.')} maxBytes={MAX.reason} value={reason} onChange={setReason} />
       </Form>
     </Dialog>
   );
@@ -121,7 +117,7 @@ function MessageDialog(props: DialogProps) {
   const { room, onClose } = props;
   const [message, setMessage] = useState(room.message ?? '');
   async function submit(attempt: Attempt) {
-    const line = oneLine('message', message);
+    const line = oneLine(message);
     if (!line) throw new InputError('message', t('Enter a message.'));
     await changeRoom(props, { message: line }, attempt, t('The message is sent.'));
     onClose();
@@ -131,7 +127,7 @@ function MessageDialog(props: DialogProps) {
     <Dialog title={t('Message to everybody who waits')} onClose={onClose}>
       <Form submit={t('Send message')} onSubmit={submit} onCancel={onClose}>
         <Shared room={room} />
-        <TextField label={t('Message')} name="message" rows={3} hint={hint} required maxLength={MAX.message} value={message} onChange={setMessage} />
+        <TextField label={t('Message')} name="message" rows={3} hint={hint} required maxBytes={MAX.message} value={message} onChange={setMessage} />
       </Form>
     </Dialog>
   );

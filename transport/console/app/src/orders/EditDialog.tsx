@@ -42,15 +42,15 @@ export function EditDialog({ order, onDone, onClose }: ChangeProps) {
   return (
     <Dialog title={t('Edit the order')} onClose={onClose}>
       <Form submit={t('Save')} onSubmit={save} onCancel={onClose}>
-        <TextField label={t('Name')} name="buyer_name" maxLength={128} {...buyer.field('buyer_name')} />
-        <TextField label={t('E-mail')} name="email" inputMode="email" maxLength={254} hint={mail && t('A buyer who gets mail is sent the tickets at the new address.')} {...buyer.field('email')} />
-        <TextField label={t('Order number')} name="order_reference" maxLength={128} hint={booking.imported && t('An import knows this order by its number.')} {...buyer.field('order_reference')} />
-        {details.keys.map((key) => <TextField key={key} label={detailName(key)} name={`metadata.${key}`} maxLength={512} hint={key === 'note' && t('The buyer can see it.')} {...details.field(key)} />)}
+        <TextField label={t('Name')} name="buyer_name" maxBytes={128} {...buyer.field('buyer_name')} />
+        <TextField label={t('E-mail')} name="email" inputMode="email" maxBytes={254} hint={mail && t('A buyer who gets mail is sent the tickets at the new address.')} {...buyer.field('email')} />
+        <TextField label={t('Order number')} name="order_reference" maxBytes={128} hint={booking.imported && t('An import knows this order by its number.')} {...buyer.field('order_reference')} />
+        {details.keys.map((key) => <TextField key={key} label={detailName(key)} name={`metadata.${key}`} maxBytes={512} hint={key === 'note' && t('The buyer can see it.')} {...details.field(key)} />)}
         {tickets.length > 0 && (
           <fieldset>
             <legend>{t('Names on the tickets')}</legend>
             {byPlace(order, tickets).flatMap((same) => grouped(same, (ticket) => ticket.name ?? '')).map((same) => (
-              <TextField key={same[0].ticket_id} label={samePlaceIn(order, same)} name={`names.${same[0].ticket_id}`} maxLength={128} {...names.field(...same.map((ticket) => ticket.ticket_id))} />
+              <TextField key={same[0].ticket_id} label={samePlaceIn(order, same)} name={`names.${same[0].ticket_id}`} maxBytes={128} {...names.field(...same.map((ticket) => ticket.ticket_id))} />
             ))}
           </fieldset>
         )}

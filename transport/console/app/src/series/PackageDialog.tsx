@@ -71,7 +71,7 @@ export function PackageDialog({ event, nights, all, old, onSaved, onClose }: Pro
   return (
     <Dialog wide title={old ? packageName(old) : t('New package')} onClose={onClose}>
       <Form submit={t('Save package')} onSubmit={save} onCancel={onClose}>
-        <TextField label={t('Name')} name="display_name" hint={t('As buyers see it.')} required format="filled" maxLength={128} value={name} onChange={setName} />
+        <TextField label={t('Name')} name="display_name" hint={t('As buyers see it.')} required format="filled" maxBytes={128} value={name} onChange={setName} />
         <DateChecks nights={offered} value={ids} onChange={setIds} />
         {over > 0 && <small class="muted">{plural('It also has {n} date that is over or cancelled.', 'It also has {n} dates that are over or cancelled.', over)}</small>}
         <Loaded load={chart}>

@@ -45,7 +45,7 @@ export function AdjustDialog({ stock_id, levels, items, onAdjusted, onClose }: P
           label={t('Units')} required min={isStocktake ? 0 : 1} max={MAX_UNITS} value={units} onChange={setUnits}
           hint={isStocktake ? t('{n} should be on hand. Leave out units that are sold but not yet shipped.', { n: on_hand }) : undefined}
         />
-        <TextField label={t('Reason')} name="reason" required format="filled" maxLength={200} value={reason} onChange={setReason} />
+        <TextField label={t('Reason')} name="reason" required format="filled" maxBytes={255} value={reason} onChange={setReason} />
       </Form>
     </Dialog>
   );

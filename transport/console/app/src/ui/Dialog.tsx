@@ -64,7 +64,7 @@ export function Confirm({ confirm, onConfirm, disabled, children, ...dialog }: C
     <Dialog {...dialog}>
       <Form danger submit={confirm} disabled={disabled} onSubmit={(attempt) => onConfirm({ ...attempt, reason: reason.trim() }).then(dialog.onClose)}>
         {children}
-        <TextField label={t('Reason')} name="reason" hint={t('It is recorded in the audit log.')} required format="filled" maxLength={200} value={reason} onChange={setReason} />
+        <TextField label={t('Reason')} name="reason" hint={t('It is recorded in the audit log.')} required format="filled" maxLength={200} maxBytes={500} value={reason} onChange={setReason} />
       </Form>
     </Dialog>
   );

@@ -4,7 +4,7 @@ import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { amountText, parseAmount } from '../text/format';
 import { t } from '../text/t';
 import { FaultyField } from './Form';
-import { brokenRule, type Format } from './formats';
+import { brokenRule, unfitText, type Format } from './formats';
 import { useId } from './id';
 import { useEdited } from './unsaved';
 import './fields.css';
@@ -49,18 +49,29 @@ export function Field({ label, hideLabel, name, hint, unsaved, children }: Label
 
 type TextType = 'text' | 'email' | 'url' | 'password' | 'search' | 'date' | 'time' | 'datetime-local';
 
-/** With `rows`, it is a text area. A single line that does not have its `format` keeps the form from being sent. */
-export function TextField({ label, hideLabel, name, hint, value, onChange, type = 'text', rows, format, inputRef, ...input }: Controlled<string> & InputProps & { type?: TextType; rows?: number; format?: Format }) {
+interface TextProps extends Controlled<string>, InputProps {
+  type?: TextType;
+  /** Makes it a text area. */
+  rows?: number;
+  format?: Format;
+  /** The server's limit, if it counts bytes. One in characters is `maxLength`. */
+  maxBytes?: number;
+}
+
+/** A text that does not have its `format`, or is too long, keeps the form from being sent. */
+export function TextField({ label, hideLabel, name, hint, value, onChange, type = 'text', rows, format, maxBytes, inputRef, ...input }: TextProps) {
   const { required, disabled, readOnly, placeholder, maxLength, autoFocus } = input;
   const [unsaved, change] = useEdited(value, onChange, type !== 'search' && type !== 'password');
   const ownRef = useRef<HTMLInputElement>(null);
   const ref = inputRef ?? ownRef;
-  const problem = brokenRule(value, format);
-  useLayoutEffect(() => ref.current?.setCustomValidity(problem), [ref, problem]);
+  const area = useRef<HTMLTextAreaElement>(null);
+  const unfit = (maxBytes ?? maxLength) && type !== 'search' ? unfitText(value, maxBytes) : '';
+  const problem = brokenRule(value, format) || unfit;
+  useLayoutEffect(() => (area.current ?? ref.current)?.setCustomValidity(problem), [ref, problem]);
   return (
-    <Field {...{ label, hideLabel, name, hint, unsaved }}>
+    <Field {...{ label, hideLabel, name, unsaved }} hint={unfit ? <span class="field-problem" role="alert">{unfit}</span> : hint}>
       {(control) => rows
-        ? <textarea {...control} {...{ rows, value, required, disabled, readOnly, placeholder, maxLength, autoFocus }} onInput={(e) => change(e.currentTarget.value)} />
+        ? <textarea ref={area} {...control} {...{ rows, value, required, disabled, readOnly, placeholder, maxLength, autoFocus }} onInput={(e) => change(e.currentTarget.value)} />
         : <input autocomplete="off" {...control} {...input} ref={ref} type={type as 'text'} value={value} onInput={(e) => change(e.currentTarget.value)} />}
     </Field>
   );
@@ -86,12 +97,16 @@ export function NumberField({ label, hideLabel, name, hint, value, onChange, inp
   );
 }
 
+/** The server's limit, in minor units. */
+const MAX_AMOUNT = 10 ** 12;
+
 /** A field for money, in minor units. Its value is undefined while it is empty. A text that is no amount keeps the form from being sent. */
 export function AmountField({ label, hideLabel, name, hint, value, onChange, currency, inputRef, ...input }: Controlled<number | undefined> & InputProps & { currency: string }) {
   const [typed, setTyped] = useState({ text: '', currency });
   // An unreadable text stays after a change of currency. If it vanished, the amount would be missing without a sign.
   const shown = parseAmount(typed.text, value === undefined ? typed.currency : currency) === value ? typed.text : value === undefined ? '' : amountText(value, currency);
-  const problem = value === undefined && shown.trim() !== '' ? t('Enter an amount such as {example}.', { example: amountText(1250, currency) }) : '';
+  const unreadable = value === undefined && shown.trim() !== '' ? t('Enter an amount such as {example}.', { example: amountText(1250, currency) }) : '';
+  const problem = (value ?? 0) > MAX_AMOUNT ? t('This amount is too large.') : unreadable;
   const [unsaved, change] = useEdited(value ?? shown.trim(), onChange);
   const box = useRef<HTMLSpanElement>(null);
   useLayoutEffect(() => box.current?.querySelector('input')?.setCustomValidity(problem), [problem]); // the value can also change from outside
