@@ -4,7 +4,7 @@ import { readCode } from '../../../../web/static/tickets/codes.js';
 import { call, send } from '../api/client';
 import type { Api } from '../api/types';
 import { loadChart, type NamedChart } from '../map/seats';
-import { grouped, readTimeline } from '../orders/order';
+import { grouped, priceOfAll, readTimeline } from '../orders/order';
 import { readStayWords, runsOf, type StayWords } from '../orders/stay';
 import { eventName, eventStart, formatMoney } from '../text/format';
 import { t } from '../text/t';
@@ -68,11 +68,6 @@ async function loadHeadings(booking_id: string, passes: Api['Pass'][]): Promise<
   return Promise.all(passes.map((pass) => stayHeading(booking, pass)));
 }
 
-function priceOf(pass: Api['Pass'], tickets: Api['SignedTicket'][]): Api['Money'] | undefined {
-  const prices = tickets.flatMap(({ ticket_id, price }) => (price && pass.ticket_ids.includes(ticket_id) ? [price] : []));
-  return prices[0] && { ...prices[0], amount: prices.reduce((sum, { amount }) => sum + amount, 0) };
-}
-
 /** Returns a booking's passes, and the tickets that are on none. */
 async function loadTickets(booking_id: string): Promise<Printable[]> {
   const { items, passes = [] } = await call('GET', '/v1/bookings/{booking_id}/tickets', { path: { booking_id }, query: { consistency: 'linearizable' } });
@@ -80,7 +75,7 @@ async function loadTickets(booking_id: string): Promise<Printable[]> {
   const onPass = new Set(passes.flatMap((pass) => pass.ticket_ids));
   const headings = await loadHeadings(booking_id, passes);
   const wanted = [
-    ...passes.map((pass, i) => ({ ticket: { ...pass, ticket_id: pass.pass_id, event_id: pass.event_ids[0], price: priceOf(pass, items) }, pass: headings[i] })),
+    ...passes.map((pass, i) => ({ ticket: { ...pass, ticket_id: pass.pass_id, event_id: pass.event_ids[0], price: priceOfAll(items.filter(({ ticket_id }) => pass.ticket_ids.includes(ticket_id))) }, pass: headings[i] })),
     ...items.filter(({ ticket_id }) => !onPass.has(ticket_id)).map((ticket) => ({ ticket })),
   ];
   async function load({ ticket, pass }: Pick<Printable, 'ticket' | 'pass'>): Promise<Printable> {

@@ -3,7 +3,7 @@ import type { ComponentChildren } from 'preact';
 import { eventName, eventStart, formatMoney } from '../text/format';
 import { t } from '../text/t';
 import { Badge, Card, Table } from '../ui';
-import { namesDiffer, nightOf, placeIn, type Order } from './order';
+import { namesDiffer, nightOf, placeIn, priceOfAll, type Order } from './order';
 import { shortPlaces } from './words';
 
 function NightStatus({ night: { booking, event, tickets } }: { night: Order }) {
@@ -22,7 +22,7 @@ function GivenBack({ night, status }: { night: Order; status: 'sold' | 'on_sale'
   return <small class="orders-line">{status === 'sold' ? <Badge tone="good">{t('Resold')}</Badge> : <Badge tone="info">{t('For resale')}</Badge>} {places.join(' · ')}</small>;
 }
 
-const priceOf = ({ tickets }: Order) => tickets[0]?.price && formatMoney({ ...tickets[0].price, amount: tickets.reduce((sum, { price }) => sum + (price?.amount ?? 0), 0) });
+const priceOf = ({ tickets }: Order) => tickets[0]?.price && formatMoney(priceOfAll(tickets)!);
 
 /** One line for each date. `action` returns the button that opens it. A span has its dates in one line above, so its list is closed. */
 export function Nights({ order, action }: { order: Order; action: (night: Order) => ComponentChildren }) {

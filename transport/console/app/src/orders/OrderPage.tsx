@@ -28,7 +28,7 @@ import { RefundDialog } from './RefundDialog';
 import { reissuable, ReissueDialog } from './ReissueDialog';
 import { ResaleDialog, resellable } from './ResaleDialog';
 import { runsOf, StayTickets, stayWords } from './stay';
-import { StayDialog } from './StayDialog';
+import { changesDates, StayDialog } from './StayDialog';
 import { itemsText, money, OrderStatus, validEventIds } from './words';
 
 interface Open {
@@ -144,7 +144,7 @@ function Actions({ order, opener }: ActionsProps) {
     <>
       {admits && !order.oneNight && <PrintButton bookingId={order.booking.booking_id} />}
       {single && admits && <Button icon={ArrowLeftRight} {...opener(MoveDialog, order)}>{t('Move or change')}</Button>}
-      {admits && order.booking.through && !order.oneNight && <Button icon={CalendarDays} {...opener(StayDialog, order)}>{t('Change dates')}</Button>}
+      {admits && changesDates(order.booking) && !order.oneNight && <Button icon={CalendarDays} {...opener(StayDialog, order)}>{t('Change dates')}</Button>}
       {exchanges && admits && order.booking.series && <Button icon={CalendarDays} {...opener(OtherDateDialog, order)}>{t('Exchange for another date')}</Button>}
       {exchanges && !order.oneNight && <Button icon={CalendarSync} {...opener(ExchangeDialog, order)}>{t('Another event')}</Button>}
       {admits && <Button icon={RefreshCcw} {...opener(ReissueDialog, order)}>{t('Reissue')}</Button>}

@@ -15,7 +15,7 @@ export interface Line extends Place {
 }
 
 /** Returns the places of a quote or a hold. */
-export function claimOf(event_id: string, lines: Line[]) {
+export function claimOf(event_id: string, lines: Omit<Line, 'ticket'>[]) {
   const seats = lines.flatMap(({ seat_id, type }) => (seat_id ? [{ seat_id, ticket_type: type || undefined }] : []));
   const areas = [...new Set(lines.flatMap((line) => line.area_id ?? []))].map((area_id) => {
     const here = lines.filter((line) => line.area_id === area_id);

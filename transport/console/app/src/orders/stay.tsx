@@ -8,7 +8,7 @@ import { placeName, typeName } from '../counter/names';
 import { eventName, formatDateTime, formatMoney, startInId } from '../text/format';
 import { t } from '../text/t';
 import { Badge, Card, Table } from '../ui';
-import { byPlace, readTimeline, type Order } from './order';
+import { byPlace, priceOfAll, readTimeline, type Order } from './order';
 import { eventIdsOf, shortPlaces, validEventIds } from './words';
 
 type Ticket = Api['Ticket'];
@@ -72,7 +72,7 @@ export function StayTickets({ order }: { order: Order }) {
     .sort(([a], [b]) => a.event_id.localeCompare(b.event_id));
   const when = (line: Ticket[]) => rangeOf(partOf(line[0].event_id).event, partOf(line.at(-1)!.event_id).event);
   const distinct = (texts: (string | undefined)[]) => [...new Set(texts)].filter(Boolean).join(', ');
-  const price = (line: Ticket[]) => line[0].price && formatMoney({ ...line[0].price, amount: line.reduce((sum, ticket) => sum + (ticket.price?.amount ?? 0), 0) });
+  const price = (line: Ticket[]) => line[0].price && formatMoney(priceOfAll(line)!);
   function door(line: Ticket[]) {
     const used = line.find((ticket) => ticket.checked_in_at);
     if (!used) return <span class="muted">{t('Not used')}</span>;
