@@ -60,7 +60,7 @@ test('a sale and its refund read as names and sentences on every screen', async 
 
   assert.equal((await server.request('DELETE', `/v1/events/${event_id}`)).status, 409);
   for (const [name, path, text] of /** @type {const} */ ([
-    ['orders', '/orders', 'Wed, 1 May 2030'], ['event-orders', `/events/${event_id}/orders`, 'Balcony, row F, seats 9, 10'], ['overview', `/events/${event_id}`, /^0\.00 EUR refunded/],
+    ['orders', '/orders', 'Wed, 1 May 2030'], ['event-orders', `/events/${event_id}/orders`, 'Balcony, row F, seats 9, 10'], ['overview', `/events/${event_id}`, ' EUR of it still to pay out'],
     ['map', `/events/${event_id}/map`, 'Available 94'], ['report', `/events/${event_id}/report?by=ticket_type`, 'Adult'], ['till', '/till', '2 tickets'],
     ['checks', '/operations', 'Passed'], ['keys', '/operations/keys', 'Revoke'], ['sessions', '/operations/sessions', 'Revoke'], ['audit', '/operations/audit', `Cancelled an order Order ${code}`],
   ])) {

@@ -59,7 +59,7 @@ function Figures({ event }: { event: Api['Event'] }) {
     <>
       <dl class="stats">
         <Stat label={t('Sold')} value={formatNumber(places.sold)} note={t('{share} of {total}', { share: formatPercent(soldShare(places)), total: places.total })} />
-        <Stat label={t('Available')} value={formatNumber(places.free)} note={places.held > 0 && t('{n} more in baskets', { n: places.held })} />
+        <Stat label={t('Available')} value={formatNumber(places.free)} note={event.status === 'cancelled' ? t('the event is cancelled') : places.held > 0 && t('{n} more in baskets', { n: places.held })} />
         <Stat label={t('Blocked')} value={formatNumber(places.blocked)} note={t('or kept for channels')} />
         <Stat label={t('Paid')} value={money ? formatMoney(money.paid) : '…'} note={money && <Refunds event={event} total={money} />} />
       </dl>
@@ -72,8 +72,8 @@ function Figures({ event }: { event: Api['Event'] }) {
 function Refunds({ event, total: { refunded, owed } }: { event: Api['Event']; total: Api['ReportTotal'] }) {
   return (
     <>
-      <div>{t('{amount} refunded', { amount: formatMoney({ ...refunded, amount: refunded.amount - owed.amount }) })}</div>
-      {owed.amount > 0 && <Link href={owedOrdersPath(event.event_id)}>{t('{amount} still to pay out', { amount: formatMoney(owed) })}</Link>}
+      <div>{owed.amount > 0 ? t('{amount} in refunds', { amount: formatMoney(refunded) }) : t('{amount} refunded', { amount: formatMoney(refunded) })}</div>
+      {owed.amount > 0 && <Link href={owedOrdersPath(event.event_id)}>{t('{amount} of it still to pay out', { amount: formatMoney(owed) })}</Link>}
     </>
   );
 }

@@ -70,7 +70,7 @@ export function BlockList({ house, load, timeZone, onSelect, onRelease }: Props)
       ),
     },
   ];
-  const empty = <Empty icon={LockOpen} title={t('Everything is on general sale')}>{may('run') && t('Select seats or standing places to block them, or to keep them for a channel.')}</Empty>;
+  const empty = <Empty icon={LockOpen} title={house.cancelled.value ? t('Nothing is blocked') : t('Everything is on general sale')}>{may('run') && t('Select seats or standing places to block them, or to keep them for a channel.')}</Empty>;
   return (
     <Card title={t('Blocks and channels')}>
       <div data-revision={house.revision.value}>

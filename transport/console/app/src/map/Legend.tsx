@@ -5,9 +5,11 @@ import type { House, Kind } from './house';
 
 export const KINDS: Kind[] = ['free', 'held', 'sold', 'blocked', 'channel'];
 
-export function kindLabel(kind: Kind): string {
-  return { free: t('Available'), held: t('Held'), sold: t('Sold'), blocked: t('Blocked'), channel: t('In a channel') }[kind];
+export function kindLabel(kind: Kind, house: House): string {
+  return { free: house.cancelled.value ? t('Unsold') : t('Available'), held: t('Held'), sold: t('Sold'), blocked: t('Blocked'), channel: t('In a channel') }[kind];
 }
+
+export const freeText = (house: House, free: number, all: number) => (house.cancelled.value ? t('{free} of {all} unsold', { free, all }) : t('{free} of {all} available', { free, all }));
 
 /** The symbol that seats of a kind have on the map. */
 export const KindMark = ({ kind }: { kind: Kind }) => <i class={`map-mark map-${kind}`} aria-hidden />;
@@ -18,7 +20,7 @@ function States({ house }: { house: House }) {
   const link = house.link.value;
   return (
     <ul aria-label={t('Seats by state')} data-state={known ? 'ready' : 'loading'}>
-      {house.chart.n > 0 && KINDS.map((kind) => <li key={kind}>{kind !== 'free' && <KindMark kind={kind} />}{kindLabel(kind)} <strong>{known ? formatNumber(counts[kind]) : '…'}</strong></li>)}
+      {house.chart.n > 0 && KINDS.map((kind) => <li key={kind}>{kind !== 'free' && <KindMark kind={kind} />}{kindLabel(kind, house)} <strong>{known ? formatNumber(counts[kind]) : '…'}</strong></li>)}
       {link === 'stale' && <li><Badge tone="bad">{t('No connection: the map is out of date')}</Badge></li>}
     </ul>
   );

@@ -6,7 +6,7 @@ import { t } from '../text/t';
 import { Button, Card, NumberField } from '../ui';
 import { amountLabel, countPlaces, type Places } from './change';
 import type { House } from './house';
-import { kindLabel, KindMark, KINDS } from './Legend';
+import { freeText, kindLabel, KindMark, KINDS } from './Legend';
 import { SeatFacts } from './SeatFacts';
 import type { Selection } from './selection';
 
@@ -36,7 +36,7 @@ export function Panel({ event, house, selected, seat, places, onClear, onTask }:
       </p>
       {selected.size > 1 && (
         <ul class="map-counts">
-          {KINDS.filter((kind) => counts[kind] > 0).map((kind) => <li key={kind}><KindMark kind={kind} />{kindLabel(kind)} <strong>{formatNumber(counts[kind])}</strong></li>)}
+          {KINDS.filter((kind) => counts[kind] > 0).map((kind) => <li key={kind}><KindMark kind={kind} />{kindLabel(kind, house)} <strong>{formatNumber(counts[kind])}</strong></li>)}
         </ul>
       )}
       {may('run') && (
@@ -60,7 +60,7 @@ export function Areas({ house, places, onChange }: { house: House; places: Place
           const free = house.seats.free[k] ?? capacity;
           return (
             <li key={id} data-area={k}>
-              <div><strong>{label}</strong><small class="muted">{t('{free} of {all} available', { free, all: capacity })}</small></div>
+              <div><strong>{label}</strong><small class="muted">{freeText(house, free, capacity)}</small></div>
               {may('run') && (
                 <NumberField label={t('Places to select in {area}', { area: label })} hideLabel placeholder="0" max={free} value={places[id]}
                   onChange={(n) => onChange({ ...places, [id]: n === undefined ? n : Math.max(0, Math.min(Math.floor(n), free)) })} />

@@ -18,7 +18,7 @@ export function SeatFacts({ event, house, seat }: { event: Api['Event']; house: 
     <div class="map-seat" data-revision={house.revision.value}>
       <h3>{seatLabel(chart, seat)}</h3>
       <Facts items={[
-        [t('State'), kindLabel(kind)],
+        [t('State'), kindLabel(kind, house)],
         [t('Category'), chart.categories[chart.category[seat]].label],
         [t('Channel'), block?.channel && channelName(block.channel)],
         [t('Reason'), block?.reason],

@@ -4,7 +4,7 @@ import { channelName } from '../counter/names';
 import { formatDateTime } from '../text/format';
 import { plural, t } from '../text/t';
 import type { House } from './house';
-import { kindLabel } from './Legend';
+import { freeText, kindLabel } from './Legend';
 import { seatLabel, sectionLabel } from './seats';
 
 /** The distance between the pointer and the tooltip, CSS pixels. */
@@ -15,16 +15,16 @@ function linesOf(house: House, { seat, section, area }: Target, timeZone?: strin
   const live = timeZone !== undefined;
   if (area >= 0) {
     const { label, capacity } = chart.areas[area];
-    return [label, live ? t('{free} of {all} available', { free: seats.free[area] ?? capacity, all: capacity }) : plural('{n} standing place', '{n} standing places', capacity)];
+    return [label, live ? freeText(house, seats.free[area] ?? capacity, capacity) : plural('{n} standing place', '{n} standing places', capacity)];
   }
   if (seat < 0) {
     const all = chart.sections[section].seats;
-    return [sectionLabel(chart, section), live ? t('{free} of {all} available', { free: seats.left(section), all }) : plural('{n} seat', '{n} seats', all)];
+    return [sectionLabel(chart, section), live ? freeText(house, seats.left(section), all) : plural('{n} seat', '{n} seats', all)];
   }
   const category = chart.categories[chart.category[seat]].label;
   if (!live) return [seatLabel(chart, seat), category];
   const block = house.blockOf(seat);
-  return [seatLabel(chart, seat), `${category} · ${kindLabel(house.kindOf(seat))}`, block?.channel && t('Channel {name}', { name: channelName(block.channel) }), block?.reason, block?.until && t('Until {time}', { time: formatDateTime(block.until, timeZone) })];
+  return [seatLabel(chart, seat), `${category} · ${kindLabel(house.kindOf(seat), house)}`, block?.channel && t('Channel {name}', { name: channelName(block.channel) }), block?.reason, block?.until && t('Until {time}', { time: formatDateTime(block.until, timeZone) })];
 }
 
 /** Describes what is under the pointer. */

@@ -21,6 +21,8 @@ export class House {
   readonly heat: HeatLayer;
   readonly link = signal<Link>('connecting');
   readonly blocks = signal<Block[] | undefined>(undefined);
+  /** The free seats of a cancelled event are not available. */
+  readonly cancelled = signal(false);
   /** Rises with each change of the seats. A component that reads it is rendered again. */
   readonly revision = signal(0);
   /** By seat: the index of its block plus one, or 0. */

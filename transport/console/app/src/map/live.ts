@@ -1,5 +1,5 @@
 // Keeps a `House`, the states of an event's seats, up to date with the server's seat changes and list of blocks.
-import { useEffect, useMemo, useRef } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { feed } from '../../../../web/static/event/feed.js';
 import { call } from '../api/client';
 import { useLoad, type Load } from '../api/load';
@@ -86,6 +86,9 @@ export function useHouse(event: Product, onEpoch: () => void): LiveHouse {
     return () => stop.abort();
   }, [house]);
   usePackageSeats(house, event);
+  useLayoutEffect(() => {
+    if (house) house.cancelled.value = event.status === 'cancelled';
+  }, [house, event.status]);
 
   // One night's blocks say nothing about a package.
   const blocks = useLoad(async (signal) => (event.package ? { event_id, version: 0, items: [] } : call('GET', '/v1/events/{event_id}/blocks', { path: { event_id }, signal })), [event_id, epoch], { every: BLOCKS_EVERY });

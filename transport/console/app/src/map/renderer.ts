@@ -22,7 +22,7 @@ const NUMBER_FROM = 8;
 const MAX_ANIMATED_PER_SECOND = 20;
 
 /** Returns what the renderer needs to know of a sale. Staff have no price filter, and the console has texts of its own. */
-export function saleOf({ chart, seats, heat }: House): Sale {
+export function saleOf({ chart, seats, heat, cancelled }: House): Sale {
   const range = { outside: new Uint8Array(chart.n), left: (section: number) => seats.left(section), excludes: () => false, hasArea: () => true, omitsArea: () => false, omitsRows: () => false };
   const texts: Record<string, (values: { what: string }) => string> = {
     'map.stage': () => t('Stage'),
@@ -32,7 +32,7 @@ export function saleOf({ chart, seats, heat }: House): Sale {
   const words = {
     dir: document.dir || 'ltr',
     text: (key: string, values: { what: string }) => texts[key]?.(values) ?? '',
-    left: (n: number) => (n > 0 ? t('{n} available', { n }) : t('None available')),
+    left: (n: number) => (n > 0 && !cancelled.peek() ? t('{n} available', { n }) : t('None available')),
   };
   return { chart, seats, heat, range, words, counts: true, cancelled: false } as unknown as Sale;
 }

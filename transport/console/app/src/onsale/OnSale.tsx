@@ -19,7 +19,7 @@ import { loadRequests, wantedIn } from './line';
 import { Lines } from './Lines';
 import { Networks } from './Networks';
 import { minutesOf, PERIODS, Plots } from './Plots';
-import { isOver, stageOf } from './stage';
+import { isOver, stageOf, withoutAvailable } from './stage';
 import { Outdated, Status } from './Status';
 import { WaitingList } from './WaitingList';
 import './onsale.css';
@@ -55,7 +55,7 @@ export function OnSale(tab: EventTabProps) {
   const lines = general.room && <Lines room={general.room} timeZone={event.timezone} chosen={line ? channel : ''} onChoose={setChannel} />;
   if (line && !ofLine.value) return <div ref={screen} class="onsale">{lines}<Loaded load={ofLine}>{() => null}</Loaded></div>;
 
-  const sale = { ...general, room: ofLine.value ?? general.room };
+  const sale = { ...(event.status === 'cancelled' ? withoutAvailable(general) : general), room: ofLine.value ?? general.room };
   const stage = stageOf(event, sale);
   const shown = view || (stage === 'before' && hadRequests.current ? 'demand' : views[0][0]);
   const error = load.error ?? ofLine.error;

@@ -13,4 +13,9 @@ export function stageOf(event: Api['Event'], { server_time, places }: Api['OnSal
   return places.held > 0 ? 'all-held' : 'sold-out';
 }
 
+/** The server counts a cancelled event's unsold places as free, but nobody can buy them. */
+export function withoutAvailable(sale: Api['OnSale']): Api['OnSale'] {
+  return { ...sale, places: { ...sale.places, free: 0 }, categories: sale.categories.map((category) => ({ ...category, free: 0 })) };
+}
+
 export const isOver = (stage: Stage) => stage === 'ended' || stage === 'cancelled';
