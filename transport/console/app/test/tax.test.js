@@ -36,7 +36,8 @@ test('a counter sale has its fees and tax on the bill, the tickets, the order, t
   assert.doesNotMatch(await page.locator('.counter').innerText(), /Web/);
   await person.inspectAlsoNarrow('tax-basket');
   for (const button of ['Hold seats', 'Exact amount', 'Complete sale']) await person.press(button);
-  await row('Fees per order 2.00 EUR');
+  await person.sees('Sold 3 tickets');
+  for (const text of ['Desk 2.00 EUR', 'Total for 3 tickets 81.50 EUR']) await row(text);
   await person.inspectAlsoNarrow('tax-sold');
   await person.fill({ Paper: '80 mm receipt roll' });
   await person.press('Print tickets');

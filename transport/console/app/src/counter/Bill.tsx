@@ -38,7 +38,7 @@ export function Bill({ event, chart, priced }: { event: Api['Event']; chart: Nam
 }
 
 /** The foot of a bill. `rates` are the taxes that the lines above it include. */
-export function Total({ count, amount, rates = [] }: { count: number; amount?: Api['Money']; rates?: TaxItem[] }) {
+function Total({ count, amount, rates = [] }: { count: number; amount?: Api['Money']; rates?: TaxItem[] }) {
   return (
     <tfoot>
       <tr><th scope="row">{plural('Total for {n} ticket', 'Total for {n} tickets', count)}</th><td>{amount ? formatMoney(amount) : t('Free')}</td></tr>

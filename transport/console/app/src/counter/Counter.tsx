@@ -89,6 +89,8 @@ function Desk({ event, onChange, tenders }: EventTabProps & { event: Product; te
   const stage = sale.stage.value;
   const capped = Boolean(event.ticket_type_states);
   useEffect(() => void (capped && onChange()), [stage.at]); // eslint-disable-line react-hooks/exhaustive-deps -- each step can change how many tickets of a type are left
+  const cancelled = stage.at === 'paying' && stage.ended === 'event cancelled';
+  useEffect(() => void (cancelled && onChange()), [cancelled]); // eslint-disable-line react-hooks/exhaustive-deps -- `onChange` is new in each render
   if (stage.at === 'resuming') return <Loaded load={resumed}>{() => null}</Loaded>;
   if (stage.at === 'choosing' && whyClosed(event)) return <Closed event={event} />;
 
@@ -97,8 +99,8 @@ function Desk({ event, onChange, tenders }: EventTabProps & { event: Product; te
       {event.unpublished && <Notice tone="warn">{t('This event is unpublished. You can sell its tickets here, but buyers cannot see it online.')}</Notice>}
       <Loaded load={house}>
         {(seats) => chart.value && (
-          stage.at === 'paying' ? <Pay key={stage.hold.hold_id} {...{ event, sale, tenders }} chart={chart.value} hold={stage.hold} endsAt={stage.endsAt} />
-            : stage.at === 'sold' ? <Sold {...{ event, sale }} chart={chart.value} booking={stage.booking} received={stage.received} />
+          stage.at === 'paying' ? <Pay key={stage.hold.hold_id} {...{ event, sale, tenders }} chart={chart.value} hold={stage.hold} endsAt={stage.endsAt} ended={stage.ended} />
+            : stage.at === 'sold' ? <Sold {...{ event, sale }} chart={chart.value} hold={stage.hold} booking={stage.booking} received={stage.received} />
               : <Choose {...{ event, sale }} chart={chart.value} house={seats} onOutdated={onChange} />
         )}
       </Loaded>

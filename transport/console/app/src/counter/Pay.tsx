@@ -1,5 +1,6 @@
 import { useEffect, useLayoutEffect, useReducer, useState } from 'preact/hooks';
 import { useAction } from '../api/action';
+import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
 import type { NamedChart } from '../map/seats';
 import { formatMoney } from '../text/format';
@@ -9,11 +10,23 @@ import { Bill } from './Bill';
 import { Customer, neededAtCounter, NO_DETAILS, orderDetails } from './Customer';
 import { hasCode } from './holding';
 import { PaymentChoice, paymentOf, type Tender } from './payment';
-import type { Sale } from './sale';
+import type { Ending, Sale } from './sale';
 import { focusField, Key, Step } from './shortcuts';
 
 /** From this many seconds on, the countdown warns. */
 const SOON = 60;
+
+/** How often the hold is read again, in milliseconds. */
+const FOLLOW_EVERY = 3000;
+
+function endingText(ended: Ending): string {
+  const texts: Record<Ending, string> = {
+    expired: t('The hold has expired, so nothing was sold. Go back to hold the seats again.'),
+    released: t('Somebody else has released these seats, so nothing was sold. Go back to hold them again.'),
+    'event cancelled': t('The event has been cancelled, so nothing was sold.'),
+  };
+  return `${texts[ended]} ${t('If you have taken money, give it back.')}`;
+}
 
 function useSecondsLeft(endsAt: number): number {
   const [, tick] = useReducer<number, void>((n) => n + 1, 0);
@@ -30,11 +43,12 @@ interface Props {
   sale: Sale;
   hold: Api['Hold'];
   endsAt: number;
+  ended?: Ending;
   tenders: Tender[];
 }
 
 /** The second step: the seats are held, and the customer pays. Enter alone sells nothing, so pressing it twice in the basket does no harm. */
-export function Pay({ event, chart, sale, hold, endsAt, tenders }: Props) {
+export function Pay({ event, chart, sale, hold, endsAt, ended, tenders }: Props) {
   const due = hold.amount?.amount ? hold.amount : undefined;
   const [tender, setTender] = useState<Tender>('cash');
   const [received, setReceived] = useState<number>();
@@ -46,7 +60,7 @@ export function Pay({ event, chart, sale, hold, endsAt, tenders }: Props) {
   const extension = useAction();
   useEdits(true); // leaving releases the seats
   const left = useSecondsLeft(endsAt);
-  const expired = left === 0 || hasCode(error, 'hold_expired');
+  useLoad(async () => ended ?? sale.follow(hold), [left === 0, Boolean(error), Boolean(extension.error), ended], { every: ended ? 0 : FOLLOW_EVERY });
   const chosen = tenders.includes(tender) ? tender : undefined;
   useLayoutEffect(() => focusField(tender === 'cash' ? 'received' : 'reference'), [tender]);
 
@@ -62,6 +76,7 @@ export function Pay({ event, chart, sale, hold, endsAt, tenders }: Props) {
 
   function submit(e: Event) {
     e.preventDefault();
+    if (ended) return;
     setComplaint(lack);
     if (lack) return focusField(field!);
     const method = due ? chosen! : tenders[0];
@@ -112,18 +127,18 @@ export function Pay({ event, chart, sale, hold, endsAt, tenders }: Props) {
         </div>
         <Card title={t('This sale')}>
           <Bill {...{ event, chart }} priced={hold} />
-          {!expired && (
+          {!ended && (
             <div class="card-head">
               <span role="timer"><Badge tone={left > SOON ? 'info' : 'warn'}>{t('Held for {time}', { time: clock })}</Badge></span>
               <Button kind="quiet" busy={extension.busy} aria-keyshortcuts="T" onClick={extend}>{t('More time')}<Key name="T" /></Button>
             </div>
           )}
-          {lack && lack === complaint && <Notice tone="bad">{lack}</Notice>}
-          {expired && <Notice tone="bad">{t('The hold has expired, and the seats are on sale again. Go back to hold them again.')}</Notice>}
-          {Boolean(error) && !hasCode(error, 'hold_expired') && <Problem error={error} />}
-          {Boolean(extension.error) && !expired && <Problem error={extension.error} />}
+          {lack && lack === complaint && !ended && <Notice tone="bad">{lack}</Notice>}
+          {ended && !busy && <Notice tone="bad">{endingText(ended)}</Notice>}
+          {Boolean(error) && !(ended && hasCode(error, 'hold_expired', 'event_cancelled')) && <Problem error={error} />}
+          {Boolean(extension.error) && !ended && <Problem error={extension.error} />}
           <div class="row">
-            <Button type="submit" kind="primary" busy={busy} aria-keyshortcuts="Enter">{t('Complete sale')}<Key name="Enter" /></Button>
+            <Button type="submit" kind="primary" busy={busy} disabled={Boolean(ended)} aria-keyshortcuts="Enter">{t('Complete sale')}<Key name="Enter" /></Button>
             <Button aria-keyshortcuts="Escape" onClick={back}>{t('Back')}<Key name="Esc" /></Button>
           </div>
         </Card>

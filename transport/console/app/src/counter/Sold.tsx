@@ -5,13 +5,11 @@ import type { Api } from '../api/types';
 import { SendDialog } from '../mail/SendDialog';
 import { useMailEnabled } from '../mail/sending';
 import type { NamedChart } from '../map/seats';
-import { byPlace } from '../orders/order';
 import { orderPath } from '../shell/paths';
 import { formatMoney } from '../text/format';
 import { plural, t } from '../text/t';
 import { Button, Card, Stat } from '../ui';
-import { Total } from './Bill';
-import { ownTypeName, placeName } from './names';
+import { Bill, placesIn } from './Bill';
 import { tenderName } from './payment';
 import { PrintButton } from './print';
 import type { Sale } from './sale';
@@ -22,16 +20,16 @@ interface Props {
   event: Api['Event'];
   chart: NamedChart;
   sale: Sale;
+  /** What was booked. Its price is the bill. */
+  hold: Api['Hold'];
   booking: Api['Booking'];
   received?: number;
 }
 
 /** The last step. The focus is on no button, so that a second Enter neither prints nor hides the change. */
-export function Sold({ event, chart, sale, booking, received }: Props) {
+export function Sold({ event, chart, sale, hold, booking, received }: Props) {
   const [, navigate] = useLocation();
   const { booking_id, amount, tickets = [] } = booking;
-  const orderFees = tickets.reduce((rest, { price }) => rest - (price?.amount ?? 0), amount?.amount ?? 0);
-  const places = byPlace({ booking }, tickets);
   const mail = useMailEnabled();
   const [email, setEmail] = useState(booking.email);
   const [mailed, setMailed] = useState(event.mail_to === 'everyone');
@@ -44,7 +42,7 @@ export function Sold({ event, chart, sale, booking, received }: Props) {
   return (
     <Step keys={mailing ? {} : keys} start=".counter-result">
       <div class="counter-columns">
-        <Card title={booking.package ? plural('Sold {n} season ticket', 'Sold {n} season tickets', places.length) : plural('Sold {n} ticket', 'Sold {n} tickets', tickets.length)}>
+        <Card title={booking.package ? plural('Sold {n} season ticket', 'Sold {n} season tickets', placesIn(hold).length) : plural('Sold {n} ticket', 'Sold {n} tickets', tickets.length)}>
           <div class="counter-result" tabIndex={-1} role="status">
             <dl class="stats">
               {amount && received !== undefined && <Stat label={t('Change')} tone="good" value={formatMoney({ ...amount, amount: received - amount.amount })} note={t('from {amount}', { amount: formatMoney({ ...amount, amount: received }) })} />}
@@ -61,18 +59,7 @@ export function Sold({ event, chart, sale, booking, received }: Props) {
         <Card title={t('Order {code}', { code: booking.code ?? '' })}>
           {booking.buyer_name && <p>{booking.buyer_name}</p>}
           {mail && mailed && email && <p class="muted orders-text">{t('The tickets are being e-mailed to {address}.', { address: email })}</p>}
-          <table class="counter-bill" aria-label={t('Tickets')}>
-            <tbody>
-              {places.map(([ticket, ...later]) => (
-                <tr key={ticket.ticket_id}>
-                  <th scope="row">{placeName(chart, ticket)} <span class="muted">{ownTypeName(event, ticket.ticket_type)}</span></th>
-                  <td>{ticket.price && formatMoney({ ...ticket.price, amount: later.reduce((sum, { price }) => sum + (price?.amount ?? 0), ticket.price.amount) })}</td>
-                </tr>
-              ))}
-              {amount && orderFees > 0 && <tr><th scope="row">{t('Fees per order')}</th><td>{formatMoney({ ...amount, amount: orderFees })}</td></tr>}
-            </tbody>
-            <Total count={places.length} amount={amount} rates={booking.tax?.rates} />
-          </table>
+          <Bill {...{ event, chart }} priced={hold} />
           <div class="row"><Link href={orderPath(booking_id)} aria-keyshortcuts="O">{t('Open the order')}</Link><Key name="O" /></div>
         </Card>
       </div>

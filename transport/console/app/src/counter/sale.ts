@@ -14,8 +14,11 @@ import { giveBack, hasCode, hold, newAttempt, type Taken } from './holding';
 export type Stage =
   | { at: 'resuming' | 'choosing' }
   /** `endsAt` is when the hold expires, by this browser's clock. */
-  | { at: 'paying'; hold: Api['Hold']; endsAt: number }
-  | { at: 'sold'; booking: Api['Booking']; received?: number };
+  | { at: 'paying'; hold: Api['Hold']; endsAt: number; ended?: Ending }
+  | { at: 'sold'; hold: Api['Hold']; booking: Api['Booking']; received?: number };
+
+/** Why a hold has ended without a sale. */
+export type Ending = 'expired' | 'released' | 'event cancelled';
 
 export type Order = Omit<Api['BookRequest'], 'hold_id' | 'seller'>;
 
@@ -34,6 +37,14 @@ const POLLS = 30;
 
 const readHold = (hold_id: string) => call('GET', '/v1/reservations/{hold_id}', { path: { hold_id }, query: { consistency: 'linearizable' } });
 const paying = (held: Api['Hold']): Stage => ({ at: 'paying', hold: held, endsAt: Date.now() + Date.parse(held.expires_at ?? held.server_time) - Date.parse(held.server_time) });
+
+/** The cancellation of an event ends its holds, so the events tell whether that was the cause. */
+async function endingOf({ status, event_id, items }: Api['Hold']): Promise<Ending | undefined> {
+  if (status !== 'expired' && status !== 'released') return undefined;
+  const read = (id: string) => call('GET', '/v1/events/{event_id}', { path: { event_id: id }, query: { consistency: 'linearizable' } });
+  const events = await Promise.all((items?.map((item) => item.event_id) ?? [event_id]).map(read));
+  return events.some((event) => event.status === 'cancelled') ? 'event cancelled' : status;
+}
 
 export class Sale {
   readonly basket = signal(EMPTY);
@@ -61,7 +72,7 @@ export class Sale {
     this.basket.value = basket;
     try {
       const held = taken.hold_id ? await this.#settled(taken.hold_id) : undefined;
-      if (held?.booking_id) await this.#soldAs(held.booking_id);
+      if (held?.booking_id) await this.#soldAs(held);
       else if (held && ['held', 'paying'].includes(held.status)) this.stage.value = paying(held);
       else await this.back();
     } catch (error) {
@@ -93,18 +104,30 @@ export class Sale {
     if (now.at === 'paying' && now.hold.hold_id === hold_id) this.stage.value = paying({ ...now.hold, expires_at: held.expires_at, server_time: held.server_time });
   }
 
-  async pay({ hold_id }: Api['Hold'], order: Order, received: number | undefined, attempt: Attempt): Promise<void> {
+  /** Asks the server what has become of the hold that is being paid. A colleague may have extended, released or sold it. */
+  async follow(hold: Api['Hold']): Promise<void> {
+    const before = this.stage.value;
+    const held = await readHold(hold.hold_id);
+    const ended = await endingOf(held);
+    if (this.stage.value !== before || before.at !== 'paying') return; // the response is older than what is shown
+    if (ended) this.stage.value = { ...before, ended };
+    else if (held.booking_id && !this.#open?.unsure) await this.#soldAs(held);
+    else if (held.status === 'held' && held.expires_at !== before.hold.expires_at) this.stage.value = paying(held);
+  }
+
+  async pay(hold: Api['Hold'], order: Order, received: number | undefined, attempt: Attempt): Promise<void> {
+    const { hold_id } = hold;
     const wasUnsure = this.#open!.unsure;
     this.#remember({ ...this.#open!, unsure: true, received });
     let failure: unknown;
     try {
       const result = await call('POST', '/v1/bookings', { ...attempt, body: { ...order, hold_id, seller: tillName() } });
-      if ('booked_at' in result) return this.#sold(result);
+      if ('booked_at' in result) return this.#sold(hold, result);
     } catch (error) {
       failure = error;
     }
     const held = await this.#settled(hold_id).catch((error: unknown) => Promise.reject(failure ?? error));
-    if (held.booking_id) return this.#soldAs(held.booking_id);
+    if (held.booking_id) return this.#soldAs(held);
     if (!wasUnsure && failure instanceof UsherError && failure.outcome === 'not_applied') this.#remember({ ...this.#open!, unsure: false });
     throw failure ?? new Error(held.payment?.reason ?? t('The server did not confirm this. Try again: it will not be done twice.'));
   }
@@ -118,12 +141,12 @@ export class Sale {
     }
   }
 
-  async #soldAs(booking_id: string) {
-    this.#sold(await call('GET', '/v1/bookings/{booking_id}', { path: { booking_id }, query: { consistency: 'linearizable' } }));
+  async #soldAs(booked: Api['Hold']) {
+    this.#sold(booked, await call('GET', '/v1/bookings/{booking_id}', { path: { booking_id: booked.booking_id! }, query: { consistency: 'linearizable' } }));
   }
 
-  #sold(booking: Api['Booking']) {
-    this.stage.value = { at: 'sold', booking, received: booking.payment_method === 'cash' ? this.#open?.received : undefined };
+  #sold(hold: Api['Hold'], booking: Api['Booking']) {
+    this.stage.value = { at: 'sold', hold, booking, received: booking.payment_method === 'cash' ? this.#open?.received : undefined };
     if (!this.#left) this.#remember(undefined); // else the person is told when they return
   }
 
@@ -131,8 +154,8 @@ export class Sale {
   async back(): Promise<void> {
     const open = this.#open;
     if (open?.unsure) {
-      const { booking_id } = await this.#settled(open.taken.hold_id!);
-      if (booking_id) return this.#soldAs(booking_id);
+      const held = await this.#settled(open.taken.hold_id!);
+      if (held.booking_id) return this.#soldAs(held);
     }
     if (open) await giveBack(open.taken);
     if (this.#open === open) this.#remember(undefined);
