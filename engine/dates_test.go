@@ -85,6 +85,22 @@ func TestStoredStartsStayUsable(t *testing.T) {
 	}
 }
 
+func TestCopiedEndOfSaleOnADayWithoutAMidnight(t *testing.T) {
+	t.Parallel()
+	e, _ := inApril(t)
+	spec := inBerlin("v", "2030-09-01")
+	spec.Timezone = "America/Santiago"
+	spec.OffsaleAt = new(time.Date(2030, 9, 1, 4, 0, 0, 0, time.UTC)) // midnight there
+	source := must(e.CreateEvent(t.Context(), spec))(t)
+	copied := must(e.CopyEvent(t.Context(), engine.EventCopy{EventChange: engine.EventChange{EventID: source.EventID, Change: func(s *engine.EventSpec) error {
+		s.EventDate = "2030-09-08"
+		return nil
+	}}}))(t)
+	if got := copied.OffsaleAt.UTC().Format(time.RFC3339); got != "2030-09-08T04:00:00Z" {
+		t.Errorf("the sale ends at %s, not when the day begins", got)
+	}
+}
+
 func TestWarningsOfDates(t *testing.T) {
 	t.Parallel()
 	e, _ := inApril(t)

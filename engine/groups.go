@@ -110,7 +110,7 @@ func (eng *Engine) Capacity(ctx context.Context) (c Capacity, _ error) {
 
 	// Find the past events that are still on sale. The filter's last date is inclusive, so it is one more day back.
 	now := e.cfg.Clock.Wall()
-	past, err := e.catalog.List(catalog.Filter{To: now.AddDate(0, 0, -neverEndingAfter-1).Format(time.DateOnly)})
+	past, err := e.catalog.List(catalog.Filter{To: now.UTC().AddDate(0, 0, -neverEndingAfter-1).Format(time.DateOnly)})
 	if err != nil {
 		return c, err
 	}

@@ -174,7 +174,8 @@ func movedWithStart(t time.Time, from, to *settings.Spec) time.Time {
 		at, _ := time.Parse(time.DateOnly+"15:04", s.EventDate+cmp.Or(s.ShowTime, "00:00")) // an event's date and time are valid
 		return at.Unix() / 60
 	}
-	t = t.In(localtime.Zone(from.Timezone))
-	shift := int(startMinute(to) - startMinute(from))
-	return time.Date(t.Year(), t.Month(), t.Day(), t.Hour(), t.Minute()+shift, t.Second(), t.Nanosecond(), localtime.Zone(to.Timezone))
+	clock := localtime.Clock(t.In(localtime.Zone(from.Timezone)))
+	shift := startMinute(to) - startMinute(from) // may exceed a time.Duration
+	moved := time.Unix(clock.Unix()+60*shift, int64(clock.Nanosecond())).UTC()
+	return localtime.At(moved, localtime.Zone(to.Timezone))
 }

@@ -257,7 +257,8 @@ func (r *reader) compareTime(text string, e *event) verdict {
 		}
 		local := t.In(e.zone)
 		clock := local.Format("15:04")
-		clockFits := e.time == "" || clock == "00:00" || clock == e.time // midnight stands for a date without a time
+		beginsDay := clock == "00:00" || local.Add(-time.Second).Day() != local.Day() // as a date without a time does
+		clockFits := e.time == "" || beginsDay || clock == e.time
 		if local.Format(time.DateOnly) == e.date && clockFits {
 			return accepted
 		}

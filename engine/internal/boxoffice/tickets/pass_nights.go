@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -37,7 +38,8 @@ func NightAt(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef
 // guess would use up the other night's ticket. A span can give up single nights, as when a stay is shortened. Such a night is returned
 // only if no other night fits.
 func nightOfDay(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef, at time.Time) (found *catalog.Event, _ error) {
-	day := func(offset int) string { return first.Settings.Local(at).AddDate(0, 0, offset).Format(time.DateOnly) }
+	clock := localtime.Clock(first.Settings.Local(at))
+	day := func(offset int) string { return clock.AddDate(0, 0, offset).Format(time.DateOnly) }
 	near, err := first.Catalog.List(catalog.Filter{Series: first.Settings.Series, From: day(-1), To: day(1)})
 	if err != nil {
 		return nil, err

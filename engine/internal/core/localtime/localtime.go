@@ -92,6 +92,22 @@ func inZone(clock time.Time, zone *time.Location, abbreviation string) (time.Tim
 	return clock, fmt.Errorf("occurs twice in %s because clocks go back: write %s or %s", zone, found[0].Format(time.RFC3339), found[1].Format(time.RFC3339))
 }
 
+// At returns the first instant at which clocks in the zone show the date and time of clock, which is in UTC. If clocks go forward
+// over it, the result is as much later as they do. time.Date may return an earlier time then, even one on the day before.
+func At(clock time.Time, zone *time.Location) time.Time {
+	if found := Occurrences(clock, zone); len(found) > 0 {
+		return found[0]
+	}
+	_, offsetBefore := clock.Add(-24 * time.Hour).In(zone).Zone()
+	return clock.Add(-time.Duration(offsetBefore) * time.Second).In(zone)
+}
+
+// Clock returns the date and time that t's clocks show, as a time in UTC. Days can be added to it whatever daylight saving does.
+func Clock(t time.Time) time.Time {
+	_, offset := t.Zone()
+	return t.UTC().Add(time.Duration(offset) * time.Second)
+}
+
 // Occurrences returns the instants at which clocks in the zone show a given date and time, the earlier one first. That date and time
 // is passed in clock, as a time in UTC. There is usually one instant, none if clocks go forward over it, and two if they go back.
 // Occurrences relies on clock changes being smaller than a day and more than two days apart.

@@ -30,16 +30,7 @@ func (s *Settings) relativeOffsale() time.Time {
 		return s.StartsAt.Add(-before)
 	}
 	day, _ := time.Parse(time.DateOnly, s.EventDate) // New has checked it
-	clock := day.Add(-before)                        // a reading of the venue's clock, written as if it were UTC
-	zone := localtime.Zone(s.Timezone)
-	if found := localtime.Occurrences(clock, zone); len(found) > 0 {
-		return found[0]
-	}
-
-	// Daylight saving skips that time on this day. So convert it with the zone's offset of the day before, when clocks were not yet
-	// put forward.
-	_, offset := clock.Add(-24 * time.Hour).In(zone).Zone()
-	return clock.Add(-time.Duration(offset) * time.Second)
+	return localtime.At(day.Add(-before), localtime.Zone(s.Timezone))
 }
 
 // checkRelativeOffsale checks offsale_before_seconds.

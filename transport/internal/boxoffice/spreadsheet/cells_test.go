@@ -12,6 +12,18 @@ func readAlone(text string, zone *time.Location) (time.Time, error) {
 	return d.Read(text, zone)
 }
 
+func TestDateWithoutAMidnight(t *testing.T) {
+	santiago, err := time.LoadLocation("America/Santiago")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, text := range []string{"2030-09-08", "8 Sep 2030 00:00", "47734"} {
+		if got, err := readAlone(text, santiago); err != nil || got.Format(time.RFC3339) != "2030-09-08T01:00:00-03:00" {
+			t.Errorf("%q is %v: %v", text, got, err)
+		}
+	}
+}
+
 func TestDates(t *testing.T) {
 	berlin, err := time.LoadLocation("Europe/Berlin")
 	if err != nil {

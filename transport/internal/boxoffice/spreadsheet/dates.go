@@ -90,7 +90,10 @@ func (d *Dates) Read(text string, zone *time.Location) (time.Time, error) {
 	// Spreadsheets store a date as a number of days, with the time of day as its fraction. Five digits cover 1927 to 2173.
 	if days, err := strconv.ParseFloat(text, 64); err == nil && days >= 10_000 && days < 100_000 {
 		seconds := math.Round((days - math.Floor(days)) * 86_400)
-		return time.Date(1899, 12, 30+d.day0+int(days), 0, 0, int(seconds), 0, zone), nil
+		in := func(zone *time.Location) time.Time {
+			return time.Date(1899, 12, 30+d.day0+int(days), 0, 0, int(seconds), 0, zone)
+		}
+		return notBefore(in(zone), in(time.UTC)), nil
 	}
 
 	// Normalize the text, and drop a weekday and the words around the time of day.
@@ -121,13 +124,26 @@ func (d *Dates) Read(text string, zone *time.Location) (time.Time, error) {
 			if err != nil {
 				continue
 			}
-			if name, _ := t.Zone(); strings.HasSuffix(clock, "MST") && hasUnknownAbbreviation(t, zone) {
+			if !strings.HasSuffix(clock, "MST") {
+				written, _ := time.Parse(forms[i]+clock, plain) // it has just been parsed
+				return notBefore(t, written), nil
+			}
+			if name, _ := t.Zone(); hasUnknownAbbreviation(t, zone) {
 				return t, fmt.Errorf("%s is in the time zone %s: %w", Quote(text), name, ErrOtherZone)
 			}
 			return t, nil
 		}
 	}
 	return time.Time{}, fmt.Errorf("%s is not a date, such as 2029-11-30 18:05", Quote(text))
+}
+
+// notBefore moves t forward if its clock shows an earlier time than that of written. Package time may choose such a time for one that
+// daylight saving skips, which puts a date without a midnight on the day before.
+func notBefore(t, written time.Time) time.Time {
+	clock := func(t time.Time) time.Time {
+		return time.Date(t.Year(), t.Month(), t.Day(), t.Hour(), t.Minute(), t.Second(), 0, time.UTC)
+	}
+	return t.Add(max(clock(written).Sub(clock(t)), 0))
 }
 
 var (

@@ -53,7 +53,7 @@ func (s *site) newSale(ctx context.Context, crowd size, servers process.Tier, lo
 	spec := bench.RealSpec(bench.Stadium(0)) // only the chart's categories matter here, so it needs no seats
 	spec.VenueID = venue
 	spec.ChartID = venue
-	spec.EventDate = time.Now().AddDate(1, 0, s.events).Format(time.DateOnly)
+	spec.EventDate = time.Now().UTC().AddDate(1, 0, s.events).Format(time.DateOnly)
 	if lobby {
 		spec.OnsaleAt = new(time.Now().Add(24 * time.Hour))
 		spec.WaitingRoom.NewPerMinute = 60 * s.Admissions
