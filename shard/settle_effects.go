@@ -274,12 +274,17 @@ func (s *State) noteRefund(t *transition) {
 	s.setRefunded(t, money)
 }
 
-// markRefund records whether the provider refuses the current refund. It ignores reports about earlier refunds.
+// markRefund records whether the provider refuses the current refund, and publishes a refusal in the feed. It ignores reports
+// about earlier refunds.
 func (s *State) markRefund(t *transition) {
 	refused := t.settle.Word == ReportRefundRefused
-	if t.settle.Step == t.checkout.returned && t.checkout.refused != refused {
-		t.checkout.refused = refused
-		s.putCheckout(t.number, t.checkout)
+	if t.settle.Step != t.checkout.returned || t.checkout.refused == refused {
+		return
+	}
+	t.checkout.refused = refused
+	s.putCheckout(t.number, t.checkout)
+	if refused && t.checkout.booking != 0 && s.version >= RefundMailVersion {
+		s.NoteChange(t.now, t.checkout.event, s.shownBooking(t.checkout.disputeKey()), inventory.ChangeDetails)
 	}
 }
 

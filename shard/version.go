@@ -141,3 +141,7 @@ const ProductsVersion = 19
 
 // PlainSpanVersion is the cluster version with Claim.Settings.
 const PlainSpanVersion = 19
+
+// RefundMailVersion is the cluster version in which a mail log records what was said about money and which calendar entries were sent,
+// and in which the feed reports that a provider refuses a refund.
+const RefundMailVersion = 19

@@ -72,6 +72,11 @@ type MailLog struct {
 	// LocalDates is a hash of the local dates and show times in the last message that was accepted, or 0 if they are unknown.
 	LocalDates uint64
 	Reissues   uint32 // how often the tickets had been reissued before the last message that was accepted
+	// Money is a hash of the amounts in the last message that was accepted, or 0 if they are unknown.
+	Money uint64
+	// Entries names the calendar entries that the messages about a span have had. Only the engine interprets it. It is replaced, never
+	// changed in place.
+	Entries []byte
 }
 
 // Fields encodes or decodes the record, depending on the direction of f.
@@ -84,6 +89,8 @@ func (r *MailLog) Fields(f *fields.Fields) {
 	r.Mark.List(f)
 	f.U64(&r.LocalDates)
 	f.U32(&r.Reissues)
+	f.U64(&r.Money)
+	f.Bytes(&r.Entries, math.MaxUint8)
 }
 
 func (r *MailLog) keptUntil() int64 { return never }
@@ -116,6 +123,8 @@ type NoteMail struct {
 	Nights         []MailedNight
 	LocalDates     uint64 // a hash of the local dates and show times in the message
 	Reissues       uint32 // how often its tickets had been reissued; 0 before MailPauseVersion
+	Money          uint64 // as in MailLog; 0 before shard.RefundMailVersion
+	Entries        []byte // as in MailLog; nil before shard.RefundMailVersion
 }
 
 var opNoteMail = opcode.Define[NoteMail](opcode.Op{Number: 211, Since: shard.GuestVersion, Office: true})
@@ -130,15 +139,17 @@ func (c *NoteMail) Fields(f *fields.Fields) {
 	listMailedNights(f, &c.Nights)
 	f.U64(&c.LocalDates)
 	f.U32(&c.Reissues)
+	f.U64(&c.Money)
+	f.Bytes(&c.Entries, math.MaxUint8)
 }
 
-// apply adds the message to the log. It stores nothing if the last accepted message had the same content, or if the order has no
-// address: the address may have been erased while the message was on its way.
+// apply adds the message to the log. It stores nothing if the last accepted message had the same content and amounts, or if the
+// order has no address: the address may have been erased while the message was on its way.
 func (c *NoteMail) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, new(inventory.Key), out, func(*inventory.Event) {
 		log := o.MailLog(c.Event, c.Booking)
 		message := c.Mail
-		if told, ok := log.Told(); ok && told == message.Content {
+		if told, ok := log.Told(); ok && told == message.Content && log.Money == c.Money {
 			return
 		}
 		if o.Order(c.Event, c.Booking).Email == "" {
@@ -162,6 +173,8 @@ func (c *NoteMail) apply(o *Office, now int64, out *shard.Result) {
 			log.Nights = c.Nights
 			log.LocalDates = c.LocalDates
 			log.Reissues = c.Reissues
+			log.Money = c.Money
+			log.Entries = c.Entries
 		}
 		dropped := max(len(log.Mails)-MaxMailLog+1, 0)
 		log.Mails = slices.Concat(log.Mails[dropped:], []Mail{message})

@@ -17,6 +17,7 @@ import (
 type mailLog struct {
 	resends, accepted uint32
 	told              boxoffice.MailContent // the content of the last accepted message
+	money             uint64                // the hash of its amounts
 	rejected          bool                  // the mail server rejected the last message
 }
 
@@ -30,6 +31,7 @@ func (h *House) sendMail() error {
 	for {
 		resend := &boxoffice.QueueMail{Bookings: []uint32{n}, Resend: true, Key: h.NewKey()}
 		note := &boxoffice.NoteMail{Booking: n, Mail: boxoffice.Mail{Kind: 1, Content: boxoffice.MailContent{Resends: b.mail.resends + 1}}}
+		note.Money = uint64(b.mail.accepted) + 1
 		switch {
 		case b.buyer == "":
 			h.Seen["mail without an address"]++
@@ -40,7 +42,7 @@ func (h *House) sendMail() error {
 			b.mail.rejected = true
 		default:
 			h.Seen["mail accepted"]++
-			b.mail = mailLog{resends: b.mail.resends + 1, accepted: b.mail.accepted + 1, told: note.Mail.Content}
+			b.mail = mailLog{resends: b.mail.resends + 1, accepted: b.mail.accepted + 1, told: note.Mail.Content, money: note.Money}
 		}
 		for _, c := range []command.Command{resend, resend, note, note} {
 			if _, err := h.must(command.Envelope{Cmd: c}); err != nil {
@@ -55,7 +57,7 @@ func (h *House) sendMail() error {
 
 func (want mailLog) compare(log boxoffice.MailLog) error {
 	told, _ := log.Told()
-	if got := (mailLog{log.Resends, log.Accepted, told, log.Rejected() != nil}); got != want {
+	if got := (mailLog{log.Resends, log.Accepted, told, log.Money, log.Rejected() != nil}); got != want {
 		return fmt.Errorf("its mail log is %+v, want %+v", got, want)
 	}
 	return nil
