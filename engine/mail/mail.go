@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/usherhq/usher/engine/payment"
@@ -42,13 +43,14 @@ func (e *RejectedError) Error() string {
 // Kind says what a message is about.
 type Kind string
 
-// The kinds of messages. The first five have one element in Message.Orders, with all tickets that are valid now.
+// The kinds of messages. The first six have one element in Message.Orders, with all tickets that are valid now.
 const (
 	Tickets        Kind = "tickets"
 	OrderChanged   Kind = "order_changed"
 	OrderCancelled Kind = "order_cancelled"
 	EventPostponed Kind = "event_postponed" // to any other time, even an earlier one
 	EventCancelled Kind = "event_cancelled" // an order for several events may still have tickets for the others
+	RefundChanged  Kind = "refund_changed"  // only the order's money has changed, as by a payout
 	WaitlistOffer  Kind = "waitlist_offer"  // has Event, Quantity, Link and ExpiresAt
 	QueueAdmitted  Kind = "queue_admitted"  // has Event, Link and ExpiresAt; with a hold also Event.Tickets, Quantity and Amount
 	RenewalOffer   Kind = "renewal_offer"   // has Package, and the fields of an admission with a hold; Event is the first night
@@ -117,6 +119,9 @@ type Order struct {
 	// IsSpan means that the order was sold as consecutive events, such as a stay or a journey. After a change, Events also has the
 	// nights that have ended, and is not sorted by date.
 	IsSpan bool
+	// CalendarIDs is for a span. It has the id of a calendar entry for each of Runs, and then those of earlier messages' entries that are
+	// to be cancelled. An id is SpanEntry or that of an event.
+	CalendarIDs []string
 
 	Amount   *payment.Money // what was paid; nil: nothing
 	Refunded *payment.Money // what has been paid back, or is due through the payment provider: see Refunds; nil: nothing
@@ -130,6 +135,40 @@ type Order struct {
 	Net    *payment.Money
 	NetTax *tax.Breakdown // the tax in Net; nil: none
 	Kept   *payment.Money // the part of Net that was paid for cancelled tickets; nil: nothing
+	// Balance and Kept add up to Net, or to Amount if that is nil.
+	Balance Balance
+}
+
+// Balance says what an order's money is for. An amount of 0 is nil.
+type Balance struct {
+	Tickets   *payment.Money // the prices of the tickets that are not cancelled
+	Fees      *payment.Money // the fees per booking that are still charged
+	ForResale *payment.Money // it is refunded once the listed tickets are resold
+	Other     *payment.Money // the rest, such as a chargeback, which is negative
+}
+
+// SpanEntry is the id of the first calendar entry of an order that was sold as a span.
+const SpanEntry = "span"
+
+// ByDate returns the order's events, the earliest first.
+func (o *Order) ByDate() []Event {
+	return slices.SortedStableFunc(slices.Values(o.Events), func(a, b Event) int { return a.StartsAt.Compare(b.StartsAt) })
+}
+
+// Runs returns the nights of a span to which the order admits, by date. Each run has consecutive nights, and a gap before the next.
+func (o *Order) Runs() (runs [][]Event) {
+	inRun := false
+	for _, ev := range o.ByDate() {
+		switch {
+		case !ev.Admits():
+		case inRun && !ev.AfterGap:
+			runs[len(runs)-1] = append(runs[len(runs)-1], ev)
+		default:
+			runs = append(runs, []Event{ev})
+		}
+		inRun = ev.Admits()
+	}
+	return runs
 }
 
 // Refunds divides Order.Refunded by how far the money has come. An amount of 0 is nil.
@@ -164,7 +203,12 @@ type Event struct {
 	// Unchanged is for an order with several events. It means that the message is about a change to the other events, and not
 	// to this one. The order's passes have not changed either.
 	Unchanged bool
+	// AfterGap is for a span. It means that the order has an earlier event, but has never had the one just before this in the series.
+	AfterGap bool
 }
+
+// Admits reports whether the event takes place, and the order has valid tickets for it.
+func (ev *Event) Admits() bool { return !ev.Cancelled && len(ev.Tickets) > 0 }
 
 // Ticket admits one person.
 type Ticket struct {

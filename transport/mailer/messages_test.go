@@ -29,7 +29,7 @@ import (
 const orderURL = "https://tickets.example/base/?event=riverside:2030-05-01:19:30#order=book_9x2m.SECRET"
 
 var kinds = []mail.Kind{
-	mail.Tickets, mail.OrderChanged, mail.OrderCancelled, mail.EventPostponed, mail.EventCancelled,
+	mail.Tickets, mail.OrderChanged, mail.OrderCancelled, mail.EventPostponed, mail.EventCancelled, mail.RefundChanged,
 	mail.WaitlistOffer, mail.OrderLinks, mail.GuestCode, mail.StaffSignIn, mail.QueueAdmitted, mail.RenewalOffer,
 }
 

@@ -51,6 +51,8 @@ type fact struct{ Label, Value string }
 type summaryRow struct {
 	Label, Value string
 	Breakdown    []fact // amounts that add up to Value
+	BeginsList   bool   // it is set apart from the rows above
+	IsSum        bool   // it is the sum of the rows since the one that begins its list
 }
 
 // eventCard is the box that shows one event, with the tickets for it.
@@ -74,7 +76,8 @@ type writer struct {
 	site Site
 	now  time.Time
 
-	isSpan bool // the order is for consecutive events that were sold together, such as a hotel stay
+	isSpan      bool // the order is for consecutive events that were sold together, such as a hotel stay
+	showsPrices bool // each ticket has its price
 
 	ticketsLeft  int      // how many more QR codes the message has room for
 	ticketsShown int      // how many QR codes it has so far
@@ -95,6 +98,8 @@ func (w *writer) write() error {
 	w.venue()
 
 	switch m := w.msg; {
+	case m.Kind == mail.RefundChanged && hasOrders(m):
+		w.refundChanged(&m.Orders[0])
 	case isAboutOrder(m):
 		return w.order(&m.Orders[0])
 	case m.Kind == mail.OrderLinks && hasOrders(m):

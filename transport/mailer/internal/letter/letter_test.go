@@ -116,8 +116,8 @@ func TestReceiptHasTaxByRate(t *testing.T) {
 		}
 	}
 	check("en", "Paid €78.89 Before tax €72.86 City 8.8755% on €49.50 €4.39 VAT 7% on €23.36 €1.64")
-	check("en", "Refund €25.00 Before tax €23.36 VAT 7% €1.64")
-	check("en", "€5.00 Before tax €6.64 VAT 7% on −€23.36 −€1.64 "+english.NoInvoice)
+	check("en", "Refund −€25.00 Before tax −€23.36 VAT 7% −€1.64")
+	check("en", "−€5.00 Before tax −€6.64 VAT 7% on €23.36 €1.64 "+english.NoInvoice)
 	check("de", "City 8,8755 % auf 49,50 € 4,39 €")
 	check("es", "City 8,8755 % sobre 49,50 € 4,39 €")
 	check("fr", "City 8,8755 % sur 49,50 € 4,39 €")

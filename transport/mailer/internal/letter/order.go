@@ -28,7 +28,7 @@ type ticketCard struct {
 	QRLabel  string
 }
 
-var orderKinds = []mail.Kind{mail.Tickets, mail.OrderChanged, mail.OrderCancelled, mail.EventPostponed, mail.EventCancelled}
+var orderKinds = []mail.Kind{mail.Tickets, mail.OrderChanged, mail.OrderCancelled, mail.EventPostponed, mail.EventCancelled, mail.RefundChanged}
 
 func isAboutOrder(m *mail.Message) bool { return slices.Contains(orderKinds, m.Kind) && hasOrders(m) }
 
@@ -51,6 +51,7 @@ func (w *writer) order(whole *mail.Order) error {
 	hasOtherTickets := ownedInWhole > owned
 	onlySomeNights := len(o.Events) < len(whole.Events)
 	w.introduce(o, valid, hasOtherTickets)
+	w.showsPrices = showsAllPrices(o, w.ticketsLeft)
 	w.receipt(o)
 	w.refunds(o, onlySomeNights)
 	if codes > w.ticketsLeft {
@@ -81,6 +82,27 @@ func (w *writer) order(whole *mail.Order) error {
 		}
 	}
 	return nil
+}
+
+// refundChanged fills in a message about an order whose money has moved, and whose tickets are as the last message had them.
+func (w *writer) refundChanged(o *mail.Order) {
+	main := mainEvent(o)
+	card := eventCard{Name: topicOf(o), When: w.when(main)}
+	topic := card.Name
+	if o.IsSpan {
+		card.Name, card.When = w.stayTopic(o)
+		topic = w.facts(card.Name, card.When)
+	}
+	w.begin(w.texts.RefundNews, topic, w.texts.RefundNewsIntro)
+	w.receipt(o)
+	w.refunds(o, false)
+	if valid, _ := countTickets(o); valid+o.ForResale > 0 {
+		w.Button = w.orderLink(o)
+		w.Notes = append(w.Notes, w.texts.KeepPrivate)
+	} else {
+		card.Status = w.night(o, main).Status
+	}
+	w.Events = []eventCard{card}
 }
 
 // newsOf returns an order with only the nights that its message is about.
@@ -256,9 +278,13 @@ func (w *writer) forResale(o *mail.Order) string {
 
 // ticket returns the card of a ticket, with its QR code. number counts from 1 to total.
 func (w *writer) ticket(t *mail.Ticket, number, total int) (card ticketCard, err error) {
+	price := ""
+	if w.showsPrices {
+		price = w.money(t.Price)
+	}
 	card = ticketCard{
 		Position: w.fill(w.texts.Nth, strconv.Itoa(number), strconv.Itoa(total)), Place: w.place(t),
-		Details: w.facts(Line(t.Category), Line(t.Type), w.money(t.Price)), Name: Line(t.Name), ID: Line(t.TicketID), QRLabel: w.texts.QRCode,
+		Details: w.facts(Line(t.Category), Line(t.Type), price), Name: Line(t.Name), ID: Line(t.TicketID), QRLabel: w.texts.QRCode,
 	}
 	if t.QRCode != "" {
 		card.QRCode, err = w.qrCode(t.QRCode, number)

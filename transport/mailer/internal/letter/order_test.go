@@ -70,7 +70,13 @@ func TestNoRefundIsPromisedThatWillNotCome(t *testing.T) {
 
 func TestReceiptAddsUp(t *testing.T) {
 	o := mail.Order{Events: []mail.Event{{}}, Amount: euros(100), Refunded: euros(40), Owed: euros(5), ChargedBack: euros(30), Net: euros(25), Kept: euros(2)}
-	wantInBothBodies(t, mail.OrderChanged, o, "Paid €100.00 Refund €40.00 Still owed to you €5.00 Charged back €30.00 Total €25.00 Kept for cancelled tickets €2.00")
+	o.Balance = mail.Balance{Tickets: euros(50), Fees: euros(3), Other: euros(-30)}
+	wantInBothBodies(t, mail.OrderChanged, o, "Tickets €50.00 Booking fees €3.00 Kept for cancelled tickets €2.00 Charged back −€30.00 Total €25.00 "+
+		"Paid €100.00 Refund −€40.00 Still owed to you −€5.00 Charged back −€30.00 Total €25.00")
+}
+
+func TestAReleasedPaymentIsNotRefunded(t *testing.T) {
+	wantInBothBodies(t, mail.RefundChanged, mail.Order{Events: []mail.Event{{}}}, english.NotCharged)
 }
 
 func TestACancelledNightHasItsOwnRefund(t *testing.T) {

@@ -12,42 +12,111 @@ import (
 // engine has computed every amount, and an amount is nil if it does not apply. w.texts holds the sentences in the reader's language. An
 // order may cover several events, its nights. w.fill puts values into a sentence, and w.isolate protects one in right-to-left text.
 
-// receipt lists what was paid, what comes back, and what remains.
+// receipt lists what the order's total is for, and what was paid and comes back. Each of the two lists adds up to that total.
 func (w *writer) receipt(o *mail.Order) {
 	w.Summary = []summaryRow{{Label: w.texts.Booking, Value: reference(o)}}
-	add := func(label string, amount *payment.Money, b *tax.Breakdown) {
-		if amount != nil {
-			w.Summary = append(w.Summary, w.withTax(label, amount, b))
+	paid := w.row(w.texts.Paid, o.Amount, o.Tax, plus)
+	comesBack := slices.Concat(
+		w.row(w.texts.Refund, o.Refunded, o.RefundedTax, minus),
+		w.row(w.texts.Owed, o.Owed, o.OwedTax, minus),
+		w.row(w.texts.ChargedBack, o.ChargedBack, nil, minus),
+	)
+	items := w.items(o)
+	if len(comesBack) == 0 {
+		w.addList(items, paid)
+	} else {
+		if len(items) > 0 {
+			w.addList(items, w.row(w.texts.Total, o.Net, nil, plus))
 		}
+		w.addList(slices.Concat(paid, comesBack), w.row(w.texts.Total, o.Net, o.NetTax, plus))
 	}
-	add(w.texts.Paid, o.Amount, o.Tax)
-	add(w.texts.Refund, o.Refunded, o.RefundedTax)
-	add(w.texts.Owed, o.Owed, o.OwedTax)
-	add(w.texts.ChargedBack, o.ChargedBack, nil)
-	add(w.texts.Total, o.Net, o.NetTax)
-	add(w.texts.Kept, o.Kept, nil)
 	if slices.ContainsFunc(w.Summary, func(row summaryRow) bool { return len(row.Breakdown) > 0 }) {
 		w.Notes = append(w.Notes, w.texts.NoInvoice)
 	}
 }
 
-// withTax splits an amount into net and taxes. Every price in a message already contains all taxes. So a tax that was included in the
-// listed price is shown in the same way as a tax that was added on top.
-func (w *writer) withTax(label string, total *payment.Money, b *tax.Breakdown) summaryRow {
-	row := summaryRow{Label: label, Value: w.money(total)}
-	if b == nil || len(b.Rates) == 0 || total.Amount == 0 {
-		return row
+// items returns the rows that say what an order's total is for, or none if all of it is for its tickets.
+func (w *writer) items(o *mail.Order) []summaryRow {
+	b := &o.Balance
+	other := w.texts.Other
+	if b.Other != nil && o.ChargedBack != nil && b.Other.Amount == -o.ChargedBack.Amount {
+		other = w.texts.ChargedBack
+	}
+	besidesTickets := slices.Concat(
+		w.row(w.texts.ForResale, b.ForResale, nil, plus),
+		w.row(w.texts.Fees, b.Fees, nil, plus),
+		w.row(w.texts.Kept, o.Kept, nil, plus),
+		w.row(other, b.Other, nil, plus),
+	)
+	if len(besidesTickets) == 0 {
+		return nil
+	}
+	return slices.Concat(w.row(w.texts.Quantity, b.Tickets, nil, plus), besidesTickets)
+}
+
+// addList adds rows and their sum to the summary. Both may be empty.
+func (w *writer) addList(rows, sum []summaryRow) {
+	list := slices.Concat(rows, sum)
+	if len(list) == 0 {
+		return
+	}
+	list[0].BeginsList = true
+	list[len(list)-1].IsSum = len(rows) > 0 && len(sum) > 0
+	w.Summary = append(w.Summary, list...)
+}
+
+// The signs with which a row enters its list.
+const (
+	plus  = 1
+	minus = -1
+)
+
+// row returns the row of an amount, or none for nil. b splits it into net and taxes, and may be nil. Every price in a message already
+// contains all taxes. So a tax that was included in the listed price is shown in the same way as a tax that was added on top.
+func (w *writer) row(label string, total *payment.Money, b *tax.Breakdown, sign int64) []summaryRow {
+	if total == nil {
+		return nil
 	}
 	money := func(amount int64) string { return w.money(&payment.Money{Amount: amount, Currency: total.Currency}) }
-	row.Breakdown = []fact{{w.texts.Net, money(b.Net)}}
+	row := summaryRow{Label: label, Value: money(sign * total.Amount)}
+	if b == nil || len(b.Rates) == 0 || total.Amount == 0 {
+		return []summaryRow{row}
+	}
+	row.Breakdown = []fact{{w.texts.Net, money(sign * b.Net)}}
 	for _, r := range b.Rates {
 		name := w.isolate(Line(r.Name)) + " " + w.isolate(w.percent(r.Percent))
 		if r.Base != b.Net {
-			name += " " + w.fill(w.texts.TaxBase, money(r.Base))
+			name += " " + w.fill(w.texts.TaxBase, money(sign*r.Base))
 		}
-		row.Breakdown = append(row.Breakdown, fact{name, money(r.Amount)})
+		row.Breakdown = append(row.Breakdown, fact{name, money(sign * r.Amount)})
 	}
-	return row
+	return []summaryRow{row}
+}
+
+// showsAllPrices reports whether the prices on a message's tickets would add up to what its receipt has for them. They do not if it is
+// about only some nights, or has more tickets than room for their codes.
+func showsAllPrices(o *mail.Order, room int) bool {
+	if o.Balance == (mail.Balance{}) { // the tickets are free, or an application built the message
+		return true
+	}
+	cards := slices.Clone(o.Passes)
+	for _, ev := range o.Events {
+		for _, t := range ev.Tickets {
+			if !t.OnPass {
+				cards = append(cards, t)
+			}
+		}
+	}
+	var missing int64
+	if o.Balance.Tickets != nil {
+		missing = o.Balance.Tickets.Amount
+	}
+	for _, t := range cards[:min(len(cards), room)] {
+		if t.Price != nil {
+			missing -= t.Price.Amount
+		}
+	}
+	return missing == 0
 }
 
 // refunds adds notices that say how far each refund has come. someNights is true if o is not the whole order, but only the nights that
@@ -57,6 +126,10 @@ func (w *writer) refunds(o *mail.Order, someNights bool) {
 		if amount != nil {
 			w.Notices = append(w.Notices, w.fill(text, w.money(amount)))
 		}
+	}
+
+	if w.msg.Kind == mail.RefundChanged && o.Amount == nil { // the payment was released before it was captured
+		w.Notices = append(w.Notices, w.texts.NotCharged)
 	}
 
 	// A confirmation or a postponement does not report refunds that are made or in progress.

@@ -26,7 +26,7 @@ func (w *writer) stay(whole *mail.Order, codes int) error {
 		w.Events = append(w.Events, card)
 	}
 
-	for _, ev := range byDate(whole) {
+	for _, ev := range whole.ByDate() {
 		if !w.needsOwnCard(&ev) {
 			continue
 		}
@@ -105,19 +105,14 @@ func isGivenBack(ev *mail.Event) bool {
 	return ev.ForResale > 0 || ev.Resold || len(ev.ListedPlaces)+len(ev.ResoldPlaces) > 0
 }
 
-// byDate returns an order's events, the earliest first. A change adds its nights at the end, whatever their dates.
-func byDate(o *mail.Order) []mail.Event {
-	return slices.SortedStableFunc(slices.Values(o.Events), func(a, b mail.Event) int { return a.StartsAt.Compare(b.StartsAt) })
-}
-
 // stretchesOf groups the consecutive nights of an order that have the same key. It leaves out the nights whose key is empty.
 func stretchesOf(o *mail.Order, keyOf func(*mail.Event) string) (all [][]mail.Event) {
 	previous := ""
-	for _, ev := range byDate(o) {
+	for _, ev := range o.ByDate() {
 		key := keyOf(&ev)
-		switch key {
-		case "": // the night is left out
-		case previous:
+		switch {
+		case key == "": // the night is left out
+		case key == previous && !ev.AfterGap:
 			all[len(all)-1] = append(all[len(all)-1], ev)
 		default:
 			all = append(all, []mail.Event{ev})

@@ -76,15 +76,27 @@ func TestAStayIsOneCard(t *testing.T) {
 	}
 }
 
-func TestAStayIsOneEntryInACalendar(t *testing.T) {
+func TestARunOfNightsIsOneEntryInACalendar(t *testing.T) {
 	for want, m := range map[string]*mail.Message{
 		"DTSTART;VALUE=DATE:20300503 DTEND;VALUE=DATE:20300505 STATUS:CONFIRMED": aboutStay(mail.OrderChanged, nightIn(4, "101"), nightIn(5, ""), nightIn(3, "102")),
-		"DTSTART;VALUE=DATE:20300503 RDATE;VALUE=DATE:20300505 STATUS:CONFIRMED": aboutStay(mail.OrderChanged, nightIn(3, "101"), nightIn(4, ""), nightIn(5, "101")),
-		"DTSTART;VALUE=DATE:20300503 STATUS:CANCELLED":                           aboutStay(mail.OrderCancelled, nightIn(3, ""), nightIn(4, "")),
+		"DTSTART;VALUE=DATE:20300505 DTEND;VALUE=DATE:20300506 STATUS:CONFIRMED": aboutStay(mail.OrderChanged, nightIn(3, "101"), nightIn(4, ""), nightIn(5, "101")),
+		"DTSTART;VALUE=DATE:20300503 DTEND;VALUE=DATE:20300504 STATUS:CANCELLED": aboutStay(mail.OrderCancelled, nightIn(3, ""), nightIn(4, "")),
 	} {
 		got := strings.Join(strings.Fields(Calendar(m, Site{}, "inn@example.org", time.Now())), " ")
-		if !strings.Contains(got, want) || strings.Count(got, "BEGIN:VEVENT") != 1 {
-			t.Errorf("%s\nwant one entry with %s", got, want)
+		if !strings.Contains(got, want) || strings.Count(got, "BEGIN:VEVENT") != max(len(m.Orders[0].Runs()), 1) {
+			t.Errorf("%s\nwant an entry with %s", got, want)
 		}
+	}
+}
+
+func TestTheEntryOfAnAppointmentEndsWithItsLastSlot(t *testing.T) {
+	slot := func(minutes int) mail.Event {
+		ev := nightIn(3, "101")
+		ev.AllDay = false
+		ev.StartsAt = ev.StartsAt.Add(10*time.Hour + time.Duration(minutes)*time.Minute)
+		return ev
+	}
+	if got := Calendar(aboutStay(mail.Tickets, slot(0), slot(30), slot(60)), Site{}, "inn@example.org", time.Now()); !strings.Contains(got, "DTEND:20300503T113000Z") {
+		t.Error(got)
 	}
 }

@@ -36,6 +36,9 @@ type texts struct {
 	CalledOff, CalledOffIntro string // the event is cancelled
 	CalledOffOneOf            string // replaces CalledOffIntro if the order still has other tickets
 
+	// This title and first paragraph begin the message that only an order's money has changed.
+	RefundNews, RefundNewsIntro string
+
 	// These texts describe the events and tickets of an order.
 	EventIsOff     string // the status of a cancelled event
 	TicketsAreVoid string // the status of an event whose tickets are cancelled
@@ -58,6 +61,8 @@ type texts struct {
 	Owed        string // labels the amount that the buyer is still owed
 	ChargedBack string // labels the amount that the buyer's bank has taken back
 	Kept        string // labels the amount that the seller keeps for cancelled tickets
+	Fees        string // labels the fees per booking
+	Other       string // labels money that is for none of the order's tickets and fees
 	Total       string // labels the total of an order, or of held tickets
 	Net         string // labels an amount before tax
 	TaxBase     string // follows a tax rate; takes the amount that is taxed
@@ -73,6 +78,7 @@ type texts struct {
 	OwedNote        string // the money is not refunded automatically
 
 	// After a cancellation, one of these notices says what becomes of money that has no refund so far.
+	NotCharged    string // the payment was never collected
 	RefundsFollow string // online payments are refunded automatically
 	AskForRefund  string // the buyer should ask the box office
 
@@ -81,7 +87,7 @@ type texts struct {
 	OfferEnds         string // takes the deadline for booking
 	OfferInShop       string // sends the buyer back to the shop, if the message has no link
 	TypesDropped      string // says that a chosen ticket type is not available, so the standard price applies
-	Quantity          string // labels the number of held tickets
+	Quantity          string // labels the number of held tickets, and the price of an order's tickets
 	BookNow           string // labels the button
 
 	// These texts tell a buyer in a waiting room that their turn has come.

@@ -33,6 +33,9 @@ var german = texts{
 	CalledOffIntro: "Diese Veranstaltung findet leider nicht statt. Ihre Tickets gelten nicht mehr.",
 	CalledOffOneOf: "Leider finden nicht alle Veranstaltungen Ihrer Buchung statt. Ihre Tickets für die übrigen bleiben gültig.",
 
+	RefundNews:      "Neues zu Ihrer Erstattung",
+	RefundNewsIntro: "Dies ist der aktuelle Stand Ihrer Erstattung. Er ersetzt die Angaben dazu in unseren früheren E-Mails.",
+
 	EventIsOff:     "Abgesagt",
 	TicketsAreVoid: "Tickets storniert",
 	ShowTickets:    "Meine Tickets anzeigen",
@@ -59,15 +62,18 @@ var german = texts{
 	ForResaleNote: "Tickets im Weiterverkauf: %s. Sie sind so lange ungültig und werden nur erstattet, wenn jemand sie kauft.",
 	RefundsFollow: "Online-Zahlungen werden automatisch erstattet. Wenn Sie an der Kasse oder auf anderem Weg bezahlt haben, wenden Sie sich für die Erstattung an die Verkaufsstelle.",
 	AskForRefund:  "Bei Fragen zu einer Erstattung wenden Sie sich bitte an den Ticketservice.",
+	NotCharged:    "Es wurde nichts abgebucht, daher ist auch nichts zu erstatten. Einen reservierten Betrag gibt Ihre Bank wieder frei.",
 
-	RefundNote:      "Wir haben Ihnen insgesamt %s erstattet. Die Gutschrift kann einige Tage dauern.",
-	NightRefundNote: "Für %s haben wir Ihnen %s erstattet. Die Gutschrift kann einige Tage dauern.",
+	RefundNote:      "Wir haben Ihnen insgesamt %s erstattet. Eine Gutschrift auf einer Karte oder einem Konto kann einige Tage dauern.",
+	NightRefundNote: "Für %s haben wir Ihnen %s erstattet. Eine Gutschrift auf einer Karte oder einem Konto kann einige Tage dauern.",
 	RequestedNote:   "Ihnen steht eine Erstattung von %s zu. Falls sie nicht in einigen Tagen ankommt, wenden Sie sich bitte an den Ticketservice.",
 	OnHoldNote:      "Eine Erstattung von %s ruht, bis über die Reklamation bei Ihrer Bank entschieden ist.",
 	RefusedNote:     "%s konnten nicht auf Ihr Zahlungsmittel erstattet werden. Bitte wenden Sie sich dafür an den Ticketservice.",
 	ChargedBack:     "Zurückgebucht",
 	ChargedBackNote: "Ihre Bank hat %s zurückgebucht. Dieser Betrag wird auf eine Erstattung angerechnet.",
 	Kept:            "Für stornierte Tickets einbehalten",
+	Fees:            "Buchungsgebühren",
+	Other:           "Sonstiges",
 
 	Offer:        "Das Warten hat ein Ende",
 	OfferIntro:   "Sie sind auf der Warteliste an der Reihe, und wir haben Tickets für Sie reserviert. Sie müssen sie nicht kaufen.",

@@ -33,6 +33,9 @@ var english = texts{
 	CalledOffIntro: "We are sorry: this event will not take place. Your tickets are no longer valid.",
 	CalledOffOneOf: "We are sorry: not all events in your booking will take place. Your tickets for the others stay valid.",
 
+	RefundNews:      "Update on your refund",
+	RefundNewsIntro: "Here is the current state of your refund. It replaces what our earlier e-mails said about it.",
+
 	EventIsOff:     "Cancelled",
 	TicketsAreVoid: "Tickets cancelled",
 	ShowTickets:    "Show my tickets",
@@ -59,15 +62,18 @@ var english = texts{
 	ForResaleNote: "Tickets offered for resale: %s. They are not valid meanwhile, and are refunded only if somebody buys them.",
 	RefundsFollow: "Online payments are refunded automatically. If you paid at the box office or in another way, ask the seller for your refund.",
 	AskForRefund:  "For questions about a refund, please ask the box office.",
+	NotCharged:    "You have not been charged, so there is nothing to refund. Your bank releases any amount that it has reserved.",
 
-	RefundNote:      "A total of %s has been refunded to you. Banks can take several days to show it.",
-	NightRefundNote: "Refunded to you for %s: %s. Banks can take several days to show it.",
+	RefundNote:      "A total of %s has been refunded to you. A refund to a card or an account can take several days to show.",
+	NightRefundNote: "Refunded to you for %s: %s. A refund to a card or an account can take several days to show.",
 	RequestedNote:   "You are due a refund of %s. If it does not reach you within a few days, please ask the box office.",
 	OnHoldNote:      "A refund of %s is on hold until the dispute with your bank is decided.",
 	RefusedNote:     "%s could not be refunded to the way you paid. Please ask the box office for it.",
 	ChargedBack:     "Charged back",
 	ChargedBackNote: "Your bank has charged back %s. This is deducted from any refund.",
 	Kept:            "Kept for cancelled tickets",
+	Fees:            "Booking fees",
+	Other:           "Other",
 
 	Offer:        "Your wait is over",
 	OfferIntro:   "It is your turn on the waiting list, and we are holding tickets for you. You do not have to buy them.",

@@ -33,6 +33,9 @@ var spanish = texts{
 	CalledOffIntro: "Lo sentimos: este evento no se celebrará. Sus entradas ya no son válidas.",
 	CalledOffOneOf: "Lo sentimos: no se celebrarán todos los eventos de su compra. Sus entradas para los demás siguen siendo válidas.",
 
+	RefundNews:      "Novedades sobre su reembolso",
+	RefundNewsIntro: "Este es el estado actual de su reembolso. Sustituye lo que decían al respecto nuestros correos anteriores.",
+
 	EventIsOff:     "Cancelado",
 	TicketsAreVoid: "Entradas anuladas",
 	ShowTickets:    "Ver mis entradas",
@@ -59,15 +62,18 @@ var spanish = texts{
 	ForResaleNote: "Entradas en reventa: %s. Mientras tanto no son válidas, y solo se reembolsan si alguien las compra.",
 	RefundsFollow: "Los pagos en línea se reembolsan automáticamente. Si pagó en taquilla o de otra forma, pida el reembolso al vendedor.",
 	AskForRefund:  "Para consultar sobre un reembolso, póngase en contacto con la taquilla.",
+	NotCharged:    "No se le ha cobrado nada, así que no hay nada que reembolsar. Su banco liberará cualquier importe retenido.",
 
-	RefundNote:      "Le hemos reembolsado un total de %s. El banco puede tardar varios días en mostrarlo.",
-	NightRefundNote: "Por la fecha del %s le hemos reembolsado %s. El banco puede tardar varios días en mostrarlo.",
+	RefundNote:      "Le hemos reembolsado un total de %s. Un reembolso a una tarjeta o a una cuenta puede tardar varios días en aparecer.",
+	NightRefundNote: "Por la fecha del %s le hemos reembolsado %s. Un reembolso a una tarjeta o a una cuenta puede tardar varios días en aparecer.",
 	RequestedNote:   "Le corresponde un reembolso de %s. Si no lo recibe en unos días, póngase en contacto con la taquilla.",
 	OnHoldNote:      "Un reembolso de %s queda en espera hasta que se resuelva la disputa con su banco.",
 	RefusedNote:     "No se ha podido reembolsar %s a su medio de pago. Solicite este importe en la taquilla.",
 	ChargedBack:     "Devuelto por su banco",
 	ChargedBackNote: "Su banco le ha devuelto %s. Este importe se descuenta de cualquier reembolso.",
 	Kept:            "Retenido por entradas canceladas",
+	Fees:            "Gastos de gestión",
+	Other:           "Otros",
 
 	Offer:        "Se acabó la espera",
 	OfferIntro:   "Es su turno en la lista de espera y le hemos reservado entradas. No tiene obligación de comprarlas.",

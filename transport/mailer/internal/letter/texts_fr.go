@@ -33,6 +33,9 @@ var french = texts{
 	CalledOffIntro: "Nous sommes désolés\u00a0: cet événement n’aura pas lieu. Vos billets ne sont plus valables.",
 	CalledOffOneOf: "Nous sommes désolés\u00a0: une partie des événements de votre commande n’aura pas lieu. Vos billets pour les autres restent valables.",
 
+	RefundNews:      "Suivi de votre remboursement",
+	RefundNewsIntro: "Voici où en est votre remboursement. Ces informations remplacent celles de nos e-mails précédents.",
+
 	EventIsOff:     "Annulé",
 	TicketsAreVoid: "Billets annulés",
 	ShowTickets:    "Afficher mes billets",
@@ -59,15 +62,18 @@ var french = texts{
 	ForResaleNote: "Billets en revente\u00a0: %s. Ils ne sont pas valables entre-temps et ne sont remboursés que si quelqu’un les achète.",
 	RefundsFollow: "Les paiements en ligne sont remboursés automatiquement. Si vous avez payé au guichet ou autrement, demandez votre remboursement au vendeur.",
 	AskForRefund:  "Pour toute question sur un remboursement, veuillez contacter la billetterie.",
+	NotCharged:    "Vous n’avez pas été débité, il n’y a donc rien à rembourser. Votre banque libérera tout montant réservé.",
 
-	RefundNote:      "Nous vous avons remboursé %s au total. Votre banque peut mettre plusieurs jours à l’afficher.",
-	NightRefundNote: "Pour le %s, nous vous avons remboursé %s. Votre banque peut mettre plusieurs jours à l’afficher.",
+	RefundNote:      "Nous vous avons remboursé %s au total. Un remboursement sur une carte ou un compte peut mettre plusieurs jours à apparaître.",
+	NightRefundNote: "Pour le %s, nous vous avons remboursé %s. Un remboursement sur une carte ou un compte peut mettre plusieurs jours à apparaître.",
 	RequestedNote:   "Un remboursement de %s vous est dû. S’il ne vous parvient pas d’ici quelques jours, veuillez contacter la billetterie.",
 	OnHoldNote:      "Un remboursement de %s est suspendu jusqu’à l’issue du litige auprès de votre banque.",
 	RefusedNote:     "La somme de %s n’a pas pu être remboursée sur votre moyen de paiement. Veuillez la demander à la billetterie.",
 	ChargedBack:     "Restitué par votre banque",
 	ChargedBackNote: "Votre banque vous a restitué %s. Ce montant est déduit de tout remboursement.",
 	Kept:            "Retenu pour les billets annulés",
+	Fees:            "Frais de réservation",
+	Other:           "Autres",
 
 	Offer:        "L’attente est finie",
 	OfferIntro:   "C’est votre tour sur la liste d’attente\u00a0: des billets vous sont réservés, sans obligation d’achat.",
