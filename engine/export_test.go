@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/claims"
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/raftfsm/backup"
 	"github.com/usherhq/usher/raftfsm/directory"
@@ -259,7 +260,7 @@ func (eng *Engine) StallReplica(group int) (resume func()) {
 // DuringMailReads calls f between the reads of each message about a booking. No mail may be in flight.
 func (eng *Engine) DuringMailReads(f func()) {
 	e := instanceOf(eng)
-	e.mail.Order = func(ctx context.Context, b records.Ref, signed bool) (mail.Order, error) {
+	e.mail.Order = func(ctx context.Context, b records.Ref, signed bool) (mail.Order, *ledger.Ledger, error) {
 		f()
 		return e.mailOrder(ctx, b, signed)
 	}

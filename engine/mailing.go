@@ -15,6 +15,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/internal/guard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -55,10 +56,10 @@ func (e *instance) countMail(ctx context.Context, to string) error {
 
 // mailOrder describes a booking for a message, with its receipt, tickets and refunds. signed adds the text of each ticket's QR
 // code. It implements mailing.Service.Order.
-func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) (order mail.Order, _ error) {
+func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) (order mail.Order, _ *ledger.Ledger, _ error) {
 	booking, err := readBooking(ctx, ref.Event, ref.Number, txn.Fresh, currentState)
 	if err != nil {
-		return order, err
+		return order, nil, err
 	}
 	order = mail.Order{BookingID: booking.BookingID, Code: booking.Code, Package: mailing.DescribePackage(ref.Event, booking.Package), IsSpan: booking.Through != ""}
 	if booking.Ledger != nil {
@@ -68,24 +69,24 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 	// Add the passes. Only the tickets that no pass stands for need codes of their own.
 	onPass, err := e.addMailPasses(ctx, &order, ref)
 	if err != nil {
-		return order, err
+		return order, nil, err
 	}
 	var codes map[string]string
 	if signed {
 		codes, err = e.mailTicketCodes(ctx, &booking, onPass)
 		if err != nil {
-			return order, err
+			return order, nil, err
 		}
 	}
 
 	// Describe each event, with its tickets and with the places that are listed for resale or were resold.
 	resale, err := readResale(ctx, ref.Event, ref.Number, txn.AsIs)
 	if err != nil {
-		return order, err
+		return order, nil, err
 	}
 	eventIDs, err := mailedEventIDs(ctx, ref, &booking)
 	if err != nil {
-		return order, err
+		return order, nil, err
 	}
 	for _, id := range slices.DeleteFunc(eventIDs, settings.IsStockID) {
 		event, err := e.catalog.Event(ctx, id)
@@ -95,11 +96,11 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 			continue
 		}
 		if err != nil {
-			return order, err
+			return order, nil, err
 		}
 		ev, err := mailing.DescribeEvent(ctx, event)
 		if err != nil {
-			return order, err
+			return order, nil, err
 		}
 		if !ev.Cancelled {
 			addMailTickets(&ev, event, booking.Tickets, codes, onPass)
@@ -115,7 +116,7 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 	if booking.Ledger != nil {
 		mailing.SetRefunds(&order, booking.Ledger, booking.PaymentStatus == PaymentDisputed)
 	}
-	return order, nil
+	return order, booking.Ledger, nil
 }
 
 // mailTicketCodes returns the text of the QR code of each ticket that no pass stands for, by ticket id.

@@ -28,18 +28,18 @@ tags:
     | `order_cancelled` | It has no tickets left |
     | `event_postponed` | An event has another local date or time |
     | `event_cancelled` | An event is cancelled |
+    | `refund_changed` | Only its money has changed, and the last message is [no longer true](/docs/operations/mail#refunds), as after a payout |
     | `waitlist_offer` | Seats are held for a party of the waiting list |
     | `queue_admitted` | It is an entrant's turn in a [ballot](/docs/guides/ballot). It has the deadline, which is never after the end of the sale, and the held seats with their price or the reason why there are none. It is not sent once the admission or the sale has ended |
     | `renewal_offer` | A [renewal](/docs/reference/renewals) is held, or gets another deadline. Unless `mail_to` is `nobody`, every subscriber gets it, and the mail of the booking that follows |
 
-    A message is written when it is sent, and has all tickets that are valid then. So several changes in quick succession, or during
-    an outage, make one message. Once an event has ended, only cancellations are sent. The language is the booking's `language`, or
-    else the venue's, or else English.
+    A message is written when it is sent, and has the tickets and amounts of that moment. So several changes in quick succession, or during
+    an outage, make one message. Once an event has ended, only cancellations and `refund_changed` are sent. The language is the booking's
+    `language`, or else the venue's, or else English.
 
     If a booking's events are in one series, a message about a change shows only the nights that have changed. A night that was
     cancelled, resold or exchanged gets no further notices. A season ticket has its passes instead of a QR code for each night.
-    A [span](/docs/reference/spans) is always shown whole, with its first and last date and a pass for each place. It is one entry in
-    the attached calendar file.
+    A [span](/docs/reference/spans) is always shown whole, with its first and last date and a pass for each place.
 
     ## Delivery
 
@@ -202,7 +202,7 @@ components:
       type: object
       required: [kind, status]
       properties:
-        kind: {type: string, enum: [tickets, order_changed, order_cancelled, event_postponed, event_cancelled]}
+        kind: {type: string, enum: [tickets, order_changed, order_cancelled, event_postponed, event_cancelled, refund_changed]}
         status: {type: string, enum: [queued, sent, deferred, rejected]}
         to: {type: string, description: 'Absent if the booking''s `email` has changed since. Earlier addresses are not stored.'}
         at: {type: string, format: date-time, description: 'Absent while it is queued.'}

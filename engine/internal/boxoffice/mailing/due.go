@@ -17,14 +17,17 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/mail"
+	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
 // This file decides whether the buyer of a booking must be sent a message, and of which kind. A booking's "mail log" stores hashes of
 // what the buyer was last told: the address, the tickets and the dates. A message is due while the booking's present hashes, its
-// "content", differ from those. "Resends" counts how often staff have asked to send the tickets again.
+// "content", differ from those, or its money does (money.go). "Resends" counts how often staff have asked to send the tickets
+// again.
 //
 // A booking over several events has a "part" in each. If the events are in one series, they are its "nights", and each night is also
 // compared by itself.
@@ -34,7 +37,7 @@ import (
 const baseline mail.Kind = ""
 
 // loggedKinds lists the kinds by their numbers in mail logs, which must never change.
-var loggedKinds = []mail.Kind{baseline, mail.Tickets, mail.OrderChanged, mail.OrderCancelled, mail.EventPostponed, mail.EventCancelled}
+var loggedKinds = []mail.Kind{baseline, mail.Tickets, mail.OrderChanged, mail.OrderCancelled, mail.EventPostponed, mail.EventCancelled, mail.RefundChanged}
 
 func kindNumber(k mail.Kind) uint8 { return uint8(slices.Index(loggedKinds, k)) }
 
@@ -58,6 +61,10 @@ type booking struct {
 	news    *nightNews              // what has changed in the nights; nil if they cannot be compared
 
 	reissues uint32 // how often the tickets had been reissued when the order was read
+
+	ledger  *ledger.Ledger // nil if nothing has a price
+	money   uint64         // the hash of the order's amounts; 0 until the cluster can store it
+	entries []byte         // the calendar entries of a span: see calendar.go
 }
 
 // linkSubject returns what the link to the order depends on, so that an old link stops working when the address changes or the tickets
@@ -123,6 +130,14 @@ func (s *Service) read(ctx context.Context, ref records.Ref, signed bool) (_ *bo
 	// So far, b.over describes only the first event. The booking is over only if its other events have ended too.
 	b.over = b.over && !slices.ContainsFunc(b.order.Events, func(ev mail.Event) bool { return s.Wall().Before(ev.StartsAt.Add(settings.EndsAfter)) })
 	b.compareNights(s.Wall())
+	if s.Catalog.Replicas.Supports(shard.RefundMailVersion) {
+		b.money = amountsOf(&b.order).hash()
+	}
+	if b.order.IsSpan {
+		if err := b.addCalendar(ctx); err != nil {
+			return nil, err
+		}
+	}
 	return b, nil
 }
 
@@ -137,7 +152,7 @@ func (s *Service) readOrder(ctx context.Context, b *booking, position uint64, si
 		if err != nil {
 			return err
 		}
-		b.order, err = s.Order(ctx, b.Ref, signed)
+		b.order, b.ledger, err = s.Order(ctx, b.Ref, signed)
 		if err != nil {
 			return err
 		}
@@ -216,8 +231,11 @@ func hash(texts ...string) uint64 {
 	return binary.BigEndian.Uint64(sum[:]) | 1
 }
 
-// isDue reports whether the buyer has yet to be told something. After the event, that is only a resend or a cancellation.
-func (b *booking) isDue() bool {
+// isDue reports whether the buyer has yet to be told something.
+func (b *booking) isDue() bool { return b.hasTicketNews() || b.hasMoneyNews() }
+
+// hasTicketNews reports whether the tickets or dates need a message. After the event, only a resend or a cancellation does.
+func (b *booking) hasTicketNews() bool {
 	told, _ := b.log.Told()
 	if b.news != nil && *b.news == (nightNews{}) { // the nights were compared, and none has news
 		return false
@@ -259,10 +277,14 @@ func (b *booking) isFromStaff() bool {
 // zone, so it needs no message.
 func (b *booking) kind() mail.Kind {
 	switch {
+	case !b.hasTicketNews():
+		return mail.RefundChanged
 	case !b.onlyZoneChanged():
 		return b.kindOfChange()
 	case slices.ContainsFunc(b.order.Events, func(ev mail.Event) bool { return !ev.AllDay && !ev.Unchanged }):
 		return mail.Tickets
+	case b.hasMoneyNews():
+		return mail.RefundChanged
 	}
 	return baseline
 }
@@ -305,6 +327,10 @@ func (b *booking) kindOfChange() mail.Kind {
 // messageID is the same for each attempt to send the message that is due, so that mail programs can drop a duplicate.
 func (b *booking) messageID() string {
 	c := b.content
-	sum := sha256.Sum256(fmt.Appendln(nil, b.order.BookingID, b.log.Accepted, c.Address, c.Tickets, c.Dates, c.Resends))
+	facts := fmt.Appendln(nil, b.order.BookingID, b.log.Accepted, c.Address, c.Tickets, c.Dates, c.Resends)
+	if b.money != 0 {
+		facts = fmt.Appendln(facts, b.money)
+	}
+	sum := sha256.Sum256(facts)
 	return fmt.Sprintf("%x", sum[:16])
 }

@@ -25,6 +25,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/records"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
@@ -51,8 +52,9 @@ type Service struct {
 	Limits  guest.MailLimits // see count.go
 	// Send hands a message to the mail server. It is nil if the engine sends no mail.
 	Send func(context.Context, *mail.Message) error
-	// Order returns a booking's ids, money, events and tickets. The tickets have QR codes only if signed is true.
-	Order func(ctx context.Context, b records.Ref, signed bool) (mail.Order, error)
+	// Order returns a booking's ids, money, events and tickets, and its ledger, which may be nil. The tickets have QR codes only if
+	// signed is true.
+	Order func(ctx context.Context, b records.Ref, signed bool) (mail.Order, *ledger.Ledger, error)
 	// Turn returns the admission that an entry of the feed is about, or nil if it has ended.
 	Turn func(ctx context.Context, ref *catalog.Event, about uint32) (*Turn, error)
 	// Renewals describes the renewals that are offered to subscribers.
@@ -146,7 +148,7 @@ func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, entry *webh
 		return nil, s.note(ctx, b, kind, accepted)
 	}
 	m := &mail.Message{ID: b.messageID(), Kind: kind, To: b.stored.Email, Name: b.stored.BuyerName, Language: b.stored.Language, Orders: []mail.Order{b.order}}
-	m.ZoneCorrected = b.onlyZoneChanged()
+	m.ZoneCorrected = kind == mail.Tickets && b.onlyZoneChanged()
 	m.Orders[0].Link, err = s.Link(ctx, b.order.BookingID, b.linkSubject())
 	if err != nil {
 		return nil, err
@@ -192,6 +194,10 @@ func (s *Service) note(ctx context.Context, b *booking, kind mail.Kind, reply in
 	cmd.LocalDates = localDatesOf(&b.order)
 	if s.Catalog.Replicas.Supports(boxoffice.MailPauseVersion) {
 		cmd.Reissues = b.reissues
+	}
+	if b.money != 0 { // the cluster supports both fields
+		cmd.Money = b.money
+		cmd.Entries = b.entries
 	}
 	for {
 		attempt, cancel := context.WithTimeout(context.WithoutCancel(ctx), noteTimeout)
@@ -250,7 +256,7 @@ func (s *Service) Log(ctx context.Context, ref records.Ref) (mail.Log, error) {
 		}
 	}
 	awaitsSending := b != nil && b.isDue() && !b.wasRejected()
-	if awaitsSending && b.kind() != baseline {
+	if awaitsSending && b.kind() != baseline && !b.isDueForOldRefund() {
 		out.Items = append(out.Items, mail.LogEntry{Kind: b.kind(), Status: mail.Queued, To: email})
 	}
 	return out, err

@@ -22,6 +22,9 @@ func SetRefunds(o *mail.Order, l *ledger.Ledger, disputed bool) {
 		o.Refunds.Requested = unlessZero(l.Refunds.Pending)
 	}
 	o.ChargedBack, o.Kept = unlessZero(l.ChargedBack), unlessZero(l.Kept)
+	if b := l.Balance; b != nil {
+		o.Balance = mail.Balance{Tickets: unlessZero(b.Tickets), Fees: unlessZero(b.Fees), ForResale: unlessZero(b.ForResale), Other: unlessZero(b.Other)}
+	}
 	if l.Net != l.Paid {
 		o.Net = &payment.Money{Amount: l.Net, Currency: l.Currency}
 		o.NetTax = l.Tax

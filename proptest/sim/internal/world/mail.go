@@ -32,6 +32,7 @@ type letter struct {
 	forResale int      // how many tickets it lists as offered for resale
 	cancelled bool     // it says that an event is cancelled
 	postponed bool     // it has the new time of the last night
+	money     string   // its amounts, if they are its only news
 
 	at         time.Duration
 	from       *kernel.Process
@@ -95,6 +96,9 @@ func (l *letter) read(m *mail.Message) {
 		}
 	}
 	slices.Sort(l.tickets)
+	if o := &m.Orders[0]; m.Kind == mail.RefundChanged {
+		l.money = fmt.Sprint(o.Amount, o.Refunds.Made, o.Refunds.Requested, o.Refunds.OnHold, o.Refunds.Refused, o.Owed, o.ChargedBack, o.Kept)
+	}
 	r := addressee(m.To).request
 	hasSeveralEvents := len(r.Items) > 1 && !r.AnyOf
 	hasAllOrNone := len(l.tickets) == len(r.Items) || len(l.tickets) == 0
@@ -127,7 +131,7 @@ func checkRepeat(to string, l *letter) {
 func (l *letter) saysSameAs(other *letter) bool {
 	sameEvents := l.postponed == other.postponed && l.cancelled == other.cancelled
 	sameTickets := l.forResale == other.forResale && slices.Equal(l.tickets, other.tickets)
-	return sameEvents && sameTickets
+	return sameEvents && sameTickets && l.money == other.money
 }
 
 // checkExcuse fails the run unless there is a reason why second repeats first.

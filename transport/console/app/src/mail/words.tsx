@@ -5,7 +5,10 @@ import { Badge } from '../ui';
 type Message = Api['MailLogEntry'];
 
 export function kindName(kind: Message['kind']): string {
-  const names = { tickets: t('Tickets'), order_changed: t('Order changed'), order_cancelled: t('Order cancelled'), event_postponed: t('Event postponed'), event_cancelled: t('Event cancelled') };
+  const names = {
+    tickets: t('Tickets'), order_changed: t('Order changed'), order_cancelled: t('Order cancelled'),
+    event_postponed: t('Event postponed'), event_cancelled: t('Event cancelled'), refund_changed: t('Refund update'),
+  };
   return names[kind] ?? t('Message');
 }
 

@@ -1,0 +1,89 @@
+package mailing
+
+import (
+	"context"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
+	"github.com/usherhq/usher/engine/mail"
+)
+
+// A span has a calendar entry for each run of consecutive nights, and any other order has one for each event. An entry stays in the
+// buyer's calendar until a file replaces or cancels it under the same id. So the mail log lists the entries that a span has had, and each
+// message uses them again, in that order, for whichever runs there are now.
+//
+// In the log, 0 stands for mail.SpanEntry, and n for the id of the booking's nth event.
+
+const spanEntry = 0
+
+// addCalendar finds the gaps of a span, and names its calendar entries.
+func (b *booking) addCalendar(ctx context.Context) (err error) {
+	if err := b.markGaps(ctx); err != nil {
+		return err
+	}
+	b.entries, err = b.earlierEntries(ctx)
+	if err != nil {
+		return err
+	}
+	needed := max(len(b.order.Runs()), 1)
+	for entry := byte(spanEntry); len(b.entries) < needed; entry++ {
+		if !slices.Contains(b.entries, entry) {
+			b.entries = append(b.entries, entry)
+		}
+	}
+	for _, entry := range b.entries {
+		switch {
+		case entry == spanEntry:
+			b.order.CalendarIDs = append(b.order.CalendarIDs, mail.SpanEntry)
+		case int(entry) <= len(b.order.Events): // a cancelled booking lacks its deleted events
+			b.order.CalendarIDs = append(b.order.CalendarIDs, b.order.Events[entry-1].EventID)
+		}
+	}
+	return nil
+}
+
+// markGaps sets AfterGap. An exchange or a change of a stay can give a booking nights that are far from its others.
+func (b *booking) markGaps(ctx context.Context) error {
+	events := b.order.Events
+	first := b.order.ByDate()[0].EventID
+	for i := range events {
+		if events[i].EventID == first {
+			continue
+		}
+		night, err := b.Event.Catalog.Event(ctx, events[i].EventID)
+		if err != nil {
+			return err
+		}
+		previous, err := night.Previous(ctx)
+		if err != nil {
+			return err
+		}
+		// Starts are compared, since a cancelled event and its replacement are the same night.
+		isPrevious := func(ev mail.Event) bool {
+			return ev.EventID == previous.ID || ev.StartsAt.Equal(previous.Settings.StartsAt)
+		}
+		events[i].AfterGap = previous != nil && !slices.ContainsFunc(events, isPrevious)
+	}
+	return nil
+}
+
+// earlierEntries returns the entries that the buyer may have in their calendar.
+func (b *booking) earlierEntries(ctx context.Context) (entries []byte, _ error) {
+	if len(b.log.Entries) > 0 || b.log.Accepted == 0 {
+		return slices.Clone(b.log.Entries), nil
+	}
+	soldAs, err := tickets.PackageOf(ctx, b.Event, b.Number)
+	if err != nil || soldAs != nil {
+		return []byte{spanEntry}, err
+	}
+
+	// The booking was sold as a single night, and its messages had an entry for each event.
+	for i := range max(len(b.log.Nights), 1) {
+		entries = append(entries, byte(i+1))
+	}
+	// Before shard.RefundMailVersion, the log does not show whether the booking had become a span by the last message.
+	if b.log.Money == 0 && len(b.log.Nights) > 1 {
+		entries = append(entries, spanEntry)
+	}
+	return entries, nil
+}
