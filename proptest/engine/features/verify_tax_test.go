@@ -70,7 +70,7 @@ func flowsOf(b *engine.Booking) (f flows) {
 		return f
 	}
 	for _, e := range l.Entries {
-		need(e.Method != imported || e.Tax == nil, "imported money of %s has tax", b.BookingID)
+		need(e.Method != imported || e.Tax == nil || e.Reason == ledger.Repayment, "imported money of %s has tax", b.BookingID)
 		f.net = f.net.plus(netOf(e))
 		switch {
 		case e.Type == ledger.Payment:

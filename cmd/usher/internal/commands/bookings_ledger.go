@@ -84,19 +84,12 @@ func printMoney(t *cli.Term, b *engine.Booking) {
 		status = engine.PaymentRefunding
 	}
 
-	// Add up the refunds that have reached the buyer.
-	var refunded int64
-	for _, entry := range account.Entries {
-		if entry.Type == ledger.Refund && entry.State == ledger.Succeeded {
-			refunded += entry.Amount
-		}
-	}
 	t.Field("payment", cli.Joined(b.PaymentMethod, b.PaymentID, string(status)))
 	t.Field("amount", cli.MoneyText(b.Amount))
 	if b.Amount != nil {
 		printIncludedTax(t, b.Tax, b.Amount.Currency)
 	}
-	printUnlessZero(t, "refunded", refunded, account.Currency)
+	printUnlessZero(t, "refunded", account.Refunds.Succeeded, account.Currency)
 	printUnlessZero(t, "to return", account.Owed, account.Currency)
 	printUnlessZero(t, "kept", account.Kept, account.Currency)
 

@@ -56,7 +56,9 @@ type Night struct {
 	// cancelled, but not when this night is cancelled alone.
 	PackageFees int64
 	End         shard.NightEnd // why the night has ended; 0 if it has not
-	planned     bool           // a preview has added the night, and knows neither its tickets nor its charges
+
+	// taxedByNotes marks a night that a preview has added. Its charges are unknown, so it has the tax of the notes that bring its tickets.
+	taxedByNotes bool
 
 	// Detail is nil if the night was not loaded, so that a reader of one night need not load an evicted event. The night's ledger
 	// entries then have no tax.

@@ -187,7 +187,7 @@ func (f *future) changeStay(c *boxoffice.ChangeNights) {
 // boxoffice.ChangeNights.recordFor.
 func (f *future) nightFor(to *boxoffice.Arrival) int {
 	if f.NightOf(to.Night.Event) < 0 {
-		f.Nights = append(f.Nights, Night{Event: to.Night.Event, planned: true, Detail: &Detail{Charges: NoCharges}})
+		f.Nights = append(f.Nights, Night{Event: to.Night.Event, taxedByNotes: !f.Imported(), Detail: &Detail{Charges: NoCharges}})
 	}
 	return f.NightOf(to.Night.Event)
 }

@@ -86,8 +86,8 @@ func (b *Booking) hasTax() bool {
 	})
 }
 
-// mayHaveTax reports whether the night is loaded and has taxes. A planned night has those of the notes that bring its tickets.
-func (n *Night) mayHaveTax() bool { return n.Detail != nil && (n.planned || n.Charges.Taxed()) }
+// mayHaveTax reports whether the night is loaded, and has taxes.
+func (n *Night) mayHaveTax() bool { return n.Detail != nil && (n.taxedByNotes || n.Charges.Taxed()) }
 
 func (x *taxes) trailOf(night int) *trail {
 	if x.oneTrail {
