@@ -403,7 +403,7 @@ test('an order’s link shows nights that were postponed, unpublished and cancel
   await shows(jon, 'ready');
   await jon.reads(`[data-event="${moved.id}"] .ticket-head`, /2041.*2040/);
   await jon.reads(`[data-event="${cancelled.id}"] .warn`, /Flooding/);
-  await jon.readsAll('.paid', ['Paid €132.00 · includes VAT 10\u00a0%: €12.00']);
+  await jon.readsAll('.receipt', ['Paid€132.00includes VAT 10\u00a0%: €12.00']);
   await jon.scan(tickets.find(({ event_id }) => event_id === hidden.id).ticket_id);
   await jon.counts('svg.qr', 2);
   await jon.screenshot('page-nights', { fullPage: true });

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { phone, ProbingBuyer, visit } from './support/buyer.js';
+import { addsUp } from './support/sums.js';
 import { eur, HALL, upTo, Venue } from './support/venue.js';
 
 const venue = await Venue.start({ after });
@@ -11,8 +12,8 @@ const FEES = { service: { per: 'ticket', amount: eur(1.5), taxes: vat(19) }, ord
 const earlyBird = (limits) => ({ ticket_types: { early: { Stalls: eur(30) } }, ticket_type_info: { early: { display_name: 'Early bird', preselect: true, ...limits } } });
 const source = (path) => import(`../../../transport/web/static/${path}.js`);
 
-test('the page computes what the server does, in currencies of 0, 2 and 3 decimals', async () => {
-  const [{ billOf, estimate }, { Prices }, { readChart }] = await Promise.all(['checkout/bill', 'event/prices', 'event/chart'].map(source));
+test('first prices are the server’s, and its bills add up, in currencies of 0, 2 and 3 decimals', async () => {
+  const [{ billOf }, { Prices }, { readChart }] = await Promise.all(['checkout/bill', 'event/prices', 'event/chart'].map(source));
   let seed = 1;
   const below = (n) => (seed = (seed * 48_271) % 2_147_483_647) % n;
   const pick = (...options) => options[below(options.length)];
@@ -29,11 +30,11 @@ test('the page computes what the server does, in currencies of 0, 2 and 3 decima
     const prices = new Prices(event, readChart(await venue.call('GET', `/v1/charts/${event.chart_id}`)));
     for (const count of [1, 2, 5]) {
       const seats = upTo(count).map((n) => ({ seat_id: `A-${n}`, ticket_type: pick(undefined, 'child') }));
-      const quoted = billOf(await venue.call('POST', '/v1/quotes', { event_id: event.event_id, holder_id: 'ada', seats, ...(count === 5 && { voucher: 'OFF' }) }), event);
-      const shown = (bill) => [bill.amount, bill.places.map((p) => p.price), bill.fees.map((f) => f.amount), (bill.taxes ?? []).map((tax) => [tax.name, tax.percent, tax.included, tax.amount])];
-      assert.deepEqual(shown(estimate(seats, prices, quoted.discounts)), shown(quoted), JSON.stringify([settings, seats]));
+      const quoted = billOf(await venue.call('POST', '/v1/quotes', { event_id: event.event_id, holder_id: 'ada', seats, ...(count === 5 && { voucher: 'OFF' }) }));
+      const added = quoted.taxes.reduce((sum, tax) => sum + (tax.included ? 0 : tax.amount), 0);
+      const lines = [...quoted.places.map((p) => p.price), ...quoted.fees.map((f) => f.amount)];
+      assert.equal(lines.reduce((sum, { amount }) => sum + amount, added), quoted.amount.amount, JSON.stringify([settings, seats]));
       if (count > 1) continue;
-      const added = (quoted.taxes ?? []).reduce((sum, tax) => sum + (tax.included ? 0 : tax.amount), 0);
       const first = prices.first({ seat: 0 }, seats[0].ticket_type);
       assert.ok(first.amount + added === quoted.amount.amount && (first.plusTax || !added), JSON.stringify([settings, first]));
     }
@@ -55,13 +56,14 @@ test('the first price has all fees, and included tax is shown from the basket to
   await ada.hold('A-3');
   await ada.reads('#basket', /includes VAT 7\s%: €4\.92includes VAT 19\s%: €1\.04.*Total€81\.50/);
   await ada.book();
-  await ada.reads('.confirmation', /Paid€81\.50includes VAT 7\s%: €4\.92/);
+  await ada.reads('.confirmation', /Fees per order€2\.00Paid€81\.50includes VAT 7\s%: €4\.92/);
   await ada.reads('.ticket-facts', /€26\.50includes VAT 7\s%: €1\.64/);
   await ada.press('cancel');
   await ada.keysAt('.return-form input', 'Space');
   await ada.reads('.terms', /€26\.50.*€1\.64.*€0\.24/);
   await ada.press('return-all');
   await ada.reads('.terms', /€81\.50.*€4\.92.*€1\.04/);
+  await addsUp(ada, '.refund-preview', 81.5);
   await ada.inspect('page-prices-cancel');
 });
 
@@ -76,7 +78,7 @@ test('on a phone, a party of four gets the last two early birds, and sees added 
   await ada.reveal('best');
   for (let k = 0; k < 2; k++) await ada.press('best-quantity-more');
   await ada.press('best');
-  await ada.sees(ada.page.locator('.rise'), /Only 2 “Early bird” tickets were left.*€154\.42 in total, not €132\.64/);
+  await ada.sees(ada.page.locator('.rise'), /Only 2 “Early bird” tickets were left.*€154\.42 in total/);
   await ada.sheetIs('closed');
   await ada.fits('page-prices-too-few');
   await ada.hold();

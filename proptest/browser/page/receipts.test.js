@@ -41,7 +41,7 @@ test('an order’s page has the surcharge in cash that a cancelled night owes', 
   await venue.call('POST', `/v1/bookings/${id}/move`, { event_id: dear.id, seats: { 'A-1': 'A-1' }, payment: { method: 'cash' } });
   await dear.call('POST', '/cancel', { reason: 'Illness' });
   const ann = await openRefunded(t, link, id, 40);
-  await ann.reads('.paid', /^Paid €85\.00 · Refunded €40\.00 · Still owed to you €5\.00 · Total €40\.00 · includes VAT 19\s%: €6\.39$/);
+  await ann.reads('.receipt', /^Total€40\.00includes VAT 19\s%: €6\.39Paid €85\.00 · Refunded €40\.00 · Still owed to you €5\.00$/);
   await ann.reads(`[data-event="${dear.id}"] .refund`, /€40\.00 has been refunded.*yet to pay €5\.00|yet to pay €5\.00.*€40\.00 has been refunded/);
   await ann.screenshot('receipt-owed', { fullPage: true });
 });
@@ -57,7 +57,7 @@ test('a resold seat and a cancelled night of a package each have their own refun
   const bea = await openRefunded(t, link, id, 75);
   await bea.reads('.given-back', /seat 5Resold\. €25\.00 has been refunded/);
   await bea.readsAll('.refund', ['€50.00 has been refunded to you.']);
-  await bea.reads('.paid', 'Paid €150.00 · Refunded €75.00 · Total €75.00');
+  await bea.reads('.receipt', 'Total€75.00Paid €150.00 · Refunded €75.00');
   await bea.inspect('receipt-nights');
   await bea.screenshot('receipt-nights-whole', { fullPage: true });
 });
@@ -69,7 +69,7 @@ test('a cancelled event promises no refund of what was charged back', async (t) 
   await venue.call('POST', `/v1/bookings/${id}/disputes`, { dispute_id: 'case', status: 'lost', amount: eur(15) });
   await night.call('POST', '/cancel', { reason: 'Flood' });
   const dee = await openRefunded(t, link, id, 25);
-  await dee.reads('.paid', 'Paid €40.00 · Refunded €25.00 · Charged back €15.00 · Total €0.00');
+  await dee.reads('.receipt', 'Total€0.00Paid €40.00 · Refunded €25.00 · Charged back €15.00');
   assert.doesNotMatch(await dee.page.locator('.notice.warn').innerText(), /automatically/);
   await dee.fits('receipt-chargeback');
 });

@@ -116,7 +116,7 @@ test('a guest buys a package through the waiting room', async (t) => {
   await nightsAre(ada, 'valid', 'valid', 'valid');
   await ada.counts('.ticket', 2);
   await ada.reads('.ticket', /Ada Lovelace/);
-  await ada.readsAll('.chosen .price', ['€106.00', '€56.00']);
+  await ada.reads('.receipt', /^Tickets€162\.00.*Paid/);
   await ada.fits('season-booked');
   const { passes } = await venue.call('GET', `/v1/bookings/${booking_id}/tickets`);
   assert.equal(await ada.scan(passes[1].pass_id), passes[1].ticket);

@@ -16,6 +16,7 @@ async function holding(event = { ...EVENT, has_vouchers: true, ticket_types: { c
     const places = [...seats, ...areas.flatMap(({ area_id, quantity }) => Array(quantity).fill({ area_id }))].map((p) => ({ ...p, price: eur(p.ticket_type ? 40 : 100) }));
     const discounts = voucher ? [{ voucher, amount: eur(10) }] : [];
     const amount = eur(places.reduce((n, p) => n + p.price.amount, voucher ? -10 : 0));
+    if (voucher) places[0].subtotal = eur(places[0].price.amount - 10);
     server.holds.push(hold({ seat_ids: seats.map((s) => s.seat_id) }, { hold_id: `hold_${server.holds.length + 1}`, areas, amount, price: { places, discounts } }));
     return server.holds.at(-1);
   };
@@ -47,7 +48,7 @@ test('taps and types while seats are held become one change, and the new hold is
   c.choosing.toggle(2);
   c.choosing.setType(1, 'child');
   c.choosing.addPlaces(0, 1);
-  assert.deepEqual([c.changing.pending, c.bill.amount.amount, c.bill.settled, [...c.marks()]], [true, 240, false, [[0, 'dropped'], [1, 'mine'], [2, 'selected']]]);
+  assert.deepEqual([c.changing.pending, c.bill.amount, c.bill.settled, [...c.marks()]], [true, undefined, false, [[0, 'dropped'], [1, 'mine'], [2, 'selected']]]);
   await c.changing.settle();
   assert.deepEqual([server.holds.length, c.changing.pending, c.held.seats, c.contents.typeOf(1), c.bill.settled], [2, false, [1, 2], 'child', true]);
   assert.deepEqual(c.memory.holds.list().map((h) => h.hold_id), ['hold_2']);
@@ -132,7 +133,7 @@ test('a voucher is applied to the hold, and a wrong one stays in the field', asy
   c.voucher.type('TEN');
   assert.equal(c.voucher.error, '');
   await c.voucher.apply();
-  assert.deepEqual([c.voucher.code, c.bill.amount.amount, c.contents.priceOf(0).amount], ['TEN', 190, 95]);
+  assert.deepEqual([c.voucher.code, c.bill.amount.amount, c.contents.priceOf(0).amount], ['TEN', 190, 90]);
   c.voucher.use('');
   await c.changing.settle();
   assert.equal(c.bill.amount.amount, 200);

@@ -7,7 +7,6 @@ import { contrast, inkOn, mix, parse } from '../static/map/colour.js';
 import { Grid } from '../static/map/layout/grid.js';
 import { trace } from '../static/map/layout/outlines.js';
 import { hull } from '../static/map/layout/polygon.js';
-import { sum } from '../static/event/money.js';
 import { Seats } from '../static/event/seats.js';
 import { Viewport } from '../static/map/viewport.js';
 import { Words } from '../static/texts/words.js';
@@ -201,8 +200,6 @@ test('money in minor units, as the currency has them', () => {
   assert.match(words.money({ amount: 900_000, currency: 'HUF' }), /9.?000[.,]00/); // Intl would write no decimals
   assert.equal(words.money(undefined), '');
   assert.equal(words.money({ amount: 5, currency: 'credits' }), '5 credits');
-  assert.deepEqual(sum([{ amount: 1, currency: 'EUR' }, { amount: 2, currency: 'EUR' }]), [{ amount: 3, currency: 'EUR' }]);
-  assert.equal(sum([{ amount: 1, currency: 'EUR' }, undefined]), null);
 });
 
 test('the countdown goes by the server’s clock, not the device’s', () => {

@@ -1,10 +1,9 @@
-// First prices, tax, and ticket types with dates and caps. proptest/browser/page/prices.test.js compares the arithmetic with the server's.
+// First prices, tax, and ticket types with dates and caps. proptest/browser/page/prices.test.js compares first prices with the server's.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Best } from '../static/checkout/best.js';
 import { HELD } from '../static/client/packed.js';
 import { Prices } from '../static/event/prices.js';
-import { taxesOn } from '../static/event/tax.js';
 import { EVENT, fails, hold, newBuyer } from './purchase.mjs';
 
 const eur = (amount) => ({ amount, currency: 'EUR' });
@@ -29,12 +28,16 @@ function buyer(left, o) {
       const count = (some = []) => some.filter((p) => p.ticket_type === ticket_type).length;
       if (count(places) > n) fails({ code: 'ticket_type_sold_out', status: 409, outcome: 'not_applied', ticket_type, left: n - count(s.c.held.hold?.price.places) })();
     }
-    return hold({ seat_ids: places.flatMap((p) => p.seat_id ?? []) }, { areas, amount: eur(places.reduce((n, p) => n + p.price.amount, 0)), price: { places } });
+    const net = places.reduce((n, p) => n + p.price.amount, 0);
+    const fees = Object.entries(event.fees ?? {}).map(([name, { amount }]) => ({ name, amount }));
+    const rates = Object.entries(event.taxes ?? {}).map(([name, tax]) => ({ name, ...tax, amount: (net * tax.percent) / 100 }));
+    const amount = eur(net + (fees[0]?.amount.amount ?? 0) + (rates[0]?.amount ?? 0));
+    return hold({ seat_ids: places.flatMap((p) => p.seat_id ?? []) }, { areas, amount, price: { places, fees, tax: { rates } } });
   };
   const s = newBuyer({ quote, reserve: quote, release: () => null, changeHold: (_, change) => quote(change) }, { event, areas: PIT, ...o });
   const learn = (settings) => {
     const before = { ...event };
-    Object.assign(event, settings);
+    Object.assign(event, { settings_version: (event.settings_version ?? 0) + 1 }, settings);
     s.c.eventChanged(before);
   };
   return { ...s, learn };
@@ -62,12 +65,12 @@ for (const [what, choose] of Object.entries({ seats: (c, k) => c.choosing.toggle
     const { c } = buyer({ early: 2, second: 1 });
     for (const k of [0, 1, 2, 3]) choose(c, k);
     await c.quoting.ask();
-    assert.match(c.rise.text, /^Only 2 “early” tickets were left.*€70.00 in total, not €60.00/);
+    assert.match(c.rise.text, /^Only 2 “early” tickets were left.*Prices have risen/);
     await c.holdSeats();
     assert.equal(c.phase, 'choosing');
     await c.holdSeats();
     assert.deepEqual([c.phase, typesOf(c).sort(), c.rise.blocks()], ['held', ['', 'early', 'early', 'second'], true]);
-    assert.match(c.rise.text, /€75.00 in total, not €60.00/);
+    assert.match(c.rise.text, /risen.*€75.00 in total/);
   });
 
   test(`held ${what} keep their type when one more is too many`, async () => {
@@ -77,7 +80,7 @@ for (const [what, choose] of Object.entries({ seats: (c, k) => c.choosing.toggle
     choose(c, 0);
     await c.changing.settle();
     assert.equal(c.held.typeOf(5) || c.held.typesIn(0)[0], 'early');
-    assert.match(c.rise.text, /sold out.*€35.00 in total, not €30.00/);
+    assert.match(c.rise.text, /sold out.*€35.00 in total/);
   });
 }
 
@@ -114,21 +117,20 @@ test('a claim for the best seats asks for early birds, and then for those that a
   assert.match(c.notice.text, /Only 2 .* may cost more/);
   await best.hold();
   assert.deepEqual(typesOf(c), ['early', 'early', 'second', 'second']);
-  assert.match(c.rise.text, /€70.00 in total, not €60.00/);
+  assert.match(c.rise.text, /risen.*€70.00 in total/);
 });
 
-test('a new tax is a rise, which one more seat does not accept', () => {
+test('a new tax is a rise, which one more seat does not accept', async () => {
   const { c, learn } = buyer({});
   c.choosing.toggle(0);
+  await c.quoting.ask();
   learn({ taxes: ADDED });
+  await c.quoting.ask();
   assert.match(c.rise.text, /€16.50 in total, not €15.00/);
   c.choosing.toggle(1);
-  assert.match(c.rise.text, /€33.00 in total, not €31.50/);
-});
-
-test('round_tax counts half a cent as tax', () => {
-  const taxes = (more) => taxesOn(2499, { VAT: { percent: 20, included: true, ...more } }, 1).map((tax) => tax.amount);
-  assert.deepEqual([taxes({}), taxes({ round_tax: true })], [[416], [417]]);
+  assert.match(c.rise.text, /risen/);
+  await c.quoting.ask();
+  assert.match(c.rise.text, /risen.*€33.00 in total/);
 });
 
 test('a selection gains the early birds that are left when their sale starts, also after a reload', async () => {
@@ -187,14 +189,17 @@ test('a party asks for an early bird of the standing areas, or for one that all 
 
 const ORDER_FEE = { fees: { order: { per: 'booking', amount: eur(200) } } };
 
-test('removing or swapping a seat does not accept a new fee or tax', () => {
-  for (const [settings, one, two] of [[ORDER_FEE, /€17.00 in total, not €15.00/, /€32.00 in total, not €30.00/], [{ taxes: ADDED }, /€16.50 in total, not €15.00/, /€33.00 in total, not €30.00/]]) {
+test('removing or swapping a seat does not accept a new fee or tax', async () => {
+  for (const [settings, one, two] of [[ORDER_FEE, /risen.*€17.00 in total/, /risen.*€32.00 in total/], [{ taxes: ADDED }, /risen.*€16.50 in total/, /risen.*€33.00 in total/]]) {
     const { c, learn } = buyer({});
     c.choosing.choose([0, 1]);
     learn(settings);
+    await c.quoting.ask();
     c.choosing.choose([0, 2]);
+    await c.quoting.ask();
     assert.match(c.rise.text, two);
     c.choosing.toggle(2);
+    await c.quoting.ask();
     assert.match(c.rise.text, one);
   }
 });
@@ -207,7 +212,7 @@ test('the tax on a higher price goes with its seat', () => {
   assert.equal(c.rise.text, '');
 });
 
-test('an offer of standing places has a total if a fee is per order', () => {
+test('an offer of standing places has no price “each” if a fee is per order', () => {
   const offer = (settings) => new Best(buyer({}, { settings }).c).priceIn(0);
-  assert.deepEqual([offer(), offer(ORDER_FEE)], [['€15.00 each', 'early'], ['Total €32.00', 'including €2.00 per order', 'early']]);
+  assert.deepEqual([offer(), offer(ORDER_FEE)], [['€15.00 each', 'early'], ['€17.00 for the first', 'including €2.00 per order', 'early']]);
 });

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { billOf } from '../static/checkout/bill.js';
 import { HELD } from '../static/client/packed.js';
 import { EVENT, fails, hold, newBuyer } from './purchase.mjs';
 
@@ -9,11 +8,11 @@ const event = () => ({
   ...EVENT, has_vouchers: true, prices: { Gold: eur(2500) }, ticket_types: { child: { Gold: eur(1005) } },
   fees: { order: { per: 'booking', amount: eur(200) }, service: { per: 'ticket', percent: 10 } },
 });
-const places = [{ seat_id: 's0', price: eur(2500) }, { seat_id: 's1', ticket_type: 'child', price: eur(1005) }];
-const fees = (service) => [{ name: 'order', amount: eur(200) }, { name: 'service', amount: eur(service) }];
-const FULL = { amount: eur(4056), price: { places, fees: fees(351) } };
-const REDUCED = { amount: eur(2956), price: { places, fees: fees(251), discounts: [{ voucher: 'TEN', amount: eur(1000) }] } };
-const amounts = (c) => [c.contents.priceOf(0).amount, c.contents.priceOf(1).amount, c.bill.amount.amount];
+const places = (first, second) => [{ seat_id: 's0', price: eur(2500), subtotal: eur(first) }, { seat_id: 's1', ticket_type: 'child', price: eur(1005), subtotal: eur(second) }];
+const fees = (service) => [{ name: 'order', amount: eur(200) }, { name: 'service', amount: eur(service), per_ticket: true }];
+const FULL = { amount: eur(4056), price: { places: places(2750, 1106), fees: fees(351) } };
+const REDUCED = { amount: eur(2956), price: { places: places(1966, 790), fees: fees(251), discounts: [{ voucher: 'TEN', amount: eur(1000) }] } };
+const amounts = (c) => [c.contents.priceOf(0).amount, c.contents.priceOf(1).amount, c.bill?.amount?.amount];
 
 function chooser(answers, o) {
   const buyer = newBuyer(answers, { event: event(), ...o });
@@ -23,13 +22,16 @@ function chooser(answers, o) {
 }
 
 test('a seat costs the same on the map, chosen, quoted, held and booked', async () => {
-  const tickets = [{ seat_id: 's0', price: eur(2750) }, { seat_id: 's1', price: eur(1106) }];
+  const tickets = [{ seat_id: 's0', price: eur(2750) }, { seat_id: 's1', price: eur(1106) }].map((ticket) => ({ ...ticket, event_id: EVENT.event_id }));
   const { c } = chooser({ quote: () => FULL, reserve: () => hold({ seat_ids: ['s0', 's1'] }, FULL), book: () => ({ booking_id: 'b', status: 'booked', seat_ids: ['s0', 's1'], amount: FULL.amount, tickets }) });
   assert.deepEqual([c.prices.category('Gold').amount, c.prices.ticket({ seat: 5 }, 'child').amount], [2750, 1106]);
-  for (const step of [() => {}, () => c.quoting.ask(), () => c.holdSeats(), () => c.book({ method: 'sandbox' })]) {
+  assert.deepEqual(amounts(c), [2750, 1106, undefined]);
+  for (const step of [() => c.quoting.ask(), () => c.holdSeats()]) {
     await step();
-    assert.deepEqual([...amounts(c), c.bill.fees.map((fee) => fee.name), c.bill.included.amount], [2750, 1106, 4056, ['order'], 351], c.phase);
+    assert.deepEqual([...amounts(c), c.bill.fees.map((fee) => fee.name), c.bill.included[0].amount.amount], [2750, 1106, 4056, ['order'], 351], c.phase);
   }
+  await c.book({ method: 'sandbox' });
+  assert.deepEqual(amounts(c), [2750, 1106, undefined]);
 });
 
 test('the total is the quote, even if the page has older prices', async () => {
@@ -40,9 +42,17 @@ test('the total is the quote, even if the page has older prices', async () => {
   assert.deepEqual([c.bill.settled, c.bill.amount.amount], [true, 4056]);
 });
 
-test('a fee that has changed since the hold gets a line of its own', () => {
-  const bill = billOf(FULL, { ...event(), fees: { service: { per: 'ticket', percent: 20 } } });
-  assert.deepEqual([bill.places.map((p) => p.price.amount), bill.fees.map((fee) => fee.amount.amount)], [[2500, 1005], [200, 351]]);
+test('a selection has no total if its quote fails, and is quoted again if a claim has overtaken the quote', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const { c, calls } = chooser({ quote: fails({ code: 'overloaded', status: 503 }), reserve: fails({ code: 'limit_exceeded', status: 409, outcome: 'not_applied' }) });
+  const claim = c.holdSeats();
+  await c.quoting.ask();
+  await claim;
+  assert.deepEqual([c.phase, c.quoting.expectsPrice], ['choosing', true]);
+  t.mock.timers.runAll();
+  assert.deepEqual(calls.map(([method]) => method), ['reserve', 'quote']);
+  await c.quoting.ask();
+  assert.deepEqual([c.bill.amount, c.quoting.expectsPrice], [undefined, false]);
 });
 
 test('a voucher is checked before anything is held, and the prices react', async () => {
@@ -96,12 +106,10 @@ test('a selection survives a reload, without the seats that others have taken, a
   assert.equal(session.size, 0);
 });
 
-test('until the next quote, a percentage grows with the selection and a fixed discount does not', async () => {
-  for (const [off, next] of [[351, 601], [1000, 1000]]) {
-    const { c } = chooser({ quote: () => ({ ...FULL, price: { places, discounts: [{ voucher: 'V', amount: eur(off) }] } }) });
-    c.voucher.use('V');
-    await c.quoting.ask();
-    c.choosing.toggle(2);
-    assert.equal(c.bill.discounts[0].amount.amount, next);
-  }
+test('until the next quote, a changed selection has neither a discount nor a total', async () => {
+  const { c } = chooser({ quote: () => REDUCED });
+  c.voucher.use('TEN');
+  await c.quoting.ask();
+  c.choosing.toggle(2);
+  assert.deepEqual([c.bill.discounts, c.bill.amount, c.quoting.expectsPrice], [[{ voucher: 'TEN' }], undefined, true]);
 });

@@ -7,19 +7,24 @@ import { receipt, refundsOf, refundWords, resoldWords, returnedWords } from '../
 const words = new Words();
 const booking = (ledger, more) => ({ ledger: { currency: 'EUR', paid: 10_000, refunded: 0, owed: 0, charged_back: 0, kept: 0, net: 10_000, entries: [], ...ledger }, ...more });
 const refund = (state, more) => ({ type: 'refund', state, amount: 300, event_id: 'a', ...more });
-const lines = (of) => receipt(words, of).lines.map((line) => line.join(' '));
+const lines = (of, kind, itemized) => receipt(words, of, itemized)[kind].map((line) => line.join(' '));
 
 test('a receipt has a line for each state of the money', () => {
-  const all = { refunded: 1500, refunds: { succeeded: 100, pending: 200, refused: 400 }, owed: 800, charged_back: 1600, net: 6900, kept: 50 };
-  assert.deepEqual(lines(booking(all)), [
-    'Paid €100.00', 'Refunded €1.00', 'Being refunded €2.00', 'Refund failed €4.00', 'Still owed to you €8.00', 'Charged back €16.00', 'Total €69.00', 'Kept for cancelled tickets €0.50',
-  ]);
-  assert.ok(lines(booking(all, { payment_status: 'disputed' })).includes('Refund on hold €2.00'));
-  assert.deepEqual(lines(booking({ refunded: 10_000, refunds: { succeeded: 10_000 }, charged_back: 2000, net: -2000 })).at(-1), 'Total -€20.00');
+  const all = { refunded: 1500, refunds: { succeeded: 100, pending: 200, refused: 400 }, owed: 800, charged_back: 1600, net: 6900 };
+  assert.deepEqual(lines(booking(all), 'payments'), ['Paid €100.00', 'Refunded €1.00', 'Being refunded €2.00', 'Refund failed €4.00', 'Still owed to you €8.00', 'Charged back €16.00']);
+  assert.ok(lines(booking(all, { payment_status: 'disputed' }), 'payments').includes('Refund on hold €2.00'));
+  assert.deepEqual(receipt(words, booking({ refunded: 10_000, refunds: { succeeded: 10_000 }, charged_back: 2000, net: -2000 })).total, ['Total', '-€20.00']);
 });
 
-test('a receipt needs neither a ledger nor a price', () => {
-  assert.deepEqual([lines({ amount: { amount: 500, currency: 'EUR' } }), lines({}), lines(undefined)], [['Paid €5.00'], [], []]);
+test('a receipt has a line for each part of the total', () => {
+  const all = booking({ balance: { tickets: 8000, fees: 200, for_resale: 2000, kept: 300, other: -500 } });
+  const extras = ['Fees per order €2.00', 'Given back, not yet resold €20.00', 'Kept for cancelled tickets €3.00', 'Other adjustments -€5.00'];
+  assert.deepEqual([lines(all, 'charges'), lines(all, 'charges', true)], [['Tickets €80.00', ...extras], extras]);
+  assert.deepEqual(lines(booking({ balance: { tickets: 10_000, fees: 0 } }), 'charges'), []);
+});
+
+test('a receipt needs no ledger, but a price', () => {
+  assert.deepEqual([receipt(words, { amount: { amount: 500, currency: 'EUR' } }).total, receipt(words, {}), receipt(words, undefined)], [['Paid', '€5.00'], null, null]);
 });
 
 test('a refund is called made or on its way only when it is', () => {

@@ -9,7 +9,7 @@ const SANDBOX = { method: 'sandbox' };
 /** Returns a buyer whose page lists seats at 40 euros, and whose server holds them at `each` cents. */
 function buyer(each, stores = {}, fee = 0) {
   const event = { ...EVENT, settings_version: 1, prices: { Gold: EUR(4000) } };
-  const priced = (seat_ids) => hold({ seat_ids }, { amount: EUR(each * seat_ids.length + fee), price: { places: seat_ids.map((seat_id) => ({ seat_id, price: EUR(each) })) } });
+  const priced = (seat_ids) => hold({ seat_ids }, { amount: EUR(each * seat_ids.length + fee), price: { places: seat_ids.map((seat_id) => ({ seat_id, price: EUR(each) })), fees: [{ name: 'order', amount: EUR(fee) }] } });
   const s = newBuyer({ reserve: (body) => priced(body.seat_ids ?? ['s4']), reservation: () => priced(['s0', 's1']), book: () => ({ booking_id: 'book_1', seat_ids: ['s0'] }) }, { event, ...stores });
   const learn = (listed = each) => {
     const before = { ...event };
@@ -63,7 +63,7 @@ test('the same price, or a lower one, needs no confirmation', async () => {
 test('a new fee is a rise of the total, and seats that the server chose are compared with the list', async () => {
   const { c } = buyer(4000, {}, 300);
   await c.holdBest({ quantity: 1 });
-  assert.match(c.rise.text, /€43.00 in total, not €40.00/);
+  assert.match(c.rise.text, /risen.*€43.00 in total/);
 });
 
 test('one more seat does not end the warning, but other seats do', () => {
@@ -72,7 +72,7 @@ test('one more seat does not end the warning, but other seats do', () => {
   learn();
   assert.equal(c.rise.text, 'This seat now costs €60.00, not €40.00.');
   c.choosing.toggle(1);
-  assert.match(c.rise.text, /€120.00 in total, not €100.00/);
+  assert.equal(c.rise.text, 'Prices have risen.');
   c.choosing.toggle(0);
   assert.equal(c.rise.text, '');
 });
@@ -98,7 +98,7 @@ function load(each, stores) {
   const quote = ({ seat_ids, voucher }) => {
     const price = event.prices.Gold;
     const sum = price.amount * seat_ids.length;
-    return { amount: EUR(voucher ? sum * 0.9 : sum), price: { places: seat_ids.map((seat_id) => ({ seat_id, price })), discounts: voucher ? [{ voucher, amount: EUR(sum / 10) }] : [] } };
+    return { amount: EUR(voucher ? sum * 0.9 : sum), price: { places: seat_ids.map((seat_id) => ({ seat_id, price, ...(voucher && { subtotal: EUR(price.amount * 0.9) }) })), discounts: voucher ? [{ voucher, amount: EUR(sum / 10) }] : [] } };
   };
   const s = newBuyer({ quote, reserve: fails({ code: 'network', outcome: 'unknown' }) }, { event, ...stores });
   s.c.onChange();

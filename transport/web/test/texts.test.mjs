@@ -71,7 +71,7 @@ function usedKeys() {
 }
 
 /** Keys that a released page may set, and that no view shows any more. */
-const RETIRED = ['basket.total_before_fees', 'cancel.no_places'];
+const RETIRED = ['basket.total_before_fees', 'cancel.no_places', 'resale.at_most'];
 
 test('every key is used', () => {
   const { whole, begun } = usedKeys();

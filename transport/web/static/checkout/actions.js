@@ -30,7 +30,7 @@ export function actions(basket) {
     case 'held': {
       const amount = c.bill?.amount;
       const text = amount && (c.held.hold.price?.fees || c.held.hold.price?.tax) ? words.text('basket.book_for', { amount: words.money(amount) }) : words.text('basket.book');
-      const pay = c.rise.text ? [make('primary', 'accept-price', words.text('rise.accept'), acceptPrice)] : [opener(amount?.amount ? 'sheet.pay' : 'sheet.continue'), make('primary.when-open', 'book', text, () => book())];
+      const pay = c.rise.text ? [make('primary', 'accept-price', words.text('rise.accept'), acceptPrice)] : [opener(c.held.hold.amount?.amount ? 'sheet.pay' : 'sheet.continue'), make('primary.when-open', 'book', text, () => book())];
       if (c.held.hold.renewal) return row(...pay, c.season.renewal.decline(basket));
       if (c.requested) return row(...pay, make('quiet', 'release', words.text('request.give_back'), () => c.release().then(() => sheet.open(c.phase === 'held'))));
       return row(...pay, c.offer ? waitlist.decline() : make('quiet', 'release', words.text('basket.release'), () => c.release()));
@@ -41,9 +41,8 @@ export function actions(basket) {
     case 'late':
       if (c.held.stage === 'late') return row(c.paying.mayCancel && make('quiet', 'cancel-payment', words.text('payment.cancel'), () => c.paying.cancel()));
       return row(c.held.stage === 'returning' && make('primary', 'leave', words.text('basket.choose_other'), () => c.leave()));
-    // A sheet offers "choose more" even after the admission has ended: the button then leads back to the queue, which the sheet
-    // hides.
-    case 'booked': return row(opener('sheet.tickets'), (c.isOpen() || sheet.docked) && make('quiet', 'more', words.text('basket.choose_more'), () => c.chooseMore()));
+    // After the admission has ended, "choose more" leads back to the queue, which the confirmation hides.
+    case 'booked': return row(opener('sheet.tickets'), make('quiet', 'more', words.text('basket.choose_more'), () => c.chooseMore()));
     default: {
       const clear = make('quiet', 'clear', words.text('basket.clear'), () => c.choosing.clear());
       if (waitlist.asks) return row(opener('waitlist.join'), ...waitlist.buttons());

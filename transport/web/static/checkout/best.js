@@ -1,6 +1,5 @@
 import { AVAILABLE } from '../client/packed.js';
 import { ACCESSIBLE, COMPANION } from '../event/chart.js';
-import { estimate } from './bill.js';
 import { countTypes } from './standing.js';
 
 /**
@@ -186,13 +185,11 @@ export class Best {
     return this.seatsLeft && !this.failed ? [] : [...chart.areas.keys()].filter((k) => choice.standing.left(k) >= this.quantity);
   }
 
-  /** Returns the texts of the party's price in an area. With a fee per order that is the total, since no price "each" adds up to it. @param {number} k */
+  /** Returns the texts of a place's price in an area. A fee per order is not paid for "each". @param {number} k */
   priceIn(k) {
-    const { chart, prices, words } = this.checkout;
+    const { prices, words } = this.checkout;
     const each = prices.first({ area: k });
-    if (!each?.perOrder) return [each && words.text('best.each', { price: words.money(each) }), ...words.priceNotes(each)];
-    const { amount } = estimate(this.#seatTypes().map((type) => ({ area_id: chart.areas[k].id, ticket_type: prices.typesOfArea(k).includes(type) ? type : each.type })), prices);
-    return [`${words.text('basket.total')} ${words.money(amount)}`, ...words.priceNotes({ ...each, plusTax: false })];
+    return [each && (each.perOrder ? words.text('best.first', { price: words.money(each) }) : words.text('best.each', { price: words.money(each) })), ...words.priceNotes(each)];
   }
 
   /** Selects places for the party in an area. @param {number} k */

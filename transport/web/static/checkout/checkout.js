@@ -21,7 +21,7 @@ import { Voucher } from './voucher.js';
 import { changeWords } from '../event/settings.js';
 import { Visitor } from '../event/visitor.js';
 
-/** @typedef {{kind: "info"|"warn", text: string, ifWarned?: Notice|null, intent?: Intent}} Notice  `ifWarned` takes its place beside the warning of a rise. `intent` is what a network's share has prevented */
+/** @typedef {{kind: "info"|"warn", text: string, ifWarned?: Notice|null, intent?: Intent, payment?: string}} Notice  `payment` is the part of `text` that says how a payment went. `ifWarned` takes its place beside the warning of a rise. `intent` is what a network's share has prevented */
 /** @typedef {import('../guests/confirming.js').Intent} Intent */
 
 /** The most seats in one order, unless the event allows fewer, or its smallest claim or a whole table has more. */
@@ -118,7 +118,7 @@ export class Checkout {
     this.memory = new Memory({ usher: o.usher, event: o.event, session: o.session, store: o.store, signal: o.signal, onHolds: () => this.recovery.look() });
     this.choice = new Choice(o.chart, o.seats, this.most);
     this.choosing = new Choosing(this);
-    this.held = new Held({ chart: o.chart, event: o.event, clock: o.clock, live: o.live, memory: this.memory, words: o.words, onTold: (hold) => this.#applyHold(hold) });
+    this.held = new Held({ chart: o.chart, clock: o.clock, live: o.live, memory: this.memory, words: o.words, onTold: (hold) => this.#applyHold(hold) });
     /** @type {Notice|null} */
     this.notice = null;
     this.paying = new Paying(this);
@@ -165,7 +165,7 @@ export class Checkout {
     return claim.package === this.season?.claim.package;
   }
 
-  /** What the selection, the hold or the booking costs; null if nothing does. */
+  /** What the selection or the hold costs; null if nothing does. */
   get bill() {
     return this.quoting.bill;
   }
@@ -185,7 +185,7 @@ export class Checkout {
     this.choice.most = this.most;
     if (this.sale.state === 'cancelled') {
       this.choice.empty();
-      this.notice = null;
+      if (this.phase === 'booked' || !this.notice?.payment) this.notice = null;
       if (this.phase === 'booked') this.phase = 'choosing';
       return this.changed(this.words.sentences(this.sale.title(), this.sale.hint()), true);
     }
@@ -202,7 +202,10 @@ export class Checkout {
     const [text, rest] = [retyped || Boolean(this.rise.text), true].map((warned) => changeWords(this.words, before, this.event, { keeps, warned, repriced }));
     if (!text) return this.onChange();
     // The warning about higher prices may appear only after the next quote. Rise then swaps in `ifWarned`, which does not repeat it.
-    this.notice = { kind: 'info', text, ifWarned: rest ? { kind: 'info', text: rest } : null };
+    const { kind, payment } = this.notice ?? {};
+    /** @type {(change: string) => Notice|null} */
+    const noticeOf = (change) => (payment ? { kind, payment, text: this.words.sentences(payment, change) } : change ? { kind: 'info', text: change } : null);
+    this.notice = { ...noticeOf(text), ifWarned: noticeOf(rest) };
     this.changed(text);
   }
 
@@ -390,11 +393,14 @@ export class Checkout {
     this.#holdInDoubt = true;
   }
 
-  /** Ends a hold without a booking. Its seats can be chosen again if they are still free. @param {string} text @param {boolean} [released]  whether it ended before its time */
-  ended(text, released) {
-    this.#giveUp(released);
+  /** Ends a hold without a booking. Its seats can be chosen again if they are still free. @param {string} text @param {boolean} [declined]  whether a payment's response has ended it */
+  ended(text, declined) {
+    const byPayment = declined || Boolean(this.held.hold.payment);
+    this.#giveUp(declined);
     this.#backToChoosing();
-    this.say(text, 'warn', true);
+    if (byPayment) this.sayOfPayment({ kind: 'warn', text });
+    else if (this.sale.state === 'cancelled') this.onChange(); // the title has the true reason
+    else this.say(text, 'warn', true);
     this.onDoubt();
   }
 
@@ -546,8 +552,9 @@ export class Checkout {
     if (byType) return this.say(this.words.sentences(text, this.words.text('choice.type_rest')), 'warn', true);
     if (error.code === 'seats_unavailable') return this.#conflict(error, text);
     if (error.code === 'network_limit') return this.#pastShare(text);
-    if (paying) this.held.failure = text; // the websocket reports the same later, and must not overwrite a newer update
-    this.say(text, 'warn', true);
+    if (!paying) return this.say(text, 'warn', true);
+    this.held.failure = text; // the websocket reports the same later, and must not overwrite a newer update
+    this.sayOfPayment({ kind: 'warn', text });
   }
 
   /** Says that the guests of the buyer's network have their share. @param {string} text */
@@ -571,6 +578,12 @@ export class Checkout {
   say(text, kind, urgent = false) {
     this.notice = { kind, text };
     this.changed(text, urgent);
+  }
+
+  /** Like say(), for how a payment went. @param {Notice} notice */
+  sayOfPayment({ kind, text }) {
+    this.notice = { kind, text, payment: text };
+    this.changed(text, true);
   }
 
   /** @param {string} text @param {boolean} [urgent] */

@@ -27,10 +27,16 @@ export class Contents {
     return this.checkout.phase === 'choosing' || this.checkout.changing.possible;
   }
 
-  /** The tickets of the booking that is shown; null if none is. @returns {import('./bill.js').Place[]|null} */
+  /** The tickets for this event of the booking that is shown; null if none is. @returns {import('./bill.js').Bill['places']|null} */
   get #tickets() {
-    const { phase, booking, bill } = this.checkout;
-    return phase === 'booked' ? bill?.places ?? booking?.tickets?.filter((t) => t.event_id === booking.event_id) ?? [] : null;
+    const { phase, booking, event } = this.checkout;
+    return phase === 'booked' ? booking?.tickets?.filter((t) => t.event_id === event.event_id) ?? [] : null;
+  }
+
+  /** The places with the prices that the basket has for them. A package's ticket has only one night's share. */
+  get #priced() {
+    const { booked, bill } = this.checkout;
+    return (booked?.package ? undefined : this.#tickets) ?? bill?.places ?? [];
   }
 
   /** @param {number} i a seat @returns {string} its ticket type; '' for none */
@@ -55,13 +61,13 @@ export class Contents {
     const { checkout: c } = this;
     if (onMap && c.choice.selection.has(i) && !c.choice.voucher) return c.prices.first({ seat: i }, this.typeOf(i));
     const own = c.phase === 'booked' || (this.#choice?.selection.has(i) ?? c.held.seats.includes(i));
-    return (own && c.bill?.places.find((p) => p.seat_id === this.chart.ids[i])?.price) || c.prices.first({ seat: i });
+    return (own && this.#priced.find((p) => p.seat_id === this.chart.ids[i])?.price) || c.prices.first({ seat: i });
   }
 
   /** Returns the price of each of the basket's places in area `k`, in the order of typesIn. @param {number} k */
   pricesIn(k) {
-    const { bill, prices } = this.checkout;
-    const left = bill?.places.filter((p) => p.area_id === this.chart.areas[k].id) ?? [];
+    const { prices } = this.checkout;
+    const left = this.#priced.filter((p) => p.area_id === this.chart.areas[k].id);
     return this.typesIn(k).map((type) => {
       const at = left.findIndex((p) => (p.ticket_type ?? '') === type);
       return at < 0 ? prices.ticket({ area: k }, type) : left.splice(at, 1)[0].price;

@@ -10,7 +10,6 @@ export class Held {
   /**
    * @param {object} o
    * @param {import('../event/chart.js').Chart} o.chart
-   * @param {import('../usher.js').EventInfo} o.event
    * @param {import('../event/clock.js').ServerClock} o.clock
    * @param {import('../client/live.js').Live} o.live
    * @param {import('./memory.js').Memory} o.memory
@@ -19,9 +18,6 @@ export class Held {
    */
   constructor(o) {
     this.chart = o.chart;
-    this.event = o.event;
-    /** The bill of the last hold. It outlasts the hold, for the confirmation. @type {import('./bill.js').Bill|null} */
-    this.bill = null;
     this.clock = o.clock;
     this.live = o.live;
     this.memory = o.memory;
@@ -37,6 +33,8 @@ export class Held {
     this.seats = [];
     /** @type {Map<number, number>} by area */
     this.places = new Map();
+    /** @type {import('./bill.js').Bill|null} */
+    this.bill = null;
     this.watch = null;
     /** @type {string|undefined} why the last payment failed, in words */
     this.failure = undefined;
@@ -54,7 +52,7 @@ export class Held {
     this.renew(hold);
     this.seats = this.chart.seatsOf(hold.seat_ids ?? []);
     this.places = placesOf(this.chart, hold.areas);
-    this.bill = billOf(this.hold, this.event);
+    this.bill = billOf(this.hold);
   }
 
   /** The code of the hold's voucher; '' if it has none. */

@@ -1,6 +1,6 @@
 import { UsherError } from '../client/errors.js';
 import { later } from '../elements/dom.js';
-import { billOf, billOfBooking, estimate } from './bill.js';
+import { billOf, listBill } from './bill.js';
 
 /** A quote is requested when the buyer has changed nothing for this time, milliseconds. */
 const DEBOUNCE_MS = 250;
@@ -9,8 +9,8 @@ const DEBOUNCE_MS = 250;
 export const BY_SELECTION = new Set(['tickets_missing', 'claim_size', 'orphan_seats', 'sold_whole', 'companion_needs_accessible', 'voucher_too_small']);
 
 /**
- * Provides the bill of the buyer's selection, hold or booking. A selection is priced by a quote from the server. Until the quote
- * arrives, the bill is estimated from the event's prices.
+ * Provides the bill of the buyer's selection or hold. A selection is priced by a quote from the server. Until the quote arrives, the
+ * bill has only list prices, and no total.
  */
 export class Quoting {
   /** The #selectionKey() of the selection to which `#quote` and `problem` belong. */
@@ -21,12 +21,8 @@ export class Quoting {
    * @type {import('./bill.js').Bill|null|undefined}
    */
   #quote;
-  /**
-   * The discounts of the last quote. Estimates reuse them, because only the server knows a voucher's terms.
-   *
-   * @type {import('./bill.js').Bill['discounts']}
-   */
-  #discounts = [];
+  /** Whether the request for that quote has ended, also with an error. */
+  #answered = false;
   #timer;
 
   /** @param {import('./checkout.js').Checkout} checkout */
@@ -42,12 +38,18 @@ export class Quoting {
    * @returns {import('./bill.js').Bill|null}
    */
   get bill() {
-    const { phase, booking, choice, held, changing: { draft }, prices } = this.checkout;
-    if (phase === 'booked') return booking && billOfBooking(booking, held.bill);
-    const guess = (of, discounts) => estimate(of.places(), prices, of.voucher ? discounts : []);
-    if (draft) return guess(draft, held.bill?.discounts);
-    if (held.hold) return held.bill;
-    return this.#quote !== undefined && this.#quotedKey === this.#selectionKey() ? this.#quote : guess(choice, this.#discounts);
+    const { phase, choice, held, changing: { draft }, prices } = this.checkout;
+    if (phase === 'booked') return null;
+    if (held.hold && !draft) return held.bill;
+    if (!draft && this.#quote !== undefined && this.#quotedKey === this.#selectionKey()) return this.#quote;
+    const unpriced = draft ?? choice;
+    return listBill(unpriced.places(), prices, unpriced.voucher);
+  }
+
+  /** Whether the server is about to settle a bill that is not settled. */
+  get expectsPrice() {
+    const { draft, stuck } = this.checkout.changing;
+    return draft ? !stuck : !this.#answered;
   }
 
   /** Returns a fingerprint of the selection, its voucher and the event's settings; '' if nothing is selected. */
@@ -60,42 +62,47 @@ export class Quoting {
   sync() {
     const key = this.#selectionKey();
     if (key === this.#quotedKey) return;
-    // Skip the debounce for a voucher whose discount is not known yet: the buyer has already waited for its code to be checked.
-    const pause = this.checkout.choice.voucher && !this.#discounts.length ? 0 : DEBOUNCE_MS;
-    if (!this.checkout.choice.voucher) this.#discounts = [];
     this.#quotedKey = key;
     this.#quote = undefined;
+    this.#answered = false;
     this.problem = '';
     this.stop();
-    if (key) this.#timer = later(() => this.ask(), pause, this.checkout.signal);
+    if (key) this.#timer = later(() => this.ask(), DEBOUNCE_MS, this.checkout.signal);
   }
 
   stop() {
     clearTimeout(this.#timer);
   }
 
-  /** Requests the quote now. If that fails, the estimate stays on display until a hold brings the real price. */
+  /** Requests the quote now. If that fails, the basket has no total until the seats are held. */
   async ask() {
     const { checkout: c } = this;
     const about = this.#quotedKey;
     this.stop();
-    if (!about || c.phase !== 'choosing' || !c.asks()) return; // asks() is false if the shop shows its own basket
-    const result = await this.request(c.choice.withVoucher(c.choice.request()));
-    if (about !== this.#quotedKey || c.phase !== 'choosing') return; // the response is out of date
+    const isWanted = () => about && c.phase === 'choosing' && c.asks(); // asks() is false if the shop shows its own basket
+    const result = isWanted() && await this.request(c.choice.withVoucher(c.choice.request()));
+    if (about !== this.#quotedKey) return; // the response is out of date
+    if (!result || !isWanted()) {
+      if (!this.#answered) this.#quotedKey = ''; // so that sync() asks again, as after a claim that has failed
+      return;
+    }
+    this.#answered = true;
     if (!(result instanceof UsherError)) {
-      this.#quote = billOf(result, c.event);
-      this.#discounts = this.#quote?.discounts ?? [];
+      this.#quote = billOf(result);
       c.voucher.accepted();
       if (c.differsFromPrices(result)) c.onDoubt(); // fetches the event again: its prices may have changed
-    } else if (c.voucher.rejected(result)) {
-      this.#discounts = [];
-    } else if (BY_SELECTION.has(result.code)) {
-      this.problem = c.words.explain(result);
-      c.announce(this.problem);
-    } else {
-      c.types.rejected(result);
+    } else if (!c.voucher.rejected(result)) {
+      this.#rejected(result);
     }
     c.onChange();
+  }
+
+  /** @param {UsherError} error */
+  #rejected(error) {
+    const { checkout: c } = this;
+    if (!BY_SELECTION.has(error.code)) return void c.types.rejected(error);
+    this.problem = c.words.explain(error);
+    c.announce(this.problem);
   }
 
   /**

@@ -1,7 +1,6 @@
-import { Prices } from '../event/prices.js';
-import { estimate } from './bill.js';
+import { listBill } from './bill.js';
 
-/** @typedef {import('./bill.js').Bill & {terms?: Partial<import('../usher.js').EventInfo>}} Bill  an agreed one has `terms`: the event's fees and taxes at that time */
+/** @typedef {import('./bill.js').Bill} Bill */
 
 /** A warning that has stood for this long counts as read, in milliseconds. */
 const READ_MS = 1500;
@@ -10,13 +9,30 @@ const nameOf = (/** @type {import('./bill.js').Place} */ p) => `${p.seat_id ?? p
 const vouchersOf = (/** @type {Bill} */ bill) => bill.discounts.map((d) => d.voucher).join();
 /** Returns a text that is the same for bills of the same tickets and voucher. @param {Bill} bill */
 const keyOf = (bill) => JSON.stringify([bill.places.map(nameOf).sort(), vouchersOf(bill)]);
-/** Returns the part of a bill that is not in its places: fees per booking, and added tax. @param {Bill|null} bill */
-const extrasOf = (bill) => bill?.places.reduce((rest, p) => rest - (p.price?.amount ?? 0), bill.amount.amount) ?? 0;
+/** Reports whether both amounts are known, and the first may be more. @param {Bill['amount']} now @param {Bill['amount']} before */
+const exceeds = (now, before) => Boolean(now && before) && (now.currency !== before.currency || now.amount > before.amount);
+
+/** Returns the price that each of the places has in another bill, if any. @param {Bill['places']} places @param {Bill} bill */
+function pricesIn(places, bill) {
+  const left = [...bill.places]; // places of an area have the same name
+  return places.map((place) => {
+    const k = left.findIndex((other) => nameOf(other) === nameOf(place));
+    return k < 0 ? undefined : left.splice(k, 1)[0].price;
+  });
+}
+
+/** Reports whether a fee per order or an added tax is new or higher. @param {Bill} now @param {Bill} before */
+function addsMore(now, { fees, taxes = [] }) {
+  const isKnownFee = (fee) => fees.some(({ name, amount }) => name === fee.name && !exceeds(fee.amount, amount));
+  const isKnownTax = (tax) => tax.included || taxes.some(({ name, percent, included }) => name === tax.name && !included && percent >= tax.percent);
+  return !now.fees.every(isKnownFee) || !now.taxes.every(isKnownTax);
+}
 
 /**
- * Notices when the same tickets cost more than the buyer was first shown, and keeps them from paying until they have accepted that. The
- * page learns of new prices within a second, so a buyer who is about to press Hold may not have seen the change. Pressing Hold
- * therefore accepts only a warning that they have had time to read.
+ * Notices when the same tickets cost more than the buyer was first shown, and keeps them from paying until they have accepted that. It
+ * compares totals if the buyer has seen one for these tickets, and otherwise the lines. The page learns of new prices within a second,
+ * so a buyer who is about to press Hold may not have seen the change. Pressing Hold therefore accepts only a warning that they have had
+ * time to read.
  */
 export class Rise {
   /** What the buyer has agreed to pay for the tickets in the basket. @type {Bill|null} */
@@ -82,18 +98,15 @@ export class Rise {
     this.#claiming = c.phase === 'holding';
     const bill = ['choosing', 'holding', 'held'].includes(c.phase) ? c.bill : null;
     if (bill && !bill.settled && bill.discounts.length > 0) return; // only the server knows what a voucher takes off
-    // After a reload, wait for a bill that can be compared: a reservation may still be retried, and an estimate lacks the discount.
-    if (this.#restored && (bill ? !bill.settled && c.choice.voucher : !c.recovery.restored)) return;
+    if (this.#restored && !bill && !c.recovery.restored) return; // a reservation may still be retried
     this.#follow(bill, claimed);
-    if (bill && ((bill.settled && bill.amount.amount < this.#agreed.amount.amount) || c.season?.isRounding(bill, this.#agreed))) this.#agreed = bill;
     this.#currentBill = bill;
     this.#restored = false;
     const before = this.text;
-    const warning = this.#warning();
+    const warning = bill ? this.#warning(bill) : '';
     if (!warning) this.#reason = '';
-    const { fees = {}, taxes = {}, ticket_type_info = {} } = c.event;
-    this.#agreed &&= { ...this.#agreed, terms: (warning && this.#agreed.terms) || { fees, taxes, ticket_type_info } };
-    this.text = c.words.sentences(this.#reason, warning);
+    if (!warning && bill?.settled) this.#agreed = bill;
+    this.text = this.asks() ? c.words.sentences(this.#reason, warning) : '';
     if (this.text && this.text !== before) {
       this.#warnedAt = Date.now();
       c.announce(this.text, true);
@@ -111,18 +124,15 @@ export class Rise {
    * @param {boolean} claimed  whether the server has just chosen them
    */
   #baselineFor(bill, claimed) {
-    const { event, chart, held, memory } = this.checkout;
+    const { held, memory } = this.checkout;
     const stored = held.hold && memory.agreed;
     if (stored && keyOf(stored) === keyOf(bill)) return stored; // another tab has warned, or this one before a reload
     const base = (claimed && this.#asShown(bill)) || bill;
-    if (!(this.text || this.#restored) || vouchersOf(bill) !== vouchersOf(this.#agreed)) return base;
+    if (!(this.text || this.#restored) || !this.#agreed || vouchersOf(bill) !== vouchersOf(this.#agreed)) return base;
     // Adding or removing a seat accepts neither the higher price of the others, nor a higher fee or tax.
-    const { terms } = this.#agreed;
-    const places = base.places.map((p) => ({ ...p, price: this.#agreedPriceOf(p) ?? p.price }));
-    const keepsAll = this.#currentBill && this.#agreed.places.every((p) => bill.places.map(nameOf).includes(nameOf(p)));
-    const extras = keepsAll ? extrasOf(this.#currentBill) - extrasOf(this.#agreed) : extrasOf(bill) - extrasOf(estimate(bill.places, new Prices({ ...event, ...terms }, chart), bill.discounts));
-    const more = base.places.reduce((sum, p, k) => sum + (p.price?.amount ?? 0) - (places[k].price?.amount ?? 0), extras);
-    return { ...base, terms, places, amount: { ...base.amount, amount: base.amount.amount - Math.max(more, 0) } };
+    const { fees, taxes } = this.#agreed;
+    const agreed = pricesIn(base.places, this.#agreed);
+    return { ...base, amount: undefined, fees, taxes, places: base.places.map((p, k) => ({ ...p, price: agreed[k] ?? p.price })) };
   }
 
   /** Returns the bill of seats that the server has chosen, at the prices that the page showed. @param {Bill} bill */
@@ -131,25 +141,25 @@ export class Rise {
       const k = this.shown.findIndex(([type]) => type === (p.ticket_type ?? ''));
       return k < 0 ? p : { ...p, ticket_type: this.shown.splice(k, 1)[0][1] };
     });
-    const bill = estimate(shown, this.checkout.prices, discounts);
-    return bill && { ...bill, places: places.map((p, k) => ({ ...p, price: bill.places[k].price })) };
+    const bill = listBill(shown, this.checkout.prices);
+    return bill && { ...bill, discounts, places: places.map((p, k) => ({ ...p, price: bill.places[k].price })) };
   }
 
-  /** @param {import('./bill.js').Place} place */
-  #agreedPriceOf(place) {
-    return this.#agreed.places.find((p) => nameOf(p) === nameOf(place))?.price;
-  }
-
-  #warning() {
+  /** Returns the warning; '' if nothing has risen. @param {Bill} now */
+  #warning(now) {
     const { words } = this.checkout;
-    const [agreed, now] = [this.#agreed, this.#currentBill];
-    if (!now || !this.asks() || (now.amount.currency === agreed.amount.currency && now.amount.amount <= agreed.amount.amount)) return '';
-    const [first] = now.places;
-    const was = first && this.#agreedPriceOf(first);
+    const agreed = this.#agreed;
+    const was = pricesIn(now.places, agreed);
+    // A list names fees that these tickets may not pay, so it keeps a warning but starts none.
+    const added = (now.settled || Boolean(this.text)) && addsMore(now, agreed);
+    const hasTotals = now.amount && agreed.amount;
+    const risen = hasTotals ? exceeds(now.amount, agreed.amount) : added || now.places.some((p, k) => exceeds(p.price, was[k]));
+    if (!risen) return '';
     // If all tickets are seats that rose from the same price to the same price, and nothing else did, the warning names the price per seat.
-    const alike = extrasOf(now) === extrasOf(agreed) && was?.amount < first?.price?.amount && now.places.every((p) => p.seat_id && p.price?.amount === first.price.amount && this.#agreedPriceOf(p)?.amount === was.amount);
-    if (alike) return words.text('rise.each', { count: now.places.length, now: words.money(first.price), before: words.money(was) });
-    return words.text('rise.total', { now: words.money(now.amount), before: words.money(agreed.amount) });
+    const price = now.places[0]?.price;
+    const alike = !added && exceeds(price, was[0]) && now.places.every((p, k) => p.seat_id && p.price?.amount === price.amount && was[k]?.amount === was[0].amount);
+    if (alike) return words.text('rise.each', { count: now.places.length, now: words.money(price), before: words.money(was[0]) });
+    return words.text(hasTotals ? 'rise.total' : now.amount ? 'rise.now' : 'rise.some', { now: words.money(now.amount), before: words.money(agreed.amount) });
   }
 
   /** Reports whether the buyer must accept a higher price before paying, and tells them so. */

@@ -73,9 +73,9 @@ export class Voucher {
 
   /** Returns what the applied voucher is worth, as a sentence. */
   saving() {
-    const { bill, words } = this.checkout;
+    const { bill, words, quoting } = this.checkout;
     const off = bill?.discounts[0];
-    return off ? words.text('voucher.saves', { amount: words.money(off.amount) }) : words.text('basket.voucher_hint');
+    return off?.amount || (off && quoting.expectsPrice) ? words.text('voucher.saves', { amount: words.due(off.amount) }) : words.text('basket.voucher_hint');
   }
 
   /** Notes that the server has accepted the applied code. */

@@ -19,13 +19,3 @@ export function decimalsOf(currency) {
 export function stepOf(currency) {
   return currency === 'MGA' ? 100 : decimalsOf(currency) === 3 ? 10 : 1;
 }
-
-/** @param {(Money|undefined)[]} list @returns {Money[]|null} one sum for each currency; null if a price is missing, because the sum would be wrong */
-export function sum(list) {
-  const by = new Map();
-  for (const m of list) {
-    if (!m) return null;
-    by.set(m.currency, (by.get(m.currency) ?? 0) + m.amount);
-  }
-  return [...by].map(([currency, amount]) => ({ currency, amount }));
-}

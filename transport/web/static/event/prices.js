@@ -13,7 +13,7 @@ import { stepOf } from './money.js';
  * @property {boolean} plusTax
  */
 
-/** What seats and places of an event cost now. Holds and bookings have their own prices. The arithmetic is that of engine/pricing. */
+/** The list prices of an event's seats and places, with their fees as engine/pricing rounds them. Only the server prices an order. */
 export class Prices {
   /** @param {import('../usher.js').EventInfo} event @param {import('./chart.js').Chart} chart @param {"online"|"counter"} [sale] */
   constructor(event, chart, sale = 'online') {
@@ -81,9 +81,14 @@ export class Prices {
   }
 
   /** Returns the price of a place before fees, as a hold lists it. @param {{seat_id?: string, area_id?: string, ticket_type?: string}} place @returns {Money|undefined} */
-  listed({ seat_id, area_id, ticket_type }) {
+  listed(place) {
+    return this.#beforeFees(this.spotOf(place), place.ticket_type);
+  }
+
+  /** @param {{seat_id?: string, area_id?: string}} place @returns {Spot} */
+  spotOf({ seat_id, area_id }) {
     const { chart } = this;
-    return this.#beforeFees(seat_id ? { seat: chart.indexOf(seat_id) } : { area: chart.areas.findIndex((a) => a.id === area_id) }, ticket_type);
+    return seat_id ? { seat: chart.indexOf(seat_id) } : { area: chart.areas.findIndex((a) => a.id === area_id) };
   }
 
   /** Returns the ticket types that are worth offering for a seat. @param {number} i @param {string} [chosen]  is always among them @returns {string[]} */
@@ -158,14 +163,10 @@ export function feeOn(fee, price, step) {
   return fee.amount ? round(fee.amount.amount, 1, 1, step) : round(price, Math.round((fee.percent ?? 0) * 100), 100_00, step);
 }
 
-/** Returns amount × part / whole, rounded half up to a multiple of `step`. */
-export function round(amount, part, whole, step) {
-  return step * share(amount, part, whole * step, Math.floor((whole * step) / 2));
-}
-
-/** Returns (amount × part + half) / whole, rounded down. The product can exceed 2^53. */
-export function share(amount, part, whole, half = 0) {
-  return Number((BigInt(amount) * BigInt(part) + BigInt(half)) / BigInt(whole));
+/** Returns amount × part / whole, rounded half up to a multiple of `step`. The product can exceed 2^53. */
+function round(amount, part, whole, step) {
+  const unit = BigInt(whole * step);
+  return step * Number((BigInt(amount) * BigInt(part) + unit / 2n) / unit);
 }
 
 /** Looks up an operator-chosen name, which may be `constructor`. @template T @param {Record<string, T>|undefined} map @param {string} name @returns {T|undefined} */

@@ -6,7 +6,7 @@ import { KeptGuests } from '../guests/keptguests.js';
 import { sendsMail } from '../guests/mail.js';
 import { askToForget } from '../guests/signout.js';
 import { cancelledNotice } from '../tickets/panel.js';
-import { receipt } from '../tickets/receipt.js';
+import { receiptView } from '../tickets/receiptview.js';
 import { TicketsView } from '../tickets/view.js';
 import { isSeason } from '../tickets/wallet.js';
 import { addressOf, openSurface, showTitle, showVenue } from './frame.js';
@@ -98,20 +98,13 @@ export class OrderPage {
     const eventId = this.o.eventId || nights[0]?.event.event_id;
     const forget = words.text('guest.forget');
     const focused = focusedKey(box);
-    fill(box, h('h2.visually-hidden', {}, words.text('basket.title.tickets')), ...content, ...this.orders.map((order) => this.#receipt(order)), this.#notice, this.#find, h('div.account', {},
+    fill(box, h('h2.visually-hidden', {}, words.text('basket.title.tickets')), ...content, ...this.orders.map((order) => receiptView(words, order.nights[0]?.mine.bookings[0])), this.#notice, this.#find, h('div.account', {},
       eventId && !nights[0]?.event.unpublished && h('a.link', { href: addressOf({ event: eventId }), 'data-key': 'to-event' }, words.text('page.to_event')),
       nights.some((night) => night.wallet.cards.length > 0) && button('link', 'forget-order', forget, () => askToForget(frame, words, forget, () => this.#forget(nights)))));
     host.dataset.state = state;
     focusAgain(box, focused);
     showVenue(usher, nights[0]?.venue);
     return undefined;
-  }
-
-  /** Returns an order's receipt, once for all of its nights. @param {Order} order */
-  #receipt({ nights }) {
-    const { words } = this.o;
-    const { lines, taxes } = receipt(words, nights[0]?.mine.bookings[0]);
-    return lines.length > 0 && h('p.hint.paid', {}, words.facts([...lines.map(([label, amount]) => `${label} ${amount}`), ...taxes]));
   }
 
   /** @returns {[state: string, content: HTMLElement]} */

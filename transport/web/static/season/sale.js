@@ -1,13 +1,12 @@
 import { pollDelay } from '../client/backoff.js';
 import { fold } from '../elements/controls.js';
 import { every, h, later } from '../elements/dom.js';
-import { stepOf } from '../event/money.js';
 import { packageFeed } from './feed.js';
 import { pricesOf } from './prices.js';
 import { Renewal } from './renewal.js';
 import { addStyles, spanOf } from './shared.js';
 
-/** @typedef {import('../usher.js').Package} Package @typedef {import('../usher.js').EventInfo} EventInfo @typedef {import('../checkout/bill.js').Bill} Bill */
+/** @typedef {import('../usher.js').Package} Package @typedef {import('../usher.js').EventInfo} EventInfo */
 
 /** How often the package is read again, since no message tells of its other nights, in milliseconds. */
 const POLL_MS = 60_000;
@@ -81,13 +80,6 @@ export class PackageSale {
     const before = { ...event };
     this.#setPrices();
     this.onChange(before);
-  }
-
-  /** Reports whether an estimate differs from another bill only because each night rounds its own taxes. @param {Bill} a @param {Bill} b */
-  isRounding(a, b) {
-    const amounts = a.places.length * Object.keys(this.visit.event.fees ?? {}).length; // the fee without a name counts for the price
-    const roundings = (this.offered?.nights.length ?? 0) * amounts * (a.taxes?.filter((tax) => !tax.included).length ?? 0);
-    return a.settled !== b.settled && Math.abs(a.amount.amount - b.amount.amount) <= roundings * stepOf(a.amount.currency);
   }
 
   get name() {

@@ -174,6 +174,11 @@ export class Words {
     }
   }
 
+  /** Like money(), for an amount that the server may yet have to name. @param {import('../event/money.js').Money} [money] */
+  due(money) {
+    return this.money(money) || '…';
+  }
+
   /** Returns a price with its priceNotes(): `€28.50, including €2.00 per order`. @param {ShownPrice} [price] @param {boolean} [typed] */
   price(price, typed) {
     return this.list([this.money(price), ...this.priceNotes(price, typed)]);
@@ -192,9 +197,9 @@ export class Words {
     return last ? this.text('price.until', { type: this.name('type', type), date: this.moment(last) }) : '';
   }
 
-  /** Returns a text for each tax in an amount: `includes VAT 7 %: €1.64`. @param {import('../event/tax.js').Tax[]|undefined} taxes @param {{currency: string}} of */
+  /** Returns a text for each tax in an amount: `includes VAT 7 %: €1.64`. @param {import('../checkout/bill.js').Tax[]|undefined} taxes @param {{currency: string}} [of]  absent while the amounts are unknown */
   taxes(taxes, of) {
-    return (taxes ?? []).map(({ name, percent, amount }) => this.text('price.includes_tax', { tax: this.text('price.tax', { name, percent }), amount: this.money({ ...of, amount }) }));
+    return (taxes ?? []).map(({ name, percent, amount }) => this.text('price.includes_tax', { tax: this.text('price.tax', { name, percent }), amount: this.due(of && { ...of, amount }) }));
   }
 
   /** Writes the time left of a hold or a session. @param {number} ms @returns {string} m:ss, rounded up so that 0:00 means over */

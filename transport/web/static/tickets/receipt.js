@@ -4,6 +4,7 @@
  * @typedef {import('../usher.js').Booking} Booking
  * @typedef {import('../texts/words.js').Words} Words
  * @typedef {Booking['ledger']['entries'][number]} Entry
+ * @typedef {[label: string, amount: string]} Line
  */
 
 /** Returns the name that the texts have for a pending refund. @param {Booking} booking */
@@ -43,17 +44,26 @@ export function resoldWords(words, booking, eventId, amount) {
 }
 
 /**
- * Returns a booking's receipt. Its lines are what was paid, what is refunded, the total that remains, and the part of that total which
- * was kept. Its taxes are those in the total.
+ * Returns a booking's receipt; null if it has no price. The `charges` add up to `total`, and so does what was paid less the other
+ * `payments`. Either list is empty if it would only repeat the total. The `taxes` are those in the total.
  *
  * @param {Words} words @param {Booking} [booking]
- * @returns {{lines: [label: string, amount: string][], taxes: string[]}}
+ * @param {boolean} [itemized]  whether each ticket has a line above the charges, which then leave the tickets out
+ * @returns {{charges: Line[], total: Line, taxes: string[], payments: Line[]}|null}
  */
-export function receipt(words, booking) {
+export function receipt(words, booking, itemized = false) {
   const { ledger, amount, tax } = booking ?? {};
-  const { currency, paid = amount?.amount, kept } = { ...amount, ...ledger }; // the response to a sale has no ledger
-  const line = (key, value) => /** @type {[string, string]} */ ([words.text(key), words.money({ amount: value, currency })]);
-  const back = ledger ? returned(booking).map(([name, value]) => line(`booking.${name}`, value)) : [];
-  const lines = [currency && line('booking.paid', paid), ...back, back.length > 0 && line('basket.total', ledger.net), kept > 0 && line('booking.kept', kept)];
-  return { lines: lines.filter(Boolean), taxes: words.taxes(ledger ? ledger.tax?.rates : tax?.rates, { currency }) };
+  const { currency, paid = amount?.amount, balance } = { ...amount, ...ledger }; // the response to a sale has no ledger
+  if (!currency) return null;
+  const line = (key, value) => /** @type {Line} */ ([words.text(key), words.money({ amount: value, currency })]);
+  const lines = (amounts) => amounts.filter(([, value]) => value).map(([name, value]) => line(`booking.${name}`, value));
+  const { tickets, fees, for_resale, kept, other } = balance ?? {};
+  const extras = lines(Object.entries({ fees, for_resale, kept, other }));
+  const back = ledger ? lines(returned(booking)) : [];
+  return {
+    charges: itemized || extras.length === 0 ? extras : [...lines([['for_tickets', tickets]]), ...extras],
+    total: back.length > 0 ? line('basket.total', ledger.net) : line('booking.paid', paid),
+    taxes: words.taxes(ledger ? ledger.tax?.rates : tax?.rates, { currency }),
+    payments: back.length > 0 ? [line('booking.paid', paid), ...back] : [],
+  };
 }

@@ -2,12 +2,13 @@ import { button, checkbox, dialog } from '../elements/controls.js';
 import { focusAgain, focusedKey, h } from '../elements/dom.js';
 import { whereIs } from './card.js';
 import { refundsOf, refundWords } from './receipt.js';
+import { refundView } from './receiptview.js';
 
 /** The dialog that asks which tickets to give back or to cancel, and says what that means for the buyer's money. */
 export class ReturnForm {
   #body = h('form.stack.return-form', { onsubmit: (e) => this.#submit(e) });
   #error = '';
-  /** The server's preview of a cancellation, once it has arrived. `of` stands for the tickets and their bookings. @type {{of?: string} & Partial<Awaited<ReturnType<import('./wallet.js').Wallet['previewCancel']>>>} */
+  /** The server's previews of a cancellation, once they have arrived. `of` stands for the tickets and their bookings. @type {{of?: string, bookings?: Awaited<ReturnType<import('./wallet.js').Wallet['previewCancel']>>}} */
   #preview = {};
 
   /**
@@ -70,14 +71,15 @@ export class ReturnForm {
     return focusAgain(this.#body, focused);
   }
 
-  /** @returns {[terms: string[], button: string]} */
+  /** @returns {[terms: (string|Node)[], button: string]} */
   #cancelWords() {
     const { words, chosen } = this;
     this.#updatePreview();
-    const { refund, taxes } = this.#preview;
+    const { bookings = [] } = this.#preview;
+    const refund = bookings.length === 1 && bookings[0].refund > 0 ? { amount: bookings[0].refund, currency: bookings[0].currency } : null; // each booking has its own
     const key = chosen.size === 0 ? 'cancel.submit' : refund ? 'cancel.submit_refund' : 'cancel.submit_some';
-    const taxed = refund && taxes.length > 0 && words.facts([words.money(refund), ...words.taxes(taxes, refund)]);
-    return [[words.text('cancel.final'), taxed], words.text(key, { what: this.#what(), amount: words.money(refund) })];
+    const refunds = bookings.map((preview) => refundView(words, preview, bookings.length > 1 ? preview.booking.code : ''));
+    return [[words.text('cancel.final'), ...refunds], words.text(key, { what: this.#what(), amount: words.money(refund) })];
   }
 
   /** Asks for a new preview if the choice or a booking has changed. Without a preview the form names no amount, and still works. */
@@ -85,20 +87,21 @@ export class ReturnForm {
     const of = JSON.stringify(this.wallet.byBooking(this.chosen));
     if (of === this.#preview.of) return;
     this.#preview = { of };
-    const preview = await this.wallet.previewCancel(this.chosen).catch(() => null);
-    if (of !== this.#preview.of || !preview?.refund || !this.dialog.open) return;
-    this.#preview = { of, ...preview };
+    const bookings = await this.wallet.previewCancel(this.chosen).catch(() => []);
+    if (of !== this.#preview.of || bookings.length === 0 || !this.dialog.open) return;
+    this.#preview = { of, bookings };
     this.#render();
   }
 
   /** @param {import('../usher.js').Ticket[]} tickets @returns {[terms: string[], button: string]} */
   #resaleWords(tickets) {
     const { words, chosen, wallet } = this;
-    const refund = wallet.resaleRefund(chosen);
+    const ledgers = wallet.byBooking(new Set(tickets.map((t) => t.ticket_id))).map(([booking]) => booking.ledger);
     const paid = tickets.some((t) => t.price?.amount > 0);
-    const fees = paid && Object.values(wallet.visit.event.fees ?? {}).some((fee) => fee.per === 'booking');
+    const fees = ledgers.some((ledger) => ledger?.balance?.fees > 0);
+    const inFull = !ledgers.some((ledger) => ledger?.charged_back); // a chargeback may replace the refund
     return [
-      [words.text('resale.terms'), paid && words.sentences(words.text('resale.refund'), refund?.amount > 0 && words.text('resale.at_most', { amount: words.money(refund) }), fees && words.text('resale.fees'))],
+      [words.text('resale.terms'), paid && words.sentences(words.text('resale.refund'), inFull && words.text('resale.its_price'), fees && words.text('resale.fees'))],
       words.text(chosen.size ? 'resale.submit' : 'resale.title', { what: this.#what() }),
     ];
   }

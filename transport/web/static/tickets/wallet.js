@@ -3,8 +3,6 @@ import { UsherError } from '../client/errors.js';
 import { HELD } from '../client/packed.js';
 import { later, throttled } from '../elements/dom.js';
 import { loadSeason } from '../elements/lazy.js';
-import { sum } from '../event/money.js';
-import { byRate } from '../event/tax.js';
 import { isOver } from '../event/sale.js';
 import { Codes } from './codes.js';
 
@@ -112,17 +110,10 @@ export class Wallet {
     return may ? this.ticketsOf(booking, event).filter((t) => !t.checked_in_at) : [];
   }
 
-  /** Returns the prices of some tickets together; undefined without any, or if a chargeback may replace their refund. @param {Set<string>} ticketIds */
-  resaleRefund(ticketIds) {
-    return sum(this.byBooking(ticketIds).flatMap(([{ ledger }, tickets]) => tickets.map((t) => (ledger?.charged_back ? undefined : t.price))))?.[0];
-  }
-
-  /** Asks the server what cancelling some tickets would refund, and which taxes are in that. @param {Set<string>} ticketIds */
-  async previewCancel(ticketIds) {
+  /** Asks the server what cancelling some tickets would refund, for each of their bookings. @param {Set<string>} ticketIds */
+  previewCancel(ticketIds) {
     const { usher, holderId, signal } = this.visit;
-    const previews = await Promise.all(this.byBooking(ticketIds).map(([{ booking_id }, tickets]) => usher.previewCancel(booking_id, { ticketIds: tickets.map((t) => t.ticket_id), holderId, signal })));
-    const [refund] = sum(previews.filter((p) => p.refund > 0).map((p) => ({ amount: p.refund, currency: p.currency })));
-    return { refund, taxes: byRate(previews.flatMap((p) => p.tax?.rates ?? [])) };
+    return Promise.all(this.byBooking(ticketIds).map(async ([booking, tickets]) => ({ booking, ...await usher.previewCancel(booking.booking_id, { ticketIds: tickets.map((t) => t.ticket_id), holderId, signal }) })));
   }
 
   /** Lists tickets for resale, or cancels them. It stops at the first booking that fails. @param {Way} way @param {Set<string>} ticketIds */
