@@ -36,6 +36,7 @@ for (const [way, base] of Object.entries({ 'at a node': venue.server.base, 'thro
     await ada.press('extend');
     await until('the extension', async () => (await ada.heard('hold')).length > 1);
     await ada.book();
+    await ada.press('more');
     await ada.seesWithoutScrolling('join');
   });
 

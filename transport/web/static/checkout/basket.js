@@ -10,6 +10,7 @@ import { actions } from './actions.js';
 import { confirmation } from './confirmation.js';
 import { Finder } from './finder.js';
 import { Lines } from './lines.js';
+import { displacedNotice } from './precedence.js';
 import { problemView } from './problem.js';
 import { VoucherField } from './voucherfield.js';
 
@@ -81,7 +82,7 @@ export class Basket {
     this.saleState = c.sale.state;
     this.saleShown = this.#saleKey();
     this.#countdown = this.#newCountdown();
-    fill(this.head, this.#title(), this.#countdown?.element ?? this.waitlist.position(), this.#notice(), ...(this.visit.onsale?.turnNotices(this) ?? []), this.#presale(), this.waitlist.droppedTypes(), c.rise.text && h('p.notice.warn.rise', {}, c.rise.text), problemView(c));
+    fill(this.head, this.#title(), this.#countdown?.element ?? this.waitlist.position(), this.#notice(), this.#saleEnded(), ...(this.visit.onsale?.turnNotices(this) ?? []), this.#presale(), this.waitlist.droppedTypes(), c.rise.text && h('p.notice.warn.rise', {}, c.rise.text), problemView(c));
     fill(this.above, c.season?.summary(this), c.phase === 'held' && c.requested && h('p.hint', {}, this.words.text('request.held')), this.#substitutions(), this.#seats(), this.#lost(), this.#alternatives(), this.lines.parts(), this.voucher.view());
     fill(this.below, this.tickets.earlier(), this.waitlist.entry(), this.finder.offered && !this.waitlist.asks && this.finder.form(), this.waitlist.form(), this.waitlist.address(), this.#showsTurn() && this.#endTurn(), ...this.#forGuests());
     fill(this.foot, this.lines.total() || this.#cheapest(), c.season?.renewal.actions(this) || actions(this));
@@ -118,14 +119,17 @@ export class Basket {
     this.#lastRender = { phase: c.phase, notice: c.notice, busy: c.busy, holding: c.phase === 'holding' };
     const justHeld = (holding || (c.requested && (phase === 'choosing' || !phase))) && c.phase === 'held'; // another hold that is found after a reload must not move anything
     const warns = c.notice !== notice && c.notice?.kind === 'warn';
+    const justBooked = phase !== c.phase && c.phase === 'booked';
     if (!sheet.docked) {
-      if (hasFocus && warns) this.head.querySelector('.notice')?.scrollIntoView({ block: 'nearest' });
+      if (justBooked) this.head.scrollIntoView({ block: 'nearest' });
+      if ((hasFocus && warns) || (c.notice?.payment && c.notice.payment !== notice?.payment)) this.head.querySelector('.notice')?.scrollIntoView({ block: 'nearest' });
       if (justHeld) this.foot.scrollIntoView({ block: 'nearest' });
-    } else if (justHeld || (phase !== c.phase && c.phase === 'booked') || (warns && (busy || holding))) {
+    } else if (justHeld || justBooked || (warns && (busy || holding))) {
       if (c.phase !== 'held' || justHeld) this.details.scrollTop = 0; // after a failed payment the buyer stays at the form
       if (justHeld) this.showPayment();
       else sheet.open();
     } else if (c.phase === 'choosing' && phase !== 'choosing' && phase !== 'holding' && !c.choice.again) sheet.open(false);
+    this.tickets.reveal(justBooked);
   }
 
   /** Opens the sheet, and scrolls the top of the payment form into view, so that the Book button never appears without its form. */
@@ -172,7 +176,7 @@ export class Basket {
       case 'late': return words.text(c.held.stage === 'returning' ? 'basket.title.returning' : 'basket.title.late');
       case 'booked': return words.text('basket.title.booked');
       default:
-        if (!c.isOpen() && c.sale.state !== 'cancelled') return words.text('basket.title.tickets');
+        if ((!c.isOpen() && c.sale.state !== 'cancelled') || (this.tickets.inFront && c.sale.state === 'open' && c.choice.total === 0)) return words.text('basket.title.tickets');
         if (this.finder.onlyStanding) return words.text('best.only_standing');
         return c.choice.total ? words.text('basket.title.choice', { what: c.choosing.word() }) : c.sale.title();
     }
@@ -184,7 +188,8 @@ export class Basket {
     const now = c.sale.state;
     if (this.saleShown === this.#saleKey()) return;
     if (c.phase === 'choosing' && c.choice.total === 0 && this.saleState !== now && this.saleState) c.announce(now === 'open' ? this.words.text('sale.opened') : this.words.sentences(c.sale.title()));
-    this.render();
+    if (this.saleState === now) this.render();
+    else c.onChange(); // the state decides whether the queue leads
   }
 
   /** Returns a fingerprint of all that the basket shows about the sale, to detect changes. */
@@ -233,12 +238,20 @@ export class Basket {
 
   #notice() {
     const { checkout: c, words } = this;
+    if (displacedNotice(this.visit)) return false;
     if (c.notice?.intent && c.confirming?.offered) {
       return h('div.notice.warn.problem', {}, h('p', {}, words.sentences(c.notice.text, words.text('guest.may_help'))),
         this.#button('confirm-open', words.text('guest.confirm'), () => c.confirming.open(c.intent), 'link'));
     }
     if (c.notice && !(c.changing.stuck && c.notice.kind === 'info')) return h(`p.notice.${c.notice.kind}`, {}, c.notice.text);
     return c.choice.lost.size > 0 && this.sheet.docked && h('p.notice.warn.when-closed', {}, words.text('choice.taken', { seats: words.together(c.chart, [...c.choice.lost.keys()]) }));
+  }
+
+  /** Says that sales have ended, or that the event is cancelled, while the title is about the buyer's seats. */
+  #saleEnded() {
+    const { phase, choice, sale, booked } = this.checkout;
+    const matters = sale.state === 'cancelled' ? phase !== 'choosing' && !booked : sale.state === 'over' && choice.total > 0;
+    return matters && h('p.notice.warn', {}, this.words.sentences(sale.title()));
   }
 
   /** Returns the lowest price, which a closed sheet shows where the total will be. */

@@ -4,6 +4,7 @@ import { payForm, payFormName, questionForm } from '../pay/forms.js';
 import { explainReturn } from '../pay/returning.js';
 import { Sheet } from '../sheet/sheet.js';
 import { Basket } from './basket.js';
+import { waitsForTurn } from './precedence.js';
 
 /** The inside of <usher-checkout>: the basket, and in it the form of the payment. */
 export class CheckoutPanel {
@@ -39,7 +40,12 @@ export class CheckoutPanel {
 
   #open(signal) {
     const { visit } = this;
-    const sheet = new Sheet(this.element, this.frame, visit, { rank: () => (this.#waitsForTurn() ? 0 : 2), status: () => this.basket.status(), onDock: () => signal.aborted || this.#render() }, signal);
+    const sheet = new Sheet(this.element, this.frame, visit, {
+      rank: () => (waitsForTurn(visit) && !this.basket?.tickets.inFront ? 0 : 2),
+      status: () => this.basket.status(),
+      onDock: () => signal.aborted || this.#render(),
+      onClose: () => this.basket.tickets.sheetClosed(),
+    }, signal);
     this.order = new OrderForm(visit.checkout);
     this.basket = new Basket(this.box, visit, { element: this.element, payment: this.payment, sheet, signal, book: () => visit.checkout.paying.collect(this.form) });
     for (const topic of ['change', 'tickets']) visit.on(topic, () => this.#render(), signal);
@@ -59,20 +65,12 @@ export class CheckoutPanel {
     this.#render();
   }
 
-  /** Reports whether the buyer still needs an admission. The queue is then shown instead of the basket. */
-  #waitsForTurn() {
-    const { checkout: c, room } = this.visit;
-    if (room?.expectsHold && c.phase === 'choosing') return true;
-    if (this.basket?.waitlist.leads && !room?.queue.waits) return false; // the waiting list needs no turn
-    return !c.isOpen() && c.sale.state !== 'cancelled' && c.phase === 'choosing';
-  }
-
   #render() {
     const { checkout: c } = this.visit;
     const payable = (c.phase === 'held' || c.phase === 'paying') && c.visitor.mayBuy;
     this.element.dataset.phase = c.phase;
-    if (this.#waitsForTurn()) this.visit.onsale.ensureQueue(this.visit, this.element, this.signal);
-    this.element.toggleAttribute('data-empty', this.#waitsForTurn() && !this.basket.tickets.any && !this.basket.waitlist.matters);
+    if (waitsForTurn(this.visit)) this.visit.onsale.ensureQueue(this.visit, this.element, this.signal);
+    this.element.toggleAttribute('data-empty', waitsForTurn(this.visit) && !this.basket.tickets.any && !this.basket.waitlist.matters);
     this.payment.hidden = !payable || (c.phase === 'paying' && !c.busy);
     this.form.show?.(payable ? c.held.hold : null); // it stays while a payment is in progress, for another attempt
     this.order.render(); // first, because the basket scrolls by the form's height

@@ -110,7 +110,7 @@ export class Paying {
     const news = c.phase !== 'held' || c.held.failure !== notice?.text;
     c.phase = 'held';
     c.held.failure = notice?.text;
-    if (notice && news) c.say(notice.text, notice.kind, true);
+    if (notice && news) c.sayOfPayment(notice);
   }
 
   /** The provider has not finished the payment. The seats stay held meanwhile. */
@@ -131,7 +131,7 @@ export class Paying {
   #follow(phase, notice) {
     const { checkout: c } = this;
     c.phase = phase;
-    c.notice = notice;
+    if (notice && c.notice?.payment !== (notice.payment ?? notice.text)) c.notice = { ...notice, payment: notice.text };
     this.stop();
     this.timer = later(async () => {
       await c.ask();

@@ -1,6 +1,9 @@
+import { displacedNotice, waitsForTurn } from '../checkout/precedence.js';
 import { focusAgain } from '../elements/dom.js';
+import { isOver } from '../event/sale.js';
 import { channelNotice } from './channelview.js';
 import { hasTicketInAddress } from './handover.js';
+import { watchCrowd } from './opening.js';
 import { QueueJoin } from './queuejoin.js';
 import { QueueView } from './queueview.js';
 import { RequestView } from './requestview.js';
@@ -42,6 +45,7 @@ export function showQueue(visit, { element, frame, box, signal, Sheet, Finder, s
     // The button that leads to the checkout's tickets is needed only while the queue is a bottom sheet. Otherwise they are in view.
     hasTickets: () => sheet.docked && visit.has('checkout') && visit.checkout?.tickets.length > 0, showTickets: () => sheet.open(false).then(() => visit.tell('to-tickets')),
     isDocked: () => sheet.docked,
+    saleEnd: () => saleEnd(visit), notice: () => displacedNotice(visit), onJoin: () => displacedNotice(visit) && (visit.checkout.notice = null),
     hasHold: () => Boolean(visit.checkout?.held.hold),
     confirming: visit.confirming, readEvent: () => visit.settings?.ask(), account: visit.guest?.email && !room.standalone ? signOut(visit) : undefined,
     wish: new QueueJoin(visit),
@@ -51,8 +55,9 @@ export function showQueue(visit, { element, frame, box, signal, Sheet, Finder, s
   const render = () => {
     if (element.dataset.queue !== room.queue.state && !view.request.form) sheet.open(false);
     element.dataset.queue = room.queue.state;
-    // A hold needs no turn, so its buyer must not be asked to join.
-    element.toggleAttribute('data-aside', room.queue.state === 'none' && view.hasHold());
+    // A hold, a booking and the waiting list need no turn, so an invitation to join must not stand above them.
+    const checkoutLeads = visit.has('checkout') && visit.checkout ? !waitsForTurn(visit) : room.queue.state === 'none' && view.hasHold();
+    element.toggleAttribute('data-aside', checkoutLeads && !room.queue.waits && room.queue.state !== 'admitted');
     if (room.queue.place && !visit.checkout && requests()) visit.openSale();
     view.render();
     sheet.update();
@@ -61,7 +66,16 @@ export function showQueue(visit, { element, frame, box, signal, Sheet, Finder, s
   visit.on('waiting', () => view.highlight(), signal);
   addEventListener('hashchange', () => room.handover && hasTicketInAddress() && visit.o.renew(), { signal });
   signal.addEventListener('abort', () => element.removeAttribute('data-aside'));
+  if (!room.standalone && !visit.has('map') && !visit.has('checkout')) watchCrowd(visit); // without seats, only the crowd's poll tells of a sell-out
   render();
+}
+
+/** Returns why the visit's event has nothing to buy; '' if it has, or may have. @param {Visit} visit @returns {"out"|"over"|"cancelled"|""} */
+function saleEnd({ checkout, event, clock, crowd, room }) {
+  if (room.standalone) return '';
+  if (checkout) return /** @type {const} */ (['out', 'over', 'cancelled']).find((state) => state === checkout.sale.state) ?? '';
+  if (isOver(event, clock.now())) return event.status === 'cancelled' ? 'cancelled' : 'over';
+  return crowd?.nothingLeft ? 'out' : '';
 }
 
 /**

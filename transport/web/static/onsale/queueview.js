@@ -33,6 +33,9 @@ export class QueueView {
    * @param {() => boolean} o.hasTickets  whether to offer the way to the buyer's tickets
    * @param {() => void} o.showTickets
    * @param {() => boolean} o.hasHold
+   * @param {() => string} o.saleEnd  returns the sale's state if nothing can be bought, and else ''
+   * @param {() => import('../checkout/checkout.js').Notice|null} o.notice  returns the warning of the checkout that the queue stands in for
+   * @param {() => void} o.onJoin
    * @param {() => boolean} o.isDocked  whether the panel is a bottom sheet
    */
   constructor(host, o) {
@@ -54,9 +57,13 @@ export class QueueView {
     this.hasTickets = o.hasTickets;
     this.isDocked = o.isDocked;
     this.hasHold = o.hasHold;
+    this.saleEnd = o.saleEnd;
+    this.notice = o.notice;
+    this.onJoin = o.onJoin;
     this.showTickets = o.showTickets;
     this.title = h('h2', { id: 'queue-title' });
     this.facts = h('div.piece.queue-facts');
+    this.outcome = h('div.piece');
     this.news = h('div.piece');
     this.wanted = h('div.piece');
     this.limit = h('div.piece');
@@ -77,7 +84,7 @@ export class QueueView {
     this.spokenNews = '';
     this.isPressed = watchPress(host);
     this.details = h('div.details', {}, this.wanted, this.limit, this.left, this.notes, this.form, this.proof, this.leave.element, o.account);
-    host.replaceChildren(h('div.head', {}, this.title, this.facts, this.news), this.details, this.foot);
+    host.replaceChildren(h('div.head', {}, this.title, this.outcome, this.facts, this.news), this.details, this.foot);
     every(() => this.#tick(), 500, o.signal);
   }
 
@@ -92,6 +99,7 @@ export class QueueView {
     this.title.textContent = this.#title();
     this.form.hidden = !this.#canJoin() || this.over() || !this.wish.asks || this.room.joinsAtShop;
     this.proof.hidden = queue.state !== 'none' && !queue.waits;
+    this.#showOutcome();
     this.#part('facts', this.facts, this.#factsKey(), () => this.#facts());
     this.#built('news', this.news, !form && this.#barred && (this.#advisesConfirming || queue.state === 'expired') && h('p.notice.warn.must-confirm', {}, this.words.text('queue.must_confirm')),
       !form && this.#advice(), !form && stock.odds() && h('p.odds', {}, stock.odds()), !form && stock.news() && h('p.notice.warn', {}, stock.news()), request.outcome(), !form && this.presale());
@@ -155,7 +163,19 @@ export class QueueView {
   #title() {
     const { queue, words } = this;
     if (this.#arriving) return words.text('choice.busy');
-    return queue.state === 'none' && this.over() ? words.text('sale.title.over') : titleWords(words, queue);
+    const end = this.saleEnd() || (this.over() && 'over');
+    return end && (queue.state === 'none' || queue.place?.sale_over) ? words.text(`sale.title.${end}`) : titleWords(words, queue);
+  }
+
+  /** Shows how the buyer's payment went, and why nothing can be bought unless the title or the checkout says so. */
+  #showOutcome() {
+    const { queue, words } = this;
+    const notice = this.notice();
+    const end = queue.state !== 'admitted' && !(queue.waits && this.saleEnd() === 'out') && this.saleEnd(); // a line has its own text for that
+    const ending = end && words.text(`sale.title.${end}`);
+    this.#built('outcome', this.outcome, notice && h('p.notice.warn', {}, notice.text), ending !== this.title.textContent && ending && h('p.notice.warn', {}, words.sentences(ending)));
+    if (notice?.payment && notice.payment !== this.shown.payment && !this.isDocked()) this.outcome.firstElementChild?.scrollIntoView({ block: 'nearest' });
+    this.shown.payment = notice?.payment;
   }
 
   /** Returns what must be in sight even while the sheet is closed: how not to miss the turn, or what the turn guarantees. */
@@ -169,7 +189,7 @@ export class QueueView {
   /** Returns the room's guarantee and limit, for a buyer whose turn may yet come. */
   #terms() {
     const { queue, room, words } = this;
-    const matters = queue.waits ? !queue.place.sale_over : queue.state === 'none' && !this.over();
+    const matters = queue.waits ? !queue.place.sale_over : queue.state === 'none' && !this.over() && !this.saleEnd();
     const text = matters && words.sentences(guaranteeWords(room), limitWords(room));
     return text && h('p.hint.terms', {}, text);
   }
@@ -182,6 +202,7 @@ export class QueueView {
     const { confirming, queue, room } = this;
     const wish = this.wish.wish();
     if (!wish) return;
+    this.onJoin();
     if (!confirming?.needed) {
       await room.join(wish);
       if (queue.error?.code !== 'confirmation_required' && queue.error?.code !== 'network_limit') return;
@@ -255,6 +276,7 @@ export class QueueView {
     const { queue: { state, place }, words } = this;
     const hint = (...keys) => h('p.hint', {}, words.sentences(...keys.map((key) => words.text(key))));
     if (state === 'none' && (this.#arriving || this.room.joinsAtShop || this.over())) return [];
+    if (state === 'none' && this.saleEnd()) return [this.saleEnd() === 'out' && hint('sale.hint.out')];
     if (state === 'none') return [h('p.hint', {}, words.sentences(words.text(this.#joinsLobby ? 'queue.hint.before' : 'queue.hint.open'), turnAdvice(this.room)))];
     if (state === 'lobby') return [hint(place.phase === 'drawing' ? 'queue.hint.drawing' : 'queue.hint.lobby')];
     if (state !== 'waiting' || place.sale_over) return [];
@@ -299,7 +321,7 @@ export class QueueView {
     if (!this.#canJoin() || this.over()) return tickets && h('div.actions', {}, tickets);
     if (this.room.joinsAtShop) return this.#backToShop();
     const text = words.text(queue.state !== 'none' ? 'queue.join_again' : this.#joinsLobby ? 'queue.enter_lobby' : 'queue.join');
-    const kind = tickets || queue.place?.reason === 'booked' ? 'quiet' : 'primary'; // it must not outshine the tickets
+    const kind = tickets || queue.place?.reason === 'booked' || this.saleEnd() ? 'quiet' : 'primary'; // it must not outshine the tickets, or "Sold out"
     const join = (when = '') => button(kind + when, 'join', text, () => this.#join(), { disabled: queue.busy });
     // If there is a form, the closed sheet's button only opens the sheet, so that nobody joins without seeing the form.
     return h('div.actions', {}, ...(this.wish.asks ? [button(`${kind}.when-closed`, 'queue-open', text, this.open), join('.when-open')] : [join()]), tickets);
@@ -312,7 +334,7 @@ export class QueueView {
   }
 
   #tick() {
-    const times = [this.over(), this.#early()].join();
+    const times = [this.over(), this.#early(), this.saleEnd()].join();
     if (this.due || times !== this.times) this.render();
     this.times = times;
     this.#countDown();

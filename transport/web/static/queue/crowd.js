@@ -13,6 +13,8 @@ const CHECK_EVERY = 60_000;
 export class Crowd {
   /** Assumed until the progress document says otherwise. */
   #crowded = true;
+  /** Whether the sale has opened, and none of the room's events had anything free at the last check. */
+  nothingLeft = false;
 
   /**
    * @param {object} o
@@ -38,6 +40,7 @@ export class Crowd {
     try {
       const { doc } = await live.polls.progress({ event_id: eventId });
       this.#crowded = doc.in_lobby + doc.waiting > CROWD;
+      this.nothingLeft = doc.phase === 'line' && doc.nights.length > 0 && doc.nights.every((night) => night.nothing_left || night.sale_over);
     } catch (error) {
       failure = error;
       this.#crowded &&= Boolean(error.retryable) && error.code !== 'network'; // only an overloaded server suggests a crowd

@@ -10,6 +10,7 @@ import { arrange, join } from './page.js';
  * @property {() => string} status  for the tab's title; '' for none
  * @property {boolean} [yields]  whether the element is hidden while another one is the sheet
  * @property {() => void} [onDock]  is called when `docked` has changed
+ * @property {() => void} [onClose]  is called when the open sheet closes
  */
 
 /** With less room than this, in CSS pixels, the whole sheet scrolls and not only its details. That is the case above a keyboard. */
@@ -67,10 +68,16 @@ export class Sheet {
     // The focus must not stay on what has just gone out of sight.
     const focused = /** @type {HTMLElement|null} */ (focusedBeside(frame));
     if (hadFocus && (focused ? !focused.offsetWidth || (!open && focused.closest('.details')) : !open)) this.toggle.focus({ preventScroll: true });
+    if (!open) this.view.onClose?.();
     arrange();
     const style = getComputedStyle(frame);
     this.#slide = frame.animate({ height: [`${from}px`, `${frame.offsetHeight}px`] }, { duration: 1000 * parseFloat(style.getPropertyValue('--_slow')) || 0, easing: style.getPropertyValue('--_ease') || 'ease' });
     await this.#slide.finished.then(arrange, () => {}); // rejects if the sheet is moved again
+  }
+
+  /** Resolves when the sheet has stopped moving. */
+  async atRest() {
+    await this.#slide?.finished.catch(() => {});
   }
 
   // ---- for page.js

@@ -2,9 +2,16 @@ import { button, fold } from '../elements/controls.js';
 import { h } from '../elements/dom.js';
 import { TicketsView } from './view.js';
 
+/** The part of the first ticket that the door needs. */
+const CODE = '.ticket.current .ticket-stub';
+
 /** The buyer's tickets in the basket, for pages that show no <usher-tickets>. */
 export class BasketTickets {
   #open = false;
+  /** The selector of the tickets whose code is to be brought into sight, once they are rendered; '' for none. */
+  #awaited = '';
+  /** Whether the buyer has asked for their tickets. The checkout is then the sheet, even without a turn: the queue's would cover them. */
+  inFront = false;
 
   /** @param {import('../checkout/basket.js').Basket} basket @param {HTMLElement} element  the checkout @param {AbortSignal} signal */
   constructor(basket, element, signal) {
@@ -28,16 +35,48 @@ export class BasketTickets {
     return !this.others.empty && !this.#visibleTicketsElement;
   }
 
-  /** Scrolls the page to the tickets, and gives them the focus. */
+  /** Brings the buyer's tickets into sight, and gives them the focus. */
   #show() {
     const { basket } = this;
     const elsewhere = this.#visibleTicketsElement;
-    this.#open ||= !elsewhere;
-    basket.render();
+    if (!elsewhere) return this.#showEarlier();
     basket.sheet.open(false);
-    const start = elsewhere?.shadowRoot.querySelector('h2') ?? basket.host.querySelector('[data-key=tickets]');
-    start?.focus({ preventScroll: true });
-    (elsewhere ?? start)?.scrollIntoView();
+    elsewhere.shadowRoot.querySelector('h2')?.focus({ preventScroll: true });
+    elsewhere.scrollIntoView();
+    return elsewhere.shadowRoot.querySelector(CODE)?.scrollIntoView({ block: 'nearest' }); // the page's scroll padding keeps it above the sheet
+  }
+
+  async #showEarlier() {
+    const { basket } = this;
+    this.#open = true;
+    this.inFront = true;
+    basket.render();
+    this.inFront = basket.sheet.docked;
+    await basket.sheet.open();
+    basket.host.querySelector('.tickets')?.querySelector('summary')?.focus({ preventScroll: true });
+    basket.host.querySelector('.tickets')?.scrollIntoView({ block: 'nearest' });
+    this.#awaited = '.tickets';
+    this.reveal();
+  }
+
+  /** Scrolls to the code that the buyer waits for, if it is there. The basket calls it after each render. @param {boolean} [justBooked] */
+  async reveal(justBooked) {
+    const { host, sheet, checkout: c } = this.basket;
+    if (justBooked) this.#awaited = '.confirmation';
+    if (!(this.#awaited === '.tickets' ? this.#open : c.booked)) this.#awaited = '';
+    const selector = this.#awaited && `${this.#awaited} ${CODE}`;
+    if (!selector || !host.querySelector(selector)) return;
+    this.#awaited = '';
+    await sheet.atRest();
+    host.querySelector(selector)?.scrollIntoView({ block: 'nearest' });
+  }
+
+  /** Gives the sheet back to the queue, or to the sale. */
+  sheetClosed() {
+    if (!this.inFront) return;
+    this.inFront = false;
+    this.#open = false;
+    this.basket.render();
   }
 
   /** Returns the tickets that were just booked, or a button that leads to the page's <usher-tickets>. */
@@ -50,12 +89,7 @@ export class BasketTickets {
   /** Returns the button that opens the bottom sheet at the buyer's tickets. It is shown when there is nothing to buy. */
   opener() {
     const { sheet, words, checkout: c } = this.basket;
-    const show = () => {
-      this.#open = true;
-      this.basket.render();
-      sheet.open();
-    };
-    return sheet.docked && c.sale.state !== 'open' && this.any && this.others.count > 0 && button('primary.when-closed', 'open', words.text('sheet.tickets'), show, { icon: 'ticket' });
+    return sheet.docked && c.sale.state !== 'open' && this.any && this.others.count > 0 && button('primary.when-closed', 'open', words.text('sheet.tickets'), () => this.#showEarlier(), { icon: 'ticket' });
   }
 
   /** Returns the row that opens to the tickets of earlier bookings. Their codes are loaded when it does. */
@@ -65,9 +99,10 @@ export class BasketTickets {
     const { count } = this.others;
     const ontoggle = ({ target }) => {
       if (target.open === this.#open || !target.isConnected) return;
-      this.#open = target.open;
+      if (target.open) return void this.#showEarlier();
+      this.#open = false;
+      this.inFront = false;
       this.basket.render();
-      if (this.#open) this.basket.host.querySelector('.tickets')?.scrollIntoView({ block: 'nearest' });
     };
     const title = count ? words.text(c.booked ? 'booking.other_tickets' : 'booking.all_tickets', { count }) : words.text('basket.title.tickets');
     return fold('tickets', 'tickets', title, { open: this.#open, ontoggle }, this.#open && h('div.folded', {}, this.others.render()));
