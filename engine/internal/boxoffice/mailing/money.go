@@ -52,8 +52,8 @@ func stillTrue(o *mail.Order) []amounts {
 			all = append(all, earlier)
 		}
 	}
-	// The provider makes the refund that was promised.
-	allow(func(a *amounts) { a.promised = true })
+	// The provider makes the refund that was promised. And a refund that is about to be recorded is news once it has an amount.
+	allow(func(a *amounts) { a.promised = !a.promised })
 	// The buyer knows of their own chargeback. It is news only if it changes another amount.
 	allow(func(a *amounts) { a.chargedBack = 0 })
 	// A refused refund is being tried again, and may fail again. It is news when it has arrived.

@@ -175,7 +175,8 @@ func (w *writer) refundOutlook(o *mail.Order) string {
 
 	// For a cancelled event, Refundable says that the buyer still has money to get back, and Refunds that it is returned automatically.
 	unrefunded := slices.DeleteFunc(cancelledEvents(o), func(ev mail.Event) bool { return !ev.Refundable })
-	if w.msg.Kind != mail.EventCancelled || len(unrefunded) == 0 {
+	isAboutRefunds := w.msg.Kind == mail.EventCancelled || w.msg.Kind == mail.RefundChanged
+	if !isAboutRefunds || len(unrefunded) == 0 {
 		return ""
 	}
 	// A chargeback may replace the refund, and a provider that has refused one refund is likely to refuse the next.
