@@ -148,6 +148,15 @@ func TestMailFollowsEachPayout(t *testing.T) {
 	wantPayout(n.next("Event cancelled"), "€200.00")
 }
 
+func TestPayoutOfAStayWithoutAPassNamesItsValidNights(t *testing.T) {
+	n := openInn(t, 3)
+	id, _ := n.sell(n.night(1, "A-1"), "cash")
+	n.move(id, engine.MoveRequest{Through: n.may(3)})
+	n.move(id, engine.MoveRequest{Through: n.may(2)})
+	n.payOut(id)
+	wantAll(t, n.next(refundNews).subject, "1 May 2099 – Saturday, 2 May 2099")
+}
+
 func TestMailFollowsALaterRefundOfACancelledEvent(t *testing.T) {
 	n := openInn(t, 1)
 	n.sell(n.night(1, "A-1"), visa)

@@ -51,7 +51,7 @@ func (w *writer) items(o *mail.Order) []summaryRow {
 	if len(besidesTickets) == 0 {
 		return nil
 	}
-	return slices.Concat(w.row(w.texts.Quantity, b.Tickets, nil, plus), besidesTickets)
+	return slices.Concat(w.row(w.texts.ForTickets, b.Tickets, nil, plus), besidesTickets)
 }
 
 // addList adds rows and their sum to the summary. Both may be empty.

@@ -79,10 +79,13 @@ func voidNights(whole *mail.Order) [][]mail.Event {
 	})
 }
 
-// stayTopic returns the name of a span and its dates. The dates are those of the nights that its passes admit to. If no pass is left,
-// they are those of the nights that the message reports as cancelled.
+// stayTopic returns the name of a span and its dates. The dates are those of the nights that its passes admit to, or else its tickets.
+// If neither is left, they are those of the nights that the message reports as cancelled.
 func (w *writer) stayTopic(whole *mail.Order) (name, when string) {
 	runs := runsOf(whole, isOnPass)
+	if len(runs) == 0 {
+		runs = whole.Runs()
+	}
 	if len(runs) == 0 {
 		runs = voidNights(whole)
 	}

@@ -61,6 +61,7 @@ type texts struct {
 	Owed        string // labels the amount that the buyer is still owed
 	ChargedBack string // labels the amount that the buyer's bank has taken back
 	Kept        string // labels the amount that the seller keeps for cancelled tickets
+	ForTickets  string // labels the sum of the prices of the tickets
 	Fees        string // labels the fees per booking
 	Other       string // labels money that is for none of the order's tickets and fees
 	Total       string // labels the total of an order, or of held tickets
@@ -87,7 +88,7 @@ type texts struct {
 	OfferEnds         string // takes the deadline for booking
 	OfferInShop       string // sends the buyer back to the shop, if the message has no link
 	TypesDropped      string // says that a chosen ticket type is not available, so the standard price applies
-	Quantity          string // labels the number of held tickets, and the price of an order's tickets
+	Quantity          string // labels the number of held tickets
 	BookNow           string // labels the button
 
 	// These texts tell a buyer in a waiting room that their turn has come.

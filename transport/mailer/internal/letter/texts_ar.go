@@ -72,6 +72,7 @@ var arabic = texts{
 	ChargedBack:     "المسترجع عبر البنك",
 	ChargedBackNote: "استرجع بنكك %s. يُخصم هذا المبلغ من أي استرداد.",
 	Kept:            "المحتفظ به عن التذاكر الملغاة",
+	ForTickets:      "التذاكر",
 	Fees:            "رسوم الحجز",
 	Other:           "أخرى",
 

@@ -72,6 +72,7 @@ var german = texts{
 	ChargedBack:     "Zurückgebucht",
 	ChargedBackNote: "Ihre Bank hat %s zurückgebucht. Dieser Betrag wird auf eine Erstattung angerechnet.",
 	Kept:            "Für stornierte Tickets einbehalten",
+	ForTickets:      "Tickets",
 	Fees:            "Buchungsgebühren",
 	Other:           "Sonstiges",
 

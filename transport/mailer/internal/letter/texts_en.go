@@ -72,6 +72,7 @@ var english = texts{
 	ChargedBack:     "Charged back",
 	ChargedBackNote: "Your bank has charged back %s. This is deducted from any refund.",
 	Kept:            "Kept for cancelled tickets",
+	ForTickets:      "Tickets",
 	Fees:            "Booking fees",
 	Other:           "Other",
 

@@ -72,6 +72,7 @@ var spanish = texts{
 	ChargedBack:     "Devuelto por su banco",
 	ChargedBackNote: "Su banco le ha devuelto %s. Este importe se descuenta de cualquier reembolso.",
 	Kept:            "Retenido por entradas canceladas",
+	ForTickets:      "Entradas",
 	Fees:            "Gastos de gestión",
 	Other:           "Otros",
 

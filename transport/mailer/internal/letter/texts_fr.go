@@ -72,6 +72,7 @@ var french = texts{
 	ChargedBack:     "Restitué par votre banque",
 	ChargedBackNote: "Votre banque vous a restitué %s. Ce montant est déduit de tout remboursement.",
 	Kept:            "Retenu pour les billets annulés",
+	ForTickets:      "Billets",
 	Fees:            "Frais de réservation",
 	Other:           "Autres",
 
