@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
 )
 
 func read(t *testing.T, text string, o Options) *List {
@@ -147,5 +148,18 @@ func TestInvalidAddressesAreNoted(t *testing.T) {
 	l := read(t, "Order,Seat ID,Email\n1,A-1,ann@example.org\n2,A-2,N/A\n3,A-3,\"cy@example,org\"\n4,A-4,\n", Options{EventID: night})
 	if notes := fmt.Sprint(l.Warnings); len(l.Bookings) != 4 || !strings.Contains(notes, `"N/A"`) || !strings.Contains(notes, "1 more") {
 		t.Errorf("%d bookings; %s", len(l.Bookings), notes)
+	}
+}
+
+func TestDateWithoutAMidnightNamesItsShow(t *testing.T) {
+	inSantiago := func(id string) (engine.Event, *chart.Chart, error) {
+		ev, c, err := theatre(id)
+		ev.EventDate = "2030-09-08"
+		ev.ShowTime = "19:30"
+		ev.Timezone = "America/Santiago"
+		return ev, c, err
+	}
+	if l := read(t, "Order,Seat ID,Event date\n1,A-1,2030-09-08\n", Options{EventID: "hall:2030-09-08:19:30", Event: inSantiago}); len(l.Bookings) != 1 {
+		t.Errorf("%+v", l)
 	}
 }

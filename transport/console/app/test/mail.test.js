@@ -60,6 +60,22 @@ test('the counter needs nothing of what guests are asked, and e-mails tickets on
   await clerk.finds('.counter-grid input:focus');
 });
 
+test('a payout is followed by a message that nothing is owed any more', async (t) => {
+  const { mailpit, server, clerk } = await start(t, { mail_to: 'everyone' });
+  const { booking_id } = await sell(server, { event_id: HAMLET, seat_ids: ['A-1'] }, { email: 'ada@example.org', payment: { method: 'cash' } });
+  await mailpit.receives('ada@example.org');
+  await server.call('POST', `/v1/bookings/${booking_id}/cancel`, {});
+  assert.match((await mailpit.receives('ada@example.org', 2)).Text, /still owed €40\.00/);
+  await clerk.open(`/orders/${booking_id}`);
+  await clerk.openDialog('Pay out');
+  await clerk.press('Record payout');
+  await clerk.page.getByRole('row', { name: /Refund update ada@example.org Sent/ }).waitFor();
+  await clerk.inspectAlsoNarrow('mail-payout');
+  const { Text } = await mailpit.receives('ada@example.org', 3);
+  assert.match(Text, /€40\.00 has been refunded/);
+  assert.doesNotMatch(Text, /owed/);
+});
+
 test('an exchange keeps the language, and tells exactly those buyers who had mail before', async (t) => {
   const { mailpit, server, clerk } = await start(t);
   const lear = await createEvent(server, { name: 'King Lear', event_date: '2030-05-02' });
