@@ -13,6 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
@@ -203,7 +204,7 @@ func blockRejected(r *BlockRequest, ref *catalog.Event, res *shard.Result) error
 	until, _ := blockEnd(r, ref) // Building the command has already validated r.Until.
 	switch {
 	case until != 0 && until <= res.Now:
-		return input.Invalid("until", "%q is not in the future", r.Until)
+		return input.Refused(invalid.InThePast, "until", "%q is not in the future", r.Until)
 	case r.Channel != "":
 		return input.Invalid("channel_key", "is the key of another channel of the event, or the event already has the maximum of %d channels", inventory.MaxChannels)
 	}

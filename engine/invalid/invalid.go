@@ -31,6 +31,10 @@ const (
 	TooManyNights   Subcode = "too_many_nights"
 	TooManyTickets  Subcode = "too_many_tickets"
 	SettingsTooLong Subcode = "settings_too_long" // all settings of an event together
+	EndsTooEarly    Subcode = "ends_too_early"    // a period ends before it begins
+	InThePast       Subcode = "in_the_past"
+	KeyInUse        Subcode = "key_in_use" // by another channel of the event
+	NotAnEmail      Subcode = "not_an_email"
 	NotAURL         Subcode = "not_a_url"
 )
 

@@ -321,7 +321,7 @@ components:
             `starting`, `old_nodes` means that the request must wait for an upgrade. With `bad_request`, a change of a booking can get
             `nothing_changes`, `seat_twice`, `not_of_booking`, `listed_for_resale`, `type_not_offered`, `other_currency`, `not_a_stay`,
             `not_a_span`, `too_many_nights` and `too_many_tickets`, or `splits_table` and `night_over`, which `override` lifts.
-            Settings can get `settings_too_long` and `not_a_url`.
+            Settings and details can get `settings_too_long`, `ends_too_early`, `in_the_past`, `key_in_use`, `not_an_email` and `not_a_url`.
         limit: {type: integer, format: int64, description: 'The maximum body size in bytes, the maximum number of seats and places per holder or with a voucher, or the limit of a quota.'}
         event_id: {$ref: '#/components/schemas/EventID', description: 'The conflicting event. With `ticket_foreign`: the ticket''s own, if the caller may see it.'}
         event_ids: {type: array, items: {$ref: '#/components/schemas/EventID'}, description: 'For a [span](/docs/reference/spans#refusals): the events that are in the way, by date.'}

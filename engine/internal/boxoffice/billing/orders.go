@@ -12,6 +12,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -153,7 +154,7 @@ func StoredEmail(text string) (string, error) {
 	user, host, _ := strings.Cut(email, "@")
 	isMalformed := user == "" || host == "" || strings.Contains(email, " ")
 	if email != "" && isMalformed {
-		return "", input.Invalid("email", "is not an e-mail address, such as ann@example.org")
+		return "", input.Refused(invalid.NotAnEmail, "email", "is not an e-mail address, such as ann@example.org")
 	}
 	return email, err
 }

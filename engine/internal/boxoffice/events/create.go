@@ -25,6 +25,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
@@ -292,7 +293,7 @@ func (m *Manager) saleEnd(ctx context.Context, set *settings.Settings) (int64, e
 	if explicitEndHasPassed && now.Before(set.EndOfDay()) {
 		placed, err := m.isPlaced(ctx, set.EventID()) // if so, this may be a retry
 		if err == nil && !placed {
-			err = input.Invalid("offsale_at", "%s has passed, and event_date %s has not: nothing could be sold", set.Format(*set.OffsaleAt), set.EventDate)
+			err = input.Refused(invalid.InThePast, "offsale_at", "%s has passed, and event_date %s has not: nothing could be sold", set.Format(*set.OffsaleAt), set.EventDate)
 		}
 		if err != nil {
 			return 0, err

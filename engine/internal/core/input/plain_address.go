@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/mail"
 )
 
@@ -19,7 +20,7 @@ var plainAddress = regexp.MustCompile(`^` + addressAtom + `(\.` + addressAtom + 
 func PlainAddress(field, text string) (string, error) {
 	text = NFC(strings.TrimSpace(text))
 	if len(text) > maxPlainAddress || !plainAddress.MatchString(text) {
-		return "", Invalid(field, "must be one e-mail address without a name, such as ann@example.org")
+		return "", Refused(invalid.NotAnEmail, field, "must be one e-mail address without a name, such as ann@example.org")
 	}
 	return text, nil
 }
@@ -32,7 +33,7 @@ func CheckRecipient(field, address string) error {
 		return nil
 	}
 	if _, ok := mail.ParseAddress(address); !ok {
-		return Invalid(field, "is not an e-mail address, such as ann@example.org")
+		return Refused(invalid.NotAnEmail, field, "is not an e-mail address, such as ann@example.org")
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -78,7 +79,7 @@ func (d *channelEditor) change(name string, want eventspec.Channel) (c inventory
 			return c, err
 		}
 		if other, twice := d.keys[want.Key]; twice {
-			return c, input.Invalid("key", "is that of the channel %s as well", other)
+			return c, input.Refused(invalid.KeyInUse, "key", "is that of the channel %s as well", other)
 		}
 		c.Hash = ChannelHash(d.eventID, want.Key)
 		d.keys[want.Key] = name

@@ -9,6 +9,7 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -48,7 +49,7 @@ func (s *Settings) normalizePresale(p *eventspec.Presale) error {
 	typed := *p
 	err := cmp.Or(input.Required("from", p.From != ""), s.normalizeTime(&p.From, "from", startOfPeriod), s.normalizeTime(&p.Until, "until", endOfPeriod))
 	if err == nil && p.Until != "" && storedTime(p.Until) <= storedTime(p.From) {
-		return input.Invalid("until", "%s is not after from, %s", typed.Until, typed.From)
+		return input.Refused(invalid.EndsTooEarly, "until", "%s is not after from, %s", typed.Until, typed.From)
 	}
 	return err
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/waitroom"
 )
 
@@ -143,7 +144,7 @@ func (w *room) checkReturnURLs() error {
 	}
 	for i, raw := range w.ReturnURLs {
 		if err := w.checkReturnURL(raw); err != nil {
-			return input.Invalid(fmt.Sprintf("return_urls[%d]", i), "%v", err)
+			return input.Refused(invalid.NotAURL, fmt.Sprintf("return_urls[%d]", i), "%v", err)
 		}
 	}
 	return nil

@@ -6,6 +6,7 @@ import (
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/invalid"
 )
 
 // This file works out when an event's sale ends, if its settings say so: at a fixed time, or some seconds before the event starts.
@@ -52,7 +53,7 @@ func (s *Settings) checkRelativeOffsale() error {
 		return input.Invalid(field, "ends the sale at a time that %v", localtime.ErrRange)
 	}
 	if s.OnsaleAt != nil && !end.After(*s.OnsaleAt) {
-		return input.Invalid(field, "ends the sale %s, which is not after onsale_at, %s", s.Format(end), s.Format(*s.OnsaleAt))
+		return input.Refused(invalid.EndsTooEarly, field, "ends the sale %s, which is not after onsale_at, %s", s.Format(end), s.Format(*s.OnsaleAt))
 	}
 	return nil
 }

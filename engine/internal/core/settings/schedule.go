@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/localtime"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
@@ -107,7 +108,7 @@ func (s *Settings) checkSale() error {
 		return err
 	}
 	if s.OnsaleAt != nil && s.OffsaleAt != nil && !s.OffsaleAt.After(*s.OnsaleAt) {
-		return input.Invalid("offsale_at", "%s is not after onsale_at, %s", s.Format(*s.OffsaleAt), s.Format(*s.OnsaleAt))
+		return input.Refused(invalid.EndsTooEarly, "offsale_at", "%s is not after onsale_at, %s", s.Format(*s.OffsaleAt), s.Format(*s.OnsaleAt))
 	}
 	return s.checkRelativeOffsale()
 }

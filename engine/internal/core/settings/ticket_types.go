@@ -7,6 +7,7 @@ import (
 
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/engine/tax"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -41,7 +42,7 @@ func (s *Settings) fillTypeLimits() error {
 		}
 		if info.Until != "" && storedTime(info.Until) <= storedTime(info.From) {
 			typed := s.TicketTypeInfo[name]
-			return input.Invalid(field+".until", "%s is not after from, %s", typed.Until, typed.From)
+			return input.Refused(invalid.EndsTooEarly, field+".until", "%s is not after from, %s", typed.Until, typed.From)
 		}
 		s.TicketTypeInfo[name] = info
 	}

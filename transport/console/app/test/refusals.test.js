@@ -93,3 +93,21 @@ test('a text that the server would refuse is marked in its field, which counts a
   await admin.page.locator('dialog[open]').waitFor({ state: 'detached' });
   assert.equal((await server.call('GET', `/v1/bookings/${booking_id}`)).buyer_name, 'я'.repeat(64));
 });
+
+test('a refused setting is explained at its field, without the server’s text', async (t) => {
+  const server = await Server.start(t);
+  const { event_id } = await createEvent(server);
+  const { booking_id } = await sell(server, { event_id, seat_ids: ['A-1'] });
+  const admin = await Person.arrive(t, server);
+  await admin.open(`/events/${event_id}/settings`);
+  await admin.fill({ 'Sale begins': '2030-04-02T10:00', 'Sale ends': '2030-04-01T10:00' });
+  await admin.press(/^Save/);
+  await admin.sees('Sale ends: This would end before it begins. Check both times.');
+
+  await admin.open(`/orders/${booking_id}`);
+  await admin.openDialog('Edit');
+  await admin.fill({ 'E-mail': 'ada at example.org' });
+  await admin.press('Save');
+  await admin.sees('E-mail: Enter one e-mail address');
+  await admin.inspectAlsoNarrow('refused-address');
+});

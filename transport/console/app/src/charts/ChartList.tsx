@@ -4,7 +4,7 @@ import { Link } from 'wouter-preact';
 import { usePages, useSettled } from '../api/load';
 import { chartPath } from '../shell/paths';
 import { plural, t } from '../text/t';
-import { Badge, Empty, Loaded, Page, SearchField } from '../ui';
+import { Badge, Empty, Loaded, MAX_NAME_SEARCH, Page, SearchField } from '../ui';
 import type { Entry } from './entries';
 import { chartName, listEntries, sizeText } from './lists';
 import { NewChartLinks } from './NewChartLinks';
@@ -22,7 +22,7 @@ export function ChartList() {
   );
   return (
     <Page title={t('Charts')} actions={<NewChartLinks />}>
-      <div class="toolbar"><SearchField label={t('Search charts')} value={search} onChange={setSearch} /></div>
+      <div class="toolbar"><SearchField label={t('Search charts')} maxLength={MAX_NAME_SEARCH} value={search} onChange={setSearch} /></div>
       <Loaded load={pages}>
         {({ items, next }) => (items.length === 0 && !next ? none : (
           <>

@@ -10,7 +10,7 @@ import { caller } from '../session/caller';
 import { doorPath } from '../shell/paths';
 import { eventName, eventStart } from '../text/format';
 import { plural, t } from '../text/t';
-import { ActionButton, Card, Empty, Loaded, Notice, Page, SearchField, TextField } from '../ui';
+import { ActionButton, Card, Empty, Loaded, MAX_NAME_SEARCH, Notice, Page, SearchField, TextField } from '../ui';
 import { venueName } from '../venues/known';
 import { dayOf, HOUR } from './day';
 import { isPending } from './model';
@@ -71,7 +71,7 @@ export function ChooseEvent() {
         {unsent > 0 && <Notice tone="warn">{plural('{n} scan is not sent yet. Keep this page open until the phone is online.', '{n} scans are not sent yet. Keep this page open until the phone is online.', unsent)}</Notice>}
         <TextField label={t('Name of this door')} hint={t('Staff at other doors see it if a ticket is used twice.')} placeholder={t('Main entrance')} maxLength={64} value={door} onChange={rename} />
         <Events title={t('On this phone')} events={stored.value ?? []} onRemove={({ event_id }) => removeList(event_id).then(stored.reload)} />
-        <SearchField label={t('Search events')} value={query} onChange={setQuery} />
+        <SearchField label={t('Search events')} maxLength={MAX_NAME_SEARCH} value={query} onChange={setQuery} />
         <Loaded load={events}>
           {(all) => (
             <>

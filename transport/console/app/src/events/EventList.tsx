@@ -9,7 +9,7 @@ import { hasWholeVenues, may } from '../session/caller';
 import { eventPath } from '../shell/paths';
 import { eventName, eventStart, formatPercent } from '../text/format';
 import { t } from '../text/t';
-import { Button, Empty, LinkButton, Loaded, Meter, Notice, Page, PagedTable, SearchField, SelectField, type Column } from '../ui';
+import { Button, Empty, LinkButton, Loaded, Meter, MAX_NAME_SEARCH, Notice, Page, PagedTable, SearchField, SelectField, type Column } from '../ui';
 import { useVenues, venueName } from '../venues/known';
 import { placesOf, soldShare } from './counts';
 import { EventStatus } from './EventStatus';
@@ -39,7 +39,7 @@ export function EventList() {
   return (
     <Page title={t('Events')} actions={may('make') && <LinkButton kind="primary" icon={Plus} href="/events/new">{t('New event')}</LinkButton>}>
       <div class="toolbar">
-        <SearchField label={t('Search events')} value={search} onChange={(text) => filter({ search: text })} />
+        <SearchField label={t('Search events')} maxLength={MAX_NAME_SEARCH} value={search} onChange={(text) => filter({ search: text })} />
         {several && <SelectField label={t('Venue')} hideLabel value={venue} onChange={(id) => filter({ venue: id })} options={[['', t('All venues')], ...venues]} />}
         <SelectField<Period> label={t('Dates')} hideLabel value={period} onChange={(one) => filter({ period: one })} options={[['upcoming', t('Upcoming')], ['past', t('Past')], ['all', t('All dates')]]} />
         <SelectField

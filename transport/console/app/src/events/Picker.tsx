@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { useLoad, useSettled } from '../api/load';
 import { t } from '../text/t';
-import { explain, Field, useEdited, useId } from '../ui';
+import { explain, Field, MAX_NAME_SEARCH, useEdited, useId } from '../ui';
 import './picker.css';
 
 export interface PickerProps<T> {
@@ -72,7 +72,7 @@ export function Picker<T>({ label, hideLabel, name, hint, placeholder, required,
       {(control) => (
         <div class="picker">
           <input
-            {...control} ref={input} type="text" role="combobox" autocomplete="off" placeholder={placeholder ?? t('Type to search')} aria-required={required}
+            {...control} ref={input} type="text" role="combobox" autocomplete="off" maxLength={MAX_NAME_SEARCH} placeholder={placeholder ?? t('Type to search')} aria-required={required}
             aria-autocomplete="list" aria-expanded={items.length > 0} aria-controls={id} aria-activedescendant={items[active] && `${id}-${active}`}
             value={typed ?? (value ? text(value) : '')} onInput={(e) => edited(e.currentTarget.value)}
             onFocus={(e) => e.currentTarget.select()} onClick={() => setOpen(true)} onBlur={close} onKeyDown={pressed}

@@ -100,7 +100,7 @@ function NewKey({ first, onCreated, onClose }: { first: boolean; onCreated: (key
         <TextField label={t('Name')} name="name" hint={t('The person or program that uses it. The audit log shows this name.')} required maxLength={64} value={name} onChange={setName} />
         <SelectField<Role> label={t('Role')} name="role" hint={keyRoles()[role].hint} options={choices} value={role} onChange={setRole} />
         {hasVenues && <ScopeField value={scope} onChange={setScope} />}
-        <TextField label={t('Last valid day')} name="expires_at" type="date" hint={t('In UTC. Leave it empty for a key that does not expire.')} value={lastDay} onChange={setLastDay} />
+        <TextField label={t('Last valid day')} name="expires_at" type="date" min={new Date().toISOString().slice(0, 10)} hint={t('In UTC. Leave it empty for a key that does not expire.')} value={lastDay} onChange={setLastDay} />
       </Form>
     </Dialog>
   );

@@ -23,7 +23,11 @@ function sentenceForSubcode({ subcode }: UsherError): string | undefined {
     case 'too_many_nights': return t('This order would have had too many different dates. Sell the others in a new order.');
     case 'too_many_tickets': return t('This order would have too many tickets. Sell the others in a new order.');
     case 'settings_too_long': return t('The event’s settings would be too large. Remove ticket types, fees or prices that you do not need.');
-    case 'not_a_url': return t('A link must be a whole address, such as https://example.com/terms.');
+    case 'ends_too_early': return t('This would end before it begins. Check both times.');
+    case 'in_the_past': return t('This time has passed. Choose a later one.');
+    case 'key_in_use': return t('Another channel of the event has this key. Choose another.');
+    case 'not_an_email': return t('Enter one e-mail address, such as ann@example.org.');
+    case 'not_a_url': return t('Enter a whole web address that begins with https://, such as https://example.com/page.');
     default: return undefined;
   }
 }
@@ -158,7 +162,9 @@ export function explain(error: unknown, fieldLabel?: string): string {
   if (detail !== serverText(error)) return detail;
   const about = field && detail.startsWith(`${field}: `) ? field : '';
   const text = inStaffWords(about ? detail.slice(about.length + 2) : detail || title) || t('The server has rejected this.');
-  return sentenceForSubcode(error) ?? sentenceFor(error) ?? asSentence(about ? `${fieldLabel ?? fieldName(about)}: ${text}` : text);
+  const sentence = sentenceForSubcode(error);
+  if (sentence) return fieldLabel ? `${fieldLabel}: ${sentence}` : sentence;
+  return sentenceFor(error) ?? asSentence(about ? `${fieldLabel ?? fieldName(about)}: ${text}` : text);
 }
 
 /** Returns what a developer or an operator needs to know of an error. */

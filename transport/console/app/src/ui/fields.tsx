@@ -77,6 +77,9 @@ export function TextField({ label, hideLabel, name, hint, value, onChange, type 
   );
 }
 
+/** The server searches names for at most 200 bytes, which any text of so many characters fits. */
+export const MAX_NAME_SEARCH = 66;
+
 export function SearchField(props: Controlled<string> & InputProps) {
   return <TextField type="search" hideLabel placeholder={props.label} {...props} />;
 }

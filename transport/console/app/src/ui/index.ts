@@ -4,7 +4,7 @@ export { Button } from './Button';
 export { Copyable } from './Copyable';
 export { Confirm, Dialog } from './Dialog';
 export { Badge, Card, Details, Empty, Facts, Meter, Notice, Stat } from './display';
-export { AmountField, CheckField, Field, FileField, NumberField, SearchField, SelectField, TextField } from './fields';
+export { AmountField, CheckField, Field, FileField, MAX_NAME_SEARCH, NumberField, SearchField, SelectField, TextField } from './fields';
 export { Form } from './Form';
 export { useId } from './id';
 export { LinkButton } from './LinkButton';
