@@ -360,6 +360,3 @@ func (e *PassError) Error() string {
 
 // Is makes errors.Is(err, ErrTicketEnded) true.
 func (e *PassError) Is(target error) bool { return target == ErrTicketEnded }
-
-// ForeignTicketError is an ErrTicketForeign that names the ticket's event.
-type ForeignTicketError = tickets.ForeignError

@@ -49,3 +49,13 @@ func (e *UnknownSeatError) Error() string {
 
 // Is makes errors.Is(err, engine.ErrUnknownSeat) true.
 func (e *UnknownSeatError) Is(target error) bool { return target == inventory.ErrUnknownSeat }
+
+// ForeignTicketError names the event of a ticket that was scanned at another event's door.
+type ForeignTicketError struct {
+	EventID string
+	Err     error // matches engine.ErrTicketForeign
+}
+
+func (e *ForeignTicketError) Error() string { return e.Err.Error() }
+
+func (e *ForeignTicketError) Unwrap() error { return e.Err }

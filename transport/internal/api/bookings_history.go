@@ -11,7 +11,6 @@ import (
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/history"
 	"github.com/usherhq/usher/internal/auditlog"
-	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/scope"
@@ -117,7 +116,7 @@ func actionsOn(bookingID string, entries []access.AuditEntry) (all []auditedActi
 }
 
 // keyLife is how long an idempotency key is remembered.
-const keyLife = inventory.Retention * time.Millisecond
+const keyLife = 24 * time.Hour
 
 // retries reports whether an action is another attempt of an earlier one.
 func (a *auditedAction) retries(first auditedAction) bool {

@@ -37,7 +37,7 @@ func withExtra(p *Problem) *Problem {
 	var checkedIn *engine.CheckedInError
 	var passRefused *engine.PassError
 	var exceeded *quota.Error
-	var foreign *engine.ForeignTicketError
+	var foreign *invalid.ForeignTicketError
 	var booked *engine.AlreadyBookedError
 	switch err := p.Cause; {
 	case errors.Is(err, engine.ErrTicketLost):

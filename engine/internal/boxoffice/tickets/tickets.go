@@ -14,6 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/invalid"
 	"github.com/usherhq/usher/internal/keyboard"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -28,20 +29,10 @@ var ErrLost = errors.New("usher: this ticket is genuine, but its sale or its las
 // ErrForeign means that a ticket is not for the event that a door admits to.
 var ErrForeign = errors.New("usher: the ticket is for a different event")
 
-// ForeignError is an ErrForeign that names the ticket's event.
-type ForeignError struct {
-	EventID string
-	text    string
-}
-
-// Foreign returns the error for a ticket of an event. Its text ends with advice.
+// Foreign returns an ErrForeign that names the ticket's event. Its text ends with advice.
 func Foreign(ref *catalog.Event, advice string) error {
-	return &ForeignError{EventID: ref.ID, text: ref.ID + " (" + ref.Settings.Title() + ")" + advice}
+	return &invalid.ForeignTicketError{EventID: ref.ID, Err: fmt.Errorf("%w: %s (%s)%s", ErrForeign, ref.ID, ref.Settings.Title(), advice)}
 }
-
-func (e *ForeignError) Error() string { return ErrForeign.Error() + ": " + e.text }
-
-func (e *ForeignError) Unwrap() error { return ErrForeign }
 
 // lostError is an ErrLost that also matches kind, for callers that do not know ErrLost.
 type lostError struct{ kind error }
