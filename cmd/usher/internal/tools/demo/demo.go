@@ -179,6 +179,8 @@ func (d *demo) openCluster(dir string, t *cli.Term) (err error) {
 				Console: console.HandlerWithBanner(d.consoleBanner),
 				Checkup: d.checkup(n, nodeDir),
 				SignIn:  transport.SignIn{URL: url[:len(url)-1]}, // without the final slash
+				// Otherwise the first key that a visitor creates would close the page and the console. onlyLocal keeps strangers out.
+				TrustCallers: true,
 			}
 		},
 	})
@@ -188,7 +190,7 @@ func (d *demo) openCluster(dir string, t *cli.Term) (err error) {
 // checkup returns the checks of usher doctor, which the console shows under Operations.
 func (d *demo) checkup(n *server.Node, dir string) func(context.Context) transport.Checkup {
 	started := time.Now()
-	settings := server.DoctorSettings{Payments: slices.Sorted(maps.Keys(d.payments)), LocalSandbox: true, PeersInsecure: true, DataDir: dir}
+	settings := server.DoctorSettings{Payments: slices.Sorted(maps.Keys(d.payments)), LocalSandbox: true, TrustCallers: true, PeersInsecure: true, DataDir: dir}
 	if d.operators != nil {
 		local, _ := server.IsLoopback(d.operators.Addr().String()) // the address of a listener is valid
 		settings.OpenOperations = !local
