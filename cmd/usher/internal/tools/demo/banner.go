@@ -133,23 +133,27 @@ func (d *demo) consoleBanner(*http.Request) template.HTML {
 func (s *show) note(ctx context.Context, c *crowd) string {
 	event, err := s.engine().Event(engine.WithConsistency(ctx, engine.Local), s.id)
 	switch {
+	case event.Unpublished:
+		return "This show is unpublished. In the demo, everybody counts as staff and still sees it."
 	case errors.Is(err, engine.ErrUnknownEvent), err == nil && !isOnSale(&event, time.Now()):
 		return "This show is off sale. It is back when the demo starts again."
 	case c == nil:
-		return "Payments are simulated." + s.voucherHint()
+		return "Payments are simulated." + s.voucherHint(&event)
+	case event.WaitingRoom != nil && !s.gated:
+		return "Payments are simulated. No simulated buyer joins a waiting room that you have added."
 	case s.gated: // the show has a waiting room
 		return "The people in the queue and all payments are simulated. Join them."
-	case s.soldOut():
+	case s.soldOut() && !event.ResaleClosed:
 		return "Join the waiting list: simulated buyers give tickets back within seconds."
 	case s.voucher == "":
 		return fmt.Sprintf("About %.*f simulated buyers arrive each second. Payments are simulated too.", decimals(c.currentRate()), c.currentRate())
 	}
-	return "The other buyers and all payments are simulated." + s.voucherHint()
+	return "The other buyers and all payments are simulated." + s.voucherHint(&event)
 }
 
 // voucherHint returns a sentence to append to a note, or "" if there is no voucher that a visitor could use.
-func (s *show) voucherHint() string {
-	if s.voucher == "" || s.soldOut() {
+func (s *show) voucherHint(event *engine.Event) string {
+	if s.voucher == "" || !event.HasVouchers || s.soldOut() {
 		return ""
 	}
 	return fmt.Sprintf(" Try the voucher %s.", s.voucher)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
@@ -136,6 +137,10 @@ func (c *controls) lastFailover() *failover {
 func (c *controls) restoreNode(id string) error {
 	c.breaking.Lock()
 	defer c.breaking.Unlock()
+	isConnected := func(n cluster.Status) bool { return n.ID == id && n.State.Connected() }
+	if slices.ContainsFunc(c.cluster.Status(c.home.group), isConnected) { // another tab was quicker
+		return nil
+	}
 	if err := c.cluster.Restore(id); err != nil {
 		return err
 	}

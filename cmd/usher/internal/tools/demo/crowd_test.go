@@ -76,6 +76,7 @@ func TestBuyersFollowAShowToASmallerChart(t *testing.T) {
 			t.Fatal(err)
 		}
 		must(e.ChangeChart(ctx, engine.ChartChange{EventID: c.shows[0].id, ChartID: hall.venue}))
+		c.shows[0].at = time.Time{} // the cached map has expired
 		playing, cancel := context.WithTimeout(ctx, 20*time.Second)
 		defer cancel()
 		c.run(playing)

@@ -172,7 +172,7 @@ func (p *programme) take(entry *showSpec) *engine.Event {
 }
 
 // isEventOf reports whether an earlier start has created an event for a show. It goes by the time in the event's id, which a
-// postponement keeps. The demo's fee tells a renamed show from an event that a visitor has created for that time.
+// postponement keeps. The demo's fee or limit tells a renamed show from an event that a visitor has created for that time.
 func (p *programme) isEventOf(entry *showSpec, ev *engine.Event) bool {
 	if !strings.HasSuffix(ev.EventID, ":"+entry.time) || (entry.gated && ev.WaitingRoom == nil) {
 		return false
@@ -181,8 +181,9 @@ func (p *programme) isEventOf(entry *showSpec, ev *engine.Event) bool {
 		return true
 	}
 	_, hasFee := ev.Fees[serviceFee]
+	hasLimit := ev.Limits != nil && ev.Limits.PerHolder == perHolder
 	isOtherShow := slices.ContainsFunc(p.shows, func(other showSpec) bool { return other.name == ev.Name })
-	return hasFee && !isOtherShow
+	return (hasFee || hasLimit) && !isOtherShow
 }
 
 // reopen undoes whatever keeps buyers from a stored event, and postpones it to date if it has begun.

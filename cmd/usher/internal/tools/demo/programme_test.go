@@ -89,8 +89,12 @@ func TestRestartKeepsTheShows(t *testing.T) {
 		"after a month": {ago: 31 * day},
 		"after years":   {ago: 800 * day},
 		"renamed":       {visit: each(func(spec *engine.EventSpec) { spec.Name = "Mine" })},
-		"unpublished":   {visit: each(func(spec *engine.EventSpec) { spec.Unpublished = true })},
-		"opens later":   {visit: each(func(spec *engine.EventSpec) { spec.OnsaleAt = new(time.Now().Add(5 * day)) })},
+		"renamed, without fees": {visit: each(func(spec *engine.EventSpec) {
+			spec.Name = "Mine"
+			spec.Fees = nil
+		})},
+		"unpublished": {visit: each(func(spec *engine.EventSpec) { spec.Unpublished = true })},
+		"opens later": {visit: each(func(spec *engine.EventSpec) { spec.OnsaleAt = new(time.Now().Add(5 * day)) })},
 		"closed": {visit: each(func(spec *engine.EventSpec) {
 			spec.OnsaleAt = new(time.Now().Add(-time.Hour))
 			spec.OffsaleAt = new(time.Now().Add(-time.Minute))

@@ -213,6 +213,45 @@ func TestPanelFollowsStaffWhileAllWait(t *testing.T) {
 	v.await("the end", func(s panelState) bool { return s.Rush.Problem == "the event was taken off sale" })
 }
 
+func TestRushSaysWhyItHasEnded(t *testing.T) {
+	v := startVisit(t, t.TempDir())
+	ctx := t.Context()
+	staff := keptData{v.cluster.Engine(), t}
+	for problem, change := range map[string]func(event string){
+		"the start of the sale was moved": func(event string) {
+			staff.change(event, func(spec *engine.EventSpec) { spec.OnsaleAt = new(time.Now().Add(time.Hour)) })
+		},
+		"the event was given a waiting room": func(event string) {
+			staff.change(event, func(spec *engine.EventSpec) { spec.WaitingRoom = demoWaitingRoom() })
+		},
+		"all seats were blocked": func(event string) {
+			m := must(staff.SeatMap(ctx, event, 0))
+			block := engine.BlockRequest{EventID: event}
+			for i := range m.Seats {
+				block.SeatIDs = append(block.SeatIDs, m.Chart.ID(uint32(i)))
+			}
+			must(staff.Block(ctx, block))
+		},
+		"the event was moved to another chart": func(event string) {
+			small := sampleTheatre()
+			small.chart.Sections = small.chart.Sections[:1]
+			small.chart.Drawings = nil
+			if err := small.storeChart(ctx, staff.Engine); err != nil {
+				t.Fatal(err)
+			}
+			must(staff.ChangeChart(ctx, engine.ChartChange{EventID: event, ChartID: small.venue}))
+		},
+	} {
+		change(v.press("/demo/rush?waiting_room=false", http.StatusOK).EventID)
+		v.await(problem, func(s panelState) bool { return s.Rush.Problem == problem })
+		ended := v.onSale.Load().controls.meter.following().rush
+		<-ended.Done()
+		if n := ended.Inside(); n != 0 {
+			t.Errorf("%s, and %d people are still inside", problem, n)
+		}
+	}
+}
+
 // The panel measures a failover without its event, and a rush needs neither that event nor its chart.
 func TestPanelOutlivesItsShow(t *testing.T) {
 	v := startVisit(t, t.TempDir())
@@ -226,6 +265,10 @@ func TestPanelOutlivesItsShow(t *testing.T) {
 	after := v.await("the failover", func(s panelState) bool { return s.Failover.Seconds != nil })
 	if after.Failover.Leader == after.Failover.Node || after.Seats.Total != 0 {
 		t.Errorf("%+v with %+v", after.Failover, after.Seats)
+	}
+	v.press("/demo/nodes/"+after.Failover.Leader+"/restore", http.StatusOK)
+	if strings.Contains(v.out.String(), "is back") {
+		t.Errorf("no node is back:\n%s", &v.out)
 	}
 	v.press("/demo/rush", http.StatusOK)
 }

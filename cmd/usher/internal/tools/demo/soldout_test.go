@@ -97,6 +97,15 @@ func TestBanner(t *testing.T) {
 	c.setPace(0.5)
 	check(c, "", "About 15 simulated buyers", "/demo/panel.js", `href="/console/events/`+shows[0].id+`/onsale"`)
 	check(c, "?event=metalist:2030-06-30:"+rushShow.time, "This rush is over")
+	change := keptData{c.engine(), t}.change
+	change(shows[1].id, func(spec *engine.EventSpec) { spec.Vouchers = nil })
+	check(c, "?event="+shows[1].id, "payments are simulated.</p>")
+	change(shows[1].id, func(spec *engine.EventSpec) { spec.WaitingRoom = demoWaitingRoom() })
+	check(c, "?event="+shows[1].id, "No simulated buyer joins")
+	change(shows[2].id, func(spec *engine.EventSpec) { spec.Resale = "off" })
+	check(c, "?event="+shows[2].id, "payments are simulated.</p>")
+	change(shows[1].id, func(spec *engine.EventSpec) { spec.Unpublished = true })
+	check(c, "?event="+shows[1].id, "unpublished")
 	if _, err := c.engine().CancelEvent(t.Context(), engine.EventCancellation{EventID: shows[2].id, Reason: "rain"}); err != nil {
 		t.Fatal(err)
 	}

@@ -193,6 +193,10 @@ func (r *Rush) followStaff(ctx context.Context) error {
 			return nil, engine.ErrNotOnSale
 		case event.ChartSHA256 != r.chart:
 			return nil, errOtherChart
+		case event.OnsaleAt == nil || event.OnsaleAt.Sub(r.opens).Abs() > time.Second:
+			return nil, errors.New("the start of the sale was moved")
+		case !r.cfg.WaitingRoom && event.WaitingRoom != nil:
+			return nil, engine.ErrAdmissionRequired
 		case !r.cfg.WaitingRoom:
 			return nil, nil
 		}
@@ -260,8 +264,15 @@ func isOffSale(err error) bool {
 	return saleEnded || eventGone
 }
 
-// Inside returns how many people are in the shop of a rush without a waiting room.
-func (r *Rush) Inside() int { return int(r.inside.Load()) }
+// Inside returns how many people are in the shop of a rush without a waiting room. They all leave when it ends.
+func (r *Rush) Inside() int {
+	select {
+	case <-r.done:
+		return 0
+	default:
+		return int(r.inside.Load())
+	}
+}
 
 // Phase says how far a rush has come.
 type Phase string
@@ -301,14 +312,24 @@ func (r *Rush) State() State {
 	switch {
 	case r.outcome == errSoldOut:
 		s.Phase = SoldOut
-	case isOffSale(r.outcome):
-		s.Phase = Failed
-		s.Problem = "the event was taken off sale"
 	case r.outcome != nil:
 		s.Phase = Failed
-		s.Problem = r.outcome.Error()
+		s.Problem = problemOf(r.outcome)
 	case s.Seconds < 0:
 		s.Phase = Lobby
 	}
 	return s
+}
+
+// problemOf tells the visitor why a rush has ended early.
+func problemOf(err error) string {
+	switch {
+	case errors.Is(err, engine.ErrAdmissionRequired):
+		return "the event was given a waiting room"
+	case errors.Is(err, engine.ErrRoomClosed):
+		return "the waiting room was closed"
+	case isOffSale(err):
+		return "the event was taken off sale"
+	}
+	return err.Error()
 }
