@@ -13,7 +13,7 @@ export function Panel() {
         <p>Usher runs on three nodes here, and any one may fail.</p>
       </div>
       {!now && unreachable.value && <p class="engine-notice info" role="status">The three nodes are starting…</p>}
-      {now && unreachable.value && <p class="engine-notice warn" role="alert">The demo does not respond. Is it still running?</p>}
+      {now && unreachable.value && <p class="engine-notice warn" role="alert">The demo does not respond. Is it still running? These figures are its last.</p>}
       {now && <><RushStep state={now} /><BreakStep state={now} /><CheckStep state={now} /></>}
     </>
   );

@@ -19,3 +19,18 @@ export const openEvent = (id: string) => location.assign(addressOf(id));
 export function markOpen(isOpen: boolean): void {
   for (const element of [document.body, map]) element.classList.toggle('engine-open', isOpen);
 }
+
+/** Calls back when the checkout is hidden although it has news: a payment has ended, or the visitor's turn has come. */
+export function onHiddenNews(reveal: () => void): void {
+  const checkout = document.querySelector<HTMLElement>('usher-checkout')!;
+  const queue = document.querySelector<HTMLElement>('usher-queue')!;
+  const isNews = ({ target, oldValue }: MutationRecord) => {
+    if (target === queue) return queue.dataset.queue === 'admitted' && (oldValue === 'waiting' || oldValue === 'lobby');
+    return checkout.dataset.phase !== oldValue && (oldValue === 'paying' || oldValue === 'late');
+  };
+  const observer = new MutationObserver((changes) => {
+    if (changes.some(isNews) && getComputedStyle(document.querySelector('.side')!).display === 'none') reveal();
+  });
+  observer.observe(checkout, { attributeFilter: ['data-phase'], attributeOldValue: true });
+  observer.observe(queue, { attributeFilter: ['data-queue'], attributeOldValue: true });
+}
