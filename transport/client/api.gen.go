@@ -533,6 +533,7 @@ const (
 const (
 	LedgerEntryReasonCancellation LedgerEntryReason = "cancellation"
 	LedgerEntryReasonMove         LedgerEntryReason = "move"
+	LedgerEntryReasonRepayment    LedgerEntryReason = "repayment"
 	LedgerEntryReasonResale       LedgerEntryReason = "resale"
 	LedgerEntryReasonSale         LedgerEntryReason = "sale"
 	LedgerEntryReasonWaived       LedgerEntryReason = "waived"
@@ -564,6 +565,7 @@ const (
 	MailLogEntryKindEventPostponed MailLogEntryKind = "event_postponed"
 	MailLogEntryKindOrderCancelled MailLogEntryKind = "order_cancelled"
 	MailLogEntryKindOrderChanged   MailLogEntryKind = "order_changed"
+	MailLogEntryKindRefundChanged  MailLogEntryKind = "refund_changed"
 	MailLogEntryKindTickets        MailLogEntryKind = "tickets"
 )
 
@@ -1914,6 +1916,17 @@ type CancellationPreviewRefunds struct {
 	Currency string `json:"currency"`
 }
 
+// CancelledMoney For a cancellation: what its `refund`, `kept` and `covered` were paid for. Absent if that is nothing.
+type CancelledMoney struct {
+	BookingFees int64 `json:"booking_fees"`
+
+	// Tickets With their own fees and taxes.
+	Tickets int64 `json:"tickets"`
+
+	// Total The sum of both, and the most that `keep` may be.
+	Total int64 `json:"total"`
+}
+
 // CategoryCount defines model for CategoryCount.
 type CategoryCount struct {
 	// Left The seats and places on general sale.
@@ -1938,6 +1951,9 @@ type CertificateState string
 
 // ChangePreview What a change would add to a booking's ledger. Amounts are in minor units of `currency`.
 type ChangePreview struct {
+	// Cancelled For a cancellation: what its `refund`, `kept` and `covered` were paid for. Absent if that is nothing.
+	Cancelled *CancelledMoney `json:"cancelled,omitempty"`
+
 	// Covered What would be refunded or kept too, if the buyer did not have it back through a dispute. It is not part of `refund` or `kept`. Absent if 0.
 	Covered *int64 `json:"covered,omitempty"`
 
@@ -1952,8 +1968,14 @@ type ChangePreview struct {
 	Kept   int64 `json:"kept"`
 	Refund int64 `json:"refund"`
 
+	// Refunds What each payment gives of `refund`, the oldest first. Absent if nothing is refunded.
+	Refunds []PaymentRefund `json:"refunds,omitzero"`
+
 	// Tax The tax in `due` or in `refund`. Absent if there is none.
 	Tax *TaxBreakdown `json:"tax,omitempty"`
+
+	// TaxChange What the ledger's `tax` would gain or, if negative, lose. It includes money that was paid earlier, and moves to another rate. Absent if no rate is affected.
+	TaxChange *TaxBreakdown `json:"tax_change,omitempty"`
 }
 
 // ChangeVenueWebhookRequest defines model for ChangeVenueWebhookRequest.
@@ -4002,7 +4024,10 @@ type HistoryItem struct {
 
 	// Door Of a scan.
 	Door string `json:"door,omitzero"`
-	Kept *Money `json:"kept,omitempty"`
+
+	// From For `moved`: what the booking had before. A place whose events and type stay the same is left out. A change of more than about 20 places has only their events.
+	From []HistoryPlace `json:"from,omitzero"`
+	Kept *Money         `json:"kept,omitempty"`
 
 	// Method The payment method that the amounts are about, if it is only one.
 	Method string `json:"method,omitzero"`
@@ -4011,7 +4036,7 @@ type HistoryItem struct {
 	Owed *Money `json:"owed,omitempty"`
 	Paid *Money `json:"paid,omitempty"`
 
-	// Places For a reissue, a resale or a scan: the places that its tickets have now.
+	// Places For a reissue, a resale or a scan: the places that its tickets have now. For `tickets_cancelled`: those that have ended.
 	Places []HistoryPlace `json:"places,omitzero"`
 
 	// Reason The `Usher-Reason` of the call, or the reason for a dispute or for the event's cancellation.
@@ -4019,6 +4044,9 @@ type HistoryItem struct {
 
 	// Refunded For `paid_out`: what was handed over.
 	Refunded *Money `json:"refunded,omitempty"`
+
+	// To For `moved`: what it had instead.
+	To []HistoryPlace `json:"to,omitzero"`
 
 	// Type `changed` is about the order details, and `moved` about seats or ticket types. `returned` is the refund of a payment for a move that was not made. `listed` and `withdrawn` are about resale. `scanned_twice` means that a door that was offline has admitted a ticket that was in already.
 	Type HistoryItemType `json:"type"`
@@ -4040,6 +4068,12 @@ type HistoryPlace struct {
 	// EventID The event id: `venue_id:event_date[:show_time]`, then any `id_suffix` after `_`, and any `space` after `~`.
 	EventID EventID `json:"event_id"`
 	SeatID  string  `json:"seat_id,omitzero"`
+
+	// Through In a move or a cancellation: the place is meant on each event of this span.
+	Through EventID `json:"through,omitzero"`
+
+	// TicketType Only in a move or a cancellation.
+	TicketType string `json:"ticket_type,omitzero"`
 }
 
 // Hold For a multi-event hold, the per-event fields describe the first event.
@@ -4641,6 +4675,9 @@ type KeysResult struct {
 
 // Ledger The ledger of a booking. Amounts are in minor units of `currency`.
 type Ledger struct {
+	// Balance What the `net` of a ledger was paid for. The amounts add up to it.
+	Balance *LedgerBalance `json:"balance,omitempty"`
+
 	// ChargedBack What the buyer's bank has taken back.
 	ChargedBack int64  `json:"charged_back"`
 	Currency    string `json:"currency"`
@@ -4671,6 +4708,20 @@ type Ledger struct {
 	Tax *TaxBreakdown `json:"tax,omitempty"`
 }
 
+// LedgerBalance What the `net` of a ledger was paid for. The amounts add up to it.
+type LedgerBalance struct {
+	// Fees The fees per booking that are neither refunded nor kept.
+	Fees      int64 `json:"fees"`
+	ForResale int64 `json:"for_resale"`
+	Kept      int64 `json:"kept"`
+
+	// Other Negative if the payment of valid tickets was charged back, or could not be collected. For an imported booking: what was paid, less the prices that are known.
+	Other int64 `json:"other"`
+
+	// Tickets The prices of the valid tickets, with their own fees and taxes.
+	Tickets int64 `json:"tickets"`
+}
+
 // LedgerEntry defines model for LedgerEntry.
 type LedgerEntry struct {
 	Amount int64 `json:"amount"`
@@ -4692,7 +4743,7 @@ type LedgerEntry struct {
 	PaidOutWith LedgerEntryPaidOutWith `json:"paid_out_with,omitzero"`
 	PaymentID   string                 `json:"payment_id,omitzero"`
 
-	// Reason `waived` is a refund of money that was kept.
+	// Reason `waived` is a refund of money that was kept. `repayment` marks two tax adjustments that cancel out.
 	Reason LedgerEntryReason `json:"reason,omitzero"`
 
 	// Refused For a `pending` refund: the provider keeps refusing it, or it has failed. The money is not on its way until staff pay it another way.
@@ -4705,7 +4756,7 @@ type LedgerEntry struct {
 	// Tax The tax in `amount`. A refund has the tax that was charged, whatever the rates are today. Absent if the payment had no taxes.
 	Tax *TaxBreakdown `json:"tax,omitempty"`
 
-	// Type `kept` moves no money, and transfers move it only between nights. `tax_adjustment` has the amount 0: a move has changed the tax, but not the total.
+	// Type `kept` moves no money, and transfers move it only between nights. `tax_adjustment` has the amount 0: the tax of a payment has changed, but not its money.
 	Type LedgerEntryType `json:"type"`
 
 	// Voucher For the payment of the sale: the voucher that was used. A viewer gets `(hidden)`.
@@ -4715,13 +4766,13 @@ type LedgerEntry struct {
 // LedgerEntryPaidOutWith How the refund was paid out, if the payout says so. Otherwise it was by `method`.
 type LedgerEntryPaidOutWith string
 
-// LedgerEntryReason `waived` is a refund of money that was kept.
+// LedgerEntryReason `waived` is a refund of money that was kept. `repayment` marks two tax adjustments that cancel out.
 type LedgerEntryReason string
 
 // LedgerEntryState `pending` waits for the provider, and `owed` for your payout. `cancelled` has moved no money, like a payment that was never captured, and is not in the totals.
 type LedgerEntryState string
 
-// LedgerEntryType `kept` moves no money, and transfers move it only between nights. `tax_adjustment` has the amount 0: a move has changed the tax, but not the total.
+// LedgerEntryType `kept` moves no money, and transfers move it only between nights. `tax_adjustment` has the amount 0: the tax of a payment has changed, but not its money.
 type LedgerEntryType string
 
 // LedgerRefunds How far the refunds of a ledger have come. With its `owed`, they add up to its `refunded`. An amount of 0 is absent, and so is the object if all are 0.
@@ -5504,6 +5555,21 @@ type Payment struct {
 // PaymentState See payment states.
 type PaymentState string
 
+// PaymentRefund defines model for PaymentRefund.
+type PaymentRefund struct {
+	Amount int64 `json:"amount"`
+
+	// ByHand No provider has the money, so you would have to pay it out. Otherwise the provider refunds it.
+	ByHand bool `json:"by_hand"`
+
+	// Method The payment method, or `imported`.
+	Method string `json:"method"`
+
+	// OnHold The payment has an open dispute. Nothing is refunded or owed until that is decided.
+	OnHold    bool   `json:"on_hold,omitzero"`
+	PaymentID string `json:"payment_id,omitzero"`
+}
+
 // PaymentRequest The payment details, at most 2,048 bytes. Fields that belong to a different method are rejected.
 type PaymentRequest struct {
 	// Amount For `external`, `cash` and `card`: the amount collected. If given, it must equal the total price of the seats across all events.
@@ -5729,6 +5795,9 @@ type PriceFees struct {
 	EventID EventID `json:"event_id,omitzero"`
 	Name    string  `json:"name"`
 
+	// PerTicket The fee is a part of the places' `subtotal`. Absent for a fee per booking.
+	PerTicket bool `json:"per_ticket,omitzero"`
+
 	// TaxAmount The tax on the fee, included or added, in minor units. Absent if it is 0.
 	TaxAmount *int64 `json:"tax_amount,omitempty"`
 
@@ -5744,6 +5813,9 @@ type PricePlaces struct {
 	EventID EventID `json:"event_id,omitzero"`
 	Price   Money   `json:"price"`
 	SeatID  string  `json:"seat_id,omitzero"`
+
+	// Subtotal `price` less its share of the discount, plus its fees per ticket, without added tax. Absent if that equals `price`. The subtotals, the other fees and the added taxes add up to `amount`.
+	Subtotal *Money `json:"subtotal,omitempty"`
 
 	// TaxAmount The tax on the discounted price, included or added, in minor units. Absent if it is 0.
 	TaxAmount  *int64 `json:"tax_amount,omitempty"`
@@ -5814,7 +5886,7 @@ type Problem struct {
 	// EntryID With `already_waiting`: the holder's waiting list entry.
 	EntryID string `json:"entry_id,omitzero"`
 
-	// EventID The conflicting event.
+	// EventID The conflicting event. With `ticket_foreign`: the ticket's own, if the caller may see it.
 	EventID EventID `json:"event_id,omitzero"`
 
 	// EventIDs For a span: the events that are in the way, by date.
@@ -5916,6 +5988,13 @@ type Problem struct {
 
 	// StillHeld With `payment_declined`: whether the seats are still held, so that the buyer can try again.
 	StillHeld bool `json:"still_held,omitzero"`
+
+	// Subcode Tells apart some causes of one `code`, so that an application need not read `detail`. Later releases may add values. With
+	// `starting`, `old_nodes` means that the request must wait for an upgrade. With `bad_request`, a change of a booking can get
+	// `nothing_changes`, `seat_twice`, `not_of_booking`, `listed_for_resale`, `type_not_offered`, `other_currency`, `not_a_stay`,
+	// `not_a_span`, `too_many_nights` and `too_many_tickets`, or `splits_table` and `night_over`, which `override` lifts.
+	// Settings and details can get `settings_too_long`, `ends_too_early`, `in_the_past`, `key_in_use`, `not_an_email` and `not_a_url`.
+	Subcode string `json:"subcode,omitzero"`
 
 	// Suggested With `"accept":"suggest"`: a free substitute for each unavailable seat.
 	Suggested []ProblemSuggested `json:"suggested,omitzero"`

@@ -742,6 +742,8 @@ func (v *Problem) decode(d *wire.Decoder) {
 			wire.ReadInt(&v.Status, d)
 		case "still_held":
 			wire.ReadBool(&v.StillHeld, d)
+		case "subcode":
+			wire.ReadString(&v.Subcode, d)
 		case "suggested":
 			wire.ReadList(&v.Suggested, d, (*ProblemSuggested).decode)
 		case "ticket_type":
@@ -1302,6 +1304,8 @@ func (v *HoldItem) decode(d *wire.Decoder) {
 func (v *Ledger) decode(d *wire.Decoder) {
 	for name := range d.Fields() {
 		switch name {
+		case "balance":
+			wire.ReadPointer(&v.Balance, d, (*LedgerBalance).decode)
 		case "charged_back":
 			wire.ReadInt(&v.ChargedBack, d)
 		case "currency":
@@ -1563,6 +1567,25 @@ func (v *ChartReadAsColumns) decode(d *wire.Decoder) {
 	}
 }
 
+func (v *LedgerBalance) decode(d *wire.Decoder) {
+	for name := range d.Fields() {
+		switch name {
+		case "fees":
+			wire.ReadInt(&v.Fees, d)
+		case "for_resale":
+			wire.ReadInt(&v.ForResale, d)
+		case "kept":
+			wire.ReadInt(&v.Kept, d)
+		case "other":
+			wire.ReadInt(&v.Other, d)
+		case "tickets":
+			wire.ReadInt(&v.Tickets, d)
+		default:
+			d.Unknown(name)
+		}
+	}
+}
+
 func (v *LedgerEntry) decode(d *wire.Decoder) {
 	for name := range d.Fields() {
 		switch name {
@@ -1660,6 +1683,8 @@ func (v *PriceFees) decode(d *wire.Decoder) {
 			wire.ReadString(&v.EventID, d)
 		case "name":
 			wire.ReadString(&v.Name, d)
+		case "per_ticket":
+			wire.ReadBool(&v.PerTicket, d)
 		case "tax_amount":
 			wire.ReadPointer(&v.TaxAmount, d, wire.ReadInt)
 		case "waived":
@@ -1681,6 +1706,8 @@ func (v *PricePlaces) decode(d *wire.Decoder) {
 			(*Money).decode(&v.Price, d)
 		case "seat_id":
 			wire.ReadString(&v.SeatID, d)
+		case "subtotal":
+			wire.ReadPointer(&v.Subtotal, d, (*Money).decode)
 		case "tax_amount":
 			wire.ReadPointer(&v.TaxAmount, d, wire.ReadInt)
 		case "ticket_type":

@@ -2686,9 +2686,17 @@ export interface components {
             outcome?: "not_applied" | "unknown" | "applied";
             /** The invalid field, parameter or header. */
             field?: string;
+            /**
+             * Tells apart some causes of one `code`, so that an application need not read `detail`. Later releases may add values. With
+             * `starting`, `old_nodes` means that the request must wait for an upgrade. With `bad_request`, a change of a booking can get
+             * `nothing_changes`, `seat_twice`, `not_of_booking`, `listed_for_resale`, `type_not_offered`, `other_currency`, `not_a_stay`,
+             * `not_a_span`, `too_many_nights` and `too_many_tickets`, or `splits_table` and `night_over`, which `override` lifts.
+             * Settings and details can get `settings_too_long`, `ends_too_early`, `in_the_past`, `key_in_use`, `not_an_email` and `not_a_url`.
+             */
+            subcode?: string;
             /** The maximum body size in bytes, the maximum number of seats and places per holder or with a voucher, or the limit of a quota. */
             limit?: number;
-            /** The conflicting event. */
+            /** The conflicting event. With `ticket_foreign`: the ticket's own, if the caller may see it. */
             event_id?: components["schemas"]["EventID"];
             /** For a span: the events that are in the way, by date. */
             event_ids?: components["schemas"]["EventID"][];
@@ -4448,6 +4456,8 @@ export interface components {
                 price: components["schemas"]["Money"];
                 /** The tax on the discounted price, included or added, in minor units. Absent if it is 0. */
                 tax_amount?: number;
+                /** `price` less its share of the discount, plus its fees per ticket, without added tax. Absent if that equals `price`. The subtotals, the other fees and the added taxes add up to `amount`. */
+                subtotal?: components["schemas"]["Money"];
             }[];
             fees?: {
                 event_id?: components["schemas"]["EventID"];
@@ -4457,6 +4467,8 @@ export interface components {
                 tax_amount?: number;
                 /** Staff have waived the fee, so its `amount` is 0. */
                 waived?: boolean;
+                /** The fee is a part of the places' `subtotal`. Absent for a fee per booking. */
+                per_ticket?: boolean;
             }[];
             discounts?: {
                 event_id?: components["schemas"]["EventID"];
@@ -5042,10 +5054,22 @@ export interface components {
             kept: number;
             /** The part of `net` that is refunded once listed tickets are resold, less what chargebacks have returned already. Absent if it is 0. */
             for_resale?: number;
+            balance?: components["schemas"]["LedgerBalance"];
             /** Oldest first. */
             entries: components["schemas"]["LedgerEntry"][];
             /** The tax in the ledger's `net`. Absent if no entry has `tax`. */
             tax?: components["schemas"]["TaxBreakdown"];
+        };
+        /** What the `net` of a ledger was paid for. The amounts add up to it. */
+        LedgerBalance: {
+            /** The prices of the valid tickets, with their own fees and taxes. */
+            tickets: number;
+            /** The fees per booking that are neither refunded nor kept. */
+            fees: number;
+            for_resale: number;
+            kept: number;
+            /** Negative if the payment of valid tickets was charged back, or could not be collected. For an imported booking: what was paid, less the prices that are known. */
+            other: number;
         };
         /** How far the refunds of a ledger have come. With its `owed`, they add up to its `refunded`. An amount of 0 is absent, and so is the object if all are 0. */
         LedgerRefunds: {
@@ -5058,13 +5082,13 @@ export interface components {
         };
         LedgerEntry: {
             /**
-             * `kept` moves no money, and transfers move it only between nights. `tax_adjustment` has the amount 0: a move has changed the tax, but not the total.
+             * `kept` moves no money, and transfers move it only between nights. `tax_adjustment` has the amount 0: the tax of a payment has changed, but not its money.
              */
             type: "payment" | "refund" | "kept" | "chargeback" | "chargeback_reversal" | "tax_adjustment" | "transfer_out" | "transfer_in";
             /**
-             * `waived` is a refund of money that was kept.
+             * `waived` is a refund of money that was kept. `repayment` marks two tax adjustments that cancel out.
              */
-            reason?: "sale" | "move" | "cancellation" | "resale" | "waived";
+            reason?: "sale" | "move" | "cancellation" | "resale" | "waived" | "repayment";
             /**
              * `pending` waits for the provider, and `owed` for your payout. `cancelled` has moved no money, like a payment that was never captured, and is not in the totals.
              */
@@ -5105,6 +5129,29 @@ export interface components {
             fees: number;
             /** The tax in `due` or in `refund`. Absent if there is none. */
             tax?: components["schemas"]["TaxBreakdown"];
+            /** What each payment gives of `refund`, the oldest first. Absent if nothing is refunded. */
+            refunds?: components["schemas"]["PaymentRefund"][];
+            /** What the ledger's `tax` would gain or, if negative, lose. It includes money that was paid earlier, and moves to another rate. Absent if no rate is affected. */
+            tax_change?: components["schemas"]["TaxBreakdown"];
+            cancelled?: components["schemas"]["CancelledMoney"];
+        };
+        PaymentRefund: {
+            /** The payment method, or `imported`. */
+            method: string;
+            payment_id?: string;
+            amount: number;
+            /** No provider has the money, so you would have to pay it out. Otherwise the provider refunds it. */
+            by_hand: boolean;
+            /** The payment has an open dispute. Nothing is refunded or owed until that is decided. */
+            on_hold?: boolean;
+        };
+        /** For a cancellation: what its `refund`, `kept` and `covered` were paid for. Absent if that is nothing. */
+        CancelledMoney: {
+            /** With their own fees and taxes. */
+            tickets: number;
+            booking_fees: number;
+            /** The sum of both, and the most that `keep` may be. */
+            total: number;
         };
         BookingHistory: {
             booking_id: string;
@@ -5143,8 +5190,12 @@ export interface components {
             reason?: string;
             /** Of a scan. */
             door?: string;
-            /** For a reissue, a resale or a scan: the places that its tickets have now. */
+            /** For a reissue, a resale or a scan: the places that its tickets have now. For `tickets_cancelled`: those that have ended. */
             places?: components["schemas"]["HistoryPlace"][];
+            /** For `moved`: what the booking had before. A place whose events and type stay the same is left out. A change of more than about 20 places has only their events. */
+            from?: components["schemas"]["HistoryPlace"][];
+            /** For `moved`: what it had instead. */
+            to?: components["schemas"]["HistoryPlace"][];
             /** For `assigned`: all units that the booking then had. */
             units?: string[];
             /** For `booked`: the names of the fees that staff have waived. The audit log says who did. */
@@ -5161,8 +5212,12 @@ export interface components {
         };
         HistoryPlace: {
             event_id: components["schemas"]["EventID"];
+            /** In a move or a cancellation: the place is meant on each event of this span. */
+            through?: components["schemas"]["EventID"];
             seat_id?: string;
             area_id?: string;
+            /** Only in a move or a cancellation. */
+            ticket_type?: string;
         };
         PayoutRequest: {
             /** The amount that you pay. If given, it must be all that is owed. */
@@ -6862,7 +6917,7 @@ export interface components {
             items: components["schemas"]["MailLogEntry"][];
         };
         MailLogEntry: {
-            kind: "tickets" | "order_changed" | "order_cancelled" | "event_postponed" | "event_cancelled";
+            kind: "tickets" | "order_changed" | "order_cancelled" | "event_postponed" | "event_cancelled" | "refund_changed";
             status: "queued" | "sent" | "deferred" | "rejected";
             /** Absent if the booking's `email` has changed since. Earlier addresses are not stored. */
             to?: string;
