@@ -142,7 +142,7 @@ func TestPreviewsOfMixedPayments(t *testing.T) {
 
 	// The price stays, so only tax_change tells of the new rate.
 	const dinner = `{"ticket_types":{"s0":"dinner"}}`
-	h.post(b+"/move/preview", dinner).is(200).absent("tax", "refunds", "cancelled").
+	h.post(b+"/move/preview", dinner).is(200).lacks(`"tax":`, `"refunds"`, `"cancelled"`).
 		taxed("tax_change", "-336 + 336 = 0, VAT 7% of -3336: -234, VAT 19% of 3000: 570")
 	h.post(b+"/move", dinner).is(200).fields(fields{"ledger.balance.tickets": 3570, "ledger.balance.fees": 200, "ledger.balance.other": 0})
 
@@ -153,7 +153,7 @@ func TestPreviewsOfMixedPayments(t *testing.T) {
 	})
 	h.post(b+"/disputes", `{"dispute_id":"d","status":"open","amount":{"amount":700,"currency":"EUR"}}`).present("booking_id")
 	h.get(b).field("ledger.balance.other", -700)
-	h.post(b+"/cancel/preview", `{}`).is(200).absent("refunds.1.on_hold").fields(fields{"covered": 700, "refunds.0.amount": 2000, "refunds.0.on_hold": true})
+	h.post(b+"/cancel/preview", `{}`).is(200).occurs("on_hold", 1).fields(fields{"covered": 700, "refunds.0.amount": 2000, "refunds.0.on_hold": true})
 	h.post(b+"/disputes", `{"dispute_id":"d","status":"won"}`).present("booking_id")
 
 	// The cash came in at 7 %, and goes back at 19 %.

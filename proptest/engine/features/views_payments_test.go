@@ -220,7 +220,8 @@ func (o *office) compareCancelled(p ledger.Preview, before, after *engine.Bookin
 	if before.Disputes != nil || before.Ledger == nil {
 		return
 	}
-	was, is := before.Ledger.Balance, after.Ledger.Balance
+	was := before.Ledger.Balance
+	is := after.Ledger.Balance
 	agree("the total", c.Total, "the refund and what is kept", p.Refund+p.Kept)
 	agree("the tickets and fees in the preview", [2]int64{c.Tickets, c.BookingFees},
 		"those that have left the balance", [2]int64{was.Tickets + was.ForResale - is.Tickets - is.ForResale, was.Fees - is.Fees})
