@@ -129,7 +129,7 @@ func (p *programme) endRushes(ctx context.Context) error {
 
 // openNight returns a show's event, which is on sale and still to come. The show's days count from origin.
 func (p *programme) openNight(ctx context.Context, entry *showSpec, origin time.Time) (engine.Event, error) {
-	date := origin.AddDate(0, 0, entry.days)
+	date := dateAfter(origin, entry.days)
 	for stored := p.take(entry); stored != nil; stored = p.take(entry) {
 		event, err := p.reopen(ctx, entry, stored, date)
 		if err == nil {

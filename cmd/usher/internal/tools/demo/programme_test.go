@@ -182,3 +182,14 @@ func TestRestartTellsWhoseAnEventIs(t *testing.T) {
 		t.Errorf("the visitor's chart was replaced by %+v, %v", stored, err)
 	}
 }
+
+// In Santiago, 8 September 2030 begins at 01:00.
+func TestShowOnADayWithoutMidnight(t *testing.T) {
+	hall := sampleTheatre()
+	hall.shows = []showSpec{{name: "Gala", days: 7, time: "21:00"}}
+	now := time.Date(2030, time.September, 1, 0, 30, 0, 0, must(time.LoadLocation("America/Santiago")))
+	shows := must(openHalls(t.Context(), always(enginetest.Open(t)), &messages{w: t.Output()}, now, hall))
+	if got, want := shows[0].id, "riverside:2030-09-08:21:00"; got != want {
+		t.Errorf("the show is %s, want %s", got, want)
+	}
+}

@@ -77,6 +77,13 @@ func (h *demoHall) eventSpec(entry *showSpec, date, now time.Time) engine.EventS
 	return spec
 }
 
+// dateAfter returns the date that is some days after origin's own, as a midnight in UTC. In a local zone, the sum could be a time that
+// the clocks skip, and fall on the day before.
+func dateAfter(origin time.Time, days int) time.Time {
+	year, month, day := origin.Date()
+	return time.Date(year, month, day+days, 0, 0, 0, 0, time.UTC)
+}
+
 // saleEnd returns when the sale of a show on a date ends. A demo may be left running beyond its nights.
 func saleEnd(date time.Time) *time.Time { return new(date.AddDate(1, 0, 0)) }
 
@@ -87,7 +94,7 @@ var rushShow = showSpec{name: "The concert of the year", days: 60, time: "20:45"
 // rushSpec returns the settings of a rush's event.
 func (h *demoHall) rushSpec() engine.EventSpec {
 	now := time.Now()
-	spec := h.eventSpec(&rushShow, now.AddDate(0, 0, rushShow.days), now)
+	spec := h.eventSpec(&rushShow, dateAfter(now, rushShow.days), now)
 
 	// A holder must be able to buy a whole box or table.
 	for _, section := range h.chart.Sections {
