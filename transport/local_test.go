@@ -60,6 +60,11 @@ func TestTrustCallersTrustsStrangersToo(t *testing.T) {
 	}, config(func(c *Config) { c.TrustCallers = true }))
 }
 
+func TestConsoleLearnsThatCallersStayTrusted(t *testing.T) {
+	h := newServer(t, onlyNode, config(func(c *Config) { c.TrustCallers = true }))
+	h.get("/v1/sign-in").fields(fields{"keyless": "everything", "trusts_callers": true})
+}
+
 func TestConsoleAsksStrangersToSignIn(t *testing.T) {
 	h := newServer(t, onlyNode)
 	h.get("/v1/sign-in").field("keyless", "everything")

@@ -54,7 +54,7 @@ func (c SignIn) validate() error {
 func newSessions(cfg *Config, c *callers, limiter *limits.Limiter) *sessions.Service {
 	s := &sessions.Service{
 		Length: cfg.SignIn.SessionLength, Provider: cfg.SignIn.Provider, URL: cfg.SignIn.URL, RequireURL: cfg.SignIn.RequireURL, TLS: cfg.TLS != nil,
-		Limiter: limiter, Keyless: c.keylessMay,
+		Limiter: limiter, Keyless: c.keylessMay, TrustsCallers: c.trust,
 	}
 	if c.hasSessions() {
 		s.Access = c.access

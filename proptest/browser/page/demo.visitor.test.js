@@ -72,8 +72,17 @@ test('the counter sells for cash and card', async (t) => {
 
 test('a key of the visitor closes neither the page nor the console', async (t) => {
   const demo = await startQuietDemo(t);
-  await demo.call('POST', '/v1/keys', { name: 'Mine', role: 'box-office' });
   const ada = await startVisitor(t, LAPTOP);
+  await ada.page.goto(`${demo.base}/console/operations/keys`);
+  await ada.page.getByRole('button', { name: 'New key' }).click();
+  const dialog = ada.page.getByRole('dialog');
+  await dialog.getByLabel('Name').fill('Mine');
+  assert.doesNotMatch(await dialog.innerText(), /stops trusting|will stop/);
+  await ada.fits('demo-first-key');
+  await dialog.getByRole('button', { name: 'Create key' }).click();
+  await dialog.getByRole('button', { name: 'Done' }).click();
+  await ada.page.getByRole('cell', { name: 'Mine' }).waitFor();
+
   await ada.arrive(demo.base);
   for (const key of ['best', 'hold']) await ada.press(key);
   await ada.book();

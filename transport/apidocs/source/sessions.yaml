@@ -199,6 +199,7 @@ components:
       properties:
         sessions: {type: boolean, description: 'False if an application that embeds Usher authenticates the callers itself.'}
         keyless: {type: string, enum: [everything, public, nothing], description: 'What this caller may do without a key or a session. `everything`: the caller is local and the server has no keys, or the server has `--trust-callers`. `nothing`: it is closed until it has a key.'}
+        trusts_callers: {type: boolean, description: 'True if the server has `--trust-callers`, so that its first key locks nobody out. Otherwise absent.'}
         provider: {type: string, description: The identity provider's name. Absent if there is none.}
         mail: {type: boolean, description: 'True if staff can [ask for a link by mail](#ask-for-a-link-by-mail). Otherwise absent.'}
     SignInMailRequest:

@@ -45,6 +45,8 @@ type Service struct {
 	Limiter    *limits.Limiter         // limits the requests for sign-in links by mail
 	// Keyless says what the context's caller may do without a key: one of the constants below.
 	Keyless func(context.Context) (string, error)
+	// TrustsCallers says that callers without a key have full access even when keys exist.
+	TrustsCallers bool
 }
 
 // What callers without a key may do.

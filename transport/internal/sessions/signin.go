@@ -44,10 +44,11 @@ func (s *Service) BrowserRoutes() []dispatch.Route {
 
 // options tells the sign-in page which ways of signing in the server offers, and what callers without a key may do.
 type options struct {
-	Sessions bool   `json:"sessions"`
-	Keyless  string `json:"keyless"`
-	Provider string `json:"provider,omitempty"`
-	Mail     bool   `json:"mail,omitempty"`
+	Sessions      bool   `json:"sessions"`
+	Keyless       string `json:"keyless"`
+	Provider      string `json:"provider,omitempty"`
+	Mail          bool   `json:"mail,omitempty"`
+	TrustsCallers bool   `json:"trusts_callers,omitempty"`
 }
 
 func (s *Service) options(ctx context.Context, _ dispatch.None) (o options, err error) {
@@ -56,6 +57,7 @@ func (s *Service) options(ctx context.Context, _ dispatch.None) (o options, err 
 		o.Provider = s.Provider.Name()
 	}
 	o.Mail = o.Sessions && s.Access.MailsLinks()
+	o.TrustsCallers = s.TrustsCallers
 	o.Keyless, err = s.Keyless(ctx)
 	return o, err
 }

@@ -25,7 +25,7 @@ export function Keys() {
   const [creating, setCreating] = useState(false);
   const [created, setCreated] = useState<Api['NewKey']>();
   const [revoking, setRevoking] = useState<Key>();
-  const first = load.value?.items.length === 0;
+  const endsTrust = load.value?.items.length === 0 && !options.value?.trusts_callers;
 
   async function revoke(key: Key, reason: string) {
     await call('DELETE', '/v1/keys/{key_id}', { path: { key_id: key.key_id }, reason });
@@ -35,8 +35,8 @@ export function Keys() {
   /** The first key locks out a caller without a session. Any earlier call would therefore replace the secret by the sign-in screen. */
   async function closeSecrets() {
     setCreated(undefined);
-    if (first && created?.role === 'admin' && !caller.value?.session_id && options.value?.sessions) return signIn({ key: created.secret }).catch(refresh);
-    if (first) await refresh();
+    if (endsTrust && created?.role === 'admin' && !caller.value?.session_id && options.value?.sessions) return signIn({ key: created.secret }).catch(refresh);
+    if (endsTrust) await refresh();
     load.reload();
   }
   return (
@@ -63,7 +63,7 @@ export function Keys() {
           />
         )}
       </Loaded>
-      {creating && load.value && <NewKey first={first} onCreated={setCreated} onClose={() => setCreating(false)} />}
+      {creating && load.value && <NewKey endsTrust={endsTrust} onCreated={setCreated} onClose={() => setCreating(false)} />}
       {created && <Secrets title={t('Key for {name}', { name: created.name })} secrets={[[t('Secret'), created.secret], [t('Signing key for buyer tokens'), created.signing_key]]} onClose={closeSecrets} />}
       {revoking && (
         <Confirm title={t('Revoke the key of {name}', { name: revoking.name })} confirm={t('Revoke key')} onConfirm={({ reason }) => revoke(revoking, reason)} onClose={() => setRevoking(undefined)}>
@@ -79,9 +79,9 @@ function KeyStatus({ status }: { status: Key['status'] }) {
   return status === 'active' ? null : <Badge>{status === 'expired' ? t('Expired') : t('Revoked')}</Badge>;
 }
 
-function NewKey({ first, onCreated, onClose }: { first: boolean; onCreated: (key: Api['NewKey']) => void; onClose: () => void }) {
+function NewKey({ endsTrust, onCreated, onClose }: { endsTrust: boolean; onCreated: (key: Api['NewKey']) => void; onClose: () => void }) {
   const [name, setName] = useState('');
-  const [role, setRole] = useState<Role>(first ? 'admin' : 'box-office');
+  const [role, setRole] = useState<Role>(endsTrust ? 'admin' : 'box-office');
   const [scope, setScope] = useState<Scope>('all');
   const [lastDay, setLastDay] = useState('');
   const hasVenues = role !== 'admin' && role !== 'gateway';
@@ -95,8 +95,8 @@ function NewKey({ first, onCreated, onClose }: { first: boolean; onCreated: (key
   return (
     <Dialog title={t('New key')} onClose={onClose}>
       <Form submit={t('Create key')} onSubmit={create}>
-        {first && <Notice tone="warn">{t('With the first key, the server stops trusting callers without one. Begin with an admin key for yourself, and you stay signed in.')}</Notice>}
-        {first && <SalesThatWouldStop />}
+        {endsTrust && <Notice tone="warn">{t('With the first key, the server stops trusting callers without one. Begin with an admin key for yourself, and you stay signed in.')}</Notice>}
+        {endsTrust && <SalesThatWouldStop />}
         <TextField label={t('Name')} name="name" hint={t('The person or program that uses it. The audit log shows this name.')} required maxLength={64} value={name} onChange={setName} />
         <SelectField<Role> label={t('Role')} name="role" hint={keyRoles()[role].hint} options={choices} value={role} onChange={setRole} />
         {hasVenues && <ScopeField value={scope} onChange={setScope} />}
