@@ -70,6 +70,23 @@ test('the counter sells for cash and card', async (t) => {
   assert.deepEqual(items.map(({ payment_method }) => payment_method), ['cash', 'card']);
 });
 
+test("the theatre's counter says that a box is sold whole", async (t) => {
+  const demo = await startQuietDemo(t);
+  const ada = await startVisitor(t, LAPTOP);
+  const { page } = ada;
+  ada.expected.push(/status of 409/);
+  await demo.call('GET', '/demo/state');
+  const { event_id } = (await programmeOf(demo)).find(({ name }) => name === 'The Cherry Orchard');
+  await page.goto(`${demo.base}/console/events/${event_id}/counter`);
+  const boxSeats = page.locator('.counter-grid input:focus');
+  await boxSeats.fill('2');
+  await page.getByText('Box: a box or table is only sold whole, with 4 seats.').waitFor();
+  await ada.fits('demo-counter-box');
+  await boxSeats.fill('4');
+  await page.keyboard.press('Enter');
+  await page.getByText(/Held for \d/).waitFor();
+});
+
 test('a key of the visitor closes neither the page nor the console', async (t) => {
   const demo = await startQuietDemo(t);
   const ada = await startVisitor(t, LAPTOP);

@@ -126,7 +126,7 @@ export function Choose({ event, chart, house, sale, onOutdated }: Props) {
             </div>
           )}
           <Companions event={event} chart={house.chart} seatIds={basket.seats.map(({ seat_id }) => seat_id)} />
-          {Boolean(error) && <Refusal {...{ error, event, chart }} />}
+          {Boolean(error) && <Refusal {...{ error, event, chart, basket }} />}
           <div class="row">
             <Button type="submit" kind="primary" busy={holding.busy} aria-keyshortcuts="Enter">{t('Hold seats')}<Key name="Enter" /></Button>
             <Button aria-keyshortcuts="Escape" onClick={clear}>{t('Clear')}<Key name="Esc" /></Button>

@@ -4,15 +4,29 @@ import type { NamedChart } from '../map/seats';
 import { formatDateTime } from '../text/format';
 import { plural, t } from '../text/t';
 import { Notice, Problem } from '../ui';
+import type { Basket } from './basket';
 import { hasCode } from './holding';
 import { typeName } from './names';
 
-function unavailable({ conflicts = [], areas = [], alternatives = [] }: UsherError, chart: NamedChart): string[] {
+/** Explains those of the basket's categories that have only boxes or tables, for which fewer seats or seats apart are no way out. */
+function soldWhole({ quantities }: Basket, { chart }: NamedChart): string[] {
+  return chart.categories.flatMap(({ name, label }, category) => {
+    if (!quantities.some(({ of, id }) => of === 'category' && id === name)) return [];
+    const rows = chart.rows.filter(({ first, count }) => chart.category.subarray(first, first + count).includes(category));
+    if (!rows.every(({ whole }) => whole)) return [];
+    const sizes = [...new Set(rows.map(({ count }) => count))].sort((a, b) => a - b).join(', ');
+    return t('{category}: a box or table is only sold whole, with {sizes} seats.', { category: label, sizes });
+  });
+}
+
+function unavailable({ conflicts = [], areas = [], alternatives = [] }: UsherError, chart: NamedChart, basket: Basket): string[] {
   const list = (ids: string[]) => ids.map(chart.label).join('; ');
   const texts = areas.map(({ area_id, left = 0 }) => plural('{area} has {n} place left.', '{area} has {n} places left.', left, { area: chart.areaLabel(area_id) }));
   if (conflicts.length > 0) texts.push(t('Not available: {seats}.', { seats: list(conflicts.map(({ seat_id }) => seat_id)) }));
   if (alternatives.length > 0) texts.push(t('Available nearby: {seats}.', { seats: list(alternatives[0]) }));
-  return texts.length > 0 ? texts : [t('There are not that many available seats side by side. Let them be apart, take fewer, or name seats.')];
+  if (texts.length > 0) return texts;
+  const wholes = soldWhole(basket, chart);
+  return wholes.length > 0 ? [t('These seats are not available.'), ...wholes] : [t('There are not that many available seats side by side. Let them be apart, take fewer, or name seats.')];
 }
 
 /** Gives an error about ticket types their names, and their dates in the event's time zone. */
@@ -26,7 +40,7 @@ export function withTypeNames(error: unknown, event: Api['Event']): unknown {
 }
 
 /** Says why a basket cannot be sold, with the names of seats and types in place of their ids. */
-export function Refusal({ error, event, chart }: { error: unknown; event: Api['Event']; chart: NamedChart }) {
-  if (hasCode(error, 'seats_unavailable')) return <Notice tone="bad">{unavailable(error, chart).join(' ')}</Notice>;
+export function Refusal({ error, event, chart, basket }: { error: unknown; event: Api['Event']; chart: NamedChart; basket: Basket }) {
+  if (hasCode(error, 'seats_unavailable')) return <Notice tone="bad">{unavailable(error, chart, basket).join(' ')}</Notice>;
   return <Problem error={withTypeNames(error, event)} />;
 }
