@@ -157,9 +157,10 @@ test('the panel claims a failover only when another node has led', async (t) => 
 
 const TABLET = { viewport: { width: 1000, height: 700 } };
 
-/** Waits until a booking is in sight, and scans its code. @param {DemoVisitor} visitor @param {string} name */
+/** Waits until a ticket's code is in sight, and scans it. @param {DemoVisitor} visitor @param {string} name */
 async function seesTicket(visitor, name) {
-  await visitor.sees(visitor.page.getByText('You are going!'));
+  await visitor.reaches('booked');
+  await visitor.sees(visitor.page.locator('.ticket svg.qr'));
   await visitor.fits(name);
   await visitor.scan(await visitor.page.locator('.ticket').first().getAttribute('data-ticket'));
 }
@@ -173,6 +174,7 @@ test("the open panel covers neither a turn, a payment's result nor a ticket's co
   await ada.reveal('best');
   for (const key of ['best', 'open', 'hold', 'book']) await ada.press(key);
   await seesTicket(ada, 'demo-booked-phone');
+  await ada.sees(ada.page.getByText('You are going!'));
   await ada.page.goto('about:blank');
 
   // In a narrow window, the panel stands in the checkout's place.
