@@ -60,6 +60,7 @@ type booking struct {
 	nights  []boxoffice.MailedNight // the hashes for each event; nil unless the events are in one series
 	news    *nightNews              // what has changed in the nights; nil if they cannot be compared
 
+	readAt   time.Time
 	reissues uint32 // how often the tickets had been reissued when the order was read
 
 	ledger  *ledger.Ledger // nil if nothing has a price
@@ -99,7 +100,7 @@ const (
 
 // read loads a booking for its mail, or returns nil if its buyer gets none. With signed, the tickets get their QR codes.
 func (s *Service) read(ctx context.Context, ref records.Ref, signed bool) (_ *booking, err error) {
-	b := &booking{Ref: ref}
+	b := &booking{Ref: ref, readAt: s.Wall()}
 
 	// Read twice: first without waiting, which rules most bookings out cheaply, and then as fresh as ctx asks.
 	followed := false

@@ -3,6 +3,7 @@ package mailing
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/mail"
@@ -72,21 +73,25 @@ func (b *booking) hasMoneyNews() bool {
 	return !slices.ContainsFunc(stillTrue(&b.order), func(a amounts) bool { return a.hash() == b.log.Money })
 }
 
+// recentRefund is long enough for the retries of a message during an outage of the mail server.
+const recentRefund = 3 * 24 * time.Hour
+
 // wasRefundedSinceMessage is for a last message from before shard.RefundMailVersion, whose amounts are unknown. It reports whether staff
-// have paid a refund out since then, or have refunded money that was kept.
+// have paid a refund out since then, or have refunded money that was kept. Only a recent refund counts: any later change of the event
+// would otherwise mail buyers about money that they got months ago.
 func (b *booking) wasRefundedSinceMessage() bool {
 	if b.ledger == nil {
 		return false
 	}
-	var toldAt int64
+	since := b.readAt.Add(-recentRefund).UnixMilli()
 	for _, m := range b.log.Mails {
 		if m.Reply == accepted {
-			toldAt = m.At
+			since = max(since, m.At)
 		}
 	}
 	return slices.ContainsFunc(b.ledger.Entries, func(e ledger.Entry) bool {
-		wasWaived := e.Reason == ledger.Waived && e.At.UnixMilli() > toldAt
-		return wasWaived || e.PaidOutAt.UnixMilli() > toldAt
+		wasWaived := e.Reason == ledger.Waived && e.At.UnixMilli() > since
+		return wasWaived || e.PaidOutAt.UnixMilli() > since
 	})
 }
 

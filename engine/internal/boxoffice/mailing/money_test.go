@@ -2,7 +2,9 @@ package mailing
 
 import (
 	"testing"
+	"time"
 
+	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -33,6 +35,18 @@ func TestMoneyNewsOfRefundsInFlight(t *testing.T) {
 		b := &booking{order: c.now, money: amountsOf(&c.now).hash(), log: boxoffice.MailLog{Accepted: 1, Money: amountsOf(&c.told).hash()}}
 		if b.hasMoneyNews() != c.want {
 			t.Errorf("%s: a message is due: %t", name, !c.want)
+		}
+	}
+}
+
+func TestOnlyARecentPayoutCorrectsAMessageOfUnknownAmounts(t *testing.T) {
+	now := time.Date(2030, 5, 1, 0, 0, 0, 0, time.UTC)
+	log := boxoffice.MailLog{Accepted: 1, Mails: []boxoffice.Mail{{At: now.AddDate(0, -6, 0).UnixMilli(), Reply: accepted}}}
+	for age, want := range map[time.Duration]bool{time.Hour: true, 30 * 24 * time.Hour: false} {
+		payout := ledger.Entry{Type: ledger.Refund, PaidOutAt: now.Add(-age)}
+		b := &booking{readAt: now, money: 1, log: log, ledger: &ledger.Ledger{Entries: []ledger.Entry{payout}}}
+		if b.hasMoneyNews() != want {
+			t.Errorf("a payout of %v ago is news: %t", age, !want)
 		}
 	}
 }
