@@ -93,7 +93,12 @@ func (w *writer) refundChanged(o *mail.Order) {
 		card.Name, card.When = w.stayTopic(o)
 		topic = w.facts(card.Name, card.When)
 	}
-	w.begin(w.texts.RefundNews, topic, w.texts.RefundNewsIntro)
+	hasNoRefund := o.Amount != nil && o.Refunded == nil && o.Owed == nil
+	if hasNoRefund {
+		w.begin(w.texts.NewReceipt, topic, w.texts.NewReceiptIntro)
+	} else {
+		w.begin(w.texts.RefundNews, topic, w.texts.RefundNewsIntro)
+	}
 	w.receipt(o)
 	w.refunds(o, false)
 	if valid, _ := countTickets(o); valid+o.ForResale > 0 {

@@ -79,6 +79,12 @@ func TestAReleasedPaymentIsNotRefunded(t *testing.T) {
 	wantInBothBodies(t, mail.RefundChanged, mail.Order{Events: []mail.Event{{}}}, english.NotCharged)
 }
 
+func TestNewsOfMoneyNamesARefundOnlyIfThereIsOne(t *testing.T) {
+	events := []mail.Event{{Tickets: make([]mail.Ticket, 1)}}
+	wantInBothBodies(t, mail.RefundChanged, mail.Order{Amount: euros(150), Events: events}, english.NewReceiptIntro)
+	wantInBothBodies(t, mail.RefundChanged, mail.Order{Amount: euros(150), Refunded: euros(50), Events: events}, english.RefundNewsIntro)
+}
+
 func TestACancelledNightHasItsOwnRefund(t *testing.T) {
 	m := &mail.Message{Kind: mail.EventCancelled, Orders: []mail.Order{{
 		Amount: euros(150), Refunded: euros(75), Refunds: mail.Refunds{Made: euros(75)},

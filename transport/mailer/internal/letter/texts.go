@@ -37,6 +37,7 @@ type texts struct {
 	CalledOffOneOf            string // replaces CalledOffIntro if the order still has other tickets
 
 	// This title and first paragraph begin the message that only an order's money has changed.
+	NewReceipt, NewReceiptIntro string // for an order without a refund
 	RefundNews, RefundNewsIntro string
 
 	// These texts describe the events and tickets of an order.

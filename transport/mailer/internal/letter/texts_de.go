@@ -33,6 +33,8 @@ var german = texts{
 	CalledOffIntro: "Diese Veranstaltung findet leider nicht statt. Ihre Tickets gelten nicht mehr.",
 	CalledOffOneOf: "Leider finden nicht alle Veranstaltungen Ihrer Buchung statt. Ihre Tickets für die übrigen bleiben gültig.",
 
+	NewReceipt:      "Ihr aktualisierter Beleg",
+	NewReceiptIntro: "Dies ist der aktuelle Stand Ihrer Zahlung. Er ersetzt die Beträge in unseren früheren E-Mails.",
 	RefundNews:      "Neues zu Ihrer Erstattung",
 	RefundNewsIntro: "Dies ist der aktuelle Stand Ihrer Erstattung. Er ersetzt die Angaben dazu in unseren früheren E-Mails.",
 

@@ -33,6 +33,8 @@ var english = texts{
 	CalledOffIntro: "We are sorry: this event will not take place. Your tickets are no longer valid.",
 	CalledOffOneOf: "We are sorry: not all events in your booking will take place. Your tickets for the others stay valid.",
 
+	NewReceipt:      "Your updated receipt",
+	NewReceiptIntro: "Here is the current state of your payment. It replaces the amounts in our earlier e-mails.",
 	RefundNews:      "Update on your refund",
 	RefundNewsIntro: "Here is the current state of your refund. It replaces what our earlier e-mails said about it.",
 

@@ -33,6 +33,8 @@ var spanish = texts{
 	CalledOffIntro: "Lo sentimos: este evento no se celebrará. Sus entradas ya no son válidas.",
 	CalledOffOneOf: "Lo sentimos: no se celebrarán todos los eventos de su compra. Sus entradas para los demás siguen siendo válidas.",
 
+	NewReceipt:      "Su recibo actualizado",
+	NewReceiptIntro: "Este es el estado actual de su pago. Sustituye los importes de nuestros correos anteriores.",
 	RefundNews:      "Novedades sobre su reembolso",
 	RefundNewsIntro: "Este es el estado actual de su reembolso. Sustituye lo que decían al respecto nuestros correos anteriores.",
 

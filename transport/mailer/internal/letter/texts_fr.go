@@ -33,6 +33,8 @@ var french = texts{
 	CalledOffIntro: "Nous sommes désolés\u00a0: cet événement n’aura pas lieu. Vos billets ne sont plus valables.",
 	CalledOffOneOf: "Nous sommes désolés\u00a0: une partie des événements de votre commande n’aura pas lieu. Vos billets pour les autres restent valables.",
 
+	NewReceipt:      "Votre reçu mis à jour",
+	NewReceiptIntro: "Voici où en est votre paiement. Ces montants remplacent ceux de nos e-mails précédents.",
 	RefundNews:      "Suivi de votre remboursement",
 	RefundNewsIntro: "Voici où en est votre remboursement. Ces informations remplacent celles de nos e-mails précédents.",
 
