@@ -7208,6 +7208,9 @@ type SignInOptions struct {
 
 	// Sessions False if an application that embeds Usher authenticates the callers itself.
 	Sessions bool `json:"sessions"`
+
+	// TrustsCallers True if the server has `--trust-callers`, so that its first key locks nobody out. Otherwise absent.
+	TrustsCallers bool `json:"trusts_callers,omitzero"`
 }
 
 // SignInOptionsKeyless What this caller may do without a key or a session. `everything`: the caller is local and the server has no keys, or the server has `--trust-callers`. `nothing`: it is closed until it has a key.

@@ -7129,6 +7129,8 @@ export interface components {
              * What this caller may do without a key or a session. `everything`: the caller is local and the server has no keys, or the server has `--trust-callers`. `nothing`: it is closed until it has a key.
              */
             keyless: "everything" | "public" | "nothing";
+            /** True if the server has `--trust-callers`, so that its first key locks nobody out. Otherwise absent. */
+            trusts_callers?: boolean;
             /** The identity provider's name. Absent if there is none. */
             provider?: string;
             /** True if staff can ask for a link by mail. Otherwise absent. */

@@ -238,7 +238,7 @@ export class Basket {
 
   #notice() {
     const { checkout: c, words } = this;
-    if (displacedNotice(this.visit)) return false;
+    if (displacedNotice(this.visit) && !this.tickets.inFront) return false; // open tickets hide the queue
     if (c.notice?.intent && c.confirming?.offered) {
       return h('div.notice.warn.problem', {}, h('p', {}, words.sentences(c.notice.text, words.text('guest.may_help'))),
         this.#button('confirm-open', words.text('guest.confirm'), () => c.confirming.open(c.intent), 'link'));

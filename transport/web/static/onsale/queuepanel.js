@@ -71,11 +71,11 @@ export function showQueue(visit, { element, frame, box, signal, Sheet, Finder, s
 }
 
 /** Returns why the visit's event has nothing to buy; '' if it has, or may have. @param {Visit} visit @returns {"out"|"over"|"cancelled"|""} */
-function saleEnd({ checkout, event, clock, crowd, room }) {
+function saleEnd({ checkout, event, clock, crowd, room, channel }) {
   if (room.standalone) return '';
   if (checkout) return /** @type {const} */ (['out', 'over', 'cancelled']).find((state) => state === checkout.sale.state) ?? '';
   if (isOver(event, clock.now())) return event.status === 'cancelled' ? 'cancelled' : 'over';
-  return crowd?.nothingLeft ? 'out' : '';
+  return crowd?.nothingLeft && !channel?.inLine ? 'out' : ''; // the crowd is that of the general line
 }
 
 /**

@@ -114,6 +114,10 @@ function StayForm({ order, series, onDone, onClose }: ChangeProps & { series: Ni
     setDates(changed);
     setOverride(undefined); // it was agreed for other dates
   }
+  function changePlaces(changed: typeof choices) {
+    setChoices(changed);
+    setOverride(undefined);
+  }
   const restore = (id: string, wanted: boolean) => changeDates({ ...dates, restored: wanted ? [...dates.restored, id] : dates.restored.filter((other) => other !== id) });
   const cancelledDates = cancelled.map((night) => nightLabel(night, series)).join('; ');
   return (
@@ -125,7 +129,7 @@ function StayForm({ order, series, onDone, onClose }: ChangeProps & { series: Ni
       {cancelled.length > 0 && (
         <Notice tone="warn">{plural('{dates} is cancelled, so the order will not include it.', '{dates} are cancelled, so the order will not include them.', cancelled.length, { dates: cancelledDates })}</Notice>
       )}
-      {choosing && <Loaded load={offers}>{(loaded) => <StayPlaces {...{ order, nights }} offers={loaded} value={choices} onChange={setChoices} />}</Loaded>}
+      {choosing && <Loaded load={offers}>{(loaded) => <StayPlaces {...{ order, nights }} offers={loaded} value={choices} onChange={changePlaces} />}</Loaded>}
       <Loaded load={preview}>{(loaded) => loaded && <Difference count={0} preview={loaded} />}</Loaded>
       {exception && <CheckField label={exception} value={override !== undefined} onChange={(agreed) => setOverride(agreed ? exception : undefined)} />}
       {due > 0 && choice}
