@@ -146,6 +146,25 @@ for (const [screen, device] of Object.entries({ desktop: DESKTOP, phone: phone(3
   }
 }
 
+test('a warning stays in sight when open tickets take the phone’s sheet from the queue', async (t) => {
+  const night = await venue.night(HALL, { ...SHOW, waiting_room: { ...OPEN_ROOM, session_seconds: 5 } });
+  const ivy = await ProbingBuyer.start(t, phone(390, 720));
+  await ivy.open(night);
+  await ivy.passQueue();
+  await ivy.hold('A-1');
+  await ivy.book();
+  await ivy.open(night);
+  await ivy.passQueue();
+  await ivy.hold('A-2');
+  await ivy.finds('usher-queue[data-queue=expired]');
+  await ivy.page.selectOption('#payment', 'decline');
+  await ivy.press('book');
+  await ivy.reaches('choosing');
+  await ivy.press('queue-tickets');
+  await ivy.page.locator('#queue').waitFor({ state: 'hidden' });
+  await seesMessage(ivy, DECLINED);
+});
+
 test('a hold that ends with its event gets no other reason', async (t) => {
   const night = await venue.night(HALL, SHOW);
   const gil = await visit(t, night);
