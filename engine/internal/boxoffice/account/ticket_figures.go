@@ -68,7 +68,7 @@ func (b *Booking) TicketFigures(night int, share *ledger.Ledger) []TicketFigures
 	// Add each ticket's share of the fees per booking, and of the ledger's totals.
 	all.ofSale().divide(b.feesPerBooking(night), byAmount, func(f *TicketFigures, share int64) { f.Fees += share })
 	if share != nil {
-		all.divideLedger(share, b.refundedByExchanges(night))
+		all.divideLedger(share, b.refundedByExchanges(night), b.wasEdited(night))
 	}
 	return all
 }
@@ -98,6 +98,21 @@ func (b *Booking) refundedByExchanges(night int) (sum int64) {
 		}
 	}
 	return sum
+}
+
+// wasEdited reports whether a change of a stay has given a night other tickets. Only that takes money out of a night and puts money in at once.
+func (b *Booking) wasEdited(night int) bool {
+	var tookOutAt int64
+	for i := range b.Journal {
+		switch r := &b.Journal[i]; {
+		case int(r.Night) != night:
+		case r.Kind == shard.JournalTransferOut, r.Reason == shard.RefundForExchange:
+			tookOutAt = r.At
+		case r.At == tookOutAt && (r.Kind == shard.JournalTransferIn || r.Kind == shard.JournalShare):
+			return true
+		}
+	}
+	return false
 }
 
 // division lists the tickets among which amounts are divided, in proportion to weights.
@@ -130,7 +145,7 @@ func onlyIf(applies bool, weight int64) int64 {
 
 // divideLedger gives each ticket its share of a night's totals. forExchanges is what the night refunded for tickets that went to
 // cheaper nights.
-func (d division) divideLedger(l *ledger.Ledger, forExchanges int64) {
+func (d division) divideLedger(l *ledger.Ledger, forExchanges int64, wasEdited bool) {
 	if len(d) == 1 {
 		d[0].Figures = FiguresOf(l)
 		return
@@ -152,7 +167,7 @@ func (d division) divideLedger(l *ledger.Ledger, forExchanges int64) {
 
 	// A change of a stay moves a ticket within its night by transferring or refunding its old amount, and paying for it again. That is
 	// the money of a move. Only the share that has gone to other nights counts as transferred.
-	ofMoved := max(transferredOut+forExchanges-d.amountDeparted(l.Refunded+l.Kept-forMoves-forExchanges-forResales), 0)
+	ofMoved := onlyIf(wasEdited, max(transferredOut+forExchanges-d.amountDeparted(), 0))
 	outOfMoved := min(ofMoved, transferredOut)
 	cameBack := min(outOfMoved, transferredIn)
 	toOtherNights := outOfMoved - cameBack
@@ -210,16 +225,12 @@ func (d division) divideLedger(l *ledger.Ledger, forExchanges int64) {
 	d.divide(-toOtherNights, moved, transfer)
 }
 
-// amountDeparted adds up the tickets that have left for other nights. Early releases did not mark those, so it includes what the cancelled
-// tickets are worth beyond forCancellations, the money that was refunded or kept for them.
-func (d division) amountDeparted(forCancellations int64) int64 {
-	var departed, cancelled int64
+// amountDeparted adds up the tickets that have left for other nights.
+func (d division) amountDeparted() (sum int64) {
 	for i := range d {
-		f := &d[i]
-		departed += onlyIf(f.ticket.Departed, f.ticket.Amount)
-		cancelled += onlyIf(f.Cancelled && !f.ticket.Departed, f.ticket.Amount)
+		sum += onlyIf(d[i].ticket.Departed, d[i].ticket.Amount)
 	}
-	return departed + max(cancelled-forCancellations, 0)
+	return sum
 }
 
 // takeBack divides money that was refunded, kept or charged back. It draws on the cancelled tickets first, and then on what is left
