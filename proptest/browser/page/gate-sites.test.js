@@ -59,6 +59,7 @@ for (const scheme of ['https', 'http']) {
     await ada.page.getByRole('button').click();
     await ada.finds('#shop:text-is("POST /buy/paid result=ok")');
     await enters(ada, `${shop}/buy/thanks`);
+    await bob.page.goto('about:blank'); // his polls would outlast the gate
   });
 
   test(`a frame in a full room leads to its page at the visitor's turn, over ${scheme}`, async (t) => {
