@@ -156,7 +156,7 @@ func TestPreviewsOfMixedPayments(t *testing.T) {
 	h.post(b+"/cancel/preview", `{}`).is(200).occurs("on_hold", 1).fields(fields{"covered": 700, "refunds.0.amount": 2000, "refunds.0.on_hold": true})
 	h.post(b+"/disputes", `{"dispute_id":"d","status":"won"}`).present("booking_id")
 
-	// The cash came in at 7 %, and goes back at 19 %.
+	// The cash came in at 7 %, and is refunded at 19 %.
 	h.post(b+"/cancel", `{}`).is(200)
 	h.post(b+"/payout", `{"by":"till"}`).is(200).taxed("ledger.tax", "0 + 0 = 0")
 	h.clock.Advance(time.Second)

@@ -31,7 +31,7 @@ async function run(series, count) {
 
 for (const [name, device] of Object.entries({ desktop: undefined, phone: PHONE })) {
   test(`an order adds up from the basket to its refund, on a ${name}`, async (t) => {
-    const [night, dearer] = await run(name, 2);
+    const [night, moreExpensive] = await run(name, 2);
     const ada = await visit(t, night, device);
     await ada.map.choose('A-1', 'A-2', 'A-3');
     await ada.reveal('voucher-open');
@@ -59,7 +59,7 @@ for (const [name, device] of Object.entries({ desktop: undefined, phone: PHONE }
     await night.book(await night.hold(['A-2']));
     await ada.reads('.given-back', /Resold/);
     await addsUp(ada, '.confirmation', await netOf(id), 3);
-    const moved = await change('move', { event_id: dearer.id, seats: { 'A-1': 'A-1' }, payment: { method: 'cash' } });
+    const moved = await change('move', { event_id: moreExpensive.id, seats: { 'A-1': 'A-1' }, payment: { method: 'cash' } });
     await ada.page.goto(await mail.link(`ada.${name}@example.org`));
     await addsUp(ada, '.receipt', moved, 3);
     await ada.screenshot(`sums-order-${name}`, { fullPage: true });

@@ -49,7 +49,7 @@ export function KeptRefundDialog({ order: { booking }, onDone, onClose }: Change
   return (
     <Confirm title={t('Return kept money')} confirm={t('Refund')} onConfirm={refund} onClose={onClose}>
       <AmountField label={t('Amount')} name="amount" required currency={currency} value={amount} onChange={setAmount} hint={t('You have kept {amount}.', { amount: money(kept, currency) })} />
-      <p>{t('It goes back to the payments that it was kept from. Pay nothing out yet: if you have to, the next step says how much.')}</p>
+      <p>{t('It is refunded to the payments that it was kept from. Pay nothing out yet: if you have to, the next step says how much.')}</p>
     </Confirm>
   );
 }
