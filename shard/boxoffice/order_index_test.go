@@ -11,6 +11,7 @@ import (
 )
 
 func liveHeap() float64 {
+	runtime.GC() // only the second collection frees what earlier tests have left in a sync.Pool
 	runtime.GC()
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
