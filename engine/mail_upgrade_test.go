@@ -102,3 +102,17 @@ func TestCalendarEntriesFromBeforeTheUpgradeAreReplaced(t *testing.T) {
 		t.Errorf("the stay has the entries %q", ids)
 	}
 }
+
+func TestCalendarEntryOfAGapDuringTheUpgradeIsCancelled(t *testing.T) {
+	n, r := openMailingInn(t)
+	stay := r.sellForCash(n.stay(0, 2, "101"))
+	r.want("ada tickets 3")
+	must(r.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: stay.BookingID, EventIDs: n.ids[1:2]}))(t)
+	sent := r.want("ada order_changed 2")[0].Orders[0].CalendarIDs
+	r.logAsVersion18(stay)
+
+	must(r.e.CancelBooking(t.Context(), engine.CancelRequest{BookingID: stay.BookingID}))(t)
+	if ids := r.want("ada order_cancelled 0")[0].Orders[0].CalendarIDs; len(sent) != 2 || !slices.Equal(ids, sent) {
+		t.Errorf("the buyer has the entries %q, and the cancellation names %q", sent, ids)
+	}
+}

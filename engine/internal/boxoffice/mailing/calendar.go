@@ -73,8 +73,15 @@ func (b *booking) earlierEntries(ctx context.Context) (entries []byte, _ error) 
 		return slices.Clone(b.log.Entries), nil
 	}
 	soldAs, err := tickets.PackageOf(ctx, b.Event, b.Number)
-	if err != nil || soldAs != nil {
-		return []byte{spanEntry}, err
+	if err != nil {
+		return nil, err
+	}
+	if soldAs != nil {
+		// Until the cluster has reached shard.RefundMailVersion, an upgraded node sends an entry for each run, but cannot log that.
+		for entry := range max(b.runsInLastMessage(), 1) {
+			entries = append(entries, byte(entry))
+		}
+		return entries, nil
 	}
 
 	// The booking was sold as a single night, and its messages had an entry for each event.
@@ -86,4 +93,17 @@ func (b *booking) earlierEntries(ctx context.Context) (entries []byte, _ error) 
 		entries = append(entries, spanEntry)
 	}
 	return entries, nil
+}
+
+// runsInLastMessage counts the runs of the nights that had tickets when the buyer was last mailed.
+func (b *booking) runsInLastMessage() int {
+	var told mail.Order
+	for i, ev := range b.order.Events {
+		then := mail.Event{StartsAt: ev.StartsAt, AfterGap: ev.AfterGap}
+		if i < len(b.log.Nights) && b.log.Nights[i].Tickets != 0 {
+			then.Tickets = make([]mail.Ticket, 1)
+		}
+		told.Events = append(told.Events, then)
+	}
+	return len(told.Runs())
 }
