@@ -201,3 +201,24 @@ test('a page that has only the queue says “Sold out” and “cancelled”', a
   await night.call('POST', '/cancel', { reason: 'Illness' });
   await seesMessage(await visitShop(t, night, ['queue']), /^This event is cancelled/);
 });
+
+test('a page that has only the queue does not tell a channel’s line that the general sale is sold out', async (t) => {
+  const night = await venue.night(PAIR, { ...SHOW, channels: { fans: { key: 'OpenSesame', seat_ids: ['S-A-2'] } } });
+  await night.book(await night.hold(['S-A-1']));
+  await night.change({ waiting_room: OPEN_ROOM });
+  const jo = await ProbingBuyer.start(t);
+  await jo.page.clock.install();
+  await jo.page.goto(`${venue.shop}/#presale=OpenSesame`);
+  await jo.put(night, 'queue');
+  await seesMessage(jo, /^Sold out/);
+
+  // The page learns of the sell-out from a poll, and shows it at its next tick.
+  await jo.press('join');
+  const polled = jo.page.waitForResponse(/\/room\/progress$/);
+  await jo.press('other-line');
+  await (await polled).finished();
+  await jo.queueIs('none');
+  await jo.page.clock.runFor(1000);
+  assert.doesNotMatch(await jo.page.locator('#queue').innerText(), /Sold out/);
+  await jo.passQueue();
+});
