@@ -117,6 +117,22 @@ test('a single night becomes a stay, past a cancelled event and one that is not 
   assert.equal(await confirm(clerk, order), '2:r2 4:r2 5:r2');
 });
 
+test('an override that was agreed for one room does not apply to another', async (t) => {
+  const { server, clerk, night, stay } = await openInn(t);
+  const order = await stay(2, 2, { seat_ids: ['r2'] });
+  await stay(3, 3, { seat_ids: ['r2'] });
+  await server.call('PATCH', `/v1/events/${night(3)}`, { onsale_at: '2030-04-01T10:00:00Z' });
+  await changeDates(clerk, order, { 'Last date': night(3) });
+  const override = clerk.page.getByLabel('Add dates that are not on sale');
+  await override.check();
+  await clerk.fill({ [`Instead of ${room(2)}`]: `${room(1)} · suite` });
+  await clerk.sees('One of the new dates is not on sale.');
+  assert.equal(await override.isChecked(), false);
+  await override.check();
+  await clerk.sees('The buyer pays 180.00 EUR more.');
+  assert.equal(await confirm(clerk, order), '2:r2 3:r1');
+});
+
 test('a longer journey gets the fare of its new ends on all legs', async (t) => {
   const server = await Server.start(t, { flags: ['--payments', 'sandbox', '--payments', 'cash'] });
   const fare = (amount) => ({ Stalls: euros(amount) });
