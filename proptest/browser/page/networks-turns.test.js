@@ -62,6 +62,7 @@ for (const websocket of [true, false]) {
     await venue.call('DELETE', `/v1/queue/${neighbours[0].place.ticket}`);
     await cy.queueIs('admitted');
     await cy.sees(cy.page.locator('.guarantee'), /^6 tickets are kept for you/);
+    await cy.gets(({ map }) => map.seats.state.slice(0, 6).join(''), '000000'); // without a websocket, the turn and the released seats come by separate polls
     await cy.closeSheet();
     await cy.hold(...upTo(6).map((n) => `A-${n}`));
     await cy.inspect('network-turn-kept');
