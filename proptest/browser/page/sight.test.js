@@ -222,3 +222,15 @@ test('a page that has only the queue does not tell a channel’s line that the g
   assert.doesNotMatch(await jo.page.locator('#queue').innerText(), /Sold out/);
   await jo.passQueue();
 });
+
+test('a buyer who waits for an event that is cancelled is promised no seats', async (t) => {
+  const night = await venue.night(HALL, QUEUED);
+  await night.call('PATCH', '/room', { state: 'paused' });
+  const kim = await visit(t, night);
+  await kim.press('join');
+  await kim.reads('.stock', /may come back/);
+  await night.call('POST', '/cancel', { reason: 'Illness' });
+  await kim.reads('#queue', /Nobody else will be let in/);
+  await kim.counts('.stock', 0);
+  await kim.fits('sight-cancelled-in-line');
+});

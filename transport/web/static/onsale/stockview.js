@@ -14,8 +14,8 @@ export class StockView {
 
   /** The stock of the nights that the buyer waits for. It says nothing about a package's seats or prices. */
   get nights() {
-    if (this.visit.season || this.visit.room.standalone) return [];
     const { stock, place } = this.queue;
+    if (this.visit.season || this.visit.room.standalone || place?.sale_over) return [];
     const nights = stock?.nights.filter((night) => !place.events?.length || place.events.includes(night.event_id)) ?? [];
     // The place says that nothing is left some seconds before the stock does.
     return place?.nothing_left ? nights.map((night) => ({ ...night, categories: night.categories.map((c) => ({ ...c, left: 0 })) })) : nights;
@@ -73,7 +73,7 @@ export class StockView {
   /** Returns the sentence that compares the requests ahead with what is left; '' if there are none. */
   odds() {
     const { words, queue: { stock, place } } = this;
-    if (!stock?.requestedAhead || place.nothing_left || this.visit.season) return '';
+    if (!stock?.requestedAhead || place.nothing_left || place.sale_over || this.visit.season) return '';
     return words.text('stock.ahead', { count: stock.requestedAhead, left: words.text('stock.left', { count: stock.left }) });
   }
 
