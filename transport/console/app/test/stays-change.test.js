@@ -133,6 +133,29 @@ test('an override that was agreed for one room does not apply to another', async
   assert.equal(await confirm(clerk, order), '2:r2 3:r1');
 });
 
+test('an order is partly cancelled only while it lacks a night or a room', async (t) => {
+  const { server, clerk, night, stay } = await openInn(t);
+  const order = await stay(2, 4, { seat_ids: ['r2', 'r3'] });
+  const path = `/v1/bookings/${order.booking_id}`;
+  async function hasBadge(text) {
+    for (const screen of [`/orders/${order.booking_id}`, '/orders']) {
+      await clerk.open(screen);
+      await clerk.page.locator('.orders-badges').getByText(text, { exact: true }).filter({ visible: true }).waitFor();
+    }
+  }
+  await server.call('POST', `${path}/cancel`, { event_ids: [night(3)] });
+  await hasBadge('Partly cancelled');
+  await changeDates(clerk, order, {});
+  await clerk.page.getByLabel(/^Add Fri\D+3/).check();
+  await clerk.sees('The buyer pays 200.00 EUR more.');
+  await confirm(clerk, order);
+  await hasBadge('Paid');
+
+  const { tickets } = await server.call('GET', path);
+  await server.call('POST', `${path}/cancel`, { ticket_ids: tickets.filter(({ seat_id }) => seat_id === 'r3').map(({ ticket_id }) => ticket_id) });
+  await hasBadge('Partly cancelled');
+});
+
 test('a longer journey gets the fare of its new ends on all legs', async (t) => {
   const server = await Server.start(t, { flags: ['--payments', 'sandbox', '--payments', 'cash'] });
   const fare = (amount) => ({ Stalls: euros(amount) });

@@ -1,4 +1,6 @@
 // What the screens call a booking's parts and states.
+import { call } from '../api/client';
+import { useLoad } from '../api/load';
 import type { Api } from '../api/types';
 import { tenderName } from '../counter/payment';
 import { formatMoney } from '../text/format';
@@ -50,12 +52,30 @@ function ticketsAtDoor({ through, tickets = [] }: Api['Booking']): Api['Ticket']
   return through ? tickets.filter((ticket) => ticket.event_id === last) : tickets;
 }
 
+/**
+ * Reports whether an order lacks a night or a place that it has had. Only a move brings a place back, and then only the history
+ * knows what is still missing. That is a costly read, so the other orders of a list do without it.
+ */
+function usePartlyCancelled(booking: Api['Booking']): boolean {
+  const { booking_id, status, series, items = [], tickets = [], ledger } = booking;
+  const reasons = ledger?.entries.map(({ reason }) => reason) ?? [];
+  const lacksNight = items.some((item) => item.status === 'cancelled');
+  const lastLoss = Math.max(reasons.lastIndexOf('cancellation'), reasons.lastIndexOf('resale'));
+  const mayBeBack = status === 'booked' && Boolean(series) && !lacksNight && lastLoss >= 0 && reasons.includes('move', lastLoss);
+  const history = useLoad(async (signal) => {
+    return mayBeBack ? call('GET', '/v1/bookings/{booking_id}/history', { path: { booking_id }, query: { consistency: 'linearizable' }, signal }) : undefined;
+  }, [mayBeBack && [booking_id, reasons.length, tickets.length]]);
+  if (!mayBeBack) return lacksNight || lastLoss >= 0;
+  const valid = validEventIds(booking); // `ended` also has the nights that were exchanged
+  return history.value?.ended.some((place) => valid.includes(place.event_id)) ?? false;
+}
+
 export function OrderStatus({ booking }: { booking: Api['Booking'] }) {
   const { status, payment_status: payment, ledger } = booking;
   const tickets = ticketsAtDoor(booking);
   const inside = tickets.filter((ticket) => ticket.checked_in_at).length;
   const refused = Boolean(ledger?.refunds?.refused);
-  const partly = ledger?.entries.some((e) => e.reason === 'cancellation' || e.reason === 'resale');
+  const partly = usePartlyCancelled(booking);
   return (
     <span class="row orders-badges">
       {status === 'cancelled' ? <Badge>{t('Cancelled')}</Badge> : <Badge tone="good">{partly ? t('Partly cancelled') : ledger?.paid ? t('Paid') : t('Confirmed')}</Badge>}
