@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createEvent, euros, loseResponse, Person, putChart, sell, Server } from './support/index.js';
+import { createEvent, euros, loseResponse, Person, putChart, sell, Server, until } from './support/index.js';
 
 const INN = {
   categories: [{ name: 'double' }, { name: 'suite' }],
@@ -154,6 +154,27 @@ test('an order is partly cancelled only while it lacks a night or a room', async
   const { tickets } = await server.call('GET', path);
   await server.call('POST', `${path}/cancel`, { ticket_ids: tickets.filter(({ seat_id }) => seat_id === 'r3').map(({ ticket_id }) => ticket_id) });
   await hasBadge('Partly cancelled');
+});
+
+test('the cancellation of an event is one line of the history, with its reason and its refund', async (t) => {
+  const { server, clerk, night, stay } = await openInn(t);
+  const [long, short, later] = [await stay(2, 4, { seat_ids: ['r2'] }), await stay(3, 3, { seat_ids: ['r1'] }), await stay(6, 6, { seat_ids: ['r1'] })];
+  async function changesOf({ booking_id }) {
+    await until('the refund', async () => (await server.call('GET', `/v1/bookings/${booking_id}`)).ledger.refunded > 0);
+    await clerk.open(`/orders/${booking_id}`);
+    const lines = clerk.page.locator('.orders-history li > div');
+    await lines.first().waitFor();
+    return (await lines.allInnerTexts()).slice(1).map((text) => text.replace(/\s+/g, ' '));
+  }
+  await server.call('POST', `/v1/events/${night(3)}/cancel`, { reason: 'Flood' });
+  assert.deepEqual(await changesOf(long), ['Event cancelled 100.00 EUR refunded Flood']);
+  assert.deepEqual(await changesOf(short), ['Event cancelled 180.00 EUR refunded Flood']);
+  await clerk.inspectAlsoNarrow('stay-history-event-cancelled');
+
+  // A refund by staff is a change of its own.
+  await server.call('POST', `/v1/events/${night(6)}/cancel`, { reason: 'Fire', refund: false });
+  await server.call('POST', `/v1/bookings/${later.booking_id}/cancel`, {});
+  assert.deepEqual(await changesOf(later), ['Event cancelled Fire', 'Order cancelled by test 180.00 EUR refunded']);
 });
 
 test('a longer journey gets the fare of its new ends on all legs', async (t) => {

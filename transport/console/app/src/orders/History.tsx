@@ -73,6 +73,22 @@ function moneyOf({ type, paid, refunded, owed, kept, disputed, method }: Item): 
   return sums.filter(Boolean).join(' · ');
 }
 
+/** An event's refunds run in the background. One that comes later than this, in milliseconds, was ordered separately. */
+const REFUNDS_WITHIN = 3_600_000;
+
+/** Merges the cancellation of an event with that of the order's tickets, which it has caused. One that staff have made has a name. */
+function withEventRefunds(items: Item[]): Item[] {
+  const candidates = items.filter(({ type, by }) => (type === 'cancelled' || type === 'tickets_cancelled') && !by);
+  const effects = new Map<Item, Item>();
+  for (const cause of items.filter(({ type }) => type === 'event_cancelled')) {
+    const delayOf = (item: Item) => Date.parse(item.at) - Date.parse(cause.at);
+    const i = candidates.findIndex((item) => delayOf(item) >= 0 && delayOf(item) <= REFUNDS_WITHIN);
+    if (i >= 0) effects.set(cause, candidates.splice(i, 1)[0]);
+  }
+  const merged = new Set(effects.values());
+  return items.filter((item) => !merged.has(item)).map((item) => ({ ...effects.get(item), ...item }));
+}
+
 export function History({ order }: { order: Order }) {
   const { booking_id } = order.booking;
   const load = useLoad((signal) => call('GET', '/v1/bookings/{booking_id}/history', { path: { booking_id }, query: { consistency: 'linearizable' }, signal }), [booking_id]);
@@ -90,7 +106,7 @@ export function History({ order }: { order: Order }) {
         {({ items, ended }) => (
           <>
             <ol class="orders-history">
-              {items.map((item, i) => (
+              {withEventRefunds(items).map((item, i) => (
                 <li key={i}>
                   <time class="muted" dateTime={item.at}>{formatDateTime(item.at, order.event.timezone)}</time>
                   <div>
