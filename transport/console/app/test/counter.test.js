@@ -134,6 +134,27 @@ test('a lost response sells once, and an abandoned sale holds nothing', async (t
   await ready();
 });
 
+test('while the server does not respond, the clerk is told to wait and not to enter the sale again', async (t) => {
+  const { person, page, type, ready, bookings } = await open(t);
+  /** Presses keys, and keeps the request that they cause waiting until the clerk is told. @param {string} url @param {string[]} keys @param {RegExp} text */
+  async function waitsFor(url, keys, text) {
+    /** @type {PromiseWithResolvers<void>} */
+    const { promise: released, resolve: release } = Promise.withResolvers();
+    await person.intercept(url, (route) => released.then(() => route.continue()));
+    await type(...keys);
+    await person.sees(text);
+    await person.inspectAlsoNarrow(`counter-waiting-${keys[0]}`);
+    release();
+    await page.getByText(text).waitFor({ state: 'detached' });
+  }
+  await ready();
+  await waitsFor('**/v1/counter/reservations', ['2', 'Enter'], /Still waiting for the server to hold the seats/);
+  await person.sees('To pay: 80.00 EUR');
+  await waitsFor('**/v1/bookings', ['100', 'Enter'], /Still waiting for the server.*Do not enter it again/);
+  await person.sees('Sold 2 tickets');
+  assert.equal((await bookings()).length, 1);
+});
+
 test('house seats are sold only deliberately, and taken seats are named', async (t) => {
   const { server, person, page, event_id, type, ready, bookings } = await open(t, { ...TYPES, unpublished: true, channels: { fans: { key: 'open sesame', seat_ids: ['B-1'] } } }, { flags: [] });
   const blocks = async () => (await server.call('GET', `/v1/events/${event_id}/blocks`)).items;

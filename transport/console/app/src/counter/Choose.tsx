@@ -20,6 +20,7 @@ import { FIRST_FIELD, Quantities, toQuantities } from './Quantities';
 import { Refusal } from './Refusal';
 import type { Sale } from './sale';
 import { focusField, Key, Step } from './shortcuts';
+import { StillWaiting } from './StillWaiting';
 
 interface Props {
   event: Product;
@@ -126,6 +127,7 @@ export function Choose({ event, chart, house, sale, onOutdated }: Props) {
             </div>
           )}
           <Companions event={event} chart={house.chart} seatIds={basket.seats.map(({ seat_id }) => seat_id)} />
+          <StillWaiting busy={holding.busy} text={t('Still waiting for the server to hold the seats. Take no money yet.')} />
           {Boolean(error) && <Refusal {...{ error, event, chart, basket }} />}
           <div class="row">
             <Button type="submit" kind="primary" busy={holding.busy} aria-keyshortcuts="Enter">{t('Hold seats')}<Key name="Enter" /></Button>

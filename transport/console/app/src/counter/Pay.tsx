@@ -12,6 +12,7 @@ import { hasCode } from './holding';
 import { PaymentChoice, paymentOf, type Tender } from './payment';
 import type { Ending, Sale } from './sale';
 import { focusField, Key, Step } from './shortcuts';
+import { StillWaiting } from './StillWaiting';
 
 /** From this many seconds on, the countdown warns. */
 const SOON = 60;
@@ -56,6 +57,7 @@ export function Pay({ event, chart, sale, hold, endsAt, ended, tenders }: Props)
   const [details, setDetails] = useState(NO_DETAILS);
   const [free, setFree] = useState(false);
   const [complaint, setComplaint] = useState<string>();
+  const [leaving, setLeaving] = useState(false); // whether the last action is Back
   const { run, busy, error } = useAction();
   const extension = useAction();
   useEdits(true); // leaving releases the seats
@@ -81,7 +83,10 @@ export function Pay({ event, chart, sale, hold, endsAt, ended, tenders }: Props)
     if (lack) return focusField(field!);
     const method = due ? chosen! : tenders[0];
     const order = { ...orderDetails(details, event), payment: paymentOf(method, due, method === 'card' ? reference : '') };
-    void run((attempt) => sale.pay(hold, order, due && received, attempt));
+    void run((attempt) => {
+      setLeaving(false);
+      return sale.pay(hold, order, due && received, attempt);
+    });
   }
   function exact() {
     setTender('cash');
@@ -93,7 +98,10 @@ export function Pay({ event, chart, sale, hold, endsAt, ended, tenders }: Props)
     focusField('free');
   }
   const hasTyped = [details.name, details.email, reference, ...Object.values(details.names)].some((text) => text.trim());
-  const back = () => (!hasTyped || askToDiscard()) && run(() => sale.back());
+  const back = () => (!hasTyped || askToDiscard()) && run(() => {
+    setLeaving(true);
+    return sale.back();
+  });
   const extend = () => extension.run(() => sale.extend(hold, event.hold_seconds));
   const keys = { C: () => setTender('cash'), K: () => setTender('card'), E: exact, F: confirmFree, D: () => focusField('buyer_name'), T: extend, Escape: back };
   const clock = `${Math.floor(left / 60)}:${String(left % 60).padStart(2, '0')}`;
@@ -135,6 +143,7 @@ export function Pay({ event, chart, sale, hold, endsAt, ended, tenders }: Props)
           )}
           {lack && lack === complaint && !ended && <Notice tone="bad">{lack}</Notice>}
           {ended && !busy && <Notice tone="bad">{endingText(ended)}</Notice>}
+          <StillWaiting busy={busy} text={leaving ? t('Still waiting for the server to release the seats.') : t('Still waiting for the server. This sale may yet go through. Do not enter it again, here or at another counter.')} />
           {Boolean(error) && !(ended && hasCode(error, 'hold_expired', 'event_cancelled')) && <Problem error={error} />}
           {Boolean(extension.error) && !ended && <Problem error={extension.error} />}
           <div class="row">
