@@ -177,6 +177,17 @@ test('the cancellation of an event is one line of the history, with its reason a
   assert.deepEqual(await changesOf(later), ['Event cancelled Fire', 'Order cancelled by test 180.00 EUR refunded']);
 });
 
+test('on a server without keys, a refund by staff is not taken for that of a cancelled event', async (t) => {
+  const server = await Server.start(t, { keys: false, flags: ['--payments', 'sandbox'] });
+  const { event_id } = await createEvent(server);
+  const { booking_id } = await sell(server, { event_id, seat_ids: ['A-1'] });
+  await server.call('POST', `/v1/events/${event_id}/cancel`, { reason: 'Fire', refund: false });
+  await server.call('POST', `/v1/bookings/${booking_id}/cancel`, {}, { 'Usher-Reason': 'She has asked' });
+  const clerk = await Person.arrive(t, server);
+  await clerk.open(`/orders/${booking_id}`);
+  await clerk.page.locator('.orders-history li').filter({ hasText: /Order cancelled.*She has asked/ }).waitFor();
+});
+
 test('a longer journey gets the fare of its new ends on all legs', async (t) => {
   const server = await Server.start(t, { flags: ['--payments', 'sandbox', '--payments', 'cash'] });
   const fare = (amount) => ({ Stalls: euros(amount) });

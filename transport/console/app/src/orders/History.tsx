@@ -76,9 +76,9 @@ function moneyOf({ type, paid, refunded, owed, kept, disputed, method }: Item): 
 /** An event's refunds run in the background. One that comes later than this, in milliseconds, was ordered separately. */
 const REFUNDS_WITHIN = 3_600_000;
 
-/** Merges the cancellation of an event with that of the order's tickets, which it has caused. One that staff have made has a name. */
+/** Merges the cancellation of an event with that of the order's tickets, which it has caused. One that staff have made has a name, a reason or places. */
 function withEventRefunds(items: Item[]): Item[] {
-  const candidates = items.filter(({ type, by }) => (type === 'cancelled' || type === 'tickets_cancelled') && !by);
+  const candidates = items.filter(({ type, by, reason, places }) => (type === 'cancelled' || type === 'tickets_cancelled') && !by && !reason && !places);
   const effects = new Map<Item, Item>();
   for (const cause of items.filter(({ type }) => type === 'event_cancelled')) {
     const delayOf = (item: Item) => Date.parse(item.at) - Date.parse(cause.at);
