@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createEvent, euros, Person, sell, Server } from './support/index.js';
+import { createEvent, euros, Person, sell, Server, until } from './support/index.js';
 
 /** Opens the counter of a new event. @param {import('node:test').TestContext} t @param {object} [settings] */
 async function openCounter(t, settings) {
@@ -34,6 +34,29 @@ test('the counter says why a hold has ended', async (t) => {
   await clerk.inspectAlsoNarrow('counter-event-cancelled');
   await clerk.press('Back');
   await clerk.sees('This event is cancelled');
+});
+
+test('on a phone, the end of a hold and a slow sale come into sight', async (t) => {
+  const { server, clerk, event_id } = await openCounter(t);
+  await clerk.page.setViewportSize({ width: 390, height: 720 });
+  const inSight = (/** @type {string} */ text) => until(`“${text}” to be in sight`, async () => {
+    const { y, height } = await clerk.page.getByText(text).boundingBox();
+    return y >= 0 && y + height <= 720;
+  });
+  await clerk.fill({ 'Stalls, Standard': 4 });
+  await server.call('DELETE', `/v1/reservations/${await holdSeats(clerk)}`);
+  await inSight('Somebody else has released these seats');
+  await clerk.press('Back');
+
+  await holdSeats(clerk);
+  /** @type {PromiseWithResolvers<void>} */
+  const { promise: released, resolve: release } = Promise.withResolvers();
+  await clerk.intercept(/\/v1\/bookings$/, (route) => released.then(() => route.continue()));
+  await clerk.page.getByLabel('Cash received').press('Enter');
+  await inSight('Still waiting for the server.');
+  await server.call('POST', `/v1/events/${event_id}/cancel`, { reason: 'Storm' });
+  release();
+  await inSight('The event has been cancelled');
 });
 
 test('the bill adds up before and after the sale, also when a colleague has completed it', async (t) => {

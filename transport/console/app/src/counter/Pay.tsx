@@ -142,7 +142,7 @@ export function Pay({ event, chart, sale, hold, endsAt, ended, tenders }: Props)
             </div>
           )}
           {lack && lack === complaint && !ended && <Notice tone="bad">{lack}</Notice>}
-          {ended && !busy && <Notice tone="bad">{endingText(ended)}</Notice>}
+          {ended && !busy && <Notice tone="bad" urgent>{endingText(ended)}</Notice>}
           <StillWaiting busy={busy} text={leaving ? t('Still waiting for the server to release the seats.') : t('Still waiting for the server. This sale may yet go through. Do not enter it again, here or at another counter.')} />
           {Boolean(error) && !(ended && hasCode(error, 'hold_expired', 'event_cancelled')) && <Problem error={error} />}
           {Boolean(extension.error) && !ended && <Problem error={extension.error} />}

@@ -9,5 +9,5 @@ const SLOW = 2000;
 export function StillWaiting({ busy, text }: { busy: boolean; text: string }) {
   const waiting = busy && overrideQuestions.value.length === 0;
   const slow = useSettled(waiting, waiting ? SLOW : 0);
-  return waiting && slow ? <Notice tone="warn">{text}</Notice> : null;
+  return waiting && slow ? <Notice tone="warn" urgent>{text}</Notice> : null;
 }

@@ -16,10 +16,14 @@ export function Badge({ tone = 'neutral', children }: Content & { tone?: Tone })
   return <span class={`badge tone-${tone}`}>{children}</span>;
 }
 
-/** A message across the page. Screen readers announce a bad one at once. */
-export function Notice({ tone = 'info', action, children }: Content & { tone?: Tone; action?: ComponentChildren }) {
+function bringIntoSight(element: HTMLElement | null) {
+  element?.scrollIntoView({ block: 'nearest' });
+}
+
+/** A message across the page. Screen readers announce a bad one at once. The page scrolls to an `urgent` one when it appears. */
+export function Notice({ tone = 'info', action, urgent, children }: Content & { tone?: Tone; action?: ComponentChildren; urgent?: boolean }) {
   return (
-    <div class={`notice tone-${tone}`} role={tone === 'bad' ? 'alert' : 'status'}>
+    <div ref={urgent ? bringIntoSight : undefined} class={`notice tone-${tone}`} role={tone === 'bad' ? 'alert' : 'status'}>
       <div>{children}</div>
       {action}
     </div>
