@@ -26,7 +26,6 @@ var bookingViews = map[string]func(*office, *sale){
 	"report: tickets + fees + kept = net":          (*office).compareFees,
 	"report: has the ledger of each night":         (*office).compareShares,
 	"till: has the money and tax of the ledger":    (*office).compareTills,
-	"till: has each method of the report":          (*office).compareMethods,
 	"ledger: a refunded surcharge leaves no tax":   (*office).compareSurcharges,
 	"ledger: its balance explains the net":         (*office).compareBalance,
 	"stay: has the nights of its tickets":          (*office).compareStay,
@@ -383,6 +382,7 @@ func (o *office) compareReports() {
 		}
 		agree("the channel's tickets", tickets, "those that were sold from it", ofChannel)
 	}, o.sales...)
+	o.compare("till: has each method of the report", o.compareMethods, o.sales...)
 	o.compare("report: counts an order once", func() { agree("the venue's bookings", venue("").Total.Bookings, "the orders", orders) }, o.sales...)
 	o.compare("report: adds up the ledgers", func() { check(o.audit(nil)) }, o.sales...)
 	o.compare("till: keeps its figures once it is closed", func() {

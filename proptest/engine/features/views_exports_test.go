@@ -17,7 +17,6 @@ import (
 // Exports are compared only with the tag slow, because package transport takes long to link.
 func init() {
 	bookingViews["export: has the ledger and the tickets"] = (*office).compareExports
-	bookingViews["export: has the money and tax of each method"] = (*office).compareExportedMethods
 	bookingViews["export: has the voucher"] = (*office).compareExportedVoucher
 	bookingViews["export: has the fees per booking"] = (*office).compareExportedFees
 }
@@ -71,16 +70,17 @@ func (o *office) compareExports(s *sale) {
 			agree(column+" in the orders"+query, orders.sum(column), "in the ledger", total)
 			agree(column+" in the entries"+query, entries.sum(column), "in the ledger", total)
 		}
+		entries.compareMethods(ledgerOf(b))
 		agree("for_resale in the orders"+query, orders.sum("for_resale"), "in the ledger", ledgerOf(b).ForResale)
 		agree("the prices and their tax"+query, [2]int64{orders.sum("price"), orders.sum("price_tax")}, "in the booking", [2]int64{prices.gross, prices.allTax()})
 	}
 }
 
-func (o *office) compareExportedMethods(s *sale) {
-	entries := o.export(s, "&ledger=true")
-	column := slices.Index(entries[0], "method")
-	for method, sum := range sumsBy(methodOf, ledgerOf(&s.now).Entries) {
-		rows := slices.Concat(entries[:1], where(entries[1:], func(row []string) bool { return row[column] == method }))
+// compareMethods compares an export of entries with their ledger, by payment method.
+func (s sheet) compareMethods(l *ledger.Ledger) {
+	column := slices.Index(s[0], "method")
+	for method, sum := range sumsBy(methodOf, l.Entries) {
+		rows := slices.Concat(s[:1], where(s[1:], func(row []string) bool { return row[column] == method }))
 		agree("net and tax of "+method+" in the entries", [2]int64{rows.sum("net"), rows.sum("tax")}, "in the ledger", [2]int64{sum.gross, sum.allTax()})
 	}
 }

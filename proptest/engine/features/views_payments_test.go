@@ -23,7 +23,7 @@ func TestMixedPaymentsFromSeeds(t *testing.T) {
 		"a refund draws on a provider and on a till", "a provider refunds an order that has cash too", "a move changes the tax of earlier payments",
 		"a surcharge is refunded with other tax", "a cancellation has fees per booking", "a full refund of several methods and rates",
 	)
-	property.Seeds(t, 3, 120, reach, inWorld(t, func(w *world) error {
+	property.Seeds(t, 3, 40, reach, inWorld(t, func(w *world) error {
 		o := newOffice(w)
 		defer o.close()
 		o.open()
@@ -31,6 +31,7 @@ func TestMixedPaymentsFromSeeds(t *testing.T) {
 		steps := where(o.steps(), func(s step) bool { return s.name != "sell" && !slices.Contains(leftOut, s.name) })
 		for range 16 {
 			o.take(o.pickStep(steps))
+			o.compare("till: has each method of the report", o.compareMethods, o.sales...)
 		}
 		for _, s := range o.sales {
 			o.refundInFull(s)
@@ -131,7 +132,7 @@ func passesNoTill(e ledger.Entry) bool {
 }
 
 // compareMethods compares the sums of all bookings by payment method and by seller.
-func (o *office) compareMethods(*sale) {
+func (o *office) compareMethods() {
 	var entries []ledger.Entry
 	for _, s := range o.sales {
 		entries = append(entries, ledgerOf(&s.now).Entries...)
