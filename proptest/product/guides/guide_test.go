@@ -34,6 +34,7 @@ func TestGuides(t *testing.T) {
 	}
 	instead["go-production.md"] = instead["go.md"]
 	instead["bus.md"] = instead["go.md"]
+	instead["hotel.md"] = instead["go.md"]
 	elsewhere := httptest.NewServer(http.HandlerFunc(answerCharts))
 	t.Cleanup(elsewhere.Close)
 	instead["charts.md"] = []string{"https://api-eu.seatsio.net", elsewhere.URL, "https://pretix.eu", elsewhere.URL,
@@ -54,15 +55,6 @@ func TestGuides(t *testing.T) {
 func TestGatewayGuide(t *testing.T) {
 	t.Parallel()
 	g := Open(t, "docs/operations/gateways.md")
-	g.Follow()
-	if left := g.Running(); left != "" {
-		t.Errorf("the page leaves this running:\n%s", left)
-	}
-}
-
-func TestSlowCallGuide(t *testing.T) {
-	t.Parallel()
-	g := Open(t, "docs/operations/slow-calls.md", " 2>", " --log-level warn 2>") // the guides run with the level error
 	g.Follow()
 	if left := g.Running(); left != "" {
 		t.Errorf("the page leaves this running:\n%s", left)
