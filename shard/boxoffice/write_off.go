@@ -43,7 +43,7 @@ func (c *WriteOff) Subject() (event, booking uint32, key *inventory.Key) {
 	return 0, 0, nil
 }
 
-// Fields encodes the command for the log, or decodes it.
+// Fields implements [fields.Value].
 func (c *WriteOff) Fields(f *fields.Fields) {
 	fields.Optional(f, &c.Whole, func(whole *shard.CancelSeats, f *fields.Fields) {
 		f.Limit(len(whole.Seats) == 0)
@@ -96,7 +96,6 @@ func (c *WriteOff) apply(o *Office, now int64, out *shard.Result) {
 		c.Nights.apply(o, now, out)
 	}
 
-	// Each event gets one record in its history.
 	for _, part := range o.recordsOf(event, booking) {
 		record := Adjustment{Reason: c.Reason, By: c.By}
 		for _, sold := range before {
@@ -111,7 +110,6 @@ func (c *WriteOff) apply(o *Office, now int64, out *shard.Result) {
 	out.Version = o.seats.Event(event).Version()
 }
 
-// onlyCancels reports whether the command has exactly one cancellation, which takes no places.
 func (c *WriteOff) onlyCancels() bool {
 	takes := func(night ChangeTickets) bool { return night.Action != ActionCancel }
 	switch {

@@ -14,9 +14,7 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// A buyer who wins a dispute already has the money, so the lost amount takes the place of refunds that the buyer is owed: it
-// "covers" them. The table keeps its records in copy-on-write pages that snapshots share; gen is the current generation of these
-// pages. The digest is the hash by which replicas compare their states.
+// A buyer who wins a dispute already has the money, so the lost amount replaces refunds that the buyer is owed: it "covers" them.
 
 // MaxText is the maximum size in bytes of a dispute's id, of its reason, and of the names of its payment.
 const MaxText = 255
@@ -40,7 +38,6 @@ type Payment struct {
 	Hold, Try      uint32 // both 0 if there is a Booking
 }
 
-// isWellFormed reports whether p names either a booking or an attempt to pay a hold, but not both.
 func (p Payment) isWellFormed() bool {
 	if p.Booking != 0 {
 		return p.Hold == 0 && p.Try == 0
@@ -61,7 +58,7 @@ type Report struct {
 	PaymentID string // the provider's id of the payment
 }
 
-// Fields encodes or decodes the report, depending on the direction of f.
+// Fields implements [fields.Value].
 func (r *Report) Fields(f *fields.Fields) {
 	for _, v := range [...]*uint32{&r.Event, &r.Booking, &r.Hold, &r.Try} {
 		f.U32(v)
@@ -100,7 +97,7 @@ type Record struct {
 	Covered int64
 }
 
-// Fields encodes or decodes the record, depending on the direction of f.
+// Fields implements [fields.Value].
 func (r *Record) Fields(f *fields.Fields) {
 	r.Report.Fields(f)
 	f.I64(&r.OpenedAt)
@@ -115,7 +112,6 @@ func (r *Record) ChangedBy(report *Report) bool {
 	return mayApply && r.Report != *report
 }
 
-// isConsistent reports whether the record's report is valid, and its other fields agree with the report.
 func (r *Record) isConsistent() bool {
 	coveredInRange := r.Covered >= 0 && r.Covered <= r.Lost()
 	closedAtFitsStatus := (r.Status == Open) == (r.ClosedAt == 0)

@@ -24,9 +24,9 @@ type Value interface{ Fields(f *Fields) }
 // Fields writes or reads the fields of one value. Writing never stores to a field, because snapshots and the state share records.
 type Fields struct {
 	buf     []byte // written so far, or still to read
-	read    bool   // the direction: true while reading
-	whole   bool   // the input comes from Decode and was not trimmed, so it is truncated if it ends before a field does
-	variant uint8  // which of a type's encodings is in use; only Encode and Decode set it
+	read    bool
+	whole   bool  // the input comes from Decode and was not trimmed, so it is truncated if it ends before a field does
+	variant uint8 // which of a type's encodings is in use; only Encode and Decode set it
 	err     error
 	text    string // the last string read; the next is often the same, such as a ticket type, and then shares its memory
 }
@@ -34,7 +34,7 @@ type Fields struct {
 // Append appends the fields of v to buf. It only reads v.
 func Append(buf []byte, v Value) []byte { return new(Fields).Append(buf, v) }
 
-// Append appends the fields of v to buf. A caller that keeps f saves the allocation of the function Append.
+// Append is the function Append without its allocation, for a caller that keeps f.
 func (f *Fields) Append(buf []byte, v Value) []byte {
 	*f = Fields{buf: buf}
 	f.appendTrimmed(v)
@@ -54,7 +54,7 @@ func (f *Fields) appendTrimmed(v Value) {
 // Read sets the fields of v, which must be zero, from what Append wrote. The value shares no memory with data.
 func Read(data []byte, v Value) error { return new(Fields).Read(data, v) }
 
-// Read sets the fields of v, which must be zero, from data. A caller that keeps f saves the allocation of the function Read.
+// Read is the function Read without its allocation, for a caller that keeps f.
 func (f *Fields) Read(data []byte, v Value) error {
 	*f = Fields{read: true, text: f.text}
 	f.readAll(data, v)
@@ -84,23 +84,19 @@ func (f *Fields) Fail(format string, args ...any) {
 // AtEnd reports whether Read has used up its input, so that all further fields are zero.
 func (f *Fields) AtEnd() bool { return f.read && !f.whole && len(f.buf) == 0 }
 
-// number writes v, or reads a number, as a uvarint of at most limit. It handles a single byte itself, and leaves the rest to
-// longNumber.
+// number writes v, or reads a uvarint of at most limit. It is the fast path for a single byte.
 func (f *Fields) number(v, limit uint64) uint64 {
 	switch size, oneByteLimit := len(f.buf), min(limit, 0x7f); {
-	// Writing: append in place if the number fits into one byte, and the buffer has room.
 	case !f.read:
 		if v <= oneByteLimit && size < cap(f.buf) {
 			f.buf = f.buf[:size+1]
 			f.buf[size] = byte(v)
 			return v
 		}
-	// Reading at the end of the input.
 	case size == 0:
 		if !f.whole {
 			return 0 // the zero was trimmed
 		}
-	// Reading a number of one byte.
 	case uint64(f.buf[0]) <= oneByteLimit:
 		v = uint64(f.buf[0])
 		f.buf = f.buf[1:]
@@ -109,8 +105,7 @@ func (f *Fields) number(v, limit uint64) uint64 {
 	return f.longNumber(v, limit)
 }
 
-// longNumber writes v, or reads a uvarint, of any length. It rejects an encoding with a needless zero byte at its end, so that each
-// value has only one encoding.
+// longNumber rejects an encoding that ends in a needless zero byte, so that each value has only one encoding.
 func (f *Fields) longNumber(v, limit uint64) uint64 {
 	if !f.read {
 		f.Limit(v <= limit)

@@ -8,12 +8,8 @@ import (
 	"slices"
 )
 
-// The calls in this file write and read fixed-width, little-endian fields. Each call works in both directions, so a type lists its
-// fields only once. Unlike in fields.go, no trailing zeros are trimmed, so a command needs no length in front of it, and input that
-// ends early is corrupt.
-//
-// A Fields holds the buffer and the direction: f.read is true while decoding, and f.buf is then the unread input. A Value is a type
-// whose method Fields makes these calls. Nested embeds a value in the trimmed, variable-length encoding of fields.go.
+// The fixed-width encoding is little-endian. No trailing zeros are trimmed, so a command needs no length in front of it, and
+// input that ends early is corrupt.
 
 // ErrLimit is the error of a value that exceeds one of its limits. Written anyway, it might be misread by every replica.
 var ErrLimit = errors.New("usher: a field exceeds its limit")
@@ -68,7 +64,7 @@ func (f *Fields) Require(ok bool, problem string) {
 }
 
 func (f *Fields) reject(problem string) {
-	f.Limit(false) // makes writing fail
+	f.Limit(false)
 	if f.read {
 		f.Fail("%s", problem)
 	}
@@ -185,7 +181,7 @@ func (f *Fields) length(w Width, n int) int {
 		Fixed16(f, &n)
 	case Len32:
 		Fixed32(f, &n)
-	default: // Len8 and Len8Or16
+	default:
 		short := uint8(min(n, math.MaxUint8))
 		Fixed8(f, &short)
 		if w == Len8 || short < math.MaxUint8 {
@@ -242,7 +238,7 @@ func (f *Fields) Seats(list *[]uint32, limit int) {
 func (f *Fields) Nested(v Value, limit int) {
 	n := f.length(Len32, 0) // when writing, a placeholder for the length
 	if !f.read {
-		at := len(f.buf) // where the value begins; the placeholder is the four bytes before it
+		at := len(f.buf)
 		f.appendTrimmed(v)
 		f.Limit(len(f.buf)-at <= limit)
 		binary.LittleEndian.PutUint32(f.buf[at-4:], uint32(len(f.buf)-at))

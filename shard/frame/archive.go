@@ -5,14 +5,8 @@ import (
 	"fmt"
 )
 
-// This file defines the archive: the store on disk to which a replica evicts ended events and pages of old bookings from memory.
-// The state machines use it only through these interfaces. Their reads have no way to return an error, so a failure to read the
-// archive is a panic with an *ArchiveError.
-//
-// Archived data is usually a sequence of frames, the checksummed chunks that snapshots consist of, so it can be copied into a
-// snapshot. To "parse" data is to decode it into the structures that a state machine uses.
-
-// Archive stores what belongs to ended events outside of memory, as compressed blocks. Its methods may run at the same time.
+// Archive stores ended events and pages of old bookings outside of memory, as compressed blocks. The data is usually a sequence
+// of frames, so that it can be copied into a snapshot. The methods may run concurrently.
 type Archive interface {
 	// Store compresses and stores a copy of data.
 	Store(data []byte) (Stored, error)
@@ -61,8 +55,8 @@ func Must(err error, owner string) {
 // a booking needs all its events, so a cache must have room for them.
 type Linked interface{ IsLinked() bool }
 
-// A Loader parses archived data, and keeps the result in memory until release is called. A Loader is created under the state
-// machine's lock but called without the lock, so that the reads and commands that follow need not parse while they hold it.
+// A Loader parses archived data, and keeps the result in memory until release is called. It is created under the state machine's
+// lock but called without it, so that the reads and commands that follow need not parse under the lock.
 type Loader func() (release func())
 
 // NewLoader returns the Loader for a later call of Parsed with the same arguments.
@@ -70,9 +64,8 @@ func NewLoader[T any](from Stored, parse func(data []byte) (T, error)) Loader {
 	return func() func() { return from.Pin(func(data []byte) (any, error) { return parse(data) }) }
 }
 
-// Encode calls writeFrames with a Writer, and returns the frames as bytes. It appends an empty frame of the kind end, because a
-// reader finds the end of a section only by reading the next frame. It panics with an *ArchiveError if writeFrames could not read a
-// block.
+// Encode returns the frames that writeFrames writes. It appends an empty frame of the kind end, because a reader finds the end of
+// a section only by reading the next frame. It panics with an *ArchiveError if writeFrames could not read a block.
 func Encode(end Kind, writeFrames func(*Writer)) []byte {
 	var data bytes.Buffer
 	f := NewWriter(&data)
@@ -85,8 +78,7 @@ func Encode(end Kind, writeFrames func(*Writer)) []byte {
 	return data.Bytes()
 }
 
-// CopyFrames copies stored frames, which Encode has produced, to a snapshot. It leaves out the empty frame that Encode adds at the
-// end.
+// CopyFrames copies stored frames from Encode to a snapshot, without the empty frame at their end.
 func CopyFrames(f *Writer, from Stored, owner string) {
 	data, err := from.Load()
 	f.FailArchive(err, owner)
@@ -100,12 +92,12 @@ func (f *Writer) FailArchive(err error, owner string) {
 	}
 }
 
-// ArchiveError is what a read or a command panics with if something archived cannot be read: it has no result then.
+// ArchiveError is what a read or a command panics with if archived data cannot be read, because the state machines' reads have no
+// way to return an error.
 type ArchiveError struct{ Err error }
 
 func (e *ArchiveError) Error() string {
 	return "usher: an archived event cannot be read: " + e.Err.Error()
 }
 
-// Unwrap returns the cause.
 func (e *ArchiveError) Unwrap() error { return e.Err }

@@ -2,8 +2,7 @@ package frame
 
 import "encoding/binary"
 
-// This file copies the compressed blocks of an archive, which holds evicted events, into a snapshot and back. A block is split into
-// frames of blockFrameBytes, whose checksums protect it. The last frame is shorter, and may be empty, which marks the block's end.
+// In a snapshot, a block is split into frames of blockFrameBytes. A shorter frame, which may be empty, marks the block's end.
 
 const (
 	// kindBlock is the kind of a block's frames in all sections of a snapshot.
@@ -57,8 +56,7 @@ func (f *Reader) Block(to Archive) Stored {
 	return stored
 }
 
-// First returns the first frame in a sequence of encoded frames, or all the bytes if that frame is incomplete. A frame consists of
-// its kind (1 byte), its payload's length (4 bytes), the payload and a checksum.
+// First returns the first frame in a sequence of encoded frames, or all the bytes if that frame is incomplete.
 func First(frames []byte) []byte {
 	if len(frames) < overhead {
 		return frames

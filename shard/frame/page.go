@@ -12,7 +12,7 @@ type PageEviction struct {
 	Write   func(*Writer)     // writes the page as one frame; it must not read what commands change
 	Replace func(Stored) bool // puts the block in the page's place, and returns false if the page has changed meanwhile
 
-	stored Stored // nil until Store has succeeded
+	stored Stored
 }
 
 // Store writes the page to an archive.

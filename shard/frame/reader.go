@@ -7,13 +7,9 @@ import (
 	"io"
 )
 
-// This file reads frames, the chunks of which a snapshot consists. A frame is its kind (1 byte), the payload's length (4 bytes), the
-// payload and a CRC-32C (4 bytes). Read loads the next frame, the other methods take fields from its payload, and Done checks that
-// nothing is left.
-
 // Reader reads frames and their fields. It keeps the first error; after an error every field reads as zero.
 type Reader struct {
-	Version uint16 // the snapshot's version; the package that reads the header sets it for the packages that read the rest
+	Version uint16 // the snapshot's version, set by the package that reads the header
 	Err     error
 
 	// A restore sets these fields to evict pages while it reads them: see EvictNow.
@@ -21,15 +17,15 @@ type Reader struct {
 	OldBefore int64   // a page of bookings is evicted if none has changed after this time, in unix ms
 
 	r     io.Reader
-	limit uint32 // the maximum size of a payload in bytes
-	bad   error  // the error that Err wraps
-	off   int64  // offset of the current frame
-	next  int64  // offset of the next frame
-	kind  Kind   // the kind of the current frame
+	limit uint32
+	bad   error // the error that Err wraps
+	off   int64 // offset of the current frame
+	next  int64 // offset of the next frame
+	kind  Kind
 	last  uint64 // the last frame given to InOrder: its kind in the high 32 bits, and its number in the low
 	buf   []byte // unread rest of the payload
 	all   []byte // the whole payload and its CRC
-	block []byte // the buffer of Block
+	block []byte
 }
 
 // NewReader returns a reader of frames with payloads of at most limit bytes. Its errors wrap bad. It never
@@ -51,7 +47,6 @@ func (f *Reader) Read() Kind {
 		return 0
 	}
 
-	// Read the kind and the length.
 	f.off = f.next
 	var head [5]byte
 	if _, err := io.ReadFull(f.r, head[:]); err != nil {
@@ -64,7 +59,6 @@ func (f *Reader) Read() Kind {
 		return 0
 	}
 
-	// Read the payload, and verify the CRC that follows it.
 	if !f.fill(int(n) + 4) {
 		return 0
 	}

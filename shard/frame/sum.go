@@ -5,9 +5,9 @@ import (
 	"math/bits"
 )
 
-// Replicas compare their states by a digest, which is the sum, modulo 2^64, of one hash for each record. To update it, subtract the
-// record's old hash and add the new hash. The digest finds accidents, such as a flipped bit or replicas that differ. It does not
-// protect against attackers: the log's connections are authenticated for that. The hash folds 128-bit products, like wyhash.
+// Replicas compare their states by a digest, which is the sum, modulo 2^64, of one hash for each record, so it can be updated
+// record by record. It finds accidents, not attacks: the log's connections are authenticated for that. The hash folds 128-bit
+// products, like wyhash.
 
 const (
 	k0 = 0xa0761d6478bd642f
@@ -30,8 +30,8 @@ func Mix(a, b uint64) uint64 {
 func MixBytes(h uint64, b []byte) uint64 {
 	h = Mix(h, uint64(len(b))^K2)
 
-	// Mix in the whole 8-byte words, and then the remaining bytes as one word. These are the top bytes of the last eight, so a
-	// shift extracts them without a loop. If no bytes remain, the shift by 64 gives 0.
+	// The bytes after the last whole word are the top bytes of the last eight, so a shift extracts them without a loop. If none
+	// remain, the shift by 64 gives 0.
 	if len(b) >= 8 {
 		last := binary.LittleEndian.Uint64(b[len(b)-8:])
 		rest := len(b) % 8
@@ -41,7 +41,6 @@ func MixBytes(h uint64, b []byte) uint64 {
 		return Mix(h^last>>(64-8*rest), K3)
 	}
 
-	// An input of less than a word is assembled byte by byte.
 	var tail uint64
 	for i, c := range b {
 		tail |= uint64(c) << (8 * i)

@@ -6,16 +6,12 @@ import (
 	"io"
 )
 
-// This file writes frames, the chunks of which a snapshot consists. A frame is its kind (1 byte), the payload's length (4 bytes),
-// the payload and a CRC-32C (4 bytes). Call Begin, add the fields, which are little-endian, and call End, which fills in the length
-// and the CRC.
-
-// Writer writes frames. After the first error it writes nothing more.
+// Writer writes frames: call Begin, add the fields, and call End. After the first error it writes nothing more.
 type Writer struct {
-	Version uint16 // the snapshot's version; the package that writes the header sets it for the packages that write the rest
+	Version uint16 // the snapshot's version, set by the package that writes the header
 	Err     error
 	w       io.Writer
-	n       int64  // bytes written to w
+	n       int64
 	buf     []byte // the current frame, including its kind and length
 }
 

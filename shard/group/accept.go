@@ -10,14 +10,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file gives an offered hold to its buyer. A waiting room can hold seats for a buyer whose turn has come, and such a hold is
-// an offer. The room knows only a hash of the buyer's id, so the hold is pending, with a placeholder as its holder, until the buyer
-// accepts it.
-//
-// The buyer's turn is an admission, and its first use begins a session, the time in which the buyer may shop.
-
-// Accept is a command that gives an offered hold to its holder, and begins the holder's session in the waiting room. It is
-// idempotent.
+// Accept is a command that gives an offered hold to its holder, and begins the holder's session in the waiting room. The room
+// knows only a hash of the buyer's id, so until then the hold is pending, with a placeholder as its holder. Accept is idempotent.
 type Accept struct {
 	Event, Hold uint32
 	Holder      []byte
@@ -37,7 +31,6 @@ func (g *Group) accept(now int64, c *Accept, out *shard.Result) error {
 		return shard.ErrUnknownEvent
 	}
 
-	// The hold must be a pending offer to this holder that has not ended.
 	hold, known := event.Hold(c.Hold)
 	admission, offeredToHolder := g.Rooms.AdmissionOf(c.Event, c.Hold, c.Holder)
 	switch {
@@ -54,14 +47,11 @@ func (g *Group) accept(now int64, c *Accept, out *shard.Result) error {
 	}
 	offeredUntil := hold.Expires()
 
-	// Begin the buyer's session.
 	if _, err := g.Rooms.Enter(now, admission, c.Event); err != nil {
 		return err
 	}
 
-	// Hand the hold over. This fails if the holder has got other seats since the offer, and would now exceed the limit. Either way,
-	// SettleOffer tells the room that the offer is no longer pending. Its second argument, the "miss", is the reason why the buyer
-	// did not get the seats.
+	// Accepting fails if the holder has got other seats since the offer, and would now exceed the limit.
 	g.State.EndExpired(now, c.Event)
 	if err := g.State.Accept(now, c.Event, c.Hold, c.Holder, &out.Outcome); err != nil {
 		g.State.Apply(now, &shard.Release{Event: c.Event, Hold: c.Hold}, new(shard.Result))
@@ -74,11 +64,10 @@ func (g *Group) accept(now int64, c *Accept, out *shard.Result) error {
 	return nil
 }
 
-// noExtension, as the time until which a session is to last at least, leaves the session's end as it is.
+// noExtension tells SettleOffer to leave the session's end as it is.
 const noExtension = 0
 
-// acceptWithClaim accepts a buyer's pending offer because the buyer claims further seats, so that the limits count both holds. The
-// envelope holds that claim, as a shard.Hold or a shard.Claim.
+// acceptWithClaim accepts a buyer's pending offer when the buyer claims further seats, so that the limits count both holds.
 func (g *Group) acceptWithClaim(now int64, e *Envelope, offer waitroom.Offer) {
 	c := Accept{Event: offer.Event, Hold: offer.Hold}
 	if hold, ok := e.Cmd.(*shard.Hold); ok {
@@ -98,7 +87,7 @@ var opAccept = opcode.Define[Accept](opcode.Op{Number: 226, Since: shard.Request
 
 func (*Accept) Op() *opcode.Op { return opAccept }
 
-// Fields lists the command's fields in stored order. The same calls encode for the log or, if f is reading, decode.
+// Fields implements [fields.Value].
 func (c *Accept) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Event)
 	fields.Fixed32(f, &c.Hold)

@@ -2,41 +2,35 @@ package group
 
 import "github.com/usherhq/usher/shard"
 
-// This file applies a claim, which is a request for seats, to all three components of a group: g.Office, the box office with its
-// prices and waiting lists; g.Rooms, the waiting rooms, which give a buyer an admission; and g.State, the seats. Whenever seats may
-// have been sold or freed, g.Office.After must run, so that the box office records the sales and serves its waiting lists.
+// Whenever seats may have been sold or freed, Office.After must run, so that the box office records the sales and serves its
+// waiting lists.
 //
-// The leader's Decided predicts rejections with the same checks in the same order, so a change to a check belongs in both.
+// Decided predicts the rejections of applyClaim with the same checks in the same order, so a change to a check belongs in both.
 
-// applyClaim applies the claim in e, in five steps. A step that rejects the claim writes the reason to out.
-//
-// A claim whose idempotency key is already known is a retry. A retry must get its first result, even if its voucher or its
-// admission has expired since, so no step rejects a retry.
+// applyClaim never rejects a retry, which must get its first result even if its voucher or its admission has expired since.
 func (g *Group) applyClaim(now int64, e *Envelope, claim shard.Command, out *shard.Result) {
-	// The terms of a claim are its ticket types, its voucher and its presale. A claim at list prices has none.
 	mustCheckTerms := false
 	if e.Terms != nil {
 		isRetry := g.replayIfRetry(now, e, out)
 		mustCheckTerms = !isRetry
 	}
 
-	// Step 1: check the terms. If a claim offers several events as alternatives, reconsider narrows it to the events whose terms
-	// are valid, and returns nil if none is left.
+	// Check the terms. A claim with alternative events is narrowed to those whose terms are valid.
 	if mustCheckTerms && g.Office.Refuses(now, e.Terms, out) {
 		claim = g.reconsider(now, e, out)
 		if claim == nil {
-			return // Nothing has changed yet, so the box office has nothing to react to.
+			return // nothing has changed, so Office.After is not needed
 		}
 	}
 
-	// Step 2: buyers on a waiting list come before this claim, so offer them the seats of holds that have expired.
-	officeInUse := g.Office.InUse() // The box office has stored something about an event, such as a voucher or a waiting list.
+	// Buyers on a waiting list come before this claim, so offer them the seats of expired holds.
+	officeInUse := g.Office.InUse()
 	if officeInUse && !g.serveWaitingLists(now, e, out) {
 		g.Office.After(now)
 		return
 	}
 
-	// Step 3: those offers may have used up the claim's voucher or ticket types, so check the terms again.
+	// Those offers may have used up the claim's voucher or ticket types.
 	if mustCheckTerms && g.Office.RefusesAfterOffers(now, e.Terms, out) {
 		claim = g.reconsider(now, e, out)
 		if claim == nil {
@@ -45,16 +39,15 @@ func (g *Group) applyClaim(now int64, e *Envelope, claim shard.Command, out *sha
 		}
 	}
 
-	// Step 4: grant or refuse the seats. For a retry, State.Apply repeats the first result.
+	// Grant or refuse the seats. For a retry, State.Apply repeats the first result.
 	if e.HasAdmission() {
-		knownToBeNew := mustCheckTerms // In that case the key was looked up above, and not found.
+		knownToBeNew := mustCheckTerms
 		g.applyWithAdmission(now, e, claim, knownToBeNew, out)
 	} else {
 		g.State.Apply(now, claim, out)
 	}
 
-	// Step 5: record what the seats cost. For a single event, the result also names the version of the prices, which saves the
-	// caller a read.
+	// Record the price. For a single event, the result also names the version of the prices, which saves the caller a read.
 	if officeInUse && e.ClaimedItems() == 1 {
 		g.Office.NoteSettings(e.ClaimedEvent(0), out)
 	}
@@ -62,8 +55,7 @@ func (g *Group) applyClaim(now int64, e *Envelope, claim shard.Command, out *sha
 		g.Office.NoteTerms(e.Terms, out)
 	}
 
-	// Let the box office react, unless it is unused and the claim is a plain hold. This comes last, so that the box office's
-	// offers count the claim's voucher as used.
+	// This comes last, so that the box office's offers count the claim's voucher as used.
 	hold, isHold := claim.(*shard.Hold)
 	isPlain := isHold && isPlainHold(hold)
 	if officeInUse || !isPlain {
@@ -71,29 +63,27 @@ func (g *Group) applyClaim(now int64, e *Envelope, claim shard.Command, out *sha
 	}
 }
 
-// applyWithAdmission applies a claim whose buyer has come through a waiting room. knownToBeNew means that the caller has already
-// ruled out a retry, which saves a second lookup of the key.
+// applyWithAdmission saves a lookup of the key if knownToBeNew, which means that the caller has ruled out a retry.
 func (g *Group) applyWithAdmission(now int64, e *Envelope, claim shard.Command, knownToBeNew bool, out *shard.Result) {
 	isRetry := false
 	if !knownToBeNew {
 		isRetry = g.replayIfRetry(now, e, out)
 	}
 
-	// A new claim needs an admission that is still valid. If it has none, enter writes the rejection to out.
 	if !isRetry && !g.enter(now, e, out) {
 		return
 	}
 
 	g.State.Apply(now, claim, out)
 	if isNew(out) {
-		g.noteGrant(e, out) // The waiting room tracks the holds of each admission.
+		g.noteGrant(e, out)
 	}
 }
 
-// serveWaitingLists lets the waiting lists of a claim's events take the seats of expired holds. It reports whether the claim may
-// go on. If a list has not been served completely, it writes a rejection to out, unless the claim is a retry.
+// serveWaitingLists lets the waiting lists of a claim's events take the seats of expired holds. If a list has not been served
+// completely, it rejects the claim in out, unless the claim is a retry.
 func (g *Group) serveWaitingLists(now int64, e *Envelope, out *shard.Result) (proceed bool) {
-	for item := range e.ClaimedItems() { // a claim has one item for each of its events
+	for item := range e.ClaimedItems() {
 		event := e.ClaimedEvent(item)
 		err := g.Office.BeforeClaim(now, event)
 		if err != nil && !g.replayIfRetry(now, e, out) {
@@ -106,12 +96,11 @@ func (g *Group) serveWaitingLists(now int64, e *Envelope, out *shard.Result) (pr
 	return true
 }
 
-// replayIfRetry looks up a claim's idempotency key. If the key is known, it writes the claim's first result to out, and returns true.
+// replayIfRetry writes the claim's first result to out if its idempotency key is known.
 func (g *Group) replayIfRetry(now int64, e *Envelope, out *shard.Result) (isRetry bool) {
 	event, key := e.RequestKey()
 	hasKey := key != nil && !key.IsZero()
 	return hasKey && g.State.Replay(now, event, key, out)
 }
 
-// isNew reports whether a command has succeeded just now, as opposed to being rejected or being a retry.
 func isNew(out *shard.Result) bool { return out.Err == nil && !out.Replayed }

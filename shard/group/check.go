@@ -7,11 +7,6 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file verifies a group's invariants. The seats, the waiting rooms and the box office each check themselves. The functions
-// here add the invariants that span two of them.
-//
-// An archived event or room has been evicted from memory to disk.
-
 // Check verifies every invariant, and returns the first violation.
 func (g *Group) Check() error {
 	if err := g.State.Check(); err != nil {
@@ -26,7 +21,7 @@ func (g *Group) Check() error {
 	return cmp.Or(g.checkEvents(), g.checkOffers(), g.checkRoomRules())
 }
 
-// CheckLive verifies the invariants of everything that is in memory. It skips the events and rooms that are archived.
+// CheckLive is Check without the archived events and rooms.
 func (g *Group) CheckLive() error {
 	if err := g.State.CheckLive(); err != nil {
 		return err
@@ -40,7 +35,6 @@ func (g *Group) CheckLive() error {
 	return cmp.Or(g.checkEvents(), g.checkOffers(), g.checkRoomRules())
 }
 
-// checkEvents returns an error if a waiting room belongs to an event that the group does not have.
 func (g *Group) checkEvents() error {
 	for room := range uint32(g.Rooms.Len()) {
 		if _, archived := g.Rooms.Archived(room); archived {
@@ -56,13 +50,12 @@ func (g *Group) checkEvents() error {
 	return nil
 }
 
-// checkOffers verifies that seats and rooms agree on the pending offers, which are holds that a room has made for an admitted buyer
-// who has not accepted them yet. An active hold must be pending if, and only if, exactly one admission has it as its pending offer.
-// An offer whose hold was released or has expired may still be pending in its room.
+// checkOffers verifies that an active hold is pending if, and only if, exactly one admission has it as its pending offer. An
+// offer whose hold has ended may still be pending in its room.
 func (g *Group) checkOffers() (err error) {
 	type holdID struct{ event, hold uint32 }
 
-	// Collect the pending offers of all rooms. The callback cannot stop the scan, so it leaves a violation in err.
+	// The callback cannot stop the scan, so it leaves a violation in err.
 	offered := make(map[holdID]bool)
 	for room := range uint32(g.Rooms.Len()) {
 		if _, archived := g.Rooms.Archived(room); archived {
@@ -71,7 +64,7 @@ func (g *Group) checkOffers() (err error) {
 		g.Rooms.Room(room).EachAdmission(func(ticket uint32, _ int64, _ bool) {
 			offer, pending := g.Rooms.PendingOffer(waitroom.TicketRef{Room: room, Ticket: ticket})
 			id := holdID{offer.Event, offer.Hold}
-			if int(offer.Event) >= g.State.Events() || offered[id] { // the event is unknown, or another admission has the same hold
+			if int(offer.Event) >= g.State.Events() || offered[id] {
 				err = fmt.Errorf("ticket %d of room %d has the offer %+v", ticket, room, offer)
 			} else if pending {
 				offered[id] = true
@@ -79,7 +72,6 @@ func (g *Group) checkOffers() (err error) {
 		})
 	}
 
-	// Compare them with the active holds of all events.
 	for event := range uint32(g.State.Events()) {
 		if g.State.Archived(event) {
 			continue
@@ -95,8 +87,7 @@ func (g *Group) checkOffers() (err error) {
 	return err
 }
 
-// checkRoomRules verifies that each event whose sale has not ended knows the two rules that its waiting room may have. A tour is
-// one limit per holder for all the room's events together, and a guarantee promises free places to admitted buyers.
+// checkRoomRules verifies that each event whose sale has not ended follows its waiting room's shared limit and guarantee.
 func (g *Group) checkRoomRules() error {
 	now := g.Now()
 	for event := range uint32(g.State.Events()) {

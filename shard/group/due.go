@@ -2,18 +2,14 @@ package group
 
 import "github.com/usherhq/usher/shard"
 
-// This file tells a group's leader when its timers must next fire. The state machines have no clock, so whatever happens by time
-// alone, such as the expiry of a hold, happens only when the leader proposes a command for it.
-
 // NextDue tells the leader when it must next propose its periodic commands: shard.Expire for the seats, waitroom.Admit for the
 // waiting rooms, and boxoffice.Step for the box office. A time that is not after now means that the command is due. NextDue reads
 // only the events whose times are not in the cache. Read-only.
 func (g *Group) NextDue(cache *shard.DueCache, now int64) shard.DueTimes {
-	// Some work belongs to the group as a whole.
 	ofGroup := shard.DueTimes{Seats: g.State.GroupDue(), Rooms: shard.NeverDue.Rooms, Office: g.Office.GroupDue()}
 
-	// The rest belongs to events. A waiting room reads all its events to find its time, so asking it once for each event would be
-	// quadratic. Consecutive events of the same room therefore share one result.
+	// A waiting room reads all its events to find its time, so asking it for each event would be quadratic. Consecutive events of
+	// one room share a result.
 	const noRoom = -1
 	lastRoom := noRoom
 	var lastRoomDue int64
@@ -29,7 +25,6 @@ func (g *Group) NextDue(cache *shard.DueCache, now int64) shard.DueTimes {
 		return due
 	}
 
-	// The cache calls dueOfEvent for the events whose times it lacks, and learns from the list of writes which events have changed.
 	ofEvents := cache.Earliest(g.State.Writes(), g.State.Events(), now, dueOfEvent)
 	return ofGroup.Min(ofEvents)
 }

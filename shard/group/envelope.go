@@ -11,11 +11,6 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file defines what goes into Group.Apply and what comes out: the Envelope around a command, and the Result.
-//
-// A claim is a request for seats, and has two forms. A shard.Hold names seats of one event, and a shard.Claim has a list of items,
-// each for one event.
-
 // Envelope is a command together with the optional prefixes that precede it in the log.
 type Envelope struct {
 	Cmd opcode.Command
@@ -114,20 +109,18 @@ func (e *Envelope) NeededSeats(i int) (seats []uint32) {
 	case *shard.Hold:
 		seats = claim.Seats
 	case *shard.Claim:
-		// With Any, the items are alternatives. IfGone says whether other seats may replace the wanted seats.
 		if !claim.Any && claim.Items[i].IfGone == inventory.GoneRefuse {
 			seats = claim.Items[i].Seats
 		}
 	}
 
-	// Numbers from MaxSeats on stand for places in standing areas, which are interchangeable. They come last, so cut them off.
+	// Numbers from MaxSeats on are places in areas, which are interchangeable. They come last.
 	for len(seats) > 0 && seats[len(seats)-1] >= seating.MaxSeats {
 		seats = seats[:len(seats)-1]
 	}
 	return seats
 }
 
-// claimedBefore reports whether one of a claim's items before the given item is for this event.
 func (e *Envelope) claimedBefore(item int, event uint32) bool {
 	for earlier := range item {
 		if e.ClaimedEvent(earlier) == event {

@@ -7,12 +7,6 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file has the command that removes a person's data from the state. The records themselves stay, and a pseudonym replaces
-// their holder, which is the id that the shop gave to the buyer.
-//
-// A booking's order is what the shop has stored with it: its own reference, names and metadata. A checkout is the payment of a
-// hold, and keeps the order until there is a booking.
-
 // Erase removes personal data from records of one event. It names the records by number, so the log learns nothing about the
 // person, and replicas neither search nor depend on Unicode's tables. It is idempotent, and skips records that are gone.
 type Erase struct {
@@ -50,7 +44,6 @@ const (
 	EraseOptions       EraseKind = 9 // the payment provider's own fields of a checkout
 )
 
-// erase applies an Erase. It never fails.
 func (g *Group) erase(now int64, c *Erase, out *shard.Result) {
 	out.Reset(now)
 	eventExists := int(c.Event) < g.State.Events() && !g.State.Deleted(c.Event)
@@ -71,11 +64,11 @@ func (g *Group) erase(now int64, c *Erase, out *shard.Result) {
 	}
 }
 
-// eraseInEvent erases a record that belongs to an event, which must exist.
+// eraseInEvent requires an event that exists.
 func (g *Group) eraseInEvent(now int64, event uint32, item EraseItem) {
 	const (
-		keepReference      = "" // as the new reference of an order
-		withdrawInvitation = "" // as the new holder of an invitation
+		keepReference      = ""
+		withdrawInvitation = ""
 	)
 	pseudonym := item.Holder.Holder()
 	switch item.Kind {
@@ -94,8 +87,7 @@ func (g *Group) eraseInEvent(now int64, event uint32, item EraseItem) {
 	}
 }
 
-// eraseBooking replaces the holder of a booking, and erases its order. newReference replaces the order's reference, unless it is
-// empty.
+// eraseBooking keeps the order's reference if newReference is empty.
 func (g *Group) eraseBooking(now int64, event, booking uint32, pseudonym []byte, newReference string) {
 	e := g.State.Own(event)
 	if booking == 0 || booking > e.Bookings() {
@@ -106,7 +98,7 @@ func (g *Group) eraseBooking(now int64, event, booking uint32, pseudonym []byte,
 	e.SetBookingHolder(booking, pseudonym)
 	orderChanged := g.Office.EraseOrder(event, booking, newReference)
 
-	// Put the booking into the feed of changes, so that shops can erase their copies.
+	// The feed lets shops erase their copies.
 	changed := holderChanged || orderChanged
 	if changed && g.State.BookingIsShown(event, booking) {
 		g.State.NoteChange(now, event, booking, inventory.ChangeDetails)
@@ -117,7 +109,7 @@ var opErase = opcode.Define[Erase](opcode.Op{Number: 105, Since: shard.RecoveryV
 
 func (*Erase) Op() *opcode.Op { return opErase }
 
-// Fields lists the command's fields in stored order. The same calls encode for the log or, if f is reading, decode.
+// Fields implements [fields.Value].
 func (c *Erase) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Event)
 	fields.FixedList(f, fields.Len16, &c.Items, MaxErase, func(f *fields.Fields, it *EraseItem) {
@@ -128,5 +120,5 @@ func (c *Erase) Fields(f *fields.Fields) {
 	})
 }
 
-// Work returns the cost of applying the command, in units of one simple claim. It implements [opcode.Costly].
+// Work implements [opcode.Costly].
 func (c *Erase) Work() int { return 1 + 8*len(c.Items) }

@@ -16,12 +16,12 @@ import (
 
 // Group is the state of a shard group. One goroutine writes; reads may run together with each other, but not with a write.
 type Group struct {
-	State  *shard.State      // the seats, holds and bookings of the group's events
-	Rooms  *waitroom.Rooms   // their waiting rooms
-	Office *boxoffice.Office // their prices, orders and waiting lists
+	State  *shard.State
+	Rooms  *waitroom.Rooms
+	Office *boxoffice.Office
 
 	revoked apikey.Revoked // the API keys whose commands are rejected
-	outbox  audit.Outbox   // the audit entries that commands have carried
+	outbox  audit.Outbox
 }
 
 // New returns a group without events.
@@ -30,22 +30,19 @@ func New() Group {
 	return join(seats, waitroom.New(seatsView{seats}), boxoffice.New(seats))
 }
 
-// join connects the three components to a group. The rooms and the office must already have been created over these seats.
+// join requires rooms and an office that were created over these seats.
 func join(seats *shard.State, rooms *waitroom.Rooms, office *boxoffice.Office) Group {
 	view := seatsView{seats}
 
-	// The seats ask the rooms how many seats an invited holder may have, and which limit several events share.
 	seats.SetAllowances(rooms)
 	seats.SetTours(tours{office, rooms})
 
-	// The rooms read free places, the cluster version and the rules for guests from the seats, and report their own writes.
 	rooms.SetStock(stock{view})
 	rooms.OnWrite(seats.Writes().Note)
 	rooms.FollowVersion(seats.Version)
 	rooms.FollowGuestRules(view.guestRules)
 	rooms.FollowSales(view.saleBegins)
 
-	// The office asks the rooms who comes before a waiting list, and holds seats for the buyers whom the rooms admit.
 	office.SetQueues(rooms)
 	rooms.SetSeller(seller{view, office})
 	return Group{State: seats, Rooms: rooms, Office: office}

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Pseudonym stands for a holder (a buyer's id) that was erased. As a holder id, it is "erased-" and 24 hex digits.
+// Pseudonym stands for a holder that was erased. As a holder id, it is "erased-" and 24 hex digits.
 type Pseudonym [12]byte
 
 const pseudonymPrefix = "erased-"

@@ -6,10 +6,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file enforces the revocation of API keys in the log. A command that a revoked key sent is rejected when it is applied, even
-// if the node that accepted the request did not know of the revocation yet.
+// A revoked key's command is rejected when it is applied, because the node that accepted the request may not have known of the
+// revocation yet.
 
-// rejectIfRevoked reports whether the API key of a command's caller is revoked. If so, it writes the rejection to out.
 func (g *Group) rejectIfRevoked(now int64, e *Envelope, out *shard.Result) bool {
 	if !g.revoked.Has(e.APIKey) {
 		return false

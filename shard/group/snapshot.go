@@ -15,9 +15,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file writes and reads the snapshot of a group. A snapshot has up to five sections, in this order: the seats, the revoked API
-// keys, the outbox of audit entries, the waiting rooms and the box office. Each of the last four is left out if it is unused, so that
-// releases that do not know it can still read such a snapshot.
+// A snapshot has up to five sections, in this order: seats, revoked API keys, audit outbox, waiting rooms and box office. The
+// last four are left out if unused, so that releases that do not know them can read the snapshot.
 
 // Freeze captures the present state. The result can be written later, while the group goes on applying commands.
 func (g *Group) Freeze() io.WriterTo {
@@ -29,8 +28,8 @@ func (g *Group) Freeze() io.WriterTo {
 		snapshot.sections = append(snapshot.sections, g.outbox)
 	}
 	switch {
-	case g.Rooms.Len() == 0: // no section
-	case g.State.CopiesHistory(): // the section may include rooms that were evicted from memory, as stored blocks
+	case g.Rooms.Len() == 0:
+	case g.State.CopiesHistory(): // archived rooms may be included as stored blocks
 		snapshot.sections = append(snapshot.sections, g.Rooms.FreezeWithBlocks(g.State.ArchiveTo().InMemory(), g.State.IsHistory))
 	default:
 		snapshot.sections = append(snapshot.sections, g.Rooms.Freeze())
@@ -41,13 +40,11 @@ func (g *Group) Freeze() io.WriterTo {
 	return snapshot
 }
 
-// frozen is a captured state of a group.
 type frozen struct {
-	state    *shard.Frozen // the seats
-	sections []io.WriterTo // what follows the seats
+	state    *shard.Frozen
+	sections []io.WriterTo
 }
 
-// WriteTo writes the snapshot.
 func (z *frozen) WriteTo(w io.Writer) (int64, error) {
 	total, err := z.state.WriteTo(w)
 	if err != nil {
@@ -66,7 +63,6 @@ func (z *frozen) WriteTo(w io.Writer) (int64, error) {
 // Restore replaces the state by that of a snapshot. After an error the state is as it was. archive and archiveAfter say where and
 // how many ms after the end of their sale events are archived; shard.Restore has the details.
 func (g *Group) Restore(r io.Reader, archive frame.Archive, archiveAfter int64) error {
-	// Read the sections. A buffer lets us look ahead, to see which of the optional sections are there.
 	seats, err := shard.Restore(r, archive, archiveAfter)
 	if err != nil {
 		return err
@@ -95,7 +91,6 @@ func (g *Group) Restore(r io.Reader, archive frame.Archive, archiveAfter int64) 
 		return err
 	}
 
-	// Assemble a new group, and verify that its sections agree with each other.
 	next := join(seats, rooms, office)
 	next.revoked = revoked
 	next.outbox = outbox
@@ -103,7 +98,7 @@ func (g *Group) Restore(r io.Reader, archive frame.Archive, archiveAfter int64) 
 		return fmt.Errorf("%w: %w", waitroom.ErrBadSnapshot, err)
 	}
 
-	// Rebuild what a snapshot does not store: the rules that events take from their rooms, and the index of holders.
+	// Rebuild what a snapshot does not store.
 	for room := range uint32(rooms.Len()) {
 		next.followRoom(room)
 		next.keepIndexed(room)
@@ -112,7 +107,6 @@ func (g *Group) Restore(r io.Reader, archive frame.Archive, archiveAfter int64) 
 	return nil
 }
 
-// restoreRooms reads the section of the waiting rooms. If the snapshot has no such section, it returns an empty set of rooms.
 func restoreRooms(rest *bufio.Reader, seats *shard.State) (*waitroom.Rooms, error) {
 	ended, err := atEnd(rest)
 	hasNoRooms := ended || nextSectionIs(rest, boxoffice.Magic)
@@ -120,7 +114,7 @@ func restoreRooms(rest *bufio.Reader, seats *shard.State) (*waitroom.Rooms, erro
 		return waitroom.New(seatsView{seats}), err
 	}
 
-	// Freeze never writes an empty section, so an empty section means corruption.
+	// Freeze never writes an empty section.
 	rooms, err := waitroom.Restore(rest, seatsView{seats}, seats.ArchiveTo(), seats.Archived)
 	if err == nil && rooms.Len() == 0 {
 		err = fmt.Errorf("%w: it has no waiting rooms", waitroom.ErrBadSnapshot)
@@ -128,7 +122,6 @@ func restoreRooms(rest *bufio.Reader, seats *shard.State) (*waitroom.Rooms, erro
 	return rooms, err
 }
 
-// restoreOffice reads the section of the box office, which must be the last. If the snapshot has ended, it returns an empty office.
 func restoreOffice(rest *bufio.Reader, seats *shard.State) (*boxoffice.Office, error) {
 	ended, err := atEnd(rest)
 	switch {
@@ -156,15 +149,13 @@ func restoreOffice(rest *bufio.Reader, seats *shard.State) (*boxoffice.Office, e
 	return office, err
 }
 
-// nextSectionIs reports whether the next section of the snapshot is the one that magic identifies. A section is a sequence of
-// frames, or typed records, and its first frame holds the magic. It consumes nothing.
+// nextSectionIs peeks at the magic in the next section's first frame.
 func nextSectionIs(r *bufio.Reader, magic string) bool {
-	const frameHead = 5                       // the kind and the length of the section's first frame precede the magic
-	next, _ := r.Peek(frameHead + len(magic)) // input that is too short is not that section
+	const frameHead = 5
+	next, _ := r.Peek(frameHead + len(magic))
 	return len(next) > frameHead && string(next[frameHead:]) == magic
 }
 
-// atEnd reports whether r has no more bytes. It consumes nothing.
 func atEnd(r *bufio.Reader) (bool, error) {
 	_, err := r.Peek(1)
 	if errors.Is(err, io.EOF) {

@@ -43,7 +43,6 @@ func (g *Group) takeOver(now int64, c *TakeOver, out *shard.Result) error {
 	return g.Rooms.TakeOver(now, (*waitroom.Takeover)(c))
 }
 
-// isHeldOrBooked reports whether a hold has its seats at now, or was booked.
 func (g *Group) isHeldOrBooked(now int64, event, hold uint32) bool {
 	if g.seats().Over(event, now) {
 		return false
@@ -53,7 +52,6 @@ func (g *Group) isHeldOrBooked(now int64, event, hold uint32) bool {
 	return known && (state == inventory.HoldHeld || state == inventory.HoldBooked)
 }
 
-// countsPlacesOf reports whether a limit per holder counts places of a holder, at an event or at another one of its room.
 func (g *Group) countsPlacesOf(event uint32, holder string) bool {
 	for _, night := range g.Rooms.EventsWith(event) {
 		if !g.seats().Over(night, g.Now()) && g.State.Event(night).HolderSeats(holder) > 0 {

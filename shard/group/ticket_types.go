@@ -7,15 +7,12 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// The pricing terms of a claim, including its ticket types, are checked before its seats. Normally a ticket type that is sold out
-// or not on sale rejects the claim. This file has the two exceptions:
-//
-//   - A claim that lists alternative events (Claim.Any) can still succeed at an event that has the type.
-//   - A claim that is one group's share of a reservation over several groups (Claim.Txn) has no idempotency key. Its retry may
-//     find the type sold out because its own first attempt holds the last tickets.
+// A ticket type that is sold out or not on sale rejects a claim, with two exceptions. A claim with alternative events (Claim.Any)
+// can succeed at an event that has the type. One group's share of a bundle (Claim.Txn) has no idempotency key, and its retry may
+// find the type sold out by its own first attempt.
 
-// reconsider is called with the rejection of a claim's terms in out. If some of the claim's alternatives remain, it resets out, and
-// returns a copy of the claim that skips the others. Otherwise it returns nil, and out is the claim's result.
+// reconsider is called with the rejection of a claim's terms in out. If alternatives remain, it resets out, and returns a copy of
+// the claim that skips the others. Otherwise it returns nil, and out is the result.
 func (g *Group) reconsider(now int64, e *Envelope, out *shard.Result) shard.Command {
 	if !mayReconsider(e, out.Err) {
 		return nil
@@ -23,7 +20,6 @@ func (g *Group) reconsider(now int64, e *Envelope, out *shard.Result) shard.Comm
 	claim := *e.Cmd.(*shard.Claim)
 	var other shard.Result
 
-	// A claim without alternatives belongs to a reservation over several groups. If it is a retry, it gets its first result.
 	if !claim.Any {
 		other.Reset(now)
 		if g.State.ReplayTxn(&claim, &other) {
@@ -32,8 +28,7 @@ func (g *Group) reconsider(now int64, e *Envelope, out *shard.Result) shard.Comm
 		return nil
 	}
 
-	// Check the terms of each alternative by itself, and skip the alternatives that lack a ticket type. Any other objection
-	// rejects the whole claim.
+	// Skip the alternatives that lack a ticket type. Any other objection rejects the whole claim.
 	anyRemains := false
 	for i := range claim.Items {
 		event := claim.Items[i].Event
@@ -44,7 +39,7 @@ func (g *Group) reconsider(now int64, e *Envelope, out *shard.Result) shard.Comm
 		case !refused:
 			anyRemains = true
 		case isAboutType(other.Err):
-			claim.Skip |= 1 << i // Skip has a bit for each item
+			claim.Skip |= 1 << i
 		default:
 			*out = other
 			return nil
@@ -57,7 +52,6 @@ func (g *Group) reconsider(now int64, e *Envelope, out *shard.Result) shard.Comm
 	return &claim
 }
 
-// mayReconsider reports whether a claim whose terms were rejected with err is one of the two exceptions.
 func mayReconsider(e *Envelope, err error) bool {
 	claim, ok := e.Cmd.(*shard.Claim)
 	if !ok || !isAboutType(err) {
@@ -67,7 +61,6 @@ func mayReconsider(e *Envelope, err error) bool {
 	return claim.Any || spansGroups
 }
 
-// isAboutType reports whether terms were rejected because a ticket type is not available.
 func isAboutType(err error) bool {
 	return err == boxoffice.ErrTypeSoldOut || err == boxoffice.ErrTypeNotOnSale
 }

@@ -2,13 +2,7 @@ package inventory
 
 import "github.com/usherhq/usher/shard/seating"
 
-// This file counts the places of standing areas. Places have no numbers: an area only knows how many are held, booked or kept off
-// general sale. Lists of seats name places by area codes, each of which holds an area's number and a quantity.
-//
-// Places that are off general sale are blocked, or kept for a channel, whose buyers know a key. They are counted in batches called
-// lots. A claim's Reach names its channel, by a number from 1, and says whether the claim may have only that channel's places.
-
-// area is the state of one standing area. Invariant: held + booked + kept ≤ capacity.
+// area is the state of one standing area, whose places are only counted. Invariant: held + booked + kept ≤ capacity.
 type area struct {
 	capacity uint32
 	held     uint32
@@ -18,10 +12,8 @@ type area struct {
 	version  uint64 // the event's version at the area's last change; 0 means it never changed
 }
 
-// free returns the places that are on general sale.
 func (a *area) free() uint32 { return a.capacity - a.held - a.booked - a.kept }
 
-// newAreas returns the empty areas of a plan, which may be nil.
 func newAreas(plan *seating.Plan) []area {
 	if plan == nil || len(plan.Areas()) == 0 {
 		return nil
@@ -33,8 +25,7 @@ func newAreas(plan *seating.Plan) []area {
 	return areas
 }
 
-// movePlaces moves the places of an area code from one status to another. Only Held and Booked are counted, because the free
-// places are the remainder. Each call raises the event's version by one.
+// movePlaces counts only Held and Booked, because the free places are the remainder. Each call raises the event's version by one.
 func (e *Event) movePlaces(code uint32, from, to Status) {
 	areaNo, quantity, _ := SplitCode(code)
 	a := &e.areas[areaNo]
@@ -53,7 +44,6 @@ func (e *Event) movePlaces(code uint32, from, to Status) {
 		a.booked += quantity
 	}
 
-	// Record the change in the checksum that replicas compare, and in the list of recent changes.
 	e.version++
 	a.version = e.version
 	e.sum += a.sum(areaNo)
@@ -80,7 +70,6 @@ func (e *Event) PlacesByArea(reach Reach) []uint32 {
 		}
 	}
 
-	// Add the places that are kept for the claim's channel, in one scan of the lots.
 	if reach.Channel != 0 {
 		for i := range e.lots.list {
 			if lot := &e.lots.list[i]; lot.Channel == e.channels[reach.Channel-1].name {

@@ -2,13 +2,6 @@ package inventory
 
 import "slices"
 
-// This file takes standing places off general sale, and puts them back. Such places are blocked, or allotted to a channel, whose
-// buyers know a key. They are counted in batches called lots, each with a Label: its channel, reason and end time. The functions
-// here change the lots, and keep each area's count of kept places in step.
-//
-// Places are given as area codes, each of which holds an area's number and a quantity. A list of seats may end with such codes.
-// Channels are numbered from 1, and 0 means no channel.
-
 // RefusePlaces returns why places cannot be taken off general sale or, with unblock, put back on it. It returns nil if they can.
 // It adds the areas with too few free places to out.Conflicts. The caller has ended expired holds. Read-only.
 func (e *Event) RefusePlaces(codes []uint32, unblock bool, out *Outcome) error {
@@ -55,7 +48,7 @@ func (e *Event) ReleasePlaces(codes []uint32, label Label) (released uint32) {
 	return released
 }
 
-// endLots puts the free places of the lots that match on general sale. Their held and booked places follow when they are freed.
+// endLots puts the free places of the matching lots on general sale. The others follow when they are freed.
 func (e *Event) endLots(match func(*Lot) bool) {
 	for _, areaNo := range e.lots.End(match) {
 		e.noteLotChange(areaNo)
@@ -63,7 +56,7 @@ func (e *Event) endLots(match func(*Lot) bool) {
 	}
 }
 
-// noteLotChange recounts the kept places of an area, and raises the event's version by one, so that live seat maps are updated.
+// noteLotChange raises the event's version by one, so that live seat maps are updated.
 func (e *Event) noteLotChange(areaNo uint32) {
 	e.areas[areaNo].kept = e.lots.Kept(areaNo)
 	e.movePlaces(AreaCode(areaNo, 0), Available, Available) // moves nothing, but records a change
@@ -74,8 +67,6 @@ func (e *Event) TakePlaces(channel string, hold uint32, seats []uint32) {
 	e.takeOfChannel(hold, seats, e.ChannelNamed(channel))
 }
 
-// takeOfChannel deducts the places that a hold was just granted from a channel's lots, as far as the lots suffice. It does nothing
-// for channel 0.
 func (e *Event) takeOfChannel(hold uint32, seats []uint32, channel uint8) {
 	if channel == 0 || e.channels[channel-1].ended() {
 		return
@@ -87,8 +78,8 @@ func (e *Event) takeOfChannel(hold uint32, seats []uint32, channel uint8) {
 	}
 }
 
-// returnToChannel must be called when the seats of a hold, or of its booking, change from had to left. The places that are given
-// up return to the channel's lots, if they came from there.
+// returnToChannel must be called when the seats of a hold or its booking change from had to left, so that places return to the
+// lots that they came from.
 func (e *Event) returnToChannel(hold uint32, had, left []uint32) {
 	for _, code := range placesOnly(had) {
 		areaNo, _, _ := SplitCode(code)
@@ -117,7 +108,6 @@ func (e *Event) ChannelPlaces(area uint32, channel string) uint32 {
 	return 0
 }
 
-// channelPlaces returns the free places that an area keeps for a channel.
 func (e *Event) channelPlaces(areaNo uint32, channel uint8) uint32 {
 	if c := &e.channels[channel-1]; !c.ended() {
 		return e.lots.FreeFor(areaNo, c.name)
@@ -125,7 +115,6 @@ func (e *Event) channelPlaces(areaNo uint32, channel uint8) uint32 {
 	return 0
 }
 
-// hasPlacesFor reports whether a channel has free places in any area that the list names.
 func (e *Event) hasPlacesFor(seats []uint32, channel uint8) bool {
 	return slices.ContainsFunc(placesOnly(seats), func(code uint32) bool {
 		areaNo, _, _ := SplitCode(code)

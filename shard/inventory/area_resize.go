@@ -33,7 +33,6 @@ func (e *Event) Resize(areaNo uint32, delta int64) {
 	}
 }
 
-// setCapacity gives an area a capacity, and notes by how much that differs from the one in plan.
 func (e *Event) setCapacity(areaNo, capacity uint32, plan *seating.Plan) {
 	a := &e.areas[areaNo]
 	e.sum -= a.sum(areaNo)
@@ -57,7 +56,6 @@ func (e *Event) CapacityIn(plan *seating.Plan, areaNo uint32) uint32 {
 	return uint32(min(max(resized, 0), MaxCapacity))
 }
 
-// isResized reports whether any area's capacity differs from the plan's.
 func (e *Event) isResized() bool {
 	for i := range e.areas {
 		if e.areas[i].added != 0 {

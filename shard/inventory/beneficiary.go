@@ -30,7 +30,6 @@ func (e *Event) HasBeneficiary(hold uint32) bool {
 	return found
 }
 
-// dropBeneficiary stops counting a hold for its beneficiary, if it has one, and forgets who that was.
 func (e *Event) dropBeneficiary(hold uint32) {
 	i, found := e.findBeneficiary(hold)
 	if !found {
@@ -46,23 +45,20 @@ func (e *Event) findBeneficiary(hold uint32) (index int, found bool) {
 	return slices.BinarySearchFunc(e.beneficiaries, hold, func(b beneficiary, hold uint32) int { return cmp.Compare(b.hold, hold) })
 }
 
-// countBeneficiary adds a hold's places to its beneficiary's counts, or subtracts them. sign is countUp or countDown.
 func (e *Event) countBeneficiary(b beneficiary, sign int) {
 	seats := e.seatsFor(b)
 	e.countFor(b.holder, sign, seats)
 	e.buyerSeats.add(e.holderID(b.holder), sign*int(countPeople(seats)))
 }
 
-// seatsFor returns the places that wait for a beneficiary.
 func (e *Event) seatsFor(b beneficiary) []uint32 {
 	page, slot := e.hold(b.hold)
 	return page.seatsOf(slot)
 }
 
-// sum returns the beneficiary's share of the event's digest.
 func (b beneficiary) sum() uint64 { return frame.MixBytes(uint64(b.hold)^frame.K3, b.holder) }
 
-// writeBeneficiaries writes one frame for each beneficiary. They must follow the holds.
+// writeBeneficiaries must follow the writing of the holds.
 func (e *Event) writeBeneficiaries(f *frame.Writer) {
 	for _, b := range e.beneficiaries {
 		f.Begin(frameBeneficiary)
@@ -72,7 +68,7 @@ func (e *Event) writeBeneficiaries(f *frame.Writer) {
 	}
 }
 
-// readBeneficiary reads one frame of writeBeneficiaries. finishRestore counts the places.
+// readBeneficiary leaves the counting of the places to finishRestore.
 func (e *Event) readBeneficiary(f *frame.Reader) {
 	b := beneficiary{hold: f.U32(), holder: bytes.Clone(f.Str(MaxHolderLen))}
 	page, slot := e.hold(b.hold)
@@ -85,7 +81,6 @@ func (e *Event) readBeneficiary(f *frame.Reader) {
 	e.sum += b.sum()
 }
 
-// beneficiaries verifies that only holds that are held have beneficiaries.
 func (c *checker) beneficiaries() error {
 	for _, b := range c.e.beneficiaries {
 		if page, slot := c.e.hold(b.hold); page == nil || page.state[slot] != HoldHeld {

@@ -2,12 +2,8 @@ package inventory
 
 import "slices"
 
-// This file takes seats off general sale, and puts them back. A seat is either blocked, so that nobody can have it, or allotted to
-// a channel, whose buyers know a key. In both cases its status is Blocked. A block or allotment may have an end time, at which a
-// sweep puts the seat on general sale.
-//
-// Channels are numbered from 1, and 0 means no channel. The log has only the hash of a channel's key. Blocking does not change a
-// seat's Owner, the last hold that got it.
+// A seat that is blocked or allotted to a channel has the status Blocked, and keeps its Owner. Channels are numbered from 1, and
+// 0 means none. The log has only the hash of a channel's key.
 
 // RefuseBlock returns why seats cannot be blocked, unblocked or allotted, or nil. It adds held and booked seats to
 // out as conflicts.
@@ -16,7 +12,7 @@ func (e *Event) RefuseBlock(now int64, seats []uint32, out *Outcome) error {
 		return err
 	}
 	if len(seatsOnly(seats)) < len(seats) {
-		return ErrUnknownSeat // places in an area have no numbers to block
+		return ErrUnknownSeat
 	}
 
 	for _, seat := range seats {
@@ -42,8 +38,7 @@ func (e *Event) Block(seats []uint32, reason []byte) uint32 {
 // Unblock puts blocked seats on sale for everybody, and returns how many were blocked before.
 func (e *Event) Unblock(seats []uint32) uint32 { return e.changeStatus(seats, Blocked, Available, "") }
 
-// changeStatus changes the listed seats whose status is from to the status to, and returns how many it changed. Every listed seat,
-// changed or not, leaves its channel and gets the reason.
+// changeStatus changes only seats whose status is from, but every listed seat leaves its channel and gets the reason.
 func (e *Event) changeStatus(seats []uint32, from, to Status, reason string) (changed uint32) {
 	for _, seat := range seats {
 		if e.Status(seat) == from {
@@ -66,7 +61,7 @@ func (e *Event) CanAllot(name []byte, hash [16]byte) bool {
 	if !validName || !validKey {
 		return false
 	}
-	return no != 0 || e.spareNumber() != 0 // a new channel needs a number, and there are only MaxChannels
+	return no != 0 || e.spareNumber() != 0
 }
 
 // Allot gives seats that are neither held nor booked to the channel of that name, which it creates if needed, and
@@ -87,7 +82,6 @@ func (e *Event) Allot(seats []uint32, name []byte, hash [16]byte, reason []byte)
 	return blocked
 }
 
-// endBlocks ends the blocks and allotments whose time has come, of seats and of standing places, and notes when the next one ends.
 func (e *Event) endBlocks(now int64) {
 	next := int64(never)
 	for seat, until := range e.allEnds() {
@@ -97,7 +91,7 @@ func (e *Event) endBlocks(now int64) {
 			e.endBlock(seat)
 		}
 	}
-	e.endLots(func(lot *Lot) bool { return orNever(lot.Until) <= now }) // a lot is a batch of blocked or allotted places
+	e.endLots(func(lot *Lot) bool { return orNever(lot.Until) <= now })
 	e.nextEnd = min(next, e.lots.NextEnd())
 }
 
@@ -114,7 +108,7 @@ func (e *Event) endBlock(seat uint32) {
 	}
 }
 
-// endedChannel returns the number of an ended channel with this name, which it creates if needed. It returns 0 if no number is left.
+// endedChannel finds or creates an ended channel with this name. It returns 0 if no number is left.
 func (e *Event) endedChannel(name string) uint8 {
 	if i := slices.Index(e.channels, channel{name: name}); i >= 0 {
 		return uint8(i + 1)

@@ -1,20 +1,19 @@
 // Package inventory keeps the state of one event: its seats and standing areas, their holds and bookings, the rules for claims,
-// and the stored results of idempotent commands. It knows nothing of other events or of payments. Package shard handles both, and
-// also bundles, which tie the holds of one reservation over several events together.
+// and the stored results of idempotent commands. It knows nothing of other events or of payments. Package shard handles both.
 //
 // Start reading at [Event.Refuse] and [Event.Grant] in hold.go, which decide a claim of named seats. Most changes follow the same
 // pattern: a method whose name begins with Refuse checks the change, and a second method, which cannot fail, makes it.
 //
-// An [Event] belongs to a group, the set of events that share one Raft log. Like its group, it is a deterministic state machine. It
-// has no clock, goroutine, random source or I/O, and nothing depends on the order of a map.
+// An [Event] is a deterministic state machine. It has no clock, goroutine, random source or I/O, and nothing depends on the order
+// of a map.
 //
 // # Shape
 //
-// Seats are stored in pages of 256 (status in two bits, number of the last hold, version), holds in pages of 64 by hold number, and
-// bookings and stored results in pages of 64. Pages are copied on write: each snapshot begins a new generation, and each page has
-// the generation in which it was last written. [Event.Own] returns the event for writing in a generation, and the event copies a
-// page of an older generation before it writes to it. So a snapshot copies one slice of pointers, and a claim copies only the pages
-// that it changes.
+// Seats are stored in pages of 256 (status in two bits, number of the last hold, version), holds in pages of 64 by hold number,
+// and bookings and stored results in pages of 64. Pages are copied on write: each snapshot begins a new generation, and each page
+// has the generation in which it was last written. [Event.Own] returns the event for writing in a generation, and the event
+// copies a page of an older generation before it writes to it. So a snapshot copies one slice of pointers, and a claim copies
+// only the pages that it changes.
 //
 // Searches for seats keep their rankings in the group's [Scratch], outside the event. The rankings follow the event's ring buffer
 // of recent changes, so a command that changes seats knows nothing of them.
@@ -34,7 +33,5 @@
 //	each buyer's and each network's counts are those of its holds, and of its records in the idempotency table
 //	the digest's sums equal those recomputed from scratch
 //
-// An event's version counts its seat changes, and a seat has the version of its last change. A fencing token is a number that grows
-// with each grant, and so exposes a stale holder. A channel is a set of seats for buyers who know its key. A network is the IP
-// address or prefix of buyers without an account. The digest is the hash by which replicas compare their states.
+// An event's version counts its seat changes, and a seat has the version of its last change.
 package inventory
