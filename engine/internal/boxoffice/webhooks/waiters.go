@@ -10,24 +10,20 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file serves long polls of the feed, the list of booking changes in each Raft group. A caller whose scope is limited to some
-// venues must be woken only by changes of those venues, so a "watch" filters the feed for it.
-
-// Waiters wakes the readers that wait for the feed. Readers of the same venues share one goroutine that watches it, so a sale
-// costs the same however many calls of another organizer are waiting. The zero value is ready to use.
+// Waiters wakes the long polls of the feed, each only for changes of the venues in its scope. Readers of the same venues share
+// one goroutine, so a sale costs the same however many calls of another organizer are waiting. The zero value is ready to use.
 type Waiters struct {
 	mu       sync.Mutex
 	byVenues map[string]*watch
 }
 
-// watch follows the feeds for the readers of some venues.
 type watch struct {
-	changed replicas.Latch // wakes the readers
-	readers int            // guarded by Waiters.mu
-	stop    chan struct{}  // closed when the last reader leaves
+	changed replicas.Latch
+	readers int           // guarded by Waiters.mu
+	stop    chan struct{} // closed when the last reader leaves
 
-	// Only poll uses these. Index i is for group i+1, because group 0, the directory, has no feed.
-	views []view // each filters a feed to the venues; its field scanned is how far the feed was checked
+	// Only poll uses these. Index i is for group i+1, because the directory has no feed.
+	views []view // scanned is how far each feed was checked
 	feeds []Feed // each feed's identity at the last poll
 }
 
@@ -61,7 +57,6 @@ func (w *Waiters) Join(set *replicas.Set, scope *access.Identity) (changed func(
 	}
 }
 
-// venuesOf returns the venues of a limited scope, or those of its events, sorted.
 func venuesOf(scope *access.Identity) []string {
 	venues := slices.Clone(scope.Venues)
 	if len(venues) == 0 {
@@ -95,8 +90,7 @@ func startWatch(set *replicas.Set, venues []string) *watch {
 	return w
 }
 
-// poll reports whether the readers must be woken: since the last call, a feed has got a change in scope or a new identity, or a group
-// cannot be read because it has halted.
+// poll reports whether, since the last call, a feed has got a change in scope or a new identity, or whether a group has halted.
 func (x *watch) poll(set *replicas.Set, scope *access.Identity) (found bool) {
 	for i := range x.views {
 		v := &x.views[i]

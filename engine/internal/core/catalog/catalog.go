@@ -1,8 +1,11 @@
-// Package catalog finds events, and caches what follows from their settings: chart, prices and the keys of their ids.
-// Every operation on an event begins here, with a [Target], and continues with numbers in place of names.
+// Package catalog finds events, and caches what follows from their settings: chart, prices and the keys of their ids. Every
+// operation on an event begins here, with a [Target], and continues with numbers in place of names.
 //
 // A [ChartStore] keeps the charts in the log, and [FloorPlan] derives from a chart what the log needs to search for seats. A
 // [Warmer] builds large charts before their sales open.
+//
+// A variable named ref is a cached [Event]. A "halted" group cannot be read on this node, and an "archived" event was evicted
+// from memory to disk.
 package catalog
 
 import (
@@ -22,30 +25,22 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file finds events and caches them. Events are spread over groups, each with a Raft log of its own. The directory, group 0,
-// has each event's placement: its group, and whether its creation is complete. Within its group an event has a number. An Event is
-// a snapshot of one version of the settings, so the cache drops it when they change.
-//
-// A variable named ref is such a cached Event. A group that has "halted" cannot be read on this node, and an "archived" event was
-// evicted from memory to disk.
-
-// directoryGroup is the number of the directory's Raft group.
 const directoryGroup = 0
 
 // Catalog finds and caches events. Set its exported fields before the first call.
 type Catalog struct {
 	Replicas *replicas.Set
 	Charts   *ChartStore
-	Heat     *heat.Heat // counts how contested the seats are
+	Heat     *heat.Heat
 	Logger   *slog.Logger
 	Ready    func() error                                      // returns nil once the replicas have caught up
 	Finish   func(context.Context, *directory.Placement) error // completes an event whose creation was interrupted
-	Identity func(context.Context) *access.Identity            // returns who is calling
+	Identity func(context.Context) *access.Identity
 
 	CollectedByShop func(method string) bool // whether the shop itself collects and refunds the payments of a method
 
-	// TellGroups sends the state of a bundle, a reservation over several groups, from its home, the group that decides it, to the
-	// groups that lack that state. The groups in again are told even if they have it.
+	// TellGroups sends the state of a bundle from its home to the groups that lack that state. The groups in again are told even
+	// if they have it.
 	TellGroups func(ctx context.Context, home int, bundle uint32, again ...int)
 
 	events sync.Map // event id → *Event
@@ -53,19 +48,17 @@ type Catalog struct {
 
 	searchLocks sync.Map // series → the lock that serializes searches for a package's best seats
 
-	listed  atomic.Pointer[index] // the sorted index from which events are listed; nil until the first list
-	indexer indexer               // makes the next index
+	listed  atomic.Pointer[index] // nil until the first list
+	indexer indexer
 
 	finishing sync.Map // by event id: a channel that is closed when finishInTurn returns
 }
 
-// Key identifies an event by its group and its number there.
 type Key struct {
 	Group int
 	No    uint32
 }
 
-// Forget clears all caches.
 func (c *Catalog) Forget() {
 	c.events.Clear()
 	c.byNo.Clear()
@@ -73,8 +66,8 @@ func (c *Catalog) Forget() {
 	c.Charts.Forget()
 }
 
-// SettingsChanged forgets the events of a group whose settings have changed, or all its events if events is nil. It is called while
-// no entry is applied, and does not block.
+// SettingsChanged forgets these events of a group, or all of them if events is nil. It is called while no entry is applied, and
+// does not block.
 func (c *Catalog) SettingsChanged(group int, events []uint32) {
 	for _, no := range events {
 		if ref, ok := c.byNo.LoadAndDelete(Key{group, no}); ok {
@@ -93,8 +86,8 @@ func (c *Catalog) SettingsChanged(group int, events []uint32) {
 	})
 }
 
-// Reload returns the current version of an Event that the caller has found to be stale. The catalog itself is notified of
-// changes only at the end of a batch of entries. The error for a deleted event is shard.ErrUnknownEvent, even if its id is in use again.
+// Reload replaces a stale Event: the catalog itself is notified of changes only at the end of a batch of entries. The error for a
+// deleted event is shard.ErrUnknownEvent, even if its id is in use again.
 func (c *Catalog) Reload(ctx context.Context, old *Event) (*Event, error) {
 	c.events.CompareAndDelete(old.ID, old)
 	c.byNo.CompareAndDelete(Key{old.Group, old.No}, old)
@@ -109,15 +102,13 @@ const (
 	smallChart = 4096
 )
 
-// Prune forgets the archived and the idle events, and the charts that nothing needs any more. If the index for lists has been built,
-// Prune also updates it. The replicas remember only their recent changes, so an index that falls too far behind must be rebuilt from all
-// events.
+// Prune forgets the archived and the idle events, and the charts that nothing needs. It also updates the index, which would have
+// to be rebuilt if it fell behind the recent changes that the replicas remember.
 func (c *Catalog) Prune() {
 	if c.listed.Load() != nil {
 		_, _ = c.index() // the next list reports the error
 	}
 
-	// Forget the events that are not needed, and note the charts of the others.
 	cached := 0
 	for range c.events.Range {
 		cached++
@@ -134,8 +125,6 @@ func (c *Catalog) Prune() {
 			}
 		})
 
-		// An event is idle if its seats have the same version as at the last Prune. The stored value is version+1, so that 0 means
-		// never.
 		isIdle := ref.prunedAt.Swap(version+1) == version+1
 		isWorthForgetting := isIdle && cached > manyCached && ref.Chart.Len() <= smallChart
 		if archived || isWorthForgetting {
@@ -151,8 +140,7 @@ func (c *Catalog) Prune() {
 	c.Charts.Prune(inUse)
 }
 
-// Current returns the newest version of ref in the cluster. It waits until this node's replica has caught up with the group's leader, and
-// then calls Local.
+// Current returns the newest version of ref in the cluster.
 func (c *Catalog) Current(ctx context.Context, ref *Event) (*Event, error) {
 	if err := c.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable); err != nil {
 		return nil, err
@@ -160,8 +148,7 @@ func (c *Catalog) Current(ctx context.Context, ref *Event) (*Event, error) {
 	return c.Local(ctx, ref)
 }
 
-// Local returns the newest version of ref on this node, which may be behind the leader. That is ref itself, unless the replica's settings
-// have changed since ref was loaded.
+// Local returns the newest version of ref on this node, which may be behind the leader.
 func (c *Catalog) Local(ctx context.Context, ref *Event) (*Event, error) {
 	version := ref.Version
 	if err := c.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) { version = o.SettingsVersion(ref.No) }); err != nil || version == ref.Version {
@@ -170,7 +157,6 @@ func (c *Catalog) Local(ctx context.Context, ref *Event) (*Event, error) {
 	return c.Reload(ctx, ref)
 }
 
-// Cached returns an event if it is in the cache, and otherwise nil.
 func (c *Catalog) Cached(id string) *Event {
 	known, _ := c.events.Load(id)
 	ref, _ := known.(*Event)
@@ -190,7 +176,7 @@ func (c *Catalog) Event(ctx context.Context, id string) (*Event, error) {
 		return nil, err
 	}
 
-	// If the event is unknown, catch up with the directory and try again. That includes a deleted event, whose id may be in use again.
+	// A deleted event counts as unknown and is retried too, since its id may be in use again.
 	var ref *Event
 	err := c.Replicas.RetryAfterCatchUp(ctx, directoryGroup, func() (err error) {
 		ref, err = c.loadPlaced(ctx, id)
@@ -201,13 +187,12 @@ func (c *Catalog) Event(ctx context.Context, id string) (*Event, error) {
 
 func unknownEvent(id string) error { return fmt.Errorf("%w: %s", shard.ErrUnknownEvent, id) }
 
-// All returns all events in the directory, also those not yet completely created.
+// All includes the events that are not yet completely created.
 func (c *Catalog) All() (all []*directory.Listed, err error) {
 	viewErr := c.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { all = d.Events() })
 	return all, viewErr
 }
 
-// ByNumber finds an event by its group and number. The ids of holds and bookings contain both.
 func (c *Catalog) ByNumber(ctx context.Context, group int, no uint32) (*Event, error) {
 	if ref, ok := c.byNo.Load(Key{group, no}); ok {
 		return ref.(*Event), nil
@@ -231,8 +216,7 @@ func (c *Catalog) ByNumber(ctx context.Context, group int, no uint32) (*Event, e
 		return ref, err
 	}
 
-	// The id now names another event: it was reused after a deletion, which this node's replica of either the directory or the group
-	// has not applied yet. Catch up with both, and look again.
+	// The id was reused after a deletion that this node's replica of either the directory or the group has not applied yet.
 	if err := c.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
 		return nil, err
 	}
@@ -247,7 +231,7 @@ func (c *Catalog) ByNumber(ctx context.Context, group int, no uint32) (*Event, e
 	return ref, err
 }
 
-// IDOf returns the id of the event with a number in a group, and whether the event was deleted. It does not load the event.
+// IDOf returns the id of an event without loading the event.
 func (c *Catalog) IDOf(ctx context.Context, group int, no uint32) (id string, deleted bool, err error) {
 	if ref, ok := c.byNo.Load(Key{group, no}); ok {
 		return ref.(*Event).ID, false, nil
@@ -266,7 +250,7 @@ func (c *Catalog) IDOf(ctx context.Context, group int, no uint32) (id string, de
 	return id, deleted, err
 }
 
-// ChartSum returns the SHA-256 of a chart, found by its id and, if given, its hash in hex.
+// ChartSum is [ChartStore.Find] for a ready engine.
 func (c *Catalog) ChartSum(ctx context.Context, chartID, hexSum string) (sum [32]byte, err error) {
 	if err := c.Ready(); err != nil {
 		return sum, err
@@ -274,7 +258,6 @@ func (c *Catalog) ChartSum(ctx context.Context, chartID, hexSum string) (sum [32
 	return c.Charts.Find(ctx, chartID, hexSum)
 }
 
-// InGroup finds events by their numbers in a group, each in its newest version on this node.
 func (c *Catalog) InGroup(ctx context.Context, group int, numbers []uint32) ([]*Event, error) {
 	events := make([]*Event, len(numbers))
 	for i, no := range numbers {

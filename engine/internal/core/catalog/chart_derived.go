@@ -5,9 +5,6 @@ import (
 	"github.com/usherhq/usher/engine/heat"
 )
 
-// Data that is computed from every seat of a chart is cached, once for all events on the chart.
-
-// Scale returns the conversion from the chart's coordinates to its floor plan's.
 func (s *ChartStore) Scale(x *chart.Index) *Scale {
 	if v, ok := s.scales.Load(x); ok {
 		return v.(*Scale)
@@ -25,7 +22,6 @@ func (s *ChartStore) Apart(x *chart.Index) []bool {
 	return v.([]bool)
 }
 
-// Shape returns how the chart's seats are divided into sections.
 func (s *ChartStore) Shape(x *chart.Index) (*heat.Shape, error) {
 	if v, ok := s.shapes.Load(x); ok {
 		return v.(*heat.Shape), nil

@@ -11,12 +11,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file stores drafts, the unfinished charts of the chart designer. A draft is a design and optional pictures. Both are
-// compressed and kept as documents in the directory (group 0), identified by their hashes.
-
-// draftSum returns the hash that identifies the design or the pictures of a draft. The prefix keeps it apart from a chart or a plan
-// with the same bytes. The chart id keeps it apart from the documents of other drafts, so that nobody can tell from a quick save
-// what another organizer has stored.
+// draftSum identifies the design or the pictures of a draft. The prefix keeps it apart from a chart or a plan with the same
+// bytes. The chart id keeps it apart from the documents of other drafts, so that nobody can tell from a quick save what another
+// organizer has stored.
 func draftSum(chartID string, data []byte) ChartSum {
 	h := sha256.New()
 	fmt.Fprintf(h, "usher draft\x00%s\x00", chartID)
@@ -25,7 +22,7 @@ func draftSum(chartID string, data []byte) ChartSum {
 }
 
 // SaveDraft sends a draft's design and its pictures, which may be nil, and then commits cmd with their hashes and sizes. It sends
-// nothing for a save that the directory would reject. The result is that of cmd.
+// nothing for a save that the directory would reject.
 func (s *ChartStore) SaveDraft(ctx context.Context, cmd *directory.SaveDraft, design, pictures []byte) (res shard.Result, err error) {
 	cmd.Design = directory.DraftDocument{Sum: draftSum(cmd.ChartID, design), Bytes: uint32(len(design))}
 	if pictures != nil {
@@ -38,7 +35,6 @@ func (s *ChartStore) SaveDraft(ctx context.Context, cmd *directory.SaveDraft, de
 		return res, err
 	}
 
-	// The log stores every document as a shard.Chart, but a draft has no count of seats.
 	const noSeats = 0
 	docs := []*shard.Chart{s.Pack(cmd.Design.Sum, noSeats, design)}
 	if pictures != nil {
@@ -47,8 +43,8 @@ func (s *ChartStore) SaveDraft(ctx context.Context, cmd *directory.SaveDraft, de
 	return s.commitWith(ctx, cmd, docs...)
 }
 
-// Draft returns a chart id's draft as of the latest save on any node, with its documents. pictures is nil if it has none. Errors:
-// those of [directory.Directory.Draft], and read errors.
+// Draft returns the latest save on any node. pictures is nil if the draft has none. The errors are those of
+// [directory.Directory.Draft], and read errors.
 func (s *ChartStore) Draft(ctx context.Context, chartID string, by directory.Scope) (draft *directory.Draft, design, pictures []byte, err error) {
 	var packedDesign, packedPictures *shard.Chart
 	if err := s.readLatest(ctx, func(d *directory.Directory) (err error) {
@@ -61,8 +57,7 @@ func (s *ChartStore) Draft(ctx context.Context, chartID string, by directory.Sco
 		return nil, nil, nil, err
 	}
 
-	// Charge the memory for the decompressed documents to the call. The pictures count twice, because the caller decodes them into a
-	// second copy.
+	// The pictures count twice, because the caller decodes them into a second copy.
 	if err := replicas.Use(ctx, int(draft.Design.Bytes+2*draft.Pictures.Bytes)); err != nil {
 		return nil, nil, nil, err
 	}
@@ -73,7 +68,7 @@ func (s *ChartStore) Draft(ctx context.Context, chartID string, by directory.Sco
 	return draft, design, pictures, err
 }
 
-// Drafts returns the drafts of some venues, or of all, by chart id, as of the latest save on any node.
+// Drafts returns the drafts by chart id, as of the latest save on any node.
 func (s *ChartStore) Drafts(ctx context.Context, by directory.Scope) (all []*directory.Draft, err error) {
 	err = s.readLatest(ctx, func(d *directory.Directory) error {
 		all = d.OwnedDrafts(by)
@@ -90,7 +85,6 @@ func (s *ChartStore) readLatest(ctx context.Context, read func(*directory.Direct
 	return s.view(read)
 }
 
-// unpackDraft decompresses a document of a draft, and verifies its checksum.
 func unpackDraft(chartID string, packed *shard.Chart) ([]byte, error) {
 	data, err := unpack(packed)
 	if err == nil && draftSum(chartID, data) != packed.Sum {

@@ -9,18 +9,14 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// The log identifies seats by number. When an event moves to another chart, its seats keep their numbers, and new seats get new
-// numbers, so the numbers no longer follow the chart's order. A chart.Grown is a chart with such numbers. They are stored in the
-// event's "plan", the compact form of the chart that the event's Raft group holds. Charts and plans are identified by their SHA-256
-// sums. This file reads the numbers, and computes those for the next move.
-
-// grown is a cached chart, with the stable seat numbers that an event uses for it.
+// grown is a "numbering": a chart with the seat numbers that an event's plan stores. Seats keep their numbers when the event
+// moves to another chart, so the numbers need not follow chart order.
 type grown struct {
 	*chart.Grown
-	index *chart.Index // the chart, with its seats in the order of their numbers
+	index *chart.Index // in the order of the numbers
 }
 
-// numberedBy identifies a chart with the numbers of its seats. Charts with other seat ids can share a plan.
+// numberedBy needs both sums, because charts with other seat ids can share a plan.
 type numberedBy struct{ chart, plan ChartSum }
 
 // Numbered returns a chart indexed by the seat numbers in one of the group's plans. For an event whose chart has never changed,
@@ -33,13 +29,11 @@ func (s *ChartStore) Numbered(group int, sum, plan ChartSum) (*chart.Index, erro
 	return g.index, nil
 }
 
-// grown returns a chart with the seat numbers of a plan, from the cache if possible.
 func (s *ChartStore) grown(group int, sum, plan ChartSum) (*grown, error) {
 	return cached(s, &s.numbered, numberedBy{sum, plan}, "numbers %x", func() (*grown, error) { return s.number(group, sum, plan) })
 }
 
-// number reads a chart and the seat numbers of a plan, and combines them. If the plan has no numbers, the seats are numbered in chart
-// order.
+// number uses chart order if there is no plan, or if the plan has no numbers of its own.
 func (s *ChartStore) number(group int, sum, plan ChartSum) (*grown, error) {
 	shown, err := s.Index(sum)
 	if err != nil {
@@ -62,8 +56,6 @@ func (s *ChartStore) number(group int, sum, plan ChartSum) (*grown, error) {
 	return g, nil
 }
 
-// numbersOf returns the numbers that a plan gives to its seats. It returns nil if there is no plan, or if the plan has no numbers
-// of its own.
 func (s *ChartStore) numbersOf(group int, plan ChartSum) (*seating.Numbers, error) {
 	if plan == (ChartSum{}) {
 		return nil, nil
@@ -83,9 +75,9 @@ func (s *ChartStore) numbersOf(group int, plan ChartSum) (*seating.Numbers, erro
 	return p.Numbers(), nil
 }
 
-// Grow prepares the move of an event from the chart from, with the plan fromPlan, to the chart next. renamed and categories map old
-// ids and category names to new ones; [chart.Grown.Grow] has their rules and errors. Grow returns the plan that the event's
-// group needs beside the chart, and the new chart indexed by seat number. Both are nil if the chart is too large to have a plan.
+// Grow prepares an event's move to the chart next. renamed and categories map old ids and names to new ones: see
+// [chart.Grown.Grow]. It returns the plan that the event's group needs, and next indexed by seat number. Both are nil if the
+// chart is too large to have a plan.
 func (s *ChartStore) Grow(group int, from, fromPlan ChartSum, next *chart.Index, renamed, categories map[string]string) (plan *shard.Chart, x *chart.Index, err error) {
 	old, err := s.grown(group, from, fromPlan)
 	if err != nil {

@@ -21,59 +21,49 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file stores charts in the Raft log, and caches in memory what is computed from them. The log stores "documents", of type
-// shard.Chart: a chart's JSON, a draft of the chart designer, or a chart's floor plan, the compact form in which the log searches for
-// seats. A document is identified by its SHA-256, or "sum", so what a sum stands for never changes. One node may begin to create an event
-// and another may finish it. Both then use exactly the same plan.
-//
-// A document is sent in chunks, first to the directory (group 0, which holds what is common to the whole cluster). Charts and plans
-// are copied from there to each group that has an event on them.
-
-// chunkBytes is how many bytes of a document one command carries.
 const chunkBytes = 64 << 10
 
 // ChartSum is the SHA-256 of a chart's canonical JSON, or of a floor plan's document.
 type ChartSum = [32]byte
 
-// ChartStore gives access to the charts in the log.
+// ChartStore keeps charts in the log, and caches what is computed from them.
+//
+// The log stores "documents", of type shard.Chart: a chart's JSON, a draft or a floor plan. A document is identified by its
+// SHA-256, so a node that finishes another node's creation of an event uses exactly the same plan. Documents are sent in chunks
+// to the directory. Charts and plans are copied from there to each group that has an event on them.
 type ChartStore struct {
 	replicas *replicas.Set
 
-	// These caches hold each chart's index, and what is derived from it for events.
 	charts   sync.Map // ChartSum → *chart.Index
 	plans    sync.Map // *chart.Index → *shard.Chart: the plan as it is sent
 	scales   sync.Map // *chart.Index → *Scale
 	aisles   sync.Map // *chart.Index → []bool
 	shapes   sync.Map // *chart.Index → *heat.Shape
-	numbered sync.Map // numberedBy → *grown: a "numbering", the chart with the seat numbers that an event uses
+	numbered sync.Map // numberedBy → *grown
 
 	wanted atomic.Pointer[[]warmChart] // the charts to keep in memory for coming sales
 	warmed sync.Map                    // the ChartSum of each chart that warm has built
 
-	// These caches hold what lists of charts show.
 	names     sync.Map // ChartSum → string
 	summaries sync.Map // ChartSum → ChartSummary
 
-	building singleflight.Group // lets concurrent callers share the work for a missing cache entry
-	encoders sync.Pool          // of *zstd.Encoder. Each takes 1.6 MB, and an editor saves a draft every few seconds
+	building singleflight.Group
+	encoders sync.Pool // of *zstd.Encoder. Each takes 1.6 MB, and an editor saves a draft every few seconds
 }
 
-// NewChartStore returns a store.
 func NewChartStore(set *replicas.Set) *ChartStore { return &ChartStore{replicas: set} }
 
-// Forget clears the cache.
 func (s *ChartStore) Forget() {
 	for _, m := range []*sync.Map{&s.charts, &s.plans, &s.scales, &s.aisles, &s.shapes, &s.numbered, &s.warmed, &s.names, &s.summaries} {
 		m.Clear()
 	}
 }
 
-// Prune removes from the cache the charts that the directory no longer has, and the numberings that are neither in use nor kept
-// warm for a coming sale. inUse holds the charts of the cached events.
+// Prune drops the charts that the directory no longer has, and the numberings that are neither in use nor kept warm. inUse holds
+// the charts of the cached events.
 func (s *ChartStore) Prune(inUse map[*chart.Index]bool) {
 	s.pruneWarm(inUse)
 
-	// Drop the deleted charts, and then what was derived from them.
 	kept := make(map[any]bool) // by *chart.Index
 	for sum, x := range s.charts.Range {
 		kept[x] = s.hasDocument(directoryGroup, sum.(ChartSum))
@@ -95,7 +85,6 @@ func (s *ChartStore) Prune(inUse map[*chart.Index]bool) {
 		}
 	}
 
-	// Drop the numberings that no event uses.
 	for key, g := range s.numbered.Range {
 		if !inUse[g.(*grown).index] {
 			s.numbered.Delete(key)
@@ -103,8 +92,7 @@ func (s *ChartStore) Prune(inUse map[*chart.Index]bool) {
 	}
 }
 
-// Put uploads a chart's canonical JSON, and commits cmd, which stores it under a chart id. It reports whether that changed anything.
-// It uploads nothing if the directory would reject cmd.
+// Put uploads a chart's canonical JSON and commits cmd. It uploads nothing if the directory would reject cmd.
 func (s *ChartStore) Put(ctx context.Context, cmd *directory.NameChart, seats uint32, canonical []byte) (changed bool, err error) {
 	if err := s.precheck(ctx, func(d *directory.Directory) error {
 		_, err := d.RefuseChart(cmd, int64(len(canonical)))
@@ -116,8 +104,7 @@ func (s *ChartStore) Put(ctx context.Context, cmd *directory.NameChart, seats ui
 	return res.Changed() > 0, err
 }
 
-// precheck returns the error with which the directory would reject a command, or nil, so that a doomed command's documents are not
-// sent. refuse computes that error from a replica of the directory.
+// precheck returns the error with which the directory would reject a command, so that a doomed command's documents are not sent.
 func (s *ChartStore) precheck(ctx context.Context, refuse func(*directory.Directory) error) error {
 	if s.view(refuse) == nil {
 		return nil
@@ -128,13 +115,11 @@ func (s *ChartStore) precheck(ctx context.Context, refuse func(*directory.Direct
 	return ExplainQuota(shard.Result{}, s.view(refuse))
 }
 
-// view calls read with this replica of the directory.
 func (s *ChartStore) view(read func(*directory.Directory) error) (err error) {
 	viewErr := s.replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { err = read(d) })
 	return cmp.Or(viewErr, err)
 }
 
-// commitWith sends documents to the directory, and then the command that needs them.
 func (s *ChartStore) commitWith(ctx context.Context, cmd directory.Command, docs ...*shard.Chart) (res shard.Result, err error) {
 	err = s.RetryIfDropped(ctx, directoryGroup, func() (err error) {
 		for _, doc := range docs {
@@ -148,7 +133,7 @@ func (s *ChartStore) commitWith(ctx context.Context, cmd directory.Command, docs
 	return res, ExplainQuota(res, err)
 }
 
-// ExplainQuota returns a *quota.Error for a command that the directory has rejected for a quota, and otherwise err.
+// ExplainQuota turns the directory's rejection for a quota into a *quota.Error.
 func ExplainQuota(res shard.Result, err error) error {
 	if !errors.Is(err, directory.ErrQuotaExceeded) {
 		return err
@@ -160,8 +145,7 @@ func ExplainQuota(res shard.Result, err error) error {
 	return &quota.Error{Quota: quota.Name(e.Resource.String()), Limit: e.Limit, Total: e.Total}
 }
 
-// RetryIfDropped runs send, which sends documents to a group and then the command that needs them. Until that command the documents are
-// unused, so a deletion may drop them. In that case send is retried.
+// RetryIfDropped retries send if a deletion has dropped its documents, which are unused until the command that send commits after them.
 func (s *ChartStore) RetryIfDropped(ctx context.Context, group int, send func() error) error {
 	const tries = 4
 	for try := 1; ; try++ {
@@ -177,7 +161,6 @@ func (s *ChartStore) RetryIfDropped(ctx context.Context, group int, send func() 
 	}
 }
 
-// Pack compresses a chart's canonical JSON, or a draft's design or pictures, into the document that is sent through the log.
 func (s *ChartStore) Pack(sum ChartSum, seats uint32, canonical []byte) *shard.Chart {
 	encoder, ok := s.encoders.Get().(*zstd.Encoder)
 	if !ok {
@@ -188,7 +171,6 @@ func (s *ChartStore) Pack(sum ChartSum, seats uint32, canonical []byte) *shard.C
 	return &shard.Chart{Sum: sum, Blob: sha256.Sum256(data), Seats: seats, Size: uint32(len(data)), Data: data}
 }
 
-// unpack reverses Pack.
 func unpack(packed *shard.Chart) ([]byte, error) {
 	z, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(1<<30))
 	if err != nil {
@@ -198,8 +180,7 @@ func unpack(packed *shard.Chart) ([]byte, error) {
 	return z.DecodeAll(packed.Data, nil)
 }
 
-// Send writes a chart or a plan to a group's log, in chunks. It stops as soon as the group has the
-// document.
+// Send writes a document to a group's log, and stops as soon as the group has it.
 func (s *ChartStore) Send(ctx context.Context, group int, doc *shard.Chart) error {
 	for off := uint32(0); off < doc.Size; off += chunkBytes {
 		if s.hasDocument(group, doc.Sum) {
@@ -215,7 +196,6 @@ func (s *ChartStore) Send(ctx context.Context, group int, doc *shard.Chart) erro
 	return nil
 }
 
-// hasDocument reports whether this replica of a group has the whole of a chart or a plan.
 func (s *ChartStore) hasDocument(group int, sum ChartSum) (found bool) {
 	if group == directoryGroup {
 		_ = s.replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { found = d.Chart(sum) != nil })
@@ -228,8 +208,8 @@ func (s *ChartStore) hasDocument(group int, sum ChartSum) (found bool) {
 	return found
 }
 
-// Find returns the sum of the chart that chartID stands for now. With hexSum it accepts any chart
-// that chartID ever stood for. It returns directory.ErrUnknownChart, or an error of the read.
+// Find returns the sum of the chart that chartID stands for now. With hexSum it accepts any chart that chartID ever stood for. It
+// fails with directory.ErrUnknownChart, or a read error.
 func (s *ChartStore) Find(ctx context.Context, chartID, hexSum string) (sum ChartSum, err error) {
 	if err := s.replicas.AwaitFreshness(ctx, directoryGroup); err != nil {
 		return sum, err
@@ -241,7 +221,6 @@ func (s *ChartStore) Find(ctx context.Context, chartID, hexSum string) (sum Char
 	return sum, err
 }
 
-// findHere looks a chart up in this replica of the directory, without waiting.
 func (s *ChartStore) findHere(chartID, hexSum string) (sum ChartSum, err error) {
 	found := false
 	if err := s.replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) {
@@ -257,7 +236,6 @@ func (s *ChartStore) findHere(chartID, hexSum string) (sum ChartSum, err error) 
 	return ChartSum{}, unknownChart(chartID, hexSum)
 }
 
-// unknownChart returns the error for a chart that Find does not find.
 func unknownChart(chartID, hexSum string) error {
 	if hexSum != "" {
 		return fmt.Errorf("%w: no version of %s has sha256 %s", directory.ErrUnknownChart, chartID, hexSum)
@@ -265,7 +243,7 @@ func unknownChart(chartID, hexSum string) error {
 	return fmt.Errorf("%w: %s", directory.ErrUnknownChart, chartID)
 }
 
-// Document returns a chart's canonical JSON from the directory. The caller may change the bytes.
+// Document returns a chart's canonical JSON. The caller may change the bytes.
 func (s *ChartStore) Document(sum ChartSum) ([]byte, error) {
 	packed, err := s.stored(sum)
 	if err != nil {
@@ -278,7 +256,6 @@ func (s *ChartStore) Document(sum ChartSum) ([]byte, error) {
 	return canonical, err
 }
 
-// Index returns a chart, ready for look-ups.
 func (s *ChartStore) Index(sum ChartSum) (*chart.Index, error) {
 	return cached(s, &s.charts, sum, "chart %x", func() (*chart.Index, error) {
 		canonical, err := s.Document(sum)
@@ -293,8 +270,8 @@ func (s *ChartStore) Index(sum ChartSum) (*chart.Index, error) {
 	})
 }
 
-// cached returns the value under a key in a cache, or else builds and stores it. Concurrent calls share one build, because building
-// a large chart takes hundreds of megabytes. format turns the key into the name of the build, and must differ between caches.
+// cached lets concurrent calls share one build, because building a large chart takes hundreds of megabytes. format turns the key
+// into the name of the build, and must differ between caches.
 func cached[K comparable, V any](s *ChartStore, cache *sync.Map, key K, format string, build func() (V, error)) (V, error) {
 	if v, ok := cache.Load(key); ok {
 		return v.(V), nil
@@ -312,8 +289,7 @@ func cached[K comparable, V any](s *ChartStore, cache *sync.Map, key K, format s
 	return v.(V), err
 }
 
-// PutPlan writes the chart's floor plan to the directory and returns the plan's sum. The sum is
-// zero if the chart is too large to have a plan.
+// PutPlan writes the chart's floor plan to the directory. The sum is zero if the chart is too large to have a plan.
 func (s *ChartStore) PutPlan(ctx context.Context, x *chart.Index) (sum ChartSum, err error) {
 	doc, _ := cached(s, &s.plans, x, "plan %p", func() (*shard.Chart, error) {
 		if spec := FloorPlan(x); spec != nil {
@@ -327,16 +303,15 @@ func (s *ChartStore) PutPlan(ctx context.Context, x *chart.Index) (sum ChartSum,
 	return doc.Sum, s.Send(ctx, directoryGroup, doc)
 }
 
-// planDocument returns the encoded plan of a chart as it is sent.
 func planDocument(x *chart.Index, data []byte) *shard.Chart {
 	sum := sha256.Sum256(data)
 	return &shard.Chart{Sum: sum, Blob: sum, Seats: uint32(x.Len()), Size: uint32(len(data)), Data: data}
 }
 
-// SetPlan sets the plan for new events on a chart. Tests use it for plans that other versions made.
+// SetPlan lets tests give new events a plan that another version made.
 func (s *ChartStore) SetPlan(x *chart.Index, data []byte) { s.plans.Store(x, planDocument(x, data)) }
 
-// Copy copies a chart or a plan from the directory to a group. A zero sum means that there is no plan.
+// Copy copies a document from the directory to a group. A zero sum means that there is no plan.
 func (s *ChartStore) Copy(ctx context.Context, group int, sum ChartSum) error {
 	if sum == (ChartSum{}) || s.hasDocument(group, sum) {
 		return nil

@@ -14,15 +14,11 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file reads a chart's name and counts for lists. A chart is stored as a compressed JSON document, which is identified by its
-// SHA-256, a ChartSum. The file builds no chart.Index, the form for look-ups of seats, which takes far more memory than the document.
-
-// ChartSummary is what a list shows of a chart, besides its name.
 type ChartSummary struct {
 	Seats, Sections, Categories, Areas, Standing int
 }
 
-// Summary returns a chart's summary, cached.
+// Summary counts without building a chart.Index, which takes far more memory than the document.
 func (s *ChartStore) Summary(sum ChartSum) (ChartSummary, error) {
 	return cached(s, &s.summaries, sum, "summary %x", func() (ChartSummary, error) {
 		stored, err := s.stored(sum)
@@ -48,7 +44,7 @@ func (s *ChartStore) Summary(sum ChartSum) (ChartSummary, error) {
 	})
 }
 
-// nameReaders is a pool of zstd decoders. Creating one takes longer than reading a name.
+// nameReaders pools zstd decoders, because creating one takes longer than reading a name.
 var nameReaders = reuse.Pool{Pool: sync.Pool{New: func() any {
 	z, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1))
 	if err != nil {
@@ -57,8 +53,7 @@ var nameReaders = reuse.Pool{Pool: sync.Pool{New: func() any {
 	return z
 }}}
 
-// Name returns a chart's name, cached. A search needs the names of all charts, so Name reads only the beginning of the canonical
-// JSON.
+// Name reads only the beginning of the canonical JSON, because a search needs the names of all charts.
 func (s *ChartStore) Name(sum ChartSum) (string, error) {
 	return cached(s, &s.names, sum, "name %x", func() (name string, err error) {
 		stored, err := s.stored(sum)
@@ -82,8 +77,7 @@ func (s *ChartStore) Name(sum ChartSum) (string, error) {
 	})
 }
 
-// stored returns a compressed document from the directory, the Raft group that holds the cluster's shared data. The document is complete,
-// and never changes.
+// stored returns a compressed document from the directory. The document is complete, and never changes.
 func (s *ChartStore) stored(sum ChartSum) (doc *shard.Chart, err error) {
 	if err = s.replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { doc = d.Chart(sum) }); err == nil && doc == nil {
 		err = directory.ErrUnknownChart

@@ -7,12 +7,6 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// This file warms charts: it builds their indexes before a sale opens, so that the first buyers need not wait for that. A Warmer
-// chooses the charts, and Prune leaves them in the cache although no cached event uses them yet.
-//
-// A chart is identified by its SHA-256, a ChartSum. Events on one chart can number its seats differently, so s.numbered caches one
-// "numbering", a *grown, for each pair of chart and floor plan. Shown returns the chart in its own order, which all numberings share.
-
 // warm builds what events need of these charts, one at a time so that a sale in progress keeps the other CPUs. Prune keeps the charts
 // until the next call.
 func (s *ChartStore) warm(ctx context.Context, charts []warmChart) (err error) {
@@ -26,14 +20,13 @@ func (s *ChartStore) warm(ctx context.Context, charts []warmChart) (err error) {
 	return err
 }
 
-// build puts a chart into the cache, with everything that is derived from it.
 func (s *ChartStore) build(c warmChart) error {
 	x, err := s.Numbered(c.group, c.chart, c.plan)
 	if err != nil {
 		return err
 	}
 	s.warmed.Store(c.chart, true)
-	// These calls only fill caches: the scale of the chart's coordinates, the gaps between its seats, and its division into sections.
+	// These calls only fill caches.
 	s.Scale(x.Shown())
 	s.Apart(x.Shown())
 	_, err = s.Shape(x.Shown())
@@ -43,7 +36,6 @@ func (s *ChartStore) build(c warmChart) error {
 // pruneWarm adds the charts of the last call of warm to inUse. It drops the charts that were warmed earlier and that no event uses,
 // which would otherwise pile up.
 func (s *ChartStore) pruneWarm(inUse map[*chart.Index]bool) {
-	// A chart is needed if it is still to be kept warm, or if an event uses one of its numberings.
 	needed := make(map[ChartSum]bool)
 	if wanted := s.wanted.Load(); wanted != nil {
 		for _, c := range *wanted {
@@ -59,7 +51,6 @@ func (s *ChartStore) pruneWarm(inUse map[*chart.Index]bool) {
 		}
 	}
 
-	// Drop the other charts that were built only for warming.
 	for sum := range s.warmed.Range {
 		if !needed[sum.(ChartSum)] {
 			s.warmed.Delete(sum)
@@ -68,7 +59,7 @@ func (s *ChartStore) pruneWarm(inUse map[*chart.Index]bool) {
 	}
 }
 
-// IsBuilt reports whether a chart is in the cache, and numbered for an event. It is for tests.
+// IsBuilt is for tests.
 func (s *ChartStore) IsBuilt(sum ChartSum) (numbered bool) {
 	for key := range s.numbered.Range {
 		numbered = numbered || key.(numberedBy).chart == sum

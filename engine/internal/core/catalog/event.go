@@ -22,56 +22,47 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file defines Event, which the rest of the engine calls ref: a node's cached copy of an event. The log knows seats only by
-// number. A "code" is either a seat's number, or a standing area packed together with a count of places, which inventory.SplitCode
-// unpacks. Seats keep their numbers when an event moves to another chart, so the order of the numbers can differ from "chart order",
-// in which the chart shows the seats.
-
-// Event holds one version of an event's settings, and what follows from them. They are read once, so that claims work with numbers
-// in place of names. When the settings change, the catalog makes a new Event. Only Attempts, Signals, Room and the caches are
-// mutable.
+// Event is a node's cached copy of one version of an event's settings, and of what follows from them. When the settings change,
+// the catalog makes a new Event. Only Attempts, Signals, Room and the caches are mutable.
 type Event struct {
 	Replicas *replicas.Set
 	Catalog  *Catalog
 
-	// These fields identify the event.
 	ID       string
-	Group    int      // the Raft group that holds it
-	No       uint32   // its number in that group
+	Group    int
+	No       uint32
 	Nonce    [16]byte // tells it from a deleted event with the same ID
 	SeriesNo uint32   // identifies its series, together with Settings.Series
 	Epoch    string   // RawEpoch in hex
 	RawEpoch [16]byte // changes with the chart and after a restore; versions of the seat map compare only within one epoch
 
-	// These fields describe its sale.
 	Created  int64 // unix ms
 	Offsale  int64 // the end of the sale in unix ms, or 0 if it has none
 	Settings settings.Settings
 	Version  uint32 // the version of Settings, from 1
 	Gated    bool   // a claim needs an admission token from a waiting room
-	Evicted  bool   // the event was evicted from memory when this Event was made; the catalog makes a new Event after an eviction
+	Evicted  bool   // as of when this Event was made; the catalog makes a new Event after an eviction
 
-	// These fields describe its chart.
-	Chart    *chart.Index  // indexed by the seats' numbers in the log; Chart.Shown is in chart order
-	Shape    *heat.Shape   // how Chart.Shown is divided into sections
-	Scale    *Scale        // converts the coordinates of Chart.Shown to those of the floor plan
-	Attempts *heat.Counter // counts claims, to show which seats are contested
-	ChartSum [32]byte      // the chart's SHA-256
-	ChartSHA string        // ChartSum in hex
-	PlanSum  [32]byte      // the SHA-256 of the floor plan, the form of the chart in which the log searches for seats
+	Chart    *chart.Index // indexed by the seats' numbers in the log; Chart.Shown is in chart order
+	Shape    *heat.Shape
+	Scale    *Scale
+	Attempts *heat.Counter
+	ChartSum [32]byte
+	ChartSHA string // ChartSum in hex
+	PlanSum  [32]byte
 
-	Ciphers publicid.Ciphers // make and verify the public ids of its holds, bookings and tickets
+	Ciphers publicid.Ciphers
 	Prices  *PriceList
 	// OverridesVouchers means that the event's voucher list has a code that Settings has too. That changes only with Version.
 	OverridesVouchers bool
 	Signals           Signals
-	Room              atomic.Pointer[Room] // its waiting room; nil until events.Manager.Room has found it
+	Room              atomic.Pointer[Room] // nil until events.Manager.Room has found it
 	BuyerSeatsStored  atomic.Bool          // the log is known to have the BuyerSeats that follow from Settings
 
 	rulesSum       [sha256.Size]byte // see SellsLike; zero outside a series
-	rank           rank              // its position in its series
-	hasVoucherList bool              // the event had vouchers outside its settings when this Event was made
-	prunedAt       atomic.Uint64     // 1 + the version of its seat map at the last Catalog.Prune, which detects idle events
+	rank           rank
+	hasVoucherList bool          // the event had vouchers outside its settings when this Event was made
+	prunedAt       atomic.Uint64 // 1 + the version of its seat map at the last Catalog.Prune; 0 means never
 
 	past       []boxoffice.PastSettings // earlier settings that holds were made with, the oldest first
 	pastLists  pastPrices               // by index in past
@@ -79,14 +70,13 @@ type Event struct {
 	packages   sync.Map                 // name → *Package; a package of several events is cached by its next event
 }
 
-// Signals caches the inputs from which the router chooses how a claim competes for the event's seats. claims.Router maintains it,
-// under Mu.
+// Signals caches the router's inputs. claims.Router maintains it, under Mu.
 type Signals struct {
 	Mu        sync.Mutex
-	ReadAt    time.Duration // when the signals were last read (monotonic); 0: never
-	CountedAt time.Duration // when the series' events were last counted
+	ReadAt    time.Duration // monotonic; 0 means never
+	CountedAt time.Duration // when Shows was counted
 	Shows     int           // the events of the series in the week around this event
-	State     router.State  // what the router remembers between two readings
+	State     router.State
 	Inputs    router.Inputs // the last signals, without the fields about a request
 }
 
@@ -102,22 +92,18 @@ func (ref *Event) Stale() (stale bool) {
 	return stale
 }
 
-// HoldID returns the public id of one of the event's holds.
 func (ref *Event) HoldID(number uint32) string {
 	return ref.Ciphers.ID(publicid.Hold, ref.Group, ref.No, number)
 }
 
-// BookingID returns the public id of one of the event's bookings.
 func (ref *Event) BookingID(number uint32) string {
 	return ref.Ciphers.ID(publicid.Booking, ref.Group, ref.No, number)
 }
 
-// BookingCode returns the short code of one of the event's bookings.
 func (ref *Event) BookingCode(number uint32) string {
 	return ref.Ciphers.Code(ref.Group, ref.No, number).String()
 }
 
-// SeatIDs returns the ids of seats.
 func (ref *Event) SeatIDs(seats []uint32) []string {
 	ref, seats = ref.Covering(seats)
 	out := make([]string, len(seats))
@@ -127,8 +113,8 @@ func (ref *Event) SeatIDs(seats []uint32) []string {
 	return out
 }
 
-// PlaceID returns the id of a seat, or of the area that a place is in. code is a seat's number, or an inventory code for places in
-// an area.
+// PlaceID returns the id of the seat or the area in a code. A code is a seat's number, or an area packed with a count of places:
+// see inventory.SplitCode.
 func (ref *Event) PlaceID(code uint32) string {
 	if no, _, ok := inventory.SplitCode(code); ok {
 		return ref.Chart.Areas()[no].AreaID
@@ -141,9 +127,9 @@ func (ref *Event) Resolve(ids []string, limit int) ([]uint32, error) {
 	return input.Seats(ref.Chart, ids, limit, nil)
 }
 
-// Covering returns an Event that can name all the seats and places in codes. Usually that is ref. But the event may have moved to a chart
-// with more seats since ref was loaded, and Covering then waits until this node has the newer Event. It also returns the codes. If the
-// newer Event cannot be loaded, as when the engine closes, it leaves out the codes that are not in the old chart.
+// Covering returns an Event that can name all the codes. If the event has moved to a larger chart since ref was loaded, Covering
+// waits for the newer Event. If that cannot be loaded, as when the engine closes, the returned codes leave out those that the old
+// chart lacks.
 func (ref *Event) Covering(codes []uint32) (*Event, []uint32) {
 	for ref.lacks(codes) {
 		newer, err := ref.Catalog.ByNumber(context.Background(), ref.Group, ref.No)
@@ -158,7 +144,6 @@ func (ref *Event) Covering(codes []uint32) (*Event, []uint32) {
 	return ref, codes
 }
 
-// lacks reports whether any of the codes is beyond the seats and areas of ref's chart.
 func (ref *Event) lacks(codes []uint32) bool {
 	for _, c := range codes {
 		if area, _, inArea := inventory.SplitCode(c); inArea {
@@ -172,8 +157,8 @@ func (ref *Event) lacks(codes []uint32) bool {
 	return false
 }
 
-// PackedCapacity returns the bytes that the inventory needs to copy the statuses of the event's seats. It copies whole pages of 256
-// seats, which take 64 bytes each.
+// PackedCapacity returns the bytes needed for a copy of the seats' statuses. The inventory copies whole pages of 256 seats, at 64
+// bytes each.
 func (ref *Event) PackedCapacity() int { return (ref.Chart.Len() + 255) / 256 * 64 }
 
 // StatusIn returns the status of seat n in a seat map with two bits for each seat.
@@ -181,7 +166,7 @@ func StatusIn(packed []byte, n uint32) inventory.Status {
 	return inventory.Status(packed[n/4]>>(2*(n%4))) & 3
 }
 
-// InChartOrder reorders a seat map, with two bits for each seat, from the order of the seats' numbers in the log to chart order.
+// InChartOrder reorders a packed seat map from the order of the seats' numbers to the order in which the chart shows them.
 func (ref *Event) InChartOrder(packed []byte) []byte {
 	x := ref.Chart
 	if x.Shown() == x {
@@ -200,7 +185,6 @@ func (ref *Event) SellsLike(other *Event) bool {
 	return ref.Chart == other.Chart && ref.rulesSum == other.rulesSum
 }
 
-// NumbersSeatsLike reports whether both events have one chart, and the same numbers for its seats.
 func (ref *Event) NumbersSeatsLike(other *Event) bool {
 	if ref.ChartSum != other.ChartSum {
 		return false
@@ -210,13 +194,11 @@ func (ref *Event) NumbersSeatsLike(other *Event) bool {
 	return asDrawn || ref.PlanSum == other.PlanSum
 }
 
-// Cancellation returns the record of the event's cancellation, if any.
 func (ref *Event) Cancellation() (c boxoffice.Cancellation, err error) {
 	err = ref.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) { c = o.Cancellation(ref.No) })
 	return c, err
 }
 
-// HeatKey identifies the event with its current chart in package heat.
 func (ref *Event) HeatKey() heat.Key {
 	return heat.Key{Group: ref.Group, Event: ref.No, Shape: binary.LittleEndian.Uint32(ref.PlanSum[:])}
 }
@@ -232,7 +214,6 @@ type unknownItem struct{}
 func (unknownItem) Error() string { return "usher: no such item" }
 func (unknownItem) Unwrap() error { return inventory.ErrUnknownArea }
 
-// UnknownArea returns the error for an area that the event lacks.
 func (ref *Event) UnknownArea(id string) error {
 	if ref.Settings.IsStock() {
 		return fmt.Errorf("%w: %s", ErrUnknownItem, id)

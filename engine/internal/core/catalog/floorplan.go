@@ -5,13 +5,9 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file turns a chart into the plan that the log needs to search for seats: where each seat is, what is
-// beside it, and its category. It has no state and no side effects.
-
-// FloorPlan returns the plan of a chart. Categories and sections are numbered in chart order. The coordinates of seats
-// and focal point are scaled so that the whole chart fits 0…seating.MaxCoordinate. Only the node that proposes the
-// chart computes the plan, which then travels through the log, so rounding cannot make nodes differ. It returns
-// nil for a chart with more categories, sections or areas than a plan has numbers for.
+// FloorPlan returns what the log needs to search a chart for seats, or nil if the chart is too large for a plan. Categories and
+// sections are numbered in chart order. Only the proposing node computes the plan, which then travels through the log, so
+// rounding cannot make nodes differ.
 func FloorPlan(x *chart.Index) *seating.PlanSpec {
 	c := x.Chart()
 	if tooLargeForPlan(c) {
@@ -22,7 +18,6 @@ func FloorPlan(x *chart.Index) *seating.PlanSpec {
 		spec: &seating.PlanSpec{Categories: uint16(len(c.Categories)), Sections: uint16(len(c.Sections)), Seats: make([]seating.PlanSeat, 0, x.Len())},
 	}
 
-	// Number the categories, and add the seats, the areas and the focal point, such as the stage.
 	for i := range c.Categories {
 		m.category[c.Categories[i].Name] = uint16(i)
 	}
@@ -39,17 +34,15 @@ func FloorPlan(x *chart.Index) *seating.PlanSpec {
 	return m.spec
 }
 
-// planMaker is the state of one call of FloorPlan.
 type planMaker struct {
 	index    *chart.Index
 	spec     *seating.PlanSpec
-	category map[string]uint16 // the number of each category, by name
+	category map[string]uint16
 	scale    *Scale
-	apart    []bool // by seat: a gap, such as an aisle, separates it from the seat before
+	apart    []bool
 }
 
-// row adds a row of n seats, which are the next seats in chart order. The flags Row and Whole are set only on a row's first seat. The
-// seats of a row that is sold as a whole, such as a table, count as adjacent despite any gaps.
+// row adds the next n seats. Those of a row that is sold whole, such as a table, count as adjacent despite any gaps.
 func (m *planMaker) row(section uint16, n uint32, whole bool) {
 	from := uint32(len(m.spec.Seats))
 	for i := from; i < from+n; i++ {
@@ -66,9 +59,8 @@ func (m *planMaker) row(section uint16, n uint32, whole bool) {
 	}
 }
 
-// grownPlan returns the plan of an event that has moved to another chart. The log refers to seats, areas, categories and sections by
-// number, so they keep their numbers across the move. g holds these stable numbers: g.Index is ordered by them and includes removed
-// items, and its Shown is the new chart as drawn. grownPlan returns nil if either is too large for a plan.
+// grownPlan returns the plan of an event that has moved to another chart, or nil if it would be too large. The log refers to
+// seats, areas, categories and sections by number, so they keep their numbers, which g.Index holds even for removed items.
 func grownPlan(g *chart.Grown) *seating.PlanSpec {
 	x := g.Index()
 	c := x.Chart()
@@ -100,14 +92,12 @@ func grownPlan(g *chart.Grown) *seating.PlanSpec {
 		spec.Areas = append(spec.Areas, seating.PlanArea{Capacity: uint32(c.Areas[i].Capacity), Category: categories[c.Areas[i].Category]})
 	}
 
-	// Add the seats' stable numbers.
 	seats, count := g.Numbers()
 	spec.Numbers = seating.NumbersOf(count, seats)
 	spec.Numbers.Memo = g.Memo()
 	return spec
 }
 
-// UnitsOf returns the units of a chart as its plan lists them.
 func UnitsOf(x *chart.Index) (units []seating.Unit) {
 	for no, area := range x.Areas() {
 		for _, name := range area.Units {

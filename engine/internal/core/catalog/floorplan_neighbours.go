@@ -8,24 +8,19 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// This file suggests alternatives to a buyer whose seats are taken: groups of adjacent free seats near the wanted ones. Neighbours
-// searches row by row, keeps the nearest groups, and skips the rows that are farther away than all of these.
-
-// Neighbours returns the first seats of up to max groups of free seats. Each group has as many seats as were requested,
-// adjacent in one row and in the category of the first requested seat. The nearest groups come first, and those on
-// other floors last. apart reports for each seat whether it is separated from the previous one.
+// Neighbours suggests alternatives to seats that are taken. It returns the first seats of up to max disjoint groups of adjacent
+// free seats, each as large as wanted and in the category of wanted[0]. The nearest groups come first, and those on other floors
+// last. apart is from [ChartStore.Apart].
 func Neighbours(x *chart.Index, apart []bool, free func(seat uint32) bool, wanted []uint32, max int) (first []uint32) {
 	s := &neighbourSearch{chart: x, free: free, apart: apart, size: uint32(len(wanted)), max: max, category: x.Category(wanted[0]), floor: x.Floor(wanted[0])}
 
-	// Distances are measured from the centre of the wanted seats.
 	for _, i := range wanted {
 		seatX, seatY := s.chart.Coordinates(i)
 		s.x += seatX / float64(len(wanted))
 		s.y += seatY / float64(len(wanted))
 	}
 
-	// The order of the rows does not change the result. Those next to the wanted seat's row are likely to be near, and so let the
-	// search skip most others.
+	// The order of the rows does not change the result, but beginning at the wanted row lets the search skip most others.
 	rows := x.RowExtents()
 	own := sort.Search(len(rows), func(i int) bool { return rows[i].To > wanted[0] })
 	for step := 0; own+step < len(rows) || step < own; step++ {
@@ -42,28 +37,25 @@ func Neighbours(x *chart.Index, apart []bool, free func(seat uint32) bool, wante
 	return first
 }
 
-// neighbourSearch finds groups of adjacent free seats near the wanted ones. It keeps the max nearest groups
-// that share no seat, and skips candidates that are farther away than all of these.
 type neighbourSearch struct {
 	chart    *chart.Index
 	free     func(seat uint32) bool
-	apart    []bool // by seat: not adjacent to the previous seat
-	size     uint32 // seats in a group
+	apart    []bool
+	size     uint32
 	max      int
-	category string      // the category of the first wanted seat
-	floor    string      // the floor of the first wanted seat; empty if the chart has no floors
-	x, y     float64     // centre of the wanted seats
+	category string
+	floor    string // empty if the chart has no floors
+	x, y     float64
 	found    []seatGroup // nearest first, at most max
 }
 
-// seatGroup is a run of adjacent free seats, from the seat first on.
 type seatGroup struct {
 	first      uint32
-	distance   float64 // squared distance between its centre and that of the wanted seats
+	distance   float64 // squared, from its centre to that of the wanted seats
 	otherFloor bool
 }
 
-// compare orders groups from near to far, and then in chart order. Another floor is farther than any seat of the wanted one, although it may lie right above.
+// compare puts another floor farther than any seat of the wanted one, although it may lie right above.
 func (g seatGroup) compare(h seatGroup) int {
 	switch {
 	case g.otherFloor == h.otherFloor:
@@ -74,10 +66,9 @@ func (g seatGroup) compare(h seatGroup) int {
 	return -1
 }
 
-// row searches one row. A table that is sold whole counts only if it has exactly the wanted size, and its seats are adjacent
-// regardless of position.
+// row searches one row. The seats of a table that is sold whole are adjacent regardless of position.
 func (s *neighbourSearch) row(row *chart.RowExtent) {
-	otherFloor := s.floor != "" && s.chart.Floor(row.From) != s.floor // Floor has to search, so it is only called if there are floors
+	otherFloor := s.floor != "" && s.chart.Floor(row.From) != s.floor // Floor has to search
 	nearestX := min(max(s.x, row.MinX), row.MaxX)
 	nearestY := min(max(s.y, row.MinY), row.MaxY)
 	if s.isTooFar(seatGroup{row.From, s.distanceTo(nearestX, nearestY), otherFloor}) {
@@ -88,7 +79,7 @@ func (s *neighbourSearch) row(row *chart.RowExtent) {
 		return
 	}
 
-	together := uint32(0) // the length of the run of suitable seats that ends at i
+	together := uint32(0)
 	for i := row.From; i < row.To; i++ {
 		if !s.free(i) || s.chart.Category(i) != s.category {
 			together = 0
@@ -107,19 +98,16 @@ func (s *neighbourSearch) row(row *chart.RowExtent) {
 	}
 }
 
-// isTooFar reports whether enough groups have been found that come before g.
 func (s *neighbourSearch) isTooFar(g seatGroup) bool {
 	return len(s.found) == s.max && g.compare(s.found[s.max-1]) > 0
 }
 
-// group returns the group that begins at a seat, with its distance.
 func (s *neighbourSearch) group(first uint32, otherFloor bool) seatGroup {
 	ax, ay := s.chart.Coordinates(first)
 	bx, by := s.chart.Coordinates(first + s.size - 1)
 	return seatGroup{first, s.distanceTo((ax+bx)/2, (ay+by)/2), otherFloor}
 }
 
-// distanceTo returns the squared distance of a point from the centre of the wanted seats.
 func (s *neighbourSearch) distanceTo(x, y float64) float64 {
 	dx := x - s.x
 	dy := y - s.y

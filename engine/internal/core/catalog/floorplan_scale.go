@@ -7,16 +7,14 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Scale converts a chart's coordinates to those of its floor plan, the form in which the log searches for seats. A plan has integer
-// coordinates from 0 to seating.MaxCoordinate.
+// Scale converts a chart's coordinates to its floor plan's, which are integers from 0 to seating.MaxCoordinate.
 type Scale struct {
-	left, top, right, bottom float64 // bounds of everything with coordinates
+	left, top, right, bottom float64
 	factor                   float64
 	focal                    []chart.Point
 }
 
-// newScale returns the scale of a chart. It reads every seat, so it is too slow to be called
-// for each claim.
+// newScale reads every seat, so it is too slow to be called for each claim.
 func newScale(x *chart.Index) *Scale {
 	c := x.Chart()
 	s := &Scale{left: math.Inf(1), top: math.Inf(1), right: math.Inf(-1), bottom: math.Inf(-1), focal: c.FocalPoints}
@@ -35,7 +33,6 @@ func newScale(x *chart.Index) *Scale {
 	return s
 }
 
-// include extends the bounds to a point, if it has coordinates.
 func (s *Scale) include(x, y *float64) {
 	if x == nil || y == nil {
 		return
@@ -46,7 +43,6 @@ func (s *Scale) include(x, y *float64) {
 	s.bottom = max(s.bottom, *y)
 }
 
-// focus returns the chart's first focal point, or the middle of the chart if there is none.
 func (s *Scale) focus() (x, y float64) {
 	if len(s.focal) > 0 {
 		return s.focal[0].X, s.focal[0].Y
@@ -54,8 +50,7 @@ func (s *Scale) focus() (x, y float64) {
 	return (s.left + s.right) / 2, (s.top + s.bottom) / 2
 }
 
-// convert converts a point. It returns 0, 0 if everything on the chart is at one point, or
-// nothing has coordinates.
+// convert returns 0, 0 if everything on the chart is at one point, or nothing has coordinates.
 func (s *Scale) convert(x, y float64) (int32, int32) {
 	if s.factor == 0 {
 		return 0, 0
@@ -67,7 +62,7 @@ func (s *Scale) convertOne(v float64) int32 {
 	return int32(min(math.Round(v*s.factor), seating.MaxCoordinate))
 }
 
-// ConvertNearest converts a point that may lie outside the chart, after moving it to the nearest point inside.
+// ConvertNearest first moves a point outside the chart to the nearest point inside.
 func (s *Scale) ConvertNearest(x, y float64) (int32, int32) {
 	return s.convert(min(max(x, s.left), s.right), min(max(y, s.top), s.bottom))
 }

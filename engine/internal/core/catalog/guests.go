@@ -8,7 +8,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/guests"
 )
 
-// CheckSellsToGuests returns an error unless an event has guest checkout, and the guest is confirmed or need not be.
 func (ref *Event) CheckSellsToGuests(confirmed bool) error {
 	switch {
 	case !ref.Settings.GuestCheckout:

@@ -17,26 +17,19 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file keeps the index from which events are listed. Each event has a Listing in it. The index is brought up to date on
-// demand: a stamp of each group's replica shows whether anything has changed, and the replica can usually tell which events. Group
-// 0 is the directory, which says which events exist and where; the other groups have their settings.
-//
-// A stamp holds a cursor into its replica's list of recently changed events. That list is bounded, so a cursor that is too old forces
-// a rebuild. A group has "halted" if its replica cannot be read.
-
-// index is an immutable, sorted list of all events. When events are added, changed or removed, the next index shares all other
-// listings and most nodes of its trees with this one. So a change costs the same beside a million other events.
+// index is an immutable, sorted list of all events, brought up to date on demand. The next index shares the unchanged listings
+// and most nodes of its trees, so a change costs the same beside a million other events.
 type index struct {
 	stamps []stamp // by group, including the directory: the index is at least as new as these states
-	groups []int   // the groups that have events
-	// seen holds the last stamp that was read from each replica, for this index or an earlier one. A process may have several replicas of
-	// a group, and reads whichever is ahead. A cursor is valid only in its own replica, so each needs its own stamp.
+	groups []int
+	// seen holds the last stamp read from each replica, for this index or an earlier one. A process may have several replicas of
+	// a group and reads whichever is ahead, but a cursor is valid only in its own replica.
 	seen map[*raftfsm.Group]stamp
 
-	byKey    *listings  // by Listing.Key, which orders by date and time
-	byVenue  *listings  // by venue, and then by Key
-	bySeries *listings  // by series, and then by Key; only events in a series
-	halted   []*Listing // the events of groups that have halted, which are in no tree
+	byKey    *listings // Listing.Key orders by date and time
+	byVenue  *listings
+	bySeries *listings  // only events in a series
+	halted   []*Listing // the events of halted groups, which are in no tree
 
 	orders *btree.Table[orderCache] // one for each series
 
@@ -47,28 +40,26 @@ type index struct {
 
 type listings = btree.Table[*Listing]
 
-// stamp identifies the state of one replica, as far as lists are concerned. It changes when the group gets a new event, or when an
-// event's settings or its entry in the directory change.
+// stamp identifies the state of one replica. It changes when the group gets a new event, or when an event's settings or its entry
+// in the directory change.
 type stamp struct {
 	replica *raftfsm.Group
-	events  int          // how many events the group has; 0 for the directory
-	changes table.Cursor // the end of the replica's list of changed events
+	events  int          // 0 for the directory
+	changes table.Cursor // the end of the replica's list of changed events, which is bounded: too old a cursor forces a rebuild
 	halted  bool
 }
 
-// listedAtOnce is how many events are read under one lock of a group.
 const listedAtOnce = 1024
 
 // indexer makes each index from the one before. It is used under its lock.
 type indexer struct {
 	sync.Mutex
-	// byID holds the listings of last by their event's id, so that a changed event's old listing can be removed. A tree takes a
-	// quarter of the memory of a map.
+	// byID holds the listings of last, so that a changed event's old listing can be removed. A tree takes a quarter of the memory
+	// of a map.
 	byID *listings
 	last *index // nil: the next index must be built from all events
 }
 
-// index returns the index of what this process's replicas have now.
 func (c *Catalog) index() (*index, error) {
 	// Usually nothing has changed, which takes no lock to find out.
 	if x := c.listed.Load(); x != nil {
@@ -77,7 +68,6 @@ func (c *Catalog) index() (*index, error) {
 		}
 	}
 
-	// Check again under the lock: another caller may have made the next index meanwhile.
 	c.indexer.Lock()
 	defer c.indexer.Unlock()
 	now, err := c.stamps()
@@ -97,15 +87,13 @@ func (c *Catalog) index() (*index, error) {
 	return x, nil
 }
 
-// indexOfGroup returns an index for a caller that lists only the events of one group. It does not wait for the locks of the other
-// groups, whose events may be out of date in the result.
+// indexOfGroup does not wait for the locks of the other groups, whose events may be out of date in the result.
 func (c *Catalog) indexOfGroup(group int) (*index, error) {
 	x := c.listed.Load()
 	if x == nil {
 		return c.index()
 	}
 
-	// The index will do if it has seen the present state of both the directory and the group.
 	for _, no := range [...]int{directoryGroup, group} {
 		now, err := c.stampOf(no)
 		if err != nil {
@@ -118,7 +106,6 @@ func (c *Catalog) indexOfGroup(group int) (*index, error) {
 	return x, nil
 }
 
-// forgetIndex frees the index.
 func (c *Catalog) forgetIndex() {
 	c.indexer.Lock()
 	defer c.indexer.Unlock()
@@ -127,7 +114,6 @@ func (c *Catalog) forgetIndex() {
 	c.listed.Store(nil)
 }
 
-// stamps returns the current stamp of every group.
 func (c *Catalog) stamps() (_ []stamp, err error) {
 	stamps := make([]stamp, c.Replicas.Groups())
 	for group := 0; group < len(stamps) && err == nil; group++ {
@@ -150,12 +136,10 @@ func (c *Catalog) stampOf(group int) (stamp, error) {
 	return s, err
 }
 
-// errChangesUnknown means that the replicas cannot tell which events have changed since an index was made.
 var errChangesUnknown = errors.New("the changes are unknown")
 
 // nextIndex returns an index that is at least as new as the stamps. old may be nil.
 func (c *Catalog) nextIndex(old *index, now []stamp) (*index, error) {
-	// Find out which events have changed. If that is unknown, the index is rebuilt from all events.
 	ids, err := c.changedSince(old, now)
 	rebuild := errors.Is(err, errChangesUnknown)
 	if err != nil && !rebuild {
@@ -169,7 +153,7 @@ func (c *Catalog) nextIndex(old *index, now []stamp) (*index, error) {
 		next.seen[s.replica] = s
 	}
 
-	// Read these events from the directory, and their listings from their groups.
+	// Read the changed events from the directory, and their listings from their groups.
 	var placed []*directory.Listed
 	if err := c.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		next.groups = groupsWithEvents(d, now)
@@ -190,7 +174,7 @@ func (c *Catalog) nextIndex(old *index, now []stamp) (*index, error) {
 		return nil, err
 	}
 
-	// Begin with empty trees, or with copies of the old trees, which share their nodes.
+	// Replace the changed listings in empty trees, or in copies of the old ones.
 	if rebuild {
 		c.indexer.byID = btree.NewTableOptions(btree.TableOptions[*Listing]{Compare: func(a, b *Listing) int { return strings.Compare(a.ID, b.ID) }})
 		next.byKey = newListings(noPrefix)
@@ -208,7 +192,6 @@ func (c *Catalog) nextIndex(old *index, now []stamp) (*index, error) {
 		})
 	}
 
-	// Replace the listings of the changed events.
 	for _, id := range ids {
 		c.indexer.remove(next, id)
 	}
@@ -227,13 +210,11 @@ func groupsWithEvents(d *directory.Directory, stamps []stamp) (groups []int) {
 	return groups
 }
 
-// changedSince returns the sorted ids of the events that may have changed since old was made, or errChangesUnknown.
 func (c *Catalog) changedSince(old *index, now []stamp) (ids []string, _ error) {
 	if old == nil {
 		return nil, errChangesUnknown
 	}
 
-	// Ask the directory for its changed events.
 	known := false
 	replica := now[directoryGroup].replica
 	err := replica.ViewDirectory(func(d *directory.Directory) { ids, known = d.Changes().Since(old.seen[replica].changes) })
@@ -245,7 +226,6 @@ func (c *Catalog) changedSince(old *index, now []stamp) (ids []string, _ error) 
 	}
 	ids = slices.Clone(ids)
 
-	// Ask each group whose stamp differs.
 	for group := 1; group < len(now); group++ {
 		if old.stamps[group] == now[group] {
 			continue
@@ -263,8 +243,6 @@ func (c *Catalog) changedSince(old *index, now []stamp) (ids []string, _ error) 
 	return slices.Compact(ids), nil
 }
 
-// changedInGroup returns the ids of the events that a group's replica has changed or added between two of its stamps, or
-// errChangesUnknown.
 func changedInGroup(was, now stamp) (ids []string, _ error) {
 	if now.events-was.events > listedAtOnce { // too many to read under one lock
 		return nil, errChangesUnknown
@@ -289,7 +267,7 @@ func changedInGroup(was, now stamp) (ids []string, _ error) {
 	return ids, err
 }
 
-// listingsOf returns the listings of events as their groups have them now. It reuses those that are still current.
+// listingsOf reuses the listings that are still current.
 func (c *Catalog) listingsOf(placed []*directory.Listed, stamps []stamp) (list []*Listing, _ error) {
 	byGroup := make([][]*directory.Listed, len(stamps))
 	for _, p := range placed {
@@ -300,7 +278,7 @@ func (c *Catalog) listingsOf(placed []*directory.Listed, stamps []stamp) (list [
 		}
 	}
 
-	// Read each group's events in chunks, so that the group is never locked for long.
+	// Read in chunks, so that a group is never locked for long.
 	for group, events := range byGroup {
 		for some := range slices.Chunk(events, listedAtOnce) {
 			if err := c.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
@@ -325,7 +303,6 @@ func (c *Catalog) listingsOf(placed []*directory.Listed, stamps []stamp) (list [
 	return list, nil
 }
 
-// find returns the last listing of an event, or nil.
 func (b *indexer) find(p *directory.Listed) (l *Listing) {
 	if b.byID != nil {
 		l = b.byID.Get(&Listing{Listed: p})
@@ -333,7 +310,6 @@ func (b *indexer) find(p *directory.Listed) (l *Listing) {
 	return l
 }
 
-// add puts a listing into the trees of x, or into its list of halted events.
 func (b *indexer) add(x *index, l *Listing) {
 	if l.Halted {
 		x.halted = append(x.halted, l)
@@ -348,7 +324,6 @@ func (b *indexer) add(x *index, l *Listing) {
 	}
 }
 
-// remove takes an event's listing out of the trees of x, if it is there.
 func (b *indexer) remove(x *index, id string) {
 	if l, found := b.byID.Delete(&Listing{Listed: &directory.Listed{ID: id}}); found {
 		x.byKey.Delete(l)
@@ -358,8 +333,7 @@ func (b *indexer) remove(x *index, id string) {
 	}
 }
 
-// newListings returns an empty tree that sorts by a prefix, and then by Key. Readers use a published tree without a lock, so changes are
-// made to a copy.
+// newListings sorts by a prefix, and then by Key. Readers use a published tree without a lock, so changes are made to a copy.
 func newListings(prefix func(*Listing) string) *listings {
 	compare := func(a, b *Listing) int {
 		return cmp.Or(strings.Compare(prefix(a), prefix(b)), strings.Compare(a.Key, b.Key))

@@ -11,10 +11,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file lists events in the order of their dates. It walks one of the sorted trees of the index in index.go, in which each
-// event is a Listing with a sort key of the form date!show time!id.
-
-// Filter selects events by what their ids and the directory tell. Empty fields select all.
+// Filter selects events. Empty fields select all.
 type Filter struct {
 	Series, VenueID string
 	From, To        string // YYYY-MM-DD, inclusive
@@ -23,7 +20,7 @@ type Filter struct {
 	Stocks          bool // selects stocks, which are otherwise left out
 }
 
-// Selects reports whether a filter without After selects an event.
+// Selects ignores After.
 func (f Filter) Selects(ref *Event) bool {
 	return f.matchesSeriesAndVenue(ref.Settings.Series, ref.Settings.VenueID) && f.matchesDate(ref.Settings.EventDate)
 }
@@ -43,8 +40,8 @@ func (f Filter) matchesDate(date string) bool {
 	return !tooEarly && !tooLate
 }
 
-// List returns the events that a filter selects, in the order of their keys or its reverse, without loading them. The events of halted
-// groups, which this node cannot read, come first and ignore the filter's dates and After, because their present dates are unknown.
+// List returns events in the order of their keys, without loading them. The events of halted groups come first and ignore the
+// filter's dates and After, because their present dates are unknown.
 func (c *Catalog) List(f Filter) (iter.Seq[*Listing], error) {
 	x, err := c.index()
 	if err != nil {
@@ -53,10 +50,8 @@ func (c *Catalog) List(f Filter) (iter.Seq[*Listing], error) {
 	return x.list(f), nil
 }
 
-// list returns the events of this index that a filter selects.
 func (x *index) list(f Filter) iter.Seq[*Listing] {
-	// Walk the tree in which the wanted events are adjacent: that of the series, that of the venue, or the general one. A tree
-	// sorts by a prefix, which is the series, the venue or nothing, and then by key.
+	// Walk the tree in which the wanted events are adjacent.
 	tree := x.byKey
 	prefix := noPrefix
 	switch {
@@ -72,7 +67,7 @@ func (x *index) list(f Filter) iter.Seq[*Listing] {
 		walk = tree.Descend
 	}
 
-	// start is a made-up listing that sorts where the list begins. Its ID is the venue, because a venue is read from the start of an id.
+	// The ID of this made-up listing is the venue, because a venue is read from the start of an id.
 	start := &Listing{Listed: &directory.Listed{ID: f.VenueID, Series: f.Series}, Key: f.firstKey()}
 	return func(yield func(*Listing) bool) {
 		for _, l := range x.halted {
@@ -83,9 +78,9 @@ func (x *index) list(f Filter) iter.Seq[*Listing] {
 		for l := range walk(start) {
 			switch {
 			case prefix(l) != prefix(start), !f.matchesDate(l.date()):
-				return // the walk has left the wanted events behind
+				return
 			case l.Key == f.After:
-				continue // the previous page ended with this event
+				continue
 			case !f.matchesSeriesAndVenue(l.Series, l.Venue()):
 				continue // the tree of series has the events of all venues
 			}
@@ -96,7 +91,6 @@ func (x *index) list(f Filter) iter.Seq[*Listing] {
 	}
 }
 
-// firstKey returns the key at which a list begins, in its direction.
 func (f Filter) firstKey() string {
 	const (
 		afterAll    = "\xff" // sorts after every key, and after the rest of a key that begins with a date
@@ -129,14 +123,13 @@ func (c *Catalog) AwaitFreshness(ctx context.Context) error {
 	return err
 }
 
-// Cursor returns the text with which a caller continues a list after the event whose Listing.Key is key.
 func Cursor(key string) string { return base64.RawURLEncoding.EncodeToString([]byte(key)) }
 
-// ParseCursor reverses Cursor. The error is input.ErrCursor.
+// ParseCursor returns the Listing.Key in a cursor, or input.ErrCursor.
 func ParseCursor(cursor string) (key string, _ error) {
 	decoded, err := base64.RawURLEncoding.DecodeString(cursor)
 	key = string(decoded)
-	wellFormed := cursor == "" || strings.Count(key, "!") == 2 // A key has the form date!show time!event id.
+	wellFormed := cursor == "" || strings.Count(key, "!") == 2
 	if err != nil || !wellFormed {
 		return "", input.ErrCursor
 	}

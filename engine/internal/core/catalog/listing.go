@@ -14,17 +14,13 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// This file defines what lists know about an event without loading it. A Listing joins the event's entry in the directory, a
-// directory.Listed, with a few facts from the Raft group that holds the event. A Summary adds some of its settings, which the group
-// stores as JSON ("meta").
-
-// Listing is an event in a list. Its Summary is read on demand: a cluster may have a million
+// Listing is what lists know about an event without loading it. Its Summary is read on demand: a cluster may have a million
 // events, most of them archived.
 type Listing struct {
 	*directory.Listed
 	Key       string // date!show time!id, for sorting: '!' sorts before all characters in dates and ids
-	LowerID   string // the id in lower case, for searches
-	Offsale   int64  // the end of the sale in unix ms, or 0 if it has none
+	LowerID   string
+	Offsale   int64 // the end of the sale in unix ms, or 0 if it has none
 	Cancelled bool
 	Halted    bool // its group has halted, so only Listed is set
 
@@ -33,8 +29,7 @@ type Listing struct {
 	summary atomic.Pointer[Summary]
 }
 
-// listingOf returns the listing of an event, given its directory entry and the state of its group. old is the event's previous
-// listing, or nil. It is returned if it is still current. A new listing has no Key yet.
+// listingOf returns old, which may be nil, if it is still current. A new listing has no Key yet.
 func listingOf(office *boxoffice.Office, entry *directory.Listed, old *Listing) *Listing {
 	no, found := office.Seats().Find(entry.ID)
 	if !found {
@@ -57,7 +52,6 @@ func listingOf(office *boxoffice.Office, entry *directory.Listed, old *Listing) 
 	return l
 }
 
-// hasSettings reports whether a listing, which may be nil, was made from this version of the settings of the event with this epoch.
 func (l *Listing) hasSettings(epoch [16]byte, version uint32) bool {
 	if l == nil || version == 0 {
 		return false
@@ -65,7 +59,7 @@ func (l *Listing) hasSettings(epoch [16]byte, version uint32) bool {
 	return l.epoch == epoch && l.version == version
 }
 
-// setKey sets an event's sort key. Date and time come from its id, unless its settings were changed.
+// setKey takes date and time from the event's id, unless its settings were changed.
 func (c *Catalog) setKey(l *Listing) error {
 	date, showTime := timeInID(l.ID)
 	if l.version > 1 {
@@ -85,7 +79,6 @@ func (l *Listing) date() string {
 	return date
 }
 
-// sells reports whether an event is not cancelled, and its sale has not ended at now, in unix ms.
 func (l *Listing) sells(now int64) bool {
 	saleIsOver := l.Offsale != 0 && l.Offsale <= now
 	return !l.Cancelled && !saleIsOver
@@ -100,7 +93,6 @@ func (c *Catalog) eventOf(ctx context.Context, l *Listing) (*Event, error) {
 	return ref, err
 }
 
-// IsAt reports whether an event takes place at a date and show time.
 func (l *Listing) IsAt(date, showTime string) bool {
 	return strings.HasPrefix(l.Key, date+"!"+showTime+"!")
 }
@@ -110,8 +102,8 @@ type Summary struct {
 	EventDate   string
 	ShowTime    string
 	StartsAt    time.Time
-	LowerName   string // in lower case, for searches
-	FoldedName  string // also without accents: see spelling.Fold
+	LowerName   string
+	FoldedName  string // in lower case and without accents
 	Unpublished bool
 	Corrupt     bool // the settings cannot be decoded
 	rescheduled bool
@@ -121,33 +113,30 @@ type Summary struct {
 	place unique.Handle[place] // many events share one
 }
 
-// place is an event's space, and the version of its chart.
 type place struct {
 	space, chartID string
 	chartSum       [32]byte
 }
 
-// rank returns the rank of the event with this summary, which must be in a series.
+// rank is only for an event in a series.
 func (s *Summary) rank(id string) rank {
 	return rank{id: id, position: s.StartsAt.Unix() - int64(s.delay), start: s.StartsAt.Unix(), rescheduled: s.rescheduled}
 }
 
-// Chart returns the id and the SHA-256 of the event's chart.
 func (s *Summary) Chart() (id string, sum [32]byte) {
 	v := s.place.Value()
 	return v.chartID, v.chartSum
 }
 
-// Space returns the space of the venue that the event takes place in; it may be empty.
 func (s *Summary) Space() string { return s.place.Value().space }
 
-// Summary returns an event's summary. Its settings are decoded once for each version, and an archived event stays on disk.
+// Summary decodes the settings once for each version. An archived event stays on disk.
 func (c *Catalog) Summary(l *Listing) (*Summary, error) {
 	if s := l.summary.Load(); s != nil {
 		return s, nil
 	}
 
-	// Read the settings from the event's group or, if it is not there yet, from its placement in the directory.
+	// An event that is not in its group yet has its settings only in its placement.
 	var meta []byte
 	var chart [32]byte
 	if err := c.Replicas.Reader(int(l.Group)).ViewOffice(func(o *boxoffice.Office) {
@@ -197,7 +186,7 @@ func summarize(l *Listing, meta []byte, chart [32]byte) *Summary {
 	return s
 }
 
-// sharedSubstring returns piece as a slice of whole if that contains it, so that it needs no memory of its own.
+// sharedSubstring returns piece as a slice of whole if possible, to save its memory.
 func sharedSubstring(whole, piece string) string {
 	if at := strings.Index(whole, piece); at >= 0 {
 		return whole[at : at+len(piece)]

@@ -16,15 +16,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file builds an Event, the node's cached snapshot of one version of an event's settings, which variables call ref. The directory
-// (Raft group 0) holds the event's "placement": which group has the event, and whether its creation is complete (Active). That group
-// holds the settings.
-//
-// The public ids of holds and bookings are made with ciphers, which follow from the event's secret and its "eras", of which each
-// restore from a backup begins a new one. A "plan" is the compact form of a chart that the log uses, and gives the seats their
-// numbers.
-
-// loadPlaced loads the event that this replica of the directory (group 0) has under an id.
 func (c *Catalog) loadPlaced(ctx context.Context, id string) (*Event, error) {
 	var placement *directory.Placement
 	if err := c.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { placement = d.Placement(id) }); err != nil {
@@ -40,8 +31,7 @@ func (c *Catalog) loadPlaced(ctx context.Context, id string) (*Event, error) {
 			return nil, err
 		}
 
-		// The server runs a limited number of calls at once, and a call gives up its turn while it waits for the log, as Finish did.
-		// Loading takes work for each seat, so wait for a turn again.
+		// The call gave up its turn while Finish waited for the log. Loading takes work for each seat, so wait for a turn again.
 		if err := replicas.Resume(ctx); err != nil {
 			return nil, err
 		}
@@ -49,7 +39,7 @@ func (c *Catalog) loadPlaced(ctx context.Context, id string) (*Event, error) {
 	return c.load(ctx, placement)
 }
 
-// load reads an active event from its group and caches it. It starts again if the event's settings change meanwhile.
+// load starts again if the event's settings change meanwhile.
 func (c *Catalog) load(ctx context.Context, p *directory.Placement) (*Event, error) {
 	for {
 		ref := &Event{Replicas: c.Replicas, Catalog: c, ID: p.Create.ID, Group: int(p.Group), Nonce: p.Nonce(), SeriesNo: p.SeriesNo}
@@ -65,16 +55,13 @@ func (c *Catalog) load(ctx context.Context, p *directory.Placement) (*Event, err
 			return loaded, err
 		}
 
-		// The settings have changed since they were read. Try again even after an error, because the change may have freed the chart
-		// that was needed.
+		// Try again even after an error, because the change of settings may have freed the chart that was needed.
 		c.SettingsChanged(ref.Group, []uint32{ref.No}) // the change's own notification came before ref was cached
 	}
 }
 
-// loadOnce fills in ref, which has only its placement so far, and caches it. If another goroutine has cached the event first, it
-// returns that Event.
+// loadOnce fills in ref and caches it. If another goroutine has cached the event first, it returns that Event.
 func (c *Catalog) loadOnce(ctx context.Context, ref *Event) (*Event, error) {
-	// Read the settings from the group.
 	var secret [32]byte
 	var eras []inventory.Era
 	if err := c.Replicas.RetryAfterCatchUp(ctx, ref.Group, func() error { return ref.readFromGroup(&secret, &eras) }); err != nil {
@@ -84,7 +71,6 @@ func (c *Catalog) loadOnce(ctx context.Context, ref *Event) (*Event, error) {
 		return nil, err
 	}
 
-	// Derive what operations need: the ciphers of the event's ids, its chart and its prices.
 	ref.Gated = ref.Settings.Rules().Gated
 	ref.rank = rankOfSettings(ref.ID, &ref.Settings)
 	var err error
@@ -102,8 +88,6 @@ func (c *Catalog) loadOnce(ctx context.Context, ref *Event) (*Event, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Shown is the chart in the order in which it is drawn. Its Shape, the division into sections, is used to count contested claims
-	// (Heat).
 	ref.Shape, err = c.Charts.Shape(ref.Chart.Shown())
 	if err != nil {
 		return nil, err
@@ -122,7 +106,6 @@ func (c *Catalog) loadOnce(ctx context.Context, ref *Event) (*Event, error) {
 		}
 	}
 
-	// Publish the event.
 	actual, _ := c.events.LoadOrStore(ref.ID, ref)
 	ref = actual.(*Event)
 	c.byNo.Store(Key{ref.Group, ref.No}, ref)
@@ -133,7 +116,6 @@ func (c *Catalog) loadOnce(ctx context.Context, ref *Event) (*Event, error) {
 	return ref, nil
 }
 
-// readFromGroup reads the event's settings and constants from its group. It sets secret and eras, which make the event's ciphers.
 func (ref *Event) readFromGroup(secret *[32]byte, eras *[]inventory.Era) error {
 	found := false
 	deleted := false
@@ -176,13 +158,12 @@ func (ref *Event) readFromGroup(secret *[32]byte, eras *[]inventory.Era) error {
 	return err
 }
 
-// findOverrides sets OverridesVouchers if a voucher code in the event's settings is also in its separate list of vouchers.
 func (ref *Event) findOverrides() error {
 	if len(ref.Settings.Vouchers) == 0 || !ref.hasVoucherList {
 		return nil
 	}
 	g := ref.Replicas.Reader(ref.Group)
-	defer g.Pin(ref.No)() // keeps the event in memory until the read is over
+	defer g.Pin(ref.No)()
 	return g.ViewOffice(func(o *boxoffice.Office) {
 		for code := range ref.Settings.Vouchers {
 			_, ref.OverridesVouchers = o.Voucher(ref.No, code)

@@ -24,8 +24,8 @@ func (ref *Event) NightEnds() int64 {
 	return min(max(ref.Offsale, nextDayAt(earliestEndOfNight)), nextDayAt(latestEndOfNight))
 }
 
-// Previous returns the night before ref in its series, as this node's replicas have it, or nil. A cancelled event of the same date does
-// not count: ref replaces it, and would otherwise be over before it became the current night.
+// Previous returns the night before ref in its series, or nil. A cancelled event of the same date does not count: ref replaces
+// it, and would otherwise be over before it became the current night.
 func (ref *Event) Previous(ctx context.Context) (*Event, error) {
 	if ref.Settings.Series == "" {
 		return nil, nil

@@ -13,15 +13,14 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/settings"
 )
 
-// The order of a series decides which events a span has, and is defined only here. Events are ordered by the instant at which they
-// start, so legs may be in different time zones. An event whose show time has moved by less than maxDelay keeps the position of the
-// time in its id: a late bus still calls at its stops in the same order. All of this follows from an event's id and settings, so
-// nothing is stored. order_guard.go keeps the order from changing under a span that is held or sold.
+// The order of a series decides which events a span has, and is defined only here. Events are ordered by the instant at which
+// they start, so legs may be in different time zones. An event whose show time has moved by less than maxDelay keeps the position
+// of the time in its id: a late bus still calls at its stops in the same order. The order follows from ids and settings, so
+// nothing is stored.
 
 // maxDelay is how far a show time must move, on the venue's clock, to give its event another position.
 const maxDelay = 24 * time.Hour
 
-// rank is an event's position in the order of its series.
 type rank struct {
 	id          string
 	position    int64 // unix seconds
@@ -61,8 +60,7 @@ func rankOf(id, date, showTime, timezone string, startsAt time.Time) rank {
 	return r
 }
 
-// timeInID returns the date and the show time, if any, that an event was created with. An id is venue:date[:time][_suffix][~space].
-// Both are empty for a stock.
+// timeInID parses an id of the form venue:date[:time][_suffix][~space]. Both results are empty for a stock.
 func timeInID(id string) (date, showTime string) {
 	if settings.IsStockID(id) {
 		return "", ""
@@ -84,7 +82,6 @@ func (r rank) compare(other rank) int {
 	return cmp.Or(cmp.Compare(r.position, other.position), strings.Compare(r.id, other.id))
 }
 
-// atStart returns the rank that an event has in seriesOrder.byStart.
 func (r rank) atStart() rank {
 	r.position = r.start
 	return r
@@ -101,7 +98,6 @@ func (r rank) isBetween(first, last rank) bool {
 	return byPosition || byStart
 }
 
-// ranked is an event in a seriesOrder.
 type ranked struct {
 	*Listing
 	rank rank
@@ -111,23 +107,20 @@ type ranked struct {
 
 // seriesOrder holds the events of a series in their order, also those that are still being created. Only loaded is mutable.
 type seriesOrder struct {
-	from   string   // YYYY-MM-DD: it has the events from this date on, and their neighbours
-	events []ranked // sorted
+	from   string // YYYY-MM-DD: it has the events from this date on, and their neighbours
+	events []ranked
 	// overtaking lists the rescheduled events, unless all events start in their order. Only these can be between two events that they
 	// are not between in the order.
 	overtaking       []ranked
 	hasSeveralVenues bool
-	indexOf          map[string]int          // by event id
-	loaded           []atomic.Pointer[Event] // by index; the events that cachedEvent has found
+	indexOf          map[string]int
+	loaded           []atomic.Pointer[Event] // by index; filled by cachedEvent
 }
 
-// search returns the index that a rank has or would have in o.events.
 func (o *seriesOrder) search(r rank) (index int, found bool) {
 	return slices.BinarySearchFunc(o.events, r, func(e ranked, r rank) int { return e.rank.compare(r) })
 }
 
-// nearest returns the first event from an index on, in the direction step, whose creation is complete and that is not the event
-// except. It returns nil if there is none.
 func (o *seriesOrder) nearest(index, step int, except string) *Listing {
 	for ; index >= 0 && index < len(o.events); index += step {
 		if e := o.events[index]; e.Active && e.ID != except {
@@ -137,7 +130,7 @@ func (o *seriesOrder) nearest(index, step int, except string) *Listing {
 	return nil
 }
 
-// neighbours returns the events just before and just after a rank. Either may be nil.
+// neighbours skips incomplete events. Either result may be nil.
 func (o *seriesOrder) neighbours(r rank) (previous, next *Listing) {
 	index, _ := o.search(r)
 	return o.nearest(index-1, -1, r.id), o.nearest(index, +1, r.id)
@@ -156,17 +149,16 @@ func (o *seriesOrder) byStart() *seriesOrder {
 	return &seriesOrder{from: o.from, events: events}
 }
 
-// Series identifies a series.
 type Series struct {
 	Group int
 	Name  string
 	No    uint32
 }
 
-// Series returns the series of an event. Its Name is empty if there is none.
+// Series has an empty Name if the event is in no series.
 func (ref *Event) Series() Series { return Series{ref.Group, ref.Settings.Series, ref.SeriesNo} }
 
-// orderCache is where an index keeps the order of one series. Indexes share it until an event of that series changes.
+// orderCache is shared by indexes until an event of its series changes.
 type orderCache struct {
 	name  string
 	no    uint32
@@ -178,15 +170,14 @@ func newOrderCaches() *btree.Table[orderCache] {
 	return btree.NewTableOptions(btree.TableOptions[orderCache]{Compare: compare})
 }
 
-// forgetOrder gives the series of a changed event an empty cache. The index must not be published yet.
+// forgetOrder must be called before the index is published.
 func (x *index) forgetOrder(l *Listing) {
 	if l.Series != "" {
 		x.orders.Set(orderCache{l.Series, l.SeriesNo, new(atomic.Pointer[seriesOrder])})
 	}
 }
 
-// orderFrom returns the order of a series from a date on, as this node's replicas have it. Earlier events are left out, so that a
-// series does not get slower as it ages.
+// orderFrom leaves out the events before a date, so that a series does not get slower as it ages.
 func (c *Catalog) orderFrom(s Series, date string) (*seriesOrder, error) {
 	x, err := c.indexOfGroup(s.Group)
 	if err != nil {
@@ -228,7 +219,6 @@ func (c *Catalog) sortSeries(x *index, s Series, from string) (*seriesOrder, err
 		}
 	}
 
-	// Rank and sort them.
 	order := &seriesOrder{from: from, events: make([]ranked, 0, len(listings))}
 	for _, l := range listings {
 		summary, err := c.Summary(l)
@@ -251,8 +241,8 @@ func (c *Catalog) sortSeries(x *index, s Series, from string) (*seriesOrder, err
 	return order, nil
 }
 
-// linkParallel sets the field parallel of all events. Two events of a venue are parallel if they start together, or if they were
-// planned for the same time in different spaces. Cancelled events do not count. All summaries must have been read.
+// linkParallel links the events of a venue that start together, or that were planned for the same time in different spaces.
+// Cancelled events do not count. All summaries must have been read.
 func (o *seriesOrder) linkParallel() {
 	type moment struct {
 		venue string

@@ -24,8 +24,8 @@ import (
 // Of two concurrent requests, at least one therefore sees the other. A reschedule and a change of a stay cannot be taken back after
 // their write, so their commands say what they have relied on, and the log has them planned again if that has changed (order_seen.go).
 
-// CheckSpansAllow returns an *invalid.FieldError if a new event with this id and these settings would be inside a span that is held or
-// booked. The series' group is read as this node has it, so the caller must have caught up.
+// CheckSpansAllow returns an *invalid.FieldError if a new event would be inside a span that is held or booked. The caller must
+// have caught up with the series' group.
 func (c *Catalog) CheckSpansAllow(ctx context.Context, series Series, id string, set *settings.Settings) error {
 	// Only a bundle or a pending change spans several events. Without one, a new event needs no index.
 	mayHaveSpans := false
@@ -39,14 +39,12 @@ func (c *Catalog) CheckSpansAllow(ctx context.Context, series Series, id string,
 	return err
 }
 
-// checkSpans returns the refusal that a span causes, or else the order and the spans that it has checked.
 func (c *orderChange) checkSpans(ctx context.Context, next *settings.Settings) (order *seriesOrder, spans []boxoffice.Span, err error) {
 	// Pending changes are read first, so that one that completes meanwhile is found as a booking.
 	if err := c.catalog.Replicas.Reader(c.series.Group).ViewOffice(func(o *boxoffice.Office) { spans = o.PendingSpans() }); err != nil {
 		return nil, nil, err
 	}
 
-	// Find the other spans that the change may affect.
 	from := next.EventDate
 	if c.was != nil {
 		from = min(from, c.was.Settings.EventDate)
@@ -67,7 +65,6 @@ func (c *orderChange) checkSpans(ctx context.Context, next *settings.Settings) (
 		spans = append(spans, found...)
 	}
 
-	// Check each of them.
 	c.passes = c.passesAnother(order)
 	for _, span := range spans {
 		if err := c.check(ctx, span, next); err != nil {
@@ -83,8 +80,8 @@ type orderChange struct {
 	series  Series
 	was     *Event // nil for a new event
 	to      rank
-	nearby  []string // the result of nearbyEvents
-	passes  bool     // the event changes sides with another one
+	nearby  []string
+	passes  bool // the event changes sides with another one
 }
 
 // nearbyEvents returns the ids of some events, of which every span that the change affects has at least one.
@@ -117,7 +114,7 @@ func (c *orderChange) passesAnother(order *seriesOrder) bool {
 	})
 }
 
-// spansAt returns the spans that have an event. It loads the event if that was evicted.
+// spansAt loads the event if it was evicted.
 func (c *Catalog) spansAt(group int, id string) (spans []boxoffice.Span, _ error) {
 	replica := c.Replicas.Reader(group)
 	var no uint32
@@ -131,7 +128,6 @@ func (c *Catalog) spansAt(group int, id string) (spans []boxoffice.Span, _ error
 	return spans, err
 }
 
-// check returns the refusal that one span causes, or nil.
 func (c *orderChange) check(ctx context.Context, span boxoffice.Span, next *settings.Settings) error {
 	nights, err := c.catalog.InGroup(ctx, c.series.Group, span.Nights)
 	if err != nil || nights[0].Series() != c.series {
@@ -160,7 +156,7 @@ func (c *orderChange) check(ctx context.Context, span boxoffice.Span, next *sett
 	return input.Invalid(c.field(next), problem, next.When(), fmt.Sprintf("%s from %s through %s", name, first.ID, last.ID))
 }
 
-// nameOf names a span's hold or booking, with its id if the caller's scope has that.
+// nameOf reveals the id of a span's hold or booking only within the caller's scope.
 func (c *orderChange) nameOf(ctx context.Context, span boxoffice.Span) (string, error) {
 	ref, err := c.catalog.ByNumber(ctx, c.series.Group, span.Event)
 	switch {
@@ -174,7 +170,6 @@ func (c *orderChange) nameOf(ctx context.Context, span boxoffice.Span) (string, 
 	return "the hold " + ref.HoldID(span.Hold), nil
 }
 
-// field returns the setting that has given the event its new rank.
 func (c *orderChange) field(next *settings.Settings) string {
 	switch {
 	case c.was == nil, c.was.Settings.EventDate != next.EventDate:
@@ -185,11 +180,9 @@ func (c *orderChange) field(next *settings.Settings) string {
 	return "timezone"
 }
 
-// ErrSpanBroken means that a hold of a span cannot be paid, because it lacks an event that is now between its ends.
 var ErrSpanBroken = fmt.Errorf("%w: the series has another event during this hold. Release the hold, and reserve again", boxoffice.ErrSettingsChanged)
 
-// CheckUnbroken returns ErrSpanBroken if an event that is not cancelled has come between the events of a span's hold, which are given by
-// their numbers in a group. It catches up with the directory and the group first.
+// CheckUnbroken catches up, and returns ErrSpanBroken if an event that is not cancelled has come between the events of a span's hold.
 func (c *Catalog) CheckUnbroken(ctx context.Context, group int, events []uint32) error {
 	if len(events) < 2 {
 		return nil

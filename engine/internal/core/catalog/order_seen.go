@@ -12,9 +12,9 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// PlanReschedule checks new settings of an event against the spans of its series, with the errors of CheckSpansAllow. It also rejects
-// settings that would reorder a span that has the event. The result lets the log reject the change if the check no longer holds.
-// It is nil if the event stays where it is, or the cluster is too old.
+// PlanReschedule checks new settings against the spans of the event's series, with the errors of CheckSpansAllow. It also rejects
+// settings that would reorder a span. The result lets the log reject the change if the check no longer holds. It is nil if the
+// event stays where it is, or the cluster is too old.
 func (c *Catalog) PlanReschedule(ctx context.Context, was *Event, next *settings.Settings) (*boxoffice.Reschedule, error) {
 	series := was.Series()
 	if series.Name == "" {
@@ -75,7 +75,7 @@ func RelyOn(seen *boxoffice.OrderSeen, span []*Event) {
 	setDates(seen)
 }
 
-// setDates derives FirstDate and LastDate from From and To, which may be unbounded. The state machine knows no calendar.
+// setDates exists because the state machine knows no calendar. From and To may be unbounded.
 func setDates(seen *boxoffice.OrderSeen) {
 	const maxZoneOffset = 14 * 60 * 60 // seconds
 	const earliest = -62135596800      // 0001-01-01, in unix seconds
@@ -107,7 +107,6 @@ func (o *seriesOrder) positionOf(l *Listing, ifNil int64) int64 {
 	return ifNil
 }
 
-// sides returns the nearest other events on each side of a rank, at most as many as a span can have.
 func (o *seriesOrder) sides(s *shard.State, at rank) boxoffice.Sides {
 	numbers := func(events []ranked) []uint32 {
 		var ids []string

@@ -12,10 +12,6 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// This file lists the charts and venues that a caller owns, and checks the ownership of charts. A caller may be limited to some
-// venues, and then owns the charts of these venues. All of this is read from the directory, which is group 0.
-
-// ListedChart is a chart in a list.
 type ListedChart struct {
 	directory.ChartVersion
 	ChartSummary
@@ -23,8 +19,7 @@ type ListedChart struct {
 	Events int // how many of the caller's events are on any of its versions
 }
 
-// OwnCharts returns up to limit charts of the caller's venues, sorted by id. It selects those whose id sorts after the cursor, and
-// whose id or name contains query.
+// OwnCharts returns a page of the charts of the caller's venues whose id or name contains query, sorted by id.
 func (c *Catalog) OwnCharts(ctx context.Context, query, after string, limit int) (list []ListedChart, err error) {
 	venues, err := c.WholeVenues(ctx)
 	if err != nil {
@@ -34,7 +29,6 @@ func (c *Catalog) OwnCharts(ctx context.Context, query, after string, limit int)
 		return nil, err
 	}
 
-	// Read the caller's charts, and sort those that come after the cursor.
 	var owned []directory.ChartVersion
 	var events []*directory.Listed
 	err = c.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) {
@@ -47,7 +41,7 @@ func (c *Catalog) OwnCharts(ctx context.Context, query, after string, limit int)
 	owned = slices.DeleteFunc(owned, func(v directory.ChartVersion) bool { return v.ChartID <= after })
 	slices.SortFunc(owned, func(a, b directory.ChartVersion) int { return strings.Compare(a.ChartID, b.ChartID) })
 
-	// Fill the page with the charts that match. Only these need their summaries, which cost more than their names.
+	// Only the charts that match need their summaries, which cost more than their names.
 	uses := eventsByChart(events, venues)
 	matches := ChartSearch(query)
 	for i := 0; i < len(owned) && len(list) < limit; i++ {
@@ -73,8 +67,7 @@ func (c *Catalog) OwnCharts(ctx context.Context, query, after string, limit int)
 	return list, nil
 }
 
-// eventsByChart counts the events on each chart id, for the given venues or, if there are none, for all. An event that uses several
-// versions of a chart counts once.
+// eventsByChart counts an event once, even if it uses several versions of a chart. No venues means all.
 func eventsByChart(events []*directory.Listed, venues []string) map[string]int {
 	uses := make(map[string]int)
 	for _, l := range events {
@@ -91,13 +84,11 @@ func eventsByChart(events []*directory.Listed, venues []string) map[string]int {
 	return uses
 }
 
-// listedSum returns the newest version that a caller may see of one of its own charts.
 func (c *Catalog) listedSum(caller *access.Identity, current *directory.ChartVersion) ([32]byte, error) {
-	// A caller who may make charts sees the current version. Others must not see a version that would reveal an unpublished event.
+	// Only a caller who may make charts may see a version that would reveal an unpublished event.
 	if caller.May(access.Make) {
 		return current.Sum, nil
 	}
-	// users says which events are on each version of the chart, and whether they are published.
 	users, err := c.usersOf(current.ChartID)
 	if err != nil || users.isVisible(caller, current.Sum) {
 		return current.Sum, err
@@ -105,7 +96,6 @@ func (c *Catalog) listedSum(caller *access.Identity, current *directory.ChartVer
 	return c.newestShown(caller, current.ChartID, users)
 }
 
-// ChartSearch returns a function that reports whether a chart or a draft has query in its id or name.
 func ChartSearch(query string) func(chartID, name string) bool {
 	lower := strings.ToLower(query)
 	folded := spelling.Fold(query)
@@ -113,13 +103,11 @@ func ChartSearch(query string) func(chartID, name string) bool {
 		if strings.Contains(strings.ToLower(chartID+"\n"+name), lower) {
 			return true
 		}
-		// A name also matches if it differs only in accents.
 		return folded != "" && strings.Contains(spelling.Fold(name), folded)
 	}
 }
 
-// WholeVenues returns the venues whose charts the caller owns. An empty result means all venues. A caller that is limited to some
-// events is rejected.
+// WholeVenues returns the venues whose charts the caller owns. An empty result means all venues.
 func (c *Catalog) WholeVenues(ctx context.Context) ([]string, error) {
 	switch caller := c.Identity(ctx); {
 	case caller == nil:
@@ -131,7 +119,6 @@ func (c *Catalog) WholeVenues(ctx context.Context) ([]string, error) {
 	}
 }
 
-// CheckChartOwner rejects a caller whose venues do not own a chart id.
 func (c *Catalog) CheckChartOwner(ctx context.Context, chartID string) error {
 	venues, err := c.WholeVenues(ctx)
 	if len(venues) == 0 {
@@ -147,9 +134,8 @@ func (c *Catalog) CheckChartOwner(ctx context.Context, chartID string) error {
 	})
 }
 
-// CheckPage rejects a call from a web page, unless the caller's venues own the chart id. Suppose that a caller has venues A and B, but
-// only A allows the page's origin. The call then has only A in its Venues, and must not touch B's charts. The log cannot enforce that,
-// because it is given both venues, which share the caller's quotas. So the check is made here.
+// CheckPage rejects a call from a web page unless the venues that allow the page's origin own the chart id. The log cannot
+// enforce that, because it is given all the caller's venues, which share its quotas.
 func (c *Catalog) CheckPage(ctx context.Context, chartID string) error {
 	if caller := c.Identity(ctx); caller != nil && caller.Page != "" && !c.ownsChart(caller, chartID) {
 		return ForeignChart(directory.ErrForeignChart)
@@ -157,7 +143,6 @@ func (c *Catalog) CheckPage(ctx context.Context, chartID string) error {
 	return nil
 }
 
-// ForeignChart makes the error for a chart of another venue an access.ErrForbidden.
 func ForeignChart(err error) error {
 	if errors.Is(err, directory.ErrForeignChart) {
 		return fmt.Errorf("%w: %s", access.ErrForbidden, strings.TrimPrefix(err.Error(), "usher: "))
@@ -165,7 +150,6 @@ func ForeignChart(err error) error {
 	return err
 }
 
-// ListedVenue is a venue in a list.
 type ListedVenue struct {
 	ID     string
 	Events int

@@ -7,30 +7,25 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file decides which seats and areas a package sells. A package is several events of a series, its nights, that are sold
-// together with the same seat; a span is a package without a name or prices of its own. The nights may have different charts. So
-// their seats and areas are matched by id, and numbered as on the first night.
-
-// packageSeats says which seats and areas a package sells: those that all nights have, at the same price.
+// packageSeats says which seats and areas a package sells: those that all nights have, at the same price. The nights may have
+// different charts, so seats and areas are matched by id, and numbered as on the first night.
 type packageSeats struct {
 	seats   seating.SeatSet
-	areas   []bool          // by the area's number
+	areas   []bool
 	numbers [][]uint32      // by night: each seat's number on that night; nil if they are those of the first night
 	offered map[string]bool // by category of the first night: some of its seats or areas are sold
 	gaps    map[string]bool // by category of the first night: some of its seats are not sold
 }
 
-// seats returns what the package sells. It is worked out on first use.
 func (p *Package) seats() *packageSeats {
 	p.matching.Do(func() { p.matched = p.matchSeats() })
 	return p.matched
 }
 
-// matchSeats compares the charts and prices of all nights.
 func (p *Package) matchSeats() *packageSeats {
 	first := p.Nights[0].Chart
 
-	// A span whose nights are all alike sells everything. Each claim has a span of its own, so this case must not scan the chart.
+	// Each claim has a span of its own, so the case of nights that are all alike must not scan the chart.
 	isUnlike := func(night *Event) bool { return !night.NumbersSeatsLike(p.Nights[0]) }
 	if p.IsSpan() && !slices.ContainsFunc(p.Nights, isUnlike) {
 		areas := slices.Repeat([]bool{true}, len(first.Areas()))
@@ -47,13 +42,13 @@ func (p *Package) matchSeats() *packageSeats {
 	return m
 }
 
-// distinctNights returns the indexes of the nights that must be scanned: the first, and those with another chart or other prices.
-// Most nights need no scan. For each night with other seat numbers, it also makes the table in m.numbers that addSeats fills in.
+// distinctNights returns the nights that must be scanned: the first, and those with another chart or other prices. It also makes
+// the tables in m.numbers that addSeats fills in.
 func (p *Package) distinctNights(m *packageSeats) []int {
 	first := p.Nights[0].Chart
 	distinct := []int{0} // a category may have no price even on the first night
 	for i, night := range p.Nights {
-		twin := slices.IndexFunc(p.Nights, night.NumbersSeatsLike) // the earliest night with the same chart and seat numbers
+		twin := slices.IndexFunc(p.Nights, night.NumbersSeatsLike)
 		priceDiffers := func(c chart.Category) bool { return p.samePrice(i, c.Name, c.Name) != p.samePrice(0, c.Name, c.Name) }
 		switch {
 		case p.IsSpan() && twin < i: // a span compares no prices, so nights with the same chart share one scan and one table
@@ -68,10 +63,9 @@ func (p *Package) distinctNights(m *packageSeats) []int {
 	return distinct
 }
 
-// addSeats adds to m the seats that each of the distinct nights has at the same price, and records their numbers on these nights.
 func (p *Package) addSeats(m *packageSeats, distinct []int) {
 	first := p.Nights[0].Chart
-	for position := range uint32(first.Shown().Len()) { // Shown has the seats in the order in which they are drawn
+	for position := range uint32(first.Shown().Len()) {
 		seat := first.Number(position)
 		category := first.Category(seat)
 		unsoldOnNight := func(i int) bool {
@@ -93,7 +87,6 @@ func (p *Package) addSeats(m *packageSeats, distinct []int) {
 	}
 }
 
-// addAreas records in m, for each area, whether each of the distinct nights has it at the same price.
 func (p *Package) addAreas(m *packageSeats, distinct []int) {
 	for _, a := range p.Nights[0].Chart.Areas() {
 		unsoldOnNight := func(i int) bool {
@@ -106,8 +99,8 @@ func (p *Package) addAreas(m *packageSeats, distinct []int) {
 	}
 }
 
-// samePrice reports whether the package charges the same for category on its first night as for other on Nights[i], for all ticket
-// types. It is false if the package has no price for category. A span accepts any pair, because each of its nights has its own prices.
+// samePrice compares the package's prices for category on the first night and for other on Nights[i]. It is false if category has
+// no price. A span accepts any pair, because each of its nights has its own prices.
 func (p *Package) samePrice(i int, category, other string) bool {
 	if p.IsSpan() {
 		return true
@@ -137,7 +130,7 @@ func (p *Package) Sells(seatID, areaID string) bool {
 	return found && p.seats().seats.Has(no)
 }
 
-// Seats returns the seats that the package sells. The caller owns the result.
+// Seats returns a copy.
 func (p *Package) Seats() seating.SeatSet { return slices.Clone(p.seats().seats) }
 
 // NumbersOn returns each seat's number on night i, or nil if that night numbers its seats as the first does. Only the numbers of the
@@ -168,12 +161,12 @@ func (p *Package) IsUniform(category string) bool {
 	return !hasGaps && !slices.ContainsFunc(m.numbers, func(own []uint32) bool { return own != nil })
 }
 
-// Intersect removes from seats those that are not in ofNight. seats uses the seat numbers of the first night, and ofNight those of
+// Intersect removes from seats, which is numbered as on the first night, those that are not in ofNight, which is numbered as on
 // Nights[i].
 func (p *Package) Intersect(seats seating.SeatSet, i int, ofNight seating.SeatSet) {
 	numbers := p.seats().numbers[i]
 	if numbers == nil {
-		seats.And(ofNight) // both nights have the same numbers
+		seats.And(ofNight)
 		return
 	}
 	for seat, there := range numbers {

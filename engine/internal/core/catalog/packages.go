@@ -17,18 +17,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file finds packages. A package is a named set of events of one series, its nights, that are sold together. Each night stores
-// a copy of the definition in its settings, with a revision. A package is saved night by night, so it is incomplete, and not on
-// sale, while the copies differ.
-//
-// The type Package also represents a "span": consecutive events, such as a hotel stay, that are sold together without a name or a
-// definition. The directory is the Raft group that lists all events, and a Listing describes an event without loading it.
-
-// Errors of packages.
 var (
 	// ErrUnknownPackage means that the series has no such package, or that the caller may not see it.
 	ErrUnknownPackage = errors.New("usher: unknown package")
-	// ErrPackageIncomplete means that the nights of a package have different definitions of it.
+	// ErrPackageIncomplete means that the nights have different definitions of a package. Each night stores a copy in its
+	// settings, and they are saved one by one.
 	ErrPackageIncomplete = fmt.Errorf("%w: the package is being saved, or must be saved again", inventory.ErrNotOnSale)
 )
 
@@ -40,13 +33,11 @@ type Season struct {
 	catalog  *Catalog
 }
 
-// Season returns the series of an event that the caller may see.
-//
-// The list of nights comes from the directory, and the packages from the series' group. If this node's directory lags behind that
-// group, Season waits for it at any consistency level. A package would otherwise be sold without its newest nights.
+// Season returns the series of an event that the caller may see. If this node's directory lags behind the series' group, Season
+// waits for it at any consistency level. A package would otherwise be sold without its newest nights.
 func (c *Catalog) Season(ctx context.Context, eventID string) (*Season, error) {
-	// confirmed holds the nights that were unlisted before the last catch-up. If the same nights are unlisted after it, lag is not the
-	// cause.
+	// If the same nights are unlisted before and after a catch-up, lag is not the cause: a night was deleted, and an event of
+	// another series has its id now.
 	var confirmed []string
 	for {
 		s, err := c.readSeason(ctx, eventID)
@@ -67,8 +58,6 @@ func (c *Catalog) Season(ctx context.Context, eventID string) (*Season, error) {
 	}
 }
 
-// unlistedNights returns the sorted ids of the packages' nights that exist in the group, but are not in s.Listings. Either the
-// directory lags, or a night was deleted and an event of another series has its id now.
 func (s *Season) unlistedNights() ([]string, error) {
 	unlisted := make(map[string]bool)
 	for _, p := range s.Packages {
@@ -94,9 +83,8 @@ func (s *Season) unlistedNights() ([]string, error) {
 	return existing, err
 }
 
-// readSeason returns a series as this node's replicas have it.
 func (c *Catalog) readSeason(ctx context.Context, eventID string) (*Season, error) {
-	// Find the event's series and group. The directory's entry is usually enough, which spares loading the event.
+	// The directory's entry is usually enough, which spares loading the event.
 	var named *directory.Listed
 	if err := c.Ready(); err != nil {
 		return nil, err
@@ -112,7 +100,6 @@ func (c *Catalog) readSeason(ctx context.Context, eventID string) (*Season, erro
 		named = &directory.Listed{Group: uint16(ref.Group), Series: ref.Settings.Series, SeriesNo: ref.SeriesNo}
 	}
 
-	// Collect the newest copy of each package from the summaries of the series' events.
 	listings, err := c.seriesListings(ctx, int(named.Group), named.Series, named.SeriesNo, Period{})
 	s := &Season{Group: int(named.Group), Listings: listings, Packages: make(map[string]settings.Package), catalog: c}
 	for _, l := range listings {
@@ -132,7 +119,7 @@ func (c *Catalog) readSeason(ctx context.Context, eventID string) (*Season, erro
 	return s, err
 }
 
-// ToCome loads the events with these ids that have not begun and can still be sold, in the order of their dates.
+// ToCome loads those of the events that have not begun and can still be sold, by date.
 func (s *Season) ToCome(ctx context.Context, ids []string) (nights []*Event, _ error) {
 	now := s.catalog.Replicas.Reader(s.Group).Now()
 	for _, l := range s.Listings {
@@ -153,14 +140,13 @@ func (s *Season) ToCome(ctx context.Context, ids []string) (nights []*Event, _ e
 
 // Package is a package or a span as it is sold at one moment. It is shared, and immutable.
 type Package struct {
-	Name     string       // empty for a span
-	Nights   []*Event     // in the series' order; for a named package, the nights to come, by date
-	Complete bool         // all nights have the newest definition
-	Closed   *Event       // a span's first event that is cancelled or whose sale is over; nil if there is none
-	revision uint64       // of the newest definition
+	Name     string   // empty for a span
+	Nights   []*Event // in the series' order; for a named package, the nights to come, by date
+	Complete bool     // all nights have the newest definition
+	Closed   *Event   // a span's first event that is cancelled or whose sale is over; nil if there is none
+	revision uint64
 	sold     uint64       // a bit mask of Nights, by each night's index in the definition
 	order    *seriesOrder // what a span was listed from; may be nil
-	// These caches are filled on first use.
 	matching sync.Once
 	matched  *packageSeats
 	pricing  sync.Once
@@ -173,8 +159,8 @@ type PackagePrice struct {
 	Price, Fees, PerOrder, Gross int64 // Fees includes PerOrder, and Gross includes Price, Fees and taxes
 }
 
-// Prices returns the package's prices. The first call computes them with the function price, and later calls return the cached result.
-// A change of any night makes a new Package, so the prices are never out of date. Callers must not change them.
+// Prices caches the result of price. A change of any night makes a new Package, so the prices are never out of date. Callers must
+// not change them.
 func (p *Package) Prices(price func(*Package) []PackagePrice) []PackagePrice {
 	p.pricing.Do(func() { p.prices = price(p) })
 	return p.prices
@@ -194,7 +180,7 @@ func (s *Season) Package(ctx context.Context, name string) (*Package, error) {
 		return newPackage(name, newest.Revision, nil), nil
 	}
 
-	// The first night caches the package, with its matched seats and its prices, until a night changes.
+	// The first night caches the package until a night changes.
 	cached, _ := nights[0].packages.Load(name)
 	p, _ := cached.(*Package)
 	if p == nil || p.revision != newest.Revision || !slices.Equal(p.Nights, nights) {
@@ -217,7 +203,6 @@ func newPackage(name string, revision uint64, nights []*Event) *Package {
 	return p
 }
 
-// maxIncompleteWaits is how many times Catalog.Package waits for a package that is being saved.
 const maxIncompleteWaits = 15
 
 // Package returns a package that is on sale. eventID is any event of its series. Errors: shard.ErrUnknownEvent, ErrUnknownPackage,
@@ -237,15 +222,14 @@ func (c *Catalog) Package(ctx context.Context, eventID, name string) (*Package, 
 		case err == nil:
 			return p, nil
 		case err == ErrPackageIncomplete && waits <= maxIncompleteWaits:
-			// Saving takes a few milliseconds for each night, so wait for the remaining nights to be replicated here. Do not ask the
-			// leader: if a package was left incomplete, every claim would then burden it.
+			// Saving takes a few milliseconds for each night. Do not ask the leader: if a package was left incomplete, every
+			// claim would then burden it.
 			time.Sleep(time.Duration(waits) * 2 * time.Millisecond)
 		case err == ErrPackageIncomplete:
-			return nil, err // waiting has not helped
+			return nil, err
 		case caughtUp || !c.Replicas.MayBeBehind(ctx, err):
-			return nil, err // the error is final
+			return nil, err
 		default:
-			// The error may only mean that this replica is behind, so catch up once and try again.
 			if err := c.Replicas.CatchUpToReject(ctx, s.Group); err != nil {
 				return nil, err
 			}
@@ -256,7 +240,6 @@ func (c *Catalog) Package(ctx context.Context, eventID, name string) (*Package, 
 
 var errNightOutOfScope = fmt.Errorf("%w: the package has a night outside of the caller's scope", access.ErrForbidden)
 
-// CheckScope returns an access.ErrForbidden if eventID, which is a night of a package, is outside the caller's scope.
 func (s *Season) CheckScope(ctx context.Context, eventID string) error {
 	if !s.catalog.Identity(ctx).Reaches(eventID) {
 		return errNightOutOfScope
@@ -264,8 +247,8 @@ func (s *Season) CheckScope(ctx context.Context, eventID string) error {
 	return nil
 }
 
-// LockSearch waits until no other claim on this node searches the best seats of the series. A claim keeps the lock until it has the
-// seats. Otherwise all buyers of a rush would find the same ones.
+// LockSearch serializes this node's searches for the best seats of a series. A claim keeps the lock until it has the seats, or
+// all buyers of a rush would find the same ones.
 func (p *Package) LockSearch(ctx context.Context) (unlock func(), _ error) {
 	type series struct {
 		name string
@@ -282,7 +265,6 @@ func (p *Package) LockSearch(ctx context.Context) (unlock func(), _ error) {
 	}
 }
 
-// CheckOnSale returns an inventory.ErrNotOnSale unless the package is complete, and has a night left.
 func (p *Package) CheckOnSale() error {
 	switch {
 	case len(p.Nights) == 0:
@@ -293,7 +275,6 @@ func (p *Package) CheckOnSale() error {
 	return nil
 }
 
-// Only returns a package with just the nights that have these event numbers, in this order.
 func (p *Package) Only(events []uint32) *Package {
 	var nights []*Event
 	for _, no := range events {
@@ -307,8 +288,7 @@ func (p *Package) Only(events []uint32) *Package {
 	return newPackage(p.Name, p.revision, nights)
 }
 
-// Share returns what a hold on Nights[i] must record about the package that it is sold with. For a span it lacks the amounts.
-// Callers must not change it.
+// Share returns what a hold on Nights[i] records about its package. For a span it lacks the amounts. Callers must not change it.
 func (p *Package) Share(i int) *boxoffice.PackageShare {
 	if p.IsSpan() {
 		return boxoffice.PlainSpanShare(i == 0)

@@ -14,13 +14,6 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file prepares an event's prices for claims. A hold keeps the prices that it was made with, so an event also has a price list
-// for each earlier version of its settings that holds have used.
-//
-// A claim's "terms" are what determines its price besides the seats: ticket types, voucher and channel. A "span" is a run of
-// consecutive events ("nights") that are sold together, such as a hotel stay. The hold of each night records its "share": whether it
-// is the first night, and any amounts that are computed over the whole span.
-
 // PriceList holds the prices of an event with one version of its settings.
 type PriceList struct {
 	*pricing.List
@@ -29,13 +22,13 @@ type PriceList struct {
 	Currency  string            // empty: nothing costs anything
 	// NeedsTerms means that a price depends on more than the seat, so every claim must carry its ticket types and voucher.
 	NeedsTerms bool
-	Seats      []int64              // prices by seat, in minor units, of claims without terms; nil if nothing costs anything, or with NeedsTerms
-	TypeLimits inventory.TypeLimits // the limits on ticket types, in the form that the log checks
+	Seats      []int64 // prices by seat, in minor units, of claims without terms; nil if nothing costs anything, or with NeedsTerms
+	TypeLimits inventory.TypeLimits
 	// Unpriced lists the categories that lack a price although the event has prices. Only earlier releases accepted such settings.
 	Unpriced []string
 
-	// These functions compute their results on first use, and cache them.
-	firstNight, laterNight func() *pricing.List // the price lists for the first and the later nights of a span; see ForSpan
+	// These functions cache their results.
+	firstNight, laterNight func() *pricing.List
 	ByCategory             func() *settings.CategoryPrices
 	OfferRules             func() *inventory.OfferRules
 }
@@ -49,7 +42,7 @@ func newPriceList(s *settings.Settings, c *chart.Index) *PriceList {
 	p.Currency = p.List.Currency()
 	p.NeedsTerms = !p.OnlyByPlace()
 
-	// If a price depends only on the seat, list it for each seat, so that a claim only adds numbers.
+	// With a price for each seat, a claim only adds numbers.
 	if p.Currency == "" || p.NeedsTerms {
 		return p
 	}
@@ -68,7 +61,7 @@ func newPriceList(s *settings.Settings, c *chart.Index) *PriceList {
 	return p
 }
 
-// RefuseUnpriced returns an *invalid.FieldError if one of the seats or areas with these codes has no price, and so is not on sale.
+// RefuseUnpriced returns an *invalid.FieldError if one of the seats or areas has no price.
 func (p *PriceList) RefuseUnpriced(codes ...uint32) error {
 	if len(p.Unpriced) == 0 {
 		return nil
@@ -87,13 +80,11 @@ func (p *PriceList) RefuseUnpriced(codes ...uint32) error {
 	return nil
 }
 
-// NotOnSale returns the error for a sale in a category of PriceList.Unpriced.
 func NotOnSale(category string) error {
 	return input.Invalid("prices."+category, "is missing from the event, so this category is not on sale")
 }
 
-// For returns the list with the fees that apply to a hold. A sale at the box office's counter has its own fees, of which staff may
-// have waived some.
+// For returns the list with the fees that apply to a hold, which differ at the box office's counter.
 func (p *PriceList) For(t *boxoffice.HoldTerms) *pricing.List {
 	if t.Counter == nil {
 		return p.List
@@ -101,8 +92,7 @@ func (p *PriceList) For(t *boxoffice.HoldTerms) *pricing.List {
 	return p.AtCounter(t.Counter.Waived)
 }
 
-// ForSpan returns the list for a hold that is a night of a span. Usually the span is sold online and the hold's share has no amounts, so
-// one of two cached lists fits. Otherwise a list is made for the hold.
+// ForSpan is For for a night of a span. In the usual case, an online sale whose share has no amounts, a cached list fits.
 func (p *PriceList) ForSpan(t *boxoffice.HoldTerms) *pricing.List {
 	share := t.Package
 	switch {
@@ -114,13 +104,10 @@ func (p *PriceList) ForSpan(t *boxoffice.HoldTerms) *pricing.List {
 	return p.laterNight()
 }
 
-// pastPrices caches the price lists of an event's earlier settings. Each is built on first use.
 type pastPrices []atomic.Pointer[PriceList]
 
-// PricesAt returns the price list that a hold was made with.
+// PricesAt returns the price list that a hold was made with, which it keeps when the settings change.
 func (ref *Event) PricesAt(hold uint32) (*PriceList, error) {
-	// ref.past lists the earlier settings, oldest first, each with the number of the last hold that was made with them. Find the first
-	// whose LastHold is not below this hold. If there is none, the hold has the current prices.
 	i, _ := slices.BinarySearchFunc(ref.past, hold, func(p boxoffice.PastSettings, hold uint32) int {
 		return int(int64(p.LastHold) - int64(hold))
 	})
@@ -159,7 +146,7 @@ func (ref *Event) CurrencyInUse() (currency string, err error) {
 		return currency, err
 	}
 
-	// Only holds are left to go by. They may be from before all prices were removed, so use the latest list with a currency.
+	// The holds may be from before all prices were removed, so use the latest list with a currency.
 	list := ref.Prices
 	for i := len(ref.past) - 1; i >= 0 && list.Currency == ""; i-- {
 		list, err = ref.PricesAt(ref.past[i].LastHold)

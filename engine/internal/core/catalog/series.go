@@ -9,18 +9,12 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file lists the events of a series. A series is a set of events that belong together, such as a run or a season. It is
-// identified by its name together with its number, SeriesNo, and all its events are in one group.
-//
-// In this file, ref is a loaded event, and a Listing describes an event without loading it. Listing.Active says that the event's
-// creation is complete.
-
-// SameSeries reports whether both events belong to one series, and so share a group.
+// SameSeries compares numbers too, because a name alone does not identify a series.
 func (ref *Event) SameSeries(other *Event) bool {
 	return ref.Settings.Series != "" && ref.Settings.Series == other.Settings.Series && ref.SeriesNo == other.SeriesNo
 }
 
-// SeriesListings returns the events of ref's series in the order of their dates, without loading them; none if it has no series.
+// SeriesListings returns the events of ref's series by date, without loading them.
 func (ref *Event) SeriesListings(ctx context.Context) ([]*Listing, error) {
 	return ref.SeriesListingsIn(ctx, Period{})
 }
@@ -28,18 +22,16 @@ func (ref *Event) SeriesListings(ctx context.Context) ([]*Listing, error) {
 // Period selects events of a series by their dates. The zero value selects all.
 type Period struct {
 	From, To string // YYYY-MM-DD, inclusive
-	// WithoutPast skips the past events of a series, so that listing a series does not get slower as it ages. An event is past if it has
-	// begun and its sale has ended. The cut is made by date, so the result may still contain some past events.
+	// WithoutPast skips the events that have begun and whose sale has ended, so that listing a series does not get slower as it
+	// ages. The cut is made by date, so some past events may remain.
 	WithoutPast bool
 }
 
-// SeriesListingsIn returns the events of ref's series in a period, in the order of their dates, without loading them.
 func (ref *Event) SeriesListingsIn(ctx context.Context, p Period) ([]*Listing, error) {
 	return ref.Catalog.seriesListings(ctx, ref.Group, ref.Settings.Series, ref.SeriesNo, p)
 }
 
-// seriesListings returns the completely created events of the series with this name and number. It first waits until the directory
-// (group 0) and the series' group are as current as ctx demands.
+// seriesListings leaves out incomplete events, and has the consistency level of ctx.
 func (c *Catalog) seriesListings(ctx context.Context, group int, series string, no uint32, p Period) (all []*Listing, _ error) {
 	if series == "" {
 		return nil, nil
@@ -68,8 +60,8 @@ func (c *Catalog) seriesListings(ctx context.Context, group int, series string, 
 	return all, nil
 }
 
-// firstCurrentDate returns a date before which all events of the named series are over at now, in unix ms: they have begun, and their
-// sales have ended. An event that is over stays over, so the result is cached until the index of events is replaced.
+// firstCurrentDate returns a date before which all events of a series are over at now, in unix ms. An event that is over stays
+// over, so the result is cached as long as the index.
 func (c *Catalog) firstCurrentDate(series string, now int64) (string, error) {
 	x, err := c.index()
 	if err != nil {
@@ -79,8 +71,7 @@ func (c *Catalog) firstCurrentDate(series string, now int64) (string, error) {
 		return known.(string), nil
 	}
 
-	// Start two days ago, since earlier days are over in every time zone. Then move the date back to the earliest event that is still
-	// on sale, if there is one.
+	// Days before the last two are over in every time zone, but an earlier event may still be on sale.
 	first := time.UnixMilli(now).UTC().AddDate(0, 0, -2).Format(time.DateOnly)
 	for l := range x.bySeries.Ascend(&Listing{Listed: &directory.Listed{Series: series}}) {
 		if l.Series != series || l.date() >= first {
@@ -95,7 +86,6 @@ func (c *Catalog) firstCurrentDate(series string, now int64) (string, error) {
 	return first, nil
 }
 
-// SeriesEvents loads all events of ref's series, in the order of their dates.
 func (ref *Event) SeriesEvents(ctx context.Context) (all []*Event, _ error) {
 	listings, err := ref.SeriesListings(ctx)
 	for _, l := range listings {
@@ -110,12 +100,11 @@ func (ref *Event) SeriesEvents(ctx context.Context) (all []*Event, _ error) {
 
 // DatedNight is an event of a series, which need not be loaded.
 type DatedNight struct {
-	*Listing      // the event's id, its sort key and the end of its sale
-	*Summary      // the few settings that lists show
-	Past     bool // it has begun, and its sale is over
+	*Listing
+	*Summary
+	Past bool // it has begun, and its sale is over
 }
 
-// DatedNights returns the events of ref's series in a period that the caller may see.
 func (ref *Event) DatedNights(ctx context.Context, period Period, now time.Time) (all []DatedNight, _ error) {
 	listings, err := ref.SeriesListingsIn(ctx, period)
 	caller := ref.Catalog.Identity(ctx)
@@ -136,7 +125,7 @@ func (ref *Event) DatedNights(ctx context.Context, period Period, now time.Time)
 	return all, err
 }
 
-// Between reports whether the night's date lies within two inclusive bounds. Each is YYYY-MM-DD, or empty for no bound.
+// Between takes inclusive bounds as YYYY-MM-DD. An empty one is no bound.
 func (n DatedNight) Between(from, to string) bool {
 	if n.EventDate < from {
 		return false

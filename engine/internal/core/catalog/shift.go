@@ -8,8 +8,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Offsets returns how many events of their series each of some events comes after the first of them, by event number. They must be in
-// order. Errors: boxoffice.ErrSettingsChanged if one has moved since it was read, and read errors.
+// Offsets returns each event's distance in the series from the first, by event number. The events must be in order. The error is
+// boxoffice.ErrSettingsChanged if one has moved since it was read.
 func (c *Catalog) Offsets(events []*Event) (map[uint32]int, error) {
 	first := events[0]
 	order, err := c.orderFrom(first.Series(), first.Settings.EventDate)
@@ -28,8 +28,8 @@ func (c *Catalog) Offsets(events []*Event) (map[uint32]int, error) {
 	return offsets, nil
 }
 
-// SamePlaceIn returns the code that a seat, or one place in an area, has in another event. A place is found by its id. If it was
-// renamed in one of the events, it is found by an id that it had for earlier holds.
+// SamePlaceIn returns the code that a place has in another event. If the place was renamed in one of the events, it is found by
+// an id that it had for earlier holds.
 func (ref *Event) SamePlaceIn(other *Event, code uint32) (uint32, bool) {
 	id := ref.PlaceID(code)
 	if same, found := findPlace(other.Chart, id); found {
@@ -56,7 +56,7 @@ func (ref *Event) isMissingIn(other *Event, code uint32) bool {
 	return exists && present == code && !isInOther
 }
 
-// formerID returns the id of a place in an earlier chart of its event, or "" if it was added later.
+// formerID returns "" for a place that was added after the chart past.
 func formerID(past *chart.Index, code uint32) string {
 	area, _, inArea := inventory.SplitCode(code)
 	switch {

@@ -15,17 +15,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A span is the consecutive events of a series from a first one through a last one: the nights of a stay, or the legs of a journey.
-// It is sold like a package that has no name and no prices of its own, so its value is a Package.
-//
-// The events between the two ends are found in this node's sorted index of Listings, which describe events without loading them. The
-// index follows the directory, the Raft group that lists all events, and may lag. Listing.Active says that an event's creation is
-// complete.
-
-// MaxSpan is the maximum number of events in a span.
 const MaxSpan = shard.MaxItems
 
-// These are the values of the parameter caughtUp, which says whether this node's replicas have just caught up with their leaders.
+// These are the values of the parameter caughtUp.
 const (
 	mayLag     = false
 	isCaughtUp = true
@@ -37,9 +29,9 @@ var errUnlisted = errors.New("usher: an event of the span is not listed yet")
 // errUnpublished stands for any refusal that would name an event which the caller may not see.
 var errUnpublished = fmt.Errorf("%w: an event of the span is not published", inventory.ErrNotOnSale)
 
-// Span returns the span between two events that the caller may see. It does not check that the span is on sale. It needs only each
-// night's settings, so the seats and bookings of an evicted event stay on disk. Errors: shard.ErrUnknownEvent, *invalid.Error about the
-// field "through", inventory.ErrNotOnSale if an event between the two is unpublished, and read errors.
+// Span returns the span between two events that the caller may see, even if it is not on sale. Evicted events stay on disk.
+// Errors: shard.ErrUnknownEvent, *invalid.Error about the field "through", inventory.ErrNotOnSale if an event between the two is
+// unpublished, and read errors.
 func (c *Catalog) Span(ctx context.Context, firstID, lastID string) (*Package, error) {
 	first, err := c.Visible(ctx, firstID)
 	if err != nil {
@@ -49,13 +41,11 @@ func (c *Catalog) Span(ctx context.Context, firstID, lastID string) (*Package, e
 		return nil, err
 	}
 	p, err := c.readSpan(ctx, first, lastID, mayLag)
-	// The result stands unless it is an error that may only mean that this node's replicas lag.
 	if err != errUnlisted && !c.Replicas.MayBeBehind(ctx, err) {
 		return p, err
 	}
 
-	// The events may just have been created, moved or published through another node. So catch up with the directory, and then with the
-	// events' group (Current), and try again.
+	// The events may just have been created, moved or published through another node.
 	if err := c.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
 		return nil, err
 	}
@@ -70,8 +60,8 @@ func (c *Catalog) Span(ctx context.Context, firstID, lastID string) (*Package, e
 	return p, err
 }
 
-// readSpan returns a span as this node's replicas have it. caughtUp means that they have just caught up with their leaders. Visible,
-// which hides unpublished events from buyers, may then return a cached event that is older than the replica, so Local refreshes it.
+// readSpan reads this node's replicas. After a catch-up, Visible may return a cached event that is older than the replica, so
+// Local refreshes it.
 func (c *Catalog) readSpan(ctx context.Context, first *Event, lastID string, caughtUp bool) (*Package, error) {
 	last, err := c.Visible(ctx, lastID)
 	if err == nil && caughtUp {
@@ -92,7 +82,6 @@ func (c *Catalog) readSpan(ctx context.Context, first *Event, lastID string, cau
 		return nil, err
 	}
 
-	// Look up each night's settings, and note the first night that is cancelled or whose sale has ended.
 	nights := make([]*Event, len(listings))
 	var closed *Event
 	now := c.Replicas.Reader(first.Group).Now()
@@ -169,7 +158,6 @@ func (o *seriesOrder) cachedEvent(c *Catalog, i int) *Event {
 	return ref
 }
 
-// readOrder makes s.order the order of an event's series, from that event on.
 func (s *CachedSpans) readOrder(first *Event) error {
 	if s.order != nil && s.series == first.Series() && s.order.from <= first.Settings.EventDate {
 		return nil
@@ -183,7 +171,6 @@ func (s *CachedSpans) readOrder(first *Event) error {
 	return nil
 }
 
-// checkEnds rejects two events that cannot be the first and the last of a span.
 func checkEnds(first, last *Event) error {
 	switch {
 	case first.Settings.Series == "":
@@ -196,8 +183,8 @@ func checkEnds(first, last *Event) error {
 	return nil
 }
 
-// listSpan returns the events from first through last, or errUnlisted. Callers must not change the list. An event that is still being
-// created gives errUnlisted until the replicas have caught up. From then on it is listed, and loading it completes its creation.
+// listSpan returns the events from first through last, or errUnlisted. Callers must not change the list. An event that is still
+// being created is listed only if caughtUp, and loading it then completes its creation.
 func (o *seriesOrder) listSpan(caller *access.Identity, first, last *Event, caughtUp bool) ([]ranked, error) {
 	from, hasFirst := o.search(first.rank)
 	to, hasLast := o.search(last.rank)
@@ -207,7 +194,6 @@ func (o *seriesOrder) listSpan(caller *access.Identity, first, last *Event, caug
 	return o.listBetween(caller, from, to, caughtUp)
 }
 
-// listBetween is listSpan for the indexes of the first and the last event.
 func (o *seriesOrder) listBetween(caller *access.Identity, from, to int, caughtUp bool) ([]ranked, error) {
 	span := o.events[from : to+1]
 	if len(span) > MaxSpan {
@@ -275,18 +261,16 @@ func (o *seriesOrder) inTwoVenuesAtOnce(span []ranked) (a, b *ranked) {
 	return nil, nil
 }
 
-// isHiddenFrom reports whether an event is unpublished, and the caller not among its staff. sortSeries has read its summary.
+// isHiddenFrom relies on sortSeries having read the summary.
 func (e *ranked) isHiddenFrom(caller *access.Identity) bool {
 	return e.summary.Load().Unpublished && !caller.IsStaffOf(e.ID)
 }
 
-// SpanOf returns the span with exactly these events of one series. There must be at least one.
+// SpanOf needs at least one event, all of one series.
 func SpanOf(nights []*Event) *Package { return newPackage("", 0, nights) }
 
-// IsSpan reports whether the nights are a span, and not a named package.
 func (p *Package) IsSpan() bool { return p.Name == "" }
 
-// Through returns the id of a span's last event; empty for a named package.
 func (p *Package) Through() string {
 	if !p.IsSpan() {
 		return ""
@@ -294,7 +278,6 @@ func (p *Package) Through() string {
 	return p.Nights[len(p.Nights)-1].ID
 }
 
-// CheckScope rejects a caller who does not reach all nights.
 func (p *Package) CheckScope(ctx context.Context) error {
 	for _, ref := range p.Nights {
 		if ref.Catalog.Identity(ctx).Reaches(ref.ID) {
@@ -314,8 +297,7 @@ func (p *Package) Adjacent(ctx context.Context) ([]*Event, error) {
 	return p.adjacent(func(id string) (*Event, error) { return p.Nights[0].Catalog.Event(ctx, id) })
 }
 
-// CachedAdjacent returns what Adjacent does, for a caller that must not wait. It returns false if one of the events is not in the
-// cache.
+// CachedAdjacent is Adjacent for a caller that must not wait. It returns false if an event is not in the cache.
 func (p *Package) CachedAdjacent() ([]*Event, bool) {
 	adjacent, err := p.adjacent(func(id string) (*Event, error) {
 		if ref := p.Nights[0].Catalog.Cached(id); ref != nil {
@@ -326,7 +308,6 @@ func (p *Package) CachedAdjacent() ([]*Event, bool) {
 	return adjacent, err == nil
 }
 
-// adjacent returns the events beside a span. find loads an event.
 func (p *Package) adjacent(find func(id string) (*Event, error)) (adjacent []*Event, _ error) {
 	if !p.IsSpan() {
 		return nil, nil
