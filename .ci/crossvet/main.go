@@ -55,15 +55,13 @@ func main() {
 	}
 }
 
-// check returns the compile errors of the packages in dir that match the patterns or, if there are none, vet's diagnostics. count
-// is the number of packages, without their test variants.
+// check returns the compile errors of the packages or, if there are none, vet's diagnostics. count excludes test variants.
 func check(dir, platform, tags string, patterns []string) (findings []string, count int, err error) {
 	goos, goarch, ok := strings.Cut(platform, "/")
 	if !ok {
 		return nil, 0, fmt.Errorf("want GOOS/GOARCH")
 	}
 
-	// Load and type-check the packages for that platform. own is the path prefix of this module's files.
 	own := dir + string(filepath.Separator)
 	roots, err := packages.Load(&packages.Config{
 		Mode:       packages.LoadAllSyntax | packages.NeedModule,
@@ -79,8 +77,7 @@ func check(dir, platform, tags string, patterns []string) (findings []string, co
 		return nil, 0, err
 	}
 
-	// Count the packages themselves. The loader also returns each package compiled with its tests, with the ID "P [P.test]", and
-	// its generated test binary, "P.test".
+	// The loader also returns each package compiled with its tests, "P [P.test]", and its test binary, "P.test".
 	for _, p := range roots {
 		if p.ID == p.PkgPath && !strings.HasSuffix(p.ID, ".test") {
 			count++
@@ -90,7 +87,6 @@ func check(dir, platform, tags string, patterns []string) (findings []string, co
 		return nil, 0, fmt.Errorf("no package matches %q", patterns)
 	}
 
-	// Report type errors only for this module's files.
 	for p := range packages.Postorder(roots) {
 		for _, e := range p.Errors {
 			if e.Kind == packages.ListError || strings.HasPrefix(e.Pos, own) {
@@ -104,7 +100,6 @@ func check(dir, platform, tags string, patterns []string) (findings []string, co
 		p.IllTyped = false
 	}
 
-	// Run vet's analyzers only on code that compiles.
 	if len(findings) == 0 {
 		findings, err = analyze(roots)
 	}
@@ -138,7 +133,7 @@ func analyze(roots []*packages.Package) (findings []string, err error) {
 	return findings, nil
 }
 
-// parse parses a file. Unless its name starts with own, it empties the bodies of its functions, which saves most of the work.
+// parse empties the function bodies of files outside the path prefix own, which saves most of the work.
 func parse(fset *token.FileSet, name string, text []byte, own string) (*ast.File, error) {
 	if strings.HasPrefix(name, own) {
 		return parser.ParseFile(fset, name, text, parser.ParseComments|parser.SkipObjectResolution)

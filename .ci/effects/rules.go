@@ -8,11 +8,6 @@ import (
 	"strings"
 )
 
-// This file holds the two rules that keep a statement to one effect. First, the statement before the condition of an if or switch
-// may only declare variables or assign an error. Second, an assignment has one value on its right side, or two that belong
-// together.
-
-// A finding is a statement that breaks a rule.
 type finding struct {
 	statement ast.Node
 	advice    string
@@ -23,11 +18,10 @@ const (
 	unrelatedValues   = "assign each value in a statement of its own"
 )
 
-// check returns the statements of file that break a rule.
 func check(file *ast.File) []finding {
 	var findings []finding
-	// inHeader marks the statements in the header of an if, switch or for. They may assign two unrelated values, as in `if got,
-	// want := f(), 3; got != want`. Inspect visits a header before the statements in it.
+	// A header may assign two unrelated values, as in `if got, want := f(), 3; got != want`. Inspect visits a header before the
+	// statements in it.
 	inHeader := map[ast.Stmt]bool{}
 	checkCondition := func(init ast.Stmt) {
 		inHeader[init] = true
@@ -59,7 +53,6 @@ func check(file *ast.File) []finding {
 	return findings
 }
 
-// hasEffect reports whether the statement before a condition does more than declare variables or assign errors.
 func hasEffect(init ast.Stmt) bool {
 	if init == nil {
 		return false
@@ -78,7 +71,7 @@ func hasEffect(init ast.Stmt) bool {
 	})
 }
 
-// isPair reports whether the two values of an assignment belong together. They do in an exchange, and if they have one source.
+// isPair reports whether the two values of an assignment belong together.
 func isPair(assignment *ast.AssignStmt) bool {
 	first, second := assignment.Rhs[0], assignment.Rhs[1]
 	// An exchange, such as `a, b = b, a+b`, could not be split without a third variable.
@@ -87,8 +80,7 @@ func isPair(assignment *ast.AssignStmt) bool {
 	return isExchange || haveOneSource
 }
 
-// source returns, as text, what a value is taken from: p for `p.X`, s for `s[:i]` or `s[i]`, and len for `len(a)`. It returns ""
-// for all other values.
+// source returns what a value is taken from: p for `p.X`, s for `s[:i]` or `s[i]`, len for `len(a)`, and otherwise "".
 func source(value ast.Expr) string {
 	switch value := value.(type) {
 	case *ast.SelectorExpr:
@@ -106,7 +98,6 @@ func source(value ast.Expr) string {
 	return ""
 }
 
-// mentions reports whether target occurs in value.
 func mentions(value, target ast.Expr) bool {
 	wanted := types.ExprString(target)
 	for node := range ast.Preorder(value) {
@@ -117,7 +108,6 @@ func mentions(value, target ast.Expr) bool {
 	return false
 }
 
-// lastName returns the name of a variable or of a selected field, and "" for other expressions.
 func lastName(expr ast.Expr) string {
 	switch expr := expr.(type) {
 	case *ast.Ident:

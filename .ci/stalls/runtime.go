@@ -1,15 +1,15 @@
-// This file is added to Go's runtime by the script beside it. Then goroutines stall at random, as on a very busy machine. The
-// variable STALL says which ones:
+// The script in this directory adds these functions to Go's runtime, so that goroutines stall at random, as on a very busy
+// machine. The variable STALL says which ones:
 //
 //	background  those that are not a test's own, and servers after a write: a test that does not wait for them fails
 //	all         any goroutine, and both ends of a connection: a test that must be quick fails
 
 package runtime
 
-import _ "unsafe" // for go:linkname
+import _ "unsafe"
 
 var (
-	stallMode string // the value of STALL
+	stallMode string
 
 	// No stall happens before these times, in nanotime, so that tests with much work still end.
 	threadRunsUntil [256]int64 // by the thread's id
@@ -24,14 +24,13 @@ func stall(gp *g) {
 		return
 	}
 
-	// Spare a thread that has stalled recently, and in the background mode a test's own goroutine.
 	now := nanotime()
 	until := &threadRunsUntil[uint8(mp.id)]
 	if now < *until || stallMode == "background" && funcname(findfunc(gp.gopc)) == "testing.(*T).Run" {
 		return
 	}
 
-	// Most stalls last a few milliseconds, and a few about a tenth of a second. The thread then runs for three times as long.
+	// After a stall, the thread runs for three times as long.
 	micros := 1_000 + cheaprandn(9_000)
 	if percent := cheaprandn(100); percent < 3 {
 		micros = 60_000 + cheaprandn(60_000)

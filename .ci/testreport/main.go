@@ -29,15 +29,12 @@ func main() {
 	}
 }
 
-// run does the work of both modes. minimums come from the file of -rounds. A property test repeats itself for a number of random
-// rounds, and that file gives the lowest number for each such test, so that CI notices a test that has become shorter.
 func run() error {
 	minimums, err := readRounds(*roundsFile)
 	if err != nil {
 		return err
 	}
 
-	// With -pending, compare the tests in the source with the tests that have run.
 	if *pending {
 		ran, err := os.ReadFile(*ranFile)
 		if err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -50,7 +47,7 @@ func run() error {
 		return printPending(os.Stdout, tests, string(ran), minimums)
 	}
 
-	// Otherwise report on the output of go test. Record which tests ran, and the notes on failures, even if the run failed.
+	// Record the tests that ran and the notes even if the run failed.
 	r := newReport(os.Stdout, minimums)
 	err = r.read(os.Stdin)
 	return errors.Join(err, appendTo(*ranFile, r.ran.String()), appendTo(*notesFile, r.notes.String()))

@@ -17,11 +17,7 @@ import (
 	"strings"
 )
 
-// This file finds the tests that no step of CI has run. It compares the tests that the source declares with the list of tests that have
-// run. Both name a test as "package test".
-
-// printPending prints each test that is not a line of ran. minimums are the entries of .ci/rounds, each of which demands a number
-// of random rounds from one property test. It returns an error if such an entry names a test that does not exist.
+// printPending prints each test that is not a line of ran. It fails if a minimum names a test that does not exist.
 func printPending(out io.Writer, tests []string, ran string, minimums []minimum) error {
 	for _, m := range minimums {
 		if !slices.ContainsFunc(tests, m.covers) {
@@ -39,10 +35,8 @@ func printPending(out io.Writer, tests []string, ran string, minimums []minimum)
 
 var moduleLine = regexp.MustCompile(`(?m)^module (\S+)`)
 
-// declaredTests returns "package test" for each test below root, sorted. By default, it reads only the module at root, and only the
-// files that a build with the given tags would include. If everywhere is set, it reads all modules and all files.
-//
-// It reads the source, because go test -list would link every test binary, and would miss a file whose build tag no step uses.
+// declaredTests returns "package test" for each test below root, sorted. It reads the source, because go test -list would link
+// every test binary, and would miss a file whose build tag no step uses.
 func declaredTests(root string, tags []string, everywhere bool) (tests []string, err error) {
 	finder := testFinder{root: root, everywhere: everywhere, build: build.Default, importPaths: map[string]string{}}
 	finder.build.BuildTags = tags
@@ -59,19 +53,17 @@ func declaredTests(root string, tags []string, everywhere bool) (tests []string,
 	return finder.tests, err
 }
 
-// testFinder collects tests during the walk of declaredTests.
 type testFinder struct {
 	root        string
 	everywhere  bool
-	build       build.Context     // selects files by their build tags
+	build       build.Context
 	importPaths map[string]string // by directory
 	tests       []string
 }
 
-// enterDir records the import path of dir, whose last element is name. It returns fs.SkipDir if the tests in dir are not wanted.
 func (f *testFinder) enterDir(dir, name string) error {
 	f.importPaths[dir] = path.Join(f.importPaths[filepath.Dir(dir)], name)
-	goMod, _ := os.ReadFile(filepath.Join(dir, "go.mod")) // most directories have none
+	goMod, _ := os.ReadFile(filepath.Join(dir, "go.mod"))
 	if m := moduleLine.FindSubmatch(goMod); m != nil {
 		f.importPaths[dir] = string(m[1])
 	}
@@ -89,7 +81,6 @@ func (f *testFinder) enterDir(dir, name string) error {
 	return nil
 }
 
-// addFile collects the tests of a file, if it is a test file that is wanted.
 func (f *testFinder) addFile(file string) error {
 	if !strings.HasSuffix(file, "_test.go") {
 		return nil
@@ -112,12 +103,10 @@ func (f *testFinder) addFile(file string) error {
 // testName matches the names that go test accepts: Test or Fuzz, not followed by a lower-case letter.
 var testName = regexp.MustCompile(`^(Test|Fuzz)($|\P{Ll})`)
 
-// isTest reports whether fn is a test or a fuzz target.
 func isTest(fn *ast.FuncDecl) bool {
 	return fn.Recv == nil && testName.MatchString(fn.Name.Name) && fn.Name.Name != "TestMain"
 }
 
-// testsOf returns the functions of a file that go test runs: tests, fuzz targets, and examples with an output.
 func testsOf(file string) (names []string, err error) {
 	f, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.ParseComments)
 	if err != nil {

@@ -12,9 +12,6 @@ import (
 	"strings"
 )
 
-// This file turns the events of `go test -json` into a short report. It collects the results by package while they arrive, and at the end
-// prints every problem: failed, skipped and unfinished tests, data races, and timeouts.
-
 // slowSeconds is the duration from which the report names a test, to show where the time goes.
 const slowSeconds = 5
 
@@ -24,44 +21,38 @@ type event struct {
 	Elapsed                       float64
 }
 
-// pkg is what is known about the tests of one package.
 type pkg struct {
-	// The results so far.
-	passed, subtests int             // the numbers of top-level tests and of subtests that passed
-	failed, skipped  []string        // names of tests and subtests
-	running          map[string]bool // the tests that have started and not ended
-	ended            string          // "pass", "fail", or "skip" if the package has no test files; "" while it runs
+	passed, subtests int // counts of passed top-level tests and subtests
+	failed, skipped  []string
+	running          map[string]bool
+	ended            string // "pass", "fail", or "skip" if the package has no test files; "" while it runs
 
-	// output maps a test's name to its lines of output. The key "" holds the lines that belong to no test.
+	// output is keyed by test. The key "" holds the lines that belong to no test.
 	output map[string][]string
 
-	// rounds maps "test measure" to the number of random rounds that a property test has logged. The measure is what the test
-	// counts, such as seeds.
+	// rounds maps "test measure" to the count that a property test has logged.
 	rounds map[string]int
 
-	// Reports of the Go runtime, which are picked out of the output of all tests.
-	race      string          // the race detector's first report
-	raceEnded bool            // race is complete
+	race      string // the race detector's first report
+	raceEnded bool
 	timeout   strings.Builder // the panic of go test's timeout, with the goroutine dump
 }
 
-// report collects the results of all packages.
 type report struct {
 	out      io.Writer
-	minimums []minimum       // how many rounds each property test must run
-	packages map[string]*pkg // by import path
-	problems int             // the number of calls to complain
+	minimums []minimum
+	packages map[string]*pkg
+	problems int
 
-	// main appends these texts to the files of -ran and -notes.
 	ran   strings.Builder // a line "package test" for each test that has ended, so that no step retries a failed one
-	notes strings.Builder // a short summary of each failure
+	notes strings.Builder
 }
 
 func newReport(out io.Writer, minimums []minimum) *report {
 	return &report{out: out, minimums: minimums, packages: map[string]*pkg{}}
 }
 
-// read reports on the output of go test. It returns an error if the run was not a complete success.
+// read returns an error unless the run was a complete success.
 func (r *report) read(events io.Reader) error {
 	in := bufio.NewScanner(events)
 	in.Buffer(nil, 64<<20)
@@ -76,7 +67,6 @@ func (r *report) read(events io.Reader) error {
 		}
 	}
 
-	// The input has ended. Judge each package, and print the totals.
 	tests := 0
 	subtests := 0
 	for _, name := range slices.Sorted(maps.Keys(r.packages)) {
@@ -95,7 +85,6 @@ func (r *report) read(events io.Reader) error {
 	return in.Err()
 }
 
-// take records one event.
 func (r *report) take(e event) {
 	p := r.packages[e.Package]
 	if p == nil {
@@ -108,7 +97,6 @@ func (r *report) take(e event) {
 	case "output":
 		p.output[e.Test] = append(p.output[e.Test], e.Output)
 
-		// Any line of output may state how many rounds a property test has run, or belong to the report of a data race or a timeout.
 		p.noteRounds(e)
 		p.noteRace(e.Output)
 		p.noteTimeout(e.Output)
@@ -121,8 +109,8 @@ func (r *report) take(e event) {
 	}
 }
 
-// noteRace collects the race detector's first report, line by line. go test attributes the report to the test that wrote last,
-// which may be a test that passes and whose output is dropped.
+// noteRace collects the race detector's first report. go test attributes it to the test that wrote last, whose output is dropped
+// if it passes.
 func (p *pkg) noteRace(line string) {
 	hasBegun := p.race != "" || strings.Contains(line, "WARNING: DATA RACE")
 	if hasBegun && !p.raceEnded {
@@ -133,14 +121,13 @@ func (p *pkg) noteRace(line string) {
 
 // noteTimeout collects the start of the goroutine dump after a timeout. go test may attribute the dump to a test that has passed.
 func (p *pkg) noteTimeout(line string) {
-	const most = 64 << 10 // bytes
+	const most = 64 << 10
 	hasBegun := p.timeout.Len() > 0 || strings.HasPrefix(line, "panic: test timed out")
 	if hasBegun && p.timeout.Len() < most {
 		p.timeout.WriteString(line)
 	}
 }
 
-// endTest records the result of a test or subtest, and checks that a property test has played enough rounds.
 func (r *report) endTest(p *pkg, e event) {
 	delete(p.running, e.Test)
 	test := e.Package + " " + e.Test
@@ -157,7 +144,6 @@ func (r *report) endTest(p *pkg, e event) {
 		return
 	}
 
-	// The test has passed, so its output is no longer needed.
 	delete(p.output, e.Test)
 	if isSubtest {
 		p.subtests++
@@ -168,7 +154,6 @@ func (r *report) endTest(p *pkg, e event) {
 		fmt.Fprintf(r.out, "        %s took %.0f s\n", e.Test, e.Elapsed)
 	}
 
-	// Check the logged number of rounds against each minimum that is about this test.
 	for _, m := range r.minimums {
 		if n := p.rounds[m.test+" "+m.measure]; m.covers(test) && n < m.rounds {
 			r.complain("%s: %s was %d, but must be at least %d", test, m.measure, n, m.rounds)
@@ -189,7 +174,6 @@ func (r *report) endPackage(p *pkg, e event) {
 	fmt.Fprintf(r.out, "  %-5s %s: %d tests, %d subtests, %.1f s\n", verdict, e.Package, p.passed, p.subtests, e.Elapsed)
 }
 
-// judge reports all problems of a package.
 func (r *report) judge(name string, p *pkg) {
 	if p.ended == "pass" && p.passed+len(p.skipped) == 0 {
 		r.complain("%s has test files, but ran no test", name)
@@ -222,7 +206,7 @@ func (r *report) judge(name string, p *pkg) {
 // testLine matches a line that a test itself logged. Output of processes in the log is indented more.
 var testLine = regexp.MustCompile(`^ {4,}\w+_test\.go:\d+: `)
 
-// outputOf returns the last lines of a test's output. It also keeps earlier lines that the test itself logged, because the logs of a
+// outputOf returns the last lines of a test's output, and earlier lines that the test itself logged, because the logs of a
 // cluster's nodes may fill all of the last lines.
 func (p *pkg) outputOf(test string) string {
 	const most = 80
@@ -233,7 +217,7 @@ func (p *pkg) outputOf(test string) string {
 	before, end := lines[:len(lines)-most], lines[len(lines)-most:]
 	var own []string
 	for i, line := range before {
-		// A test's message may span several lines, so also keep the four lines after the line that starts it.
+		// A test's message may span several lines.
 		if slices.ContainsFunc(before[max(0, i-4):i+1], testLine.MatchString) {
 			own = append(own, line)
 		}
@@ -242,7 +226,6 @@ func (p *pkg) outputOf(test string) string {
 	return fmt.Sprintf("%s(%d lines left out)\n%s", strings.Join(own, ""), len(before)-len(own), strings.Join(end, ""))
 }
 
-// ownOutput returns the first lines that a test itself logged, at most n, each with at most 300 bytes.
 func (p *pkg) ownOutput(test string, n int) string {
 	var b strings.Builder
 	for _, line := range p.output[test] {

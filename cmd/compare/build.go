@@ -12,9 +12,6 @@ import (
 	"path/filepath"
 )
 
-// This file builds the usher binary to measure, when the user does not name one with --usher.
-
-// checkout returns the root of Usher's source tree. It searches upwards from the working directory for Usher's go.mod.
 func checkout() (string, error) {
 	dir, err := os.Getwd()
 	if err != nil {
@@ -33,7 +30,6 @@ func checkout() (string, error) {
 	}
 }
 
-// build compiles usher from the source tree at root into the file to. It downloads nothing.
 func build(ctx context.Context, root, to string) error {
 	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-o", to, "./cmd/usher")
 	cmd.Dir = root

@@ -4,11 +4,7 @@ package main
 
 import "github.com/usherhq/usher/cmd/compare/internal/load"
 
-// fanOutRow returns the report's row for fan-out: how cheaply a gateway and the centrifuge library deliver each change to many
-// websockets. Clients and server share the machine, so the rate counts deliveries per second of the server's CPU time.
-//
-// The row also compares the memory of a websocket, and it is measured for longer than others. Its goal is that the gateway reaches
-// 1.5 times the rate of centrifuge with default settings.
+// fanOutRow counts deliveries per second of the server's CPU time, because clients and server share the machine.
 func fanOutRow() row {
 	const watchers = 10_000
 	const withDefaults, tunedForMemory = false, true

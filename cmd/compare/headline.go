@@ -12,20 +12,18 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/report"
 )
 
-// The rivals of the headline rows.
 const (
 	valkeyEach     = "Valkey, a WAIT for each call"
 	valkeyCombined = "Valkey, one WAIT for many calls"
 )
 
-// headlineRows returns the rows of the README: what a shop's backend gets from three nodes, and from Valkey with two replicas.
+// headlineRows returns the rows of the README.
 func headlineRows() []row {
 	sales := purchase{id: "sales", label: "Sales", book: true}
 	claims := purchase{id: "client", label: "Claims"}
 	const noGoal = 0
 
-	// The arguments are the callers, the event's seats, and the goals against valkeyEach and valkeyCombined. Admitting buyers takes
-	// longer than serving them, so an event has no more than last for about two seconds on two cores.
+	// Admitting buyers takes longer than serving them, so an event has only enough seats for about two seconds on two cores.
 	return []row{
 		sales.row(1, 15_000, noGoal, noGoal),
 		sales.row(64, 90_000, 1, noGoal),
@@ -37,13 +35,11 @@ func headlineRows() []row {
 	}
 }
 
-// purchase is what each buyer of a headline row does.
 type purchase struct {
-	id, label string // the beginnings of the rows' ids and labels
-	book      bool   // the hold is booked too
+	id, label string
+	book      bool // the hold is booked too
 }
 
-// row returns the row in which callers share Usher's Go client, or a client of Valkey.
 func (p purchase) row(callers, seats int, goalEach, goalCombined float64) row {
 	work := fmt.Sprintf("%s, %s callers", p.label, humanize.Comma(int64(callers)))
 	if callers == 1 {
@@ -60,8 +56,7 @@ func (p purchase) row(callers, seats int, goalEach, goalCombined float64) row {
 	return r
 }
 
-// batchedSalesRow returns the row in which the backend itself makes batches of claims and of bookings. Valkey gets each batch as a
-// pipeline with one WAIT.
+// batchedSalesRow gives Valkey each batch as a pipeline with one WAIT.
 func batchedSalesRow(seats int, goal float64) row {
 	const work = "Sales, batched"
 	b := load.Backend{Seats: seats, Callers: 2, Batch: 1000, Book: true}
@@ -71,8 +66,8 @@ func batchedSalesRow(seats int, goal float64) row {
 	}
 }
 
-// headlineTable returns the table of the README, or "" if none of its rows is in the plan and was measured. A ratio is the median of
-// the rounds' ratios, so it can differ from the ratio of the medians beside it.
+// headlineTable returns the table of the README, or "" if it has no rows. A ratio is the median of the rounds' ratios, so it can
+// differ from the ratio of the medians beside it.
 func (r *results) headlineTable(p *plan) string {
 	var table [][]string
 	for _, headline := range headlineRows() {
@@ -89,7 +84,6 @@ func (r *results) headlineTable(p *plan) string {
 	return report.Table([]string{"Work", "Usher", valkeyEach, "Ratio", valkeyCombined, "Ratio"}, table) + "\n"
 }
 
-// rivalCells returns the rate of the named rival, and Usher's ratio to it. Both are empty if it was not measured in this row.
 func (r *results) rivalCells(of row, name string) []string {
 	for _, o := range of.rivals {
 		if theirs, ratios := r.against(of, o); o.name == name && theirs.Median > 0 {

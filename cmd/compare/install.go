@@ -11,10 +11,6 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// This file checks which of the other systems' programs are installed. A load is one measurement, and lists the programs that it
-// needs.
-
-// packages maps each program to the package that contains it, in Debian and in conda-forge.
 var packages = map[string]struct{ debian, conda string }{
 	"redis-server": {"redis-server", "redis-server"}, "redis-cli": {"redis-tools", "redis-server"}, "redis-benchmark": {"redis-tools", "redis-server"},
 	"initdb": {"postgresql", "postgresql"}, "postgres": {"postgresql", "postgresql"}, "pg_isready": {"postgresql", "postgresql"},
@@ -22,7 +18,6 @@ var packages = map[string]struct{ debian, conda string }{
 	"etcd": {"etcd-server", "etcd"}, "nginx": {"nginx", "nginx"}, "wrk": {"wrk", "wrk"}, "valkey-server": {"valkey-server", "valkey-server"},
 }
 
-// missingPrograms returns the programs that the loads need and that are not installed.
 func missingPrograms(lab *process.Lab, loads []timedLoad) (missing []string) {
 	for _, l := range loads {
 		for _, program := range l.Programs {
@@ -34,14 +29,12 @@ func missingPrograms(lab *process.Lab, loads []timedLoad) (missing []string) {
 	return missing
 }
 
-// without returns the loads that need none of the missing programs.
 func without(loads []timedLoad, missing []string) []timedLoad {
 	return slices.DeleteFunc(loads, func(l timedLoad) bool {
 		return slices.ContainsFunc(l.Programs, func(program string) bool { return slices.Contains(missing, program) })
 	})
 }
 
-// installHelp says how to install the missing programs.
 func installHelp(missing []string) error {
 	var debian, conda []string
 	for _, program := range missing {
@@ -56,7 +49,6 @@ func installHelp(missing []string) error {
   or leave out what needs them: --skip-missing`)
 }
 
-// versions returns the versions of the programs that are installed.
 func versions(lab *process.Lab) map[string]string {
 	number := regexp.MustCompile(`\d+\.\d+(\.\d+)?`)
 	found := map[string]string{}

@@ -10,18 +10,16 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/report"
 )
 
-// This file detects performance regressions, called losses here, for the flag --against, which names older usher binaries. Each
-// round runs every benchmark once with this binary and once with an older binary. The two results are a pair, and the verdict
-// rests on the pairs' ratios of new cost to old cost. A benchmark yields several metrics, of which only those marked as judged can
-// be losses.
+// A loss is a performance regression against the first binary of --against, the baseline. Each round runs a benchmark with both
+// binaries, and the verdict rests on these pairs' ratios of new cost to old cost.
 
 const (
 	minPairs  = 5   // needed for a verdict, because single runs on a shared machine vary by a third
 	tolerance = 1.2 // the highest median ratio that is not a loss
 )
 
-// judge returns a report with a table for each older binary. Only the first older binary is the baseline: the error lists each
-// judged metric that is a loss against it, or that was not measured.
+// judge returns a table for each older binary. The error lists each judged metric that is a loss against the baseline, or that
+// was not measured.
 func (r *results) judge(benchmarks []benchmark) (text string, losses error) {
 	text = r.heading(strings.Join(r.Against, " and "))
 	for i, binary := range r.Against {
@@ -38,8 +36,6 @@ func (r *results) judge(benchmarks []benchmark) (text string, losses error) {
 	return text, losses
 }
 
-// rowsAgainst returns a table row for each metric that was measured with both this binary and an older one. It looks for losses only
-// if the older binary is the baseline.
 func (r *results) rowsAgainst(binary string, isBaseline bool, benchmarks []benchmark) (rows [][]string, losses error) {
 	for _, b := range benchmarks {
 		for _, m := range b.metrics {
@@ -62,8 +58,7 @@ func (r *results) rowsAgainst(binary string, isBaseline bool, benchmarks []bench
 	return rows, losses
 }
 
-// isLoss reports whether the ratios of new to old costs show a regression. Their median must be above the tolerance, and the new
-// binary must be worse in at least four fifths of the pairs, so that a few noisy runs cannot cause a loss.
+// isLoss requires the new binary to be worse in four fifths of the pairs, so that a few noisy runs cannot cause a loss.
 func isLoss(ratios []float64) bool {
 	if len(ratios) < minPairs {
 		return false
@@ -79,8 +74,6 @@ func isLoss(ratios []float64) bool {
 	return beyondTolerance && mostPairsWorse
 }
 
-// pairs returns a metric's values for this binary and for the older binary, and their ratios. It skips rounds that lack either value.
-// A round holds its results by name, b.name gives that name for one binary, and m.of picks the metric out of the results.
 func (r *results) pairs(b benchmark, m metric, binary string) (ours, theirs, ratios []float64) {
 	for _, round := range r.Rounds {
 		now := m.of(round[b.name(thisBinary)])

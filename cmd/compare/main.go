@@ -1,7 +1,8 @@
 //go:build linux
 
-// Command compare measures Usher beside Redis, Valkey, PostgreSQL, etcd, nginx and centrifuge, in turns on the same machine, and writes tables and
-// pictures. It is a module of its own, so that applications that embed the engine inherit none of its libraries. From a checkout:
+// Command compare measures Usher beside Redis, Valkey, PostgreSQL, etcd, nginx and centrifuge, in turns on the same machine, and
+// writes tables and pictures. It is a module of its own, so that applications that embed the engine inherit none of its
+// libraries. From a checkout:
 //
 //	go -C cmd/compare run .                           # everything, three rounds, in about half an hour
 //	go -C cmd/compare run . --quick                   # one short round
@@ -9,11 +10,9 @@
 //	go -C cmd/compare run . --only readme --rounds 5  # the table of the README
 //	go -C cmd/compare run . --against OLD_USHER       # this checkout beside a release
 //
-// It needs Linux. The other programs must be installed. Without them it says how to get them.
+// It needs Linux. The other programs must be installed.
 //
-// A load is one measurement of one system, and a round runs every load once. headline.go, plan.go, real.go, trips.go, stays.go,
-// stock.go and release.go list the loads. Package load implements them, with its Lua and SQL files as the other systems' side of a
-// claim and a booking. Package process starts and stops programs, and package report makes tables and pictures.
+// A load is one measurement of one system, and a round runs every load once. Start reading at [newPlan], which lists the loads.
 package main
 
 import (
@@ -73,7 +72,7 @@ func (f *flags) size() size {
 	return normal
 }
 
-// run measures, or reads what was measured, and reports. If something failed, it reports the rest and returns the error.
+// run reports what it can even if some loads fail, and then returns their error.
 func (f *flags) run(ctx context.Context, out, progress io.Writer) error {
 	if f.Rounds < 1 && len(f.From) == 0 {
 		return fmt.Errorf("--rounds %d: want at least 1", f.Rounds)
@@ -82,8 +81,6 @@ func (f *flags) run(ctx context.Context, out, progress io.Writer) error {
 		return f.runAgainst(ctx, out, progress)
 	}
 
-	// The plan lists the report's tables and pictures, and the loads that they need. If only some loads fail, there are still
-	// results to report.
 	chosen, err := newPlan(f.size()).only(f.Only)
 	if err != nil {
 		return err
@@ -100,8 +97,7 @@ func (f *flags) run(ctx context.Context, out, progress io.Writer) error {
 	return err
 }
 
-// results measures the rounds or reads them from files, and saves them if --json is set. If only some loads failed, it returns both
-// the results and an error.
+// results returns both the results and an error if only some loads failed.
 func (f *flags) results(ctx context.Context, loads []timedLoad, progress io.Writer) (r *results, err error) {
 	var failed error
 	if len(f.From) > 0 {
@@ -121,8 +117,7 @@ func (f *flags) results(ctx context.Context, loads []timedLoad, progress io.Writ
 	return r, errors.Join(failed, err)
 }
 
-// measure runs all rounds in a lab, which is a temporary directory for servers and their data. failed lists the loads that failed,
-// and does not invalidate r. err means that there are no results.
+// measure runs all rounds. failed lists the loads that failed, and does not invalidate r. err means that there are no results.
 func (f *flags) measure(ctx context.Context, loads []timedLoad, progress io.Writer) (r *results, failed, err error) {
 	lab, remove, err := process.NewLab(f.Data)
 	if err != nil {
@@ -130,7 +125,6 @@ func (f *flags) measure(ctx context.Context, loads []timedLoad, progress io.Writ
 	}
 	defer func() { err = errors.Join(err, remove()) }()
 
-	// Find usher and the other systems' programs.
 	lab.Folders = f.Programs
 	if err := f.findUsher(ctx, lab); err != nil {
 		return nil, nil, err
@@ -140,7 +134,6 @@ func (f *flags) measure(ctx context.Context, loads []timedLoad, progress io.Writ
 		return nil, nil, installHelp(missing)
 	}
 
-	// Record the conditions of the run, and measure.
 	rounds := f.Rounds
 	if f.Quick {
 		rounds = 1
@@ -160,7 +153,6 @@ func (f *flags) measure(ctx context.Context, loads []timedLoad, progress io.Writ
 	return r, errors.Join(run.failed...), nil
 }
 
-// findUsher sets lab.Usher to the binary that --usher names, or else builds one from this checkout.
 func (f *flags) findUsher(ctx context.Context, lab *process.Lab) (err error) {
 	if f.Usher != "" {
 		lab.Usher, err = filepath.Abs(f.Usher)

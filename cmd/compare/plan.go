@@ -12,14 +12,10 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/load"
 )
 
-// This file lists what the comparison measures. A load is one measurement of one system, and loads.go has the functions that make
-// them, such as usherCallers. The report is made of table rows, which compare a load of Usher with its rivals, and of pictures,
-// which plot series of loads.
-//
-// In the labels, "library" means that the callers run in the engine's process, a lease is a short-lived lock on a seat, and a
-// lobby is a waiting room before its opening. "Hot" seats are few seats that all callers compete for.
+// In the labels, "library" means that the callers run in the engine's process, a lobby is a waiting room before its opening, and
+// "hot" seats are a few seats that all callers compete for.
 
-// plan lists the rows and pictures of a report. A load that several of them need is measured only once in a round.
+// plan lists the rows and pictures of a report. Loads with the same name are measured only once in a round.
 type plan struct {
 	rows     []row
 	pictures []picture
@@ -28,19 +24,18 @@ type plan struct {
 // row compares Usher with others at one kind of work.
 type row struct {
 	id     string // for --only
-	work   string // the label in the report
+	work   string
 	usher  *load.Load
 	value  value // what is compared; the default is the rate
 	rivals []rival
 	// A long row is measured for longer than others.
 	long bool
-	// maxBytes is the most memory that a queue ticket may take. It is 0 if the row does not measure a waiting room.
+	// maxBytes is the most memory that a queue ticket may take, or 0 if the row has no waiting room.
 	maxBytes float64
-	// memoryOf names the thing, such as "websocket", whose memory the row's loads measure. It is empty if they measure none.
+	// memoryOf names what the row measures the memory of, such as "websocket". It may be empty.
 	memoryOf string
 }
 
-// value is the number that a row compares.
 type value int
 
 const (
@@ -50,8 +45,8 @@ const (
 	cpuTime                  // of all servers, in microseconds
 )
 
-// rival is what Usher is compared with. It is a load that is measured in the same rounds, or a fixed target rate. If it has
-// neither, it is a limit that Usher's own benchmark measures, such as the latency of disk and network alone.
+// rival is a load or a fixed target rate. If it has neither, it is a limit that Usher's own benchmark measures: the rate of a
+// server that does no work, or the latency of disk and network alone.
 type rival struct {
 	name   string
 	load   *load.Load
@@ -64,20 +59,18 @@ type rival struct {
 type picture struct {
 	id, title string
 	work      string // what is counted each second
-	x         string // with its unit
+	x         string
 	curves    []curve
 	// The points of a long picture are measured as long as long rows.
 	long bool
 }
 
-// curve is one system in a picture.
 type curve struct {
 	name   string
 	system int // its colour
 	points []point
 }
 
-// point is the load that is measured at one value of x.
 type point struct {
 	x    int
 	load *load.Load
@@ -101,16 +94,14 @@ const (
 	longTTL = 10 * time.Minute
 )
 
-// size is how long a plan measures.
 type size int
 
 const (
 	normal size = iota
 	quick
-	large // has as many attempts at leases, and people in the lobby, as a large on-sale
+	large
 )
 
-// newPlan returns the full plan, with all rows and pictures.
 func newPlan(size size) *plan {
 	leases := 5_000_000
 	tickets := 3_000_000
@@ -123,7 +114,6 @@ func newPlan(size size) *plan {
 		tickets = 10_000_000
 	}
 
-	// Several rows share these two loads.
 	redis := redisCallers(4096)
 	http := usherAPI("http", "Usher, HTTP, 64 connections, 1 replica")
 	return &plan{
@@ -210,7 +200,6 @@ func newPlan(size size) *plan {
 	}
 }
 
-// only returns a plan with only the rows and pictures that ids names. Without ids, it returns the whole plan.
 func (p *plan) only(ids []string) (*plan, error) {
 	if len(ids) == 0 {
 		return p, nil
@@ -239,7 +228,6 @@ func (p *plan) only(ids []string) (*plan, error) {
 	return subset, nil
 }
 
-// ids returns the names for --only.
 func (p *plan) ids() string {
 	var ids []string
 	for _, r := range p.rows {
@@ -251,8 +239,7 @@ func (p *plan) ids() string {
 	return strings.Join(ids, ", ")
 }
 
-// loads returns the loads of one round with their durations, each load once. The loads of a row are adjacent. Loads that only a
-// picture needs run for a shorter time.
+// loads returns the loads of one round, each once. The loads of a row are adjacent.
 func (p *plan) loads(size size) (all []timedLoad) {
 	add := func(l *load.Load, d time.Duration) {
 		if l != nil && !slices.ContainsFunc(all, func(o timedLoad) bool { return o.Name == l.Name }) {
@@ -291,7 +278,6 @@ func (p *plan) loads(size size) (all []timedLoad) {
 	return all
 }
 
-// series returns a curve with a point for each x. at returns the load to measure at that x.
 func series(name string, system int, at func(int) *load.Load, xs ...int) curve {
 	l := curve{name: name, system: system}
 	for _, x := range xs {
@@ -300,7 +286,6 @@ func series(name string, system int, at func(int) *load.Load, xs ...int) curve {
 	return l
 }
 
-// mapRow compares a gateway that serves a packed seat map with nginx, which serves a file of that size.
 func mapRow(id string, seats int) row {
 	what := fmt.Sprintf("packed map of %d,000 seats", seats/1000)
 	usher := func(from load.MapPort) *load.Load {

@@ -8,9 +8,8 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/load"
 )
 
-// realRows returns the rows that compare real claims with Redis and PostgreSQL, which have no replicas. A real claim has a pair of
-// seats, a waiting room admission, a ticket type, a per-holder limit and an idempotency key. The rows in which every system is
-// behind a socket come first.
+// realRows compares real claims with Redis and PostgreSQL, which have no replicas. A real claim has a pair of seats, an
+// admission, a ticket type, a per-holder limit and an idempotency key.
 func realRows() []row {
 	const socket, library = "Over a socket", "As a library"
 	batch := way{where: socket, how: "batched", bench: overSocket("batch"), batched: true}
@@ -19,7 +18,6 @@ func realRows() []row {
 	holdMany := way{where: library, how: "batched", bench: asLibrary("--real", "--batch", "256"), batched: true}
 	hold := way{where: library, how: "one per call", bench: asLibrary("--real")}
 
-	// Each row has an id for --only, a kind of claim, and a goal: how many times Redis's rate Usher should reach.
 	const named, best = false, true
 	const noGoal = 0
 	return []row{
@@ -37,25 +35,23 @@ func realRows() []row {
 
 // way describes how claims reach Usher's three replicas, so that the rivals can be called in a comparable way.
 type way struct {
-	where, how string // the two halves of the row's label
+	where, how string
 	bench      load.UsherBench
 	batched    bool // PostgreSQL gets many claims in each transaction
 	lone       bool // each connection carries one claim at a time, for Redis too
 }
 
-// overSocket returns the benchmark of Usher's API over the given transport. With "batch" or "websocket", a shop keeps 4,000 claims
-// in flight, about as many as Redis gets. With "http", 64 buyers each send one claim at a time.
+// overSocket keeps 4,000 claims in flight with "batch" or "websocket", about as many as Redis gets. With "http", 64 buyers each
+// send one claim at a time.
 func overSocket(over string) load.UsherBench {
 	return load.UsherBench{Args: []string{"api", "--real", "--nodes", "3", "--over", over, "--senders", "4"}, Timed: true, Section: over, Rate: "claims_per_second"}
 }
 
-// asLibrary returns the benchmark that calls the engine in its own process, with the given flags.
 func asLibrary(args ...string) load.UsherBench {
 	return load.UsherBench{Args: append([]string{"claims"}, args...), Timed: true, Rate: "wins_per_second"}
 }
 
-// row returns the row that compares Usher, called in this way, with Redis and PostgreSQL. Only claims that win are counted. best
-// asks for the best available seats, and goal is the desired ratio of Usher's rate to that of Redis, or 0.
+// row counts only claims that win. goal applies to Redis.
 func (w way) row(id string, best bool, goal float64) row {
 	what := "named seats"
 	if best {
@@ -63,8 +59,8 @@ func (w way) row(id string, best bool, goal float64) row {
 		w.bench.Args = append(slices.Clone(w.bench.Args), "--best")
 	}
 
-	// Choose comparable settings for the rivals. Independent callers can share a Redis pipeline, as they can share a websocket.
-	// They cannot share a transaction, so PostgreSQL gets batches only where Usher does.
+	// Independent callers can share a Redis pipeline, as they can share a websocket. They cannot share a transaction, so
+	// PostgreSQL gets batches only where Usher does.
 	redis := load.Real{Seats: seats, Best: best, Connections: 32, Batch: 128}
 	redisName := "Redis, pipelined by 128"
 	postgres := load.Real{Seats: seats, Best: best, Connections: 64, Batch: 1}

@@ -15,18 +15,10 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/load"
 )
 
-// This file implements --against, which compares this usher binary with older releases instead of other systems. It lists the
-// benchmarks and runs them; losses.go decides whether their results are regressions.
-//
-// A load is one measurement of one binary. A real claim has the features of a real on-sale, such as an admission and an
-// idempotency key, and a plain claim is the benchmark's default, without them.
-
-// thisBinary means the binary under test. Use it in place of the path of an older binary.
+// thisBinary stands for the binary under test, in place of a path.
 const thisBinary = ""
 
-// runAgainst measures this binary and the older ones, and prints the comparison. A regression is returned as an error.
 func (f *flags) runAgainst(ctx context.Context, out, progress io.Writer) error {
-	// Run the benchmarks that --only names, or by default all but the extra ones.
 	chosen := slices.DeleteFunc(benchmarks(f.size()), func(b benchmark) bool {
 		if len(f.Only) > 0 {
 			return !slices.Contains(f.Only, b.id)
@@ -47,7 +39,6 @@ func (f *flags) runAgainst(ctx context.Context, out, progress io.Writer) error {
 		}
 	}
 
-	// Measure, and report.
 	r, err := f.results(ctx, loads, progress)
 	if r == nil {
 		return err
@@ -62,26 +53,23 @@ func (f *flags) runAgainst(ctx context.Context, out, progress io.Writer) error {
 
 // benchmark is a load that is measured with this binary and with older ones.
 type benchmark struct {
-	id      string // for --only
+	id      string
 	load    func(name, binary string) *load.Load
-	time    time.Duration // how long one measurement runs
+	time    time.Duration
 	metrics []metric
 	extra   bool // it runs only if --only names it
 }
 
-// metric is one number of a benchmark.
 type metric struct {
 	name, unit string
 	of         func(load.Figures) float64
 	judged     bool // a rise counts as a regression; false for rates and latencies, which are too noisy
 }
 
-// cost returns a function that reads the named cost from a load's results.
 func cost(name string) func(load.Figures) float64 {
 	return func(f load.Figures) float64 { return f.Costs[name] }
 }
 
-// benchmarks returns all benchmarks that --against can run.
 func benchmarks(size size) []benchmark {
 	api := func(over, nodes string) load.UsherBench {
 		return load.UsherBench{Args: []string{"api", "--real", "--over", over, "--nodes", nodes}, Timed: true, Section: over, Rate: "claims_per_second"}
@@ -103,7 +91,6 @@ func benchmarks(size size) []benchmark {
 	}, tripBenchmarks()...)
 }
 
-// claimsBenchmark returns a benchmark that reports the CPU time of a claim, which is judged, and the rate of claims.
 func claimsBenchmark(id, work string, bench load.UsherBench) benchmark {
 	return benchmark{
 		id: id, time: 2 * time.Second,
@@ -118,7 +105,6 @@ func claimsBenchmark(id, work string, bench load.UsherBench) benchmark {
 	}
 }
 
-// crowdBenchmark returns a benchmark that reports what each phase of "usher bench crowd" costs the gateway and the nodes.
 func crowdBenchmark(id string, size size, tls bool) benchmark {
 	people := 30_000
 	connected := 5_000
@@ -136,8 +122,6 @@ func crowdBenchmark(id string, size size, tls bool) benchmark {
 	}
 	b := benchmark{id: id, time: 4 * time.Second, extra: tls, load: func(name, binary string) *load.Load { return load.UsherCrowd(name, binary, flags...) }}
 
-	// Each phase yields two metrics: the CPU time of the gateway, and that of the nodes. phase is the name in the benchmark's
-	// output, and work is the label in the report.
 	for _, p := range []struct {
 		phase, work, unit string
 		judged            bool
@@ -153,9 +137,8 @@ func crowdBenchmark(id string, size size, tls bool) benchmark {
 		{"idle", "Idle", " cores", false},
 	} {
 		for _, tier := range []string{"gateway", "nodes"} {
-			// During the phase "live maps", the nodes do nothing but process claims, and they share the CPUs with the gateway. A
-			// busier gateway leaves them less CPU time, so they pack more claims into each log entry and seem cheaper. The nodes' cost
-			// in this phase is therefore reported, but never counts as a regression.
+			// In "live maps", the nodes only process claims, and share the CPUs with the gateway. A busier gateway makes them
+			// pack more claims into each log entry, so they seem cheaper.
 			misleading := p.phase == "live maps" && tier == "nodes"
 			judged := p.judged && !misleading
 			b.metrics = append(b.metrics, metric{p.work + tlsLabel + ": " + tier, p.unit, cost(p.phase + ", " + tier), judged})
@@ -168,7 +151,6 @@ func crowdBenchmark(id string, size size, tls bool) benchmark {
 	return b
 }
 
-// benchmarkIDs lists the names that --only accepts.
 func benchmarkIDs(all []benchmark) string {
 	var ids []string
 	for _, b := range all {
@@ -177,5 +159,4 @@ func benchmarkIDs(all []benchmark) string {
 	return strings.Join(ids, ", ")
 }
 
-// name returns the key of the benchmark's results for a binary. binary is a path, or thisBinary.
 func (b benchmark) name(binary string) string { return b.id + ", " + cmp.Or(binary, "this binary") }

@@ -14,14 +14,6 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/report"
 )
 
-// This file turns the measured rounds into Markdown tables and SVG pictures.
-//
-// A load is one measurement of one system, and a round runs every load once. The plan lists what to report: rows, each of which
-// compares a load of Usher with its rivals, and pictures, which plot curves of loads. A row compares one value, either a rate or a
-// latency. Every number is reported as a spread: its median, lowest and highest over the rounds. A median of 0 means that the load
-// was not measured.
-
-// markdown returns the report in the form that the manual uses: the comparisons, and then a table of every load.
 func (r *results) markdown(p *plan) string {
 	var b strings.Builder
 	b.WriteString(r.heading(r.systems()))
@@ -29,14 +21,13 @@ func (r *results) markdown(p *plan) string {
 		"none unless their names say so. As a library, Usher has no socket between itself and its callers. In the rows of usher bench, " +
 		"the servers' CPU time includes the clients.\n\n")
 
-	// The table of the README comes first, and then the comparison of Usher with each rival.
 	b.WriteString(r.headlineTable(p))
 	if rows := r.compared(p); len(rows) > 0 {
 		b.WriteString(report.Table([]string{"work", "Usher", "beside it", "ratio", "goal"}, rows))
 		b.WriteByte('\n')
 	}
 
-	// The last table lists every load. The plan's size decides only how long loads run, so any size will do here.
+	// The size decides only how long loads run, so any size will do here.
 	var rows [][]string
 	for _, l := range p.loads(normal) {
 		if s := r.spread(l.Load, perSecond); s.Median > 0 {
@@ -50,7 +41,7 @@ func (r *results) markdown(p *plan) string {
 	return b.String()
 }
 
-// spread summarizes one number of a load's results, over all rounds in which the load succeeded.
+// spread summarizes a number over the rounds in which the load succeeded. A median of 0 means that the load was not measured.
 func (r *results) spread(l *load.Load, value func(load.Figures) float64) report.Spread {
 	var all []float64
 	for _, round := range r.Rounds {
@@ -66,7 +57,6 @@ func p50(f load.Figures) float64       { return f.P50 }
 func p99(f load.Figures) float64       { return f.P99 }
 func memory(f load.Figures) float64    { return f.Bytes }
 
-// of returns the number in f that a row of this kind compares.
 func (v value) of(f load.Figures) float64 {
 	switch v {
 	case latency:
@@ -89,8 +79,7 @@ func (v value) unit() string {
 	return " ms"
 }
 
-// figure returns the rival's number in a round, or 0 if it is missing. A rival without a load is either a fixed target or a limit
-// that Usher's own benchmark has measured: the rate of a server that does no work, or the latency of disk and network alone.
+// figure returns the rival's number in a round, or 0 if it is missing.
 func (o rival) figure(r row, round map[string]load.Figures) float64 {
 	switch {
 	case o.load != nil:
@@ -103,7 +92,6 @@ func (o rival) figure(r row, round map[string]load.Figures) float64 {
 	return round[r.usher.Name].Limit
 }
 
-// heading says when, where and how often something was measured.
 func (r *results) heading(beside string) string {
 	rounds := "One round"
 	if n := len(r.Rounds); n > 1 {
@@ -119,7 +107,6 @@ func optionalText(s report.Spread, unit string) string {
 	return s.Text(unit)
 }
 
-// systems names the other systems with their versions.
 func (r *results) systems() string {
 	var names []string
 	for _, name := range slices.Sorted(maps.Keys(r.Programs)) {
@@ -128,7 +115,6 @@ func (r *results) systems() string {
 	return strings.Join(names, ", ")
 }
 
-// compared returns the cells of a table with one line for each rival of each row. Rows that were not measured are left out.
 func (r *results) compared(p *plan) (table [][]string) {
 	for _, row := range p.rows {
 		ours := r.spread(row.usher, row.value.of)
@@ -148,7 +134,6 @@ func (r *results) compared(p *plan) (table [][]string) {
 			theirText := rival.name + ": " + theirs.Text(row.value.unit()) + r.memoryText(row, rival.load)
 			table = append(table, []string{work, ourText, theirText, ratios.Text(" ×"), rival.verdict(row, ratios.Median)})
 
-			// Later rivals leave the first two cells empty, so that the work and Usher's result appear only once.
 			work = ""
 			ourText = ""
 		}
@@ -156,7 +141,6 @@ func (r *results) compared(p *plan) (table [][]string) {
 	return table
 }
 
-// against returns the rival's results, and the ratio of Usher's number to them in each round.
 func (r *results) against(row row, o rival) (theirs, ratios report.Spread) {
 	var figures, quotients []float64
 	for _, round := range r.Rounds {
@@ -170,7 +154,6 @@ func (r *results) against(row row, o rival) (theirs, ratios report.Spread) {
 	return report.NewSpread(figures), report.NewSpread(quotients)
 }
 
-// verdict says what the goal is, and whether it was missed.
 func (o rival) verdict(r row, ratio float64) string {
 	if o.goal == 0 {
 		return ""
@@ -188,7 +171,6 @@ func (o rival) verdict(r row, ratio float64) string {
 	return text
 }
 
-// pictures returns the plan's pictures by id, filled with the measured points. Empty curves and pictures are left out.
 func (r *results) pictures(p *plan) map[string]report.Picture {
 	all := map[string]report.Picture{}
 	for _, planned := range p.pictures {
@@ -234,7 +216,6 @@ func (r *results) ratios(p *plan) (all []report.Ratio) {
 	return all
 }
 
-// writeOut writes the tables and the pictures to a directory.
 func (r *results) writeOut(dir, text string, p *plan) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
@@ -252,7 +233,6 @@ func (r *results) writeOut(dir, text string, p *plan) error {
 	return os.WriteFile(filepath.Join(dir, "compare.md"), []byte(text), 0o644)
 }
 
-// memoryText returns the load's memory use, as text to append to its rate. It returns "" if the row does not compare memory.
 func (r *results) memoryText(row row, l *load.Load) string {
 	if row.memoryOf == "" {
 		return ""

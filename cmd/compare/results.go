@@ -19,15 +19,14 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/load"
 )
 
-// results holds the measurements of a run, and the conditions under which they were made. --json writes it, and --from reads it.
+// results is what --json writes and --from reads.
 type results struct {
 	Started  time.Time         `json:"started"`
 	Machine  string            `json:"machine"`
 	Programs map[string]string `json:"programs"`          // versions of the other systems
 	Usher    string            `json:"usher,omitempty"`   // its version
 	Against  []string          `json:"against,omitempty"` // the other binaries of Usher
-	// Rounds holds a map for each round, from the name of a load (one measurement of one system) to its numbers. A load that failed
-	// is missing.
+	// Rounds is keyed by the name of a load. A load that failed is missing.
 	Rounds []map[string]load.Figures `json:"rounds"`
 }
 
@@ -65,13 +64,11 @@ func readResults(paths []string) (*results, error) {
 	return all, nil
 }
 
-// sameConditions reports whether two runs were made on the same machine, with the same versions of all programs.
 func (r *results) sameConditions(other *results) bool {
 	return r.Machine == other.Machine && r.Usher == other.Usher &&
 		maps.Equal(r.Programs, other.Programs) && slices.Equal(r.Against, other.Against)
 }
 
-// thisMachine names the CPU, the memory and the kernel.
 func thisMachine() string {
 	model := "an unknown CPU"
 	cpu, _ := os.ReadFile("/proc/cpuinfo")

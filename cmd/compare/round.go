@@ -17,26 +17,24 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// timedLoad is a load, which is one measurement of one system, together with how long it runs.
 type timedLoad struct {
 	*load.Load
 	time time.Duration
 }
 
-// maxTime limits one measurement. It is enough for the largest load, 48 million attempts at leases, on a slow machine.
+// maxTime ends a measurement that hangs. It is enough for the largest load, 48 million attempts at leases, on a slow machine.
 const maxTime = 15 * time.Minute
 
-// runner measures all loads, round by round.
 type runner struct {
-	lab      *process.Lab // starts the servers, in a temporary directory
+	lab      *process.Lab
 	loads    []timedLoad
 	progress io.Writer
-	profiles string  // the directory for CPU profiles, or ""
-	failed   []error // an error for each load that has failed
+	profiles string // the directory for CPU profiles, or ""
+	failed   []error
 }
 
-// round measures each load once, one at a time, and returns the results by the load's name. Every second round runs in reverse
-// order, so that no load always has the same predecessor. A load that fails is recorded in r.failed, and dropped from later rounds.
+// round measures each load once. Every second round runs in reverse order, so that no load always has the same predecessor. A
+// load that fails is dropped from later rounds.
 func (r *runner) round(ctx context.Context, n int) (map[string]load.Figures, error) {
 	found := map[string]load.Figures{}
 	order := slices.Clone(r.loads)
@@ -62,12 +60,10 @@ func (r *runner) round(ctx context.Context, n int) (map[string]load.Figures, err
 	return found, nil
 }
 
-// measure runs a load in a directory of its own, which it removes. It limits the time, so that a run ends also if a program hangs.
 func (r *runner) measure(ctx context.Context, l timedLoad) (f load.Figures, err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, maxTime, fmt.Errorf("not done after %v", maxTime))
 	defer cancel()
 
-	// Room returns a copy of the lab that works in a new subdirectory.
 	lab, remove, err := r.lab.Room()
 	if err != nil {
 		return load.Figures{}, err
@@ -79,7 +75,6 @@ func (r *runner) measure(ctx context.Context, l timedLoad) (f load.Figures, err 
 	return l.Measure(ctx, lab, l.time)
 }
 
-// fileName turns a name such as "Claims, 4,096 callers: Usher" into claims-4096-callers-usher.
 func fileName(name string) string {
 	return strings.NewReplacer(",", "", ":", "", " ", "-").Replace(strings.ToLower(name))
 }

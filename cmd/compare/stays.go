@@ -8,18 +8,13 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/load"
 )
 
-// This file defines the report's rows for hotel stays. A row compares one measurement of Usher with one of its rival, PostgreSQL.
-
-// stayRows returns the report's rows that compare Usher with PostgreSQL at selling hotel stays: claims of 1 to 7 nights, in a hotel
-// of 500 rooms with a year on sale. Only claims that win are counted. PostgreSQL gets many claims in a transaction only where Usher
-// gets batches.
+// stayRows compares hotel stays of 1 to 7 nights, and counts only claims that win. PostgreSQL gets many claims in a transaction
+// only where Usher gets batches.
 func stayRows() []row {
 	named := load.Stays{Rooms: 500, Nights: 365}
 	searched := named
 	searched.Search = true
 
-	// The first workload of a row is Usher's, and the second is PostgreSQL's. By takes the number of connections, and the number of
-	// claims that each sends at once.
 	const fiveTimesAsFast, noGoal = 5, 0
 	batched := stayRow("stays-many", "batched", load.InBatches, named.By(8, 256), named.By(4, 256), 1)
 	const replicated = "PostgreSQL with two replicas, 256 in a transaction"
@@ -33,7 +28,6 @@ func stayRows() []row {
 	}
 }
 
-// longStayRow compares the CPU time of a long stay with that of a single night.
 func longStayRow(hotel load.Stays) row {
 	short := hotel
 	short.Length = 1
@@ -46,7 +40,6 @@ func longStayRow(hotel load.Stays) row {
 	}
 }
 
-// stayRow returns one row, given the workloads of both systems. goal is the desired ratio of Usher's rate to PostgreSQL's, or 0.
 func stayRow(id, how string, over load.Transport, usher, postgres load.Stays, goal float64) row {
 	what := "stays in a named room"
 	if usher.Search {

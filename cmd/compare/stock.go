@@ -4,8 +4,8 @@ package main
 
 import "github.com/usherhq/usher/cmd/compare/internal/load"
 
-// stockRows returns the rows of a drop, in which a sale is a hold and its confirmation. There are more buyers than two cores serve in
-// a measurement.
+// stockRows measures a drop, in which a sale is a hold and its confirmation. There are more buyers than two cores serve in a
+// measurement.
 func stockRows() []row {
 	const single, batched = "Stock, 64 callers", "Stock, batched"
 	const postgres = "PostgreSQL, 64 clients"

@@ -10,23 +10,17 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/report"
 )
 
-// This file defines the comparisons with equal durability: Usher against Valkey and Redis with the same number of servers. Each
-// client sends one realistic claim, and waits for the response. With "WAIT 1", Valkey and Redis respond only once a replica has
-// the claim too.
-//
-// A load is one measurement, and a row of the report compares Usher's load with its rivals. A rival's goal is the desired ratio of
-// Usher's result to the rival's: a minimum for a rate, and a maximum for a latency.
-
 const (
 	replicatedValkey = "Valkey, 2 replicas, WAIT 1"
 	// The replicas of Valkey 9.1 leave Nagle's algorithm on, which can delay their acknowledgements and so favour Usher. Redis is
 	// measured too, so that the comparison does not rest on Valkey alone.
 	replicatedRedis = "Redis, 2 replicas, WAIT 1"
-	// steadyRate is the number of claims per second at which the rows compare latencies.
+	// steadyRate is in claims per second.
 	steadyRate = 2000
 )
 
-// tripRows compare real claims, one per round trip, between processes with the same durability.
+// tripRows compares real claims, one per round trip, at equal durability: with "WAIT 1", Valkey and Redis respond only once a
+// replica has the claim too.
 func tripRows() []row {
 	three := load.RoundTrips{Seats: seats, Servers: 3, Clients: 64}
 	one := load.RoundTrips{Seats: seats, Servers: 1, Clients: 64}
@@ -34,7 +28,6 @@ func tripRows() []row {
 	redis := three.Redis(replicatedRedis+", 64 clients", "redis-server")
 	steadyRedis := offered(steadyRate).Redis(fmt.Sprintf("%s, offered a second: %d", replicatedRedis, steadyRate), "redis-server")
 
-	// steady returns a row that compares one percentile of the latency, while claims arrive at steadyRate.
 	steady := func(id, work string, v value, goal float64) row {
 		return row{
 			id: id, work: fmt.Sprintf("3 nodes: %s real claims a second, %s", report.Number(steadyRate), work), long: true, value: v,
@@ -53,16 +46,13 @@ func tripRows() []row {
 			rivals: []rival{{name: "Redis alone", load: one.Redis("Redis alone, 64 clients", "redis-server"), goal: 1.1}},
 		},
 
-		// The last two arguments are the percentile to compare, and the goal against Valkey.
 		steady("p50", "median", latency, 1.1),
 		steady("p99", "99th percentile", tailLatency, 2),
 	}
 }
 
-// latencyPicture returns a plot of Usher and Valkey at 1,000 to 32,000 offered claims a second, until both fall behind. ofUsher
-// and ofRedis choose the colours of the curves.
+// latencyPicture raises the offered rate until both systems fall behind.
 func latencyPicture() picture {
-	// offers returns one system's curve, whose x counts thousands of claims a second.
 	offers := func(name string, colour int, loadAt func(rate int) *load.Load) curve {
 		loadAtThousands := func(x int) *load.Load { return loadAt(1000 * x) }
 		return series(name, colour, loadAtThousands, 1, 2, 4, 8, 16, 32)
@@ -74,8 +64,8 @@ func latencyPicture() picture {
 	}
 }
 
-// offered returns a workload in which claims arrive at the given rate per second, however fast the servers respond. It uses so many
-// connections that a claim waits for one only if the servers have fallen far behind.
+// offered sends claims at a rate per second, however fast the servers respond. It uses so many connections that a claim waits for
+// one only if the servers have fallen far behind.
 func offered(rate int) load.RoundTrips {
 	return load.RoundTrips{Seats: seats, Servers: 3, Clients: 256, Rate: rate}
 }
@@ -88,8 +78,7 @@ func valkeyOffered(rate int) *load.Load {
 	return offered(rate).Redis(fmt.Sprintf("%s, offered a second: %d", replicatedValkey, rate), "valkey-server")
 }
 
-// tripBenchmarks returns the benchmarks that compare two usher binaries as clusters of three nodes. There is one for each
-// combination of network delay between the nodes and number of clients. They are extra: they run only if --only names them.
+// tripBenchmarks compares usher binaries as clusters of three nodes.
 func tripBenchmarks() (all []benchmark) {
 	for _, ms := range []int{0, 1, 10} {
 		for _, clients := range []int{1, 8, 64, 512} {

@@ -1,8 +1,8 @@
-// Package buyer is the simulated buyer of usher demo, usher bench and cmd/compare. It decides, and makes no calls: each tool carries
-// out a buyer's steps against its own kind of shop, and on its own clock.
+// Package buyer is the simulated buyer of usher demo, usher bench and cmd/compare. It decides, and makes no calls: each tool
+// carries out a buyer's steps against its own kind of shop, and on its own clock.
 //
-// Start at [Buyer.Next], which is the journey through the shop. A tool describes its crowd with [Habits]. taste.go has the ways to
-// choose seats on a map. real.go has the buyer of the benchmarks of throughput, who makes one claim that always wins.
+// Start at [Buyer.Next], the journey through the shop. Seats are named by their numbers in the chart's index, in which each
+// section and each row is a consecutive range.
 package buyer
 
 import (
@@ -46,36 +46,33 @@ func (p Pause) draw(rng *rand.Rand) time.Duration {
 	return p(rng)
 }
 
-// Step is what a buyer does next.
 type Step uint8
 
 const (
-	Pay     Step = iota // pay for the hold
-	Release             // give the hold back
-	Abandon             // walk away, and let the hold expire
-	Claim               // look at the map, choose seats, and claim them
+	Pay Step = iota
+	Release
+	Abandon // walk away, and let the hold expire
+	Claim   // look at the map, choose seats, and claim them
 	Leave
 )
 
-// Outcome is what has just happened to a buyer.
 type Outcome uint8
 
 const (
-	Entered Outcome = iota // the buyer has entered the shop
-	Held                   // the claim was granted
-	Refused                // the buyer did not get the seats, or has lost them again
-	NoRoom                 // refused, because there are too few seats for the party
-	Done                   // the purchase is over, or there is nothing to buy
+	Entered Outcome = iota
+	Held
+	Refused // the buyer did not get the seats, or has lost them again
+	NoRoom  // refused, because there are too few seats for the party
+	Done    // the purchase is over, or there is nothing to buy
 )
 
 // Buyer is one person. It is kept small, because there may be millions.
 type Buyer struct {
-	Party    uint8  // seats wanted
-	Intent   Step   // what the buyer will do with a hold: Pay, Release or Abandon
-	Refusals uint16 // how many claims were refused so far
+	Party    uint8 // seats wanted
+	Intent   Step  // what the buyer will do with a hold: Pay, Release or Abandon
+	Refusals uint16
 }
 
-// New draws a buyer.
 func (h *Habits) New(rng *rand.Rand) Buyer { return Buyer{Party: h.Parties[rng.IntN(len(h.Parties))]} }
 
 // Next returns what the buyer does after an outcome, and how much later. rng may be nil if the habits leave nothing to chance.
@@ -90,7 +87,6 @@ func (b *Buyer) Next(h *Habits, rng *rand.Rand, last Outcome) (Step, time.Durati
 		return Leave, 0
 	}
 
-	// The claim was refused. Give up, or try again, perhaps with a smaller party.
 	b.Refusals++
 	if h.Tries > 0 && int(b.Refusals) >= h.Tries {
 		return Leave, 0
@@ -101,12 +97,12 @@ func (b *Buyer) Next(h *Habits, rng *rand.Rand, last Outcome) (Step, time.Durati
 	return Claim, h.Retrying.draw(rng)
 }
 
-// drawShrinking draws whether a party goes on with one person less. It does not use rng if parties never shrink.
+// drawShrinking does not use rng if parties never shrink.
 func (h *Habits) drawShrinking(rng *rand.Rand) bool {
 	return h.Shrinks > 0 && rng.Float64() < h.Shrinks
 }
 
-// drawIntent draws what a buyer will do with a hold. It does not use rng if all buyers pay.
+// drawIntent does not use rng if all buyers pay.
 func (h *Habits) drawIntent(rng *rand.Rand) Step {
 	if h.Releases+h.Abandons > 0 {
 		switch x := rng.Float64(); {
@@ -119,8 +115,7 @@ func (h *Habits) drawIntent(rng *rand.Rand) Step {
 	return Pay
 }
 
-// Visit takes the buyer through the shop in real time, until the buyer leaves or do fails. It calls do to carry out
-// each step except Leave.
+// Visit takes the buyer through the shop in real time. It calls do for each step except Leave.
 func (b *Buyer) Visit(ctx context.Context, h *Habits, rng *rand.Rand, do func(Step) (Outcome, error)) (err error) {
 	for last := Entered; err == nil; {
 		step, pause := b.Next(h, rng, last)

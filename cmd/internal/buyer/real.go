@@ -8,19 +8,17 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 )
 
-// This file defines the buyer of the throughput benchmarks, who makes one realistic claim for a pair of seats that nobody else
-// wants. The benchmarks of Usher, Redis and PostgreSQL share it, so that all systems do the same work.
+// The throughput benchmarks of Usher, Redis and PostgreSQL share these rules and claims, so that all systems do the same work.
 
-// The rules of a real on-sale. real.lua and real.sql in cmd/compare repeat those that they need.
+// real.lua and real.sql in cmd/compare repeat the rules that they need.
 const (
-	RowSeats      = 30              // seats in a row; even, so that pairs leave no single seat over
-	PerHolder     = 6               // the most seats that one buyer may hold
-	ChildTicket   = "child"         // the ticket type of one seat of each claim
+	RowSeats      = 30 // seats in a row; even, so that pairs leave no single seat over
+	PerHolder     = 6  // the most seats that one buyer may hold
+	ChildTicket   = "child"
 	AdmissionTime = 5 * time.Minute // how long an admitted buyer has for the first claim; the most that a waiting room allows
 	HoldTTL       = time.Hour       // longer than any run, so that no hold expires during one
 )
 
-// Names returns the holder id and the idempotency key of the buyer with this number.
 func Names(no int) (holder, key string) {
 	n := strconv.Itoa(no)
 	return "buyer-" + n, "order-" + n
@@ -29,11 +27,10 @@ func Names(no int) (holder, key string) {
 // Pairs assigns a pair of adjacent seats to each buyer of an event. No two buyers get the same pair, and consecutive buyers get
 // pairs that are far apart.
 type Pairs struct {
-	count  int // the number of pairs in the event
+	count  int
 	stride int // the step from one buyer's pair to the next buyer's; coprime to count
 }
 
-// PairsOf returns the pairs of an event with the given number of seats.
 func PairsOf(seats int) Pairs { return Pairs{count: seats / 2, stride: Coprime(seats / 2)} }
 
 // Buyers returns how many buyers the event gets: enough for four fifths of its seats, so that every claim can win.
@@ -59,13 +56,12 @@ func gcd(a, b int) int {
 	return a
 }
 
-// ClaimBody returns the body of a request for a pair of seats.
 func ClaimBody(eventID, holder, seat, neighbor string) string {
 	return fmt.Sprintf(`{"event_id":"%s","seats":[{"seat_id":"%s","ticket_type":"%s"},{"seat_id":"%s"}],"holder_id":"%s","ttl_seconds":%d}`,
 		eventID, seat, ChildTicket, neighbor, holder, int(HoldTTL.Seconds()))
 }
 
-// Token signs a token for one holder and one event with a shop's key, as the shop's backend does. It outlasts any run.
+// Token signs a token for one holder and one event, which outlasts any run.
 func Token(keyID, signingKey, holder, eventID string) string {
 	now := time.Now()
 	token := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{

@@ -6,9 +6,6 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// This file is a simulated buyer's view of a seat map, and finds free seats side by side in it. A seat is named by its number in
-// the chart, from 0, and the seats of a row have consecutive numbers. A party is the number of seats that a buyer wants.
-
 // Map is a seat map in the API's packed format: two bits for each seat, which are 0 if it is free. Four seats share a byte,
 // the first in its lowest bits.
 type Map []byte
@@ -16,7 +13,6 @@ type Map []byte
 // Row is a row of seats: the seat numbers i with From ≤ i < To.
 type Row struct{ From, To int }
 
-// Set changes the status of a seat.
 func (m Map) Set(seat uint32, status byte) {
 	shift := seat % 4 * 2
 	otherSeats := m[seat/4] &^ (0b11 << shift)
@@ -51,7 +47,7 @@ func (m Map) LongestRun(r Row) uint8 {
 
 // sideBySide finds free seats for a party in a row, starting near its middle.
 func (m Map) sideBySide(rng *rand.Rand, r Row, party int) []int {
-	starts := r.To - r.From - party + 1 // at how many seats the party could begin
+	starts := r.To - r.From - party + 1
 	if starts < 1 {
 		return nil
 	}
@@ -64,7 +60,6 @@ func (m Map) sideBySide(rng *rand.Rand, r Row, party int) []int {
 	return m.firstFree(r, party)
 }
 
-// firstFree returns the first free seats side by side for a party in a row, or nil.
 func (m Map) firstFree(r Row, party int) []int {
 	for at := r.From; at+party <= r.To; at++ {
 		if m.Free(at, party) {
@@ -78,7 +73,6 @@ func (m Map) firstFree(r Row, party int) []int {
 	return nil
 }
 
-// SeatIDs returns the ids of seats.
 func SeatIDs(x *chart.Index, seats []int) []string {
 	ids := make([]string, len(seats))
 	for i, seat := range seats {

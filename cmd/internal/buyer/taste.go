@@ -10,12 +10,7 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// This file models how simulated buyers choose seats on a map. A taste is a random preference that a whole crowd shares, so that
-// its buyers compete for the same seats, as real buyers do. There are four independent ways to choose: SectionTaste, RowTaste,
-// ChooseAnywhere and ChoosePair.
-//
-// Seats are named by their numbers in the chart's index, in which each section and each row is a consecutive range. A party is the
-// number of seats that a buyer wants.
+// A taste is a random preference that a whole crowd shares, so that its buyers compete for the same seats, as real buyers do.
 
 // SectionTaste describes where buyers like to sit: some sections more than others, near the front,
 // near the middle of a row, and all of a party side by side.
@@ -25,18 +20,15 @@ type SectionTaste struct {
 }
 
 type likedSection struct {
-	weight float64 // proportional to the probability that a buyer looks here
-	rows   []Row   // front first
+	weight float64
+	rows   []Row // front first
 }
 
-// At any time, one section is in fashion, and attracts a share of all buyers on top of its weight. fashionFor is how long a
-// section stays in fashion.
+// fashionFor is how long one section attracts a share of all buyers on top of its weight.
 const fashionFor = 45 * time.Second
 
-// categoryPull maps each category of the sample stadium to how strongly it attracts buyers.
 var categoryPull = map[string]float64{"premium": 3, "side": 1.6, "corner": 1.2, "end": 1}
 
-// NewSectionTaste weighs the sections of a chart by their size and category.
 func NewSectionTaste(x *chart.Index) *SectionTaste {
 	t := &SectionTaste{}
 	for first := uint32(0); int(first) < x.Len(); {
@@ -49,7 +41,7 @@ func NewSectionTaste(x *chart.Index) *SectionTaste {
 		first = end
 	}
 
-	// Some sections are simply better known. Scale each weight by a factor between 0.5 and 2, which is the same in every run.
+	// Some sections are simply better known. Their factors are the same in every run.
 	for i := range t.sections {
 		seeded := rand.New(rand.NewPCG(uint64(i), 7))
 		t.sections[i].weight *= 0.5 + 1.5*seeded.Float64()
@@ -58,7 +50,6 @@ func NewSectionTaste(x *chart.Index) *SectionTaste {
 	return t
 }
 
-// rowsBetween returns the rows that the seats from first up to end form, in the chart's order.
 func rowsBetween(x *chart.Index, first, end uint32) (rows []Row) {
 	for first < end {
 		_, rowEnd := x.RowRange(first)
@@ -68,7 +59,6 @@ func rowsBetween(x *chart.Index, first, end uint32) (rows []Row) {
 	return rows
 }
 
-// section draws a section. The one in fashion is drawn more often.
 func (t *SectionTaste) section(rng *rand.Rand, now time.Time) *likedSection {
 	const followsFashion = 0.15
 	if rng.Float64() < followsFashion {
@@ -77,7 +67,6 @@ func (t *SectionTaste) section(rng *rand.Rand, now time.Time) *likedSection {
 		return &t.sections[turn*2654435761%uint64(len(t.sections))]
 	}
 
-	// All other buyers draw a section in proportion to its weight.
 	at := rng.Float64() * t.sum
 	for i := range t.sections {
 		at -= t.sections[i].weight
@@ -88,7 +77,7 @@ func (t *SectionTaste) section(rng *rand.Rand, now time.Time) *likedSection {
 	return &t.sections[0]
 }
 
-// Choose finds free seats side by side for a party. It returns nil if no seats that the buyers like are free.
+// Choose finds free seats side by side, or returns nil if no seats that the buyers like are free.
 func (t *SectionTaste) Choose(rng *rand.Rand, now time.Time, m Map, party int) []int {
 	const sectionsTried, rowsTried = 6, 5
 	for range sectionsTried {
@@ -113,7 +102,6 @@ type RowTaste struct {
 // first row.
 const ZipfShift = 20
 
-// NewRowTaste ranks the rows of a chart.
 func NewRowTaste(x *chart.Index) RowTaste {
 	t := RowTaste{Rows: rowsBetween(x, 0, uint32(x.Len())), RankOf: make([]uint16, x.Len())}
 
@@ -138,11 +126,10 @@ func NewRowTaste(x *chart.Index) RowTaste {
 	return t
 }
 
-// DrawRank draws the rank of a row.
 func (t *RowTaste) DrawRank(rng *rand.Rand) int {
 	n := float64(len(t.Rows))
 
-	// Invert the cumulative distribution of 1/(r + ZipfShift), which maps a uniform random number to a rank between 0 and n.
+	// Invert the cumulative distribution of 1/(r + ZipfShift).
 	r := ZipfShift*math.Pow((n+ZipfShift)/ZipfShift, rng.Float64()) - ZipfShift
 	return min(int(r), len(t.Rows)-1)
 }
@@ -168,7 +155,7 @@ func (t *RowTaste) Choose(rng *rand.Rand, m Map, room []uint8, party int, want f
 		}
 	}
 
-	// No drawn row was suitable. Take the next row by rank that has room, whether or not want accepts it.
+	// Take the next row that has room, whether or not want accepts it.
 	for d := range t.Rows {
 		if at := (rank + d) % len(t.Rows); int(room[at]) >= party {
 			return m.sideBySide(rng, t.Rows[at], party)
@@ -188,12 +175,9 @@ func ChooseAnywhere(rng *rand.Rand, x *chart.Index, m Map, party int) (seats []i
 	return seats
 }
 
-// ChoosePair is for a crowd in which everybody wants a pair, and as early in the chart as possible. It returns the first seat of a
-// free pair, or -1 if there is none. seats is the number of seats in m. A buyer first chooses among the earliest few free pairs, so
-// that buyers compete, and widens that choice with each refused claim, which b.Refusals counts.
+// ChoosePair returns the first seat of a free pair, or -1. A buyer chooses among the earliest few pairs, so that buyers compete,
+// and widens the choice with each refusal.
 func (b *Buyer) ChoosePair(m Map, seats int) int {
-	// Skip a random number of free pairs: fewer than 64 at first, and twice as many after each refusal.
-	// If there are fewer free pairs than that, take the last.
 	skip := rand.IntN(64 << min(b.Refusals, 10))
 	found := -1
 	for seat := 0; seat+1 < seats && skip >= 0; seat += 2 {

@@ -163,7 +163,6 @@ func (g *generator) isSet(f field) string {
 
 func (g *generator) statement(f field) string { return g.call("&"+f.value, f.typ) }
 
-// call returns the statement that reads or writes the value at a pointer.
 func (g *generator) call(pointer string, t ast.Expr) string {
 	if _, element := g.kindOf(t); element != nil {
 		return fmt.Sprintf("%s(%s, %s, %s)", g.helper(t), pointer, g.state, g.function(element))
@@ -171,7 +170,6 @@ func (g *generator) call(pointer string, t ast.Expr) string {
 	return fmt.Sprintf("%s(%s, %s)", g.helper(t), pointer, g.state)
 }
 
-// function returns a function that reads or writes a value of a type.
 func (g *generator) function(t ast.Expr) string {
 	if _, element := g.kindOf(t); element != nil {
 		return fmt.Sprintf("func(v *%s, %s %s) { %s }", types.ExprString(t), g.state, g.stateType, g.call("v", t))
@@ -179,7 +177,6 @@ func (g *generator) function(t ast.Expr) string {
 	return g.helper(t)
 }
 
-// helper returns the name of the generated method or of the function in package wire for a type.
 func (g *generator) helper(t ast.Expr) string {
 	kind, _ := g.kindOf(t)
 	if kind != "Struct" {

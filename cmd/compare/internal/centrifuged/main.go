@@ -21,14 +21,12 @@ func main() {
 	log.Fatal(serve(*listen, *lean))
 }
 
-// serve runs the server at address. lean turns on the options that save memory with many idle connections.
 func serve(address string, lean bool) error {
 	node, err := centrifuge.New(centrifuge.Config{})
 	if err != nil {
 		return err
 	}
 
-	// Accept every connection, with its token as the user's id, and every subscription.
 	node.OnConnecting(func(_ context.Context, e centrifuge.ConnectEvent) (centrifuge.ConnectReply, error) {
 		reply := centrifuge.ConnectReply{Credentials: &centrifuge.Credentials{UserID: e.Token}}
 		if lean {

@@ -17,18 +17,17 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// Backend is a workload in which a shop's backend, which is this process, serves buyers from many goroutines. Each buyer makes one
-// real claim for named seats, which must win. Three servers store it. Unlike in [RoundTrips], requests are encoded on the clock.
+// Backend is a workload in which this process, as a shop's backend, serves buyers from many goroutines. Each buyer makes one real
+// claim for named seats, which must win. Unlike in [RoundTrips], requests are encoded on the clock.
 type Backend struct {
 	// Seats is the size of the event. The measurement ends early if four fifths of them are sold.
 	Seats int
 	// Callers is the number of goroutines. Each serves Batch buyers at a time.
 	Callers, Batch int
-	// Book makes each claim a whole sale: once the hold is granted, it is booked with a payment that the shop has collected.
+	// Book makes each claim a whole sale, with a payment that the shop has collected.
 	Book bool
 }
 
-// backendServers is the size of the cluster, and the number of Valkey's primary and replicas.
 const backendServers = 3
 
 // ClientCPU is the key in Figures.Costs for the CPU time that this process spends on one claim or sale, in microseconds.
@@ -39,7 +38,7 @@ type shop struct {
 	servers process.Tier
 	leader  *process.Process // nil unless the servers are Usher's
 	serve   serveFunc
-	// free returns the seats that are free in one server's copy, and booked the number of seats that are booked there.
+	// free and booked read one server's copy. booked counts seats.
 	free   func(ctx context.Context, server int) ([]int, error)
 	booked func(ctx context.Context, server int) (int, error)
 }
@@ -49,10 +48,8 @@ type serveFunc = func(ctx context.Context, caller int, claims []claim) ([]respon
 
 func (b Backend) real() Real { return Real{Seats: b.Seats, Connections: 1} }
 
-// claims returns the claims of the only event.
 func (b Backend) claims() []claim { return b.real().claims(0) }
 
-// sell measures for d, and then checks that every server has exactly what the callers were told.
 func (b Backend) sell(ctx context.Context, lab *process.Lab, s shop, claims []claim, d time.Duration) (Figures, error) {
 	f, responses, err := b.run(ctx, lab, s, claims, d)
 	if err != nil {
@@ -61,7 +58,7 @@ func (b Backend) sell(ctx context.Context, lab *process.Lab, s shop, claims []cl
 	return f, b.audit(ctx, s, claims, responses)
 }
 
-// run warms up, and measures for d. The responses include those of the warm-up.
+// run returns the responses of the warm-up too.
 func (b Backend) run(ctx context.Context, lab *process.Lab, s shop, claims []claim, d time.Duration) (Figures, []response, error) {
 	// The calls get a context that is never cancelled, because thousands of goroutines would contend for one that can be. The end of
 	// ctx stops the servers, and so fails the calls.
@@ -82,7 +79,6 @@ func (b Backend) run(ctx context.Context, lab *process.Lab, s shop, claims []cla
 	return f, slices.Concat(early, timed), err
 }
 
-// measure serves buyers for d. A latency is that of a whole claim or sale.
 func (b Backend) measure(ctx context.Context, s shop, claims []claim, d time.Duration) (Figures, []response, error) {
 	serversBefore := s.servers.CPU()
 	clientBefore := ownCPU()
@@ -103,15 +99,13 @@ func (b Backend) measure(ctx context.Context, s shop, claims []claim, d time.Dur
 	return f, responses, nil
 }
 
-// ownCPU returns the user and system time that this process has used.
 func ownCPU() time.Duration {
 	var usage syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage) // fails only for other arguments
 	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
 
-// audit checks that each buyer got the seats of the claim, in a booking of their own if the workload books, and that every server
-// has taken and booked exactly those seats.
+// audit checks that every server has taken and booked exactly the seats that the buyers were told of.
 func (b Backend) audit(ctx context.Context, s shop, claims []claim, responses []response) error {
 	want, err := b.bookedSeats(responses)
 	if err != nil {
@@ -133,7 +127,6 @@ func (b Backend) audit(ctx context.Context, s shop, claims []claim, responses []
 	})
 }
 
-// bookedSeats returns how many seats must be booked after the responses. It fails if a sale has no booking of its own.
 func (b Backend) bookedSeats(responses []response) (seats int, _ error) {
 	if !b.Book {
 		return 0, nil
@@ -155,8 +148,7 @@ func checkOwnBookings(responses []response) error {
 	return nil
 }
 
-// profiled calls do. If dir is set and the servers are Usher's, it records CPU profiles there: cpu.client.pprof of this process,
-// cpu.leader.pprof, and one for each follower.
+// profiled calls do, and records CPU profiles in dir if it is set and the servers are Usher's.
 func (s shop) profiled(dir string, do func() error) error {
 	if dir == "" || s.leader == nil {
 		return do()
@@ -183,5 +175,5 @@ func profileSelf(path string, do func() error) (err error) {
 	return do()
 }
 
-// paymentOf returns the shop's reference for the payment of a claim. It is also the idempotency key of the booking.
+// paymentOf returns the payment's reference, which is also the idempotency key of the booking.
 func paymentOf(c *claim) string { return "pay-" + c.key }

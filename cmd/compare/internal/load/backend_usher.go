@@ -16,8 +16,8 @@ import (
 	"github.com/usherhq/usher/transport/client"
 )
 
-// Usher returns the measurement of three nodes, which are called with a shop's API key. If Batch is 1, all callers share one Go
-// client with its defaults. Otherwise each caller has a connection to the leader, and sends batches of its own making.
+// Usher measures three nodes. If Batch is 1, all callers share one Go client with its defaults. Otherwise each caller sends its
+// own batches to the leader.
 func (b Backend) Usher(name string) *Load {
 	measure := func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
 		nodes, err := lab.Nodes(ctx, "usher", backendServers, noAddressLimits, "--payments=external")
@@ -48,8 +48,7 @@ func (b Backend) Usher(name string) *Load {
 	return &Load{Name: name, Programs: []string{"usher"}, measure: measure}
 }
 
-// newClient returns a Go client that knows all nodes. It stays with the first of its list, so that is the leader, as Valkey's client
-// is given the primary.
+// newClient lists the leader first, because the client stays with the first node, and Valkey's client is given the primary.
 func newClient(nodes process.Tier, leader *process.Process, secret string) (*client.Client, error) {
 	followers := slices.DeleteFunc(nodes.Addrs(), func(addr string) bool { return addr == leader.Addr })
 	servers := "http://" + leader.Addr + ",http://" + strings.Join(followers, ",http://")
@@ -86,7 +85,7 @@ func (b Backend) throughClient(_ context.Context, sale *usherSale, leader *proce
 	}, nil
 }
 
-// granted returns the response for one buyer. The ids of seats are their numbers.
+// granted relies on the ids of seats being their numbers.
 func granted(seatIDs []string, booking string) (_ []response, err error) {
 	got := response{seats: make([]int, len(seatIDs)), booking: booking}
 	for i, id := range seatIDs {
@@ -98,7 +97,6 @@ func granted(seatIDs []string, booking string) (_ []response, err error) {
 	return []response{got}, nil
 }
 
-// inBatches serves a caller's buyers with one batch of claims and one of bookings.
 func (b Backend) inBatches(ctx context.Context, sale *usherSale, leader *process.Process) (serveFunc, error) {
 	conns, err := dialBatches(ctx, leader.Addr, sale.shop.Secret, b.Callers)
 	if err != nil {

@@ -21,9 +21,8 @@ var bookLua string
 // feedKey names the stream that has an item for each booking.
 const feedKey = "feed"
 
-// Valkey returns the measurement of a primary with two replicas, which run real.lua and book.lua. A caller sends its commands and
-// WAIT 1 in one round trip, on a connection from the client's pool, so that they are on two disks, as in Usher. With combined, the
-// commands of concurrent callers share a round trip and its WAIT instead, which rueidis does not do by itself.
+// Valkey measures a primary with two replicas. A caller sends its commands and WAIT 1 in one round trip, so that they are on two
+// disks, as in Usher. With combined, concurrent callers share a round trip and its WAIT, which rueidis does not do by itself.
 func (b Backend) Valkey(name string, combined bool) *Load {
 	const program = "valkey-server"
 	measure := func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
@@ -48,7 +47,6 @@ func (b Backend) Valkey(name string, combined bool) *Load {
 	return &Load{Name: name, Programs: []string{program}, measure: measure}
 }
 
-// valkeyBackend serves buyers with one client, which all callers share.
 type valkeyBackend struct {
 	Backend
 	primary    *redisInventory
@@ -71,7 +69,6 @@ func newValkeyBackend(ctx context.Context, b Backend, group *redisGroup) (_ *val
 	return v, err
 }
 
-// backendClient returns a client of the primary for the callers to share.
 func (g *redisGroup) backendClient(callers int) (rueidis.Client, error) {
 	// The pool is as large as the library's default, but the default buffers would take a gigabyte for it.
 	const mostConnections, buffer = 1024, 32 << 10
@@ -102,7 +99,6 @@ func (v *valkeyBackend) claim(ctx context.Context, claims []claim) ([]response, 
 	return parseResponses(results)
 }
 
-// book books the holds of the claims, and adds the bookings to their responses.
 func (v *valkeyBackend) book(ctx context.Context, claims []claim, responses []response) error {
 	now := millis(time.Now())
 	commands := make([]rueidis.Completed, len(claims), len(claims)+1) // with room for WAIT
@@ -129,7 +125,6 @@ func (v *valkeyBackend) replicated(ctx context.Context, commands []rueidis.Compl
 	return doReplicated(ctx, v.client, commands)
 }
 
-// doReplicated sends the commands and WAIT 1 as one pipeline.
 func doReplicated(ctx context.Context, client rueidis.Client, commands []rueidis.Completed) ([]rueidis.RedisResult, error) {
 	wait := client.B().Wait().Numreplicas(1).Timeout(0).Build()
 	results := client.DoMulti(ctx, append(commands, wait)...)
@@ -140,7 +135,7 @@ func doReplicated(ctx context.Context, client rueidis.Client, commands []rueidis
 	return results[:len(commands)], err
 }
 
-// booked returns the number of seats that are booked in one server's copy. Each booking is for a pair.
+// booked counts seats. Each booking is for a pair.
 func (g *redisGroup) booked(ctx context.Context, server int) (int, error) {
 	c := g.copies[server].clients[0]
 	bookings, err := c.Do(ctx, c.B().Xlen().Key(feedKey).Build()).AsInt64()

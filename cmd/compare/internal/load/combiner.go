@@ -53,7 +53,7 @@ func (c *combiner) run(_ context.Context, commands []rueidis.Completed) ([]rueid
 	return call.results, call.err
 }
 
-// collect waits for a call, and appends it and the others that wait. After stop it appends nothing.
+// collect waits for a call, and appends all calls that wait. After stop it appends nothing.
 func (c *combiner) collect(calls []*combinedCall) []*combinedCall {
 	c.collecting.Lock()
 	defer c.collecting.Unlock()

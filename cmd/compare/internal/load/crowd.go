@@ -11,12 +11,11 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// UsherCrowd returns a load that runs "usher bench crowd", which measures the CPU time that a simulated crowd costs a gateway and
-// three nodes. The servers run the given binary, or the default usher if binary is empty. The crowd always runs in the default
-// usher.
+// UsherCrowd runs "usher bench crowd". The servers run binary, or the default usher if it is empty. The crowd always runs in the
+// default usher.
 //
-// In the results, the rate is that of joins to the waiting room, and the latency is the age of live seat maps. Costs are named
-// "PHASE, gateway" and "PHASE, nodes". They are in microseconds per operation, or in cores for phases that last a fixed time.
+// The rate is that of joins, and the latency is the age of live seat maps. Costs are named "PHASE, gateway" and "PHASE, nodes".
+// They are in microseconds per operation, or in cores for phases that last a fixed time.
 func UsherCrowd(name, binary string, flags ...string) *Load {
 	return &Load{Name: name, Programs: []string{"usher"}, measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
 		args := []string{"bench", "crowd", "--scenario", "costs", "--gateways", "1", "--duration", d.String(), "--json"}
@@ -31,14 +30,13 @@ func UsherCrowd(name, binary string, flags ...string) *Load {
 	}}
 }
 
-// parseCrowd converts the JSON report of "usher bench crowd" to Figures.
 func parseCrowd(out []byte) (Figures, error) {
 	var report struct {
 		MapAge Figures `json:"map_age"`
 		Phases []struct {
 			Name    string
-			Unit    string  // what the phase counts, or "seconds" if it lasts a fixed time
-			Units   float64 // how many operations it made
+			Unit    string // what the phase counts, or "seconds" if it lasts a fixed time
+			Units   float64
 			Seconds float64 `json:"duration_s"`
 			Gateway float64 `json:"gateway_cpu_s"`
 			Nodes   float64 `json:"node_cpu_s"`
@@ -50,7 +48,6 @@ func parseCrowd(out []byte) (Figures, error) {
 	f := report.MapAge
 	f.Costs = map[string]float64{}
 	for _, p := range report.Phases {
-		// scale converts CPU seconds to microseconds per operation, or to cores.
 		scale := 1e6 / p.Units
 		if p.Unit == "seconds" {
 			scale = 1 / p.Seconds

@@ -23,7 +23,6 @@ type Drop struct {
 
 const dropItems = 20
 
-// itemNames has the name of each item, by its number.
 var itemNames = func() (names [dropItems]string) {
 	for item := range names {
 		names[item] = fmt.Sprint("air.", 30+item)
@@ -34,7 +33,6 @@ var itemNames = func() (names [dropItems]string) {
 // line is a part of a basket, whose lines are in the order of their items.
 type line struct{ item, quantity int }
 
-// units has a count for each item.
 type units [dropItems]int
 
 // levels is what one server stores. Units that are only held are in neither count.
@@ -91,7 +89,6 @@ func (d Drop) claims() []claim {
 	return claims
 }
 
-// demand returns the sum of the baskets.
 func demand(claims []claim) (sum units) {
 	for i := range claims {
 		for _, l := range claims[i].basket {
@@ -101,7 +98,7 @@ func demand(claims []claim) (sum units) {
 	return sum
 }
 
-// audit checks that every server has sold exactly the baskets of the buyers who got a response, and that the rest of the stock is free.
+// audit checks that every server has sold exactly the baskets that got a response, and that the rest is free.
 func (s stockShop) audit(ctx context.Context, stock units, claims []claim, responses []response) error {
 	if err := checkOwnBookings(responses); err != nil {
 		return err

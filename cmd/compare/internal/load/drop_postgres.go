@@ -15,14 +15,12 @@ import (
 //go:embed drop.sql
 var dropSQL string
 
-// Postgres returns the measurement of one server, with a connection for each caller. A hold and a confirmation are each one prepared
-// statement and one transaction. Batch must be 1, and Callers at most 90. The CPU time of the server, which has a process for each
-// connection, is not measured.
+// Postgres measures one server, without its CPU time. A hold and a confirmation are each one transaction. Batch must be 1, and
+// Callers at most 90.
 func (d Drop) Postgres(name string) *Load {
 	return d.load(name, d.openPostgres, "initdb", "postgres", "pg_isready")
 }
 
-// postgresStock has a connection for each caller.
 type postgresStock []*pgx.Conn
 
 func (d Drop) openPostgres(ctx context.Context, lab *process.Lab, stock units) (stockShop, error) {

@@ -15,7 +15,6 @@ import (
 
 const dropStock = "shop"
 
-// Usher returns the measurement of three nodes, which are called as in [Backend.Usher].
 func (d Drop) Usher(name string) *Load { return d.load(name, d.openUsher, "usher") }
 
 func (d Drop) openUsher(ctx context.Context, lab *process.Lab, stock units) (s stockShop, err error) {
@@ -101,7 +100,6 @@ func basketsThroughClient(usher *client.Client) serveFunc {
 	}
 }
 
-// basketsInBatches serves a caller's buyers with one batch of holds and one of confirmations.
 func basketsInBatches(conns []*usherConn) serveFunc {
 	return func(_ context.Context, caller int, claims []claim) ([]response, error) {
 		readID := func(field string, ids []string) responseReader {
@@ -141,7 +139,6 @@ func appendHold(to []byte, c *claim) []byte {
 	return fmt.Appendf(to, `},"holder_id":"%s"},"idempotency_key":"%s"`, c.holder, c.key)
 }
 
-// bookings returns the responses that name these bookings.
 func bookings(ids []string) []response {
 	responses := make([]response, len(ids))
 	for i, id := range ids {

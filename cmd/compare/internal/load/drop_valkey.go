@@ -24,11 +24,9 @@ var (
 	confirmLua string
 )
 
-// stockKey names the hash of free units.
 const stockKey = "stock"
 
-// Valkey returns the measurement of a primary with two replicas, which are as durable as in [Backend.Valkey]. A batch is a pipeline
-// with one WAIT 1.
+// Valkey measures a primary with two replicas, which are as durable as in [Backend.Valkey].
 func (d Drop) Valkey(name string) *Load { return d.load(name, d.openValkey, "valkey-server") }
 
 type valkeyStock struct {

@@ -18,11 +18,10 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// etcdConnections is the number of connections that all callers share.
 const etcdConnections = 8
 
-// EtcdClaims returns a load in which callers claim seats in etcd. A claim is a transaction that writes the seat's key if the key
-// does not exist. It is on the disks of a majority of the nodes before it is acknowledged.
+// EtcdClaims measures transactions that write a seat's key if it does not exist. Each is on the disks of a majority before it is
+// acknowledged.
 func EtcdClaims(name string, nodes, callers int) *Load {
 	return &Load{
 		Name: name, Programs: []string{"etcd"},
@@ -32,9 +31,7 @@ func EtcdClaims(name string, nodes, callers int) *Load {
 	}
 }
 
-// startEtcd starts the nodes of a cluster, and returns the URLs at which they serve clients. It does not wait until they are ready.
 func startEtcd(ctx context.Context, lab *process.Lab, nodes int) (clientURLs []string, _ error) {
-	// Give each node a URL for clients and a URL for its peers.
 	var peerURLs, members []string
 	for i := range nodes {
 		clientPort, err := lab.Port()
@@ -66,14 +63,12 @@ func startEtcd(ctx context.Context, lab *process.Lab, nodes int) (clientURLs []s
 	return clientURLs, nil
 }
 
-// etcd starts a cluster, and measures claims against it for d.
 func etcd(ctx context.Context, lab *process.Lab, nodes, callers int, d time.Duration) (Figures, error) {
 	clientURLs, err := startEtcd(ctx, lab, nodes)
 	if err != nil {
 		return Figures{}, err
 	}
 
-	// Spread the connections over the nodes, and wait until each connection can write.
 	c := etcdCallers{clients: make([]*clientv3.Client, min(callers, etcdConnections))}
 	for i := range c.clients {
 		endpoint := clientURLs[i%nodes]
@@ -90,13 +85,11 @@ func etcd(ctx context.Context, lab *process.Lab, nodes, callers int, d time.Dura
 	return c.run(ctx, callers, d)
 }
 
-// etcdCallers holds what the concurrent callers share.
 type etcdCallers struct {
 	clients  []*clientv3.Client
-	lastSeat atomic.Int64 // the number of the seat that was claimed last
+	lastSeat atomic.Int64
 }
 
-// run lets the callers claim for d. Each seat is claimed once, so every claim must win.
 func (c *etcdCallers) run(ctx context.Context, callers int, d time.Duration) (Figures, error) {
 	ctx, cancel := context.WithTimeout(ctx, d+30*time.Second)
 	defer cancel()
@@ -122,7 +115,7 @@ func (c *etcdCallers) run(ctx context.Context, callers int, d time.Duration) (Fi
 	return f, errors.Join(errs...)
 }
 
-// claimKey writes a seat's key if it does not exist, which etcd expresses as a create revision of 0.
+// claimKey writes a key that does not exist, which etcd expresses as a create revision of 0.
 func claimKey(ctx context.Context, c *clientv3.Client, seat string) error {
 	answer, err := c.Txn(ctx).If(clientv3.Compare(clientv3.CreateRevision(seat), "=", 0)).Then(clientv3.OpPut(seat, "holder-12")).Commit()
 	if err != nil {

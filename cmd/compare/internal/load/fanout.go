@@ -26,21 +26,19 @@ const (
 	fanOutTimeout  = time.Minute // for a watcher to subscribe, or for all to get a change
 )
 
-// fanOut measures how cheaply a server delivers seat changes to many watchers, which are websocket clients. Each watcher gets every
-// change in a frame of its own. The next change is made only when all watchers have received the last one, so no server can merge
-// two changes. The resulting rate is frames received per CPU second of the server.
+// fanOut measures the frames that a server delivers to websockets per CPU second. The next change is made only when all watchers
+// have the last one, so no server can merge two changes.
 type fanOut struct {
-	server   process.Tier // the server's process, whose CPU time and memory are measured
+	server   process.Tier
 	url      string
 	watchers int
-	// greeting returns the requests with which a watcher authenticates and subscribes. Each request gets one response.
+	// greeting returns the requests that authenticate and subscribe a watcher. Each gets one response.
 	greeting func(watcher int) []string
 	// change makes change number n, from 0. Its frame must contain seatsChanged(n).
 	change func(ctx context.Context, n int) error
 }
 
-// seatsChanged returns the "seats" field that the frame of change n contains, in Usher's JSON. Each change blocks the next few
-// seats (status 3).
+// seatsChanged returns the "seats" field of change n in Usher's JSON. Status 3 means blocked.
 func seatsChanged(n int) string {
 	var seats []string
 	for i := range seatsPerChange {
@@ -49,29 +47,27 @@ func seatsChanged(n int) string {
 	return `"seats":[` + strings.Join(seats, ",") + `]`
 }
 
-// delivery is one change on its way to all watchers.
 type delivery struct {
-	want    []byte        // text that the frame of this change must contain
-	began   time.Time     // when the change was made
-	arrived []time.Time   // by watcher
-	count   atomic.Int64  // how many watchers have the change
+	want    []byte // text that the frame of this change must contain
+	began   time.Time
+	arrived []time.Time // by watcher
+	count   atomic.Int64
 	done    chan struct{} // closed when all have it
 }
 
-// measure connects the watchers, and delivers changes to them for about d.
 func (f fanOut) measure(ctx context.Context, d time.Duration) (Figures, error) {
 	changes := make([]delivery, max(1, d/changeEvery))
 	for n := range changes {
 		changes[n] = delivery{want: []byte(seatsChanged(n)), arrived: make([]time.Time, f.watchers), done: make(chan struct{})}
 	}
 
-	// Each watcher reads in a goroutine. The first watcher that fails cancels ctx, which closes all websockets.
+	// The first watcher that fails cancels ctx, which closes all websockets.
 	var watching sync.WaitGroup
 	defer watching.Wait()
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 
-	// Connect all watchers. The growth of the server's memory is what their websockets cost.
+	// The growth of the server's memory is what the websockets cost.
 	empty, emptyErr := f.server.Memory()
 	var dials errgroup.Group
 	dials.SetLimit(dialsAtOnce)
@@ -92,7 +88,6 @@ func (f fanOut) measure(ctx context.Context, d time.Duration) (Figures, error) {
 	time.Sleep(500 * time.Millisecond) // the handshakes have caused a garbage collection: let it finish
 	full, fullErr := f.server.Memory()
 
-	// Make the changes one after another, and measure the server's CPU time.
 	before := f.server.CPU()
 	for n := range changes {
 		if err := f.deliver(ctx, n, &changes[n]); err != nil {
@@ -101,7 +96,6 @@ func (f fanOut) measure(ctx context.Context, d time.Duration) (Figures, error) {
 	}
 	used := f.server.CPU() - before
 
-	// A delivery's latency is the time from the change to its arrival at one watcher.
 	var took []time.Duration
 	for n := range changes {
 		for _, at := range changes[n].arrived {
@@ -116,7 +110,7 @@ func (f fanOut) measure(ctx context.Context, d time.Duration) (Figures, error) {
 	return found, errors.Join(emptyErr, fullErr)
 }
 
-// subscribe opens a websocket, which is closed when ctx ends. Each watcher pretends to have an address of its own, from the range for
+// subscribe opens a websocket that lasts until ctx ends. Each watcher pretends to have its own address, from the range for
 // benchmarks (RFC 2544), because Usher keeps counts by address.
 func (f fanOut) subscribe(ctx context.Context, watcher int) (*websocket.Conn, error) {
 	dialer := websocket.Dialer{HandshakeTimeout: fanOutTimeout, ReadBufferSize: 1 << 10, WriteBufferSize: 1 << 10}
@@ -139,7 +133,6 @@ func (f fanOut) subscribe(ctx context.Context, watcher int) (*websocket.Conn, er
 	return ws, ws.SetReadDeadline(time.Time{})
 }
 
-// watch reads until the websocket ends, or until a frame is not the next change.
 func watch(ws *websocket.Conn, watcher int, changes []delivery) error {
 	var frame bytes.Buffer
 	for n := 0; ; n++ {
@@ -162,7 +155,6 @@ func watch(ws *websocket.Conn, watcher int, changes []delivery) error {
 	}
 }
 
-// deliver makes change number n, and waits until all watchers have it. It then sleeps for the rest of changeEvery.
 func (f fanOut) deliver(ctx context.Context, n int, c *delivery) error {
 	ctx, cancel := context.WithTimeout(ctx, fanOutTimeout)
 	defer cancel()

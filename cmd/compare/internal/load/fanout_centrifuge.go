@@ -12,8 +12,7 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// CentrifugeFanOut returns a load that measures how cheaply a centrifugal/centrifuge server delivers changes to watchers, which are
-// websockets subscribed to one channel with the JSON protocol. lean turns on the server's options for many idle connections. The
+// CentrifugeFanOut measures a centrifuge server with the JSON protocol. lean turns on its options for many idle connections. The
 // server is built from this module, so the working directory must be inside the module.
 func CentrifugeFanOut(name string, watchers int, lean bool) *Load {
 	return &Load{Name: name, measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
@@ -22,7 +21,6 @@ func CentrifugeFanOut(name string, watchers int, lean bool) *Load {
 }
 
 func centrifugeFanOut(ctx context.Context, lab *process.Lab, watchers int, lean bool, d time.Duration) (Figures, error) {
-	// Build the server, and start it.
 	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-o", lab.Dir, "github.com/usherhq/usher/cmd/compare/internal/centrifuged")
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := build.CombinedOutput(); err != nil {
@@ -39,8 +37,6 @@ func centrifugeFanOut(ctx context.Context, lab *process.Lab, watchers int, lean 
 		return Figures{}, err
 	}
 
-	// Run the measurement. greeting returns what a watcher sends to connect and subscribe, and change publishes message number n,
-	// which resembles one of Usher's seat changes.
 	const channel = "arena:2099-05-01" // has the form of an event's id, which Usher's frames contain
 	return fanOut{
 		server: process.Tier{server}, url: "ws://" + address + "/live", watchers: watchers,

@@ -13,9 +13,7 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// GatewayFanOut returns a load that measures how cheaply a gateway delivers seat changes to watchers. A watcher is a websocket that
-// authenticates with a buyer's token, and follows one event in the JSON subprotocol. seats is the size of that event. Only the
-// gateway's process is measured, not the node behind it.
+// GatewayFanOut measures a gateway with the JSON subprotocol, without the node behind it.
 func GatewayFanOut(name string, watchers, seats int) *Load {
 	return &Load{
 		Name: name, Programs: []string{"usher"},
@@ -26,7 +24,6 @@ func GatewayFanOut(name string, watchers, seats int) *Load {
 }
 
 func gatewayFanOut(ctx context.Context, lab *process.Lab, watchers, seats int, d time.Duration) (Figures, error) {
-	// Start a node with one event. The admin key will change seats, and the shop key will sign the buyers' tokens.
 	node, event, err := startNode(ctx, lab, seats)
 	if err != nil {
 		return Figures{}, err
@@ -38,14 +35,12 @@ func gatewayFanOut(ctx context.Context, lab *process.Lab, watchers, seats int, d
 			return Figures{}, err
 		}
 	}
-	// Lift the gateway's limit on frames, because centrifuge, with which it is compared, has no such limit.
+	// Lift the limit on frames, because centrifuge has none.
 	gateway, err := startGateway(ctx, lab, node, "--trusted-proxy", "127.0.0.1/32", "--live-frames", "10000000")
 	if err != nil {
 		return Figures{}, err
 	}
 
-	// Run the measurement. greeting returns what a watcher sends to authenticate and subscribe, and change makes change number n,
-	// which blocks the next few seats at the node.
 	return fanOut{
 		server: gateway, url: "ws://" + gateway[0].Addr + "/v1/live", watchers: watchers,
 		greeting: func(watcher int) []string {
@@ -73,7 +68,6 @@ type usherKey struct {
 	SigningKey string `json:"signing_key"`
 }
 
-// createKey creates an API key with the given role, through the node's operations listener.
 func createKey(ctx context.Context, lab *process.Lab, node *process.Process, role string) (k usherKey, err error) {
 	out, err := lab.Output(ctx, "usher", "key", "create", "--name", role, "--role", role, "--json", "--admin", node.Admin)
 	if err == nil {

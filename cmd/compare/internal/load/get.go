@@ -13,13 +13,9 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// This file measures how fast a server serves a seat map over HTTP, using the load generator wrk. Usher and nginx are both measured
-// in this way.
-
-// readers is the number of connections that wrk opens. Each has one request in flight at a time.
 const readers = 64
 
-// get checks that url serves exactly size bytes, and then load-tests it with wrk for d, in whole seconds and at least one.
+// get load-tests url with wrk for d, in whole seconds and at least one.
 func get(ctx context.Context, lab *process.Lab, url string, size int, d time.Duration) (Figures, error) {
 	body, err := process.Call(ctx, http.MethodGet, url, "", "")
 	if err != nil {
@@ -37,10 +33,9 @@ func get(ctx context.Context, lab *process.Lab, url string, size int, d time.Dur
 	return parseWrk(out)
 }
 
-// packedBytes returns the size of a seat map in the packed format, which uses two bits for each seat.
+// packedBytes returns the size of a packed seat map.
 func packedBytes(seats int) int { return (seats + 3) / 4 }
 
-// These patterns match the lines of wrk's report.
 var (
 	wrkRate  = regexp.MustCompile(`(?m)^Requests/sec: +([0-9.]+)$`)
 	wrkP50   = regexp.MustCompile(`(?m)^ +50% +([0-9.]+[a-z]+)$`)
@@ -48,8 +43,6 @@ var (
 	wrkError = regexp.MustCompile(`(?m)^ +(Socket errors|Non-2xx or 3xx responses): .*$`)
 )
 
-// parseWrk extracts the rate, the median latency and the 99th percentile from the output of wrk --latency. It returns an error if
-// any request failed.
 func parseWrk(out []byte) (Figures, error) {
 	if failed := wrkError.Find(out); failed != nil {
 		return Figures{}, fmt.Errorf("wrk: %s", failed)

@@ -10,8 +10,7 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// UsherIdle returns a load that measures how many cores a cluster of three nodes uses while nobody calls it. The nodes run the
-// given binary, or the default usher if binary is empty. They have eight Raft groups, which is a cluster's default.
+// UsherIdle measures the cores that three idle nodes use, with the default of eight groups. An empty binary means the default usher.
 func UsherIdle(name, binary string) *Load {
 	const settling = 2 * time.Second // for the nodes to spread the leaders
 	return &Load{Name: name, Programs: []string{"usher"}, measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {

@@ -1,8 +1,8 @@
 //go:build linux
 
-// Package load measures one system under one load: Usher, Redis, Valkey, PostgreSQL, etcd, nginx or centrifuge. Each has a file. Every
-// measurement starts its server with empty data on a free port of the loopback interface, and ends it, so that nothing
-// else runs while it is measured.
+// Package load measures one system under one load: Usher, Redis, Valkey, PostgreSQL, etcd, nginx or centrifuge. Every measurement
+// starts its server with empty data on a free port of the loopback interface, and ends it, so that nothing else runs while it is
+// measured.
 package load
 
 import (
@@ -14,11 +14,9 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// Load is a measurement that can be repeated.
 type Load struct {
-	// Name identifies the load: system, what it does, and with how many callers.
-	Name string
-	// Programs lists the programs that must be installed.
+	// Name identifies the load.
+	Name     string
 	Programs []string
 
 	measure func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error)
@@ -33,30 +31,26 @@ func (l *Load) Measure(ctx context.Context, lab *process.Lab, d time.Duration) (
 	return f, err
 }
 
-// Figures holds the results of one measurement: a rate, and the median and 99th percentile of the latency in milliseconds. The
-// other fields are zero if the load does not measure them.
+// Figures holds the results of one measurement. Fields that the load does not measure are zero.
 type Figures struct {
 	PerSecond float64 `json:"per_second"`
 	P50       float64 `json:"p50_ms"`
 	P99       float64 `json:"p99_ms"`
-	// Limit is the latency that the disk and the network alone would cause, in milliseconds.
+	// Limit is the latency that the disk and the network alone would cause.
 	Limit float64 `json:"limit_ms,omitempty"`
 	// RateLimit is the rate per second of a server that does no work.
 	RateLimit float64 `json:"limit_per_second,omitempty"`
 	// Bytes is the memory that each queue ticket or websocket takes.
-	Bytes float64 `json:"bytes,omitempty"`
-	// Costs maps names to further numbers, for which lower is better.
+	Bytes float64            `json:"bytes,omitempty"`
 	Costs map[string]float64 `json:"costs,omitempty"`
 }
 
-// latencies sets P50 and P99 from the given durations, which it sorts.
 func (f *Figures) latencies(all []time.Duration) {
 	slices.Sort(all)
 	f.P50, f.P99 = quantile(all, 0.50), quantile(all, 0.99)
 }
 
-// quantile returns a percentile of the sorted durations, in milliseconds. For q = 0.99, it is the smallest duration that is at least
-// as long as 99 % of them.
+// quantile returns, in milliseconds, the smallest duration that is at least as long as the fraction q of them.
 func quantile(sorted []time.Duration, q float64) float64 {
 	if len(sorted) == 0 {
 		return 0

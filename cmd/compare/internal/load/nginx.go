@@ -12,8 +12,7 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// NginxFile returns a load that measures how fast nginx serves a static file. The file is as large as a packed seat map with the
-// given number of seats, at two bits for each seat.
+// NginxFile measures a static file as large as a packed map of that many seats.
 func NginxFile(name string, seats int, tuned bool) *Load {
 	return &Load{
 		Name: name, Programs: []string{"nginx", "wrk"},
@@ -23,7 +22,6 @@ func NginxFile(name string, seats int, tuned bool) *Load {
 	}
 }
 
-// nginx starts a server in the lab's temporary directory, and load-tests the file with wrk for d.
 func nginx(ctx context.Context, lab *process.Lab, seats int, tuned bool, d time.Duration) (Figures, error) {
 	dir, err := lab.Folder("nginx")
 	if err != nil {
@@ -34,7 +32,6 @@ func nginx(ctx context.Context, lab *process.Lab, seats int, tuned bool, d time.
 		return Figures{}, err
 	}
 
-	// Write the configuration and the file to serve.
 	directives, listen := nginxSettings(tuned, packedBytes(seats))
 	config := filepath.Join(dir, "nginx.conf")
 	if err := os.WriteFile(config, fmt.Appendf(nil, nginxConfig, dir, port, directives, listen), 0o644); err != nil {
@@ -53,8 +50,7 @@ func nginx(ctx context.Context, lab *process.Lab, seats int, tuned bool, d time.
 	return get(ctx, lab, fmt.Sprintf("http://127.0.0.1:%d/map", port), packedBytes(seats), d)
 }
 
-// nginxConfig is the template of nginx.conf. Its arguments are the directory, the port, further directives, and the options of
-// listen. It keeps connections open indefinitely, as Usher does, and writes no access log.
+// nginxConfig keeps connections open indefinitely, as Usher does.
 const nginxConfig = `worker_processes auto;
 daemon off;
 pid %[1]s/pid;
@@ -74,8 +70,7 @@ http {
 }
 `
 
-// nginxSettings returns the directives and the listen options for nginxConfig. If tuned is set, they are the fastest known for a
-// file of size bytes. Otherwise they are Debian's defaults.
+// nginxSettings returns the fastest known settings for a file of size bytes if tuned is set, and otherwise Debian's defaults.
 func nginxSettings(tuned bool, size int) (directives, listen string) {
 	const sendfile, keepOpen = "sendfile on; tcp_nopush on;", "open_file_cache max=16;"
 	switch {

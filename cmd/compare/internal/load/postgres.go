@@ -19,20 +19,15 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// This file measures plain claims in PostgreSQL with its own load generator, pgbench. It also has startPostgres, which all loads
-// for PostgreSQL use. A load is one repeatable measurement, and the lab starts its processes and stops them afterwards.
-
-// postgresSeats is the number of seats in the table. It is large enough that nearly every claim wins.
+// postgresSeats is large enough that nearly every claim wins.
 const postgresSeats = 500_000
 
-// claimSQL takes a seat if it is free.
 const claimSQL = `\set seat random(1, :seats)
 UPDATE seats SET holder = 12, until = now() + interval '10 minutes' WHERE seat = :seat AND (until IS NULL OR until < now());
 `
 
-// PostgresClaims returns a load in which pgbench clients claim random seats with a conditional update. PostgreSQL runs with its
-// default settings, so each claim is on disk before it is acknowledged. Use at most 90 clients, because the default limit is 100
-// connections.
+// PostgresClaims runs pgbench against default settings, so each claim is on disk before it is acknowledged. Use at most 90
+// clients, because the default limit is 100 connections.
 func PostgresClaims(name string, clients int) *Load {
 	return &Load{
 		Name: name, Programs: []string{"initdb", "postgres", "pg_isready", "psql", "pgbench"},
@@ -42,7 +37,6 @@ func PostgresClaims(name string, clients int) *Load {
 	}
 }
 
-// postgres starts a server, fills a table with free seats, and measures claims for d.
 func postgres(ctx context.Context, lab *process.Lab, clients int, d time.Duration) (Figures, error) {
 	port, err := startPostgres(ctx, lab)
 	if err != nil {
@@ -60,7 +54,7 @@ func postgres(ctx context.Context, lab *process.Lab, clients int, d time.Duratio
 	return pgbench(ctx, lab, connectFlags, clients, d)
 }
 
-// startPostgres starts a server with an empty database. Each setting is name=value.
+// startPostgres takes each setting as name=value.
 func startPostgres(ctx context.Context, lab *process.Lab, settings ...string) (port int, err error) {
 	dir, err := lab.Folder("postgres")
 	if err != nil {
@@ -72,7 +66,6 @@ func startPostgres(ctx context.Context, lab *process.Lab, settings ...string) (p
 	return runPostgres(ctx, lab, dir, settings)
 }
 
-// startStandby starts a streaming replica of the server at a port.
 func startStandby(ctx context.Context, lab *process.Lab, primary int, settings []string) error {
 	dir, err := lab.Folder("standby")
 	if err != nil {
@@ -86,7 +79,6 @@ func startStandby(ctx context.Context, lab *process.Lab, primary int, settings [
 	return err
 }
 
-// runPostgres starts a server on the data directory dir.
 func runPostgres(ctx context.Context, lab *process.Lab, dir string, settings []string) (port int, err error) {
 	port, err = lab.Port()
 	if err != nil {
@@ -105,12 +97,10 @@ func runPostgres(ctx context.Context, lab *process.Lab, dir string, settings []s
 	return port, err
 }
 
-// postgresFlags tell PostgreSQL's clients where to connect.
 func postgresFlags(port int) []string {
 	return []string{"-h", "127.0.0.1", "-p", strconv.Itoa(port), "-U", "postgres"}
 }
 
-// pgbench runs claimSQL for d. connectFlags tell pgbench where to connect.
 func pgbench(ctx context.Context, lab *process.Lab, connectFlags []string, clients int, d time.Duration) (Figures, error) {
 	dir, err := os.MkdirTemp(lab.Dir, "pgbench-")
 	if err != nil {
@@ -138,7 +128,7 @@ func pgbench(ctx context.Context, lab *process.Lab, connectFlags []string, clien
 		return Figures{}, err
 	}
 
-	// The report gives only the rate. The latencies come from pgbench's logs of transactions.
+	// The report gives only the rate, so the latencies come from the logs.
 	logs, err := filepath.Glob(log + ".*") // one for each thread
 	if err != nil {
 		return Figures{}, err
@@ -160,7 +150,6 @@ func pgbench(ctx context.Context, lab *process.Lab, connectFlags []string, clien
 
 var pgbenchTPS = regexp.MustCompile(`(?m)^tps = ([0-9.]+) \(without initial connection time\)$`)
 
-// parsePgbench reads the report of pgbench.
 func parsePgbench(out []byte) (Figures, error) {
 	found := pgbenchTPS.FindSubmatch(out)
 	if found == nil {
@@ -173,7 +162,7 @@ func parsePgbench(out []byte) (Figures, error) {
 	return Figures{PerSecond: rate}, err
 }
 
-// pgbenchLog appends the times of all transactions in a log: the third field of each line, in microseconds.
+// pgbenchLog appends the third field of each line, which is a transaction's time in microseconds.
 func pgbenchLog(took []time.Duration, log []byte) ([]time.Duration, error) {
 	for lines := bufio.NewScanner(bytes.NewReader(log)); lines.Scan(); {
 		fields := strings.Fields(lines.Text())

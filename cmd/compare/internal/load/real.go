@@ -13,35 +13,28 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// This file runs the realistic workload against Redis and PostgreSQL. It makes the claims, times them, and audits the result. Each
-// system implements the interface inventory. An admission is the token with which a waiting room lets a buyer in.
-
-// Real is the realistic workload of "usher bench claims --real", for a system other than Usher. Each claim comes from a new buyer,
-// wants a pair of seats, and is checked for its idempotency key, its admission and the per-holder limit. Creating events and
-// admitting buyers is not measured. The load fails unless every claim wins and the seats that buyers got are exactly those that the
-// system has sold.
+// Real is the workload of "usher bench claims --real", for a system other than Usher. Each claim comes from a new buyer, wants a
+// pair of seats, and is checked for its idempotency key, its admission and the per-holder limit. Creating events and admitting
+// buyers is not measured. Every claim must win.
 type Real struct {
 	// Seats is the size of an event. Once four fifths of its seats are sold, the next event goes on sale.
 	Seats int
-	// Best asks for the best available seats instead of naming them.
-	Best bool
+	Best  bool
 	// Connections each send Batch claims at once, and wait for the responses.
 	Connections, Batch int
 }
 
-// claim is one buyer's request.
 type claim struct {
-	event     int    // events are numbered from 0
-	holder    string // the buyer's id
-	admission string // the buyer's token from the waiting room
-	key       string // the idempotency key
+	event     int
+	holder    string
+	admission string
+	key       string
 	quantity  int
 	seats     []int  // the wanted seats, or nil to ask for the best available
 	basket    []line // in a [Drop], in place of seats
 }
 
-// request returns what the claim asks for, as "event/holder/quantity/seat/seat". The system stores this text with the idempotency
-// key, to detect a key that is reused for another request.
+// request returns the text that a system stores with the idempotency key, to detect its reuse for another request.
 func (c *claim) request() string {
 	b := strconv.AppendInt(nil, int64(c.event), 10)
 	b = append(b, '/')
@@ -63,7 +56,6 @@ type response struct {
 	booking string // the id of the booking, if the hold was booked
 }
 
-// Reasons for a refusal, as the Lua script and the SQL function return them.
 const (
 	keyReused   = "key_reused"
 	notAdmitted = "not_admitted"
@@ -73,9 +65,7 @@ const (
 
 // inventory is a system that decides real claims. Its events are sold either by named seats or by best available.
 type inventory interface {
-	// open creates an event with all seats free.
 	open(ctx context.Context, event int) error
-	// admit stores the admissions of the claims' holders, which are valid until the given time.
 	admit(ctx context.Context, claims []claim, until time.Time) error
 	// claim sends the claims at once over a connection that no other call uses. They are on disk when it returns.
 	claim(ctx context.Context, connection int, claims []claim) ([]response, error)
@@ -86,19 +76,16 @@ type inventory interface {
 // system starts a server with empty data, and calls use with connections to it.
 type system func(ctx context.Context, lab *process.Lab, r Real, use func(inventory) (Figures, error)) (Figures, error)
 
-// load returns a measurement that starts a system, and sells events in it. programs lists what must be installed.
 func (r Real) load(name string, start system, programs ...string) *Load {
 	return &Load{Name: name, Programs: programs, measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
 		return start(ctx, lab, r, func(inv inventory) (Figures, error) { return r.sell(ctx, inv, d) })
 	}}
 }
 
-// sell sells one event after the other, until the claims have taken d.
 func (r Real) sell(ctx context.Context, inv inventory, d time.Duration) (Figures, error) {
 	var elapsed time.Duration
 	var latencies []time.Duration
 	for event := 0; elapsed < d; event++ {
-		// Prepare the event and its buyers, off the clock.
 		claims := r.claims(event)
 		if err := inv.open(ctx, event); err != nil {
 			return Figures{}, err
@@ -107,10 +94,8 @@ func (r Real) sell(ctx context.Context, inv inventory, d time.Duration) (Figures
 			return Figures{}, err
 		}
 
-		// Time the claims, until the event has no more buyers or the time is used up.
 		start := time.Now()
 
-		// send spreads the claims over the connections, and returns the response and the latency of each claim that it has made.
 		responses, took, err := send(ctx, r.Connections, r.Batch, inv.claim, claims, start.Add(d-elapsed))
 		if err != nil {
 			return Figures{}, err
@@ -118,7 +103,6 @@ func (r Real) sell(ctx context.Context, inv inventory, d time.Duration) (Figures
 		elapsed += time.Since(start)
 		latencies = append(latencies, took...)
 
-		// Check the responses against the system's own state.
 		free, err := inv.free(ctx, event)
 		if err != nil {
 			return Figures{}, err
@@ -134,7 +118,7 @@ func (r Real) sell(ctx context.Context, inv inventory, d time.Duration) (Figures
 
 // claims returns the claims of an event's buyers. Seats are numbered from 0, row by row, the best row first.
 func (r Real) claims(event int) []claim {
-	// pairs assigns two adjacent seats to each buyer. No two buyers get the same seats, so every claim can win.
+	// No two buyers get the same seats, so every claim can win.
 	pairs := buyer.PairsOf(r.Seats)
 	claims := make([]claim, pairs.Buyers())
 	for i := range claims {
@@ -175,7 +159,6 @@ func (r Real) audit(claims []claim, responses []response, free []int) error {
 	return nil
 }
 
-// isSatisfiedBy reports whether seats are what the claim asked for: the right number side by side, and the named ones if it named any.
 func (c *claim) isSatisfiedBy(seats []int) bool {
 	if len(seats) != c.quantity || !sideBySide(seats) {
 		return false
@@ -183,7 +166,6 @@ func (c *claim) isSatisfiedBy(seats []int) bool {
 	return c.seats == nil || slices.Equal(c.seats, seats)
 }
 
-// sideBySide reports whether the seats are consecutive and in one row.
 func sideBySide(seats []int) bool {
 	for i, seat := range seats {
 		if seat != seats[0]+i || seat/buyer.RowSeats != seats[0]/buyer.RowSeats {

@@ -14,29 +14,22 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// This file runs the realistic workload, Real, against PostgreSQL. Real.sell calls the methods of postgresInventory: it opens an
-// event, admits its buyers, sends their claims, and finally asks which seats are free.
-//
-// real.sql defines the schema and the function that decides a claim. For named seats, the table seats has a record for each seat.
-// For best available, the table runs has a record for each row of seats, with two columns: stop is the number after the row's last
-// seat, and free is how many seats at the row's end are still free.
+// realSQL keeps named seats in the table seats. For best available, the table runs has a record for each row: stop is the number
+// after its last seat, and free is how many seats at its end are free.
 
 //go:embed real.sql
 var realSQL string
 
-// Postgres returns a load in which each claim calls a PL/pgSQL function through a prepared statement. A batch of claims is
-// pipelined, and is one transaction. Use at most 90 connections.
+// Postgres sends each batch of claims as one pipelined transaction. Use at most 90 connections.
 func (r Real) Postgres(name string) *Load {
 	return r.load(name, realPostgres, "initdb", "postgres", "pg_isready")
 }
 
-// postgresInventory implements inventory.
 type postgresInventory struct {
 	Real
 	conns []*pgx.Conn
 }
 
-// realPostgres starts a server, installs real.sql, and calls use with the empty inventory.
 func realPostgres(ctx context.Context, lab *process.Lab, r Real, use func(inventory) (Figures, error)) (Figures, error) {
 	conns, err := tunedPostgres(ctx, lab, r.Connections, noStandbys)
 	defer closeAll(ctx, conns)
@@ -48,7 +41,7 @@ func realPostgres(ctx context.Context, lab *process.Lab, r Real, use func(invent
 		return Figures{}, err
 	}
 
-	// Send an empty claim, which is refused, so that each connection has compiled the function before the clock starts.
+	// An empty claim, which is refused, makes each connection compile the function before the clock starts.
 	for c := range inv.conns {
 		if _, err := inv.claim(ctx, c, []claim{{}}); err != nil {
 			return Figures{}, err
@@ -57,8 +50,8 @@ func realPostgres(ctx context.Context, lab *process.Lab, r Real, use func(invent
 	return use(inv)
 }
 
-// tunedPostgres starts a server with a number of standbys, and connects to it. With standbys, a commit waits until one of them has it
-// on disk. The caller closes the connections, also after an error.
+// tunedPostgres starts a server whose commits wait until one standby, if there are any, has them on disk. The caller closes the
+// connections, also after an error.
 func tunedPostgres(ctx context.Context, lab *process.Lab, connections, standbys int) (conns []*pgx.Conn, _ error) {
 	// All data stays in memory, no checkpoint falls into a run, and each statement is planned once, for its index.
 	settings := []string{
@@ -89,7 +82,6 @@ func tunedPostgres(ctx context.Context, lab *process.Lab, connections, standbys 
 
 const noStandbys = 0
 
-// checkStandbys returns an error unless exactly this many standbys stream the log, and can confirm a commit.
 func checkStandbys(ctx context.Context, primary *pgx.Conn, want int) error {
 	const query = `SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming' AND sync_state = 'quorum'`
 	var got int
@@ -108,10 +100,8 @@ func closeAll(ctx context.Context, conns []*pgx.Conn) {
 	}
 }
 
-// open creates an event with all seats free.
 func (p *postgresInventory) open(ctx context.Context, event int) (err error) {
 	if p.Best {
-		// s is the first seat of each row, $2 the number of seats, and $3 the length of a row. The last row may be shorter.
 		_, err = p.conns[0].Exec(ctx, `INSERT INTO runs SELECT $1, least(s + $3, $2), least($3, $2 - s) FROM generate_series(0, $2::int - 1, $3::int) s`, event, p.Seats, buyer.RowSeats)
 	} else {
 		_, err = p.conns[0].Exec(ctx, `INSERT INTO seats SELECT $1, generate_series(0, $2::int - 1)`, event, p.Seats)
@@ -119,7 +109,6 @@ func (p *postgresInventory) open(ctx context.Context, event int) (err error) {
 	return err
 }
 
-// admit stores each buyer's admission from the waiting room, valid until the given time.
 func (p *postgresInventory) admit(ctx context.Context, claims []claim, until time.Time) error {
 	rows := pgx.CopyFromSlice(len(claims), func(i int) ([]any, error) {
 		return []any{claims[i].event, claims[i].holder, claims[i].admission, until}, nil
@@ -131,7 +120,6 @@ func (p *postgresInventory) admit(ctx context.Context, claims []claim, until tim
 	return err
 }
 
-// claim sends the claims as one pipelined transaction, and returns a response for each.
 func (p *postgresInventory) claim(ctx context.Context, connection int, claims []claim) ([]response, error) {
 	responses := make([]response, len(claims))
 	var batch pgx.Batch

@@ -16,27 +16,21 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// This file runs the realistic workload, Real, against Redis. Real.sell calls the methods of redisInventory: it opens an event, admits
-// its buyers, sends their claims, and finally asks which seats are free. The script real.lua decides each claim.
-//
-// An event is sold in one of two ways. With named seats, a seat is taken if its key exists. With best available (Real.Best), a
-// sorted set holds the event's free seats, the best first.
+// realLua decides each claim. A named seat is taken if its key exists. With Real.Best, a sorted set holds the event's free seats,
+// the best first.
 
 //go:embed real.lua
 var realLua string
 
-// Redis returns a load in which each claim is one call of the script, with an fsync before the response. A batch of claims is sent
-// as a pipeline.
+// Redis runs the script for each claim, with an fsync before the response. A batch is a pipeline.
 func (r Real) Redis(name string) *Load { return r.load(name, realRedis, "redis-server") }
 
-// redisInventory implements inventory for one Redis server.
 type redisInventory struct {
 	Real
 	clients []rueidis.Client // one connection each
 	script  string           // the SHA-1 by which the server knows real.lua
 }
 
-// realRedis starts a server, and calls use with its empty inventory.
 func realRedis(ctx context.Context, lab *process.Lab, r Real, use func(inventory) (Figures, error)) (Figures, error) {
 	_, inv, err := startRedisInventory(ctx, lab, "redis-server", r)
 	if err != nil {
@@ -46,7 +40,6 @@ func realRedis(ctx context.Context, lab *process.Lab, r Real, use func(inventory
 	return use(inv)
 }
 
-// startRedisInventory starts a server with the script, and connects to it.
 func startRedisInventory(ctx context.Context, lab *process.Lab, program string, r Real, flags ...string) (*process.Process, *redisInventory, error) {
 	// Turn off rewrites of the append-only file, which an operator would put off until after the on-sale.
 	server, _, err := startRedis(ctx, lab, program, append(flags, "--auto-aof-rewrite-percentage", "0", "--latency-tracking", "no")...)
@@ -61,8 +54,7 @@ func startRedisInventory(ctx context.Context, lab *process.Lab, program string, 
 	return server, inv, nil
 }
 
-// connect opens the connections, and loads the script. The options turn off the client library's own multiplexing, caching and
-// retries, so that each client sends exactly the batches that it is given.
+// connect turns off the library's multiplexing, caching and retries, so that each client sends exactly the batches that it is given.
 func (r *redisInventory) connect(ctx context.Context, addr string) (err error) {
 	for range r.Connections {
 		c, err := rueidis.NewClient(rueidis.ClientOption{
@@ -89,15 +81,12 @@ func (r *redisInventory) disconnect() {
 	}
 }
 
-// These functions name the keys in Redis: an event's set of free seats, one seat, and the hash that describes a buyer.
 func freeKey(event int) string       { return "free:" + strconv.Itoa(event) }
 func seatKey(event, seat int) string { return "s:" + strconv.Itoa(event) + ":" + strconv.Itoa(seat) }
 func buyerKey(c *claim) string       { return "b:" + strconv.Itoa(c.event) + ":" + c.holder }
 
-// millis formats a time as Unix milliseconds.
 func millis(t time.Time) string { return strconv.FormatInt(t.UnixMilli(), 10) }
 
-// open creates an event with all seats free.
 func (r *redisInventory) open(ctx context.Context, event int) error {
 	if !r.Best {
 		return nil // a seat without a key is free
@@ -110,7 +99,7 @@ func (r *redisInventory) open(ctx context.Context, event int) error {
 	return c.Do(ctx, add.Build()).Error()
 }
 
-// admit stores a hash for each buyer: the field "a" is the admission token from the waiting room, and "u" is when it expires.
+// admit stores each buyer's admission token in the field "a", and its expiry in "u".
 func (r *redisInventory) admit(ctx context.Context, claims []claim, until time.Time) error {
 	c := r.clients[0]
 	commands := make([]rueidis.Completed, len(claims))
@@ -125,7 +114,6 @@ func (r *redisInventory) admit(ctx context.Context, claims []claim, until time.T
 	return nil
 }
 
-// claim sends the claims as one pipeline, and returns a response for each.
 func (r *redisInventory) claim(ctx context.Context, connection int, claims []claim) ([]response, error) {
 	client := r.clients[connection]
 	now, expires := millis(time.Now()), millis(time.Now().Add(buyer.HoldTTL))
@@ -148,10 +136,10 @@ func parseResponses(results []rueidis.RedisResult) ([]response, error) {
 	return responses, nil
 }
 
-// command returns the call of the script for a claim. The times are Unix milliseconds.
+// command takes its times in Unix milliseconds.
 func (r *redisInventory) command(client rueidis.Client, c *claim, now, expires string) rueidis.Completed {
-	// The script expects four keys first: the idempotency key, the buyer, the counter of holds, and the list of holds. After them
-	// comes the set of free seats, or a key for each named seat.
+	// The script expects the idempotency key, the buyer, the counter of holds, the list of holds, and then the set of free seats
+	// or each named seat.
 	keys := append(make([]string, 0, 4+c.quantity), "k:"+c.key, buyerKey(c), "hold", "holds")
 	if c.seats == nil {
 		keys = append(keys, freeKey(c.event))
@@ -162,14 +150,11 @@ func (r *redisInventory) command(client rueidis.Client, c *claim, now, expires s
 		seats[k] = strconv.Itoa(seat)
 	}
 
-	// c.request is a text that describes the claim. The script stores it with the idempotency key, to detect a reuse of that key for
-	// another claim.
 	return client.B().Evalsha().Sha1(r.script).Numkeys(int64(len(keys))).Key(keys...).
 		Arg(c.request(), c.admission, now, expires, strconv.Itoa(c.quantity), strings.Join(seats, " ")).Build()
 }
 
-// parseResponse reads what the script returns. A hold is a list of numbers, "id expires seat seat …". Any other text is the reason
-// for a refusal.
+// parseResponse reads a hold, "id expires seat seat …". Any other text is the reason for a refusal.
 func parseResponse(text string) response {
 	var numbers []int
 	for field := range strings.FieldsSeq(text) {
@@ -185,7 +170,6 @@ func parseResponse(text string) response {
 	return response{hold: int64(numbers[0]), expires: int64(numbers[1]), seats: numbers[2:]}
 }
 
-// free returns the event's free seats.
 func (r *redisInventory) free(ctx context.Context, event int) (free []int, err error) {
 	c := r.clients[0]
 	if r.Best {

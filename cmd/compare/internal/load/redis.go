@@ -16,34 +16,25 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// This file measures plain leases in Redis with its own load generator, redis-benchmark. It also has startRedis, which all loads
-// for Redis and Valkey use. A load is one repeatable measurement, and the lab starts its processes and stops them afterwards.
-
-// lease is the script that shops use for seats in Redis. If the seat is free, it takes the seat and returns a fencing token from
-// the counter "token". Otherwise it returns 0. KEYS[1] is the seat, ARGV[1] the holder, and ARGV[2] the time in milliseconds after
-// which the seat is free again.
+// lease is the script that shops use for seats. It returns a fencing token, or 0 if the seat is taken.
 const lease = `if redis.call("set",KEYS[1],ARGV[1],"NX","PX",ARGV[2]) then return redis.call("incr","token") end return 0`
 
-// RedisLease is a workload in which callers lease random seats in Redis, each caller with one request at a time. Callers share
-// connections, and each connection sends up to Pipeline requests at once. Every write is on disk before it is acknowledged.
+// RedisLease is a workload in which callers lease random seats, one at a time. Each connection sends up to Pipeline requests at
+// once. Every write is on disk before it is acknowledged.
 type RedisLease struct {
 	Callers  int
 	Pipeline int
-	// Seats is the number of seats to choose from. If there are more than a run can lease, nearly every claim wins.
-	Seats int
-	// TTL is the time after which a seat is free again.
-	TTL time.Duration
+	Seats    int
+	TTL      time.Duration
 }
 
 // ManySeats is a number of seats that no run can sell out.
 const ManySeats = 1_000_000_000
 
-// Load returns the measurement.
 func (r RedisLease) Load(name string) *Load {
 	return &Load{Name: name, Programs: []string{"redis-server", "redis-cli", "redis-benchmark"}, measure: r.measure}
 }
 
-// measure starts a server, loads the script, and leases seats for about d.
 func (r RedisLease) measure(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
 	_, port, err := startRedis(ctx, lab, "redis-server")
 	if err != nil {
@@ -54,8 +45,7 @@ func (r RedisLease) measure(ctx context.Context, lab *process.Lab, d time.Durati
 		return Figures{}, err
 	}
 	script := strings.TrimSpace(string(out))
-	// redis-benchmark takes a number of requests and not a duration. A short trial finds the rate, and so how many requests fill
-	// d.
+	// redis-benchmark takes a number of requests and not a duration, so a short trial finds how many fill d.
 	f, err := r.run(ctx, lab, port, script, max(2000, 8*r.Callers))
 	if err == nil && d > 0 {
 		f, err = r.run(ctx, lab, port, script, int(f.PerSecond*d.Seconds()))
@@ -63,15 +53,14 @@ func (r RedisLease) measure(ctx context.Context, lab *process.Lab, d time.Durati
 	return f, err
 }
 
-// run sends n requests with redis-benchmark. It fails if no lease was granted, because the benchmark then measured nothing useful.
+// run fails if no lease was granted, because the benchmark then measured nothing useful.
 func (r RedisLease) run(ctx context.Context, lab *process.Lab, port int, script string, n int) (Figures, error) {
 	before, err := grants(ctx, lab, port)
 	if err != nil {
 		return Figures{}, err
 	}
 
-	// -n is the number of requests, -c of connections, and -P of requests in a pipeline. redis-benchmark replaces __rand_int__
-	// with a random number below -r.
+	// redis-benchmark replaces __rand_int__ with a random number below -r.
 	pipeline := min(r.Pipeline, r.Callers)
 	out, err := lab.Output(ctx, "redis-benchmark", "-p", strconv.Itoa(port), "--csv",
 		"-n", strconv.Itoa(max(n, r.Callers)), "-c", strconv.Itoa(r.Callers/pipeline), "-P", strconv.Itoa(pipeline), "-r", strconv.Itoa(r.Seats),
@@ -89,7 +78,6 @@ func (r RedisLease) run(ctx context.Context, lab *process.Lab, port int, script 
 	return parseRedis(out)
 }
 
-// grants returns how many leases Redis has granted.
 func grants(ctx context.Context, lab *process.Lab, port int) (int, error) {
 	out, err := lab.Output(ctx, "redis-cli", "-p", strconv.Itoa(port), "get", "token")
 	if s := strings.TrimSpace(string(out)); err == nil && s != "" {
@@ -98,7 +86,7 @@ func grants(ctx context.Context, lab *process.Lab, port int) (int, error) {
 	return 0, err
 }
 
-// startRedis starts redis-server or valkey-server, configured to sync every write to disk before it responds.
+// startRedis starts redis-server or valkey-server, which syncs every write before it responds.
 func startRedis(ctx context.Context, lab *process.Lab, program string, flags ...string) (server *process.Process, port int, err error) {
 	dir, err := lab.Folder("redis")
 	if err != nil {
@@ -118,8 +106,7 @@ func startRedis(ctx context.Context, lab *process.Lab, program string, flags ...
 	return server, port, nil
 }
 
-// parseRedis reads the table that redis-benchmark --csv prints: a line of names and a line of results. Latencies are in
-// milliseconds.
+// parseRedis reads the output of redis-benchmark --csv.
 func parseRedis(out []byte) (Figures, error) {
 	lines, err := csv.NewReader(bytes.NewReader(out)).ReadAll()
 	if err != nil || len(lines) != 2 {
@@ -127,7 +114,6 @@ func parseRedis(out []byte) (Figures, error) {
 	}
 	names, values := lines[0], lines[1]
 
-	// Copy three columns, which are found by their names, into f.
 	var f Figures
 	for name, to := range map[string]*float64{"rps": &f.PerSecond, "p50_latency_ms": &f.P50, "p99_latency_ms": &f.P99} {
 		if column := slices.Index(names, name); column >= 0 {

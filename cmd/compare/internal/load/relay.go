@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// startRelay starts a TCP proxy to target that delays the data in each direction, and returns the proxy's address. It runs until
-// ctx ends. It simulates a network between zones, and needs no privileges.
+// startRelay starts a TCP proxy that delays each direction until ctx ends. It simulates a network between zones, and needs no
+// privileges.
 func startRelay(ctx context.Context, target string, delay time.Duration) (addr string, _ error) {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -35,14 +35,12 @@ func startRelay(ctx context.Context, target string, delay time.Duration) (addr s
 	return ln.Addr().String(), nil
 }
 
-// copyLate copies from one connection to the other, delaying each packet, and finally closes the destination. It keeps reading
-// while packets wait, because a real network has many packets in flight.
+// copyLate keeps reading while packets wait, because a real network has many packets in flight.
 func copyLate(ctx context.Context, to, from net.Conn, delay time.Duration) {
 	defer to.Close()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 
-	// An alarm is a kernel timer, which sleeps more precisely than a Go timer.
 	alarm, err := newAlarm(ctx)
 	if err != nil {
 		return
@@ -62,7 +60,6 @@ type packet struct {
 	due  time.Time
 }
 
-// readPackets reads from a connection in the background, and stamps each chunk with the time at which to deliver it.
 func readPackets(ctx context.Context, from net.Conn, delay time.Duration) <-chan packet {
 	const maxUnderWay = 1024
 	packets := make(chan packet, maxUnderWay)

@@ -10,9 +10,8 @@ import (
 	"time"
 )
 
-// send is the client loop that the workloads share. It makes the claims in order, over several connections at once, and begins no
-// claim after the deadline. Each connection repeatedly takes the next batch of claims, sends it with the function claim, and waits
-// for the responses. send returns the response and the latency of each claim that was made, and one of the errors.
+// send makes the claims in order, in batches over concurrent connections, and begins none after the deadline. It returns the
+// response and the latency of each claim that was made, and one of the errors.
 func send[Claim, Response any](
 	ctx context.Context, connections, batch int, claim func(ctx context.Context, connection int, claims []Claim) ([]Response, error),
 	claims []Claim, deadline time.Time,
@@ -20,7 +19,7 @@ func send[Claim, Response any](
 	responses := make([]Response, len(claims))
 	took := make([]time.Duration, len(claims))
 	errs := make([]error, connections)
-	var next atomic.Int64 // the index of the first claim that no connection has taken
+	var next atomic.Int64
 	var wg sync.WaitGroup
 	for conn := range connections {
 		wg.Go(func() {
@@ -29,7 +28,7 @@ func send[Claim, Response any](
 				if !start.Before(deadline) {
 					return
 				}
-				end := int(next.Add(int64(batch))) // reserves a batch for this connection
+				end := int(next.Add(int64(batch)))
 				from := end - batch
 				if from >= len(claims) {
 					return

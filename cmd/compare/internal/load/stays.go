@@ -13,12 +13,8 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// This file runs the hotel workload. It generates the stays, times their claims, and audits the result. Each system under test
-// implements the interface hotel.
-
 // Stays is a load of random stays of 1 to 7 nights in a hotel. Every system gets the same stays in the same order. They fill four
-// fifths of a hotel's room nights; then the next hotel opens, which is not measured. Only claims that win are counted. The load
-// fails if the audit of a hotel does.
+// fifths of a hotel's room nights; then the next hotel opens, which is not measured. Only claims that win are counted.
 type Stays struct {
 	Rooms, Nights int
 	// Length, if not 0, is the number of nights of every stay. No claim has a rival then.
@@ -29,7 +25,6 @@ type Stays struct {
 	Connections, Batch int
 }
 
-// By returns a copy of the workload with the given number of connections and of claims in a batch.
 func (s Stays) By(connections, batch int) Stays {
 	s.Connections = connections
 	s.Batch = batch
@@ -52,10 +47,8 @@ type stay struct {
 	first, last int // nights
 }
 
-// roomNight is one room on one night.
 type roomNight struct{ room, night int }
 
-// hotel is a system that decides stays.
 type hotel interface {
 	// open replaces the hotel by one whose rooms are all free.
 	open(ctx context.Context) error
@@ -66,7 +59,7 @@ type hotel interface {
 	taken(ctx context.Context) ([]roomNight, error)
 }
 
-// sell fills one hotel after the other, until the claims have taken d. It reports the CPU time of servers, which may be nil.
+// sell fills hotels until the claims have taken d. servers may be nil.
 func (s Stays) sell(ctx context.Context, h hotel, servers process.Tier, d time.Duration) (Figures, error) {
 	var elapsed, cpu time.Duration
 	var winLatencies []time.Duration
@@ -78,8 +71,6 @@ func (s Stays) sell(ctx context.Context, h hotel, servers process.Tier, d time.D
 		cpuBefore := servers.CPU()
 		start := time.Now()
 
-		// send spreads the stays over the connections until the deadline, and returns the room and the latency of each stay that it
-		// has claimed.
 		rooms, took, err := send(ctx, s.Connections, s.Batch, h.claim, stays, start.Add(d-elapsed))
 		if err != nil {
 			return Figures{}, err
@@ -87,7 +78,6 @@ func (s Stays) sell(ctx context.Context, h hotel, servers process.Tier, d time.D
 		elapsed += time.Since(start)
 		cpu += servers.CPU() - cpuBefore
 
-		// Keep the latencies of the claims that won, and check the responses against what the system has stored.
 		for i, room := range rooms {
 			if room != noRoom {
 				winLatencies = append(winLatencies, took[i])
@@ -107,7 +97,6 @@ func (s Stays) sell(ctx context.Context, h hotel, servers process.Tier, d time.D
 	return f, nil
 }
 
-// stays returns the claims for one hotel.
 func (s Stays) stays(seed uint64) (stays []stay) {
 	// Each room's nights are cut into stays of random lengths. Four fifths of these are wanted, in a random order.
 	random := rand.New(rand.NewPCG(seed, 0))
@@ -127,8 +116,7 @@ func (s Stays) stays(seed uint64) (stays []stay) {
 	}
 	random.Shuffle(len(possible), func(i, j int) { possible[i], possible[j] = possible[j], possible[i] })
 
-	// So far no two stays overlap. Make every rivalEvery-th claim a rival of the claim before it. The rival wants the same room, from
-	// a random night of that stay to its last night, so the room can go to only one of the two.
+	// So far no two stays overlap. A rival wants the room of the claim before it, from a random night of that stay to its last.
 	for _, wanted := range possible[:len(possible)*4/5] {
 		stays = append(stays, wanted)
 		nextIsRival := s.Length == 0 && (len(stays)+1)%rivalEvery == 0
@@ -139,7 +127,6 @@ func (s Stays) stays(seed uint64) (stays []stay) {
 		}
 	}
 
-	// Give each stay a buyer of its own. A search names no room.
 	for i := range stays {
 		stays[i].holder, _ = buyer.Names(i)
 		if s.Search {
@@ -149,10 +136,8 @@ func (s Stays) stays(seed uint64) (stays []stay) {
 	return stays
 }
 
-// audit checks the outcome of one hotel's sale. rooms holds the responses, which may cover only the first stays, and taken is what
-// the system has stored.
+// audit checks the responses, rooms, against what the system has stored, taken. The responses may cover only the first stays.
 func (s Stays) audit(stays []stay, rooms []int, taken []roomNight) error {
-	// Each granted stay must have a room that it accepts, and no room may be granted twice for one night.
 	occupants := make(map[roomNight]string)
 	for i, room := range rooms {
 		wanted := stays[i]
@@ -171,14 +156,12 @@ func (s Stays) audit(stays []stay, rooms []int, taken []roomNight) error {
 		}
 	}
 
-	// No stay that still fits may have been refused.
 	for i, room := range rooms {
 		if room == noRoom && s.fits(stays[i], occupants) {
 			return fmt.Errorf("%s was refused, although a room is free", stays[i].holder)
 		}
 	}
 
-	// The system must have stored exactly what it granted.
 	if i := slices.IndexFunc(taken, func(at roomNight) bool { return occupants[at] == "" }); i >= 0 {
 		return fmt.Errorf("room %d is taken on night %d, but no guest has got it", taken[i].room, taken[i].night)
 	}
@@ -188,7 +171,6 @@ func (s Stays) audit(stays []stay, rooms []int, taken []roomNight) error {
 	return nil
 }
 
-// fits reports whether a room that the stay accepts is free on all its nights.
 func (s Stays) fits(wanted stay, occupants map[roomNight]string) bool {
 	for room := range s.Rooms {
 		if wanted.accepts(room) && wanted.findsFree(room, occupants) {
@@ -198,10 +180,8 @@ func (s Stays) fits(wanted stay, occupants map[roomNight]string) bool {
 	return false
 }
 
-// accepts reports whether the stay names this room, or names none.
 func (s stay) accepts(room int) bool { return s.room == noRoom || s.room == room }
 
-// findsFree reports whether the room has no occupant on any night of the stay.
 func (s stay) findsFree(room int, occupants map[roomNight]string) bool {
 	for night := s.first; night <= s.last; night++ {
 		if occupants[roomNight{room, night}] != "" {

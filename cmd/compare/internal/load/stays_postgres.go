@@ -13,8 +13,7 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// This file runs the hotel workload, Stays, against PostgreSQL. Each stay is a row with a room and a range of dates, and an
-// exclusion constraint in stays.sql keeps the stays in one room from overlapping.
+// staysSQL keeps the stays in one room from overlapping with an exclusion constraint.
 
 //go:embed stays.sql
 var staysSQL string
@@ -28,8 +27,7 @@ const (
 	takenSQL      = `SELECT room, generate_series(lower(during) - date '2099-01-01', upper(during) - date '2099-01-01' - 1) FROM stays`
 )
 
-// Postgres returns the load for PostgreSQL. A claim is one prepared statement. A batch of claims is pipelined, and is one
-// transaction. Use at most 90 connections.
+// Postgres sends each batch of claims as one pipelined transaction. Use at most 90 connections.
 func (s Stays) Postgres(name string, standbys int) *Load {
 	measure := func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
 		conns, err := tunedPostgres(ctx, lab, s.Connections, standbys)
@@ -42,7 +40,7 @@ func (s Stays) Postgres(name string, standbys int) *Load {
 		}
 		h := &postgresHotel{Stays: s, conns: conns}
 
-		// Send a dummy stay, so that each connection prepares its statement before the clock starts. sell empties the table again.
+		// A dummy stay makes each connection prepare its statement before the clock starts. sell empties the table again.
 		for c := range conns {
 			if _, err := h.claim(ctx, c, []stay{{}}); err != nil {
 				return Figures{}, err
@@ -53,19 +51,16 @@ func (s Stays) Postgres(name string, standbys int) *Load {
 	return &Load{Name: name, Programs: []string{"initdb", "postgres", "pg_isready", "pg_basebackup"}, measure: measure}
 }
 
-// postgresHotel implements hotel.
 type postgresHotel struct {
 	Stays
 	conns []*pgx.Conn
 }
 
-// open makes all rooms free.
 func (p *postgresHotel) open(ctx context.Context) error {
 	_, err := p.conns[0].Exec(ctx, "TRUNCATE stays")
 	return err
 }
 
-// claim sends the stays as one pipelined transaction. It returns the room that each stay got, or noRoom if it was refused.
 func (p *postgresHotel) claim(ctx context.Context, connection int, stays []stay) ([]int, error) {
 	rooms := make([]int, len(stays))
 	var batch pgx.Batch
@@ -88,7 +83,6 @@ func (p *postgresHotel) claim(ctx context.Context, connection int, stays []stay)
 	return rooms, p.conns[connection].SendBatch(ctx, &batch).Close()
 }
 
-// taken returns every night of every stored stay, for the audit.
 func (p *postgresHotel) taken(ctx context.Context) ([]roomNight, error) {
 	rows, _ := p.conns[0].Query(ctx, takenSQL) // CollectRows returns the error
 	return pgx.CollectRows(rows, func(row pgx.CollectableRow) (at roomNight, _ error) {

@@ -16,12 +16,7 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// This file runs the hotel workload, Stays, against Usher. Each room is a seat, each night is an event, and a stay is a claim for
-// the same seat in consecutive events. Stays.sell calls the methods of usherHotel: it opens a hotel, sends claims, and finally asks
-// which rooms are taken.
-
-// Usher returns the load for a cluster of three processes. The clients call the node that leads the Raft group of the hotel's
-// events.
+// Usher measures three nodes, whose leader the clients call. A room is a seat, a night is an event, and a stay is a span.
 func (s Stays) Usher(name string, over Transport) *Load {
 	measure := func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
 		nodes, err := lab.Nodes(ctx, "usher", 3)
@@ -47,20 +42,18 @@ func (s Stays) Usher(name string, over Transport) *Load {
 	return &Load{Name: name, Programs: []string{"usher"}, measure: measure}
 }
 
-// usherHotel implements hotel.
 type usherHotel struct {
 	Stays
-	addr   string // of the node that the clients call
+	addr   string
 	over   Transport
 	conns  []*usherConn
 	opened int      // how many hotels were opened, which makes their ids distinct
 	nights []string // the ids of the current hotel's events
 }
 
-// createdAtOnce is how many nights are created concurrently, so that they share the cluster's disk writes.
+// createdAtOnce lets the creation of nights share the cluster's disk writes.
 const createdAtOnce = 64
 
-// open creates a new hotel, with an event for each night, and connects the clients.
 func (u *usherHotel) open(ctx context.Context) error {
 	u.opened++
 	u.nights = make([]string, u.Nights)
@@ -95,7 +88,6 @@ func (u *usherHotel) disconnect() {
 	u.conns = nil
 }
 
-// createNight puts a night on sale, and returns its event's id.
 func (u *usherHotel) createNight(ctx context.Context, night int) (string, error) {
 	date := time.Date(2099, time.January, 1+night, 0, 0, 0, 0, time.UTC).Format(time.DateOnly)
 	spec := fmt.Sprintf(`{"venue_id":"hotel-%d","series":"hotel-%[1]d","event_date":%q,"chart_id":"hotel",`+
@@ -103,7 +95,6 @@ func (u *usherHotel) createNight(ctx context.Context, night int) (string, error)
 	return postEvent(ctx, u.addr, spec)
 }
 
-// claim sends the stays over one connection. It returns the room that each stay got, or noRoom if it was refused.
 func (u *usherHotel) claim(_ context.Context, connection int, stays []stay) ([]int, error) {
 	rooms := make([]int, len(stays))
 	request := func(to []byte, i int) []byte { return u.appendClaim(to, stays[i]) }
@@ -114,7 +105,6 @@ func (u *usherHotel) claim(_ context.Context, connection int, stays []stay) ([]i
 	return rooms, err
 }
 
-// appendClaim appends the JSON body that asks for a stay: the events from the first night through the last.
 func (u *usherHotel) appendClaim(to []byte, s stay) []byte {
 	to = fmt.Appendf(to, `{"event_id":"%s","through":"%s","holder_id":"%s","ttl_seconds":%d,`,
 		u.nights[s.first], u.nights[s.last], s.holder, int(buyer.HoldTTL.Seconds()))
@@ -124,8 +114,7 @@ func (u *usherHotel) appendClaim(to []byte, s stay) []byte {
 	return fmt.Appendf(to, `"seat_ids":["%d"]}`, s.room)
 }
 
-// roomIn returns the room in the response to a claim, or noRoom if the claim has lost. To save CPU time, it cuts the seat id out of
-// the body with between, and does not parse the JSON.
+// roomIn returns the room in a response, or noRoom if the claim has lost. To save CPU time, it does not parse the JSON.
 func roomIn(status int, body []byte) (int, error) {
 	if status == http.StatusConflict && bytes.Contains(body, []byte(`"seats_unavailable"`)) {
 		return noRoom, nil
@@ -137,7 +126,6 @@ func roomIn(status int, body []byte) (int, error) {
 	return room, nil
 }
 
-// taken reads each night's seat map from the leader, and returns the rooms that are not free.
 func (u *usherHotel) taken(ctx context.Context) (taken []roomNight, _ error) {
 	for night, id := range u.nights {
 		rooms, err := seatStates(ctx, "http://"+u.addr+"/v1/events/"+id+"/seats?format=packed&consistency=leader", "", u.Rooms)

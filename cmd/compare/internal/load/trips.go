@@ -14,10 +14,9 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// RoundTrips is a workload in which each buyer sends one realistic claim for named seats, and waits for the response. The servers
-// are separate processes, and the same client code calls every system: it writes bytes that were prepared before the clock started,
-// and parses only the seats in a response. The load fails unless every claim wins, and every server has sold exactly the seats that
-// buyers got.
+// RoundTrips is a workload in which each buyer sends one real claim for named seats, which must win, and waits for the response.
+// The same client code calls every system: it writes bytes that were prepared before the clock started, and parses only the seats
+// in a response.
 type RoundTrips struct {
 	// Seats is the size of the event. The measurement ends early if four fifths of them are sold.
 	Seats int
@@ -30,13 +29,12 @@ type RoundTrips struct {
 	Rate int
 }
 
-// seller is a system under test, ready to be measured: its waiting room has admitted the buyers, and their requests are encoded.
+// seller is a system under test whose buyers are admitted, and whose requests are encoded.
 type seller struct {
 	servers  process.Tier
 	addrs    []string // the clients are spread over these
 	requests [][]byte // one for each claim
-	// read takes the response to one request.
-	read func(*bufio.Reader) (response, error)
+	read     func(*bufio.Reader) (response, error)
 	// free returns the seats that are free in one server's copy, in any order.
 	free func(ctx context.Context, server int) ([]int, error)
 }
@@ -44,14 +42,11 @@ type seller struct {
 // warmUp is how many claims each client makes before the clock starts.
 const warmUp = 2
 
-// real returns the workload Real for an event of the same size. RoundTrips borrows its claims, which are for distinct pairs of
-// seats, and its audit.
 func (t RoundTrips) real() Real { return Real{Seats: t.Seats, Connections: 1} }
 
-// claims returns the claims for a measurement of d. At a fixed rate, it leaves out buyers whose turn would never come, since
-// admitting them takes time.
+// claims leaves out buyers whose turn would not come within d at a fixed rate, since admitting them takes time.
 func (t RoundTrips) claims(d time.Duration) []claim {
-	const event = 0 // there is only one
+	const event = 0
 	all := t.real().claims(event)
 	if t.Rate == 0 {
 		return all
@@ -60,7 +55,6 @@ func (t RoundTrips) claims(d time.Duration) []claim {
 	return all[:min(len(all), needed)]
 }
 
-// sell warms up the connections, measures the claims for d, and then checks that the servers agree with the responses.
 func (t RoundTrips) sell(ctx context.Context, s seller, claims []claim, d time.Duration) (Figures, error) {
 	ctx, disconnect := context.WithCancel(ctx)
 	defer disconnect()
@@ -69,15 +63,13 @@ func (t RoundTrips) sell(ctx context.Context, s seller, claims []claim, d time.D
 		return Figures{}, err
 	}
 
-	// Warm up with the first few requests.
-	const unpaced = 0 // as a rate
+	const unpaced = 0
 	first, rest := s.requests[:warmUp*t.Clients], s.requests[warmUp*t.Clients:]
 	early, _, err := clients.run(ctx, first, unpaced, time.Minute)
 	if err != nil {
 		return Figures{}, err
 	}
 
-	// Measure the remaining requests, and the servers' CPU time for each.
 	cpuBefore := s.servers.CPU()
 	start := time.Now()
 	responses, latencies, err := clients.run(ctx, rest, t.Rate, d)
@@ -92,7 +84,6 @@ func (t RoundTrips) sell(ctx context.Context, s seller, claims []claim, d time.D
 	return f, t.audit(ctx, s, claims, slices.Concat(early, responses))
 }
 
-// audit waits until each server agrees with the responses.
 func (t RoundTrips) audit(ctx context.Context, s seller, claims []claim, responses []response) error {
 	return awaitEach(ctx, s.servers, func(ctx context.Context, server int) error {
 		free, err := s.free(ctx, server)
@@ -103,7 +94,7 @@ func (t RoundTrips) audit(ctx context.Context, s seller, claims []claim, respons
 	})
 }
 
-// awaitEach repeats a check of each server until it passes, because a replica may be a moment behind.
+// awaitEach retries the check, because a replica may be a moment behind.
 func awaitEach(ctx context.Context, servers process.Tier, check func(ctx context.Context, server int) error) error {
 	for i, server := range servers {
 		if err := process.Await(ctx, server.Name, func(ctx context.Context) error { return check(ctx, i) }); err != nil {
@@ -113,12 +104,11 @@ func awaitEach(ctx context.Context, servers process.Tier, check func(ctx context
 	return nil
 }
 
-// tripClient is one connection to a seller.
 type tripClient struct {
 	conn  net.Conn
 	in    *bufio.Reader
 	read  func(*bufio.Reader) (response, error)
-	alarm *alarm // sleeps more precisely than a Go timer
+	alarm *alarm
 }
 
 type tripClients []tripClient
@@ -140,30 +130,26 @@ func (s seller) connect(ctx context.Context, n int) (clients tripClients, _ erro
 	return clients, nil
 }
 
-// trip is a request, and the time before which it must not be sent.
 type trip struct {
 	request  []byte
 	due      time.Time // zero if the request may be sent at once
-	answered time.Time // when the response arrived
+	answered time.Time
 }
 
-// run sends the requests in their order, and returns the response and the latency of each that was sent. If rate is 0, it stops after
-// d. Otherwise it sends every request, however long that takes. Stopping early would hide the slowest responses of a server that has
-// fallen behind.
+// run stops after d if rate is 0. Otherwise it sends every request, because stopping early would hide the slowest responses of a
+// server that has fallen behind.
 func (cs tripClients) run(ctx context.Context, requests [][]byte, rate int, d time.Duration) ([]response, []time.Duration, error) {
 	trips := schedule(requests, rate)
 	if rate > 0 {
 		d = time.Hour // in effect, no deadline
 	}
 
-	// send lets each client take the next batch of trips. Here a batch is a single trip.
 	exchange := func(_ context.Context, client int, one []trip) ([]response, error) {
 		got, err := cs[client].exchange(&one[0])
 		return []response{got}, err
 	}
 	responses, latencies, err := send(ctx, len(cs), 1, exchange, trips, time.Now().Add(d))
 
-	// At a fixed rate, the latency counts from when the request was due.
 	if rate > 0 {
 		for i := range latencies {
 			latencies[i] = trips[i].answered.Sub(trips[i].due)
@@ -172,8 +158,7 @@ func (cs tripClients) run(ctx context.Context, requests [][]byte, rate int, d ti
 	return responses, latencies, err
 }
 
-// schedule makes a trip of each request. If rate is not 0, the trips become due as a Poisson process, with rate arrivals a second
-// on average. The seed is fixed, so every system gets the same arrivals.
+// schedule makes the trips due as a Poisson process, unless rate is 0. The seed is fixed, so every system gets the same arrivals.
 func schedule(requests [][]byte, rate int) []trip {
 	const headStart = 10 * time.Millisecond // for the clients to begin waiting
 	trips := make([]trip, len(requests))
@@ -189,7 +174,6 @@ func schedule(requests [][]byte, rate int) []trip {
 	return trips
 }
 
-// exchange sends a request when it is due, and waits for the response, which must be a hold.
 func (c *tripClient) exchange(t *trip) (response, error) {
 	if err := c.alarm.sleepUntil(t.due); err != nil {
 		return response{}, err

@@ -17,12 +17,8 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// This file runs the workload RoundTrips, in which each client waits for the response to one claim, against Redis or Valkey. The
-// script real.lua decides each claim.
-
-// Redis returns the load for program, which is redis-server or valkey-server. Every server syncs a write to disk before it
-// acknowledges the write. If there are replicas, each claim is followed by WAIT 1 in the same round trip, so that it is on two
-// disks, as in Usher.
+// Redis measures redis-server or valkey-server. If there are replicas, WAIT 1 follows each claim in the same round trip, so that
+// it is on two disks, as in Usher.
 func (t RoundTrips) Redis(name, program string) *Load {
 	measure := func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
 		var group redisGroup
@@ -42,7 +38,7 @@ type redisGroup struct {
 	copies  []*redisInventory // a client for each server, in the same order
 }
 
-// open starts n servers, and stores the buyers' admissions in all of them, so that no replication is left for the measurement.
+// open waits until all n servers have the admissions, so that no replication is left for the measurement.
 func (g *redisGroup) open(ctx context.Context, lab *process.Lab, program string, n int, r Real, claims []claim) error {
 	if err := g.start(ctx, lab, program, n, r); err != nil {
 		return err
@@ -53,7 +49,6 @@ func (g *redisGroup) open(ctx context.Context, lab *process.Lab, program string,
 	return process.Await(ctx, "the replicas", g.caughtUp)
 }
 
-// start starts n servers, and waits until the replicas follow the primary.
 func (g *redisGroup) start(ctx context.Context, lab *process.Lab, program string, n int, r Real) error {
 	for range n {
 		if err := g.add(ctx, lab, program, r); err != nil {
@@ -68,8 +63,7 @@ func (g *redisGroup) start(ctx context.Context, lab *process.Lab, program string
 	return nil
 }
 
-// add starts a server, and connects a client to it. The first server is the primary, and each later one is a replica. r configures
-// that client, which stores admissions and lists free seats. The measured claims use other connections.
+// add starts the primary or a further replica. r configures a client for the setup and the audit, not for the measured claims.
 func (g *redisGroup) add(ctx context.Context, lab *process.Lab, program string, r Real) error {
 	flags := []string{"--repl-diskless-sync-delay", "0"}
 	if len(g.servers) > 0 {
@@ -90,12 +84,10 @@ func (g *redisGroup) disconnect() {
 	}
 }
 
-// free returns the seats of event 0 that are free in one server's copy.
 func (g *redisGroup) free(ctx context.Context, server int) ([]int, error) {
 	return g.copies[server].free(ctx, 0)
 }
 
-// seller encodes the claims for clients that call only the primary.
 func (g *redisGroup) seller(claims []claim) seller {
 	primary := g.copies[0]
 	replicated := len(g.copies) > 1
@@ -115,8 +107,7 @@ func (g *redisGroup) seller(claims []claim) seller {
 	return s
 }
 
-// following returns nil once a replica has received its initial copy of the data, and is writing to its own append-only file
-// (AOF).
+// following returns nil once a replica has its initial copy, and writes to its own append-only file.
 func (r *redisInventory) following(ctx context.Context) error {
 	c := r.clients[0]
 	info, err := c.Do(ctx, c.B().Info().Build()).ToString()
@@ -131,7 +122,6 @@ func (r *redisInventory) following(ctx context.Context) error {
 	return nil
 }
 
-// caughtUp returns nil once all servers have the same number of keys.
 func (g *redisGroup) caughtUp(ctx context.Context) error {
 	keys := map[int64]bool{}
 	for _, inv := range g.copies {
@@ -151,7 +141,6 @@ func countKeys(ctx context.Context, c rueidis.Client) (int64, error) {
 	return c.Do(ctx, c.B().Dbsize().Build()).AsInt64()
 }
 
-// appendCommand appends a command in the protocol of Redis.
 func appendCommand(to []byte, words ...string) []byte {
 	to = fmt.Appendf(to, "*%d\r\n", len(words))
 	for _, word := range words {
@@ -160,7 +149,6 @@ func appendCommand(to []byte, words ...string) []byte {
 	return to
 }
 
-// readScriptReply reads the string that real.lua returns.
 func readScriptReply(in *bufio.Reader) (response, error) {
 	size, err := readNumber(in, "$")
 	if err != nil {
@@ -170,7 +158,7 @@ func readScriptReply(in *bufio.Reader) (response, error) {
 	return parseResponse(string(text)), err
 }
 
-// readReplicatedReply reads the script's reply and then the reply to WAIT, which is the number of replicas that have the claim.
+// readReplicatedReply reads the script's reply and the reply to WAIT.
 func readReplicatedReply(in *bufio.Reader) (response, error) {
 	got, err := readScriptReply(in)
 	if err != nil {
@@ -183,7 +171,6 @@ func readReplicatedReply(in *bufio.Reader) (response, error) {
 	return got, err
 }
 
-// readNumber reads a line of the Redis protocol that consists of a type marker, such as "$", and a number.
 func readNumber(in *bufio.Reader, mark string) (int, error) {
 	line, err := in.ReadSlice('\n')
 	if err != nil {

@@ -17,12 +17,8 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// This file runs the workload RoundTrips, in which each client waits for the response to one claim, against Usher. Before the clock
-// starts, it creates an event, gets every buyer through the waiting room, and encodes the HTTP requests.
-
-// Cluster says how Usher's nodes run, and which of them the clients call.
 type Cluster struct {
-	// Binary is the absolute path of the usher binary to run. If it is empty, the default usher runs.
+	// Binary is an absolute path, or empty for the default usher.
 	Binary string
 	// Spread lets the clients call all nodes. Otherwise they call the leader of the event's group.
 	Spread bool
@@ -33,7 +29,7 @@ type Cluster struct {
 // noAddressLimits is needed because all buyers share one address. The limits for each buyer stay.
 const noAddressLimits = "--limit=address-calls=off,address-holds=off,address-joins=off"
 
-// Usher returns the measurement of usher serve. Each claim has its buyer's token, an admission and an idempotency key.
+// Usher sends each claim with its buyer's token, an admission and an idempotency key.
 func (t RoundTrips) Usher(name string, c Cluster) *Load {
 	measure := func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
 		nodes, err := c.start(ctx, lab, t.Servers)
@@ -41,12 +37,10 @@ func (t RoundTrips) Usher(name string, c Cluster) *Load {
 			return Figures{}, err
 		}
 
-		// Create the event, and admit the buyers. Each client makes warmUp claims before the clock starts.
 		sale := usherSale{nodes: nodes, seats: t.Seats}
 		claims := t.claims(d)
 		if c.Delay > 0 {
-			// Each claim takes at least c.Delay, which limits how many claims a client can make in the time d. Drop the claims beyond
-			// that limit, so that no time is spent on admitting their buyers.
+			// Each claim takes at least c.Delay, so spend no time on admitting more buyers than can claim within d.
 			mostPerClient := warmUp + int(d/c.Delay)
 			claims = claims[:min(len(claims), t.Clients*mostPerClient)]
 		}
@@ -54,7 +48,6 @@ func (t RoundTrips) Usher(name string, c Cluster) *Load {
 			return Figures{}, err
 		}
 
-		// A seller is what t.sell needs to measure: the addresses, the encoded requests, and how to read the results.
 		s := seller{servers: nodes, addrs: nodes.Addrs(), requests: sale.requests(claims), read: readHold, free: sale.free}
 		if !c.Spread {
 			leader, err := findLeader(ctx, nodes)
@@ -68,7 +61,6 @@ func (t RoundTrips) Usher(name string, c Cluster) *Load {
 	return &Load{Name: name, Programs: []string{"usher"}, measure: measure}
 }
 
-// start starts n nodes. If c.Delay is set, they reach each other through proxies that add the delay.
 func (c Cluster) start(ctx context.Context, lab *process.Lab, n int) (process.Tier, error) {
 	peers, err := lab.Addresses(n)
 	if err != nil {
@@ -86,15 +78,14 @@ func (c Cluster) start(ctx context.Context, lab *process.Lab, n int) (process.Ti
 	return lab.NodesAt(ctx, cmp.Or(c.Binary, "usher"), peers, advertised, noAddressLimits)
 }
 
-// usherSale is one event with the rules of a real on-sale.
 type usherSale struct {
 	nodes process.Tier
 	seats int
-	event string   // the event's id
+	event string
 	shop  usherKey // the API key that signs the buyers' tokens
 }
 
-// realEvent is the JSON that creates the event. Its waiting room admits everybody at once.
+// realEvent has a waiting room that admits everybody at once.
 var realEvent = fmt.Sprintf(`{"venue_id":"stadium","event_date":"2099-01-01","chart_id":"stadium","hold_seconds":%[1]d,"orphans":"avoid",
 	"limits":{"per_holder":%[2]d},"prices":{"seat":{"amount":8000,"currency":"EUR"}},
 	"ticket_types":{%[3]q:{"seat":{"amount":4000,"currency":"EUR"}}},
@@ -102,8 +93,8 @@ var realEvent = fmt.Sprintf(`{"venue_id":"stadium","event_date":"2099-01-01","ch
 	"waiting_room":{"scope":"event","max_active":10000000,"new_per_minute":10000000,"first_use_seconds":%[4]d,"session_seconds":%[1]d}}`,
 	int(buyer.HoldTTL.Seconds()), buyer.PerHolder, buyer.ChildTicket, int(buyer.AdmissionTime.Seconds()))
 
-// open puts the event on sale, and gives each claim its admission from the waiting room. It creates the shop's API key last, because
-// the cluster trusts every caller only until its first API key exists.
+// open puts the event on sale, and admits the buyers. It creates the shop's API key last, because the cluster trusts every caller
+// only until its first API key exists.
 func (u *usherSale) open(ctx context.Context, lab *process.Lab, claims []claim) error {
 	leader, err := findLeader(ctx, u.nodes)
 	if err != nil {
@@ -131,7 +122,7 @@ func (u *usherSale) open(ctx context.Context, lab *process.Lab, claims []claim) 
 	})
 }
 
-// admit lets the claims' holders join the waiting room until all are admitted. Joining again returns a holder's current status.
+// admit joins until all holders are admitted. Joining again returns a holder's current status.
 func (u *usherSale) admit(ctx context.Context, addr string, claims []claim) error {
 	const connections, maxBatch = 4, 1000
 	ctx, disconnect := context.WithCancel(ctx)
@@ -159,8 +150,7 @@ func (u *usherSale) admit(ctx context.Context, addr string, claims []claim) erro
 	})
 }
 
-// join sends each claim's holder to the waiting room, and stores the admission token in the claim. The token is empty if the
-// holder must still wait.
+// join stores each admission token in its claim. The token is empty if the holder must still wait.
 func (u *usherSale) join(conn *usherConn, claims []*claim) error {
 	request := func(to []byte, i int) []byte { return fmt.Appendf(to, `{"holder_id":%q}`, claims[i].holder) }
 	return conn.post("/v1/events/"+u.event+"/queue", len(claims), request, func(i, status int, body []byte) error {
@@ -172,7 +162,6 @@ func (u *usherSale) join(conn *usherConn, claims []*claim) error {
 	})
 }
 
-// requests encodes each claim as a complete HTTP request.
 func (u *usherSale) requests(claims []claim) (all [][]byte) {
 	const form = "POST /v1/reservations HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: Bearer %s\r\nIdempotency-Key: %s\r\n" +
 		"Admission-Token: %s\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
@@ -204,7 +193,6 @@ func (u *usherSale) booked(ctx context.Context, node int) (int, error) {
 	return bytes.Count(states, []byte{seatBooked}), err
 }
 
-// readHold reads the HTTP response to a claim, and returns the seats of the hold. Any other response is returned as a refusal.
 func readHold(in *bufio.Reader) (response, error) {
 	created, size, err := readHead(in)
 	if err != nil {
@@ -229,7 +217,6 @@ func parseSeats(created bool, body []byte) (got response) {
 	return got
 }
 
-// readHead reads the head of an HTTP response up to its empty line. It returns whether the status is 201, and the size of the body.
 func readHead(in *bufio.Reader) (created bool, size int, _ error) {
 	for {
 		line, err := in.ReadSlice('\n')

@@ -12,13 +12,8 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// This file measures the usher binary in two ways: by running one of its built-in benchmarks (UsherBench), and by load-testing the
-// seat maps that it serves (UsherMap).
-
-// UsherBench is a benchmark that is built into the usher binary. The benchmark audits its own run. It fails if a seat was sold twice,
-// or if the final seat map disagrees with the responses that its clients got.
+// UsherBench is a benchmark that is built into the usher binary, and audits its own run.
 type UsherBench struct {
-	// Args are the name of the benchmark and its flags.
 	Args []string
 	// Timed makes the benchmark run for the load's duration. Otherwise Args must give a number of attempts.
 	Timed bool
@@ -26,7 +21,7 @@ type UsherBench struct {
 	Section string
 	// Rate names the field with the rate, such as attempts_per_second.
 	Rate string
-	// Binary is the absolute path of the usher binary to run. If it is empty, the default usher runs.
+	// Binary is an absolute path, or empty for the default usher.
 	Binary string
 }
 
@@ -34,7 +29,6 @@ type UsherBench struct {
 // built-in benchmark, it includes the clients.
 const CPU = "cpu"
 
-// Load returns the measurement.
 func (u UsherBench) Load(name string) *Load {
 	return &Load{Name: name, Programs: []string{"usher"}, measure: u.measure}
 }
@@ -51,7 +45,6 @@ func (u UsherBench) measure(ctx context.Context, lab *process.Lab, d time.Durati
 	return u.parse(out)
 }
 
-// parse reads the line of JSON that a benchmark prints.
 func (u UsherBench) parse(out []byte) (Figures, error) {
 	var report map[string]any
 	if err := json.Unmarshal(out, &report); err != nil {
@@ -74,10 +67,8 @@ func (u UsherBench) parse(out []byte) (Figures, error) {
 	return f, nil
 }
 
-// MapPort is where clients get a map from.
 type MapPort string
 
-// The ports that serve maps.
 const (
 	MainPort    MapPort = "a node's main port"
 	APIPort     MapPort = "a node's API-only port"
@@ -87,8 +78,7 @@ const (
 // unreachedLimit makes the rate limiter count each request but refuse none, although all come from one address.
 const unreachedLimit = "--limit=address-calls=10000000"
 
-// UsherMap returns a load in which anonymous visitors fetch an event's packed seat map from a cluster that has API keys. seats is
-// the size of the event.
+// UsherMap measures anonymous reads of a packed seat map from a cluster that has API keys.
 func UsherMap(name string, seats int, from MapPort) *Load {
 	return &Load{
 		Name: name, Programs: []string{"usher", "wrk"},
@@ -98,7 +88,6 @@ func UsherMap(name string, seats int, from MapPort) *Load {
 	}
 }
 
-// usherMap starts a node, and a gateway if the map comes from one, and load-tests the map with wrk for d.
 func usherMap(ctx context.Context, lab *process.Lab, seats int, from MapPort, d time.Duration) (Figures, error) {
 	addrs, err := lab.Addresses(1)
 	if err != nil {
@@ -122,6 +111,5 @@ func usherMap(ctx context.Context, lab *process.Lab, seats int, from MapPort, d 
 		addr = gateway[0].Addr
 	}
 
-	// get runs wrk, after checking that the response has the size of the packed map, two bits for each seat.
 	return get(ctx, lab, fmt.Sprintf("http://%s/v1/events/%s/seats?format=packed", addr, event), packedBytes(seats), d)
 }

@@ -14,22 +14,16 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// This file is a minimal client of Usher's API for benchmarks. Its method post makes several calls at once, over any of three
-// transports. In a batch and on a websocket, each call is wrapped in an envelope with an id, and its response begins
-// {"id":ID,"status":STATUS, so that responses can be matched to calls.
-
-// Transport is how calls reach Usher's API.
 type Transport int
 
-// The transports.
 const (
 	OverHTTP      Transport = iota // each call is a request
 	InBatches                      // calls that are sent at once are one POST /v1/batch
 	OverWebsocket                  // each call is a frame
 )
 
-// usherConn is a connection to Usher's API. The clients share the CPUs with the servers, so to save time it parses only the id and
-// the status of a response, and leaves the body to its caller.
+// usherConn is a connection to Usher's API. The clients share the CPUs with the servers, so it parses only the id and the status
+// of a response.
 type usherConn struct {
 	bufferedConn
 	over   Transport
@@ -38,7 +32,6 @@ type usherConn struct {
 	// headers are added to each HTTP request, as whole lines.
 	headers string
 
-	// These buffers are reused for each request and response.
 	request  []byte
 	response bytes.Buffer
 }
@@ -99,8 +92,7 @@ type (
 	responseReader func(i, status int, body []byte) error
 )
 
-// post makes n POST calls to path, and waits for all responses. It gets the body of each call from write, and hands each response
-// to read.
+// post makes n calls to path, and waits for all responses, which may come in any order.
 func (c *usherConn) post(path string, n int, write bodyWriter, read responseReader) error {
 	switch c.over {
 	case OverWebsocket:
@@ -121,7 +113,6 @@ func (c *usherConn) post(path string, n int, write bodyWriter, read responseRead
 	return nil
 }
 
-// postFrames sends a websocket frame for each of the n calls, and then reads n responses, in any order.
 func (c *usherConn) postFrames(path string, n int, write bodyWriter, read responseReader) error {
 	for i := range n {
 		c.request = appendCall(c.request[:0], path, i, write)
@@ -145,7 +136,6 @@ func (c *usherConn) postFrames(path string, n int, write bodyWriter, read respon
 	return nil
 }
 
-// postBatch sends the n calls in one request to /v1/batch, and splits its response at each answerStart. Call i goes to path(i).
 func (c *usherConn) postBatch(path func(i int) string, n int, write bodyWriter, read responseReader) error {
 	c.request = append(c.request[:0], `{"calls":[`...)
 	for i := range n {
@@ -168,7 +158,7 @@ func (c *usherConn) postBatch(path func(i int) string, n int, write bodyWriter, 
 	return nil
 }
 
-// roundTrip posts c.request, and reads the response's body into c.response.
+// roundTrip posts c.request, and reads the body into c.response.
 func (c *usherConn) roundTrip(path string) (status int, _ error) {
 	const head = "POST %s HTTP/1.1\r\nHost: %s\r\n%sContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
 	if _, err := fmt.Fprintf(c.out, head, path, c.RemoteAddr(), c.headers, len(c.request), c.request); err != nil {
@@ -184,7 +174,6 @@ func (c *usherConn) roundTrip(path string) (status int, _ error) {
 	return res.StatusCode, err
 }
 
-// appendCall appends call i of a batch or a websocket. Its id is i.
 func appendCall(to []byte, path string, i int, write bodyWriter) []byte {
 	to = fmt.Appendf(to, `{"id":%d,"call":"POST %s","body":`, i, path)
 	return append(write(to, i), '}')
@@ -193,8 +182,7 @@ func appendCall(to []byte, path string, i int, write bodyWriter) []byte {
 // answerStart is how the response to a call of a batch or a websocket begins.
 var answerStart = []byte(`{"id":`)
 
-// readAnswer parses the response to one of n calls, and hands it to read. answer begins after answerStart, at the digits of the
-// id.
+// readAnswer parses the response to one of n calls. answer begins after answerStart.
 func readAnswer(answer []byte, n int, read responseReader) error {
 	idText, rest, _ := bytes.Cut(answer, []byte(`,"status":`))
 	statusText, body, _ := bytes.Cut(rest, []byte(","))

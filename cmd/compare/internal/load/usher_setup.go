@@ -14,10 +14,7 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// This file has the steps that the loads for Usher share: starting servers, creating charts and events, finding the leader, and
-// reading a seat map. The lab runs the usher binary in a temporary directory.
-
-// startNode starts a single node, and creates an event with the given number of seats and an API key for a gateway.
+// startNode starts one node with an event, and writes gatewayKey.
 func startNode(ctx context.Context, lab *process.Lab, seats int, flags ...string) (node *process.Process, event string, err error) {
 	nodes, err := lab.Servers(ctx, "usher", "node", 1, func(_ int, name string) []string { return append([]string{"serve", "--data", name}, flags...) })
 	if err != nil {
@@ -30,14 +27,12 @@ func startNode(ctx context.Context, lab *process.Lab, seats int, flags ...string
 	return nodes[0], event, err
 }
 
-// gatewayKey is the file in the lab's directory that holds the gateway's API key.
 const gatewayKey = "gateway.key"
 
 func startGateway(ctx context.Context, lab *process.Lab, node *process.Process, flags ...string) (process.Tier, error) {
 	return lab.Gateways(ctx, "usher", 1, process.Tier{node}, append(flags, "--key-file", gatewayKey)...)
 }
 
-// createEvent puts an event with the given number of seats on sale, and returns its id.
 func createEvent(ctx context.Context, lab *process.Lab, server string, seats int) (string, error) {
 	if err := importChart(ctx, lab, server, "arena", seats); err != nil {
 		return "", err
@@ -53,7 +48,7 @@ func createEvent(ctx context.Context, lab *process.Lab, server string, seats int
 	return event.EventID, err
 }
 
-// importChart stores a chart with the given number of seats. Their ids are their numbers from 0, and their category is "seat".
+// importChart stores a chart whose seat ids are their numbers from 0.
 func importChart(ctx context.Context, lab *process.Lab, server, id string, seats int) error {
 	sheet := bytes.NewBufferString("seat_id,section,row,number,category\n")
 	for i := range seats {
@@ -68,9 +63,8 @@ func importChart(ctx context.Context, lab *process.Lab, server, id string, seats
 	return err
 }
 
-// findLeader returns the node that leads Raft group 1, which holds all events. Group 0 is the cluster's directory. In a cluster of
-// several nodes, a node that leads both groups will soon hand one of them over. findLeader therefore waits until the two groups have
-// different leaders.
+// findLeader returns the leader of group 1, which holds all events. A node that leads the directory too will soon hand one group
+// over, so in a cluster of several nodes findLeader waits until the two leaders differ.
 func findLeader(ctx context.Context, nodes process.Tier) (leader *process.Process, _ error) {
 	err := process.Await(ctx, "a leader", func(ctx context.Context) error {
 		text, err := process.Call(ctx, http.MethodGet, "http://"+nodes[0].Admin+"/cluster", "", "")
@@ -98,7 +92,7 @@ func findLeader(ctx context.Context, nodes process.Tier) (leader *process.Proces
 	return leader, err
 }
 
-// postEvent creates an event at a node without keys, and returns its id.
+// postEvent needs a cluster without API keys.
 func postEvent(ctx context.Context, addr, spec string) (string, error) {
 	text, err := process.Call(ctx, http.MethodPost, "http://"+addr+"/v1/events", "", spec)
 	if err != nil {
@@ -111,13 +105,11 @@ func postEvent(ctx context.Context, addr, spec string) (string, error) {
 	return event.EventID, err
 }
 
-// The states of a seat in a packed map.
 const (
 	seatFree   = 0
 	seatBooked = 2
 )
 
-// seatStates reads a packed map, which has two bits for each seat.
 func seatStates(ctx context.Context, url, secret string, seats int) ([]byte, error) {
 	packed, err := process.Call(ctx, http.MethodGet, url, secret, "")
 	if err != nil {

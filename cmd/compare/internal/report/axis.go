@@ -7,12 +7,8 @@ import (
 	"gonum.org/v1/plot"
 )
 
-// This file chooses the range and the labelled ticks of a logarithmic axis, for the library gonum/plot.
-
-// ticksAt puts labelled ticks where values were measured.
 type ticksAt []float64
 
-// Ticks implements plot.Ticker.
 func (a ticksAt) Ticks(_, _ float64) (ticks []plot.Tick) {
 	for _, x := range a {
 		ticks = append(ticks, plot.Tick{Value: x, Label: strconv.FormatFloat(x, 'f', -1, 64)})
@@ -23,7 +19,6 @@ func (a ticksAt) Ticks(_, _ float64) (ticks []plot.Tick) {
 // roundTicks puts labelled ticks at 1, 2 and 5 times a power of ten, or only at these powers if there would be many.
 type roundTicks struct{}
 
-// Ticks implements plot.Ticker.
 func (roundTicks) Ticks(low, high float64) (ticks []plot.Tick) {
 	factors := []float64{1, 2, 5}
 	if high/low > 500 {
@@ -51,7 +46,6 @@ func widen(a *plot.Axis) {
 		a.Max = a.Max * 2
 	}
 
-	// Round the minimum down and the maximum up, to 1, 2 or 5 times a power of ten.
 	ten := math.Pow(10, math.Floor(math.Log10(a.Min)))
 	for _, f := range []float64{5, 2, 1} {
 		if ten*f <= a.Min {

@@ -15,10 +15,9 @@ import (
 	"gonum.org/v1/plot/vg/vgsvg"
 )
 
-// This file draws line charts as SVG, with the library gonum/plot. A measured value is a Spread: the median, the lowest and the
-// highest of several rounds. On a canvas, y grows upwards, and draw.Crop takes offsets for the left, right, bottom and top edges.
+// On a gonum/plot canvas, y grows upwards, and draw.Crop takes offsets for the left, right, bottom and top edges.
 
-// Picture is a set of charts that show how throughput and latency depend on one variable, x. The charts stand side by side.
+// Picture shows how throughput and latency depend on one variable, x.
 type Picture struct {
 	Title  string
 	Work   string // what is counted each second
@@ -26,7 +25,6 @@ type Picture struct {
 	Curves []Curve
 }
 
-// Curve holds the measurements of one system.
 type Curve struct {
 	Name   string
 	System int // chooses the colour, so that a system has the same one in all pictures
@@ -58,8 +56,6 @@ const (
 	gap       = 12 // the space between elements, in points
 )
 
-// WriteSVG writes the picture to a file: a panel for the rate, and one each for the median and the 99th percentile of the
-// latency.
 func (p Picture) WriteSVG(path string) error {
 	var panels []*plot.Plot
 	for _, metric := range []struct {
@@ -80,7 +76,6 @@ func (p Picture) WriteSVG(path string) error {
 		panels = append(panels, chart)
 	}
 
-	// Put the title and the legend at the top, the meaning of x at the bottom, and the panels between them.
 	return write(path, height, func(c draw.Canvas) {
 		c.FillText(style(titleSize, text.XLeft), vg.Point{X: c.Min.X, Y: c.Max.Y - titleSize}, p.Title)
 		p.legend(draw.Crop(c, 0, 0, 0, -titleSize-gap))
@@ -93,7 +88,6 @@ func (p Picture) WriteSVG(path string) error {
 	})
 }
 
-// legend writes the names of the curves beside each other, at the top of the canvas.
 func (p Picture) legend(c draw.Canvas) {
 	style := style(labelSize, text.XLeft)
 	pen := vg.Point{X: c.Min.X, Y: c.Max.Y - labelSize}
@@ -107,7 +101,6 @@ func (p Picture) legend(c draw.Canvas) {
 	}
 }
 
-// panel returns an empty chart whose scales are logarithmic.
 func (p Picture) panel(title string) *plot.Plot {
 	chart := plot.New()
 	chart.Title.Text = title
@@ -116,7 +109,7 @@ func (p Picture) panel(title string) *plot.Plot {
 	chart.X.Scale = plot.LogScale{}
 	chart.Y.Scale = plot.LogScale{}
 	xs := p.xs()
-	chart.X.Tick.Marker = ticksAt(xs) // a tick at each measured x
+	chart.X.Tick.Marker = ticksAt(xs)
 	chart.Y.Tick.Marker = roundTicks{}
 	chart.X.Min, chart.X.Max = xs[0], xs[len(xs)-1]
 	if len(xs) == 1 {
@@ -133,12 +126,10 @@ func (p Picture) panel(title string) *plot.Plot {
 	return chart
 }
 
-// style returns black text without serifs.
 func style(size font.Length, x text.XAlignment) text.Style {
 	return text.Style{Color: color.Black, Font: font.From(font.Font{Typeface: "Liberation", Variant: "Sans"}, size), XAlign: x, Handler: plot.DefaultTextHandler}
 }
 
-// xs returns the values of x at which any curve has a point, in ascending order.
 func (p Picture) xs() (xs []float64) {
 	for _, l := range p.Curves {
 		for _, at := range l.Points {
@@ -151,7 +142,7 @@ func (p Picture) xs() (xs []float64) {
 
 // add draws a curve through the medians, and bars from the lowest to the highest value.
 func (l Curve) add(c *plot.Plot, value func(Point) Spread) error {
-	// Collect the medians, and the distances from each to its lowest and highest value. A logarithmic scale cannot show 0.
+	// A logarithmic scale cannot show 0.
 	var points plotter.XYs
 	bars := &struct {
 		plotter.XYs
@@ -192,7 +183,6 @@ func (l Curve) glyph() draw.GlyphStyle {
 	return draw.GlyphStyle{Color: colours[l.System%len(colours)], Radius: 3.5, Shape: shapes[l.System%len(shapes)]}
 }
 
-// write creates a white canvas, calls body to draw inside its margins, and saves the result as an SVG file.
 func write(path string, height vg.Length, body func(draw.Canvas)) error {
 	svg := vgsvg.New(width, height)
 	c := draw.New(svg)

@@ -13,13 +13,12 @@ import (
 // Ratio says how many times as fast Usher is as something else.
 type Ratio struct {
 	Name  string
-	Times Spread  // the median, the lowest and the highest ratio over the rounds
+	Times Spread
 	Goal  float64 // the desired ratio, or 0 if there is no goal
 }
 
 // WriteRatios writes a picture with a bar for each ratio, from 1 to its median, and a mark at its goal.
 func WriteRatios(path string, ratios []Ratio) error {
-	// Set up a chart with a logarithmic x axis and one bar in each row.
 	chart := plot.New()
 	chart.X.Scale = plot.LogScale{}
 	chart.X.Tick.Marker = ticksAt{0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000}
@@ -34,7 +33,6 @@ func WriteRatios(path string, ratios []Ratio) error {
 	grid.Vertical.Color = color.Gray{0xCC}
 	chart.Add(grid, bars(ratios))
 
-	// Widen the x axis to cover all values and goals, with a margin.
 	for _, r := range ratios {
 		for _, x := range []float64{r.Times.Low, r.Times.High, r.Goal} {
 			if x > 0 {
@@ -46,7 +44,6 @@ func WriteRatios(path string, ratios []Ratio) error {
 	chart.X.Min = chart.X.Min / 1.1
 	chart.X.Max = chart.X.Max * 1.1
 
-	// Leave room for the widest name on the left and the widest numbers on the right, and draw.
 	var nameWidth, numberWidth vg.Length
 	for _, r := range ratios {
 		nameWidth = max(nameWidth, style(labelSize, text.XLeft).Width(r.Name))
@@ -58,7 +55,6 @@ func WriteRatios(path string, ratios []Ratio) error {
 		charts := draw.Crop(canvas, nameWidth+gap, -numberWidth-gap, 0, -titleSize-gap)
 		chart.Draw(charts)
 
-		// Write each ratio's name and numbers level with its bar. y converts a position in the chart to a position on the canvas.
 		data := chart.DataCanvas(charts)
 		_, y := chart.Transforms(&data)
 		for i, r := range ratios {
@@ -69,7 +65,6 @@ func WriteRatios(path string, ratios []Ratio) error {
 	})
 }
 
-// text returns the label at the right of a bar: the median, and the goal if there is one.
 func (r Ratio) text() string {
 	label := Number(r.Times.Median) + " ×"
 	if r.Goal > 0 {
@@ -84,7 +79,6 @@ func position(ratios []Ratio, i int) float64 { return float64(len(ratios) - 1 - 
 // bars draws a thick stroke from 1 to the median of each ratio, and a thin black stroke across it at the goal.
 type bars []Ratio
 
-// Plot implements plot.Plotter.
 func (b bars) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
 	for i, r := range b {

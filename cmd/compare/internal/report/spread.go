@@ -12,11 +12,9 @@ import (
 	"github.com/dustin/go-humanize"
 )
 
-// Spread holds the median, the lowest and the highest value of a number over several rounds of measurement. All are 0 if there were
-// no values.
+// Spread summarizes a number over several rounds. All fields are 0 if there were no values.
 type Spread struct{ Median, Low, High float64 }
 
-// NewSpread sums up the values of several rounds.
 func NewSpread(values []float64) Spread {
 	if len(values) == 0 {
 		return Spread{}
@@ -26,7 +24,7 @@ func NewSpread(values []float64) Spread {
 	return Spread{Median: (sorted[(n-1)/2] + sorted[n/2]) / 2, Low: sorted[0], High: sorted[n-1]}
 }
 
-// Text writes the median with the unit, and the range if there is one: "1,230 /s (1,100–1,400)".
+// Text returns text such as "1,230 /s (1,100–1,400)".
 func (s Spread) Text(unit string) string {
 	text := Number(s.Median) + unit
 	if low, high := Number(s.Low), Number(s.High); low != high {
@@ -41,7 +39,7 @@ func Number(x float64) string {
 		return fmt.Sprint(x)
 	}
 
-	// digits is the number of decimals to keep. It is negative if x must be rounded to tens or more.
+	// digits is negative if x must be rounded to tens or more.
 	digits := 2 - int(math.Floor(math.Log10(math.Abs(x))))
 	if digits <= 0 {
 		unit := math.Pow10(-digits)

@@ -5,7 +5,6 @@ import (
 	"strings"
 )
 
-// Table writes a table of Markdown.
 func Table(head []string, rows [][]string) string {
 	var b strings.Builder
 	write := func(cells []string) { fmt.Fprintf(&b, "| %s |\n", strings.Join(cells, " | ")) }
