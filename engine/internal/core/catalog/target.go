@@ -10,13 +10,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file resolves the ids in requests. The id of a hold or a booking contains the group and the number of its event, its own
-// number, and a signature that only the event's ciphers can make.
-
 // Target resolves the id in a request to an event, and to the number of the hold, booking or other record in it.
 type Target func(context.Context, *Catalog) (ref *Event, number uint32, err error)
 
-// EventID is the Target for an event's id. Its number is 0. An event that the caller may not see is unknown.
+// EventID is the Target for an event's id. An event that the caller may not see is unknown.
 func EventID(id string) Target {
 	return func(ctx context.Context, c *Catalog) (*Event, uint32, error) {
 		ref, err := c.visibleAtLevel(ctx, id)
@@ -24,21 +21,20 @@ func EventID(id string) Target {
 	}
 }
 
-// HoldID is the Target for a hold's id. The error for a forged or malformed id is ErrUnknownHold.
+// HoldID fails with ErrUnknownHold for a forged or malformed id.
 func HoldID(id string) Target {
 	return func(ctx context.Context, c *Catalog) (*Event, uint32, error) {
 		return c.find(ctx, publicid.Hold, id, inventory.ErrUnknownHold)
 	}
 }
 
-// BookingID is the Target for a booking's id. The error for a forged or malformed id is ErrUnknownBooking.
+// BookingID fails with ErrUnknownBooking for a forged or malformed id.
 func BookingID(id string) Target {
 	return func(ctx context.Context, c *Catalog) (*Event, uint32, error) {
 		return c.find(ctx, publicid.Booking, id, inventory.ErrUnknownBooking)
 	}
 }
 
-// find resolves the id of a hold or a booking, and verifies its signature.
 func (c *Catalog) find(ctx context.Context, kind publicid.Kind, id string, notFoundErr error) (*Event, uint32, error) {
 	if id == "" {
 		return nil, 0, input.Missing(kind.Field(), notFoundErr)
@@ -51,8 +47,8 @@ func (c *Catalog) find(ctx context.Context, kind publicid.Kind, id string, notFo
 	return ref, raw.Number, err
 }
 
-// Owner returns the event whose group and number are in an id. It returns notFoundErr if the id could not be parsed, or if there is
-// no such event. The caller must still verify the id with the event's ciphers.
+// Owner returns the event whose group and number are in an id, or notFoundErr. The caller must still verify the id with the
+// event's ciphers.
 func (c *Catalog) Owner(ctx context.Context, group int, event uint32, parsed bool, notFoundErr error) (*Event, error) {
 	if !parsed {
 		return nil, notFoundErr

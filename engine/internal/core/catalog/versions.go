@@ -12,16 +12,13 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file lists the versions of a chart. Each upload under a chart id adds a version, which is identified by its SHA-256.
-
-// ListedVersion is a version of a chart in a list. Its Events are those on this version.
+// ListedVersion counts in Events only those on this version.
 type ListedVersion struct {
 	ListedChart
 	Current bool
 }
 
-// ChartVersions returns up to limit versions of one of the caller's charts, the newest first. The cursor after is the hex SHA-256
-// of the previous page's last version.
+// ChartVersions returns a page of a chart's versions, the newest first. The cursor after is a hex SHA-256.
 func (c *Catalog) ChartVersions(ctx context.Context, chartID, after string, limit int) (list []ListedVersion, err error) {
 	venues, err := c.WholeVenues(ctx)
 	if err != nil {
@@ -35,7 +32,6 @@ func (c *Catalog) ChartVersions(ctx context.Context, chartID, after string, limi
 		return nil, err
 	}
 
-	// The page begins after the cursor's version, or with the newest if there is no cursor.
 	first := 1 + slices.IndexFunc(versions, func(v directory.ChartVersion) bool { return hex.EncodeToString(v.Sum[:]) == after })
 	if first == 0 && after != "" {
 		return nil, input.ErrCursor
@@ -63,7 +59,6 @@ func (c *Catalog) ChartVersions(ctx context.Context, chartID, after string, limi
 	return list, nil
 }
 
-// visibleVersions returns the versions that the caller may see of a chart of its venues, the newest first.
 func (c *Catalog) visibleVersions(ctx context.Context, chartID string, venues []string) ([]directory.ChartVersion, error) {
 	var versions []directory.ChartVersion
 	if err := c.Replicas.RetryAfterCatchUp(ctx, directoryGroup, func() (err error) {
@@ -73,12 +68,10 @@ func (c *Catalog) visibleVersions(ctx context.Context, chartID string, venues []
 		return nil, ForeignChart(err)
 	}
 
-	// A caller who may make charts sees all versions. Others must not see a version that would reveal an unpublished event.
 	caller := c.Identity(ctx)
 	if caller.May(access.Make) {
 		return versions, nil
 	}
-	// users says which events are on each version of the chart, and whether they are published.
 	users, err := c.usersOf(chartID)
 	if err != nil {
 		return nil, err
@@ -90,9 +83,8 @@ func (c *Catalog) visibleVersions(ctx context.Context, chartID string, venues []
 	return versions, nil
 }
 
-// eventsByVersion counts the events on each version of a chart, for the given venues or, if there are none, for all. It reads the events'
-// own settings. The directory's record would give too high a count: after an event has failed to move to another chart, the directory
-// lists it on both charts for a minute.
+// eventsByVersion reads the events' own settings, because the directory would count too many: for a minute after a failed move,
+// it lists an event on both charts. No venues means all.
 func (c *Catalog) eventsByVersion(chartID string, venues []string) (map[[32]byte]int, error) {
 	x, err := c.index()
 	if err != nil {

@@ -10,22 +10,18 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file decides which versions of a chart a caller may see, so that a chart does not give away an unpublished event. A caller sees a
-// version if it may see an event on that version, or may replace the chart. A version without events may be a near copy of the version
-// that an unpublished event uses. So it is hidden from a caller as long as any version with events is hidden from that caller.
-//
-// A version is identified by its SHA-256, or "sum". The directory is the Raft group that lists all charts and events. If another group
-// has "halted", this node cannot read the settings of its events.
+// A chart must not give away an unpublished event. A caller sees a version if it may see an event on that version, or may replace
+// the chart. A version without events may be a near copy of the one that an unpublished event uses, so it is hidden as long as
+// any version with events is.
 
-// VisibleChart returns the SHA-256 of a chart's version: of the one with hexSum, or else of the newest that the caller may see.
-// private means that other callers may get another result. The error for a hidden version is that for an unknown one.
+// VisibleChart returns the version with hexSum, or else the newest that the caller may see. private means that other callers may
+// get another result. A hidden version is reported as unknown.
 func (c *Catalog) VisibleChart(ctx context.Context, chartID, hexSum string) (sum [32]byte, private bool, err error) {
 	sum, err = c.ChartSum(ctx, chartID, hexSum)
 	if err != nil {
 		return sum, false, err
 	}
 
-	// What a visitor may see is public. Anything else depends on the caller.
 	users, err := c.usersOf(chartID)
 	if err != nil || users.isVisible(visitor, sum) {
 		return sum, false, err
@@ -42,10 +38,8 @@ func (c *Catalog) VisibleChart(ctx context.Context, chartID, hexSum string) (sum
 	return sum, true, unknownChart(chartID, hexSum)
 }
 
-// visitor is a caller without any permission.
 var visitor = &access.Identity{Role: access.Nobody}
 
-// newestShown returns the newest version of a chart that the events on it let a caller see.
 func (c *Catalog) newestShown(caller *access.Identity, chartID string, users *chartUsers) (sum [32]byte, _ error) {
 	var versions []directory.ChartVersion // none if the chart has just been deleted
 	if err := c.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { versions, _ = d.ChartVersions(chartID, nil) }); err != nil {
@@ -58,15 +52,15 @@ func (c *Catalog) newestShown(caller *access.Identity, chartID string, users *ch
 	return versions[0].Sum, nil
 }
 
-// ChartForEvent returns the version of a chart on which the caller wants to put an event. The caller must be allowed to see that
-// version, since an event shows its chart. It asks the leader: another node may just have stored a version.
+// ChartForEvent returns the version of a chart for an event. The caller must be allowed to see that version, since an event shows
+// its chart. It asks the leader: another node may just have stored a version.
 func (c *Catalog) ChartForEvent(ctx context.Context, chartID, hexSum string) ([32]byte, error) {
 	sum, err := c.ChartSum(replicas.WithLevel(ctx, replicas.Linearizable), chartID, hexSum)
 	if err != nil {
 		return sum, err
 	}
 
-	// The full check searches all events, so it is left out where a cheaper one shows that the caller knows the chart.
+	// The full check searches all events, so the cheaper ones come first.
 	caller := c.Identity(ctx)
 	knowsChart := !caller.Limited() || c.hasEventOn(caller, chartID, sum) || c.ownsChart(caller, chartID)
 	if !knowsChart {
@@ -75,7 +69,6 @@ func (c *Catalog) ChartForEvent(ctx context.Context, chartID, hexSum string) ([3
 	return sum, err
 }
 
-// hasEventOn reports whether one of a caller's events is on a chart.
 func (c *Catalog) hasEventOn(caller *access.Identity, chartID string, sum [32]byte) (found bool) {
 	isChart := func(u directory.ChartUse) bool { return u.ChartID == chartID && u.Sum == sum }
 	_ = c.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { // a halted replica shows nothing
@@ -91,12 +84,11 @@ func (c *Catalog) hasEventOn(caller *access.Identity, chartID string, sum [32]by
 	return found
 }
 
-// mayReplace reports whether the caller may upload a new version of a chart.
 func (c *Catalog) mayReplace(caller *access.Identity, chartID string) bool {
 	return caller.May(access.Make) && c.ownsChart(caller, chartID)
 }
 
-// ownsChart reports whether the caller's venues own a chart id. A nil caller is unrestricted.
+// ownsChart treats a nil caller as unrestricted.
 func (c *Catalog) ownsChart(caller *access.Identity, chartID string) (owns bool) {
 	if caller == nil {
 		return true
@@ -112,7 +104,6 @@ type chartUsers struct {
 	halted    bool                  // some events are of halted groups, and count as unpublished
 }
 
-// isVisible reports whether the events let a caller see a version.
 func (u *chartUsers) isVisible(caller *access.Identity, sum [32]byte) bool {
 	return u.hasVisibleEvent(caller, sum) || u.allVisible(caller)
 }
@@ -121,7 +112,6 @@ func (u *chartUsers) hasVisibleEvent(caller *access.Identity, sum [32]byte) bool
 	return u.published[sum] || slices.ContainsFunc(u.hidden[sum], caller.IsStaffOf)
 }
 
-// allVisible reports whether a caller sees an event on every version that has events.
 func (u *chartUsers) allVisible(caller *access.Identity) bool {
 	for sum := range u.hidden {
 		if !u.hasVisibleEvent(caller, sum) {
@@ -131,7 +121,6 @@ func (u *chartUsers) allVisible(caller *access.Identity) bool {
 	return true
 }
 
-// onlyVisible removes the versions that the events do not let a caller see.
 func (u *chartUsers) onlyVisible(caller *access.Identity, versions []directory.ChartVersion) []directory.ChartVersion {
 	if u.allVisible(caller) {
 		return versions
@@ -139,7 +128,7 @@ func (u *chartUsers) onlyVisible(caller *access.Identity, versions []directory.C
 	return slices.DeleteFunc(versions, func(v directory.ChartVersion) bool { return !u.hasVisibleEvent(caller, v.Sum) })
 }
 
-// usersOf returns which events are on the versions of a chart. The result is cached until the index of events changes.
+// usersOf caches its result until the index changes.
 func (c *Catalog) usersOf(chartID string) (*chartUsers, error) {
 	x, err := c.index()
 	if err != nil {
@@ -149,12 +138,12 @@ func (c *Catalog) usersOf(chartID string) (*chartUsers, error) {
 		return known.(*chartUsers), nil
 	}
 
-	// Sort the events by version. A version is decided once it has a published event, so most events need not be read.
+	// A version is decided once it has a published event, so most events need not be read.
 	u := &chartUsers{published: make(map[[32]byte]bool), hidden: make(map[[32]byte][]string)}
 	undecided := func(use directory.ChartUse) bool { return use.ChartID == chartID && !u.published[use.Sum] }
 	for l := range x.byKey.Backward() { // archived events come last, and are seldom needed
-		// Skip the event without reading its settings if l.Charts, the directory's record of its charts, has no undecided version. That
-		// is safe only if the settings have never changed, because the directory may not show a move to another chart yet.
+		// l.Charts spares reading the settings, but only if they have never changed: the directory may not show a move to another
+		// chart yet.
 		hasFirstSettings := l.version <= 1
 		if hasFirstSettings && !slices.ContainsFunc(l.Charts, undecided) {
 			continue
@@ -164,8 +153,8 @@ func (c *Catalog) usersOf(chartID string) (*chartUsers, error) {
 			return nil, err
 		}
 		switch id, sum := s.Chart(); {
-		case id != chartID: // the event is on another chart
-		case u.published[sum]: // the version is decided already
+		case id != chartID:
+		case u.published[sum]:
 		case s.Unpublished:
 			u.hidden[sum] = append(u.hidden[sum], l.ID)
 		default:
@@ -174,7 +163,6 @@ func (c *Catalog) usersOf(chartID string) (*chartUsers, error) {
 		}
 	}
 
-	// The settings of a halted group's events cannot be read, so they count as unpublished.
 	for _, l := range x.halted {
 		for _, use := range l.Charts {
 			if undecided(use) {

@@ -15,30 +15,24 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file chooses the charts to keep warm, which means built in memory before a buyer needs them. A background job tracks the
-// sales of all events with large charts, and picks those that have opened or are about to, within a budget of seats.
-//
-// A Key names an event by its Raft group and its number there. A numberedBy names a chart together with the floor plan that numbers
-// its seats. The directory, group 0, holds no seats.
-
 const (
 	// warmAhead is how long before a sale or a presale opens its chart is built.
 	warmAhead = 10 * time.Minute
 	// warmSeats bounds the seats of all warm charts, and so their memory and the time that they add to a start. The largest chart fits.
 	warmSeats = 1_000_000
 
-	// The backoff before a chart is built again, for example because this replica of the directory did not have it yet.
+	// A build may fail because this replica of the directory does not have the chart yet.
 	minWarmBackoff, maxWarmBackoff = 50 * time.Millisecond, 5 * time.Minute
 )
 
 // Warmer builds the large charts of events that are on sale or about to be, so that the first claim does not wait for that. It
-// loads no event: with its chart built, an event loads in a few milliseconds. It sleeps until an event changes or a time is due.
+// loads no event: with its chart built, an event loads in a few milliseconds.
 type Warmer struct {
 	catalog *Catalog
 	wall    func() time.Time
 	runner  *jobs.Runner
 	waiter  *jobs.Waiter
-	ready   atomic.Bool // the charts that were needed at the start have been built, or have failed
+	ready   atomic.Bool // see Ready
 
 	mu      sync.Mutex
 	changed map[Key]struct{} // events to read again
@@ -50,13 +44,12 @@ type Warmer struct {
 
 // sale says when an event needs which charts.
 type sale struct {
-	openings []int64      // when the sale and each presale open, in unix ms, ascending; never empty
-	ends     int64        // unix ms
-	seats    int          // the number of seats in the event's chart
+	openings []int64 // when the sale and each presale open, in unix ms, ascending; never empty
+	ends     int64   // unix ms
+	seats    int
 	charts   []numberedBy // the event's chart, and the earlier charts that its holds still refer to; loading needs them all
 }
 
-// NewWarmer returns a Warmer that notes changes, and acts on them after Start.
 func NewWarmer(c *Catalog, runner *jobs.Runner, wall func() time.Time) *Warmer {
 	return &Warmer{
 		catalog: c, wall: wall, runner: runner, waiter: runner.NewWaiter(), busy: true,
@@ -64,7 +57,7 @@ func NewWarmer(c *Catalog, runner *jobs.Runner, wall func() time.Time) *Warmer {
 	}
 }
 
-// Start starts the job. The replicas must be open.
+// Start needs open replicas.
 func (w *Warmer) Start() {
 	for group := 1; group < w.catalog.Replicas.Groups(); group++ {
 		w.Changed(group, nil)
@@ -72,7 +65,7 @@ func (w *Warmer) Start() {
 	w.runner.Go(func() { w.run(w.runner.Context()) })
 }
 
-// Changed notes that events of a group were created, changed or deleted. nil means all of them. It does not block.
+// Changed notes that events of a group were created, changed or deleted. nil means all. It does not block.
 func (w *Warmer) Changed(group int, events []uint32) {
 	if group == directoryGroup {
 		return
@@ -107,7 +100,6 @@ func (w *Warmer) Ready() bool {
 	return true
 }
 
-// run is the job. Each round reads the changes, builds the chosen charts, and sleeps until the next change or opening.
 func (w *Warmer) run(ctx context.Context) {
 	for backoff := minWarmBackoff; ctx.Err() == nil; {
 		// A round that begins after the replicas have caught up sees all events, so the Warmer is ready when that round ends.
@@ -123,7 +115,7 @@ func (w *Warmer) run(ctx context.Context) {
 			w.ready.Store(true) // even after an error, which the events' own calls report
 		}
 
-		// Sleep until the choice is due to change. The wait is monotonic, so it is limited in case the wall clock is set forward.
+		// The wait is monotonic, so it is limited in case the wall clock is set forward.
 		until := jobs.Never
 		if due != math.MaxInt64 {
 			now := w.runner.Now()
@@ -141,7 +133,7 @@ func (w *Warmer) run(ctx context.Context) {
 	}
 }
 
-// readChanges brings sales up to date. It skips a group that has halted, which reports all its events when it resumes.
+// readChanges skips a halted group, which reports all its events when it resumes.
 func (w *Warmer) readChanges() {
 	w.mu.Lock()
 	changed, reset := w.changed, w.reset
@@ -150,7 +142,6 @@ func (w *Warmer) readChanges() {
 	w.busy = true
 	w.mu.Unlock()
 
-	// For a group that was reset, all events with large charts count as changed.
 	for group := range reset {
 		maps.DeleteFunc(w.sales, func(k Key, _ sale) bool { return k.Group == group })
 		_ = w.catalog.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
@@ -171,14 +162,13 @@ func (w *Warmer) readChanges() {
 	}
 }
 
-// hasLargeChart reports whether an event is in memory, and has a chart that is worth warming. It never reads the archive.
+// hasLargeChart never reads the archive.
 func hasLargeChart(o *boxoffice.Office, no uint32) bool {
 	s := o.Seats()
 	inMemory := int(no) < s.Events() && !s.Archived(no) && !s.Deleted(no)
 	return inMemory && s.Event(no).Seats() > smallChart
 }
 
-// readSale returns when an event needs which charts. It returns false for an event that needs no warming.
 func (w *Warmer) readSale(event Key) (s sale, ok bool) {
 	var id string
 	var meta []byte
@@ -208,11 +198,10 @@ func (w *Warmer) readSale(event Key) (s sale, ok bool) {
 	return s, err == nil
 }
 
-// choose returns the charts to keep warm, and the time at which that choice changes next, or math.MaxInt64. Times are in unix ms. If
-// not all charts fit into warmSeats, the sales that open last win, because the crowd comes at the opening. That order changes only
-// when an opening draws near, so no chart is dropped and rebuilt over and over.
+// choose returns the charts to keep warm, and when that choice changes next, in unix ms, or math.MaxInt64. If not all charts fit
+// into warmSeats, the sales that open last win, because the crowd comes at the opening. That order changes only when an opening
+// draws near, so no chart is dropped and rebuilt over and over.
 func (w *Warmer) choose(now int64) (wanted []warmChart, due int64) {
-	// Find the charts of the sales that have an opening in the past or the near future.
 	due = math.MaxInt64
 	needed := make(map[numberedBy]warmChart)
 	for event, s := range w.sales {
@@ -221,8 +210,7 @@ func (w *Warmer) choose(now int64) (wanted []warmChart, due int64) {
 			continue
 		}
 
-		// near counts the openings that are past, or at most warmAhead away. The choice changes when the next opening comes that
-		// close, or when the sale ends.
+		// near counts the openings that are past, or at most warmAhead away.
 		near, _ := slices.BinarySearch(s.openings, now+warmAhead.Milliseconds()+1)
 		if near < len(s.openings) {
 			due = min(due, s.openings[near]-warmAhead.Milliseconds())
@@ -239,7 +227,6 @@ func (w *Warmer) choose(now int64) (wanted []warmChart, due int64) {
 		}
 	}
 
-	// Take them in order of priority, as far as the budget of seats goes.
 	left := warmSeats
 	for _, c := range slices.SortedFunc(maps.Values(needed), warmChart.compare) {
 		if c.seats <= left {
@@ -250,7 +237,6 @@ func (w *Warmer) choose(now int64) (wanted []warmChart, due int64) {
 	return wanted, due
 }
 
-// warmChart is a chart to keep warm.
 type warmChart struct {
 	numberedBy
 	group int // a group that has the plan
@@ -258,7 +244,6 @@ type warmChart struct {
 	opens int64 // the latest opening of its events
 }
 
-// compare puts the latest opening first.
 func (c warmChart) compare(d warmChart) int {
 	return cmp.Or(cmp.Compare(d.opens, c.opens), slices.Compare(c.chart[:], d.chart[:]), slices.Compare(c.plan[:], d.plan[:]))
 }

@@ -11,12 +11,10 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file decides many claims, which are requests for seats, with few log entries.
-//
-// In a rush most claims have lost already, and the early check rejects them from the leader's memory, without a log entry. Many
-// others find their seats free, but somebody else is claiming them. They have probably lost, but that is not certain before an
-// entry is decided. So they wait here, where it costs little. A batch thus works in rounds: it checks its claims, proposes those
-// that may win, waits for their results, and checks the waiting claims again.
+// In a rush most claims have lost already, and the early check rejects them without a log entry. Many others want free seats that
+// somebody else is claiming. They have probably lost, but that is not certain before an entry is decided, so they wait here,
+// where it costs little. A batch thus works in rounds: it checks its claims, proposes those that may win, waits for their
+// results, and checks the waiting claims again.
 
 // Batch holds the claims of one call that one Raft group decides. Call Add until it is full, then Propose, then Wait.
 type Batch struct {
@@ -24,14 +22,13 @@ type Batch struct {
 	group int
 	done  BlockDone
 
-	// These fields describe the current round.
 	check    propose.EarlyCheck
-	checking bool          // if it is false, all claims are proposed without the early check
-	round    int           // the number of calls of Propose so far
-	marks    propose.Marks // marks the seats that this round's proposed claims want
-	waiting  []Claim       // the claims that are checked again in the next round
-	sent     []Claim       // the claims that this round proposes
-	wait     timing.Wait   // measures how long the log takes for the sent claims
+	checking bool
+	round    int
+	marks    propose.Marks // the seats that this round's proposed claims want
+	waiting  []Claim
+	sent     []Claim
+	wait     timing.Wait
 
 	// The sent claims are usually packed into one request. If they cannot be packed, or their entry has failed, each is a request
 	// of its own, and many is not nil.
@@ -61,7 +58,6 @@ type BlockDone func(block []Claim, results []command.Result)
 const (
 	// BlockSize is the most claims that are checked together. No entry is applied meanwhile.
 	BlockSize = 32
-	// batchSize is how many claims fill a batch.
 	batchSize = 256
 	// maxRounds is the most times that a claim is checked before it is proposed regardless.
 	maxRounds = 4
@@ -69,10 +65,8 @@ const (
 	fewWaiting = 4
 )
 
-// batches is the pool of batches that are not in use.
 var batches = sync.Pool{New: func() any { return &Batch{packed: new(propose.Holds)} }}
 
-// NewBatch returns an empty batch.
 func NewBatch(ctx context.Context, set *replicas.Set, group int, done BlockDone) *Batch {
 	b := batches.Get().(*Batch)
 	b.set = set
@@ -83,10 +77,8 @@ func NewBatch(ctx context.Context, set *replicas.Set, group int, done BlockDone)
 	return b
 }
 
-// Group returns the group that decides.
 func (b *Batch) Group() int { return b.group }
 
-// Full reports whether no more claims should be added.
 func (b *Batch) Full() bool { return len(b.sent) >= batchSize }
 
 // Add adds up to BlockSize claims. Those that have lost already are done when it returns.
@@ -112,20 +104,20 @@ func (b *Batch) Add(block []Claim) {
 	}
 }
 
-// Propose proposes the claims that do not wait, and returns at once. It returns false if all claims are done. The batch must then not
-// be used again; otherwise the caller must call Wait.
+// Propose does not block. It returns false if all claims are done, and the batch must then not be used again. Otherwise the
+// caller must call Wait.
 func (b *Batch) Propose(ctx context.Context) bool {
 	b.check.Count()
 	b.round++
 
-	// Decide how many claims keep waiting. Each round must propose at least one claim, because that claim's result comes after
-	// those of all earlier proposals, and starts the next round.
+	// Each round must propose at least one claim, because its result comes after those of all earlier proposals, and starts the
+	// next round.
 	keep := len(b.waiting)
 	switch {
 	case b.round >= maxRounds || keep <= fewWaiting:
-		keep = 0 // no further round is worth its cost
+		keep = 0
 	case len(b.sent) == 0:
-		keep-- // one waiting claim is proposed, so that there is a next round
+		keep--
 	}
 	b.sent = append(b.sent, b.waiting[keep:]...)
 	b.waiting = b.waiting[:keep]
@@ -134,7 +126,6 @@ func (b *Batch) Propose(ctx context.Context) bool {
 		return false
 	}
 
-	// Propose the claims as one request if possible, and otherwise one by one.
 	b.wait = timing.Begin(ctx, timing.Log)
 	proposed := b.pack() && b.set.ProposeHolds(ctx, b.group, b.packed)
 	if !proposed {
@@ -148,7 +139,6 @@ func (b *Batch) Propose(ctx context.Context) bool {
 	return true
 }
 
-// free drops the batch's references, and returns it to the pool.
 func (b *Batch) free() {
 	clear(b.sent[:cap(b.sent)])
 	clear(b.waiting[:cap(b.waiting)])
@@ -160,7 +150,7 @@ func (b *Batch) free() {
 	batches.Put(b)
 }
 
-// pack adds the sent claims to b.packed. It returns false if another node leads the group, or if a claim cannot be packed.
+// pack returns false if another node leads the group, or if a claim cannot be packed.
 func (b *Batch) pack() bool {
 	if b.set.Leader(b.group) == nil {
 		return false
@@ -174,7 +164,6 @@ func (b *Batch) pack() bool {
 	return true
 }
 
-// unpack makes a request of its own for each sent claim.
 func (b *Batch) unpack() []*propose.Request {
 	b.requests = make([]*propose.Request, len(b.sent))
 	for i, c := range b.sent {
@@ -184,13 +173,12 @@ func (b *Batch) unpack() []*propose.Request {
 	return b.requests
 }
 
-// Wait runs the remaining rounds, and returns when all claims are done. The batch must not be used again.
+// Wait returns when all claims are done. The batch must not be used again.
 func (b *Batch) Wait(ctx context.Context) {
 	for {
 		b.finishRound(ctx)
 
-		// Check the waiting claims again. Their list is reused while it is read, which is safe because Add appends no more claims
-		// than it was given.
+		// The list is reused while it is read, which is safe because Add appends no more claims than it was given.
 		again := b.waiting
 		b.sent = b.sent[:0]
 		b.waiting = again[:0]
@@ -211,7 +199,6 @@ func (b *Batch) Wait(ctx context.Context) {
 	}
 }
 
-// finishRound waits for the results of the claims that were proposed, and delivers them.
 func (b *Batch) finishRound(ctx context.Context) {
 	if len(b.sent) == 0 { // All claims of the round were large.
 		b.wait.End()
@@ -229,7 +216,6 @@ func (b *Batch) finishRound(ctx context.Context) {
 		}
 	}
 
-	// The results of a packed request are delivered a block at a time.
 	if b.many == nil {
 		b.wait.End()
 		b.marks.Clear()
@@ -241,7 +227,6 @@ func (b *Batch) finishRound(ctx context.Context) {
 		return
 	}
 
-	// Separate requests each have a result or an error. Only those with an idempotency key may be retried.
 	b.many.Wait(ctx, hasKey)
 	b.wait.End()
 	b.marks.Clear()
@@ -250,7 +235,6 @@ func (b *Batch) finishRound(ctx context.Context) {
 	b.requests = nil
 }
 
-// deliverEach gives each claim the result or the error of its request, once many has been waited for.
 func deliverEach(many *replicas.Many, claims []Claim, requests []*propose.Request) {
 	for i, r := range requests {
 		claims[i].Done(&r.Result.Result, many.Err(r))

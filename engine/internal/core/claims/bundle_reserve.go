@@ -19,17 +19,13 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file makes a reservation for events in several groups, each of which has its own Raft log, so that no single entry can decide
-// it. It uses a two-phase commit, whose protocol shard/bundle_decide.go describes.
-//
-// A bundle ties together the holds of one such reservation. The group of its first event is the bundle's home, whose log decides
-// whether the bundle is committed or given up. The process may crash at any point. A job on each group's leader (bundle_finish.go)
-// therefore gives up bundles that stay undecided for waitToDecide, and tells the other groups what the home has decided.
+// A reservation over several groups uses the two-phase commit that shard/bundle_decide.go describes. The process may crash at any
+// point, so a job on each group's leader gives up the bundles that stay undecided for waitToDecide, and tells the other groups
+// what the home has decided.
 
 // Reserve holds all items or none. replayed reports that an earlier reservation with the same key got the result res, and that this
 // call did nothing.
 func (c *Coordinator) Reserve(ctx context.Context, r *Bundle) (res shard.Result, replayed bool, err error) {
-	// Open the bundle in its home.
 	earlier, err := c.Begin(ctx, r)
 	switch {
 	case err != nil:
@@ -38,14 +34,12 @@ func (c *Coordinator) Reserve(ctx context.Context, r *Bundle) (res shard.Result,
 		return *earlier, true, nil
 	}
 
-	// Hold the seats in each group, and free them all again if one group refuses.
 	for _, group := range r.Groups() {
 		if err := c.Prepare(ctx, r, group); err != nil {
 			return shard.Result{}, false, c.giveUp(ctx, r, err)
 		}
 	}
 
-	// Let the home decide.
 	res, err = c.commit(ctx, r)
 	return res, false, err
 }
@@ -54,18 +48,15 @@ func (c *Coordinator) Reserve(ctx context.Context, r *Bundle) (res shard.Result,
 // any node may give it up.
 const waitToDecide = 15 * time.Second
 
-// retryable is an argument of replicas.Set.Propose. Every step of a bundle is safe to propose again if its outcome is unknown.
+// retryable says that every step of a bundle is safe to propose again if its outcome is unknown.
 const retryable = true
 
-// Coordinator makes reservations over several groups, and finishes those that another process left
-// unfinished.
 type Coordinator struct {
 	ctx      context.Context // ends when the engine is closed
 	replicas *replicas.Set
 	log      *slog.Logger
 }
 
-// NewCoordinator returns a coordinator. ctx must end when the engine is closed.
 func NewCoordinator(ctx context.Context, set *replicas.Set, log *slog.Logger) *Coordinator {
 	return &Coordinator{ctx: ctx, replicas: set, log: log}
 }
@@ -81,34 +72,30 @@ type Bundle struct {
 
 	// Command returns the claim for some of the items, all of one group.
 	Command func(group int, items []inventory.Item) *shard.Claim
-	// Terms returns the terms of the claim in a group, or nil if it has none. Terms determine the price.
-	Terms func(group int) *boxoffice.Terms
-	// Admission returns the admission for the claim in a group.
+	// Terms returns nil if the claim in a group has none.
+	Terms     func(group int) *boxoffice.Terms
 	Admission func(group int) waitroom.TicketRef
 	// OnAnswer receives each group's result. If the group refused, it returns the error for the caller.
 	OnAnswer func(group int, res *shard.Result) error
 
-	// Granted holds what was granted for each item. Reserve sets it.
+	// Reserve sets Granted, by item.
 	Granted []inventory.Granted
 
-	bundle uint32       // the bundle's number in its home
+	bundle uint32
 	parts  []shard.Part // one for each item
 }
 
-// BundleItem is what a reservation asks for in one event.
 type BundleItem struct {
 	Group int
 	inventory.Item
 }
 
-// Home returns the group that decides.
 func (r *Bundle) Home() int { return r.Items[0].Group }
 
 // Bundle returns the bundle's number in its home. It is valid after Begin.
 func (r *Bundle) Bundle() uint32 { return r.bundle }
 
-// Groups returns the groups that take part, including the home, in ascending order. All reservations ask their groups in this
-// order, so that no two reservations block each other.
+// Groups includes the home. All reservations ask their groups in ascending order, so that no two block each other.
 func (r *Bundle) Groups() []int {
 	var all []int
 	for i := range r.Items {
@@ -118,7 +105,6 @@ func (r *Bundle) Groups() []int {
 	return slices.Compact(all)
 }
 
-// otherGroups returns the groups that take part besides the home, in ascending order.
 func (r *Bundle) otherGroups() []int {
 	return slices.DeleteFunc(r.Groups(), func(group int) bool { return group == r.Home() })
 }
@@ -141,7 +127,6 @@ func (c *Coordinator) Begin(ctx context.Context, r *Bundle) (earlier *shard.Resu
 	if err = cmp.Or(err, res.Err); err != nil {
 		if r.Key.IsZero() {
 			// Without a key, no other call can find and commit this bundle.
-			// NotApplied tells the caller that the reservation has certainly not been made.
 			err = replicas.NotApplied(err)
 		}
 		return nil, err
@@ -156,7 +141,6 @@ func (c *Coordinator) Begin(ctx context.Context, r *Bundle) (earlier *shard.Resu
 // Prepare holds the items of one group until the bundle is decided. It is idempotent, because the group recognizes the
 // bundle.
 func (c *Coordinator) Prepare(ctx context.Context, r *Bundle, group int) error {
-	// Pick out the group's items, and remember their indexes in r.Items.
 	var indexes []int
 	var items []inventory.Item
 	for i := range r.Items {
@@ -166,7 +150,6 @@ func (c *Coordinator) Prepare(ctx context.Context, r *Bundle, group int) error {
 		}
 	}
 
-	// Claim them on behalf of the bundle.
 	cmd := r.Command(group, items)
 	cmd.Any = false
 	cmd.Same = false
@@ -188,7 +171,6 @@ func (c *Coordinator) Prepare(ctx context.Context, r *Bundle, group int) error {
 		return err
 	}
 
-	// Note the new holds for the commit.
 	for k, granted := range res.Granted {
 		i := indexes[k]
 		r.Granted[i] = granted
@@ -203,7 +185,6 @@ func (c *Coordinator) Prepare(ctx context.Context, r *Bundle, group int) error {
 // ownGroup is how a group's log and state refer to that group itself, in place of its number.
 const ownGroup = 0
 
-// commit asks the home to commit the bundle, and tells the other groups. If the home refuses, it gives the bundle up.
 func (c *Coordinator) commit(ctx context.Context, r *Bundle) (shard.Result, error) {
 	res, err := c.Decide(ctx, r.Home(), r.Commit())
 	if err != nil {
@@ -216,13 +197,12 @@ func (c *Coordinator) commit(ctx context.Context, r *Bundle) (shard.Result, erro
 	return res, nil
 }
 
-// Commit returns the command that completes the reservation. All groups must be prepared.
+// Commit needs all groups to be prepared.
 func (r *Bundle) Commit() *shard.Decide {
 	return &shard.Decide{Bundle: r.bundle, Commit: true, TTL: r.TTL.Milliseconds(), Parts: r.parts, Life: r.Life}
 }
 
-// giveUp gives up the bundle and releases its holds. It returns the error why, wrapped to tell whether the reservation may have been
-// applied.
+// giveUp ends the bundle, and wraps why to tell whether the reservation may have been applied.
 func (c *Coordinator) giveUp(ctx context.Context, r *Bundle, why error) error {
 	// The bundle may have been ended after waitToDecide, or by an earlier attempt with the same key. A retry then begins anew, so
 	// the error must be retryable.
@@ -239,17 +219,16 @@ func (c *Coordinator) giveUp(ctx context.Context, r *Bundle, why error) error {
 		return replicas.MaybeApplied(why)
 	}
 
-	// Tell all groups, even those that have already acknowledged the end. Somebody else may have ended the bundle earlier, and this
-	// attempt may have taken seats in a group after that group was told.
+	// Tell even the groups that have acknowledged the end. Somebody else may have ended the bundle earlier, and this attempt may
+	// have taken seats in a group after that group was told.
 	c.TellGroups(ctx, r.Home(), r.bundle, r.otherGroups()...)
-	// The bundle has ended, so the reservation was certainly not made. Mark the error as NotApplied unless it already implies that.
+	// The bundle has ended, so the reservation was certainly not made.
 	if IsRefusal(why) || outcome.Of(why) == outcome.NotApplied {
 		return why
 	}
 	return replicas.NotApplied(why)
 }
 
-// Decide sends a decision to the bundle's home and returns the home's result.
 func (c *Coordinator) Decide(ctx context.Context, home int, d *shard.Decide) (shard.Result, error) {
 	r := propose.NewRequest()
 	r.Cmd = d

@@ -12,17 +12,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file tells the groups of a bundle what has become of it. A bundle links the holds of a reservation over several Raft groups,
-// with one part for each event. It is committed, booked, ended or cancelled in one group, its home. The other groups keep their
-// seats as they are until they have been told.
-
-// TellGroups tells the state of a bundle to the groups that have not acknowledged it, and stores each acknowledgement in the home's
-// log. The groups in again are told even if they have acknowledged it. The job on the home's leader retries what fails.
+// TellGroups tells the state of a bundle to the groups that have not acknowledged it, and to those in again. Until then they keep
+// their seats as they are. The job on the home's leader retries what fails.
 func (c *Coordinator) TellGroups(ctx context.Context, home int, number uint32, again ...int) {
 	ctx, cancel := context.WithTimeout(replicas.WithoutCaller(context.WithoutCancel(ctx)), tellTimeout)
 	defer cancel()
 
-	// Read the bundle's state from this node's replica of the home.
 	if err := c.replicas.AwaitWrites(ctx, home); err != nil {
 		c.logWait(home, number, err)
 		return
@@ -37,7 +32,6 @@ func (c *Coordinator) TellGroups(ctx context.Context, home int, number uint32, a
 		return
 	}
 
-	// Tell each group that has not acknowledged the state (Pending), and each group in again.
 	groups := slices.Clip(bundle.Pending)
 	for _, group := range again {
 		if !slices.Contains(groups, uint16(group)) {
@@ -50,7 +44,6 @@ func (c *Coordinator) TellGroups(ctx context.Context, home int, number uint32, a
 			continue
 		}
 
-		// Send the group the state, with its own parts.
 		msg := *common
 		msg.Parts = partsIn(&bundle, group)
 		if bundle.State == shard.BundleCancelled && !c.tellMissedBooking(ctx, int(group), msg) {
@@ -60,7 +53,6 @@ func (c *Coordinator) TellGroups(ctx context.Context, home int, number uint32, a
 			return
 		}
 
-		// Record in the home that the group knows.
 		ack := propose.NewRequest()
 		ack.Cmd = &shard.Ack{Bundle: number, Group: group, State: bundle.State}
 		if _, err := c.replicas.Propose(ctx, home, ack, retryable); err != nil {
@@ -70,7 +62,6 @@ func (c *Coordinator) TellGroups(ctx context.Context, home int, number uint32, a
 	}
 }
 
-// partsIn returns the parts of a bundle that are in one group, in the form in which that group is told of them.
 func partsIn(bundle *shard.BundleInfo, group uint16) (parts []shard.Part) {
 	for _, part := range bundle.Parts {
 		if part.Group == group {
@@ -80,8 +71,7 @@ func partsIn(bundle *shard.BundleInfo, group uint16) (parts []shard.Part) {
 	return parts
 }
 
-// fillState copies into the message out what all groups are told: the bundle's state, whether its hold expired and, if it was booked,
-// its payment. The last two are read from the bundle's first part, which is in the home.
+// fillState sets what all groups are told. Expiry and payment are read from the bundle's first part, which is in the home.
 func fillState(s *shard.State, b *shard.BundleInfo, out *shard.Resolve) {
 	out.State = b.State
 	if len(b.Parts) == 0 {
@@ -97,7 +87,7 @@ func fillState(s *shard.State, b *shard.BundleInfo, out *shard.Resolve) {
 	}
 }
 
-// TellGroup tells one group the state of a bundle. It returns false if the group did not store it.
+// TellGroup returns false if the group did not store the state.
 func (c *Coordinator) TellGroup(ctx context.Context, group int, msg *shard.Resolve) bool {
 	_, err := c.replicas.Commit(ctx, group, msg)
 	if err != nil {
@@ -106,9 +96,9 @@ func (c *Coordinator) TellGroup(ctx context.Context, group int, msg *shard.Resol
 	return err == nil
 }
 
-// tellMissedBooking handles a bundle that was booked and then cancelled before a group heard of the booking. It tells the group of the
-// booking first, so that the group has a record to cancel. Without that record, the booking would lack this part's tickets and tax, and
-// the event's report would lack its share of the money. It returns false if the group did not store it.
+// tellMissedBooking tells a group of a booking that was cancelled before the group heard of it. Without a record to cancel, the
+// booking would lack this part's tickets and tax, and the event's report its share of the money. It returns false if the group
+// did not store it.
 func (c *Coordinator) tellMissedBooking(ctx context.Context, group int, msg shard.Resolve) bool {
 	var joined shard.BundleInfo
 	_ = c.replicas.Reader(group).View(func(s *shard.State) { joined, _ = s.JoinedBundle(msg.Txn) }) // if the read fails, so does TellGroup below
@@ -119,8 +109,6 @@ func (c *Coordinator) tellMissedBooking(ctx context.Context, group int, msg shar
 	return c.TellGroup(ctx, group, &msg)
 }
 
-// TellOfHold finds the bundle of a hold, if it has one, and sends the bundle's new state to its other
-// groups.
 func (c *Coordinator) TellOfHold(ctx context.Context, group int, event, hold uint32) {
 	c.tellPending(ctx, group, event, func(ev *inventory.Event) (uint32, bool) {
 		_, bundle, ok := ev.HoldState(hold)
@@ -128,8 +116,7 @@ func (c *Coordinator) TellOfHold(ctx context.Context, group int, event, hold uin
 	})
 }
 
-// TellOfHolds sends the new state of released holds of one group to the other groups of their bundles. Few holds have a bundle, so
-// it first looks them all up together.
+// TellOfHolds first looks all holds up together, because few have a bundle.
 func (c *Coordinator) TellOfHolds(ctx context.Context, group int, holds []shard.Release) {
 	var maybeBundled []shard.Release
 	read := func(s *shard.State) {
@@ -149,7 +136,6 @@ func (c *Coordinator) TellOfHolds(ctx context.Context, group int, holds []shard.
 	wg.Wait()
 }
 
-// TellOfBooking finds the bundle of a booking, if it has one, and sends the bundle's new state to its other groups.
 func (c *Coordinator) TellOfBooking(ctx context.Context, group int, event, booking uint32) {
 	c.tellPending(ctx, group, event, func(ev *inventory.Event) (uint32, bool) {
 		info, ok := ev.BookingInfo(booking)
@@ -179,8 +165,8 @@ func (c *Coordinator) AwaitEnd(ctx context.Context, group int, event, hold uint3
 	return nil
 }
 
-// tellPending calls TellGroups if a group of a record's bundle has not acknowledged its state. bundleOf looks up the record, which is
-// a hold or a booking. It returns the number of the record's bundle, or 0, and whether this replica knows the record.
+// tellPending calls TellGroups if a group has not acknowledged the state of a hold's or a booking's bundle. bundleOf returns 0
+// for a record without a bundle.
 func (c *Coordinator) tellPending(ctx context.Context, group int, event uint32, bundleOf func(*inventory.Event) (bundle uint32, known bool)) {
 	var bundle uint32
 	known := false

@@ -1,8 +1,8 @@
-// Package claims takes each claim, a request for seats, to the Raft group that holds its event, and returns the result: from the leader's
-// memory if the claim has lost already, and otherwise from the log. The rules by which a claim wins are in shard/inventory/hold.go.
+// Package claims takes each claim to the Raft group that holds its event, and returns the result: from the leader's memory if the
+// claim has lost already, and otherwise from the log. The rules by which a claim wins are in shard/inventory/hold.go.
 //
-// [Decide] is for a caller who waits for one claim, a [Batch] for many claims of one call, and a [Coordinator] for a reservation over
-// several groups. A [Router] chooses a claim's mode, the way in which it competes for seats, if the caller has named none.
+// [Decide] is for a caller who waits for one claim, a [Batch] for many claims of one call, and a [Coordinator] for a reservation
+// over several groups. A [Router] chooses a claim's mode if the caller has named none.
 package claims
 
 import (
@@ -16,9 +16,7 @@ import (
 
 // Decide decides one claim. The result is in the returned request, which may differ from r, and which the caller must free.
 func Decide(ctx context.Context, set *replicas.Set, group int, r *propose.Request) (*propose.Request, error) {
-	// A claim that has lost already needs no log entry.
 	if check, ok := earlyCheck(ctx, set, group); ok && !r.NeedsLog {
-		// Run checks a list of claims, which here has only r. If its verdict is Decided, it has written the result into r.
 		var verdict [1]propose.Verdict
 		check.Run(verdict[:], nil, func(int) (*command.Envelope, *shard.Result) { return &r.Envelope, &r.Result.Result })
 		check.Count()
@@ -40,7 +38,7 @@ func earlyCheck(ctx context.Context, set *replicas.Set, group int) (propose.Earl
 	return check, ok && ctx.Err() == nil
 }
 
-// hasKey reports whether a claim has an idempotency key, and so may be retried after its outcome was unknown.
+// hasKey reports whether a claim may be retried after its outcome was unknown.
 func hasKey(r *propose.Request) bool {
 	_, key := r.RequestKey()
 	return key != nil && !key.IsZero()

@@ -13,9 +13,6 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file collects the inputs for package router, which chooses the mode of a claim in ModeAuto: how the claim competes for
-// seats. An event's inputs are called its signals: how contested it is, how much of it is left, and how long claims take.
-
 // Router chooses the modes of claims. Set its exported fields before the first call.
 type Router struct {
 	Clock clock.Clock
@@ -24,9 +21,9 @@ type Router struct {
 	latency latencies
 }
 
-// Choose chooses the mode of a claim on these events. request holds the inputs that describe the claim itself.
+// Choose takes from request only the inputs that describe the claim itself.
 func (m *Router) Choose(events iter.Seq[*catalog.Event], request router.Inputs) (router.Decision, error) {
-	// Use the signals of the most contested event. An event is gated if every claim needs a waiting room's admission.
+	// Use the signals of the most contested event.
 	var in router.Inputs
 	var state router.State
 	first := true
@@ -45,7 +42,6 @@ func (m *Router) Choose(events iter.Seq[*catalog.Event], request router.Inputs) 
 	}
 	in.WaitingRoom = in.WaitingRoom || gated
 
-	// Add what the request says.
 	in.Tier = request.Tier
 	in.Accept = request.Accept
 	in.Nights = request.Nights
@@ -59,17 +55,13 @@ func (m *Router) Choose(events iter.Seq[*catalog.Event], request router.Inputs) 
 	return decision, nil
 }
 
-// Observe records how long a routed claim took.
 func (m *Router) Observe(d time.Duration) { m.latency.add(d) }
 
-// readSignalsEvery is how often an event's signals are read for the router.
 const readSignalsEvery = time.Second
 
-// countEvery is how often the events around an event in its series are counted. The count scans the whole
-// catalogue, and changes only when events are created.
+// countEvery is long because showsAround scans the whole catalogue, and its result changes only when events are created.
 const countEvery = time.Minute
 
-// recentSignals returns an event's signals, and the router's state for it. It reads them at most once in readSignalsEvery.
 func (m *Router) recentSignals(ref *catalog.Event) (router.Inputs, router.State, error) {
 	cache := &ref.Signals
 	now := m.Clock.Monotonic()
@@ -99,7 +91,6 @@ func (m *Router) recentSignals(ref *catalog.Event) (router.Inputs, router.State,
 	return in, cache.State, nil
 }
 
-// readSignals reads an event's contention from its statistics, and its free places from this node's replica.
 func (m *Router) readSignals(ref *catalog.Event) (router.Inputs, error) {
 	p := ref.Catalog.Heat.Pulse(ref.HeatKey())
 	in := router.Inputs{
@@ -116,8 +107,8 @@ func (m *Router) readSignals(ref *catalog.Event) (router.Inputs, error) {
 	return in, err
 }
 
-// showsAround counts the events of the same series in the seven days around an event, itself included. A
-// claim waits for it, so it does not complete interrupted creations.
+// showsAround counts the events of a series in the week around an event. A claim waits for it, so it does not complete
+// interrupted creations.
 func showsAround(ref *catalog.Event) (int, error) {
 	day, err := time.Parse(time.DateOnly, ref.Settings.EventDate)
 	if err != nil {
@@ -137,7 +128,6 @@ func showsAround(ref *catalog.Event) (int, error) {
 	return shows, nil
 }
 
-// latencyKept is the number of durations that latencies keeps.
 const latencyKept = 256
 
 // latencies is a ring of the durations of the latest routed claims on this node. Other claims are not timed: in a rush, reading the
@@ -155,7 +145,6 @@ func (l *latencies) add(d time.Duration) {
 	l.mu.Unlock()
 }
 
-// p99 returns the 99th percentile of the kept durations, or 0 if there are none.
 func (l *latencies) p99() time.Duration {
 	l.mu.Lock()
 	list := slices.Clone(l.kept[:min(l.n, latencyKept)])
@@ -164,6 +153,6 @@ func (l *latencies) p99() time.Duration {
 		return 0
 	}
 	slices.Sort(list)
-	rank := (len(list)*99 + 99) / 100 // 99% of the length, rounded up
+	rank := (len(list)*99 + 99) / 100
 	return list[rank-1]
 }

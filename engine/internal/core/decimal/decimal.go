@@ -31,7 +31,6 @@ func Append(to []byte, n int, unit uint64) []byte {
 		to = append(to, '.')
 	}
 
-	// Write the decimals one by one until the rest is zero.
 	for size %= unit; size != 0; size %= unit {
 		unit /= 10
 		to = append(to, byte('0'+size/unit))

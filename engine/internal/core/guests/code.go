@@ -12,25 +12,19 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file makes and checks the six-digit codes with which a guest, a buyer without an account, confirms an e-mail address. The
-// client gets a signed challenge, and the mailbox gets a code that is derived from it. So nothing is stored, and any node can check
-// the pair.
-
-// CodeLife is how long a code is valid.
 const CodeLife = 10 * time.Minute
 
-// NewCode returns a challenge for the client, and its code for the mailbox.
+// NewCode returns a signed challenge for the client, and a code for the mailbox that is derived from it. Nothing is stored, so
+// any node can check the pair.
 func NewCode(s *directory.GuestSecret, venue, mailbox string, expires time.Time) (challenge, code string) {
 	challenge = seal(&s.Signing, "challenge", rand.Text(), expires.Unix(), venue, mailbox)
 	return challenge, codeOf(&s.Signing, challenge)
 }
 
-// codeOf derives a challenge's six digits.
 func codeOf(key *[32]byte, challenge string) string {
 	return fmt.Sprintf("%06d", binary.BigEndian.Uint64(mac(key, "code", challenge))%1_000_000)
 }
 
-// IsCode reports whether NewCode has returned this challenge and code, and they are still valid.
 func IsCode(s *directory.GuestSecret, now time.Time, venue, mailbox, challenge, code string) bool {
 	return anyKey(s, now, func(key *[32]byte) bool {
 		return unseal(key, now, "challenge", challenge, venue, mailbox) != "" && equal(code, codeOf(key, challenge))

@@ -10,11 +10,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file makes the holder ids of guests, who are buyers without an account. An anonymous guest gets a random id. A guest who has
-// confirmed an e-mail address gets a keyed hash of the mailbox and the venue, and so the same id each time.
-
 const (
-	// HolderPrefix begins the holder id of every guest.
 	HolderPrefix = "usher-guest-"
 
 	// The letter after HolderPrefix says whether the guest has confirmed an address. Tokens and records therefore need no field for that.
@@ -24,13 +20,10 @@ const (
 	holderBytes = 14 // gives ids of 36 characters, which a claim stores without an allocation
 )
 
-// IsHolder reports whether a holder id is that of a guest.
 func IsHolder(id string) bool { return strings.HasPrefix(id, HolderPrefix) }
 
-// IsConfirmed reports whether a holder id is that of a guest who has confirmed an address.
 func IsConfirmed(id string) bool { return strings.HasPrefix(id, confirmedPrefix) }
 
-// NewHolder returns the id of a new, anonymous guest.
 func NewHolder() string {
 	var random [holderBytes]byte
 	rand.Read(random[:])
@@ -47,7 +40,6 @@ func Person(s *directory.GuestSecret, mailbox string) [32]byte {
 	return [32]byte(mac(&s.Identity, "person", mailbox))
 }
 
-// HolderAt returns the id of a Person at a venue.
 func HolderAt(person [32]byte, venue string) string {
 	return confirmedPrefix + publicid.Encoding.EncodeToString(mac(&person, "holder", venue)[:holderBytes])
 }

@@ -12,12 +12,7 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// This file identifies the network that a guest calls from: an IPv4 address or an IPv6 prefix. Guests have no accounts, so limits
-// apply to all guests of a network together. A guest's commands carry a mark, which holds a keyed hash of the network and says
-// whether the guest has confirmed an e-mail address.
-
-// Mark returns the mark for the commands of a buyer who calls from an address. It returns 0, which means no mark, if the buyer is not
-// a guest.
+// Mark returns the mark for a buyer's commands, or 0 if the buyer is not a guest.
 func Mark(set *replicas.Set, holder string, from netip.Addr) network.Mark {
 	if !IsHolder(holder) {
 		return 0
@@ -26,13 +21,12 @@ func Mark(set *replicas.Set, holder string, from netip.Addr) network.Mark {
 	return network.NewMark(NetworkID(secret, from), IsConfirmed(holder))
 }
 
-// VisitorMark returns the mark of an anonymous guest at an address.
 func VisitorMark(set *replicas.Set, from netip.Addr) network.Mark {
 	return Mark(set, anonymousPrefix, from)
 }
 
-// NetworkID returns the keyed hash of an address's network, or 0 if the network is unknown or s is nil. Ids are stored, so the hash's
-// input must never change. It uses plain SHA-256 over the key and the address, which takes one block, where HMAC would take four.
+// NetworkID returns the keyed hash of an address's network, or 0 if the network is unknown or s is nil. Ids are stored, so the
+// hash's input must never change. Plain SHA-256 takes one block, where HMAC would take four.
 func NetworkID(s *directory.GuestSecret, a netip.Addr) network.ID {
 	prefix := guest.NetworkOf(a)
 	if s == nil || !prefix.IsValid() {
@@ -52,13 +46,12 @@ func NetworkID(s *directory.GuestSecret, a netip.Addr) network.ID {
 // AddressGauge tracks whether this node knows the IP addresses of its recent guests. Without them it cannot tell networks apart. The
 // zero value has seen no guests.
 type AddressGauge struct {
-	unknown atomic.Int32 // the number of unknown addresses minus that of known addresses, clamped to about ±gaugeRange
+	unknown atomic.Int32 // unknown addresses minus known ones, clamped to about ±gaugeRange
 }
 
 // gaugeRange is small, so that a few guests are enough to change the result.
 const gaugeRange = 8
 
-// Note records the address of a guest.
 func (g *AddressGauge) Note(a netip.Addr) {
 	switch known, balance := guest.NetworkOf(a).IsValid(), g.unknown.Load(); {
 	case known && balance > -gaugeRange:
@@ -68,8 +61,7 @@ func (g *AddressGauge) Note(a netip.Addr) {
 	}
 }
 
-// MostlyUnknown reports whether most recent addresses were unknown. If there were none, or equally many of each kind, it returns
-// suspected, the caller's own guess.
+// MostlyUnknown falls back on suspected, the caller's own guess, if there were no addresses or equally many of each kind.
 func (g *AddressGauge) MostlyUnknown(suspected bool) bool {
 	balance := g.unknown.Load()
 	if balance == 0 {

@@ -10,11 +10,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// ErrRefreshToken rejects a refresh token.
 var ErrRefreshToken = errors.New("the refresh_token is invalid, has expired, or is for another venue")
 
-// Returning verifies a refresh token, and returns its holder and its address, if it has one. A node that is behind may lack the newest
-// secret, so it catches up before it returns ErrRefreshToken.
+// Returning verifies a refresh token, and catches up before it returns ErrRefreshToken. The address may be empty.
 func Returning(ctx context.Context, set *replicas.Set, now time.Time, venue, text string) (holder, address string, _ error) {
 	refreshToken, address, wellFormed := CutAddress(text)
 	_, err := Verify(ctx, set, ErrRefreshToken, func(s *directory.GuestSecret) (ok bool) {

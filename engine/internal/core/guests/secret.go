@@ -13,19 +13,17 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file reads, creates and rotates that secret, which is stored in the directory (group 0). It has two keys: Identity, from
-// which holder ids are derived and which never changes, and Signing, which signs credentials and can be replaced.
+// The secret is stored in the directory, and has two keys. Holder ids are derived from Identity, which never changes. Signing
+// signs credentials, and can be replaced.
 
-// directoryGroup is the Raft group that holds the cluster's shared data.
 const directoryGroup = 0
 
-// localSecret returns this replica's secret, or nil.
+// localSecret returns nil if there is none.
 func localSecret(set *replicas.Set) (s *directory.GuestSecret, err error) {
 	err = set.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { s = d.GuestSecret() })
 	return s, err
 }
 
-// currentSecret returns the leader's secret, or nil.
 func currentSecret(ctx context.Context, set *replicas.Set) (*directory.GuestSecret, error) {
 	if err := set.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
 		return nil, err
@@ -33,7 +31,6 @@ func currentSecret(ctx context.Context, set *replicas.Set) (*directory.GuestSecr
 	return localSecret(set)
 }
 
-// EnsureSecret returns the cluster's secret, and creates it if there is none.
 func EnsureSecret(ctx context.Context, set *replicas.Set, now time.Time) (*directory.GuestSecret, error) {
 	if s, err := localSecret(set); err != nil || s != nil {
 		return s, err
@@ -42,7 +39,7 @@ func EnsureSecret(ctx context.Context, set *replicas.Set, now time.Time) (*direc
 		return s, err
 	}
 
-	// Neither this replica nor the leader has a secret. If another node creates one at the same moment, the first one counts.
+	// If another node creates a secret at the same moment, the first one counts.
 	first := directory.GuestSecret{Created: now.UnixMilli(), Revision: 1}
 	rand.Read(first.Identity[:])
 	rand.Read(first.Signing[:])
@@ -52,8 +49,8 @@ func EnsureSecret(ctx context.Context, set *replicas.Set, now time.Time) (*direc
 	return currentSecret(ctx, set)
 }
 
-// Verify checks a credential. It returns the secret if the function valid accepts the credential with that secret, and otherwise the
-// error invalid. A node whose replica may lag catches up before it rejects.
+// Verify returns the secret if valid accepts it, and otherwise the error invalid. A node whose replica may lag catches up before
+// it rejects.
 func Verify(ctx context.Context, set *replicas.Set, invalid error, valid func(*directory.GuestSecret) bool) (s *directory.GuestSecret, err error) {
 	err = set.RetryAfterCatchUp(ctx, directoryGroup, func() (err error) {
 		s, err = localSecret(set)
@@ -68,7 +65,7 @@ func Verify(ctx context.Context, set *replicas.Set, invalid error, valid func(*d
 	return s, err
 }
 
-// anyKey reports whether valid accepts the signing key or, for a while after a rotation, the previous signing key.
+// anyKey tries the signing key and, for a while after a rotation, the previous one.
 func anyKey(s *directory.GuestSecret, now time.Time, valid func(key *[32]byte) bool) bool {
 	if valid(&s.Signing) {
 		return true
@@ -76,14 +73,13 @@ func anyKey(s *directory.GuestSecret, now time.Time, valid func(key *[32]byte) b
 	return now.UnixMilli() < s.OldUntil && valid(&s.Old)
 }
 
-// Rotate replaces the signing key, and keeps the old key valid for the duration overlap. request is the hash of the call's idempotency
-// key, or zero if it has none. The secret records the request that made it, so a retry changes nothing and returns the present secret.
+// Rotate replaces the signing key, and keeps the old one valid for overlap. request is the hash of the call's idempotency key, or
+// zero. A retry changes nothing, and returns the present secret.
 func Rotate(ctx context.Context, set *replicas.Set, now time.Time, overlap time.Duration, request [16]byte) (*directory.GuestSecret, error) {
 	if request == [16]byte{} {
 		rand.Read(request[:]) // so that the loop below recognizes its own commit if that was retried
 	}
 
-	// Replace the secret that was read. If somebody else has replaced it first, read it and try again.
 	current, err := EnsureSecret(ctx, set, now)
 	if err != nil {
 		return current, err
@@ -103,7 +99,7 @@ func Rotate(ctx context.Context, set *replicas.Set, now time.Time, overlap time.
 		}
 	}
 
-	// This request has already made the present secret. A retry must ask for the same overlap as the original.
+	// This is a retry, which must ask for the same overlap as the original.
 	originalOverlap := max(current.OldUntil-current.Created, 0)
 	if originalOverlap != overlap.Milliseconds() {
 		return nil, inventory.ErrIdempotencyMismatch
@@ -111,7 +107,6 @@ func Rotate(ctx context.Context, set *replicas.Set, now time.Time, overlap time.
 	return current, nil
 }
 
-// successor returns the secret that Rotate stores in place of current. It has a new, random signing key.
 func successor(current *directory.GuestSecret, now time.Time, overlap time.Duration, request [16]byte) directory.GuestSecret {
 	next := directory.GuestSecret{Identity: current.Identity, Rotation: request, Created: now.UnixMilli(), Revision: current.Revision + 1}
 	rand.Read(next.Signing[:])

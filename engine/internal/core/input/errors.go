@@ -9,17 +9,14 @@ import (
 	"github.com/usherhq/usher/engine/invalid"
 )
 
-// Invalid returns an *invalid.FieldError. The problem is formatted as by fmt.Sprintf.
 func Invalid(field, format string, args ...any) error {
 	return &invalid.FieldError{Field: field, Problem: fmt.Sprintf(format, args...)}
 }
 
-// Refused is Invalid with a subcode.
 func Refused(subcode invalid.Subcode, field, format string, args ...any) error {
 	return &invalid.FieldError{Field: field, Problem: fmt.Sprintf(format, args...), Subcode: subcode}
 }
 
-// WithPath prepends path to the field of an *invalid.FieldError.
 func WithPath(path string, err error) error {
 	if bad, ok := errors.AsType[*invalid.FieldError](err); ok && path != "" {
 		return Refused(bad.Subcode, path+bad.Field, "%s", bad.Problem)
@@ -27,18 +24,16 @@ func WithPath(path string, err error) error {
 	return err
 }
 
-// missingID is an *invalid.FieldError that also matches another error.
 type missingID struct {
 	invalid.FieldError
 	notFoundErr error
 }
 
-// Missing returns the error for an empty id. It also matches notFoundErr, e.g. ErrUnknownHold.
+// Missing returns the error for an empty id, which also matches notFoundErr.
 func Missing(field string, notFoundErr error) error {
 	return &missingID{invalid.FieldError{Field: field, Problem: "is required"}, notFoundErr}
 }
 
 func (e *missingID) Unwrap() []error { return []error{&e.FieldError, e.notFoundErr} }
 
-// ErrUnknownSection means that the event's chart has no such section.
 var ErrUnknownSection = errors.New("usher: unknown section")

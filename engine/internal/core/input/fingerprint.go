@@ -5,15 +5,13 @@ import (
 	"encoding/binary"
 )
 
-// This file hashes the fields of a request, so that a retry can be told from another request with the same
-// idempotency key. The hashes are in the log, and a retry may reach another release, so the encoding never changes.
+// A fingerprint tells a retry from another request with the same idempotency key. Fingerprints are in the log, and a retry may
+// reach another release, so the encoding never changes.
 
-// Fingerprint returns the SHA-256 of what AppendFingerprint writes.
 func Fingerprint(fields ...string) [32]byte {
 	return sha256.Sum256(AppendFingerprint(make([]byte, 0, 256), fields...))
 }
 
-// HalfFingerprint returns the first half of Fingerprint.
 func HalfFingerprint(fields ...string) [16]byte {
 	sum := Fingerprint(fields...)
 	return [16]byte(sum[:])

@@ -12,33 +12,28 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file validates holder ids, by which a shop names its buyers. An id is converted to Unicode normal form C first, so that one
-// name has one spelling.
-
 // MaxHolder is the maximum length of a holder_id, in characters.
 const MaxHolder = 128
 
 var _ [inventory.MaxHolderLen - MaxHolder*utf8.UTFMax]struct{} // compiles only if the longest holder_id fits into a command
 
-// Holder returns a holder_id in normal form C, and checks it.
+// Holder converts a holder_id to normal form C, so that one name has one spelling, and checks it.
 func Holder(id string) (string, error) {
 	id = NFC(id)
 	return id, CheckHolder(id)
 }
 
-// IsReservedHolder reports whether the engine itself gives a holder_id to holds or bookings: those of an exchange, an offer that
-// is not accepted yet, or an erased buyer. Whoever had such an id would own other people's seats.
+// IsReservedHolder reports whether the engine itself uses a holder_id. Whoever had such an id would own other people's seats.
 func IsReservedHolder(id string) bool {
 	return id == shard.ExchangeHolder || strings.HasPrefix(id, group.PendingPrefix) || group.IsPseudonym(id)
 }
 
-// Claimant normalizes and checks the id of a holder who is to get seats. It also rejects the ids that the engine reserves.
 func Claimant(id string) (string, error) {
 	id = NFC(id)
 	return id, CheckClaimant(id)
 }
 
-// CheckClaimant checks the id, in normal form C, of a holder who is to get seats. It also rejects the ids that the engine reserves.
+// CheckClaimant checks the id, in normal form C, of a holder who is to get seats.
 func CheckClaimant(v string) error {
 	if IsReservedHolder(v) {
 		return Invalid("holder_id", "is reserved for Usher's own use")
@@ -46,7 +41,6 @@ func CheckClaimant(v string) error {
 	return CheckHolder(v)
 }
 
-// NFC returns v in normal form C. ASCII, the common case, costs no conversion.
 func NFC(v string) string {
 	if isASCII(v) {
 		return v
@@ -63,7 +57,7 @@ func isASCII(v string) bool {
 	return true
 }
 
-// CheckHolder checks a holder_id that is in normal form C.
+// CheckHolder expects normal form C.
 func CheckHolder(v string) error {
 	if v == "" {
 		return Invalid("holder_id", "is required")
@@ -87,7 +81,7 @@ func CheckHolder(v string) error {
 	return nil
 }
 
-// AllowedInNames reports whether a character is visible, a space, or one of the joiners that some scripts need.
+// AllowedInNames accepts the joiners because some scripts need them.
 func AllowedInNames(c rune) bool {
 	const nonJoiner, joiner = '\u200c', '\u200d'
 	return unicode.IsGraphic(c) || c == nonJoiner || c == joiner

@@ -9,7 +9,7 @@ import (
 
 var languageTag = regexp.MustCompile(`^[A-Za-z]{2,3}(-[A-Za-z0-9]{1,8})*$`)
 
-// Language returns a language as a BCP 47 tag. It may be empty. The form de_AT of Java and PHP is accepted too.
+// Language returns a BCP 47 tag, which may be empty. It accepts the form de_AT of Java and PHP too.
 func Language(text string) (string, error) {
 	tag := strings.ReplaceAll(strings.TrimSpace(text), "_", "-")
 	if tag != "" && (len(tag) > boxoffice.MaxLanguage || !languageTag.MatchString(tag)) {

@@ -25,9 +25,8 @@ func PlainAddress(field, text string) (string, error) {
 	return text, nil
 }
 
-// CheckRecipient returns an error for an address to which no mail can be sent. The engine checks every address that it takes with
-// it, also on a server without mail, which may be turned on later. An empty address is accepted. The error does not repeat the
-// text.
+// CheckRecipient rejects an address to which no mail can be sent. It applies even on a server without mail, which may be turned
+// on later. The error does not repeat the text.
 func CheckRecipient(field, address string) error {
 	if address == "" {
 		return nil

@@ -12,15 +12,10 @@ import (
 	"unicode/utf8"
 )
 
-// This file validates return URLs: the addresses to which a waiting room sends a buyer who has been admitted. A room lists the
-// addresses that it allows, so that it cannot be used to send buyers elsewhere.
-
 const maxReturnURLLen = 500 // bytes
 
-// ParseReturnURL parses an address to which an admitted holder may be sent. The error says what is wrong with it.
-//
-// standalone means that the waiting room guards an existing web site and belongs to no event. Its admissions cannot claim seats, so
-// less is at stake: it also accepts plain HTTP, and a bare path, which leads to the queue page's own origin.
+// ParseReturnURL parses an address to which an admitted holder may be sent. A standalone room guards a web site and its
+// admissions cannot claim seats, so less is at stake: it also accepts plain HTTP, and a bare path on the queue page's own origin.
 func ParseReturnURL(raw string, standalone bool) (*url.URL, error) {
 	if len(raw) > maxReturnURLLen {
 		return nil, fmt.Errorf("has %d bytes; at most %d are allowed", len(raw), maxReturnURLLen)
@@ -48,7 +43,6 @@ func ParseReturnURL(raw string, standalone bool) (*url.URL, error) {
 	return u, nil
 }
 
-// hasAllowedScheme reports whether a URL uses HTTPS, or plain HTTP where that is accepted.
 func hasAllowedScheme(u *url.URL, standalone bool) bool {
 	if u.Scheme == "http" {
 		return standalone || isLoopback(u.Hostname())
@@ -56,7 +50,6 @@ func hasAllowedScheme(u *url.URL, standalone bool) bool {
 	return u.Scheme == "https"
 }
 
-// hasPlainPath reports whether a URL's path has no unusual escapes, no empty segments and no dot segments. It may end with a slash.
 func hasPlainPath(u *url.URL) bool {
 	if u.RawPath != "" { // it is set only if the path is not in its default encoding
 		return false
@@ -64,8 +57,8 @@ func hasPlainPath(u *url.URL) bool {
 	return u.Path == "" || strings.TrimSuffix(path.Clean(u.Path), "/") == strings.TrimSuffix(u.Path, "/")
 }
 
-// AllowsReturn reports whether an admitted holder may be sent to the address raw: its scheme, host and port must be those
-// of an allowed one, and its path must be equal to that one's or below it.
+// AllowsReturn reports whether raw is at or below an allowed address. That keeps a waiting room from being used to send buyers
+// elsewhere.
 func AllowsReturn(allowed []string, raw string, standalone bool) bool {
 	u, err := ParseReturnURL(raw, standalone)
 	if err != nil {
@@ -81,7 +74,6 @@ func isLoopback(host string) bool {
 	return strings.EqualFold(host, "localhost") || net.ParseIP(host).IsLoopback()
 }
 
-// origin returns a URL's scheme, host and port in one spelling, with the default port written out.
 func origin(u *url.URL) string {
 	port := u.Port()
 	if port == "" {

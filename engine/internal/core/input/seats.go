@@ -8,9 +8,8 @@ import (
 	"github.com/usherhq/usher/engine/invalid"
 )
 
-// Seats converts up to limit seat ids to their numbers in the chart x, in ascending order. It rejects unknown ids and duplicates. A
-// caller that has already looked the ids up with x.FindAll gives that result as seats, whose memory is reused; otherwise seats is
-// nil.
+// Seats converts seat ids to their numbers, in ascending order. It rejects unknown ids and duplicates. seats is nil, or the
+// result of x.FindAll for the ids, whose memory is reused.
 func Seats(x *chart.Index, ids []string, limit int, seats []uint32) ([]uint32, error) {
 	if len(ids) == 0 || len(ids) > limit {
 		return nil, Invalid("seat_ids", "has %d seats, but must have 1 to %d", len(ids), limit)
@@ -20,7 +19,6 @@ func Seats(x *chart.Index, ids []string, limit int, seats []uint32) ([]uint32, e
 		x.FindAll(ids, seats)
 	}
 
-	// Report all unknown ids at once.
 	var unknownIDs []string
 	for i, n := range seats {
 		if n == chart.NoSeat {
@@ -31,7 +29,6 @@ func Seats(x *chart.Index, ids []string, limit int, seats []uint32) ([]uint32, e
 		return nil, &invalid.UnknownSeatError{SeatIDs: unknownIDs}
 	}
 
-	// After sorting, duplicates are neighbours. The error names the second occurrence in ids.
 	if !slices.IsSorted(seats) {
 		slices.Sort(seats)
 	}

@@ -14,25 +14,19 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file holds the checks of single fields that many requests share. Their errors are of type *invalid.FieldError, and field is the
-// name of the field in the API.
-
 // MaxKeyLen is the maximum length of an idempotency key, in characters.
 const MaxKeyLen = 128
 
-// MaxPage is the maximum number of items in a page of any list.
 const MaxPage = 1000
 
-// ErrCursor rejects a cursor that the list did not issue.
 var ErrCursor = Invalid("after", "is not a cursor from the next field of this list")
 
-// PageLimit checks a page size, and replaces 0 with the default.
+// PageLimit replaces 0 with the default.
 func PageLimit(limit *int) error {
 	*limit = cmp.Or(*limit, 100)
 	return InRange("limit", *limit, 1, MaxPage)
 }
 
-// Required rejects a field that is not given.
 func Required(field string, given bool) error {
 	if !given {
 		return Invalid(field, "is required")
@@ -40,7 +34,6 @@ func Required(field string, given bool) error {
 	return nil
 }
 
-// InRange checks that low ≤ v ≤ high.
 func InRange(field string, v, low, high int) error {
 	if v < low || v > high {
 		return Invalid(field, "%d is not between %d and %d", v, low, high)
@@ -48,7 +41,6 @@ func InRange(field string, v, low, high int) error {
 	return nil
 }
 
-// OneOf checks that v is empty or one of the allowed values.
 func OneOf[T ~string](field string, v T, allowed ...T) error {
 	if v == "" || slices.Contains(allowed, v) {
 		return nil
@@ -60,7 +52,6 @@ func OneOf[T ~string](field string, v T, allowed ...T) error {
 	return Invalid(field, "%q is not one of %s", v, strings.Join(names, ", "))
 }
 
-// CheckID checks a required id, such as that of a venue or a chart.
 func CheckID(field, v string) error {
 	switch {
 	case v == "":
@@ -71,7 +62,6 @@ func CheckID(field, v string) error {
 	return nil
 }
 
-// CheckOptionalID checks an id that may be empty.
 func CheckOptionalID(field, v string) error {
 	if v == "" {
 		return nil
@@ -79,7 +69,6 @@ func CheckOptionalID(field, v string) error {
 	return CheckID(field, v)
 }
 
-// CheckOptionalDate checks a date as YYYY-MM-DD, which may be empty.
 func CheckOptionalDate(field, v string) error {
 	if v == "" {
 		return nil
@@ -88,7 +77,6 @@ func CheckOptionalDate(field, v string) error {
 	return err
 }
 
-// CheckOptionalSum checks a SHA-256 as the API writes it, which may be empty.
 func CheckOptionalSum(field, v string) error {
 	if v == "" {
 		return nil
@@ -99,7 +87,7 @@ func CheckOptionalSum(field, v string) error {
 	return nil
 }
 
-// CheckPrintable checks optional human-readable text. limit is in bytes.
+// CheckPrintable takes limit in bytes.
 func CheckPrintable(field, v string, limit int) error {
 	if !Printable(v, limit) {
 		return Invalid(field, "must have at most %d bytes, and no control characters", limit)
@@ -107,12 +95,11 @@ func CheckPrintable(field, v string, limit int) error {
 	return nil
 }
 
-// CheckReason checks the reason that an operator must give for a change. limit is in bytes.
+// CheckReason takes limit in bytes.
 func CheckReason(v string, limit int) error {
 	return cmp.Or(Required("reason", v != ""), CheckPrintable("reason", v, limit))
 }
 
-// CheckText allows only 1–128 printable ASCII characters.
 func CheckText(field, v string) error {
 	if v == "" {
 		return Invalid(field, "is required")
@@ -120,7 +107,6 @@ func CheckText(field, v string) error {
 	return CheckOptionalText(field, v)
 }
 
-// CheckOptionalText allows up to 128 printable ASCII characters, or none.
 func CheckOptionalText(field, v string) error {
 	if len(v) > MaxKeyLen {
 		return Invalid(field, "has %d characters, at most %d are allowed", len(v), MaxKeyLen)
@@ -133,12 +119,10 @@ func CheckOptionalText(field, v string) error {
 	return nil
 }
 
-// Printable reports whether s is valid UTF-8 of at most limit bytes without control characters.
 func Printable(s string, limit int) bool {
 	return len(s) <= limit && utf8.ValidString(s) && !strings.ContainsFunc(s, unicode.IsControl)
 }
 
-// ParseDate parses an existing day in the form YYYY-MM-DD.
 func ParseDate(field, v string) (time.Time, error) {
 	t, err := time.Parse(time.DateOnly, v)
 	if err != nil || len(v) != len(time.DateOnly) {
@@ -150,7 +134,7 @@ func ParseDate(field, v string) (time.Time, error) {
 	return t, nil
 }
 
-// SortedKeys returns the keys of a map in order. It does not allocate for an empty map.
+// SortedKeys does not allocate for an empty map.
 func SortedKeys[V any](m map[string]V) []string {
 	var keys []string
 	keys = slices.AppendSeq(slices.Grow(keys, len(m)), maps.Keys(m))
@@ -158,7 +142,7 @@ func SortedKeys[V any](m map[string]V) []string {
 	return keys
 }
 
-// CheckTermsURL rejects an address of terms that a page could not safely link to. The rules are those of a chart's pictures.
+// CheckTermsURL rejects an address of terms that a page could not safely link to.
 func CheckTermsURL(field, address string) error {
 	if len(address) > boxoffice.MaxTermsURL || chart.CheckView(address) != nil {
 		return Refused(invalid.NotAURL, field, "must be a URL such as https://example.com/terms, or a path such as /terms, of at most %d bytes", boxoffice.MaxTermsURL)
