@@ -20,14 +20,12 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// backupCmd is usher backup. It downloads all data of a running server from GET /backup on the operations listener.
 type backupCmd struct {
 	Out   string `placeholder:"FILE" help:"File to write; - is standard output. Default: usher-TIME.backup."`
 	Force bool   `help:"Replace the file if it exists."`
 	client.AdminWrite
 }
 
-// backupReport describes the backup that was written.
 type backupReport struct {
 	File  string `json:"file"`
 	Bytes int64  `json:"bytes"`
@@ -37,7 +35,7 @@ type backupReport struct {
 // Run downloads the whole backup before it verifies it, because verifying takes longer than a node waits for a slow reader. The
 // file gets its final name only once it is verified.
 func (c *backupCmd) Run(ctx context.Context, t *cli.Term) error {
-	heap.SetSlack(heap.OfflineSlack) // tunes the garbage collector for a command that loads all data
+	heap.SetSlack(heap.OfflineSlack)
 	server, err := c.API()
 	if err != nil {
 		return err
@@ -54,7 +52,6 @@ func (c *backupCmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 	defer body.Close()
 
-	// Write the backup to standard output or to its file, and report.
 	if c.Out == "-" {
 		rep, err := c.pipe(t.Out, body)
 		if err != nil {
@@ -69,7 +66,6 @@ func (c *backupCmd) Run(ctx context.Context, t *cli.Term) error {
 	return c.report(t, rep)
 }
 
-// checkOverwrite refuses to replace a file without --force.
 func (c *backupCmd) checkOverwrite() error {
 	if c.Out == "-" || c.Force {
 		return nil
@@ -80,8 +76,8 @@ func (c *backupCmd) checkOverwrite() error {
 	return nil
 }
 
-// pipe downloads the backup to a temporary file, verifies it, and then copies it to w. The temporary file is encrypted with a
-// throwaway key: the user may be piping the backup into a program that encrypts it, and then expects no plain copy on disk.
+// pipe verifies the backup in a temporary file before it copies it to w. The file is encrypted with a throwaway key, because a
+// user who pipes the backup into an encryption tool expects no plain copy on disk.
 func (c *backupCmd) pipe(w io.Writer, body io.Reader) (*backupReport, error) {
 	f, err := system.ScratchFile("", "usher-backup-")
 	if err != nil {
@@ -89,7 +85,6 @@ func (c *backupCmd) pipe(w io.Writer, body io.Reader) (*backupReport, error) {
 	}
 	defer f.Close()
 
-	// key.Stream(0) returns a cipher stream that starts at offset 0 of the file. The file is read twice: to verify it, and to copy it.
 	key := disk.NewScratchKey()
 	decrypted := func() io.Reader { return cipher.StreamReader{S: key.Stream(0), R: fromStart(f)} }
 	rep, err := c.download(body, cipher.StreamWriter{S: key.Stream(0), W: f}, decrypted())
@@ -100,10 +95,8 @@ func (c *backupCmd) pipe(w io.Writer, body io.Reader) (*backupReport, error) {
 	return rep, err
 }
 
-// fromStart returns a reader of the whole file, which is independent of the file's own offset.
 func fromStart(f *os.File) io.Reader { return io.NewSectionReader(f, 0, math.MaxInt64) }
 
-// download copies the backup to an empty file, and then verifies what readBack reads from that file.
 func (c *backupCmd) download(body io.Reader, file io.Writer, readBack io.Reader) (*backupReport, error) {
 	size, err := io.Copy(file, body)
 	if _, isDiskError := errors.AsType[*fs.PathError](err); isDiskError {
@@ -119,7 +112,6 @@ func (c *backupCmd) download(body io.Reader, file io.Writer, readBack io.Reader)
 	return &backupReport{File: c.Out, Bytes: size, BackupReport: rep}, nil
 }
 
-// save writes to a temporary file, syncs it, and renames it.
 func (c *backupCmd) save(body io.Reader) (rep *backupReport, err error) {
 	dir := filepath.Dir(c.Out)
 	f, err := os.CreateTemp(dir, "."+filepath.Base(c.Out)+".*") // mode 0600: a backup contains the holds of all holders

@@ -11,16 +11,11 @@ import (
 	"github.com/usherhq/usher/raftfsm/peertls"
 )
 
-// This file and cert_node.go implement usher cert, which creates the certificates with which the nodes of a cluster authenticate
-// each other. This file holds what both subcommands share, and usher cert ca, which creates the certificate authority (CA).
-
-// certCmd groups the commands that make certificates.
 type certCmd struct {
 	CA   certCACmd   `cmd:"" name:"ca" help:"Create a CA: ca.pem, which all nodes trust, and ca-key.pem, which signs their certificates."`
 	Node certNodeCmd `cmd:"" help:"Create a key and a certificate for each node, signed by the CA."`
 }
 
-// Help is shown below the commands.
 func (c *certCmd) Help() string {
 	return `The nodes of a cluster use TLS between them, and each presents a certificate with its node id. A first cluster needs:
 
@@ -30,7 +25,6 @@ func (c *certCmd) Help() string {
 Each node gets ca.pem and its own two files from certs (--peer-ca, --peer-cert, --peer-key). It reloads changed files without a restart. Keep ca-key.pem off the nodes: whoever has it can join the cluster. In production use your own PKI, with the node's id as a DNS name or as the URI usher:node:<id> in each certificate. The certificates must be valid for servers and for clients.`
 }
 
-// certFlags are the flags of both commands.
 type certFlags struct {
 	Dir   string `default:"." placeholder:"DIR" help:"Directory to write to. It is created if it does not exist."`
 	Force bool   `xor:"there" help:"Replace existing files."`
@@ -40,7 +34,6 @@ type certFlags struct {
 
 const day = 24 * time.Hour
 
-// validity converts --days into the time for which a certificate is valid.
 func validity(days int) (time.Duration, error) {
 	const maxDays = 36500
 	if days < 1 || days > maxDays {
@@ -49,13 +42,12 @@ func validity(days int) (time.Duration, error) {
 	return time.Duration(days) * day, nil
 }
 
-// issuedCert describes one certificate and its key in the report.
 type issuedCert struct {
 	NodeID      string    `json:"node_id,omitempty"`
 	Certificate string    `json:"certificate"`
 	Key         string    `json:"key"`
 	NotAfter    time.Time `json:"not_after"`
-	Kept        bool      `json:"kept"` // the files existed and were kept
+	Kept        bool      `json:"kept"`
 }
 
 func (m *issuedCert) print(t *cli.Term) {
@@ -69,9 +61,7 @@ func (m *issuedCert) print(t *cli.Term) {
 // makeDir creates the directory, readable for everybody. The key files have modes of their own.
 func (c *certFlags) makeDir() error { return os.MkdirAll(c.Dir, 0o755) }
 
-// keptPair decides what to do about the files of a certificate and its key. It returns true if both exist and --keep is set. It
-// returns false, which means that they must be written, if neither exists or --force is set. It fails if a file exists and neither
-// flag is set, or if --keep finds only one of the two files.
+// keptPair reports whether a certificate and its key exist and are to be kept. If not, they must be written.
 func (c *certFlags) keptPair(cert, key string) (bool, error) {
 	existsErr := peertls.Absent(c.Force, cert, key) // nil if neither file exists, or with --force
 	if existsErr == nil {
@@ -88,14 +78,12 @@ func (c *certFlags) keptPair(cert, key string) (bool, error) {
 	return true, nil
 }
 
-// certCACmd makes a CA.
 type certCACmd struct {
 	Days int    `default:"3650" placeholder:"N" help:"How many days the CA is valid (${default})."`
 	Name string `default:"Usher peers" help:"Name of the CA in its certificate (${default})."`
 	certFlags
 }
 
-// Run writes ca.pem and ca-key.pem.
 func (c *certCACmd) Run(_ context.Context, t *cli.Term) error {
 	lifetime, err := validity(c.Days)
 	if err != nil {
@@ -121,7 +109,6 @@ func (c *certCACmd) Run(_ context.Context, t *cli.Term) error {
 	return nil
 }
 
-// keep checks that the existing CA can be loaded, and records its expiry in cert.
 func (c *certCACmd) keep(cert *issuedCert) error {
 	ca, err := peertls.LoadCA(cert.Certificate, cert.Key)
 	if err != nil {
@@ -131,7 +118,6 @@ func (c *certCACmd) keep(cert *issuedCert) error {
 	return nil
 }
 
-// write creates a new CA in the files that cert names, and records its expiry in cert.
 func (c *certCACmd) write(cert *issuedCert, lifetime time.Duration) error {
 	_, pair, err := peertls.NewCA(c.Name, lifetime)
 	if err != nil {

@@ -12,8 +12,6 @@ import (
 	"github.com/usherhq/usher/raftfsm/peertls"
 )
 
-// certNodeCmd is usher cert node. It creates a key and a certificate for each node, signed by the CA of usher cert ca. Nodes use
-// them to authenticate each other.
 type certNodeCmd struct {
 	NodeID []string `arg:"" name:"node-id" help:"Ids of the nodes, as in usher serve --node-id."`
 	Host   []string `placeholder:"NAME-OR-IP" help:"A DNS name or IP address to put into the certificate. Repeatable, for one node only. Usher's nodes do not check it."`
@@ -27,13 +25,11 @@ type certNodeCmd struct {
 // weeks. For short-lived certificates, a third of --days is used instead.
 const renewBefore = 30 * day
 
-// certNodes is the command's report.
 type certNodes struct {
 	CA    string        `json:"ca"`
 	Nodes []*issuedCert `json:"nodes"`
 }
 
-// Run writes NODE_ID.pem and NODE_ID-key.pem for each node.
 func (c *certNodeCmd) Run(_ context.Context, t *cli.Term) error {
 	lifetime, err := c.check()
 	if err != nil {
@@ -67,7 +63,6 @@ func (c *certNodeCmd) Run(_ context.Context, t *cli.Term) error {
 	return nil
 }
 
-// check validates the flags before anything is written, and returns the lifetime that --days asks for.
 func (c *certNodeCmd) check() (time.Duration, error) {
 	if len(c.Host) > 0 && len(c.NodeID) > 1 {
 		return 0, errors.New("--host needs a single node: several nodes cannot share a name")
@@ -85,7 +80,6 @@ func (c *certNodeCmd) check() (time.Duration, error) {
 	return validity(c.Days)
 }
 
-// findCA fills in the default paths of the CA's certificate and key.
 func (c *certNodeCmd) findCA() {
 	if c.CA == "" {
 		c.CA = filepath.Join(c.Dir, "ca.pem")
@@ -95,11 +89,11 @@ func (c *certNodeCmd) findCA() {
 	}
 }
 
-// plan lists the files to write. It fails, before anything is written, if one of them exists or two nodes would share one.
+// plan lists the files to write. It fails if one of them exists, or two nodes would share one.
 func (c *certNodeCmd) plan() (*certNodes, error) {
 	report := &certNodes{CA: filepath.Join(c.Dir, "ca.pem")}
 
-	// taken maps each file to its owner. FileKey gives the same key to paths that the file system treats as the same name.
+	// FileKey gives the same key to paths that the file system treats as the same name.
 	taken := map[string]string{system.FileKey(report.CA): "the CA", system.FileKey(filepath.Join(c.Dir, "ca-key.pem")): "the CA"}
 	for _, id := range c.NodeID {
 		cert := &issuedCert{NodeID: id, Certificate: filepath.Join(c.Dir, id+".pem"), Key: filepath.Join(c.Dir, id+"-key.pem")}
@@ -119,8 +113,7 @@ func (c *certNodeCmd) plan() (*certNodes, error) {
 	return report, nil
 }
 
-// issueOrKeep writes a new certificate for one node. If cert.Kept is set, it keeps the existing certificate instead, unless that
-// certificate has expired or expires soon.
+// issueOrKeep renews even a certificate with Kept set, if it has expired or expires soon.
 func (c *certNodeCmd) issueOrKeep(ca *peertls.CA, cert *issuedCert, caFile string, lifetime time.Duration) error {
 	force := c.Force
 	if cert.Kept {
@@ -131,7 +124,7 @@ func (c *certNodeCmd) issueOrKeep(ca *peertls.CA, cert *issuedCert, caFile strin
 		case err != nil:
 			return err
 		case time.Until(cert.NotAfter) >= min(renewBefore, lifetime/3):
-			return nil // it stays valid for long enough
+			return nil
 		}
 		cert.Kept = false
 		force = true
@@ -144,7 +137,6 @@ func (c *certNodeCmd) issueOrKeep(ca *peertls.CA, cert *issuedCert, caFile strin
 	return pair.Write(cert.Certificate, cert.Key, force)
 }
 
-// keep checks that an existing certificate is valid, signed by this CA, and issued to the node.
 func (c *certNodeCmd) keep(cert *issuedCert, caFile string) error {
 	loaded, err := peertls.Load(peertls.Files{Cert: cert.Certificate, Key: cert.Key, CA: caFile}, nil)
 	if err != nil {

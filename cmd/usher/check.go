@@ -18,19 +18,15 @@ import (
 	"github.com/usherhq/usher/raftfsm/inspect"
 )
 
-// checkCmd is usher check. It verifies the data directories of stopped nodes: it replays each Raft group's log, checks checksums
-// and invariants, and compares the replicas if there are several.
+// checkCmd replays the logs of stopped nodes, checks checksums and invariants, and compares the replicas.
 type checkCmd struct {
 	Data []string `required:"" sep:"none" placeholder:"DIR" help:"Data directory of serve, demo or bench. It is not modified. Repeat the flag to compare the directories of several nodes of one cluster."`
 	cli.JSONFlag
 }
 
-// Run prints the report, and fails if it has a problem.
 func (c *checkCmd) Run(ctx context.Context, t *cli.Term) error {
-	heap.SetSlack(heap.OfflineSlack) // tunes the garbage collector for a command that loads all data
+	heap.SetSlack(heap.OfflineSlack)
 
-	// Find the directories of all replicas. PathList splits a value of --data that lists several paths, as an environment variable
-	// may.
 	c.Data = cli.PathList(c.Data)
 	var dirs []string
 	for _, data := range c.Data {
@@ -44,9 +40,7 @@ func (c *checkCmd) Run(ctx context.Context, t *cli.Term) error {
 		dirs = append(dirs, replicas...)
 	}
 
-	// Verify them, and print the report.
-	// inspect.Folders does all the checks. Its error means that a directory could not be read, while faults in the data are in
-	// rep.Problems.
+	// An error means that a directory could not be read. Faults in the data are in rep.Problems.
 	rep, err := inspect.Folders(ctx, dirs...)
 	if err != nil {
 		return err
@@ -65,8 +59,7 @@ func (c *checkCmd) Run(ctx context.Context, t *cli.Term) error {
 	return err
 }
 
-// replicaDirs lists the directories of the replicas in a data directory: the directory itself, or, if several replicas ran in one
-// process, those below it.
+// replicaDirs returns dir itself or, if several replicas ran in one process, their directories below it.
 func replicaDirs(dir string) ([]string, error) {
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%s does not exist", dir)
@@ -86,7 +79,6 @@ func replicaDirs(dir string) ([]string, error) {
 	return []string{dir}, nil
 }
 
-// printReport prints a table of Raft groups for each replica, and then the problems found.
 func printReport(t *cli.Term, rep *inspect.Report) {
 	for _, r := range rep.Replicas {
 		t.Printf("%s\n", r.Dir)
@@ -111,7 +103,6 @@ func printReport(t *cli.Term, rep *inspect.Report) {
 	}
 }
 
-// groupRow returns the cells of one Raft group's row. The digest is a hash of the group's state after the replay.
 func groupRow(g *inspect.GroupReport) []any {
 	snapshot := "-"
 	if g.Snapshot != nil {
@@ -124,8 +115,7 @@ func groupRow(g *inspect.GroupReport) []any {
 	return slices.Concat(row, []any{time.UnixMilli(g.Time), g.Digest}, totalsRow((*engine.Totals)(&g.Totals)))
 }
 
-// printTails prints how many replayed entries may never have been committed. They are the tail of a group's log: the entries after
-// Known, the last index that is known to be committed, up to Applied, the last index that was replayed.
+// printTails prints how many replayed entries may never have been committed.
 func printTails(t *cli.Term, groups []inspect.GroupReport) {
 	var tails []string
 	for _, g := range groups {

@@ -17,15 +17,12 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file defines the whole command line, in rootCmd, and parses it with the library kong.
-
-// clusterCmd is usher cluster. Its subcommand recover is added here, because it works on local files and calls no server.
+// clusterCmd adds the subcommand recover here, because it works on local files and calls no server.
 type clusterCmd struct {
 	commands.ClusterCmd
 	Recover recoverCmd `cmd:"" help:"Create a data directory from one node's data, after the majority is lost permanently."`
 }
 
-// runner is a command whose flags have been parsed.
 type runner interface {
 	Run(ctx context.Context, t *cli.Term) error
 }
@@ -35,8 +32,7 @@ type eventReader interface {
 	ReadEvent(ctx context.Context, id string, into *engine.Event) error
 }
 
-// rootCmd defines the command line. kong derives flags, USHER_… variables and help from it, so a new command is a file of its
-// own, and a line here or in the struct of its group.
+// rootCmd defines the command line. kong derives flags, USHER_… variables and help from it.
 type rootCmd struct {
 	Serve     serveCmd             `cmd:"" help:"Run a node, which keeps its data on disk and serves the API, the web page, and the operations listener."`
 	Gateway   gatewayCmd           `cmd:"" help:"Run a gateway, which serves the crowd in front of the nodes and keeps no data."`
@@ -101,10 +97,9 @@ Every flag can also be set by an environment variable: --log-level is USHER_LOG_
 // exited is the value with which kong's Exit panics, because kong expects Exit not to return.
 type exited int
 
-// parse returns the command to run, and fills in config from the configuration file. If done is true, there is no command to run,
-// as after --help or a usage error, and the process should exit with code.
+// parse returns the command to run, and fills in config. If done is true, as after --help or a usage error, the process should
+// exit with code.
 func parse(args []string, t *cli.Term, config *cli.Config) (r runner, code int, done bool) {
-	// Turn kong's request to exit, which arrives as a panic, into a result.
 	defer func() {
 		if p := recover(); p != nil {
 			status, ok := p.(exited)
@@ -117,8 +112,6 @@ func parse(args []string, t *cli.Term, config *cli.Config) (r runner, code int, 
 		}
 	}()
 
-	// Build the parser. anyCase and groupTitles adjust kong's model of the flags, and config.Option makes it read the file of
-	// --config.
 	var flags rootCmd
 	parser, err := kong.New(&flags,
 		kong.Name("usher"), kong.Description(about), kong.DefaultEnvars("USHER"),
@@ -130,7 +123,7 @@ func parse(args []string, t *cli.Term, config *cli.Config) (r runner, code int, 
 		panic(err) // a bug in rootCmd
 	}
 
-	// Parse. If the logs are to be JSON, even a usage error must be printed as JSON, so decide that before checking the error.
+	// If the logs are to be JSON, even a usage error must be, so decide that before checking the error.
 	ctx, err := parser.Parse(cli.JoinCommand(parser.Model.Node, args))
 	t.LogsJSON = server.LogsJSON(args, config.InFile("log-format"))
 	if err != nil {
@@ -138,15 +131,12 @@ func parse(args []string, t *cli.Term, config *cli.Config) (r runner, code int, 
 		return nil, exitUsage, true
 	}
 
-	// kong has filled in the field of rootCmd that belongs to the chosen command. A pointer to that field is the runner.
 	command := ctx.Selected().Target.Addr().Interface().(runner)
 	return command, 0, false
 }
 
-// versionFlag prints the version and exits.
 type versionFlag bool
 
-// BeforeReset is called by kong when the flag is given.
 func (versionFlag) BeforeReset(app *kong.Kong) error {
 	fmt.Fprintln(app.Stdout, cli.ThisBuild())
 	app.Exit(0)

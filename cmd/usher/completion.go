@@ -8,12 +8,10 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
-// completionCmd prints the script that teaches a shell the command line.
 type completionCmd struct {
 	Shell string `arg:"" enum:"bash,zsh,fish,powershell" help:"bash, zsh, fish or powershell."`
 }
 
-// Help is shown above the flags.
 func (c *completionCmd) Help() string {
 	return `To load the script in every new shell, add its line to the shell's startup file:
 
@@ -23,7 +21,6 @@ func (c *completionCmd) Help() string {
   $PROFILE                     usher completion powershell | Out-String | Invoke-Expression`
 }
 
-// Run prints the script.
 func (c *completionCmd) Run(_ context.Context, t *cli.Term) error {
 	script, err := cli.CompletionScript(c.Shell)
 	t.Printf("%s", script)
@@ -39,13 +36,11 @@ type completeCmd struct {
 	app *kong.Node
 }
 
-// AfterApply is called by kong.
 func (c *completeCmd) AfterApply(k *kong.Kong) error {
 	c.app = k.Model.Node
 	return nil
 }
 
-// Run prints what the word could become.
 func (c *completeCmd) Run(_ context.Context, t *cli.Term) error {
 	t.Printf("%s", cli.Complete(c.app, c.Before, c.Word))
 	return nil

@@ -13,8 +13,7 @@ import (
 
 //go:generate go test -run ^TestReferenceHasAllKeys$ -update .
 
-// configCmd is usher config. Its subcommands accept the same flags, variables and file as usher serve and usher gateway. They check
-// the resulting configuration and print it, without starting a server.
+// configCmd checks and prints the configuration of usher serve or usher gateway, without starting a server.
 type configCmd struct {
 	Show        showNodeCmd    `cmd:"" help:"Check the configuration that usher serve would use, and print it without secrets."`
 	ShowGateway showGatewayCmd `cmd:"" help:"Check the configuration that usher gateway would use, and print it without secrets."`
@@ -24,17 +23,15 @@ const aboutShow = `The output is a file for --config, with the source of each va
 
 The command reads the certificates and secret files that the configuration names. It opens no port, and no data directory.`
 
-// showing is embedded by both subcommands. It holds the parsed configuration, which knows the value and the source of each flag.
 type showing struct{ config *cli.Config }
 
-// AfterApply receives the configuration from kong, the command-line library, once the flags are parsed.
 func (s *showing) AfterApply(config *cli.Config) error {
 	s.config = config
 	return nil
 }
 
-// show prints the configuration. It first checks the addresses and files, which a server would otherwise check only when it opens
-// them. addresses alternates between a flag's name and its value.
+// show first checks the addresses and files, which a server would check only when it opens them. addresses alternates between a
+// flag's name and its value.
 func (s *showing) show(t *cli.Term, addresses ...string) error {
 	for i := 0; i < len(addresses); i += 2 {
 		flag, addr := addresses[i], addresses[i+1]
@@ -56,16 +53,13 @@ func (s *showing) show(t *cli.Term, addresses ...string) error {
 	return s.config.Show(t.Out)
 }
 
-// showNodeCmd has the flags of usher serve.
 type showNodeCmd struct {
 	serveCmd
 	showing
 }
 
-// Help is shown above the flags.
 func (c *showNodeCmd) Help() string { return aboutShow }
 
-// Run checks and prints the configuration.
 func (c *showNodeCmd) Run(ctx context.Context, t *cli.Term) error {
 	node, err := c.configure(ctx, c.Logger(t.Err))
 	if err != nil {
@@ -73,11 +67,10 @@ func (c *showNodeCmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 	defer node.stopTraces()
 
-	// InFlags rewords an error, so that it names the flag instead of the Go field.
 	if err := node.engine.Validate(); err != nil {
 		return server.InFlags(err)
 	}
-	// Validating the HTTP server's settings needs an engine, but this command must not open one. It therefore passes an empty engine.
+	// Validate needs an engine, but this command must not open one.
 	node.server.Engine = transport.View(new(engine.Engine))
 	if err := node.server.Validate(); err != nil {
 		return server.InFlags(err)
@@ -85,16 +78,13 @@ func (c *showNodeCmd) Run(ctx context.Context, t *cli.Term) error {
 	return c.show(t, "--listen", c.Listen, "--api-listen", c.APIListen, "--admin-listen", c.AdminListen, "--monitor-listen", c.MonitorListen, "--raft-listen", c.RaftListen)
 }
 
-// showGatewayCmd has the flags of usher gateway.
 type showGatewayCmd struct {
 	gatewayCmd
 	showing
 }
 
-// Help is shown above the flags.
 func (c *showGatewayCmd) Help() string { return aboutShow }
 
-// Run checks and prints the configuration.
 func (c *showGatewayCmd) Run(ctx context.Context, t *cli.Term) error {
 	g, err := c.configure(ctx, c.Logger(t.Err))
 	if err != nil {

@@ -18,8 +18,7 @@ import (
 	"github.com/usherhq/usher/transport/gateway"
 )
 
-// gatewayCmd is usher gateway. A gateway is a stateless server that takes buyers' connections in front of its upstreams, which are
-// nodes or other gateways. Its listeners have no default addresses, so that it never takes the ports of a node on the same machine.
+// gatewayCmd has no default addresses, so that a gateway never takes the ports of a node on the same machine.
 type gatewayCmd struct {
 	cli.ConfigFlag
 	Upstream     []string `group:"Upstreams" required:"" placeholder:"URL" help:"The --listen addresses of nodes or other gateways, separated by commas. One is used at a time. Name each node, not a load balancer."`
@@ -35,14 +34,12 @@ type gatewayCmd struct {
 	StripeMethod         []string `group:"Payments" placeholder:"NAME" help:"Stripe's payment methods that Usher's own page offers besides cards, as on the nodes."`
 }
 
-// Help is shown above the flags.
 func (c *gatewayCmd) Help() string {
 	return `To browsers and clients, a gateway looks like a node. It serves seat maps and queue positions from its own memory, and passes calls on with the caller's credentials. It stores nothing, and can be killed at any time.
 
 Create its key on a node's machine: usher key create --name gateways --role gateway --out gateway.key`
 }
 
-// Run serves until ctx ends.
 func (c *gatewayCmd) Run(ctx context.Context, t *cli.Term) error {
 	log := c.Logger(t.Err)
 	cfg, err := c.configure(ctx, log)
@@ -51,7 +48,6 @@ func (c *gatewayCmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 	defer cfg.stopTraces()
 
-	// Open the ports, and the gateway behind them. A site is the listeners together with their HTTP settings.
 	const noAPIListener = ""
 	site, err := server.Listen(log, c.Listen, noAPIListener, c.AdminListen, c.MonitorListen)
 	if err != nil {
@@ -61,11 +57,9 @@ func (c *gatewayCmd) Run(ctx context.Context, t *cli.Term) error {
 	site.HTTPS = cfg.certificates
 	g := server.Gateway{Site: site}
 	if err := g.Open(cfg.gateway); err != nil {
-		// InFlags rewords the error, so that it names the flag instead of the Go field.
 		return server.InFlags(err)
 	}
 
-	// Serve, and meanwhile print the addresses once the gateway is ready.
 	ctx, cancel := context.WithCancel(ctx)
 	var background sync.WaitGroup
 	background.Go(func() { announceGateway(ctx, t, g) })
@@ -75,14 +69,13 @@ func (c *gatewayCmd) Run(ctx context.Context, t *cli.Term) error {
 	return err
 }
 
-// gatewayConfig is a gateway's configuration, built from the flags before any port is opened.
 type gatewayConfig struct {
 	gateway      gateway.Config
 	certificates https.Certificates // nil for plain HTTP
 	stopTraces   func()
 }
 
-// configure checks the flags, and reads the files that they name. It writes nothing, and makes no network calls.
+// configure writes nothing, and makes no network calls.
 func (c *gatewayCmd) configure(ctx context.Context, log *slog.Logger) (g gatewayConfig, err error) {
 	if err := c.checkTrust(); err != nil {
 		return g, err
@@ -92,7 +85,6 @@ func (c *gatewayCmd) configure(ctx context.Context, log *slog.Logger) (g gateway
 		return g, err
 	}
 
-	// The methods Server and Traces come from the embedded flags that a gateway shares with a node.
 	g.gateway.Server, err = c.Server(c.StripePublishableKey, c.StripeMethod)
 	if err != nil {
 		return g, err
@@ -105,7 +97,6 @@ func (c *gatewayCmd) configure(ctx context.Context, log *slog.Logger) (g gateway
 	return g, err
 }
 
-// announceGateway prints the gateway's addresses once it is ready for requests.
 func announceGateway(ctx context.Context, t *cli.Term, g server.Gateway) {
 	slowStart := time.AfterFunc(time.Second, func() { g.Log.Info("usher: waiting for an upstream", "listening", g.Addresses()) })
 	err := g.WaitReady(ctx)
@@ -132,11 +123,9 @@ func (c *gatewayCmd) checkTrust() error {
 		return fmt.Errorf("--listen %s can be reached from other machines, so the gateway needs a key: run usher key create --name gateways --role gateway --out gateway.key on a node's machine, and use --key-file. On a private network, --trust-callers starts without a key", c.Listen)
 	}
 
-	// The gateway has an API key. CheckPublic, from the embedded SiteFlags, fails unless the listener also has HTTPS.
 	return c.CheckPublic("--listen", c.Listen)
 }
 
-// link returns the gateway's settings for reaching its upstreams: their URLs, the gateway's API key, and the CA to trust.
 func (c *gatewayCmd) link(log *slog.Logger) (cfg gateway.Config, err error) {
 	cfg.Upstreams, err = c.upstreams(log)
 	if err != nil {
@@ -158,7 +147,6 @@ func (c *gatewayCmd) link(log *slog.Logger) (cfg gateway.Config, err error) {
 	return cfg, err
 }
 
-// upstreams returns the base URLs in --upstream, each once.
 func (c *gatewayCmd) upstreams(log *slog.Logger) (urls []string, err error) {
 	const example = "https://n1.example:8443"
 	for _, given := range c.Upstream {
@@ -195,7 +183,6 @@ func (c *gatewayCmd) upstreams(log *slog.Logger) (urls []string, err error) {
 	return urls, nil
 }
 
-// certificates returns the certificates for --listen, or nil for plain HTTP.
 func (c *gatewayCmd) certificates(log *slog.Logger) (https.Certificates, error) {
 	switch {
 	case len(c.ACMEDomain) > 0 && c.ACMECache == "":

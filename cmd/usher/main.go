@@ -38,9 +38,7 @@ func init() { cli.Release = release }
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 
-	// Tune the Go runtime before anything is parsed. The slack is how much garbage the heap may gather between collections. Every
-	// command but the gateway gets the settings of a node. For a node, addThread raises GOMAXPROCS by one, so that a goroutine in a
-	// disk write does not delay the others.
+	// Every command but the gateway gets the runtime settings of a node.
 	if len(os.Args) > 1 && os.Args[1] == "gateway" {
 		heap.Tune(ctx, heap.GatewaySlack)
 	} else {
@@ -52,13 +50,12 @@ func main() {
 	os.Exit(run(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
 }
 
-// Exit codes of a command that failed, and of an invalid command line.
 const (
 	exitFailed = 1
 	exitUsage  = 2
 )
 
-// run is the whole program, for main and for tests. It prints an error in one line and returns the exit code.
+// run is the whole program, for main and for tests. It returns the exit code.
 func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	t := cli.NewTerm(stdin, stdout, stderr)
 	var config cli.Config
@@ -67,7 +64,6 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 		return code
 	}
 
-	// A command that calls the API prints times in their event's time zone, so let the terminal look events up.
 	if server, ok := command.(eventReader); ok {
 		t.ReadEvent = func(id string, into *engine.Event) error { return server.ReadEvent(ctx, id, into) }
 	}
@@ -76,8 +72,7 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 		err = t.Out.Err // the report could not be written
 	}
 	if err != nil {
-		// ExplainDeniedFile adds the file's owner to a permission error. config.Explain removes secrets from the message, and says
-		// where the flags that it names were set.
+		// config.Explain removes secrets from the message.
 		t.PrintError(config.Explain(disk.ExplainDeniedFile(err)))
 		return exitFailed
 	}

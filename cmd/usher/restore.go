@@ -16,12 +16,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file implements usher restore. Its source is either one file that usher backup wrote (--file), or a continuous backup in an
-// object store (--from). Files are handled here, and everything that reads a continuous backup is in restore_from.go.
-
 // restoreCmd makes a data directory from a backup, or verifies one.
-// A cut is one consistent moment of a continuous backup. The embedded storeFlags say how continuous backups are read, and supply the
-// fields ErasuresFrom, IdentityFile and AllowPartial.
 type restoreCmd struct {
 	From   string     `xor:"source" placeholder:"URL" help:"A continuous backup: the --backup-to of its servers."`
 	File   string     `xor:"source" placeholder:"FILE" help:"A file of usher backup; - reads standard input, and needs space for a copy of it beside --data."`
@@ -33,8 +28,7 @@ type restoreCmd struct {
 	newNodeFlags
 }
 
-// Validate is called by kong, the command-line library. It demands one of --from and --file. The tag "required" cannot do that,
-// because the help would then show both flags as needed.
+// Validate demands one of --from and --file. The tag "required" would make the help show both flags as needed.
 func (c *restoreCmd) Validate() error {
 	// Ignore empty values, which a script passes when its variable is not set.
 	c.ErasuresFrom = slices.DeleteFunc(c.ErasuresFrom, func(url string) bool { return url == "" })
@@ -44,21 +38,19 @@ func (c *restoreCmd) Validate() error {
 	return nil
 }
 
-// Run restores the backup, or only verifies it.
 func (c *restoreCmd) Run(ctx context.Context, t *cli.Term) error {
-	heap.SetSlack(heap.OfflineSlack) // tunes the garbage collector for a command that loads all data
+	heap.SetSlack(heap.OfflineSlack)
 
 	if !c.Verify && c.Data == "" {
 		return errors.New("give --data DIR to restore the backup, or --verify to check it")
 	}
 	if c.File == "" {
-		return c.fromStore(ctx, t, nil) // the source is the continuous backup of --from
+		return c.fromStore(ctx, t, nil)
 	}
 	if err := c.checkFlagsForFile(); err != nil {
 		return err
 	}
 
-	// Restore or verify the file. With --erasures-from, later erasures of personal data are read from continuous backups.
 	f, err := c.open(t.In)
 	if err != nil {
 		return fmt.Errorf("--file: %w", err)
@@ -77,7 +69,6 @@ func (c *restoreCmd) Run(ctx context.Context, t *cli.Term) error {
 		return fmt.Errorf("%s: %w", c.File, server.InFlags(err))
 	}
 
-	// Report the result. An aftermath prints which sales were in flight when the backup was made, and what the operator must do next.
 	advice := aftermath{cut: rep.Manifest.MadeAt, unfinished: rep.Unfinished, asked: c.options(), verifyOnly: c.Verify}
 	if c.JSON {
 		return advice.printJSON(t, rep)
@@ -93,9 +84,8 @@ func (c *restoreCmd) Run(ctx context.Context, t *cli.Term) error {
 	return nil
 }
 
-// checkFlagsForFile refuses the flags that make no sense together with --file.
 func (c *restoreCmd) checkFlagsForFile() error {
-	// With --file, a continuous backup is read only for --erasures-from, so without that flag the other store flags have no use.
+	// With --file, the store flags serve only --erasures-from.
 	hasStoreFlags := c.IdentityFile != "" || c.AllowPartial
 	hasUnusedStoreFlags := hasStoreFlags && len(c.ErasuresFrom) == 0
 	switch {
@@ -109,7 +99,6 @@ func (c *restoreCmd) checkFlagsForFile() error {
 	return nil
 }
 
-// newNodeFlags describe the node that a new data directory is for.
 type newNodeFlags struct {
 	NodeID   string `name:"node-id" placeholder:"ID" help:"Id of the one node that will use the new directory. Default: a new id."`
 	LogStore string `enum:",wal,bolt" default:"" placeholder:"wal|bolt" help:"How the node's Raft logs will be stored."`
@@ -122,8 +111,7 @@ func (f *newNodeFlags) options() engine.RestoreOptions {
 	return engine.RestoreOptions{NodeID: f.NodeID, LogStore: engine.LogStore(f.LogStore), Replace: f.Replace, Live: f.Live, Isolated: f.Isolated}
 }
 
-// open returns the backup as a file. It copies a backup from a pipe to a scratch file first, because the backup is read
-// twice.
+// open copies a backup from a pipe to a scratch file, because the backup is read twice.
 func (c *restoreCmd) open(pipe io.Reader) (*os.File, error) {
 	if c.File != "-" {
 		return os.Open(c.File)

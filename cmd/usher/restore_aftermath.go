@@ -9,23 +9,20 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file prints the advice that follows a restore. Restored data shows the state at one moment, the cut, so later changes are
-// undone: personal data that was erased is back, and revoked API keys work again. A restore repeats such changes if it can read
-// them from a continuous backup. The operator must repeat the rest.
-
-// aftermath holds what an operator must know after a restore or a recovery. docs/operations/backup.md explains the details.
+// aftermath is what an operator must know after a restore or a recovery. Changes after the restored moment, the cut, are undone:
+// erased personal data is back, and revoked API keys work again. A restore repeats such changes if it can read them from a
+// continuous backup, and the operator must repeat the rest. docs/operations/backup.md explains the details.
 type aftermath struct {
-	cut         time.Time               // the moment whose state was restored; zero if it is unknown
-	readStores  bool                    // erasures and revocations came from a continuous backup
-	erasures    int                     // erasures of personal data that were repeated
-	revokedKeys []string                // API keys that were revoked again
-	unfinished  []engine.UnfinishedSale // sales that were in flight at the cut
-	access      engine.AccessReport     // changes of access, such as to staff roles, that were repeated or are unknown
-	asked       engine.RestoreOptions   // whether the result takes over from the old cluster, or which kind of copy it is
-	verifyOnly  bool                    // nothing was written, because of --verify
+	cut         time.Time // zero if it is unknown
+	readStores  bool      // erasures and revocations came from a continuous backup
+	erasures    int
+	revokedKeys []string
+	unfinished  []engine.UnfinishedSale
+	access      engine.AccessReport // repeated and unknown changes of access
+	asked       engine.RestoreOptions
+	verifyOnly  bool
 }
 
-// print lists what the restore has repeated and, unless it only verified the backup, what is left for the operator.
 func (a *aftermath) print(t *cli.Term) {
 	if a.erasures > 0 {
 		t.Printf("Personal data is erased again for %s after the cut.\n", cli.Counted(a.erasures, "erasure"))
@@ -43,7 +40,6 @@ func (a *aftermath) print(t *cli.Term) {
 		t.Line("WARNING: %s", unknown)
 	}
 
-	// The rest is advice for putting the restored data into service.
 	if a.verifyOnly {
 		return
 	}
@@ -57,7 +53,6 @@ func (a *aftermath) print(t *cli.Term) {
 		table.Print(t)
 	}
 
-	// End with the checklist. If the cut is unknown, its command for reconciling payments has a placeholder for the time.
 	since := "TIME"
 	if !a.cut.IsZero() {
 		since = exact(a.cut.Add(-5 * time.Minute).Truncate(time.Minute)) // the provider's clock may be behind
@@ -66,7 +61,7 @@ func (a *aftermath) print(t *cli.Term) {
 	t.Printf("%s\n", a.purpose())
 }
 
-// printJSON prints a report as JSON. The report has no fields for the caveats, so they go to standard error.
+// printJSON prints the caveats to standard error, because the report has no fields for them.
 func (a *aftermath) printJSON(t *cli.Term, report any) error {
 	if !a.verifyOnly {
 		t.Notef("%s", a.erasureCaveat())
@@ -76,7 +71,6 @@ func (a *aftermath) printJSON(t *cli.Term, report any) error {
 	return t.JSON(report)
 }
 
-// erasureCaveat says which erasures and revocations the restore cannot know of.
 func (a *aftermath) erasureCaveat() string {
 	if a.readStores {
 		return "Only the erasures and key revocations that reached these backups are known. If a restored cluster has run since, add its location with --erasures-from."
@@ -85,7 +79,6 @@ func (a *aftermath) erasureCaveat() string {
 		"Repeat them (usher erase, usher key revoke), or take them from a continuous backup with --erasures-from."
 }
 
-// accessCheck returns the item of the checklist that tells the operator which changes of access to repeat by hand.
 func (a *aftermath) accessCheck() string {
 	which := "all later changes of access, which are not known without --erasures-from"
 	if a.readStores {
@@ -96,8 +89,6 @@ func (a *aftermath) accessCheck() string {
     (usher key rotate-guest-secret), and the webhooks, webhook secrets and origins of venues`
 }
 
-// purpose returns a text that says whether the restored data replaces the old cluster or is only a copy. For a copy, the text also
-// says whether it will contact real buyers, shops and payment providers.
 func (a *aftermath) purpose() string {
 	switch {
 	case a.asked.Replace:
@@ -114,7 +105,7 @@ To take over the old cluster's sales, run this again with --replace. To make the
 unless its data comes from a restore with --isolated.`
 }
 
-// undone is the operator's checklist. Its arguments are the text of accessCheck, and the time from which to reconcile payments.
+// undone takes the text of accessCheck, and the time from which to reconcile payments.
 const undone = `Changes that this data lacks are undone. Before buyers can reach the server:
   - give it another --backup-to, such as a new prefix
   - %s

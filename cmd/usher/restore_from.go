@@ -19,19 +19,14 @@ import (
 	"github.com/usherhq/usher/internal/storeurl"
 )
 
-// This file is the half of usher restore that reads continuous backups from object stores. A continuous backup is restored to a
-// cut, which is one consistent moment. Erasures of personal data and changes of access that came after the cut are repeated on the
-// result.
-
-// storeFlags say how continuous backups are read.
 type storeFlags struct {
 	ErasuresFrom []string `sep:"none" placeholder:"URL" help:"A continuous backup of the same cluster, or of one that was restored from it. Its later erasures, key revocations and other changes of access are applied again. Repeatable."`
 	IdentityFile string   `placeholder:"FILE" help:"The file from age-keygen that decrypts continuous backups; - reads standard input."`
 	AllowPartial bool     `help:"If an object of a continuous backup is corrupt or missing and cannot be bypassed, restore what comes before it instead of failing."`
 }
 
-// fromStore restores a continuous backup, or with --verify only checks it. If file is not nil, it restores that backup file instead,
-// and takes only the later erasures and decisions about access from the continuous backups.
+// fromStore restores or verifies a continuous backup. If file is not nil, it restores that file instead, and takes only the later
+// erasures and changes of access from the continuous backups.
 func (c *restoreCmd) fromStore(ctx context.Context, t *cli.Term, file io.Reader) error {
 	source, err := c.source(ctx, c.From, t.In)
 	if err != nil {
@@ -49,11 +44,9 @@ func (c *restoreCmd) fromStore(ctx context.Context, t *cli.Term, file io.Reader)
 	}
 	bar.End()
 	if err != nil {
-		// InFlags rewords the error, so that it names the flag instead of the Go field.
 		return fmt.Errorf("%s: %w%s", c.sourceName(), server.InFlags(err), c.remedy(err))
 	}
 
-	// Report the result, and what the operator must do next.
 	advice := aftermath{
 		cut: rep.Cut, readStores: true, erasures: rep.Erasures, revokedKeys: rep.RevokedKeys, unfinished: rep.Unfinished, access: rep.Access,
 		asked: c.options(), verifyOnly: c.Verify,
@@ -66,7 +59,6 @@ func (c *restoreCmd) fromStore(ctx context.Context, t *cli.Term, file io.Reader)
 	return nil
 }
 
-// sourceName names the backups that are read, for messages.
 func (c *restoreCmd) sourceName() string {
 	if len(c.ErasuresFrom) > 0 {
 		return cmp.Or(c.File, c.From) + " with the erasures of " + strings.Join(c.ErasuresFrom, ", ")
@@ -74,8 +66,7 @@ func (c *restoreCmd) sourceName() string {
 	return c.From
 }
 
-// source opens the continuous backups of --from and --erasures-from, and reads the key that decrypts them. from is the value of
-// --from, and may be empty. The first backup becomes source.Store.
+// source opens the continuous backups of from, which may be empty, and --erasures-from. The first becomes source.Store.
 func (c *storeFlags) source(ctx context.Context, from string, stdin io.Reader) (source engine.BackupSource, err error) {
 	source.AllowPartial = c.AllowPartial
 	if from != "" {
@@ -85,7 +76,6 @@ func (c *storeFlags) source(ctx context.Context, from string, stdin io.Reader) (
 		}
 	}
 
-	// Without --from, the first backup of --erasures-from becomes the main store.
 	for _, location := range c.ErasuresFrom {
 		switch store, err := openStore(ctx, location); {
 		case err != nil:
@@ -103,8 +93,6 @@ func (c *storeFlags) source(ctx context.Context, from string, stdin io.Reader) (
 	return source, nil
 }
 
-// readIdentity sets source.Decrypt from the private key in --identity-file, if that flag is given. The encryption tool age calls such
-// a key an identity.
 func (c *storeFlags) readIdentity(source *engine.BackupSource, stdin io.Reader) (err error) {
 	if c.IdentityFile == "" {
 		return nil
@@ -122,7 +110,7 @@ func (c *storeFlags) readIdentity(source *engine.BackupSource, stdin io.Reader) 
 	return err
 }
 
-// openStore opens the object store at a URL. A local directory must already exist.
+// openStore requires a local directory to exist already.
 func openStore(ctx context.Context, location string) (objectstore.Store, error) {
 	at, err := storeurl.Parse(location)
 	if err == nil && at.Dir != "" {
@@ -155,7 +143,6 @@ func (c *storeFlags) remedy(err error) string {
 	return ""
 }
 
-// printCut says which moment was restored or verified, and what was lost after it.
 func (c *restoreCmd) printCut(t *cli.Term, rep *engine.RestoreReport) {
 	if c.Verify {
 		t.Printf("%s: verified the cut of %s; every checksum and every invariant holds. Nothing was written.\n", c.sourceName(), exact(rep.Cut))

@@ -16,7 +16,6 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// serveCmd is usher serve, which runs one durable node. The library kong derives the flags from its fields.
 type serveCmd struct {
 	cli.ConfigFlag
 	Data             string `group:"Data" required:"" placeholder:"DIR" help:"Data directory; created if it does not exist."`
@@ -62,12 +61,10 @@ func (c *serveCmd) Run(ctx context.Context, t *cli.Term) error {
 	return err
 }
 
-// warnRemoved tells the operator how a removed node can join again.
 func warnRemoved(log *slog.Logger, why error) {
 	log.Warn("usher: this node stays down. To join again, start it with an empty data directory, and with a new --node-id or --replace-lost", "why", why)
 }
 
-// serve opens the ports and the data directory, and serves until ctx ends or the engine stops.
 func (c *serveCmd) serve(ctx context.Context, t *cli.Term, log *slog.Logger) error {
 	cfg, err := c.configure(ctx, log)
 	if err != nil {
@@ -75,8 +72,7 @@ func (c *serveCmd) serve(ctx context.Context, t *cli.Term, log *slog.Logger) err
 	}
 	defer cfg.stopTraces()
 
-	// Open the ports first, because mail and the cluster need to know the server's address. A site is the listeners together with
-	// their HTTP settings.
+	// Open the ports first, because mail and the cluster need to know the server's address.
 	site, err := server.Listen(log, c.Listen, c.APIListen, c.AdminListen, c.MonitorListen)
 	if err != nil {
 		return err
@@ -91,19 +87,16 @@ func (c *serveCmd) serve(ctx context.Context, t *cli.Term, log *slog.Logger) err
 		cfg.engine.MailLimits = cfg.mail.Limits
 	}
 
-	// Open the engine.
 	node := &server.Node{Site: site, NoConsole: c.NoConsole}
 	cluster := cfg.engine.Cluster
 	if cluster != nil {
 		cluster.API = node.URL()
 	}
-	node.Config.Checkup = c.checkup(node, &cfg.engine, cfg.mail) // answers usher doctor
+	node.Config.Checkup = c.checkup(node, &cfg.engine, cfg.mail)
 	if err := node.Open(ctx, cfg.engine); err != nil {
-		// InFlags rewords the error, so that it names the flag instead of the Go field.
 		return server.InFlags(err)
 	}
 
-	// While the node serves, watch the secret files for changes, and print the node's addresses.
 	ctx, cancel := context.WithCancel(ctx)
 	var background sync.WaitGroup
 	background.Go(func() { cfg.secrets.Watch(ctx, node.Engine) })
@@ -118,7 +111,6 @@ func (c *serveCmd) serve(ctx context.Context, t *cli.Term, log *slog.Logger) err
 	return errors.Join(err, node.Close())
 }
 
-// announce prints the node's addresses once it can serve.
 func (c *serveCmd) announce(ctx context.Context, t *cli.Term, node *server.Node, inCluster bool) {
 	// A single node prints "serving" once it is ready. A cluster node does not wait, since that may need the other nodes.
 	if !inCluster && node.Engine.WaitReady(ctx) != nil {
@@ -137,24 +129,21 @@ func (c *serveCmd) announce(ctx context.Context, t *cli.Term, node *server.Node,
 	}
 }
 
-// nodeConfig is a node's configuration, built from the flags before any port or the data directory is opened.
 type nodeConfig struct {
 	engine       engine.Config
 	server       transport.Config
 	certificates https.Certificates // nil for plain HTTP
 	mail         *server.Mail       // nil without --mail
-	secrets      *server.Secrets    // the files with secrets, which are reloaded when they change
-	stopTraces   func()             // shuts down the export of traces
+	secrets      *server.Secrets
+	stopTraces   func()
 }
 
-// configure checks the flags, and reads the files that they name. It writes nothing, and makes no network calls. Most of the
-// methods that it calls, such as Backup and Mailing, belong to the embedded groups of flags.
+// configure writes nothing, and makes no network calls.
 func (c *serveCmd) configure(ctx context.Context, log *slog.Logger) (cfg nodeConfig, err error) {
 	if err := c.checkTrust(log); err != nil {
 		return cfg, err
 	}
 
-	// Configure the engine: storage, the cluster, payments and the backup.
 	cfg.engine = engine.Config{
 		Dir: c.Data, Groups: c.Groups, LogStore: engine.LogStore(c.LogStore), DiskReserve: int64(c.DiskReserve), ArchiveAfter: time.Duration(c.ArchiveAfter),
 		TokenAudience: c.TokenAudience, EraseWithin: time.Duration(c.EraseWithin), Logger: log,
@@ -172,7 +161,6 @@ func (c *serveCmd) configure(ctx context.Context, log *slog.Logger) (cfg nodeCon
 		return cfg, err
 	}
 
-	// Configure the HTTP server: certificates, bot protection, sign-in and mail.
 	cfg.server, err = c.Server(c.StripePublishableKey, c.StripeMethod)
 	if err != nil {
 		return cfg, err
@@ -206,7 +194,7 @@ func (c *serveCmd) configure(ctx context.Context, log *slog.Logger) (cfg nodeCon
 	return cfg, err
 }
 
-// explainFirstKey says how to make the first key, if there is none. It waits until the node has read its log, which may have keys.
+// explainFirstKey waits until the node has read its log, which may have keys.
 func explainFirstKey(ctx context.Context, t *cli.Term, node *server.Node) {
 	if node.Engine.WaitReady(ctx) != nil {
 		return
@@ -221,9 +209,8 @@ func explainFirstKey(ctx context.Context, t *cli.Term, node *server.Node) {
 	t.Printf("usher: closed until there is a key: on this machine, run usher key create --name ops --role admin --admin %s\n", server.URLOf(node.Operators))
 }
 
-// checkAPIAddress checks one address on which the API listens. If other machines can reach the address, it must use HTTPS, or callers'
-// API keys could be read in transit. With --trust-callers, callers send no keys, so checkAPIAddress only logs a warning. flag is the
-// address's name in errors, and logKey is its name in the log.
+// checkAPIAddress demands HTTPS if other machines can reach addr, or API keys could be read in transit. With --trust-callers,
+// callers send no keys, so it only warns.
 func (c *serveCmd) checkAPIAddress(log *slog.Logger, flag, logKey, addr string) error {
 	local, err := server.IsLoopback(addr)
 	switch {
@@ -236,7 +223,6 @@ func (c *serveCmd) checkAPIAddress(log *slog.Logger, flag, logKey, addr string) 
 		return nil
 	}
 
-	// CheckPublic, from the embedded SiteFlags, fails unless the listener has HTTPS.
 	if err := c.CheckPublic(flag, addr); err != nil {
 		return err
 	}
@@ -244,7 +230,6 @@ func (c *serveCmd) checkAPIAddress(log *slog.Logger, flag, logKey, addr string) 
 	return nil
 }
 
-// checkTrust checks who can reach the API, and that the operations listener's address is valid.
 func (c *serveCmd) checkTrust(log *slog.Logger) error {
 	if err := c.checkAPIAddress(log, "--listen", "listen", c.Listen); err != nil {
 		return err

@@ -13,11 +13,9 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// checkup returns the function that answers usher doctor, which checks whether the running node is ready for production. The
-// checks need to know how the node was configured, so checkup collects that from the flags.
+// checkup returns the function that serves usher doctor.
 func (c *serveCmd) checkup(node *server.Node, cfg *engine.Config, mail *server.Mail) func(context.Context) transport.Checkup {
 	configured := server.Doctor{Started: time.Now(), Mail: mail, DoctorSettings: server.DoctorSettings{
-		// Who can reach the node, and how.
 		Public:         !isLocal(c.Listen) || !isLocal(c.APIListen),
 		OpenOperations: !isLocal(c.AdminListen),
 		TrustCallers:   c.TrustCallers,
@@ -26,14 +24,12 @@ func (c *serveCmd) checkup(node *server.Node, cfg *engine.Config, mail *server.M
 		TrustedProxies: len(node.Config.TrustedProxies),
 		PeersInsecure:  c.InsecurePeers,
 
-		// The payment providers, the data, and its backup.
 		Payments:        slices.Sorted(maps.Keys(cfg.Payments)),
 		LocalSandbox:    cfg.LocalSandbox,
 		DataDir:         c.Data,
 		BackupDir:       c.BackupDir(),
 		BackupEncrypted: cfg.Backup != nil && cfg.Backup.Encrypt != nil,
 
-		// Rate limits, and bot protection by a CAPTCHA service.
 		LimitsOff:     c.LimitsOff(),
 		PeopleChecked: len(c.CheckPeople) > 0,
 		AnyHostname:   c.CheckURL != "" && len(c.CheckHostname) == 0,
@@ -48,7 +44,6 @@ func (c *serveCmd) checkup(node *server.Node, cfg *engine.Config, mail *server.M
 		configured.Certificate = node.HTTPS.InUse
 	}
 
-	// List the services that the node calls over HTTPS.
 	for service, called := range map[string]bool{
 		"Stripe":                    cfg.Payments["stripe"] != nil,
 		"its webhooks":              slices.ContainsFunc(cfg.Hooks, func(h engine.Hook) bool { return isHTTPS(h.URL) }),
@@ -71,7 +66,6 @@ func (c *serveCmd) checkup(node *server.Node, cfg *engine.Config, mail *server.M
 
 func isHTTPS(url string) bool { return strings.HasPrefix(strings.ToLower(url), "https:") }
 
-// isLocal reports whether a listener's address is loopback, empty or "off".
 func isLocal(addr string) bool {
 	if addr == "" || addr == "off" {
 		return true

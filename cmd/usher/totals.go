@@ -5,16 +5,12 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file prints the summary that usher backup, restore, recover and check share: how many events, seats and bookings each Raft
-// group contains.
-
 const totalsHeader = "events\tseats\tavailable\theld\tbooked\tblocked\tholds\tbookings\topen checkouts"
 
 func totalsRow(n *engine.Totals) []any {
 	return []any{n.Events, n.Seats, n.Available, n.Held, n.Booked, n.Blocked, n.Holds, n.Bookings, n.Checkouts}
 }
 
-// printTotals prints how much each group of a backup or a data directory contains.
 func printTotals(t *cli.Term, groups []engine.GroupTotals) {
 	table := cli.Table{Indent: "  ", Header: "group\tat entry\t" + totalsHeader}
 	for _, g := range groups {
@@ -26,7 +22,6 @@ func printTotals(t *cli.Term, groups []engine.GroupTotals) {
 	}
 }
 
-// printRooms prints how many people wait and are admitted, if the group has waiting rooms.
 func printRooms(t *cli.Term, group int, n *engine.Totals) {
 	if n.Rooms > 0 {
 		t.Printf("  Group %d has %s: %s, %d waiting, %d admitted.\n", group, cli.Counted(n.Rooms, "waiting room"), cli.Counted(int(n.Tickets), "ticket"), n.Waiting, n.Admitted)

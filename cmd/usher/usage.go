@@ -13,16 +13,12 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
-// This file adapts the command-line library kong: it adjusts how flags are parsed and grouped, and rewrites kong's errors so that
-// they say what to type.
-
-// usageError rewrites kong's error for people, and adds the command that shows the help.
+// usageError rewrites kong's error so that it says what to type.
 func usageError(k *kong.Kong, err error) error {
 	if inFile, ok := errors.AsType[*cli.ConfigError](err); ok {
 		return inFile
 	}
 
-	// Find the subcommand whose help to recommend.
 	command := "usher"
 	var bad *kong.ParseError
 	if errors.As(err, &bad) && bad.Context != nil {
@@ -33,7 +29,6 @@ func usageError(k *kong.Kong, err error) error {
 		}
 	}
 
-	// Reword the message, and add a guess if an argument was unexpected.
 	text := err.Error()
 	for _, p := range plainer {
 		text = p.kong.ReplaceAllString(text, p.ours)
@@ -47,7 +42,6 @@ func usageError(k *kong.Kong, err error) error {
 	return fmt.Errorf("%s (see %s --help)", text, command)
 }
 
-// plainer lists kong's messages about Go types, each with a replacement that says what to type.
 var plainer = []struct {
 	kong *regexp.Regexp
 	ours string
@@ -59,8 +53,8 @@ var plainer = []struct {
 // unexpected matches kong's error, which may end with a command that is spelled similarly.
 var unexpected = regexp.MustCompile(`^(unexpected argument (.+?))(, did you mean .+\?)?$`)
 
-// guessMeant guesses what an unexpected word was meant to be: the value of the one flag that the command requires (usher check
-// data), or the second half of a command (usher import). It returns "" if neither fits.
+// guessMeant guesses what an unexpected word was meant to be: the value of the one required flag (usher check data), or the
+// second half of a command (usher import). It returns "" if neither fits.
 func guessMeant(k *kong.Kong, command *kong.Node, word string) string {
 	if command != nil {
 		needed := slices.DeleteFunc(slices.Clone(command.Flags), func(f *kong.Flag) bool { return !f.Required })
@@ -70,10 +64,9 @@ func guessMeant(k *kong.Kong, command *kong.Node, word string) string {
 		return "--" + needed[0].Name + " " + cli.ShellQuoted(word)
 	}
 
-	// No command was recognized. Suggest the commands whose second word this is.
 	var all []string
 	for _, leaf := range k.Model.Leaves(visibleOnly) {
-		subcommands := strings.TrimPrefix(leaf.Path(), "usher ") // such as "chart import"
+		subcommands := strings.TrimPrefix(leaf.Path(), "usher ")
 		if _, second, _ := strings.Cut(subcommands, " "); second == word {
 			all = append(all, leaf.FullPath())
 		}
@@ -108,7 +101,6 @@ func groupTitles(k *kong.Kong) error {
 	return nil
 }
 
-// lowerCase decodes a flag's value as its Mapper does, and then converts it to lower case.
 type lowerCase struct{ kong.Mapper }
 
 func (m lowerCase) Decode(ctx *kong.DecodeContext, target reflect.Value) error {

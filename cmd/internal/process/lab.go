@@ -1,8 +1,7 @@
-// Package process runs servers and their clients on loopback for usher bench crowd and cmd/compare, and measures what they use. It
-// needs Linux.
+// Package process runs servers and their clients on loopback for usher bench crowd and cmd/compare, and measures what they use.
+// It needs Linux.
 //
-// Start at [Lab.Run], which no process outlives. process.go starts any program, usher.go nodes and gateways, and usage.go and
-// profile.go measure them.
+// Start at [Lab.Run], which no process outlives.
 package process
 
 import (
@@ -18,23 +17,22 @@ import (
 	"strings"
 )
 
-// Lab is the environment of a measurement: it finds programs, starts them, and gives them a directory for their data and logs. It
-// is not safe for concurrent use.
+// Lab finds and starts the programs of a measurement, and gives them a directory. It is not safe for concurrent use.
 type Lab struct {
-	Dir     string   // the working directory, on the disk to measure
-	Usher   string   // the path of the program "usher"; if empty, it is searched for like any other
-	Folders []string // directories in which to look for programs before PATH
+	Dir     string // the working directory, on the disk to measure
+	Usher   string // the path of the program "usher"; if empty, it is searched for like any other
+	Folders []string
 	// Profiles is the directory in which the measurement should save CPU profiles, or "" for none.
 	Profiles string
 
 	// These fields are set in the copy of the lab that Run hands to its function.
 	fail      context.CancelCauseFunc // ends the measurement with an error
-	processes []*Process              // in the order in which they were started
-	ports     []int                   // the ports that were handed out
+	processes []*Process
+	ports     []int
 }
 
-// Run calls use with a lab in which it can start processes, and stops those processes afterwards. If a process exits by itself, the
-// measurement is invalid: the context of use is cancelled, and Run returns the end of that process's log as its error.
+// Run calls use, and then stops the processes that use has started. If a process exits by itself, the context of use is
+// cancelled, and Run returns the end of that process's log as its error.
 func (l Lab) Run(ctx context.Context, use func(context.Context, *Lab) error) error {
 	ctx, l.fail = context.WithCancelCause(ctx)
 	defer l.fail(nil)
@@ -70,8 +68,7 @@ func (l *Lab) Room() (room *Lab, remove func() error, err error) {
 	return &sub, remove, nil
 }
 
-// Folder makes a new directory. If this process runs as root, the directory is given to the unprivileged user under which programs
-// such as PostgreSQL run.
+// Folder makes a new directory. Under root, it belongs to the unprivileged user that runs programs such as PostgreSQL.
 func (l *Lab) Folder(name string) (string, error) {
 	dir, err := os.MkdirTemp(l.Dir, name+"-")
 	if err != nil {
@@ -80,17 +77,16 @@ func (l *Lab) Folder(name string) (string, error) {
 	return dir, chownUnprivileged(dir)
 }
 
-// Find returns the path of a program. It searches l.Folders, then PATH, and then the directories outside an ordinary PATH in which
-// Debian installs PostgreSQL's servers and nginx.
+// Find searches l.Folders, PATH, and the directories in which Debian installs PostgreSQL's servers and nginx.
 func (l *Lab) Find(program string) (string, error) {
 	if program == "usher" && l.Usher != "" {
 		return l.Usher, nil
 	}
-	if filepath.Base(program) != program { // a path
+	if filepath.Base(program) != program {
 		return filepath.Abs(program)
 	}
 	for _, dir := range l.Folders {
-		// Skip Valkey's stand-ins for the programs of Redis, or Valkey would be measured under the name of Redis.
+		// Skip Valkey's compatibility links, or Valkey would be measured under the name of Redis.
 		if path, err := exec.LookPath(filepath.Join(dir, program)); err == nil && !isValkeyAsRedis(path) {
 			return filepath.Abs(path)
 		}
@@ -107,14 +103,11 @@ func (l *Lab) Find(program string) (string, error) {
 	return "", fmt.Errorf("%s: %w", program, exec.ErrNotFound)
 }
 
-// isValkeyAsRedis reports whether path is a link such as redis-server that Valkey installs for compatibility, and that leads to
-// Valkey.
 func isValkeyAsRedis(path string) bool {
 	target, _ := os.Readlink(path)
 	return strings.HasPrefix(filepath.Base(path), "redis-") && strings.HasPrefix(filepath.Base(target), "valkey-")
 }
 
-// Version returns what a program prints about its version.
 func (l *Lab) Version(program, flag string) (string, error) {
 	path, err := l.Find(program)
 	if err != nil {
@@ -127,9 +120,8 @@ func (l *Lab) Version(program, flag string) (string, error) {
 // Port returns a port of 127.0.0.1 that is free now, and that the lab has not returned before.
 func (l *Lab) Port() (int, error) { return l.freePort(net.IPv4(127, 0, 0, 1)) }
 
-// Addresses returns n addresses to listen on. A port is unused until its server starts, and again after the server is killed. On
-// 127.0.0.1, another program or an outgoing connection could take the port at those times. The addresses therefore use a loopback host
-// of their own, which is derived from this process's id.
+// Addresses returns n addresses on a loopback host that is derived from this process's id. On 127.0.0.1, another program or an
+// outgoing connection could take a port before its server starts, or after it is killed.
 func (l *Lab) Addresses(n int) (addrs []string, err error) {
 	pid := os.Getpid()
 
@@ -145,7 +137,6 @@ func (l *Lab) Addresses(n int) (addrs []string, err error) {
 	return addrs, nil
 }
 
-// freePort lets the kernel choose a free port on host, until it chooses one that the lab has not handed out.
 func (l *Lab) freePort(host net.IP) (int, error) {
 	for {
 		ln, err := net.ListenTCP("tcp", &net.TCPAddr{IP: host})

@@ -17,15 +17,11 @@ import (
 	"time"
 )
 
-// This file starts the programs of a measurement in a Lab, which is their temporary working directory. Output runs a client to its
-// end, and Start runs a server in the background.
-
 const (
 	startTimeout = time.Minute      // for a server to respond
 	stopTimeout  = 20 * time.Second // for a program that was asked to end, before it is killed
 )
 
-// refuseRoot lists the programs that refuse to run as root. If this process is root, they run as another user.
 var refuseRoot = []string{"initdb", "postgres", "pg_basebackup"}
 
 // command prepares a program that gets the signal stop when ctx or this process ends.
@@ -68,7 +64,6 @@ type Options struct {
 	Stdio *os.File                    // standard input and output; by default, the output goes to the log file
 }
 
-// Process is a program that runs until it is stopped.
 type Process struct {
 	Name        string
 	Addr, Admin string // HOST:PORT of a server's API and operations listener, set by whoever starts it
@@ -76,11 +71,10 @@ type Process struct {
 	cmd     *exec.Cmd
 	signal  context.CancelFunc // sends Options.Stop
 	stopped atomic.Bool        // Stop was called, so an exit is expected
-	exited  chan struct{}      // closed when the process has exited
+	exited  chan struct{}
 }
 
-// Start starts a process in the background, with its messages in NAME.log in the lab's directory, and waits until o.Ready
-// succeeds. Call it within [Lab.Run], which stops the process at the end.
+// Start starts a process, which logs to NAME.log, and waits until o.Ready succeeds. Call it within [Lab.Run].
 func (l *Lab) Start(ctx context.Context, o Options, program string, args ...string) (*Process, error) {
 	p := &Process{Name: cmp.Or(o.Name, program), exited: make(chan struct{})}
 	log, err := os.Create(filepath.Join(l.Dir, p.Name+".log"))
@@ -103,7 +97,6 @@ func (l *Lab) Start(ctx context.Context, o Options, program string, args ...stri
 	}
 	l.processes = append(l.processes, p)
 
-	// If the process exits before Stop is called, l.fail ends the whole measurement with an error.
 	go func() {
 		defer close(p.exited)
 		_ = p.cmd.Wait() // ProcessState has the status
@@ -125,7 +118,6 @@ func (p *Process) Stop() {
 	<-p.exited
 }
 
-// Await polls a server that is starting until ready returns nil.
 func Await(ctx context.Context, name string, ready func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
@@ -138,7 +130,6 @@ func Await(ctx context.Context, name string, ready func(context.Context) error) 
 	return nil
 }
 
-// Listening returns a readiness check, which returns nil once something accepts connections at the port.
 func Listening(port int) func(context.Context) error {
 	return func(ctx context.Context) error {
 		c, err := new(net.Dialer).DialContext(ctx, "tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
@@ -149,7 +140,6 @@ func Listening(port int) func(context.Context) error {
 	}
 }
 
-// tail returns the last lines of a program's messages.
 func tail(messages []byte) string {
 	const enough = 2000
 	s := strings.TrimSpace(string(messages))

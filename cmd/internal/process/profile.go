@@ -14,16 +14,14 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// Profile records a CPU profile of each server of the tier while do runs, and saves it as PREFIX.NAME.pprof. A server that is
-// killed in the meantime leaves no profile.
-// A tier is a set of servers of one kind, such as a cluster's nodes. The profiles come from their operations listeners, at
-// Process.Admin.
+// Profile records a CPU profile of each server while do runs, and saves it as PREFIX.NAME.pprof. A server that is killed in the
+// meantime leaves no profile.
 func (t Tier) Profile(prefix string, do func()) error {
 	if err := os.MkdirAll(filepath.Dir(prefix), 0o755); err != nil {
 		return err
 	}
 
-	// How long do will take is unknown, so ask each server for a profile of an hour. saveProfile ends the recording early.
+	// How long do will take is unknown, so ask for an hour. saveProfile ends the recording early.
 	requests := map[*Process]*net.TCPConn{}
 	for _, p := range t.Alive() {
 		c, err := net.DialTimeout("tcp", p.Admin, startTimeout)

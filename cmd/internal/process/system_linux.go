@@ -12,13 +12,11 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// This file holds what the package needs from Linux to start child processes and to measure them.
-
 // Supported reports whether this package works on this system. It needs /proc, and all of 127.0.0.0/8 as loopback addresses.
 const Supported = true
 
-// childAttributes makes a child get the signal stop when this process dies. The child runs in a process group of its own, so that
-// it does not get the terminal's Ctrl-C, which would look like a crash. If dropRoot is set, the child does not run as root.
+// childAttributes makes a child get the signal stop when this process dies. The child has its own process group, because the
+// terminal's Ctrl-C would look like a crash.
 func childAttributes(stop syscall.Signal, dropRoot bool) (a *syscall.SysProcAttr, err error) {
 	a = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: stop}
 	if dropRoot {
@@ -27,7 +25,7 @@ func childAttributes(stop syscall.Signal, dropRoot bool) (a *syscall.SysProcAttr
 	return a, err
 }
 
-// unprivileged returns the user for programs that refuse to run as root. It returns nil if this process does not run as root.
+// unprivileged returns the user for refuseRoot, or nil if this process does not run as root.
 func unprivileged() (*syscall.Credential, error) {
 	if os.Geteuid() != 0 {
 		return nil, nil
@@ -61,8 +59,7 @@ func isInMemory(dir string) bool {
 	return kind == unix.TMPFS_MAGIC || kind == unix.RAMFS_MAGIC
 }
 
-// cpuTime returns the CPU time that a process has used. It reads the process's CPU clock, which counts nanoseconds, whereas /proc
-// counts hundredths of a second.
+// cpuTime reads the process's CPU clock, which counts nanoseconds, whereas /proc counts hundredths of a second.
 func cpuTime(pid int) (time.Duration, error) {
 	var used unix.Timespec
 	clockID := int32(^pid<<3 | 2) // the encoding that clock_getcpuclockid(3) uses

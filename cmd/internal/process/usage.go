@@ -8,8 +8,6 @@ import (
 	"time"
 )
 
-// This file measures the CPU time and memory of a Tier, which is a set of child processes of one kind, such as a cluster's nodes.
-
 // CPU returns the user and system time that the processes have used, including those that were stopped.
 func (t Tier) CPU() (sum time.Duration) {
 	for _, p := range t {
@@ -31,7 +29,6 @@ func (t Tier) PeakMemory() (int64, error) { return t.mostMemory("VmHWM:") }
 // Memory returns the resident memory that the largest living process has now, in bytes.
 func (t Tier) Memory() (int64, error) { return t.mostMemory("VmRSS:") }
 
-// mostMemory returns the highest value of a field of /proc/PID/status among the living processes, in bytes.
 func (t Tier) mostMemory(field string) (peak int64, err error) {
 	for _, p := range t.Alive() {
 		status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
@@ -77,7 +74,6 @@ func (t Tier) Metrics(ctx context.Context, names ...string) (sum int64, err erro
 	return sum, nil
 }
 
-// valueOf returns the number on the line that begins with prefix.
 func valueOf(text []byte, prefix string) (int64, error) {
 	_, rest, _ := bytes.Cut(text, []byte("\n"+prefix))
 	var value float64

@@ -11,8 +11,6 @@ import (
 	"syscall"
 )
 
-// This file starts Usher's nodes and gateways as child processes, for benchmarks.
-
 // Tier is a set of processes of one kind, such as the nodes of a cluster or its gateways.
 type Tier []*Process
 
@@ -21,7 +19,6 @@ func (t Tier) Alive() Tier {
 	return slices.DeleteFunc(slices.Clone(t), func(p *Process) bool { return p.stopped.Load() })
 }
 
-// Addrs returns the address at which each process serves the API.
 func (t Tier) Addrs() (addrs []string) {
 	for _, p := range t {
 		addrs = append(addrs, p.Addr)
@@ -29,8 +26,8 @@ func (t Tier) Addrs() (addrs []string) {
 	return addrs
 }
 
-// Nodes starts a cluster of n nodes, and waits until it is ready. The cluster has only one Raft group for events, because the
-// heartbeats of idle groups would hide what a sale costs.
+// Nodes starts a cluster, and waits until it is ready. It has only one group for events, because the heartbeats of idle groups
+// would hide what a sale costs.
 func (l *Lab) Nodes(ctx context.Context, binary string, n int, flags ...string) (Tier, error) {
 	peers, err := l.Addresses(n)
 	if err != nil {
@@ -39,8 +36,6 @@ func (l *Lab) Nodes(ctx context.Context, binary string, n int, flags ...string) 
 	return l.NodesAt(ctx, binary, peers, peers, flags...)
 }
 
-// NodesAt starts a cluster with a node for each address in peers, and waits until it is ready. The nodes listen for Raft at peers,
-// and reach each other at the advertised addresses.
 func (l *Lab) NodesAt(ctx context.Context, binary string, peers, advertised []string, flags ...string) (Tier, error) {
 	n := len(peers)
 	return l.Servers(ctx, binary, "node", n, func(i int, name string) []string {
@@ -52,16 +47,14 @@ func (l *Lab) NodesAt(ctx context.Context, binary string, peers, advertised []st
 	})
 }
 
-// Gateways starts n gateways, and waits until each has reached an upstream.
 func (l *Lab) Gateways(ctx context.Context, binary string, n int, upstreams Tier, flags ...string) (Tier, error) {
 	return l.Servers(ctx, binary, "gateway", n, func(int, string) []string {
 		return append([]string{"gateway", "--upstream", "http://" + strings.Join(upstreams.Addrs(), ",http://")}, flags...)
 	})
 }
 
-// Servers starts n processes of usher serve or usher gateway on free addresses, and waits until all are ready. They are named
-// KIND-1, KIND-2 and so on, and args returns the command line of each, without its listeners. They are stopped with SIGKILL, so
-// that stopping one simulates a crash.
+// Servers starts n nodes or gateways, named KIND-1 and so on, and waits until all are ready. args returns a command line without
+// listeners. They are stopped with SIGKILL, which simulates a crash.
 func (l *Lab) Servers(ctx context.Context, binary, kind string, n int, args func(i int, name string) []string) (Tier, error) {
 	addrs, err := l.Addresses(2 * n)
 	if err != nil {
@@ -88,12 +81,11 @@ func (l *Lab) Servers(ctx context.Context, binary, kind string, n int, args func
 	return tier, nil
 }
 
-// get reads from the operations listener.
 func (p *Process) get(ctx context.Context, path string) ([]byte, error) {
 	return Call(ctx, http.MethodGet, "http://"+p.Admin+path, "", "")
 }
 
-// Call makes a request that must get 200 or 201, and returns the response's body. The key's secret and the JSON body may be "".
+// Call fails unless the status is 200 or 201. secret and body may be "".
 func Call(ctx context.Context, method, url, secret, body string) ([]byte, error) {
 	req, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
 	if err != nil {

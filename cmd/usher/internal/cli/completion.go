@@ -10,16 +10,12 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-// This file completes command lines in shells. A shell's [CompletionScript] only forwards the words to usher __complete, which
-// calls [Complete]. So all shells behave alike, and a script that was saved once also fits later releases.
-//
-// The commands and flags come from the model of kong, the command-line library, in which a Node is a command.
-// The existing completion libraries for kong are not used, because they have no script for PowerShell.
+// A shell's [CompletionScript] only forwards the words to usher __complete, which calls [Complete]. So all shells behave alike,
+// and a saved script also fits later releases. The completion libraries for kong have no script for PowerShell.
 
 //go:embed scripts
 var completionScripts embed.FS
 
-// CompletionScript returns the script for bash, zsh, fish or powershell.
 func CompletionScript(shell string) (string, error) {
 	if shell == "powershell" {
 		shell = "ps1"
@@ -49,7 +45,6 @@ func (c Candidates) String() string {
 // firstClause matches the beginning of a help text, which is all that fits into a shell's menu.
 var firstClause = regexp.MustCompile(`^(.*?)(, e\.g\. |, such as |[.;:] |\.$|$)`)
 
-// offer adds word as a candidate if it begins with typed. The first clause of help becomes its description.
 func (c *Candidates) offer(typed, word, help string) {
 	if word == "" || !strings.HasPrefix(word, typed) {
 		return
@@ -62,13 +57,11 @@ func (c *Candidates) offer(typed, word, help string) {
 
 // Complete returns the candidates for typed, the beginning of a word. before holds the earlier arguments, which need not be valid.
 func Complete(app *kong.Node, before []string, typed string) Candidates {
-	// Replay the earlier words, to find the command and what it expects next.
 	at := completionPosition{command: app}
 	for _, word := range JoinCommand(app, before) {
 		at.consume(word)
 	}
 
-	// The word is a flag's value, a flag, a subcommand or a positional argument. If nothing else can follow, offer the flags.
 	c := Candidates{kind: completeWords}
 	switch name, value, hasValue := strings.Cut(typed, "="); {
 	case at.pendingFlag != nil:
@@ -105,7 +98,6 @@ func JoinCommand(app *kong.Node, args []string) []string {
 	return args
 }
 
-// offerSecondWords completes the names of JoinCommand.
 func offerSecondWords(c *Candidates, app *kong.Node, before []string, typed string) {
 	for _, command := range app.Children {
 		if second, found := strings.CutPrefix(command.Name, strings.Join(before, " ")+" "); found {
@@ -117,12 +109,11 @@ func offerSecondWords(c *Candidates, app *kong.Node, before []string, typed stri
 // completionPosition is the state of the parser after some words of a command line.
 type completionPosition struct {
 	command     *kong.Node
-	pendingFlag *kong.Flag // the flag whose value is the next word, or nil
-	arguments   int        // how many words were neither commands nor flags
-	flagsEnd    bool       // the word -- has been seen, so no more flags can follow
+	pendingFlag *kong.Flag
+	arguments   int // how many words were neither commands nor flags
+	flagsEnd    bool
 }
 
-// consume advances the position past one word.
 func (p *completionPosition) consume(word string) {
 	child := slices.IndexFunc(p.command.Children, func(n *kong.Node) bool { return n.Name == word })
 	switch {
@@ -155,7 +146,6 @@ func (p *completionPosition) flag(word string) *kong.Flag {
 	return nil
 }
 
-// offerFlags adds the flags that begin with typed and are not hidden.
 func (p *completionPosition) offerFlags(c *Candidates, typed string) {
 	if p.flagsEnd {
 		return
@@ -166,7 +156,6 @@ func (p *completionPosition) offerFlags(c *Candidates, typed string) {
 	}
 }
 
-// argument returns the positional argument that comes next, or nil.
 func (p *completionPosition) argument() *kong.Value {
 	all := p.command.Positional
 	switch {
@@ -181,7 +170,6 @@ func (p *completionPosition) argument() *kong.Value {
 // choices matches a placeholder that lists all values, such as wal|bolt.
 var choices = regexp.MustCompile(`^[a-z]+(\|[a-z]+)+$`)
 
-// valuesOf returns the candidates for a flag's value or an argument, based on its enum, placeholder or type.
 func valuesOf(v *kong.Value, typed string) Candidates {
 	var all []string
 	switch placeholder := v.Tag.PlaceHolder; {

@@ -10,15 +10,11 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-// The files config*.go give a command the flag --config: a YAML file whose keys are the command's other flags. The command line
-// wins over the environment, and the environment over the file.
+// The flag --config names a YAML file whose keys are the command's other flags. The command line wins over the environment, and
+// the environment over the file.
 //
-// Everything is derived from the model of kong, the command-line library, so a new flag is a new key. Two tags of a flag matter
-// here: a placeholder FILE or DIR marks a path, which is relative to the file's directory, and secret:"" keeps a value out of all
-// output.
-//
-// Start reading at [Config.Option]. config_document.go reads the YAML, config_keys.go finds the flag of a key, config_value.go
-// checks its value, config_effective.go prints the result, and config_redact.go removes secrets.
+// The keys are derived from kong's model, so a new flag is a new key. A placeholder FILE or DIR marks a path, which is relative
+// to the file's directory, and the tag secret:"" keeps a value out of all output. Start reading at [Config.Option].
 
 // ConfigFlag is embedded by the commands that take a configuration file.
 type ConfigFlag struct {
@@ -35,14 +31,12 @@ type Config struct {
 	entries map[*kong.Flag]configEntry
 }
 
-// configEntry is a key of the file with its value.
 type configEntry struct {
 	line  int
 	texts []string // as they would be on the command line, one for each use of the flag
 	value any      // texts, decoded for kong; nil if the key has no value
 }
 
-// Option makes a parser read the file that --config names.
 func (c *Config) Option() kong.Option {
 	return kong.WithBeforeResolve(func(ctx *kong.Context, step *kong.Path) error {
 		// kong calls the hook for each element of the command line. Act only once, on the application itself.
@@ -109,8 +103,6 @@ func (c *Config) load() error {
 	return errors.Join(problems...)
 }
 
-// add checks one key and its value, and stores them in c.entries. flagOf finds the flag that the key names, textsOf turns the YAML
-// value into command-line text, and decodeValue parses that text. Relative paths start at dir.
 func (c *Config) add(p yamlPair, dir string) (err error) {
 	flag, err := flagOf(p, c.ctx.Selected(), c.ctx.Model)
 	if err != nil {
@@ -140,13 +132,12 @@ func (c *Config) add(p yamlPair, dir string) (err error) {
 	return nil
 }
 
-// resolve gives kong the file's value for a flag. An environment variable must win over the file, but kong would prefer whatever
-// resolve returns. resolve therefore returns nil if the flag is overridden, which inFile checks.
+// resolve returns nil for an overridden flag, because kong would prefer its result to an environment variable.
 func (c *Config) resolve(_ *kong.Context, _ *kong.Path, flag *kong.Flag) (any, error) {
 	return c.inFile(flag).value, nil
 }
 
-// inFile returns the file's entry for a flag. The entry's value is nil if the file does not set the flag, or if it is overridden.
+// inFile returns an entry with a nil value if the file does not set the flag, or if it is overridden.
 func (c *Config) inFile(flag *kong.Flag) configEntry {
 	if e := c.entries[flag]; e.value != nil && !c.overridden(flag) {
 		return e
@@ -154,9 +145,8 @@ func (c *Config) inFile(flag *kong.Flag) configEntry {
 	return configEntry{}
 }
 
-// overridden reports whether the file's value for a flag must be ignored. That is so if the command line or the environment sets the
-// same flag. It is also so if they set a flag that cannot be combined with this one, so that a user can replace a choice in the file
-// without editing it. onCommandLine returns nil for a flag that was not typed.
+// overridden reports whether the command line or the environment sets the flag, or one that cannot be combined with it. So a user
+// can replace a choice in the file without editing it.
 func (c *Config) overridden(flag *kong.Flag) bool {
 	for _, other := range c.ctx.Flags() {
 		if other != flag && !excludeEachOther(other, flag) {
@@ -169,7 +159,6 @@ func (c *Config) overridden(flag *kong.Flag) bool {
 	return false
 }
 
-// excludeEachOther reports whether two flags must not be used together, which is so if their xor tags share a name.
 func excludeEachOther(a, b *kong.Flag) bool {
 	return slices.ContainsFunc(a.Xor, func(group string) bool { return slices.Contains(b.Xor, group) })
 }

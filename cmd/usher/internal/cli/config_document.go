@@ -18,13 +18,8 @@ import (
 	"github.com/usherhq/usher/internal/charset"
 )
 
-// This file reads the YAML file of --config into pairs of key and value. Most of it turns syntax errors into advice, because the
-// YAML library's own messages are hard to act on.
-
-// maxConfigFile is the largest size of a configuration file, in bytes.
 const maxConfigFile = 1 << 20
 
-// yamlDocument is a file that is valid YAML, and a mapping.
 type yamlDocument struct {
 	dir   string // absolute; where relative paths start
 	pairs []yamlPair
@@ -32,7 +27,6 @@ type yamlDocument struct {
 
 type yamlPair struct{ key, value *yaml.Node }
 
-// readDocument reads and parses a configuration file. An error names the file, and the line if that is known.
 func readDocument(file string) (doc yamlDocument, err error) {
 	raw, dir, err := readConfigFile(file)
 	if err != nil {
@@ -84,8 +78,7 @@ func readConfigFile(file string) (raw []byte, dir string, err error) {
 	return raw, dir, err
 }
 
-// parseYAML returns the keys of a file with their values. With an error, it returns the line of the problem, or 0 if that is
-// unknown.
+// parseYAML returns an error with its line, or with 0 if that is unknown.
 func parseYAML(raw []byte) (pairs []yamlPair, line int, err error) {
 	text, err := charset.Decode(raw, "")
 	if bad, ok := errors.AsType[*charset.Error](err); ok {
@@ -105,11 +98,9 @@ func parseYAML(raw []byte) (pairs []yamlPair, line int, err error) {
 	return decodePairs(text, lines)
 }
 
-// isForbiddenControl reports whether r is a control character that a line of the file must not contain.
 func isForbiddenControl(r rune) bool { return unicode.IsControl(r) && r != '\t' && r != '\r' }
 
-// decodePairs decodes all YAML documents in text, of which only one may have content, and returns its pairs. lines are the lines of the
-// file, for explaining a syntax error.
+// decodePairs accepts only one YAML document with content.
 func decodePairs(text []byte, lines []string) (pairs []yamlPair, line int, _ error) {
 	var top *yaml.Node
 	decoder := yaml.NewDecoder(bytes.NewReader(text))
@@ -144,8 +135,7 @@ func requote(quoted []byte) []byte {
 
 const wantPairs = "want lines such as log-level: info, with a colon and a space after the key"
 
-// pairsOf returns the keys and values of the top-level mapping, whose Content alternates between them. top is nil for an empty
-// file.
+// pairsOf takes nil for an empty file.
 func pairsOf(top *yaml.Node) (pairs []yamlPair, line int, err error) {
 	if top == nil {
 		return nil, 0, nil
@@ -178,12 +168,10 @@ var syntaxSuspects = []struct {
 	{regexp.MustCompile(`^(export )?[\w-]+(\s*=|:\S|\s+[^\s:])`), wantPairs},
 }
 
-// explainSyntax returns the line and the cause of an error of the YAML library.
 func explainSyntax(err error, lines []string) (line int, _ error) {
 	m := syntaxError.FindStringSubmatch(err.Error())
 	line, _ = strconv.Atoi(m[1])
 
-	// Look for a line with a well-known error first. If there is none, reword the library's message.
 	isJSON := strings.HasPrefix(strings.TrimSpace(lines[0]), "{")
 	for i, l := range lines {
 		if isJSON {
