@@ -2,21 +2,12 @@ package inventory
 
 import "github.com/usherhq/usher/shard/table"
 
-// This file turns a hold into a booking, changes bookings and reads them. A booking is a hold that has been paid for. Bookings are
-// numbered from 1, and each is a record in a slot of a page (see booking_page.go).
-//
-// The feed is the group's list of bookings, ordered by their last change. A bundle is a reservation over several events.
-//
-// A list of seats may end with area codes, each of which stands for a quantity of places in a standing area. A page is copied on
-// write: e.booking returns it for reading, and e.ownBooking for writing. e.sum is the checksum by which replicas are compared.
-
 // Sell books a hold in state HoldHeld, and returns the booking's number.
 func (e *Event) Sell(now int64, hold uint32, sale *Sale) uint32 {
 	e.lastBooking++
 	booking := e.lastBooking
 	e.putBooking(booking, now, hold, sale)
 
-	// The seats keep the hold as their owner, and the hold remembers its booking.
 	page, slot := e.hold(hold)
 	for _, seat := range page.seatsOf(slot) {
 		if isAreaCode(seat) {
@@ -36,7 +27,6 @@ type Sale struct {
 	Payment  []byte  // the provider's id for the payment, ≤ MaxPaymentLen
 }
 
-// putBooking writes the record of a new booking, with the seats, holder and bundle of its hold.
 func (e *Event) putBooking(booking uint32, now int64, hold uint32, sale *Sale) {
 	page, slot := e.ownBooking(booking)
 	page.used++
@@ -77,7 +67,6 @@ func (e *Event) Vacate(n uint32, seats []uint32) {
 		}
 	}
 
-	// Standing places that were kept for a channel return to it.
 	if e.lots.Any() {
 		left, _ := Without(page.seatsOf(slot), seats)
 		e.returnToChannel(page.records[slot].Hold, seats, left)
@@ -101,7 +90,7 @@ func (e *Event) KeepSeats(n uint32, seats []uint32) {
 	})
 }
 
-// Amend lets change modify the record of booking n, and updates the checksum by which replicas are compared.
+// Amend lets change modify the record of booking n, and updates the digest.
 func (e *Event) Amend(n uint32, change func(*Booking)) {
 	page, slot := e.ownBooking(n)
 	e.sum -= page.sum(slot, n)
@@ -199,7 +188,7 @@ type BookingInfo struct {
 	Currency    [3]byte
 	Holder      string
 	Payment     string
-	Bundle      uint32   // number of its bundle, a reservation over several events; 0 means none
+	Bundle      uint32   // number of its bundle; 0 means none
 	Seats       []uint32 // without seats that were cancelled singly
 	Money       MoneyState
 	Refunded    int64     // how much of Amount was refunded

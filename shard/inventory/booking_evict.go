@@ -6,14 +6,12 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// An event whose sale has no end is never evicted as a whole, so its old bookings are evicted by the page. An evicted page is a block
-// of the archive that holds the page's frame, as a snapshot has it. Reads parse the block through the archive's cache, and a write
-// brings the page back into memory.
+// An event whose sale has no end is never evicted as a whole, so its old bookings are evicted by the page, each as its snapshot
+// frame. Reads use the archive's cache, and a write brings the page back.
 
 // evictedPageVersion is the snapshot version of an evicted page's frame. All versions with a feed write the same frame.
 const evictedPageVersion = 7
 
-// IsPage implements frame.Page.
 func (*bookingPage) IsPage() {}
 
 // loadBookings returns an evicted page for reading. Its generation is 0, so a write copies it.
@@ -52,7 +50,6 @@ func (p *bookingPage) awaitsMoney() bool {
 	return false
 }
 
-// isOld reports whether a page that is in memory may be evicted: none of its bookings has changed after a time, in unix ms.
 func (e *Event) isOld(page *bookingPage, before int64) bool {
 	if e.offsale != never {
 		return false

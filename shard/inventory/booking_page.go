@@ -6,16 +6,10 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file stores bookings, in pages and in the order of their numbers, which start at 1. A slot is a booking's index in its page.
-//
-// Pages are copied on write. Each snapshot begins a new generation, and a page of an older generation than its event is copied
-// before a change, because the snapshot may still read it.
-
-// bookingPage stores the records of consecutive bookings. Their seats and texts vary in length, so each record points into lists
-// that the whole page shares.
+// bookingPage stores consecutive bookings, whose records point into lists that the page shares.
 type bookingPage struct {
-	gen     uint64    // the copy-on-write generation
-	used    uint32    // the number of records in use
+	gen     uint64
+	used    uint32
 	text    []byte    // each booking's holder and payment ID; appended to, or replaced
 	seats   []uint32  // each booking's seats; appended to, or replaced
 	records []Booking // grows as table.PageSize says
@@ -23,7 +17,7 @@ type bookingPage struct {
 
 const bookingsInPage = table.RecordsInPage
 
-// booking returns the page of booking n, 1 ≤ n ≤ lastBooking, for reading, and the booking's slot.
+// booking returns the page of booking n, 1 ≤ n ≤ lastBooking, for reading.
 func (e *Event) booking(n uint32) (*bookingPage, uint32) {
 	page := e.bookingPages[(n-1)/bookingsInPage]
 	if page == nil {
@@ -32,7 +26,7 @@ func (e *Event) booking(n uint32) (*bookingPage, uint32) {
 	return page, (n - 1) % bookingsInPage
 }
 
-// ownBooking returns the page of booking n for writing, and the booking's slot. For the newest booking, it adds a page if needed.
+// ownBooking returns the page of booking n for writing. For the newest booking, it adds a page if needed.
 func (e *Event) ownBooking(n uint32) (*bookingPage, uint32) {
 	pageNo := (n - 1) / bookingsInPage
 	slot := (n - 1) % bookingsInPage
@@ -54,7 +48,7 @@ func (e *Event) ownBooking(n uint32) (*bookingPage, uint32) {
 	return page, slot
 }
 
-// newBookingPage returns an empty page with a little more room than the last one has used, so that its lists rarely grow.
+// newBookingPage gives a page a little more room than the last one has used, so that its lists rarely grow.
 func (e *Event) newBookingPage() *bookingPage {
 	page := &bookingPage{gen: e.gen}
 	if n := len(e.bookingPages); n > 0 && e.bookingPages[n-1] != nil {
@@ -65,8 +59,7 @@ func (e *Event) newBookingPage() *bookingPage {
 	return page
 }
 
-// compact copies the page's lists of seats to new memory, with room for at least extra further seats. It drops the old lists that
-// bookings have left behind when their seats changed.
+// compact copies the seats to new memory with room for extra more, and drops the lists that changes have left behind.
 func (p *bookingPage) compact(extra int) {
 	needed := extra
 	for slot := range p.used {
@@ -81,19 +74,16 @@ func (p *bookingPage) compact(extra int) {
 	p.seats = seats
 }
 
-// seatsOf returns a booking's seats, ascending.
 func (p *bookingPage) seatsOf(slot uint32) []uint32 {
 	record := &p.records[slot]
 	return p.seats[record.seatsAt : record.seatsAt+uint32(record.count)]
 }
 
-// holder returns the ID of a booking's holder.
 func (p *bookingPage) holder(slot uint32) []byte {
 	record := &p.records[slot]
 	return p.text[record.textAt : record.textAt+uint32(record.holderLen)]
 }
 
-// payment returns the provider's ID for a booking's payment.
 func (p *bookingPage) payment(slot uint32) []byte {
 	record := &p.records[slot]
 	at := record.textAt + uint32(record.holderLen)

@@ -1,8 +1,5 @@
 package inventory
 
-// This file defines the states of a booking and of its money, and the entries of the feed. The feed lists a group's bookings in
-// the order of their last change, together with notifications that are not about a booking. Webhooks and mail follow it.
-
 // BookingState is the state of a booking.
 type BookingState uint8
 

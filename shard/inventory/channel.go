@@ -6,29 +6,19 @@ import (
 	"slices"
 )
 
-// This file defines channels, and says which channel a seat belongs to. A channel is a set of seats for buyers who know its key,
-// such as a fan club, a sponsor or a reseller. Its free seats have the status Blocked, so that nobody else gets them, and they
-// return to that status when a hold or booking ends.
-//
-// Channels are numbered from 1, and the number 0 means no channel. A channel that has ended loses its key, but keeps its name for
-// the seats that are still held or booked, whose price may depend on it.
-//
-// Standing places have no numbers. A list of seats names them by area codes, each with an area and a quantity, and e.lots counts
-// the places that are kept for each channel.
+// A channel's free seats have the status Blocked, so that nobody else gets them. Channels are numbered from 1, and 0 means none.
+// A channel that has ended loses its key, but keeps its name for the held and booked seats, whose price may depend on it.
 
-// channel is the name and key of a channel. Its seats are marked in the pages of seats.
 type channel struct {
 	hash [16]byte // the hash of the key, which itself is not in the log; zero once the channel has ended
 	name string
 }
 
-// ended reports whether the channel has ended, and so has no key.
 func (c *channel) ended() bool { return c.hash == [16]byte{} }
 
 // Channels returns the number of channels, including the ended ones.
 func (e *Event) Channels() int { return len(e.channels) }
 
-// channelOf returns the number of the channel whose key has this hash, or 0 if there is none.
 func (e *Event) channelOf(hash [16]byte) uint8 {
 	for i := range e.channels {
 		if e.channels[i].hash == hash && !e.channels[i].ended() {
@@ -64,7 +54,6 @@ func (e *Event) KeyOf(name string) (hash [16]byte) {
 	return hash
 }
 
-// seatChannel returns the number of the channel that a seat is allotted to, or 0.
 func (e *Event) seatChannel(seat uint32) uint8 {
 	page := e.seatPages[seat>>seatShift]
 	if page.channel == nil {
@@ -156,8 +145,7 @@ func (e *Event) ChannelOfPlaces(item *Item) uint8 {
 	return e.channelOf(item.Channel)
 }
 
-// seatsOfChannel iterates over a channel's seats, ascending. The caller may remove the current seat from the channel, so the page
-// is looked up again at each step.
+// seatsOfChannel looks the page up at each step, because the caller may remove the current seat from the channel.
 func (e *Event) seatsOfChannel(no uint8) iter.Seq[uint32] {
 	return func(yield func(uint32) bool) {
 		for page := range e.seatPages {
@@ -175,7 +163,6 @@ func (e *Event) seatsOfChannel(no uint8) iter.Seq[uint32] {
 	}
 }
 
-// hasSeats reports whether any seat belongs to a channel.
 func (e *Event) hasSeats(channel uint8) bool {
 	for range e.seatsOfChannel(channel) {
 		return true
@@ -183,14 +170,13 @@ func (e *Event) hasSeats(channel uint8) bool {
 	return false
 }
 
-// setChannel allots a seat to a channel, or with 0 to none. It does not change the seat's status.
+// setChannel does not change the seat's status.
 func (e *Event) setChannel(seat uint32, no uint8) {
 	old := e.seatChannel(seat)
 	if old == no {
 		return
 	}
 
-	// Write to the page's list of channels. Copy the list first if a snapshot may share it.
 	page, slot := e.ownSeat(seat)
 	switch {
 	case page.channel == nil:
@@ -203,23 +189,20 @@ func (e *Event) setChannel(seat uint32, no uint8) {
 	e.countAllotted(old, page.status(slot), countDown)
 	e.countAllotted(no, page.status(slot), countUp)
 
-	// Drop a list that has become empty. Its last element is tested first, as a shortcut.
+	// Drop an empty list. Testing its last element first is a shortcut.
 	if no == 0 && page.channel[seatsInPage-1] == 0 && *page.channel == [seatsInPage]uint8{} {
 		page.channel = nil
 	}
 
-	// Searches cache their rankings of seats, and this change does not raise the event's version, so they would miss it. Replacing
-	// e.history invalidates them, because each remembers the address of the history that it follows. That is needed only if a search
-	// has used the current history (followed).
+	// This change does not raise the event's version, so the searches' cached rankings would miss it. Each remembers the address
+	// of the history that it follows, so a new history invalidates them.
 	if e.history.followed {
 		e.history = new(history)
 	}
 
-	// Update the checksum by which replicas are compared.
 	e.sum += channelSeatSum(seat, no) - channelSeatSum(seat, old)
 }
 
-// freeSeat takes a seat away from a hold, or from that hold's booking. The seat returns to its channel, or to the general sale.
 func (e *Event) freeSeat(seat, hold uint32) {
 	status := e.statusWhenFree(seat)
 	e.setSeat(seat, status, hold)
@@ -228,7 +211,6 @@ func (e *Event) freeSeat(seat, hold uint32) {
 	}
 }
 
-// statusWhenFree returns the status of a seat that is neither held nor booked.
 func (e *Event) statusWhenFree(seat uint32) Status {
 	if no := e.seatChannel(seat); no != 0 && !e.channels[no-1].ended() {
 		return Blocked

@@ -7,12 +7,8 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
-// This file creates, changes and ends channels. A channel is a set of seats for buyers who know its key, and channels are numbered
-// from 1 to MaxChannels.
-//
-// A held or booked seat keeps the name of its channel, because its price may depend on it. So if the channel ends or loses the
-// seat, the seat belongs to an ended channel, which has the name but no key. Once freed, the seat goes on general sale. The number
-// of an ended channel without seats is reused.
+// A held or booked seat that its channel loses moves to an ended channel of the same name, and goes on general sale once it is
+// freed. The number of an ended channel without seats is reused.
 
 // ChannelChanges change several channels of an event at once. No channel may occur twice.
 type ChannelChanges []ChannelChange
@@ -49,7 +45,6 @@ func (e *Event) RefuseChannels(changes ChannelChanges, out *Outcome) error {
 		return nil
 	}
 
-	// Each change must be valid, and must be able to get its seats.
 	for i := range changes {
 		change := &changes[i]
 		twice := slices.ContainsFunc(changes[:i], func(earlier ChannelChange) bool { return earlier.Name == change.Name })
@@ -70,7 +65,6 @@ func (e *Event) RefuseChannels(changes ChannelChanges, out *Outcome) error {
 	return nil
 }
 
-// isValidChange reports whether a change has a valid name, a key if it creates a channel, and seat numbers that are in range.
 func (e *Event) isValidChange(change *ChannelChange) bool {
 	if change.Name == "" || len(change.Name) > MaxChannelName {
 		return false
@@ -82,8 +76,6 @@ func (e *Event) isValidChange(change *ChannelChange) bool {
 	return change.Seats.fit(e.seats) && change.IfFree.fit(e.seats)
 }
 
-// addConflictsOf adds to out.Conflicts the Seats of a change that are held or booked outside its channel. It returns ErrUnknownSeat
-// if a change of the chart has removed one of the Seats.
 func (e *Event) addConflictsOf(change *ChannelChange, out *Outcome) error {
 	for seat := range change.Seats.All() {
 		if !e.offers(seat) {
@@ -96,10 +88,8 @@ func (e *Event) addConflictsOf(change *ChannelChange, out *Outcome) error {
 	return nil
 }
 
-// isTaken reports whether a seat is held or booked.
 func (e *Event) isTaken(seat uint32) bool { return e.Status(seat) == Held || e.Status(seat) == Booked }
 
-// keysDifferAfter reports whether each channel has a key of its own after the changes.
 func (e *Event) keysDifferAfter(changes ChannelChanges) bool {
 	keys := make(map[string][16]byte)
 	for _, c := range e.channels {
@@ -121,8 +111,7 @@ func (e *Event) keysDifferAfter(changes ChannelChanges) bool {
 	return len(distinct) == len(keys)
 }
 
-// hasNumbersFor reports whether there is a number for each new channel, and for each ended channel that the changes may create. The
-// counts of seats are indexed by a channel's number, which is its index in e.channels plus 1.
+// hasNumbersFor reports whether there is a number for each new channel, and for each ended channel that the changes may create.
 func (e *Event) hasNumbersFor(changes ChannelChanges) bool {
 	seats := e.channelCounts()
 	spare := MaxChannels
@@ -151,19 +140,16 @@ func (e *Event) hasNumbersFor(changes ChannelChanges) bool {
 // ChangeChannels makes changes that RefuseChannels has allowed. Seats that a channel loses go on general sale. Each step is taken
 // for all channels before the next, so that seats can move between channels whatever the order of the changes.
 func (e *Event) ChangeChannels(changes ChannelChanges) {
-	// End channels, and take away the seats that channels are to lose.
 	for i := range changes {
 		e.giveUp(&changes[i])
 	}
 
-	// Create channels, and set new keys.
 	for _, change := range changes {
 		if !change.End && change.Hash != [16]byte{} {
 			e.putChannel(e.numberFor(change.Name), channel{change.Hash, change.Name})
 		}
 	}
 
-	// Hand out the seats that channels must get, and then the optional seats that are left.
 	for i := range changes {
 		e.allotRequired(&changes[i])
 	}
@@ -172,7 +158,6 @@ func (e *Event) ChangeChannels(changes ChannelChanges) {
 	}
 }
 
-// allotRequired gives a channel the Seats of its change.
 func (e *Event) allotRequired(change *ChannelChange) {
 	no := e.ChannelNamed(change.Name)
 	if no == 0 || !change.SetSeats {
@@ -183,7 +168,6 @@ func (e *Event) allotRequired(change *ChannelChange) {
 	}
 }
 
-// allotOptional gives a channel the seats in IfFree that are available, or that belong to a channel of its name.
 func (e *Event) allotOptional(change *ChannelChange) {
 	no := e.ChannelNamed(change.Name)
 	if no == 0 || !change.SetSeats {
@@ -196,8 +180,7 @@ func (e *Event) allotOptional(change *ChannelChange) {
 	}
 }
 
-// keeps reports whether a seat that is in the channel now stays in it after the change. It is called only for a change that ends the
-// channel or replaces its seats.
+// keeps applies only to a change that ends the channel or replaces its seats.
 func (c *ChannelChange) keeps(seat uint32) bool {
 	if c.End {
 		return false
@@ -205,7 +188,6 @@ func (c *ChannelChange) keeps(seat uint32) bool {
 	return c.Seats.has(seat) || c.IfFree.has(seat)
 }
 
-// giveUp takes away the seats that a change does not leave to its channel, and ends the channel if the change says so.
 func (e *Event) giveUp(change *ChannelChange) {
 	no := e.ChannelNamed(change.Name)
 	mayLoseSeats := change.End || change.SetSeats
@@ -213,14 +195,13 @@ func (e *Event) giveUp(change *ChannelChange) {
 		return
 	}
 
-	endedNo := uint8(0) // the ended channel that gets the held and booked seats; 0 until one is needed
+	endedNo := uint8(0) // gets the held and booked seats; 0 until it is needed
 	if change.End {
 		endedNo = no
 		e.putChannel(no, channel{name: change.Name})
-		e.endLots(func(lot *Lot) bool { return lot.Channel == change.Name }) // puts the channel's standing places on general sale
+		e.endLots(func(lot *Lot) bool { return lot.Channel == change.Name })
 	}
 
-	// A free seat goes on general sale at once, and a held or booked seat moves to the ended channel.
 	for seat := range e.seatsOfChannel(no) {
 		if change.keeps(seat) {
 			continue
@@ -240,7 +221,6 @@ func (e *Event) giveUp(change *ChannelChange) {
 	}
 }
 
-// keepFor gives a seat to the channel with this number.
 func (e *Event) keepFor(seat uint32, no uint8) {
 	if e.seatChannel(seat) == no {
 		return
@@ -252,8 +232,6 @@ func (e *Event) keepFor(seat uint32, no uint8) {
 	e.setReason(seat, "")
 }
 
-// numberFor returns the number of the named channel or, if there is no such channel, a spare number. It returns 0 if there is
-// neither.
 func (e *Event) numberFor(name string) uint8 {
 	if no := e.ChannelNamed(name); no != 0 {
 		return no
@@ -261,7 +239,7 @@ func (e *Event) numberFor(name string) uint8 {
 	return e.spareNumber()
 }
 
-// spareNumber returns a number for a new channel, or 0 if all numbers are in use.
+// spareNumber returns 0 if all numbers are in use.
 func (e *Event) spareNumber() uint8 {
 	if len(e.channels) < MaxChannels {
 		return uint8(len(e.channels) + 1)
@@ -274,7 +252,6 @@ func (e *Event) spareNumber() uint8 {
 	return 0
 }
 
-// putChannel stores a channel under an existing number or under the next one, and updates the event's checksum.
 func (e *Event) putChannel(no uint8, c channel) {
 	if int(no) > len(e.channels) {
 		e.channels = append(e.channels, channel{})

@@ -1,10 +1,6 @@
 package inventory
 
-// This file counts the seats of each channel, a set of seats for buyers who know its key. A channel's free seats have the status
-// Blocked. Event.allotted keeps two running counts for each channel, and the full counts by status take a scan of all seats.
-//
-// Channels are numbered from 1, and 0 means no channel. So arrays of counts are indexed by the number, and e.channels by the number
-// minus 1. A channel that has ended has lost its key.
+// Arrays of counts are indexed by a channel's number, and e.channels by the number minus 1.
 
 // ChannelSeats counts the seats of each channel that has not ended, by the channel's name. The seats that its buyers can still
 // have are counted as Blocked. Read-only.
@@ -22,7 +18,6 @@ func (e *Event) ChannelSeats() map[string]Counts {
 	return byName
 }
 
-// channelCounts scans all seats, and returns their counts by channel number.
 func (e *Event) channelCounts() (counts [MaxChannels + 1]Counts) {
 	for _, page := range e.seatPages {
 		for index := uint32(0); page.channel != nil && index < seatsInPage; index++ {
@@ -34,10 +29,8 @@ func (e *Event) channelCounts() (counts [MaxChannels + 1]Counts) {
 	return counts
 }
 
-// allotment counts the seats of a channel, and the free ones among them.
 type allotment struct{ all, free uint32 }
 
-// allottedTo returns the running counts of a channel.
 func (e *Event) allottedTo(channel uint8) allotment {
 	if e.allotted == nil {
 		return allotment{}
@@ -45,7 +38,6 @@ func (e *Event) allottedTo(channel uint8) allotment {
 	return e.allotted[channel]
 }
 
-// countAllotted adds a seat with this status to the running counts of a channel, or subtracts it. sign is countUp or countDown.
 func (e *Event) countAllotted(channel uint8, status Status, sign int32) {
 	if channel == 0 {
 		return
@@ -53,13 +45,12 @@ func (e *Event) countAllotted(channel uint8, status Status, sign int32) {
 	if e.allotted == nil {
 		e.allotted = new([MaxChannels + 1]allotment)
 	}
-	e.allotted[channel].all += uint32(sign) // adding uint32(-1) subtracts 1
+	e.allotted[channel].all += uint32(sign)
 	if status == Blocked {
 		e.allotted[channel].free += uint32(sign)
 	}
 }
 
-// recountAllotted computes the running counts from the seats. It returns nil for an event without channels.
 func (e *Event) recountAllotted() *[MaxChannels + 1]allotment {
 	if len(e.channels) == 0 {
 		return nil

@@ -2,24 +2,15 @@ package inventory
 
 import "slices"
 
-// This file chooses a channel key on a caller's behalf. A channel is a set of seats for buyers who know its key, and a claim
-// presents at most one key. Some callers may use several channels by name, without knowing their keys. For each item of their
-// claims, the event picks the key that is most likely to help.
-//
-// An item is what a claim wants of one event: named seats and standing places, or a search for the best seats. Channels are
-// numbered from 1, and 0 means no channel. A presale lets a channel's key work before the event's sale begins.
-
-// KeyFor returns the hash of the key with which an item should be claimed, chosen among the named channels. It returns zero if
-// none of them helps. Read-only.
+// KeyFor returns the hash of the key with which an item should be claimed, for a caller that may use the named channels without
+// knowing their keys. It returns zero if none of them helps. Read-only.
 func (e *Event) KeyFor(item *Item, names []string) [16]byte {
-	// The best choice is the channel of the first wanted seat that is in one of them.
 	for _, seat := range seatsOnly(item.Seats) {
 		if seat < e.seats && e.KeptFor(seat) != "" && slices.Contains(names, e.KeptFor(seat)) {
 			return e.channels[e.seatChannel(seat)-1].hash
 		}
 	}
 
-	// The next is the first channel with free places in a wanted standing area.
 	for _, name := range names {
 		if no := e.ChannelNamed(name); no != 0 && e.hasPlacesFor(item.Seats, no) {
 			return e.channels[no-1].hash
@@ -33,8 +24,7 @@ func (e *Event) KeyFor(item *Item, names []string) [16]byte {
 	return e.keyForSearch(item, names)
 }
 
-// keyForSearch returns the hash of the key of the first named channel in which an item's search finds seats. If the search
-// singles out no channel, it takes the first that exists. It returns zero if none exists.
+// keyForSearch picks the first named channel in which the item's search finds seats, or else the first that exists.
 func (e *Event) keyForSearch(item *Item, names []string) [16]byte {
 	var candidates []uint8
 	for _, name := range names {
@@ -46,7 +36,6 @@ func (e *Event) keyForSearch(item *Item, names []string) [16]byte {
 		return [16]byte{}
 	}
 
-	// The search is worth running only if there is a choice.
 	if len(candidates) > 1 && e.canFindBest(item) {
 		orphans := max(e.rules.Orphans, item.Orphans)
 		for _, no := range candidates {
@@ -58,7 +47,6 @@ func (e *Event) keyForSearch(item *Item, names []string) [16]byte {
 	return e.channels[candidates[0]-1].hash
 }
 
-// canFindBest reports whether an item asks for the best seats, with criteria that fit the event's seating plan.
 func (e *Event) canFindBest(item *Item) bool {
 	return item.Best != nil && e.plan != nil && item.Best.Fits(e.plan)
 }
@@ -70,8 +58,8 @@ func (e *Event) KeyAt(now int64, item *Item, names []string) [16]byte {
 		return e.KeyFor(item, names)
 	}
 
-	// List the open channels. Before the event's sale, a presale that opens all seats comes first.
-	const byLine = false // the caller does not come from a channel's queue in the waiting room
+	// Before the event's sale, a presale that opens all seats comes first.
+	const byLine = false
 	beforeSale := now < e.onsale
 	var open []string
 	for _, name := range names {

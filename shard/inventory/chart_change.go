@@ -2,13 +2,6 @@ package inventory
 
 import "github.com/usherhq/usher/shard/seating"
 
-// This file moves an event to another chart, or seat map, which can happen while the event is on sale. A plan is the form of a
-// chart that this package works with.
-//
-// Seats and standing areas keep their numbers, so holds and bookings stay as they are, and new seats get new numbers. A removed
-// seat remains as a blocked seat without a reason or channel, and a removed area remains with a capacity of 0. See
-// [seating.Numbers].
-
 // ChartChange describes the chart that an event moves to.
 type ChartChange struct {
 	Chart [32]byte      // the chart's identity
@@ -26,7 +19,6 @@ func (e *Event) RefuseChart(plan *seating.Plan, out *Outcome) error {
 		return ErrBadRequest
 	}
 
-	// Whatever is held or booked must still exist.
 	for seat := range e.seats {
 		if e.isTaken(seat) && !plan.Has(seat) {
 			out.Conflicts = append(out.Conflicts, Conflict{Seat: seat, Status: e.Status(seat)})
@@ -41,7 +33,6 @@ func (e *Event) RefuseChart(plan *seating.Plan, out *Outcome) error {
 		return ErrSeatsUnavailable
 	}
 
-	// Every new number must belong to a seat.
 	for seat := e.seats; seat < plan.Count(); seat++ {
 		if !plan.Has(seat) {
 			return ErrBadRequest
@@ -50,9 +41,10 @@ func (e *Event) RefuseChart(plan *seating.Plan, out *Outcome) error {
 	return nil
 }
 
-// ChangeChart moves the event to another chart, which RefuseChart has allowed.
+// ChangeChart moves the event to another chart, which RefuseChart has allowed. Seats and areas keep their numbers: see
+// [seating.Numbers]. A removed seat remains as a blocked seat without a reason or channel, and a removed area with a capacity of
+// 0.
 func (e *Event) ChangeChart(change *ChartChange) {
-	// Block the seats that the chart removes, and put back on sale the seats that it restores.
 	oldSeats := e.seats
 	for seat := range oldSeats {
 		switch inOld, inNew := e.offers(seat), change.Plan.Has(seat); {
@@ -65,14 +57,12 @@ func (e *Event) ChangeChart(change *ChartChange) {
 		}
 	}
 
-	// Add the new seats, which are available.
 	e.seats = change.Plan.Count()
 	e.counts.Available += e.seats - oldSeats
 	pages := newSeatPages(e.gen, e.seats)
 	copy(pages, e.seatPages)
 	e.seatPages = pages
 
-	// Resize the standing areas, and add the new ones.
 	for no := range uint32(len(change.Plan.Areas())) {
 		capacity := e.CapacityIn(change.Plan, no)
 		if int(no) == len(e.areas) {
@@ -88,7 +78,7 @@ func (e *Event) ChangeChart(change *ChartChange) {
 	e.epoch = change.Epoch
 	e.planSum = change.Sum
 	e.plan = change.Plan
-	e.NoteFreed() // new seats and places are on sale
+	e.NoteFreed()
 }
 
 // ChartHasChanged reports whether the event was created with another chart.
@@ -102,5 +92,5 @@ func (e *Event) SeatsInChart() uint32 {
 	return e.plan.Seats()
 }
 
-// offers reports whether the event's current chart has a seat. The seat's number must be below Seats().
+// offers reports whether the current chart has a seat, whose number must be below Seats().
 func (e *Event) offers(seat uint32) bool { return e.plan == nil || e.plan.Has(seat) }

@@ -9,19 +9,13 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file verifies the invariants of an event, which the package comment lists. It recomputes from the holds and bookings what
-// the event maintains step by step, and compares the two. The model tests call Check after every command.
-//
-// Holds are stored in pages, and pages in blocks. Each of these, like the event, has a due time, before which it needs no sweep for
-// expired holds. Such a block of pages has nothing to do with the block that takes a seat off sale.
-
 // Check verifies every invariant and returns an error about the first one that is broken. It reads all of the event.
 func (e *Event) Check() error {
 	if problem := e.eraProblem(); problem != "" {
 		return errors.New(problem)
 	}
 
-	// The order matters: the first two steps collect what the holds and bookings have, and later steps compare with that.
+	// The first two steps collect what the later ones compare with.
 	c := checker{e: e, holdOf: make([]uint32, e.seats), areas: make([]area, len(e.areas)), places: make(map[holdArea]uint32)}
 	for _, step := range []func() error{c.holds, c.bookings, c.beneficiaries, c.seats, c.keys, c.reasons, c.ends, c.lots, c.rules} {
 		if err := step(); err != nil {
@@ -35,19 +29,17 @@ func (e *Event) Check() error {
 	return nil
 }
 
-// checker collects what an event's holds and bookings imply, to compare it with what the event stores.
+// checker recomputes from the holds and bookings what an event maintains step by step.
 type checker struct {
 	e      *Event
-	holdOf []uint32            // by seat, the hold under which the seat is held or booked, or 0
-	areas  []area              // the standing places that holds and bookings list
+	holdOf []uint32 // by seat, the hold under which the seat is held or booked, or 0
+	areas  []area
 	places map[holdArea]uint32 // the standing places of each hold; filled only if some places are off general sale
-	sum    uint64              // the event's checksum, recomputed
+	sum    uint64
 }
 
-// holdArea names the places that one hold has in one standing area.
 type holdArea struct{ hold, area uint32 }
 
-// holds checks every page of holds, and that no block of pages is due for a sweep before its event.
 func (c *checker) holds() error {
 	e := c.e
 	if uint64(e.lastHold) > uint64(len(e.holdBlocks))*holdsInBlock {
@@ -72,7 +64,6 @@ func (c *checker) holds() error {
 	return nil
 }
 
-// holdPage checks the holds of the page that begins with hold number first, and the page's summaries of them.
 func (c *checker) holdPage(page *holdPage, first uint32, blockDue int64) error {
 	if first > c.e.lastHold || page.used != min(holdsInPage, c.e.lastHold-first+1) {
 		return fmt.Errorf("page of hold %d has %d, the newest hold is %d", first, page.used, c.e.lastHold)
@@ -103,12 +94,12 @@ func (c *checker) holdPage(page *holdPage, first uint32, blockDue int64) error {
 	return nil
 }
 
-// hold checks hold n, and returns when it ended, or 0 if it is still held.
+// hold returns when hold n ended, or 0 if it is still held.
 func (c *checker) hold(page *holdPage, slot, n uint32) (ended int64, err error) {
 	c.sum += page.sum(slot, n)
 	seats := page.seatsOf(slot)
 
-	// A hold may be empty: the hold that pays for a change of ticket types has no seats.
+	// The hold that pays for a change of ticket types has no seats.
 	if err := c.e.CheckSeats(seats, seating.MaxSeatsPerHold); err != nil && len(seats) > 0 {
 		return 0, fmt.Errorf("hold %d: %w", n, err)
 	}
@@ -128,8 +119,7 @@ func (c *checker) hold(page *holdPage, slot, n uint32) (ended int64, err error) 
 	return 0, fmt.Errorf("hold %d has state %d", n, page.state[slot])
 }
 
-// checkBooked checks that a booked hold and its booking refer to each other, and returns when the hold was booked. A booking that
-// was moved to other seats refers to a later hold.
+// checkBooked returns when the hold was booked. A booking that was moved refers to a later hold.
 func (c *checker) checkBooked(hold uint32, booking, heldAt int64, seats []uint32) (int64, error) {
 	if booking <= 0 || booking > int64(c.e.lastBooking) {
 		return 0, fmt.Errorf("hold %d became booking %d, the newest is %d", hold, booking, c.e.lastBooking)
@@ -146,7 +136,6 @@ func (c *checker) checkBooked(hold uint32, booking, heldAt int64, seats []uint32
 	return max(page.records[slot].BookedAt, heldAt), nil // a hold that was made by moving a booking is newer than the booking
 }
 
-// bookings checks every booking against its hold, and notes its seats.
 func (c *checker) bookings() error {
 	for n := uint32(1); n <= c.e.lastBooking; n++ {
 		page, slot := c.e.booking(n)
@@ -156,7 +145,7 @@ func (c *checker) bookings() error {
 			return fmt.Errorf("booking %d is of hold %d, the newest is %d", n, record.Hold, c.e.lastHold)
 		}
 
-		// The hold may be forgotten. Otherwise it must be booked, with the booking's number in expires.
+		// The hold may be forgotten.
 		heldPage, heldSlot := c.e.hold(record.Hold)
 		if heldPage != nil {
 			namesBooking := heldPage.state[heldSlot] == HoldBooked && heldPage.expires[heldSlot] == int64(n)
@@ -180,8 +169,6 @@ func (c *checker) bookings() error {
 	return nil
 }
 
-// claimSeat notes that a hold, or its booking, lists a seat or an area code, which stands for a quantity of places in a standing
-// area. A seat must not be listed twice, and must have that hold as its owner and the given status.
 func (c *checker) claimSeat(seat, hold uint32, status Status) error {
 	if areaNo, quantity, isArea := SplitCode(seat); isArea {
 		if status == Held {
@@ -206,7 +193,6 @@ func (c *checker) claimSeat(seat, hold uint32, status Status) error {
 	return nil
 }
 
-// seats checks every seat and standing area against the holds and bookings, and recounts the seats by status.
 func (c *checker) seats() error {
 	e := c.e
 	var counts Counts
@@ -252,9 +238,6 @@ func (c *checker) seats() error {
 	return c.versions(versions)
 }
 
-// channelFitsStatus reports whether a seat of this channel may have a status. A channel is a set of seats for buyers who know its
-// key. Channels are numbered from 1, and 0 means none. A channel's free seats are blocked, and so never available. A channel that
-// has ended has only held and booked seats.
 func (e *Event) channelFitsStatus(channelNo uint8, status Status) bool {
 	switch {
 	case channelNo == 0:
@@ -265,7 +248,6 @@ func (e *Event) channelFitsStatus(channelNo uint8, status Status) bool {
 	return status != Blocked || !e.channels[channelNo-1].ended()
 }
 
-// versions checks that no two changes have the same version, and that the event is at the newest.
 func (c *checker) versions(all []uint64) error {
 	slices.Sort(all)
 	for i := 1; i < len(all); i++ {
@@ -283,16 +265,12 @@ func (c *checker) versions(all []uint64) error {
 	return nil
 }
 
-// keys checks the table of idempotency keys: its bounds, the order of its records, its counts by buyer and by IP network, and its
-// index. The table is a queue in pages. head is the number of its oldest record, next is the number for its next record, and base is
-// the number of its first page.
 func (c *checker) keys() error {
 	keys := &c.e.keys
 	if keys.head > keys.next || keys.base != keys.head/keysInPage || keys.next-keys.head > c.e.maxKeyRecords() {
 		return fmt.Errorf("idempotency table: head %d, next %d, base %d", keys.head, keys.next, keys.base)
 	}
 
-	// Go through the records, oldest first.
 	newest := make(map[[16]byte]uint64, keys.index.len())
 	var recounted keyTable
 	for seq := keys.head; seq < keys.next; seq++ {
@@ -312,7 +290,6 @@ func (c *checker) keys() error {
 		return fmt.Errorf("guests are counted with %d idempotency records, and have %d, or their networks' counts differ", keys.ofGuests, recounted.ofGuests)
 	}
 
-	// The index must lead from each key to its newest record.
 	if len(newest) != keys.index.len() {
 		return fmt.Errorf("idempotency index has %d keys for %d", keys.index.len(), len(newest))
 	}
@@ -328,7 +305,6 @@ func (c *checker) keys() error {
 	return nil
 }
 
-// reasons checks the seats that have a reason for a block.
 func (c *checker) reasons() error {
 	for seat, reason := range c.e.allReasons() {
 		c.sum += reasonSum(seat, reason)
@@ -339,14 +315,12 @@ func (c *checker) reasons() error {
 	return nil
 }
 
-// mayHaveReason reports whether a seat may have a stored reason for a block. It may if it is blocked, is allotted to a channel, or
-// was ever held. The last case covers resale: a buyer gives a seat back, staff block it, and the buyer takes it back. The seat is
-// then booked, but still has the reason.
+// mayHaveReason allows any seat that was ever held, because of resale: a buyer gives a seat back, staff block it, and the buyer
+// takes it back.
 func (c *checker) mayHaveReason(seat uint32) bool {
 	return c.e.Status(seat) == Blocked || c.e.seatChannel(seat) != 0 || c.e.Owner(seat) != 0
 }
 
-// ends checks the times at which blocked seats return to sale. A sweep must be due by the earliest.
 func (c *checker) ends() error {
 	e := c.e
 	next := e.lots.NextEnd()
@@ -363,7 +337,6 @@ func (c *checker) ends() error {
 	return nil
 }
 
-// mayHaveEnd reports whether a seat may have a time at which it returns to sale: it must be blocked, or have been held.
 func (c *checker) mayHaveEnd(seat uint32) bool {
 	if inChart := c.e.offers(seat); !inChart {
 		return false
@@ -371,7 +344,6 @@ func (c *checker) mayHaveEnd(seat uint32) bool {
 	return c.e.Status(seat) == Blocked || c.e.Owner(seat) != 0
 }
 
-// lots checks the batches of standing places that are off general sale, against the holds, the channels and the areas.
 func (c *checker) lots() error {
 	e := c.e
 	placesOf := func(hold, area uint32) uint32 { return c.places[holdArea{hold, area}] }
@@ -391,7 +363,6 @@ func (c *checker) lots() error {
 	return nil
 }
 
-// rules checks the running counts of channels, buyers, networks and holders. It also adds the channels to the checksum.
 func (c *checker) rules() error {
 	allotted := c.e.recountAllotted()
 	for i := range c.e.channels {
@@ -408,7 +379,6 @@ func (c *checker) rules() error {
 		return errors.New("the seats of networks are not counted as they hold them")
 	}
 
-	// An event counts the seats of each holder only if it has a limit per holder.
 	want := c.e.countHolders()
 	stored := c.e.holders
 	if (stored == nil) != (want == nil) {

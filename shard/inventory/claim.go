@@ -6,19 +6,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file chooses the seats for one item of a shard.Claim. An item is what the claim wants of one event: named seats, the best
-// available seats, or named seats with substitutes for any that are gone. RefuseItem is the cheap, read-only check, and ChooseItem
-// runs the search. Neither takes any seat: Event.Grant does that afterwards.
-//
-// A list of seats may end with area codes, each of which stands for a quantity of standing places.
-//
-// scratch is working memory for searches. It caches finders, each of which ranks an event's free seats. scratch.account keeps that
-// cache within its limit after a search.
-
-// ChooseItem returns the seats that an item gets, or the reason why it gets none. If together is not nil, it lists seats that the
-// caller has already found, and no search is run. Otherwise Best asks for the best available seats, and IfGone says whether named
-// seats that are gone refuse the item (GoneRefuse) or may be replaced. The result is valid until scratch is next used for this
-// event.
+// ChooseItem returns the seats that an item gets, or the reason why it gets none. It takes no seat: Event.Grant does. If together
+// is not nil, it lists seats that the caller has already found, and no search is run. Otherwise Best asks for the best available
+// seats, and IfGone says whether named seats that are gone refuse the item (GoneRefuse) or may be replaced. The result is valid
+// until scratch is next used for this event.
 //
 // The caller has ended expired holds if [Event.MustSweepFirstFor] asks for that.
 func (e *Event) ChooseItem(now int64, item *Item, terms *Terms, together []uint32, scratch *Scratch, out *Outcome) (seats []uint32, err error) {
@@ -48,14 +39,12 @@ func (e *Event) RefuseItem(now int64, item *Item, terms *Terms, scratch *Scratch
 		return err
 	}
 
-	// Without a search, the item gets exactly what it names or nothing.
 	maySubstitute := item.IfGone != GoneRefuse && len(seatsOnly(item.Seats)) > 0
 	if item.Best == nil && !maySubstitute {
 		return e.refuseWanted(now, item, terms, nil, out)
 	}
 
-	// A search is bound to fail if fewer seats are available than it must choose, or if earlier searches have exhausted the seats
-	// that fit.
+	// Refuse a search that is bound to fail.
 	if terms.Channel == 0 && e.counts.Available < item.chosen() {
 		return e.refuseSoldOut(now, item, out)
 	}
@@ -65,9 +54,8 @@ func (e *Event) RefuseItem(now int64, item *Item, terms *Terms, scratch *Scratch
 	return nil
 }
 
-// CheckItem checks everything that does not depend on which seats are free. It also records in terms which seats the claim may have,
-// for [Terms.Reach]: those of the general sale, those of a channel, or both. A channel is a set of seats for buyers who know its
-// key, and item.Channel is the hash of that key.
+// CheckItem checks everything that does not depend on which seats are free. It also records in terms which seats the claim may
+// have, for [Terms.Reach].
 func (e *Event) CheckItem(now int64, item *Item, terms *Terms) error {
 	if len(item.Seats) > 0 {
 		if err := e.CheckSeats(item.Seats, seating.MaxSeatsPerHold); err != nil {
@@ -75,28 +63,25 @@ func (e *Event) CheckItem(now int64, item *Item, terms *Terms) error {
 		}
 	}
 
-	// A buyer who was admitted from a channel's own queue (ByLine) gets only that channel's seats, unless a presale decides otherwise.
+	// A buyer from a channel's own line gets only its seats, unless a presale decides otherwise.
 	terms.channelOnly = terms.ByLine
 	if e.limits.Presales != nil && item.Channel != [16]byte{} {
-		// A presale sets the time from which the channel's key works. If terms.early is set, the claim need not wait for that time.
 		reach, begun := e.ReachOf(now, item.Channel, terms.ByLine)
 		keyIsKnown := reach.Channel != 0
 		if keyIsKnown && !begun && !terms.early {
 			return ErrNotOnSale
 		}
 
-		// The presale also says whether the key opens only the channel's seats, or the general sale too. A subscriber who changes a
-		// renewal is never restricted to the channel's seats.
+		// A subscriber who changes a renewal is never restricted to the channel's seats.
 		terms.channelOnly = reach.Only && !terms.renewal
 
-		// The presale's start was checked above, so checkTerms must not check the start of the event's sale as well.
+		// The presale's start, checked above, replaces that of the event's sale.
 		terms.early = true // an unknown key gets ErrUnknownChannel below, and not ErrNotOnSale
 	}
 	if err := e.checkTerms(now, terms); err != nil {
 		return err
 	}
 
-	// The key, if there is one, must belong to a channel of this event.
 	if item.Channel != [16]byte{} {
 		terms.Channel = e.channelOf(item.Channel)
 		if terms.Channel == 0 {
@@ -104,7 +89,6 @@ func (e *Event) CheckItem(now int64, item *Item, terms *Terms) error {
 		}
 	}
 
-	// A search needs a seating plan, and criteria that make sense in that plan.
 	if item.searches() {
 		if e.plan == nil {
 			return ErrNoPlan
@@ -127,7 +111,6 @@ func (e *Event) MayRefuseLater(item *Item) bool {
 	return item.searches() || max(item.Orphans, e.rules.Orphans) != seating.OrphansAllow
 }
 
-// findBest searches for the best available seats, and returns them followed by the standing places that the item names.
 func (e *Event) findBest(now int64, item *Item, terms *Terms, scratch *Scratch, out *Outcome) ([]uint32, error) {
 	finder := e.finder(scratch, terms.Reach())
 	found, ok := finder.FindBest(item.Best, max(e.rules.Orphans, item.Orphans), &scratch.search)
@@ -136,20 +119,18 @@ func (e *Event) findBest(now int64, item *Item, terms *Terms, scratch *Scratch, 
 		return nil, e.refuseUnavailable(now, item.Seats, terms.Reach(), out)
 	}
 
-	// The search has avoided orphans. The standing places and the other rules are still to be checked.
 	terms.orphansChecked = true
 	seats := append(found, item.Seats...)
 	return seats, e.refuseExactly(now, seats, terms, scratch, out)
 }
 
-// substitute returns the wanted seats, with replacements for any that are gone. With GoneSuggest, it refuses such an item instead,
-// and reports the replacements in out.Granted.
+// substitute replaces the wanted seats that are gone. With GoneSuggest, it refuses the item, and reports the replacements in
+// out.Granted.
 func (e *Event) substitute(now int64, item *Item, terms *Terms, scratch *Scratch, out *Outcome) ([]uint32, error) {
 	if err := e.refuseChanged(item, out); err != nil {
 		return nil, err
 	}
 
-	// Search for replacements. If every wanted seat is free, the search returns the same seats.
 	wanted := seatsOnly(item.Seats)
 	finder := e.finder(scratch, terms.Reach())
 	found, ok := finder.Substitute(wanted, max(e.rules.Orphans, item.Orphans), &scratch.search)
@@ -161,7 +142,6 @@ func (e *Event) substitute(now int64, item *Item, terms *Terms, scratch *Scratch
 		return item.Seats, e.refuseExactly(now, item.Seats, terms, scratch, out)
 	}
 
-	// Some seats were replaced, by a search that has avoided orphans. The item's standing places stay as they are.
 	terms.orphansChecked = true
 	seats := append(found, item.Seats[len(wanted):]...)
 	if item.IfGone == GoneSuggest {
@@ -171,7 +151,6 @@ func (e *Event) substitute(now int64, item *Item, terms *Terms, scratch *Scratch
 	return seats, e.refuseExactly(now, seats, terms, scratch, out)
 }
 
-// refuseWanted returns why the seats that an item names cannot be granted, or nil.
 func (e *Event) refuseWanted(now int64, item *Item, terms *Terms, scratch *Scratch, out *Outcome) error {
 	if err := e.refuseChanged(item, out); err != nil {
 		return err
@@ -179,7 +158,6 @@ func (e *Event) refuseWanted(now int64, item *Item, terms *Terms, scratch *Scrat
 	return e.refuseExactly(now, item.Seats, terms, scratch, out)
 }
 
-// refuseExactly returns an error if one of the seats is not free, or if a rule forbids claiming them.
 func (e *Event) refuseExactly(now int64, seats []uint32, terms *Terms, scratch *Scratch, out *Outcome) error {
 	if err := e.conflicts(now, seats, terms.Reach(), out); err != nil {
 		return err
@@ -187,8 +165,7 @@ func (e *Event) refuseExactly(now int64, seats []uint32, terms *Terms, scratch *
 	return e.refuseRules(now, terms, seats, scratch, out)
 }
 
-// refuseSoldOut refuses an item whose search wants more seats than are available. A version conflict takes precedence, which only
-// an item that names seats can have.
+// refuseSoldOut gives a version conflict precedence.
 func (e *Event) refuseSoldOut(now int64, item *Item, out *Outcome) error {
 	if err := e.refuseChanged(item, out); err != nil {
 		return err
@@ -196,14 +173,12 @@ func (e *Event) refuseSoldOut(now int64, item *Item, out *Outcome) error {
 	return e.refuseUnavailable(now, item.Seats, Reach{}, out)
 }
 
-// refuseUnavailable returns ErrSeatsUnavailable, and adds the seats and places that are taken to out.Conflicts. There may be none,
-// because a search can fail although no seat was named.
+// refuseUnavailable may add no conflicts, because a search can fail although no seat was named.
 func (e *Event) refuseUnavailable(now int64, seats []uint32, reach Reach, out *Outcome) error {
 	_ = e.conflicts(now, seats, reach, out)
 	return ErrSeatsUnavailable
 }
 
-// refuseChanged returns ErrVersionConflict if seats have changed since the holder read them, and adds these seats to out.Conflicts.
 func (e *Event) refuseChanged(item *Item, out *Outcome) (err error) {
 	if item.Versions == nil && !item.IfSince {
 		return nil
@@ -220,7 +195,6 @@ func (e *Event) refuseChanged(item *Item, out *Outcome) (err error) {
 	return err
 }
 
-// versionOf returns the version and status of a seat, or of the area that a code names.
 func (e *Event) versionOf(code uint32) (uint64, Status) {
 	if areaNo, _, isArea := SplitCode(code); isArea {
 		return e.areas[areaNo].version, Available

@@ -22,14 +22,12 @@ type Terms struct {
 	Guest bool
 	// Orphans says whether the claim may leave single free seats. The stricter of this policy and the event's applies.
 	Orphans seating.Orphans
-	// Channel is the number of the channel whose key the claim presents, or 0. A channel is a set of seats that is kept for buyers
-	// who know its key, such as a fan club. A presale gives that key a start time, and may let it open the general sale too.
+	// Channel is the number of the channel whose key the claim presents, or 0.
 	Channel uint8
 	// MaxSeats is the most seats and places that this holder may have, if that is less than Rules.PerHolder. With 0, the holder
 	// has no individual limit.
 	MaxSeats uint32
-	// Mark identifies the IP network of a guest, a buyer without an account. The guests of a network share one limit. Mark is set
-	// only together with Buyer.
+	// Mark identifies the network of a guest. It is set only together with Buyer.
 	Mark network.Mark
 	// ByLine means that the holder was admitted from a channel's own line in the waiting room. That line must not be a way past
 	// the general line, so the claim gets seats of the general sale only in a presale that opens them.

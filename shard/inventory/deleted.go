@@ -1,8 +1,7 @@
 package inventory
 
-// This file replaces a deleted event by a tombstone. IDs, commands and the feed of bookings refer to events by number, so the
-// number must stay in use. A tombstone is an event without seats, holds or bookings, whose sale is over. It is stored like any
-// other event, and readers need not tell the difference.
+// IDs, commands and the feed refer to events by number, so a deleted event leaves a tombstone: an ordinary event without seats,
+// holds or bookings, whose sale is over.
 
 // Tombstone returns the event that replaces e when it is deleted at the time now. The tombstone keeps the ID and the secret. The
 // caller may store what it likes in epoch and meta.

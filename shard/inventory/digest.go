@@ -5,14 +5,9 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// This file computes an event's digest, the hash by which replicas check that they have the same state. Hashing a whole event
-// would be slow, so Event.sum keeps the sum of the hashes of all its records. Every change subtracts the record's old hash, and
-// adds the new one. The functions named sum compute these hashes.
+// Event.sum is the sum of the hashes of all the event's records. Every change subtracts the record's old hash, and adds the new one.
 //
 // Snapshots store digests, so the hashes must never change. A field that was added later is therefore skipped while it is unset.
-// The constants frame.K2 and frame.K3 keep different kinds of values from hashing alike.
-//
-// frame.Mix and frame.MixBytes hash a further value into a hash. Small values are packed into one word by shifts first.
 
 // Digest returns a hash of the event's state. Its cost does not depend on the number of seats, holds or bookings.
 func (e *Event) Digest() uint64 {
@@ -29,7 +24,6 @@ func (e *Event) Digest() uint64 {
 	}
 	h = e.lots.Mix(e.eraSum(h))
 
-	// The remaining settings count only if they are set.
 	if e.offsale != never {
 		h = frame.Mix(h, uint64(e.offsale)^frame.K3)
 	}
@@ -50,7 +44,6 @@ func (e *Event) Digest() uint64 {
 	return frame.Mix(h, uint64(e.rules.PerHolder)<<32|uint64(e.rules.Orphans)<<8|gated)
 }
 
-// eraSum mixes the event's eras, the periods between restores, into h. It leaves h unchanged if the event was never restored.
 func (e *Event) eraSum(h uint64) uint64 {
 	if len(e.pastEras) == 0 {
 		return h
@@ -65,7 +58,7 @@ func (e *Event) eraSum(h uint64) uint64 {
 	return h
 }
 
-// seatSum returns the hash of a seat. It is 0 for a seat that never changed, so that a new event's sum is 0.
+// seatSum is 0 for a seat that never changed, so that a new event's sum is 0.
 func seatSum(seat uint32, status Status, owner uint32, version uint64) uint64 {
 	if version == 0 {
 		return 0
@@ -73,7 +66,6 @@ func seatSum(seat uint32, status Status, owner uint32, version uint64) uint64 {
 	return frame.Mix(uint64(seat)<<32|uint64(owner), version<<2|uint64(status))
 }
 
-// sum returns the hash of the standing area with this number, or 0 if the area never changed.
 func (a *area) sum(no uint32) uint64 {
 	if a.version == 0 {
 		return 0
@@ -85,12 +77,10 @@ func (a *area) sum(no uint32) uint64 {
 	return h
 }
 
-// sum returns the hash of the channel with this number.
 func (c *channel) sum(no uint8) uint64 {
 	return frame.MixBytes(frame.MixBytes(uint64(no)^frame.K2, c.hash[:]), []byte(c.name))
 }
 
-// channelSeatSum returns the hash of a seat's membership in a channel, or 0 for no channel.
 func channelSeatSum(seat uint32, no uint8) uint64 {
 	if no == 0 {
 		return 0
@@ -98,12 +88,10 @@ func channelSeatSum(seat uint32, no uint8) uint64 {
 	return frame.Mix(uint64(seat)^frame.K2, uint64(no))
 }
 
-// reasonSum returns the hash of the reason why a seat is blocked.
 func reasonSum(seat uint32, reason string) uint64 {
 	return frame.MixBytes(uint64(seat)^frame.K3, []byte(reason))
 }
 
-// untilSum returns the hash of the time at which a seat's block ends, or 0 if it has no end.
 func untilSum(seat uint32, until int64) uint64 {
 	if until == 0 {
 		return 0
@@ -111,7 +99,6 @@ func untilSum(seat uint32, until int64) uint64 {
 	return frame.Mix(frame.Mix(uint64(seat), frame.K3), uint64(until))
 }
 
-// sum returns the hash of hold n, which is in this slot.
 func (p *holdPage) sum(slot, n uint32) uint64 {
 	seats := p.seatsOf(slot)
 	h := frame.Mix(uint64(n)<<32|uint64(len(seats))<<8|uint64(p.state[slot]), uint64(p.expires[slot]))
@@ -129,7 +116,6 @@ func (p *holdPage) sum(slot, n uint32) uint64 {
 	return h
 }
 
-// sum returns the hash of booking n, which is in this slot.
 func (p *bookingPage) sum(slot, n uint32) uint64 {
 	record := &p.records[slot]
 	currency := uint64(record.Currency[0])<<16 | uint64(record.Currency[1])<<8 | uint64(record.Currency[2])
@@ -151,7 +137,6 @@ func (p *bookingPage) sum(slot, n uint32) uint64 {
 	return h
 }
 
-// sum returns the hash of the idempotency record with the number seq.
 func (r *keyRecord) sum(seq uint64) uint64 {
 	h := frame.MixBytes(frame.MixBytes(seq, r.key.Hash[:]), r.key.Print[:])
 	h = frame.Mix(h, uint64(r.at))

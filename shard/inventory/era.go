@@ -8,12 +8,8 @@ import (
 	"slices"
 )
 
-// This file keeps fencing tokens and IDs unique across restores from a backup. A fencing token is a number that grows with every
-// grant, so that a stale holder can be told from the current one.
-//
-// A restored event may lack holds that were granted after the backup, and will give their numbers to new holds. The holders of the
-// lost holds must not be mistaken for the new ones. So each restore begins a new era, in which tokens count from a higher base,
-// and IDs are salted differently.
+// A restored event gives the numbers of holds that were granted after the backup to new holds, whose holders must not be mistaken
+// for the old ones. So each restore begins an era, with a higher token base and another salt for IDs.
 
 // Era is the period from one restore to the next. It says how to derive tokens and IDs from the hold and booking numbers that were
 // assigned in it. The first era starts when the event is created, and has zero Hold, Booking and Salt.
@@ -30,15 +26,12 @@ type Era struct {
 const (
 	// MaxEras is the largest number of eras of an event.
 	MaxEras = 4096
-	// datedEras is a flag in the count of eras in a snapshot. It says that each era is stored with its time.
+	// datedEras, in a snapshot's count of eras, says that each era is stored with its time.
 	datedEras = 1 << 31
-	// eraTokens is the number of tokens in an era. It is the number of possible hold numbers, because it is unknown how
-	// many were used after the backup.
-	eraTokens = 1 << 32
-	// maxEraBase is the highest base that leaves room for all tokens of an era.
+	// eraTokens is the number of possible hold numbers, because it is unknown how many were used after the backup.
+	eraTokens  = 1 << 32
 	maxEraBase = MaxToken - (eraTokens - 1)
-	// The same backup can be restored twice, each time with the same last base. So the next
-	// base also depends on the time, in slots of eraSlot ms. There are 2^21 slots.
+	// The same backup can be restored twice, so the next base also depends on the time, in 2^21 slots of eraSlot ms.
 	eraSlot  = 20 * 60 * 1000
 	eraSlot0 = 1_767_225_600_000 // 2026-01-01
 )
@@ -54,7 +47,6 @@ func (e *Event) Token(hold uint32) uint64 {
 	return e.pastToken(hold)
 }
 
-// pastToken returns the fencing token of a hold that was granted before the current era.
 func (e *Event) pastToken(hold uint32) uint64 {
 	for i := len(e.pastEras) - 1; ; i-- {
 		if uint64(hold) >= e.pastEras[i].Hold { // true for the first era at the latest: its Hold is 0
@@ -66,8 +58,7 @@ func (e *Event) pastToken(hold uint32) uint64 {
 // BeginEra begins a new era with this token base. It derives the era's salt and the event's new epoch from the seed.
 func (e *Event) BeginEra(seed [32]byte, base uint64) {
 	next := Era{Hold: uint64(e.lastHold) + 1, Booking: uint64(e.lastBooking) + 1, Base: base, At: e.era.At + 1}
-	// Hash the seed with what identifies the event. One half of the hash is the new epoch, which tells clients that their versions
-	// of the seats are void, and the other half is the salt.
+	// A new epoch tells clients that their versions of the seats are void.
 	derived := sha256.Sum256(binary.LittleEndian.AppendUint32(append(seed[:], e.epoch[:]...), e.no))
 	copy(e.epoch[:], derived[:16])
 	copy(next.Salt[:], derived[16:])
@@ -111,7 +102,6 @@ func NextTokenBase(base uint64, at int64) (uint64, error) {
 // Eras returns the event's eras, oldest first. There is at least one.
 func (e *Event) Eras() []Era { return append(slices.Clip(e.pastEras), e.era) }
 
-// firstBase returns the TokenBase that the event was created with.
 func (e *Event) firstBase() uint64 {
 	if len(e.pastEras) > 0 {
 		return e.pastEras[0].Base
@@ -125,7 +115,7 @@ func (e *Event) WasRestored() bool { return len(e.pastEras) > 0 }
 // Salt returns the current era's salt, which differs for each restore. It is zero before the first restore.
 func (e *Event) Salt() [16]byte { return e.era.Salt }
 
-// eraProblem describes what is wrong with the event's eras, or returns "" if they are consistent.
+// eraProblem returns "" if the eras are consistent.
 func (e *Event) eraProblem() string {
 	all := e.Eras()
 	first := all[0]
@@ -134,7 +124,6 @@ func (e *Event) eraProblem() string {
 		return fmt.Sprintf("its first era is %+v", first)
 	}
 
-	// Each later era must continue the one before it.
 	for i, era := range all[1:] {
 		previous := all[i]
 		badHold := era.Hold < max(previous.Hold, 1) || era.Hold > uint64(e.lastHold)+1

@@ -44,14 +44,12 @@ var (
 	ErrNotOfBooking        = errors.New("usher: a seat does not belong to the booking")
 )
 
-// saleOver is the type of ErrSaleOver. Like the two types below, it has a message of its own, but wraps a more general error.
 type saleOver struct{}
 
 func (saleOver) Error() string { return "usher: the event's sale is over" }
 
 func (saleOver) Unwrap() error { return ErrNotOnSale }
 
-// shareUsed is the type of ErrKeyShare.
 type shareUsed struct{}
 
 func (shareUsed) Error() string {
@@ -61,7 +59,6 @@ func (shareUsed) Error() string {
 
 func (shareUsed) Unwrap() error { return ErrIdempotencyFull }
 
-// heldLimit is the type of ErrHeldLimit.
 type heldLimit struct{}
 
 func (heldLimit) Error() string { return "usher: the buyer would hold too many seats at a time" }

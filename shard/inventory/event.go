@@ -9,64 +9,57 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file defines Event, creates and copies it, and gives access to its settings.
-//
-// An event is copied on write, so that a snapshot can be written while claims go on. Taking a snapshot freezes the current data
-// and starts a new generation. The event and each of its pages remember their generation, and are copied before their first change
-// in a later one.
-
 // Event is the inventory of one event: its seats and standing areas, and their holds and bookings. Call methods that change it
 // only on the result of [Event.Own].
 //
 // Times are unix milliseconds. A field that is marked as derived is not stored in snapshots, but rebuilt.
 type Event struct {
-	gen   uint64 // the copy-on-write generation; a snapshot may still read pages with a lower one
-	dirty bool   // see MarkDirty
+	gen   uint64 // the copy-on-write generation
+	dirty bool
 
-	// These fields identify the event, and hold its settings.
-	no       uint32 // the event's number in its group
+	no       uint32
 	id       string
-	chart    [32]byte      // the identity of the seat map
-	epoch    [16]byte      // versions are comparable only within one epoch
-	secret   [32]byte      // the key that makes IDs unguessable
-	seats    uint32        // the number of seats
-	era      Era           // the period since the last restore from a backup, or since the creation
-	pastEras []Era         // earlier eras, oldest first; the slice is replaced, and never modified
-	created  int64         // when the event was created
-	onsale   int64         // when the sale begins; 0 means immediately
-	offsale  int64         // when the sale ends, or never
-	maxKeys  uint32        // the capacity of the idempotency table
-	meta     []byte        // settings that are opaque to this package; replaced, and never modified
-	planSum  [32]byte      // the hash of plan
+	chart    [32]byte
+	epoch    [16]byte // versions are comparable only within one epoch
+	secret   [32]byte
+	seats    uint32
+	era      Era
+	pastEras []Era // earlier eras, oldest first; the slice is replaced, and never modified
+	created  int64
+	onsale   int64  // when the sale begins; 0 means immediately
+	offsale  int64  // when the sale ends, or never
+	maxKeys  uint32 // the capacity of the idempotency table
+	meta     []byte // settings that are opaque to this package; replaced, and never modified
+	planSum  [32]byte
 	plan     *seating.Plan // the seats' layout, shared by all events of the chart; nil for events older than plans
 	rules    Rules
 	limits   HoldLimits
 	room     RoomRules // derived from the event's waiting room
 
-	// These counters summarize the contents, and every change keeps them current.
-	version     uint64 // the number of seat changes so far
+	// Every change keeps these summaries current.
+	version     uint64
 	counts      Counts
 	lastHold    uint32 // the number of the newest hold; numbers start at 1
 	lastBooking uint32 // the number of the newest booking; numbers start at 1
 	due         int64  // nothing expires or can be forgotten before this time
 	renewalsDue int64  // no season renewal expires before this time; 0 means never
-	sum         uint64 // the sum of the hashes of all seats, areas, channels, holds, bookings, idempotency keys and reasons; see Digest
+	sum         uint64 // the sum of the hashes of all records; see Digest
 
-	// These fields are the contents. clone copies the slices, the map and the lots, but not the pages.
-	areas        []area    // standing areas, numbered as in the plan
-	channels     []channel // sets of seats for buyers with an access key; channel n is at index n-1
+	// clone copies these slices, the map and the lots, but not the pages.
+	areas        []area // standing areas, numbered as in the plan
+	channels     []channel
 	seatPages    []*seatPage
 	holdBlocks   []*holdBlock
-	bookingPages []*bookingPage         // nil for an evicted page
-	keys         keyTable               // the remembered results of idempotent commands
+	bookingPages []*bookingPage // nil for an evicted page
+	keys         keyTable
 	reasons      map[uint32]*reasonPage // why seats are blocked, by the number of their page
-	lots         Lots                   // the standing places that are off general sale
+	lots         Lots
 
 	beneficiaries []beneficiary // ascending by hold; the slice is replaced, and never modified
 
-	// These fields say what this replica has evicted; see booking_evict.go.
+	// What this replica has evicted.
 	evictedPages []frame.Stored // by the number of the page, and nil for a page in memory; it may be shorter than bookingPages
-	evictedUpTo  uint64         // see EvictedUpTo
+	evictedUpTo  uint64
 
 	// These indexes are derived from the contents.
 	nextEnd      int64                       // no block or allotment of seats ends before this time
@@ -77,15 +70,15 @@ type Event struct {
 	products     productCounts               // what each holder has of the products in HoldLimits.Products
 	allotted     *[MaxChannels + 1]allotment // the seats of each channel; may be nil if no seat has a channel
 	buyerSeats   tally                       // the seats and places that each buyer holds, by holderID
-	networkSeats tally                       // the seats and places that buyers without an account hold, by IP network
+	networkSeats tally                       // the seats and places that guests hold, by network
 
-	// These fields tell the event's group about changes; see watch.go.
+	// These fields tell the group about changes. The watchers may be nil.
 	ended          endedHolds                  // ended holds that the group has yet to handle; empty between commands
-	freed          *[]uint32                   // see WatchFreed; may be nil
-	bookingAmended func(event, booking uint32) // see WatchBookings; may be nil
-	holdEnded      func(event, hold uint32)    // see WatchHolds; may be nil
-	holdIndex      *lookup.Index               // see WatchHolders; may be nil
-	bookingIndex   *lookup.Index               // see WatchHolders; may be nil
+	freed          *[]uint32                   // see WatchFreed
+	bookingAmended func(event, booking uint32) // see WatchBookings
+	holdEnded      func(event, hold uint32)    // see WatchHolds
+	holdIndex      *lookup.Index               // see WatchHolders
+	bookingIndex   *lookup.Index               // see WatchHolders
 }
 
 // Counts are the numbers of an event's seats by status. They add up to all its seats.
@@ -116,8 +109,8 @@ func (s *Spec) Valid() bool {
 	return validID && validSaleEnd && withinLimits
 }
 
-// New returns a new event with all its seats available, for writing in generation gen. no is the event's number in its group, the
-// set of events that share one Raft log. plan is the plan whose hash is spec.Plan, or nil.
+// New returns a new event with all its seats available, for writing in generation gen. no is the event's number in its group.
+// plan is the plan whose hash is spec.Plan, or nil.
 func New(spec *Spec, no, seats uint32, plan *seating.Plan, now int64, gen uint64) *Event {
 	e := &Event{
 		gen:     gen,
@@ -158,8 +151,7 @@ func (e *Event) Own(gen uint64) *Event {
 	return e.clone(gen)
 }
 
-// clone returns a copy of the event for generation gen. It copies the slices that commands modify, so that the original can still
-// be read. The derived indexes now belong to the copy, because a frozen event does not use them.
+// clone hands the derived indexes over to the copy, because a frozen event does not use them.
 func (e *Event) clone(gen uint64) *Event {
 	copied := *e
 	copied.gen = gen
@@ -191,7 +183,6 @@ func (e *Event) ChangeSettings(meta []byte, onsaleAt, offsaleAt int64, rules Rul
 	e.onsale = onsaleAt
 	e.offsale = orNever(offsaleAt)
 
-	// Holders are counted only while there is a limit per holder.
 	hadLimit := e.rules.PerHolder > 0
 	e.rules = rules
 	if hadLimit != (rules.PerHolder > 0) {

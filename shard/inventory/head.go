@@ -2,11 +2,8 @@ package inventory
 
 import "github.com/usherhq/usher/shard/frame"
 
-// This file writes and reads the head of an event: the event without its seats, holds and bookings, but with their totals. An
-// event that was evicted from memory has its head stored in a small block of its own, so that lists and restores need not parse
-// the rest. Like a snapshot, a head is a sequence of frames, which are typed records.
-
-// Head lists the methods of Event that need only its head.
+// Head lists the methods of Event that need only its head: the event without seats, holds and bookings, but with their totals. An
+// evicted event stores its head in a small block of its own, so that lists and restores need not parse the rest.
 type Head interface {
 	Meta() []byte
 	Chart() [32]byte
@@ -29,12 +26,12 @@ type Head interface {
 	Bookings() uint32
 }
 
-// WriteHead writes the event's head: its header, its limits, its lots (the batches of standing places that are off general sale),
-// and its totals. The header frame is the same as in a full snapshot of the event.
+// WriteHead writes the event's head: its header, its limits, its lots and its totals. The header frame is the same as in a full
+// snapshot of the event.
 func (e *Event) WriteHead(f *frame.Writer) {
 	e.writeHeader(f)
 	e.writeLimits(f)
-	withoutShares := Lots{list: e.lots.list} // shares say which hold has taken which places, and a head omits holds
+	withoutShares := Lots{list: e.lots.list} // shares belong to holds, which a head omits
 	withoutShares.Write(f, frameLots)
 
 	f.Begin(frameTotals)
@@ -54,9 +51,8 @@ func ReadHead(f *frame.Reader, no uint32, plans PlanFinder) *Event {
 		f.Fail("it does not begin with an event")
 	}
 	e.readHeader(f, plans)
-	f.Restart(FrameEvent) // the order of the following frames is checked from here
+	f.Restart(FrameEvent)
 
-	// The frames of limits and of lots are optional.
 	kind := f.Read()
 	if kind == frameLimits {
 		e.readLimits(f)
@@ -79,8 +75,7 @@ func ReadHead(f *frame.Reader, no uint32, plans PlanFinder) *Event {
 	return e
 }
 
-// totals returns pointers to the counts that Read derives from seats and holds, and that a head must therefore store. They are in
-// the order of the stored frame.
+// totals returns, in stored order, the counts that Read derives from seats and holds, and that a head must therefore store.
 func (e *Event) totals() []*uint32 {
 	list := []*uint32{&e.counts.Available, &e.counts.Held, &e.counts.Booked, &e.counts.Blocked}
 	for i := range e.areas {

@@ -2,22 +2,14 @@ package inventory
 
 import "slices"
 
-// This file changes a hold without changing its seats: its expiry, its flags and its holder. It also changes the holder of a
-// booking, which is stored in the same way.
-//
-// e.sum is the checksum by which replicas are compared. Each change subtracts the record's old hash, and adds the new one.
-//
-// A hold or booking is one slot in a page. ownHold and ownBooking return the page for writing, after copying it if a snapshot
-// shares it.
-
 // SetExpiry sets when hold n expires, in unix milliseconds.
 func (e *Event) SetExpiry(n uint32, until int64) {
 	page, slot := e.ownHold(n)
 	e.sum -= page.sum(slot, n)
 	page.expires[slot] = until
 	e.sum += page.sum(slot, n)
-	e.lowerDue(n, until)      // makes sure that a sweep for expired holds is due by then
-	e.noteRenewal(page, slot) // the event tracks the expiry of subscribers' renewals separately
+	e.lowerDue(n, until)
+	e.noteRenewal(page, slot)
 }
 
 // SetPaying notes whether a checkout is paying the hold.
@@ -29,7 +21,6 @@ func (e *Event) MarkOffer(n uint32) { e.setFlag(n, HoldOffer, true) }
 // MarkPending notes that a waiting room has offered the hold, which cannot be used until a holder accepts it.
 func (e *Event) MarkPending(n uint32) { e.setFlag(n, HoldPending, true) }
 
-// setFlag sets or clears one flag of hold n.
 func (e *Event) setFlag(n uint32, flag HoldFlags, on bool) {
 	page, slot := e.ownHold(n)
 	e.sum -= page.sum(slot, n)
@@ -59,8 +50,7 @@ func (e *Event) Accept(now int64, n uint32, terms *Terms, out *Outcome) error {
 	e.SetHoldHolder(n, terms.Holder)
 	e.setFlag(n, HoldPending, false)
 
-	// Give the holder the usual time to pay, within the event's limit on the life of a hold. The stricter default limit for a
-	// buyer's own extensions does not apply. The expiry never moves to an earlier time.
+	// The stricter default life for a buyer's own extensions does not apply here.
 	if rules := e.limits.Offers; rules != nil {
 		until := now + msPerSecond*int64(rules.HoldSeconds)
 		if !IsLong(hold.Expires - hold.HeldAt) { // a long hold, such as a ballot's offer, is exempt from that limit
@@ -78,7 +68,6 @@ func (e *Event) SetHoldHolder(n uint32, holder []byte) {
 		return
 	}
 	page, slot := e.ownHold(n)
-	// count adds the seats of an active hold to the counts of its present holder, with countUp, or subtracts them, with countDown.
 	count := func(sign int) {
 		if page.state[slot] != HoldHeld {
 			return
@@ -89,18 +78,15 @@ func (e *Event) SetHoldHolder(n uint32, holder []byte) {
 		}
 	}
 
-	// Take the hold out of the checksum and out of the old holder's counts.
 	e.sum -= page.sum(slot, n)
 	count(countDown)
 
-	// The page stores its holders one after the other, so the offsets of the later holds shift.
 	from, to := page.textAt[slot], page.textAt[slot+1]
 	page.text = slices.Concat(page.text[:from], holder, page.text[to:]) // a snapshot may still read the old text
 	for later := slot + 1; later <= page.used; later++ {
 		page.textAt[later] += uint16(len(holder)) - (to - from)
 	}
 
-	// Count the hold again, now for the new holder.
 	count(countUp)
 	e.sum += page.sum(slot, n)
 	e.holdIndex.Changed(e.no, n)
@@ -115,7 +101,6 @@ func (e *Event) SetBookingHolder(n uint32, holder []byte) {
 		e.countFor(holder, countUp, page.seatsOf(slot))
 	}
 
-	// The page stores its holders and payment IDs one after the other, so the offsets of the later bookings shift.
 	e.sum -= page.sum(slot, n)
 	from := record.textAt
 	to := from + uint32(record.holderLen)

@@ -2,9 +2,6 @@ package inventory
 
 import "github.com/usherhq/usher/shard/seating"
 
-// This file checks two grants for seats that are already paid for. Most rules of an ordinary claim do not apply to them, but the
-// seats must still be free, and must not be promised to buyers in a waiting room.
-
 // RefuseAgain returns why the seats of an ended hold cannot be granted to its holder again, or nil. It is for a payment that
 // arrives late. The holder has paid, and so needs no new admission and may leave single free seats.
 func (e *Event) RefuseAgain(now int64, seats []uint32, terms *Terms) error {

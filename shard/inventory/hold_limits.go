@@ -9,13 +9,8 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// This file defines an event's limits on holds, and enforces two of them: how long a hold may last, and how many seats a buyer may
-// hold at a time.
-//
-// A buyer is a caller from the public, who acts for one holder. Commands say whether a buyer sent them. Everybody else works for
-// the organizer, and has only the limits that the event sets.
-
-// HoldLimits are an event's limits on holds. A zero field means the default.
+// HoldLimits are an event's limits on holds. A zero field means the default. The defaults limit only buyers, who are callers from
+// the public.
 type HoldLimits struct {
 	Life       uint32 // seconds from a hold's grant to its latest expiry, for buyers and everybody else
 	BuyerSeats uint32 // seats and places that a buyer may hold at a time, if that is more than the buyer's default
@@ -61,8 +56,7 @@ func (e *Event) RefuseBuyer(terms *Terms, more uint32, out *Outcome) error {
 		return nil
 	}
 
-	// An event or an invitation that allows a holder more seats than the default also lets a buyer hold them. CountHolders is not a
-	// real limit: it only makes the event count each holder's seats.
+	// An event or an invitation that allows a holder more seats also lets a buyer hold them. CountHolders is not a real limit.
 	limit := max(e.defaultSeats(terms), e.limits.BuyerSeats)
 	if perHolder := e.limitOf(terms); perHolder != CountHolders {
 		limit = max(limit, perHolder)
@@ -76,7 +70,6 @@ func (e *Event) RefuseBuyer(terms *Terms, more uint32, out *Outcome) error {
 	return nil
 }
 
-// defaultSeats returns what the buyer of a claim may hold at a time in an event without limits.
 func (e *Event) defaultSeats(terms *Terms) uint32 {
 	if !terms.Guest {
 		return DefaultBuyerSeats
@@ -94,12 +87,10 @@ func (e *Event) holderID(holder []byte) uint64 {
 	return frame.MixBytes(binary.LittleEndian.Uint64(e.secret[:]), holder)
 }
 
-// countHeld adds the seats of a buyer's hold to the buyer's tally, or subtracts them. sign is countUp or countDown.
 func (e *Event) countHeld(to *tally, page *holdPage, slot uint32, sign int) {
 	to.add(e.holderID(page.holder(slot)), sign*int(countPeople(page.seatsOf(slot))))
 }
 
-// countBuyerSeats recounts from the holds what each buyer holds.
 func (e *Event) countBuyerSeats() (held tally) {
 	for _, page := range e.holdPages() {
 		for slot := range page.used {
@@ -137,7 +128,7 @@ func (l Life) And(other Life) Life {
 	return Life{stricter(l.Buyer, other.Buyer), stricter(l.Others, other.Others)}
 }
 
-// stricter returns the lower of two limits, where 0 means no limit.
+// stricter treats 0 as no limit.
 func stricter(a, b uint32) uint32 {
 	if a == 0 || b == 0 {
 		return max(a, b)
@@ -171,7 +162,7 @@ func (l Life) Cut(ttl int64) int64 {
 // no Life applies to it.
 func IsLong(ttl int64) bool { return ttl > MaxTTL }
 
-// Fields encodes the limits for the log or, if f is reading, decodes them.
+// Fields implements [fields.Value].
 func (l *HoldLimits) Fields(f *fields.Fields) {
 	f.U32(&l.Life)
 	f.U32(&l.BuyerSeats)
@@ -195,12 +186,11 @@ func (l *HoldLimits) ListNewer(f *fields.Fields) {
 	l.Guests.Fields(f)
 }
 
-// hasNewerLimits reports whether any field is set that needs cluster version 17 or later.
 func (l *HoldLimits) hasNewerLimits() bool {
 	return l.Types != nil || l.Presales != nil || l.Offers != nil || l.Guests != network.Rules{} || l.Products != nil
 }
 
-// newerLimits wraps HoldLimits for package fields, so that only the newer fields are encoded.
+// newerLimits encodes only the fields that need cluster version 17 or later.
 type newerLimits HoldLimits
 
 func (l *newerLimits) Fields(f *fields.Fields) {
@@ -208,7 +198,6 @@ func (l *newerLimits) Fields(f *fields.Fields) {
 	fields.Optional(f, &l.Products, (*ProductLimits).Fields)
 }
 
-// types returns the limits of ticket types, or nil.
 func (l *HoldLimits) types() TypeLimits {
 	if l.Types == nil {
 		return nil

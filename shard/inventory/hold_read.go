@@ -7,20 +7,14 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// This file defines the states of a hold, and the ways to read holds: Hold is a cheap view of the stored hold, and HoldInfo is a
-// copy that the caller may keep. A hold keeps seats for a holder until it is booked, is released or expires. Holds are numbered
-// from 1 in the order of their grants. An ended hold stays readable for at least Retention, and is then forgotten.
-//
-// A bundle ties together the holds of one reservation over several events. Its home group is the Raft group that decides when they
-// end.
-
 // Hold is a read-only view of a stored hold. It is valid until the event changes.
 type Hold struct {
 	page *holdPage
 	slot uint32
 }
 
-// Hold returns a view of hold n. It returns false if there never was such a hold, or if the hold has been forgotten.
+// Hold returns a view of hold n. It returns false if there never was such a hold, or if the hold has been forgotten, which
+// happens at least Retention after its end.
 func (e *Event) Hold(n uint32) (Hold, bool) {
 	page, slot := e.hold(n)
 	return Hold{page, slot}, page != nil
@@ -118,9 +112,9 @@ type HoldInfo struct {
 	// hold, it is when the hold ended.
 	Expires int64
 	Booking uint32 // the booking's number, if the hold is booked
-	Lease   bool   // booking or releasing the hold requires its fencing token
-	Paying  bool   // a checkout is paying the hold
-	Renewal bool   // the hold keeps a subscriber's seats for the next season
+	Lease   bool
+	Paying  bool
+	Renewal bool
 	Bundle  uint32 // the number of the hold's bundle, or 0
 	Holder  string
 	Seats   []uint32
@@ -145,7 +139,6 @@ func (e *Event) HoldInfo(n uint32) (HoldInfo, bool) {
 		Bundle:  page.bundle(slot),
 	}
 
-	// A booked hold stores its booking's number instead of an expiry.
 	if info.State == HoldBooked {
 		info.Booking = uint32(info.Expires)
 		info.Expires = 0
@@ -178,7 +171,6 @@ func (e *Event) LastHold() uint32 { return e.lastHold }
 // HoldsUsedUp reports whether the event has run out of hold numbers or fencing tokens, and so cannot grant another hold.
 func (e *Event) HoldsUsedUp() bool { return e.holdsUsedUp() }
 
-// holdsUsedUp reports whether no number, or no fencing token, is left for another hold.
 func (e *Event) holdsUsedUp() bool {
 	return e.lastHold == math.MaxUint32 || e.era.Base+uint64(e.lastHold) >= MaxToken
 }

@@ -6,14 +6,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file changes the seats of a hold. The seats of a stored hold are fixed, so the hold is replaced by a new one with the same
-// holder and expiry. RefuseReplacement or RefuseShrink checks the change, and ReplaceIn makes it.
-//
-// A rule refuses only what the change makes worse. For example, a hold that exceeds a limit which was lowered after its grant can
-// still be replaced, as long as it does not grow.
-//
-// A list of seats may end with area codes, each of which stands for a quantity of standing places. beyond(a, b) returns what list a
-// has and list b lacks.
+// The seats of a stored hold are fixed, so a change replaces the hold. A rule refuses only what the change makes worse: a hold
+// above a limit that was lowered after its grant can be replaced, as long as it does not grow.
 
 // RefuseReplacement returns why hold n, which is held, cannot be replaced by a hold of the item's seats, or nil. The caller has
 // ended expired holds.
@@ -21,13 +15,12 @@ func (e *Event) RefuseReplacement(now int64, n uint32, item *Item, terms *Terms,
 	hold, _ := e.Hold(n)
 	held := hold.Seats()
 
-	// During a presale, only buyers with a key may take seats. A change that adds no seats should need no key, so it gets
-	// terms.early, which skips the check that the sale has begun. An invalid list of seats is left for CheckItem to reject.
+	// During a presale, a change that adds no seats needs no key. CheckItem rejects an invalid list.
 	if e.limits.Presales != nil && e.CheckSeats(item.Seats, seating.MaxSeatsPerHold) == nil {
 		terms.early = len(beyond(item.Seats, held)) == 0
 	}
 
-	// A renewal, which keeps a subscriber's seats for the next season, needs neither an open sale nor a waiting room's admission.
+	// A renewal needs neither an open sale nor an admission.
 	if hold.Renewal() {
 		terms.renewal = true
 		terms.early = true
@@ -37,7 +30,6 @@ func (e *Event) RefuseReplacement(now int64, n uint32, item *Item, terms *Terms,
 		return err
 	}
 
-	// The added seats must be free.
 	dropped, added := Difference(held, item.Seats)
 	if len(dropped)+len(added) == 0 {
 		return nil
@@ -47,8 +39,6 @@ func (e *Event) RefuseReplacement(now int64, n uint32, item *Item, terms *Terms,
 		return err
 	}
 
-	// The new hold must not have seats or places of two channels. A channel is a set of seats and places for buyers who know its
-	// key; the number 0 means no channel.
 	kept, _ := Without(held, dropped)
 	keptChannel := e.ChannelIn(kept)
 	addedChannel := e.ChannelIn(added)
@@ -59,8 +49,7 @@ func (e *Event) RefuseReplacement(now int64, n uint32, item *Item, terms *Terms,
 		return ErrTwoChannels
 	}
 
-	// The rules of a claim apply: whole tables, the holder's limits, places that a waiting room has promised, and orphans, which are
-	// single free seats that a hold leaves behind. Against the promises, only the net gain from the general sale counts.
+	// The rules of a claim apply. Against the promises, only the net gain from the general sale counts.
 	if err := e.refuseSplitWhole(item.Seats, out); err != nil {
 		return err
 	}
@@ -103,22 +92,21 @@ func (e *Event) RefuseShrink(n uint32, kept []uint32, allowOrphans bool, out *Ou
 	return e.refuseNewOrphans(hold.Seats(), kept, new(Terms), out)
 }
 
-// ReplaceIn releases hold n, and grants its holder the item's seats in a new hold, whose number it writes to out. The new hold has
-// the old hold's time of grant and expiry, so it gains no time. It also has the old hold's flags and its mark, which identifies the
-// IP network of a buyer without an account, unless a turn has another. Seats that are in both holds are never free in between.
+// ReplaceIn releases hold n, and grants its holder the item's seats in a new hold, whose number it writes to out. The new hold
+// has the old one's time of grant, expiry and flags, and its mark unless a turn has another. Seats that are in both holds are
+// never free in between.
 //
-// RefuseReplacement or RefuseShrink must have accepted the change. buyer says whether a buyer asks for it. bundle is the number of
-// the reservation over several events that the new hold belongs to, or 0.
+// RefuseReplacement or RefuseShrink must have accepted the change. buyer says whether a buyer asks for it, and bundle is the new
+// hold's bundle, or 0.
 func (e *Event) ReplaceIn(now int64, n uint32, item *Item, buyer bool, bundle uint32, out *Outcome) {
 	seats := item.Seats
 	old, _ := e.HoldInfo(n)
 
-	// A waiting room may have promised places to the holder. Tell the room afterwards what the change took or returned in all.
 	if e.Guarantees(now) {
 		defer e.noteTaken([]byte(old.Holder), e.FreePlaces())
 	}
 
-	// Release the old hold, but free only the numbered seats that the new hold does not have.
+	// Free only the numbered seats that the new hold does not have.
 	page, slot := e.hold(n)
 	flags := page.flags[slot]
 	mark := e.turnOf(now, []byte(old.Holder)).markFor(page.mark(slot))
@@ -135,7 +123,6 @@ func (e *Event) ReplaceIn(now int64, n uint32, item *Item, buyer bool, bundle ui
 	}
 	e.finishHold(now, n, HoldReleased, now)
 
-	// Grant the new hold as of the old hold's time.
 	terms := Terms{
 		TTL:      old.Expires - old.HeldAt,
 		Holder:   []byte(old.Holder),
@@ -146,8 +133,7 @@ func (e *Event) ReplaceIn(now int64, n uint32, item *Item, buyer bool, bundle ui
 	}
 	e.Grant(old.HeldAt, seats, &terms, bundle, out)
 
-	// e.lots counts the standing places that are kept for channels, and which hold has them. The new hold inherits such places from
-	// the old hold. It returns what it has dropped, and takes what it has added.
+	// The new hold inherits the old one's places from channels.
 	if e.lots.Any() {
 		e.lots.Move(n, out.Number)
 		e.returnToChannel(out.Number, old.Seats, seats)
@@ -162,11 +148,8 @@ func (e *Event) ReplaceIn(now int64, n uint32, item *Item, buyer bool, bundle ui
 	}
 }
 
-// mixesChannels reports whether changing hold n from the held to the wanted seats would mix two channels. That happens if the change
-// adds seats or places of the given channel, while the hold keeps some from another channel.
-//
-// It returns false for channel 0. It also returns false if no standing places are off general sale, because only numbered seats can
-// then belong to a channel, and the caller checks those.
+// mixesChannels reports whether a change of hold n adds seats or places of the given channel while the hold keeps some of
+// another. Without lots, only numbered seats can belong to a channel, and the caller checks those.
 func (e *Event) mixesChannels(n uint32, held, wanted []uint32, channel uint8) bool {
 	if channel == 0 || !e.lots.Any() {
 		return false
@@ -185,8 +168,7 @@ func (e *Event) mixesChannels(n uint32, held, wanted []uint32, channel uint8) bo
 	})
 }
 
-// countOwnPlaces corrects the conflicts of a hold that wants more standing places. A conflict says how many places are left in an
-// area, and the hold's own places there are added to that number.
+// countOwnPlaces adds a hold's own places to the places that its conflicts report as left.
 func countOwnPlaces(conflicts []Conflict, own []uint32) {
 	for _, code := range placesOnly(own) {
 		area, ownPlaces, _ := SplitCode(code)
@@ -198,7 +180,6 @@ func countOwnPlaces(conflicts []Conflict, own []uint32) {
 	}
 }
 
-// refuseGrowth returns an error if growing a hold to this number of people would exceed a limit of its holder.
 func (e *Event) refuseGrowth(now int64, hold Hold, people uint32, terms *Terms, out *Outcome) error {
 	had := countPeople(hold.Seats())
 	if people <= had {
@@ -208,7 +189,7 @@ func (e *Event) refuseGrowth(now int64, hold Hold, people uint32, terms *Terms, 
 		return err
 	}
 
-	// A buyer has further limits. If a buyer got the old hold, these limits count its seats already.
+	// If a buyer got the old hold, the buyer's limits count its seats already.
 	counted := people
 	if hold.page.flags[hold.slot]&HoldBuyer != 0 {
 		counted -= had

@@ -5,9 +5,6 @@ import (
 	"math"
 )
 
-// This file scans an event's holds for the active ones, which are in state HoldHeld. Holds are stored by number in pages, and
-// pages in blocks. A scan skips a page without active holds, and a block that was dropped, in one step.
-
 // HoldsForgottenAtOnce is how many consecutive holds an event forgets together, beginning with hold 1.
 const HoldsForgottenAtOnce = holdsInPage
 
@@ -34,7 +31,6 @@ func (e *Event) NextHeld(n uint32) uint32 {
 			return 0
 		}
 
-		// Skip to the end of a block or page without active holds.
 		block := e.holdBlocks[blockNo]
 		if block == nil {
 			n = lastOf((blockNo + 1) * holdsInBlock)
@@ -59,9 +55,7 @@ func (e *Event) NextHeld(n uint32) uint32 {
 	return 0
 }
 
-// lastOf returns the number of the last hold in a page or block, given the count of holds up to its end. Holds are numbered from 1,
-// so that is normally the count itself. At the end of the very last block the count overflows to 0, and the result is then the
-// highest hold number.
+// lastOf returns the last hold of a page or block from the count of holds up to its end, which overflows to 0 in the very last block.
 func lastOf(count uint32) uint32 {
 	if count == 0 {
 		return math.MaxUint32

@@ -10,32 +10,28 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file counts the seats and standing places of each holder, held plus booked, to enforce Rules.PerHolder. An event without
-// that limit keeps no counts, and its Event.holders is nil. The counts follow from the holds and bookings, so snapshots omit them.
-
-// holderCounts maps each holder to a count. It is not a Go map, because a string for each holder would cost an allocation, and
-// work in every garbage collection.
+// holderCounts counts each holder's seats and places, held plus booked. It is not a Go map, because a string for each holder
+// would cost an allocation, and work in every garbage collection.
 type holderCounts struct {
 	list  []holderCount // the holders with at least one seat or place, in no order
-	index hashIndex     // finds a holder's index in list
-	text  []byte        // the holders' IDs, one after the other
-	gaps  int           // the bytes of text that removed holders have left
+	index hashIndex
+	text  []byte
+	gaps  int // the bytes of text that removed holders have left
 
-	// A waiting room knows only a hash of each holder, so byHash has the same counts under that hash. Hashing is slow, so
-	// HashHolders builds this view step by step, and byHash is nil before the first step.
+	// byHash has the same counts under the hash by which a waiting room knows a holder. Hashing is slow, so HashHolders builds
+	// this view in steps. It is nil before the first.
 	byHash map[[16]byte]uint32
 	hash   func(holder []byte) [16]byte // computes the keys of byHash; the index has a cheaper hash of its own
 	hashed uint32                       // byHash covers the holders in list[:hashed]
 }
 
-// holderCount is the entry of one holder.
 type holderCount struct {
-	at     int    // where the holder's ID begins in holderCounts.text
-	length uint32 // the length of the ID
-	seats  uint32 // the holder's seats and places
+	at     int // where the holder's ID begins in holderCounts.text
+	length uint32
+	seats  uint32
 }
 
-// of returns a holder's count. It returns 0 if h is nil.
+// of returns 0 if h is nil.
 func (h *holderCounts) of(holder []byte) uint32 {
 	if h == nil {
 		return 0
@@ -46,7 +42,6 @@ func (h *holderCounts) of(holder []byte) uint32 {
 	return 0
 }
 
-// add adds n, which may be negative, to a holder's count.
 func (h *holderCounts) add(holder []byte, n int) {
 	if n == 0 {
 		return
@@ -55,8 +50,7 @@ func (h *holderCounts) add(holder []byte, n int) {
 	slot := h.find(holder, hash)
 	isNew := slot == nil
 
-	// Keep the view by hash current for the holders that it covers. A new holder goes to the end of the list, so the view can
-	// include that holder only if it already covers all others.
+	// A new holder goes to the end of the list, so the view by hash can include it only if the view covers all others.
 	if isNew && h.byHash != nil && int(h.hashed) == len(h.list) {
 		h.hashed++
 		h.addHashed(holder, uint32(n))
@@ -64,7 +58,6 @@ func (h *holderCounts) add(holder []byte, n int) {
 		h.addHashed(holder, uint32(n))
 	}
 
-	// Append an entry for a new holder. Otherwise update the entry, whose index in the list is slot.record.
 	if isNew {
 		h.index.add(hash, uint32(len(h.list)))
 		h.list = table.Append(h.list, holderCount{at: len(h.text), length: uint32(len(holder)), seats: uint32(n)})
@@ -77,13 +70,12 @@ func (h *holderCounts) add(holder []byte, n int) {
 	}
 }
 
-// remove removes entry i of the list, whose count has fallen to 0.
 func (h *holderCounts) remove(i uint32) {
 	last := uint32(len(h.list) - 1)
 	gone := h.holder(h.list[i])
 	h.index.remove(hashHolder(gone), i)
 
-	// Move the last entry into the gap. If that brings it into the range that the view by hash covers, add it to the view.
+	// Moving the last entry into the gap may bring it into the range of the view by hash.
 	if i != last {
 		isLast := func(record uint32) bool { return record == last }
 		slot := h.index.find(hashHolder(h.holder(h.list[last])), isLast)
@@ -96,7 +88,7 @@ func (h *holderCounts) remove(i uint32) {
 	h.list = h.list[:last]
 	h.hashed = min(h.hashed, last)
 
-	// Wipe the ID, because the holder's personal data may have been erased. Compact the text once it is mostly gaps.
+	// Wipe the ID, because the holder's personal data may have been erased.
 	clear(gone)
 	h.gaps += len(gone)
 	if h.gaps > len(h.text)/2 {
@@ -104,7 +96,6 @@ func (h *holderCounts) remove(i uint32) {
 	}
 }
 
-// closeGaps copies the IDs to new memory, without the gaps between them.
 func (h *holderCounts) closeGaps() {
 	text := make([]byte, 0, len(h.text)-h.gaps)
 	for i, entry := range h.list {
@@ -115,15 +106,13 @@ func (h *holderCounts) closeGaps() {
 	h.gaps = 0
 }
 
-// holder returns the ID of an entry's holder.
 func (h *holderCounts) holder(entry holderCount) []byte { return h.text[entry.at:][:entry.length] }
 
-// find returns the slot of the index that points to a holder's entry, or nil. hash is hashHolder(holder).
 func (h *holderCounts) find(holder []byte, hash uint32) *indexSlot {
 	return h.index.find(hash, func(i uint32) bool { return bytes.Equal(h.holder(h.list[i]), holder) })
 }
 
-// addHashed adds n to a holder's count in the view by hash. A negative number is passed in two's complement.
+// addHashed takes a negative n in two's complement.
 func (h *holderCounts) addHashed(holder []byte, n uint32) {
 	id := h.hash(holder)
 	h.byHash[id] += n
@@ -132,7 +121,7 @@ func (h *holderCounts) addHashed(holder []byte, n uint32) {
 	}
 }
 
-// hashMore extends the view by hash by up to limit holders, and returns how many it added. h may be nil.
+// hashMore extends the view by hash by up to limit holders. h may be nil.
 func (h *holderCounts) hashMore(hash func(holder []byte) [16]byte, limit int) (done int) {
 	if h == nil {
 		return 0
@@ -150,7 +139,7 @@ func (h *holderCounts) hashMore(hash func(holder []byte) [16]byte, limit int) (d
 	return done
 }
 
-// ofHash completes the view by hash, and returns the count of all holders whose hash is id. It returns 0 if h is nil.
+// ofHash completes the view by hash first. It returns 0 if h is nil.
 func (h *holderCounts) ofHash(hash func(holder []byte) [16]byte, id [16]byte) uint32 {
 	if h == nil {
 		return 0
@@ -159,7 +148,7 @@ func (h *holderCounts) ofHash(hash func(holder []byte) [16]byte, id [16]byte) ui
 	return h.byHash[id]
 }
 
-// check returns an error unless h has the same counts as want, which were computed from scratch. Either may be nil.
+// check compares h with a recount. Either may be nil.
 func (h *holderCounts) check(want *holderCounts) error {
 	h = cmp.Or(h, new(holderCounts))
 	want = cmp.Or(want, new(holderCounts))
@@ -174,22 +163,18 @@ func (h *holderCounts) check(want *holderCounts) error {
 	return nil
 }
 
-// addToHolder counts seats that a holder has gained.
 func (e *Event) addToHolder(holder []byte, seats []uint32) {
 	if e.holders != nil || e.limits.Products != nil { // spares other claims the call
 		e.countFor(holder, countUp, seats)
 	}
 }
 
-// takeFromHolder subtracts seats from a holder's counts. It is called for all seats that a holder gives back, so it also notes that
-// they are on sale again.
+// takeFromHolder is called for all seats that a holder gives back, so it also notes that they are on sale again.
 func (e *Event) takeFromHolder(holder []byte, seats []uint32) {
 	e.NoteFreed()
 	e.countFor(holder, countDown, seats)
 }
 
-// countFor adds seats to a holder's counts or subtracts them, without noting that anything is on sale again. sign is countUp or
-// countDown.
 func (e *Event) countFor(holder []byte, sign int, seats []uint32) {
 	if e.holders != nil {
 		e.holders.add(holder, sign*int(countPeople(seats)))
@@ -221,7 +206,7 @@ func (e *Event) SeatsByHash(hash func(holder []byte) [16]byte, id [16]byte) uint
 	return e.holders.ofHash(hash, id)
 }
 
-// countHolders computes the counts from the holds and bookings. It returns nil if the event has no limit per holder.
+// countHolders returns nil if the event has no limit per holder.
 func (e *Event) countHolders() *holderCounts {
 	if e.rules.PerHolder == 0 {
 		return nil
@@ -233,8 +218,7 @@ func (e *Event) countHolders() *holderCounts {
 	return counts
 }
 
-// holdings iterates over the holder and the seats of each hold that is held, and of each booking that is not cancelled. A hold
-// with a beneficiary comes twice.
+// holdings yields the holder and seats of each active hold and booking. A hold with a beneficiary comes twice.
 func (e *Event) holdings() iter.Seq2[[]byte, []uint32] {
 	return func(yield func([]byte, []uint32) bool) {
 		for _, page := range e.holdPages() {
