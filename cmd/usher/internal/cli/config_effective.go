@@ -15,26 +15,18 @@ import (
 	"go.yaml.in/yaml/v4"
 )
 
-// This file works out a command's effective configuration: the value of each flag, and whether it came from the command line, the
-// environment, the file of --config or a default. usher config show prints it, and error messages cite it. Flags are parsed by the
-// library kong.
-
-// setting is a flag that has a value.
 type setting struct {
 	flag   *kong.Flag
 	source string   // the flag, the variable, FILE:LINE, or "default"
 	texts  []string // its value, or the items of its list
 }
 
-// byDefault is the source of a setting that the user has not set.
 const byDefault = "default"
 
 // noSeparator is kong's Tag.Sep for a list flag whose values it does not split at commas.
 const noSeparator = -1
 
 // settings returns the flags that have a value, in the order of the help.
-// For each flag that a file can set, the first of these sources wins: the command line, an environment variable, the file, and the
-// flag's default.
 func (c *Config) settings() (all []setting) {
 	for _, flag := range ConfigKeys(c.ctx.Selected()) {
 		s := setting{flag: flag}
@@ -61,7 +53,7 @@ func (c *Config) settings() (all []setting) {
 		all = append(all, s)
 	}
 
-	// Keep the flags of a help group together, in the order in which the groups first appear.
+	// Keep the flags of a help group together.
 	groupPosition := func(s setting) int {
 		return slices.IndexFunc(c.ctx.Selected().Flags, func(f *kong.Flag) bool { return f.Tag.Group == s.flag.Tag.Group })
 	}
@@ -69,8 +61,8 @@ func (c *Config) settings() (all []setting) {
 	return all
 }
 
-// onCommandLine returns the text of each use of a flag on the command line. kong does not keep these texts. It records only which
-// arguments remained after each step of parsing, so the difference between two steps is what the flag consumed.
+// onCommandLine returns the text of each use of a flag. kong records only which arguments remained after each step of parsing, so
+// the difference between two steps is what the flag consumed.
 func (c *Config) onCommandLine(flag *kong.Flag) (texts []string) {
 	for i, step := range c.ctx.Path {
 		// A step is Resolved if its value came from the file.
@@ -81,18 +73,17 @@ func (c *Config) onCommandLine(flag *kong.Flag) (texts []string) {
 		consumed := len(before) - len(step.Remainder())
 		var text string
 		if consumed > 1 {
-			text = before[consumed-1] // the form --flag value
+			text = before[consumed-1]
 		} else {
-			_, text, _ = strings.Cut(before[0], "=") // the form --flag=value, or a flag without a value
+			_, text, _ = strings.Cut(before[0], "=")
 		}
 		texts = append(texts, text)
 	}
 	return texts
 }
 
-// parsed returns the texts to show for a flag. For strings, numbers, booleans and lists of strings, they are made from the value
-// that kong has parsed. For other types it returns texts, so that sizes and durations stay as they were written: 30d, not
-// 720h0m0s.
+// parsed returns the texts to show for a flag. Only plain types come from kong's parsed value, so that sizes and durations stay
+// as they were written: 30d, not 720h0m0s.
 func parsed(flag *kong.Flag, texts []string) []string {
 	value := reflect.Indirect(flag.Target)
 	if list, ok := value.Interface().([]string); ok {
@@ -119,7 +110,6 @@ func (c *Config) Show(w io.Writer) error {
 	for _, s := range c.settings() {
 		key := &yaml.Node{Kind: yaml.ScalarNode, Value: s.flag.Name}
 
-		// Begin each help group with its title as a comment.
 		if s.flag.Tag.Group != group {
 			key.HeadComment = "# " + s.flag.Tag.Group
 			if group != "" {
@@ -131,8 +121,6 @@ func (c *Config) Show(w io.Writer) error {
 		if err != nil {
 			return err
 		}
-		// Add the source as a comment. For a list with items, the comment goes behind the key.
-		// OnScreen replaces any control characters in the file's name.
 		comment := OnScreen(s.source)
 		if hasItems := len(value.Content) > 0; hasItems {
 			key.LineComment = comment
@@ -149,7 +137,6 @@ func (c *Config) Show(w io.Writer) error {
 	return out.Close()
 }
 
-// node returns the setting's value as YAML, with secrets removed and paths made absolute.
 func (s setting) node() (*yaml.Node, error) {
 	shown := []string{}
 	for _, text := range s.texts {
@@ -169,7 +156,6 @@ func (s setting) node() (*yaml.Node, error) {
 		shown = append(shown, text)
 	}
 
-	// Encode a list as a list, a boolean or a number as it is, and anything else as a string.
 	n := new(yaml.Node)
 	unquotedTypes := []reflect.Type{reflect.TypeFor[bool](), reflect.TypeFor[int](), reflect.TypeFor[float64]()}
 	switch kind := plainType(s.flag); {
@@ -181,7 +167,6 @@ func (s setting) node() (*yaml.Node, error) {
 	return n, n.Encode(shown[0]) // in quotes if another reader of YAML would take it for a number or a boolean
 }
 
-// Files returns an error if a file that the configuration names does not exist.
 func (c *Config) Files() error {
 	for _, s := range c.settings() {
 		for _, name := range s.texts {
@@ -198,8 +183,8 @@ func (c *Config) Files() error {
 
 var flagInText = regexp.MustCompile(`--[a-z][a-z0-9-]*`)
 
-// Explain improves an error of a command that accepts --config. It removes secrets from the values that the error quotes. It also
-// adds where the flags that the error names were set, since the user may not have typed any of them.
+// Explain removes secrets from the values that an error quotes. It also adds where the flags that the error names were set, since
+// the user may not have typed any of them.
 func (c *Config) Explain(err error) error {
 	if c.ctx == nil {
 		return err
@@ -212,7 +197,7 @@ func (c *Config) Explain(err error) error {
 	return explainedError{text, err}
 }
 
-// withoutSecrets removes the settings' secrets from a message, in which a value may appear as it is or quoted.
+// withoutSecrets finds a value as it is or quoted.
 func withoutSecrets(message string, settings []setting) string {
 	for _, s := range settings {
 		for _, value := range s.texts {
@@ -224,8 +209,6 @@ func withoutSecrets(message string, settings []setting) string {
 	return message
 }
 
-// sourcesOfNamedFlags returns a remark to append to an error message, or "". The message may name flags that the user has not typed,
-// because they were set by an environment variable or in the file. The remark says where each of them was set.
 func sourcesOfNamedFlags(message string, settings []setting) string {
 	named := flagInText.FindAllString(message, -1)
 	var sources []string

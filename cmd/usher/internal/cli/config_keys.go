@@ -13,11 +13,7 @@ import (
 	"go.yaml.in/yaml/v4"
 )
 
-// This file maps a key in the YAML file of --config to the command-line flag of the same name. For an unknown key, it guesses what
-// the user meant.
-
-// flagOf returns the flag of command that the key of p names. Only the exact spelling is accepted, so that a search for a key
-// finds every file that sets it. app is the whole command line, as the library kong models it.
+// flagOf accepts only the exact spelling of a key, so that a search for a key finds every file that sets it.
 func flagOf(p yamlPair, command *kong.Node, app *kong.Application) (*kong.Flag, error) {
 	key := p.key.Value
 	flags := ConfigKeys(command)
@@ -25,7 +21,7 @@ func flagOf(p yamlPair, command *kong.Node, app *kong.Application) (*kong.Flag, 
 		return f, nil
 	}
 
-	// The key is unknown. Find the most helpful error, but never quote a key that may be a secret.
+	// Never quote a key that may be a secret.
 	switch {
 	case !keyForm.MatchString(key) || looksSecret(key):
 		return nil, errors.New("unknown key: " + wantPairs)
@@ -34,14 +30,13 @@ func flagOf(p yamlPair, command *kong.Node, app *kong.Application) (*kong.Flag, 
 	}
 
 	// The key may belong to another command, as in a node's file that is given to a gateway.
-	// Leaves(true) lists the commands that can be run, without the hidden ones.
 	for _, other := range app.Leaves(true) {
 		if flagNamed(ConfigKeys(other), key) != nil {
 			return nil, fmt.Errorf("%s is a key of %s, not of this command", key, other.FullPath())
 		}
 	}
 
-	// The user may have written a secret itself, where the key for its file is wanted. Hidden flags are never suggested.
+	// The user may have written a secret where the key for its file is wanted.
 	flags = slices.DeleteFunc(flags, func(f *kong.Flag) bool { return f.Hidden })
 	if flagNamed(flags, key+"-file") != nil {
 		return nil, fmt.Errorf("unknown key %q: a secret goes into a file of its own, which %s-file names", key, key)
@@ -55,7 +50,6 @@ func flagOf(p yamlPair, command *kong.Node, app *kong.Application) (*kong.Flag, 
 		}
 	}
 
-	// Otherwise assume a typo.
 	if meant := suggestKeys(flags, key); len(meant) > 0 {
 		return nil, fmt.Errorf("unknown key %q, did you mean %s?", key, strings.Join(meant, " or "))
 	}
@@ -72,7 +66,6 @@ func flagNamed(flags []*kong.Flag, name string) *kong.Flag {
 	return nil
 }
 
-// letters returns a name in lower case and without separators, so that log_level, logLevel and --log-level compare equal.
 func letters(name string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) {
@@ -82,8 +75,7 @@ func letters(name string) string {
 	}, name)
 }
 
-// spelledLike returns the name of the flag whose name or environment variable differs from key only in case and separators. The
-// result has at most one element.
+// spelledLike returns at most one flag, whose name or variable differs from key only in case and separators.
 func spelledLike(flags []*kong.Flag, key string) []string {
 	for _, f := range flags {
 		if slices.ContainsFunc(append([]string{f.Name}, f.Envs...), func(name string) bool { return letters(name) == letters(key) }) {
@@ -95,18 +87,15 @@ func spelledLike(flags []*kong.Flag, key string) []string {
 
 const maxSuggestions = 4
 
-// suggestKeys returns the flag names that key was probably meant to be. It prefers another spelling of the same name, then the
-// names with the smallest edit distance, and last the names that contain key or with which key begins.
 func suggestKeys(flags []*kong.Flag, key string) (meant []string) {
 	meant = spelledLike(flags, key)
 	if meant != nil {
 		return meant
 	}
 
-	// Collect the closest names in meant, and the merely related names as a fallback. A typo has at most two edits, and fewer in a
-	// short key.
+	// A typo has at most two edits, and fewer in a short key. Related names are a fallback.
 	key = letters(key)
-	least := min(2, len(key)/2) // falls to the smallest distance that was found
+	least := min(2, len(key)/2)
 	var related []string
 	for _, f := range flags {
 		name := letters(f.Name)

@@ -10,17 +10,12 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-// This file removes secrets from the values of flags, before usher config show prints them or an error quotes them. A value counts
-// as secret if its flag has the tag secret, or if it looks like a known kind of key. In a URL, only the components that may be
-// secret are removed.
-
 // redacted is printed instead of a secret. A configuration file that contains it is refused, so that no node starts with it as its
 // secret.
 const redacted = "<redacted>"
 
-// redact returns one value of a flag without secrets. A path is shown, unless it names no file and looks like a secret that was given
-// by accident. A URL loses only its secret components. Any other value is removed if its flag is tagged as secret. Finally, a value
-// that is not a path is removed entirely if it still contains a known kind of secret.
+// redact returns one value of a flag without secrets. A path is shown, unless it names no file and looks like a secret that was
+// given by accident. A URL loses only its secret components.
 func redact(flag *kong.Flag, text string) string {
 	switch {
 	case text == "":
@@ -52,7 +47,7 @@ var secretForm = regexp.MustCompile(`\b((sk|rk)_(test|live)_\S|whsec_\S|(usk|usi
 // provider or a CAPTCHA service, and not the name of a file.
 var tokenForm = regexp.MustCompile(`^[\w+=~.-]{20,}$`)
 
-// looksSecret reports whether text has the prefix of a known kind of secret, or looks like a random token.
+// looksSecret reports whether text has a known prefix, or looks like a random token.
 func looksSecret(text string) bool {
 	dot := strings.LastIndexByte(text, '.')
 	hasExtension := dot >= 0 && len(text)-dot <= len(".secret")
@@ -60,8 +55,8 @@ func looksSecret(text string) bool {
 	return secretForm.MatchString(text) || looksLikeToken
 }
 
-// isSecretAsPath reports whether the value of a path flag looks like a secret that was given instead of the name of its file. The
-// caller also checks that no such file exists.
+// isSecretAsPath reports whether a secret seems to be given instead of the name of its file. The caller also checks that no such
+// file exists.
 func isSecretAsPath(flag *kong.Flag, name string) bool {
 	if at := secretForm.FindStringIndex(name); at != nil {
 		return strings.TrimSpace(name[:at[0]]) == "" // only if the value begins with the secret
@@ -82,8 +77,8 @@ var (
 	harmlessParameters = []string{"endpoint", "region", "pathstyle", "forcepathstyle", "usepathstyle"}
 )
 
-// redactURL removes a URL's user, password and fragment, and all but the harmless query parameters. If secretPath is set, as for a
-// webhook, it also removes the path and the whole query.
+// redactURL removes the user, the fragment, and all but the harmless query parameters. With secretPath, as for a webhook, it also
+// removes the path and the whole query.
 func redactURL(text string, secretPath bool) string {
 	m := urlComponents.FindStringSubmatch(text)
 	scheme := m[1]
@@ -114,8 +109,6 @@ func redactURL(text string, secretPath bool) string {
 	return scheme + user + host + path + query + fragment
 }
 
-// redactQuery removes all parameters but the harmless ones. It also removes a harmless parameter whose value is a URL with a
-// secret.
 func redactQuery(query string) string {
 	parameters := strings.Split(query, "&")
 	for i, p := range parameters {
@@ -126,10 +119,9 @@ func redactQuery(query string) string {
 	return strings.Join(slices.Compact(parameters), "&")
 }
 
-// isHarmlessParameter reports whether a query parameter of the form NAME=VALUE may be shown.
 func isHarmlessParameter(parameter string) bool {
 	name, escaped, _ := strings.Cut(parameter, "=")
-	if !slices.Contains(harmlessParameters, letters(name)) { // letters lowers the case and drops separators
+	if !slices.Contains(harmlessParameters, letters(name)) {
 		return false
 	}
 	value, err := url.QueryUnescape(escaped)
@@ -137,7 +129,7 @@ func isHarmlessParameter(parameter string) bool {
 		return false
 	}
 
-	// The value may itself be a URL, as an endpoint is. It is harmless if there is nothing to remove from it.
+	// The value may itself be a URL with a secret.
 	const secretPath = false
 	return redactURL(value, secretPath) == value
 }

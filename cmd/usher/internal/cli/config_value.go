@@ -18,11 +18,8 @@ import (
 	"go.yaml.in/yaml/v4"
 )
 
-// This file checks the value of one key in the YAML file of --config, and converts it for kong, the command-line library. A value
-// first becomes the text that it would be on the command line. The flag's own decoder then parses that text.
-
-// textsOf returns the YAML value n as it would be on the command line, one text for each use of the flag. The flag decides the
-// type and YAML does not, so 0123, 1.10 and off stay as they are written. Relative paths start at dir, the directory of the file.
+// textsOf returns n as it would be on the command line, one text for each use of the flag. The flag decides the type and YAML
+// does not, so 0123, 1.10 and off stay as they are written. Relative paths start at dir.
 func textsOf(n *yaml.Node, flag *kong.Flag, dir string) (texts []string, err error) {
 	items := []*yaml.Node{n}
 	n = unaliased(n)
@@ -52,7 +49,6 @@ func textsOf(n *yaml.Node, flag *kong.Flag, dir string) (texts []string, err err
 	return texts, nil
 }
 
-// unaliased returns the node that a YAML alias (*name) refers to, or n itself if it is not an alias.
 func unaliased(n *yaml.Node) *yaml.Node {
 	if n.Kind == yaml.AliasNode {
 		return n.Alias
@@ -63,7 +59,7 @@ func unaliased(n *yaml.Node) *yaml.Node {
 // variable matches a reference that a shell or a template would have replaced: ${NAME}, $(NAME), $NAME or %NAME%.
 var variable = regexp.MustCompile(`\$\{\w+[^}]*\}|\$\(\w+\)|(^|[/:@=-])\$[A-Za-z_]|^%[A-Za-z_]\w*%`)
 
-// scalar returns the text of a single value. It refuses values that the user probably did not mean, such as an unexpanded variable.
+// scalar refuses values that the user probably did not mean, such as an unexpanded variable.
 func scalar(n *yaml.Node, flag *kong.Flag) (string, error) {
 	text := strings.TrimSpace(n.Value)
 	switch {
@@ -90,11 +86,9 @@ func scalar(n *yaml.Node, flag *kong.Flag) (string, error) {
 	return text, nil
 }
 
-// IsPath reports whether a flag names a file or a directory.
 func IsPath(flag *kong.Flag) bool { return flag.PlaceHolder == "FILE" || flag.PlaceHolder == "DIR" }
 
-// pathsOf returns the absolute paths in a text. For a flag that takes a list, it splits the text at commas, unless the whole text
-// names an existing file.
+// pathsOf returns absolute paths. It splits a list at commas, unless the whole text names an existing file.
 func pathsOf(text string, flag *kong.Flag, dir string) (paths []string, err error) {
 	absolute := func(name string) string {
 		if name == "" || filepath.IsAbs(name) {
@@ -136,8 +130,7 @@ var booleans = map[string]bool{
 // leadingZero matches a number that is octal on the command line and in YAML 1.1, and decimal in YAML 1.2.
 var leadingZero = regexp.MustCompile(`^[-+]?0\d`)
 
-// decodeValue parses texts with the flag's decoder, and returns them in the form that kong expects from a resolver: a bool, a
-// string, or a list. It returns nil if there are no values.
+// decodeValue returns texts as kong expects them from a resolver: a bool, a string, a list, or nil for no values.
 func decodeValue(texts []string, flag *kong.Flag) (any, error) {
 	if len(texts) == 0 {
 		return nil, nil
@@ -175,12 +168,11 @@ func decodeValue(texts []string, flag *kong.Flag) (any, error) {
 	return list, nil
 }
 
-// decodeToScratch decodes texts into a new value of the flag's type, and leaves the flag itself unchanged. An error is thus found while
-// the file is being read, and can name its line.
+// decodeToScratch leaves the flag unchanged. It finds an error while the file is being read, so that the error can name its line.
 func decodeToScratch(texts []string, flag *kong.Flag) (reflect.Value, error) {
 	valueType := plainType(flag)
 	target := reflect.New(flag.Target.Type()).Elem()
-	if target.Kind() == reflect.Pointer { // the decoder needs a value to point to
+	if target.Kind() == reflect.Pointer {
 		target.Set(reflect.New(valueType))
 	}
 	for _, text := range texts {
@@ -195,8 +187,7 @@ func decodeToScratch(texts []string, flag *kong.Flag) (reflect.Value, error) {
 	return target, nil
 }
 
-// plainType returns a flag's type. An optional flag is a pointer, which is nil if the flag is not given, and plainType then
-// returns the type that it points to.
+// plainType returns a flag's type, without the pointer of an optional flag.
 func plainType(flag *kong.Flag) reflect.Type {
 	valueType := flag.Target.Type()
 	if valueType.Kind() == reflect.Pointer {

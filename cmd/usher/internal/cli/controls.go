@@ -11,9 +11,6 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// This file keeps control characters out of a command's output. Text from a server may come from buyers, and could otherwise send
-// escape sequences to the operator's terminal.
-
 // isControl reports whether a character can command a terminal, or change the direction of text.
 func isControl(r rune) bool {
 	if r <= unicode.MaxLatin1 { // Latin-1 has all the control codes, and none of the characters that change the direction
@@ -22,7 +19,7 @@ func isControl(r rune) bool {
 	return unicode.Is(unicode.Bidi_Control, r)
 }
 
-// replaceControl maps each control character except newline and tab to U+FFFD, so that untrusted text is safe to print.
+// replaceControl keeps newline and tab.
 func replaceControl(r rune) rune {
 	if isControl(r) && r != '\n' && r != '\t' {
 		return unicode.ReplacementChar
@@ -55,7 +52,7 @@ func (t *Term) copyJSON(from io.RuneReader) error {
 		case err != nil:
 			_ = to.Flush() // t.Out remembers its error
 			return err
-		case r == '\r': // dropped
+		case r == '\r':
 		case replaceControl(r) != r:
 			_, err = fmt.Fprintf(to, `\u%04x`, r)
 		default:

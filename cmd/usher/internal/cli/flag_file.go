@@ -17,18 +17,14 @@ import (
 	"github.com/usherhq/usher/transport/unclear"
 )
 
-// This file reads the input file of an import command, and words the messages about it. An importer reports problems, which are
-// errors or warnings at a location in the file, and questions, which are ambiguities that the user can settle with a flag.
-
 // File is the path of an input file, such as a seat map, or - for standard input.
 type File string
 
-// CharsetFlag is the flag of every command that reads a chart or a list from a File.
 type CharsetFlag struct {
 	Charset string `json:"-" env:"-" placeholder:"NAME" help:"The encoding of a text file without a byte order mark, such as windows-1252, windows-1250 or utf-16le. Default: UTF-8."`
 }
 
-// ContentType returns the content type that names the charset, or "" without one. Readers take the format from the file's content.
+// ContentType names the charset, or is "" without one. Readers take the format from the file's content.
 func (f CharsetFlag) ContentType() string {
 	if f.Charset == "" {
 		return ""
@@ -36,7 +32,6 @@ func (f CharsetFlag) ContentType() string {
 	return mime.FormatMediaType("text/csv", map[string]string{"charset": f.Charset})
 }
 
-// ChartID returns a chart id made from the file's name.
 func (f File) ChartID() string {
 	name := filepath.Base(string(f))
 	name = strings.ToLower(unidecode.Unidecode(strings.TrimSuffix(name, filepath.Ext(name))))
@@ -50,7 +45,6 @@ func (f File) ChartID() string {
 
 var notInID = regexp.MustCompile(`[^a-z0-9._]+`)
 
-// Name returns the file's name for messages.
 func (f File) Name() string {
 	if f == "-" {
 		return "standard input"
@@ -58,7 +52,6 @@ func (f File) Name() string {
 	return string(f)
 }
 
-// Problem formats a problem or a warning with its location in the file, for messages.
 func (f File) Problem(p chart.Problem) string {
 	where := ": " + OnScreen(p.Where)
 	if p.Where == "chart" { // the whole file
@@ -67,13 +60,12 @@ func (f File) Problem(p chart.Problem) string {
 	return f.Name() + where + ": " + OnScreen(p.Problem)
 }
 
-// Question formats something that an importer found unclear in the file, followed by the flag that would settle it.
 func (f File) Question(q unclear.Question) string {
 	return f.Problem(chart.Problem{Where: q.Where, Problem: q.Problem + sheetHint(q)})
 }
 
-// Explain returns an error about the file. If the importer had one question, the error names the flag that answers it. If it had
-// several, Explain prints them all, and the error only counts them.
+// Explain returns an error that names the flag which settles the importer's question. It prints several questions itself, and the
+// error only counts them.
 func (f File) Explain(t *Term, questions []unclear.Question, err error) error {
 	switch len(questions) {
 	case 0:
@@ -114,13 +106,13 @@ func (f File) Read(t *Term) ([]byte, error) {
 	return data, err
 }
 
-// Chart reads the file as a chart, in any format. If the chart has several problems, the error names the first.
+// Chart reads a chart in any format.
 func (f File) Chart(t *Term, charset CharsetFlag) (*chart.Chart, error) {
 	data, err := f.Read(t)
 	if err != nil {
 		return nil, err
 	}
-	c, err := charts.Import(data, "", charset.ContentType()) // detects the format
+	c, err := charts.Import(data, "", charset.ContentType())
 	if e, ok := errors.AsType[*unclear.Error](err); ok {
 		return nil, f.Explain(t, e.Questions, err)
 	}

@@ -33,7 +33,6 @@ func appendValue(all []string, v string) []string {
 	return all
 }
 
-// URLList splits lists of HTTP and HTTPS URLs.
 func URLList(values []string) []string {
 	return ValueList(values, func(s string) bool { return strings.HasPrefix(s, "http://") || strings.HasPrefix(s, "https://") })
 }

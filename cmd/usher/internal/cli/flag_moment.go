@@ -15,7 +15,6 @@ type Moment struct{ time.Time }
 func (m *Moment) UnmarshalText(text []byte) error {
 	s := strings.ToUpper(strings.Join(strings.Fields(string(text)), " "))
 
-	// Bring the text into the shape of RFC 3339: a T after the date, no other spaces, and Z for UTC.
 	joined := strings.ReplaceAll(strings.Replace(s, " ", "T", 1), " ", "")
 	if clock, utc := strings.CutSuffix(joined, "UTC"); utc {
 		joined = clock + "Z"

@@ -6,8 +6,7 @@ import (
 	"strings"
 )
 
-// Pairs reads values of the form NAME=VALUE, where the value may be empty. want is the form for messages, e.g. "FROM=TO, e.g.
-// A-1=C-7".
+// Pairs reads NAME=VALUE, where the value may be empty. want describes the form in errors.
 func Pairs(texts []string, want string) (map[string]string, error) {
 	all := make(map[string]string, len(texts))
 	for _, text := range texts {
@@ -24,7 +23,7 @@ func Pairs(texts []string, want string) (map[string]string, error) {
 	return all, nil
 }
 
-// Counts reads values of the form NAME=N, where N is a whole number. want describes the form, for error messages.
+// Counts is [Pairs] for whole numbers.
 func Counts(texts []string, want string) (map[string]int, error) {
 	given, err := Pairs(texts, want)
 	if err != nil {

@@ -7,14 +7,13 @@ import (
 	"time"
 )
 
-// Period is a flag's value for a duration, which may also be given in days.
 type Period time.Duration
 
-// UnmarshalText reads a number of days such as 14d, or a time as time.ParseDuration does.
+// UnmarshalText reads a number of days such as 14d, or a time.Duration.
 func (p *Period) UnmarshalText(text []byte) error {
 	s := strings.ToLower(strings.ReplaceAll(string(text), " ", ""))
 	d, err := time.ParseDuration(s)
-	abbreviated := strings.TrimSuffix(strings.TrimSuffix(s, "ays"), "ay") // "14days" and "1day" become "14d" and "1d"
+	abbreviated := strings.TrimSuffix(strings.TrimSuffix(s, "ays"), "ay")
 	if days, inDays := strings.CutSuffix(abbreviated, "d"); inDays {
 		var n uint64
 		n, err = strconv.ParseUint(days, 10, 16)

@@ -10,17 +10,13 @@ import (
 	"github.com/usherhq/usher/transport/unclear"
 )
 
-// This file holds the flags that the commands for importing spreadsheets share. An importer guesses what the columns and notations
-// mean. Where it cannot, it returns a question, which the user answers by running the command again with one of these flags.
-
-// SheetFlags are the flags of every command that reads a spreadsheet.
 type SheetFlags struct {
 	Column []string `env:"-" sep:"none" placeholder:"HEADER=FIELD" help:"Say what a column of the spreadsheet is, or HEADER=ignore. Repeat it for each column."`
 	Sheet  string   `env:"-" placeholder:"NAME" help:"The sheet of a workbook. Default: the one with such a list."`
 	CharsetFlag
 }
 
-// On returns the URL path with the flags added as query parameters. The path may already have a query.
+// On adds the flags to the query of path, which may already have one.
 func (f SheetFlags) On(path string) string {
 	query := url.Values{"column": f.Column}
 	if f.Sheet != "" {
@@ -45,21 +41,17 @@ func Mapping(flag string, list []string) (map[string]string, error) {
 	return mapping, nil
 }
 
-// AmountFlags are the flags of every command that reads amounts from a spreadsheet.
 type AmountFlags struct {
 	Currency string `placeholder:"EUR" help:"The currency of amounts without one, and of shared signs such as kr. Default: the event's."`
 	Decimal  string `env:"-" enum:",point,comma" default:"" placeholder:"point|comma" help:"The decimal mark of the file's amounts. Default: inferred from them and their currency."`
 }
 
-// placeholders maps each flag that is not of the form KEY=VALUE to the value to show in a hint.
 var placeholders = map[string]string{
 	"currency": "CODE", "decimal": "point|comma", "dates": "day|month", "timezone": "ZONE", "event": "ID", "area": "ID", "sheet": "NAME",
 	"charset": "NAME",
 }
 
-// sheetHint returns a sentence to append to a question, which names the flags that answer it, or "" if no flag does. q.Option is
-// the name of the flag. For a flag of the form KEY=VALUE, q.Key is the key, and q.Choices lists the possible values, separated by
-// "|".
+// sheetHint returns a sentence that names the flags which settle an importer's question, or "" if none does.
 func sheetHint(q unclear.Question) string {
 	if value := placeholders[q.Option]; value != "" {
 		return fmt.Sprintf(". Use --%s %s", q.Option, value)
@@ -69,19 +61,17 @@ func sheetHint(q unclear.Question) string {
 	}
 	var flags []string
 	for choice := range strings.SplitSeq(q.Choices, "|") {
-		key := strings.ReplaceAll(cmp.Or(q.Key, "HEADER"), "'", `'\''`) // escaped for a shell's single quotes
+		key := strings.ReplaceAll(cmp.Or(q.Key, "HEADER"), "'", `'\''`)
 		flags = append(flags, fmt.Sprintf("--%s '%s=%s'", q.Option, key, choice))
 	}
 	return ". Use " + OnScreen(strings.Join(flags, " or "))
 }
 
-// Reading says how a spreadsheet was read.
 type Reading struct {
-	Columns []bookinglist.Column // the field that each column was read as
-	Guessed unclear.Guessed      // the currency and the notations that the importer assumed
+	Columns []bookinglist.Column
+	Guessed unclear.Guessed // the currency and the notations
 }
 
-// Print shows what was assumed, with the flags that change it.
 func (r Reading) Print(t *Term) {
 	var read []string
 	for _, c := range r.Columns {

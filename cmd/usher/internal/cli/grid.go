@@ -18,12 +18,11 @@ const (
 // A Grid is a table of names with numbers. A long one is printed in several blocks side by side, so that a stadium's
 // sections fit on one screen.
 type Grid struct {
-	head  []string // the headings: first of the names, then of each column of numbers
-	Names []string // the first cell of each row
-	cells [][]int  // the numbers of each row
+	head  []string
+	Names []string
+	cells [][]int
 }
 
-// NewGrid returns an empty grid with the given headings.
 func NewGrid(head ...string) *Grid { return &Grid{head: head} }
 
 // Add appends a row, with a number for each column. The name may be untrusted text.
@@ -34,14 +33,12 @@ func (g *Grid) Add(name string, numbers ...int) {
 
 // Lines returns the grid as text, without the columns that have only zeros.
 func (g *Grid) Lines() []string {
-	// Begin each row with its name. Row 0 holds the headings.
 	rows := make([][]string, len(g.Names)+1)
 	rows[0] = []string{g.head[0]}
 	for i, name := range g.Names {
 		rows[i+1] = []string{name}
 	}
 
-	// Append each column that has a number other than 0.
 	for col, head := range g.head[1:] {
 		if !slices.ContainsFunc(g.cells, func(numbers []int) bool { return numbers[col] != 0 }) {
 			continue
@@ -54,7 +51,7 @@ func (g *Grid) Lines() []string {
 	return inBlocks(Align(rows))
 }
 
-// inBlocks arranges lines of equal width in as many blocks as fit side by side. The first line is the head of each block.
+// inBlocks arranges lines of equal width side by side. The first line is the head of each block.
 func inBlocks(lines []string) []string {
 	head, rest := lines[0], lines[1:]
 	blocks := 1
@@ -63,7 +60,6 @@ func inBlocks(lines []string) []string {
 		blocks = max(1, (pageWidth+len(blockGap))/(text.StringWidth(head)+len(blockGap)))
 	}
 
-	// Fill the blocks from left to right, each with the head and up to height lines.
 	height := (len(rest) + blocks - 1) / blocks
 	out := make([]string, height+1)
 	for from := 0; from < len(rest); from += height {

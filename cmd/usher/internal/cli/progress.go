@@ -55,7 +55,6 @@ func (p *Progress) Set(done, total int) {
 	}
 }
 
-// End shows how far the bar has come, and stops drawing it.
 func (p *Progress) End() {
 	p.mu.Lock()
 	defer p.mu.Unlock()

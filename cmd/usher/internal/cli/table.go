@@ -10,13 +10,12 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 )
 
-// Table is a list with aligned columns.
 type Table struct {
 	Header string // the columns' names, separated by tabs
-	Empty  string // printed instead of a table without rows
+	Empty  string
 	Next   string // the cursor of the next page, if there is one
 	Indent string
-	// Incomplete means that the server has left out the data of a Raft group that has halted.
+	// Incomplete means that the server has left out a halted group.
 	Incomplete bool
 	rows       [][]string
 }
@@ -33,7 +32,6 @@ func (tb *Table) Add(cells ...any) {
 	tb.rows = append(tb.rows, texts)
 }
 
-// Print writes the table to t.Out, and the cursor to t.Err.
 func (tb *Table) Print(t *Term) {
 	if tb.Incomplete {
 		t.Notef("the list may be incomplete, because a group has halted: see usher cluster status")

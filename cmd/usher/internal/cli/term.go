@@ -15,11 +15,8 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// This file is how a command prints. Its result, called the report, goes to standard output, and notes and errors go to standard
-// error. Text from a server may come from buyers, so the methods of Term replace or escape control characters, which could command
-// the terminal.
-
-// Term is the input and output of a command. Reports go to Out, everything else to Err.
+// Term is the input and output of a command. The result, called the report, goes to Out, and everything else to Err. Text from a
+// server may come from buyers, so the methods replace or escape control characters, which could command the terminal.
 type Term struct {
 	In  io.Reader
 	Out *Output
@@ -27,13 +24,11 @@ type Term struct {
 
 	LogsJSON bool // the log is JSON, so PrintError must write JSON too
 
-	// ReadEvent fetches an event from the command's server, for its time zone, name and date. It is nil if the command has no
-	// server.
+	// ReadEvent is nil if the command has no server.
 	ReadEvent func(id string, into *engine.Event) error
-	events    map[string]*engine.Event // the events that ReadEvent has fetched, by id
+	events    map[string]*engine.Event
 }
 
-// NewTerm returns a Term that uses these streams.
 func NewTerm(in io.Reader, out, err io.Writer) *Term {
 	return &Term{In: in, Out: newOutput(out), Err: newOutput(err), events: map[string]*engine.Event{}}
 }
@@ -42,8 +37,8 @@ func NewTerm(in io.Reader, out, err io.Writer) *Term {
 type Output struct {
 	mu       sync.Mutex
 	w        io.Writer
-	terminal bool  // w is a terminal, and not a file or a pipe
-	Err      error // the first write error
+	terminal bool
+	Err      error
 }
 
 func newOutput(w io.Writer) *Output {
@@ -78,39 +73,33 @@ func (t *Term) Printf(format string, args ...any) {
 	fmt.Fprint(t.Out, strings.Map(replaceControl, fmt.Sprintf(format, args...)))
 }
 
-// Line writes a line to the report. Its arguments may have untrusted text.
+// Line writes a line to the report, without any control characters.
 func (t *Term) Line(format string, args ...any) {
 	t.Printf("%s\n", OnScreen(fmt.Sprintf(format, args...)))
 }
 
-// Notef writes a line to the error output. Its arguments may have untrusted text.
 func (t *Term) Notef(format string, args ...any) {
 	fmt.Fprintf(t.Err, "usher: %s\n", OnScreen(fmt.Sprintf(format, args...)))
 }
 
-// Warn prints the warnings of a response.
 func (t *Term) Warn(warnings []chart.Problem) {
 	for _, w := range warnings {
 		t.Notef("warning: %s", w)
 	}
 }
 
-// Field prints an indented line with a name and a value, unless the value is empty.
 func (t *Term) Field(name, value string) {
 	if value != "" {
 		t.Line("  %-10s %s", name, value)
 	}
 }
 
-// JSONFlag is the flag --json.
 type JSONFlag struct {
 	JSON bool `name:"json" help:"Print the result as one line of JSON."`
 }
 
-// WantsJSON reports whether the flag is set.
 func (f JSONFlag) WantsJSON() bool { return f.JSON }
 
-// RawJSON writes a server's JSON as the report, on one line.
 func (t *Term) RawJSON(raw json.RawMessage) error {
 	var line bytes.Buffer
 	if err := json.Compact(&line, raw); err != nil {
@@ -120,7 +109,6 @@ func (t *Term) RawJSON(raw json.RawMessage) error {
 	return t.copyJSON(&line)
 }
 
-// JSON writes v as the report, on one line.
 func (t *Term) JSON(v any) error {
 	raw, err := json.Marshal(v)
 	if err != nil {
@@ -131,9 +119,9 @@ func (t *Term) JSON(v any) error {
 
 // PrintError writes an error on one line, as text or as JSON like the log.
 func (t *Term) PrintError(err error) {
-	// Join the lines, and remove the prefix "usher: " from each wrapped error, since the output gets that prefix once.
+	// Remove the prefix "usher: " from each wrapped error, since the output gets it once.
 	var pieces []string
-	for line := range strings.Lines(err.Error()) { // joined errors have a line each
+	for line := range strings.Lines(err.Error()) {
 		line = strings.TrimPrefix(strings.TrimSpace(line), "usher: ")
 		pieces = append(pieces, strings.ReplaceAll(line, ": usher: ", ": "))
 	}

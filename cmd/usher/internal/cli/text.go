@@ -12,7 +12,7 @@ import (
 // Counted returns "1 problem" or "2000 addresses".
 func Counted(n int, what string) string { return fmt.Sprint(n, " ", english.PluralWord(n, what, "")) }
 
-// OnScreen makes untrusted text safe to print. It replaces control characters, and characters that change the direction of text.
+// OnScreen makes untrusted text safe to print.
 func OnScreen(s string) string {
 	return strings.Map(func(r rune) rune {
 		if isControl(r) {
@@ -32,12 +32,10 @@ func ShellQuoted(s string) string {
 	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
 }
 
-// Joined joins the texts that are not empty with commas.
 func Joined(texts ...string) string {
 	return strings.Join(slices.DeleteFunc(texts, func(s string) bool { return s == "" }), ", ")
 }
 
-// GroupName returns the number of a Raft group. Group 0 is marked as the cluster's directory.
 func GroupName(no int) string {
 	if no == 0 {
 		return "0 (directory)"

@@ -7,8 +7,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// Time formats a time as the clocks of its location show it, which for a time from JSON is UTC. It returns "" for the zero time.
-// Use [Term.Time] for what happens at a venue.
+// Time formats a time in its own location, which for a time from JSON is UTC, and the zero time as "". Use [Term.Time] for what
+// happens at a venue.
 func Time(at time.Time) string {
 	if at.IsZero() {
 		return ""
@@ -24,7 +24,7 @@ func (t *Term) Time(eventID string, at time.Time) string {
 	return Time(t.event(eventID).Local(at))
 }
 
-// Event returns an event's id for display, followed by its name, and by its current date if that is not the date in the id.
+// Event returns an event's id and name, and its date if it was moved.
 func (t *Term) Event(eventID string) string {
 	e := t.event(eventID)
 	when := ""
@@ -37,11 +37,10 @@ func (t *Term) Event(eventID string) string {
 	return Joined(eventID, e.Name, when)
 }
 
-// When returns an event's current date, with its show time if it has one. The event's id keeps the original date after a
-// postponement.
+// When returns an event's current date and show time.
 func When(e *engine.Event) string { return strings.TrimSpace(e.EventDate + " " + e.ShowTime) }
 
-// event fetches an event, and caches it. It returns an empty event if the event cannot be read.
+// event returns an empty event if the event cannot be read.
 func (t *Term) event(id string) *engine.Event {
 	if t.events[id] == nil {
 		t.events[id] = new(engine.Event)

@@ -14,9 +14,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// This file identifies the running build of usher. The flag --version and the metric usher_build_info both show
-// [ThisBuild].
-
 // Release is the version that the builder set. main copies it here before anything calls ThisBuild.
 var Release string
 
@@ -26,7 +23,6 @@ var Release string
 //go:embed archived.txt
 var archived string
 
-// A Build is one binary of usher.
 type Build struct{ version, revision, goVersion string }
 
 const unknownVersion = "(unknown version)"
@@ -44,8 +40,7 @@ var ThisBuild = sync.OnceValue(func() Build {
 	return b
 })
 
-// buildOf works out a build's version and revision from three sources, and prefers the earlier ones. release is the version that was
-// set at build time. info is Go's build information. archived is the commit and tag that git archive has filled in.
+// buildOf prefers release to Go's build information, and that to archived.
 func buildOf(info *debug.BuildInfo, release, archived string) Build {
 	b := Build{version: release, goVersion: info.GoVersion}
 	if v := info.Main.Version; b.version == "" && v != "(devel)" {
@@ -56,7 +51,7 @@ func buildOf(info *debug.BuildInfo, release, archived string) Build {
 			b.revision = s.Value
 		}
 	}
-	isFromArchive := !strings.Contains(archived, "$Format") // git has replaced the placeholders
+	isFromArchive := !strings.Contains(archived, "$Format")
 	if isFromArchive {
 		commit, tag, _ := strings.Cut(strings.TrimSpace(archived), " ")
 		if b.version == "" {
@@ -72,7 +67,6 @@ func buildOf(info *debug.BuildInfo, release, archived string) Build {
 	return b
 }
 
-// binarySum returns "sha256:" and the SHA-256 of the running binary, or "" if the binary cannot be read.
 func binarySum() string {
 	path, err := os.Executable()
 	if err != nil {
@@ -90,7 +84,6 @@ func binarySum() string {
 	return "sha256:" + hex.EncodeToString(sum.Sum(nil))
 }
 
-// Version returns the name of the release.
 func (b Build) Version() string { return b.version }
 
 func (b Build) String() string {
@@ -103,7 +96,6 @@ func (b Build) String() string {
 	return fmt.Sprintf("usher %s%s, %s", b.version, what, b.goVersion)
 }
 
-// Metric returns a gauge of 1 whose labels identify the build.
 func (b Build) Metric() prometheus.Collector {
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Namespace: "usher", Name: "build_info", Help: "Always 1; the labels identify the build.",

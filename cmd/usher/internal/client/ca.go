@@ -6,7 +6,6 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/https"
 )
 
-// CAFlag is the flag --server-ca, for a server whose certificate authority (CA) this machine does not trust by default.
 type CAFlag struct {
 	ServerCA string `name:"server-ca" placeholder:"FILE" help:"The CA of the server's HTTPS certificate, if the system does not trust it."`
 }

@@ -1,5 +1,5 @@
 // Package client calls a running server for a command. A command embeds a set of flags from flags.go, builds a [Request], and
-// passes it to [Show]. An error response is returned as a [Problem]. drawlist.go verifies a draw that a server has published.
+// passes it to [Show]. An error response is returned as a [Problem].
 package client
 
 import (
@@ -41,7 +41,7 @@ var ErrResponseTooLong = fmt.Errorf("it is longer than %d MiB", MaxResponse>>20)
 
 // API calls one server, or one of a list.
 type API struct {
-	Base *url.URL // of the first server
+	Base *url.URL
 
 	list      *serverList // nil for one server
 	makesKeys bool        // a write gets a random idempotency key if there are several servers
@@ -52,12 +52,11 @@ type API struct {
 	keyFile string      // the source of the key in header, for messages; "" for none
 }
 
-// At returns a client for the server at addr, which may lack the scheme. flag and example are used in the error for an invalid
-// address.
+// At returns a client for the server at addr, which may lack the scheme. flag and example appear in errors.
 func At(flag, addr, example string) (*API, error) {
 	full := strings.TrimSpace(addr)
 
-	// Turn HOST:PORT or :PORT, the form that --listen takes, into a URL.
+	// Accept HOST:PORT or :PORT, the form that --listen takes.
 	if host, port, err := net.SplitHostPort(full); err == nil && !strings.Contains(port, "/") {
 		scheme := "http"
 		if port == "443" {
@@ -69,23 +68,20 @@ func At(flag, addr, example string) (*API, error) {
 	if err != nil || !isHTTPAddress(u) {
 		return nil, fmt.Errorf("%s %q: want an address such as %s", flag, WithoutUser(addr), example)
 	}
-	// The address may have been copied from a browser, so drop a trailing slash, the query and the fragment.
+	// The address may have been copied from a browser.
 	u.Path = strings.TrimSuffix(u.Path, "/")
 	u.RawQuery = ""
 	u.Fragment = ""
 	return &API{Base: u, client: &http.Client{Timeout: apiTimeout}, hint: wrongServer, header: http.Header{}}, nil
 }
 
-// isHTTPAddress reports whether u is an HTTP or HTTPS URL with a host.
 func isHTTPAddress(u *url.URL) bool {
 	isHTTP := u.Scheme == "http" || u.Scheme == "https"
 	return isHTTP && u.Host != ""
 }
 
-// Name returns the server's address for messages.
 func (a *API) Name() string { return WithoutUser(a.server().String()) }
 
-// Keyed returns a client whose requests have this Idempotency-Key.
 func (a *API) Keyed(key string) *API {
 	keyed := *a
 	keyed.makesKeys = false
@@ -94,17 +90,15 @@ func (a *API) Keyed(key string) *API {
 	return &keyed
 }
 
-// Unexpected returns the error for a response that Usher cannot have sent.
 func (a *API) Unexpected(problem any) error {
 	return fmt.Errorf("unexpected response from %s: %v: %s", a.Name(), problem, a.hint)
 }
 
 var userInURL = regexp.MustCompile(`(://)[^/?#\s]*@`)
 
-// WithoutUser removes the user name and password from a URL, for messages.
 func WithoutUser(url string) string { return userInURL.ReplaceAllString(url, "$1") }
 
-// Do sends a request, and returns the response's JSON. It also decodes that into response, unless response is nil.
+// Do returns the response's JSON, and also decodes it into response unless that is nil.
 func (a *API) Do(ctx context.Context, r Request, response any) (json.RawMessage, error) {
 	_, raw, err := a.Call(ctx, r)
 	if err != nil || response == nil {
@@ -116,8 +110,7 @@ func (a *API) Do(ctx context.Context, r Request, response any) (json.RawMessage,
 	return raw, nil
 }
 
-// Call sends a request and returns the response's status and JSON. The error is a [*Problem] if the server sent one. Call
-// retries while the servers are starting, for up to 10 s, or for up to 2 s if nothing listens yet.
+// Call returns the response's status and JSON, or a [*Problem] if the server sent one. It retries while the servers are starting.
 func (a *API) Call(ctx context.Context, r Request) (status int, raw json.RawMessage, err error) {
 	send := func(ctx context.Context, one *API) error {
 		req, err := one.request(ctx, r)
@@ -134,7 +127,7 @@ func (a *API) Call(ctx context.Context, r Request) (status int, raw json.RawMess
 	}
 }
 
-// retryFor returns for how long a request that ended with err is retried. The result is negative if it must not be retried.
+// retryFor returns a negative duration if the request must not be retried.
 func (a *API) retryFor(err error) time.Duration {
 	const never = -1
 	host := a.server().Hostname()
@@ -150,13 +143,11 @@ func (a *API) retryFor(err error) time.Duration {
 	return never
 }
 
-// isStarting reports whether the server refused because it is still starting.
 func isStarting(err error) bool {
 	var p *Problem
 	return errors.As(err, &p) && p.Code == "starting"
 }
 
-// request builds the HTTP request for r. A body of type []byte is sent as it is, and any other body as JSON.
 func (a *API) request(ctx context.Context, r Request) (req *http.Request, err error) {
 	body, isRaw := r.Body.([]byte)
 	isJSON := !isRaw && r.Body != nil
@@ -181,7 +172,6 @@ func (a *API) request(ctx context.Context, r Request) (req *http.Request, err er
 	return req, nil
 }
 
-// roundTrip sends a request once, and returns the status and the JSON body. A response that is neither empty nor JSON is an error.
 func (a *API) roundTrip(req *http.Request) (int, json.RawMessage, error) {
 	res, err := a.client.Do(req)
 	if err != nil {
@@ -206,7 +196,6 @@ func (a *API) roundTrip(req *http.Request) (int, json.RawMessage, error) {
 	}
 	kind, _, _ := mime.ParseMediaType(res.Header.Get("Content-Type"))
 
-	// explained adds advice to a Problem that is about the API key.
 	switch {
 	case kind == "application/problem+json":
 		return res.StatusCode, raw, a.explained(problemFrom(res, raw))
@@ -218,7 +207,6 @@ func (a *API) roundTrip(req *http.Request) (int, json.RawMessage, error) {
 	return res.StatusCode, raw, nil
 }
 
-// notUshers returns the error for a response with a status or a media type that Usher does not send.
 func (a *API) notUshers(res *http.Response, kind string) error {
 	err := a.Unexpected(fmt.Sprintf("%s with %q", res.Status, kind))
 	if res.StatusCode >= http.StatusBadGateway && res.StatusCode <= http.StatusGatewayTimeout {
@@ -227,9 +215,8 @@ func (a *API) notUshers(res *http.Response, kind string) error {
 	return err
 }
 
-// Streaming is the HTTP client for long responses, such as backups. It limits how long a response takes to begin, but not how long
-// it takes in all. The limit is generous, because the server pauses its Raft groups for a moment before a backup begins. The
-// server itself ends a connection that makes no progress.
+// Streaming is the client for long responses, such as backups. It limits only how long a response takes to begin. The limit is
+// generous, because the server pauses its groups before a backup. The server itself ends a connection that makes no progress.
 var Streaming = &http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, ResponseHeaderTimeout: 2 * time.Minute}}
 
 // Open requests a response of any length, and returns its body, which the caller closes. A response of another media type is an

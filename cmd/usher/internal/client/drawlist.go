@@ -17,21 +17,20 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file verifies a waiting room's draw, which is the lottery that orders the people who came before the opening. Before the draw,
-// the server publishes a commitment, which is the hash of a secret seed. Afterwards it publishes the seed, the entropy and the list of
-// entrants, so that anyone can repeat the draw.
+// A waiting room's draw orders the people who came before the opening. Before the draw, the server publishes a commitment, the
+// hash of a secret seed. Afterwards it publishes the seed, the entropy and the list of entrants, so that anyone can repeat the
+// draw.
 
-// DrawList is the published list of a draw. Its CSV has a header, and then a line for each entrant with id, tier and position. A tier
-// is a class of priority. The CSV gives a tier's name, while package waitroom needs a number, which it calls a lane.
+// DrawList is the published list of a draw.
 type DrawList struct {
-	Entrants  []waitroom.DrawEntry // in the order of the list; each Ordinal is a position in the queue, which Verify overwrites
-	Tiers     []string             // the tiers' names, indexed by lane, in the order in which the list first names them
-	positions []uint32             // each entrant's position as published, to compare with the repeated draw
+	Entrants  []waitroom.DrawEntry // in the order of the list; Verify overwrites each Ordinal
+	Tiers     []string             // names by waitroom lane, in order of first appearance
+	positions []uint32             // as published
 }
 
 var drawColumns = []string{"entrant", "tier", "place"}
 
-// ReadDrawList reads the CSV of GET /v1/events/{event_id}/room/entrants. sizeHint is the expected number of entrants.
+// ReadDrawList reads the CSV of GET /v1/events/{event_id}/room/entrants.
 func ReadDrawList(r io.Reader, sizeHint int) (*DrawList, error) {
 	in := csv.NewReader(r)
 	in.ReuseRecord = true
@@ -51,14 +50,13 @@ func ReadDrawList(r io.Reader, sizeHint int) (*DrawList, error) {
 			err = d.add(fields)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("line %d of the list: %w", len(d.Entrants)+2, err) // line 1 is the header
+			return nil, fmt.Errorf("line %d of the list: %w", len(d.Entrants)+2, err)
 		}
 	}
 }
 
 var errNoDrawList = errors.New("other columns")
 
-// add appends the entrant of one line of the CSV. A tier that has not occurred yet gets the next lane.
 func (d *DrawList) add(fields []string) error {
 	id := fields[0]
 	tier := fields[1]
@@ -96,7 +94,6 @@ func (d *DrawList) Verify(draw *engine.Draw) error {
 		return errors.New("the draw has not taken place yet")
 	}
 
-	// Decode what the server has published about the draw.
 	var seed, commitment, digest, entropy [32]byte
 	type field struct {
 		name, text string
@@ -114,7 +111,6 @@ func (d *DrawList) Verify(draw *engine.Draw) error {
 		copy(f.to[:], raw)
 	}
 
-	// The seed must be the one that was promised, and the list must name each entrant once.
 	switch {
 	case sha256.Sum256(seed[:]) != commitment:
 		return fmt.Errorf("the seed does not match the commitment: its SHA-256 is %x, the commitment is %x", sha256.Sum256(seed[:]), commitment)
@@ -125,7 +121,7 @@ func (d *DrawList) Verify(draw *engine.Draw) error {
 		return err
 	}
 
-	// Repeat the draw. Redraw sets each entrant's Ordinal, and returns the digest, a hash that identifies the list.
+	// Redraw sets each entrant's Ordinal.
 	if got := waitroom.Redraw(seed, entropy, d.Entrants); got != digest {
 		return fmt.Errorf("the list does not match the draw: its digest is %x, the digest of the draw is %x", got, digest)
 	}
@@ -152,7 +148,6 @@ func (d *DrawList) distinct() error {
 	return nil
 }
 
-// Find returns the index of an entrant, or -1 if there is none.
 func (d *DrawList) Find(id [16]byte) int {
 	return slices.IndexFunc(d.Entrants, func(e waitroom.DrawEntry) bool { return e.ID == id })
 }

@@ -28,7 +28,7 @@ var errAbandoned = errors.New("it does not respond, and another server does")
 // serverList is the value of --server, if that names several nodes. Requests go to one of them until it fails.
 type serverList struct {
 	urls    []*url.URL
-	current atomic.Int64 // an index of urls
+	current atomic.Int64
 	lastOK  atomic.Int64 // when the current server has last responded, in Unix nanoseconds
 }
 
@@ -51,10 +51,8 @@ func AtAny(flag, addrs, example string) (a *API, err error) {
 	return a, nil
 }
 
-// HasSeveral reports whether the client has more than one server.
 func (a *API) HasSeveral() bool { return a.list != nil }
 
-// server returns the address that requests go to.
 func (a *API) server() *url.URL {
 	if a.list == nil {
 		return a.Base
@@ -62,7 +60,6 @@ func (a *API) server() *url.URL {
 	return a.list.urls[a.list.current.Load()]
 }
 
-// onlyAt returns a client for one server of the list.
 func (a *API) onlyAt(index int) *API {
 	one := *a
 	one.list = nil
@@ -131,8 +128,8 @@ func (a *API) attempt(ctx context.Context, index int, repeatable bool, send func
 	return int(connections.Load()), err
 }
 
-// firstHealthy returns the server that passes the probe first, or start if none does. Each server of the list is probed, beginning with
-// start, when the one before it has failed or has been silent for some time.
+// firstHealthy returns the server that passes the probe first, or start if none does. Beginning with start, each server is probed
+// once the one before it has failed or has been silent for silenceTimeout.
 func (a *API) firstHealthy(ctx context.Context, start int) int {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()

@@ -14,36 +14,28 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// This file defines the sets of flags that commands embed to reach a server. A server has two listeners: the API (--server), and
-// the operations listener for administration (--admin). Each set's method API returns a client for one of them.
-
-// The default addresses of the API and of the operations listener.
 const (
 	DefaultServer = "http://127.0.0.1:8080"
 	defaultAdmin  = "http://127.0.0.1:9090"
 )
 
-// ReadFlags are the flags of a command that shows one resource of the API.
 type ReadFlags struct {
 	cli.JSONFlag
 	ServerFlag
 }
 
-// ListFlags are the flags of a command that prints a page of a list of the API.
 type ListFlags struct {
 	pageFlags
 	ReadFlags
 }
 
-// WriteFlags are the flags of a command that makes one change through the API.
 type WriteFlags struct {
-	// It has no environment variable, because reusing one key for all commands of a shell would make the second one fail.
+	// IdempotencyKey has no environment variable, because one key for all commands of a shell would make the second command fail.
 	IdempotencyKey string `env:"-" placeholder:"KEY" help:"Any text that makes the command safe to retry: with the same key, it takes effect only once."`
 	cli.JSONFlag
 	ServerChange
 }
 
-// API returns a client that sends the idempotency key.
 func (f WriteFlags) API() (*API, error) {
 	a, err := f.ServerChange.API()
 	if err != nil {
@@ -56,33 +48,28 @@ func (f WriteFlags) API() (*API, error) {
 	return a, nil
 }
 
-// AdminRead holds the flags of a command that shows one resource of the operations listener.
 type AdminRead struct {
 	cli.JSONFlag
 	AdminFlag
 }
 
-// AdminList holds the flags of a command that prints a page of a list of the operations listener.
 type AdminList struct {
 	pageFlags
 	AdminRead
 }
 
-// AdminWrite holds the flags of a command that makes a change through the operations listener, which takes no idempotency keys.
+// AdminWrite has no idempotency key, because the operations listener takes none.
 type AdminWrite struct {
 	cli.JSONFlag
 	AdminChange
 }
 
-// ServerFlag holds the address of the API, and the credentials for it.
 type ServerFlag struct {
 	Server string `default:"http://127.0.0.1:8080" placeholder:"ADDR" help:"The server's address, or those of a cluster's nodes, separated by commas."`
 	CAFlag
 	KeyFlag
 }
 
-// API returns a client of the API.
-// Trust, from CAFlag, trusts the CA of --server-ca, and authenticate, from KeyFlag, makes the client send the API key of --key-file.
 func (f ServerFlag) API() (*API, error) {
 	a, err := AtAny("--server", f.Server, DefaultServer)
 	if err != nil {
@@ -91,8 +78,7 @@ func (f ServerFlag) API() (*API, error) {
 	return a, errors.Join(f.Trust(), f.authenticate(a))
 }
 
-// ReadEvent fetches an event. A command's --idempotency-key and --reason are meant for its change, so they are not sent with this
-// read.
+// ReadEvent sends neither --idempotency-key nor --reason, which are meant for the command's change.
 func (f ServerFlag) ReadEvent(ctx context.Context, id string, into *engine.Event) error {
 	_, err := Send(ctx, f, Get(EventPath(id)), into)
 	return err
@@ -106,14 +92,12 @@ func (f ServerFlag) Arg() string {
 	return " --server " + cli.ShellQuoted(f.Server)
 }
 
-// AdminFlag holds the address of the operations listener, and the credentials for it.
 type AdminFlag struct {
 	Admin string `default:"http://127.0.0.1:9090" placeholder:"ADDR" help:"The operations listener of any node of the cluster."`
 	CAFlag
 	KeyFlag
 }
 
-// API returns a client of the operations listener.
 func (f AdminFlag) API() (*API, error) {
 	a, err := At("--admin", f.Admin, defaultAdmin)
 	if err != nil {
@@ -127,22 +111,18 @@ func (f AdminFlag) API() (*API, error) {
 	return a, errors.Join(f.Trust(), f.authenticate(a))
 }
 
-// ServerChange is ServerFlag with a reason for the audit log.
 type ServerChange struct {
 	reasonFlag
 	ServerFlag
 }
 
-// API returns a client that sends the reason.
 func (f ServerChange) API() (*API, error) { return f.withReason(f.ServerFlag.API()) }
 
-// AdminChange is AdminFlag with a reason for the audit log.
 type AdminChange struct {
 	reasonFlag
 	AdminFlag
 }
 
-// API returns a client that sends the reason.
 func (f AdminChange) API() (*API, error) { return f.withReason(f.AdminFlag.API()) }
 
 type reasonFlag struct {
@@ -170,7 +150,6 @@ type pageFlags struct {
 	After string `placeholder:"PLACE" help:"Continue from this cursor, which the previous run printed. Default: the beginning."`
 }
 
-// Page returns the request for a page of the list at path. filters may be nil.
 func (f pageFlags) Page(path string, filters Query) Request {
 	q := Query{"limit": strconv.Itoa(f.Limit), "after": f.After}
 	maps.Copy(q, filters)

@@ -13,10 +13,6 @@ import (
 	"github.com/usherhq/usher/internal/charset"
 )
 
-// This file reads a command's API key from a file, and explains a server's refusal of the key. usher key create prints two values:
-// the secret (usk_…), which authenticates calls, and for a shop a signing key (usig_…), which signs buyers' tokens.
-
-// KeyFlag is the flag --key-file, which names the API key with which a command authenticates.
 type KeyFlag struct {
 	KeyFile string `placeholder:"FILE" help:"File with the secret of a key, as usher key create prints it. Required once the server has keys."`
 }
@@ -28,7 +24,6 @@ var (
 	signingForm = regexp.MustCompile(`\busig_\w+`)
 )
 
-// authenticate makes the client a send the key with every request. Without --key-file, it does nothing.
 func (f KeyFlag) authenticate(a *API) error {
 	if f.KeyFile == "" {
 		return nil
@@ -61,7 +56,6 @@ func ReadKey(path string) (string, error) {
 		return "", err
 	}
 
-	// Look for exactly one secret in the text.
 	text := strings.TrimSpace(string(raw))
 	secrets := secretForm.FindAllString(text, -1)
 	slices.Sort(secrets)
@@ -79,7 +73,7 @@ func ReadKey(path string) (string, error) {
 		return "", fmt.Errorf("%s contains no key secret, which begins with usk_", path)
 	}
 
-	// The file holds a single word that is not an API key. It may be a token of a buyer, or of the application that embeds Usher.
+	// A single word that is not an API key may be a token of a buyer, or of the application that embeds Usher.
 	return text, nil
 }
 
@@ -92,7 +86,6 @@ type refusal struct {
 func (r *refusal) Error() string { return r.text }
 func (r *refusal) Unwrap() error { return r.Problem }
 
-// explained adds advice to an authentication or authorization error. It returns other errors unchanged.
 func (a *API) explained(err error) error {
 	var p *Problem
 	if !errors.As(err, &p) {
@@ -102,7 +95,6 @@ func (a *API) explained(err error) error {
 		return err
 	}
 
-	// Reduce the server's message to the reason, without its standard beginning.
 	standardBeginning := strings.TrimPrefix(access.ErrUnauthenticated.Error(), "usher: ") + ": "
 	why := strings.TrimPrefix(p.Detail, "usher: ")
 	why = strings.TrimPrefix(why, standardBeginning)

@@ -12,8 +12,6 @@ import (
 	"github.com/usherhq/usher/transport/unclear"
 )
 
-// This file turns a server's error response, which has the media type application/problem+json, into a Go error.
-
 // Problem is an error response (RFC 9457).
 type Problem struct {
 	Status    int                `json:"status"`
@@ -25,7 +23,7 @@ type Problem struct {
 	Problems  []chart.Problem    `json:"problems"`   // what is wrong in an uploaded file
 	Questions []unclear.Question `json:"questions"`  // what is ambiguous in an uploaded file
 	CheckinID string             `json:"checkin_id"` // set with the code already_checked_in
-	RequestID string             `json:"-"`          // from the response's header
+	RequestID string             `json:"-"`
 }
 
 const mayBeDone = "it may have been done all the same"
@@ -48,7 +46,6 @@ func (p *Problem) Error() string {
 	return text
 }
 
-// Questions returns what a server has found unclear in a file.
 func Questions(err error) []unclear.Question {
 	if p, ok := errors.AsType[*Problem](err); ok {
 		return p.Questions
@@ -68,7 +65,6 @@ func ProblemIn(res *http.Response) error {
 	return problemFrom(res, raw)
 }
 
-// problemFrom decodes raw, the body of res, as a Problem.
 func problemFrom(res *http.Response, raw []byte) error {
 	p := &Problem{RequestID: res.Header.Get("X-Request-Id")}
 	if err := json.Unmarshal(raw, p); err != nil {

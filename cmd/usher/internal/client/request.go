@@ -13,8 +13,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file is what most commands use to call a server: they build a Request, and hand it to Show, Send, Remove or Download.
-
 // Request is a call of a server. Its Body is sent as JSON, except that a []byte is sent as it is, with ContentType if that is set.
 type Request struct {
 	Method, Path string
@@ -34,7 +32,6 @@ func Patch(path string, body any) Request {
 }
 func Delete(path string) Request { return Request{Method: http.MethodDelete, Path: path} }
 
-// WithSheet returns the request with the flags that say how to read the file in its body.
 func (r Request) WithSheet(f cli.SheetFlags) Request {
 	r.Path = f.On(r.Path)
 	r.ContentType = f.ContentType()
@@ -49,7 +46,6 @@ func BookingPath(id string) string { return "/v1/bookings/" + url.PathEscape(id)
 // Query holds the query parameters of a request. Parameters with an empty value are not sent.
 type Query map[string]string
 
-// On returns path with the query.
 func (q Query) On(path string) string {
 	values := url.Values{}
 	for name, text := range q {
@@ -71,12 +67,11 @@ func IfSet(on bool) string {
 	return ""
 }
 
-// Target is a command that embeds one of this package's sets of flags.
+// Target is a command that embeds one of this package's sets of flags, for the API or for the operations listener.
 type Target interface {
 	API() (*API, error)
 }
 
-// Command is a Target with the flag --json.
 type Command interface {
 	Target
 	WantsJSON() bool
@@ -88,8 +83,7 @@ func Show[T any](ctx context.Context, t *cli.Term, c Command, r Request, print f
 	return err
 }
 
-// ShowAndReturn sends a request, prints the response as text or JSON, and also returns it, for commands whose exit code depends on
-// it.
+// ShowAndReturn is [Show] for commands whose exit code depends on the response.
 func ShowAndReturn[T any](ctx context.Context, t *cli.Term, c Command, r Request, print func(*cli.Term, *T)) (*T, error) {
 	response := new(T)
 	raw, err := Send(ctx, c, r, response)
@@ -103,8 +97,6 @@ func ShowAndReturn[T any](ctx context.Context, t *cli.Term, c Command, r Request
 	return response, nil
 }
 
-// Send sends a request to a command's server, and returns the response's JSON. It also decodes the JSON into response, unless that
-// is nil.
 func Send(ctx context.Context, to Target, r Request, response any) (json.RawMessage, error) {
 	a, err := to.API()
 	if err != nil {
@@ -113,7 +105,6 @@ func Send(ctx context.Context, to Target, r Request, response any) (json.RawMess
 	return a.Do(ctx, r, response)
 }
 
-// Remove sends DELETE to a path, and prints the line done if that succeeds.
 func Remove(ctx context.Context, t *cli.Term, from Target, path, done string) error {
 	_, err := Send(ctx, from, Delete(path), nil)
 	if err == nil {
@@ -139,7 +130,6 @@ func Download(ctx context.Context, t *cli.Term, from Target, path, format string
 	return nil
 }
 
-// mediaTypes maps each value of --format to its media type.
 var mediaTypes = map[string]string{
 	"csv": "text/csv", "ndjson": "application/x-ndjson", "html": "text/html",
 	"xlsx": "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
@@ -152,12 +142,10 @@ func Decode(raw []byte, into any) error {
 	return d.Decode(into)
 }
 
-// InCurrencyOf returns a function that looks up the currency of the event or booking at a path. Commands use it to complete amounts
-// that were typed without a currency. The server is called at most once, and only when the currency is needed. If the lookup fails,
-// the currency is "", and amounts stay as they were typed.
+// InCurrencyOf looks up the currency of the event or booking at a path, at most once and only when it is needed. If the lookup
+// fails, amounts stay as they were typed.
 func InCurrencyOf(ctx context.Context, server Target, path string) cli.InCurrency {
 	return sync.OnceValue(func() string {
-		// A booking has an Amount, and an event has prices. This struct decodes either.
 		var resource struct {
 			Amount engine.Money
 			Prices map[string]engine.Money

@@ -14,7 +14,6 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// AuditCmd is usher audit. It lists the server's audit log, which records the changes that operators have made.
 type AuditCmd struct {
 	About string `placeholder:"TEXT" help:"Only changes whose path contains this text, e.g. an event id."`
 	Key   string `placeholder:"KEY_ID" help:"Only changes made with this key, or in the session with this id."`
@@ -22,7 +21,6 @@ type AuditCmd struct {
 	client.AdminList
 }
 
-// Run prints a page, the newest changes first.
 func (c *AuditCmd) Run(ctx context.Context, t *cli.Term) error {
 	filters := client.Query{"about": c.About, "key_id": strings.TrimSpace(c.Key)}
 	if c.Since != "" {
@@ -38,14 +36,12 @@ func (c *AuditCmd) Run(ctx context.Context, t *cli.Term) error {
 func printAudit(t *cli.Term, page *access.AuditPage) {
 	table := cli.Table{Next: page.Next, Empty: "No changes found.", Header: "AT\tKEY\tNAME\tFROM\tCHANGE\tRESPONSE\tREASON"}
 	for _, e := range page.Items {
-		// Status is the HTTP status of the response, or 0 if there was none. Made is the path of the resource that the call created.
+		// Status is 0 if there was no response. Made is the path of what the call created.
 		status := ""
 		if e.Status != 0 {
 			status = strings.TrimSpace(strconv.Itoa(e.Status) + " " + e.Made)
 		}
 
-		// A routine action, such as a sale, may have needed an operator's rights. Privilege then gives the reason, e.g.
-		// external_payment.
 		action := e.Action
 		if e.Privilege != "" {
 			action += " (" + e.Privilege + ")"
@@ -55,7 +51,6 @@ func printAudit(t *cli.Term, page *access.AuditPage) {
 	table.Print(t)
 }
 
-// parseSince reads a time, a date, or how long ago it was.
 func parseSince(text string, now time.Time) (time.Time, error) {
 	text = strings.TrimSpace(text)
 	if ago, err := time.ParseDuration(text); err == nil && ago >= 0 {

@@ -8,12 +8,9 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
-// This file helps commands to build the JSON body of a request from their flags.
-
-// object is a JSON object in the body of a request.
 type object = map[string]any
 
-// addGiven adds the values of the flags that were given to body, and returns it. Zero values and empty lists are left out.
+// addGiven adds flags to body, except zero values and empty lists, and returns body.
 func addGiven(body, flags object) object {
 	for name, value := range flags {
 		v := reflect.ValueOf(value)
@@ -26,11 +23,9 @@ func addGiven(body, flags object) object {
 	return body
 }
 
-// onlyGiven returns a body with the values of the flags that were given.
 func onlyGiven(flags object) object { return addGiven(object{}, flags) }
 
-// addAmount adds the value of a flag to the body of a request, under the flag's name, unless it is empty.
-// text is an amount of money with its currency, such as 5.00EUR.
+// addAmount adds an amount such as 5.00EUR to body, under the flag's name, unless text is empty.
 func addAmount(body object, flag, text string) error {
 	if text == "" {
 		return nil
@@ -43,8 +38,8 @@ func addAmount(body object, flag, text string) error {
 	return nil
 }
 
-// nestedObject returns the object settings[name], and creates it if necessary. Writing into it lets a flag replace one price or
-// limit of --settings, and keep the others.
+// nestedObject returns settings[name], which it creates if necessary, so that a flag can replace one price or limit of --settings
+// and keep the others.
 func nestedObject(settings object, name string) object {
 	inner, ok := settings[name].(object)
 	if !ok {

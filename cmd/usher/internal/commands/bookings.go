@@ -16,12 +16,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file implements usher bookings create, list, show, change and cancel. A booking is a hold that has been paid for. It may
-// cover several events of a series, which are then called its nights. Its order is what a shop stores with it: an order number,
-// names and metadata.
-
-// BookingsCmd is usher bookings. Each subcommand is a struct of flags, whose Run method calls a server's HTTP API and prints the
-// response.
 type BookingsCmd struct {
 	Create         bookingsCreateCmd         `cmd:"" help:"Book a hold, e.g. when its invoice was paid."`
 	Confirm        bookingsConfirmCmd        `cmd:"" help:"Book a hold whose money you have taken yourself, without a payment method."`
@@ -43,7 +37,6 @@ type BookingsCmd struct {
 	Disputes       bookingsDisputesCmd       `cmd:"" help:"List chargebacks, oldest first."`
 }
 
-// paymentFlags say how something is paid.
 type paymentFlags struct {
 	Paid    string `xor:"payment" placeholder:"REFERENCE" help:"Your reference for a payment that you collected yourself, e.g. 'invoice 4711'. The server needs --payments external."`
 	Cash    bool   `xor:"payment" env:"-" help:"The buyer has paid in cash at the counter. The server needs --payments cash."`
@@ -52,7 +45,7 @@ type paymentFlags struct {
 	Payment string `xor:"payment" placeholder:"JSON" help:"Any other payment, as in POST /v1/bookings, e.g. '{\"method\":\"sandbox\"}'."`
 }
 
-// addPayment adds the seller and the payment to the body of a request. It adds no payment if no flag names one.
+// addPayment adds the seller too, and no payment if no flag names one.
 func (f *paymentFlags) addPayment(body object) error {
 	addGiven(body, object{"seller": f.Seller})
 	switch {
@@ -62,7 +55,7 @@ func (f *paymentFlags) addPayment(body object) error {
 		body["payment"] = map[string]string{"method": "card"}
 	case f.Paid != "":
 		body["payment"] = map[string]string{"method": "external", "reference": f.Paid}
-	case f.Payment == "": // no payment was given
+	case f.Payment == "":
 	case !json.Valid([]byte(f.Payment)):
 		return errors.New(`--payment: want a JSON object such as {"method":"sandbox"}`)
 	default:
@@ -71,8 +64,7 @@ func (f *paymentFlags) addPayment(body object) error {
 	return nil
 }
 
-// orderFlags hold the details that a shop stores with a booking. They ignore environment variables, which would put one buyer on
-// all bookings.
+// orderFlags ignore environment variables, which would put one buyer on all bookings.
 type orderFlags struct {
 	Order *string  `env:"-" placeholder:"NUMBER" help:"Your own order number."`
 	Email *string  `env:"-" placeholder:"ADDRESS" help:"The buyer's e-mail address."`
@@ -81,7 +73,7 @@ type orderFlags struct {
 	Field []string `env:"-" sep:"none" placeholder:"KEY=VALUE" help:"A metadata entry, e.g. school=Northside. Repeatable."`
 }
 
-// order returns the flags as fields of a request. A flag with an empty value becomes null, which removes the field.
+// order turns a flag with an empty value into null, which removes the field.
 func (f *orderFlags) order() (object, error) {
 	orNull := func(text string) any {
 		if text == "" {
@@ -96,10 +88,9 @@ func (f *orderFlags) order() (object, error) {
 		}
 	}
 
-	// --name and --field each fill a nested object from KEY=VALUE pairs.
 	pairFlags := []struct {
-		field string // the name of the object in the request
-		usage string // the form that an error message asks for
+		field string
+		usage string
 		texts []string
 	}{
 		{"names", "--name SEAT=NAME, e.g. 'A-1=Ada Lovelace'", f.Name},
@@ -125,7 +116,6 @@ type bookingsCreateCmd struct {
 	client.WriteFlags
 }
 
-// Run pays for the hold.
 func (c *bookingsCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 	body, err := c.order()
 	if err != nil {
@@ -155,7 +145,6 @@ type bookingsConfirmCmd struct {
 	client.WriteFlags
 }
 
-// Run confirms the hold.
 func (c *bookingsConfirmCmd) Run(ctx context.Context, t *cli.Term) error {
 	body, err := c.order()
 	if err != nil {
@@ -181,7 +170,6 @@ type bookingsListCmd struct {
 	client.ListFlags
 }
 
-// Run prints a page of the bookings that match all flags.
 func (c *bookingsListCmd) Run(ctx context.Context, t *cli.Term) error {
 	hasFilter := cmp.Or(c.Code, c.Event, c.Holder, c.Order, c.Email, c.Name, c.Field, c.Search) != ""
 	if !hasFilter && !c.Newest {
@@ -221,7 +209,6 @@ type bookingsShowCmd struct {
 	client.ReadFlags
 }
 
-// Run prints the booking as it stands.
 func (c *bookingsShowCmd) Run(ctx context.Context, t *cli.Term) error {
 	id, err := bookingID(ctx, c, c.Booking)
 	if err != nil {
@@ -230,8 +217,7 @@ func (c *bookingsShowCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(client.BookingPath(id)), printBooking)
 }
 
-// bookingID returns the id of the booking that text names. text is either the id itself, which always has an underscore, or the
-// booking's short code, which is looked up on the server.
+// bookingID takes a booking's id, which always has an underscore, or its short code.
 func bookingID(ctx context.Context, at client.Target, text string) (string, error) {
 	if text == "" || strings.Contains(text, "_") {
 		return text, nil
@@ -254,7 +240,6 @@ type bookingsChangeCmd struct {
 	client.WriteFlags
 }
 
-// Run corrects the order.
 func (c *bookingsChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 	body, err := c.order()
 	if err != nil {
@@ -276,8 +261,6 @@ type bookingsCancelCmd struct {
 	client.WriteFlags
 }
 
-// Run cancels the seats, and prints what is left of the booking. The embedded someSeats holds c.Booking and the flags that choose
-// seats, tickets or nights. Its method body turns that choice into the body of the request.
 func (c *bookingsCancelCmd) Run(ctx context.Context, t *cli.Term) error {
 	body, err := c.body()
 	if err != nil {
@@ -293,7 +276,6 @@ func (c *bookingsCancelCmd) Run(ctx context.Context, t *cli.Term) error {
 		body["restock"] = false
 	}
 
-	// An amount that was typed without a currency gets the booking's currency.
 	if err := addAmount(body, "keep", client.InCurrencyOf(ctx, c, client.BookingPath(c.Booking)).Amount(c.Keep)); err != nil {
 		return err
 	}
@@ -312,8 +294,6 @@ func (c *bookingsCancelCmd) Run(ctx context.Context, t *cli.Term) error {
 	return cancel()
 }
 
-// printBooking prints a line for each known detail of a booking, and a line for each ticket. A stay over consecutive events gets
-// one line for all its tickets.
 func printBooking(t *cli.Term, b *engine.Booking) {
 	t.Warn(b.Warnings)
 	t.Line("%s is %s", b.BookingID, b.Status)
@@ -321,15 +301,13 @@ func printBooking(t *cli.Term, b *engine.Booking) {
 	t.Field("event", t.Event(b.EventID))
 	t.Field("package", b.Package)
 
-	// Items has an entry for each night of a booking over several events. Only a night that has ended, for example by a
-	// cancellation, has a status.
+	// Only a night that has ended, for example by a cancellation, has a status.
 	for _, night := range b.Items {
 		if night.Status != "" {
 			t.Field(string(night.Status), t.Event(night.EventID))
 		}
 	}
 
-	// Print the buyer, the order and the money. Field prints nothing for an empty value.
 	t.Field("holder", b.HolderID)
 	t.Field("booked", t.Time(b.EventID, b.BookedAt))
 	t.Field("order", b.OrderReference)
@@ -348,7 +326,7 @@ func printBooking(t *cli.Term, b *engine.Booking) {
 
 	printUnits(t, b)
 
-	// Print the tickets. Through, the last event of a stay, is set only for stays.
+	// Through is set only for stays.
 	if b.Through != "" {
 		printStay(t, b)
 		return

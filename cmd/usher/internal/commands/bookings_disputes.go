@@ -8,9 +8,6 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
-// This file implements usher bookings dispute and usher bookings disputes. A dispute is a chargeback: a buyer has asked their bank
-// to reverse a payment.
-
 type bookingsDisputeCmd struct {
 	Booking   string `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
 	Dispute   string `arg:"" placeholder:"DISPUTE" help:"The dispute's ID at the payment provider."`
@@ -21,13 +18,10 @@ type bookingsDisputeCmd struct {
 	client.WriteFlags
 }
 
-// Run records the dispute, and prints the booking.
-// A booking can have several payments: that of the sale, and one for each move to more expensive seats.
 func (c *bookingsDisputeCmd) Run(ctx context.Context, t *cli.Term) error {
 	body := object{"dispute_id": c.Dispute, "status": c.Status}
 	addGiven(body, object{"payment_id": c.PaymentID, "reason": c.Cause})
 
-	// An amount that was typed without a currency gets the booking's currency.
 	if err := addAmount(body, "amount", client.InCurrencyOf(ctx, c, client.BookingPath(c.Booking)).Amount(c.Amount)); err != nil {
 		return err
 	}
@@ -40,7 +34,6 @@ type bookingsDisputesCmd struct {
 	client.ListFlags
 }
 
-// Run prints a page of disputes.
 func (c *bookingsDisputesCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, c.Page("/v1/disputes", client.Query{"event_id": c.Event, "status": c.Status}), printDisputes)
 }

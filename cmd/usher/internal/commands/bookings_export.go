@@ -8,7 +8,6 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 )
 
-// bookingsExportCmd streams the list of GET /v1/bookings.
 type bookingsExportCmd struct {
 	Event    string `placeholder:"ID" help:"Bookings of this event."`
 	Holder   string `placeholder:"ID" help:"Bookings of this holder."`
@@ -20,7 +19,6 @@ type bookingsExportCmd struct {
 	client.ServerFlag
 }
 
-// Run copies the list to the output.
 func (c *bookingsExportCmd) Run(ctx context.Context, t *cli.Term) error {
 	if c.Event == "" && c.Holder == "" {
 		return fmt.Errorf("--event or --holder is required")

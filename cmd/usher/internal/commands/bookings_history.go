@@ -10,13 +10,11 @@ import (
 	"github.com/usherhq/usher/engine/history"
 )
 
-// bookingsHistoryCmd is usher bookings history. It lists what has happened to a booking, with the seats and the money involved.
 type bookingsHistoryCmd struct {
 	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…), or its code."`
 	client.ReadFlags
 }
 
-// Run prints the booking's history.
 func (c *bookingsHistoryCmd) Run(ctx context.Context, t *cli.Term) error {
 	id, err := bookingID(ctx, c, c.Booking)
 	if err != nil {

@@ -17,8 +17,6 @@ import (
 	"github.com/usherhq/usher/transport/unclear"
 )
 
-// bookingsImportCmd is usher bookings import. It reads bookings that were sold in another system from a spreadsheet, and sends them
-// in batches to POST /v1/bookings/import.
 type bookingsImportCmd struct {
 	File     cli.File `arg:"" help:"The bookings: CSV, XLSX or ODS with a line for each seat, stay or journey; - for standard input."`
 	Event    string   `placeholder:"ID" help:"The event for lines that do not name one. For stays and journeys, any event of their series."`
@@ -43,7 +41,7 @@ const importAtOnce = 250
 // ticketsAtOnce keeps a call with large orders below the size that servers accept.
 const ticketsAtOnce = 10_000
 
-// Run imports the file. What was imported before is left as it is, so the command can be retried after any error.
+// Run leaves what was imported before as it is, so it can be retried after any error.
 func (c *bookingsImportCmd) Run(ctx context.Context, t *cli.Term) error {
 	options, err := c.options()
 	if err != nil {
@@ -58,8 +56,7 @@ func (c *bookingsImportCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 
-	// Parse the file here. The reader needs events and their charts from the server to match the seats. What it cannot interpret
-	// comes back as questions, which the user answers with flags.
+	// The reader needs events and their charts to match the seats.
 	options.Event = eventsOf(ctx, server)
 	options.Series = seriesOf(ctx, server)
 	list, err := bookinglist.ReadContext(ctx, data, options)
@@ -75,7 +72,6 @@ func (c *bookingsImportCmd) Run(ctx context.Context, t *cli.Term) error {
 		fmt.Fprintln(t.Err, "note:", c.File.Problem(w))
 	}
 
-	// Send the bookings in batches that are limited both in bookings and in tickets, until one batch fails.
 	var rejected unclear.Groups
 	counts := make(map[engine.ImportStatus]int)
 	for rest := list.Bookings; len(rest) > 0 && err == nil; {
@@ -84,8 +80,6 @@ func (c *bookingsImportCmd) Run(ctx context.Context, t *cli.Term) error {
 		rest = rest[n:]
 	}
 
-	// Report the lines that could not be read (list.Grouped), the bookings that the server has refused (rejected), and the totals.
-	// Both lists merge similar problems into one message.
 	for _, q := range append(list.Grouped, rejected.List()...) {
 		fmt.Fprintln(t.Err, c.File.Question(q))
 	}
@@ -101,7 +95,6 @@ func (c *bookingsImportCmd) Run(ctx context.Context, t *cli.Term) error {
 	return nil
 }
 
-// importItem is one booking in the body of the request.
 type importItem struct {
 	EventID     string               `json:"event_id"`
 	SeatIDs     []string             `json:"seat_ids,omitempty"`
@@ -116,7 +109,6 @@ type importItem struct {
 	engine.OrderDetails
 }
 
-// importTicket is the JSON form of engine.ImportTicket.
 type importTicket struct {
 	EventID    string        `json:"event_id,omitempty"`
 	SeatID     string        `json:"seat_id,omitempty"`
@@ -126,8 +118,7 @@ type importTicket struct {
 	Amount     *engine.Money `json:"amount,omitempty"`
 }
 
-// importedItem is the server's result for one booking. Where is not sent by the server: the command fills in the booking's location
-// in the file.
+// importedItem is the server's result for one booking. The command itself fills in Where.
 type importedItem struct {
 	Where          string              `json:"where"`
 	OrderReference string              `json:"order_reference"`
@@ -140,7 +131,7 @@ type importedItem struct {
 	} `json:"error,omitempty"`
 }
 
-// batchSize returns how many of the remaining bookings go into the next call. The first order is always included.
+// batchSize always includes the first order.
 func batchSize(remaining []bookinglist.Booking) int {
 	size := 1
 	tickets := 0
@@ -151,7 +142,6 @@ func batchSize(remaining []bookinglist.Booking) int {
 	return bookinglist.Batch(remaining, size)
 }
 
-// options translates the flags into the options of the spreadsheet reader.
 func (c *bookingsImportCmd) options() (o bookinglist.Options, err error) {
 	o = bookinglist.Options{EventID: c.Event, Currency: c.Currency, Decimal: c.Decimal, Dates: c.Dates, Charset: c.Charset, Sheet: c.Sheet, AreaID: c.Area}
 	if c.Timezone != "" {
@@ -168,7 +158,7 @@ func (c *bookingsImportCmd) options() (o bookinglist.Options, err error) {
 	return o, cmp.Or(errs[:]...)
 }
 
-// eventsOf returns a function that gets an event and its chart from a server. Events with the same chart share it.
+// eventsOf lets events with the same chart share it.
 func eventsOf(ctx context.Context, server *client.API) func(string) (engine.Event, *chart.Chart, error) {
 	chartsBySHA256 := map[string]*chart.Chart{}
 	return func(id string) (event engine.Event, _ *chart.Chart, err error) {
@@ -183,7 +173,6 @@ func eventsOf(ctx context.Context, server *client.API) func(string) (engine.Even
 	}
 }
 
-// seriesOf returns a function that lists the events of a series on a server.
 func seriesOf(ctx context.Context, server *client.API) func(string) ([]engine.Event, error) {
 	return func(name string) (all []engine.Event, _ error) {
 		query := client.Query{"series": name, "own": "true", "limit": "250"}
@@ -199,7 +188,6 @@ func seriesOf(ctx context.Context, server *client.API) func(string) ([]engine.Ev
 	}
 }
 
-// chartOf downloads the version of the chart that an event uses.
 func chartOf(ctx context.Context, server *client.API, e *engine.Event) (*chart.Chart, error) {
 	path := client.Query{"sha256": e.ChartSHA256}.On(client.ChartPath(e.ChartID))
 	body, err := server.Open(ctx, path, "application/json") // a stadium's chart can exceed client.MaxResponse
@@ -218,11 +206,8 @@ func chartOf(ctx context.Context, server *client.API, e *engine.Event) (*chart.C
 	return stored.Chart, nil
 }
 
-// send imports one batch. It counts the outcomes in counts, and prints each as JSON or adds the refused bookings to rejected.
-// c.Override is the flag --override, from guaranteeFlag. It imports bookings even for places that a waiting room has promised to
-// admitted buyers.
+// send imports one batch, and records its outcomes in counts and rejected.
 func (c *bookingsImportCmd) send(ctx context.Context, t *cli.Term, server *client.API, batch []bookinglist.Booking, counts map[engine.ImportStatus]int, rejected *unclear.Groups) error {
-	// Convert the bookings to their JSON form, and post them.
 	items := make([]importItem, len(batch))
 	for i, b := range batch {
 		items[i] = importItem{
@@ -266,7 +251,6 @@ func (c *bookingsImportCmd) send(ctx context.Context, t *cli.Term, server *clien
 	return nil
 }
 
-// summary says what was done.
 func (c *bookingsImportCmd) summary(counts map[engine.ImportStatus]int) string {
 	if c.DryRun {
 		return fmt.Sprintf("%s can be imported, %d were imported before", cli.Counted(counts[engine.ImportValid], "booking"), counts[engine.ImportKnown])

@@ -12,16 +12,13 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// This file holds the subcommands of usher bookings that deal with money. A booking's ledger lists its payments and refunds. A
-// refund is "owed" while staff have yet to pay it out by hand, as for a cash sale. Money is "kept" if a cancellation did not refund
-// it.
+// A refund is "owed" while staff have yet to pay it out by hand. Money is "kept" if a cancellation did not refund it.
 
 type bookingsLedgerCmd struct {
 	Booking string `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
 	client.ReadFlags
 }
 
-// Run prints the booking's ledger.
 func (c *bookingsLedgerCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(client.BookingPath(c.Booking)), printLedger)
 }
@@ -35,8 +32,6 @@ type bookingsPayOutCmd struct {
 	client.WriteFlags
 }
 
-// Run records the payout, and prints the ledger.
-// InCurrencyOf gives the booking's currency to an amount that was typed without one.
 func (c *bookingsPayOutCmd) Run(ctx context.Context, t *cli.Term) error {
 	body := onlyGiven(object{"method": c.Method, "by": c.By, "with": c.With})
 	if err := addAmount(body, "amount", client.InCurrencyOf(ctx, c, client.BookingPath(c.Booking)).Amount(c.Amount)); err != nil {
@@ -51,7 +46,6 @@ type bookingsRefundKeptCmd struct {
 	client.WriteFlags
 }
 
-// Run refunds the money, and prints the ledger.
 func (c *bookingsRefundKeptCmd) Run(ctx context.Context, t *cli.Term) error {
 	body := object{}
 	if err := addAmount(body, "amount", client.InCurrencyOf(ctx, c, client.BookingPath(c.Booking)).Amount(c.Amount)); err != nil {
@@ -67,18 +61,16 @@ type bookingsCorrectPaymentCmd struct {
 	client.WriteFlags
 }
 
-// Run corrects the method of a payment at the counter, which the API calls its tender, and prints the ledger.
 func (c *bookingsCorrectPaymentCmd) Run(ctx context.Context, t *cli.Term) error {
 	body := object{"method": c.Method}
 	addGiven(body, object{"payment_id": c.PaymentID})
 	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/tender", body), printLedger)
 }
 
-// printMoney prints a booking's payment and sums. A refund is counted only once the buyer has received the money.
+// printMoney counts a refund only once the buyer has received the money.
 func printMoney(t *cli.Term, b *engine.Booking) {
 	account := cmp.Or(b.Ledger, &ledger.Ledger{}) // a booking without prices has no ledger
 
-	// A payment is shown as still refunding while staff owe the buyer money.
 	status := b.PaymentStatus
 	if account.Owed > 0 && status == engine.PaymentRefunded {
 		status = engine.PaymentRefunding
@@ -106,7 +98,6 @@ func printUnlessZero(t *cli.Term, name string, amount int64, currency string) {
 	}
 }
 
-// printLedger prints a table of a booking's payments and refunds, and the totals below it.
 func printLedger(t *cli.Term, b *engine.Booking) {
 	account := b.Ledger
 	if account == nil {

@@ -11,8 +11,6 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
-// bookingsMoveCmd is usher bookings move. It gives a booking's tickets other seats, other ticket types or another night, with POST
-// /v1/bookings/{booking_id}/move. The payment flags pay for a difference in price.
 type bookingsMoveCmd struct {
 	Booking    string   `arg:"" placeholder:"BOOKING" help:"The booking (book_…)."`
 	Seats      []string `arg:"" optional:"" sep:"none" placeholder:"FROM=TO" help:"A seat or ticket of the booking and the seat that replaces it, e.g. A-1=C-7. If the new ones cost more, give --paid or --payment."`
@@ -30,7 +28,6 @@ type bookingsMoveCmd struct {
 	client.WriteFlags
 }
 
-// Run moves the booking.
 func (c *bookingsMoveCmd) Run(ctx context.Context, t *cli.Term) error {
 	seats, err := cli.Pairs(c.Seats, "FROM=TO, e.g. A-1=C-7")
 	if err != nil {
@@ -44,9 +41,6 @@ func (c *bookingsMoveCmd) Run(ctx context.Context, t *cli.Term) error {
 		return errors.New("nothing to change: give FROM=TO, --best-for or --ticket-type, or else --to-night, --through or --stay")
 	}
 
-	// Build the request. A booking may cover several nights, and c.Night, from nightFlag, chooses the nights to move. c.Override, from
-	// overrideFlag, allows a move that breaks a limit or a rule. Each ticket that --best-for names gets one of the best available
-	// seats.
 	body := object{"seats": seats}
 	addGiven(body, object{"override": c.Override, "ticket_types": types, "channel": c.Channel, "event_id": c.ToNight, "event_ids": c.Night, "through": c.Through})
 	if len(c.Stay) > 0 {
@@ -67,7 +61,6 @@ func (c *bookingsMoveCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/move", body), printMove)
 }
 
-// stayNights converts the values of --stay.
 func stayNights(flags []string) (nights []object) {
 	for _, flag := range flags {
 		eventID, places, hasPlaces := strings.Cut(flag, "=")
@@ -91,8 +84,7 @@ type dryRunFlag struct {
 	DryRun bool `env:"-" help:"Only show what would be charged, refunded and kept."`
 }
 
-// printPreview prints what a dry run of a move or a cancellation would charge, refund and keep.
-// Covered is money that is not refunded because the buyer already has it back through a chargeback.
+// printPreview prints a dry run. Covered is money that the buyer already has back through a chargeback.
 func printPreview(t *cli.Term, p *ledger.Preview) {
 	t.Line("nothing was changed")
 	printUnlessZero(t, "due", p.Due, p.Currency)
@@ -124,19 +116,16 @@ type bookingsReissueCmd struct {
 	client.WriteFlags
 }
 
-// Run gives the tickets new ids.
 func (c *bookingsReissueCmd) Run(ctx context.Context, t *cli.Term) error {
 	body := onlyGiven(object{"ticket_ids": c.Ticket, "event_ids": c.Night})
 	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/reissue", body), printBooking)
 }
 
-// movedBooking is the response to a move.
 type movedBooking struct {
 	engine.Booking
 	Payment *engine.HoldPayment // the payment of the price difference, while it is pending
 }
 
-// printMove prints the moved booking, or says that the move waits for its payment.
 func printMove(t *cli.Term, b *movedBooking) {
 	if b.Payment != nil {
 		t.Line("%s keeps its seats until the payment has succeeded: %s", b.BookingID, placesText(b.SeatIDs, b.Areas))

@@ -7,7 +7,6 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/client"
 )
 
-// ChartCmd is usher chart.
 type ChartCmd struct {
 	Import      chartImportCmd   `cmd:"" help:"Store a seat map on a server."`
 	List        chartListCmd     `cmd:"" help:"List the seat maps of your venues."`
@@ -24,7 +23,6 @@ type chartDeleteCmd struct {
 	deleteFlags
 }
 
-// Run deletes the chart, or its old versions.
 func (c *chartDeleteCmd) Run(ctx context.Context, t *cli.Term) error {
 	query := client.Query{"old_versions": client.IfSet(c.OldVersions)}
 	done := "chart " + c.Chart + " deleted"

@@ -8,16 +8,11 @@ import (
 	"github.com/usherhq/usher/engine/draft"
 )
 
-// This file holds the subcommands of usher chart for drafts. A draft is a seat map in progress, which the console's chart designer
-// has saved.
-
-// chartDraftsCmd prints GET /v1/drafts.
 type chartDraftsCmd struct {
 	Words string `arg:"" optional:"" help:"A part of the name or of the id."`
 	client.ListFlags
 }
 
-// Run prints the drafts by chart id.
 func (c *chartDraftsCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, c.Page("/v1/drafts", client.Query{"q": c.Words}), func(t *cli.Term, page *draft.Page) {
 		table := cli.Table{Next: page.Next, Empty: "No drafts found.", Header: "CHART\tSEATS\tEDITED\tSAVED\tBY\tREVISION\tNAME"}
@@ -53,7 +48,6 @@ type deleteDraftCmd struct {
 	deleteFlags
 }
 
-// Run deletes the draft.
 func (c *deleteDraftCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Remove(ctx, t, c, client.Query{"if_revision": c.IfRevision}.On(client.ChartPath(c.Chart)+"/draft"), "draft of chart "+c.Chart+" deleted")
 }
