@@ -10,14 +10,12 @@ import (
 	"time"
 )
 
-// The layouts of a time without an offset.
 const (
 	minutes = "2006-01-02 15:04"
 	seconds = "2006-01-02 15:04:05"
 )
 
-// Format writes a time as the clocks of its location show it, e.g. 2030-05-01 19:30 CEST, with seconds unless they are zero.
-// Parse reads it back.
+// Format writes a time such as 2030-05-01 19:30 CEST, which Parse reads back.
 func Format(t time.Time) string {
 	if t.Second() == 0 {
 		return t.Format(minutes + " MST")
@@ -27,9 +25,8 @@ func Format(t time.Time) string {
 
 var errNoTime = errors.New("is not a time such as 2026-12-01T10:00:00Z, or 2026-12-01 10:00 in the event's time zone")
 
-// Parse reads a time with an offset, as in RFC 3339, or a local time in timezone (an IANA name; empty means UTC). It
-// returns an error for a local time that daylight saving skips, or makes ambiguous unless the zone's abbreviation follows.
-// Errors say what is wrong with text, without repeating it.
+// Parse reads RFC 3339, or a local time in timezone (empty means UTC). It rejects a local time that daylight saving skips, or
+// makes ambiguous unless the zone's abbreviation follows. Errors do not repeat text.
 func Parse(text, timezone string) (time.Time, error) {
 	t, err := parse(strings.TrimSpace(text), timezone)
 	if err == nil && !InRange(t) {
@@ -38,17 +35,14 @@ func Parse(text, timezone string) (time.Time, error) {
 	return t, err
 }
 
-// localTime matches a date, a time, and optionally the abbreviation of a zone. For zones without a customary abbreviation, the tz
-// database uses the offset instead, such as +04.
+// localTime accepts an offset such as +04 as an abbreviation, as the tz database uses for some zones.
 var localTime = regexp.MustCompile(`^([\d-]+)[ T]([\d:.,]+)(?: ([A-Za-z]{3,5}|[+-]\d\d(?:\d\d)?))?$`)
 
-// parse reads a trimmed text in either form, without checking the range.
 func parse(text, timezone string) (time.Time, error) {
 	if at, err := time.Parse(time.RFC3339, text); err == nil {
 		return at.UTC(), nil
 	}
 
-	// A local time is a date, a time with or without seconds, and perhaps the abbreviation of a zone.
 	groups := localTime.FindStringSubmatch(strings.Join(strings.Fields(text), " "))
 	if groups == nil {
 		return time.Time{}, errNoTime
@@ -73,7 +67,6 @@ func parse(text, timezone string) (time.Time, error) {
 	return time.Time{}, errNoTime
 }
 
-// inZone returns the one time at which clocks in the zone show the date and time of clock. abbreviation may be empty.
 func inZone(clock time.Time, zone *time.Location, abbreviation string) (time.Time, error) {
 	found := Occurrences(clock, zone)
 	if len(found) == 0 {
@@ -108,16 +101,14 @@ func Clock(t time.Time) time.Time {
 	return t.UTC().Add(time.Duration(offset) * time.Second)
 }
 
-// Occurrences returns the instants at which clocks in the zone show a given date and time, the earlier one first. That date and time
-// is passed in clock, as a time in UTC. There is usually one instant, none if clocks go forward over it, and two if they go back.
-// Occurrences relies on clock changes being smaller than a day and more than two days apart.
+// Occurrences returns the instants at which clocks in the zone show the date and time of clock, which is in UTC. The earlier one
+// comes first. It relies on clock changes being smaller than a day and more than two days apart.
 func Occurrences(clock time.Time, zone *time.Location) (found []time.Time) {
-	// Try the zone's offset of the day before and that of the day after. An offset fits if it is in force at the resulting time.
 	for _, shift := range []time.Duration{-24 * time.Hour, 24 * time.Hour} {
 		_, offset := clock.Add(shift).In(zone).Zone()
 		at := clock.Add(-time.Duration(offset) * time.Second).In(zone)
 		_, actualOffset := at.Zone()
-		isDuplicate := len(found) > 0 && found[0].Equal(at) // both days usually have the same offset
+		isDuplicate := len(found) > 0 && found[0].Equal(at)
 		if actualOffset == offset && !isDuplicate {
 			found = append(found, at)
 		}

@@ -4,8 +4,6 @@ import (
 	"time"
 )
 
-// This file finds the end of a calendar day in a time zone, which clock changes can move away from midnight.
-
 // NextDay returns the first moment after a date in a zone. Clocks may go forward at midnight, which then does not exist,
 // or back to midnight or across it, which then comes twice. So the search starts at noon of the next day and goes back
 // over such changes.
@@ -13,7 +11,7 @@ func NextDay(date time.Time, zone *time.Location) time.Time {
 	next := date.AddDate(0, 0, 1)
 	probe := time.Date(next.Year(), next.Month(), next.Day(), 12, 0, 0, 0, zone)
 	for {
-		// Go back to midnight by the probe's offset. That is right unless the offset has changed since then.
+		// Midnight by the probe's offset is right unless the offset has changed since.
 		lastChange, _ := probe.ZoneBounds()
 		h, m, s := probe.Clock()
 		midnight := probe.Add(-(time.Duration(h)*time.Hour + time.Duration(m)*time.Minute + time.Duration(s)*time.Second + time.Duration(probe.Nanosecond())))
@@ -21,7 +19,7 @@ func NextDay(date time.Time, zone *time.Location) time.Time {
 			return midnight
 		}
 
-		// If the change itself began the day, it is the answer. Otherwise continue from just before it.
+		// The change itself may have begun the day.
 		before := lastChange.Add(-time.Nanosecond)
 		if before.Day() != next.Day() {
 			return lastChange

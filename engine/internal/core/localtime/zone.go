@@ -13,8 +13,8 @@ import (
 	"unicode"
 )
 
-// This file loads time zones by name. All nodes of a cluster must agree on which names exist, whatever their operating systems, so
-// only the proper names of the IANA database are accepted for new events.
+// All nodes must agree on which zones exist, whatever their operating systems, so new events accept only the proper names of the
+// IANA database.
 
 // zoneName matches the names of the tz database. A machine's zoneinfo directory has more files, such as posix/Europe/Berlin and
 // localtime, which other machines and browsers do not know.
@@ -23,7 +23,6 @@ var zoneName = regexp.MustCompile(`^[A-Z][\w+-]*(/[A-Z][\w+-]*)*$`)
 // zones caches the zones by name, because time.LoadLocation reads a file each time.
 var zones sync.Map
 
-// CheckZone returns an error unless name is that of an IANA time zone.
 func CheckZone(name string) error {
 	if _, ok := load(name); ok && isZoneName(name) {
 		return nil
@@ -41,8 +40,7 @@ func Zone(name string) *time.Location {
 	return zone
 }
 
-// load returns a zone, or UTC and false if it is unknown. It also accepts names such as posix/Europe/Berlin, which earlier releases
-// allowed and stored events may still have.
+// load accepts names such as posix/Europe/Berlin, which earlier releases allowed and stored events may still have.
 func load(name string) (*time.Location, bool) {
 	name = trimZonePrefix(name)
 	if zone, ok := zones.Load(name); ok {
@@ -75,15 +73,12 @@ func isMiscased(dir fs.FS, name string) bool {
 	return false
 }
 
-// trimZonePrefix removes the directories in which some machines have copies of the tz database.
 func trimZonePrefix(name string) string {
 	return strings.TrimPrefix(strings.TrimPrefix(name, "posix/"), "right/")
 }
 
-// suggestZone returns the IANA name that was probably meant: Europe/Berlin for "berlin", America/New_York for "New York". If
-// no name fits, it returns Europe/Berlin as an example.
+// suggestZone returns the IANA name that was probably meant, or else an example.
 func suggestZone(name string) string {
-	// Write the name as the database does: with underscores, and with a capital at the start of each word.
 	start := true
 	name = strings.Map(func(r rune) rune {
 		if r == ' ' {
@@ -98,7 +93,6 @@ func suggestZone(name string) string {
 		return r
 	}, trimZonePrefix(strings.TrimSpace(name)))
 
-	// A city alone may be in any area.
 	for _, area := range []string{"", "Europe/", "America/", "Asia/", "Africa/", "Australia/", "Pacific/", "Atlantic/", "Indian/"} {
 		if _, ok := load(area + name); ok && isZoneName(area+name) {
 			return area + name

@@ -12,36 +12,30 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// Counts holds the Prometheus counters for the results of claims, of joins to waiting rooms, and of admission checks. A pattern is
-// the way in which a claim gets its seats, an engine.Mode.
 type Counts struct {
-	Claims []Claims             // by the number of the pattern: a map would slow down every claim
-	routes []prometheus.Counter // the patterns that the router chose, indexed in the same way
+	Claims []Claims             // by pattern, an engine.Mode: a map would slow down every claim
+	routes []prometheus.Counter // the router's choices, by pattern
 
-	// These count joins to waiting rooms. A join is known if its holder was already in the queue.
+	// A join is known if its holder was already in the queue.
 	fresh, known, refused, failed prometheus.Counter
 
-	// These count the checks of admissions, the permissions to claim that a waiting room gives.
-	admitted   prometheus.Counter            // the admission was accepted
-	admissions map[string]prometheus.Counter // the other results, by label
+	admitted   prometheus.Counter
+	admissions map[string]prometheus.Counter
 }
 
-// Claims counts the claims of one allocation pattern (an engine.Mode) by result.
 type Claims struct{ Granted, Unavailable, Refused, Failed prometheus.Counter }
 
-// admissionResult pairs an error that rejects an admission with its label in the metrics.
 type admissionResult struct {
 	name string
 	err  error
 }
 
-// admissionResults are the names of the rejections. The other results are granted and failed.
 var admissionResults = []admissionResult{
 	{"required", inventory.ErrAdmissionRequired}, {"invalid", queue.ErrInvalid}, {"foreign", waitroom.ErrOtherEvent},
 	{"expired", waitroom.ErrLapsed}, {"replayed", waitroom.ErrSessionOver}, {"in_use", waitroom.ErrInUse},
 }
 
-// NewCounts registers the metrics. patterns are the names of the allocation patterns, by number.
+// NewCounts takes the names of the patterns, by number.
 func NewCounts(reg *Registry, patterns []string) (*Counts, error) {
 	claims := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Namespace: "usher", Name: "claims_total",
@@ -62,7 +56,6 @@ func NewCounts(reg *Registry, patterns []string) (*Counts, error) {
 		return nil, err
 	}
 
-	// Look up each combination of labels once, so that counting needs no lookup.
 	c := &Counts{
 		fresh: joins.WithLabelValues("new"), known: joins.WithLabelValues("known"),
 		refused: joins.WithLabelValues("refused"), failed: joins.WithLabelValues("failed"),
@@ -79,8 +72,7 @@ func NewCounts(reg *Registry, patterns []string) (*Counts, error) {
 	return c, nil
 }
 
-// NewAlarms returns the counter of problems that need an operator. It is separate from Counts because it is needed earlier, by the
-// guard.Guard that catches panics in the embedding application's code.
+// NewAlarms returns the counter of problems that need an operator. It is separate because guard.Guard needs it before Counts exists.
 func NewAlarms() prometheus.Counter {
 	return prometheus.NewCounter(prometheus.CounterOpts{
 		Namespace: "usher", Name: "checkout_alarms_total",
@@ -88,10 +80,8 @@ func NewAlarms() prometheus.Counter {
 	})
 }
 
-// Route counts a choice of the router.
 func (c *Counts) Route(pattern int) { c.routes[pattern].Inc() }
 
-// Claim counts the result of a claim.
 func (c *Counts) Claim(pattern int, err error) {
 	counters := &c.Claims[pattern]
 	switch {
@@ -106,7 +96,6 @@ func (c *Counts) Claim(pattern int, err error) {
 	}
 }
 
-// isFailure reports whether an error is the engine's fault, and not a rejection.
 func isFailure(err error) bool {
 	return errors.Is(err, outcome.ErrNoQuorum) || errors.Is(err, outcome.ErrOverload) || outcome.Of(err) == outcome.Unknown
 }
@@ -124,8 +113,7 @@ func (c *Counts) Joins(n, fresh int, err error) {
 	}
 }
 
-// AdmissionOfClaim counts the admission check of a claim that ended with err. begins says that the claim was to begin the buyer's
-// shopping session.
+// AdmissionOfClaim counts the admission check of a claim. begins says that the claim was to begin the buyer's session.
 func (c *Counts) AdmissionOfClaim(err error, begins bool) {
 	switch {
 	case err == nil:
@@ -139,12 +127,10 @@ func (c *Counts) AdmissionOfClaim(err error, begins bool) {
 	}
 }
 
-// rejectsAdmission reports whether err is about the admission itself.
 func rejectsAdmission(err error) bool {
 	return slices.ContainsFunc(admissionResults, func(r admissionResult) bool { return errors.Is(err, r.err) })
 }
 
-// Admission counts the result of an admission check.
 func (c *Counts) Admission(err error) {
 	if err == nil {
 		c.admitted.Inc()

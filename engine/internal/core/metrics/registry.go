@@ -10,21 +10,19 @@ import (
 	"github.com/usherhq/usher/internal/guard"
 )
 
-// Registry records what was registered with the embedder's Registerer, so that Forget can unregister it. The next engine
-// can then use the same Registerer.
+// Registry records what was registered with the embedder's Registerer, so that Forget can free the Registerer for the next engine.
 type Registry struct {
 	prometheus.Registerer
-	guard *guard.Guard // catches panics in the Registerer, which is the embedding application's code
+	guard *guard.Guard
 	mu    sync.Mutex
 	list  []prometheus.Collector
 }
 
-// NewRegistry returns a Registry for reg, which is nil if the embedder has no Registerer.
+// NewRegistry accepts a nil reg.
 func NewRegistry(reg prometheus.Registerer, g *guard.Guard) *Registry {
 	return &Registry{Registerer: reg, guard: g}
 }
 
-// OrNil returns nil if the embedder has no Registerer.
 func (r *Registry) OrNil() prometheus.Registerer {
 	if r.Registerer == nil {
 		return nil
@@ -32,7 +30,6 @@ func (r *Registry) OrNil() prometheus.Registerer {
 	return r
 }
 
-// Register implements prometheus.Registerer.
 func (r *Registry) Register(c prometheus.Collector) error {
 	err := r.guard.Run("Config.Registerer", "Register", func() error { return r.Registerer.Register(c) })
 	if err == nil {
@@ -43,7 +40,6 @@ func (r *Registry) Register(c prometheus.Collector) error {
 	return err
 }
 
-// Add registers collectors, if the embedder has a Registerer.
 func (r *Registry) Add(all ...prometheus.Collector) error {
 	if r.Registerer == nil {
 		return nil
@@ -56,7 +52,6 @@ func (r *Registry) Add(all ...prometheus.Collector) error {
 	return nil
 }
 
-// Forget unregisters everything.
 func (r *Registry) Forget() {
 	r.mu.Lock()
 	defer r.mu.Unlock()

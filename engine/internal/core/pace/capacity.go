@@ -1,13 +1,5 @@
 package pace
 
-// This file estimates how much load, in requests a minute, a shop can take. The shop reports its responses, and the reports are summed
-// over windows of ten seconds. A window is healthy if few of its responses were slow, and an "overload" is a run of windows that are
-// not. At the end of each overload, the estimate sets a "target", the load to aim at. The target then creeps up while the shop is
-// healthy. regulator.go turns it into a waiting room's pace of admissions.
-//
-// A measurement describes one window. It is "timed" if the window's length is known, so that its load is reliable, and "binding" if
-// people are waiting because of the pace.
-
 const (
 	severeShare  = 0.15 // an overload is severe if a window has more than this share of slow responses
 	briefShare   = 0.4  // an overload is brief if no window reaches this share
@@ -15,8 +7,8 @@ const (
 	mildMargin   = 1.05 // the target, as such a fraction, after a mild overload, which may have been chance
 	retreat      = 0.95 // each further overload leaves at most this fraction of the target
 
-	// A rise is steep if the load just before an overload was less than 70% of the load in its first window. The average of that window
-	// then understates the capacity. So the estimate is raised to at least peakFraction of the highest load of the overload.
+	// If the load just before an overload was below steep times that of its first window, that window's average understates the
+	// capacity. The estimate is then at least peakFraction of the overload's peak.
 	steep        = 0.7
 	peakFraction = 0.95
 
@@ -26,7 +18,8 @@ const (
 	outgrown    = 1.25  // the estimate is dropped once the shop is healthy at this multiple of the load at which it was slow
 )
 
-// capacityEstimate learns from overloads which load a shop can take. Loads are requests a minute.
+// capacityEstimate learns which load, in requests a minute, a shop can take. The end of each overload sets a target, which then
+// creeps up while the shop is healthy.
 type capacityEstimate struct {
 	target   float64   // the load to aim at; 0: unknown
 	slowAt   float64   // the load at which the shop became slow
@@ -38,13 +31,11 @@ type capacityEstimate struct {
 type overload struct {
 	crowded             bool    // people waited when it began
 	before, first, last float64 // the loads of the window before it, and of its own first and last
-	peak                float64 // its highest load
-	worstShare          float64 // the highest share of slow responses in any of its windows
-	nearlyIdle          int     // windows with less than a quarter of the first load
+	peak                float64
+	worstShare          float64
+	nearlyIdle          int // windows with less than a quarter of the first load
 }
 
-// beginOverload notes that the shop has become slow, unless it already is. before is the previous window, and binding means that
-// people are waiting because of the pace.
 func (c *capacityEstimate) beginOverload(before measurement, binding bool) {
 	if c.overload != nil {
 		return
@@ -55,7 +46,6 @@ func (c *capacityEstimate) beginOverload(before measurement, binding bool) {
 	}
 }
 
-// learn updates the estimate with a window that has ended.
 func (c *capacityEstimate) learn(m measurement) {
 	switch {
 	case !m.timed: // its load is only a guess
@@ -68,7 +58,6 @@ func (c *capacityEstimate) learn(m measurement) {
 	}
 }
 
-// add extends the overload by a window.
 func (o *overload) add(m measurement) {
 	if o.first == 0 {
 		o.first = m.load
@@ -81,7 +70,6 @@ func (o *overload) add(m measurement) {
 	}
 }
 
-// endOverload sets a new target from the overload that has just ended.
 func (c *capacityEstimate) endOverload() {
 	ended := c.overload
 	c.overload = nil
@@ -91,19 +79,16 @@ func (c *capacityEstimate) endOverload() {
 		return
 	}
 
-	// Estimate the load at which the shop became slow.
 	c.slowAt = max(ended.before, ended.first, ended.last)
 	if ended.before < ended.first*steep {
 		c.slowAt = max(c.slowAt, ended.peak*peakFraction)
 	}
 
-	// A brief overload was ended within a window, by an emergency cut of the pace. That window's average load is too low to go by, so
-	// do not estimate below the present target.
+	// An alarm has ended a brief overload within a window, whose average load is thus too low to go by.
 	if ended.worstShare < briefShare {
 		c.slowAt = max(c.slowAt, c.target)
 	}
 
-	// Aim below that load after a severe overload, and always below the previous target.
 	target := c.slowAt * mildMargin
 	c.calm = 0
 	if ended.worstShare > severeShare {
@@ -116,7 +101,6 @@ func (c *capacityEstimate) endOverload() {
 	c.target = target
 }
 
-// creepUp raises the target after a healthy window with this load, or drops it if the shop has clearly grown.
 func (c *capacityEstimate) creepUp(load float64) {
 	c.calm++
 	switch {

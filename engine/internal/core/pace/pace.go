@@ -28,46 +28,40 @@ const (
 	minSlowPayments  = 3
 )
 
-// Counts says how many requests there were, and how many of them were slow or failed.
 type Counts struct {
 	Requests int64 `json:"requests"`
 	Slow     int64 `json:"slow"`
 }
 
-// Plus returns the sum of both.
 func (c Counts) Plus(other Counts) Counts {
 	return Counts{c.Requests + other.Requests, c.Slow + other.Slow}
 }
 
 func (c Counts) slowShare() float64 { return float64(c.Slow) / float64(max(c.Requests, 1)) }
 
-// Input holds the state of a line, one queue of a waiting room, and what was measured since the last step.
+// Input holds the state of a line, and what was measured since the last step.
 type Input struct {
 	Now       time.Time
 	Limit     uint32 // the highest pace allowed, the setting new_per_minute
 	Admitting bool   // the line has opened, and is not paused
 	Binding   bool   // people wait, and only because of the pace
-	Admitted  uint32 // how many people were admitted
+	Admitted  uint32
 
 	ClaimLatency time.Duration // the 99th percentile
 	Payments     Counts
-	Shop         Counts    // the sum of the shop's reports
+	Shop         Counts
 	ReportedAt   time.Time // when the shop's last report arrived; zero if none did since the last step
 }
 
-// Decision is a pace with its explanation.
 type Decision struct {
-	Pace            uint32
-	waitroom.Pacing // what limits the pace, and whether the shop sends reports
+	Pace uint32
+	waitroom.Pacing
 }
 
-// Controller decides the pace of one line.
 type Controller struct {
-	last Decision // the result of the previous Step
+	last Decision
 
-	// The claims, the payments and the shop each allow some pace, and the lowest applies. The shop is the web site that admitted buyers
-	// use, and it always sets a pace. The other two are brakes: a brake sets no limit until its claims or payments first become slow. It
-	// is tightened while they are slow, and loosened while they are healthy.
+	// The shop, the web site that admitted buyers use, always sets a pace. A brake sets none until its claims or payments become slow.
 	claims   brake
 	payments brake
 	shop     shop
@@ -94,7 +88,6 @@ func New(now time.Time, from Decision) *Controller {
 	return c
 }
 
-// Step returns the pace for the next Interval.
 func (c *Controller) Step(in Input) Decision {
 	c.shop.step(in, c.last)
 	c.last.Reports = c.shop.reports
@@ -102,7 +95,6 @@ func (c *Controller) Step(in Input) Decision {
 		return c.last
 	}
 
-	// Update the two brakes, and take the lowest of the three paces.
 	c.judgeClaims(in)
 	c.judgePayments(in)
 
@@ -120,7 +112,6 @@ func (c *Controller) Step(in Input) Decision {
 	return c.last
 }
 
-// judgeClaims tightens or loosens the claims' brake after each step.
 func (c *Controller) judgeClaims(in Input) {
 	if in.ClaimLatency > SlowClaim {
 		c.claims.tighten(c.last.Pace, in.Limit)
@@ -129,7 +120,6 @@ func (c *Controller) judgeClaims(in Input) {
 	}
 }
 
-// judgePayments collects the payments of a step, and tightens or loosens their brake at the end of each Window.
 func (c *Controller) judgePayments(in Input) {
 	w := &c.window
 	w.Counts = w.Plus(in.Payments)

@@ -2,16 +2,10 @@ package pace
 
 import "github.com/usherhq/usher/waitroom"
 
-// This file sets a waiting room's pace, in admissions a minute, from the shop's load, in requests a minute. It acts once in each
-// window of about ten seconds.
-//
-// A shop's load follows admissions only over the length of a visit, and nobody can be sent out again. A pace that merely rose until
-// the shop is slow would swing between overload and idleness. So the regulator overloads the shop once, to learn its capacity. From
-// then on, the pace is a target load below that capacity, divided by the requests of a visit.
-//
-// A "visit" is all requests of one admitted person. A window is healthy if few of its responses were slow. An "alarm" is an emergency
-// cut of the pace in the middle of a window. Two constants come from pace.go: cut is the fraction of a pace that remains after a slow
-// window, and step is the number of admissions a minute by which a low pace rises.
+// A shop's load follows admissions only over the length of a "visit", all requests of one person, and nobody can be sent out
+// again. A pace that merely rose until the shop is slow would swing between overload and idleness. So the regulator overloads the
+// shop once, to learn its capacity. From then on, the pace is a target load below that capacity, divided by the requests of a
+// visit.
 
 // The constants here and in capacity.go were tuned on the simulated shops of goal_test.go.
 const (
@@ -22,7 +16,7 @@ const (
 	gainAbove = 0.3  // the fraction that one window corrects when the load is above the target
 	foresight = 1.4  // for how many windows a rising load is expected to go on rising
 
-	// The moving averages cover at least memoryWindows windows, and at least the duration of memoryVisits visits.
+	// The moving averages cover at least this many windows and visits.
 	memoryWindows = 5
 	memoryVisits  = 1.7
 )
@@ -40,12 +34,11 @@ type measurement struct {
 	admissions float64 // admissions a minute
 }
 
-// regulator turns measurements of the shop into a pace.
 type regulator struct {
-	pace     float64 // the pace that the shop allows, in admissions a minute
-	wasSlow  bool    // the shop's slowness is what limits the pace
+	pace     float64
+	wasSlow  bool // the shop's slowness is what limits the pace
 	capacity capacityEstimate
-	previous measurement // the window before the present one
+	previous measurement
 
 	// The ratio of these averages is the number of requests in a visit.
 	averageLoad, averageAdmissions float64
@@ -55,7 +48,6 @@ type regulator struct {
 	entryCost float64
 }
 
-// judge sets the pace at the end of a window.
 func (r *regulator) judge(m measurement) {
 	if m.isSlow() {
 		r.noteSlow(m.binding)
@@ -63,8 +55,6 @@ func (r *regulator) judge(m measurement) {
 	r.learnVisits(m)
 	r.capacity.learn(m)
 
-	// Cut the pace if the shop is slow. If it is healthy, follow the demand while nobody waits, probe for the capacity while that is
-	// unknown, and otherwise aim at the target load.
 	switch {
 	case m.isSlow():
 		r.pace = min(r.pace, r.useful(m)) * cut
@@ -91,14 +81,12 @@ func (r *regulator) noteSlow(binding bool) {
 	r.capacity.beginOverload(r.previous, binding)
 }
 
-// learnVisits updates the moving averages of load and admissions, and the estimate of entryCost.
 func (r *regulator) learnVisits(m measurement) {
 	memory := max(memoryWindows, memoryVisits*r.visitWindows())
 	r.averageLoad += (m.load - r.averageLoad) / memory
 	r.averageAdmissions += (m.admissions - r.averageAdmissions) / memory
 
-	// Learn entryCost only from a window with reliable rates. When a crowd has only just come, the reports still lag behind its
-	// admissions.
+	// When a crowd has only just come, the reports still lag behind its admissions.
 	crowdIsNew := m.binding && !m.sustained
 	if !m.timed || m.admissions == 0 || crowdIsNew {
 		return
@@ -110,7 +98,7 @@ func (r *regulator) learnVisits(m measurement) {
 	r.entryCost = cost
 }
 
-// visitWindows estimates how many windows a visit lasts, up to ten minutes. It returns 0 if that is unknown.
+// visitWindows estimates how many windows a visit lasts; 0 means unknown.
 func (r *regulator) visitWindows() float64 {
 	if r.entryCost == 0 {
 		return 0
@@ -141,7 +129,7 @@ func (r *regulator) followDemand(m measurement) {
 // probe searches for the shop's capacity. It raises the pace whenever the load has settled, and so shows the whole effect of the
 // present pace.
 func (r *regulator) probe(m measurement) {
-	// The load per admission is still growing. Both sides are multiplied out, since admissions may be 0.
+	// Both sides are multiplied out, since admissions may be 0.
 	pilingUp := m.load*r.previous.admissions > settled*r.previous.load*m.admissions
 	if r.previous.sustained && !pilingUp {
 		r.pace = max(r.pace*growth, r.pace+step)

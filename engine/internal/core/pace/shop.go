@@ -6,15 +6,11 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file collects a shop's health reports into windows of about ten seconds, and hands each window to the regulator, which computes
-// the pace of admissions that the shop allows. It is called once a second, which is a "step". The pace is "binding" while people wait
-// only because of it. Slow claims or payments can hold the waiting room's pace lower still, by a "brake".
-
 const (
 	// Silence is the time without a report after which reports count as stopped.
 	Silence = 30 * time.Second
 
-	// If people have waited for more than firstReportSteps steps without any report, the room concludes that its shop does not report.
+	// After people have waited for this many steps without any report, the shop is taken not to report.
 	firstReportSteps = 15
 
 	// sustainedSteps is in how many steps of a window the pace must be binding for the demand to count as sustained.
@@ -25,28 +21,24 @@ const (
 	// A shop is slow if more than this share and at least this number of its responses are.
 	slowShopShare    = 0.02
 	minSlowResponses = 5
-	// If the shop is slow, and more than alarmShare of the responses in its latest reports are slow, the pace is cut at once instead of
-	// at the window's end.
+	// If more than alarmShare of a slow shop's latest responses are slow, the pace is cut at once, and not at the window's end.
 	alarmShare = 0.25
 )
 
 func (c Counts) isHealthy() bool { return c.slowShare() <= slowShopShare }
 func (c Counts) isSlow() bool    { return !c.isHealthy() && c.Slow >= minSlowResponses }
 
-// shop holds the pace that the shop allows, and the window of reports that is being collected.
-// The embedded regulator provides the fields pace and wasSlow, and two methods: judge sets the pace at the end of a window, and alarm
-// nearly stops admissions at once.
+// shop collects a shop's health reports into windows for the regulator.
 type shop struct {
 	regulator
-	reports    waitroom.Reports // whether reports are arriving, have stopped, or have never come
+	reports    waitroom.Reports
 	lastReport time.Time
 
-	// These fields describe the present window. It begins and ends when a report arrives, so the reports cover exactly its duration,
-	// however often the shop sends them.
+	// A window begins and ends when a report arrives, so the reports cover exactly its duration, however often the shop sends them.
 	began        time.Time // zero: the next report begins a window
-	counts       Counts    // the sum of the window's reports
-	admitted     uint32    // the people admitted in the window
-	bindingSteps int       // the window's steps in which the pace was binding
+	counts       Counts
+	admitted     uint32
+	bindingSteps int
 }
 
 func newShop(now time.Time, from Decision) shop {
@@ -54,7 +46,6 @@ func newShop(now time.Time, from Decision) shop {
 	return shop{regulator: r, reports: from.Reports, lastReport: now}
 }
 
-// bottleneck reports whether the shop is why the pace is below the room's limit.
 func (s *shop) bottleneck(in Input) waitroom.Bottleneck {
 	if s.wasSlow && s.pace < float64(in.Limit) {
 		return waitroom.SlowShop
@@ -62,9 +53,7 @@ func (s *shop) bottleneck(in Input) waitroom.Bottleneck {
 	return waitroom.NothingSlow
 }
 
-// step takes one second's input, and updates the pace. last is the controller's previous decision.
 func (s *shop) step(in Input, last Decision) {
-	// Note whether reports are arriving.
 	reported := !in.ReportedAt.IsZero()
 	if reported {
 		s.reports = waitroom.ReportsArriving
@@ -73,7 +62,7 @@ func (s *shop) step(in Input, last Decision) {
 		s.reports = waitroom.ReportsStopped
 	}
 
-	// Add the step to the window. The shop's pace is not what people wait for while a brake holds it lower.
+	// The shop's pace is not what people wait for while a brake holds it lower.
 	s.counts = s.counts.Plus(in.Shop)
 	s.admitted += in.Admitted
 
@@ -83,7 +72,6 @@ func (s *shop) step(in Input, last Decision) {
 		s.bindingSteps++
 	}
 
-	// React at once to a shop that is very slow, and otherwise at the end of the window.
 	if in.Admitting && s.counts.isSlow() && in.Shop.slowShare() > alarmShare {
 		s.alarm(binding)
 	}
@@ -99,13 +87,12 @@ func (s *shop) step(in Input, last Decision) {
 	s.pace = min(s.pace, float64(in.Limit))
 }
 
-// rampUp raises the pace of a room whose shop has never reported: up to waitroom.StartPace at first, and exponentially once people
-// have waited for long enough.
+// rampUp raises the pace of a room whose shop has never reported.
 func (s *shop) rampUp(binding bool) {
 	if binding && s.bindingSteps > firstReportSteps {
 		s.pace *= growth
 	} else if s.pace < waitroom.StartPace {
-		s.pace = min(s.pace+step, waitroom.StartPace) // the constant step is a fixed rise of the pace
+		s.pace = min(s.pace+step, waitroom.StartPace)
 	}
 }
 
@@ -116,7 +103,6 @@ func (s *shop) beginWindow(at time.Time) {
 	s.bindingSteps = 0
 }
 
-// measure converts the window that has ended to rates a minute.
 func (s *shop) measure(binding bool) measurement {
 	m := measurement{Counts: s.counts, binding: binding, timed: !s.began.IsZero()}
 	m.sustained = s.bindingSteps >= sustainedSteps

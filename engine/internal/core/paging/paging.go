@@ -8,7 +8,7 @@ const MaxBytes = 4 << 20
 
 // Room counts the items of a page. It always has room for one item, however large, so that a list makes progress.
 type Room struct {
-	Limit int // the most items
+	Limit int
 
 	items, bytes int
 }
@@ -19,5 +19,4 @@ func (r *Room) Add(item any) {
 	r.bytes += jsonsize.Of(item)
 }
 
-// Full reports whether the next item belongs on the next page.
 func (r *Room) Full() bool { return r.items >= r.Limit || r.bytes >= MaxBytes }

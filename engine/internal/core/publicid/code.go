@@ -38,7 +38,6 @@ var (
 	ErrCodeTypo = errors.New("is mistyped: one of its characters is wrong, or two are swapped")
 )
 
-// Code is a booking code that ParseCode has read.
 type Code struct {
 	body uint64 // the booking's encrypted number, of bodyBits bits
 	tag  uint32 // the event's tag, without its mask
@@ -47,22 +46,18 @@ type Code struct {
 // groupStride spreads the groups over the tags, so that the first events of all groups have different ones.
 const groupStride = 97
 
-// tagOf returns the tag of an event, a short hash of its Raft group and its number there.
 func tagOf(group int, event uint32) uint32 { return (event + uint32(group)*groupStride) % CodeTags }
 
 // FirstEvent returns the lowest number of an event of a group that can have the code. The others follow every CodeTags.
 func (c Code) FirstEvent(group int) uint32 { return (c.tag - tagOf(group, 0)) % CodeTags }
 
-// mask returns a multiplicative hash of the body, with which the tag is XORed for printing. Without it, all codes of an event would
-// have two digits in common, and be harder to tell apart.
+// mask is a hash of the body. Without it, all codes of an event would have two digits in common, and be harder to tell apart.
 func (c Code) mask() uint32 { return uint32(c.body * 0x9e3779b97f4a7c15 >> (64 - tagBits)) }
 
-// String returns the code as it is printed.
 func (c Code) String() string {
 	bits := c.body<<tagBits | uint64(c.tag^c.mask())
 	bits = bits<<5 | checkDigit(bits)
 
-	// Write the digits from right to left, five bits each, with a dash in the middle.
 	var text [codeDigits + 1]byte
 	for i := len(text) - 1; i >= 0; i-- {
 		if i == codeDigits/2 {
@@ -80,7 +75,6 @@ var codeAlphabet = strings.ToUpper(alphabet)
 // checkDigit evaluates the nine digits as a polynomial over GF(32), modulo x^5 + x^2 + 1. Each position thus has a weight of its
 // own that is not zero, as in a Reed-Solomon code with one check symbol.
 func checkDigit(bits uint64) (sum uint64) {
-	// Each round adds a digit, and multiplies the sum by x.
 	for shift := bodyBits + tagBits - 5; shift >= 0; shift -= 5 {
 		sum = (sum ^ bits>>shift&31) << 1
 		if sum >= 32 {
@@ -90,10 +84,9 @@ func checkDigit(bits uint64) (sum uint64) {
 	return sum
 }
 
-// lookAlikes replaces the letters that are not digits of a code with those that they are mistaken for.
 var lookAlikes = strings.NewReplacer("O", "0", "I", "1", "L", "1", "U", "V")
 
-// ParseCode reads a booking code as people type or paste it. Case, width, spaces, dashes and invisible marks do not matter.
+// ParseCode reads a booking code as people type or paste it.
 func ParseCode(text string) (Code, error) {
 	var bits uint64
 	digits := 0
@@ -106,7 +99,6 @@ func ParseCode(text string) (Code, error) {
 		}
 	}
 
-	// The last digit is the check digit, and the two before it are the masked tag.
 	switch {
 	case digits != codeDigits:
 		return Code{}, ErrCodeForm
@@ -118,15 +110,12 @@ func ParseCode(text string) (Code, error) {
 	return c, nil
 }
 
-// Code returns the code of a booking.
 func (c *Ciphers) Code(group int, event, booking uint32) Code {
 	return Code{body: permute(c.cipherFor(Booking, booking), uint64(booking), encrypting), tag: tagOf(group, event)}
 }
 
-// Bookings appends to buf the booking numbers that have this code, in an event with the code's tag. Each restore from a backup begins
-// an "era", whose new bookings use a new cipher. So Bookings decrypts the code with the cipher of every era, and keeps a result if
-// that number belongs to that era. The caller must check whether such a booking exists. The code of a booking that a restore has lost
-// yields no number.
+// Bookings appends the booking numbers that have this code, in an event with the code's tag: at most one for each era. The caller
+// must check whether such a booking exists. The code of a booking that a restore has lost yields no number.
 func (c *Ciphers) Bookings(code Code, buf []uint32) []uint32 {
 	for i := range len(c.past) + 1 {
 		block := c.now.cipher
@@ -142,7 +131,6 @@ func (c *Ciphers) Bookings(code Code, buf []uint32) []uint32 {
 	return buf
 }
 
-// These are the values of permute's parameter decrypt.
 const (
 	encrypting = false
 	decrypting = true
@@ -159,7 +147,6 @@ func permute(c cipher.Block, v uint64, decrypt bool) uint64 {
 			round = rounds - 1 - round
 		}
 
-		// Encrypt one half together with the round's number, and XOR the result into the other half. The halves swap roles each round.
 		*block = [aes.BlockSize]byte{byte(bookingCode), byte(round)}
 		binary.BigEndian.PutUint32(block[4:], halves[1-round%2])
 		c.Encrypt(block[:], block[:])

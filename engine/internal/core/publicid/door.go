@@ -8,14 +8,10 @@ import (
 	"strings"
 )
 
-// This file has the ids that are scanned or issued at the door: it parses the ids of tickets and season passes, and makes and
-// parses the ids of check-ins. An id is a prefix and then, in base 32: the group (1 byte), the event's number (3 bytes), the
-// record's numbers (4 bytes each), and a MAC, a signature that only the event's ciphers can make.
-//
-// A restore from a backup begins a new "era", whose bookings get their ids from a new cipher. An id is verified by making it again,
-// and comparing the texts.
+// The ids that are used at the door have a prefix and then, in base 32: the group (1 byte), the event's number (3 bytes), the
+// record's numbers (4 bytes each), and a MAC.
 
-// TicketID is the id of a ticket or a season pass, as ParseTicket or ParsePass has read it. Verify it with MadeWith.
+// TicketID is the parsed id of a ticket or a pass. Verify it with MadeWith.
 type TicketID struct {
 	Group                int
 	Event, Booking, Code uint32 // Code identifies the ticket or the pass within its booking
@@ -23,7 +19,6 @@ type TicketID struct {
 	text                 string // the whole id, with a ticket's prefix even for a pass
 }
 
-// ParseTicket reads the id of a ticket. ok is false if text is not one.
 func ParseTicket(text string) (id TicketID, ok bool) {
 	var b [ticketPlain + macLen]byte
 	digits, ok := strings.CutPrefix(text, ticketPrefix)
@@ -39,7 +34,6 @@ func ParseTicket(text string) (id TicketID, ok bool) {
 	}, true
 }
 
-// ParsePass reads the id of a season pass. ok is false if text is not one.
 func ParsePass(text string) (id TicketID, ok bool) {
 	if digits, is := strings.CutPrefix(text, passPrefix); is {
 		id, ok = ParseTicket(ticketPrefix + digits)
@@ -48,12 +42,11 @@ func ParsePass(text string) (id TicketID, ok bool) {
 	return id, ok
 }
 
-// MadeWith reports whether these ciphers made the id. If not, the id is a guess, or from before a restore.
 func (id *TicketID) MadeWith(c *Ciphers) bool {
 	return secureEqual(id.text, c.eraOf(Booking, id.Booking).ticket(id.kind, id.Group, id.Event, id.Booking, id.Code))
 }
 
-// MadeEarlier reports whether the id was made with a cipher from before a restore. Each restore begins an era with a new cipher.
+// MadeEarlier reports whether the id was made with a cipher from before a restore.
 func (id *TicketID) MadeEarlier(c *Ciphers) bool {
 	return slices.ContainsFunc(c.past, func(a era) bool {
 		return secureEqual(id.text, a.ticket(id.kind, id.Group, id.Event, id.Booking, id.Code))
@@ -67,13 +60,12 @@ func secureEqual(a, b string) bool {
 const (
 	checkin       Kind = 45 // separates the MACs of check-ins from those of other ids
 	checkinPrefix      = "chk_"
-	checkinLen         = len(checkinPrefix) + ((plainLen+macLen)*8+4)/5 // characters
+	checkinLen         = len(checkinPrefix) + ((plainLen+macLen)*8+4)/5
 )
 
-// Checkin returns the id of a check-in: its number, with the booking of its ticket, and the time in unix ms. After a restore
-// another check-in can have the number, but then it has another id.
+// Checkin returns the id of a check-in made at a time in unix ms. After a restore another check-in can have the number, but then
+// it has another id.
 func (c *Ciphers) Checkin(group int, event, number, booking uint32, at int64) string {
-	// The MAC is the start of one AES block over what identifies the check-in.
 	var mac [aes.BlockSize]byte
 	mac[0], mac[1] = byte(checkin), byte(group)
 	binary.BigEndian.PutUint32(mac[4:], number)
@@ -81,7 +73,6 @@ func (c *Ciphers) Checkin(group int, event, number, booking uint32, at int64) st
 	binary.BigEndian.PutUint32(mac[12:], uint32(at))
 	c.cipherFor(Booking, booking).Encrypt(mac[:], mac[:])
 
-	// The text has the group, the event and the number in plain, followed by the MAC.
 	var raw [plainLen + macLen]byte
 	raw[0] = byte(group)
 	raw[1] = byte(event >> 16)
@@ -94,14 +85,13 @@ func (c *Ciphers) Checkin(group int, event, number, booking uint32, at int64) st
 	return string(text[:])
 }
 
-// CheckinID is the id of a check-in that ParseCheckin has read. Verify it with Names.
+// CheckinID is a parsed id. Verify it with Names.
 type CheckinID struct {
 	Group         int
 	Event, Number uint32
 	text          string
 }
 
-// ParseCheckin reads the id of a check-in. ok is false if text is not one.
 func ParseCheckin(text string) (id CheckinID, ok bool) {
 	var b [plainLen + macLen]byte
 	digits, ok := strings.CutPrefix(text, checkinPrefix)

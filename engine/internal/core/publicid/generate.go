@@ -5,13 +5,10 @@ import (
 	"math/rand/v2"
 )
 
-// This file generates unguessable codes that people can read and type, for invitations and vouchers.
-
 // letters leaves out characters that look alike in print or handwriting. Twelve of them give 10¹⁶ codes.
 // Somebody who tries a million codes against a list of 500,000 finds one with a probability of 0.004 %.
 const letters = "ACDEFGHJKMNPQRTWXY3479"
 
-// A code has three blocks of four letters.
 const (
 	codeBlocks = 3
 	blockLen   = 4

@@ -1,12 +1,11 @@
 // Package publicid encodes and parses public ids, and the cursors of lists.
 //
 // An id contains the location of a record: its Raft group, its event's number there, and its own number. So any node can find the
-// record. A MAC of ten bytes follows, which makes ids impossible to guess, because only the event's secret can produce it. The MAC is
-// the start of one AES block that encrypts the kind and the location. That is sound because no two ids have the same block, and on
-// distinct blocks a block cipher is a pseudo-random function.
+// record. A MAC of ten bytes follows, which makes ids impossible to guess, because only the event's secret can produce it. The
+// MAC is the start of one AES block that encrypts the kind and the location. That is sound because no two ids have the same
+// block, and on distinct blocks a block cipher is a pseudo-random function.
 //
-// Ciphers makes ids, Parse reads them, and ID.MadeWith verifies them. Ciphers.Code makes the short codes
-// of bookings. SealPosition and OpenPosition are for positions in lists, which are not secret. The package is pure.
+// Ciphers makes ids, Parse reads them, and ID.MadeWith verifies them. The package is pure.
 package publicid
 
 import (
@@ -22,10 +21,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Kind is the kind of thing that an id names.
 type Kind byte
 
-// The kinds of ids.
 const (
 	Hold        Kind = 1
 	Booking     Kind = 2
@@ -38,7 +35,7 @@ const (
 	plainLen = 1 + 3 + 4 // bytes for group, event, number
 	macLen   = 10        // bytes
 
-	// Len is the length of an id in characters: the prefix, and the rest in base 32.
+	// Len is the length of an id in characters.
 	Len = 5 + 29
 )
 
@@ -46,43 +43,39 @@ var prefixes = [...]string{Hold: "hold_", Booking: "book_", QueueTicket: "tick_"
 
 var fields = [...]string{Hold: "hold_id", Booking: "booking_id", QueueTicket: "ticket", Party: "entry_id"}
 
-// Field returns the name of the field in the HTTP API that holds an id of this kind.
+// Field returns the name of the id's field in the HTTP API.
 func (k Kind) Field() string { return fields[k] }
 
 const alphabet = "0123456789abcdefghjkmnpqrstvwxyz"
 
-// Encoding is the base 32 encoding of ids.
 var Encoding = base32.NewEncoding(alphabet).WithPadding(base32.NoPadding)
 
 // ID is an id that Parse has read. Verify it with MadeWith.
 type ID struct {
 	Kind   Kind
 	Group  int
-	Event  uint32 // for a queue ticket: the waiting room's number
+	Event  uint32
 	Number uint32
 	mac    [macLen]byte
 }
 
-// era holds the cipher for the holds and bookings of one period: from the event's creation or a restore from a backup, until the next
-// restore.
+// era is the period from an event's creation or a restore until the next restore.
 type era struct {
 	hold, booking uint64 // the first hold number and booking number of the era; in a waiting room, hold is for queue tickets
 	cipher        cipher.Block
 	at            int64 // the time of the restore, in unix ms; 0: none is recorded
 }
 
-// Ciphers makes and verifies the ids of an event or a waiting room. A restore from a backup begins
-// a new era with a new cipher. Numbers that the cluster had assigned after that backup are assigned
-// again. Their old ids do not fit the new cipher, so they are unknown, and never name somebody
-// else's hold.
+// Ciphers makes and verifies the ids of an event or a waiting room. A restore begins a new era with a new cipher, because the
+// numbers that were assigned after the backup are assigned again. Their old ids are then unknown, and never name somebody else's
+// hold.
 type Ciphers struct {
 	secret [32]byte
-	now    era   // the present era
+	now    era
 	past   []era // earlier eras, oldest first; the first one includes every number
 }
 
-// NewCiphers returns the ciphers for a secret. eras starts with the era in which the event was
-// created.
+// NewCiphers expects eras to start with that of the event's creation.
 func NewCiphers(secret [32]byte, eras []inventory.Era) (c Ciphers, err error) {
 	c.secret = secret
 	for i, e := range eras {
@@ -100,9 +93,8 @@ func NewCiphers(secret [32]byte, eras []inventory.Era) (c Ciphers, err error) {
 	return c, nil
 }
 
-// At returns the ciphers for a record whose own number does not identify its era, such as a waiting list entry. salt is the salt of
-// the era in which the record was created, from which that era's key is derived. If salt is nil, the era is found from hold, which is
-// the number that the event's next hold had at that time.
+// At returns the ciphers for a record whose number does not identify its era, such as a waiting list entry. salt is that of the
+// record's era. If it is nil, the era is found from hold, the number of the event's next hold when the record was created.
 func (c *Ciphers) At(hold uint32, salt []byte) Ciphers {
 	if salt == nil {
 		return Ciphers{now: era{cipher: c.cipherFor(Hold, hold)}}
@@ -115,7 +107,6 @@ func (c *Ciphers) At(hold uint32, salt []byte) Ciphers {
 	return Ciphers{now: era{cipher: block}}
 }
 
-// saltedKey derives the key of an era that began with a restore.
 func saltedKey(secret [32]byte, salt []byte) [32]byte {
 	return sha256.Sum256(append(secret[:], salt...))
 }
@@ -128,12 +119,10 @@ func (a *era) covers(kind Kind, number uint32) bool {
 	return uint64(number) >= a.hold
 }
 
-// cipherFor returns the cipher for a number.
 func (c *Ciphers) cipherFor(kind Kind, number uint32) cipher.Block {
 	return c.eraOf(kind, number).cipher
 }
 
-// eraOf returns the era in which a number was assigned.
 func (c *Ciphers) eraOf(kind Kind, number uint32) *era {
 	if c.now.covers(kind, number) {
 		return &c.now
@@ -145,14 +134,13 @@ func (c *Ciphers) eraOf(kind Kind, number uint32) *era {
 	}
 }
 
-// ID returns an id.
 func (c *Ciphers) ID(kind Kind, group int, event, number uint32) string {
 	var text [Len]byte
 	c.Put(&text, kind, group, event, number)
 	return string(text[:])
 }
 
-// Put writes an id into text, for callers that write many ids into one buffer.
+// Put is ID for callers that write many ids into one buffer.
 func (c *Ciphers) Put(text *[Len]byte, kind Kind, group int, event, number uint32) {
 	var raw [plainLen + macLen]byte
 	scratch := (*[aes.BlockSize]byte)(text[:]) // text is overwritten below, so its start can serve as the AES block
@@ -169,7 +157,6 @@ func (c *Ciphers) Put(text *[Len]byte, kind Kind, group int, event, number uint3
 
 // encode is a faster Encoding.Encode, because every hold that is granted needs an id.
 func encode(dst, raw []byte) {
-	// Five bytes make eight digits.
 	for ; len(raw) >= 5; dst, raw = dst[8:], raw[5:] {
 		acc := uint64(raw[0])<<32 | uint64(binary.BigEndian.Uint32(raw[1:]))
 		d := dst[:8]
@@ -191,15 +178,13 @@ func encode(dst, raw []byte) {
 		bits += 8
 	}
 	for k := 0; bits > 0; k++ {
-		dst[k] = alphabet[acc<<5>>bits&31] // the top five of the remaining bits
+		dst[k] = alphabet[acc<<5>>bits&31]
 		bits -= 5
 	}
 }
 
-// notDigit marks the bytes that are not in alphabet.
 const notDigit = 255
 
-// digitValues maps each digit of alphabet to its value, and all other bytes to notDigit.
 var digitValues = func() (values [256]byte) {
 	for i := range values {
 		values[i] = notDigit
@@ -210,8 +195,7 @@ var digitValues = func() (values [256]byte) {
 	return values
 }()
 
-// decode reads base 32 digits into dst. It returns false unless the digits are exactly what encode writes for len(dst) bytes. It is
-// faster than Encoding, which matters because every renewal of a lease parses an id.
+// decode accepts only what encode writes for len(dst) bytes. It is faster than Encoding, because every renewal of a lease parses an id.
 func decode(dst []byte, digits string) bool {
 	if len(digits) != Encoding.EncodedLen(len(dst)) {
 		return false
@@ -234,7 +218,7 @@ func decode(dst []byte, digits string) bool {
 	return acc&(1<<bits-1) == 0 // the bits of padding must be zero
 }
 
-// macOf returns an id's MAC. block is scratch space from the caller, because a local array would escape to the heap.
+// macOf takes block as scratch space, because a local array would escape to the heap.
 func macOf(c cipher.Block, block *[aes.BlockSize]byte, kind Kind, group int, event, number uint32) (mac [macLen]byte) {
 	*block = [aes.BlockSize]byte{byte(kind)}
 	block[1] = byte(group)
@@ -245,7 +229,6 @@ func macOf(c cipher.Block, block *[aes.BlockSize]byte, kind Kind, group int, eve
 	return mac
 }
 
-// Parse reads an id of the given kind. ok is false if text is not one.
 func Parse(kind Kind, text string) (ID, bool) {
 	var b [plainLen + macLen]byte
 	digits, ok := strings.CutPrefix(text, prefixes[kind])

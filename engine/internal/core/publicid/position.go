@@ -6,14 +6,14 @@ import (
 	"hash/crc32"
 )
 
-// A position is a pagination cursor for a list or the feed, which clients get as opaque text. It has a version, numbers, and a
-// checksum of these and the list's name, so that a position in another list is rejected.
+// A position is an opaque cursor for a list or the feed. It has a version, numbers, and a checksum of these and the list's name,
+// so that a position in another list is rejected.
 const positionVersion = 1
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// SealPosition returns the opaque text for a position. numbers is the position in the caller's own encoding, and list names the list.
-// The text is not secret, and its checksum detects typos but not forgery.
+// SealPosition returns the text for numbers in the caller's own encoding. The text is not secret, and its checksum detects typos
+// but not forgery.
 func SealPosition(numbers []byte, list ...string) string {
 	b := append([]byte{positionVersion}, numbers...)
 	return base64.RawURLEncoding.EncodeToString(binary.BigEndian.AppendUint32(b, positionSum(b, list)))
@@ -23,7 +23,7 @@ func SealPosition(numbers []byte, list ...string) string {
 // is false if SealPosition did not make text for the same list.
 func OpenPosition(text string, list ...string) (numbers []byte, ok bool) {
 	b, err := base64.RawURLEncoding.Strict().DecodeString(text)
-	const versionSize, sumSize = 1, 4 // bytes
+	const versionSize, sumSize = 1, 4
 	if err != nil || len(b) < versionSize+sumSize || b[0] != positionVersion {
 		return nil, false
 	}

@@ -8,40 +8,32 @@ import (
 	"slices"
 )
 
-// This file makes the ids of tickets and season passes. An id is a prefix and then, in base 32, the group, the event, the booking,
-// the ticket's code within the booking, and a MAC. The ids of an event sort by booking, so an offline scanner can tell from an id
-// whether the ticket was sold after its list was made. An era is the time between two restores from a backup.
-//
-// Each era has its own cipher for the MACs. A restore loses the sales after its backup, and their booking numbers are used again, so
-// the ids of a new era also begin with the time of its restore.
+// The ticket ids of an event sort by booking, so an offline scanner can tell whether a ticket was sold after its list was made.
 
 const (
 	ticketPrefix = "tkt_"
 	passPrefix   = "pass_"
-	ticketPlain  = plainLen + 4                                     // bytes before the MAC: group, event, booking, and the seat's code
-	ticketLen    = len(ticketPrefix) + ((ticketPlain+macLen)*8+4)/5 // characters
-	// Each restore begins a new era. Its ticket ids start with the time of the restore, in eraDigits digits.
-	eraDigits = 9
+	ticketPlain  = plainLen + 4 // bytes before the MAC: group, event, booking, and the seat's code
+	ticketLen    = len(ticketPrefix) + ((ticketPlain+macLen)*8+4)/5
+	eraDigits    = 9
 )
 
-// Ticket returns the id of a ticket: for one seat of a booking, or for one place in a standing
-// area. It is like other ids, but the seat's code follows the booking's number. The ids of the
-// other tickets therefore stay the same after a partial cancellation.
+// Ticket returns the id of a ticket. It has the place's code after the booking's number, so the ids of the other tickets stay the
+// same after a partial cancellation.
 func (c *Ciphers) Ticket(group int, event, booking, code uint32) string {
 	return c.eraOf(Booking, booking).ticket(ticket, group, event, booking, code)
 }
 
 const pass Kind = 47 // separates the MACs of season passes from those of tickets
 
-// Pass returns the id of a season pass. It has the form of a ticket's id, with another prefix and another MAC. event and booking
-// are those of the booking's first record.
+// Pass returns the id of a season pass. event and booking are those of the booking's first record.
 func (c *Ciphers) Pass(group int, event, booking, code uint32) string {
 	return passPrefix + c.eraOf(Booking, booking).ticket(pass, group, event, booking, code)[len(ticketPrefix):]
 }
 
-// ticketStart appends the text with which the era's ticket ids begin: the prefix and, after a restore, the time of that restore. The
-// ids of a later restore thus sort after those of all earlier eras, even of eras that the restore itself has lost. So no lost ticket
-// looks as if it was sold after a scanner got its list.
+// ticketStart appends the prefix of the era's ticket ids, with the time of its restore, since booking numbers are used again. The
+// ids thus sort after those of all earlier eras, even eras that the restore has lost, and no lost ticket looks as if it was sold
+// after a scanner got its list.
 func (a *era) ticketStart(text []byte) []byte {
 	text = append(text, ticketPrefix...)
 	if a.at == 0 {
@@ -54,7 +46,7 @@ func (a *era) ticketStart(text []byte) []byte {
 	return text
 }
 
-// ticket returns the id of a ticket of this era. kind goes only into the MAC.
+// ticket puts kind only into the MAC.
 func (a *era) ticket(kind Kind, group int, event, booking, code uint32) string {
 	var in, mac [aes.BlockSize]byte
 	in[0], in[1] = byte(kind), byte(group)
@@ -63,7 +55,6 @@ func (a *era) ticket(kind Kind, group int, event, booking, code uint32) string {
 	binary.BigEndian.PutUint32(in[12:], code)
 	a.cipher.Encrypt(mac[:], in[:])
 
-	// The text has the group, the event, the booking and the code in plain, followed by the MAC.
 	var raw [ticketPlain + macLen]byte
 	raw[0] = byte(group)
 	raw[1] = byte(event >> 16)
@@ -96,8 +87,7 @@ func (c *Ciphers) SoldAfter(group int, event, next uint32) string {
 	return c.now.ticketsFrom(group, event, next)
 }
 
-// LostTickets yields, for each restore, the range of the ticket ids that it has lost. The range begins at the first booking number
-// that was used again, in the old era, and ends where the ids of the new era begin.
+// LostTickets yields, for each restore, the range of the ticket ids that it has lost.
 func (c *Ciphers) LostTickets(group int, event uint32) iter.Seq2[string, string] {
 	return func(yield func(from, to string) bool) {
 		eras := append(slices.Clip(c.past), c.now)

@@ -11,13 +11,11 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file verifies admissions and begins their sessions. An admission is a buyer's permission from a waiting room to make claims.
-// The buyer shows it as a signed token that names their queue ticket. The signature proves only that the ticket was admitted once,
-// so the ticket's present state is always read as well.
+// The signature of an admission token proves only that its queue ticket was admitted once, so the ticket's present state is
+// always read as well.
 //
-// A session is the time that the buyer has for shopping, and begins when the admission is first used. The holder is the buyer's id
-// in the shop. The room knows only a hash of that id, the entrant. A room numbers its signing keys, and can replace the current key
-// by the next.
+// A "session" is the time for shopping, which begins when the admission is first used. A room knows a holder only by a hash of
+// the id, the "entrant".
 
 // ErrInvalid says that an admission token is malformed, forged, or signed with a key that was
 // replaced.
@@ -35,9 +33,8 @@ type Admission struct {
 // InSession reports whether the session continues. Another replica may know that it has ended.
 func (a *Admission) InSession() bool { return a.Admission.InSession(a.Now) }
 
-// Read verifies a token for an event of the room, and returns the present state of its admission. An empty holder accepts any
-// holder. event is the event's name, for errors. Read returns ErrInvalid, waitroom.ErrOtherEvent, ErrLapsed or ErrSessionOver, or
-// an error of the read. If this replica is behind the one that signed the token, Read catches up first.
+// Read verifies a token, catching up if necessary, and returns the present state of its admission. An empty holder accepts any
+// holder. event is a name for errors: ErrInvalid, waitroom.ErrOtherEvent, ErrLapsed, ErrSessionOver, or a read error.
 func (r *Room) Read(ctx context.Context, event, holder, token string) (Admission, error) {
 	a, err := r.ReadLocal(event, holder, token)
 	if !errors.Is(err, replicas.ErrNotHere) {
@@ -56,8 +53,7 @@ func (r *Room) Read(ctx context.Context, event, holder, token string) (Admission
 // errBehind means that a token is validly signed, but this replica does not know its admission or its key yet.
 var errBehind = fmt.Errorf("%w: an admission is missing", replicas.ErrNotHere)
 
-// ReadLocal verifies a token against this replica, without waiting. It returns replicas.ErrNotHere if the replica may be behind,
-// and otherwise has the errors of Read.
+// ReadLocal is Read without waiting. It returns replicas.ErrNotHere if the replica may be behind.
 func (r *Room) ReadLocal(event, holder, token string) (Admission, error) {
 	signed, err := r.verify(event, token)
 	if err != nil {
@@ -65,7 +61,7 @@ func (r *Room) ReadLocal(event, holder, token string) (Admission, error) {
 	}
 	admission, err := r.AdmissionOf(signed.ticket.Number)
 
-	// Only an admitted ticket gets a token. So if the ticket still waits here, the token is newer than this replica's state.
+	// Only an admitted ticket gets a token, so if the ticket still waits here, this replica is behind.
 	stillWaits := admission.State < waitroom.Admitted || admission.State == waitroom.Deferred
 	switch {
 	case err != nil:
@@ -87,7 +83,6 @@ func (r *Room) ReadLocal(event, holder, token string) (Admission, error) {
 	return admission, err
 }
 
-// verify returns the contents of a token, provided that this room has signed it. event is the event's name, for errors.
 func (r *Room) verify(event, text string) (token, error) {
 	c := codecs.Get().(*codec)
 	defer codecs.Put(c)
@@ -96,8 +91,7 @@ func (r *Room) verify(event, text string) (token, error) {
 	case !ok:
 		return t, fmt.Errorf("%w: it is malformed", ErrInvalid)
 	case t.ticket.Group != r.Group || t.ticket.Event != r.No: // in the id of a queue ticket, Event holds the number of the room
-		// The token names another room. If that room has signed it, say so. Only cached rooms are checked, because a forged token
-		// must not cost a request to a leader.
+		// Only cached rooms are checked, because a forged token must not cost a request to a leader.
 		if other := r.q.cachedRoom(t.ticket.Group, t.ticket.Event); other != nil && c.signedBy(other, &t) {
 			return t, fmt.Errorf("%w: it is for %s, not for %s", waitroom.ErrOtherEvent, other.ID, event)
 		}
@@ -107,7 +101,7 @@ func (r *Room) verify(event, text string) (token, error) {
 	return t, errForged
 }
 
-// AdmissionOf returns the admission of a queue ticket. The admission of an unknown ticket is empty.
+// AdmissionOf returns an empty admission for an unknown ticket.
 func (r *Room) AdmissionOf(ticket uint32) (Admission, error) {
 	a := Admission{Ticket: ticket}
 	err := r.View(func(room *waitroom.Room, now int64) {
@@ -117,7 +111,6 @@ func (r *Room) AdmissionOf(ticket uint32) (Admission, error) {
 	return a, err
 }
 
-// TicketRef returns the proof of admission that a claim carries into the log.
 func (r *Room) TicketRef(ticket uint32) waitroom.TicketRef {
 	return waitroom.TicketRef{Room: r.No, Ticket: ticket}
 }
@@ -129,8 +122,6 @@ func (r *Room) Enter(ctx context.Context, ticket, event uint32) (until int64, er
 	return res.Expires, AdmissionError(err)
 }
 
-// AdmissionError wraps err in ErrInvalid if it says that the room or the ticket is unknown, or that the ticket is not admitted. It
-// returns any other error unchanged.
 func AdmissionError(err error) error {
 	for _, refusal := range []error{waitroom.ErrNotAdmitted, waitroom.ErrUnknownTicket, waitroom.ErrUnknownRoom} {
 		if errors.Is(err, refusal) {
@@ -140,19 +131,17 @@ func AdmissionError(err error) error {
 	return err
 }
 
-// Visit starts or continues a session, with two options. If session is not empty, it identifies the visitor's browser, and the
-// admission is bound to that browser. If idle is not 0, it is an idle timeout in milliseconds.
-//
-// Visit returns the session's current end and the latest end that the session can get, both in unix ms. A call that would change
-// nothing stays out of the log.
+// Visit starts or continues a session. A session argument that is not empty binds the admission to that browser, and an idle
+// other than 0 is a timeout in ms. Visit returns the session's current end and the latest that it can get, in unix ms. A call
+// that would change nothing stays out of the log.
 func (r *Room) Visit(ctx context.Context, a *Admission, event uint32, session string, idle int64) (until, lastEnd int64, err error) {
 	cmd := &waitroom.Visit{TicketRef: r.TicketRef(a.Ticket), Event: event, Idle: idle}
 	if session != "" {
 		hash := r.derive("session " + session)
-		cmd.Session = binary.LittleEndian.Uint64(hash[:]) | 1 // the low bit is set because 0 means no browser
+		cmd.Session = binary.LittleEndian.Uint64(hash[:]) | 1 // 0 means no browser
 	}
 
-	// If the admission is already bound to a browser, this replica can reject another one, or accept the same one.
+	// This replica can decide about an admission that is already bound to a browser.
 	var boundBrowser uint64
 	readSession := func(room *waitroom.Room, _ int64) { boundBrowser, lastEnd = room.Session(a.Ticket) }
 	if err := r.View(readSession); err != nil {
@@ -168,7 +157,6 @@ func (r *Room) Visit(ctx context.Context, a *Admission, event uint32, session st
 		}
 	}
 
-	// Otherwise the log decides. Once this replica has applied the command, read lastEnd again.
 	res, err := r.q.Replicas.Commit(ctx, r.Group, cmd)
 	if err != nil {
 		return 0, 0, AdmissionError(err)

@@ -8,11 +8,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file finds the lines of channels. A channel is a set of seats that is reserved for some buyers, who wait in a line of their
-// own. Each line is a Room here. An event's general room and the rooms of its channels form a family, which shares the keys that
-// sign admission tokens. Call the methods in this file on the general room.
+// An event's general room and the rooms of its channels form a "family", which shares the keys that sign admission tokens. Call
+// these methods on the general room.
 
-// ChannelRooms returns the rooms of an event's channels that this replica has.
 func (r *Room) ChannelRooms(ctx context.Context, event uint32) (rooms []*Room, _ error) {
 	var family []uint32
 	if err := r.q.Replicas.Reader(r.Group).ViewRooms(func(rs *waitroom.Rooms) { family = rs.Family(event) }); err != nil {
@@ -30,7 +28,6 @@ func (r *Room) ChannelRooms(ctx context.Context, event uint32) (rooms []*Room, _
 	return rooms, nil
 }
 
-// OpenChannel returns the room of an event's channel, which it makes if needed.
 func (r *Room) OpenChannel(ctx context.Context, event uint32, channel string) (*Room, error) {
 	rooms, err := r.ChannelRooms(ctx, event)
 	if err != nil {
@@ -58,8 +55,8 @@ func (r *Room) IsInside(event uint32, channel, holder string) (inside bool) {
 	return inside
 }
 
-// ChannelOfToken returns the number of the channel's room that has issued an admission token. ok is true only if the token names a
-// room other than r, and is signed with a key of r's family. The caller must still verify the token with that room's Read method.
+// ChannelOfToken returns the number of the room that has issued a token, if that is another room of r's family. The caller must
+// still verify the token with that room's Read.
 func (r *Room) ChannelOfToken(text string) (no uint32, ok bool) {
 	c := codecs.Get().(*codec)
 	defer codecs.Put(c)
@@ -68,7 +65,7 @@ func (r *Room) ChannelOfToken(text string) (no uint32, ok bool) {
 	return t.ticket.Event, isOfOtherRoom && hmac.Equal(c.sign(r, t.key), c.mac)
 }
 
-// Issuer returns the room that must verify an admission token: the channel's room that has issued the token, or else r.
+// Issuer returns the room that must verify a token: a channel's, or else r.
 func (r *Room) Issuer(ctx context.Context, token string) (*Room, error) {
 	no, ok := r.ChannelOfToken(token)
 	if !ok {

@@ -8,12 +8,11 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// A buyer is told a wait only if the line's speed is known: from the admissions of the last minute, or from the room's pace while the
-// shop has space for all who wait. Nobody knows in advance how long buyers stay, and a guess can be ten times too long. Staff have to
-// plan a sale before it opens, so they get such a guess from the settings. Package progress turns a speed into a range of times.
+// A buyer is told a wait only if the line's speed is known: from the admissions of the last minute, or from the room's pace while
+// the shop has space for all who wait. Nobody knows in advance how long buyers stay, and a guess can be ten times too long. Staff
+// have to plan a sale before it opens, so they get such a guess from the settings.
 //
-// The shop is the set of admitted buyers, of whom there are at most MaxActive. Buyers who come before the opening wait in the
-// lobby, until a draw gives them positions. A standalone room guards a website, and sells no seats.
+// The "shop" is the set of admitted buyers, of whom there are at most MaxActive.
 
 const (
 	// A room's own rate is used once it was measured for minMeasured. The estimate stays wider
@@ -24,12 +23,11 @@ const (
 	// minAdmitted is the fewest admissions in a minute that make a rate. A single one can be the only one in an hour.
 	minAdmitted = 3
 
-	// typicalVisit is how long the guess for staff lets the visitors of a standalone room stay. The configured length of a session would
-	// be too long, because the site ends a session as soon as its visitor is done or idle.
+	// typicalVisit is the guessed stay in a standalone room. The configured session would be too long, because the site ends it
+	// as soon as its visitor is done or idle.
 	typicalVisit = 10 * time.Minute
 )
 
-// Span is a range for a time from now, in whole seconds; Low <= High.
 type Span = progress.Span
 
 // Estimate returns how long a queue ticket will wait. It returns nil for a ticket that does not wait, while nobody is admitted,
@@ -37,7 +35,6 @@ type Span = progress.Span
 func Estimate(view *TicketView) *Span {
 	ticket := &view.Ticket
 	info := &view.Room
-	// A ticket is Possible if it wants an event that has seats left.
 	if IsPaused(info) || !ticket.Possible {
 		return nil
 	}
@@ -65,29 +62,27 @@ func LongestWait(info *waitroom.RoomInfo) *Span {
 	return in.eta()
 }
 
-// estimateInput holds the numbers from which a wait is estimated.
 type estimateInput struct {
-	// These fields describe the queue ticket whose wait is estimated, and its line.
-	Position int           // position in the line, from 1
-	Waiting  int           // tickets in the whole line
+	Position int // from 1
+	Waiting  int
 	Possible int           // the waiting tickets that want an event with seats left; the others are skipped
 	Base     time.Duration // time until admission begins
 
 	// These fields are measurements of the last minute.
-	Admitted int           // admissions in the last minute
-	Near     int           // the waiting tickets that are near the front
-	GaveUp   int           // tickets near the front that gave up in the last minute
+	Admitted int
+	Near     int
+	GaveUp   int           // of the tickets near the front
 	Measured time.Duration // how much of the last minute Admitted covers
 
 	// These fields follow from the settings, and apply where the measurements cannot be used.
-	PerMin   float64 // the room's pace: planned admissions a minute
+	PerMin   float64 // the room's pace
 	Free     int     // how many more buyers the shop can take
 	Turnover float64 // sessions a minute that end while the shop is full
 	AllFit   bool    // the shop has space for all who wait, so they come in at the pace
 	InBursts bool    // the last minute's admissions do not predict those of the next
 }
 
-// inputOf returns the input for a room, without Position and Base.
+// inputOf leaves Position and Base unset.
 func inputOf(info *waitroom.RoomInfo) estimateInput {
 	in := estimateInput{
 		Waiting:  int(info.Waiting),
@@ -100,8 +95,7 @@ func inputOf(info *waitroom.RoomInfo) estimateInput {
 		Free:     max(int(info.Config.MaxActive)-int(info.Active), 0),
 	}
 
-	// A room with a guarantee admits a buyer only if enough places are free for everybody in the shop. info.Covered is how many more
-	// buyers the free places suffice for, and so replaces MaxActive as the limit.
+	// With a guarantee, info.Covered, the number of further buyers that the free places suffice for, replaces MaxActive as the limit.
 	shop := info.Config
 	if shop.Guarantee && int64(info.Covered) < int64(in.Free) {
 		shop.MaxActive = info.Admitted + info.InShop + info.Covered
@@ -136,7 +130,6 @@ func (in *estimateInput) isBelowLimits(shop *waitroom.Config) bool {
 	return 2*float64(in.Admitted) < least*in.Measured.Minutes()
 }
 
-// rate returns the admissions a second, and whether that rate was measured.
 func (in *estimateInput) rate() (perSecond float64, measured bool) {
 	if in.Measured >= minMeasured && in.Admitted > 0 && !in.InBursts {
 		return float64(in.Admitted) / in.Measured.Seconds(), true
@@ -144,7 +137,7 @@ func (in *estimateInput) rate() (perSecond float64, measured bool) {
 	return min(in.PerMin, in.Turnover) / 60, false
 }
 
-// knownPace returns how fast the line moves, with a PerSecond of 0 if that would be a guess.
+// knownPace has a PerSecond of 0 if that would be a guess.
 func (in *estimateInput) knownPace() progress.Pace {
 	p := in.pace()
 	_, measured := in.rate()
@@ -157,8 +150,7 @@ func (in *estimateInput) knownPace() progress.Pace {
 	return p
 }
 
-// pace returns how fast the line moves. If the rate was not measured, it uses the settings: the shop fills at the room's pace, and
-// then takes new buyers as sessions end.
+// pace falls back on the settings: the shop fills at the room's pace, and then takes new buyers as sessions end.
 func (in *estimateInput) pace() progress.Pace {
 	rate, measured := in.rate()
 	p := progress.Pace{PerSecond: rate, FreePerSecond: rate, Share: 1, Steady: measured && in.Measured >= steadyAfter}
@@ -175,16 +167,13 @@ func (in *estimateInput) pace() progress.Pace {
 	return p
 }
 
-// eta returns how long the queue ticket at Position will wait; nil if the line does not move.
 func (in *estimateInput) eta() *Span { return in.pace().Wait(in.Position, in.Base) }
 
-// isBallot reports whether buyers have an hour or more to begin using an admission (FirstUse), so that they come when it suits
-// them.
+// isBallot reports whether buyers have so long to use an admission that they come when it suits them.
 func isBallot(c *waitroom.Config) bool { return c.FirstUse >= time.Hour.Milliseconds() }
 
-// turnover returns how many sessions a minute end while the shop is full.
 func turnover(c *waitroom.Config) float64 {
-	stay := max(c.Session, 1) // how long one buyer occupies the shop, in ms
+	stay := max(c.Session, 1)
 	if c.Standalone {
 		stay = min(stay, typicalVisit.Milliseconds())
 	}
@@ -207,8 +196,6 @@ func KnownPerMinute(info *waitroom.RoomInfo) int {
 }
 
 // PerMinute returns the room's pace for staff: the measured one, or else the one from the settings.
-// A standalone room without a measured rate shows its planned pace while it has space, and otherwise the rate at which visitors are
-// expected to leave, if that is lower.
 func PerMinute(info *waitroom.RoomInfo) int {
 	in := inputOf(info)
 	rate, measured := in.rate()

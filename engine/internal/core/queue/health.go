@@ -14,13 +14,6 @@ import (
 	"github.com/usherhq/usher/shard/apikey"
 )
 
-// This file takes a shop's health reports, which count its requests and the slow ones, to the leader of the waiting room's group.
-// Reports do not go through the log. The leader keeps them in memory until its pacer, the job that sets the rate of admissions,
-// takes them.
-//
-// A waiting room has a general line, and may have further lines for channels. Reports are stored under the number of the general
-// line.
-
 // ReportHealth sends a shop's report to the leader. It does not retry, because a late or doubled report would distort the shop's
 // request rate.
 func (r *Room) ReportHealth(ctx context.Context, counts pace.Counts) error {
@@ -29,7 +22,6 @@ func (r *Room) ReportHealth(ctx context.Context, counts pace.Counts) error {
 		return r.q.health.add(leader, report).err()
 	}
 
-	// Another node leads the group, so forward the report.
 	ctx, cancel := context.WithTimeout(ctx, paceWait)
 	defer cancel()
 	var receipt healthReceipt
@@ -39,7 +31,7 @@ func (r *Room) ReportHealth(ctx context.Context, counts pace.Counts) error {
 	return receipt.err()
 }
 
-// ReceiveHealth installs the handler for the reports that other nodes forward. Call it after the engine's nodes are opened.
+// ReceiveHealth installs the handler for forwarded reports. Call it after the nodes are opened.
 func (q *Queues) ReceiveHealth() {
 	for _, n := range q.Replicas.Nodes() {
 		n.AnswerAsLeader(raftfsm.TopicShopHealth, func(_ context.Context, group int, raw []byte) (any, error) {
@@ -52,14 +44,12 @@ func (q *Queues) ReceiveHealth() {
 	}
 }
 
-// healthReport is a report on its way to the leader.
 type healthReport struct {
 	Room uint32    `json:"room"`
 	Key  apikey.ID `json:"key"` // the reporter's API key, or 0 if it has none
 	pace.Counts
 }
 
-// healthReceipt is the leader's response to a healthReport.
 type healthReceipt struct {
 	Revoked bool `json:"revoked"`
 }
@@ -71,13 +61,12 @@ func (r healthReceipt) err() error {
 	return nil
 }
 
-// reported is the sum of a room's reports.
 type reported struct {
 	counts pace.Counts
 	at     time.Time // the log time at which the last one arrived
 }
 
-// healthInbox holds the reports that no pacer has taken yet.
+// healthInbox keeps reports in the leader's memory until a pacer takes them. They do not go through the log.
 type healthInbox struct {
 	mu     sync.Mutex
 	groups map[int]map[uint32]reported // by group and general room
@@ -102,7 +91,6 @@ func (b *healthInbox) add(leader *raftfsm.Group, r healthReport) healthReceipt {
 	return healthReceipt{}
 }
 
-// take removes and returns a group's reports, by general room.
 func (b *healthInbox) take(group int) map[uint32]reported {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -16,29 +16,24 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file stores and checks the invitation codes of a waiting room that only invited people may join, and sends their joins to
-// the log.
-
 // minCode is the smallest number of letters and digits in an invitation code.
 const minCode = 4
 
-// CleanCode returns a code in the form in which it is kept: ASCII, without spaces and dashes at its ends. People type codes on all
-// kinds of keyboards, so Cyrillic letters count as the Latin ones that look the same. If the text is not a valid code, problem says
-// why.
+// CleanCode returns an invitation code as it is kept, or the problem with it. People type codes on all kinds of keyboards, so
+// Cyrillic letters count as the Latin ones that look the same.
 func CleanCode(text string) (code, problem string) {
 	// Normalizing may shorten the text, so only a text that is far too long is rejected before that work.
 	if len(text) > 10*waitroom.MaxCode {
 		return "", fmt.Sprintf("is longer than %d characters", waitroom.MaxCode)
 	}
 
-	// Replace each character by its plain ASCII form, and drop the characters that have none.
-	const drop = -1 // makes strings.Map leave a character out
-	bad := rune(0)  // the first character that is not allowed
+	const drop = -1
+	bad := rune(0)
 	code = strings.Map(func(r rune) rune {
 		switch {
 		case unicode.IsSpace(r):
 			return ' '
-		case unicode.Is(unicode.Pd, r) || r == '\u2212': // any dash, or the minus sign
+		case unicode.Is(unicode.Pd, r) || r == '\u2212':
 			return '-'
 		case unicode.Is(unicode.Cf, r): // invisible, such as a byte order mark
 			return drop
@@ -64,7 +59,6 @@ func CleanCode(text string) (code, problem string) {
 	return code, ""
 }
 
-// codeCharacters are the characters that a code may have besides spaces and dashes.
 const codeCharacters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._/"
 
 // Each letter of cyrillic looks like the letter of latin at the same position.
@@ -78,8 +72,8 @@ func (r *Room) MakeCodes(seed string, n int) []string {
 	return publicid.GenerateCodes(r.derive("invitations"), seed, n)
 }
 
-// Invite adds invitations. For a code that the room already has, it changes the number of seats instead. It is idempotent, and
-// returns how many codes are new. Its errors are waitroom.ErrTooManyInvitations and consensus errors.
+// Invite adds invitations, or changes the number of seats of known codes. It is idempotent. Its errors are
+// waitroom.ErrTooManyInvitations and consensus errors.
 func (r *Room) Invite(ctx context.Context, list []waitroom.Invitation) (added int, err error) {
 	if err := r.checkCapacity(ctx, list); err != nil {
 		return 0, err
@@ -93,12 +87,10 @@ func (r *Room) Invite(ctx context.Context, list []waitroom.Invitation) (added in
 		added += res.Changed()
 		list = list[n:]
 	}
-	// Wait until this node's replica shows the invitations. They are stored even if that wait fails, which Applied records in the error.
 	return added, replicas.Applied(r.q.Replicas.AwaitWrites(ctx, r.Group))
 }
 
-// checkCapacity refuses a list that would give the room too many invitations. A long list takes several commands, so this check
-// comes before the first of them.
+// checkCapacity comes before the first command, because a long list takes several.
 func (r *Room) checkCapacity(ctx context.Context, list []waitroom.Invitation) error {
 	if err := r.q.Replicas.AwaitWrites(ctx, r.Group); err != nil {
 		return err
@@ -142,8 +134,7 @@ func (r *Room) CheckInvitation(ctx context.Context, code, holder string) error {
 	})
 }
 
-// JoinInvitees commits the joins of invitees, who are buyers with their codes, in as many commands as are needed. The results are
-// in the order of the invitees.
+// JoinInvitees may take several commands. The results are in the order of the invitees.
 func (r *Room) JoinInvitees(ctx context.Context, invitees []waitroom.Invitee) ([]waitroom.Joined, error) {
 	all := make([]waitroom.Joined, 0, len(invitees))
 	for len(invitees) > 0 {
@@ -158,7 +149,6 @@ func (r *Room) JoinInvitees(ctx context.Context, invitees []waitroom.Invitee) ([
 	return all, nil
 }
 
-// inviteesThatFit returns how many of the first invitees fit into one command.
 func inviteesThatFit(invitees []waitroom.Invitee) int {
 	most := min(len(invitees), waitroom.MaxInvitees)
 	size := 0
@@ -171,13 +161,12 @@ func inviteesThatFit(invitees []waitroom.Invitee) int {
 	return most
 }
 
-// joinCommand returns the command for some invitees. Its flags say which optional fields any of them uses.
 func (r *Room) joinCommand(invitees []waitroom.Invitee) *waitroom.JoinInvited {
 	c := &waitroom.JoinInvited{Room: r.No, Invitees: invitees}
 	for i := range invitees {
-		c.Requests = c.Requests || invitees[i].Request.Quantity() > 0 // it asks for seats to be held at the admission
-		c.Wide = c.Wide || invitees[i].Wanted.High != 0               // it wants an event beyond the room's first waitroom.NarrowNights
-		c.Marked = c.Marked || invitees[i].Mark != 0                  // it is a guest, and carries the mark that identifies a network
+		c.Requests = c.Requests || invitees[i].Request.Quantity() > 0
+		c.Wide = c.Wide || invitees[i].Wanted.High != 0
+		c.Marked = c.Marked || invitees[i].Mark != 0
 	}
 	return c
 }
