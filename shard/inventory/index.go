@@ -7,20 +7,14 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// This file has the hash index by which an event finds holders and idempotency keys, and the hash functions for both.
-
-// hashIndex finds records that are stored elsewhere, such as holders and idempotency keys. It is a hash table with linear probing:
-// a search starts at the slot that the hash selects, and goes on to the first empty slot. A slot holds only a key's hash and a
-// record's number.
-//
-// Unlike a map, it needs one cache line for a lookup, and grows without reading or hashing any key. During a rush nearly every key
-// is new, so these two costs dominate.
+// hashIndex is a hash table with linear probing, over records that are stored elsewhere. Unlike a map, it needs one cache line
+// for a lookup, and grows without reading or hashing any key. During a rush nearly every key is new, so these two costs dominate.
 type hashIndex struct {
 	slots []indexSlot // their number is a power of two, and at most three quarters are in use
 	used  int
 }
 
-// indexSlot is one slot of a hashIndex. It is empty if its hash is 0.
+// indexSlot is empty if its hash is 0.
 type indexSlot struct{ hash, record uint32 }
 
 const (
@@ -29,7 +23,7 @@ const (
 	occupiedBit = 1 << 31
 )
 
-// find returns the slot that has this hash and whose record wanted accepts, or nil. The index may be nil.
+// find may be called on a nil index.
 func (x *hashIndex) find(hash uint32, wanted func(record uint32) bool) *indexSlot {
 	if x == nil || x.used == 0 {
 		return nil
@@ -43,11 +37,10 @@ func (x *hashIndex) find(hash uint32, wanted func(record uint32) bool) *indexSlo
 	return nil
 }
 
-// add adds a record whose key is not in the index.
+// add requires a key that is not in the index.
 func (x *hashIndex) add(hash, record uint32) {
 	x.used++
 
-	// Double the table when it is more than three quarters full.
 	if 4*x.used > 3*len(x.slots) {
 		old := x.slots
 		x.slots = make([]indexSlot, max(minIndexSlots, 2*len(old)))
@@ -61,7 +54,6 @@ func (x *hashIndex) add(hash, record uint32) {
 	x.put(indexSlot{hash, record})
 }
 
-// put stores an entry in the first empty slot that a search for its hash reaches.
 func (x *hashIndex) put(entry indexSlot) {
 	mask := uint32(len(x.slots) - 1)
 	i := entry.hash & mask
@@ -71,11 +63,9 @@ func (x *hashIndex) put(entry indexSlot) {
 	x.slots[i] = entry
 }
 
-// remove removes a record, if it is in the index.
 func (x *hashIndex) remove(hash, record uint32) {
 	mask := uint32(len(x.slots) - 1)
 
-	// Find the record's slot, which becomes a gap.
 	gap := hash & mask
 	for ; x.slots[gap] != (indexSlot{hash, record}); gap = (gap + 1) & mask {
 		if x.slots[gap].hash == 0 {
@@ -83,8 +73,7 @@ func (x *hashIndex) remove(hash, record uint32) {
 		}
 	}
 
-	// A search stops at an empty slot, so the gap would hide the later entries whose search crosses it. Move each such entry into
-	// the gap, which leaves a new gap where the entry was. Distances wrap around the end of the table.
+	// A search stops at an empty slot, so move each later entry whose search crosses the gap into it.
 	for i := (gap + 1) & mask; x.slots[i].hash != 0; i = (i + 1) & mask {
 		probeDistance := (i - x.slots[i].hash) & mask // from the slot at which the entry's search starts
 		gapDistance := (i - gap) & mask
@@ -97,7 +86,6 @@ func (x *hashIndex) remove(hash, record uint32) {
 	x.used--
 }
 
-// len returns the number of records. The index may be nil.
 func (x *hashIndex) len() int {
 	if x == nil {
 		return 0
@@ -108,14 +96,11 @@ func (x *hashIndex) len() int {
 // indexSeed keeps callers from choosing keys that collide. Like the order of a map, it affects no result.
 var indexSeed = maphash.MakeSeed()
 
-// keySeeds are the seeds for the two halves of an idempotency key's hash.
 var keySeeds = [2]uint64{maphash.String(indexSeed, "low"), maphash.String(indexSeed, "high")}
 
-// hashHolder returns a holder's hash, which is never 0.
 func hashHolder(holder []byte) uint32 { return uint32(maphash.Bytes(indexSeed, holder)) | occupiedBit }
 
-// hashKey returns the index's hash of a Key.Hash, which is never 0. A claim looks its key up several times, and this costs a
-// fraction of a call of maphash.
+// hashKey costs a fraction of a call of maphash, which matters because a claim looks its key up several times.
 func hashKey(key *[16]byte) uint32 {
 	h := frame.Mix(binary.LittleEndian.Uint64(key[:])^keySeeds[0], binary.LittleEndian.Uint64(key[8:])^keySeeds[1])
 	return uint32(frame.Mix(h, frame.K3)) | occupiedBit

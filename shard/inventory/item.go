@@ -7,12 +7,9 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file defines the item of a claim, its validation and its encoding in the log. A claim has one item for each of its events.
-// claim.go chooses the seats for an item.
-
 // Item is what a claim wants of one event.
 type Item struct {
-	// Event is the event's number in its group, the events that share one Raft log.
+	// Event is the event's number in its group.
 	Event uint32
 	// Seats lists the wanted seats, strictly ascending, and then the codes of standing places (see AreaCode). With Best, it lists
 	// only standing places, or nothing.
@@ -29,8 +26,7 @@ type Item struct {
 	Best *seating.Best
 	// Orphans says whether the claim may leave single free seats. The stricter of this policy and the event's applies.
 	Orphans seating.Orphans
-	// Channel is the hash of a channel's key, a secret that opens seats which are not on general sale. It is zero if the claim has no
-	// such key.
+	// Channel is the hash of a channel's key, or zero.
 	Channel [16]byte
 }
 
@@ -53,12 +49,10 @@ func (it *Item) Check() (people uint32, err error) {
 		people += uint32(it.Best.Quantity)
 	}
 
-	// An item either asks for the best seats, and then says nothing about particular ones, or names what it wants.
 	if it.Best != nil {
 		checksVersions := it.Versions != nil || it.IfSince
 		aboutNamedSeats := len(named) > 0 || it.IfGone != GoneRefuse || checksVersions
 
-		// Best.Apart lets the party be split over several runs of seats, which is allowed for at most MaxApart people.
 		tooManyApart := it.Best.Apart && it.Best.Quantity > MaxApart
 		if aboutNamedSeats || tooManyApart {
 			return 0, ErrBadRequest
@@ -73,7 +67,6 @@ func (it *Item) Check() (people uint32, err error) {
 	return people, nil
 }
 
-// encodable reports whether the log can represent the item: its policies are known, and it has a version for each seat or for none.
 func (it *Item) encodable() bool {
 	versionsMatch := it.Versions == nil || len(it.Versions) == len(it.Seats)
 	return versionsMatch && it.IfGone <= GoneSuggest && it.Orphans <= seating.OrphansForbid
@@ -87,10 +80,8 @@ func (it *Item) AsksLike(other *Item) bool {
 	return sameBest && unconditional && samePolicies && slices.Equal(it.Seats, other.Seats)
 }
 
-// searches reports whether the item may need a search, for the best seats or for substitutes.
 func (it *Item) searches() bool { return it.Best != nil || it.IfGone != GoneRefuse }
 
-// chosen returns how many seats a search has to find.
 func (it *Item) chosen() uint32 {
 	if it.Best != nil {
 		return uint32(it.Best.Quantity)
@@ -117,7 +108,6 @@ func ItemFields(f *fields.Fields, item *Item) {
 	f.Seats(&item.Seats, seating.MaxSeatsPerHold)
 	f.Limit(item.encodable())
 
-	// The byte of flags comes next. A reader uses it to prepare the optional fields.
 	flags := fields.Pack(item.Versions != nil, item.IfSince, item.Best != nil, item.Channel != [16]byte{}) |
 		uint8(item.IfGone)<<itemIfGoneShift | uint8(item.Orphans)<<itemOrphansShift
 	fields.Fixed8(f, &flags)
@@ -133,7 +123,6 @@ func ItemFields(f *fields.Fields, item *Item) {
 		}
 	}
 
-	// The optional fields follow.
 	for i := range item.Versions {
 		fields.Fixed64(f, &item.Versions[i])
 	}
@@ -149,7 +138,6 @@ func ItemFields(f *fields.Fields, item *Item) {
 	}
 }
 
-// bestFields encodes or decodes the criteria of a search for the best seats.
 func bestFields(f *fields.Fields, best *seating.Best) {
 	fields.Fixed16(f, &best.Quantity)
 	fields.Fixed16(f, &best.Category)

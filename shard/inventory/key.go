@@ -6,16 +6,11 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file makes commands idempotent. Before a command runs, Replay looks for the result of an earlier command with the same key.
-// After a command has succeeded, Remember stores its result. Errors are not remembered, because a refused command may succeed
-// later.
+// Errors are normally not remembered, because a refused command may succeed later.
 //
-// The event's table of records (see key_table.go) holds two more kinds of record. A link leads from one key to the result of another.
-// Links exist because a key's hash covers the caller: while a shop changes over to API keys, two attempts of one request can have
-// different hashes, and both must get the same result. A rejection is an error that the caller explicitly asks to remember.
-//
-// Records are numbered in sequence, and expire after Retention. A record's field count normally holds a result, but the special
-// values isLink and isRejection mark the two other kinds.
+// Besides results, the idempotency table holds rejections that the caller asks to remember, and links. A key's hash covers the
+// caller, so while a shop changes over to API keys, two attempts of one request can have different hashes. A link gives both the
+// same result.
 
 // Key makes a command idempotent: for Retention of log time, a command with the same hash and fingerprint gets the first result
 // again. The zero Key turns this off.
@@ -45,7 +40,7 @@ func (e *Event) Replay(now int64, key *Key, out *Outcome) bool {
 		return false
 	}
 
-	// Follow a link only for a retry of the same request, which has the same fingerprint. To any other request the key is unknown.
+	// To any other request, a link's key is unknown.
 	if record.count == isLink {
 		record = e.recordOf(now, record.target())
 		if record == nil || !record.key.SameRequest(key) {
@@ -53,7 +48,6 @@ func (e *Event) Replay(now int64, key *Key, out *Outcome) bool {
 		}
 	}
 
-	// The key is known. The result is an error if the key was used for another request, or stores a rejection.
 	out.Event = e.no
 	if !record.key.SameRequest(key) {
 		out.Version = e.version
@@ -82,7 +76,6 @@ func (e *Event) Remember(now int64, k *Key, out *Outcome) {
 		return
 	}
 
-	// Find the page for the next record. Copy it if a snapshot may still read it, or if it is too small.
 	keys := &e.keys
 	seq := keys.next
 	pageNo := seq/keysInPage - keys.base
@@ -93,7 +86,6 @@ func (e *Event) Remember(now int64, k *Key, out *Outcome) {
 		*page = keyPage{e.gen, table.Resized(page.records, keyPageSize(seq))}
 	}
 
-	// Append the record, and update the checksum, the index, the buyer's count and the time of the next sweep.
 	keys.next++
 	record := keys.at(seq)
 	*record = keyRecord{
@@ -118,7 +110,7 @@ func (e *Event) Answered(now int64, key *Key) (known, same bool) {
 	return record != nil, record != nil && record.key.SameRequest(key)
 }
 
-// recordOf returns the unexpired result under this hash. It returns nil if there is none, or only a link.
+// recordOf returns nil if there is no unexpired result, or only a link.
 func (e *Event) recordOf(now int64, hash [16]byte) *keyRecord {
 	seq, ok := e.keys.newest(&hash)
 	if !ok {
@@ -141,7 +133,6 @@ func (e *Event) LinkKey(now int64, from [16]byte, key *Key) {
 		return
 	}
 
-	// A link has no result, so the fields for the token and the version carry the hash of its target.
 	e.Remember(now, &Key{from, key.Print}, &Outcome{
 		Token: binary.LittleEndian.Uint64(key.Hash[:]), Version: binary.LittleEndian.Uint64(key.Hash[8:]), Count: isLink,
 	})
@@ -192,7 +183,6 @@ func (e *Event) Rejection(hash [16]byte) (reason []byte) {
 		return nil
 	}
 
-	// Join the chunks in the records that follow, and cut off the padding of the last.
 	size := int(keys.at(seq).number)
 	for seq++; seq < keys.next && len(reason) < size; seq++ {
 		reason = append(reason, keys.at(seq).key.Print[:]...)

@@ -6,25 +6,23 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// This file packs a buyer's ID, and a second fingerprint, into the 32 bytes of Key.Print. They are then stored and sent wherever
-// an idempotency key is, without a change of format. Print has one of three layouts:
+// Key.Print can carry a buyer's ID and a second fingerprint, so that they travel with the key without a change of format. It has
+// three layouts:
 //
 //	bytes         0–15                         16–23       24–31
 //	plain         the request's SHA-256, in all 32 bytes
 //	of a buyer    the first half of that hash  buyerMark   the buyer's ID
 //	two prints    8 bytes of each fingerprint  twoMark     the buyer's ID, or 0
 //
-// A buyer is a caller from the public, and a guest is a buyer without an account. A guest's ID is even, and its high half is the
-// mark that identifies the guest's network. The IDs of other buyers are odd.
+// A guest's ID is even, and its high half is the guest's mark. The IDs of other buyers are odd.
 
-// These are the offsets of the fields in Key.Print.
 const (
 	secondPrintAt = 8
 	markerAt      = 16
 	buyerAt       = 24
 )
 
-// These markers say which layout Key.Print has. A SHA-256 contains a given marker at markerAt with a probability of 2⁻⁶⁴.
+// A SHA-256 contains a given marker at markerAt with a probability of 2⁻⁶⁴.
 const (
 	buyerMark = "\x00buyer\x00\x01"
 	twoMark   = "\x00prints\x01"
@@ -69,14 +67,13 @@ func (k *Key) AddPrint(second [32]byte) {
 	binary.LittleEndian.PutUint64(k.Print[buyerAt:], buyer)
 }
 
-// hasTwoPrints reports whether AddPrint has given k a second fingerprint.
 func (k *Key) hasTwoPrints() bool { return string(k.Print[markerAt:buyerAt]) == twoMark }
 
 // SameRequest reports whether two keys have the fingerprint of one request. They match even if only one of them names a buyer or
 // has a second fingerprint, since a request can be retried after an upgrade, or after the first API key was created.
 func (k *Key) SameRequest(other *Key) bool {
 	if k.hasTwoPrints() || other.hasTwoPrints() {
-		// Either fingerprint may match. The second is compared together with its marker, so both keys must have one.
+		// The second fingerprint is compared with its marker, so both keys must have one.
 		sameFirst := [8]byte(k.Print[:]) == [8]byte(other.Print[:])
 		return sameFirst || [16]byte(k.Print[secondPrintAt:]) == [16]byte(other.Print[secondPrintAt:])
 	}
@@ -84,7 +81,7 @@ func (k *Key) SameRequest(other *Key) bool {
 		return true
 	}
 
-	// A buyer's ID overwrites the second half of the fingerprint. If either key has a buyer, the first halves decide.
+	// A buyer's ID overwrites the second half of the fingerprint.
 	if k.Buyer() == 0 && other.Buyer() == 0 {
 		return false
 	}

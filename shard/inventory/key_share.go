@@ -6,11 +6,8 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// This file keeps the public from filling an event's idempotency table, which remembers the results of commands and has a fixed
-// size. Each buyer may use only a share of the table, and so may all buyers together.
-//
-// A guest is a buyer without an account, so anybody can pose as many guests. The guests of one IP network therefore have a share
-// together, and so have all guests. A guest's mark identifies the network.
+// The idempotency table has a fixed size, so each buyer may use only a share of it, and so may all buyers together. Anybody can
+// pose as many guests, so each network has a share too, and so have all guests.
 
 // RefuseKey returns why there is no room to remember the result of a command with this key, or nil.
 func (e *Event) RefuseKey(key *Key) error {
@@ -19,8 +16,7 @@ func (e *Event) RefuseKey(key *Key) error {
 		return nil
 	}
 
-	// keys.shares counts the records of each buyer, and keys.ofBuyers counts those of all buyers. A buyer's share shrinks from usual
-	// to scarce once buyers have half of the table. Together they leave a quarter of the table to the organizer.
+	// Buyers leave a quarter of the table to the organizer.
 	if buyer := key.Buyer(); buyer != 0 {
 		usual, scarce := keyShares(e.maxKeys)
 		switch used := keys.shares[buyer]; {
@@ -36,40 +32,34 @@ func (e *Event) RefuseKey(key *Key) error {
 		}
 	}
 
-	// The table is a queue of the records head ≤ n < next, and no caller may exceed its size.
 	if keys.next-keys.head >= uint64(e.maxKeys) {
 		return ErrIdempotencyFull
 	}
 	return nil
 }
 
-// keyShares returns how many records one buyer may have in a table of this size. The usual share is 1/1,024 of the table. The
-// scarce share, 1/32,768, applies while buyers together have half the table. That is still enough for a purchase, and it takes
-// thousands of buyers to use up the rest.
+// keyShares returns how many records one buyer may have. The scarce share applies while buyers have half the table. It is still
+// enough for a purchase, and it takes thousands of buyers to use up the rest.
 func keyShares(maxKeys uint32) (usual, scarce uint32) {
 	return max(maxKeys>>10, 3), max(maxKeys>>15, 2)
 }
 
-// refuseGuestKey returns why there is no room for a record of the guest with this mark, or nil. It accepts the mark 0, which is
-// not a guest's.
+// refuseGuestKey accepts the mark 0, which is not a guest's.
 func (e *Event) refuseGuestKey(mark network.Mark) error {
 	if mark == 0 {
 		return nil
 	}
 
-	// A network gets the event's percentage of the table, and at least the usual shares of two buyers.
 	keys := &e.keys
 	ofBuyer, _ := keyShares(e.maxKeys)
 	share := e.limits.Guests.Share(e.maxKeys, 2*ofBuyer)
 
-	// Once guests have half of the table, a network gets only as much as one buyer usually does. It then takes over a hundred
-	// networks to use up the rest.
+	// With one buyer's share each, it takes over a hundred networks to use up the rest.
 	if keys.ofGuests >= e.maxKeys/2 && share != network.Unbounded {
 		share = network.Share(ofBuyer)
 	}
 
-	// Guests together stop at five eighths of the table, which leaves an eighth to the buyers of shops. share.For halves the network's
-	// share for a guest who has not confirmed an e-mail address.
+	// Guests stop at five eighths of the table, which leaves an eighth to the buyers of shops.
 	switch {
 	case keys.ofNetworks[uint64(mark.Network())] >= share.For(mark):
 		return network.ErrKeys
@@ -114,17 +104,14 @@ func (e *Event) Charge(now int64, key *Key) {
 		return
 	}
 
-	// Store a record without a result. Its fingerprint names the buyer, so the record counts towards the buyer's share. Its hash is a
-	// fixed marker followed by the record's number, which makes the hash unique.
-	receipt := Key{Print: key.Print} // gets a hash that no request's key matches
+	// The fingerprint names the buyer. The hash is unique, and matches no request's key.
+	receipt := Key{Print: key.Print}
 	copy(receipt.Hash[:], buyerMark)
 	binary.LittleEndian.PutUint64(receipt.Hash[8:], e.keys.next)
 	e.Remember(now, &receipt, &Outcome{})
 }
 
-// countShare counts a record that enters the table, with the sign countUp, or that leaves it, with countDown. A link is an extra
-// record that leads from a second key to a result. It does not count towards the buyer's own share, so that links do not reduce the
-// number of calls that a buyer can make.
+// countShare leaves links out of the buyer's own share, so that they do not reduce the number of calls that a buyer can make.
 func (t *keyTable) countShare(record *keyRecord, sign int) {
 	buyer := record.key.Buyer()
 	if buyer == 0 {

@@ -6,31 +6,27 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file stores the remembered results of idempotent commands. The table is a queue of records, oldest first, which are
-// numbered in sequence. New records are appended, and records older than Retention are dropped from the head. A hash index leads
-// from a key to its newest record.
-
-// keyTable is an event's idempotency table. Record number seq is in pages[seq/keysInPage − base].
+// keyTable is an event's idempotency table: a queue of the records head ≤ seq < next, which are dropped after Retention. Record
+// seq is in pages[seq/keysInPage − base].
 type keyTable struct {
 	pages []keyPage
-	base  uint64 // how many pages have been dropped
-	head  uint64 // the number of the oldest record
-	next  uint64 // the number of the next record
+	base  uint64 // pages dropped so far
+	head  uint64
+	next  uint64
 
 	// The remaining fields are derived from the records.
 	index *hashIndex // stores the low 32 bits of the number of each key's newest record; nil before the first record
 
-	// These counts bound how much of the table the public can fill; see key_share.go.
 	shares     tally  // the records of each buyer, without links
 	ofBuyers   uint32 // the records of all buyers, with links
 	ofNetworks tally  // the records of the guests of each network
-	ofGuests   uint32 // the records of all guests
+	ofGuests   uint32
 }
 
 // keyRecord is the result of the first command with a key. The fields after at are copies of that command's Outcome.
 type keyRecord struct {
 	key     Key
-	at      int64 // when the record was stored, in unix ms
+	at      int64 // when it was stored, in unix ms
 	token   uint64
 	version uint64
 	expires int64
@@ -38,40 +34,32 @@ type keyRecord struct {
 	count   uint32 // or one of the markers isLink and isRejection
 }
 
-// These values of keyRecord.count mark a link (see Event.LinkKey) and a stored rejection (see Event.RememberRejection). No
-// command's Count is so high.
+// These values of keyRecord.count mark a link (Event.LinkKey) and a rejection (Event.RememberRejection). No command's Count is so high.
 const (
-	// isLink marks a record that has no result of its own, but leads to the result of another key.
-	isLink = 1 << 31
-	// isRejection marks a record that stores a rejection.
+	isLink      = 1 << 31
 	isRejection = isLink + 1
 )
 
-// target returns the hash that a link points to. A link stores it in the fields token and version.
+// target returns the hash that a link points to.
 func (r *keyRecord) target() (hash [16]byte) {
 	binary.LittleEndian.PutUint64(hash[:], r.token)
 	binary.LittleEndian.PutUint64(hash[8:], r.version)
 	return hash
 }
 
-// keyPage stores consecutive records. A page of an older generation than its event is copied before a write, because a snapshot
-// may still read it.
 type keyPage struct {
 	gen     uint64
-	records []keyRecord // see table.PageSize
+	records []keyRecord
 }
 
 const keysInPage = table.RecordsInPage
 
-// keyPageSize returns the size of a page whose newest result has the number seq.
 func keyPageSize(seq uint64) int { return table.PageSize(seq < keysInPage, uint32(seq%keysInPage)+1) }
 
-// at returns the record with the number seq, head ≤ seq < next.
 func (t *keyTable) at(seq uint64) *keyRecord {
 	return &t.pages[seq/keysInPage-t.base].records[seq%keysInPage]
 }
 
-// newest returns the number of the newest record under a Key.Hash. It returns false if there is none.
 func (t *keyTable) newest(key *[16]byte) (seq uint64, ok bool) {
 	if slot := t.find(key, hashKey(key)); slot != nil {
 		return t.number(slot.record), true
@@ -79,7 +67,6 @@ func (t *keyTable) newest(key *[16]byte) (seq uint64, ok bool) {
 	return 0, false
 }
 
-// find returns the slot of the index for a Key.Hash, or nil. hash is hashKey(key).
 func (t *keyTable) find(key *[16]byte, hash uint32) *indexSlot {
 	return t.index.find(hash, func(record uint32) bool {
 		seq := t.number(record)
@@ -87,11 +74,9 @@ func (t *keyTable) find(key *[16]byte, hash uint32) *indexSlot {
 	})
 }
 
-// number expands the low 32 bits of a record's number, which the index stores, to the full number. The table has fewer than 2³²
-// records, so the distance from its head, computed in 32 bits, is exact.
+// number expands the low 32 bits of a record's number. The table has fewer than 2³² records, so the distance from its head is exact.
 func (t *keyTable) number(record uint32) uint64 { return t.head + uint64(record-uint32(t.head)) }
 
-// reindex makes the index lead from a Key.Hash to the record with the number seq.
 func (t *keyTable) reindex(key *[16]byte, seq uint64) {
 	if t.index == nil {
 		t.index = new(hashIndex)
@@ -112,7 +97,6 @@ func (t *keyTable) due() int64 {
 	return t.at(t.head).at + Retention
 }
 
-// forgetKeys drops up to limit records that are older than Retention, and returns how many it dropped.
 func (e *Event) forgetKeys(now int64, limit int) int {
 	keys := &e.keys
 	done := 0
@@ -127,7 +111,6 @@ func (e *Event) forgetKeys(now int64, limit int) int {
 		keys.head++
 		done++
 
-		// Drop a page once all its records are gone.
 		if keys.head%keysInPage == 0 {
 			keys.pages[0] = keyPage{}
 			keys.pages = keys.pages[1:]
@@ -140,6 +123,5 @@ func (e *Event) forgetKeys(now int64, limit int) int {
 // Keys returns how many results the event remembers.
 func (e *Event) Keys() int { return int(e.keys.next - e.keys.head) }
 
-// maxKeyRecords returns the largest possible number of results. A payment's result is remembered even beyond maxKeys,
-// at most one for each hold.
+// maxKeyRecords exceeds maxKeys because a payment's result is remembered even in a full table, at most one for each hold.
 func (e *Event) maxKeyRecords() uint64 { return uint64(e.maxKeys) + uint64(e.lastHold) }

@@ -24,7 +24,6 @@ const (
 	// MaxToken is the highest fencing token. Up to here a JSON number is exact.
 	MaxToken = 1<<53 - 1
 
-	// never is a time, in unix milliseconds, that is never reached.
 	never = math.MaxInt64
 
 	msPerSecond = 1000

@@ -7,13 +7,8 @@ import (
 	"slices"
 )
 
-// This file keeps the places of an event's standing areas that are off general sale. They are blocked, or allotted to a channel,
-// whose buyers know a key.
-//
-// Places have no numbers, so they are counted in lots: places of one area with the same channel, reason and end. A hold that takes
-// places of a channel has a share of the lot, which its booking inherits. Freed places return to the lot.
-//
-// The event owns the counts of an area, and subtracts [Lots.Kept] from its free places.
+// A hold that takes places of a channel has a share of their lot, which its booking inherits under the hold's number. Freed
+// places return to the lot.
 
 // Lots are the lots of one event. The zero value has none. A lot without places is removed.
 type Lots struct {
@@ -77,7 +72,6 @@ func (l *Lots) Shrink(area, maxFree uint32) {
 	}
 }
 
-// cut removes up to the given number of free places from the area's lots that match, the newest first, and returns how many.
 func (l *Lots) cut(area, places uint32, match func(*Lot) bool) (removed uint32) {
 	for i := range slices.Backward(l.list) {
 		if lot := &l.list[i]; lot.Area == area && match(lot) {
@@ -116,7 +110,6 @@ func (l *Lots) NextEnd() int64 {
 	return next
 }
 
-// end returns when the lot ends, or math.MaxInt64 if it never does.
 func (lot *Lot) end() int64 { return cmp.Or(lot.Until, math.MaxInt64) }
 
 // Kept returns the free places of an area's lots, which are not on general sale.
@@ -150,7 +143,6 @@ func (l *Lots) Clone() Lots {
 	return Lots{slices.Clone(l.list), maps.Clone(l.shares), l.sharesSum}
 }
 
-// lot returns the lot with this number, or nil.
 func (l *Lots) lot(no uint32) *Lot {
 	if i, found := slices.BinarySearchFunc(l.list, no, func(lot Lot, no uint32) int { return cmp.Compare(lot.no, no) }); found {
 		return &l.list[i]
@@ -158,7 +150,6 @@ func (l *Lots) lot(no uint32) *Lot {
 	return nil
 }
 
-// dropEmpty removes the lots that have no places left.
 func (l *Lots) dropEmpty() {
 	l.list = slices.DeleteFunc(l.list, func(lot Lot) bool { return lot.Free == 0 && lot.Taken == 0 })
 }

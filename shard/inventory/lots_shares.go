@@ -2,10 +2,6 @@ package inventory
 
 import "slices"
 
-// This file tracks how many places each hold has taken from each lot, so that freed places can return there. A lot is a batch of
-// standing places that are kept for a channel, whose buyers know a key. Shares are stored under the hold's number, also after the
-// hold is booked.
-
 // share is the places that one hold has of one lot.
 type share struct{ lot, places uint32 }
 
@@ -43,8 +39,6 @@ func (l *Lots) Keep(hold, area, places uint32) {
 		return
 	}
 
-	// Go through the hold's shares in order. Each keeps as many places as are still allowed, and returns the rest to its lot. The
-	// places of a lot that has ended go on general sale instead.
 	var kept []share
 	for _, held := range l.shares[hold] {
 		if lot := l.lot(held.lot); lot.Area == area {
@@ -84,7 +78,6 @@ func (l *Lots) Of(hold, area uint32) (places uint32, channel string) {
 	return places, channel
 }
 
-// setShares replaces a hold's shares, and updates their checksum.
 func (l *Lots) setShares(hold uint32, shares []share) {
 	l.sharesSum += sumOfShares(hold, shares) - sumOfShares(hold, l.shares[hold])
 	switch {

@@ -9,9 +9,6 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// This file writes, reads, hashes and checks Lots, the batches of standing places that are off general sale. A share is the places
-// that one hold has taken from one lot. A snapshot is a sequence of frames, which are typed records.
-
 // Write writes one frame with the lots, and then frames with the shares of the holds. It writes nothing if there are no lots.
 func (l *Lots) Write(f *frame.Writer, kind frame.Kind) {
 	if !l.Any() {
@@ -59,7 +56,7 @@ const (
 
 // Read reads one of the frames that Write has written. Call Check after the last one.
 func (l *Lots) Read(f *frame.Reader) {
-	// The first field tells the two kinds of frame apart. count is the number of lots, or of holds with shares.
+	// count is the number of lots, or of holds with shares.
 	first := f.U32()
 	count := f.U32()
 	f.InOrder(first)
@@ -75,14 +72,13 @@ func (l *Lots) Read(f *frame.Reader) {
 	}
 }
 
-// readLot reads one lot. Its Taken is not stored, and readShares adds it up.
+// readLot leaves Taken to readShares.
 func (l *Lots) readLot(f *frame.Reader) {
 	lot := Lot{no: f.U32(), Area: f.U32(), Free: f.U32(), Ended: f.Flag()}
 	lot.Label = Label{Until: f.I64(), Channel: string(f.Str(maxText)), Reason: string(f.Str(maxText))}
 	l.list = append(l.list, lot)
 }
 
-// readShares reads the shares of one hold, and counts them as taken in their lots.
 func (l *Lots) readShares(f *frame.Reader) {
 	hold := f.U32()
 	count := f.U32()
@@ -112,7 +108,6 @@ func (l *Lots) Mix(h uint64) uint64 {
 	return h + l.sharesSum
 }
 
-// sumOfShares returns the hash of a hold's shares, or 0 if there are none.
 func sumOfShares(hold uint32, shares []share) (h uint64) {
 	for _, s := range shares {
 		h = frame.Mix(frame.Mix(h^frame.K2, uint64(hold)), uint64(s.lot)<<32|uint64(s.places))
@@ -123,7 +118,6 @@ func sumOfShares(hold uint32, shares []share) (h uint64) {
 // Check verifies the invariants of the lots, given the event's number of areas. placesOf, if not nil, returns how many places of
 // an area a hold or its booking has.
 func (l *Lots) Check(areas int, placesOf func(hold, area uint32) uint32) error {
-	// Check each hold's shares, and add them up.
 	taken := make(map[uint32]uint32) // places, by the number of their lot
 	sum := uint64(0)
 	for _, hold := range slices.Sorted(maps.Keys(l.shares)) {
@@ -136,7 +130,6 @@ func (l *Lots) Check(areas int, placesOf func(hold, area uint32) uint32) error {
 		}
 	}
 
-	// The lots must ascend by number. Each must be valid in itself, and agree with the shares.
 	for i, lot := range l.list {
 		outOfOrder := i > 0 && lot.no <= l.list[i-1].no
 		if outOfOrder || !lot.valid(areas) || lot.Taken != taken[lot.no] {
@@ -150,8 +143,6 @@ func (l *Lots) Check(areas int, placesOf func(hold, area uint32) uint32) error {
 	return nil
 }
 
-// checkShares verifies that each share of a hold has places of an existing lot. Unless placesOf is nil, it also verifies that the
-// shares in an area do not exceed the hold's places there.
 func (l *Lots) checkShares(hold uint32, placesOf func(hold, area uint32) uint32) error {
 	for _, s := range l.shares[hold] {
 		if l.lot(s.lot) == nil || s.places == 0 {
@@ -170,15 +161,14 @@ func (l *Lots) checkShares(hold uint32, placesOf func(hold, area uint32) uint32)
 	return nil
 }
 
-// valid reports whether a lot's fields are in range and agree with each other, in an event with this number of areas.
 func (lot *Lot) valid(areas int) bool {
 	switch {
 	case int(lot.Area) >= areas || lot.Until < 0:
 		return false
 	case lot.Free == 0 && lot.Taken == 0:
-		return false // an empty lot would have been dropped
+		return false
 	case lot.Channel == "" && lot.Taken > 0:
-		return false // a lot without a channel is blocked, so no hold can take its places
+		return false // no hold can take blocked places
 	case lot.Ended:
 		return lot.Free == 0 && lot.Until == 0 // its free places have gone on general sale
 	}

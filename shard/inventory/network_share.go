@@ -6,23 +6,19 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// This file limits how much of an event the guests of one IP network may hold at a time. A guest is a buyer without an account, so
-// one person could otherwise pose as many guests, and hold every seat. A guest's commands carry a mark that identifies the
-// network. A hold keeps that mark, and counts towards the network's share until it is booked or ends.
+// One person can pose as many guests, so the guests of a network share a limit. A hold counts towards it until the hold is booked
+// or ends.
 
 // RefuseNetwork returns network.ErrPlaces if a guest's claim would take the guest's network over its share. more is the number of
 // seats and places claimed, and terms.Mark identifies the network. The caller must have ended expired holds first. Read-only.
 func (e *Event) RefuseNetwork(terms *Terms, more uint32) error {
 	held := e.networkSeats[uint64(terms.Mark.Network())]
 
-	// The share does not apply if nobody else in the network holds anything, so that it never excludes one large party. e.buyerSeats
-	// counts what each buyer holds. The buyer's own limits are checked elsewhere.
+	// The share does not apply if nobody else in the network holds anything, so that it never excludes one large party.
 	if held == 0 || held <= e.buyerSeats[e.holderID(terms.Holder)] {
 		return nil
 	}
 
-	// An anonymous guest, one who has not confirmed an e-mail address, may use only half of the share. The method For applies that
-	// rule.
 	if held+more > e.NetworkShare().For(terms.Mark) {
 		return network.ErrPlaces
 	}
@@ -37,8 +33,8 @@ func (e *Event) NetworkShare() network.Share {
 	return e.limits.Guests.Share(e.totalPlaces(), leastPlaces)
 }
 
-// totalPlaces returns the event's capacity: its seats and standing places, whatever their status. Deliveries add up without end, so an area
-// that they have enlarged counts without what it has sold.
+// totalPlaces returns the event's capacity. Deliveries add up without end, so an area that they have enlarged counts without what
+// it has sold.
 func (e *Event) totalPlaces() uint32 {
 	capacity := e.SeatsInChart()
 	for i := range e.areas {
@@ -60,8 +56,6 @@ func (e *Event) MarkHold(n uint32, mark network.Mark) {
 		return
 	}
 
-	// ownHold returns the hold's page for writing. The mark changes the hold's hash, so the hash is replaced in e.sum, the checksum by
-	// which replicas are compared.
 	page, slot := e.ownHold(n)
 	e.sum -= page.sum(slot, n)
 	page.putMark(slot, mark)
@@ -80,15 +74,12 @@ func (e *Event) SeatsByNetwork() iter.Seq2[network.ID, uint32] {
 	}
 }
 
-// countForNetwork adds the seats of a hold to its network's tally, or subtracts them. sign is countUp or countDown. It does
-// nothing for a hold without a network.
 func countForNetwork(to *tally, page *holdPage, slot uint32, sign int) {
 	if id := page.mark(slot).Network(); id != 0 {
 		to.add(uint64(id), sign*int(countPeople(page.seatsOf(slot))))
 	}
 }
 
-// countNetworkSeats recounts from the holds what each network holds.
 func (e *Event) countNetworkSeats() (held tally) {
 	for _, page := range e.holdPages() {
 		for slot := uint32(0); page.marks != nil && slot < page.used; slot++ {

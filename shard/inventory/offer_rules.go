@@ -9,12 +9,8 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
-// This file defines the rules by which a waiting room offers seats. A buyer can make a request for seats while waiting, and finds them
-// held on admission.
-//
-// For an ordinary claim, the engine checks the event's settings before it writes the command to the log. A request is served much
-// later, by the replicated state machine, which cannot parse those settings. So the event stores a copy of the few settings that
-// matter, as OfferRules.
+// The engine checks an ordinary claim against the event's settings before it proposes it. A waiting room's request is served
+// later by the state machine, which cannot parse those settings. OfferRules is a copy of the few that matter.
 
 // OfferRules are the settings of an event that are needed to hold seats for a request. They are replaced, and never modified.
 type OfferRules struct {
@@ -28,8 +24,7 @@ type OfferRules struct {
 	// Types lists the names of the ticket types, ascending, without the base type. The base type is the standard ticket, which has no
 	// name.
 	Types []string
-	// Lists holds the price list of the general sale, and then the lists of the channels that differ from it. A channel is a set
-	// of seats for buyers with a key.
+	// Lists holds the price list of the general sale, and then the lists of the channels that differ from it.
 	Lists []OfferList
 	// Company says, for each of the Types, which other tickets must be bought with it. It is empty if no type has such a rule.
 	Company []TypeCompany
@@ -119,7 +114,6 @@ func (r *OfferRules) List(channel string) (l OfferList) {
 // Affordable returns the categories in which none of the ticket types costs more than price, as a set of bits for
 // seating.Best.Among. The base type is "".
 func (r *OfferRules) Affordable(list *OfferList, types []string, price int64) (categories uint64) {
-	// Start with all rows of the table, and strike out a row if one of the types is too expensive there.
 	width := 1 + len(r.Types)
 	rows := len(list.Prices) / width
 	categories = 1<<rows - 1
@@ -151,7 +145,7 @@ func (r *OfferRules) After(earlier *OfferRules, merged map[uint32]uint32) *Offer
 	return &next
 }
 
-// Fields encodes or decodes the rules for the log.
+// Fields implements [fields.Value].
 func (r *OfferRules) Fields(f *fields.Fields) {
 	f.U32(&r.HoldSeconds)
 	f.U32(&r.Min)

@@ -7,17 +7,15 @@ type Prefetch struct {
 	// Sum is the sum of what Read has read. It has no meaning, but keeps the compiler from optimizing the reads away.
 	Sum uint64
 
-	words []*uint32   // slots of indexes, and the owners of seats
-	pages []*seatPage // the pages of these seats
+	words []*uint32 // slots of indexes, and the owners of seats
+	pages []*seatPage
 }
 
 // prefetchSeats is how many seats of a claim are fetched. Further seats mostly follow them in memory.
 const prefetchSeats = 16
 
-// Add notes the addresses that a claim will look up: its seats, its holder's count, and its idempotency key. e may be nil. Read-only.
-//
-// An idempotency key hashes differently once its caller starts to use an API key, so a retry is looked up under both hashes. former is
-// the older hash, or nil.
+// Add notes the addresses that a claim will look up: its seats, its holder's count, and its idempotency key. former is the key's
+// older hash, or nil. e may be nil. Read-only.
 func (f *Prefetch) Add(e *Event, seats []uint32, holder []byte, key *Key, former *[16]byte) {
 	if e == nil {
 		return
@@ -50,8 +48,7 @@ func (f *Prefetch) AddNight(e *Event, seats []uint32) {
 }
 
 func (f *Prefetch) addSeats(e *Event, seats []uint32) {
-	// Seats are stored in pages. Note each seat's page, and the seat's entry in page.last, which records its last change. Elements
-	// from e.seats on are not seats, but stand for places in standing areas.
+	// Numbers from e.seats on are area codes.
 	for _, seat := range seats[:min(len(seats), prefetchSeats)] {
 		if seat >= e.seats {
 			break
@@ -64,7 +61,6 @@ func (f *Prefetch) addSeats(e *Event, seats []uint32) {
 	}
 }
 
-// addSlot notes the slot at which the search for a hash begins.
 func (f *Prefetch) addSlot(index *hashIndex, hash uint32) {
 	if index.len() > 0 {
 		f.words = append(f.words, &index.slots[hash&uint32(len(index.slots)-1)].hash)
@@ -78,7 +74,7 @@ func (f *Prefetch) Read() {
 		sum += uint64(*word)
 	}
 
-	// The two reads fetch both ends of a page's header: its first field, and the last byte of the seats' packed statuses.
+	// Fetch both ends of the page's header.
 	for _, page := range f.pages {
 		sum += page.gen + uint64(page.packed[len(page.packed)-1])
 	}

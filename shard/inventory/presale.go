@@ -2,13 +2,6 @@ package inventory
 
 import "github.com/usherhq/usher/shard/fields"
 
-// This file decides when a channel is on sale, and which seats its key opens. A channel is a set of seats for buyers who know its
-// key. Normally it opens with the event's sale, but a presale gives it a start of its own. A channel can also have its own line in
-// the waiting room.
-//
-// Channels are numbered from 1, and 0 means no channel. A Reach names the channel whose seats a claim may have, and its field Only
-// excludes the general sale. A channel's standing places are counted in batches, called lots.
-
 // Presale gives a channel a start of its own. Its key opens nothing before From. From then until the event's sale begins, the key
 // opens the channel's seats, or all seats.
 type Presale struct {
@@ -21,7 +14,6 @@ type Presale struct {
 // MaxPresales is how many channels of an event can have a presale.
 const MaxPresales = 8
 
-// presaleFields encodes or decodes a presale.
 func presaleFields(f *fields.Fields, p *Presale) {
 	f.Text(&p.Channel, MaxChannelName)
 	f.I64(&p.From)
@@ -37,7 +29,7 @@ func (e *Event) Presales() []Presale {
 	return *e.limits.Presales
 }
 
-// presaleOf returns the presale of a channel. If the channel has none, the result is a presale that begins with the event's sale.
+// presaleOf gives a channel without a presale one that begins with the event's sale.
 func (e *Event) presaleOf(channel uint8) Presale {
 	for _, presale := range e.Presales() {
 		if channel != 0 && presale.Channel == e.channels[channel-1].name {
@@ -53,18 +45,14 @@ func (e *Event) ReachOf(now int64, key [16]byte, byLine bool) (_ Reach, begun bo
 	return e.reachAt(now, e.channelOf(key), byLine)
 }
 
-// reachAt returns which seats a claim with a channel, or with 0 for none, may have at the time now, and whether its sale has
-// begun. byLine says whether the holder was admitted from the channel's own line.
 func (e *Event) reachAt(now int64, channel uint8, byLine bool) (_ Reach, begun bool) {
 	presale := e.presaleOf(channel)
 
-	// During the event's sale, a buyer with a key may have the channel's seats and those of the general sale. A buyer who was admitted
-	// from the channel's own line gets only the channel's seats. Otherwise that line would be a shortcut past the general line.
+	// A buyer from the channel's own line gets only the channel's seats, or that line would be a shortcut past the general one.
 	if now >= e.onsale {
 		return Reach{Channel: channel, Only: byLine}, now >= presale.From
 	}
 
-	// Before the event's sale, the presale decides. orNever turns an Until of 0 into a time that is never reached.
 	return Reach{Channel: channel, Only: !presale.AllSeats}, presale.From <= now && now < orNever(presale.Until)
 }
 
@@ -87,13 +75,10 @@ func (e *Event) SaleOf(channel string, now int64) ChannelSale {
 	sale := ChannelSale{OpensAt: presale.From, ChangesAt: never}
 	hasAny, hasFree := e.stockOfChannel(no, channel)
 
-	// A channel without seats or places has nothing to offer once its presale is over.
 	presaleOver := now >= min(e.onsale, orNever(presale.Until))
 	nothingToOffer := !hasAny && presaleOver
 	sale.Over = e.SaleOver(now) || nothingToOffer
 
-	// The buyers can get the channel's free seats. Unless they are limited to the channel, they can also get the seats of the general
-	// sale that the waiting room has not promised to others.
 	const byLine = true
 	if reach, begun := e.reachAt(now, no, byLine); begun && !sale.Over {
 		sale.Left = hasFree
@@ -110,12 +95,9 @@ func (e *Event) SaleOf(channel string, now int64) ChannelSale {
 	return sale
 }
 
-// stockOfChannel reports whether the channel with this number and name has any seats or standing places, and whether one of them is
-// free.
 func (e *Event) stockOfChannel(no uint8, name string) (hasAny, hasFree bool) {
-	stock := e.allottedTo(no) // counts only the seats
+	stock := e.allottedTo(no)
 
-	// Add the standing places, until a free one is found.
 	for i := 0; stock.free == 0 && i < len(e.lots.list); i++ {
 		if lot := &e.lots.list[i]; lot.Channel == name && !lot.Ended {
 			stock.all += lot.Free + lot.Taken

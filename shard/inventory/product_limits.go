@@ -17,7 +17,7 @@ type ProductLimit struct {
 // because snapshots share it.
 type ProductLimits []ProductLimit
 
-// Fields encodes the limits for the log, or decodes them.
+// Fields implements [fields.Value].
 func (l *ProductLimits) Fields(f *fields.Fields) {
 	fields.List(f, (*[]ProductLimit)(l), seating.MaxPlanAreas, func(f *fields.Fields, limit *ProductLimit) {
 		f.U32(&limit.Product)
@@ -25,7 +25,6 @@ func (l *ProductLimits) Fields(f *fields.Fields) {
 	})
 }
 
-// of returns an area's limit. l may be nil.
 func (l *ProductLimits) of(area uint32) ProductLimit {
 	if l == nil || int(area) >= len(*l) {
 		return ProductLimit{}
@@ -33,7 +32,6 @@ func (l *ProductLimits) of(area uint32) ProductLimit {
 	return (*l)[area]
 }
 
-// placesAmong returns how many places of a limited product a list has.
 func (l *ProductLimits) placesAmong(seats []uint32, product uint32) (places uint32) {
 	for _, code := range placesOnly(seats) {
 		area, quantity, _ := SplitCode(code)
@@ -88,10 +86,9 @@ func (e *Event) productLeft(area uint32, has func(*holderCounts) uint32) int {
 	return int(limit.Places) - int(has(e.products[limit.Product]))
 }
 
-// productCounts has, for each limited product, what each holder has of it. A product that nobody has taken may be missing.
+// productCounts may lack a product that nobody has taken.
 type productCounts map[uint32]*holderCounts
 
-// add adds the places of a list to a holder's counts, or subtracts them. sign is countUp or countDown.
 func (p *productCounts) add(limits *ProductLimits, holder []byte, sign int, seats []uint32) {
 	for _, code := range placesOnly(seats) {
 		area, quantity, _ := SplitCode(code)
@@ -109,7 +106,6 @@ func (p *productCounts) add(limits *ProductLimits, holder []byte, sign int, seat
 	}
 }
 
-// countProducts computes the counts from the holds and bookings.
 func (e *Event) countProducts() (counts productCounts) {
 	if e.limits.Products == nil {
 		return nil

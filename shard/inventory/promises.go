@@ -5,14 +5,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file keeps the promises of a waiting room. A room with a guarantee promises each admitted buyer a number of the places on
-// general sale, where a place is a seat or one unit of a standing area. Any command that would leave fewer such places asks
-// [Event.RefusePromised] first. A hold uses up its holder's promise, and restores it if it ends unsold.
-//
-// Seats that are kept for a channel, whose buyers know a key, are not on general sale, and do not count.
-//
-// A list of seats may end with area codes, each of which stands for a quantity of standing places. e.lots counts the standing
-// places that are kept for channels.
+// A waiting room with a guarantee promises each admitted buyer some places on general sale. Any command that would leave fewer
+// such places asks [Event.RefusePromised] first. A hold uses up its holder's promise, and restores it if it ends unsold.
 
 // RefusePromised returns ErrPromised if taking this many places from the general sale would break a promise. out.Count is then how
 // many can be taken. The caller must have ended expired holds first. Read-only.
@@ -32,8 +26,6 @@ func (e *Event) RefusePromised(now int64, holder []byte, places int, out *Outcom
 	return ErrPromised
 }
 
-// refusePromisedSeats returns ErrPromised if a new hold of these free seats and places would break a promise, unless staff
-// override that.
 func (e *Event) refusePromisedSeats(now int64, seats []uint32, terms *Terms, out *Outcome) error {
 	if !e.Guarantees(now) || terms.Override {
 		return nil
@@ -59,8 +51,8 @@ type Turn struct {
 	Mark     network.Mark // with which a guest has joined the room
 }
 
-// markFor returns the mark of a hold that a claim with this mark makes in the turn. The hold counts for the network that was promised
-// the places. Otherwise a guest could take turn after turn in one network, and pile up the holds in another.
+// markFor makes a hold count for the network that was promised the places. Otherwise a guest could take turn after turn in one
+// network, and pile up the holds in another.
 func (t Turn) markFor(claimed network.Mark) network.Mark {
 	if claimed == 0 || t.Mark.Network() == 0 {
 		return claimed
@@ -68,7 +60,6 @@ func (t Turn) markFor(claimed network.Mark) network.Mark {
 	return t.Mark
 }
 
-// turnOf returns a holder's turn, or the zero value if there is none.
 func (e *Event) turnOf(now int64, holder []byte) Turn {
 	if !e.Guarantees(now) {
 		return Turn{}
@@ -86,8 +77,7 @@ type RoomRules struct {
 // FollowRoom sets the rules of the event's waiting room. The copies that Event.Own makes have them too.
 func (e *Event) FollowRoom(r RoomRules) { e.room = r }
 
-// InTour reports whether a claim at now is subject to a limit that spans several events. A tour is a set of events that share a
-// waiting room and a limit per holder.
+// InTour reports whether a claim at now is subject to a limit that spans several events.
 func (e *Event) InTour(now int64) bool { return e.room.Tour && !e.SaleOver(now) }
 
 // Guarantees reports whether places of the event can be promised at now.
@@ -112,7 +102,6 @@ func (e *Event) Shortage(now int64) uint32 {
 	return all - min(all, e.FreePlaces())
 }
 
-// hasUnpromised reports whether a place on general sale is free, and promised to nobody.
 func (e *Event) hasUnpromised(now int64) bool {
 	if !e.Guarantees(now) {
 		return e.HasSeatsLeft()
@@ -121,8 +110,6 @@ func (e *Event) hasUnpromised(now int64) bool {
 	return e.FreePlaces() > all
 }
 
-// noteTaken tells the waiting room how many places a change of a holder's hold has taken or returned. freeBefore is the result of
-// FreePlaces before the change.
 func (e *Event) noteTaken(holder []byte, freeBefore uint32) {
 	e.room.Promises.NoteTaken(holder, int(freeBefore)-int(e.FreePlaces()))
 }
@@ -133,8 +120,6 @@ func (e *Event) GeneralAmong(seats []uint32, channel string) int {
 	return e.generalAmong(seats, e.ChannelNamed(channel))
 }
 
-// generalAmong returns how many of the listed seats and places would come from the general sale, for a claim with this channel
-// number, or 0.
 func (e *Event) generalAmong(seats []uint32, channel uint8) (places int) {
 	for _, code := range seats {
 		if area, quantity, inArea := SplitCode(code); inArea {
@@ -171,15 +156,13 @@ func (e *Event) GeneralLostToChannels(changes ChannelChanges) (places int) {
 	return lost
 }
 
-// seatsAllottedBy returns the seats that the changes name for any channel, and how many of them are on general sale now.
 func (e *Event) seatsAllottedBy(changes ChannelChanges) (allotted seating.SeatSet, fromGeneral int) {
 	allotted = seating.NewSeatSet(e.seats)
 	for _, change := range changes {
-		if change.End || !change.SetSeats { // the change ends its channel, or leaves the channel's seats as they are
+		if change.End || !change.SetSeats {
 			continue
 		}
 
-		// The channel must get Seats, and gets IfFree as far as they are available.
 		for _, runs := range []SeatRuns{change.Seats, change.IfFree} {
 			for seat := range runs.All() {
 				if !allotted.Has(seat) && e.Status(seat) == Available {
@@ -192,10 +175,9 @@ func (e *Event) seatsAllottedBy(changes ChannelChanges) (allotted seating.SeatSe
 	return allotted, fromGeneral
 }
 
-// releasedBy returns how many free seats and places a change puts on general sale, by ending its channel or replacing the channel's
-// seats. The seats in allotted stay off general sale, because a channel gets them.
+// releasedBy returns how many free seats and places a change puts on general sale, except the seats in allotted.
 func (e *Event) releasedBy(change *ChannelChange, allotted seating.SeatSet) (places int) {
-	no := e.ChannelNamed(change.Name) // 0 for a new channel
+	no := e.ChannelNamed(change.Name)
 	givesUpSeats := change.End || change.SetSeats
 	if no == 0 || !givesUpSeats {
 		return 0
@@ -213,23 +195,21 @@ func (e *Event) releasedBy(change *ChannelChange, allotted seating.SeatSet) (pla
 	return places
 }
 
-// GeneralLostToChart returns how many free places the general sale would lose if the event moved to another plan, the geometry of a
-// changed chart. RefuseChart must have allowed the move. The result is negative if it would gain some.
+// GeneralLostToChart returns how many free places the general sale would lose if the event moved to another plan. RefuseChart
+// must have allowed the move. The result is negative if it would gain some.
 func (e *Event) GeneralLostToChart(plan *seating.Plan) int {
-	// Count the seats that are free after the move. Seats keep their numbers, so the numbers from e.seats on are new seats, which are
-	// all free.
+	// The numbers from e.seats on are new seats, which are all free.
 	freeAfter := plan.Count() - e.seats
 	for seat := range e.seats {
 		if !plan.Has(seat) {
 			continue
 		}
-		// An old seat is free if it is available now, or if the current chart does not offer it and the new plan brings it back.
+		// A seat that the new plan brings back is free.
 		if e.Status(seat) == Available || !e.offers(seat) {
 			freeAfter++
 		}
 	}
 
-	// Add the standing places that each area's new capacity leaves after those that are held, booked or off general sale.
 	for i := range plan.Areas() {
 		capacity := e.CapacityIn(plan, uint32(i))
 		used := uint32(0)

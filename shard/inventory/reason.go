@@ -6,18 +6,11 @@ import (
 	"slices"
 )
 
-// This file stores why seats are off general sale, and until when. Such a seat is blocked, or allotted to a channel, whose buyers
-// know a key. Few seats have a reason or an end time, so they are kept apart from the seats, in pages that exist only while they
-// are needed.
-//
-// seat>>seatShift is the number of a seat's page, and seat&(seatsInPage-1) is its index there. e.sum is the checksum by which
-// replicas are compared.
+// Few seats have a reason or an end time, so these are kept apart from the seats, in pages that exist only while they are needed.
 
-// reasonPage holds the reasons and end times for one page of seats. A page of an older generation than its event is copied before
-// a write, because a snapshot may still read it.
 type reasonPage struct {
 	gen   uint64
-	used  int // seats with a reason
+	used  int
 	timed int // seats whose block or allotment has an end time
 	text  [seatsInPage]string
 	until [seatsInPage]int64 // unix ms; 0 means no end
@@ -39,8 +32,7 @@ func (e *Event) Until(seat uint32) int64 {
 	return 0
 }
 
-// setReason sets why a seat is off sale. An empty reason removes the old one. The seat's end is removed too, since it
-// belonged to the block or allotment that is being replaced.
+// setReason also removes the seat's end time, which belonged to the block or allotment that is being replaced.
 func (e *Event) setReason(seat uint32, reason string) {
 	e.setUntil(seat, 0)
 	old := e.Reason(seat)
@@ -48,7 +40,6 @@ func (e *Event) setReason(seat uint32, reason string) {
 		return
 	}
 
-	// Exchange the old reason for the new one, also in the checksum that replicas compare.
 	page := e.ownReasons(seat >> seatShift)
 	if old != "" {
 		e.sum -= reasonSum(seat, old)
@@ -72,7 +63,6 @@ func (e *Event) SetUntil(seats []uint32, until int64) {
 	}
 }
 
-// setUntil sets when one seat goes on general sale, or with 0 removes its end time.
 func (e *Event) setUntil(seat uint32, until int64) {
 	old := e.Until(seat)
 	if old == until {
@@ -93,13 +83,11 @@ func (e *Event) setUntil(seat uint32, until int64) {
 	e.scheduleEnd(until)
 }
 
-// scheduleEnd makes sure that a sweep is due when a block or allotment ends. An until of 0 means that it has no end.
 func (e *Event) scheduleEnd(until int64) {
 	e.nextEnd = min(e.nextEnd, orNever(until))
 	e.due = min(e.due, e.nextEnd)
 }
 
-// ownReasons returns the reasons of a page of seats for writing. It creates or copies the page if needed.
 func (e *Event) ownReasons(pageNo uint32) *reasonPage {
 	page := e.reasons[pageNo]
 	switch {
@@ -118,7 +106,6 @@ func (e *Event) ownReasons(pageNo uint32) *reasonPage {
 	return page
 }
 
-// allReasons iterates over the seats that have a reason, ascending.
 func (e *Event) allReasons() iter.Seq2[uint32, string] {
 	return func(yield func(uint32, string) bool) {
 		for _, pageNo := range slices.Sorted(maps.Keys(e.reasons)) {
@@ -131,7 +118,7 @@ func (e *Event) allReasons() iter.Seq2[uint32, string] {
 	}
 }
 
-// allEnds iterates over the seats that have an end time, ascending. The caller may change the current seat.
+// allEnds yields in ascending order. The caller may change the current seat.
 func (e *Event) allEnds() iter.Seq2[uint32, int64] {
 	return func(yield func(uint32, int64) bool) {
 		for _, pageNo := range slices.Sorted(maps.Keys(e.reasons)) {

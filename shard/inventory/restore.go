@@ -6,14 +6,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file reads an event from a snapshot. A snapshot is a sequence of frames, which are typed records, and snapshot.go writes
-// them. An event has a header frame, followed by frames for its pages of seats, holds and bookings, which restore_pages.go reads.
-//
-// A snapshot may be corrupt, so values are checked before they are used. The reader's errors are sticky: f.Fail records the first
-// error in f.Err, and a function may go on reading before it tests that. What is derived, such as counts and indexes, is not
-// stored but rebuilt.
-//
-// Whatever is read is also added to e.sum, the checksum by which replicas are compared.
+// A snapshot may be corrupt, so values are checked before they are used. Whatever is read is added to e.sum.
 
 // Read reads event number no from a snapshot, for writing in the copy-on-write generation gen. The caller has already advanced f to
 // the event's first frame. Read also returns the kind of the frame after the event. After an error, which is in f.Err, it returns no
@@ -26,7 +19,6 @@ func Read(f *frame.Reader, no uint32, gen uint64, plans PlanFinder) (*Event, fra
 	}
 	e.seatPages = newSeatPages(e.gen, e.seats)
 
-	// Read frames up to the first that does not belong to the event.
 	f.Restart(FrameEvent)
 	kind := f.Read()
 	for ; f.Err == nil; kind = f.Read() {
@@ -63,7 +55,6 @@ func Read(f *frame.Reader, no uint32, gen uint64, plans PlanFinder) (*Event, fra
 // without an error.
 type PlanFinder func(sum [32]byte, seats uint32) (*seating.Plan, error)
 
-// readHeader reads the event's first frame: its identity, its settings and its counters.
 func (e *Event) readHeader(f *frame.Reader, plans PlanFinder) {
 	e.id = string(f.Str(MaxEventIDLen))
 	copy(e.chart[:], f.Take(32))
@@ -81,7 +72,6 @@ func (e *Event) readHeader(f *frame.Reader, plans PlanFinder) {
 	e.keys.head = f.U64()
 	e.keys.next = f.U64()
 
-	// The idempotency records are numbered head ≤ n < next, and era.Base is where the holds' fencing tokens begin.
 	badKeys := e.keys.head > e.keys.next || e.keys.next-e.keys.head > e.maxKeyRecords()
 	if e.seats > seating.MaxSeats || e.era.Base > MaxToken || badKeys {
 		f.Fail("event %q has %d seats, token base %d, keys %d…%d", e.id, e.seats, e.era.Base, e.keys.head, e.keys.next)
@@ -89,7 +79,6 @@ func (e *Event) readHeader(f *frame.Reader, plans PlanFinder) {
 	}
 	e.keys.base = e.keys.head / keysInPage
 
-	// The reasons of blocked seats follow, in ascending order.
 	last := -1
 	for n := f.U32(); n > 0 && f.Err == nil; n-- {
 		seat := f.U32()
@@ -119,7 +108,6 @@ func (e *Event) readHeader(f *frame.Reader, plans PlanFinder) {
 	f.Done()
 }
 
-// readRules reads the hash of the plan, the rules, the standing areas and the channels.
 func (e *Event) readRules(f *frame.Reader, plans PlanFinder) {
 	copy(e.planSum[:], f.Take(32))
 	e.rules = Rules{PerHolder: f.U32(), Orphans: seating.Orphans(f.U8()), Gated: f.Flag()}
@@ -135,7 +123,6 @@ func (e *Event) readRules(f *frame.Reader, plans PlanFinder) {
 
 	e.readAreas(f)
 
-	// A channel is a set of seats for buyers who know its secret, of which the hash is stored.
 	n := f.U32()
 	if n > MaxChannels {
 		f.Fail("event %q has %d channels", e.id, n)
@@ -154,7 +141,6 @@ func (e *Event) readRules(f *frame.Reader, plans PlanFinder) {
 	}
 }
 
-// readAreas reads the counts of the plan's areas.
 func (e *Event) readAreas(f *frame.Reader) {
 	e.areas = newAreas(e.plan)
 	count := f.U32()
@@ -184,8 +170,6 @@ func (e *Event) readAreas(f *frame.Reader) {
 	}
 }
 
-// mayRestoreChannel reports whether c can join the channels that have been read so far. Every channel has a name, and channels that
-// have not ended must differ in both name and hash.
 func (e *Event) mayRestoreChannel(c *channel) bool {
 	if c.name == "" {
 		return false
@@ -196,11 +180,10 @@ func (e *Event) mayRestoreChannel(c *channel) bool {
 	return e.channelOf(c.hash) == 0 && e.ChannelNamed(c.name) == 0
 }
 
-// readEras reads the eras after the first, which readHeader has already read. An era is the period between two restores from a backup.
+// readEras reads the eras after the first.
 func (e *Event) readEras(f *frame.Reader) {
 	count := f.U32()
 
-	// The bit datedEras in the count says that each era is followed by its time.
 	dated := count&datedEras != 0
 	count &^= datedEras
 	if count >= MaxEras {
@@ -221,9 +204,7 @@ func (e *Event) readEras(f *frame.Reader) {
 	}
 }
 
-// readLimits reads the frame of the event's HoldLimits. The frame always has Life and BuyerSeats. The other limits (newerLimits) may
-// follow as one encoded string, and at least one of them must then be set. hasNewerLimits tests that; they need cluster version 17 or
-// later.
+// readLimits reads Life and BuyerSeats. The newerLimits follow as one string only if at least one of them is set.
 func (e *Event) readLimits(f *frame.Reader) {
 	f.InOrder(0) // fails if the event has a second frame of limits
 	e.limits = HoldLimits{Life: f.U32(), BuyerSeats: f.U32()}
@@ -237,9 +218,7 @@ func (e *Event) readLimits(f *frame.Reader) {
 	}
 }
 
-// finishRestore checks that no frame was missing, and computes what is derived.
 func (e *Event) finishRestore(f *frame.Reader) {
-	// The pages that were read must cover all bookings and idempotency records that the header has announced.
 	if uint64(len(e.bookingPages)) != (uint64(e.lastBooking)+bookingsInPage-1)/bookingsInPage {
 		f.Fail("event %s: bookings are missing", e.id)
 		return
@@ -252,7 +231,6 @@ func (e *Event) finishRestore(f *frame.Reader) {
 	e.finishHolds(f)
 	e.finishLots(f)
 
-	// Count the seats by status, and add them to the checksum.
 	for pageNo, page := range e.seatPages {
 		for index := range uint32(seatsInPage) {
 			seat := uint32(pageNo)<<seatShift + index
@@ -271,9 +249,7 @@ func (e *Event) finishRestore(f *frame.Reader) {
 	e.due = min(e.due, keys.due())
 }
 
-// finishHolds checks the end of the list of holds. Holds are stored in pages, and pages in blocks. A full page is dropped some time
-// after all its holds have ended, so the newest hold's page may be missing, but only if it was full. If its whole block is missing,
-// finishHolds adds an empty one.
+// finishHolds checks the newest hold's page, which may have been dropped only if it was full.
 func (e *Event) finishHolds(f *frame.Reader) {
 	if e.lastHold == 0 {
 		return
@@ -295,8 +271,6 @@ func (e *Event) finishHolds(f *frame.Reader) {
 	}
 }
 
-// finishLots checks the lots, which are batches of standing places that are off general sale. It also adds up their free places for
-// each area, in the area's field kept.
 func (e *Event) finishLots(f *frame.Reader) {
 	if err := e.lots.Check(len(e.areas), nil); err != nil {
 		f.Fail("event %s: %v", e.id, err)

@@ -10,19 +10,12 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file reads the frames of a snapshot that each hold one page of an event: of seats, holds, bookings or idempotency records.
-// snapshot.go writes them, with the fields in the same order.
-//
-// A snapshot may be corrupt, so values are checked before they are used. f.Fail records the first error in f.Err, and f.InOrder
-// fails if the frames of a kind are not ascending. Records are added to e.sum, the checksum by which replicas are compared.
-
-// readSeats reads a page of seats: their statuses, the last hold and version of each, and optionally their channels.
 func (e *Event) readSeats(f *frame.Reader) {
 	pageNo := f.U32()
 	f.InOrder(pageNo)
-	packed := f.Take(seatsInPage / 4)   // the statuses, four to a byte
-	owners := f.Take(4 * seatsInPage)   // a uint32 for each seat: the last hold that got it
-	versions := f.Take(8 * seatsInPage) // a uint64 for each seat: the event's version at its last change
+	packed := f.Take(seatsInPage / 4)
+	owners := f.Take(4 * seatsInPage)
+	versions := f.Take(8 * seatsInPage)
 	if f.Err != nil || int(pageNo) >= len(e.seatPages) {
 		f.Fail("seat page %d of %d", pageNo, len(e.seatPages))
 		return
@@ -34,7 +27,6 @@ func (e *Event) readSeats(f *frame.Reader) {
 	}
 	copy(page.packed[:], packed)
 
-	// A seat is either untouched, or has a version and an owner that the event has reached.
 	for index := range uint32(seatsInPage) {
 		owner := binary.LittleEndian.Uint32(owners[4*index:])
 		version := binary.LittleEndian.Uint64(versions[8*index:])
@@ -57,7 +49,6 @@ func (e *Event) readSeats(f *frame.Reader) {
 	}
 }
 
-// readChannels reads the channel of each seat in a page.
 func (e *Event) readChannels(f *frame.Reader, pageNo uint32) {
 	list := new([seatsInPage]uint8)
 	copy(list[:], f.Take(seatsInPage))
@@ -81,7 +72,6 @@ func (e *Event) readChannels(f *frame.Reader, pageNo uint32) {
 	e.seatPages[pageNo].channel = list
 }
 
-// readEnds reads the times at which the blocks and allotments in a page of seats end.
 func (e *Event) readEnds(f *frame.Reader) {
 	pageNo := f.U32()
 	f.InOrder(pageNo)
@@ -103,20 +93,18 @@ func (e *Event) readEnds(f *frame.Reader) {
 	}
 }
 
-// readHolds reads a page of holds.
 func (e *Event) readHolds(f *frame.Reader) {
 	first := f.U32()
 	used := f.U32()
 	f.InOrder(first)
 
-	// A page begins with hold 1, 65, 129 and so on, and is full unless it has the newest hold.
 	validStart := first%holdsInPage == 1 && first <= e.lastHold
 	if f.Err != nil || !validStart || used != min(holdsInPage, e.lastHold-first+1) {
 		f.Fail("%d holds from %d, the newest is %d", used, first, e.lastHold)
 		return
 	}
 
-	// Create the page's block. Earlier blocks stay nil if all their pages were dropped.
+	// Earlier blocks stay nil if all their pages were dropped.
 	blockNo, pageNo, _ := locateHold(first)
 	for int(blockNo) >= len(e.holdBlocks) {
 		e.holdBlocks = append(e.holdBlocks, nil)
@@ -125,7 +113,7 @@ func (e *Event) readHolds(f *frame.Reader) {
 		e.holdBlocks[blockNo] = &holdBlock{gen: e.gen, due: never}
 	}
 
-	// Read the holds. They can be hashed only after their marks, which come last.
+	// The holds can be hashed only after their marks, which come last.
 	page := &holdPage{gen: e.gen, used: used, lastEnded: f.I64()}
 	for slot := uint32(0); slot < used && f.Err == nil; slot++ {
 		e.readHold(f, page, slot)
@@ -139,7 +127,6 @@ func (e *Event) readHolds(f *frame.Reader) {
 	page.seats = slices.Clone(page.seats)
 	page.text = slices.Clone(page.text)
 
-	// Schedule the sweeps that end the page's holds.
 	for slot := range page.used {
 		e.noteRenewal(page, slot)
 	}
@@ -149,7 +136,6 @@ func (e *Event) readHolds(f *frame.Reader) {
 	e.due = min(e.due, page.due)
 }
 
-// readHold reads one hold into a slot of its page.
 func (e *Event) readHold(f *frame.Reader, page *holdPage, slot uint32) {
 	page.state[slot] = HoldState(f.U8())
 	page.heldAt[slot] = f.I64()
@@ -175,7 +161,7 @@ func (e *Event) readHold(f *frame.Reader, page *holdPage, slot uint32) {
 	}
 }
 
-// readMarks reads the marks that identify the networks of guests. They follow the holds of a page if a guest got one of them.
+// readMarks reads the marks, which follow a page's holds only if a guest got one of them.
 func (p *holdPage) readMarks(f *frame.Reader) {
 	if f.Err != nil || !f.More() {
 		return
@@ -190,21 +176,19 @@ func (p *holdPage) readMarks(f *frame.Reader) {
 	}
 }
 
-// wantSeats fails f if a list of seats is invalid. The list may be empty: a booking can put all its seats up for resale, and a
-// hold can exist only for a payment.
+// wantSeats allows an empty list: a booking can put all its seats up for resale, and a hold can exist only for a payment.
 func (e *Event) wantSeats(f *frame.Reader, seats []uint32) {
 	if err := e.CheckSeats(seats, seating.MaxSeatsPerHold); f.Err == nil && err != nil && len(seats) > 0 {
 		f.Fail("%d seats: %v", len(seats), err)
 	}
 }
 
-// readBookings reads a page of bookings.
 func (e *Event) readBookings(f *frame.Reader) {
 	pageNo := f.U32()
 	used := f.U32()
 	f.InOrder(pageNo)
 
-	// Bookings are never dropped, so this must be the next page, and it is full unless it has the newest booking.
+	// Bookings are never dropped, so this must be the next page.
 	earlier := pageNo * bookingsInPage
 	isNextPage := int(pageNo) == len(e.bookingPages) && earlier < e.lastBooking
 	if f.Err != nil || !isNextPage || used != min(bookingsInPage, e.lastBooking-earlier) {
@@ -224,7 +208,6 @@ func (e *Event) readBookings(f *frame.Reader) {
 	}
 }
 
-// readBookingPage reads the used records of a page of bookings.
 func readBookingPage(f *frame.Reader, isFirst bool, used uint32) *bookingPage {
 	page := &bookingPage{used: used, records: make([]Booking, table.PageSize(isFirst, used))}
 	for slot := uint32(0); slot < used && f.Err == nil; slot++ {
@@ -239,7 +222,6 @@ func readBookingPage(f *frame.Reader, isFirst bool, used uint32) *bookingPage {
 		holder := f.Str(MaxHolderLen)
 		payment := f.Str(MaxPaymentLen)
 
-		// The seats and texts go into lists that the whole page shares.
 		record.seatsAt = uint32(len(page.seats))
 		record.textAt = uint32(len(page.text))
 		record.count = uint16(len(seats))
@@ -256,7 +238,6 @@ func readBookingPage(f *frame.Reader, isFirst bool, used uint32) *bookingPage {
 	return page
 }
 
-// readMoney reads a booking's last change in the feed, and the state of its money.
 func (r *Booking) readMoney(f *frame.Reader) {
 	r.Seq = f.U64()
 	r.Kind = ChangeKind(f.U8())
@@ -274,14 +255,12 @@ func (r *Booking) readMoney(f *frame.Reader) {
 	}
 }
 
-// readKeys reads a page of idempotency records, which are numbered in sequence.
 func (e *Event) readKeys(f *frame.Reader) {
 	seq := f.U64()
 	count := f.U32()
 	keys := &e.keys
 	f.InOrder(uint32(len(keys.pages)))
 
-	// A frame must continue the previous one, and end with its page or with the table.
 	expected := keys.head
 	if len(keys.pages) > 0 {
 		expected = (keys.base + uint64(len(keys.pages))) * keysInPage

@@ -5,14 +5,14 @@ package inventory
 type Outcome struct {
 	// Err is nil, or the reason why the command was refused: an error of this package or of package shard.
 	Err error
-	// Event is the event's number in its group. A group is the events that share one Raft log.
+	// Event is the event's number in its group.
 	Event uint32
 	// Number is the number of the hold or booking.
 	//
 	// If Err is ErrLimitExceeded, Number is instead the limit that was exceeded, such as 4 seats. The exception is the event's general
 	// limit, Rules.PerHolder: Number is then not set. With ErrProductLimit, Number is an AreaCode with the limit as its quantity.
 	Number uint32
-	// Token is the hold's fencing token, which grows with every grant.
+	// Token is the hold's fencing token.
 	Token uint64
 	// Version is the event's version after the command.
 	Version uint64
@@ -40,7 +40,7 @@ type Conflict struct {
 	Version   uint64 // the seat's version, if the claim required one
 }
 
-// Granted is the hold that one item of a claim got. An item is what a claim wants of one event.
+// Granted is the hold that one item of a claim got.
 type Granted struct {
 	Event   uint32
 	Hold    uint32

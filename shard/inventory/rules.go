@@ -8,18 +8,13 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file applies the rules that can refuse a claim although its seats are free. A place is a seat or one unit of a standing
-// area, and orphans are single free seats that a claim would leave behind.
-
-// refuseRules returns an error if a rule forbids a claim of these seats, which are all free. If MustSweepFirst is true for them, the
-// caller must have ended expired holds first. If scratch is nil, the call is read-only, and does not check for orphans.
+// refuseRules checks a claim of free seats. If MustSweepFirst is true for them, the caller must have ended expired holds. With a
+// nil scratch, the call is read-only, and does not check for orphans.
 func (e *Event) refuseRules(now int64, terms *Terms, seats []uint32, scratch *Scratch, out *Outcome) error {
-	// A table or box may be sold only whole.
 	if err := e.refuseSplitWhole(seats, out); err != nil {
 		return err
 	}
 
-	// The holder must stay within the event's limits. A buyer from the public has a further limit, and so has the network of a guest.
 	if err := e.RefuseLimit(terms, countPeople(seats), out); err != nil {
 		return err
 	}
@@ -34,19 +29,17 @@ func (e *Event) refuseRules(now int64, terms *Terms, seats []uint32, scratch *Sc
 		}
 	}
 
-	// The claim must leave the places that a waiting room has promised to others.
 	if err := e.refusePromisedSeats(now, seats, terms, out); err != nil {
 		return err
 	}
 
-	// The claim must leave no orphans, if its own policy or the event's forbids them.
 	policy := max(e.rules.Orphans, terms.Orphans)
 	seats = seatsOnly(seats)
 	if policy == seating.OrphansAllow || len(seats) == 0 {
-		return nil // orphans are allowed, or the claim has only standing places
+		return nil
 	}
 	if terms.orphansChecked || scratch == nil {
-		return nil // the check has been made already, or the call is read-only
+		return nil
 	}
 	if e.plan == nil {
 		return ErrNoPlan
@@ -62,8 +55,8 @@ func (e *Event) refuseRules(now int64, terms *Terms, seats []uint32, scratch *Sc
 	return nil
 }
 
-// refuseHoarding returns an error of RefuseBuyer or RefuseNetwork, unless the places that the buyer gains are promised to them. counted is
-// how many places both limits would count in addition, and mark is that of the hold. Read-only.
+// refuseHoarding applies RefuseBuyer and RefuseNetwork, unless the gained places are promised to the buyer. counted is how many
+// more places both limits would count, and mark is the hold's. Read-only.
 func (e *Event) refuseHoarding(now int64, terms *Terms, mark network.Mark, gained, counted uint32, out *Outcome) error {
 	turn := e.turnOf(now, terms.Holder)
 	if turn.Admitted && gained <= turn.Promised {
@@ -78,7 +71,7 @@ func (e *Event) refuseHoarding(now int64, terms *Terms, mark network.Mark, gaine
 // Rules apply to every claim of an event.
 type Rules struct {
 	PerHolder uint32          // the most places that one holder may have, held plus booked; 0 means no limit
-	Orphans   seating.Orphans // whether a claim may leave orphans; a claim can ask for a stricter policy
+	Orphans   seating.Orphans // whether a claim may leave single free seats; a claim can ask for a stricter policy
 	Gated     bool            // only holders with an admission get a hold
 }
 
@@ -89,7 +82,6 @@ const CountHolders = math.MaxUint32
 // Valid reports whether all values are in range.
 func (r Rules) Valid() bool { return r.Orphans <= seating.OrphansForbid }
 
-// needWholeEvent reports whether the rules depend on more than the claim's own seats.
 func (r Rules) needWholeEvent() bool { return r.PerHolder > 0 || r.Orphans != seating.OrphansAllow }
 
 // Rules returns the event's rules.
@@ -123,7 +115,7 @@ func (e *Event) RefuseLimit(terms *Terms, more uint32, out *Outcome) error {
 	return ErrLimitExceeded
 }
 
-// limitOf returns the most places that a claim's holder may have, held plus booked, or 0 if there is no limit.
+// limitOf returns 0 if there is no limit.
 func (e *Event) limitOf(terms *Terms) uint32 {
 	if terms.MaxSeats > 0 {
 		return min(terms.MaxSeats, e.rules.PerHolder)
@@ -131,8 +123,7 @@ func (e *Event) limitOf(terms *Terms) uint32 {
 	return e.rules.PerHolder
 }
 
-// refuseSplitWhole returns ErrPartOfWhole if the seats split a table or box that is sold whole, and adds its other seats to
-// out.Conflicts. Read-only.
+// refuseSplitWhole adds the other seats of a split table or box to out.Conflicts.
 func (e *Event) refuseSplitWhole(seats []uint32, out *Outcome) error {
 	if !e.hasWhole() {
 		return nil
@@ -156,5 +147,4 @@ func (e *Event) SplitsWhole(seat uint32, list []uint32) bool {
 	return slices.ContainsFunc(rest, func(other uint32) bool { return !slices.Contains(list, other) })
 }
 
-// hasWhole reports whether the event has tables or boxes that are sold only whole.
 func (e *Event) hasWhole() bool { return e.plan != nil && e.plan.HasWhole() }

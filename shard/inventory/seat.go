@@ -1,9 +1,5 @@
 package inventory
 
-// This file stores the status of every seat. Seats are numbered from 0, and kept in pages of 256. A page is copied before its
-// first change in a new generation, because a snapshot may still read it. Every change of a status goes through setSeat, and gets
-// the next version of the event.
-
 // Status is a seat's state. It takes two bits.
 type Status uint8
 
@@ -17,10 +13,10 @@ const (
 
 // seatPage stores 256 seats, at 12.25 bytes each.
 type seatPage struct {
-	gen     uint64                  // the copy-on-write generation
-	channel *[seatsInPage]uint8     // the channel that each seat is kept for, or 0; nil if no seat here has one
-	packed  [seatsInPage / 4]byte   // the statuses, four to a byte, beginning with the low bits
-	last    [seatsInPage]seatChange // each seat's last change
+	gen     uint64
+	channel *[seatsInPage]uint8   // the channel that each seat is kept for, or 0; nil if no seat here has one
+	packed  [seatsInPage / 4]byte // the statuses, four to a byte, beginning with the low bits
+	last    [seatsInPage]seatChange
 
 	ownsChannel bool // no older copy of the page shares the array channel
 }
@@ -41,13 +37,12 @@ func (c *seatChange) version() uint64 { return uint64(c.half[0]) | uint64(c.half
 
 func (c *seatChange) setVersion(v uint64) { c.half = [2]uint32{uint32(v), uint32(v >> 32)} }
 
-// setSeat sets a seat's status, and the number of the last hold that got it. Each call raises the event's version by one.
+// setSeat makes every change of a seat's status. Each call raises the event's version by one.
 func (e *Event) setSeat(seat uint32, status Status, owner uint32) {
 	page, slot := e.ownSeat(seat)
 	old := page.status(slot)
 	change := &page.last[slot]
 
-	// Write the seat, and exchange its old hash for the new one in the checksum that replicas compare.
 	e.sum -= seatSum(seat, old, change.owner, change.version())
 	e.version++
 	shift := 2 * (slot % 4)
@@ -56,7 +51,6 @@ func (e *Event) setSeat(seat uint32, status Status, owner uint32) {
 	change.owner = owner
 	e.sum += seatSum(seat, status, owner, e.version)
 
-	// Update what is derived: the counts of the event and of the seat's channel, and the list of recent changes.
 	*e.counts.of(old)--
 	*e.counts.of(status)++
 	if page.channel != nil {
@@ -66,10 +60,8 @@ func (e *Event) setSeat(seat uint32, status Status, owner uint32) {
 	e.recordChange(seat)
 }
 
-// statusMask covers the two bits of one status.
 const statusMask = 0b11
 
-// status returns the status of the seat at an index of the page.
 func (p *seatPage) status(i uint32) Status {
 	return Status(p.packed[i/4]>>(2*(i%4))) & statusMask
 }
@@ -98,7 +90,6 @@ func (e *Event) Packed(buf []byte) []byte {
 	return buf[:start+int(e.seats+3)/4]
 }
 
-// ownSeat returns a seat's page for writing, and the seat's index in it.
 func (e *Event) ownSeat(seat uint32) (*seatPage, uint32) {
 	page := e.seatPages[seat>>seatShift]
 	if page.gen != e.gen {
@@ -111,7 +102,6 @@ func (e *Event) ownSeat(seat uint32) (*seatPage, uint32) {
 	return page, seat & (seatsInPage - 1)
 }
 
-// newSeatPages returns the pages for a number of seats, all of which are available.
 func newSeatPages(gen uint64, seats uint32) []*seatPage {
 	pages := make([]*seatPage, (seats+seatsInPage-1)/seatsInPage)
 	for i := range pages {
@@ -120,7 +110,6 @@ func newSeatPages(gen uint64, seats uint32) []*seatPage {
 	return pages
 }
 
-// of returns the counter for a status.
 func (c *Counts) of(status Status) *uint32 {
 	switch status {
 	case Held:

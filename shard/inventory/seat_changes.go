@@ -2,9 +2,8 @@ package inventory
 
 import "slices"
 
-// This file tells which seats have changed since a version of the event, so that seat maps and cached searches can catch up. Every
-// change of a seat or a standing area raises the version by one. A ring buffer, indexed by version, remembers what the most recent
-// versions changed.
+// Every change of a seat or an area raises the event's version by one. A ring buffer remembers the latest changes, so that seat
+// maps and finders can catch up.
 
 // ChangedSince appends the seats that changed after a version, each once, ascending, with their present status.
 // Read-only. The list is exact for any version, because each seat has the version of its last change. For recent
@@ -17,7 +16,7 @@ func (e *Event) ChangedSince(version uint64, buf []Change) []Change {
 		return e.scanSince(version, buf)
 	}
 
-	// A seat may occur several times in the ring. Report it only at its last change.
+	// Report a seat only at its last change.
 	start := len(buf)
 	for v := version + 1; v <= e.version; v++ {
 		seat := *e.changeAt(v)
@@ -29,7 +28,6 @@ func (e *Event) ChangedSince(version uint64, buf []Change) []Change {
 	return buf
 }
 
-// scanSince appends the seats that changed after a version, by a scan of all seats.
 func (e *Event) scanSince(version uint64, buf []Change) []Change {
 	for pageNo, page := range e.seatPages {
 		for i := range page.last {
@@ -57,11 +55,10 @@ type Change struct {
 	Status Status
 }
 
-// ringSize is the number of newest changes that ChangedSince can list without looking at every seat.
 const ringSize = 4096
 
-// recordChange notes what the newest version changed: a seat, or an area, given as a code with quantity 0. The ring is created at
-// the first change and doubles up to ringSize, because most events of a large catalogue are quiet.
+// recordChange notes a seat, or an area code with quantity 0. The ring starts small, because most events of a large catalogue are
+// quiet.
 func (e *Event) recordChange(seat uint32) {
 	if len(e.ring) < ringSize {
 		e.growRing()
@@ -69,8 +66,7 @@ func (e *Event) recordChange(seat uint32) {
 	*e.changeAt(e.version) = seat
 }
 
-// growRing creates the ring, or doubles it if it is full. So no change is overwritten until the ring has reached ringSize. e.ringFrom
-// is the event's version just before the first recorded change.
+// growRing doubles a full ring, so no change is overwritten before the ring has reached ringSize.
 func (e *Event) growRing() {
 	const smallest = 8
 	switch {
@@ -82,10 +78,9 @@ func (e *Event) growRing() {
 	}
 }
 
-// changeAt returns the ring's entry for a version. The ring's length is a power of two.
+// changeAt relies on the ring's length being a power of two.
 func (e *Event) changeAt(version uint64) *uint32 { return &e.ring[version&uint64(len(e.ring)-1)] }
 
-// ringHas reports whether the ring has all changes after a version.
 func (e *Event) ringHas(version uint64) bool {
 	return e.ring != nil && version >= e.ringFrom && e.version-version <= uint64(len(e.ring))
 }

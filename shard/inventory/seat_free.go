@@ -6,21 +6,11 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file says which seats are free for a claim. A claim's Reach says whether it may have seats on general sale, seats of a channel,
-// or both. A channel is a set of seats that are kept for buyers with a key.
-//
-// An unsold seat on general sale has the status Available. An unsold seat of a channel has the status Blocked, so that other buyers
-// cannot have it. For a claim with the channel's key, that seat is free.
-//
-// Searches need the answer as a set with one bit for each seat. Pages store two bits for each seat, so the functions at the end
-// convert them a word at a time.
-
-// isFreeFor reports whether a claim with this reach may have a seat.
 func (e *Event) isFreeFor(seat uint32, reach Reach) bool {
 	switch e.Status(seat) {
-	case Available: // on general sale
+	case Available:
 		return !reach.Only
-	case Blocked: // free only if it is kept for the claim's channel
+	case Blocked:
 		return reach.Channel != 0 && e.seatChannel(seat) == reach.Channel
 	}
 	return false
@@ -105,17 +95,14 @@ func (e *Event) HeldOf(seats []uint32, conflicts []Conflict) []Conflict {
 	return conflicts
 }
 
-// wordsInPage is the number of words that the seats of one page take in a set.
 const wordsInPage = seatsInPage / 64
 
-// available returns the set of available seats, in buf if buf is large enough. Read-only.
 func (e *Event) available(buf seating.SeatSet) seating.SeatSet {
 	set := buf.Sized(len(e.seatPages) * wordsInPage)
 	for i, page := range e.seatPages {
 		page.free(set[i*wordsInPage:])
 	}
 
-	// The last page may reach beyond the event's seats. Cut the excess off.
 	set = set[:(e.seats+63)/64]
 	if tail := e.seats & 63; tail != 0 {
 		set[len(set)-1] &= 1<<tail - 1
@@ -123,7 +110,6 @@ func (e *Event) available(buf seating.SeatSet) seating.SeatSet {
 	return set
 }
 
-// free writes the page's available seats to the beginning of set. The 64 seats of a word take 16 bytes in the page.
 func (p *seatPage) free(set seating.SeatSet) {
 	for word := range wordsInPage {
 		lo := binary.LittleEndian.Uint64(p.packed[16*word:])
@@ -132,10 +118,9 @@ func (p *seatPage) free(set seating.SeatSet) {
 	}
 }
 
-// addFreeOfChannel adds the page's free seats of a channel to set, which may end before the page does.
 func (p *seatPage) addFreeOfChannel(set seating.SeatSet, channel uint8) {
 	for word := range min(wordsInPage, len(set)) {
-		// Find the seats that belong to the channel. The page has one byte for each seat's channel, so eight are compared at once.
+		// Compare the channels of eight seats at once.
 		var allotted uint64
 		for i := range 8 {
 			allotted |= equalBytes(binary.LittleEndian.Uint64(p.channel[64*word+8*i:]), channel) << (8 * i)

@@ -6,9 +6,7 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file works with lists of seats, as claims, holds and bookings have them. A list is an ascending []uint32. It begins with
-// seat numbers, and ends with one area code for each standing area. Places in a standing area have no numbers, so a code says only
-// how many places of which area are meant:
+// A list of seats is ascending. It begins with seat numbers, and ends with one area code for each standing area:
 //
 //	bit 31       set, which puts codes after all seat numbers
 //	bits 20–30   the area's number
@@ -23,7 +21,6 @@ func SplitCode(code uint32) (area, quantity uint32, isArea bool) {
 	return code &^ areaBit >> areaShift, code & (1<<areaShift - 1), code >= areaBit
 }
 
-// isAreaCode reports whether an element of a list is an area code, and not a seat number.
 func isAreaCode(element uint32) bool { return element >= areaBit }
 
 const (
@@ -48,12 +45,11 @@ func (e *Event) CheckSeats(seats []uint32, limit int) error {
 		}
 	}
 
-	// The list is ascending, so if its last element is one of the event's seats, all elements are.
+	// The list is ascending, so its last element decides.
 	if seats[len(seats)-1] < e.seats {
 		return nil
 	}
 
-	// Otherwise the list has an unknown seat, or area codes.
 	numbered := seatsOnly(seats)
 	if n := len(numbered); n > 0 && numbered[n-1] >= e.seats {
 		return ErrUnknownSeat
@@ -67,7 +63,6 @@ func (e *Event) CheckSeats(seats []uint32, limit int) error {
 	return nil
 }
 
-// checkAreas returns an error unless the ascending codes stand for places in areas of the event, with each area at most once.
 func (e *Event) checkAreas(codes []uint32) error {
 	previousArea := -1
 	for _, code := range codes {
@@ -87,7 +82,6 @@ func (e *Event) checkAreas(codes []uint32) error {
 	return nil
 }
 
-// seatsOnly returns the seat numbers of a list, without the area codes after them.
 func seatsOnly(seats []uint32) []uint32 {
 	n := len(seats)
 	for n > 0 && seats[n-1] >= areaBit {
@@ -96,7 +90,6 @@ func seatsOnly(seats []uint32) []uint32 {
 	return seats[:n]
 }
 
-// placesOnly returns the area codes of a list.
 func placesOnly(seats []uint32) []uint32 { return seats[len(seatsOnly(seats)):] }
 
 // PlacesIn returns how many places of an area a list has.
@@ -112,7 +105,6 @@ func PlacesIn(seats []uint32, area uint32) uint32 {
 // People returns how many people a list is for: its seats plus its standing places.
 func People(seats []uint32) uint32 { return countPeople(seats) }
 
-// countPeople returns the number of seats and places in a list of seats.
 func countPeople(seats []uint32) uint32 {
 	people := uint32(0)
 	for _, element := range seats {
@@ -128,17 +120,16 @@ func countPeople(seats []uint32) uint32 {
 // Without returns the list seats without the seats and places in the list cut. Places in an area are subtracted by quantity. It
 // returns false if cut is not a subset of seats.
 func Without(seats, cut []uint32) (left []uint32, ok bool) {
-	// Both lists are ascending, so each element need only be compared with the head of cut.
 	for _, seat := range seats {
 		areaNo, quantity, isArea := SplitCode(seat)
 		switch {
-		case len(cut) == 0: // nothing is left to cut
+		case len(cut) == 0:
 			left = append(left, seat)
-		case !isArea && seat == cut[0]: // the seat is cut
+		case !isArea && seat == cut[0]:
 			cut = cut[1:]
-		case !isArea: // the seat stays
+		case !isArea:
 			left = append(left, seat)
-		default: // an area code loses the places that cut has in the same area
+		default:
 			cutArea, cutQuantity, cutIsArea := SplitCode(cut[0])
 			if !cutIsArea || cutArea != areaNo {
 				left = append(left, seat)
@@ -183,7 +174,6 @@ func Difference(before, after []uint32) (dropped, added []uint32) {
 	return beyond(before, after), beyond(after, before)
 }
 
-// beyond returns the seats and places of list a that are not in list b.
 func beyond(a, b []uint32) (more []uint32) {
 	for _, seat := range a {
 		areaNo, quantity, isArea := SplitCode(seat)
@@ -194,8 +184,7 @@ func beyond(a, b []uint32) (more []uint32) {
 			continue
 		}
 
-		// For an area, only the places beyond b's quantity count. The code with quantity 0 sorts directly before b's code for the
-		// area.
+		// The code with quantity 0 sorts directly before b's code for the area.
 		if i, _ := slices.BinarySearch(b, AreaCode(areaNo, 0)); i < len(b) {
 			if area, inB, _ := SplitCode(b[i]); area == areaNo {
 				quantity -= min(quantity, inB)

@@ -40,14 +40,12 @@ func (r SeatRuns) All() iter.Seq[uint32] {
 	}
 }
 
-// has reports whether one of the runs contains a seat.
 func (r SeatRuns) has(seat uint32) bool {
 	i, startsRun := slices.BinarySearchFunc(r, seat, func(run SeatRun, seat uint32) int { return int(run.First) - int(seat) })
 	inPreviousRun := i > 0 && seat-r[i-1].First < r[i-1].Count
 	return startsRun || inPreviousRun
 }
 
-// fit reports whether the runs are ascending and not empty, do not overlap, and have only seats below end.
 func (r SeatRuns) fit(end uint32) bool {
 	next := uint32(0)
 	for _, run := range r {
@@ -62,8 +60,7 @@ func (r SeatRuns) fit(end uint32) bool {
 	return true
 }
 
-// list encodes the runs or, if f is reading, decodes them. A run's start is stored as the gap after the previous run, which mostly
-// fits in one byte. When writing, gap is computed and stored. When reading, f.U32 overwrites gap, and First is computed from it.
+// list stores a run's start as the gap after the previous run, which mostly fits in one byte.
 func (r *SeatRuns) list(f *fields.Fields) {
 	next := uint32(0)
 	fields.List(f, (*[]SeatRun)(r), seating.MaxSeats, func(f *fields.Fields, run *SeatRun) {

@@ -8,9 +8,8 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// This file writes an event to a snapshot. A snapshot is a sequence of frames, which are typed records. An event has a header
-// frame, followed by a frame for each page of its seats, holds, bookings and idempotency records. The order of the fields is the
-// stored format, and restore.go reads them in the same order. What is derived, such as counts and indexes, is not written.
+// In a snapshot, an event has a header frame, followed by a frame for each page. The order of the fields is the stored format.
+// What is derived is not written.
 
 // Write writes the event's frames in snapshot version f.Version.
 func (e *Event) Write(f *frame.Writer) {
@@ -61,17 +60,13 @@ const (
 // state of each booking's payment. Package shard lists the versions.
 func VersionHasFeed(version uint16) bool { return version > 3 && version != 6 }
 
-// versionHasSaleEnds reports whether snapshots of a version contain the ends of sales.
 func versionHasSaleEnds(version uint16) bool { return version > 5 }
 
-// versionHasEras reports whether snapshots of a version contain the eras, the periods between restores from a backup.
 func versionHasEras(version uint16) bool { return version > 2 }
 
-// writeHeader writes the event's first frame.
 func (e *Event) writeHeader(f *frame.Writer) {
 	f.Begin(FrameEvent)
 
-	// The event's identity and settings come first.
 	f.Str([]byte(e.id))
 	f.Raw(e.chart[:])
 	f.Raw(e.epoch[:])
@@ -83,14 +78,12 @@ func (e *Event) writeHeader(f *frame.Writer) {
 	f.U32(e.maxKeys)
 	f.Str(e.meta)
 
-	// The counters tell the reader which pages to expect.
 	f.U64(e.version)
 	f.U32(e.lastHold)
 	f.U32(e.lastBooking)
 	f.U64(e.keys.head)
 	f.U64(e.keys.next)
 
-	// The reasons of blocks, the rules, the standing areas and the channels are small enough to be in the header.
 	e.writeReasons(f)
 	f.Raw(e.planSum[:])
 	f.U32(e.rules.PerHolder)
@@ -103,7 +96,6 @@ func (e *Event) writeHeader(f *frame.Writer) {
 		f.Str([]byte(e.channels[i].name))
 	}
 
-	// Older versions of the snapshot lack the last fields.
 	if versionHasEras(f.Version) {
 		e.writeEras(f)
 	}
@@ -116,7 +108,6 @@ func (e *Event) writeHeader(f *frame.Writer) {
 // resizedAreas is a flag in the number of a header's areas. It says that each area is followed by its capacity, which is otherwise the plan's.
 const resizedAreas = 1 << 31
 
-// writeAreas writes the counts of the standing areas into the header.
 func (e *Event) writeAreas(f *frame.Writer) {
 	count := uint32(len(e.areas))
 	resized := e.isResized()
@@ -134,7 +125,6 @@ func (e *Event) writeAreas(f *frame.Writer) {
 	}
 }
 
-// writeReasons writes the blocked seats that have a reason, ascending, into the header.
 func (e *Event) writeReasons(f *frame.Writer) {
 	count := 0
 	for _, page := range e.reasons {
@@ -147,7 +137,6 @@ func (e *Event) writeReasons(f *frame.Writer) {
 	}
 }
 
-// writeEras writes all eras but the first into the header. A flag in their count says whether each is followed by its time.
 func (e *Event) writeEras(f *frame.Writer) {
 	count := uint32(len(e.pastEras))
 	dated := e.era.At != 0
@@ -166,9 +155,6 @@ func (e *Event) writeEras(f *frame.Writer) {
 	}
 }
 
-// writeLimits writes a frame with the event's HoldLimits, unless all of them are unset. The frame always has Life and BuyerSeats. The
-// other limits (newerLimits) follow as one encoded string if any of them is set. hasNewerLimits tests that; they need cluster version
-// 17 or later.
 func (e *Event) writeLimits(f *frame.Writer) {
 	if e.limits != (HoldLimits{}) {
 		f.Begin(frameLimits)
@@ -181,8 +167,6 @@ func (e *Event) writeLimits(f *frame.Writer) {
 	}
 }
 
-// writeEnds writes a frame for each page of seats in which a seat is off general sale until a given time. Such a seat is blocked, or
-// allotted to a channel, whose buyers know a secret.
 func (e *Event) writeEnds(f *frame.Writer) {
 	for _, pageNo := range slices.Sorted(maps.Keys(e.reasons)) {
 		if page := e.reasons[pageNo]; page.timed > 0 {
@@ -196,7 +180,6 @@ func (e *Event) writeEnds(f *frame.Writer) {
 	}
 }
 
-// write writes the frame of a page of seats.
 func (p *seatPage) write(f *frame.Writer, pageNo uint32) {
 	f.Begin(frameSeats)
 	f.U32(pageNo)
@@ -214,7 +197,6 @@ func (p *seatPage) write(f *frame.Writer, pageNo uint32) {
 	f.End()
 }
 
-// write writes the frame of a page of holds, whose first hold has the number first.
 func (p *holdPage) write(f *frame.Writer, first uint32) {
 	f.Begin(frameHolds)
 	f.U32(first)
@@ -230,15 +212,13 @@ func (p *holdPage) write(f *frame.Writer, first uint32) {
 		f.U32(p.bundle(slot))
 	}
 
-	// A guest is a buyer without an account, and a guest's hold has a mark that identifies the guest's IP network. The marks follow
-	// only if a guest got one of the page's holds.
+	// The marks follow only if a guest got one of the page's holds.
 	for slot := uint32(0); p.marks != nil && slot < p.used; slot++ {
 		f.U32(uint32(p.marks[slot]))
 	}
 	f.End()
 }
 
-// write writes the frame of a page of bookings.
 func (p *bookingPage) write(f *frame.Writer, pageNo uint32) {
 	f.Begin(frameBookings)
 	f.U32(pageNo)
@@ -262,7 +242,6 @@ func (p *bookingPage) write(f *frame.Writer, pageNo uint32) {
 	f.End()
 }
 
-// writeMoney writes a booking's last change in the feed, and the state of its money.
 func (r *Booking) writeMoney(f *frame.Writer) {
 	f.U64(r.Seq)
 	f.U8(uint8(r.Kind))
@@ -272,8 +251,7 @@ func (r *Booking) writeMoney(f *frame.Writer) {
 	f.U32(r.Checkout)
 }
 
-// write writes the idempotency records, at most 64 in a frame. Frames end at multiples of 64 in the records' numbers, so equal
-// events have equal frames.
+// write ends frames at multiples of 64 in the records' numbers, so equal events have equal frames.
 func (t *keyTable) write(f *frame.Writer) {
 	for seq := t.head; seq < t.next; {
 		stop := min((seq/keysInPage+1)*keysInPage, t.next)

@@ -1,13 +1,7 @@
 package inventory
 
-// This file sweeps an event: it ends what has expired, and forgets what is old.
-//
-// Holds are stored in pages, and pages in blocks. Each page, each block and the event have a due time, before which nothing in
-// them needs a sweep. A due time may be too early, but never too late. So a sweep visits only what is due, and then computes later
-// due times.
-//
-// The word "block" has two senses here. Mostly it is a group of pages. But endBlocks is about seats that are blocked from sale until a
-// given time, and e.nextEnd is the earliest of those times.
+// Each page of holds, each block of pages and the event have a due time, before which nothing in them needs a sweep. A due time
+// may be too early, but never too late.
 
 // Sweep ends expired holds, and drops old pages of holds and old idempotency results. It does at most limit of these things, and
 // returns how many it did. It adds the number of holds that it ended to out.Count. Regardless of limit, it also puts blocked and
@@ -16,7 +10,6 @@ func (e *Event) Sweep(now int64, limit int, out *Outcome) int {
 	done := e.forgetKeys(now, limit)
 	due := e.keys.due()
 
-	// Sweep the blocks of holds that are due, and find the earliest due time that remains.
 	for blockNo, block := range e.holdBlocks {
 		if block != nil && block.due <= now && done < limit {
 			done += e.sweepBlock(uint32(blockNo), now, limit-done, out)
@@ -32,7 +25,6 @@ func (e *Event) Sweep(now int64, limit int, out *Outcome) int {
 	}
 	e.due = min(due, e.nextEnd)
 
-	// Free the memory of the tallies that have become empty.
 	e.buyerSeats.trim()
 	e.networkSeats.trim()
 	e.keys.shares.trim()
@@ -40,7 +32,6 @@ func (e *Event) Sweep(now int64, limit int, out *Outcome) int {
 	return done
 }
 
-// sweepBlock sweeps the pages of a block that are due, and returns how much of limit that has used.
 func (e *Event) sweepBlock(blockNo uint32, now int64, limit int, out *Outcome) int {
 	block := e.ownBlock(blockNo)
 	done := 0
@@ -50,7 +41,6 @@ func (e *Event) sweepBlock(blockNo uint32, now int64, limit int, out *Outcome) i
 		}
 	}
 
-	// The block is due again when its earliest page is.
 	block.due = never
 	hasPages := false
 	for _, page := range block.pages {
@@ -68,7 +58,6 @@ func (e *Event) sweepBlock(blockNo uint32, now int64, limit int, out *Outcome) i
 	return done
 }
 
-// sweepPage ends the expired holds of a page, sets when the page is due next, and returns how much of limit it has used.
 func (e *Event) sweepPage(blockNo, pageNo uint32, now int64, limit int, out *Outcome) int {
 	first := firstHoldOf(blockNo, pageNo)
 	page, _ := e.ownHold(first)
@@ -82,7 +71,6 @@ func (e *Event) sweepPage(blockNo, pageNo uint32, now int64, limit int, out *Out
 	}
 	page.due = page.exactDue()
 
-	// Drop a full page Retention after the last of its holds has ended.
 	forgettable := page.active == 0 && page.used == holdsInPage && page.lastEnded+Retention <= now
 	if forgettable && done < limit {
 		for slot := uint32(0); slot < page.used; slot++ {
@@ -113,14 +101,12 @@ func (p *holdPage) exactDue() int64 {
 	return due
 }
 
-// lowerDue makes the page and block of hold n, and the event, due at the given time at the latest.
 func (e *Event) lowerDue(n uint32, at int64) {
 	blockNo, pageNo, _ := locateHold(n)
 	block := e.ownBlock(blockNo)
 	e.lowerDueOf(block, block.pages[pageNo], at)
 }
 
-// lowerDueOf makes a page, its block and the event due at the given time at the latest.
 func (e *Event) lowerDueOf(block *holdBlock, page *holdPage, at int64) {
 	page.due = min(page.due, at)
 	block.due = min(block.due, page.due)

@@ -2,9 +2,6 @@ package inventory
 
 import "github.com/usherhq/usher/shard/fields"
 
-// This file defines the limits of ticket types, such as an early-bird type that is sold only until a date, or only a hundred
-// times. The event merely stores the limits. Package boxoffice knows the type of each ticket, and enforces them.
-
 // TypeLimit says when, and how often, a ticket type may be sold. A zero field means no limit.
 type TypeLimit struct {
 	Name        string
@@ -19,7 +16,8 @@ func (l *TypeLimit) OnSale(now int64) bool {
 	return now >= l.From && beforeEnd
 }
 
-// TypeLimits are the limits of an event's ticket types. They are replaced, and never modified, because snapshots share them.
+// TypeLimits are the limits of an event's ticket types, which package boxoffice enforces. They are replaced, and never modified,
+// because snapshots share them.
 type TypeLimits []TypeLimit
 
 // These bounds apply to TypeLimits.
@@ -28,7 +26,7 @@ const (
 	MaxLimitedTypes = 100 // types with limits in one event
 )
 
-// Fields encodes the limits for the log or, if f is reading, decodes them.
+// Fields implements [fields.Value].
 func (l *TypeLimits) Fields(f *fields.Fields) {
 	fields.List(f, (*[]TypeLimit)(l), MaxLimitedTypes, func(f *fields.Fields, t *TypeLimit) {
 		f.Text(&t.Name, MaxTypeName)

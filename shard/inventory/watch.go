@@ -2,10 +2,8 @@ package inventory
 
 import "github.com/usherhq/usher/shard/lookup"
 
-// This file tells the rest of a group what has happened in an event. A group is the state machine of one Raft log: several events,
-// with their waiting lists and payments. An event knows nothing of waiting lists, payments or other events, so it calls back, or
-// leaves notes that the group collects. When Event.Own copies an event because a snapshot still reads it, the copy keeps the
-// callbacks.
+// An event knows nothing of waiting lists, payments or other events, so it calls back, or leaves notes that its group collects.
+// The copy that Event.Own makes keeps the callbacks.
 
 // WatchHolds makes the event call ended whenever a hold leaves the state HoldHeld.
 func (e *Event) WatchHolds(ended func(event, hold uint32)) { e.holdEnded = ended }
@@ -34,10 +32,9 @@ func (e *Event) NoteFreed() {
 	}
 }
 
-// endedHolds lists what the group has to handle because holds of an event have ended.
 type endedHolds struct {
-	bundles []uint32 // numbers of the holds' bundles (reservations over several events)
-	unpaid  []uint32 // numbers of the holds that a checkout was paying
+	bundles []uint32 // the holds' bundles
+	unpaid  []uint32 // the holds that a checkout was paying
 }
 
 // HasEnded reports whether TakeEndedBundle or TakeUnpaid has something to return.
@@ -49,7 +46,6 @@ func (e *Event) TakeEndedBundle() (uint32, bool) { return popLast(&e.ended.bundl
 // TakeUnpaid removes and returns the number of a hold that ended while a checkout was paying it. It returns false if none is left.
 func (e *Event) TakeUnpaid() (uint32, bool) { return popLast(&e.ended.unpaid) }
 
-// popLast removes and returns the last element of a list. It returns false if the list is empty.
 func popLast(list *[]uint32) (n uint32, ok bool) {
 	last := len(*list) - 1
 	if last < 0 {
