@@ -18,8 +18,6 @@ import (
 	"github.com/usherhq/usher/transport/charts"
 )
 
-// chartImportCmd is usher chart import. It uploads a seat map with PUT /v1/charts/{chart_id}. The server recognizes and parses the
-// file, and the command prints how the file was understood.
 type chartImportCmd struct {
 	File     cli.File `arg:"" help:"The seat map: a spreadsheet, a seating plan of pretix, a chart of seats.io, or Usher's own JSON; - for standard input."`
 	ChartID  string   `placeholder:"ID" help:"Id to store the seat map under. Not needed with --dry-run."`
@@ -37,7 +35,6 @@ type chartImportCmd struct {
 	client.ServerChange
 }
 
-// Validate checks the flags. kong calls it after parsing.
 func (c *chartImportCmd) Validate() error {
 	if c.ChartID == "" && !c.DryRun {
 		return fmt.Errorf("missing flags: --chart-id=ID, e.g. --chart-id=%s, or --dry-run", c.File.ChartID())
@@ -45,9 +42,8 @@ func (c *chartImportCmd) Validate() error {
 	return nil
 }
 
-// Run stores the chart, or lists what is wrong with it.
 func (c *chartImportCmd) Run(ctx context.Context, t *cli.Term) error {
-	// A dry run needs no data, so unless the user has named a server, it uses a temporary server in this process.
+	// A dry run needs no data, so it uses a server in this process unless the user has named one.
 	target := c.ServerChange
 	if c.DryRun && target.Server == client.DefaultServer {
 		addr, stopServer, err := dryServer()
@@ -69,13 +65,12 @@ func (c *chartImportCmd) Run(ctx context.Context, t *cli.Term) error {
 		c.ChartID = c.File.ChartID()
 	}
 
-	// Upload the file. The server recognizes the format, since a file's extension may be wrong.
+	// The server recognizes the format, since a file's extension may be wrong.
 	query := client.Query{"format": c.Format, "dry_run": client.IfSet(c.DryRun), "if_sha256": c.IfSHA256}
 	query["allow_duplicate_seats"] = client.IfSet(c.AllowDuplicateSeats)
 	maps.Copy(query, c.switches())
 	status, raw, err := server.Call(ctx, client.Put(query.On(client.ChartPath(c.ChartID)), data).WithSheet(c.SheetFlags))
 
-	// A response that lists problems means that the server has rejected the content of the file.
 	var rejection *client.Problem
 	if errors.As(err, &rejection) && len(rejection.Problems) > 0 {
 		return c.refused(t, raw, rejection)
@@ -86,7 +81,7 @@ func (c *chartImportCmd) Run(ctx context.Context, t *cli.Term) error {
 	return c.report(t, status, raw)
 }
 
-// switches returns the values of the optional booleans that were given. Flags and query parameters have the same names.
+// switches returns the optional booleans that were given. Flags and query parameters have the same names.
 func (c *chartImportCmd) switches() map[string]string {
 	given := map[string]string{}
 	for name, value := range map[string]*bool{"drawings": c.Drawings, "ranges": c.Ranges, "split": c.Split, "headings": c.Headings} {
@@ -97,7 +92,6 @@ func (c *chartImportCmd) switches() map[string]string {
 	return given
 }
 
-// refused prints how the file was read and every problem with its location, and returns the command's error.
 func (c *chartImportCmd) refused(t *cli.Term, raw json.RawMessage, rejection *client.Problem) error {
 	var details struct {
 		Total  int           `json:"problems_total"`
@@ -119,8 +113,7 @@ func (c *chartImportCmd) refused(t *cli.Term, raw json.RawMessage, rejection *cl
 	return fmt.Errorf("%s: %s, nothing was stored (%d %s)", c.File.Name(), cli.Counted(max(details.Total, len(rejection.Problems)), "problem"), rejection.Status, rejection.Code)
 }
 
-// dryServer starts a server in this process, and returns its address and a function that stops it. The server has a zero engine,
-// without data, so it can serve only dry runs. With it, a dry run parses the file exactly as a real import does.
+// dryServer starts a server without data, so that a dry run parses the file exactly as a real import does.
 func dryServer() (addr string, end func() error, err error) {
 	s, err := transport.New(transport.Config{Engine: transport.View(new(engine.Engine))})
 	if err != nil {

@@ -9,16 +9,13 @@ import (
 	"github.com/usherhq/usher/transport/charts"
 )
 
-// This file explains to the user of usher chart import what the server has guessed about a spreadsheet of seats.
-
-// choiceTexts describes how an ambiguous cell is read. Its keys are the name of a boolean flag, and the flag's value.
+// choiceTexts is keyed by a boolean flag and its value.
 var choiceTexts = map[string]map[bool]string{
 	"ranges":   {true: "several seats", false: "one seat"},
 	"split":    {true: "a row and a seat", false: "a seat without a row"},
 	"headings": {true: "a section", false: "a remark"},
 }
 
-// printReadAs prints how a spreadsheet was interpreted, with the flag that changes each guess.
 func printReadAs(t *cli.Term, as charts.ReadAs) {
 	if len(as.Sheets) > 1 {
 		t.Printf("Sheet: %q of %q (change with --sheet NAME)\n", as.Sheet, as.Sheets)

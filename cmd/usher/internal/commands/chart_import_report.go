@@ -16,16 +16,12 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// This file prints the result of usher chart import: a summary of the seat map as the server understood it.
-
 // Longer lists are cut off; --json has all of them.
 const (
 	maxSectionsShown = 200
 	maxProblemsShown = 100
 )
 
-// report prints what the server understood, its warnings, what was stored, and the next command to type. status and raw are the HTTP
-// status and the body of the server's response.
 func (c *chartImportCmd) report(t *cli.Term, status int, raw json.RawMessage) error {
 	if c.JSON {
 		return t.RawJSON(raw)
@@ -35,12 +31,11 @@ func (c *chartImportCmd) report(t *cli.Term, status int, raw json.RawMessage) er
 		return fmt.Errorf("the server's response: %w", err)
 	}
 
-	// Print what the chart contains, how the file was read, and the warnings.
 	c.printContents(t, &result)
 	printReadAs(t, result.ReadAs)
 	c.printProblems(t, result.Warnings)
 
-	// The server's warning about drawings that it has left out cannot name a flag, so name the flag here.
+	// The server's warning cannot name a flag.
 	if len(result.Warnings) > 0 && strings.Contains(result.Warnings[0].Problem, "ask for its drawings") {
 		t.Printf("To ask for them, add --drawings.\n")
 	}
@@ -48,13 +43,12 @@ func (c *chartImportCmd) report(t *cli.Term, status int, raw json.RawMessage) er
 		t.Printf("\n")
 	}
 
-	// Say what was stored, and suggest the next command.
 	if result.DryRun {
 		t.Printf("%s can be used%s; nothing was stored. To store it:\n\n  %s\n", c.File.Name(), warned(len(result.Warnings)), c.importCommand())
 		return nil
 	}
 	outcome := "stored"
-	if status == http.StatusOK { // as opposed to 201 Created
+	if status == http.StatusOK {
 		outcome = "already exists"
 	}
 	t.Printf("chart %s %s: %d seats in %d sections, %d categories, %d areas, sha256 %s\n",
@@ -65,7 +59,6 @@ func (c *chartImportCmd) report(t *cli.Term, status int, raw json.RawMessage) er
 	return nil
 }
 
-// warned returns a clause such as ", with 2 warnings", or "" if n is 0.
 func warned(n int) string {
 	if n == 0 {
 		return ""
@@ -73,7 +66,6 @@ func warned(n int) string {
 	return ", with " + cli.Counted(n, "warning")
 }
 
-// printContents prints a line of totals, and then tables of the categories, sections and standing areas.
 func (c *chartImportCmd) printContents(t *cli.Term, result *transport.ChartReport) {
 	contents := &result.Contents
 	var pieces []string
@@ -110,8 +102,7 @@ func (c *chartImportCmd) printContents(t *cli.Term, result *transport.ChartRepor
 	printGrid(t, areas, result.ChartInfo.Areas, "areas")
 }
 
-// printGrid prints a table, unless it has no rows. total is how many rows the complete table would have. If rows are missing, a
-// last line counts them, and calls them by the noun plural.
+// printGrid takes the number of rows that the complete table would have as total.
 func printGrid(t *cli.Term, grid *cli.Grid, total int, plural string) {
 	if len(grid.Names) == 0 {
 		return
@@ -123,7 +114,6 @@ func printGrid(t *cli.Term, grid *cli.Grid, total int, plural string) {
 	t.Printf("\n")
 }
 
-// printProblems prints a line for each problem or warning, with its location in the file.
 func (c *chartImportCmd) printProblems(t *cli.Term, all []chart.Problem) {
 	for _, p := range all[:min(len(all), maxProblemsShown)] {
 		p.Problem = strings.Replace(p.Problem, "set allow_duplicate_seats", "add --allow-duplicate-seats", 1)
@@ -135,7 +125,6 @@ func (c *chartImportCmd) printProblems(t *cli.Term, all []chart.Problem) {
 }
 
 // printNext prints the command that puts an event on sale. It lists every category, because each needs a price.
-// c.Arg returns the flag --server for that command, or "" for the default server.
 func (c *chartImportCmd) printNext(t *cli.Term, result *transport.ChartReport) {
 	t.Printf("\nNext, put an event on sale. Replace YYYY-MM-DD by its date, and each PRICE by an amount such as 25.00EUR:\n\n")
 	t.Printf("  usher event create --chart-id %s --venue-id %s --event-date YYYY-MM-DD%s", result.ChartID, result.ChartID, c.Arg())

@@ -9,13 +9,11 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// chartListCmd prints GET /v1/charts.
 type chartListCmd struct {
 	Words string `arg:"" optional:"" help:"A part of the name or of the id."`
 	client.ListFlags
 }
 
-// Run prints the charts by id.
 func (c *chartListCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, c.Page("/v1/charts", client.Query{"q": c.Words}), func(t *cli.Term, page *engine.ChartPage) {
 		table := cli.Table{Next: page.Next, Empty: "No charts found.", Header: "CHART\tSEATS\tSTANDING\tEVENTS\tNAME"}
@@ -26,13 +24,11 @@ func (c *chartListCmd) Run(ctx context.Context, t *cli.Term) error {
 	})
 }
 
-// chartVersionsCmd prints GET /v1/charts/{chart_id}/versions.
 type chartVersionsCmd struct {
 	Chart string `arg:"" placeholder:"ID" help:"The chart."`
 	client.ListFlags
 }
 
-// Run prints the versions, the newest first.
 func (c *chartVersionsCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, c.Page(client.ChartPath(c.Chart)+"/versions", client.Query{}), func(t *cli.Term, page *engine.ChartVersionPage) {
 		table := cli.Table{Next: page.Next, Empty: "No versions found.", Header: "SHA256\tCURRENT\tSTORED\tSEATS\tSTANDING\tEVENTS\tNAME"}

@@ -20,10 +20,6 @@ import (
 	"github.com/usherhq/usher/internal/charset"
 )
 
-// This file implements usher checkin, for the doors of a venue. A door either checks each ticket with the server, or works offline
-// from a downloaded list (checkin_offline.go) and uploads its scans later.
-
-// CheckinCmd groups the commands for the doors of a venue.
 type CheckinCmd struct {
 	Scan  checkinScanCmd  `cmd:"" help:"Check tickets in, reading them line by line, as scanners type them."`
 	Send  checkinSendCmd  `cmd:"" help:"Upload the check-ins that were scanned offline."`
@@ -39,7 +35,7 @@ type checkinScanCmd struct {
 	client.ServerFlag
 }
 
-// Run reads tickets until the input ends. A ticket that is refused is not an error of the command.
+// Run does not fail for a refused ticket.
 func (c *checkinScanCmd) Run(ctx context.Context, t *cli.Term) error {
 	if c.Offline == "" {
 		checkIn, err := c.online()
@@ -62,10 +58,8 @@ func (c *checkinScanCmd) Run(ctx context.Context, t *cli.Term) error {
 	})
 }
 
-// A checkInFunc checks in the ticket whose text was scanned.
 type checkInFunc func(ctx context.Context, text string) (*engine.Checkin, error)
 
-// scanInput calls checkIn for each line of the input, and prints the verdict.
 func scanInput(ctx context.Context, t *cli.Term, checkIn checkInFunc) error {
 	lines := bufio.NewScanner(charset.NewReader(t.In))
 	for lines.Scan() && ctx.Err() == nil {
@@ -98,16 +92,15 @@ func scanInput(ctx context.Context, t *cli.Term, checkIn checkInFunc) error {
 	return lines.Err()
 }
 
-// refusesOnlyTicket reports whether the HTTP status of an error is about the scanned ticket, so that the door can go on scanning.
-// The other errors are about the door's own credentials or about the server.
+// refusesOnlyTicket reports whether the door can go on scanning. The other errors are about its credentials or the server.
 func refusesOnlyTicket(status int) bool {
 	return status != http.StatusUnauthorized && status != http.StatusForbidden && status < 500
 }
 
-// withCheckin appends a check-in's id to a line of output, because usher checkin undo needs the id. The id may be empty.
+// withCheckin appends the id that usher checkin undo needs, which may be empty.
 func withCheckin(line, id string) string { return strings.TrimSpace(line + "  " + id) }
 
-// online returns a function that checks a ticket in at the server. A request whose response is lost is retried with its idempotency key.
+// online gives each scan an idempotency key, with which it is retried if its response is lost.
 func (c *checkinScanCmd) online() (checkInFunc, error) {
 	server, err := c.API()
 	if err != nil {
@@ -118,7 +111,7 @@ func (c *checkinScanCmd) online() (checkInFunc, error) {
 	}, nil
 }
 
-// checkinBody is the body of POST /v1/checkins. Scanned is set only for a scan that was made offline.
+// checkinBody has Scanned set only for a scan that was made offline.
 type checkinBody struct {
 	Ticket  string    `json:"ticket"`
 	Door    string    `json:"door,omitempty"`
@@ -136,7 +129,7 @@ func postCheckin(ctx context.Context, server *client.API, b checkinBody) (*engin
 	return &in, err
 }
 
-// placeOf says where a ticket's holder sits or stands. It adds the ticket's type and name, which the door may want to verify.
+// placeOf includes the ticket's type and name, which the door may want to verify.
 func placeOf(t *engine.Ticket) string {
 	var pieces []string
 	for _, field := range []struct{ label, value string }{
@@ -158,8 +151,7 @@ type checkinSendCmd struct {
 	client.ServerFlag
 }
 
-// Run uploads all scans in the directory, and prints those that the server refuses. It is safe to retry, because each scan's
-// idempotency key is a hash of the scan.
+// Run is safe to retry, because each scan's idempotency key is a hash of the scan.
 func (c *checkinSendCmd) Run(ctx context.Context, t *cli.Term) error {
 	server, err := c.API()
 	if err != nil {
@@ -171,7 +163,6 @@ func (c *checkinSendCmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 	refused := 0
 
-	// local converts a time to the venue's time zone.
 	local := venueTime(c.Folder)
 	for _, scan := range scans {
 		key := sha256.Sum256([]byte(scan.At.Format(time.RFC3339Nano) + scan.Door + scan.Ticket))
@@ -186,8 +177,8 @@ func (c *checkinSendCmd) Run(ctx context.Context, t *cli.Term) error {
 			return err
 		}
 
-		// scan.Listed is the ticket in the door's downloaded list, and is empty in scans by older releases. If the server has checked in
-		// another ticket, the listed one was replaced after the download.
+		// Listed is empty in scans by older releases. If the server has checked in another ticket, the listed one was replaced
+		// after the download.
 		wasReplaced := scan.Listed.TicketID != "" && scan.Listed.TicketID != accepted.TicketID
 		if wasReplaced {
 			t.Line("%s  %s  was replaced, and the scan counts for %s", cli.Time(local(scan.At)), placeOf(&scan.Listed), placeOf(&accepted.Ticket))
@@ -197,7 +188,6 @@ func (c *checkinSendCmd) Run(ctx context.Context, t *cli.Term) error {
 	return nil
 }
 
-// refusesUploadedScan reports whether the HTTP status of an error is about one scan, so that the upload can go on with the next.
 func refusesUploadedScan(status int) bool {
 	return status == http.StatusConflict || status == http.StatusUnprocessableEntity
 }
@@ -207,7 +197,7 @@ type checkinUndoCmd struct {
 	client.ServerFlag
 }
 
-// Run undoes the check-in. Undoing it again changes nothing.
+// Run is idempotent.
 func (c *checkinUndoCmd) Run(ctx context.Context, t *cli.Term) error {
 	var undone engine.Checkin
 	if _, err := client.Send(ctx, c, client.Delete("/v1/checkins/"+url.PathEscape(c.Checkin)), &undone); err != nil {
@@ -226,7 +216,6 @@ type checkinCountCmd struct {
 	client.ReadFlags
 }
 
-// Run prints the numbers.
 func (c *checkinCountCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(client.EventPath(c.Event)+"/checkins"), printCheckinCounts)
 }

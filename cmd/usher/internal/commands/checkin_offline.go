@@ -20,11 +20,6 @@ import (
 	"github.com/usherhq/usher/internal/keyboard"
 )
 
-// This file checks tickets without a network, using an event's public keys and its list of valid tickets. It appends each scan to a
-// file, which usher checkin send uploads later. A scanner reads a ticket's signed JWT, a typed ticket id, or a pass, which is one
-// code for the same seat on several nights. The type boxoffice.Guest is an entry of the list: a ticket and its check-in state.
-
-// The files in a scanner's directory.
 const (
 	keysFile  = "keys.json"      // the response of GET /v1/events/{event_id}/ticket-keys
 	listFile  = "tickets.ndjson" // the response of GET /v1/events/{event_id}/tickets
@@ -33,7 +28,7 @@ const (
 	scansFile = "scans.ndjson"
 )
 
-// offlineScan records that somebody came in or left with a ticket. It is one line of scansFile.
+// offlineScan is one line of scansFile.
 type offlineScan struct {
 	Ticket string    `json:"ticket"`
 	Door   string    `json:"door,omitempty"`
@@ -43,20 +38,19 @@ type offlineScan struct {
 	Listed engine.Ticket `json:"listed,omitzero"`
 }
 
-// offlineScanner checks the tickets of one event.
+// offlineScanner checks the tickets of one event without a network, from a directory that usher tickets download has written. It
+// reads signed JWTs, typed ticket ids and passes, and appends each scan to a file, which usher checkin send uploads later.
 type offlineScanner struct {
-	// These fields come from the downloaded files.
-	keys    map[string]ed25519.PublicKey // the keys that verify tickets, by key id
-	tickets map[string]*boxoffice.Guest  // the valid tickets, by ticket id; scans update their check-in state
-	passes  map[string]string            // maps the hash of a pass (boxoffice.PassHash) to the id of its ticket for this event
-	lost    []boxoffice.TicketRange      // the ranges of ids of tickets whose sale was lost when a backup was restored
+	keys    map[string]ed25519.PublicKey
+	tickets map[string]*boxoffice.Guest // by ticket id; scans update their check-in state
+	passes  map[string]string           // from boxoffice.PassHash to ticket id
+	lost    []boxoffice.TicketRange     // tickets whose sale was lost in a restore
 
-	scans *os.File                  // scansFile, open for appending
-	local func(time.Time) time.Time // converts to the venue's time zone
+	scans *os.File
+	local func(time.Time) time.Time
 	now   func() time.Time
 }
 
-// openScanner reads a directory that usher tickets download has written.
 func openScanner(folder string) (*offlineScanner, error) {
 	s := &offlineScanner{keys: map[string]ed25519.PublicKey{}, tickets: map[string]*boxoffice.Guest{}, passes: map[string]string{}, now: time.Now, local: venueTime(folder)}
 	if err := errors.Join(s.readKeys(filepath.Join(folder, keysFile)), s.readList(filepath.Join(folder, listFile))); err != nil {
@@ -83,7 +77,7 @@ func openScanner(folder string) (*offlineScanner, error) {
 
 // CheckIn lets somebody in or out, or returns a *refusedScanError. Other errors mean that the scan could not be stored.
 func (s *offlineScanner) CheckIn(text, door string, exit bool) (*engine.Checkin, error) {
-	// A barcode scanner types like a keyboard, and the wrong layout garbles the text. fault describes what was repaired.
+	// A barcode scanner types like a keyboard, and the wrong layout garbles the text.
 	text, fault := keyboard.Recover(strings.TrimSpace(text))
 	entry, err := s.admit(text, door, exit)
 	switch refused, ok := errors.AsType[*refusedScanError](err); {
@@ -95,10 +89,8 @@ func (s *offlineScanner) CheckIn(text, door string, exit bool) (*engine.Checkin,
 	return &engine.Checkin{Ticket: entry.Ticket, Exit: exit, ScannerFault: string(fault)}, nil
 }
 
-// admit checks a scanned text against the list, stores the scan, and returns the ticket's entry.
 func (s *offlineScanner) admit(text, door string, exit bool) (*boxoffice.Guest, error) {
-	// Find the ticket. For a pass, continue with the id of its ticket for this event. The scan then does not store the pass,
-	// which would admit to other nights too.
+	// For a pass, store the id of its ticket for this event, because the pass would admit to other nights too.
 	if pass, ok := boxoffice.PassID(text); ok {
 		text = s.passes[boxoffice.PassHash(pass)]
 		if text == "" {
@@ -111,10 +103,8 @@ func (s *offlineScanner) admit(text, door string, exit bool) (*boxoffice.Guest, 
 	}
 	entry := s.tickets[id]
 
-	// Refuse a ticket that is not valid, or whose holder is already inside.
-	//
-	// Restoring a backup may have lost some sales, and s.lost holds the ranges of their ticket ids. Anybody could type an id from
-	// these ranges. The door is therefore told that a sale was lost only for a signed JWT, which proves that the ticket was sold.
+	// Anybody could type an id from the ranges in s.lost, so the door is told that a sale was lost only for a signed JWT, which
+	// proves that the ticket was sold.
 	isSigned := strings.Contains(text, ".")
 	wasLost := slices.ContainsFunc(s.lost, func(r boxoffice.TicketRange) bool { return r.From < id && id < r.To })
 	switch {
@@ -143,11 +133,9 @@ func (s *offlineScanner) admit(text, door string, exit bool) (*boxoffice.Guest, 
 	return entry, nil
 }
 
-// isInside reports whether a ticket's holder has checked in, and has not left since.
 func isInside(entry *boxoffice.Guest) bool { return entry.CheckedInAt != nil && entry.LeftAt == nil }
 
-// idIn returns the ticket id in a scanned JWT, after verifying its signature. Every JWT has dots, so text without a dot is taken
-// for an id that somebody has typed.
+// idIn verifies a JWT, and returns its ticket id. Text without a dot is taken for a typed id.
 func (s *offlineScanner) idIn(text string) (string, error) {
 	if !strings.Contains(text, ".") {
 		return strings.ToLower(text), nil
@@ -161,8 +149,7 @@ func (s *offlineScanner) idIn(text string) (string, error) {
 		return nil, errors.New("unknown key")
 	})
 	switch {
-	// The scanner has only the keys of its own event, so it cannot verify a ticket for another event. The JWT's audience field names
-	// the event that the ticket is for.
+	// The scanner has only the keys of its own event. The audience names the ticket's event.
 	case errors.Is(err, jwt.ErrTokenUnverifiable) && len(claims.Audience) == 1:
 		return "", &refusedScanError{"the ticket is for another event: " + claims.Audience[0]}
 	case err != nil:
@@ -171,7 +158,6 @@ func (s *offlineScanner) idIn(text string) (string, error) {
 	return claims.ID, nil
 }
 
-// enter updates a ticket's check-in state in memory.
 func (s *offlineScanner) enter(entry *boxoffice.Guest, scan offlineScan) {
 	if scan.Exit {
 		entry.LeftAt = &scan.At
@@ -182,13 +168,12 @@ func (s *offlineScanner) enter(entry *boxoffice.Guest, scan offlineScan) {
 	}
 }
 
-// refusedScanError says why somebody may not come in.
 type refusedScanError struct{ Why string }
 
 func (e *refusedScanError) Error() string { return e.Why }
 
-// venueTime returns a function that converts times to the time zone of the directory's event. Earlier releases did not download the
-// event. In that case it uses the zone of this machine, which stands at the venue's door.
+// venueTime converts to the time zone of the directory's event. Earlier releases did not download the event, so it falls back to
+// the zone of this machine, which stands at the venue's door.
 func venueTime(folder string) func(time.Time) time.Time {
 	event := downloadedEvent(folder)
 	if event.EventID == "" {
@@ -197,7 +182,7 @@ func venueTime(folder string) func(time.Time) time.Time {
 	return event.Local
 }
 
-// downloadedEvent returns the directory's event, or the zero value if it has none.
+// downloadedEvent returns the zero value if the directory has no event.
 func downloadedEvent(folder string) (event engine.Event) {
 	data, err := os.ReadFile(filepath.Join(folder, eventFile))
 	if err != nil || json.Unmarshal(data, &event) != nil {
@@ -206,10 +191,8 @@ func downloadedEvent(folder string) (event engine.Event) {
 	return event
 }
 
-// Close closes the file of the scans.
 func (s *offlineScanner) Close() error { return s.scans.Close() }
 
-// readKeys loads the public keys from a JSON Web Key Set.
 func (s *offlineScanner) readKeys(path string) error {
 	data, err := os.ReadFile(path)
 	if err != nil {
@@ -232,7 +215,6 @@ func (s *offlineScanner) readKeys(path string) error {
 	return nil
 }
 
-// readList loads the valid tickets, and indexes them by id and by pass.
 func (s *offlineScanner) readList(path string) error {
 	return eachLine(path, func(entry *boxoffice.Guest) {
 		s.tickets[entry.TicketID] = entry
@@ -240,7 +222,6 @@ func (s *offlineScanner) readList(path string) error {
 	})
 }
 
-// readScans returns the scans that are stored in a directory, in order.
 func readScans(folder string) (all []offlineScan, err error) {
 	err = eachLine(filepath.Join(folder, scansFile), func(scan *offlineScan) { all = append(all, *scan) })
 	if errors.Is(err, os.ErrNotExist) {
@@ -249,7 +230,6 @@ func readScans(folder string) (all []offlineScan, err error) {
 	return all, err
 }
 
-// eachLine decodes each line of a file as JSON, and calls do with the result.
 func eachLine[T any](path string, do func(*T)) error {
 	f, err := os.Open(path)
 	if err != nil {

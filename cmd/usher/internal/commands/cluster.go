@@ -15,10 +15,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file implements usher cluster. A cluster's data is divided into Raft groups. Each group has a leader and a few voters, which
-// are the nodes whose replicas count towards its majority.
-
-// ClusterCmd groups the commands that operate a cluster. They call the operations listener of any node.
+// ClusterCmd groups the commands that operate a cluster through any of its nodes.
 type ClusterCmd struct {
 	Status   clusterStatusCmd   `cmd:"" help:"Show the nodes, and the leader and the voters of each group."`
 	Add      clusterAddCmd      `cmd:"" help:"Assign voters to a node that has joined or was drained."`
@@ -38,7 +35,6 @@ func (c *clusterStatusCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get("/cluster"), printCluster)
 }
 
-// printCluster prints a table of the nodes, a table of the groups, and the problems.
 func printCluster(t *cli.Term, view *engine.ClusterView) {
 	switch {
 	case !view.Cluster.IsZero():
@@ -51,7 +47,6 @@ func printCluster(t *cli.Term, view *engine.ClusterView) {
 		t.Printf("Node %s is not part of a cluster.\n\n", view.SeenBy)
 	}
 
-	// List the nodes.
 	nodes := cli.Table{Header: "NODE\tSTATE\tHEALTH\tLEADS\tVOTES\tZONE\tVERSION\tCERTIFICATE UNTIL\tRAFT ADDRESS\tAPI"}
 	for _, node := range view.Nodes {
 		state := node.State
@@ -67,8 +62,7 @@ func printCluster(t *cli.Term, view *engine.ClusterView) {
 	nodes.Print(t)
 	t.Printf("\n")
 
-	// List the groups. Lag has an entry for each replica of a group, and Panics for each replica that a panic has stopped. Wanted
-	// lists the planned voters, and Others the read replicas.
+	// Lag has an entry for each replica of a group, and Panics for each replica that a panic has stopped.
 	groups := cli.Table{Header: "GROUP\tLEADER\tTERM\tVOTERS\tPLANNED VOTERS\tREAD REPLICAS\tCOMMITTED\tBEHIND\tSELLING"}
 	for _, group := range view.Groups {
 		leader := group.Leader
@@ -82,7 +76,6 @@ func printCluster(t *cli.Term, view *engine.ClusterView) {
 	}
 	groups.Print(t)
 
-	// Print the cluster's problem and the nodes' warnings.
 	if view.Problem != "" {
 		t.Printf("\n%s\n", view.Problem)
 	}
@@ -110,7 +103,6 @@ func yesOrNo(b bool) string {
 	return "-"
 }
 
-// listBehind lists the nodes that have not applied all committed entries, each with the number of missing entries.
 func listBehind(lag map[string]uint64) string {
 	var out []string
 	for id, n := range lag {
@@ -122,34 +114,29 @@ func listBehind(lag map[string]uint64) string {
 	return joinNames(out)
 }
 
-// nodeChange holds the flags that add, drain and remove share.
 type nodeChange struct {
 	Node        string `arg:"" name:"node" help:"The node's id."`
 	DuringSales bool   `help:"Also move voters of groups that are selling: their writes wait for a moment."`
 	client.AdminWrite
 }
 
-// run asks the cluster to apply verb (add, drain or remove) to the node. done completes the sentence "Node n1 …", which is printed
-// after a success. force is the flag --force of usher cluster remove.
+// run applies verb to the node. done completes the sentence "Node n1 …".
 func (c *nodeChange) run(ctx context.Context, t *cli.Term, verb, done string, force bool) error {
 	q := client.Query{"during_sales": client.IfSet(c.DuringSales), "force": client.IfSet(force)}
 	request := client.Post(q.On("/cluster/nodes/"+url.PathEscape(c.Node)+"/"+verb), nil)
 	return client.Show(ctx, t, c, request, func(t *cli.Term, _ *struct{}) { t.Printf("Node %s %s.\n", c.Node, done) })
 }
 
-// unforced is the argument force of the commands that have no --force.
 const unforced = false
 
 type clusterAddCmd struct{ nodeChange }
 
-// Run makes the node active, so that it gets its share of the voters.
 func (c *clusterAddCmd) Run(ctx context.Context, t *cli.Term) error {
 	return c.run(ctx, t, "add", "is active; its share of the voters moves to it, group by group (see usher cluster status)", unforced)
 }
 
 type clusterDrainCmd struct{ nodeChange }
 
-// Run moves the node's votes to others.
 func (c *clusterDrainCmd) Run(ctx context.Context, t *cli.Term) error {
 	return c.run(ctx, t, "drain", "is draining; its voters move to other nodes, group by group (see usher cluster status)", unforced)
 }
@@ -159,7 +146,6 @@ type clusterRemoveCmd struct {
 	nodeChange
 }
 
-// Run removes the node permanently.
 func (c *clusterRemoveCmd) Run(ctx context.Context, t *cli.Term) error {
 	return c.run(ctx, t, "remove", "is removed; its process exits, and its data directory cannot be reused", c.Force)
 }
@@ -171,7 +157,6 @@ type clusterTransferCmd struct {
 	client.AdminWrite
 }
 
-// Run moves the leadership of one group or of all groups of a node.
 func (c *clusterTransferCmd) Run(ctx context.Context, t *cli.Term) error {
 	hasGroup := c.Group >= 0 // the default of --group is negative, because 0 is a valid group
 	hasFrom := c.From != ""
@@ -191,7 +176,6 @@ type clusterSpreadCmd struct {
 	client.AdminWrite
 }
 
-// Run spreads the leaders evenly over the nodes.
 func (c *clusterSpreadCmd) Run(ctx context.Context, t *cli.Term) error {
 	s, err := client.ShowAndReturn(ctx, t, c, client.Post("/cluster/spread", nil), printSpread)
 	if err == nil && len(s.NotMoved) > 0 {
@@ -224,8 +208,7 @@ type clusterSkipCmd struct {
 	client.AdminWrite
 }
 
-// Run resumes a group that has halted because a command in its Raft log panicked, by skipping that command. It fails if the group
-// halts again, at a later command, which the response names in Next.
+// Run fails if the group halts again at a later command.
 func (c *clusterSkipCmd) Run(ctx context.Context, t *cli.Term) error {
 	q := client.Query{"group": fmt.Sprint(c.Group), "entry": fmt.Sprint(c.Entry), "command": fmt.Sprint(c.Command)}
 	skipped, err := client.ShowAndReturn(ctx, t, c, client.Post(q.On("/cluster/skip"), nil), func(t *cli.Term, skipped *engine.SkippedCommand) {

@@ -10,12 +10,11 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// DoctorCmd asks a node whether it is ready for production.
 type DoctorCmd struct {
 	client.AdminRead
 }
 
-// Run prints the node's findings. It fails if a finding must be fixed before going live.
+// Run fails if a finding must be fixed before going live.
 func (c *DoctorCmd) Run(ctx context.Context, t *cli.Term) error {
 	found, err := client.ShowAndReturn(ctx, t, c, client.Get("/doctor"), printCheckup)
 	if err == nil && !found.Fit {
@@ -24,7 +23,6 @@ func (c *DoctorCmd) Run(ctx context.Context, t *cli.Term) error {
 	return err
 }
 
-// countRequired counts the findings that must be fixed.
 func countRequired(c *transport.Checkup) (n int) {
 	for _, f := range c.Findings {
 		if f.Required && f.State == transport.FindingOpen {
@@ -34,7 +32,6 @@ func countRequired(c *transport.Checkup) (n int) {
 	return n
 }
 
-// printCheckup prints the findings in the server's order, with a title wherever their urgency changes.
 func printCheckup(t *cli.Term, c *transport.Checkup) {
 	title := ""
 	for _, f := range c.Findings {

@@ -13,10 +13,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file erases personal data on request. An erasure runs in the background on the server: the data first disappears from
-// responses, and later from the data directories of all nodes.
-
-// EraseCmd is usher erase. Its own flags ignore the environment, because a leftover variable would erase the wrong data.
+// EraseCmd's own flags ignore the environment, because a leftover variable would erase the wrong data.
 type EraseCmd struct {
 	Holder string `env:"-" xor:"subject" required:"" placeholder:"ID" help:"Erase everything of this holder."`
 	Email  string `env:"-" xor:"subject" required:"" placeholder:"ADDRESS" help:"Erase the bookings with this e-mail address, and everything of a holder whose id it is."`
@@ -26,14 +23,12 @@ type EraseCmd struct {
 	client.WriteFlags
 }
 
-// erasureProgressEvery is how often --wait asks how far the erasure is.
 const erasureProgressEvery = time.Second
 
 func erasurePath(id string) string { return "/v1/erasures/" + url.PathEscape(id) }
 
-// Run begins an erasure, or reads one.
 func (c *EraseCmd) Run(ctx context.Context, t *cli.Term) error {
-	// Begin the erasure. With --status, only read it, which needs no idempotency key or reason.
+	// --status only reads, which needs no idempotency key or reason.
 	body := onlyGiven(object{"holder_id": c.Holder, "email": c.Email, "event_id": c.Event})
 	var target client.Target = c
 	request := client.Post("/v1/erasures", body)
@@ -47,7 +42,6 @@ func (c *EraseCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 
-	// With --wait, poll until the erasure is done.
 	if c.Wait && erasure.Status != engine.ErasureDone {
 		t.Notef("waiting for erasure %s, which continues if you stop this command", erasure.ErasureID)
 		raw, err = c.pollUntilDone(ctx, &erasure)
@@ -62,7 +56,7 @@ func (c *EraseCmd) Run(ctx context.Context, t *cli.Term) error {
 	return nil
 }
 
-// pollUntilDone overwrites erasure with its current state until it is done. It returns the JSON of the last response.
+// pollUntilDone overwrites erasure, and returns the JSON of the last response.
 func (c *EraseCmd) pollUntilDone(ctx context.Context, erasure *engine.Erasure) (json.RawMessage, error) {
 	for cli.Sleep(ctx, erasureProgressEvery) {
 		request := client.Get(erasurePath(erasure.ErasureID))

@@ -1,6 +1,5 @@
 package commands
 
-// EventCmd is usher event.
 type EventCmd struct {
 	Create           eventCreateCmd       `cmd:"" help:"Put an event on sale."`
 	Copy             eventCopyCmd         `cmd:"" help:"Copy an event to other dates, with its blocks and vouchers."`

@@ -12,15 +12,12 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// eventAvailabilityCmd is usher event availability. It shows what is free on every event of a span, and at what price. A span is a
-// run of consecutive events in a series, such as the nights of a hotel stay.
 type eventAvailabilityCmd struct {
 	Event   string `arg:"" placeholder:"ID" help:"The first event of the span."`
 	Through string `env:"-" required:"" placeholder:"ID" help:"The last event of the span."`
 	client.ReadFlags
 }
 
-// Run prints a line for each category and each area.
 func (c *eventAvailabilityCmd) Run(ctx context.Context, t *cli.Term) error {
 	r := client.Get(client.EventPath(c.Event) + "/series/availability?through=" + url.QueryEscape(c.Through))
 	return client.Show(ctx, t, c, r, func(t *cli.Term, a *engine.Availability) {
@@ -35,8 +32,7 @@ func (c *eventAvailabilityCmd) Run(ctx context.Context, t *cli.Term) error {
 	})
 }
 
-// addSpanOffers adds a row for each category or area, with the number of places that are free throughout the span, and their price.
-// Amount is the price of the cheapest place. MaxAmount is that of the most expensive, and is zero if all cost the same.
+// addSpanOffers shows a range of prices if MaxAmount is set. It is zero if all places cost the same.
 func addSpanOffers(table *cli.Table, kind string, offers map[string]engine.SpanOffer) {
 	for _, name := range slices.Sorted(maps.Keys(offers)) {
 		offer := offers[name]

@@ -13,10 +13,6 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// This file implements usher event block, unblock and blocks. Blocking takes seats, or places in a standing area, off general sale.
-// Allotting also takes them off, but keeps them for a channel: the buyers who know a key, as in a presale.
-
-// seatsAndPlaces names what to block or unblock.
 type seatsAndPlaces struct {
 	Event string   `arg:"" placeholder:"ID" help:"The event."`
 	Seats []string `arg:"" optional:"" placeholder:"SEAT" help:"Seats, by their ids."`
@@ -25,8 +21,7 @@ type seatsAndPlaces struct {
 	client.WriteFlags
 }
 
-// request returns the request for the named seats and places. fields holds the action and its options, of which the empty ones are
-// left out.
+// request leaves out the empty values in fields.
 func (s *seatsAndPlaces) request(fields object) (client.Request, error) {
 	if len(s.Seats)+len(s.Area) == 0 {
 		return client.Request{}, errors.New("name some seats, or places with --area")
@@ -36,7 +31,6 @@ func (s *seatsAndPlaces) request(fields object) (client.Request, error) {
 	return client.Post(client.EventPath(s.Event)+"/seats", body), err
 }
 
-// eventBlockCmd calls POST /v1/events/{event_id}/seats to block or allot.
 type eventBlockCmd struct {
 	seatsAndPlaces
 	guaranteeFlag
@@ -46,9 +40,6 @@ type eventBlockCmd struct {
 	ShiftUntil bool   `env:"-" help:"With a choice of nights: --until is meant for this event, and each night's block ends as long before its start."`
 }
 
-// Run prints how many seats and places have left general sale.
-// c.Override, from guaranteeFlag, takes places even if a waiting room has promised them to admitted buyers. c.Reason is --reason, from
-// client.WriteFlags.
 func (c *eventBlockCmd) Run(ctx context.Context, t *cli.Term) error {
 	action := "block"
 	if c.Channel+c.ChannelKey != "" {
@@ -59,8 +50,6 @@ func (c *eventBlockCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 
-	// The series flags can select several nights (events of the same series). showChange then sends the request to all of them, and
-	// otherwise only to c.Event. --shift-until applies only to several nights.
 	request.Path = client.Query{"shift_until": client.IfSet(c.ShiftUntil && c.several())}.On(request.Path)
 	return showChange(ctx, t, c, c.seriesFlags, c.Event, request, func(t *cli.Term, res *engine.BlockResult) {
 		t.Line("%d taken off general sale", res.Changed)
@@ -70,13 +59,11 @@ func (c *eventBlockCmd) Run(ctx context.Context, t *cli.Term) error {
 	})
 }
 
-// eventUnblockCmd calls POST /v1/events/{event_id}/seats to unblock.
 type eventUnblockCmd struct {
 	seatsAndPlaces
 	Channel string `env:"-" placeholder:"NAME" help:"With --area: places of this channel. Default: blocked places."`
 }
 
-// Run prints how many seats and places have returned to general sale.
 func (c *eventUnblockCmd) Run(ctx context.Context, t *cli.Term) error {
 	request, err := c.request(object{"action": "unblock", "channel": c.Channel, "reason": c.Reason})
 	if err != nil {
@@ -85,16 +72,13 @@ func (c *eventUnblockCmd) Run(ctx context.Context, t *cli.Term) error {
 	return showChange(ctx, t, c, c.seriesFlags, c.Event, request, func(t *cli.Term, res *engine.BlockResult) { t.Line("%d put on general sale", res.Changed) })
 }
 
-// eventBlocksCmd prints GET /v1/events/{event_id}/blocks.
 type eventBlocksCmd struct {
 	Event string `arg:"" placeholder:"ID" help:"The event."`
 	client.ReadFlags
 }
 
-// listedSeats is the most seats that a line names.
 const listedSeats = 8
 
-// Run prints a line for each set of places that share a channel, a reason and an end time.
 func (c *eventBlocksCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(client.EventPath(c.Event)+"/blocks"), func(t *cli.Term, list *engine.BlockList) {
 		table := cli.Table{Empty: "Everything is on general sale.", Header: "CHANNEL\tREASON\tUNTIL\tSEATS AND PLACES"}

@@ -9,7 +9,6 @@ import (
 	"github.com/usherhq/usher/engine/preview"
 )
 
-// eventCancelCmd cancels an event with POST /v1/events/{event_id}/cancel.
 type eventCancelCmd struct {
 	Event    string `arg:"" placeholder:"ID" help:"The event."`
 	Reason   string `required:"" placeholder:"TEXT" help:"The reason. Everybody who can see the event can read it."`
@@ -19,7 +18,6 @@ type eventCancelCmd struct {
 	client.ReadFlags
 }
 
-// Run cancels the event.
 func (c *eventCancelCmd) Run(ctx context.Context, t *cli.Term) error {
 	path := client.EventPath(c.Event)
 	body := object{"reason": c.Reason, "refund": !c.NoRefund}
@@ -30,7 +28,6 @@ func (c *eventCancelCmd) Run(ctx context.Context, t *cli.Term) error {
 	var e engine.Event
 	raw, err := client.Send(ctx, c, client.Post(path+"/cancel", body), &e)
 	if err == nil && c.Wait {
-		// refundWait polls the event until no refund is pending. It updates e, and returns the JSON of the last response.
 		wait := refundWait{term: t, server: c, said: map[string]bool{}}
 		raw, err = wait.run(ctx, &e, raw)
 	}
@@ -44,9 +41,6 @@ func (c *eventCancelCmd) Run(ctx context.Context, t *cli.Term) error {
 	return nil
 }
 
-// printCancellation prints what cancelling the event would do. Some bookings cover other events too. SeriesBookings counts the
-// bookings that would lose this event but keep other nights of its series. MultiEventBookings counts the bookings that would also lose
-// their tickets for other events.
 func printCancellation(t *cli.Term, dryRun *struct{ Cancellation preview.Cancellation }) {
 	c := &dryRun.Cancellation
 	t.Line("would cancel %s with %s", cli.Counted(c.Bookings, "booking"), cli.Counted(c.Tickets, "ticket"))

@@ -13,22 +13,19 @@ import (
 )
 
 const (
-	// refundsEvery is how often --wait asks how far the refunds are.
 	refundsEvery = time.Second
 	// pollsPerReport keeps the progress of thousands of refunds from filling the screen.
 	pollsPerReport = 10
 )
 
-// refundWait implements usher event cancel --wait, which polls a cancelled event until its refunds have finished. It reports on
-// standard error what it is waiting for, and prints no line twice.
+// refundWait polls a cancelled event until its refunds have finished, and prints no note twice.
 type refundWait struct {
 	term   *cli.Term
 	server client.Target
-	said   map[string]bool // the lines that have been printed
+	said   map[string]bool
 }
 
-// run polls the event until no refund is pending, and overwrites e with each response. It returns the JSON of the last response. raw
-// is the JSON from which the caller has decoded e, and is returned if there is nothing to wait for.
+// run overwrites e with each response, and returns the JSON of the last one, or raw if there is nothing to wait for.
 func (w *refundWait) run(ctx context.Context, e *engine.Event, raw json.RawMessage) (_ json.RawMessage, err error) {
 	for polls := 0; err == nil && pendingRefunds(e) > 0; polls++ {
 		if polls%pollsPerReport == 0 {
@@ -44,7 +41,6 @@ func (w *refundWait) run(ctx context.Context, e *engine.Event, raw json.RawMessa
 	return raw, err
 }
 
-// pendingRefunds returns how many refunds of a cancelled event have neither succeeded nor failed.
 func pendingRefunds(e *engine.Event) int {
 	if e.Refunds == nil {
 		return 0
@@ -52,7 +48,6 @@ func pendingRefunds(e *engine.Event) int {
 	return e.Refunds.Total - e.Refunds.Done - e.Refunds.Failed
 }
 
-// report says what the command is waiting for, and which refunds it does not wait for.
 func (w *refundWait) report(ctx context.Context, e *engine.Event) {
 	w.say("the event is cancelled, and its refunds continue if you stop waiting")
 	w.say("waiting for the payment provider to complete %s", cli.Counted(pendingRefunds(e), "refund"))
@@ -70,8 +65,7 @@ func (w *refundWait) report(ctx context.Context, e *engine.Event) {
 	}
 }
 
-// openDisputes says how many disputes of an event are open. It returns "" if there are none, or if they cannot be read, which is no
-// reason to stop waiting.
+// openDisputes returns "" if there are none, or if they cannot be read, which is no reason to stop waiting.
 func (w *refundWait) openDisputes(ctx context.Context, eventID string) string {
 	var page ledger.DisputePage
 	path := client.Query{"event_id": eventID, "status": "open"}.On("/v1/disputes")
@@ -85,7 +79,6 @@ func (w *refundWait) openDisputes(ctx context.Context, eventID string) string {
 	return count
 }
 
-// say prints a note, unless the same note has been printed before.
 func (w *refundWait) say(format string, args ...any) {
 	line := fmt.Sprintf(format, args...)
 	if !w.said[line] {

@@ -14,10 +14,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file implements usher event change. The flags become one JSON patch, in which null removes a setting. The patch goes to one
-// event or, if the series flags select several nights (events of the same series), to each of them.
-
-// eventChangeCmd changes an event's settings with PATCH /v1/events/{event_id}.
 type eventChangeCmd struct {
 	Event     string `arg:"" placeholder:"ID" help:"The event. Settings without a flag are unchanged."`
 	EventDate string `placeholder:"YYYY-MM-DD" help:"Postpone it to this date. Its id stays."`
@@ -34,9 +30,8 @@ type eventChangeCmd struct {
 	client.WriteFlags
 }
 
-// AfterApply is called by kong, the command-line library, after parsing. A script may have exported the variables USHER_ROOM_… for
-// usher event create, and they must not change a waiting room by accident. AfterApply therefore discards their values, unless
-// --waiting-room is set or a flag --room-… was given.
+// AfterApply discards the variables USHER_ROOM_… unless --waiting-room or a flag --room-… is given. A script may have exported
+// them for usher event create, and they must not change a waiting room by accident.
 func (c *eventChangeCmd) AfterApply(k *kong.Context) error {
 	isRoomFlag := func(p *kong.Path) bool { return p.Flag != nil && strings.HasPrefix(p.Flag.Name, "room-") }
 	if c.WaitingRoom == "" && !slices.ContainsFunc(k.Path, isRoomFlag) {
@@ -45,23 +40,18 @@ func (c *eventChangeCmd) AfterApply(k *kong.Context) error {
 	return nil
 }
 
-// Run changes the event.
 func (c *eventChangeCmd) Run(ctx context.Context, t *cli.Term) error {
-	// Build the patch. Prices that were typed without a currency get the currency of the event.
 	c.Price = client.InCurrencyOf(ctx, c, client.EventPath(c.Event)).Prices(c.Price)
 	change, err := c.change()
 	if err != nil {
 		return err
 	}
 
-	// Warn of prices that look mistyped. For a single event, the callback below does that. For several nights, showChange prints a
-	// table instead of calling the callback, so warn here. Given an empty event, printWarnings checks only the prices.
+	// For several nights, showChange does not call the callback below, so warn of mistyped prices here.
 	if c.several() {
 		printWarnings(t, new(engine.Event), c.Price)
 	}
 
-	// Send the patch. The response's field MailTo says which of the event's buyers get mail. The callback saves it, so that the note
-	// about mail below can be left out if nobody gets any.
 	var mailTo engine.MailTo
 	err = showChange(ctx, t, c, c.seriesFlags, c.Event, client.Patch(client.EventPath(c.Event), change), func(t *cli.Term, e *engine.Event) {
 		t.Printf("event %s changed: settings_version %d\n", e.EventID, e.SettingsVersion)
@@ -80,7 +70,6 @@ func (c *eventChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 	return err
 }
 
-// noteMail says that a change of the event's start is mailed to its buyers, if the server sends mail.
 func (c *eventChangeCmd) noteMail(ctx context.Context, t *cli.Term, change object) {
 	var news string
 	switch {
@@ -97,15 +86,14 @@ func (c *eventChangeCmd) noteMail(ctx context.Context, t *cli.Term, change objec
 	}
 }
 
-// change returns the body of the request: --settings, then a null for each --remove, and then the other flags. It checks only what
-// the server cannot check.
+// change returns a JSON patch of --settings, then a null for each --remove, and then the other flags. It checks only what the
+// server cannot check.
 func (c *eventChangeCmd) change() (object, error) {
 	change, err := parseSettings(c.Settings)
 	if err != nil {
 		return nil, err
 	}
 
-	// --remove names a whole setting, or one entry of a setting as SETTING.ENTRY.
 	for _, text := range c.Remove {
 		name, entry, nested := strings.Cut(text, ".")
 		name = strings.ReplaceAll(name, "-", "_")
@@ -122,8 +110,6 @@ func (c *eventChangeCmd) change() (object, error) {
 		change["unpublished"] = c.Unpublish
 	}
 
-	// c.Override, from guaranteeFlag, takes places even if a waiting room has promised them to admitted buyers. addSettings adds the
-	// flags of the embedded settingFlags, and addRoom those of roomFlags.
 	addGiven(change, object{"timezone": c.Timezone, "if_version": c.IfVersion, "override": c.Override})
 	if err := cmp.Or(c.addSettings(change, c.EventDate), c.addRoom(change, c.WaitingRoom)); err != nil {
 		return nil, err

@@ -12,10 +12,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file holds the flags for an event's channels, which usher event create, change and copy share. A channel reserves seats for
-// buyers who know its key. Its presale is a period in which those buyers may buy before the general sale.
-
-// channelFlags are the settings of an event's channels.
 type channelFlags struct {
 	Channel      []string `sep:"none" env:"-" placeholder:"NAME=SECTION" help:"Reserve a section for buyers who have the channel's key, e.g. fanclub=Balcony. Repeatable. The sections replace all seats that the channel had."`
 	ChannelKey   []string `sep:"none" env:"-" placeholder:"NAME=KEY" help:"The key of a channel, 8 to 128 characters. A new channel needs one. Repeatable."`
@@ -24,7 +20,6 @@ type channelFlags struct {
 	PresaleSeats []string `sep:"none" env:"-" placeholder:"NAME=own|all" help:"Whether it has only the channel's seats, or also those of the general sale (own). Repeatable."`
 }
 
-// addChannels adds each channel's sections and key to the body of a request.
 func (f *channelFlags) addChannels(body object) error {
 	sections := map[string][]string{}
 	for _, text := range f.Channel {
@@ -45,14 +40,12 @@ func (f *channelFlags) addChannels(body object) error {
 	return nil
 }
 
-// addPresales adds each channel's presale to the body of a request. An empty time becomes null: for --presale-until that removes
-// the end, and for --presale the whole presale.
+// addPresales turns an empty time into null, which removes the end or the whole presale.
 func (f *channelFlags) addPresales(body object) error {
 	from, errFrom := cli.Pairs(f.Presale, "--presale NAME=TIME, e.g. 'fanclub=2026-11-28 10:00'")
 	until, errUntil := cli.Pairs(f.PresaleUntil, "--presale-until NAME=TIME, e.g. 'fanclub=2026-11-30 18:00'")
 	seats, errSeats := cli.Pairs(f.PresaleSeats, "--presale-seats NAME=own or NAME=all")
 
-	// These functions return the nested objects channels.NAME and channels.NAME.presale of the body, and create them if necessary.
 	channel := func(name string) object { return nestedObject(nestedObject(body, "channels"), name) }
 	presale := func(name string) object { return nestedObject(channel(name), "presale") }
 	for name, which := range seats {
@@ -78,15 +71,13 @@ func (f *channelFlags) addPresales(body object) error {
 	return cmp.Or(errFrom, errUntil, errSeats)
 }
 
-// printChannels prints how many seats each channel has, if the response lists the channels.
 func printChannels(t *cli.Term, e *engine.Event) {
 	for _, name := range slices.Sorted(maps.Keys(e.Channels)) {
 		t.Line("channel %s has %s, %d of them free", name, cli.Counted(e.Channels[name].Total, "seat"), e.Channels[name].Available)
 	}
 }
 
-// presaleWords returns a line for each of the event's presales. The server may hide the presales from the caller, and send only the
-// time at which the first one begins. The result is then one line with that time.
+// presaleWords returns a line for each presale, or only the first one's start if the server hides them from the caller.
 func presaleWords(e *engine.Event) (lines []string) {
 	for _, name := range slices.Sorted(maps.Keys(e.Presales)) {
 		p := e.Presales[name]

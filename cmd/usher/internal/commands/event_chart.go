@@ -9,7 +9,6 @@ import (
 	"github.com/usherhq/usher/engine/preview"
 )
 
-// eventChartCmd moves an event to another chart with POST /v1/events/{event_id}/chart.
 type eventChartCmd struct {
 	Event          string   `arg:"" placeholder:"ID" help:"The event."`
 	ChartID        string   `required:"" placeholder:"ID" help:"The new chart. Store it first, with usher chart import."`
@@ -23,8 +22,6 @@ type eventChartCmd struct {
 	client.WriteFlags
 }
 
-// Run gives the event its new chart.
-// c.Override, from guaranteeFlag, allows a change that takes away places which a waiting room has promised to admitted buyers.
 func (c *eventChartCmd) Run(ctx context.Context, t *cli.Term) (err error) {
 	body := struct {
 		ChartID           string                  `json:"chart_id"`
@@ -37,7 +34,6 @@ func (c *eventChartCmd) Run(ctx context.Context, t *cli.Term) (err error) {
 		Override          bool                    `json:"override,omitempty"`
 	}{ChartID: c.ChartID, ChartSHA256: c.ChartSHA256, IfVersion: c.IfVersion, DryRun: c.DryRun, Override: c.Override}
 
-	// Parse the repeatable flags. Prices that were typed without a currency get the currency of the event.
 	body.Renamed, err = cli.Pairs(c.Rename, "--rename OLD=NEW, e.g. A-1=A-101")
 	if err != nil {
 		return err
@@ -66,13 +62,11 @@ func (c *eventChartCmd) Run(ctx context.Context, t *cli.Term) (err error) {
 	})
 }
 
-// previewedMove is the response to a dry run: the event, and what the new chart would change.
 type previewedMove struct {
 	engine.Event
 	Move preview.ChartChange `json:"chart_move"`
 }
 
-// printChartMove prints the result of a dry run.
 func printChartMove(t *cli.Term, e *previewedMove) {
 	m := &e.Move
 	t.Line("event %s would have %s (%d added, %d removed) and %s", e.EventID, cli.Counted(m.Seats, "seat"), m.AddedSeats, m.RemovedSeats, cli.Counted(m.Standing, "standing place"))

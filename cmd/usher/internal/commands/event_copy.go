@@ -15,11 +15,8 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// This file implements usher event copy, which copies an event to many dates. event_copy_plan.go lists the copies to make, and this
-// file creates them. A copy is identified by its slot: its venue, date, show time and space. The command can be run again after an
-// interruption, and then skips the copies that exist.
-
-// eventCopyCmd calls POST /v1/events/{event_id}/copy for each new event.
+// eventCopyCmd copies an event to many dates. A copy is identified by its slot: its venue, date, show time and space. After an
+// interruption, the command can be run again, and skips the copies that exist.
 type eventCopyCmd struct {
 	Event       string   `arg:"" placeholder:"ID" help:"The event. Settings without a flag are copied."`
 	Dates       []string `arg:"" placeholder:"DATE" help:"The dates of the copies: YYYY-MM-DD, or FIRST..LAST for each day of a period. Events that exist are skipped."`
@@ -35,17 +32,15 @@ type eventCopyCmd struct {
 	client.WriteFlags
 }
 
-// copyKey is the idempotency key that is used if --idempotency-key is not given. A run may be interrupted in the middle of a copy. The
-// next run sends the same key, so the server completes that copy.
+// copyKey is the default idempotency key. It is the same in every run, so that the server completes a copy that was interrupted.
 const copyKey = "usher event copy"
 
 // firstSettingsVersion is the version of settings that have not changed since the event was created.
 const firstSettingsVersion = 1
 
-// Run creates the copies one by one in the order of their starts, and stops at the first that fails. Going on would leave a gap in
-// the series, and a stay over consecutive events, as in a hotel, could then be sold without one of its nights.
+// Run creates the copies in the order of their starts, and stops at the first that fails. A gap in the series would let a stay be
+// sold without one of its nights.
 func (c *eventCopyCmd) Run(ctx context.Context, t *cli.Term) error {
-	// Plan the copies, and find out which of their slots are taken.
 	body, err := c.body(ctx)
 	if err != nil {
 		return err
@@ -62,13 +57,13 @@ func (c *eventCopyCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 
-	// Create the copies. Most warnings are the same for all, so print each once at the end.
+	// Most warnings are the same for all copies, so print each once at the end.
 	var warnings []chart.Problem
 	defer func() { printWarnings(t, &engine.Event{Warnings: warnings}, c.Price) }()
 	skipped := 0
 	for _, next := range copies {
-		// An unpublished event whose settings have never changed may be a copy that an earlier run left unfinished. Sending its
-		// request again, with the same idempotency key, completes it.
+		// An unpublished event whose settings have never changed may be a copy that an earlier run left unfinished. The same
+		// request completes it.
 		found, exists := existing[next.slot()]
 		mayBeIncomplete := exists && found.Unpublished && found.SettingsVersion == firstSettingsVersion
 		if exists && !mayBeIncomplete {
@@ -102,7 +97,6 @@ func (c *eventCopyCmd) Run(ctx context.Context, t *cli.Term) error {
 	return nil
 }
 
-// body returns what the requests for all copies have in common.
 func (c *eventCopyCmd) body(ctx context.Context) (object, error) {
 	body, err := parseSettings(c.Settings)
 	if err != nil {
@@ -116,11 +110,11 @@ func (c *eventCopyCmd) body(ctx context.Context) (object, error) {
 	return body, c.addSettings(body, noDate)
 }
 
-// existingEvents returns the events at the venues and dates of the copies, by slot. Cancelled events are left out.
+// existingEvents returns the events that are not cancelled, by slot.
 func (c *eventCopyCmd) existingEvents(ctx context.Context, copies []plannedCopy) (map[string]*engine.Event, error) {
 	existing := make(map[string]*engine.Event)
 
-	// List each venue once. The copies are sorted by date, so the period from a venue's first copy to the last of all covers them.
+	// The copies are sorted by date, so one list for each venue covers them.
 	listed := make(map[string]bool)
 	for _, next := range copies {
 		if listed[next.venue] {
@@ -140,8 +134,7 @@ func (c *eventCopyCmd) existingEvents(ctx context.Context, copies []plannedCopy)
 	return existing, nil
 }
 
-// checkSeriesOf fails if, with --whole-series, the slot of a planned copy is taken by an event of another series. That copy could not
-// be created, so the new series would have a gap.
+// checkSeriesOf fails if, with --whole-series, an event of another series has a copy's slot, so that the new series would have a gap.
 func (c *eventCopyCmd) checkSeriesOf(copies []plannedCopy, existing map[string]*engine.Event) error {
 	if !c.WholeSeries {
 		return nil
@@ -160,25 +153,22 @@ func (c *eventCopyCmd) checkSeriesOf(copies []plannedCopy, existing map[string]*
 	return nil
 }
 
-// canSkip is called when a copy cannot be created because another event already has its id. It reports whether the command may skip
-// that copy and go on. With --whole-series, the other event must belong to the copy's series, or the new series would have a gap.
-// slotTaken says whether an event takes place at the copy's venue, date and time.
+// canSkip reports whether a copy whose id is taken may be skipped. With --whole-series, the other event must belong to the copy's
+// series, or the new series would have a gap.
 func (c *eventCopyCmd) canSkip(ctx context.Context, next plannedCopy, slotTaken bool) bool {
-	if !c.WholeSeries { // no new series is being made
+	if !c.WholeSeries {
 		return true
 	}
 	if slotTaken { // checkSeriesOf has found that the event in the slot belongs to the copy's series
 		return true
 	}
 
-	// The slot is empty, so the event that has the copy's id was cancelled or postponed. If that event belongs to the copy's series,
-	// it is an earlier copy, and this one can be skipped. next.slot() serves as the event's id, because both have the same form.
+	// The slot is empty, so the event with the copy's id was cancelled or postponed. A slot has the form of an id.
 	var earlier engine.Event
 	err := c.ReadEvent(ctx, next.slot(), &earlier)
 	return err == nil && earlier.Series == next.series
 }
 
-// listEvents returns all pages of GET /v1/events.
 func (c *eventCopyCmd) listEvents(ctx context.Context, q client.Query) (all []engine.Event, _ error) {
 	q["limit"] = "200" // so that large settings fit into a response
 	q["consistency"] = "leader"
@@ -195,8 +185,7 @@ func (c *eventCopyCmd) listEvents(ctx context.Context, q client.Query) (all []en
 	}
 }
 
-// send requests one copy, and decodes the response into created. It overwrites the date in body, which all copies share, and also
-// the show time and the series if they differ between copies.
+// send requests one copy. It overwrites the date, show time and series in body, which all copies share.
 func (c *eventCopyCmd) send(ctx context.Context, next plannedCopy, body object, created *engine.Event) (json.RawMessage, error) {
 	body["event_date"] = next.date
 	if c.WholeSeries || len(c.Times) > 0 {
@@ -214,7 +203,6 @@ func (c *eventCopyCmd) send(ctx context.Context, next plannedCopy, body object, 
 	return raw, err
 }
 
-// print reports a new copy. A standalone event is only a waiting room, and has no seats to count.
 func (c *eventCopyCmd) print(t *cli.Term, e *engine.Event, raw json.RawMessage) error {
 	created := "created"
 	if c.WholeSeries {
@@ -238,7 +226,6 @@ func slotOf(e *engine.Event) string {
 	return plannedCopy{venue: e.VenueID, date: e.EventDate, showTime: e.ShowTime, space: e.Space}.slot()
 }
 
-// hasCode reports whether err is an error response of the API with this code.
 func hasCode(err error, code string) bool {
 	p, ok := errors.AsType[*client.Problem](err)
 	return ok && p.Code == code

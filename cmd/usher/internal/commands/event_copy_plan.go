@@ -15,17 +15,12 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file works out which events usher event copy creates: one for each date and time. With --whole-series, every event of the
-// source's series, such as each leg of a bus journey, is copied for each date and time, and keeps its distance in time from the
-// named event.
-
 // These limits guard against a mistyped year or step.
 const (
 	maxDates  = 1100
 	maxCopies = 20_000
 )
 
-// plannedCopy is an event to create.
 type plannedCopy struct {
 	source                string // the id of the event that it copies
 	venue, date, showTime string
@@ -39,7 +34,7 @@ func (p plannedCopy) slot() string {
 	return strings.TrimSuffix(start+"~"+p.space, "~")
 }
 
-// plan returns the copies in the order of their starts. body holds the settings that they all get.
+// plan returns the copies in the order of their starts.
 func (c *eventCopyCmd) plan(ctx context.Context, body object) (copies []plannedCopy, _ error) {
 	dates, err := c.dates()
 	if err != nil {
@@ -53,7 +48,6 @@ func (c *eventCopyCmd) plan(ctx context.Context, body object) (copies []plannedC
 		return nil, errors.New("give either --times or --show-time")
 	}
 
-	// Find the events to copy. named is the event on the command line.
 	var named engine.Event
 	if err := c.ReadEvent(ctx, c.Event, &named); err != nil {
 		return nil, err
@@ -69,9 +63,7 @@ func (c *eventCopyCmd) plan(ctx context.Context, body object) (copies []plannedC
 		return nil, fmt.Errorf("these are %d events, and one command creates at most %d: choose a shorter period", n, maxCopies)
 	}
 
-	// Plan a copy of each source for each date and time. With --whole-series, the named event's copy starts at that date and time, and
-	// the other copies keep their distance from it. For example, a leg that starts two hours after the named event is copied to two
-	// hours after the named event's copy.
+	// With --whole-series, the named event's copy starts at each date and time, and the other copies keep their distance from it.
 	for _, date := range dates {
 		for _, showTime := range times {
 			for _, source := range sources {
@@ -91,7 +83,7 @@ func (c *eventCopyCmd) plan(ctx context.Context, body object) (copies []plannedC
 	return copies, nil
 }
 
-// settingOr returns the text that body gives for a setting, or ofSource if body lacks the setting. A null yields the empty string.
+// settingOr returns ofSource if body lacks the setting, and "" for a null.
 func settingOr(body object, name, ofSource string) string {
 	value, given := body[name]
 	if !given {
@@ -101,7 +93,6 @@ func settingOr(body object, name, ofSource string) string {
 	return text
 }
 
-// sources returns the events that are copied for each date and time.
 func (c *eventCopyCmd) sources(ctx context.Context, named *engine.Event, times []string) ([]engine.Event, error) {
 	switch {
 	case !c.WholeSeries:
@@ -127,12 +118,10 @@ func (c *eventCopyCmd) sources(ctx context.Context, named *engine.Event, times [
 	return sources, nil
 }
 
-// startInSeriesID matches the date and time that seriesAt appends to a series id.
 var startInSeriesID = regexp.MustCompile(`-\d{4}-\d\d-\d\d(-\d{4})?$`)
 
-// seriesAt returns the id of the series for one copy of the whole series, e.g. line7-2030-05-04-0800. date, showTime and space
-// are those of the named event's copy. The first two replace any date and time at the end of the original id. A new space comes before
-// them, so that vehicles that leave together do not share a series.
+// seriesAt returns the id of one copy of the whole series, e.g. line7-2030-05-04-0800. A new space is part of the id, so that
+// vehicles that leave together do not share a series.
 func (c *eventCopyCmd) seriesAt(named *engine.Event, date, showTime, space string) string {
 	if date == named.EventDate && showTime == named.ShowTime && space == named.Space && c.Series == "" {
 		return named.Series // the dates include the original series, whose events exist and will be skipped
@@ -152,7 +141,7 @@ func clockOf(date, showTime string) time.Time {
 	return clock
 }
 
-// moveBy shifts the copy's start by d on the venue's clock. Unless withShowTime is set, the copy keeps only its date.
+// moveBy shifts the copy's start on the venue's clock.
 func (p *plannedCopy) moveBy(d time.Duration, withShowTime bool) {
 	start := clockOf(p.date, p.showTime).Add(d)
 	p.date = start.Format(time.DateOnly)
@@ -165,7 +154,6 @@ func (p *plannedCopy) moveBy(d time.Duration, withShowTime bool) {
 // dates returns the dates of the arguments, sorted and without repetitions.
 func (c *eventCopyCmd) dates() (dates []string, _ error) {
 	for _, text := range c.Dates {
-		// An argument is FIRST..LAST, or a single date, which is then both ends.
 		ends := strings.SplitN(text, "..", 2)
 		day, err := time.Parse(time.DateOnly, ends[0])
 		last, lastErr := time.Parse(time.DateOnly, ends[len(ends)-1])
@@ -206,8 +194,7 @@ func parseTimes(texts []string) (times []string, _ error) {
 // timeRangeForm matches FIRST..LAST/STEP, also with a dash.
 var timeRangeForm = regexp.MustCompile(`^(.+?)(?:\.\.|-|–)(.+)/(.+)$`)
 
-// parseTimeRange reads a range of times with its step, or a single time, which is a range of one. first and last are in minutes
-// since midnight, and step is in minutes.
+// parseTimeRange reads a range or a single time. All results are in minutes, first and last since midnight.
 func parseTimeRange(text string) (first, last, step int, ok bool) {
 	groups := timeRangeForm.FindStringSubmatch(text)
 	if groups == nil {
@@ -221,7 +208,7 @@ func parseTimeRange(text string) (first, last, step int, ok bool) {
 	return first, last, step, allParsed && first <= last
 }
 
-// parseMinutes reads a duration such as 15m, 15min or 1h, which must be a positive and whole number of minutes.
+// parseMinutes reads a duration such as 15m, 15min or 1h.
 func parseMinutes(text string) (minutes int, ok bool) {
 	d, err := time.ParseDuration(strings.Replace(text, "min", "m", 1))
 	if err != nil {

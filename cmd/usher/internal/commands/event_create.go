@@ -12,10 +12,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file implements usher event create. An event normally sells the seats of a chart. A standalone event has no chart: it is only
-// a waiting room in front of another shop. The embedded flag structs hold the settings that other commands share.
-
-// eventCreateCmd creates an event with POST /v1/events.
 type eventCreateCmd struct {
 	VenueID     string `required:"" placeholder:"ID" help:"The venue, e.g. wembley."`
 	EventDate   string `required:"" placeholder:"YYYY-MM-DD" help:"The date at the venue."`
@@ -33,12 +29,11 @@ type eventCreateCmd struct {
 	client.ServerChange
 }
 
-// Validate demands --chart-id. kong, the command-line library, calls it after parsing.
 func (c *eventCreateCmd) Validate() error {
 	switch {
 	case c.VenueID == "": // kong's own check of the required flags reports the error
 		return nil
-	case c.Standalone: // --room-standalone needs no chart
+	case c.Standalone:
 		return nil
 	case c.ChartID == "" && c.Settings == "": // the JSON of --settings may name the chart instead
 		return errors.New("missing flags: --chart-id=ID")
@@ -46,7 +41,6 @@ func (c *eventCreateCmd) Validate() error {
 	return nil
 }
 
-// Run creates the event.
 func (c *eventCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 	server, err := c.API()
 	if err != nil {
@@ -74,7 +68,6 @@ func (c *eventCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 	})
 }
 
-// sizeWords counts an event's seats or, if it has none, the places in its areas.
 func sizeWords(e *engine.Event) string {
 	if e.Seats.Total > 0 {
 		return fmt.Sprintf("%d seats", e.Seats.Total)
@@ -86,7 +79,6 @@ func sizeWords(e *engine.Event) string {
 	return cli.Counted(places, "standing place")
 }
 
-// body returns the body of the request: --settings, overridden by the other flags.
 func (c *eventCreateCmd) body() (object, error) {
 	body, err := parseSettings(c.Settings)
 	if err != nil {

@@ -13,7 +13,6 @@ type deleteFlags struct {
 	client.ServerChange
 }
 
-// API returns a client that sends the idempotency key.
 func (f deleteFlags) API() (*client.API, error) {
 	return client.WriteFlags{IdempotencyKey: f.IdempotencyKey, ServerChange: f.ServerChange}.API()
 }
@@ -23,7 +22,6 @@ type eventDeleteCmd struct {
 	deleteFlags
 }
 
-// Run deletes the event.
 func (c *eventDeleteCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Remove(ctx, t, c, client.EventPath(c.Event), "event "+c.Event+" deleted")
 }

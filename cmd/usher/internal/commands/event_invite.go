@@ -15,8 +15,6 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// eventInviteCmd is usher event invite. It adds invitation codes to a waiting room that only invited people may join. It uploads
-// the codes from a file, or has the server generate them.
 type eventInviteCmd struct {
 	Event string   `arg:"" placeholder:"ID" help:"The event, whose waiting room is for invited people only."`
 	File  cli.File `arg:"" optional:"" help:"The codes: a spreadsheet or CSV file with the columns code and seats, or JSON; - for standard input."`
@@ -27,12 +25,11 @@ type eventInviteCmd struct {
 	client.ServerFlag
 }
 
-// Validate checks the flags. kong calls it after parsing.
 func (c *eventInviteCmd) Validate() error {
 	hasFile := c.File != ""
 	hasCount := c.Count != 0
 	switch {
-	case hasFile == hasCount: // both or neither
+	case hasFile == hasCount:
 		return errors.New("give either a file with codes, or --count for new ones")
 	case c.Out != "" && !hasCount:
 		return errors.New("--out is for new codes, and needs --count")
@@ -45,7 +42,6 @@ func (c *eventInviteCmd) Validate() error {
 // codesAtOnce is the most codes that one request generates. It keeps a response shorter than client.MaxResponse.
 const codesAtOnce = 100_000
 
-// Run sends the file, or has codes made.
 func (c *eventInviteCmd) Run(ctx context.Context, t *cli.Term) error {
 	server, err := c.API()
 	if err != nil {
@@ -63,7 +59,7 @@ func (c *eventInviteCmd) Run(ctx context.Context, t *cli.Term) error {
 		return c.File.Explain(t, client.Questions(err), err)
 	}
 
-	// Print, from cli.Reading, shows how the file's columns were understood. Changed counts the codes that already existed.
+	// Changed counts the codes that already existed.
 	got.Print(t)
 	printFileWarnings(t, got.Warnings)
 	t.Printf("%s added, %d already existed\n", cli.Counted(got.Added, "invitation"), got.Changed)
@@ -76,14 +72,12 @@ func printFileWarnings(t *cli.Term, warnings []chart.Problem) {
 	}
 }
 
-// invited is the server's response: the invitations that were added or generated, and how an uploaded file was read.
 type invited struct {
 	engine.Invited
 	cli.Reading
 	Warnings []chart.Problem
 }
 
-// send posts body, which is either a file of codes or a JSON object that asks for new codes.
 func (c *eventInviteCmd) send(ctx context.Context, server *client.API, body []byte) (got invited, err error) {
 	path := client.EventPath(c.Event) + "/room/invitations"
 	if c.Seats != 0 {
@@ -93,8 +87,7 @@ func (c *eventInviteCmd) send(ctx context.Context, server *client.API, body []by
 	return got, err
 }
 
-// makeCodes has the server generate codes in batches, and writes them as CSV. It writes each batch at once, so that the codes made
-// so far are not lost after an error.
+// makeCodes writes each batch at once, so that the codes made so far are not lost after an error.
 func (c *eventInviteCmd) makeCodes(ctx context.Context, t *cli.Term, server *client.API) error {
 	if err := c.checkInvitationLimit(ctx, server); err != nil {
 		return err
@@ -113,7 +106,6 @@ func (c *eventInviteCmd) makeCodes(ctx context.Context, t *cli.Term, server *cli
 		discard = func() error { return errors.Join(file.Close(), os.Remove(c.Out)) } // Windows removes no open file
 	}
 
-	// Request batches until there are enough codes.
 	out := csv.NewWriter(output)
 	made := 0
 	for made < c.Count {
@@ -141,7 +133,6 @@ func (c *eventInviteCmd) makeCodes(ctx context.Context, t *cli.Term, server *cli
 	return nil
 }
 
-// writeInvitations writes a row for each code that the server has generated, and flushes out.
 func writeInvitations(out *csv.Writer, got *invited) error {
 	for _, invitation := range got.Made {
 		seats := ""
@@ -154,7 +145,7 @@ func writeInvitations(out *csv.Writer, got *invited) error {
 	return out.Error()
 }
 
-// checkInvitationLimit fails if --count would exceed the waiting room's limit of invitations, before any code is generated.
+// checkInvitationLimit fails before any code is generated if --count is too many.
 func (c *eventInviteCmd) checkInvitationLimit(ctx context.Context, server *client.API) error {
 	var room engine.Room
 	if _, err := server.Do(ctx, client.Get(client.EventPath(c.Event)+"/room"), &room); err != nil {

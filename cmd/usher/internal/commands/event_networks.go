@@ -9,16 +9,13 @@ import (
 	"github.com/usherhq/usher/engine/guest"
 )
 
-// eventNetworksCmd is usher event networks, a tool against hoarding. A network is an IPv4 address or an IPv6 prefix. The command
-// lists the networks whose guests, buyers without an account, hold the most places or queue positions. With --remove, it ends one
-// network's unpaid holds and queue positions.
 type eventNetworksCmd struct {
 	Event  string `arg:"" placeholder:"ID" help:"The event."`
 	Remove string `env:"-" placeholder:"NETWORK" help:"End this network's unpaid holds, and its places in line and on the waiting list."`
 	client.WriteFlags
 }
 
-// Run lists the networks, or removes one. Both are safe to retry.
+// Run is safe to retry.
 func (c *eventNetworksCmd) Run(ctx context.Context, t *cli.Term) error {
 	path := client.EventPath(c.Event) + "/networks"
 	if c.Remove == "" {

@@ -16,8 +16,6 @@ import (
 	"github.com/usherhq/usher/engine/onsale"
 )
 
-// eventOnsaleCmd is usher event onsale. It prints the live numbers of a sale: the waiting room, the bookings and the revenue. A
-// waiting room has a general line (queue), and may have a further line for each presale channel.
 type eventOnsaleCmd struct {
 	Event   string `arg:"" placeholder:"ID" help:"The event."`
 	History bool   `env:"-" xor:"history" help:"Print the sale's history from its start. With --json, it comes with the revenue and the demand."`
@@ -25,11 +23,10 @@ type eventOnsaleCmd struct {
 	client.ReadFlags
 }
 
-// Run prints the figures once.
 func (c *eventOnsaleCmd) Run(ctx context.Context, t *cli.Term) error {
 	path := client.EventPath(c.Event) + "/onsale"
 
-	// A standalone event is only a waiting room, so leave out seats and money for it.
+	// A standalone event has no seats and no money.
 	printHistory := c.printHistory
 	printFigures := c.printOnSale
 	printSummary := printSaleSummary
@@ -45,7 +42,6 @@ func (c *eventOnsaleCmd) Run(ctx context.Context, t *cli.Term) error {
 		return c.showLine(ctx, t)
 	}
 
-	// Print the live numbers, and then, except with --json, the summary and the requests.
 	sale, err := client.ShowAndReturn(ctx, t, c, client.Get(path), printFigures)
 	if err != nil || c.WantsJSON() {
 		return err
@@ -60,9 +56,7 @@ func (c *eventOnsaleCmd) Run(ctx context.Context, t *cli.Term) error {
 	return nil
 }
 
-// showLine prints the line that --line names, and the requests of its buyers.
 func (c *eventOnsaleCmd) showLine(ctx context.Context, t *cli.Term) error {
-	// lineQuery turns a channel's name or a line's id into the query parameter that selects the line.
 	line, err := lineQuery(ctx, c, c.Event, c.Line)
 	if err != nil {
 		return err
@@ -73,8 +67,7 @@ func (c *eventOnsaleCmd) showLine(ctx context.Context, t *cli.Term) error {
 	})
 }
 
-// showRequests prints the requests of a waiting room, in which waiting buyers say what seats they want. Several events, or nights, can
-// share a room, and the requests are then split by night. An error is only a warning, because the figures before it are still of use.
+// showRequests only warns of an error, because the numbers before it are still of use.
 func (c *eventOnsaleCmd) showRequests(ctx context.Context, t *cli.Term, r *engine.Room) {
 	path := client.Query{"line": r.LineID}.On(client.EventPath(c.Event) + "/room/demand")
 	isShared := len(r.Events) > 1
@@ -84,8 +77,6 @@ func (c *eventOnsaleCmd) showRequests(ctx context.Context, t *cli.Term, r *engin
 	}
 }
 
-// printRequests prints how many tickets are wanted for each first choice of category, and how many parties there are of each size.
-// If byNight is set, the choices are also split by event.
 func printRequests(t *cli.Term, demand *onsale.Requests, byNight bool) {
 	if demand.Requests == 0 {
 		return
@@ -115,14 +106,12 @@ func printRequests(t *cli.Term, demand *onsale.Requests, byNight bool) {
 
 func seconds(n int) time.Duration { return time.Duration(n) * time.Second }
 
-// printWait prints the estimated wait of somebody who joins now, if there is an estimate.
 func printWait(t *cli.Term, s *onsale.Summary) {
 	if s.Demand != nil && s.Demand.Wait != nil {
 		t.Field("wait", fmt.Sprintf("%v to %v at the back of the line", seconds(s.Demand.Wait.Low), seconds(s.Demand.Wait.High)))
 	}
 }
 
-// printSaleSummary prints the tickets sold, the revenue, and the estimates of demand.
 func printSaleSummary(t *cli.Term, s *onsale.Summary) {
 	t.Field("tickets", fmt.Sprintf("%d sold, %d in the last minute", s.Tickets, s.TicketsLastMinute))
 	for _, net := range s.Revenue {
@@ -137,7 +126,6 @@ func printSaleSummary(t *cli.Term, s *onsale.Summary) {
 	}
 }
 
-// printHistory prints a row for each interval of the sale. Cells without data stay empty.
 func (c *eventOnsaleCmd) printHistory(t *cli.Term, s *onsale.Summary) {
 	table := cli.Table{Empty: "Nothing is sold yet.", Header: "UNTIL\tTICKETS\tBOOKINGS\tREVENUE\tWAITING\tINSIDE"}
 	for _, point := range s.History {
@@ -153,13 +141,12 @@ func (c *eventOnsaleCmd) printHistory(t *cli.Term, s *onsale.Summary) {
 	table.Print(t)
 }
 
-// onSale is the response of GET /v1/events/{event_id}/onsale. StaleSeconds is positive if the node has lost contact with the leader.
+// onSale has a positive StaleSeconds if the node has lost contact with the leader.
 type onSale struct {
 	boxoffice.OnSale
 	StaleSeconds int `json:"stale_seconds"`
 }
 
-// printQueue prints the waiting room, if the event has one.
 func (c *eventOnsaleCmd) printQueue(t *cli.Term, s *onSale) {
 	if s.StaleSeconds > 0 {
 		t.Notef("warning: the figures may be old: this node has had no contact with the leader for %d s", s.StaleSeconds)
@@ -169,7 +156,6 @@ func (c *eventOnsaleCmd) printQueue(t *cli.Term, s *onSale) {
 	}
 }
 
-// printOnSale prints the waiting room, and then the bookings, places, payments and latency.
 func (c *eventOnsaleCmd) printOnSale(t *cli.Term, s *onSale) {
 	c.printQueue(t, s)
 	t.Field("bookings", fmt.Sprintf("%d, %d in the last minute", s.Bookings, s.BookingsLastMinute))
@@ -188,7 +174,7 @@ func placesWords(p onsale.Places) string {
 	return fmt.Sprintf("%d of %d free, %d held, %d booked, %d blocked", p.Free, p.Total, p.Held, p.Booked, p.Blocked)
 }
 
-// limitWords maps the values of engine.Room.LimitedBy, which names what currently limits admissions, to words for people.
+// limitWords is keyed by engine.Room.LimitedBy.
 var limitWords = map[string]string{
 	"max_active":     "the most people inside (--max-active)",
 	"new_per_minute": "the most admissions a minute (--per-minute)",
@@ -199,9 +185,7 @@ var limitWords = map[string]string{
 	"shop":           "the shop's capacity, according to its health reports",
 }
 
-// printRoom prints the state of one line of a waiting room, and a summary of each channel line that the response lists.
-// Buyers who come before the opening wait in the lobby. Buyers are "inside" once they are admitted, whether they have begun to shop
-// (InShop) or not (Admitted). Promised counts the free places that a room with a guarantee keeps for them.
+// printRoom counts buyers as "inside" once they are admitted, whether or not they have begun to shop.
 func printRoom(t *cli.Term, eventID string, room *engine.Room) {
 	t.Field("line", room.Channel)
 	t.Field("room", strings.TrimSuffix(room.State+": "+room.Reason, ": "))

@@ -9,12 +9,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file prints an event's settings after usher event create or change, so that the user can see what the server has understood.
-
-// printSettings prints an event that was created or changed. prices holds the values of --price, which are checked for likely
-// errors.
-// The functions named …Words each describe one setting in a few words. A guest is a buyer without an account, and a standalone event
-// is only a waiting room, without seats.
+// printSettings shows what the server has understood. prices, the values of --price, are checked for likely errors.
 func printSettings(t *cli.Term, e *engine.Event, prices []string) {
 	printPrices(t, e.Prices)
 	if len(e.Taxes) > 0 {
@@ -40,7 +35,6 @@ func printSettings(t *cli.Term, e *engine.Event, prices []string) {
 	printWarnings(t, e, prices)
 }
 
-// printWarnings prints the probable errors in an event's settings, and in the values of --price.
 func printWarnings(t *cli.Term, e *engine.Event, prices []string) {
 	t.Warn(e.Warnings)
 	for _, text := range cli.SplitPrices(prices) {
@@ -50,7 +44,6 @@ func printWarnings(t *cli.Term, e *engine.Event, prices []string) {
 	}
 }
 
-// saleWords describes when an event is on sale.
 func saleWords(e *engine.Event, now time.Time) string {
 	if e.OffsaleAt != nil && !now.Before(*e.OffsaleAt) {
 		return "not on sale: sales ended " + cli.Time(e.Local(*e.OffsaleAt))
@@ -65,8 +58,7 @@ func saleWords(e *engine.Event, now time.Time) string {
 	return words
 }
 
-// printSale prints when sales begin and end, in the venue's time zone. It includes the weekday, which helps to notice a mistyped
-// date.
+// printSale includes the weekday, which helps to notice a mistyped date.
 func printSale(t *cli.Term, e *engine.Event) {
 	for _, bound := range []struct {
 		what string

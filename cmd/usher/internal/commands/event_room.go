@@ -18,9 +18,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file holds the flags that configure a waiting room in usher event create and change (roomFlags), and usher event room, which
-// controls a waiting room during a sale (eventRoomCmd).
-
 // roomFlags are the settings of a waiting room, except its size and its admissions a minute.
 type roomFlags struct {
 	Scope       string   `placeholder:"SCOPE" help:"Scope of the waiting room: event, or series for one that all events of the series share (series, if the event is part of one)."`
@@ -39,10 +36,9 @@ type roomFlags struct {
 // tierStart matches the beginning of a value of --room-tier.
 var tierStart = regexp.MustCompile(`^[^,=]+=[0-9]+:[0-9]`)
 
-// isGiven reports whether any of the flags is set.
 func (f *roomFlags) isGiven() bool { return !reflect.ValueOf(*f).IsZero() }
 
-// addRoom adds the flags that are given to the body of a request. size is the value of --waiting-room, and may be empty.
+// addRoom takes the value of --waiting-room as size, which may be empty.
 func (f *roomFlags) addRoom(body object, size string) (err error) {
 	if size == "" && !f.isGiven() {
 		return nil
@@ -58,8 +54,7 @@ func (f *roomFlags) addRoom(body object, size string) (err error) {
 		return err
 	}
 
-	// Convert the room to a JSON object, and merge it into what --settings gave. If --waiting-room was not given, max_active and
-	// new_per_minute are 0. Leave them out, so that they do not overwrite the real limits.
+	// Merge the room into what --settings gave. Without --waiting-room, the two limits are 0, and must not overwrite the real ones.
 	var given object
 	text, err := json.Marshal(room)
 	if err := cmp.Or(err, client.Decode(text, &given)); err != nil {
@@ -73,7 +68,6 @@ func (f *roomFlags) addRoom(body object, size string) (err error) {
 	return nil
 }
 
-// fill copies the flags into room.
 func (f *roomFlags) fill(room *engine.WaitingRoom) error {
 	room.Scope = f.Scope
 	room.SessionSeconds = f.Session
@@ -88,7 +82,7 @@ func (f *roomFlags) fill(room *engine.WaitingRoom) error {
 		room.Lobby = new(false)
 	}
 
-	// Parse the priority tiers, each of the form NAME=A:B. The ratio A:B is left for the server to check.
+	// The server checks the ratio.
 	for _, text := range cli.ValueList(f.Tier, tierStart.MatchString) {
 		i := strings.LastIndexByte(text, '=')
 		if i < 1 {
@@ -106,7 +100,6 @@ func (f *roomFlags) fill(room *engine.WaitingRoom) error {
 	return nil
 }
 
-// printRoomSettings prints the settings of an event's waiting room that usher event change can change.
 func printRoomSettings(t *cli.Term, e *engine.Event) {
 	room := e.WaitingRoom
 	t.Printf("waiting room of the %s: pace %s, sessions of %d s\n", room.Scope, room.Pace, room.SessionSeconds)
@@ -117,7 +110,6 @@ func printRoomSettings(t *cli.Term, e *engine.Event) {
 
 var roomSize = regexp.MustCompile(`^([0-9]{1,9}),([0-9]{1,9})$`)
 
-// parseRoom reads the value of --waiting-room, MAX,PER-MINUTE: the most people inside at once, and the most admissions a minute.
 func parseRoom(text string) (*engine.WaitingRoom, error) {
 	m := roomSize.FindStringSubmatch(text)
 	if m == nil {
@@ -129,7 +121,6 @@ func parseRoom(text string) (*engine.WaitingRoom, error) {
 	return room, nil
 }
 
-// eventRoomCmd sends PATCH /v1/events/{event_id}/room.
 type eventRoomCmd struct {
 	Event           string  `arg:"" placeholder:"ID" help:"The event. A change applies to all events that share its waiting room."`
 	PerMinute       *int    `placeholder:"N" help:"Admit at most N people a minute."`
@@ -142,7 +133,6 @@ type eventRoomCmd struct {
 	client.WriteFlags
 }
 
-// Validate checks the flags. kong calls it after parsing.
 func (c *eventRoomCmd) Validate() error {
 	changesAdmissions := c.PerMinute != nil || c.MaxActive != nil || c.State != nil
 	changesMessage := c.Message != nil || c.WithdrawMessage
@@ -152,7 +142,6 @@ func (c *eventRoomCmd) Validate() error {
 	return nil
 }
 
-// Run changes the waiting room, and prints it.
 func (c *eventRoomCmd) Run(ctx context.Context, t *cli.Term) error {
 	if c.WithdrawMessage {
 		c.Message = new("") // an empty message removes the current one
@@ -171,9 +160,8 @@ func (c *eventRoomCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Patch(line.On(client.EventPath(c.Event)+"/room"), body), func(t *cli.Term, r *engine.Room) { printRoom(t, c.Event, r) })
 }
 
-// lineQuery returns the query that selects one line, or queue, of a waiting room. line is a channel's name or a line's id, and is
-// empty for the general line. If the channels cannot be read, lineQuery returns the error, and also a query that treats line as an
-// id.
+// lineQuery selects a line by its channel's name or its id, or the general line if line is empty. With an error, it also returns
+// a query that treats line as an id.
 func lineQuery(ctx context.Context, server client.Target, eventID, line string) (client.Query, error) {
 	if line == "" {
 		return nil, nil

@@ -17,9 +17,6 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// This file lets a command that changes one event apply to several nights of the event's series instead, such as all Fridays of a
-// run. It also implements usher event calendar, which lists those nights.
-
 // nightsFlags apply a command about one event to several nights of its series.
 type nightsFlags struct {
 	AllNights bool     `env:"-" help:"Apply it to all nights of the event's series that are still to come."`
@@ -30,7 +27,6 @@ type nightsFlags struct {
 	At        string   `env:"-" placeholder:"HH:MM" help:"Apply it to the shows at this time."`
 }
 
-// several reports whether any flag selects nights.
 func (f *nightsFlags) several() bool {
 	return f.AllNights || len(f.Night)+len(f.Weekday) > 0 || f.From+f.To+f.At != ""
 }
@@ -41,8 +37,7 @@ type seriesFlags struct {
 	DryRun bool `env:"-" help:"With a choice of nights: only show what would change on each."`
 }
 
-// changedNights is the response to a change of several nights. Items replaces the field of the embedded result, in order to decode
-// the error of each night. Made, in the embedded result, lists the vouchers that the change has generated.
+// changedNights replaces Items of the embedded result, in order to decode the error of each night.
 type changedNights struct {
 	engine.SeriesResult
 	Items []struct {
@@ -52,9 +47,8 @@ type changedNights struct {
 	Warnings []chart.Problem
 }
 
-// showChange sends a request that changes one event, and prints the response with print. If the flags select nights, it sends the
-// change to those nights instead and prints a table of results, without calling print. It then fails if any night has rejected the
-// change.
+// showChange sends a change of one event, and prints the response with print. If the flags select nights, it sends the change to
+// those instead, prints a table without calling print, and fails if any night rejects the change.
 func showChange[T any](ctx context.Context, t *cli.Term, c client.Command, flags seriesFlags, event string, request client.Request, print func(*cli.Term, *T)) error {
 	if !flags.several() {
 		if flags.DryRun {
@@ -63,7 +57,7 @@ func showChange[T any](ctx context.Context, t *cli.Term, c client.Command, flags
 		return client.Show(ctx, t, c, request, print)
 	}
 
-	// Turn /v1/events/ID/REST into /v1/events/ID/series/REST, and add the selection to its query.
+	// Turn /v1/events/ID/REST into /v1/events/ID/series/REST.
 	rest, rawQuery, _ := strings.Cut(strings.TrimPrefix(request.Path, client.EventPath(event)), "?")
 	query, _ := url.ParseQuery(rawQuery) // it was just encoded
 	query["night"], query["weekday"] = flags.Night, flags.Weekday
@@ -80,8 +74,7 @@ func showChange[T any](ctx context.Context, t *cli.Term, c client.Command, flags
 	return err
 }
 
-// printChangedNights prints the result for each night. If the change has generated vouchers, it prints their codes instead, and
-// reports only the nights that did not take the change.
+// printChangedNights prints the codes of generated vouchers instead of the table, if there are any.
 func printChangedNights(t *cli.Term, result *changedNights) {
 	for _, v := range result.Made {
 		t.Line("%s", v.Code)
@@ -93,8 +86,7 @@ func printChangedNights(t *cli.Term, result *changedNights) {
 			details = append(details, fmt.Sprintf("%s: %s → %s", strings.Join(change.Path, "."), settingText(change.From), settingText(change.To)))
 		}
 
-		// Changed is the number of changes on this night. The list Changes may be shorter: the server fills it only in a dry run of a
-		// change of settings, and with at most 50 entries. Add the total if the list is incomplete.
+		// The server fills Changes only in a dry run of a change of settings, and with at most 50 entries.
 		if night.Changed > len(details) {
 			details = append(details, fmt.Sprintf("%d in all", night.Changed))
 		}
@@ -111,12 +103,10 @@ func printChangedNights(t *cli.Term, result *changedNights) {
 	t.Warn(result.Warnings)
 }
 
-// withNewWarnings appends the warnings in more that are not yet in known. Most warnings are the same for all nights.
 func withNewWarnings(known, more []chart.Problem) []chart.Problem {
 	return append(known, slices.DeleteFunc(more, func(w chart.Problem) bool { return slices.Contains(known, w) })...)
 }
 
-// settingText formats the old or new value of a setting: an amount as money, a missing value as "none", and anything else as JSON.
 func settingText(value json.RawMessage) string {
 	var amount engine.Money
 	if json.Unmarshal(value, &amount) == nil && amount.Currency != "" {
@@ -125,7 +115,6 @@ func settingText(value json.RawMessage) string {
 	return cmp.Or(string(value), "none")
 }
 
-// eventCalendarCmd prints GET /v1/events/{event_id}/series.
 type eventCalendarCmd struct {
 	Event string `arg:"" placeholder:"ID" help:"Any event of the series."`
 	From  string `env:"-" placeholder:"YYYY-MM-DD" help:"The first date. Default: past nights are left out."`
@@ -133,7 +122,6 @@ type eventCalendarCmd struct {
 	client.ListFlags
 }
 
-// Run prints a line for each night.
 func (c *eventCalendarCmd) Run(ctx context.Context, t *cli.Term) error {
 	r := c.Page(client.EventPath(c.Event)+"/series", client.Query{"from": c.From, "to": c.To, "unpublished": "true"})
 	return client.Show(ctx, t, c, r, func(t *cli.Term, page *boxoffice.Calendar) {
@@ -151,7 +139,6 @@ func (c *eventCalendarCmd) Run(ctx context.Context, t *cli.Term) error {
 	})
 }
 
-// firstPriceText formats the price that buyers are shown first, and says if tax is added to it.
 func firstPriceText(price *engine.Money, plusTax bool) string {
 	if plusTax {
 		return cli.MoneyText(price) + " plus tax"

@@ -12,10 +12,7 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file turns the flags for the settings of an event into the JSON body of a request. --settings gives a JSON object to start
-// from, and the other flags are written over it.
-
-// settingFlags are the event settings that usher event create, change and copy share. Their methods turn them into a JSON request.
+// settingFlags are the settings that usher event create, change and copy share. They are written over the JSON of --settings.
 type settingFlags struct {
 	Name           string      `help:"Name of the event, as buyers see it."`
 	ShowTime       string      `placeholder:"HH:MM" help:"The time of the show at the venue. Needed if the venue has several on that day."`
@@ -48,7 +45,7 @@ type settingFlags struct {
 	Settings       string   `placeholder:"JSON" help:"More settings, as in the body of the API's request, e.g. ticket_types, fees, taxes or vouchers. Flags take precedence."`
 }
 
-// addSettings adds the flags and a date, which may be empty, to the body of a request. It checks only what the server cannot check.
+// addSettings checks only what the server cannot check. eventDate may be empty.
 func (f *settingFlags) addSettings(body object, eventDate string) error {
 	if err := checkForms(eventDate, f.ShowTime); err != nil {
 		return err
@@ -95,7 +92,7 @@ func (f *settingFlags) addSettings(body object, eventDate string) error {
 	)
 }
 
-// addProductLimits adds --per-product. A 0 becomes null, which removes the limit in a change.
+// addProductLimits turns a 0 into null, which removes the limit.
 func (f *settingFlags) addProductLimits(body object) error {
 	limits, err := cli.Counts(f.PerProduct, "--per-product PRODUCT=N, e.g. air=1")
 	for product, n := range limits {
@@ -108,13 +105,12 @@ func (f *settingFlags) addProductLimits(body object) error {
 	return err
 }
 
-// addRelativeOffsale adds --offsale-before or --offsale-after.
 func (f *settingFlags) addRelativeOffsale(body object) error {
 	hasBefore := f.OffsaleBefore != nil
 	hasAfter := f.OffsaleAfter != nil
 	hasBoth := hasBefore && hasAfter
 	switch {
-	case !hasBefore && !hasAfter: // nothing to add
+	case !hasBefore && !hasAfter:
 	case hasBoth || f.OffsaleAt != "":
 		return errors.New("a sale has one end: give only one of --offsale-at, --offsale-before and --offsale-after")
 	case hasBefore:
@@ -125,8 +121,7 @@ func (f *settingFlags) addRelativeOffsale(body object) error {
 	return nil
 }
 
-// addDisplayNames sets the display names of a setting's entries, from texts of the form KEY=NAME. An empty name becomes null, which
-// removes the name in a change. want is the form that an error message asks for.
+// addDisplayNames reads KEY=NAME. An empty name becomes null, which removes the name.
 func addDisplayNames(body object, setting string, texts []string, want string) error {
 	names, err := cli.Pairs(texts, want)
 	for key, name := range names {
@@ -139,7 +134,7 @@ func addDisplayNames(body object, setting string, texts []string, want string) e
 	return err
 }
 
-// dateForm and timeForm match YYYY-MM-DD and HH:MM. They also match the empty value of a flag that was not given.
+// dateForm and timeForm also match the empty value of a flag that was not given.
 var (
 	dateForm = regexp.MustCompile(`^(\d{4}-\d{2}-\d{2})?$`)
 	timeForm = regexp.MustCompile(`^(\d{2}:\d{2})?$`)
@@ -156,7 +151,6 @@ func checkForms(eventDate, showTime string) error {
 	return nil
 }
 
-// parsePrices reads the values of --price.
 func parsePrices(texts []string) (map[string]engine.Money, error) {
 	prices := map[string]engine.Money{}
 	for _, text := range cli.SplitPrices(texts) {
@@ -172,7 +166,6 @@ func parsePrices(texts []string) (map[string]engine.Money, error) {
 	return prices, nil
 }
 
-// parseSettings reads the value of --settings, which may be empty.
 func parseSettings(text string) (object, error) {
 	if text == "" {
 		return object{}, nil

@@ -14,13 +14,6 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// This file implements usher event list and usher event show. The functions named …Words each describe one setting in a few words.
-//
-// A standalone event is only a waiting room, without seats. A ticket type, such as child, has prices of its own, and the type ""
-// stands for the base price. Term.Field prints nothing for an empty value, so a function returns "" for a setting that is not in
-// use.
-
-// eventListCmd prints a page of GET /v1/events.
 type eventListCmd struct {
 	Words   string `arg:"" optional:"" help:"A part of the name or of the id."`
 	VenueID string `placeholder:"ID" help:"Only events of this venue."`
@@ -38,7 +31,6 @@ type eventListCmd struct {
 	client.ListFlags
 }
 
-// Run prints the events by date. Places in areas count like seats.
 func (c *eventListCmd) Run(ctx context.Context, t *cli.Term) error {
 	filters := client.Query{"q": c.Words, "venue_id": c.VenueID, "series": c.Series, "from": c.From, "to": c.To, "status": c.Status}
 	filters["own"] = client.IfSet(c.Own)
@@ -68,13 +60,11 @@ func printEvents(t *cli.Term, page *engine.EventPage) {
 	table.Print(t)
 }
 
-// eventShowCmd prints GET /v1/events/{event_id}.
 type eventShowCmd struct {
 	Event string `arg:"" placeholder:"ID" help:"The event."`
 	client.ReadFlags
 }
 
-// Run prints the details that a box office needs most often. --json prints all settings.
 func (c *eventShowCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(client.EventPath(c.Event)), printEvent)
 }
@@ -117,7 +107,6 @@ func printEvent(t *cli.Term, e *engine.Event) {
 	printPriceList(t, e)
 }
 
-// printPriceList prints a line for each price by category and ticket type, for each fee, and for the taxes.
 func printPriceList(t *cli.Term, e *engine.Event) {
 	byCategory := func(ticketType string, prices map[string]engine.Money) {
 		for _, category := range slices.Sorted(maps.Keys(prices)) {
@@ -132,8 +121,6 @@ func printPriceList(t *cli.Term, e *engine.Event) {
 		t.Field("type", typeWords(e, name))
 	}
 
-	// A reserved ticket type is not on general sale. Staff can sell it, and buyers can get it through the listed channels. A channel
-	// is for buyers who know its key, as in a presale.
 	for _, name := range slices.Sorted(maps.Keys(e.ReservedTypes)) {
 		t.Field("reserved", fmt.Sprintf("%s: for %s", name, strings.Join(append([]string{"staff"}, e.ReservedTypes[name].Channels...), ", ")))
 	}
@@ -143,7 +130,6 @@ func printPriceList(t *cli.Term, e *engine.Event) {
 	t.Field("tax", taxWords(e.Taxes))
 }
 
-// typeWords describes a ticket type: its status, its period of sale, how many tickets are left, and its taxes.
 func typeWords(e *engine.Event, name string) string {
 	info := e.TicketTypeInfo[name]
 	state := e.TicketTypeStates[name]
@@ -157,7 +143,7 @@ func typeWords(e *engine.Event, name string) string {
 	return cli.Joined(append(words, ownTaxWords(info.Taxes))...) + shownAs(info.DisplayName)
 }
 
-// periodWords describes a period in an event's settings. Either bound may be empty.
+// periodWords allows either bound to be empty.
 func periodWords(e *engine.Event, from, until string) string {
 	var words []string
 	for _, bound := range []struct{ label, text string }{{"from ", from}, {"until ", until}} {
@@ -186,7 +172,7 @@ func shownAs(displayName string) string {
 	return ", shown as " + displayName
 }
 
-// amountOrPercent formats the size of a fee or a discount, which is either an amount or, if that is nil, hundredths of a percent.
+// amountOrPercent formats amount or, if that is nil, hundredths of a percent.
 func amountOrPercent(amount *engine.Money, hundredths engine.Percent) string {
 	if amount != nil {
 		return amount.String()
@@ -194,7 +180,6 @@ func amountOrPercent(amount *engine.Money, hundredths engine.Percent) string {
 	return fmt.Sprint(float64(hundredths)/100, " %")
 }
 
-// printEventStatus prints whether an event takes place, and how far the refunds of a cancelled one are.
 func printEventStatus(t *cli.Term, e *engine.Event) {
 	switch e.Status {
 	case engine.EventCancelled:
@@ -205,9 +190,8 @@ func printEventStatus(t *cli.Term, e *engine.Event) {
 		t.Line("event %s is open", e.EventID)
 	}
 
-	// Show a refund as done only if nobody still has to pay it out by hand. Owed counts the refunds that staff must pay out. The
-	// server leaves them out of Total, so add them. WithShop counts the refunds that the shop must pay out. The server includes them
-	// in Done, so subtract them.
+	// A refund is done only if nobody still has to pay it out by hand. The server leaves those of staff (Owed) out of Total, and
+	// includes those of the shop (WithShop) in Done.
 	if r := e.Refunds; r != nil {
 		t.Printf("refunds: %d of %d done, %d failed\n", r.Done-r.WithShop, r.Total+r.Owed, r.Failed)
 		if owed := r.Owed + r.WithShop; owed > 0 {
@@ -216,7 +200,6 @@ func printEventStatus(t *cli.Term, e *engine.Event) {
 	}
 }
 
-// checkoutWords describes what an event's checkout asks buyers for. It returns "" if the checkout asks for nothing.
 func checkoutWords(c *engine.Checkout) string {
 	if c == nil {
 		return ""
@@ -232,7 +215,6 @@ func checkoutWords(c *engine.Checkout) string {
 	return cli.Joined(asked...)
 }
 
-// guestWords says on what condition buyers without an account can buy at an event. It returns "" if they cannot.
 func guestWords(e *engine.Event) string {
 	switch {
 	case !e.GuestCheckout:
@@ -243,7 +225,6 @@ func guestWords(e *engine.Event) string {
 	return "can buy"
 }
 
-// resaleWords describes how an event restricts resale. It returns "" if there is no restriction.
 func resaleWords(e *engine.Event) string {
 	switch {
 	case e.Resale == engine.ResaleOff:

@@ -9,8 +9,6 @@ import (
 	"github.com/usherhq/usher/engine/onsale"
 )
 
-// This file prints events that are only a waiting room, and so have no seats, bookings or payments.
-
 const standaloneWords = "a waiting room without seats"
 
 func isStandalone(e *engine.Event) bool { return e.WaitingRoom != nil && e.WaitingRoom.Standalone }
@@ -35,14 +33,12 @@ func printStandaloneEvent(t *cli.Term, e *engine.Event) {
 	t.Field("settings", fmt.Sprint("version ", e.SettingsVersion))
 }
 
-// isStandalone reports whether the command's event is only a waiting room. It returns false if the event cannot be read, and leaves
-// it to the next request to report the error.
+// isStandalone returns false if the event cannot be read, and leaves the error to the next request.
 func (c *eventOnsaleCmd) isStandalone(ctx context.Context) bool {
 	var event engine.Event
 	return c.ReadEvent(ctx, c.Event, &event) == nil && isStandalone(&event)
 }
 
-// printLineHistory prints, for each interval of the sale, how many people were waiting and how many had been admitted and were inside.
 func (c *eventOnsaleCmd) printLineHistory(t *cli.Term, s *onsale.Summary) {
 	table := cli.Table{Empty: "Nobody has joined yet.", Header: "UNTIL\tWAITING\tINSIDE"}
 	for _, p := range s.History {
